@@ -224,20 +224,23 @@ func TestANewTermInAResponseCausesAPoll(t *testing.T) {
 	var term atomic.Uint64
 	respond := func(stream grpc.ServerStream) error {
 		header := &pb.ResponseHeader{ClusterId: clusterID, MemberId: 1 << 63, Revision: 1 << 62, RaftTerm: term.Add(1)}
-		return stream.SendMsg(&pb.RangeResponse{Header: header, Count: 1})
+		return stream.SendMsg(&pb.PutResponse{Header: header})
 	}
-	start := time.Now()
-	proxy := startProxy(t, []string{startFakeMember(t, respond).url, startFakeMember(t, respond).url}, withMetrics...)
-	client := proxy.client(t)
-	eventually(t, "there are more polls than time and two new connections explain", func(ctx context.Context) error {
-		if _, err := client.Get(ctx, prefix); err != nil {
-			return err
-		}
-		if polls := proxy.metrics(t)["polls_total"]; polls <= time.Since(start).Seconds()/5+2 {
-			return fmt.Errorf("there were %v", polls)
-		}
-		return nil
-	})
+	urls := []string{startFakeMember(t, respond).url, startFakeMember(t, respond).url}
+	for _, method := range []string{putMethod, watchMethod} {
+		start := time.Now()
+		proxy := startProxy(t, urls, withMetrics...)
+		conn := proxy.dial(t)
+		eventually(t, "there are more polls than time and two new connections explain", func(ctx context.Context) error {
+			if err := conn.Invoke(ctx, method, &pb.PutRequest{}, &pb.PutResponse{}); err != nil {
+				return err
+			}
+			if polls := proxy.metrics(t)["polls_total"]; polls <= time.Since(start).Seconds()/5+2 {
+				return fmt.Errorf("%s: there were %v", method, polls)
+			}
+			return nil
+		})
+	}
 }
 
 func TestShutdownEndsStreamsAndFinishesCalls(t *testing.T) {

@@ -9,7 +9,6 @@ package proxy
 import (
 	"context"
 	"io"
-	"strings"
 	"time"
 
 	"google.golang.org/grpc"
@@ -24,9 +23,8 @@ import (
 var (
 	errShuttingDown = status.Error(codes.Unavailable, "leader-proxy is shutting down")
 
-	oneRequest   = &grpc.StreamDesc{ServerStreams: true}
-	manyRequests = &grpc.StreamDesc{ServerStreams: true, ClientStreams: true}
-	asFrames     = []grpc.CallOption{grpc.ForceCodecV2(frameCodec{})}
+	bidirectional = &grpc.StreamDesc{ServerStreams: true, ClientStreams: true}
+	asFrames      = grpc.ForceCodecV2(frameCodec{})
 )
 
 // handle serves any call. The context serving ends when the proxy shuts down.
@@ -45,8 +43,8 @@ func (p *Proxy) handle(serving context.Context, client grpc.ServerStream) (err e
 	switch {
 	case kind == decision.Stream:
 		err = p.forwardUntilShutdown(ctx, serving, method, client)
-	case strings.HasPrefix(method, "/etcdserverpb.KV/"):
-		err = p.forwardRequest(ctx, method, client)
+	case kind == decision.Write || method == "/etcdserverpb.KV/Range":
+		err = p.forwardUnary(ctx, method, client)
 	default:
 		err = p.forwardStream(ctx, method, client)
 	}
@@ -56,28 +54,29 @@ func (p *Proxy) handle(serving context.Context, client grpc.ServerStream) (err e
 
 // forwardStream works for any method, since every gRPC call is a stream in both directions on the wire.
 func (p *Proxy) forwardStream(ctx context.Context, method string, client grpc.ServerStream) error {
-	member, err := p.members.NewStream(ctx, manyRequests, method, asFrames...)
+	member, err := p.members.NewStream(ctx, bidirectional, method, asFrames)
 	if err != nil {
 		return err
 	}
 	go copyRequests(client, member)
-	return copyResponses(member, client, client.SendHeader)
+	return copyResponses(member, client)
 }
 
-// forwardRequest is a shortcut for the frequent methods, which take a single request. It saves a goroutine and some writes.
-func (p *Proxy) forwardRequest(ctx context.Context, method string, client grpc.ServerStream) error {
-	var request frame
+// forwardUnary is a shortcut for the frequent methods, which have one request and one response. It saves two goroutines per call.
+func (p *Proxy) forwardUnary(ctx context.Context, method string, client grpc.ServerStream) error {
+	var request, response frame
 	if err := client.RecvMsg(&request); err != nil {
 		return err
 	}
-	member, err := p.members.NewStream(ctx, oneRequest, method, asFrames...)
+	var header, trailer metadata.MD
+	err := p.members.Invoke(ctx, method, &request, &response, asFrames, grpc.Header(&header), grpc.Trailer(&trailer))
+	client.SetHeader(header)
+	client.SetTrailer(trailer)
 	if err != nil {
 		return err
 	}
-	if err := member.SendMsg(&request); err != nil && err != io.EOF {
-		return err
-	}
-	return copyResponses(member, client, client.SetHeader)
+	routing.SawTerm(response.clusterAndTerm())
+	return client.SendMsg(&response)
 }
 
 // forwardUntilShutdown is for streams that never end by themselves, and would hold up a graceful shutdown.
@@ -109,10 +108,10 @@ func copyRequests(client grpc.ServerStream, member grpc.ClientStream) {
 }
 
 // copyResponses returns the status with which the member ended the call.
-func copyResponses(member grpc.ClientStream, client grpc.ServerStream, passHeader func(metadata.MD) error) error {
+func copyResponses(member grpc.ClientStream, client grpc.ServerStream) error {
 	// There is no header if the call has failed already. RecvMsg returns the reason.
 	if header, _ := member.Header(); header != nil {
-		if err := passHeader(header); err != nil {
+		if err := client.SendHeader(header); err != nil {
 			return err
 		}
 	}

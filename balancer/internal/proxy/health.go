@@ -59,5 +59,5 @@ func callEmpty(ctx context.Context, socket, method string) error {
 		return err
 	}
 	defer conn.Close()
-	return conn.Invoke(ctx, method, &frame{}, &frame{}, grpc.ForceCodecV2(frameCodec{}), grpc.WaitForReady(true))
+	return conn.Invoke(ctx, method, &frame{}, &frame{}, asFrames, grpc.WaitForReady(true))
 }

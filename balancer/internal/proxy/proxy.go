@@ -27,6 +27,12 @@ const (
 	ShutdownTimeout = 10 * time.Second
 	// maxReconnectDelay replaces gRPC's 2 minutes. Restarting a client does not reset the proxy's backoff, as it would its own.
 	maxReconnectDelay = 5 * time.Second
+	// streamWorkers are goroutines that gRPC reuses, so that not every call has to grow a new stack. Each open stream occupies
+	// one, and kube-apiserver has about 60. Further calls get new goroutines.
+	streamWorkers = 256
+	// socketWindowBytes fixes HTTP/2's flow control on the socket. Otherwise gRPC follows each request with a ping to estimate
+	// the bandwidth. The connections to the members keep that estimate, as clientv3's do.
+	socketWindowBytes = 2 << 20
 )
 
 // Config says where the proxy sends calls.
@@ -83,6 +89,9 @@ func (p *Proxy) Serve(ctx context.Context, listener net.Listener) error {
 		grpc.UnknownServiceHandler(func(_ any, client grpc.ServerStream) error { return p.handle(ctx, client) }),
 		grpc.ForceServerCodecV2(frameCodec{}),
 		grpc.MaxRecvMsgSize(math.MaxInt32),
+		grpc.NumStreamWorkers(streamWorkers),
+		grpc.StaticStreamWindowSize(socketWindowBytes),
+		grpc.StaticConnWindowSize(socketWindowBytes),
 		// This is etcd's policy. gRPC's default would hang up on kube-apiserver, which pings every 30 s.
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: 5 * time.Second}),
 	)
