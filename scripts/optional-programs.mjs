@@ -36,7 +36,7 @@ export const OPTIONAL_PROGRAMS = {
   etcdctl: { commands: ['etcdctl'], debian: ['etcd-client'] },
   git: { commands: ['git'], debian: ['git'], isUsedByNpm: true },
   go: {
-    commands: ['go'],
+    commands: ['go', 'gofmt'],
     // Debian's is too old.
     debian: [],
     find: (commands) => (GO_MODULES.every(hasDependencies) ? findAll(commands) : undefined),

@@ -2,10 +2,15 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execFileSync } from './processes.js';
 
+type GoModule = 'balancer' | 'driver' | 'driver/raft';
+
+export function folderOf(module: GoModule): string {
+  return fileURLToPath(new URL(`../${module}`, import.meta.url));
+}
+
 /** Runs `go` in a folder of the repository. The test needs the tag `go`. */
-export function go(module: 'balancer' | 'driver' | 'driver/raft', ...args: string[]): string {
-  const cwd = fileURLToPath(new URL(`../${module}`, import.meta.url));
-  return String(execFileSync('go', args, { cwd, env: { ...process.env, GOPROXY: 'off' } })).trim();
+export function go(module: GoModule, ...args: string[]): string {
+  return String(execFileSync('go', args, { cwd: folderOf(module), env: { ...process.env, GOPROXY: 'off' } })).trim();
 }
 
 /**
@@ -13,7 +18,7 @@ export function go(module: 'balancer' | 'driver' | 'driver/raft', ...args: strin
  *
  * @returns the program's path in the folder
  */
-export function buildGoProgram(module: Parameters<typeof go>[0], folder: string, ...flags: string[]): string {
+export function buildGoProgram(module: GoModule, folder: string, ...flags: string[]): string {
   const program = join(folder, 'program');
   go(module, 'build', '-o', program, ...flags);
   return program;

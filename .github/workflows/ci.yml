@@ -19,9 +19,10 @@ jobs:
     # Images of Debian run as root, which .ci/run needs to install what is missing.
     container: debian:12
     steps:
-      # Before the checkout, which would otherwise download the files without their history. Node 26 needs libatomic.
-      - name: Install git
-        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git libatomic1
+      # Before the checkout, which would otherwise download the files without their history. Node 26 needs libatomic, and
+      # Go's race detector a C compiler.
+      - name: Install git and gcc
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates gcc git libatomic1 libc6-dev
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
@@ -29,7 +30,9 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version-file: driver/raft/go.mod
-          cache-dependency-path: driver/**/go.sum
+          cache-dependency-path: |
+            balancer/go.sum
+            driver/**/go.sum
       # The checkout belongs to another user than root.
       - run: git config --global --add safe.directory '*'
       # The image has no micromamba, so this keeps the Node of the matrix.

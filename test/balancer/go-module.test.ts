@@ -1,0 +1,48 @@
+// @module-tag long
+import { expect, test } from 'vitest';
+import { emptyFolder } from '../empty-folder.js';
+import { buildGoProgram, folderOf, go } from '../go-programs.js';
+import { execFile, execFileSync, spawnSync } from '../processes.js';
+
+/*
+ * Runs Go's own checks and the tests of balancer/, which its README.md describes. Also checks how the driver offers the policies.
+ */
+
+/** On a new machine, Go first compiles its standard library and gRPC for the race detector. */
+const TIMEOUT_MS = 900_000;
+
+/** Runs `go` without blocking this thread, and fails with all that it has printed. */
+async function goAtLength(module: 'balancer' | 'driver', ...args: string[]): Promise<string> {
+  // With ETCDSIM_ETCD set, the Go tests cannot skip for want of etcd.
+  const env = { ETCDSIM_ETCD: 'etcd', ...process.env, GOPROXY: 'off' };
+  const options = { cwd: folderOf(module), env, timeout: TIMEOUT_MS, maxBuffer: 2 ** 26 };
+  const { stdout } = await execFile('go', args, options).catch((error) => expect.fail(error.message + error.stdout));
+  return stdout;
+}
+
+for (const module of ['balancer', 'driver'] as const) {
+  test(`${module} passes gofmt and go vet`, { tags: 'go', timeout: TIMEOUT_MS }, async () => {
+    expect(String(execFileSync('gofmt', ['-l', folderOf(module)]))).toBe('');
+    await goAtLength(module, 'vet', './...');
+  });
+}
+
+test('the tests of balancer/ pass on real etcd', { tags: ['etcd', 'go'], timeout: TIMEOUT_MS }, async ({ skip }) => {
+  const hasRaceDetector = go('balancer', 'env', 'CGO_ENABLED') === '1';
+  // The tests mostly wait, so more of them run at once than there are cores.
+  const flags = [`-race=${hasRaceDetector}`, '-vet=off', '-count=1', '-parallel=6'];
+  const printed = await goAtLength('balancer', 'test', ...flags, './...');
+  expect(printed).toMatch(/^ok\s+etcdsim-balancer\/cmd\/leader-proxy\s/m);
+  skip(!hasRaceDetector, 'they passed, but without the race detector, which needs a C compiler');
+});
+
+test('the driver lists its balancers, and refuses another', { tags: 'go', timeout: TIMEOUT_MS }, () => {
+  const driver = buildGoProgram('driver', emptyFolder());
+  const [versions, balancers] = String(execFileSync(driver, ['--version'])).split('\n');
+  expect(versions).toMatch(/^etcdsim driver 1, /);
+  expect(balancers).toBe('balancers: follow-leader pick-leader round-robin writes-to-leader');
+
+  const input = JSON.stringify({ id: 1, kind: 'dial', endpoints: [], balancer: 'nearest' });
+  const { status, stderr } = spawnSync(driver, [], { input, encoding: 'utf8' });
+  expect([status, stderr]).toEqual([1, expect.stringContaining('unknown balancer "nearest"')]);
+});
