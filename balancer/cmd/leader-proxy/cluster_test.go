@@ -87,7 +87,7 @@ func TestWatchesAndLeasesSurviveARestartOfTheProxy(t *testing.T) {
 	client, direct, ctx := proxy.client(t), etcdtest.NewClient(t, cluster.URLs()), patientContext(t)
 	var h history
 	h.watch(t, client)
-	lease, err := client.Grant(ctx, 600)
+	lease, err := client.Grant(ctx, 45) // clientv3 renews it every 15 s.
 	must(t, err)
 	renewals, err := client.KeepAlive(ctx, lease.ID)
 	must(t, err)
@@ -100,12 +100,8 @@ func TestWatchesAndLeasesSurviveARestartOfTheProxy(t *testing.T) {
 	launch(t, "--listen", proxy.socket, "--endpoints", cluster.Members[0].URL)
 
 	must(t, h.check(t, direct))
-	select {
-	case _, isOpen := <-renewals:
-		if !isOpen {
-			t.Error("clientv3 has given up the lease")
-		}
-	default:
+	if await(t, renewals) == nil {
+		t.Error("clientv3 has given up the lease")
 	}
 }
 

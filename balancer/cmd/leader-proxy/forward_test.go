@@ -252,6 +252,9 @@ func TestShutdownEndsStreamsAndFinishesCalls(t *testing.T) {
 		return echo(stream)
 	})
 	proxy := startProxy(t, []string{member.url})
+	mute, err := net.Dial("unix", proxy.socket) // This client never says anything, and must not hold up the shutdown for long.
+	must(t, err)
+	defer mute.Close()
 	conn, ctx := proxy.dial(t), patientContext(t)
 	put, watch := make(chan error, 1), make(chan error, 1)
 	go func() { put <- send(ctx, conn, putMethod) }()

@@ -89,6 +89,8 @@ func (p *Proxy) Serve(ctx context.Context, listener net.Listener) error {
 		grpc.UnknownServiceHandler(func(_ any, client grpc.ServerStream) error { return p.handle(ctx, client) }),
 		grpc.ForceServerCodecV2(frameCodec{}),
 		grpc.MaxRecvMsgSize(math.MaxInt32),
+		// Stopping waits for handshakes, so a client that connects and says nothing would hold it up for gRPC's 2 minutes.
+		grpc.ConnectionTimeout(ShutdownTimeout),
 		grpc.NumStreamWorkers(streamWorkers),
 		grpc.StaticStreamWindowSize(socketWindowBytes),
 		grpc.StaticConnWindowSize(socketWindowBytes),
