@@ -17,6 +17,7 @@ import (
 	"net/http"
 	"os"
 	"os/signal"
+	"runtime"
 	"strings"
 	"syscall"
 	"time"
@@ -24,6 +25,11 @@ import (
 	"etcdsim-balancer/internal/proxy"
 	"etcdsim-balancer/internal/routing"
 )
+
+// ballastBytes makes garbage collections rarer. Go collects whenever the heap has doubled, which with the proxy's few megabytes
+// is after a few hundred calls. The ballast counts as heap, but is never touched and so not resident. A higher GOGC would do the
+// same, but would also multiply the memory that large responses take.
+const ballastBytes = 12 << 20
 
 func main() {
 	err := run(os.Args[1:])
@@ -69,6 +75,8 @@ func serve(options options) error {
 	ctx, restoreSignals := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
 	defer restoreSignals()
 	context.AfterFunc(ctx, restoreSignals) // A second signal ends the process at once.
+
+	defer runtime.KeepAlive(make([]byte, ballastBytes))
 
 	p, err := proxy.New(options.config)
 	if err != nil {
