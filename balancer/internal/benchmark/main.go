@@ -95,14 +95,14 @@ func run() error {
 	for _, r := range routes {
 		defer r.stop()
 		if err := r.connect(); err != nil {
-			return fmt.Errorf("%s: %w", r.name, err)
+			return r.explain(err)
 		}
 	}
 	for round := range *rounds {
 		for i := range routes {
 			r := routes[(round+i)%len(routes)]
 			if err := r.measure(); err != nil {
-				return fmt.Errorf("%s: %w", r.name, err)
+				return r.explain(err)
 			}
 		}
 	}
@@ -123,7 +123,7 @@ func startRoutes(program string, cluster *etcdtest.Cluster, leader *etcdtest.Mem
 	}
 	ours, ourErr := etcdtest.StartProcess(exec.Command(program, "--listen", socket, "--endpoints", strings.Join(cluster.URLs(), ",")))
 	theirs, theirErr := etcdtest.StartProcess(exec.Command(etcd, "grpc-proxy", "start",
-		"--listen-addr", address, "--endpoints", leader.Address(), "--data-dir", folder))
+		"--listen-addr", address, "--advertise-client-url", address, "--endpoints", leader.Address(), "--data-dir", folder))
 	return []*route{
 		{name: "direct", endpoint: leader.URL},
 		{name: "leader-proxy", endpoint: "unix://" + socket, proxy: ours},
@@ -146,6 +146,14 @@ func (r *route) connect() error {
 	}
 	_, err := r.putFor(*window/2, manyCallers)
 	return err
+}
+
+// explain adds the route's name to an error, and what its proxy has printed.
+func (r *route) explain(err error) error {
+	if r.proxy == nil {
+		return fmt.Errorf("%s: %w", r.name, err)
+	}
+	return fmt.Errorf("%s: %w; it printed:\n%s", r.name, err, r.proxy.Output())
 }
 
 func (r *route) stop() {
