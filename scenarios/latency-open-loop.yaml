@@ -32,6 +32,7 @@ client:
 workload:
   kind: open-loop
   operations: lget
+  existing-keys: false # the store is empty
   rate: 50/s
   arrivals: poisson # or even
   count: 2000

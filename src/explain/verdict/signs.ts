@@ -22,11 +22,18 @@ export function caveatText({ settings, summary: { metrics, bounds, members } }: 
     slowWatchStreams === undefined
       ? ''
       : `Not modelled: ${counted(slowWatchStreams, 'watch stream')} fell behind, which in real etcd can delay writes by a second.`,
+    emptyReadsWarning(metrics['reads_without_key']),
     isSaturated ? 'Caveat: under such a load, real throughput can differ by a factor of two.' : '',
     ...[kubeadmNote(settings, metrics['readyz'] ?? bounds?.['readyz']), extrapolationNote(settings)].map(
       (note) => note && `Note: ${note}.`,
     ),
   );
+}
+
+/** @param share the metric `reads_without_key`, which a run has only if it warrants this warning */
+export function emptyReadsWarning(share: number | undefined): string {
+  if (share === undefined) return '';
+  return `Warning: ${percentText(share)} of the reads found no key, so value-size did not apply to them. Set workload.existing-keys to true, or lower key-space.`;
 }
 
 /** How often the forecaster misjudged whether the leader is delayed; empty if it never did. */

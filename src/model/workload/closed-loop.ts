@@ -1,4 +1,5 @@
 import { compactFromAll } from './compaction.js';
+import { prepareKeys } from './existing-keys.js';
 import { dialAll, Load } from './load.js';
 import { OPERATION_OPTIONS } from './operation-source.js';
 import { workload } from './workload.js';
@@ -25,6 +26,9 @@ export const closedLoop = workload({
     'think-time': { type: 'duration', default: '0s', help: 'pause after each response' },
   },
   isEndless: ({ count }) => count === 0,
+  prepare(env, config, ready) {
+    prepareKeys(env, config, () => ready(() => this.start(env, config)));
+  },
   start(env, config) {
     const { programs } = env;
     const { clients: callers, connections = callers, thinkTimeUs } = config;

@@ -1,4 +1,5 @@
 import { compactFromAll } from './compaction.js';
+import { prepareKeys } from './existing-keys.js';
 import { dialAll, Load } from './load.js';
 import { OPERATION_OPTIONS } from './operation-source.js';
 import { workload } from './workload.js';
@@ -18,6 +19,9 @@ export const openLoop = workload({
   },
   isEndless: ({ count }) => count === 0,
   hasFixedRate: () => true,
+  prepare(env, config, ready) {
+    prepareKeys(env, config, () => ready(() => this.start(env, config)));
+  },
   start(env, config) {
     const { simulator } = env;
     compactFromAll(env, config.compactionIntervalUs);

@@ -20,6 +20,11 @@ export const OPERATION_OPTIONS = {
   'key-size': { type: 'size', min: '1B', max: '1MiB', default: '20B', help: 'size of every key' },
   'value-size': { type: 'size', max: '1GiB', default: '256B', help: 'size of every value' },
   'key-space': { type: 'whole-number', min: 1, max: 1e9, default: 1000, help: 'number of distinct keys' },
+  'existing-keys': {
+    type: 'flag',
+    optional: 'true if the workload only reads, up to 1,000,000 keys and 1 GiB',
+    help: 'whether all keys are written before the run begins, so that every read finds a value',
+  },
   count: { type: 'whole-number', min: 0, max: 1e9, default: 0, help: 'number of operations; 0: until stop.after' },
   timeout: { type: 'duration', default: '0s', help: "deadline of an operation; 0s: the client's" },
   'compaction-interval': { type: 'duration', default: '0s', help: 'time between compactions; 0s: never' },
@@ -32,6 +37,10 @@ export type OperationMix = Pick<
 >;
 
 export const KEY_PREFIX = 'key';
+
+export function keyNumbered(number: number, keySizeBytes: number): string {
+  return KEY_PREFIX + String(number).padStart(keySizeBytes - KEY_PREFIX.length, '0');
+}
 
 export interface DrawnOperation {
   readonly name: OperationName;
@@ -92,7 +101,7 @@ export class OperationSource {
   private key(number: number) {
     let known = this.keys.get(number);
     if (known === undefined) {
-      const key = KEY_PREFIX + String(number).padStart(this.mix.keySizeBytes - KEY_PREFIX.length, '0');
+      const key = keyNumbered(number, this.mix.keySizeBytes);
       known = { key, valuePrefix: `${key}#${this.owner}` };
       this.keys.set(number, known);
     }

@@ -1,5 +1,6 @@
 import { compactFromAll } from './compaction.js';
 import { EventLatency } from './event-latency.js';
+import { prepareKeys } from './existing-keys.js';
 import { Load } from './load.js';
 import { OPERATION_OPTIONS } from './operation-source.js';
 import { workload } from './workload.js';
@@ -29,6 +30,9 @@ export const sequential = workload({
     },
   },
   isEndless: ({ count }) => count === 0,
+  prepare(env, config, ready) {
+    prepareKeys(env, config, () => ready(() => this.start(env, config)));
+  },
   start(env, config) {
     compactFromAll(env, config.compactionIntervalUs);
     const client = env.programs[0]!.newClient('sequential');

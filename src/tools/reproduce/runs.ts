@@ -27,10 +27,14 @@ export const CLIENTS = 'workload.clients';
 export const TO_LEADER = '{name: fixed, to: leader}';
 export const TO_FOLLOWER = '{name: fixed, to: follower}';
 
+/** The CPU costs of reads were calibrated on a simulated store without keys, so the suites keep that. */
+export const EMPTY_STORE = { 'workload.existing-keys': 'false' } as const;
+
 /** Two runs of clients that each send one request after another, on up to 100 connections. */
 export const closedLoop = (scenario: string, op: string, clients: number, balancer: string): Runs => ({
   scenario,
   set: {
+    ...EMPTY_STORE,
     [OPERATIONS]: op,
     [CLIENTS]: String(clients),
     'workload.connections': String(Math.min(clients, 100)),

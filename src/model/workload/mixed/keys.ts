@@ -1,6 +1,6 @@
-import { type OptionValues, type Process, type Simulator, type Stream, sleep, wait } from '../../../engine/index.js';
-import { type Outcome, type PutRequest, prefixRangeEnd, type Request, type Value } from '../../api/index.js';
-import type { EtcdClient } from '../../client/index.js';
+import type { OptionValues, Stream } from '../../../engine/index.js';
+import type { Value } from '../../api/index.js';
+import type { ExistingKeys } from '../existing-keys.js';
 
 /** Options of the operations that choose one of several keys. */
 export const KEY_OPTIONS = {
@@ -68,29 +68,8 @@ export function dateOf({ text }: Value): number | undefined {
   return at < 0 ? undefined : Number(text.slice(at + 1));
 }
 
-/** etcd refuses transactions with more operations (--max-txn-ops), and requests of more than 1.5 MiB. */
-const MAX_PUTS = 128;
-const MAX_BYTES = 1_000_000;
-
-const RETRY_US = 100_000;
-
-/** Writes the keys that are supposed to exist, unless as many have that prefix already. */
-export function* writeKeys(simulator: Simulator, client: EtcdClient, prefix: string, space: KeySpace): Process {
-  const call = (request: Request) => wait<Outcome>((done) => client.request(request, done));
-  const rangeEnd = prefixRangeEnd(prefix);
-  const found = yield* call({ kind: 'range', key: prefix, rangeEnd, countOnly: true });
-  if (found.kind === 'range' && found.count >= space.keys) return;
+/** The keys of a key space, for `writeKeys`. */
+export function existingKeysOf(prefix: string, space: KeySpace): ExistingKeys {
   const keys = new Keys(prefix, space);
-  const value = { text: 'existing', sizeBytes: space.valueSizeBytes };
-  const perTxn = Math.min(Math.max(Math.floor(MAX_BYTES / (space.valueSizeBytes + 100)), 1), MAX_PUTS);
-  for (let written = 0; written < space.keys; ) {
-    const success: PutRequest[] = [];
-    for (let i = written; i < Math.min(written + perTxn, space.keys); i++) {
-      success.push({ kind: 'put', key: keys.at(i), value });
-    }
-    const answer = yield* call({ kind: 'txn', compares: [], success, failure: [] });
-    // Retries while etcd is unavailable, as without a leader. After any other error, the batch is skipped.
-    if (answer.kind === 'error' && answer.code === 'Unavailable') yield* sleep(simulator, RETRY_US);
-    else written += success.length;
-  }
+  return { prefix, count: space.keys, keyAt: (number) => keys.at(number), valueSizeBytes: space.valueSizeBytes };
 }

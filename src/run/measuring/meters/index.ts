@@ -4,6 +4,7 @@ import { breakdown } from './breakdown.js';
 import { cpuUse } from './cpu-use.js';
 import { crossZoneTraffic } from './cross-zone-traffic.js';
 import { databases } from './databases.js';
+import { emptyReads } from './empty-reads.js';
 import { fsyncs } from './fsyncs.js';
 import { hedges } from './hedges.js';
 import { leaderChanges } from './leader-changes.js';
@@ -39,5 +40,6 @@ export const meters: readonly ((run: MeasuredRun) => Meter)[] = [
   hedges,
   requestRates,
   slowWatchers,
+  emptyReads,
   projections,
 ];

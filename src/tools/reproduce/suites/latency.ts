@@ -2,7 +2,7 @@ import { mean } from '../../../run/sweep/statistics.js';
 import { measurements } from '../measurements.js';
 import { lineAndMarkers } from '../plots.js';
 import { average } from '../results.js';
-import { BALANCER, type Cell, DELAY, OPERATIONS, type Runs, TO_FOLLOWER, TO_LEADER } from '../runs.js';
+import { BALANCER, type Cell, DELAY, EMPTY_STORE, OPERATIONS, type Runs, TO_FOLLOWER, TO_LEADER } from '../runs.js';
 import type { Measurement, Suite } from '../suite.js';
 
 const DELAYS_MS = [0, 15, 45];
@@ -25,11 +25,12 @@ const COMMON = { scenario: 'latency-sequential', replications: 4 };
 /** `lget` is a linearizable get, and `sget` a serializable one. */
 const THREE_MEMBERS: Runs = {
   ...COMMON,
+  set: EMPTY_STORE,
   axes: { [OPERATIONS]: ['put', 'txn', 'lget', 'sget'], ...balancers, ...delays },
 };
 const FIVE_MEMBERS: Runs = {
   ...COMMON,
-  set: { 'cluster.members': '5' },
+  set: { ...EMPTY_STORE, 'cluster.members': '5' },
   axes: { [OPERATIONS]: ['put', 'lget', 'sget'], ...balancers, ...delays },
 };
 const WATCHING: Runs = {
@@ -46,6 +47,7 @@ const toMember = (member: string) => (member === 'rr' ? 'round-robin' : `{name: 
 const UNEQUAL: Runs = {
   ...COMMON,
   set: {
+    ...EMPTY_STORE,
     'network.hosts.m1.egress.delay': '5ms',
     'network.hosts.m2.egress.delay': '20ms',
     'network.hosts.m3.egress.delay': '50ms',

@@ -85,7 +85,7 @@ function distantTwin(folder: string, kind: DistantKind): Pick<Suite, 'runs' | 'f
     'stop.after': '20s',
   };
   const runsOf = (operation: string): Runs => {
-    const workload = { kind: 'closed-loop', operations: operation, clients: 1 };
+    const workload = { kind: 'closed-loop', operations: operation, clients: 1, 'existing-keys': false };
     return { scenario: SCENARIO, set: { ...set, workload: JSON.stringify(workload) }, replications: 1 };
   };
   const cell = { cluster: kind === 'tls' ? 'distant members, TLS' : 'distant members' };

@@ -1,0 +1,35 @@
+import { describe, expect, it } from 'vitest';
+import { runScenario } from '../../../src/run/index.js';
+import { OPTIONS, resolved } from '../../run/scenarios.js';
+
+const READS = 40;
+
+/** How many values of 10 kB the members sent per read, and the share of reads that is reported as empty. */
+function reading(workload: object) {
+  const all = { count: READS, 'value-size': '10kB', 'key-space': 50, operations: 'lget', ...workload };
+  const { members, metrics } = runScenario(resolved(JSON.stringify({ name: 'reads', workload: all })), OPTIONS).result;
+  const sentBytes = members.reduce((sum, { clientSentBytes }) => sum + clientSentBytes, 0);
+  return { values: Math.round(sentBytes / READS / 10_000), empty: metrics['reads_without_key']?.value };
+}
+
+describe.each([{ kind: 'sequential' }, { kind: 'open-loop', rate: '100/s' }, { kind: 'closed-loop', clients: 2 }])(
+  '$kind',
+  (kind) => {
+    it('finds values of the given size if it only reads', () => {
+      expect(reading(kind)).toEqual({ values: 1, empty: undefined });
+      expect(reading({ ...kind, operations: 'sget', 'key-size': '1B' })).toEqual({ values: 1, empty: undefined });
+    });
+
+    it('reports reads that find nothing', () => {
+      expect(reading({ ...kind, 'existing-keys': false })).toEqual({ values: 0, empty: 1 });
+      expect(reading({ ...kind, 'key-space': 1e9 }).empty).toBe(1);
+      const seldomWriting = { ...kind, operations: { lget: 100, put: 1 } };
+      expect(reading(seldomWriting).empty).toBeGreaterThan(0.9);
+      expect(reading({ ...seldomWriting, 'existing-keys': true })).toEqual({ values: 1, empty: undefined });
+    });
+  },
+);
+
+it('values that etcd refuses are reported as missing', () => {
+  expect(reading({ kind: 'sequential', 'value-size': '2MB', 'key-space': 3 }).empty).toBe(1);
+});
