@@ -67,7 +67,6 @@ export class Health {
     const isHealthy = (yield* this.parts.send(client, READ, TIMEOUT_US)).kind !== 'error';
     if (isHealthy) this.failing.delete(client);
     else this.failing.add(client);
-    if (tally && !isHealthy) tally.errors++;
     return isHealthy;
   }
 

@@ -22,6 +22,9 @@ export interface Leader {
   readonly lost: Signal;
 }
 
+/** A start has no metrics of API calls. The API server counts the requests to etcd that they cause. */
+const NO_RECORD: CallObserver = { sent: () => 0, ended() {} };
+
 interface ComponentParts {
   readonly env: WorkloadEnv;
   readonly name: ComponentName;
@@ -42,7 +45,6 @@ export class StartingComponent {
   readonly reached = { lease: new Signal(), controllers: new Signal(), caches: new Signal() };
   private readonly parts: ComponentParts;
   private readonly steps: ProgramSteps;
-  private readonly record: CallObserver;
   /** The present process. */
   private machine: ProcessCpu;
   private leader: Leader | undefined;
@@ -50,16 +52,10 @@ export class StartingComponent {
   private isHandedOver = false;
 
   constructor(parts: ComponentParts) {
-    const { release, tally } = parts.apiserver;
+    const { release } = parts.apiserver;
     this.parts = parts;
     this.steps = release.recording.programs[parts.name];
     this.machine = this.newProcess();
-    this.record = {
-      sent: () => 0,
-      ended: (_, { answer }) => {
-        if (answer.kind === 'failed') tally.errors++;
-      },
-    };
   }
 
   /** Lets the present process begin. */
@@ -141,7 +137,7 @@ export class StartingComponent {
       machine,
       apiserver: () => apiserver,
       election: this.parts.election,
-      record: this.record,
+      record: NO_RECORD,
       releases,
     });
   }

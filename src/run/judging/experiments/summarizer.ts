@@ -90,7 +90,7 @@ export class Summarizer {
   }
 
   /** A request of the workload has ended. */
-  readonly ended = ({ counter }: RequestKind, sinceUs: number, hasSucceeded: boolean): void => {
+  readonly requestEnded = ({ counter }: RequestKind, sinceUs: number, hasSucceeded: boolean): void => {
     const { nowUs } = this.run.cluster.simulator;
     if (counter === undefined || nowUs < this.startUs) return;
     this.slices[counter].add(sinceUs - this.startUs, nowUs - sinceUs, hasSucceeded ? 'succeeded' : 'failed');

@@ -2,6 +2,7 @@ import type { Operation } from '../../../model/client/index.js';
 import type { RoleEvent } from '../../../model/etcd/index.js';
 import type { Stopwatch } from '../../../model/workload/stopwatch.js';
 import { Quorum } from '../availability.js';
+import type { EndListener } from '../unanswered.js';
 import type { MeasuredRun, Meter, MeterResult } from './meter.js';
 
 interface Injected {
@@ -66,14 +67,16 @@ class Aftermath implements Meter {
   }
 
   private onOperationEnded({ invokedUs, outcome }: Operation): void {
-    if (this.injection === undefined || invokedUs < this.injection.timeUs) return;
-    if (outcome.kind === 'error') {
-      this.operations.failed++;
-      return;
-    }
-    this.operations.succeeded++;
-    this.times.success.stop();
+    const isAfterFault = this.injection !== undefined && invokedUs >= this.injection.timeUs;
+    if (isAfterFault && outcome.kind !== 'error') this.times.success.stop();
   }
+
+  /** Counts the same requests as the workload's `operations` and `errors`, of which these counts are a part. */
+  readonly requestEnded: EndListener = ({ counter }, sinceUs, hasSucceeded) => {
+    if (this.injection === undefined || sinceUs < this.injection.timeUs || counter !== 'unanswered') return;
+    if (hasSucceeded) this.operations.succeeded++;
+    else this.operations.failed++;
+  };
 
   /** Reports nothing if no fault was injected, and leaves out an election that is not needed. */
   report({ record, unanswered, inFlight }: MeterResult): void {

@@ -66,3 +66,17 @@ describe('what follows a fault', () => {
     expect(metrics['after_fault_step_downs']).toBe(1);
   });
 });
+
+it.for([
+  ['{ kind: kube-apiserver-init, version: "1.20" }', '{ name: pick-leader, literal: true }'],
+  ['{ kind: kube-apiserver-init, version: "1.38" }', 'round-robin'],
+  ['{ kind: open-loop, operations: put, rate: 20/s, timeout: 1s, compaction-interval: 200ms }', 'pick-leader-forecast'],
+])('the counts after a fault are a part of the whole counts: %s', { tags: 'long' }, ([workload, balancer]) => {
+  const text = `{ name: parts, cluster: { leader: m1 }, workload: ${workload}, client: { balancer: ${balancer} },
+    network: { members: { egress: { delay: 5ms } } }, faults: [{ at: 0s, action: pause, target: m1 }], stop: { after: 60s } }`;
+  const { metrics } = runScenario(resolved(text), OPTIONS).result;
+  expect(metrics['after_fault_errors']!.value).toBeLessThanOrEqual(metrics['errors']!.value);
+  expect(metrics['after_fault_successes']!.value).toBeLessThanOrEqual(
+    metrics['operations']?.value ?? Number.POSITIVE_INFINITY,
+  );
+});
