@@ -1,4 +1,5 @@
 import { groupBy } from '../../engine/index.js';
+import { meanLatencyMs, type RequestGroup } from '../judging/lasting-change.js';
 import { Sample } from '../measuring/sample.js';
 import { LatencySampler, type UsualLatency } from '../measuring/usual-latency.js';
 import type { RunResult } from '../result.js';
@@ -11,6 +12,8 @@ export const QUIET_RUN_US = 20_000_000;
 export interface DrillBaseline {
   /** Undefined if there were no requests. */
   readonly waiting: Waiting | undefined;
+  /** The mean latency; undefined if there were too few requests. */
+  readonly meanMs?: number | undefined;
   /** By kind of request: the latency above which it counts as slow, µs. */
   readonly limitsUs: Readonly<Record<string, number>>;
   /** The normal latencies, by which an outage is told from a slow cluster. */
@@ -47,9 +50,14 @@ export function baselineOf(requests: readonly SeenRequest[]): DrillBaseline {
   return {
     usual: sampler.usual(),
     waiting: waitingOf(requests),
+    meanMs: meanLatencyMs(requests.map(asGroup)),
     limitsUs: Object.fromEntries(limits),
     failedRatio: requests.length === 0 ? 0 : failed / requests.length,
   };
+}
+
+export function asGroup({ sentUs, endedUs, outcome }: SeenRequest): RequestGroup {
+  return { sentUs, count: 1, waitUs: endedUs - sentUs, hasFailure: outcome !== 'succeeded' };
 }
 
 /** 1.5 times p99, plus 1 ms. */

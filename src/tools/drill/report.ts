@@ -1,10 +1,11 @@
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
 import type { ReportSection, SectionTable } from '../../explain/report/section.js';
+import { levelsText } from '../../explain/verdict/lasting-change-text.js';
 import { placementText } from '../../explain/words/placement.js';
 import { stuckText } from '../../explain/words/stuck-words.js';
 import type { DrillOutput } from '../../run/study/study.js';
-import { sentences } from '../../words/list.js';
+import { capital, sentences } from '../../words/list.js';
 import { roughSize } from '../../words/number.js';
 import { drillFigure } from './figures.js';
 import {
@@ -55,9 +56,14 @@ export function drillReport(text: string, output: DrillOutput): ReportOfCommand 
     ...drillVerdict(rows, output.baseline[0]?.databaseBytes),
     figure: rows.length === 0 ? undefined : drillFigure(output),
     table,
-    notes: notesOf(rows, output),
+    notes: [...rows.flatMap(lastingChangeNote), ...notesOf(rows, output)],
   };
   return { title: `${name}: ${section.answer}`, sections: [section, ...stuckClientsSection(rows)], content };
+}
+
+function lastingChangeNote({ title, lastingChange }: DrillSummary): readonly string[] {
+  if (lastingChange === undefined) return [];
+  return [`${capital(title)}: mean latency changes permanently, ${levelsText(lastingChange)}.`];
 }
 
 /** The failures after which clients waited for much longer than the cluster was out. */

@@ -1,5 +1,6 @@
 import { csvOf } from '../../report/csv.js';
 import type { DrillImpact, DrillResult } from '../../run/drills/index.js';
+import { isNoticeablyHigher, type LastingChange } from '../../run/judging/lasting-change.js';
 import type { StuckClient } from '../../run/measuring/availability.js';
 import type { Estimate } from '../../run/measuring/bounds.js';
 import type { DrillRow } from '../../run/study/study.js';
@@ -36,6 +37,9 @@ export interface DrillSummary {
   readonly p99BeforeMs: MetricSummary | undefined;
   readonly p99DuringMs: MetricSummary | undefined;
   readonly leaderChanges: MetricSummary | undefined;
+  /** The mean latencies of the runs in which the latency has settled at a new level. */
+  readonly latencyBeforeMs: MetricSummary | undefined;
+  readonly latencyAfterMs: MetricSummary | undefined;
   /** Only for Kubernetes workloads. */
   readonly withoutControllersSec: MetricSummary | undefined;
   /** Whether a machine of the control plane is gone too. */
@@ -52,6 +56,8 @@ export interface DrillSummary {
   readonly replications: number;
   /** Whether the change is permanent, so that no recovery is expected. */
   readonly stays: boolean;
+  /** The medians of the levels before and after, if the latency has settled at a new level in most runs. */
+  readonly lastingChange: LastingChange | undefined;
   /** How long the runs went on after the failure: the shortest of those that did not recover, or else the longest. */
   readonly watchedSec: number;
 }
@@ -91,6 +97,8 @@ export function summaryOf({ plan, seen }: DrillRow): DrillSummary {
     lateEvents: metric(({ streams }) => streams?.late_events),
     p99BeforeMs: metric(({ before }) => before?.p99Ms),
     p99DuringMs: metric(({ during }) => during?.p99Ms),
+    latencyBeforeMs: metric(({ lastingChange }) => lastingChange?.beforeMs),
+    latencyAfterMs: metric(({ lastingChange }) => lastingChange?.afterMs),
     leaderChanges: metric(({ leaderChanges }) => leaderChanges),
     withoutControllersSec: metric(
       ({ withoutControllersSec }) => withoutControllersSec,
@@ -107,8 +115,23 @@ export function summaryOf({ plan, seen }: DrillRow): DrillSummary {
     recovered,
     replications: seen.length,
     stays: plan.stays,
+    lastingChange: usualLastingChange(seen),
     watchedSec: unrecovered.length > 0 ? Math.min(...watched(unrecovered)) : Math.max(0, ...watched(seen)),
   };
+}
+
+function usualLastingChange(seen: readonly DrillResult[]): LastingChange | undefined {
+  const changes = seen.flatMap(({ impact }) => impact.lastingChange ?? []);
+  if (2 * changes.length <= seen.length) return undefined;
+  return {
+    beforeMs: median(changes.map(({ beforeMs }) => beforeMs)),
+    afterMs: median(changes.map(({ afterMs }) => afterMs)),
+  };
+}
+
+/** Whether the cluster works again, but stays slower for good. */
+export function isPermanentlySlower({ lastingChange, isStillAbsent }: DrillSummary): boolean {
+  return lastingChange !== undefined && lastingChange.afterMs > lastingChange.beforeMs && !isStillAbsent;
 }
 
 /** @param isCensored whether a run's value is only a lower bound */
@@ -180,19 +203,17 @@ export function absenceText({ withoutControllersSec: metric, isStillAbsent }: Dr
 
 export function recoveryText(row: DrillSummary): string {
   const { recoverySec, usualRecoverySec, recovered, replications, stays, watchedSec } = row;
+  if (isPermanentlySlower(row)) return 'permanent';
   if (stays && (usualRecoverySec === undefined || isSlower(row))) return 'permanent';
   if (usualRecoverySec === undefined) return `over ${watchedSec.toFixed(0)} s`;
   if (recovered < replications) return `${secondsDigits(usualRecoverySec)} s (>${watchedSec.toFixed(0)})`;
   return recoverySec!.most < 0.05 ? '0 s' : secondsText(recoverySec);
 }
 
-/** A p99 that grows by less than this share, or by less than this many ms, counts as unchanged. */
-const NOTICEABLE = { share: 0.25, ms: 2 } as const;
-
 /** Whether requests take noticeably longer in most runs. */
 export function isSlower({ p99BeforeMs, p99DuringMs }: DrillSummary): boolean {
   if (p99BeforeMs === undefined || p99DuringMs === undefined) return false;
-  return p99DuringMs.median - p99BeforeMs.median > Math.max(NOTICEABLE.ms, NOTICEABLE.share * p99BeforeMs.median);
+  return isNoticeablyHigher(p99DuringMs.median, p99BeforeMs.median);
 }
 
 function withWorst(metric: MetricSummary | undefined, text: (value: number) => string, unit: string): string {
@@ -214,6 +235,8 @@ export function drillCsv(rows: readonly DrillSummary[]): string {
     ['lost_leases', 'count', 'lostLeases'],
     ['overdue_leases', 'count', 'overdueLeases'],
     ['late_events', 'count', 'lateEvents'],
+    ['latency_before', 'ms', 'latencyBeforeMs'],
+    ['latency_after', 'ms', 'latencyAfterMs'],
   ] as const;
   const all = rows.flatMap((row) =>
     metrics.flatMap(([metric, unit, key]) => {

@@ -1,0 +1,70 @@
+/*
+ * Decides whether latency has settled at a new level after a fault. Drills (drills/impact.ts) and the verdict of a run
+ * (explain/verdict/) call it, so that both mean the same by "permanent".
+ *
+ * Example: a cluster in three sites loses one of its two near members. Every commit now needs the far member, and the mean latency
+ * goes from 18 ms to 172 ms for good. That is no slow recovery: nothing will change until somebody replaces the member.
+ */
+
+import { sum } from 'd3-array';
+
+/** Mean latencies. */
+export interface LastingChange {
+  readonly beforeMs: number;
+  readonly afterMs: number;
+}
+
+/** Requests that were sent at about the same time. */
+export interface RequestGroup {
+  readonly sentUs: number;
+  readonly count: number;
+  /** The sum of their latencies. */
+  readonly waitUs: number;
+  /** Whether any of them failed or is unanswered. */
+  readonly hasFailure: boolean;
+}
+
+/** The new level is read from this last part of a run at most, and at least from this. */
+const WINDOW_US = { most: 30_000_000, least: 4_000_000 } as const;
+/** Each half of that window needs this many requests. */
+const MIN_REQUESTS = 10;
+/** The means of the two halves may differ by this share. Otherwise the latency is still changing. */
+const STEADY_SHARE = 0.1;
+/** A level is new if the higher one exceeds the lower one by this share, and by this many ms. */
+const NOTICEABLE = { share: 0.25, ms: 2 } as const;
+
+export function meanLatencyMs(groups: readonly RequestGroup[]): number | undefined {
+  const count = sum(groups, (group) => group.count);
+  return count < MIN_REQUESTS ? undefined : sum(groups, ({ waitUs }) => waitUs) / count / 1000;
+}
+
+export function isNoticeablyHigher(ms: number, otherMs: number): boolean {
+  return ms - otherMs > Math.max(NOTICEABLE.ms, NOTICEABLE.share * otherMs);
+}
+
+/**
+ * Looks at the second half of the time since the last fault. There is a lasting change if no request fails there, if the mean
+ * latency is steady, and if it differs noticeably from `beforeMs`.
+ *
+ * @param calm from the last time at which a fault began or ended, until the end of the run
+ */
+export function lastingChangeOf(
+  beforeMs: number | undefined,
+  groups: readonly RequestGroup[],
+  calm: { readonly fromUs: number; readonly endUs: number },
+): LastingChange | undefined {
+  const windowUs = Math.min(WINDOW_US.most, (calm.endUs - calm.fromUs) / 2);
+  if (beforeMs === undefined || windowUs < WINDOW_US.least) return undefined;
+  const recent = groups.filter(({ sentUs }) => sentUs >= calm.endUs - windowUs);
+  if (recent.some(({ hasFailure }) => hasFailure)) return undefined;
+
+  const middleUs = calm.endUs - windowUs / 2;
+  const earlierMs = meanLatencyMs(recent.filter(({ sentUs }) => sentUs < middleUs));
+  const laterMs = meanLatencyMs(recent.filter(({ sentUs }) => sentUs >= middleUs));
+  if (earlierMs === undefined || laterMs === undefined) return undefined;
+  if (Math.abs(laterMs / earlierMs - 1) > STEADY_SHARE) return undefined;
+
+  const isHigher = isNoticeablyHigher(Math.min(earlierMs, laterMs), beforeMs);
+  const isLower = isNoticeablyHigher(beforeMs, Math.max(earlierMs, laterMs));
+  return isHigher || isLower ? { beforeMs, afterMs: meanLatencyMs(recent)! } : undefined;
+}

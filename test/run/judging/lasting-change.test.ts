@@ -1,0 +1,59 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { explainRun, parseScenario } from '../../../src/index.js';
+import { lastingChangeOf } from '../../../src/run/judging/lasting-change.js';
+import { emptyFolder, invoke } from '../../cli/invoke.js';
+
+describe('a lasting change from 10 ms', () => {
+  /** Ten requests per second for 20 s after the fault. */
+  const changeWith = (latencyMs: (sec: number) => number, failsAtSec?: number) => {
+    const groups = Array.from({ length: 20 }, (_, sec) => ({
+      sentUs: sec * 1e6,
+      count: 10,
+      waitUs: 10 * 1000 * latencyMs(sec),
+      hasFailure: sec === failsAtSec,
+    }));
+    return lastingChangeOf(10, groups, { fromUs: 0, endUs: 20e6 });
+  };
+
+  it('is a new level that holds, higher or lower', () => {
+    expect(changeWith((sec) => (sec < 3 ? 900 : 50), 1)).toEqual({ beforeMs: 10, afterMs: 50 });
+    expect(changeWith(() => 4)).toEqual({ beforeMs: 10, afterMs: 4 });
+  });
+
+  it('is not a recovery, a backlog that grows or drains, a small shift, or a level with errors', () => {
+    expect(changeWith((sec) => (sec < 8 ? 50 : 10))).toBeUndefined();
+    expect(changeWith((sec) => 10 + 10 * sec)).toBeUndefined();
+    expect(changeWith((sec) => 220 - 10 * sec)).toBeUndefined();
+    expect(changeWith(() => 12)).toBeUndefined();
+    expect(changeWith(() => 50, 18)).toBeUndefined();
+  });
+});
+
+describe('without its near partner, a member commits over 85 ms RTT', { tags: 'long' }, () => {
+  const STRETCHED = `name: stretched
+cluster: { members: [{ name: m1, zone: a }, { name: m2, zone: b }, { name: m3, zone: c }], leader: m1 }
+network: { zones: { rtt: { a: { b: 8ms, c: 92ms }, b: { c: 85ms } }, of: { client1: b } } }
+client: { endpoints: [m1, m2] }
+workload: { kind: open-loop, operations: put, rate: 20/s }
+stop: { after: 25s }
+`;
+  // One RTT of 85 ms if m2 leads, and two if m3 does.
+  const PERMANENT = /permanent: mean latency rises from 18 ms to (8\d|17\d) ms/;
+  const textAfter = async (fault: string) =>
+    JSON.stringify(await explainRun(parseScenario(`${STRETCHED}faults: [{ at: 5s, target: m1, ${fault} }]`)));
+
+  it('run says so, unless the member is to come back', async () => {
+    expect(await textAfter('action: crash')).toMatch(PERMANENT);
+    expect(await textAfter('action: crash, for: 60s')).not.toContain('permanent');
+  });
+
+  it('drill says so, and promises no recovery', async () => {
+    const file = join(emptyFolder(), 'stretched.yaml');
+    writeFileSync(file, STRETCHED);
+    const { stdout } = await invoke('drill', file, '--failures', 'leader-dies', '--replications', '1', '--jobs', '1');
+    expect(stdout.replace(/\s+/g, ' ')).toMatch(PERMANENT);
+    expect(stdout).not.toContain('Full recovery takes');
+  });
+});
