@@ -59,10 +59,10 @@ function netemConfig(file: OptionValues<typeof NETEM>, complain: Complain): Nete
     const hint = 'write loss: 5%, loss-correlation: 25%';
     complain(['loss-correlation'], 'an independent loss ratio as well', hint);
   }
-  // tc refuses it too: "reordering not possible without specifying some delay".
-  if (reorder > 0 && !delayUs)
-    complain(['reorder'], 'a delay as well', 'reordered packets are those that skip the delay');
   const base: NetemConfig = { ...NETEM_OFF, ...(profile === undefined ? {} : LINK_PROFILES[profile]) };
+  // tc refuses it too: "reordering not possible without specifying some delay".
+  if (reorder > 0 && !(delayUs ?? base.delayUs))
+    complain(['reorder'], 'a delay as well', 'reordered packets are those that skip the delay');
   return {
     ...base,
     delayUs: delayUs ?? base.delayUs,
