@@ -5,12 +5,28 @@ import type { ReportSection, SectionCell, SectionTable } from './section.js';
 
 /** Sections for a terminal, without their figures. The first one has the conclusion, so it comes last, and ends with its answer. */
 export function sectionsText([first, ...others]: readonly ReportSection[], color: Colors): string {
-  const answerOf = ({ answer, reason, cause }: ReportSection): string =>
-    answer === '' ? '' : answerLines({ answer, reason: sentences(reason, cause) }, color);
   const parts = [
-    ...others.flatMap((section) => [answerOf(section), ...detailsOf(section, color)]),
-    ...(first === undefined ? [] : [...detailsOf(first, color), answerOf(first)]),
+    ...others.flatMap((section) => [answerOf(section, color), ...detailsOf(section, color)]),
+    ...(first === undefined ? [] : [...detailsOf(first, color), answerOf(first, color)]),
   ];
+  return paragraphs(parts);
+}
+
+/**
+ * The same in their order, for output of several screens that is read from the top. If other sections follow the first, the last line
+ * repeats its answer, since that is what a terminal shows when the command ends.
+ */
+export function sectionsInOrderText(sections: readonly ReportSection[], color: Colors): string {
+  const parts = sections.flatMap((section) => [answerOf(section, color), ...detailsOf(section, color)]);
+  if (sections.length > 1) parts.push(answerLines({ answer: `In short: ${sections[0]!.answer}`, reason: '' }, color));
+  return paragraphs(parts);
+}
+
+function answerOf({ answer, reason, cause }: ReportSection, color: Colors): string {
+  return answer === '' ? '' : answerLines({ answer, reason: sentences(reason, cause) }, color);
+}
+
+function paragraphs(parts: readonly string[]): string {
   return `${parts.filter((part) => part !== '').join('\n\n')}\n`;
 }
 

@@ -11,7 +11,7 @@ import { Destination } from '../../cli/results.js';
 import { loadScenario, readScenario } from '../../cli/scenario-file.js';
 import { interruption, type Session } from '../../cli/session.js';
 import { withStudy } from '../../cli/study.js';
-import { sectionsText } from '../../explain/report/section-text.js';
+import { sectionsInOrderText } from '../../explain/report/section-text.js';
 import { toJson } from '../../report/json.js';
 import { colors } from '../../report/table.js';
 import type { Document } from '../../scenario/change.js';
@@ -44,13 +44,13 @@ export default async function giveAdvice(
   const report = adviceReport(advice, { document, scenario });
   await destination.deliver({
     files: () => ({
-      'advice.txt': sectionsText(report.sections, colors(false)),
+      'advice.txt': sectionsInOrderText(report.sections, colors(false)),
       'advice.json': toJson(advice),
       'advised.yaml': stringify(advisedDocument(fixedDocument(document, advice.health), advice.changes)),
       'manifest.json': manifestJson('advice', { version: version(), seed: scenario.seed, goal, scenario: document }),
     }),
     report: async () => ({ ...report, ...(await filesFor(source, valid)) }),
     data: advice,
-    text: (color) => sectionsText(report.sections, color),
+    text: (color) => sectionsInOrderText(report.sections, color),
   });
 }

@@ -68,6 +68,7 @@ export interface TimeoutsRow extends Timeouts {
 export interface Advice {
   readonly scenario: string;
   readonly goal: Goal;
+  /** The number of voters. */
   readonly members: number;
   readonly situation: Situation;
   /** How the cluster does without any fault. If a fix was found, everything below is about the fixed cluster. */
@@ -85,6 +86,8 @@ export interface Advice {
   /** Set if the goal includes latency, and the workload sends too few requests to measure it. */
   readonly hasTooFewRequests?: true;
   readonly slowLeaders: readonly SlowLeader[];
+  /** Set if the scenario leaves the leader to an election, which may choose a slow one. Latencies "before" are then with this member. */
+  readonly assumedLeader?: string;
   readonly timeouts: readonly TimeoutsRow[];
   /** The number of measured fsyncs, at the voter that has the fewest. */
   readonly measuredFsyncs: number;

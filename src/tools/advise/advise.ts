@@ -2,7 +2,8 @@ import { confidenceInterval, mean } from '../../run/index.js';
 import { limitWarnings } from '../../run/release-limits.js';
 import { timeoutsChange } from '../../run/resources.js';
 import { changed, type Document, placesOf } from '../../scenario/change.js';
-import { type Choices, parseScenario } from '../../scenario/index.js';
+import { type Choices, parseScenario, type ResolvedScenario } from '../../scenario/index.js';
+import { differingTimeoutsText, votersOf } from '../../scenario/voters.js';
 import type { Advice, Change, Goal } from './advice.js';
 import { availableForm, choosePlacement } from './choose-placement.js';
 import { type ChosenTimeouts, chooseTimeouts, isShorter } from './choose-timeouts.js';
@@ -14,7 +15,7 @@ import type { Runner } from './runner.js';
 import { type Situation, situationOf } from './situation.js';
 import { measureStability } from './stability.js';
 import { hasEvidence, measureStalls, type Tails, tailsOf } from './stalls.js';
-import { type Checked, calmDocument, type Timeouts, votersOf, withRunTime } from './variant.js';
+import { type Checked, calmDocument, type Timeouts, withRunTime } from './variant.js';
 
 interface AdviceOptions {
   readonly runner: Runner;
@@ -72,11 +73,11 @@ export async function advise({ runner, document, choices, goal, observer }: Advi
       : await choosePlacement({ runner, today: fixed, situation: situationOf(fixed.scenario), check });
   for (const { change } of placement?.tried ?? []) observer?.tried(change);
 
-  const verdicts: Record<Verdict, Change[]> = { advised: [], 'trade-off': [], rejected: [] };
+  const byRating: Record<Rating, Change[]> = { advised: [], 'trade-off': [], rejected: [] };
   const candidates = [...(timeouts?.change ? [timeouts.change] : []), ...(placement?.tried ?? [])];
   for (const { change, isWorthIt } of candidates) {
     const assessed = isWorthIt ? await withRisks(change, { runner, fixed, situation, tails }) : change;
-    verdicts[isWorthIt ? verdictOn(assessed, situation, tails) : 'rejected'].push(assessed);
+    byRating[isWorthIt ? ratingOf(assessed, situation, tails) : 'rejected'].push(assessed);
   }
   /** Changes that need no patched client come first, then the larger gains. */
   const ranked = (changes: readonly Change[]): readonly Change[] =>
@@ -88,36 +89,42 @@ export async function advise({ runner, document, choices, goal, observer }: Advi
   return {
     scenario: scenario.name,
     goal,
-    members: scenario.cluster.members.length,
+    members: votersOf(scenario).length,
     situation,
     health: finalDiagnosis,
     fixRollout,
-    changes: [...timeoutsOfFix(finalDiagnosis, fixRollout), ...ranked(verdicts.advised)],
-    tradeOffs: verdicts['trade-off'],
-    rejected: ranked(verdicts.rejected),
+    changes: [...timeoutsOfFix(finalDiagnosis, fixRollout), ...ranked(byRating.advised)],
+    tradeOffs: byRating['trade-off'],
+    rejected: ranked(byRating.rejected),
     size: placement?.size,
     ...(isAboutLatency &&
       !isUnfixable &&
       (placement === undefined || finalDiagnosis.before.requests < MIN_REQUESTS) && { hasTooFewRequests: true }),
     slowLeaders: placement?.slowLeaders ?? [],
+    ...(placement?.assumedLeader !== undefined && { assumedLeader: placement.assumedLeader }),
     timeouts: timeouts?.rows ?? [],
     measuredFsyncs: tails.fsyncs,
-    warnings: [...outlook, ...limitWarnings(scenario, errors), ...defaultsWarning(cluster.today)],
+    warnings: [
+      ...outlook,
+      ...limitWarnings(scenario, errors),
+      ...defaultsWarning(cluster.today),
+      ...timeoutsWarning(scenario),
+    ],
     runs: runner.runs,
   };
 }
 
-type Verdict = 'advised' | 'trade-off' | 'rejected';
+type Rating = 'advised' | 'trade-off' | 'rejected';
 
 /**
  * Judges a worthwhile change by its risks. Shorter timeouts need evidence that the cluster's stalls (`tails`) are
  * shorter still.
  */
-function verdictOn(
+function ratingOf(
   { timeouts, stalls = [], rollout }: Change,
   { today: currentTimeouts }: Situation,
   tails: Tails,
-): Verdict {
+): Rating {
   if (rollout?.isSafe === false) return 'rejected';
   return timeouts && isShorter(timeouts, currentTimeouts) && !hasEvidence(tails, stalls) ? 'trade-off' : 'advised';
 }
@@ -159,6 +166,14 @@ function defaultsWarning({ document, scenario }: Checked): readonly string[] {
   if ((distribution !== 'k3s' && distribution !== 'rke2') || placesOf(document, 'election-timeout').length > 0)
     return [];
   return ["The scenario has etcd's default timeouts, while K3s and RKE2 use 500 / 5000 ms. Set them in cluster.raft."];
+}
+
+function timeoutsWarning(scenario: ResolvedScenario): readonly string[] {
+  const differing = differingTimeoutsText(scenario);
+  if (differing === undefined) return [];
+  return [
+    `The members have different timeouts: ${differing}. The shortest count as today's, since those members start an election first. Give all members the same.`,
+  ];
 }
 
 function isMild(health: Health): boolean {

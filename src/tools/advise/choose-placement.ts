@@ -1,10 +1,11 @@
 import { mean } from '../../run/index.js';
 import { selectLowest } from '../../run/sweep/selection.js';
 import { changed, type Document } from '../../scenario/change.js';
+import { votersOf } from '../../scenario/voters.js';
 import type { Change, SlowLeader } from './advice.js';
 import { endpointChoices } from './endpoints.js';
-import { measureLatencies } from './latency.js';
-import { afterElection } from './next-election.js';
+import { FRESH_REPLICATIONS, measureLatencies } from './latency.js';
+import { afterElection, slowestPossibleLeader } from './next-election.js';
 import { paired, type ReplicationValues } from './paired.js';
 import type { Runner } from './runner.js';
 import type { Situation } from './situation.js';
@@ -25,8 +26,6 @@ export function availableForm(name: string): unknown {
 const INDIFFERENCE = { ratio: 0.1, leastMs: 0.5 };
 
 const MAX_REPLICATIONS = 20;
-/** Replications for the metrics that are shown. They use fresh seeds, to avoid selection bias. */
-const FRESH = { from: 1000, count: 8 };
 
 interface PlacementOptions {
   readonly runner: Runner;
@@ -47,27 +46,43 @@ interface Placement {
   readonly tried: readonly Tried[];
   readonly size: Change | undefined;
   readonly slowLeaders: readonly SlowLeader[];
+  /** See `Advice`. */
+  readonly assumedLeader: string | undefined;
 }
 
 /**
  * Chooses the member that leads, then the endpoints, then the balancer. So a balancer gets credit only for what no flag can do. Measures
  * the other number of members too.
  */
-export async function choosePlacement({
+export async function choosePlacement(options: PlacementOptions): Promise<Placement | undefined> {
+  const { runner, today, check } = options;
+  const measured = (await measure(runner, today)).filter((ms) => ms !== undefined);
+  if (measured.length === 0) return undefined;
+
+  const assumedLeader = await slowestPossibleLeader({ ...options, indifference: indifferenceAt(mean(measured)) });
+  const start =
+    assumedLeader === undefined ? today : check(changed(today.document, { 'cluster.leader': assumedLeader }))!;
+  return { ...(await improve({ ...options, today: start })), assumedLeader };
+}
+
+function indifferenceAt(latencyMs: number): number {
+  return Math.max(INDIFFERENCE.leastMs, INDIFFERENCE.ratio * latencyMs);
+}
+
+async function improve({
   runner,
   today,
   situation,
   check,
-}: PlacementOptions): Promise<Placement | undefined> {
+}: PlacementOptions): Promise<Omit<Placement, 'assumedLeader'>> {
   const validCandidate = (kind: Candidate['kind'], to: string, document: Document): readonly Candidate[] => {
     const checked = check(document);
     return checked === undefined ? [] : [{ kind, to, ...checked }];
   };
   const { cluster, client } = today.scenario;
-  const before = await measure(runner, today, FRESH.count);
+  const before = await measure(runner, today);
   const measured = before.filter((ms) => ms !== undefined);
-  if (measured.length === 0) return undefined;
-  const indifference = Math.max(INDIFFERENCE.leastMs, INDIFFERENCE.ratio * mean(measured));
+  const indifference = indifferenceAt(measured.length === 0 ? 0 : mean(measured));
   /** The challenger with the lowest latency; undefined if the incumbent wins. */
   const fastestOf = async (incumbent: Checked, challengers: readonly Candidate[]): Promise<Candidate | undefined> => {
     if (challengers.length === 0) return undefined;
@@ -88,7 +103,7 @@ export async function choosePlacement({
   const compare = async (candidate: Candidate | undefined, from: ReplicationValues): Promise<Tried | undefined> => {
     if (candidate === undefined) return undefined;
     const { kind, to } = candidate;
-    const after = await measure(runner, candidate, FRESH.count);
+    const after = await measure(runner, candidate);
     const pairs = paired(from, after);
     if (pairs === undefined) return undefined;
     const { difference } = pairs;
@@ -131,7 +146,8 @@ export async function choosePlacement({
   const leaders = situation.kinds.length < 2 ? [] : situation.kinds.filter((name) => name !== cluster.leader);
   await choose('leader', 'cluster.leader', leaders);
   await choose('endpoints', 'client.endpoints', endpointChoices(today.scenario));
-  const hasChoice = (client.endpoints?.length ?? (cluster.topology === 'stacked' ? 1 : cluster.members.length)) > 1;
+  const hasChoice =
+    (client.endpoints?.length ?? (cluster.topology === 'stacked' ? 1 : votersOf(today.scenario).length)) > 1;
   await choose(
     'balancer',
     'client.balancer',
@@ -159,16 +175,17 @@ interface Tried {
   readonly isWorthIt: boolean;
 }
 
-async function measure(runner: Runner, checked: Checked, count: number): Promise<ReplicationValues> {
+function measure(runner: Runner, checked: Checked): Promise<ReplicationValues> {
   return measureLatencies(
     runner,
-    Array.from({ length: count }, (_, i) => ({ ...checked, replication: FRESH.from + i })),
+    FRESH_REPLICATIONS.map((replication) => ({ ...checked, replication })),
   );
 }
 
 /** Five members instead of three, or three instead of five. */
 export function otherSize({ document, scenario }: Checked): readonly (readonly [count: number, document: Document])[] {
-  const { members, leader } = scenario.cluster;
+  const members = votersOf(scenario);
+  const { leader } = scenario.cluster;
   if (members.length === 3) return [[5, withTwoMore(document)]];
   if (members.length !== 5) return [];
   const others = members.map(({ name }) => name).filter((name) => name !== leader);

@@ -22,6 +22,9 @@ export async function lengthOfRuns(runner: Runner, document: Document): Promise<
   return Math.min(MAX_SEC, Math.max(MIN_SEC, Math.ceil(REQUESTS / perSec)));
 }
 
+/** The replications of every latency that is shown. Their seeds played no part in choosing a change, which avoids selection bias. */
+export const FRESH_REPLICATIONS: readonly number[] = Array.from({ length: 8 }, (_, i) => 1000 + i);
+
 export interface LatencyTrial {
   readonly document: Document;
   readonly scenario: ResolvedScenario;

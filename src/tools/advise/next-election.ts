@@ -1,13 +1,14 @@
 import { mean } from '../../run/index.js';
 import { changed, type Document } from '../../scenario/change.js';
+import { votersOf } from '../../scenario/voters.js';
 import type { Change, SlowLeader } from './advice.js';
-import { measureLatencies } from './latency.js';
+import { FRESH_REPLICATIONS, measureLatencies } from './latency.js';
 import type { Runner } from './runner.js';
 import type { Situation } from './situation.js';
 import type { Checked } from './variant.js';
 
-/** The first of the seeds with which choose-placement.ts measures each change. */
-const REPLICATIONS = [1000, 1001, 1002];
+/** So many replications show what a change is worth under another leader. */
+const FEW_REPLICATIONS = FRESH_REPLICATIONS.slice(0, 3);
 /** A leader is slow if requests take this many times as long as under the best one. */
 const SLOW_FACTOR = 1.25;
 
@@ -31,20 +32,24 @@ export async function afterElection(options: NextElectionOptions): Promise<{
   // An election undoes a move of the leader, but no other change.
   const lasting = advised.filter(({ change }) => change.kind !== 'leader');
   if (lasting.length === 0 && situation.kinds.length < 2) return { changes: [], slowLeaders: [] };
-  const voters = today.scenario.cluster.members.filter(({ spare }) => !spare).map(({ name }) => name);
+  const voters = votersOf(today.scenario).map(({ name }) => name);
   const { leader: currentLeader } = (advised.at(-1)?.with ?? today).scenario.cluster;
   /** By step, then by voter, ms. */
   const latencies: (readonly number[])[] = [];
-  for (const step of [today, ...lasting.map((each) => each.with)])
-    latencies.push(await latencyByLeader(voters, step, options));
+  const steps = [today, ...lasting.map((each) => each.with)];
+  for (const step of steps)
+    latencies.push(await latencyByLeader({ voters, step, replications: FEW_REPLICATIONS }, options));
   const changes = lasting.map(({ change }, step) => ({
     ...change,
     afterElection: voters
       .map((leader, i) => ({ leader, before: latencies[step]![i]!, after: latencies[step + 1]![i]! }))
       .filter(({ leader }) => leader !== currentLeader),
   }));
-  // By voter, with all changes that need no patched client. Those come first.
-  const unpatchedMs = latencies[lasting.filter(({ change }) => !change.needsPatchedClient).length]!;
+
+  // Slow leaders are judged with all changes that need no patched client, which come first. Their latencies are printed beside those
+  // of the changes, so they come from the same replications.
+  const unpatched = steps[lasting.filter(({ change }) => !change.needsPatchedClient).length]!;
+  const unpatchedMs = await latencyByLeader({ voters, step: unpatched, replications: FRESH_REPLICATIONS }, options);
   const leastMs = Math.min(...unpatchedMs);
   const best =
     voters.find((name, i) => name === currentLeader && unpatchedMs[i]! < leastMs + indifference) ??
@@ -52,21 +57,52 @@ export async function afterElection(options: NextElectionOptions): Promise<{
   const bestMs = unpatchedMs[voters.indexOf(best)]!;
   const slowLeaders = voters
     .map((member, i) => ({ member, latencyMs: unpatchedMs[i]!, bestMs, best }))
-    .filter(({ latencyMs }) => latencyMs >= Math.max(SLOW_FACTOR * bestMs, bestMs + indifference))
+    .filter(({ latencyMs }) => isSlow(latencyMs, bestMs, indifference))
     .sort((a, b) => b.latencyMs - a.latencyMs);
   return { changes, slowLeaders };
 }
 
+function isSlow(latencyMs: number, bestMs: number, indifference: number): boolean {
+  return latencyMs >= Math.max(SLOW_FACTOR * bestMs, bestMs + indifference);
+}
+
+/**
+ * A scenario that names no leader leaves it to the election. Its mean latency then mixes good and bad elections, and describes no
+ * real cluster. If some voter is a slow leader, the advice starts from that case instead.
+ *
+ * @returns the slowest leader; undefined if the scenario names one, or if none is slow
+ */
+export async function slowestPossibleLeader(
+  options: Omit<NextElectionOptions, 'advised'>,
+): Promise<string | undefined> {
+  const { today, situation, indifference } = options;
+  if (today.scenario.cluster.leader !== undefined || situation.kinds.length < 2) return undefined;
+  const latencies = await latencyByLeader(
+    { voters: situation.kinds, step: today, replications: FRESH_REPLICATIONS },
+    options,
+  );
+  const worstMs = Math.max(...latencies);
+  return isSlow(worstMs, Math.min(...latencies), indifference)
+    ? situation.kinds[latencies.indexOf(worstMs)]
+    : undefined;
+}
+
+interface LeaderRuns {
+  readonly voters: readonly string[];
+  readonly step: Checked;
+  readonly replications: readonly number[];
+}
+
+/** The mean latency while each of the voters leads, ms. */
 async function latencyByLeader(
-  voters: readonly string[],
-  step: Checked,
-  { runner, check }: NextElectionOptions,
+  { voters, step, replications }: LeaderRuns,
+  { runner, check }: Pick<NextElectionOptions, 'runner' | 'check'>,
 ): Promise<number[]> {
   const trials = voters.flatMap((leader) => {
     const led = check(changed(step.document, { 'cluster.leader': leader })) ?? step;
-    return REPLICATIONS.map((replication) => ({ ...led, replication }));
+    return replications.map((replication) => ({ ...led, replication }));
   });
   // A run in which no request ends counts as slow.
   const all = (await measureLatencies(runner, trials)).map((ms) => ms ?? step.scenario.stop.afterUs / 1000);
-  return voters.map(() => mean(all.splice(0, REPLICATIONS.length)));
+  return voters.map(() => mean(all.splice(0, replications.length)));
 }

@@ -5,7 +5,7 @@ import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
 import type { ReportSection, SectionRow } from '../../explain/report/section.js';
 import { significant } from '../../report/numbers.js';
-import type { Document } from '../../scenario/change.js';
+import { changed, type Document } from '../../scenario/change.js';
 import { capital, eitherOf, listed, sentences } from '../../words/list.js';
 import { countText } from '../../words/number.js';
 import type { Advice, Change } from './advice.js';
@@ -25,7 +25,10 @@ export function adviceReport(advice: Advice, given: Checked): ReportOfCommand {
   const content = new RunList();
   const addRun = (document: Document): number => content.add(stringify(document), []);
   const { health, tradeOffs, rejected, size } = advice;
-  const fixed = { ...given, document: fixedDocument(given.document, health) };
+  const { assumedLeader } = advice;
+  const start =
+    assumedLeader === undefined ? given.document : changed(given.document, { 'cluster.leader': assumedLeader });
+  const fixed = { ...given, document: fixedDocument(start, health) };
   const isHealthy = health.status === 'healthy';
   const tried = [...besidesFix(advice), ...tradeOffs, ...rejected];
   const [first, ...others] = [
@@ -95,16 +98,20 @@ function changesSection(advice: Advice, fixed: Checked, addRun: (document: Docum
         : { head: ['', { text: 'metric', look: 'text' }, 'before', 'after', 'difference', 'worth it'], rows },
     notes: [
       ...changes.map((change) => caveatText(change, changes)),
+      advice.assumedLeader === undefined
+        ? ''
+        : `The scenario names no leader, and an election can choose ${advice.assumedLeader}. So "before" is with that member as the leader.`,
       size === undefined ? '' : membersText(size),
       `${situationText(advice)} This is from ${countText(runs)} runs without the scenario's faults. Differences have their 95 % intervals.`,
     ].filter((note) => note !== ''),
   };
 }
 
-function noChange({ health, tradeOffs, rejected, warnings, hasTooFewRequests }: Advice): string {
+function noChange({ health, tradeOffs, rejected, warnings, hasTooFewRequests, slowLeaders }: Advice): string {
   if (health.status !== 'healthy') return 'Nothing else is recommended.';
   if (health.before.outlook.length > 0) return 'The cluster cannot go on like this.';
   if (hasTooFewRequests) return 'Cannot tell what would lower the latency: the workload sends too few requests.';
+  if (slowLeaders.length > 0) return `Keep the leader away from ${listed(slowLeaders.map(({ member }) => member))}.`;
   return tradeOffs.length + warnings.length > 0 || rejected.some(({ rollout }) => rollout)
     ? 'No change is recommended.'
     : 'Nothing to gain: leave everything as it is.';
@@ -166,15 +173,16 @@ function caveatText(change: Change, changes: readonly Change[]): string {
   if (change.timeouts) return '';
   const earlier = triedWith(change, changes).map(shortName);
   return sentences(
-    `${capital(shortName(change))}, after the next election: ${afterElectionText(change)}.`,
+    change.kind === 'leader'
+      ? 'The next election undoes a move of the leader.'
+      : `${capital(shortName(change))}, after the next election: ${afterElectionText(change)}.`,
     change.needsPatchedClient && 'kube-apiserver has no flag for this; docs/studies/balancers.md says what it takes.',
     change.kind === 'balancer' && change.to === 'pick-leader' ? FROZEN_WATCHES : '',
     earlier.length === 0 ? '' : `It was tried on top of: ${earlier.join('; ')}.`,
   );
 }
 
-function afterElectionText({ kind, afterElection = [] }: Change): string {
-  if (kind === 'leader') return 'lost, until the leader is moved again';
+function afterElectionText({ afterElection = [] }: Change): string {
   if (afterElection.length === 0) return 'the same';
   const cases = groupBy(afterElection, ({ before, after }) => {
     // Three runs cannot resolve a smaller difference.

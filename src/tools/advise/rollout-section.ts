@@ -66,7 +66,7 @@ function sectionOf(
   snippets: readonly string[],
 ): ReportSection {
   const rows = [
-    ...steps.map((step, i) => ({ name: steps.length > 1 ? `step ${i + 1}` : 'as a whole', step })),
+    ...steps.map((step, i) => ({ name: steps.length > 1 ? `step ${i + 1}` : 'the rollout', step })),
     ...(inOneStep ? [{ name: 'in one step instead', step: inOneStep }] : []),
   ];
   const [first] = steps;

@@ -2,8 +2,9 @@ import { max } from 'd3-array';
 import { mean } from '../../run/index.js';
 import { timeoutsChange } from '../../run/resources.js';
 import { changed, type Document, forAll } from '../../scenario/change.js';
+import { votersOf } from '../../scenario/voters.js';
 import type { ProbeResult, Runner } from './runner.js';
-import { type Checked, type Timeouts, votersOf, withRunTime, withSteadyDisks } from './variant.js';
+import { type Checked, type Timeouts, withRunTime, withSteadyDisks } from './variant.js';
 
 /** The way from a running cluster to one with a change. */
 export interface Rollout {

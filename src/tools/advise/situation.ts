@@ -1,13 +1,14 @@
 import { meanUs } from '../../engine/index.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import { roundTripUs } from '../../scenario/resolve-network.js';
+import { mostImpatientVoter, votersOf } from '../../scenario/voters.js';
 import type { Timeouts } from './variant.js';
 
 /** What matters for advice about a cluster. */
 export interface Situation {
-  /** The cluster's current timeouts. */
+  /** The cluster's current timeouts. If the voters differ, these are the shortest. */
   readonly today: Timeouts;
-  /** The longest round trip between two members. */
+  /** The longest round trip between two voters. */
   readonly roundTripMs: number;
   /** One member of each kind: members with the same machine and the same distances lead equally well. */
   readonly kinds: readonly string[];
@@ -15,15 +16,16 @@ export interface Situation {
 
 export function situationOf(scenario: ResolvedScenario): Situation {
   const { cluster, network } = scenario;
-  const { heartbeatIntervalUs, electionTimeoutUs } = cluster.members[0]!.raft;
-  const names = cluster.members.map(({ name }) => name);
+  const { heartbeatIntervalUs, electionTimeoutUs } = mostImpatientVoter(scenario).raft;
+  const names = votersOf(scenario).map(({ name }) => name);
   const baseUs = 2 * meanUs(network.config.baseLatency);
   const distanceUs = (one: string, other: string): number =>
     one === other ? 0 : baseUs + roundTripUs(network, one, other);
   // The hosts of the members come first.
-  const clients = network.hosts.slice(names.length).map(({ name }) => name);
+  const clients = network.hosts.slice(cluster.members.length).map(({ name }) => name);
   const memberByKind = new Map<string, string>();
   for (const [i, { name, ...machine }] of cluster.members.entries()) {
+    if (machine.spare) continue;
     const toMembers = names.map((other) => distanceUs(name, other)).sort((a, b) => a - b);
     const toClients = clients.map((client) => distanceUs(name, client));
     const hasApiserver = cluster.topology === 'stacked' && i < cluster.apiservers;

@@ -3,6 +3,7 @@ import { exp, log, meanUs, pow } from '../../engine/index.js';
 import { mean, type ProbeSamples } from '../../run/index.js';
 import { changed, type Document } from '../../scenario/change.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
+import { votersOf } from '../../scenario/voters.js';
 import type { Runner } from './runner.js';
 import { type Timeouts, withRunTime, withSteadyDisks, withTimeouts } from './variant.js';
 
@@ -59,7 +60,11 @@ export async function measureStability(
   document: Document,
   scenario: ResolvedScenario,
 ): Promise<Stability> {
-  const { preVote, checkQuorum, electionTimeoutUs } = scenario.cluster.members[0]!.raft;
+  // One member without PreVote can depose a leader, and any member with CheckQuorum may come to lead.
+  const settings = votersOf(scenario).map(({ raft }) => raft);
+  const preVote = settings.every((raft) => raft.preVote);
+  const checkQuorum = settings.some((raft) => raft.checkQuorum);
+  const electionTimeoutUs = Math.max(...settings.map((raft) => raft.electionTimeoutUs));
   const withLongTimeouts = withTimeouts(document, {
     ...LONG_TIMEOUTS,
     electionMs: Math.max(LONG_TIMEOUTS.electionMs, electionTimeoutUs / 1000),
@@ -120,7 +125,8 @@ interface Phases {
  * storage system may, are less stable than `advise` says.
  */
 export function slowPhasesOf({ cluster }: ResolvedScenario): Phases | undefined {
-  const { members, leader } = cluster;
+  const { leader } = cluster;
+  const members = votersOf({ cluster });
   const affected = members.filter(({ disk }) => disk.slowPhases !== undefined);
   const { name, disk } = affected.find((member) => member.name === leader) ?? affected[0] ?? {};
   if (name === undefined || disk?.slowPhases === undefined) return undefined;

@@ -4,8 +4,9 @@ import { effectOf } from '../../model/faults/index.js';
 import { slowDisk } from '../../model/faults/slow-disk.js';
 import { changed, type Document } from '../../scenario/change.js';
 import { type ResolvedScenario, SHIPPED_CHOICES } from '../../scenario/index.js';
+import { votersOf } from '../../scenario/voters.js';
 import type { Runner } from './runner.js';
-import { type Timeouts, votersOf, withRunTime, withSteadyDisks, withTimeouts } from './variant.js';
+import { type Timeouts, withRunTime, withSteadyDisks, withTimeouts } from './variant.js';
 
 const KINDS = ['disk', 'process', 'network'] as const;
 type StallKind = (typeof KINDS)[number];

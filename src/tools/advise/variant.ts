@@ -86,8 +86,8 @@ export function withLeaderKills(document: Document, { times, everyMs }: { times:
 
 /** Two more members, each in the same place and on the same kind of machine as one that is there. */
 export function withTwoMore(document: Document): Document {
-  const members = membersOf(document);
-  return members.slice(-2).reduce((grown: Document, { name }) => withTwin(grown, name), document);
+  const voters = membersOf(document).filter((member) => member['spare'] !== true);
+  return voters.slice(-2).reduce((grown: Document, { name }) => withTwin(grown, name), document);
 }
 
 function withTwin(document: Document, name: string): Document {
@@ -145,9 +145,4 @@ function membersOf(document: Document): readonly MemberData[] {
 function mapAt(data: Data, key: string): Data {
   const value = data[key];
   return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Data) : {};
-}
-
-/** The members that are there from the start. */
-export function votersOf({ cluster }: ResolvedScenario): ResolvedScenario['cluster']['members'] {
-  return cluster.members.filter(({ spare }) => !spare);
 }

@@ -64,6 +64,16 @@ stop: { after: 3s }
     expect(slowLeaders[0]).toMatchObject({ member: 'far', best: 'm1' });
   });
 
+  it('starts from the worst election if the scenario names no leader, and gives each latency one value', async () => {
+    const path = file(FAR_LEADER.replace('leader: m3, ', ''));
+    const args = ['advise', path, '--goal', 'latency', '--jobs', '1'];
+    const { changes, slowLeaders, assumedLeader } = JSON.parse((await invoke(...args, '--format', 'json')).stdout);
+    expect([assumedLeader, changes[0].kind]).toEqual(['m3', 'leader']);
+    const last = changes.findLast(({ needsPatchedClient }: never) => !needsPatchedClient);
+    expect(slowLeaders[0].bestMs).toBeCloseTo(last.after, 6);
+    expect((await invoke(...args)).stdout).toMatch(/^(Let m[12] lead|Name only)/);
+  });
+
   it('says that there is nothing to gain, with the same words for any number of workers', async () => {
     const path = file(
       FAR_LEADER.replace('leader: m3', 'leader: m1').replace('network:', 'client: { balancer: pick-leader }\nnetwork:'),

@@ -26,9 +26,9 @@ export const silences: Probe = (observations) => {
   const respondedUs = new Map<string, number>();
   observations.subscribe('messages', (event) => {
     if (event.kind !== 'message-received' || !RESPONSES.has(event.message.type)) return;
-    const beforeUs = majorityHeardUs([...respondedUs.values()]);
+    const beforeUs = quorumHeardUs([...respondedUs.values()]);
     respondedUs.set(String(event.message.from), event.atUs);
-    if (majorityHeardUs([...respondedUs.values()]) !== beforeUs) add(quorum, beforeUs, event.atUs);
+    if (quorumHeardUs([...respondedUs.values()]) !== beforeUs) add(quorum, beforeUs, event.atUs);
   });
   observations.subscribe('roles', ({ kind }) => {
     if (kind === 'became-leader') respondedUs.clear();
@@ -44,7 +44,7 @@ export const silences: Probe = (observations) => {
   return ({ startUs, endUs }) => {
     for (const beforeUs of heardUs.values()) add(single, beforeUs, endUs);
     add(majority, majorityHeardUs([...heardUs.values()]), endUs);
-    add(quorum, majorityHeardUs([...respondedUs.values()]), endUs);
+    add(quorum, quorumHeardUs([...respondedUs.values()]), endUs);
     const longest = (of: readonly Silence[]): readonly number[] =>
       of
         .filter(({ fromUs }) => fromUs >= startUs)
@@ -77,4 +77,15 @@ function add(to: Silence[], fromUs: number | undefined, untilUs: number): void {
 function majorityHeardUs(followersUs: readonly number[]): number | undefined {
   const majority = Math.floor((followersUs.length + 1) / 2) + 1;
   return [...followersUs].sort((a, b) => a - b)[majority - 1];
+}
+
+/**
+ * When the leader last had responses from enough followers to form a quorum with itself. With an even number of members, it loses its
+ * quorum before the silent followers are a majority: two of four are enough.
+ *
+ * @param followersUs when each follower last responded
+ */
+function quorumHeardUs(followersUs: readonly number[]): number | undefined {
+  const followersNeeded = Math.floor((followersUs.length + 1) / 2);
+  return [...followersUs].sort((a, b) => b - a)[followersNeeded - 1];
 }
