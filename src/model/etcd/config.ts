@@ -32,6 +32,11 @@ export interface PeerAddress {
   readonly id: MemberId;
   readonly name: string;
   readonly host: string;
+  /**
+   * Set once the member has got an empty machine: how often that has happened, and how far the leader had applied the log
+   * the last time. All members share this object. See `machine-identity.ts`.
+   */
+  replaced?: { readonly times: number; readonly atIndex: number };
 }
 
 /** Which release a member behaves like; `release.ts` and docs/reference/versions.md list the differences. */

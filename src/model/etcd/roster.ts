@@ -1,6 +1,7 @@
 import type { RawNode } from '../raft/raw-node.js';
 import type { ConfState, Entry, MemberId, Message } from '../raft/types.js';
 import type { ProcessContext } from './context.js';
+import { predecessorsUntil } from './machine-identity.js';
 
 /** A removed member keeps running for this long, to tell the others. etcd: stopWithDelay. */
 export const EXIT_DELAY_US = 1_000_000;
@@ -44,13 +45,14 @@ export class Roster {
 
   /** This entry changed the configuration. If it removed this member, the process ends soon. */
   change({ index, term }: Pick<Entry, 'index' | 'term'>, confState: ConfState): void {
-    const { simulator, decisions, replaysTo } = this.parts;
+    const { simulator, decisions, replaysTo, self } = this.parts;
+    const isNews = index > replaysTo && index > predecessorsUntil(self);
     const wasMember = this.includesSelf;
     const { standing, members } = this;
     this.replace(confState);
     for (const id of members) if (!this.members.has(id)) this.removalTerms.set(id, term);
-    if (index > replaysTo) this.tellIfChanged(standing);
-    const isRemoved = wasMember && !this.includesSelf && index > replaysTo;
+    if (isNews) this.tellIfChanged(standing);
+    const isRemoved = wasMember && !this.includesSelf && isNews;
     if (isRemoved && decisions.heedsRemoval()) simulator.schedule(EXIT_DELAY_US, this.onExitDelay, undefined);
   }
 

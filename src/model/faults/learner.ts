@@ -77,11 +77,10 @@ export const promoteLearner = fault({
 function* join(env: FaultEnv, member: Member, isPromoted: boolean): Process {
   const { simulator, members } = env;
   const isIn = (): boolean => leaderOf(members)?.learners.includes(member.id) ?? false;
+  member.replaceMachine({ atIndex: leaderOf(members)!.appliedIndex, joinsAsLearner: true });
   yield* insist(simulator, isIn, () =>
     leaderOf(members)?.proposeConfChange({ type: 'ConfChangeAddLearnerNode', nodeId: member.id }),
   );
-  if (member.up) member.crash();
-  member.replaceMachine({ joinsAsLearner: true });
   member.start();
   if (isPromoted) {
     let refusal = promotion(env, member);

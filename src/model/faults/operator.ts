@@ -2,6 +2,7 @@ import { type OptionValues, type Process, type Simulator, sleep } from '../../en
 import type { RaftSettings } from '../etcd/config.js';
 import { refusedTimeouts } from '../etcd/election-timer.js';
 import { clusterVersionOf, ETCD_VERSIONS, type Member, refusedRelease } from '../etcd/index.js';
+import type { ConfChangeSingle } from '../raft/types.js';
 import type { FaultEnv } from './fault.js';
 
 type Operated = Pick<FaultEnv, 'simulator' | 'members' | 'refused' | 'upgraded'>;
@@ -85,14 +86,14 @@ export function* replace(env: Operated, member: Member): Process {
   // etcd refuses to remove the last voter.
   if (member.voters.length === 1 && member.voters.includes(member.id)) return;
   yield* handOver(env, member);
-  const isIn = (): boolean => leaderOf(members)?.voters.includes(member.id) ?? true;
-  const change = (type: 'ConfChangeAddNode' | 'ConfChangeRemoveNode') => (): void =>
+  const isLearner = leaderOf(members)?.learners.includes(member.id) ?? false;
+  const isIn = (): boolean => leaderOf(members)?.knows(member.id) ?? true;
+  const change = (type: ConfChangeSingle['type']) => (): void =>
     leaderOf(members)?.proposeConfChange({ type, nodeId: member.id });
   yield* insist(simulator, () => !isIn(), change('ConfChangeRemoveNode'));
-  member.crash();
-  member.replaceMachine();
+  member.replaceMachine({ atIndex: leaderOf(members)!.appliedIndex, joinsAsLearner: isLearner });
   member.start();
-  yield* insist(simulator, isIn, change('ConfChangeAddNode'));
+  yield* insist(simulator, isIn, change(isLearner ? 'ConfChangeAddLearnerNode' : 'ConfChangeAddNode'));
   const committed = leaderOf(members)?.commitIndex ?? 0;
   yield* until(simulator, () => member.appliedIndex >= committed);
 }
