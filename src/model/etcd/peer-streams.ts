@@ -1,4 +1,4 @@
-import { BatchWriter, NO_TIMER, type Timer } from '../../engine/index.js';
+import { BatchWriter, Fifo, NO_TIMER, type Timer } from '../../engine/index.js';
 import type { ConnectionEnd } from '../network/types.js';
 import { dialPeer, IO_TIMEOUT_US, MESSAGE_BYTES, type PeerFrame, type PeerLink, type StreamKind } from './peer-link.js';
 import { ETCD_RELEASES } from './release.js';
@@ -11,9 +11,10 @@ type StreamFrame = PeerFrame | typeof LINK_HEARTBEAT;
 export type WritingEnd = ConnectionEnd<StreamFrame, never>;
 type ReadingEnd = ConnectionEnd<never, StreamFrame>;
 
-/** Messages are dropped if more than this is waiting in a stream. rafthttp: streamBufSize, in messages. */
+/** A message is dropped if this many are waiting for a stream's socket, however large they are. rafthttp: streamBufSize. */
 const STREAM_BUFFER = 4096;
-const STREAM_BUFFER_BYTES = 4096 * 1024;
+/** The most that the socket of a working connection holds. Source: Linux, the maximum of net.ipv4.tcp_wmem. */
+const LARGEST_SOCKET_BYTES = 4096 * 1024;
 /**
  * What a message takes in the socket besides its own bytes. The stream of messages has a length, HTTP's chunk header and fields
  * that the stream of appends leaves out. Source: rafthttp/msg_codec.go, msgappv2_codec.go.
@@ -45,8 +46,9 @@ export class StreamWriter {
   private readonly framingBytes: number;
   private readonly writer: BatchWriter<PeerFrame>;
   private end: WritingEnd | undefined = undefined;
-  /** At least as many bytes as are not acknowledged, which take time to count. */
-  private mostUnsentBytes = 0;
+  /** All bytes written so far, and the same sum after each frame that may not fit into the socket yet. */
+  private writtenBytes = 0;
+  private readonly frameEnds = new Fifo<number>();
   /** Frames written since the connection has stalled. */
   private stalledFrames = 0;
   /** What waits for room in the socket. */
@@ -79,16 +81,23 @@ export class StreamWriter {
   /** @returns false if there is no connection, or too much is waiting */
   send(frame: PeerFrame, bytes: number): boolean {
     const { end } = this;
-    if (end === undefined || this.writer.length + this.blocked.length >= STREAM_BUFFER) return false;
-    if (this.mostUnsentBytes > STREAM_BUFFER_BYTES) {
-      this.mostUnsentBytes = end.unsentBytes;
-      if (this.mostUnsentBytes > STREAM_BUFFER_BYTES) return false;
-    }
+    if (end === undefined || !this.hasRoom(end)) return false;
     const { messageLog, config } = this.link.parts;
     if (frame.kind === 'raft') messageLog?.carried(frame.message, end);
     const entries = frame.kind === 'raft' ? frame.message.entries.length : 0;
     this.writer.push(frame, bytes, config.cpu.sendUs + config.cpu.entryUs * entries);
     return true;
+  }
+
+  /** The simulated connection accepts any amount. The frames that a real socket could not hold count as waiting. */
+  private hasRoom(end: WritingEnd): boolean {
+    const { frameEnds } = this;
+    const room = STREAM_BUFFER - this.writer.length - this.blocked.length;
+    if (frameEnds.length < room) return true;
+    // Counting the unsent bytes takes time, so it is done only when the queue seems full.
+    const takenBytes = this.writtenBytes - end.unsentBytes + LARGEST_SOCKET_BYTES;
+    while (frameEnds.length > 0 && frameEnds.peek()! <= takenBytes) frameEnds.shift();
+    return frameEnds.length < room;
   }
 
   /** Call it every `LINK_HEARTBEAT_US`. */
@@ -106,6 +115,7 @@ export class StreamWriter {
     this.blocked = [];
     this.stalledFrames = 0;
     this.writer.clear();
+    this.frameEnds.drain();
     simulator.cancel(this.timer);
     messageLog?.broken(end);
     end.close();
@@ -125,7 +135,8 @@ export class StreamWriter {
       return;
     }
     this.stalledFrames = end.isStalled ? this.stalledFrames + 1 : 0;
-    this.mostUnsentBytes += bytes;
+    this.writtenBytes += bytes;
+    this.frameEnds.push(this.writtenBytes);
     end.send(frame, bytes);
   };
 

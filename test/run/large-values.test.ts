@@ -1,0 +1,37 @@
+import { expect, it } from 'vitest';
+import { runScenario } from '../../src/run/index.js';
+import { OPTIONS, resolved } from './scenarios.js';
+
+/** The clients write through m1, whose line to the leader is slow. */
+const FORWARDED = `
+name: forwarded
+cluster: { members: 3, leader: m2 }
+network: { links: [{ from: m1, to: m2, rate: 100Mbit }] }
+client: { balancer: pick-first }
+workload: { kind: closed-loop, clients: 32, operations: put, value-size: 500kB, count: 32 }
+stop: { after: 60s }
+`;
+
+function run(set: Readonly<Record<string, string>>) {
+  return runScenario(resolved(FORWARDED, set), OPTIONS).result.metrics;
+}
+
+// On etcd 3.6.17, none of these writes fails.
+it.each(['rate: 100Mbit', 'rate: 1Gbit', 'delay: 10ms'])(
+  'a follower forwards 16 MB of writes at once, with %s',
+  (link) => {
+    const metrics = run({ 'network.links': `[{ from: m1, to: m2, ${link} }]` });
+    expect([metrics['acknowledged_writes']?.value, metrics['errors']?.value]).toEqual([32, 0]);
+  },
+);
+
+it('a leader fills its lines with large values, since it sends nothing twice', { tags: 'long' }, () => {
+  const link = (to: string): string => `{ from: m1, to: ${to}, delay: 20ms, rate: 200Mbit }`;
+  const metrics = run({
+    'cluster.leader': 'm1',
+    'network.links': `[${link('m2')}, ${link('m3')}]`,
+    'workload.count': '200',
+  });
+  // 200 Mbit/s carry 50 values per second, less the headers of the packets.
+  expect(metrics['throughput']?.value).toBeGreaterThan(42);
+});
