@@ -28,13 +28,13 @@ function readArguments() {
 }
 
 /** @throws Error if the members do not start */
-async function runTrial({ cluster: settings, flags = [], run }, etcd) {
+async function runTrial({ cluster: settings, run }, etcd) {
   const processes = new Processes(temporaryFolder());
   const interrupt = () => processes.stop().then(() => process.exit(130));
   process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
   let cluster;
   try {
-    cluster = await loopbackCluster(processes, { cluster: settings }, () => [etcd, ...flags]);
+    cluster = await loopbackCluster(processes, { cluster: settings }, () => [etcd]);
     const { leader, members, parts } = cluster;
     const { etcdserver: release } = await (await fetch(`${members[0].url}/version`)).json();
     const followers = members.filter((member) => member !== leader);

@@ -6,8 +6,10 @@ import { call, Lease } from './gateway.mjs';
 
 export const FINDINGS = {
   'removed-leader': {
-    cluster: { members: 2, raft: { 'heartbeat-interval': '30ms', 'election-timeout': '300ms' } },
-    flags: ['--strict-reconfig-check=false'],
+    cluster: {
+      members: 2,
+      raft: { 'heartbeat-interval': '30ms', 'election-timeout': '300ms', 'strict-reconfig-check': false },
+    },
     run: readAtRemovedLeader,
   },
   'two-changes': { cluster: { members: 3 }, run: renewDuringTwoChanges },

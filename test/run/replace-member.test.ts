@@ -18,7 +18,7 @@ function run(faults: readonly string[], set: Readonly<Record<string, string>> = 
 describe('the empty member that replaces another', () => {
   it.each([2, 4, 6])('does not vote for a member that still counts its predecessor (seed %i)', (seed) => {
     const faults = ['{ at: 1s, action: crash, target: m3, for: 6s }', '{ at: 2s, action: replace-member, target: m2 }'];
-    const { timeline } = run(faults, { seed: String(seed) });
+    const { timeline } = run(faults, { seed: String(seed), 'cluster.raft.strict-reconfig-check': 'false' });
     // m3 lacks the entries that were committed while it was down.
     expect(timeline.filter((text) => text.startsWith('m3 leads'))).toEqual([]);
     expect(timeline).toContain('end of replace-member m2');

@@ -35,6 +35,8 @@ const ERROR_STAGES: Readonly<Record<keyof typeof ETCD_ERRORS, ErrorStage>> = {
   peerExists: 'state-machine',
   memberNotFound: 'state-machine',
   noLearner: 'state-machine',
+  unhealthy: 'before-proposal',
+  notEnoughStarted: 'before-proposal',
   tooManyLearners: 'state-machine',
   // The quota is checked again when a write is applied. One that fails only there is executed all the same.
   noSpace: 'after-proposal',

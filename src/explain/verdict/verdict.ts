@@ -11,6 +11,7 @@ import { calmVerdict, goalVerdict } from './calm.js';
 import { causeText } from './cause.js';
 import { lastingChangeIn, lastingChangeText } from './lasting-change-text.js';
 import { observationsOf } from './observed.js';
+import { refusalsText } from './refusals.js';
 import { caveatText, limitsText, strainText, wrongForecastsText } from './signs.js';
 
 export type { Verdict, VerdictMetric } from './answer.js';
@@ -40,6 +41,7 @@ export function verdictOf(run: SummarizedRun, findings?: Findings): Verdict {
       summary.bounds?.['benchmark_total'] === undefined ? '' : 'The benchmark did not finish.',
       isCutShort(run) ? 'The run ended at stop.after.' : '',
       summary.isThin ? `${capital(TOO_THIN)}.` : '',
+      refusalsText(run),
       limitsText(run),
       wrongForecastsText(run),
       hasFaults || damages.length === 0 ? '' : sentences('No fault was injected.', strainText(run)),

@@ -47,6 +47,12 @@ export const ETCD_ERRORS = {
     'etcdserver: can only promote a learner member which is in sync with leader',
   ),
   tooManyLearners: error('FailedPrecondition', 'etcdserver: too many learner members in cluster'),
+  /** The two refusals of --strict-reconfig-check. */
+  unhealthy: error('Unavailable', 'etcdserver: unhealthy cluster'),
+  notEnoughStarted: error(
+    'FailedPrecondition',
+    'etcdserver: re-configuration failed due to not enough started members',
+  ),
   duplicateKey: error('InvalidArgument', 'etcdserver: duplicate key given in txn request'),
   emptyKey: error('InvalidArgument', 'etcdserver: key is not provided'),
   proposalDropped: error('Unknown', 'raft proposal dropped'),

@@ -68,6 +68,8 @@ export interface RaftSettings {
   /** --pre-vote: off by default in 3.4, on in 3.5. */
   readonly preVote: boolean;
   readonly checkQuorum: boolean;
+  /** --strict-reconfig-check (on): see `reconfig-check.ts`. */
+  readonly strictReconfigCheck: boolean;
   /** etcd-io/raft's ReadOnlyOption; undefined: `safe`, the only one that etcd uses. */
   readonly readOnlyOption?: 'safe' | 'lease-based' | undefined;
   /** --snapshot-count: applied entries between snapshots (10,000; 100,000 before 3.6). */

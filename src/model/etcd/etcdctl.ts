@@ -2,20 +2,46 @@ import { CLIENT_ERRORS, type ClientFrame, clientFrameBytes, ETCD_ERRORS, type Se
 import type { NetworkApi } from '../network/index.js';
 import type { MemberId } from '../raft/types.js';
 import type { Member } from './member.js';
+import { type MembershipRequest, type SeenVoter, strictCheckError } from './reconfig-check.js';
 
 /** A learner may be promoted if it has this share of the leader's log. Source: etcd, server.go (readyPercentThreshold). */
 const READY_SHARE = 0.9;
 /** Source: etcd, server.go (--max-learners). */
 const MAX_LEARNERS = 1;
 
+/**
+ * etcd's error if it refuses `member add`, `member promote` or `member remove`; undefined if the change is proposed.
+ *
+ * @param asked the member that receives the request; for a promotion, the leader
+ * @param members all of them, in the order of their ids
+ */
+export function refusedChange(
+  asked: Member,
+  request: MembershipRequest,
+  members: readonly Member[],
+): string | undefined {
+  const { change, id } = request;
+  if (change === 'promote') return refusedPromotion(asked, id) ?? refusedAsUnsafe(asked, request, members);
+  const refusal = refusedAsUnsafe(asked, request, members);
+  return change === 'add-learner' ? (refusal ?? refusedLearner(asked, id)) : refusal;
+}
+
+function refusedAsUnsafe(asked: Member, request: MembershipRequest, members: readonly Member[]): string | undefined {
+  if (!asked.up || !asked.config.raft.strictReconfigCheck) return undefined;
+  const voters = asked.voters.map(
+    (id): SeenVoter => ({ id, isStarted: members[id - 1]!.hasJoined, connectedForUs: asked.connectedForUs(id) }),
+  );
+  return strictCheckError(request, voters, asked.config)?.text;
+}
+
 /** Etcd's error if it refuses to add a learner. Source: etcd, membership/cluster.go (ValidateConfigurationChange). */
-export function refusedLearner(leader: Member, id: MemberId): string | undefined {
+function refusedLearner(leader: Member, id: MemberId): string | undefined {
   if ([...leader.voters, ...leader.learners].includes(id)) return ETCD_ERRORS.peerExists.text;
   return leader.learners.length >= MAX_LEARNERS ? ETCD_ERRORS.tooManyLearners.text : undefined;
 }
 
 /** Etcd's error if it refuses to promote a learner. Source: etcd, server.go (mayPromoteMember, isLearnerReady). */
-export function refusedPromotion(leader: Member, id: MemberId): string | undefined {
+function refusedPromotion(leader: Member, id: MemberId): string | undefined {
   if (leader.voters.includes(id)) return ETCD_ERRORS.noLearner.text;
   if (!leader.learners.includes(id)) return ETCD_ERRORS.memberNotFound.text;
   return leader.shareOf(id) < READY_SHARE ? ETCD_ERRORS.learnerNotReady.text : undefined;

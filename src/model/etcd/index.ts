@@ -2,7 +2,7 @@ export type { CpuCosts, DiskConfig, EtcdVersion } from './config.js';
 export { type Prefill, prefilledState, valueBytes } from './database/prefill.js';
 export { etcdDecisions, type MemberDecisions, type MemberOverrides } from './decisions.js';
 export { Disk } from './disk.js';
-export { refusedLearner, refusedPromotion, saveSnapshot } from './etcdctl.js';
+export { refusedChange, saveSnapshot } from './etcdctl.js';
 export type {
   ChangeCause,
   DiskEvent,
@@ -20,5 +20,6 @@ export type {
 } from './events.js';
 export { Member } from './member.js';
 export { MessageLog } from './message-log.js';
+export type { MembershipChange } from './reconfig-check.js';
 export { clusterVersionOf, ETCD_RELEASES, ETCD_VERSIONS, refusedRelease } from './release.js';
 export { SharedHistory } from './storage/index.js';

@@ -55,6 +55,11 @@ export interface EtcdRelease {
    * mvcc/kvstore_compaction.go (batchTicker); issue 19406.
    */
   readonly compactsByTickerIn: readonly number[];
+  /**
+   * Since when a member is added if the healthy voters are a quorum of the larger cluster. Before, all voters had to be healthy.
+   * Source: pull requests 21641, 21667 and 21669.
+   */
+  readonly addsWithQuorumSince: number;
 }
 
 const V3_4: EtcdRelease = {
@@ -74,6 +79,7 @@ const V3_4: EtcdRelease = {
   namesDeadlinesSince: 28,
   lingersUs: 0,
   compactsByTickerIn: [],
+  addsWithQuorumSince: Number.POSITIVE_INFINITY,
 };
 
 const V3_5: EtcdRelease = {
@@ -86,6 +92,7 @@ const V3_5: EtcdRelease = {
   namesDeadlinesSince: 10,
   lingersUs: 1_000_000,
   compactsByTickerIn: [16, 17, 18],
+  addsWithQuorumSince: 30,
 };
 
 const V3_6: EtcdRelease = {
@@ -98,6 +105,7 @@ const V3_6: EtcdRelease = {
   confirmsIfStalledSince: 0,
   namesDeadlinesSince: 0,
   compactsByTickerIn: [],
+  addsWithQuorumSince: 11,
   storesMembers: true,
   logCompactionCount: 100,
 };
@@ -113,6 +121,7 @@ export const ETCD_RELEASES: Readonly<Record<EtcdVersion, EtcdRelease>> = {
     readsKeysFromIndex: true,
     streamsRanges: true,
     probesStartAtZero: false,
+    addsWithQuorumSince: 0,
   },
 };
 

@@ -23,6 +23,8 @@ export class Roster {
   private readonly everMembers = new Set<MemberId>();
   /** By member: the term of the entry that removed it. */
   private readonly removalTerms = new Map<MemberId, number>();
+  /** By member: when this process learned of its addition. Those that it knew at its start have no entry. */
+  private readonly additionTimesUs = new Map<MemberId, number>();
   private readonly parts: RosterParts;
   private readonly onExitDelay = (): void => {
     // It may have been added again by now.
@@ -32,6 +34,12 @@ export class Roster {
   constructor(parts: RosterParts) {
     this.parts = parts;
     this.replace(parts.confState);
+    this.additionTimesUs.clear();
+  }
+
+  /** When this process learned of a member's addition; -Infinity if it knew the member from its start. */
+  addedUs(id: MemberId): number {
+    return this.additionTimesUs.get(id) ?? Number.NEGATIVE_INFINITY;
   }
 
   /** A snapshot has brought another configuration. */
@@ -39,8 +47,12 @@ export class Roster {
     this.confState = confState;
     // A joint configuration still includes the members that it is about to lose.
     const { voters, learners, votersOutgoing, learnersNext } = confState;
+    const before = this.members;
     this.members = new Set([...voters, ...learners, ...votersOutgoing, ...learnersNext]);
-    for (const id of this.members) this.everMembers.add(id);
+    for (const id of this.members) {
+      this.everMembers.add(id);
+      if (!before.has(id)) this.additionTimesUs.set(id, this.parts.simulator.nowUs);
+    }
   }
 
   /** This entry changed the configuration. If it removed this member, the process ends soon. */

@@ -1,4 +1,4 @@
-import type { Member } from '../etcd/index.js';
+import { type Member, refusedChange } from '../etcd/index.js';
 import { type FaultEnv, fault } from './fault.js';
 
 export const changeMembers = fault({
@@ -36,12 +36,13 @@ export const changeMembers = fault({
     }
     const isIn = options.change === 'add';
     const wasIn = target.condition.order?.wasIn ?? asked.voters.includes(target.id);
+    if (change(env, { asked, target, isAdded: isIn }) === 'refused') return undefined;
     const withdraw = target.disturb({ order: { isIn, wasIn } });
-    change(asked, target, isIn);
     return () => {
       withdraw();
       const present = receiver(env, options.through);
-      if (present !== undefined) change(present, target, target.condition.order?.isIn ?? wasIn);
+      const isAdded = target.condition.order?.isIn ?? wasIn;
+      if (present !== undefined) change(env, { asked: present, target, isAdded });
     };
   },
 });
@@ -50,6 +51,7 @@ function receiver({ members }: FaultEnv, through: string | undefined): Member | 
   return members.find(({ name }) => name === through) ?? members.find(({ role }) => role === 'leader');
 }
 
+/** Model: `change: replace` is one joint change, which Raft has and etcd does not. --strict-reconfig-check never refuses it. */
 function replace({ members }: FaultEnv, asked: Member, target: Member): void {
   const isIn = ({ id }: Member): boolean => asked.voters.includes(id);
   const spares = members.filter((member) => !isIn(member));
@@ -57,11 +59,25 @@ function replace({ members }: FaultEnv, asked: Member, target: Member): void {
   if (spares.length > 0 && isIn(target)) propose(asked, spares, leaving);
 }
 
-/** Adds or removes one member. etcd refuses to change nothing, and to remove the last member. */
-function change(asked: Member, target: Member, isAdded: boolean): void {
+interface SingleChange {
+  /** The member that receives the request. */
+  readonly asked: Member;
+  readonly target: Member;
+  readonly isAdded: boolean;
+}
+
+/** Adds or removes one voter, and reports it if etcd refuses. The last voter stays even without --strict-reconfig-check. */
+function change(env: FaultEnv, { asked, target, isAdded }: SingleChange): 'proposed' | 'skipped' | 'refused' {
   const isVoter = asked.voters.includes(target.id);
-  if (isVoter === isAdded || (isVoter && asked.voters.length === 1)) return;
+  if (isVoter === isAdded) return 'skipped';
+  const refusal = refusedChange(asked, { change: isAdded ? 'add-voter' : 'remove', id: target.id }, env.members);
+  if (refusal !== undefined) {
+    env.refused?.(refusal);
+    return 'refused';
+  }
+  if (isVoter && asked.voters.length === 1) return 'skipped';
   propose(asked, isAdded ? [target] : [], isAdded ? [] : [target]);
+  return 'proposed';
 }
 
 function propose(asked: Member, added: readonly Member[], removed: readonly Member[]): void {

@@ -1,5 +1,5 @@
 import { type Process, sleep, spawn } from '../../engine/index.js';
-import { type Member, refusedLearner, refusedPromotion } from '../etcd/index.js';
+import { type Member, refusedChange } from '../etcd/index.js';
 import { type FaultEnv, fault } from './fault.js';
 import { insist, leaderOf, until } from './operator.js';
 
@@ -36,7 +36,7 @@ export const addLearner = fault({
   inject(env, target, { promote }) {
     const hasLeader = (): boolean => leaderOf(env.members) !== undefined;
     const add = (): void => {
-      const refusal = refusedLearner(leaderOf(env.members)!, target.id);
+      const refusal = refusedChange(leaderOf(env.members)!, { change: 'add-learner', id: target.id }, env.members);
       if (refusal !== undefined) env.refused?.(refusal);
       else spawn(join(env, target, promote), env.finished);
     };
@@ -96,7 +96,7 @@ function* join(env: FaultEnv, member: Member, isPromoted: boolean): Process {
 function promotion({ members }: FaultEnv, { id }: Member): string | undefined {
   const leader = leaderOf(members);
   if (leader === undefined) return 'there is no leader';
-  const refusal = refusedPromotion(leader, id);
+  const refusal = refusedChange(leader, { change: 'promote', id }, members);
   if (refusal === undefined) leader.proposeConfChange({ type: 'ConfChangeAddNode', nodeId: id });
   return refusal;
 }

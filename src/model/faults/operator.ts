@@ -2,7 +2,6 @@ import { type OptionValues, type Process, type Simulator, sleep } from '../../en
 import type { RaftSettings } from '../etcd/config.js';
 import { refusedTimeouts } from '../etcd/election-timer.js';
 import { clusterVersionOf, ETCD_VERSIONS, type Member, refusedRelease } from '../etcd/index.js';
-import type { ConfChangeSingle } from '../raft/types.js';
 import type { FaultEnv } from './fault.js';
 
 type Operated = Pick<FaultEnv, 'simulator' | 'members' | 'refused' | 'upgraded'>;
@@ -11,8 +10,6 @@ type Operated = Pick<FaultEnv, 'simulator' | 'members' | 'refused' | 'upgraded'>
 const POLL_INTERVAL_US = 20_000;
 /** A change that had no effect is retried after this time. */
 const RETRY_AFTER_US = 2_000_000;
-/** How long an operator waits for a leader to hand over. */
-const HAND_OVER_US = 7_000_000;
 
 /** What a restart can change: the release, and etcd's flags. */
 export const FLAGS = {
@@ -80,36 +77,9 @@ function agreeOnVersion({ members, upgraded }: Operated): void {
   upgraded?.(version);
 }
 
-/** Removes a member, and adds an empty one with the same name in its place. Ends when that has all data. */
-export function* replace(env: Operated, member: Member): Process {
-  const { simulator, members } = env;
-  // etcd refuses to remove the last voter.
-  if (member.voters.length === 1 && member.voters.includes(member.id)) return;
-  yield* handOver(env, member);
-  const isLearner = leaderOf(members)?.learners.includes(member.id) ?? false;
-  const isIn = (): boolean => leaderOf(members)?.knows(member.id) ?? true;
-  const change = (type: ConfChangeSingle['type']) => (): void =>
-    leaderOf(members)?.proposeConfChange({ type, nodeId: member.id });
-  yield* insist(simulator, () => !isIn(), change('ConfChangeRemoveNode'));
-  member.replaceMachine({ atIndex: leaderOf(members)!.appliedIndex, joinsAsLearner: isLearner });
-  member.start();
-  yield* insist(simulator, isIn, change(isLearner ? 'ConfChangeAddLearnerNode' : 'ConfChangeAddNode'));
-  const committed = leaderOf(members)?.commitIndex ?? 0;
-  yield* until(simulator, () => member.appliedIndex >= committed);
-}
-
 /** All members except spares that have not been added. */
 export function present(members: readonly Member[]): readonly Member[] {
   return members.filter(({ up, config }) => up || !config.spare);
-}
-
-/** Before an operator removes the leader, they make another member the leader. */
-function* handOver({ simulator, members }: Operated, member: Member): Process {
-  const successor = members.find((other) => other !== member && other.role === 'follower');
-  if (member.role !== 'leader' || successor === undefined) return;
-  member.transferLeadership(successor.id);
-  const untilUs = simulator.nowUs + HAND_OVER_US;
-  yield* until(simulator, () => successor.role === 'leader' || simulator.nowUs >= untilUs);
 }
 
 /** Retries a request until it takes effect, since Raft drops membership changes without a leader. */

@@ -1,6 +1,10 @@
-import { spawn } from '../../engine/index.js';
-import { fault } from './fault.js';
-import { replace } from './operator.js';
+import { type Process, spawn } from '../../engine/index.js';
+import { type Member, refusedChange } from '../etcd/index.js';
+import { type FaultEnv, fault } from './fault.js';
+import { insist, leaderOf, until } from './operator.js';
+
+/** How long an operator waits for a leader to hand over. */
+const HAND_OVER_US = 7_000_000;
 
 export const replaceMember = fault({
   name: 'replace-member',
@@ -19,7 +23,67 @@ export const replaceMember = fault({
     endMark: 'has all data',
   },
   inject(env, target) {
-    spawn(replace(env, target), env.finished);
+    spawn(replace(env, target));
     return undefined;
   },
 });
+
+/** Removes a member, and adds an empty one with the same name in its place. Ends when that has all data, or the removal is refused. */
+function* replace(env: FaultEnv, member: Member): Process {
+  const { simulator, members } = env;
+  yield* handOver(env, member);
+  const isLearner = leaderOf(members)?.learners.includes(member.id) ?? false;
+  const refusal = yield* remove(env, member);
+  if (refusal !== undefined) {
+    env.refused?.(refusal);
+    return;
+  }
+
+  member.replaceMachine({ atIndex: leaderOf(members)!.appliedIndex, joinsAsLearner: isLearner });
+  member.start();
+  yield* add(env, member, isLearner);
+  const committed = leaderOf(members)?.commitIndex ?? 0;
+  yield* until(simulator, () => member.appliedIndex >= committed);
+  env.finished?.();
+}
+
+/** Before an operator removes the leader, they make another member the leader. */
+function* handOver({ simulator, members }: FaultEnv, member: Member): Process {
+  const successor = members.find((other) => other !== member && other.role === 'follower');
+  if (member.role !== 'leader' || successor === undefined) return;
+  member.transferLeadership(successor.id);
+  const untilUs = simulator.nowUs + HAND_OVER_US;
+  yield* until(simulator, () => successor.role === 'leader' || simulator.nowUs >= untilUs);
+}
+
+/** Ends when the leader no longer lists the member. @returns etcd's error if it refuses, which makes the operator give up */
+function* remove({ simulator, members }: FaultEnv, { id }: Member): Process<string | undefined> {
+  let refusal: string | undefined;
+  const isOver = (): boolean => refusal !== undefined || leaderOf(members)?.knows(id) === false;
+  yield* insist(simulator, isOver, () => {
+    const leader = leaderOf(members);
+    if (leader === undefined) return;
+    refusal = refusedChange(leader, { change: 'remove', id }, members);
+    // The last voter stays even without --strict-reconfig-check, since Raft cannot remove it.
+    if (leader.voters.every((voter) => voter === id)) refusal ??= 'removed all voters';
+    if (refusal === undefined) leader.proposeConfChange({ type: 'ConfChangeRemoveNode', nodeId: id });
+  });
+  return refusal;
+}
+
+/** Ends when the leader lists the member. The old member is gone, so the operator retries after a refusal. Only the first is reported. */
+function* add({ simulator, members, refused }: FaultEnv, { id }: Member, isLearner: boolean): Process {
+  let wasRefused = false;
+  const isListed = (): boolean => leaderOf(members)?.knows(id) === true;
+  yield* insist(simulator, isListed, () => {
+    const leader = leaderOf(members);
+    if (leader === undefined) return;
+    const refusal = refusedChange(leader, { change: isLearner ? 'add-learner' : 'add-voter', id }, members);
+    if (refusal === undefined) {
+      leader.proposeConfChange({ type: isLearner ? 'ConfChangeAddLearnerNode' : 'ConfChangeAddNode', nodeId: id });
+    } else if (!wasRefused) {
+      wasRefused = true;
+      refused?.(refusal, 'member add');
+    }
+  });
+}

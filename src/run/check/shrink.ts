@@ -77,6 +77,16 @@ async function removeSteps(current: () => AnySchedule, attempt: Attempt): Promis
   }
 }
 
+/** A schedule of complete members is simpler without these settings. */
+const OPTIONAL_SETTINGS = [
+  'release',
+  'progressNotifyMs',
+  'leaseCheckpointMs',
+  'quotaBytes',
+  'backendBatchLimit',
+  'strictReconfigCheck',
+] as const;
+
 /** Yields simpler schedules of complete members. The consumer adopts each that still fails, so `current()` may change at any `yield`. */
 function* simplerMembers(current: () => Schedule): Generator<Schedule> {
   const changed = (changes: Partial<CheckSettings>, runMs = current().runMs): Schedule => {
@@ -85,7 +95,7 @@ function* simplerMembers(current: () => Schedule): Generator<Schedule> {
   };
   const { voters: _voters, tickMs: _tickMs, electionTicks: _electionTicks, ...plain } = PLAIN_SETTINGS;
   for (const [name, value] of Object.entries(plain)) yield changed({ [name]: value });
-  for (const name of ['release', 'progressNotifyMs', 'leaseCheckpointMs', 'quotaBytes', 'backendBatchLimit'] as const) {
+  for (const name of OPTIONAL_SETTINGS) {
     const { [name]: _dropped, ...settings } = current().settings;
     yield { ...current(), settings };
   }

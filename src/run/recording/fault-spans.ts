@@ -7,23 +7,35 @@ export interface FaultSpan extends Injection {
   readonly fromUs: number;
   /** Infinity if it lasts to the end of the run. */
   readonly toUs: number;
+  /** Set if etcd refused the operation, which ended it. */
+  readonly isRefused?: true;
 }
+
+type GrowingSpan = Injection & { fromUs: number; toUs: number; isRefused?: true };
 
 /** All injections, in the order in which they began. */
 export function faultSpans(moments: readonly (Moment | SummaryMoment)[]): readonly FaultSpan[] {
-  const spans: (Injection & { fromUs: number; toUs: number })[] = [];
+  const spans: GrowingSpan[] = [];
+  const spansOf = ({ index, member }: Injection): GrowingSpan[] =>
+    spans.filter((span) => span.index === index && span.member === member);
+  const isOpen = ({ toUs }: GrowingSpan): boolean => toUs === Number.POSITIVE_INFINITY;
+
   for (const moment of moments) {
     if (moment.kind === 'fault-struck') {
       const { kind: _, atUs, ...injection } = moment;
       // Nothing announces the end of a leadership transfer.
       const toUs = moment.effect === 'leader-transfer' ? atUs : Number.POSITIVE_INFINITY;
       spans.push({ ...injection, fromUs: atUs, toUs });
+    } else if (moment.kind === 'operation-refused' && moment.step === undefined) {
+      const refused = spansOf(moment).at(-1);
+      if (refused !== undefined && isOpen(refused)) Object.assign(refused, { toUs: moment.atUs, isRefused: true });
     } else if (moment.kind === 'fault-ended') {
-      const open = spans.find(
-        ({ index, member, toUs }) =>
-          index === moment.index && member === moment.member && toUs === Number.POSITIVE_INFINITY,
-      );
-      if (open !== undefined) open.toUs = moment.atUs;
+      // A restart goes on to its end although the member has refused a release or a flag.
+      const own = spansOf(moment);
+      const ended = own.find(isOpen) ?? own.findLast(({ isRefused }) => isRefused);
+      if (ended === undefined) continue;
+      ended.toUs = moment.atUs;
+      delete ended.isRefused;
     }
   }
   return spans;

@@ -78,7 +78,7 @@ export const UNCHECKED_FAULTS: Readonly<Record<Exclude<FaultName, keyof typeof D
   'clock-jump': 'it affects only TLS',
   overload: 'it needs the load generator of a scenario',
   'change-endpoints': 'it needs API servers',
-  'replace-member': "the model gives the empty member its predecessor's id",
+  'replace-member': 'the invariants would take the empty member for its predecessor',
 };
 
 export const CHECKED_FAULTS: readonly string[] = Object.keys(ACTIONS);
@@ -116,20 +116,23 @@ export function drawSchedule(
     ...[...new Set(maintenance)].flatMap((action) => drawMaintenance(draws, shape, action)),
   ];
   const steps = [...faults, ...drawCalls(draws, shape, faults)];
-  return {
+  const schedule = {
     seed: 1 + draws.below(1e9),
     settings,
     runMs,
     ...(draws.chance(0.1) && { awaitsLeases: true }),
     steps: fitted(steps, settings, runMs),
   };
+  // The strict check refuses the riskiest changes of membership, so most schedules do without it.
+  const isStrict = hasFault(schedule.steps, 'change-members', 'add-learner') && draws.chance(0.25);
+  return isStrict ? { ...schedule, settings: { strictReconfigCheck: true, ...settings } } : schedule;
 }
 
 type RunShape = CheckSettings & { readonly runMs: number; readonly timeoutMs: number };
 
 /** Only the user sets these. Lease-based reads give up linearizability. */
 type UndrawnSetting = 'names' | 'variant' | 'leaseReads';
-type DrawnSettings = Omit<CheckSettings, UndrawnSetting | 'spares'>;
+type DrawnSettings = Omit<CheckSettings, UndrawnSetting | 'spares' | 'strictReconfigCheck'>;
 
 /** Only what etcd can set: it always has CheckQuorum, fixed limits on messages, and five ticks or more per election timeout. */
 function drawSettings(draws: Stream, maintenance: readonly string[]): DrawnSettings {

@@ -30,6 +30,7 @@ export function checkScenario(settings: CheckSettings): ResolvedScenario {
     electionTimeoutUs: settings.tickMs * settings.electionTicks * 1000,
     preVote: settings.preVote,
     checkQuorum: settings.checkQuorum,
+    strictReconfigCheck: settings.strictReconfigCheck ?? false,
     readOnlyOption: settings.leaseReads ? ('lease-based' as const) : undefined,
     snapshotCount: settings.snapshotCount,
     snapshotCatchupEntries: settings.catchUpEntries,

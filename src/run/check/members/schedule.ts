@@ -48,6 +48,8 @@ export const settingsShape = object({
   'leaseCheckpointMs?': whole(1, 600_000),
   'quotaBytes?': whole(1, 1e12),
   'backendBatchLimit?': whole(1, 1e9),
+  /** Whether members refuse membership changes that could cost the quorum; default: no, as before this was modelled. */
+  'strictReconfigCheck?': flag,
   /** Whether reads are lease-based. */
   'leaseReads?': flag,
   'variant?': object({ name: text, options: fitting<Readonly<Record<string, unknown>>>('an object', isObject) }),
@@ -94,6 +96,7 @@ const SETTING_TEXTS: Readonly<
   leaseCheckpointMs: 'lease checkpoints every {}ms',
   quotaBytes: 'quota-backend-bytes {}',
   backendBatchLimit: 'backend-batch-limit {}',
+  strictReconfigCheck: 'strict-reconfig-check {}',
   delayMs: 'one-way delay {}ms',
   jitterMs: 'jitter {}ms',
   fsyncMs: 'fsync {}ms',

@@ -16,6 +16,7 @@ interface SimulatedFlag {
 }
 
 const MS = 'a number of milliseconds, such as 500';
+const BOOLEAN = 'true or false';
 const COUNT = 'a whole number';
 const DURATION = 'a duration, such as 100ms';
 const SIZE = 'a number of bytes, such as 8589934592';
@@ -31,10 +32,8 @@ const SIMULATED: Readonly<Record<string, SimulatedFlag>> = {
     expected: 'periodic or revision',
   },
   'auto-compaction-retention': { write: retention, expected: 'a duration, or a number of hours or revisions' },
-  'pre-vote': {
-    write: (value) => (/^(?:true|false|1|0|t|f)$/i.test(value) ? { value: /^[1t]/i.test(value) } : undefined),
-    expected: 'true or false',
-  },
+  'pre-vote': { write: boolean, expected: BOOLEAN },
+  'strict-reconfig-check': { write: boolean, expected: BOOLEAN, usual: true },
   'snapshot-catchup-entries': { write: count, expected: COUNT, usual: 5000 },
   'max-request-bytes': { write: bytes, expected: SIZE, usual: '1536KiB' },
   'backend-batch-interval': { write: duration, expected: DURATION, usual: '100ms' },
@@ -69,6 +68,10 @@ export function sameValue(flag: string, value: string | undefined): string | und
   const written = value === undefined ? TIMEOUTS[flag] : SIMULATED[flag]!.write(value.trim())?.value;
   const length = typeof written === 'string' ? readDuration(written) : undefined;
   return length?.ok ? exactDuration(length.value) : written?.toString();
+}
+
+function boolean(value: string): { readonly value: Written } | undefined {
+  return /^(?:true|false|1|0|t|f)$/i.test(value) ? { value: /^[1t]/i.test(value) } : undefined;
 }
 
 /** A flag has a bare number of milliseconds; a log has a duration such as `100ms` or `1m0s`. */

@@ -147,6 +147,7 @@ function flagsOf(raft: RaftSettings): Readonly<Record<string, string | number | 
     'heartbeat-interval': raft.heartbeatIntervalUs / 1000,
     'election-timeout': raft.electionTimeoutUs / 1000,
     'pre-vote': raft.preVote,
+    'strict-reconfig-check': raft.strictReconfigCheck,
     'snapshot-count': raft.snapshotCount,
     'max-request-bytes': raft.maxRequestBytes,
     'backend-batch-interval': `${raft.backendBatchIntervalUs}us`,
