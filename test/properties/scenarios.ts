@@ -43,7 +43,7 @@ export const RECORDING = {
 const oneOf = fc.constantFrom;
 
 /** Small values and edge cases, by the type of an option. */
-const VALUES: Readonly<Partial<Record<OptionType['type'], readonly unknown[]>>> = {
+export const VALUES: Readonly<Partial<Record<OptionType['type'], readonly unknown[]>>> = {
   duration: ['1s', '0s', '50ms', '300ms', '2s', '5s'],
   size: ['100B', '1B', '10kB', '200kB'],
   rate: ['2/s', '1/min', '10/s'],
@@ -122,10 +122,11 @@ function workloadOf(kind: string, members: readonly string[]): Arbitrary<Written
   return fc.tuple(drawn, always).map(([some, bounds]) => ({ kind, ...usual, ...some, ...bounds }));
 }
 
-/** The faults that take a member away are drawn as often as all others together. */
+/** The faults that take a member away. */
 const OUTAGES = ['crash', 'pause', 'power-off', 'partition'];
 
-function faultOf(members: readonly string[]): Arbitrary<Written> {
+/** @param favoured these faults are drawn as often as all others together */
+export function faultOf(members: readonly string[], favoured = OUTAGES): Arbitrary<Written> {
   const each = faults.map(({ name, options = {}, example, isMomentary }) => {
     const arbitrary = fc
       .tuple(
@@ -142,7 +143,7 @@ function faultOf(members: readonly string[]): Arbitrary<Written> {
         // Its clients read as fast as they can.
         ...(name === 'overload' && { clients: 2, 'value-size': '1kB', for: '100ms' }),
       }));
-    return { arbitrary, weight: OUTAGES.includes(name) ? Math.round(faults.length / OUTAGES.length) : 1 };
+    return { arbitrary, weight: favoured.includes(name) ? Math.round(faults.length / favoured.length) : 1 };
   });
   return fc.oneof(...each);
 }
