@@ -35,3 +35,15 @@ it('a leader fills its lines with large values, since it sends nothing twice', {
   // 200 Mbit/s carry 50 values per second, less the headers of the packets.
   expect(metrics['throughput']?.value).toBeGreaterThan(42);
 });
+
+it('a leader sends its peers as many bytes for many small writes as that of etcd 3.7.4', { tags: 'long' }, () => {
+  const scenario = resolved(`
+name: many-writers
+cluster: { members: 3, version: 3.7.4, leader: m1 }
+network: { members: { egress: { delay: 5ms } } }
+workload: { kind: closed-loop, clients: 64, operations: put, count: 3000 }
+`);
+  const measuredBytes = 2.1e6;
+  const [leader] = runScenario(scenario, OPTIONS).result.members;
+  expect(Math.abs(leader!.peerSentBytes / measuredBytes - 1)).toBeLessThan(0.1);
+});

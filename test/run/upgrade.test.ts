@@ -37,7 +37,7 @@ describe('an upgrade', () => {
   it('gives all members the next release, and then the cluster', () => {
     const { upgrades, versions, metrics } = run('[{at: 1s, action: rolling-restart, target: m2, version: "3.6"}]');
     expect(upgrades).toEqual(['3.6']);
-    expect(versions).toEqual(Array(3).fill(['3.6', '3.6.14']));
+    expect(versions).toEqual(Array(3).fill(['3.6', '3.6.18']));
     expect(metrics['acknowledged_writes_lost']?.value).toBe(0);
   });
 
@@ -45,9 +45,9 @@ describe('an upgrade', () => {
     const { upgrades, versions } = run('[{at: 1s, action: restart, target: m2, version: "3.6"}]');
     expect(upgrades).toEqual([]);
     expect(versions).toEqual([
-      ['3.5', '3.5.33'],
-      ['3.5', '3.6.14'],
-      ['3.5', '3.5.33'],
+      ['3.5', '3.5.37'],
+      ['3.5', '3.6.18'],
+      ['3.5', '3.5.37'],
     ]);
   });
 

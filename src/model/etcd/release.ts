@@ -84,7 +84,7 @@ const V3_4: EtcdRelease = {
 
 const V3_5: EtcdRelease = {
   ...V3_4,
-  patch: 33,
+  patch: 37,
   appliesBeforeRenewingSince: 3,
   confirmsSince: 13,
   confirmsIfStalledSince: 16,
@@ -97,7 +97,7 @@ const V3_5: EtcdRelease = {
 
 const V3_6: EtcdRelease = {
   ...V3_5,
-  patch: 14,
+  patch: 18,
   skipsIdleCompactions: true,
   countsWalBytesTwice: false,
   appliesBeforeRenewingSince: 0,
@@ -116,7 +116,7 @@ export const ETCD_RELEASES: Readonly<Record<EtcdVersion, EtcdRelease>> = {
   '3.6': V3_6,
   '3.7': {
     ...V3_6,
-    patch: 1,
+    patch: 5,
     renewsKnownLeasesAtOnce: true,
     readsKeysFromIndex: true,
     streamsRanges: true,
