@@ -1,4 +1,5 @@
 import { greatest, max, sum } from 'd3-array';
+import { miscountText } from '../../run/measuring/timeline.js';
 import { roundTripUs } from '../../scenario/resolve-network.js';
 import { durationText } from '../../words/duration.js';
 import { capital, listed, sentences } from '../../words/list.js';
@@ -34,6 +35,14 @@ export function caveatText({ settings, summary: { metrics, bounds, members } }: 
 export function emptyReadsWarning(share: number | undefined): string {
   if (share === undefined) return '';
   return `Warning: ${percentText(share)} of the reads found no key, so value-size did not apply to them. Set workload.existing-keys to true, or lower key-space.`;
+}
+
+/** Which members have met etcd's bug with a snapshot that overtakes a membership change; empty if none has. */
+export function miscountsText({ summary: { moments } }: SummarizedRun): string {
+  const miscounts = moments.filter((moment) => moment.kind === 'voters-miscounted');
+  return sentences(
+    ...miscounts.map((each) => `A bug of etcd shows at ${secondsText(each.atUs)}: ${miscountText(each)}.`),
+  );
 }
 
 /** How often the forecaster misjudged whether the leader is delayed; empty if it never did. */

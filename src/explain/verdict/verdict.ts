@@ -12,7 +12,7 @@ import { causeText } from './cause.js';
 import { lastingChangeIn, lastingChangeText } from './lasting-change-text.js';
 import { observationsOf } from './observed.js';
 import { refusalsText } from './refusals.js';
-import { caveatText, limitsText, strainText, wrongForecastsText } from './signs.js';
+import { caveatText, limitsText, miscountsText, strainText, wrongForecastsText } from './signs.js';
 
 export type { Verdict, VerdictMetric } from './answer.js';
 
@@ -42,6 +42,7 @@ export function verdictOf(run: SummarizedRun, findings?: Findings): Verdict {
       isCutShort(run) ? 'The run ended at stop.after.' : '',
       summary.isThin ? `${capital(TOO_THIN)}.` : '',
       refusalsText(run),
+      miscountsText(run),
       limitsText(run),
       wrongForecastsText(run),
       hasFaults || damages.length === 0 ? '' : sentences('No fault was injected.', strainText(run)),

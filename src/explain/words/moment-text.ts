@@ -1,5 +1,6 @@
 import type { Injection } from '../../model/faults/index.js';
 import { leaseLostNote } from '../../model/workload/notes.js';
+import { miscountText } from '../../run/measuring/timeline.js';
 import type { Moment } from '../../run/recording/recording.js';
 import { durationText } from '../../words/duration.js';
 import { capital } from '../../words/list.js';
@@ -47,6 +48,8 @@ export function momentText(moment: Moment): string | undefined {
       return `${moment.member} joins as a learner: it gets all data, and has no vote.`;
     case 'became-voter':
       return `${moment.member} is promoted, and votes from now on.`;
+    case 'voters-miscounted':
+      return `${miscountText(moment)}.`;
     case 'out-of-memory':
       return `${moment.member} has reached its memory limit.`;
     case 'database-full':

@@ -70,6 +70,8 @@ export interface RaftSettings {
   readonly checkQuorum: boolean;
   /** --strict-reconfig-check (on): see `reconfig-check.ts`. */
   readonly strictReconfigCheck: boolean;
+  /** Whether the member avoids a bug that etcd has: see `MemberProcess.applyConfChange`. */
+  readonly skipOvertakenEntries: boolean;
   /** etcd-io/raft's ReadOnlyOption; undefined: `safe`, the only one that etcd uses. */
   readonly readOnlyOption?: 'safe' | 'lease-based' | undefined;
   /** --snapshot-count: applied entries between snapshots (10,000; 100,000 before 3.6). */

@@ -47,7 +47,12 @@ interface Pending {
   submitted: boolean;
 }
 
-/** etcd rejects new requests when the commit index is this far ahead of the applied index. */
+/**
+ * etcd rejects new requests when the commit index is this far ahead of the applied index.
+ *
+ * Model: a snapshot raises the applied index that limits new requests. In etcd only entries do, so a member that has caught up by a
+ * snapshot refuses writes with `too many requests` until a write through another member arrives.
+ */
 const MAX_GAP_BETWEEN_APPLY_AND_COMMIT = 5000;
 /** InternalRaftRequest's header (id, user) and field tags around the request's own bytes. */
 const PROPOSAL_OVERHEAD_BYTES = 16;

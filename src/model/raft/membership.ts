@@ -27,6 +27,12 @@ export function applyConfChange(raft: Raft, change: ConfChangeV2): ConfState {
   return installMembership(raft, changedOrThrow(raft, from, change));
 }
 
+/** Whether a change can follow the configuration in force. */
+export function canApplyConfChange(raft: Raft, change: ConfChangeV2): boolean {
+  const from = { configuration: raft.tracker.configuration, progress: raft.tracker.byId };
+  return typeof changed(from, changeContext(raft), change) !== 'string';
+}
+
 /** What a change makes of a configuration other than the one in force. The node stays as it is. */
 export function confStateAfter(raft: Raft, before: ConfState, change: ConfChangeV2): ConfState {
   return toConfState(changedOrThrow(raft, restore(before, changeContext(raft)), change).configuration);

@@ -11,6 +11,7 @@ const TOPICS: Groups = {
     'leader-crash',
     'slow-return',
     'paused-leader',
+    'overtaken-change',
     'balancer-stale-pin',
     'kubernetes-full-quota',
     'full-database',

@@ -1,5 +1,6 @@
 import type { FaultEvent } from '../../model/faults/index.js';
 import type { Observations } from '../../model/observations.js';
+import { listed } from '../../words/list.js';
 
 /** The events of a run in words, with times from the start of the workload. */
 export class Timeline {
@@ -14,6 +15,7 @@ export class Timeline {
       if (event.kind === 'became-leader') this.note(`${event.member} leads in term ${event.term}`);
       if (event.kind === 'became-learner') this.note(`${event.member} is a learner`);
       if (event.kind === 'became-voter') this.note(`${event.member} is promoted, and votes from now on`);
+      if (event.kind === 'voters-miscounted') this.note(miscountText(event));
       if (event.kind === 'out-of-memory') this.note(`${event.member} is killed: it has reached its memory limit`);
       if (event.kind === 'database-full') this.note(`the database of ${event.member} is full: no member takes writes`);
     });
@@ -31,6 +33,17 @@ export class Timeline {
   readonly note = (text: string): void => {
     if (this.startUs !== undefined) this.entries.push({ timeMs: (this.clock() - this.startUs) / 1000, text });
   };
+}
+
+/** What a member does if a snapshot has overtaken a membership change. */
+export function miscountText({
+  member,
+  voters,
+}: {
+  readonly member: string;
+  readonly voters: readonly string[];
+}): string {
+  return `${member} applies an old membership change after a snapshot, and takes ${listed(voters)} for the voters`;
 }
 
 /** `crash m1`, `end of crash m1`. */

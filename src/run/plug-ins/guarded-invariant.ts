@@ -12,6 +12,7 @@ const EVENT_KINDS = Object.keys({
   'leader-changed': true,
   'became-learner': true,
   'became-voter': true,
+  'voters-miscounted': true,
   'database-full': true,
   'term-changed': true,
   'vote-stored': true,

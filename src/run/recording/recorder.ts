@@ -125,6 +125,7 @@ export class Recorder {
         this.learners.delete(member);
         become('follower');
         break;
+      case 'voters-miscounted':
       case 'database-full':
       case 'out-of-memory':
         break;

@@ -11,6 +11,8 @@ type FixedSetting =
   | 'electionTimer'
   | 'electionTimeoutMaxUs'
   | 'blockingWrites'
+  // Without this precaution, searches would end at a known bug of etcd.
+  | 'skipOvertakenEntries'
   // The sizes of requests vary instead.
   | 'maxRequestBytes'
   // The limit of a batch varies instead.
