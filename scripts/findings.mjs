@@ -2,8 +2,9 @@
 //
 //   node scripts/findings.mjs NAME [--etcd PROGRAM] [--trials N]
 //
-// Most are races, so it tries until the fault shows. With --trials, it makes exactly so many. The exit code is 0 if it has shown.
+// Most are races, so it tries until the bug shows. With --trials, it makes exactly so many. The exit code is 0 if it has shown.
 
+import { execFileSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { loopbackCluster } from '../dist/tools/verify/real/loopback-cluster.js';
@@ -12,6 +13,7 @@ import { temporaryFolder } from '../dist/tools/verify/real/start-trial.js';
 import { FINDINGS } from './findings/trials.mjs';
 
 const MAX_TRIALS = 60;
+const MAX_STARTS = 3;
 
 function readArguments() {
   const options = { etcd: { type: 'string' }, trials: { type: 'string' } };
@@ -24,7 +26,21 @@ function readArguments() {
   const etcd = values.etcd === undefined ? findProgram('etcd') : resolve(values.etcd);
   if (etcd === undefined || !isExecutable(etcd))
     throw new Error(`${values.etcd ?? 'etcd'}: no such program\nhint: name one with --etcd`);
-  return { finding: FINDINGS[name], etcd, trials: values.trials && Number(values.trials) };
+  const release = releaseOf(etcd);
+  const { cluster, before3_6, needs3_6, run } = FINDINGS[name];
+  const isOld = /^3\.[0-5]\./.test(release);
+  if (isOld && needs3_6)
+    throw new Error(`${name} needs etcd 3.6 or later, found ${release}\nhint: name one with --etcd`);
+  const finding = { cluster: isOld ? { ...cluster, ...before3_6 } : cluster, run };
+  return { finding, etcd, release, trials: values.trials && Number(values.trials) };
+}
+
+/** Such as `3.6.17`. @throws Error if the program is not etcd */
+function releaseOf(etcd) {
+  const printed = execFileSync(etcd, ['--version'], { encoding: 'utf8', timeout: 60_000 });
+  const release = /^etcd Version: (\S+)/m.exec(printed)?.[1];
+  if (release === undefined) throw new Error(`${etcd} is not etcd: --version names no release`);
+  return release;
 }
 
 /** @throws Error if the members do not start */
@@ -36,10 +52,9 @@ async function runTrial({ cluster: settings, run }, etcd) {
   try {
     cluster = await loopbackCluster(processes, { cluster: settings }, () => [etcd]);
     const { leader, members, parts } = cluster;
-    const { etcdserver: release } = await (await fetch(`${members[0].url}/version`)).json();
     const followers = members.filter((member) => member !== leader);
     const outcome = run({ cluster, leader, followers, network: parts.network });
-    return { release, ...(await outcome.catch(({ message }) => ({ text: `inconclusive: ${message}` }))) };
+    return await outcome.catch(({ message }) => ({ text: `inconclusive: ${message}` }));
   } finally {
     cluster?.parts.network.close();
     await processes.stop();
@@ -47,13 +62,24 @@ async function runTrial({ cluster: settings, run }, etcd) {
   }
 }
 
+/** Another program may take a port between its choice and a member's start. */
+async function runTrialOnFreePorts(finding, etcd) {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await runTrial(finding, etcd);
+    } catch (error) {
+      if (attempt === MAX_STARTS || !error.message.includes('address already in use')) throw error;
+    }
+  }
+}
+
 try {
-  const { finding, etcd, trials } = readArguments();
+  const { finding, etcd, release, trials } = readArguments();
   let [done, shown] = [0, 0];
   while (trials === undefined ? shown === 0 && done < MAX_TRIALS : done < trials) {
-    const { release, text, isFault } = await runTrial(finding, etcd);
+    const { text, isBug } = await runTrialOnFreePorts(finding, etcd);
     console.log(`trial ${++done}, etcd ${release}: ${text}`);
-    if (isFault) shown++;
+    if (isBug) shown++;
   }
   console.log(`reproduced in ${shown} of ${done} trials`);
   process.exit(shown > 0 ? 0 : 1);

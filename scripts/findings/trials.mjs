@@ -1,8 +1,13 @@
 // One trial of each finding. `cluster` is as in a scenario, and what it leaves out has etcd's defaults.
+// `before3_6` has further settings for older releases.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '../../dist/tools/verify/real/clock.js';
 import { call, Lease } from './gateway.mjs';
+import { commitWithTwoOfFour, writeAfterSnapshot } from './snapshots.mjs';
+
+/** Before 3.6, a leader shortens its log only at a snapshot, by default after 100,000 writes. */
+const SHORT_LOG = { raft: { 'snapshot-count': 100 } };
 
 export const FINDINGS = {
   'removed-leader': {
@@ -15,6 +20,9 @@ export const FINDINGS = {
   'two-changes': { cluster: { members: 3 }, run: renewDuringTwoChanges },
   'cut-off-leader': { cluster: { members: 3 }, run: renewAtCutOffLeader },
   'paused-leader': { cluster: { members: 3 }, run: renewWhileLeaderIsPaused },
+  // A new member of 3.4 does not start while another is paused: it waits for that one's version.
+  'overtaken-change': { cluster: { members: 3 }, needs3_6: true, run: commitWithTwoOfFour },
+  'write-after-snapshot': { cluster: { members: 3 }, before3_6: SHORT_LOG, run: writeAfterSnapshot },
 };
 
 const POLLING = { patienceMs: 5000, everyMs: 10 };
@@ -33,7 +41,7 @@ async function readAtRemovedLeader({ cluster, leader, followers: [other], networ
   if (read === undefined) return { text: 'the removed leader no longer answers' };
   const value = atob(read.kvs[0].value);
   const text = `after "new" was written at revision ${written.header.revision}, a linearizable read returns "${value}"`;
-  return { text, isFault: value === 'old' };
+  return { text, isBug: value === 'old' };
 }
 
 async function renewDuringTwoChanges({ cluster, leader, followers: [updated], network }) {
@@ -86,7 +94,7 @@ async function renewWhileLeaderIsPaused({ cluster, leader, followers }) {
   for (let second = 0; second < 10; second++) {
     await renewUntil(performance.now() + 500);
     const lost = (await Promise.all(leases.map((lease) => lease.earlyMs(successor)))).filter(Boolean).length;
-    if (lost > 0) return { text: `${lost} of ${leases.length} renewed leases are revoked early`, isFault: true };
+    if (lost > 0) return { text: `${lost} of ${leases.length} renewed leases are revoked early`, isBug: true };
   }
   return { text: 'no lease is revoked early' };
 }
@@ -95,7 +103,7 @@ async function watchUntilPromised(lease, member) {
   while (performance.now() < lease.promisedUntilMs) {
     const earlyMs = await lease.earlyMs(member);
     if (earlyMs > 0)
-      return { text: `a lease that was renewed for ${lease.ttlSec} s is revoked ${earlyMs} ms early`, isFault: true };
+      return { text: `a lease that was renewed for ${lease.ttlSec} s is revoked ${earlyMs} ms early`, isBug: true };
     await sleep(25);
   }
   return { text: 'the lease has lived its time' };

@@ -6,11 +6,14 @@ const PAGE = readFileSync('docs/studies/found-in-etcd.md', 'utf8');
 const COMMANDS = [...PAGE.matchAll(/^ {4}node (scripts\/findings\.mjs .*)$/gm)].map(([, command]) => command!);
 
 // Each command repeats its race until it is won, and mostly waits. test/tools/check/real-raft.test.ts runs those for the library.
-test('the commands of "What etcdsim found in etcd" reproduce their faults on real members', {
+test('the commands of "What etcdsim found in etcd" reproduce their bugs on real members', {
   tags: 'etcd',
   timeout: 600_000,
 }, async () => {
-  expect(COMMANDS).toHaveLength(4);
-  const runs = await Promise.all(COMMANDS.map((command) => execFile(process.execPath, command.split(' '))));
+  expect(COMMANDS).toHaveLength(6);
+  const { stdout: version } = await execFile('etcd', ['--version']);
+  const isOld = /^etcd Version: 3\.[45]\./.test(version);
+  const possible = COMMANDS.filter((command) => !(isOld && command.endsWith('overtaken-change')));
+  const runs = await Promise.all(possible.map((command) => execFile(process.execPath, command.split(' '))));
   for (const { stdout } of runs) expect(stdout).toMatch(/^reproduced in 1 of /m);
 });
