@@ -16,6 +16,8 @@ const MEANINGS = {
   'leader-changed': 'The member learnt of a new leader, or lost the one that it knew.',
   'became-learner': 'The member joined as a learner.',
   'became-voter': 'The learner was promoted to a voter.',
+  'voters-miscounted':
+    'The member applied an old membership change after a later snapshot, as etcd does, and now counts other voters.',
   'out-of-memory': 'The member reached its memory limit, and is killed.',
   'database-full': "The member's database reached its quota, so no member accepts writes any more.",
 
