@@ -100,10 +100,12 @@ export function checkWarmUp({ file, choices, add, isInvalid }: CheckContext): vo
   const { options: declared = {}, isEndless, prepare } = found ?? {};
   if (found !== undefined && !isInvalid('workload') && optionProblems(declared, workload!.options ?? {}).length === 0) {
     const goesOn = isEndless?.(optionValues(declared, workload!.options ?? {})) ?? false;
+    // The simple workloads prepare nothing but their keys, so their first requests still meet empty queues.
+    const beginsSteady = prepare !== undefined && !('existing-keys' in declared);
     if (!goesOn) {
       const hint = 'count' in declared ? 'leave out count, and write stop: {after: 60s}' : 'leave out the warm-up';
       complain(`expected no warm-up before a workload that ends by itself, such as ${found.name}`, hint);
-    } else if (prepare !== undefined) {
+    } else if (beginsSteady) {
       complain(`expected no warm-up before ${found.name}, which begins in its steady state`, 'leave it out');
     }
   }
