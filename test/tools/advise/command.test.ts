@@ -74,13 +74,13 @@ stop: { after: 3s }
     expect((await invoke(...args)).stdout).toMatch(/^(Let m[12] lead|Name only)/);
   });
 
-  it('says that there is nothing to gain, with the same words for any number of workers', async () => {
+  it('only names the member that should not lead if a near one does, with the same words for any number of workers', async () => {
     const path = file(
       FAR_LEADER.replace('leader: m3', 'leader: m1').replace('network:', 'client: { balancer: pick-leader }\nnetwork:'),
     );
     const withJobs = (jobs: string) => invoke('advise', path, '--goal', 'latency', '--jobs', jobs);
     const [one, two] = [await withJobs('1'), await withJobs('3')];
-    expect(one.stdout).toContain('Nothing to gain');
+    expect(one.stdout).toMatch(/^Keep the leader away from m3\./);
     expect(one.stdout).not.toContain('--election-timeout=');
     expect(two.stdout).toBe(one.stdout);
   });
