@@ -102,7 +102,10 @@ export function grouped(lines: readonly Logged[]): readonly EvidenceRow[] {
 const DAMAGES = { cut: 'cut off and read in part', wrapped: 'wrapped and joined again' } as const;
 
 /** What the logs leave unknown. */
-export function limitsOf({ cast, parsedInputs }: ImportedSources, { findings }: Diagnosis): readonly string[] {
+export function limitsOf(
+  { cast, parsedInputs }: ImportedSources,
+  { findings, canSeeAlarms, state }: Diagnosis,
+): readonly string[] {
   const missing = cast.filter(({ logs }) => logs.length === 0).map(({ name }) => name);
   const mixed = inputsOfKind(parsedInputs, 'log-lines').filter(({ unsigned }) => unsigned > 0);
   const isBlamed = (name: string): boolean => findings.some(({ member, peer }) => member === name || peer === name);
@@ -120,6 +123,9 @@ export function limitsOf({ cast, parsedInputs }: ImportedSources, { findings }: 
     ...(assumed.length > 0
       ? [`Whether ${listed([...new Set(assumed)])}. That is assumed, since no other member's id stands among them.`]
       : []),
+    ...(canSeeAlarms || state.alarms.size > 0
+      ? []
+      : ['Whether the database is full: from 3.6 on, etcd can raise that alarm without logging it.']),
     'Fsyncs under 1 s, the load, the RTTs, and a follower that pauses for some seconds.',
   ];
 }

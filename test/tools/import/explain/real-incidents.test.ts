@@ -34,9 +34,10 @@ describe('the diagnosis of real incidents is never wrong', { timeout: 240_000 },
     expect(check((recorded) => [wholeLogs(recorded)])).toBeGreaterThanOrEqual(0.9);
   });
 
-  it('with healthy clusters, which get the all-clear', () => {
+  it('with healthy clusters, which get the all-clear unless their logs can hide an alarm, as from 3.6 on', () => {
     const healthy = INCIDENTS.filter(({ name }) => name.startsWith('healthy'));
-    expect(new Set(healthy.map((each) => diagnosisOf(wholeLogs(each)).verdict))).toEqual(new Set(['all-clear']));
+    const verdicts = healthy.map((each) => `${each.version.slice(0, 3)} ${diagnosisOf(wholeLogs(each)).verdict}`);
+    expect(new Set(verdicts)).toEqual(new Set(['3.4 all-clear', '3.5 all-clear', '3.6 inconclusive']));
   });
 
   it("with each member's log alone", () => {
