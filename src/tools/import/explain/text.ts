@@ -1,6 +1,7 @@
 import { millisecondsText } from '../../../words/duration.js';
 import { whatWasRead } from '../imported.js';
 import type { MeasuredMember } from '../members.js';
+import { changesOf } from './causes/elections.js';
 import type { Diagnosis } from './diagnosis.js';
 import type { MetricsDiagnosis } from './explain.js';
 import type { ClusterIndicators } from './indicators.js';
@@ -59,9 +60,10 @@ export function explanationText(
 }
 
 /** What was looked at, in half a sentence. */
-function keyMetricsText({ members }: ClusterIndicators): string {
+function keyMetricsText(cluster: ClusterIndicators): string {
+  const { members } = cluster;
   const slowest = Math.max(...members.map(({ fsync }) => fsync.p99Ms));
-  const changes = Math.max(...members.map(({ leaderChanges }) => leaderChanges));
+  const changes = changesOf(cluster);
   const leader =
     changes === 0 ? 'the leader stayed' : `the leader changed ${changes === 1 ? 'once' : `${changes} times`}`;
   return `${leader}, and the p99 of fsyncs is up to ${millisecondsText(slowest)}`;

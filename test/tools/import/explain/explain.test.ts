@@ -37,7 +37,7 @@ describe('simulated incidents', () => {
   it('every cause has a scenario that reproduces it', () => {
     const folder = fileURLToPath(new URL('../../../../scenarios/incidents/', import.meta.url));
     const shipped = readdirSync(folder).filter((file) => file.endsWith('.yaml'));
-    const names = [...SHOWN, ...LEFT].map(({ name }) => `${name}.yaml`);
+    const names = new Set([...SHOWN, ...LEFT].map(({ name }) => `${name}.yaml`));
     expect(shipped.sort()).toEqual([...names, 'healthy.yaml'].sort());
   });
 });
@@ -49,6 +49,18 @@ it('a member that hangs is no slow disk, also if it leads', () => {
   const names = explanation.kind === 'found' ? explanation.findings.map(({ name }) => name) : [];
   expect(names).toEqual(['hanging-member']);
 });
+
+/** Three members, whose counters of leader changes grow by these numbers within ten minutes. */
+function membersWithLeaderChanges(counts: readonly number[]) {
+  const scrapes = ['a', 'b', 'c'].flatMap((member, i) => {
+    const more = [`etcd_server_leader_changes_seen_total ${counts[i]}`];
+    return [
+      ...readText(page({ member, puts: 1000, fsyncs: 1000 }), `${member}1`)!,
+      ...readText(page({ member, puts: 4000, fsyncs: 4000, more }), `${member}2`)!,
+    ];
+  });
+  return measuredMembers(scrapes, { betweenSec: 600 });
+}
 
 describe('nothing is wrong only if', () => {
   const three = (more: readonly string[]) =>
@@ -76,7 +88,25 @@ describe('nothing is wrong only if', () => {
   });
 
   it('the leader stayed', () => {
-    expect(named(explained(['etcd_server_leader_changes_seen_total 5']))).toBe('restless-leader');
+    expect(named(explain(membersWithLeaderChanges([5, 5, 5])))).toBe('restless-leader');
+  });
+});
+
+describe('a member that counts more leader changes than the others', () => {
+  const textOf = (...counts: number[]) => {
+    const members = membersWithLeaderChanges(counts);
+    return explanationText(explain(members), members).replace(/\s+/g, ' ');
+  };
+
+  it('has lost contact with a leader that stayed', () => {
+    expect(textOf(20, 0, 0)).toMatch(/a lost contact with the leader 20 times\..* but the leader stayed/);
+    expect(textOf(20, 0, 0)).not.toContain('changes repeatedly');
+  });
+
+  it("does not set the cluster's count, which is the smallest", () => {
+    expect(textOf(284, 24, 24)).toContain('a lost contact with the leader 260 times');
+    expect(textOf(284, 24, 24)).toContain('24 times');
+    expect(textOf(284, 24, 24)).not.toContain('284 times');
   });
 });
 

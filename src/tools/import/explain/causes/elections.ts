@@ -1,3 +1,4 @@
+import { greatest } from 'd3-array';
 import { millisecondsText } from '../../../../words/duration.js';
 import { type ClusterIndicators, sumOf } from '../indicators.js';
 import { type CandidateCause, FAILED_MS } from './cause.js';
@@ -29,8 +30,14 @@ export const shortElectionTimeout: CandidateCause = {
   },
 };
 
+/**
+ * How often the leader changed. A member also counts when it loses contact and finds the same leader again, so the smallest counter
+ * is the closest. Members that were watched for a shorter time, such as one that has restarted, are left out.
+ */
 export function changesOf({ members }: ClusterIndicators): number {
-  return Math.max(...members.map(({ leaderChanges }) => leaderChanges));
+  const longestSec = Math.max(...members.map(({ seconds }) => seconds));
+  const watchedThroughout = members.filter(({ seconds }) => seconds >= 0.9 * longestSec);
+  return Math.min(...watchedThroughout.map(({ leaderChanges }) => leaderChanges));
 }
 
 /** With etcd's defaults, a cluster needs 1.3 s on average to notice that its leader is gone (measurements/pairs/). */
@@ -43,6 +50,27 @@ export function leaderlessShare(cluster: ClusterIndicators): number {
 /** Number of leader changes that restarts and upgrades cannot explain. */
 const MIN_RESTLESS_CHANGES = 3;
 const DAY_SEC = 86_400;
+
+/** A member counts far more leader changes than the cluster had. */
+export const lostContact: CandidateCause = {
+  name: 'lossy-network',
+  find(cluster) {
+    const changes = changesOf(cluster);
+    const member = greatest(cluster.members, ({ leaderChanges }) => leaderChanges)!;
+    const losses = member.leaderChanges - changes;
+    if (losses < Math.max(MIN_RESTLESS_CHANGES, changes) || losses * DAY_SEC < cluster.seconds) return undefined;
+    return {
+      // Only the requests that go to this member wait.
+      waitMs: (Math.min((losses * ELECTION_SEC) / cluster.seconds, 1) * FAILED_MS) / cluster.members.length,
+      isSerious: true,
+      what: `${member.name} lost contact with the leader ${losses} times.`,
+      evidence: [
+        `It counted ${member.leaderChanges} leader changes, but ${changes === 0 ? 'the leader stayed' : `the cluster had at most ${changes}`} (etcd_server_leader_changes_seen_total). A member also counts when it finds the same leader again.`,
+      ],
+      helps: `Look at the network of ${member.name} (nstat TcpRetransSegs, mtr), and at whether its machine stalls.`,
+    };
+  },
+};
 
 export const restlessLeader: CandidateCause = {
   name: 'restless-leader',

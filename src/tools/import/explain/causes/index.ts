@@ -3,7 +3,7 @@ import { busyCpu, largeLists } from './cpu.js';
 import { compaction, defragmentation, fullQuota } from './database.js';
 import { noisyNeighbour, slowFollowerDisk, slowLeaderDisk } from './disks.js';
 import { distantMembers } from './distance.js';
-import { restlessLeader, shortElectionTimeout } from './elections.js';
+import { lostContact, restlessLeader, shortElectionTimeout } from './elections.js';
 import { farMember } from './far-member.js';
 import { lossyNetwork } from './lossy-network.js';
 import { hangingMember } from './standstill.js';
@@ -23,6 +23,7 @@ export const SHOWN: readonly CandidateCause[] = [
   farMember,
   shortElectionTimeout,
   restlessLeader,
+  lostContact,
 ];
 
 /** Causes that are inferred from the latency that `SHOWN` leaves unexplained. */
