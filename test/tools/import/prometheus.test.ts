@@ -37,11 +37,13 @@ async function standIn(): Promise<string> {
     etcd_server_has_leader: 1,
     etcd_server_is_leader: 1,
     process_start_time_seconds: START_SEC - 1000,
+    go_sched_gomaxprocs_threads: 8,
     ...fsyncsAt(sec),
   });
   const answer = (url: URL) => {
     const query = url.searchParams.get('query') ?? '';
-    const names = Object.keys(at(START_SEC)).filter((name) => !query.includes('__name__="') || query.includes(name));
+    const selector = new RegExp(`^(?:${/__name__=~?"(.*?)"/.exec(query)?.[1] ?? '.*'})$`);
+    const names = Object.keys(at(START_SEC)).filter((name) => selector.test(metricOf(name).__name__));
     if (!query.includes('has_leader') && query.includes('nothing')) return [];
     if (url.pathname.endsWith('query_range')) {
       const times = Array.from({ length: 3600 / STEP_SEC + 1 }, (_, i) => START_SEC + i * STEP_SEC);
@@ -59,6 +61,12 @@ async function standIn(): Promise<string> {
   await once(server, 'listening');
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
+
+it("asks for Go's metrics too, which give the number of cores", async () => {
+  const address = await standIn();
+  const parsedInputs = await readPrometheus({ address, match: '{job="etcd"}', rangeSec: 3600, endSec: END_SEC });
+  expect(importCluster(parsedInputs).text).toMatch(/cores: 8\b/);
+});
 
 it('a disk that was slow for a while has slow phases', async () => {
   const address = await standIn();

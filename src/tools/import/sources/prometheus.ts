@@ -23,7 +23,7 @@ interface RunningQuery extends PrometheusQuery {
 
 /** Metrics that `import` reads. Of an apiserver's histograms, it reads the counts alone. */
 const NAMES =
-  '__name__=~"(etcd|grpc_server)_.*|process_(start_time|cpu)_seconds.*|apiserver_(storage|resource)_objects",__name__!~"etcd_(request|bookmark|lease_object).*_bucket"';
+  '__name__=~"(etcd|grpc_server)_.*|process_(start_time|cpu)_seconds.*|go_(info|sched_gomaxprocs_threads|gc_(gogc_percent|duration_seconds_count)|memstats_(last_gc_time_seconds|(heap_)?alloc_bytes(_total)?|next_gc_bytes))|apiserver_(storage|resource)_objects|apiserver_resource_size_estimate_bytes",__name__!~"etcd_(request|bookmark|lease_object).*_bucket"';
 const FSYNCS = '__name__=~"etcd_disk_wal_fsync_duration_seconds_(bucket|sum|count)"';
 
 const EXAMPLE = 'an example of one: http://10.0.0.9:9090';
