@@ -10,6 +10,14 @@ import { inputsOfKind, type ParsedInput } from './parsed-input.js';
 import { claimsOf, memberOf } from './settings/claims.js';
 import { sameValue } from './settings/flags.js';
 import { setupsOf } from './settings/setups.js';
+import { KUBEADM, RANCHER, TALOS } from './settings/start.js';
+
+/** Each distribution has one table of default flags, by which its files are recognised. */
+const DISTRIBUTIONS = new Map([
+  [RANCHER, 'K3s or RKE2'],
+  [KUBEADM, 'kubeadm'],
+  [TALOS, 'Talos'],
+]);
 
 /** What one source says about one thing. */
 interface Statement {
@@ -37,6 +45,23 @@ export function removedFlagsIn(
       ({ given, source }) =>
         `${source}: etcd 3.7 has no ${given}: it does not start with the flag, and ignores it in a variable or a file. The scenario assumes that you rename it`,
     );
+  });
+}
+
+/** A sentence for each member that is a voter in a member list and a learner by its own account, or the other way round. */
+export function disputedLearners(
+  all: readonly MeasuredMember[],
+  parsedInputs: readonly ParsedInput[],
+): readonly string[] {
+  // The lists that logs and flags give do not say who is a learner.
+  const lists = inputsOfKind(parsedInputs, 'listed-member').filter(
+    ({ name, endpoints }) => name !== undefined && endpoints.length > 0,
+  );
+  const role = (isLearner: boolean): string => (isLearner ? 'a learner' : 'a voter');
+  return all.flatMap(({ id, name, isLearner }) => {
+    const listing = lists.find((each) => each.memberId === id && each.isLearner !== isLearner);
+    if (listing === undefined) return [];
+    return `the member list in ${listing.source} calls ${name} ${role(listing.isLearner)}, but ${name} calls itself ${role(isLearner)}`;
   });
 }
 
@@ -112,5 +137,9 @@ function statementsIn(members: readonly MeasuredMember[], parsedInputs: readonly
     text: String(new Set(some.map(({ memberId }) => memberId)).size),
     source,
   }));
-  return [...ofMembers, ...trips, ...topologies, ...counts];
+  const distributions = setups.flatMap(({ usual, source }) => {
+    const text = DISTRIBUTIONS.get(usual);
+    return text === undefined ? [] : { about: 'the distribution', text, source };
+  });
+  return [...ofMembers, ...trips, ...topologies, ...counts, ...distributions];
 }

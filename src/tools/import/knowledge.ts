@@ -29,6 +29,7 @@ interface Entry {
 /** The imported file, with its notes. */
 interface Content {
   readonly cluster: Readonly<Record<string, unknown>>;
+  readonly client: { readonly endpoints: Annotated | undefined };
   /** RTTs by pair, µs. */
   readonly trips: ReadonlyMap<string, Annotated | undefined>;
   readonly workload: {
@@ -85,6 +86,12 @@ const SETTINGS: readonly Setting[] = [
     "Add kube-apiserver's manifest. kubeadm's default is stacked, which changes what a failure costs.",
     ({ cluster }) => cluster.topology,
   ),
+  {
+    name: 'endpoints',
+    advice: 'Set client.endpoints to the members that the API servers reach.',
+    entries: ({ client }, { client: { endpoints: annotated } }) =>
+      annotated === undefined ? [] : [{ value: client.endpoints!.join(', '), annotated }],
+  },
   {
     name: 'RTT',
     advice: 'Add the scrapes of the members, or a `ping` between them.',

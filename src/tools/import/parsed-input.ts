@@ -122,6 +122,8 @@ export interface LogLines
 /** Whether each API server knows only the member beside it. */
 export interface Topology extends From<'topology'> {
   readonly topology: 'stacked' | 'external';
+  /** The value of `--etcd-servers`, if it was read from that. */
+  readonly urls?: readonly string[];
   /** The evidence that it was derived from; undefined if it was read from `--etcd-servers`. */
   readonly why: string | undefined;
 }

@@ -65,7 +65,63 @@ describe('the account of what is known', () => {
   });
 });
 
+describe("an API server's --etcd-servers", () => {
+  const url = (n: number) => `https://[2001:db8::${n}]:2379`;
+  const withFlags = (...flags: string[]) =>
+    imported({ ...LIST, file: pod('kube-apiserver', 'kube-apiserver', ...flags) });
+
+  it.for([
+    [[2], ['m2']],
+    [
+      [3, 1],
+      ['m3', 'm1'],
+    ],
+  ])('keeps a list of the members %j', ([numbers, names]) => {
+    const { scenario, known } = withFlags(`--etcd-servers=${(numbers as number[]).map(url)}`);
+    expect(scenario.client.endpoints).toEqual(names);
+    expect(known('endpoints').basis).toBe('read');
+  });
+
+  it("is stacked if its one member is on the API server's own address", () => {
+    const { known } = withFlags('--advertise-address=2001:db8::2', `--etcd-servers=${url(2)}`);
+    expect(known('topology').value).toBe('stacked');
+  });
+
+  it("is an assumption if it has an address that is no member's", () => {
+    const { known } = withFlags('--etcd-servers=https://etcd.kube-system.svc:2379');
+    expect(known('endpoints')).toMatchObject({ value: 'm1, m2, m3', basis: 'assumed' });
+  });
+});
+
+describe('sources that contradict each other get a warning', () => {
+  it('if a voter of the member list calls itself a learner', async () => {
+    const list = `| ID | STATUS | NAME | PEER ADDRS | CLIENT ADDRS | IS LEARNER |
+| a0 | started | m1 | http://192.0.2.0:2380 | http://192.0.2.0:2379 | false |
+| a1 | started | m2 | http://192.0.2.1:2380 | http://192.0.2.1:2379 | false |
+`;
+    const statuses = status('IS LEADER | IS LEARNER', '3.5.9 | 3 MB | true | false', '3.5.9 | 3 MB | false | true');
+    const { printed } = await importing({ list, statuses }, '--explain');
+    expect(printed).toContain('calls m2 a voter, but m2 calls itself a learner');
+    expect(printed).not.toContain('no problem');
+  });
+
+  it("if they are of two distributions, and K3s does not take kubeadm's flags", async () => {
+    const files = {
+      'k3s.service': '[Service]\nExecStart=/usr/local/bin/k3s server --cluster-init\n',
+      'kubeadm.yaml': 'kind: ClusterConfiguration\netcd: { local: { extraArgs: { election-timeout: "2500" } } }\n',
+    };
+    const { printed } = await importing({ ...LIST, ...files }, '--no-run');
+    expect(printed).toMatch(/the distribution.*K3s or RKE2.*kubeadm/);
+  });
+});
+
 describe('a status', () => {
+  it('shows TLS by its endpoints', () => {
+    const table = status('ERRORS', '3.5.9 | 3 MB | ', '3.5.9 | 3 MB | ');
+    expect(imported({ s: table.replaceAll('http:', 'https:') }).known('TLS').value).toBe('1.3');
+    expect(imported({ s: table }).known('TLS')).toBeUndefined();
+  });
+
   it('has the quota since 3.6; without one, a large database is not full', () => {
     expect(imported({ s: status('QUOTA', '3.6.5 | 3.1 GB | 6.4 GB') }).known('quota')).toMatchObject({
       value: '6.4 GB',

@@ -2,6 +2,7 @@ import { extent, greatest, max, median } from 'd3-array';
 import { groupBy } from '../../../engine/index.js';
 import { listed } from '../../../words/list.js';
 import { countText, percentText, roughSize } from '../../../words/number.js';
+import { disputedLearners } from '../disagreements.js';
 import type { ImportedSources } from '../imported.js';
 import { helpFor, SCRAPES, secondsText } from '../log/words.js';
 import { inputsOfKind, type MemberStatus } from '../parsed-input.js';
@@ -37,6 +38,11 @@ export function signsIn(sources: ImportedSources, { alarms, leaders }: Diagnosed
   const highestIndex = max(statuses, ({ index }) => index) ?? 0;
   return [
     disagreementIn(statuses, leaders),
+    ...disputedLearners([...sources.members, ...sources.learners], sources.parsedInputs).map((text) =>
+      sign(`${text}.`, {
+        helps: "Take both again at once. If they still disagree, compare each member's own member list.",
+      }),
+    ),
     slow.length > 0 &&
       sign(
         `the health check of ${names} took ${slow.length > 1 ? 'up to ' : ''}${secondsText(max(slow, ({ tookSec }) => tookSec))}${usualSec ? `, and the others' ${secondsText(usualSec)}` : ''}.`,

@@ -93,7 +93,9 @@ export function linksOf(members: readonly MeasuredMember[], parsedInputs: readon
   });
   return {
     links: links.length === 0 ? undefined : derived(links, `half of each round trip: ${sources.join(', ')}`),
-    tls: hasTls ? derived(probed.connections.tls, "the members' addresses begin with https") : tlsOf(probed, pairs),
+    tls: hasTls
+      ? derived(probed.connections.tls, "the members' addresses begin with https")
+      : (tlsOf(probed, pairs) ?? tlsOfClients(members, parsedInputs)),
     trips: new Map(
       pairsOf(members)
         .map(nameOf)
@@ -118,6 +120,16 @@ interface Pair {
   readonly us: number;
   /** The RTT under the opposite assumption about TLS. */
   readonly otherwiseUs: number;
+}
+
+/** A status shows only the clients' side. A cluster that encrypts it is taken to encrypt the peers' side too, unless a source denies it. */
+function tlsOfClients(members: readonly MeasuredMember[], parsedInputs: readonly ParsedInput[]): Annotated | undefined {
+  const status = inputsOfKind(parsedInputs, 'member-status').find(({ endpoint }) => endpoint.startsWith('https:'));
+  if (status === undefined || isEncrypted(parsedInputs) === false) return undefined;
+  const probed = probedRoundTrips(members);
+  if (probed.us.size > 0 && probed.connections.tls === 'off') return undefined;
+  const { tls } = probedRoundTrips(members, true).connections;
+  return derived(tls, `the endpoints in ${status.source} begin with https`);
 }
 
 /** Below this RTT, TLS cannot be told from CPU contention, and makes no difference. */

@@ -33,12 +33,21 @@ export const otherOutput: Pick<InputFormat, 'read' | 'longest'> = {
 /** In a manifest, a unit or a command line; not in a comment. */
 const ETCD_SERVERS =
   /^[^#\n]*?(?:--|["'\s])etcd-servers(?:=|"?,?\s+(?:- )?"?)(?<urls>(?:https?|unixs?):\/\/[^\s"'\\]+)/m;
+const ADVERTISE_ADDRESS = /^[^#\n]*?(?:--|["'\s])advertise-address(?:=|"?,?\s+(?:- )?"?)(?<address>[\da-f.:]+)/im;
+/** The host of a URL, without the brackets of IPv6. */
+const HOST = /\/\/\[?(?<host>(?<=\[)[^\]]+|[^:/[]+)/;
 const LOCAL = /^unix|\/\/(?:127\.[\d.]+|localhost|\[::1\])(?::|$)/;
 
 /** What kube-apiserver's `--etcd-servers` says, in whatever text it stands. */
 export function etcdServersIn(text: string, source: string): readonly ParsedInput[] {
-  const urls = text.includes('etcd-servers') ? ETCD_SERVERS.exec(text)?.groups?.['urls']?.split(',') : undefined;
-  if (urls === undefined) return [];
-  const isStacked = urls.filter((url) => url !== '').length === 1 && LOCAL.test(urls[0]!);
-  return [{ kind: 'topology', source, topology: isStacked ? 'stacked' : 'external', why: undefined }];
+  const value = text.includes('etcd-servers') ? ETCD_SERVERS.exec(text)?.groups?.['urls'] : undefined;
+  if (value === undefined) return [];
+  const urls = value.split(',').filter((url) => url !== '');
+
+  // A stacked API server knows one member, on its own machine. It may name that by the machine's address.
+  const ownAddress = ADVERTISE_ADDRESS.exec(text)?.groups?.['address'];
+  const isOwn = (url: string): boolean =>
+    LOCAL.test(url) || (ownAddress !== undefined && HOST.exec(url)?.groups?.['host'] === ownAddress);
+  const isStacked = urls.length === 1 && isOwn(urls[0]!);
+  return [{ kind: 'topology', source, topology: isStacked ? 'stacked' : 'external', urls, why: undefined }];
 }
