@@ -66,7 +66,7 @@ export const varyOption = () =>
 export const whereOption = () =>
   new Option(
     '--where <condition>',
-    "runs only the cells that meet this condition; repeatable (example: --where 'network.members.egress.delay < client.request-timeout')",
+    "runs only the cells that meet this condition; repeatable (example: --where 'delay < client.request-timeout')",
   ).argParser(repeatable);
 
 export const samplesOption = () =>

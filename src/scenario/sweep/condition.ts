@@ -1,4 +1,5 @@
 import { nearest, type OptionType, readValue } from '../../engine/index.js';
+import { eitherOf } from '../../words/list.js';
 import type { Choices } from '../choices.js';
 import { readYamlValue } from '../document.js';
 import { type FoundOption, optionAt } from '../option-at.js';
@@ -62,14 +63,16 @@ function readComparison(text: string, { choices, axes }: KnownPaths): Condition 
     const hint = 'such as network.members.egress.delay <= client.request-timeout; combine several with "and" and "or"';
     throw new BadCondition(`expected a comparison with <, <=, ==, !=, >= or >, found "${text}"`, hint);
   }
-  const sides = [readOperand(left), readOperand(right)] as const;
+  // After `==` or `!=`, a word is a value, even if an axis ends in it: `faults[0].target == leader`.
+  const isOrdered = /[<>]/.test(operator);
+  const sides = [readOperand(left, axes), readOperand(right, isOrdered ? axes : [])] as const;
   const paths = sides.flatMap(({ path }) => path ?? []);
   if (paths.length === 0) {
-    const suggestion = axes.find((path) => path.endsWith(`.${left.trim()}`));
-    const hint = suggestion ? `did you mean ${suggestion}?` : 'write paths in full, as in network.members.egress.delay';
+    const meant = axesEndingIn(left.trim(), axes);
+    const hint =
+      meant.length > 0 ? `did you mean ${eitherOf(meant)}?` : 'write paths in full, as in network.members.egress.delay';
     throw new BadCondition(`expected the path of an option, found "${left.trim()}"`, hint);
   }
-  const isOrdered = /[<>]/.test(operator);
   return {
     text,
     paths,
@@ -97,15 +100,20 @@ interface Operand {
   readonly factor: number;
 }
 
-/** `15ms`, `client.balancer` or `10 * network.members.egress.delay` */
-function readOperand(text: string): Operand {
+const axesEndingIn = (name: string, axes: readonly string[]) => axes.filter((path) => path.endsWith(`.${name}`));
+
+/** `15ms`, `client.balancer` or `10 * delay`. As in `--baseline`, the end of a path names an axis, if it fits only one. */
+function readOperand(text: string, axes: readonly string[]): Operand {
   const [, leadingFactor, term, trailingFactor] =
     /^(?:(\d+(?:\.\d+)?)\s*\*\s*)?(.*?)(?:\s*\*\s*(\d+(?:\.\d+)?))?$/s.exec(text.trim())!;
   const [section] = parsePath(term!) ?? [];
   const isPath = section !== undefined && Object.hasOwn(SCENARIO.of, section);
+  const [axis, secondAxis] = axesEndingIn(term!, axes);
+  let path = secondAxis === undefined ? axis : undefined;
+  if (isPath) path = term;
   return {
-    text: term!,
-    path: isPath ? term : undefined,
+    text: path ?? term!,
+    path,
     factor: Number(leadingFactor ?? 1) * Number(trailingFactor ?? 1),
   };
 }

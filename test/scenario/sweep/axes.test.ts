@@ -137,6 +137,7 @@ describe('conditions', () => {
   it.each([
     [`${DELAY} < ${TIMEOUT}`, '0ms 10ms, 0ms 20ms, 5ms 10ms, 5ms 20ms, 10ms 20ms'],
     [`3 * ${DELAY} <= ${TIMEOUT}`, '0ms 10ms, 0ms 20ms, 5ms 20ms'],
+    ['3 * egress.delay <= request-timeout', '0ms 10ms, 0ms 20ms, 5ms 20ms'],
     [`${DELAY} = 10000us`, '10ms 10ms, 10ms 20ms'],
     [`${DELAY} != 5ms and ${TIMEOUT} == 20ms`, '0ms 20ms, 10ms 20ms'],
     [`${DELAY} == 0ms && ${TIMEOUT} == 20ms || ${DELAY} > 5ms`, '0ms 20ms, 10ms 10ms, 10ms 20ms'],
@@ -169,7 +170,7 @@ describe('conditions', () => {
   });
 
   it.each([
-    ['delay <= 5ms', new RegExp(`did you mean ${DELAY}`)],
+    ['jitter <= 5ms', /write paths in full/],
     ['network.members.egress.dealy <= 5ms', new RegExp(`did you mean ${DELAY}`)],
     [`${DELAY} <= 5`, /a duration with its unit/],
     [`${DELAY} <= workload.count`, /two values of one kind, found a duration and a number/],
