@@ -1,3 +1,12 @@
+/*
+ * What `etcdsim merge` does: it reads the journals of a sweep's shards, and publishes their runs as one sweep. It simulates nothing.
+ *
+ * A *part* is the folder of one shard (parts.ts). Each holds a copy of the scenario, so neither the file nor its plug-ins are needed.
+ * action.ts defines *journal*, *identity* and *view*.
+ *
+ * Example: `merge parts` with only shard 1/2 in `parts` prints the command that runs shard 2/2, and exits with 1.
+ */
+
 import { join } from 'node:path';
 import { skipAssertions } from '../../cli/assertions.js';
 import type { OptionsOf } from '../../cli/command.js';
@@ -7,16 +16,17 @@ import { printStderr } from '../../cli/output.js';
 import { version } from '../../cli/package-info.js';
 import { ReportFile } from '../../cli/report-file.js';
 import { OutFolder } from '../../cli/results.js';
+import type { ValidScenario } from '../../cli/scenario-file.js';
 import type { Session } from '../../cli/session.js';
 import { programFingerprint } from '../../run/cache/fingerprints.js';
 import { readPrecision } from '../../run/index.js';
 import { plannedRuns } from '../../run/sweep/planned-runs.js';
 import { balancerOptionIn } from '../../scenario/balancer-options.js';
 import type { mergeCommand } from './command-merge.js';
-import { buildText, uncheckedText } from './identity.js';
+import { buildText, type SweepIdentity, uncheckedText } from './identity.js';
 import { JOURNAL, SweepJournal } from './journal.js';
-import { missingRuns, missingText } from './missing-runs.js';
-import { joined, readParts } from './parts.js';
+import { type MissingRuns, missingRuns, missingText } from './missing-runs.js';
+import { joined, type Part, readParts } from './parts.js';
 import { publish, RESULTS } from './publish.js';
 import { fromCopy } from './scenario-copy.js';
 import { checkDrawable, resolveView } from './view.js';
@@ -28,30 +38,67 @@ export default async function merge(
 ): Promise<void> {
   const out = await OutFolder.at(options.out);
   const report = await ReportFile.at(options);
+
+  // All parts have the same scenario and identity, or `readParts` refuses them.
   const { parts, folderProblems } = await readParts(folders, options.out);
   const { source: copy } = parts[0]!;
   const identity = { ...parts[0]!.identity, shard: undefined };
-  if (identity.version !== version()) {
-    printStderr(
-      `warning: these shards were made by etcdsim ${identity.version}; version ${version()} may draw them differently`,
-    );
-  }
+  warnOfOtherVersion(identity);
   const { source, valid: parsed } = await fromCopy(copy);
-  // Up to 1.0.0, a --set of a balancer's option did not become an axis. Drop such axes unless the shards have them.
-  const axes = parsed.scenario.sweep.axes.filter(
-    ({ path, values }) =>
-      values.length > 1 || !balancerOptionIn(path) || identity.axes.some((axis) => axis.path === path),
-  );
-  const valid = { ...parsed, scenario: { ...parsed.scenario, sweep: { ...parsed.scenario.sweep, axes } } };
+  const valid = withAxesOf(identity, parsed);
   checkMetricNames(options.metrics, valid.described.length > 0);
   const results = joined(parts);
   const { sweep } = valid.scenario;
   const view = resolveView(sweep.axes, options);
+
+  // Hold the results against the runs that the whole sweep has.
   const plan = { replications: identity.replications, until: identity.until?.map(readPrecision) };
   const runsOf = (shard?: { readonly index: number; readonly of: number }) =>
     plannedRuns(sweep, { ...plan, shard }, results);
   const gaps = missingRuns(runsOf, results, parts);
-  const unchecked = parts.length > 1 ? uncheckedText(identity) : undefined;
+  warnOfParts(parts, folderProblems);
+  if (gaps.missing > 0 && options.partial !== true) {
+    printStderr(missingRunsError(gaps, parts));
+    session.setExitCode(EXIT.checkFailed);
+    return;
+  }
+  if (gaps.missing > 0) printStderr(`warning: ${missingText(gaps, parts).problem}`);
+
+  const cells = runsOf().flatMap(({ index }) => results.get(index) ?? []);
+  checkDrawable(cells, view);
+  let journal: SweepJournal | undefined;
+  if (out.folder !== undefined) {
+    journal = await SweepJournal.open(out.folder, { identity, source: copy, given: cells, results: RESULTS });
+  }
+  try {
+    const about = { view, source, valid, files: copy.files, identity, missing: gaps.missing };
+    await publish(cells, { ...about, journal, out, report, options });
+    skipAssertions(valid, 'etcdsim sweep checks the runs of each shard');
+  } finally {
+    await journal?.close();
+  }
+}
+
+function warnOfOtherVersion(identity: SweepIdentity): void {
+  if (identity.version === version()) return;
+  printStderr(
+    `warning: these shards were made by etcdsim ${identity.version}; version ${version()} may draw them differently`,
+  );
+}
+
+/** Up to 1.0.0, a `--set` of a balancer's option did not become an axis. Such an axis is dropped unless the shards have it. */
+function withAxesOf<Valid extends Pick<ValidScenario, 'scenario'>>(identity: SweepIdentity, parsed: Valid): Valid {
+  const { sweep } = parsed.scenario;
+  const axes = sweep.axes.filter(
+    ({ path, values }) =>
+      values.length > 1 || !balancerOptionIn(path) || identity.axes.some((axis) => axis.path === path),
+  );
+  return { ...parsed, scenario: { ...parsed.scenario, sweep: { ...sweep, axes } } };
+}
+
+/** Warns of what the identity does not cover, of folders that are no shards, and of corrupt lines. */
+function warnOfParts(parts: readonly Part[], folderProblems: readonly string[]): void {
+  const unchecked = parts.length > 1 ? uncheckedText(parts[0]!.identity) : undefined;
   if (unchecked !== undefined) printStderr(`warning: ${unchecked}`);
   for (const line of folderProblems) printStderr(`warning: ${line}`);
   for (const { folder, damaged } of parts) {
@@ -62,29 +109,12 @@ export default async function merge(
       );
     }
   }
-  if (gaps.missing > 0) {
-    const { problem, commands } = missingText(gaps, parts);
-    if (options.partial !== true) {
-      const how = identity.origin?.build === programFingerprint() ? '' : ` with etcdsim ${buildText(identity)}`;
-      printStderr(
-        `error: ${problem}\nhint: run the missing shards${how}, then merge again; --partial shows the finished runs\n${commands}`,
-      );
-      session.setExitCode(EXIT.checkFailed);
-      return;
-    }
-    printStderr(`warning: ${problem}`);
-  }
-  const cells = runsOf().flatMap(({ index }) => results.get(index) ?? []);
-  checkDrawable(cells, view);
-  const about = { view, source, valid, files: copy.files, identity, missing: gaps.missing };
-  const journal =
-    out.folder === undefined
-      ? undefined
-      : await SweepJournal.open(out.folder, { identity, source: copy, given: cells, results: RESULTS });
-  try {
-    await publish(cells, { ...about, journal, out, report, options });
-    skipAssertions(valid, 'etcdsim sweep checks the runs of each shard');
-  } finally {
-    await journal?.close();
-  }
+}
+
+/** Says what is missing, and gives the commands that make it. Only the build that made the other shards can add to them. */
+function missingRunsError(gaps: MissingRuns, parts: readonly Part[]): string {
+  const { problem, commands } = missingText(gaps, parts);
+  const { identity } = parts[0]!;
+  const how = identity.origin?.build === programFingerprint() ? '' : ` with etcdsim ${buildText(identity)}`;
+  return `error: ${problem}\nhint: run the missing shards${how}, then merge again; --partial shows the finished runs\n${commands}`;
 }

@@ -1,3 +1,12 @@
+/*
+ * What `etcdsim sweep` does: it checks the scenario and the options, makes the runs, and hands them to publish.ts.
+ *
+ * Terms:
+ * - The *journal* is the file in `--out` to which each finished run is added, so that `--resume` and `merge` can read it (journal.ts).
+ * - A sweep's *identity* is everything that determines its results. Runs belong together only if it is equal (identity.ts).
+ * - The *view* is how the results are shown: the baseline and the layout of the figure (view.ts). It changes no run.
+ */
+
 import { assertionsOf, checkAssertions, checkJunit, conclude } from '../../cli/assertions.js';
 import { type OptionsOf, requireBeside } from '../../cli/command.js';
 import { EXIT } from '../../cli/failure.js';
@@ -41,6 +50,12 @@ interface PlannedSweep {
   readonly options: Options;
 }
 
+/** Where a sweep keeps its runs. Without `--out`, there is no journal and no folder. */
+interface Storage {
+  readonly journal: SweepJournal | undefined;
+  readonly out: OutFolder;
+}
+
 export default async function sweep(session: Session, name: string, options: Options): Promise<void> {
   requireBeside('--resume', options.resume === true, '--out', options.out !== undefined);
   const out = await OutFolder.at(options.out);
@@ -51,28 +66,21 @@ export default async function sweep(session: Session, name: string, options: Opt
   const view = resolveView(valid.scenario.sweep.axes, options);
   const assertions = await assertionsOf(valid, options);
   const journal = out.folder ? await openJournal(out.folder, planned) : undefined;
-  // The journal holds the finished runs. If another build of etcdsim has completed it, its files are not overwritten.
-  const otherBuild = journal?.ofOtherBuild;
   try {
     const cells = await runCells(session, planned, { journal, out });
     if (cells === undefined) return;
-    if (otherBuild)
-      printStderr(
-        `these are the finished results of etcdsim ${buildText(otherBuild)}\nthe files in ${out.folder} stay as they are`,
-      );
-    const target = otherBuild
-      ? { identity: otherBuild, journal: undefined, out: withoutOverwriting(out.folder!) }
-      : { identity: planned.identity, journal, out };
-    const outcomes = [
+    const target = targetOf(planned.identity, { journal, out });
+    const judged = [
       await checkAssertions(valid.scenario.name, assertions, repeatableRuns(source, valid, cells), options),
     ];
-    await publish(cells, { source, valid, files: copy.files, ...target, view, report, options, judged: outcomes });
-    await conclude(session, outcomes, options);
+    await publish(cells, { source, valid, files: copy.files, ...target, view, report, options, judged });
+    await conclude(session, judged, options);
   } finally {
     await journal?.close();
   }
 }
 
+/** Finds every error in the scenario and the options before anything runs or is written. */
 async function planSweep(source: ScenarioSource, options: Options): Promise<PlannedSweep> {
   const { vary, where, until, shard } = options;
   const set = settingsOf(options);
@@ -95,6 +103,7 @@ async function planSweep(source: ScenarioSource, options: Options): Promise<Plan
   return { source, valid, plan, copy, identity, options };
 }
 
+/** Starts the journal in `folder`, or continues the one that is there. */
 async function openJournal(
   folder: string,
   { valid, plan, copy, identity, options }: PlannedSweep,
@@ -109,22 +118,36 @@ async function openJournal(
     },
     results: RESULTS,
   });
+
+  // Runs that are taken over may depend on something that the identity does not cover, such as a file that a plug-in reads.
   const producedBy = journal.ofOtherBuild ?? identity;
-  const mayNeedWarning = journal.completed.length && (producedBy.origin || valid.plugIns.length > 0);
-  const unchecked = mayNeedWarning && uncheckedText(producedBy);
-  if (unchecked) printStderr(`warning: ${unchecked}`);
+  if (journal.completed.length > 0 && (producedBy.origin || valid.plugIns.length > 0)) {
+    const unchecked = uncheckedText(producedBy);
+    if (unchecked) printStderr(`warning: ${unchecked}`);
+  }
   return journal;
+}
+
+/** Where the results go. If another build of etcdsim has completed the journal, its files are not overwritten. */
+function targetOf(identity: SweepIdentity, { journal, out }: Storage) {
+  const otherBuild = journal?.ofOtherBuild;
+  if (otherBuild === undefined) return { identity, journal, out };
+  printStderr(
+    `these are the finished results of etcdsim ${buildText(otherBuild)}\nthe files in ${out.folder} stay as they are`,
+  );
+  return { identity: otherBuild, journal: undefined, out: withoutOverwriting(out.folder!) };
 }
 
 /** Makes the runs that the journal lacks, and adds each to it. @returns undefined if the user has interrupted */
 async function runCells(
   session: Session,
   { source, valid, plan, identity, options }: PlannedSweep,
-  { journal, out }: { readonly journal: SweepJournal | undefined; readonly out: OutFolder },
+  { journal, out }: Storage,
 ): Promise<readonly CellResult[] | undefined> {
   const abort = new AbortController();
   const { signal } = abort;
   session.onInterrupt(() => abort.abort());
+
   let progressText: string | undefined;
   let writeError: unknown;
   const onCell = (result: CellResult, done: number, total: number): void => {
@@ -135,6 +158,7 @@ async function runCells(
       abort.abort();
     });
   };
+
   try {
     if (!journal?.ofOtherBuild) await out.begin();
     const sweep = { ...(await prepareSweep(source, valid, options.jobs)), ...plan, inputs: identity.origin?.inputs };
@@ -146,13 +170,17 @@ async function runCells(
   } catch (error) {
     if (writeError !== undefined) throw writeError;
     if (!signal.aborted) {
+      // A journal without any run would only make the corrected command ask for --resume.
       if (journal?.completed.length === 0 && progressText === undefined) await journal.discard();
       throw error;
     }
-    const withoutOut = commandCache() ? 'the same command resumes the sweep' : 'nothing is saved without --out';
-    const saved = journal ? `saved in ${out.folder}; continue with --resume` : withoutOut;
-    printStderr(`interrupted: ${progressText ?? 'no run'} done, ${saved}`);
+    printStderr(`interrupted: ${progressText ?? 'no run'} done, ${howToContinue({ journal, out })}`);
     session.setExitCode(EXIT.interrupted);
     return undefined;
   }
+}
+
+function howToContinue({ journal, out }: Storage): string {
+  if (journal) return `saved in ${out.folder}; continue with --resume`;
+  return commandCache() ? 'the same command resumes the sweep' : 'nothing is saved without --out';
 }
