@@ -6,7 +6,12 @@ import { markdownTable } from './results.mjs';
 export async function metricsTable() {
   const { RUN_METRICS } = await import('../../dist/run/measuring/metrics.js');
   return markdownTable(
-    ['metric', 'unit', 'what it is'],
-    RUN_METRICS.map(({ name, unit, help, sampled }) => [`\`${name}\`${sampled ? ' (statistics)' : ''}`, unit, help]),
+    ['metric', 'unit', 'better', 'what it is'],
+    RUN_METRICS.map(({ name, unit, better, isSpeed, help, sampled }) => [
+      `\`${name}\`${sampled ? ' (statistics)' : ''}`,
+      unit,
+      isSpeed ? `${better} (a speed)` : better,
+      help,
+    ]),
   );
 }

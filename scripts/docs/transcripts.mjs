@@ -26,8 +26,10 @@ const quorums = (sizes) =>
     `check --set cluster.members=5 --set 'cluster.variant={name: ${VARIANTS}/flexible-quorums.js, ${sizes}}' --seed 1`,
   );
 const BOTH = '--vary balancer=round-robin,pick-leader';
-/** A sweep of the guide on the thesis. By default, it shows its ratios. */
-const drawn = (sweep, picture, paragraphs = [-2, -1]) => ({
+/** The table that compares start-up times. Tables for other metrics may follow it. */
+const SPEED_UPS = /^Start-up time.*\n.* {2}times as (fast|long)/;
+/** A sweep of the guide on the thesis. By default, it shows its speed-ups. */
+const drawn = (sweep, picture, paragraphs = SPEED_UPS) => ({
   command: `sweep ${sweep} --out ${dirname(picture)}`,
   picture,
   paragraphs,
@@ -41,7 +43,7 @@ const inTime = (balancer) => ({
 });
 
 /**
- * `paragraphs` are those of stdout that the docs show, as the arguments of `slice`; default: all. `lines` cuts them short.
+ * `paragraphs` are those of stdout that the docs show, as the arguments of `slice` or as a pattern; default: all. `lines` cuts them short.
  * A `picture` that the command writes is kept as NAME.svg.
  * The tests run each command again, unless it `isSlow`: `npm run results -- --check transcripts` checks those.
  */
@@ -57,7 +59,7 @@ export const TRANSCRIPTS = {
   delays: {
     command:
       'sweep control-plane-start --set workload.version=1.34 --vary delay=0ms,15ms,45ms --vary balancer=round-robin,pick-leader --metrics total --out delays',
-    paragraphs: [-2, -1],
+    paragraphs: SPEED_UPS,
     isSlow: true,
     picture: 'delays/sweep.svg',
   },
@@ -164,7 +166,9 @@ function outputOf(command, cwd) {
 function transcript(name) {
   const { command, paragraphs = [0], lines } = TRANSCRIPTS[name];
   const all = storedOutput(name).trimEnd().split('\n\n');
-  const shown = all.slice(...paragraphs).map((text) => text.split('\n').slice(0, lines).join('\n'));
+  const chosen = Array.isArray(paragraphs) ? all.slice(...paragraphs) : all.filter((text) => paragraphs.test(text));
+  if (chosen.length === 0) throw new Error(`the transcript ${name} has no paragraph ${paragraphs}`);
+  const shown = chosen.map((text) => text.split('\n').slice(0, lines).join('\n'));
   const [before, after] = [!all[0].startsWith(shown[0]), shown.at(-1) !== all.at(-1)].map((isCut) =>
     isCut ? ['...'] : [],
   );

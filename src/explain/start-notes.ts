@@ -1,10 +1,11 @@
 import { max } from 'd3-array';
-import { optionValues } from '../engine/index.js';
+import { groupBy, optionValues } from '../engine/index.js';
 import { kubeApiserverInit } from '../model/workload/kube-apiserver-init/index.js';
 import type { ResolvedScenario } from '../scenario/config.js';
 import { kubernetesVersion, MEASURED_DELAYS_US, measuredVersion } from '../scenario/kubernetes-release.js';
 import { roundTripUs } from '../scenario/resolve-network.js';
 import { durationText } from '../words/duration.js';
+import { listed } from '../words/list.js';
 
 /* Caveats on the simulated start-up time of a Kubernetes control plane. Each note is a clause, or empty. */
 
@@ -37,8 +38,13 @@ export function extrapolationNote(scenario: ResolvedScenario): string {
   return `the result is extrapolated: real starts were measured up to ${durationText(measuredUs)} one-way delay`;
 }
 
-export function originNote(scenario: ResolvedScenario): string {
-  const version = kubernetesVersion(scenario);
-  if (version === undefined || measuredVersion(version) === version) return '';
-  return `the model of Kubernetes ${version} is derived from that of ${measuredVersion(version)}, which was measured`;
+/** Names the releases of these scenarios that were not measured themselves. */
+export function originNote(...scenarios: readonly ResolvedScenario[]): string {
+  const versions = new Set(scenarios.flatMap((scenario) => kubernetesVersion(scenario) ?? []));
+  const derived = [...versions].filter((version) => measuredVersion(version) !== version);
+  const clauses = [...groupBy(derived, measuredVersion)].map(([origin, own]) => {
+    const [models, are] = own.length === 1 ? ['model', 'is'] : ['models', 'are'];
+    return `the ${models} of Kubernetes ${listed(own)} ${are} derived from that of ${origin}, which was measured`;
+  });
+  return clauses.join('; ');
 }

@@ -1,12 +1,15 @@
+/* The differences of several metrics from a baseline, as the tables and the CSV file of `compare`. */
+
 import { groupBy } from '../engine/index.js';
-import { isIncomparable } from '../run/judging/harm.js';
+import { outcomeOf } from '../run/judging/comparison.js';
 import type { DifferenceRow } from '../run/result.js';
 import { isSignificant } from '../run/sweep/many-comparisons.js';
 import { published } from '../run/sweep/statistics.js';
+import { sentences } from '../words/list.js';
 import type { AxisValues } from './axis-columns.js';
 import { readableLabel, readableLabels, shortNames } from './cells.js';
+import { differenceField, hasMissedFault, hidesDifference, whyIncomparable } from './comparison-words.js';
 import { type Columns, cellColumns, csvOf, RATIO_COLUMNS } from './csv.js';
-import { hasMissedFault, whyIncomparable } from './incomparable.js';
 import { boundText, STAR_NOTE, significant, starOf } from './numbers.js';
 import { type Colors, renderTable } from './table.js';
 
@@ -51,7 +54,7 @@ export function differenceText(
     const body = values.map((value, i) => [
       labels[i]!,
       'difference',
-      ...metrics.map((metric) => differenceField(rowFor(value, metric)) + starOf(rowFor(value, metric) ?? {})),
+      ...metrics.map((metric) => fieldOf(rowFor(value, metric)) + starOf(rowFor(value, metric) ?? {})),
     ]);
     const table = {
       head: [axis, '', ...metricHeads],
@@ -60,32 +63,23 @@ export function differenceText(
     };
     parts.push(`${color.bold(label)}\n${renderTable(table, color)}\n`);
   }
-  const unknown = rows.some(isIncomparable) ? `"?": cannot be compared, since ${whyIncomparable(rows)}. ` : '';
   const runs = rows.reduce((most, { n }) => Math.max(most, n), 0);
-  parts.push(
-    color.dim(
-      `Differences are from ${readableLabel(baseline)}: means over ${runs} paired runs, ` +
-        `with confidence intervals. "=": no significant difference. ${unknown}${HOW_CERTAIN}`,
-    ),
+  const tested = `means over ${runs} paired runs, with confidence intervals. "=": no significant difference. ${HOW_CERTAIN}`;
+  const why = whyIncomparable(rows);
+  const legend = sentences(
+    `Differences are from ${readableLabel(baseline)}${runs > 1 ? `: ${tested}` : ', in one run each.'}`,
+    why && `"?": cannot be compared, since ${why}.`,
   );
+  parts.push(color.dim(legend));
   if (rows.some(hasMissedFault)) parts.push(color.dim(STAR_NOTE));
   return `${parts.join('\n')}\n`;
 }
 
-/** What stands before a difference in which one side is a lower bound. */
-export function boundSign({ isLowerBound, isBaselineLowerBound }: DifferenceRow): string {
-  return isLowerBound ? '≥ ' : isBaselineLowerBound ? '≤ ' : '';
-}
-
-function differenceField(row: DifferenceRow | undefined): string {
+function fieldOf(row: DifferenceRow | undefined): string {
   if (row === undefined) return '-';
-  const halfWidth = (row.ciHigh - row.ciLow) / 2;
-  const sign = row.difference > 0 ? '+' : '';
-  if (isIncomparable(row)) return '?';
-  if (boundSign(row) !== '') return `${boundSign(row)}${sign}${significant(row.difference, 3)}`;
-  // Equal differences may differ by rounding errors.
-  const interval = halfWidth > 1e-9 * Math.abs(row.difference) ? ` ± ${significant(halfWidth, 2)}` : '';
-  return `${isSignificant(row) ? '' : '= '}${sign}${significant(row.difference, 3)}${interval}`;
+  const outcome = outcomeOf(row);
+  if (hidesDifference(outcome)) return '?';
+  return (outcome.kind === 'no-significant-difference' ? '= ' : '') + differenceField(row);
 }
 
 /** A difference with its axis values as a sweep's CSV files have them, such as `delay_ms: 15`. */

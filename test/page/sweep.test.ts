@@ -48,7 +48,7 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     await press('Show the ratios');
     expect(
       await card
-        .getByRole('table', { name: /speed-up/i })
+        .getByRole('table', { name: /latency, compared with round.robin/i })
         .getByRole('row')
         .count(),
     ).toBe(6);

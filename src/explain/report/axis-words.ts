@@ -7,6 +7,7 @@ import { parseScenario } from '../../scenario/parse.js';
 import type { Setting } from '../../scenario/settings.js';
 import { readQuantities } from '../../scenario/sweep/quantity.js';
 import { capital, eitherOf, listed, sentences } from '../../words/list.js';
+import { countText } from '../../words/number.js';
 import { type Sentence, sentenceOf } from '../sentence/sentence.js';
 import type { QuestionPart } from './section.js';
 
@@ -101,6 +102,49 @@ export function placeOf(axes: readonly WordedAxis[], cell: Cell): string {
     isDelayed ? `at ${settingOf(delay, cell[DELAY_AXIS])}` : '',
     settings.length > 0 ? `with ${listed(settings)}` : '',
   );
+}
+
+/** More values of one axis, or more places of several axes, are only counted. */
+const MAX_PLACES = 4;
+const MAX_LISTED_PLACES = 2;
+
+/**
+ * Describes some of the cells of a sweep: `with members = 3 or 5`, `in 9 of 12 cells`.
+ *
+ * @param axes those that the description may use
+ * @param some a part of `all`
+ * @returns an empty text for all cells
+ */
+export function placesOf(
+  axes: readonly WordedAxis[],
+  some: readonly { readonly cell: Cell }[],
+  all: readonly { readonly cell: Cell }[],
+): string {
+  if (some.length === all.length) return '';
+  const chosen = new Set(some);
+  const rest = all.filter((each) => !chosen.has(each));
+
+  // Often the values of one axis set these cells apart.
+  for (const axis of axes) {
+    const values = [...new Set(some.map(({ cell }) => cell[axis.path]!))];
+    if (values.length > MAX_PLACES || rest.some(({ cell }) => values.includes(cell[axis.path]!))) continue;
+    if (values.length === 1) return placeOf([axis], some[0]!.cell);
+    const labels = eitherOf(values.map((value) => labelOf(axis, value)));
+    return `${axis.path === DELAY_AXIS ? 'at' : 'with'} ${settingOf(axis, labels)}`;
+  }
+
+  // Otherwise each cell is named, by one of its values if all cells with that value belong here.
+  const restValues = axes.map(({ path }) => new Set(rest.map(({ cell }) => cell[path])));
+  const places = new Set<string>();
+  for (const { cell } of some) {
+    const deciding = axes.find(({ path }, i) => !restValues[i]!.has(cell[path]));
+    places.add(placeOf(deciding ? [deciding] : axes, cell));
+  }
+  // With several compared values, two rows have the same place, and only one of them may belong here.
+  const taken = new Set(rest.map(({ cell }) => placeOf(axes, cell)));
+  const isExact = !some.some(({ cell }) => taken.has(placeOf(axes, cell)));
+  if (places.size <= MAX_LISTED_PLACES && isExact) return listed([...places]);
+  return `in ${countText(some.length)} of ${countText(all.length)} cells`;
 }
 
 /** The axes as tables name them: `delay`, `round-robin`. */

@@ -1,13 +1,17 @@
+/*
+ * The caveats of start-notes.ts for a whole sweep under Kubernetes. Each is said once, with the cells that it applies to.
+ * sweep-answer.ts calls it.
+ */
+
 import { max } from 'd3-array';
 import { groupBy } from '../../engine/index.js';
+import type { ResolvedScenario } from '../../scenario/config.js';
 import { parseScenario } from '../../scenario/parse.js';
-import { capital, listed, sentences } from '../../words/list.js';
-import { countText } from '../../words/number.js';
+import { capital, sentences } from '../../words/list.js';
 import { extrapolationNote, kubeadmNote, originNote } from '../start-notes.js';
-import { placeOf } from './axis-words.js';
+import { placesOf } from './axis-words.js';
 import { type Grid, type GridCell, gridCells } from './grid.js';
 
-const MAX_PLACES = 3;
 /** Only these settings can change a note, and reading a scenario takes milliseconds. */
 const RELEVANT_PATHS =
   /^(network|cluster$|cluster\.(members|topology)|workload$|workload\.(kind|version|restart|local-steps))/;
@@ -21,42 +25,31 @@ export function kubernetesNotes(grid: Grid): string {
   const alike = groupBy(cells, ({ cell }) =>
     JSON.stringify(Object.entries(cell).filter(([path]) => RELEVANT_PATHS.test(path))),
   );
-  const notes = [...alike.values()].flatMap((group) => {
+  const scenarios = new Map<GridCell, ResolvedScenario>();
+  for (const group of alike.values()) {
     const values = Object.entries(group[0]!.cell).map(([path, value]) => ({ path, value }));
     const parsed = parseScenario(text, 'scenario.yaml', { set: [...set, ...values], choices, sweep: 'ignored' });
-    if (!parsed.ok) return [];
-    const { scenario } = parsed;
-    return group.flatMap((cell) => {
-      const slowestSec = max(cell.runs, ({ metrics }) => metrics['readyz']?.value);
-      return [kubeadmNote(scenario, slowestSec), extrapolationNote(scenario), originNote(scenario)].flatMap(
-        (note, rank) => (note ? { cell, note, rank } : []),
-      );
-    });
-  });
-  const texts = [
-    ...groupBy(
-      notes.sort((a, b) => a.rank - b.rank),
-      ({ note }) => note,
-    ),
-  ].map(([note, group]) => {
-    const where = placesOf(grid, new Set(group.map(({ cell }) => cell)), cells);
-    return capital(`${where && `${where}, `}${note}.`);
-  });
-  return sentences(...texts);
-}
+    if (!parsed.ok) continue;
+    for (const cell of group) scenarios.set(cell, parsed.scenario);
+  }
 
-/** Says where a note applies: by one axis value if all its cells are affected, else cell by cell. Empty if all cells are. */
-function placesOf(grid: Grid, affected: ReadonlySet<GridCell>, all: readonly GridCell[]): string {
-  if (affected.size === all.length) return '';
   const axes = grid.axes.filter(({ values }) => values.length > 1);
-  const unaffected = all.filter((each) => !affected.has(each));
-  const unaffectedValues = axes.map(({ path }) => new Set(unaffected.map(({ cell }) => cell[path])));
-  const places = new Set(
-    [...affected].map(({ cell }) => {
-      const decidingAxis = axes.find(({ path }, i) => !unaffectedValues[i]!.has(cell[path]));
-      return placeOf(decidingAxis ? [decidingAxis] : axes, cell);
-    }),
-  );
-  const [first] = places;
-  return places.size > MAX_PLACES ? `in ${countText(affected.size)} cells, first ${first}` : listed([...places]);
+  const placedNotes = (noteOf: (scenario: ResolvedScenario, cell: GridCell) => string): readonly string[] => {
+    const cellsByNote = groupBy([...scenarios.keys()], (cell) => noteOf(scenarios.get(cell)!, cell));
+    return [...cellsByNote].map(([note, affected]) => {
+      const where = note && placesOf(axes, affected, cells);
+      return where === '' ? note : `${where}, ${note}`;
+    });
+  };
+  const notes = [
+    ...placedNotes((scenario, { runs }) =>
+      kubeadmNote(
+        scenario,
+        max(runs, ({ metrics }) => metrics['readyz']?.value),
+      ),
+    ),
+    ...placedNotes(extrapolationNote),
+    originNote(...new Set(scenarios.values())),
+  ];
+  return sentences(...notes.map((note) => note && `${capital(note)}.`));
 }

@@ -1,21 +1,11 @@
+/* How summaries, tables and figures name a metric, write its values, and find a limit to hold a difference against. */
+
 import { significant } from '../../report/numbers.js';
 import type { Assertion } from '../../run/judging/assertions.js';
-import { isMoreBetter, isSpeed } from '../../run/judging/harm.js';
 import { parseMetric } from '../../run/measuring/metric-key.js';
 import { declarationOf } from '../../run/measuring/metrics.js';
 import { countText, readableUnit } from '../../words/number.js';
 import { BREAKDOWN_TITLES } from '../why/breakdown.js';
-
-/** How reports talk about a metric of a run. */
-export interface MetricWords {
-  /** The title of its chart. */
-  readonly title: string;
-  /** For a lower and for a higher value, after an amount: `15 ms faster`. */
-  readonly lower: string;
-  readonly higher: string;
-  /** Whether the better of two is the faster one. */
-  readonly isSpeed: boolean;
-}
 
 /** Titles by metric family. A metric that is not listed goes by its help text. */
 const TITLES: Readonly<Record<string, string>> = {
@@ -53,6 +43,10 @@ const TITLES: Readonly<Record<string, string>> = {
   after_fault_first_success: 'Time to first success after the fault',
   after_fault_errors: 'Failed requests after the fault',
   leader_changes: 'Leader changes',
+  acknowledged_writes: 'Acknowledged writes',
+  time_to_quota: 'Projected time until the quota is full',
+  time_to_no_credits: 'Projected time until the burst credits run out',
+  after_fault_successes: 'Successful requests after the fault',
   acknowledged_writes_lost: 'Lost writes',
   etcd_requests: 'Requests to etcd',
   peer_sent: 'Peer traffic',
@@ -80,22 +74,9 @@ const STATISTICS: Readonly<Record<string, string>> = {
   max: ', maximum',
 };
 
-export function metricWords(metric: string, unit: string): MetricWords {
-  const title = titleOf(metric);
-  const words = (lower: string, higher: string): MetricWords => ({
-    title,
-    lower,
-    higher,
-    isSpeed: isSpeed(metric, unit),
-  });
-  if (isSpeed(metric, unit)) return isMoreBetter(metric) ? words('slower', 'faster') : words('faster', 'slower');
-  if (unit === 's' || unit === 'ms') return words('shorter', 'longer');
-  return words(unit === 'count' ? 'fewer' : 'less', 'more');
-}
-
 /** A metric inside a sentence: `write latency (p99)`. @param more further details for the brackets */
 export function metricPhrase(metric: string, more: readonly string[] = []): string {
-  const [name = '', ...details] = [...titleOf(metric).split(', '), ...more];
+  const [name = '', ...details] = [...metricTitle(metric).split(', '), ...more];
   const lower = name.replace(/^[A-Z](?=[a-z])/, (letter) => letter.toLowerCase());
   return details.length === 0 ? lower : `${lower} (${details.join(', ')})`;
 }
@@ -140,7 +121,8 @@ export function yardstickOf(metric: string, assertions: readonly Assertion[] = [
   return YARDSTICKS.find(([families]) => families.includes(declared.name))?.[1];
 }
 
-function titleOf(metric: string): string {
+/** `Write latency, p99`. A metric that has neither a title nor a help text goes by its name. */
+export function metricTitle(metric: string): string {
   const declared = declarationOf(metric);
   if (declared === undefined) return Object.hasOwn(TITLES, metric) ? TITLES[metric]! : metric;
   const { family, labels, statistic = 'mean' } = parseMetric(metric);

@@ -1,6 +1,6 @@
 import { answerLines, type Colors, renderTable, terminalLines } from '../../report/table.js';
 import { sentences } from '../../words/list.js';
-import type { RatioView } from './ratios.js';
+import type { ComparisonTable } from './comparison-table.js';
 import type { ReportSection, SectionCell, SectionTable } from './section.js';
 
 /** Sections for a terminal, without their figures. The first one has the conclusion, so it comes last, and ends with its answer. */
@@ -51,6 +51,11 @@ function tableText({ head, rows }: SectionTable, color: Colors): string {
   return renderTable({ head: head.map(textOf), rows: body, right }, color);
 }
 
-export function ratioText({ title, note, ...table }: RatioView, color: Colors): string {
-  return `${color.bold(title)}\n${renderTable(table, color)}\n\n${color.dim(note)}\n`;
+/** Each table below its title, and then their notes. */
+export function comparisonTablesText(tables: readonly ComparisonTable[], color: Colors): string {
+  const texts = tables.map(
+    ({ title, head, rows, right }) => `${color.bold(title)}\n${renderTable({ head, rows, right }, color)}\n`,
+  );
+  const notes = [...new Set(tables.flatMap(({ notes }) => notes))];
+  return [...texts, ...(notes.length === 0 ? [] : [`${color.dim(terminalLines(sentences(...notes)))}\n`])].join('\n');
 }

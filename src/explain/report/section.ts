@@ -4,12 +4,17 @@ import { NARROW } from '../../report/plot-frame.js';
 import { unbroken } from '../../words/number.js';
 import { REPORT_ID, type ReportContent } from './content.js';
 
-/** The part of a report that is readable without JavaScript: a question, the answer, a figure and a table. */
-export interface ReportSection {
-  readonly question: readonly QuestionPart[];
+/** A result in words. */
+export interface Headline {
   /** Short enough for the largest type on the page. */
   readonly answer: string;
+  /** Details and caveats; may be empty. */
   readonly reason: string;
+}
+
+/** The part of a report that is readable without JavaScript: a question, the answer, a figure and a table. */
+export interface ReportSection extends Headline {
+  readonly question: readonly QuestionPart[];
   /** What experiments have shown. */
   readonly cause?: string | undefined;
   readonly figure?: Figure | undefined;

@@ -1,26 +1,31 @@
+/*
+ * The report of one or more sweeps, and their figures. Each sweep gets a section with its summary, its figure and its means, and
+ * further down a section with the table of each comparison that the summary mentions.
+ */
+
 import type { PaperFigure } from '../../report/figure.js';
+import { meansText } from '../../report/numbers.js';
 import type { Focus } from '../../report/sweep-focus.js';
-import { findBaseline, type SweepBaseline } from '../../run/sweep/baseline.js';
-import { errorForAll } from '../../run/sweep/many-comparisons.js';
 import { capital, listed, sentences } from '../../words/list.js';
-import { meansText } from './difference-answer.js';
+import { comparisonTable } from './comparison-table.js';
 import type { ReportOfCommand } from './document.js';
 import { METRIC, TIME } from './figure-layout.js';
-import { type Grid, gridCells, gridTable, unfinishedText, unitOf, unitText, wordsOfMetric } from './grid.js';
+import { type Grid, gridCells, gridTable, gridTitle, unfinishedText, unitOf, unitText } from './grid.js';
 import { gridFigure, timeFigure } from './grid-figure.js';
 import { metricPhrase } from './metric-words.js';
-import { type RatioView, ratioView } from './ratios.js';
+import { ratioFigure } from './ratio-figure.js';
 import { RunList } from './run-list.js';
-import type { ReportSection } from './section.js';
-import { differencesTo, sweepAnswer } from './sweep-answer.js';
-import { analysisOf, inReadableUnit, type SweptScenario } from './swept-scenario.js';
+import type { ReportSection, SectionCell } from './section.js';
+import { sweepAnswer } from './sweep-answer.js';
+import { comparisonsOf } from './sweep-comparison.js';
+import { analysisOf, baselineIn, inReadableUnit, type SweptScenario } from './swept-scenario.js';
 
 /** Each sweep as a question, its answer, a figure and a table whose values open as runs. */
 export function sweepReport(...sweeps: readonly SweptScenario[]): ReportOfCommand {
   const content = new RunList();
   const sections = [
     ...sweeps.map((swept) => sweepSection(swept, content)),
-    ...sweeps.flatMap((swept) => ratioSection(swept, sweeps.length > 1)),
+    ...sweeps.flatMap((swept) => comparisonSections(swept, sweeps.length > 1)),
   ];
   return { title: `${sweeps[0]!.name}: ${sections[0]!.answer}`, sections, content };
 }
@@ -50,43 +55,34 @@ export function sweepFigure(swept: SweptScenario): PaperFigure | undefined {
       { title, label: title + bracketed(unit), values, layout, note },
     );
   }
-  const { title } = wordsOfMetric(grid);
+  const title = gridTitle(grid);
   // A metric without a title goes by its key.
   const name = title === grid.metric ? capital(title.replaceAll('_', ' ')) : title;
   return gridFigure(grid, { title, label: name + bracketed(unitOf(grid)), values: gridCells(grid), layout, note });
 }
 
-/** The baseline that was asked for, or else round robin among balancers. */
-export function baselineIn({
-  axes,
-  axis,
-  defaultBaseline,
-  baseline = defaultBaseline,
-}: SweptScenario): SweepBaseline | undefined {
-  return axis === undefined || baseline === undefined ? findBaseline(axes) : { axis, value: baseline };
-}
-
-/** The headline metric against a baseline; undefined without one. */
-export function sweepRatios(swept: SweptScenario): RatioView | undefined {
+/** The figure of the headline metric against the baseline; undefined without one. */
+export function sweepRatioFigure(swept: SweptScenario): PaperFigure | undefined {
   const baseline = baselineIn(swept);
-  return baseline && ratioView(analysisOf(swept).grid, baseline, swept.layout ?? {});
+  return baseline && ratioFigure(analysisOf(swept).grid, baseline, swept.layout ?? {});
 }
 
-function ratioSection(swept: SweptScenario, isNamed: boolean): readonly ReportSection[] {
-  const ratios = sweepRatios(swept);
-  if (ratios === undefined) return [];
-  const { title, head, rows, note } = ratios;
-  const table = { head, rows: rows.map((cells) => ({ cells })) };
-  return [
-    {
+function comparisonSections(swept: SweptScenario, isNamed: boolean): readonly ReportSection[] {
+  return comparisonsOf(swept).map((comparison, i) => {
+    const { title, head, rows, right, notes } = comparisonTable(comparison);
+    const aligned = (texts: readonly string[]): readonly SectionCell[] =>
+      texts.map((text, column) => (right.includes(column) ? text : { text, look: 'text' }));
+    // The figure is about the headline metric, and has to have the table's reference.
+    const hasFigure = i === 0 && baselineIn(swept)?.axis === comparison.axis.path;
+    return {
       question: [isNamed ? `${title} (${swept.name})` : title],
       answer: '',
       reason: '',
-      figure: ratios.figure(),
-      table,
-      notes: [note],
-    },
-  ];
+      figure: hasFigure ? sweepRatioFigure(swept) : undefined,
+      table: { head: aligned(head), rows: rows.map((texts) => ({ cells: aligned(texts) })) },
+      notes,
+    };
+  });
 }
 
 function bracketed(unit: string): string {
@@ -98,17 +94,12 @@ function sweepSection(swept: SweptScenario, runs: RunList): ReportSection {
   const { cells, source } = swept;
   const figure = sweepFigure(swept);
   const replications = new Set(cells.map(({ replication }) => replication)).size;
-  const { hasInsignificant, ...table } = gridTable(
-    { ...grid, error: swept.error ?? errorForAll(differencesTo(grid.best, grid)) },
-    runs,
-  );
-  const significanceNote = hasInsignificant ? 'Differences in parentheses are not significant.' : '';
+  const table = gridTable(grid, runs);
   const notes = [
     replications > 1
       ? sentences(
           `Simulated values are means of ${replications} runs.`,
           swept.layout?.x === TIME ? 'The chart shows the first of them.' : intervalsText(grid, figure),
-          significanceNote,
         )
       : 'Each value comes from one run.',
     ...(focus.alsoDifferent.length === 0 ? [] : [alsoDifferentText(grid, focus)]),

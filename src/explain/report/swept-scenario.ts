@@ -1,5 +1,8 @@
+/* A finished sweep with the user's choices, and what its summary, tables and figures all derive from it. */
+
 import { type Focus, focusOf, type Swept } from '../../report/sweep-focus.js';
 import type { Assertion } from '../../run/judging/assertions.js';
+import { findBaseline, type SweepBaseline } from '../../run/sweep/baseline.js';
 import type { CellResult } from '../../run/sweep/cell.js';
 import { readableUnit } from '../../words/number.js';
 import { assertedMetric } from './assertion-answer.js';
@@ -12,15 +15,13 @@ import type { ReportSection } from './section.js';
 export interface SweptScenario
   extends VariedScenario,
     Pick<Grid, 'measured' | 'isHeldOut'>,
-    Pick<Swept, 'metric' | 'axis' | 'typed'> {
+    Pick<Swept, 'metric' | 'axis' | 'typed' | 'planned'> {
   /** Where the measurements are from. */
   readonly source?: string | undefined;
   readonly name: string;
   readonly cells: readonly CellResult[];
-  /** The value of `axis` that ratios refer to, and that the best one is compared with; default: round robin, and all others. */
+  /** The value of `axis` that the others are compared with; default: round robin among balancers. */
   readonly baseline?: string | undefined;
-  /** Without a `baseline`, ratios are against this value of `axis`, and the answer still ranks all values. */
-  readonly defaultBaseline?: string;
   /** The significance level for differences; default: adjusted for multiple comparisons by `errorForAll`. */
   readonly error?: number | undefined;
   /** Those that its runs are judged by. The answer then leads with where they pass. */
@@ -50,23 +51,27 @@ export function analysisOf(swept: SweptScenario): SweepAnalysis {
   return analyses.get(swept)!;
 }
 
-function gridOf(swept: SweptScenario, axes: readonly WordedAxis[], { metric, compared, ranked }: Focus): Grid {
+function gridOf(swept: SweptScenario, axes: readonly WordedAxis[], { metric, compared, axis }: Focus): Grid {
   // A single axis may look like numbers and have none, as `1s` beside `1MB`.
-  const path = compared ?? (longestNumericAxis(axes, undefined) === undefined ? ranked?.axis : undefined);
+  const path = compared ?? (longestNumericAxis(axes, undefined) === undefined ? axis : undefined);
   const { measured, isHeldOut } = swept;
   const cells = inReadableUnit(swept.cells, metric);
-  const found = axes.find((axis) => axis.path === path);
+  const found = axes.find((each) => each.path === path);
   return {
     scenario: swept,
     axes,
     cells,
     metric,
     compared: found,
-    best: ranked?.best,
     measured,
     isHeldOut,
     release: releaseOf(swept),
   };
+}
+
+/** The baseline that was asked for, or else round robin among balancers. */
+export function baselineIn({ axes, axis, baseline }: SweptScenario): SweepBaseline | undefined {
+  return axis === undefined || baseline === undefined ? findBaseline(axes) : { axis, value: baseline };
 }
 
 /** The same runs, with `metric` in kB, MB or GB if it is a size. */

@@ -1,5 +1,10 @@
+/*
+ * The line below the playground's verdict that offers one change: "With pick leader, it is up after 60 s." The playground runs each
+ * *alternative* beside the scenario, in pairs with the same random numbers, and shows the one that makes the largest difference.
+ */
+
+import { compareValues } from '../../run/judging/comparison.js';
 import { parseMetric } from '../../run/measuring/metric-key.js';
-import { confidenceInterval } from '../../run/sweep/statistics.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import { durationText } from '../../words/duration.js';
 import { countText, countWord } from '../../words/number.js';
@@ -55,20 +60,19 @@ export interface AlternativeComparison {
 /**
  * Compares replications pair by pair. The first pair is the run that the page shows.
  *
- * @param values of the present scenario, at least one
- * @param others of the alternative, as many
+ * @param pairs `own` has the values of the present scenario, at least two, and `others` as many of the alternative
  */
 export function compare(
   alternative: Alternative,
-  values: readonly number[],
-  others: readonly number[],
+  { own: values, others }: { readonly own: readonly number[]; readonly others: readonly number[] },
+  { metric }: VerdictMetric,
 ): AlternativeComparison {
-  const differences = others.map((other, i) => other - values[i]!);
-  const { mean, ciLow, ciHigh } = confidenceInterval(differences);
+  const { outcome } = compareValues(metric, others, values);
   const value = others[0]!;
   const base = Math.max(Math.abs(values[0]!), 1e-9);
   const change = (value - values[0]!) / base;
-  const isSignificant = (ciLow > 0 || ciHigh < 0) && Math.sign(mean) === Math.sign(change);
+  // The sentence gives the value of the first pair, so that one has to point the same way as the test.
+  const isSignificant = outcome.kind === 'different' && outcome.direction === (change < 0 ? 'lower' : 'higher');
   return { alternative, value, change, isChance: !isSignificant || Math.abs(change) < MIN_SHARE };
 }
 

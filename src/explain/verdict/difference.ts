@@ -1,6 +1,12 @@
+/*
+ * The playground's headline when a run is held against a pinned one: "30 ms more one-way delay costs 53 s at the start." That is one
+ * pair of runs, so it says what was observed. `chanceText` adds the test when the playground has made more pairs.
+ */
+
+import { resultText } from '../../report/comparison-words.js';
+import { compareValues } from '../../run/judging/comparison.js';
 import { exactValue } from '../../run/measuring/bounds.js';
 import { parseMetric } from '../../run/measuring/metric-key.js';
-import { confidenceInterval } from '../../run/sweep/statistics.js';
 import { durationText } from '../../words/duration.js';
 import { capital } from '../../words/list.js';
 import { counted, countText, countWord } from '../../words/number.js';
@@ -84,16 +90,15 @@ function meanWriteUs({ recording }: JudgedRun): number | undefined {
 }
 
 /**
- * Whether a difference is significant: `significant: 52 to 54 s in five pairs of runs`.
+ * What further pairs of runs show of a difference: `significant: 52 to 54 s in five pairs of runs`.
  *
- * @param values of replications with the change
+ * @param values of replications with the change, at least two
  * @param others without it, each with the same random numbers; as many
  */
 export function chanceText(values: readonly number[], others: readonly number[], figure: VerdictMetric): string {
-  const differences = values.map((value, i) => value - others[i]!);
-  const { ciLow, ciHigh } = confidenceInterval(differences);
-  const isSignificant = ciLow > 0 || ciHigh < 0;
-  if (!isSignificant) return 'not significant: other runs differ in both directions';
-  const range = spreadText(differences.map(Math.abs), figure) ?? 'the same difference';
-  return `significant: ${range} in ${counted(values.length, 'pair')} of runs`;
+  const { outcome } = compareValues(figure.metric, values, others);
+  const pairs = `in ${counted(values.length, 'pair')} of runs`;
+  if (outcome.kind !== 'different') return `${resultText(outcome)} ${pairs}`;
+  const sizes = values.map((value, i) => Math.abs(value - others[i]!));
+  return `significant: ${spreadText(sizes, figure) ?? 'the same difference'} ${pairs}`;
 }

@@ -34,7 +34,7 @@ export interface SweepPlan {
   readonly document: unknown;
   /** The first replication of every cell comes first, so that the whole curve is there early. */
   readonly runs: readonly PlannedRun[];
-  /** The first of two balancers, unless one is round robin, which is the baseline by default. */
+  /** The first of two balancers, unless that is round robin, which is the baseline by default. */
   readonly baseline: SweepBaseline | undefined;
   /** The options with which `etcdsim sweep` makes the same runs. */
   readonly options: string;
@@ -69,7 +69,9 @@ export function planOf({ text, data }: PlayableScenario, form: SweepForm): Sweep
   const { scenario, document } = parsed;
   const compared = scenario.sweep.axes.find(({ path, values }) => path === BALANCER_AXIS && values.length > 1);
   const baseline =
-    compared && !findBaseline([compared]) ? { axis: compared.path, value: compared.values[0]! } : undefined;
+    compared && findBaseline([compared])?.value !== compared.values[0]
+      ? { axis: compared.path, value: compared.values[0]! }
+      : undefined;
   const words = [
     ...set.flatMap((each) => ['--set', `${each.path}=${each.value}`]),
     ...vary.flatMap((axis) => ['--vary', `${short(axis.path)}=${axis.values}`]),

@@ -1,7 +1,9 @@
 <script setup lang="ts">
 import { computed, onDeactivated, onUnmounted, ref, shallowRef, watch } from 'vue';
+import { comparisonTable } from '../../explain/report/comparison-table.js';
 import { sweepAnswer } from '../../explain/report/sweep-answer.js';
-import { sweepFigure, sweepRatios } from '../../explain/report/sweep-report.js';
+import { comparisonsOf } from '../../explain/report/sweep-comparison.js';
+import { sweepFigure, sweepRatioFigure } from '../../explain/report/sweep-report.js';
 import { figureSvg } from '../../report/figure.js';
 import { NARROW } from '../../report/plot-frame.js';
 import { unbroken } from '../../words/number.js';
@@ -59,10 +61,11 @@ const swept = computed(() => {
   if (cells.value.length === 0) return undefined;
   return sweptOf(sweep.value!.plan, cells.value, metrics.value.includes(metric.value) ? metric.value : keyMetric.value);
 });
-const ratios = computed(() => (isDone.value ? sweepRatios(swept.value!) : undefined));
+const ratios = computed(() => (isDone.value ? sweepRatioFigure(swept.value!) : undefined));
+const tables = computed(() => (isDone.value ? comparisonsOf(swept.value!).map(comparisonTable) : []));
 const showsRatios = ref(false);
 const chart = computed(() => {
-  const figure = (showsRatios.value && ratios.value?.figure()) || (swept.value && sweepFigure(swept.value));
+  const figure = (showsRatios.value && ratios.value) || (swept.value && sweepFigure(swept.value));
   return figure && figureSvg(figure, innerWidth <= 500 ? NARROW : undefined);
 });
 /** A part of the runs supports no conclusion. */
@@ -99,7 +102,7 @@ const saveScenario = (): void => saveFile(`${name.value}.yaml`, plan.value!.text
         <div class="row">
           <CopyButton class="plain" :text="() => command" what="the command">Copy</CopyButton>
           <button class="plain" type="button" @click="saveScenario">Save the scenario</button>
-          <button v-if="ratios" class="plain" type="button" @click="showsRatios = !showsRatios">
+          <button v-if="tables.length > 0" class="plain" type="button" @click="showsRatios = !showsRatios">
             {{ showsRatios ? 'Show the values' : 'Show the ratios' }}
           </button>
         </div>
@@ -112,18 +115,18 @@ const saveScenario = (): void => saveFile(`${name.value}.yaml`, plan.value!.text
       <p role="status">
         <template v-if="answer"><strong>{{ unbroken(answer.answer) }}</strong> {{ unbroken(answer.reason) }}</template>
       </p>
-      <template v-if="ratios && showsRatios">
+      <div v-for="table in showsRatios ? tables : []" :key="table.title" class="compared" tabindex="0" role="group" :aria-label="table.title">
         <table>
-          <caption>{{ ratios.title }}</caption>
+          <caption>{{ table.title }}</caption>
           <thead>
-            <tr><th v-for="text in ratios.head" :key="text" scope="col">{{ text }}</th></tr>
+            <tr><th v-for="text in table.head" :key="text" scope="col">{{ text }}</th></tr>
           </thead>
           <tbody>
-            <tr v-for="(row, i) in ratios.rows" :key="i"><td v-for="(text, k) in row" :key="k">{{ text }}</td></tr>
+            <tr v-for="(row, i) in table.rows" :key="i"><td v-for="(text, k) in row" :key="k">{{ text }}</td></tr>
           </tbody>
         </table>
-        <p class="method">{{ unbroken(ratios.note) }}</p>
-      </template>
+        <p class="method">{{ unbroken(table.notes.join(' ')) }}</p>
+      </div>
     </div>
   </section>
 </template>
@@ -199,6 +202,9 @@ figure :deep(svg) {
   width: 100%;
   height: auto;
   max-height: 410px;
+}
+.compared {
+  overflow-x: auto;
 }
 table {
   width: 100%;

@@ -39,7 +39,7 @@ watch(numbers, () => choose(path.value), { immediate: true });
     <label>Points <input v-model="form.points" type="number" min="2" :max="MAX_POINTS"></label>
     <label>Runs each <input v-model="form.replications" type="number" min="1" :max="MAX_REPLICATIONS"></label>
     <template v-if="!isOfBalancer(path)">
-      <label v-for="(label, i) in ['Balancer', 'Against']" :key="label" class="half">
+      <label v-for="(label, i) in ['Baseline', 'Balancer']" :key="label" class="half">
         {{ label }}
         <select v-model="form.balancers[i]">
           <option v-for="name in balancers" :key="name">{{ name }}</option>

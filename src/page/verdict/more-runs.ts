@@ -9,9 +9,10 @@ import {
 import { chanceText } from '../../explain/verdict/difference.js';
 import { rangeText } from '../../explain/verdict/range.js';
 import type { VerdictMetric } from '../../explain/verdict/verdict.js';
+import { compareValues } from '../../run/judging/comparison.js';
 import { exactValue } from '../../run/measuring/bounds.js';
 import type { RunResult } from '../../run/result.js';
-import { confidenceInterval } from '../../run/sweep/statistics.js';
+import { counted } from '../../words/number.js';
 import type { PlayableScenario } from '../known-runs.js';
 import { type PlayedRun, session, validScenario } from '../session.js';
 import { plainVerdict, presentVerdict } from '../shown-run.js';
@@ -115,10 +116,8 @@ class MoreRuns {
   private async holdAgainst(pinned: PlayedRun, figure: VerdictMetric): Promise<void> {
     const pairs = await this.pairsWith(pinned.text, figure);
     if (pairs === undefined) return;
-    const { ciLow, ciHigh } = confidenceInterval(pairs.own.map((value, i) => value - pairs.others[i]!));
-    isChance.value = ciLow < 0 && ciHigh > 0;
-    range.value =
-      ciLow === 0 && ciHigh === 0 ? 'the same in five pairs of runs' : chanceText(pairs.own, pairs.others, figure);
+    isChance.value = compareValues(figure.metric, pairs.own, pairs.others).outcome.kind === 'no-significant-difference';
+    range.value = isChance.value ? `in ${counted(PAIRS, 'pair')} of runs` : chanceText(pairs.own, pairs.others, figure);
   }
 
   private async tryAlternatives(): Promise<void> {
@@ -130,7 +129,7 @@ class MoreRuns {
       if (!this.isKnown(PAIRS - 1)) await this.paused();
       if (!this.isWanted) return;
       const pairs = await this.pairsWith(applyEdits(this.run.text, alternative.edits), figure);
-      if (pairs !== undefined) comparisons.push(compare(alternative, pairs.own, pairs.others));
+      if (pairs !== undefined) comparisons.push(compare(alternative, pairs, figure));
     }
     if (this.isWanted) comparison.value = mostTelling(comparisons);
   }

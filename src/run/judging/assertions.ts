@@ -1,6 +1,6 @@
 import { nearest, type OptionType, readValue } from '../../engine/index.js';
 import { isOfDrill, parseMetric } from '../measuring/metric-key.js';
-import { declarationOf, matches, namesOf, RUN_METRICS } from '../measuring/metrics.js';
+import { declarationOf, type MetricDeclaration, matches, namesOf, RUN_METRICS } from '../measuring/metrics.js';
 
 /** What every run must satisfy: `put_latency_p99 < 100ms`. */
 export interface Assertion {
@@ -22,16 +22,16 @@ export interface AssertionProblem {
 
 /** What `etcdsim drill` measures of each failure, after its name: `drill.leader-dies.no_writes`. */
 export const DRILL_METRICS = [
-  { name: 'no_writes', unit: 's' },
-  { name: 'failed_requests', unit: 'count' },
-  { name: 'p99', unit: 'ms' },
-  { name: 'leader_changes', unit: 'count' },
-  { name: 'recovery', unit: 's' },
-  { name: 'no_controllers', unit: 's' },
-  { name: 'lost_leases', unit: 'count' },
-  { name: 'overdue_leases', unit: 'count' },
-  { name: 'late_events', unit: 'count' },
-] as const;
+  { name: 'no_writes', unit: 's', better: 'lower', isSpeed: false },
+  { name: 'failed_requests', unit: 'count', better: 'lower', isSpeed: false },
+  { name: 'p99', unit: 'ms', better: 'lower', isSpeed: true },
+  { name: 'leader_changes', unit: 'count', better: 'lower', isSpeed: false },
+  { name: 'recovery', unit: 's', better: 'lower', isSpeed: false },
+  { name: 'no_controllers', unit: 's', better: 'lower', isSpeed: false },
+  { name: 'lost_leases', unit: 'count', better: 'lower', isSpeed: false },
+  { name: 'overdue_leases', unit: 'count', better: 'lower', isSpeed: false },
+  { name: 'late_events', unit: 'count', better: 'lower', isSpeed: false },
+] as const satisfies readonly Omit<MetricDeclaration, 'help'>[];
 
 const SYNTAX = /^\s*([^\s<>=]+)\s*(<=|>=|==|<|>|=)\s*([^<>=]+?)\s*$/;
 const EXAMPLE = 'a metric, a comparison and a value, as in errors = 0 or put_latency_p99 < 100ms';

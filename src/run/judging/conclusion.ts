@@ -1,7 +1,13 @@
+/*
+ * Picks the best of several designs from their differences, by the rules of harm.ts, which also defines the terms. `compare` takes
+ * its winner from here, and `sweep` the metric of its headline. A metric in which neither direction is better decides nothing.
+ */
+
 import { greatest } from 'd3-array';
 import { isOfDrill, isOfFamily } from '../measuring/metric-key.js';
 import type { DifferenceRow } from '../result.js';
-import { HARM_ORDER, harmClassOf, isDecisive, isIncomparable, isLarge, isMoreBetter } from './harm.js';
+import { HARM_ORDER, harmClassOf, isDecisive, isIncomparable, isLarge } from './harm.js';
+import { meaningOf } from './metric-meaning.js';
 
 /** The difference in one metric between two designs: `value` against `baseline`. */
 export interface Pair extends DifferenceRow {
@@ -37,10 +43,12 @@ export function conclusionOf(designs: readonly string[], pairs: readonly Pair[])
   let uncertain: string | undefined;
   let incomparable: string | undefined;
   for (const harm of HARM_ORDER) {
-    const ofHarm = pairs.filter(
-      ({ metric, value, baseline }) =>
-        harmClassOf(metric) === harm && contenders.includes(value) && contenders.includes(baseline),
-    );
+    const ofHarm = pairs
+      .filter(hasDirection)
+      .filter(
+        ({ metric, value, baseline }) =>
+          harmClassOf(metric) === harm && contenders.includes(value) && contenders.includes(baseline),
+      );
     const first = ofHarm.find((pair) => isDecisive(pair) || isIncomparable(pair));
     const relevant = harm === 'latency' ? ofHarm.filter(({ metric }) => metric === first?.metric) : ofHarm;
     const decisive = relevant.filter(isDecisive);
@@ -76,7 +84,7 @@ function preventsConclusion(pair: Pair): boolean {
 
 /** For each harm in which a winner is decisively worse than another design, the largest such difference. The worst harm first. */
 export function costsOf(winner: string, pairs: readonly Pair[]): readonly Pair[] {
-  const decisive = pairs.filter(isDecisive);
+  const decisive = pairs.filter(hasDirection).filter(isDecisive);
   // Errors can come faster than responses, so the lower latency of a design with more failed requests does not count.
   const failing = decisive
     .filter(
@@ -93,9 +101,11 @@ export function costsOf(winner: string, pairs: readonly Pair[]): readonly Pair[]
   });
 }
 
-function worseOf({ difference, metric, value, baseline }: Pair): string {
-  const isValueHigher = difference > 0;
-  return isValueHigher !== isMoreBetter(metric) ? value : baseline;
+const hasDirection = (pair: Pair): boolean => meaningOf(pair).better !== 'neither';
+
+function worseOf(pair: Pair): string {
+  const direction = pair.difference > 0 ? 'higher' : 'lower';
+  return direction === meaningOf(pair).better ? pair.baseline : pair.value;
 }
 
 function betterOf(pair: Pair): string {

@@ -9,7 +9,7 @@
  *   runs. The two runs of a pair have the same random numbers.
  * - A mean is a *lower bound* if a duration had not ended when a run did, such as an outage that lasted to the end.
  * - A difference is *material* if it is large enough for users to notice. It is *open* if its direction is unknown, because the
- *   lower mean is only a lower bound, or because the runs did not meet the same faults.
+ *   lower mean is only a lower bound, because the runs did not meet the same faults, or because only some of them have a value.
  *
  * Example: design A has 4.0 s without writes and 30 failed requests; design B has 4.4 s and 10. The outages differ by less than
  * 0.5 s, which is not material. The failed requests differ materially, so they decide for B, whatever the latencies are.
@@ -18,8 +18,7 @@
 import { sum } from 'd3-array';
 import { exactValues } from '../measuring/bounds.js';
 import { isOfFamily } from '../measuring/metric-key.js';
-import { matches } from '../measuring/metrics.js';
-import type { DifferenceRow, RunResult } from '../result.js';
+import type { PairedComparison, RunResult } from '../result.js';
 import { isOpen, isSignificant } from '../sweep/many-comparisons.js';
 
 /** How large a difference has to be to be material. It has to reach both numbers. */
@@ -70,25 +69,6 @@ export function harmClassOf(metric: string): HarmClass {
 /** The position of a metric's harm class: 0 for lost writes, 5 for latency. */
 export const rankOf = (metric: string): number => HARM_ORDER.indexOf(harmClassOf(metric));
 
-/** The metrics in which higher is better. `*` matches any text, so the patterns cover the metrics of plug-ins too. */
-const MORE_IS_BETTER = [
-  'throughput*',
-  'operations*',
-  'check_passed',
-  'forecast_right',
-  'benchmark_requests_per_second',
-];
-
-export function isMoreBetter(metric: string): boolean {
-  return MORE_IS_BETTER.some((pattern) => matches(pattern, metric));
-}
-
-/** Whether the better of two values is the faster one: a latency, the duration of a workload, or a throughput. */
-export function isSpeed(metric: string, unit: string): boolean {
-  if (unit === '1/s') return isMoreBetter(metric);
-  return (unit === 's' || unit === 'ms') && metric !== 'longest_gap' && harmClassOf(metric) === 'latency';
-}
-
 /**
  * The latency metrics that decide between designs if no worse harm class does. The first one that the runs have is used, so the
  * most general come first. `total` is the start-up time of a control plane, and `wait` the latency of all requests to etcd.
@@ -118,7 +98,7 @@ export const CHANCE_COUNT = 5;
  * Whether a difference is unlikely to be chance. With several pairs of runs, that means significant. A single pair has no
  * confidence interval, so there every difference counts, except a count that differs by a few events.
  */
-export function isCertain(row: DifferenceRow): boolean {
+export function isCertain(row: PairedComparison): boolean {
   if (row.n > 1) return isSignificant(row);
   if (row.unit !== 'count') return true;
 
@@ -129,22 +109,22 @@ export function isCertain(row: DifferenceRow): boolean {
 }
 
 /** Whether a difference can decide between two designs: its direction is known, it is no chance, and it is material. */
-export function isDecisive(row: DifferenceRow): boolean {
+export function isDecisive(row: PairedComparison): boolean {
   return !isOpen(row) && isCertain(row) && isMaterial(row.metric, row.mean, row.baselineMean);
 }
 
 /**
- * Whether the two means of a row cannot be compared, because the runs did not meet the same faults, or because a mean is only a
- * lower bound. There is one exception: a lower bound that is already decisively the higher value can be compared, since a longer
- * run could only raise it further.
+ * Whether the two means of a row cannot be compared, because the runs did not meet the same faults, because a pair lacks a value,
+ * or because a mean is only a lower bound. There is one exception: a lower bound that is already decisively the higher value can be
+ * compared, since a longer run could only raise it further.
  */
-export function isIncomparable(row: DifferenceRow): boolean {
-  const isIncomplete = row.hasUnequalFaults || row.isLowerBound || row.isBaselineLowerBound;
-  return isIncomplete === true && !isDecisive(row);
+export function isIncomparable(row: PairedComparison): boolean {
+  if (row.hasUnequalFaults || row.brokenPairs) return true;
+  return (row.isLowerBound || row.isBaselineLowerBound) === true && !isDecisive(row);
 }
 
 /** Whether one mean is at least 1.5 times the other. A summary mentions such a difference even if it is not significant. */
-export function isLarge(row: DifferenceRow): boolean {
+export function isLarge(row: PairedComparison): boolean {
   const { metric, mean, baselineMean } = row;
   if (isOpen(row) || !isMaterial(metric, mean, baselineMean)) return false;
   return Math.max(mean, baselineMean) >= 1.5 * Math.min(mean, baselineMean);

@@ -1,4 +1,5 @@
 import type { Censoring, MetricValue, RunResult } from '../result.js';
+import { separateGroups } from '../sweep/groups.js';
 import { confidenceInterval, type Interval } from '../sweep/statistics.js';
 import { faultsNotInjected, isOfDrill } from './metric-key.js';
 
@@ -51,7 +52,8 @@ export interface Estimate extends Interval, Censoring {}
 
 /** @param runs of which at least one has the metric */
 export function estimateOf(runs: Runs, named: Named): Estimate {
-  const interval = confidenceInterval(valuesOf(runs, named));
+  const values = valuesOf(runs, named);
+  const interval = confidenceInterval(values);
   const { mean, n } = interval;
   const bounds = runs.map(({ metrics }) => metrics[named.metric]).filter((each) => each?.isLowerBound);
   const missed = runs.map((run) => missedFaultsOf(run, named.metric)).filter((faults) => faults.length > 0);
@@ -60,7 +62,10 @@ export function estimateOf(runs: Runs, named: Named): Estimate {
     ...(n < runs.length && { missing: runs.length - n }),
     ...(missed.length > 0 && { notInjected: missed.length, missedFaults: [...new Set(missed.flat())] }),
   };
-  if (bounds.length === 0) return all;
+  if (bounds.length === 0) {
+    const groups = separateGroups(values);
+    return groups === undefined ? all : { ...all, groups };
+  }
   const isThin = bounds.every((each) => each!.isThin);
   return {
     ...all,

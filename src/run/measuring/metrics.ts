@@ -1,10 +1,10 @@
-import type { RunResult } from '../result.js';
+import type { MetricMeaning, RunResult } from '../result.js';
 import METRICS from './metrics.json' with { type: 'json' };
 
 export type LabelName = 'subject' | 'error' | 'fault' | 'verb' | 'cause';
 
 /** A metric of a run, as tables, `--metrics`, `list metrics` and the docs show it. */
-export interface MetricDeclaration {
+export interface MetricDeclaration extends MetricMeaning {
   /** `*` stands for what varies, such as the name of a member. */
   readonly name: string;
   /** What `*` stands for, separated by spaces; default: a `subject`. */
@@ -28,8 +28,11 @@ export interface MetricDeclaration {
 /** What a run gives of each quantity that it measures many times: `put_latency_mean` and so on. */
 export const STATISTICS = ['mean', 'median', 'p95', 'p99', 'min', 'max', 'count'] as const;
 
+/** TypeScript reads every text in a JSON file as a `string`. So it checks that `better` is there, and a test checks its value. */
+type WrittenMeaning = { readonly [Key in keyof MetricMeaning]: Key extends 'better' ? string : MetricMeaning[Key] };
+
 /** In the order in which people read them: start-up, requests, the time after the last fault, the cluster, forecasts. */
-export const RUN_METRICS = METRICS as readonly MetricDeclaration[];
+export const RUN_METRICS = METRICS satisfies readonly WrittenMeaning[] as readonly MetricDeclaration[];
 
 /** The durations of workloads that end by themselves. */
 export const GOALS: readonly string[] = ['total', 'rollout', 'benchmark_total'];

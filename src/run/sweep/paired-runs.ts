@@ -1,14 +1,14 @@
-import { isMoreBetter, isSpeed } from '../judging/harm.js';
+import { meaningOf } from '../judging/metric-meaning.js';
 import { missedFaultsOf } from '../measuring/bounds.js';
-import type { DifferenceRow, Ratio } from '../result.js';
+import type { DifferenceRow, PairedComparison, Ratio } from '../result.js';
 import type { CellResult } from './cell.js';
 import { ratioOfMeans } from './ratio.js';
 import { confidenceInterval, mean } from './statistics.js';
 
-/** How one cell differs from another in one metric. */
-export type PairedComparison = Omit<DifferenceRow, 'scenario' | 'cell' | 'value'>;
+/** All that a comparison reads of a run. */
+export type PairableRun = Pick<CellResult, 'replication' | 'metrics'>;
 
-interface ComparedMetric extends Pick<DifferenceRow, 'metric' | 'unit'> {
+export interface ComparedMetric extends Pick<DifferenceRow, 'metric' | 'unit'> {
   /** The significance level for the interval of the difference; default: 0.05. */
   readonly error?: number | undefined;
 }
@@ -20,20 +20,22 @@ interface ComparedMetric extends Pick<DifferenceRow, 'metric' | 'unit'> {
  * @returns undefined if there is no pair
  */
 export function compareRuns(
-  runs: readonly CellResult[],
-  baseline: readonly CellResult[],
+  runs: readonly PairableRun[],
+  baseline: readonly PairableRun[],
   { metric, unit, error }: ComparedMetric,
 ): PairedComparison | undefined {
-  const valueIn = ({ metrics }: CellResult) => metrics[metric]?.value ?? (unit === 'count' ? 0 : undefined);
+  const valueIn = ({ metrics }: PairableRun) => metrics[metric]?.value ?? (unit === 'count' ? 0 : undefined);
   const partners = new Map(baseline.map((run) => [run.replication, run]));
   const pairs: (readonly [own: number, base: number])[] = [];
   let hasUnequalFaults = false;
+  let brokenPairs = 0;
   for (const run of runs) {
     const partner = partners.get(run.replication);
     if (partner === undefined) continue;
     hasUnequalFaults ||= missedFaultsOf(run, metric).join() !== missedFaultsOf(partner, metric).join();
     const [own, base] = [valueIn(run), valueIn(partner)];
     if (own !== undefined && base !== undefined) pairs.push([own, base]);
+    else if (own !== base) brokenPairs++;
   }
   if (pairs.length === 0) return undefined;
 
@@ -42,9 +44,11 @@ export function compareRuns(
     pairs.map(([x, y]) => x - y),
     error,
   );
-  const ratio = hasUnequalFaults ? undefined : withBound(ratioOfMeans(pairs), own, base);
+  const ratio = hasUnequalFaults || brokenPairs > 0 ? undefined : withBound(ratioOfMeans(pairs), own, base);
   const inverse = () => withBound(ratioOfMeans(pairs.map(([x, y]) => [y, x])), base, own);
-  const speedup = ratio && isSpeed(metric, unit) && (isMoreBetter(metric) ? ratio : inverse());
+  const meaning = runs.find((run) => metric in run.metrics)?.metrics[metric]?.meaning;
+  const { better, isSpeed } = meaningOf({ metric, meaning });
+  const speedup = ratio && isSpeed && (better === 'higher' ? ratio : inverse());
   return {
     metric,
     unit,
@@ -57,6 +61,8 @@ export function compareRuns(
     ...(own.notInjected > 0 && { notInjected: own.notInjected }),
     ...(base.notInjected > 0 && { baselineNotInjected: base.notInjected }),
     ...(hasUnequalFaults && { hasUnequalFaults }),
+    ...(brokenPairs > 0 && { brokenPairs }),
+    ...(meaning && { meaning }),
     ...(ratio && { ratio }),
     ...(speedup && { speedup }),
   };
@@ -67,7 +73,7 @@ interface Side {
   readonly notInjected: number;
 }
 
-function sideOf(runs: readonly CellResult[], metric: string): Side {
+function sideOf(runs: readonly PairableRun[], metric: string): Side {
   return {
     isLowerBound: runs.some(({ metrics }) => metrics[metric]?.isLowerBound),
     notInjected: runs.filter((run) => missedFaultsOf(run, metric).length > 0).length,

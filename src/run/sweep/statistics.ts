@@ -50,11 +50,16 @@ export function confidenceInterval(values: readonly number[], error = ERROR): In
   return { mean: centre, ciLow: centre - half, ciHigh: centre + half, n };
 }
 
-/** The interval for readers of the results: a single value has none, nor has a lower bound, or a difference under unequal faults. */
+/**
+ * The interval for readers of the results. A single value has none, nor has a lower bound, or a difference under unequal faults or
+ * between survivors.
+ */
 export function published<
-  Of extends Omit<Interval, 'mean'> & Pick<DifferenceRow, 'isLowerBound' | 'isBaselineLowerBound' | 'hasUnequalFaults'>,
+  Of extends Omit<Interval, 'mean'> &
+    Pick<DifferenceRow, 'isLowerBound' | 'isBaselineLowerBound' | 'hasUnequalFaults' | 'brokenPairs'>,
 >(interval: Of): Of {
-  return interval.n > 1 && !interval.isLowerBound && !interval.isBaselineLowerBound && !interval.hasUnequalFaults
+  const { n, isLowerBound, isBaselineLowerBound, hasUnequalFaults, brokenPairs } = interval;
+  return n > 1 && !isLowerBound && !isBaselineLowerBound && !hasUnequalFaults && !brokenPairs
     ? interval
     : { ...interval, ciLow: Number.NaN, ciHigh: Number.NaN };
 }

@@ -1,4 +1,5 @@
 import type { Interval } from '../../run/index.js';
+import type { Outcome } from '../../run/judging/comparison.js';
 import type { Diagnosis } from './diagnose.js';
 import type { Rollout } from './rollout.js';
 import type { Situation } from './situation.js';
@@ -25,6 +26,8 @@ export interface Change {
   readonly before: number;
   readonly after: number;
   readonly difference: Interval;
+  /** What the test of the difference has shown; left out for a fix, which is not tested against chance. */
+  readonly outcome?: Outcome;
   /** The improvement, as a fraction of the current value; negative if it makes things worse. */
   readonly gain: number;
   /** Set if kube-apiserver cannot do it without a patch. */

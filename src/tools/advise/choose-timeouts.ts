@@ -162,9 +162,7 @@ function changeTo([today, advice]: readonly TimeoutsRow[], pairs: Paired | undef
     timeouts: { heartbeatMs: advice!.heartbeatMs, electionMs: advice!.electionMs },
     ...(savesElections && { needless: { before: today!.needlessPerMonth, after: advice!.needlessPerMonth } }),
     measure: 'outage',
-    before,
-    after,
-    difference,
+    ...pairs,
     gain: 1 - totalAfter / totalBefore,
   };
   return {

@@ -1,25 +1,27 @@
-import { confidenceInterval, type Interval, mean } from '../../run/index.js';
+/* Compares two settings that `advise` has tried with the same random numbers, by the rules of run/judging/comparison.ts. */
+
+import type { Interval } from '../../run/index.js';
+import { compareValues, type Outcome } from '../../run/judging/comparison.js';
 
 /** One value per replication; undefined where a run had nothing to measure. */
 export type ReplicationValues = readonly (number | undefined)[];
 
-/** The means of two settings, and their difference. */
+/** The means of two settings, their difference, and what its test has shown. */
 export interface Paired {
   readonly before: number;
   readonly after: number;
   readonly difference: Interval;
+  readonly outcome: Outcome;
 }
 
-/** Compares the replications in which both settings were measured. @returns undefined if they are too few for an interval */
+/**
+ * Compares the replications in which both settings were measured. The values are times, so lower is better.
+ *
+ * @returns undefined if they are too few for an interval
+ */
 export function paired(before: ReplicationValues, after: ReplicationValues): Paired | undefined {
-  const pairs = before.flatMap((from, i) => {
-    const to = after[i];
-    return from === undefined || to === undefined ? [] : [{ from, to }];
-  });
-  if (pairs.length < 2) return undefined;
-  return {
-    before: mean(pairs.map(({ from }) => from)),
-    after: mean(pairs.map(({ to }) => to)),
-    difference: confidenceInterval(pairs.map(({ from, to }) => to - from)),
-  };
+  const { outcome, paired: pairs } = compareValues('wait_mean', after, before);
+  if (pairs === undefined || pairs.n < 2) return undefined;
+  const { baselineMean, mean, difference, ciLow, ciHigh, n } = pairs;
+  return { before: baselineMean, after: mean, difference: { mean: difference, ciLow, ciHigh, n }, outcome };
 }

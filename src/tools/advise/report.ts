@@ -1,10 +1,10 @@
 import { stringify } from 'yaml';
 import { groupBy } from '../../engine/index.js';
-import { rangeText } from '../../explain/report/difference-answer.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
 import type { ReportSection, SectionRow } from '../../explain/report/section.js';
-import { significant } from '../../report/numbers.js';
+import { caveatClause } from '../../report/comparison-words.js';
+import { rangeText, significant } from '../../report/numbers.js';
 import { changed, type Document } from '../../scenario/change.js';
 import { capital, eitherOf, listed, sentences } from '../../words/list.js';
 import { countText } from '../../words/number.js';
@@ -141,12 +141,12 @@ export function shortName({ kind, to, timeouts }: Change): string {
 }
 
 function gainText(change: Change): string {
-  const { measure, before, after, needless, timeouts, difference } = change;
+  const { measure, before, after, needless, timeouts, outcome } = change;
   const instead = `${valueText(change, after)} instead of ${valueText(change, before)}`;
   if (measure === 'latency') return `The mean etcd request latency is then ${instead}.`;
   return sentences(
     needless && `Spurious elections fall from ${frequency(needless.before)} to ${frequency(needless.after)}.`,
-    timeouts && (difference.ciLow > 0 || difference.ciHigh < 0)
+    timeouts && outcome?.kind === 'different'
       ? `With heartbeats every ${timeouts.heartbeatMs} ms, a dead leader is replaced after ${instead}.`
       : '',
   );
@@ -192,10 +192,12 @@ function afterElectionText({ afterElection = [] }: Change): string {
   return [...cases].map(([gain, own]) => `${gain} if ${eitherOf(own.map(({ leader }) => leader))} leads`).join(', ');
 }
 
-function membersText({ to, difference }: Change): string {
+function membersText(change: Change): string {
+  const { to, before, after, outcome } = change;
+  const caveat = caveatClause(outcome ? [outcome] : []);
   return sentences(
     to === '5' ? 'Of five members two may fail, not just one.' : 'Of three members only one may fail, not two.',
-    difference.ciLow > 0 || difference.ciHigh < 0 ? '' : 'There is no significant difference in latency.',
+    caveat && `The latency is ${valueText(change, after)} instead of ${valueText(change, before)}${caveat}.`,
   );
 }
 

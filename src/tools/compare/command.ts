@@ -53,7 +53,7 @@ export const compareCommand = () =>
     .option('--axis <path>', 'the axis to compare (example: --axis network.members.egress.delay)', BALANCER_AXIS)
     .option(
       '--baseline <value>',
-      "the value, AXIS=VALUE or design to compare the others with; default: the best value in the summary, and the axis's first in the tables (example: --baseline delay=0ms)",
+      "the value, AXIS=VALUE or design to compare the others with; default: the axis's first value, or the first design (example: --baseline delay=0ms)",
     )
     .addOption(
       new Option(

@@ -2,8 +2,10 @@ import { groupBy } from '../../engine/index.js';
 import { drills } from '../../run/drills/index.js';
 import { readTogether } from '../../run/index.js';
 import { type Assertion, failureOf } from '../../run/judging/assertions.js';
+import { outcomeOf } from '../../run/judging/comparison.js';
 import { type Conclusion, conclusionOf, costsOf, type Pair } from '../../run/judging/conclusion.js';
 import { harmClassOf, harmMetricsOf, isDecisive, LATENCIES, withHarmTotals } from '../../run/judging/harm.js';
+import { meaningOf } from '../../run/judging/metric-meaning.js';
 import { type Estimate, estimateOf } from '../../run/measuring/bounds.js';
 import { drillMetricName, parseMetric } from '../../run/measuring/metric-key.js';
 import { GOALS, hasLowerBound } from '../../run/measuring/metrics.js';
@@ -138,7 +140,8 @@ export function differenceData({ outcomes, pairs, conclusion }: SideBySide) {
     .map((pair) => ({
       ...pair,
       harm: harmClassOf(pair.metric),
-      decisive: isDecisive(pair),
+      outcome: outcomeOf(pair).kind,
+      decisive: isDecisive(pair) && meaningOf(pair).better !== 'neither',
       headline: pair.metric === conclusion.deciding[0],
       best: conclusion.best ?? null,
     }));

@@ -1,14 +1,37 @@
-import { type DifferenceHeadline, smallText } from '../../explain/report/difference-answer.js';
+/*
+ * What `compare` says about designs, which are whole scenarios or cells of their sweeps: the summary, the table and the figure.
+ * design-results.ts has the numbers and the conclusion. A *line* is one metric of all designs, and one row of the table.
+ *
+ * Example: "Time without writes after a leader crash: 8.5 s with three and 8.7 s with five, which is no significant difference."
+ */
+
+import { smallText } from '../../explain/report/comparison-answer.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
-import { amountText, metricWords, yardstickOf } from '../../explain/report/metric-words.js';
+import { amountText, metricTitle, yardstickOf } from '../../explain/report/metric-words.js';
 import { RunList } from '../../explain/report/run-list.js';
-import type { ReportSection, SectionCell, SectionRow } from '../../explain/report/section.js';
-import { boundSign } from '../../report/difference-text.js';
-import { boundText, censoringText, finishingHint, ratioTexts, STAR_NOTE, starOf } from '../../report/numbers.js';
+import type { Headline, ReportSection, SectionCell, SectionRow } from '../../explain/report/section.js';
+import {
+  boundSign,
+  caveatClause,
+  hidesDifference,
+  isNotable,
+  MORE_RUNS_HINT,
+  UNTESTED_NOTE,
+} from '../../report/comparison-words.js';
+import {
+  boundText,
+  censoringText,
+  finishingHint,
+  misleadingMeanText,
+  ratioTexts,
+  STAR_NOTE,
+  starOf,
+  unitSuffix,
+} from '../../report/numbers.js';
 import type { RankFigureSpec } from '../../report/rank-figure.js';
 import { drills } from '../../run/drills/index.js';
-import { isSignificant } from '../../run/index.js';
-import { harmClassOf, isCertain, isDecisive, isIncomparable, rankOf } from '../../run/judging/harm.js';
+import { outcomeOf } from '../../run/judging/comparison.js';
+import { harmClassOf, rankOf } from '../../run/judging/harm.js';
 import { isOfFamily, parseMetric } from '../../run/measuring/metric-key.js';
 import { ESTIMATED_DISKS } from '../../scenario/disks.js';
 import { releaseWithOrigin } from '../../scenario/kubernetes-release.js';
@@ -25,9 +48,9 @@ function drillOf({ failure }: Line) {
 }
 
 /** Without the drill: `Time to full recovery`. */
-function titleOf({ metric, unit, failure }: Line): string {
+function titleOf({ metric, failure }: Line): string {
   if (failure !== undefined && isOfFamily(metric, 'failed_requests')) return 'Failed requests';
-  return metricWords(failure === undefined ? metric : parseMetric(metric).quantity, unit).title;
+  return metricTitle(failure === undefined ? metric : parseMetric(metric).quantity);
 }
 
 function valueText(value: DesignEstimate | undefined, unit: string): string {
@@ -38,9 +61,10 @@ function differenceText(value: DesignEstimate | undefined, unit: string): string
   const row = value?.difference;
   if (row === undefined || row.difference === 0) return '';
   const amount = `${row.difference > 0 ? '+' : '-'}${amountText(Math.abs(row.difference), unit)}`;
-  if (isIncomparable(row)) return '';
+  const outcome = outcomeOf(row);
+  if (hidesDifference(outcome)) return '';
   const bounded = boundSign(row) + amount;
-  return isSignificant(row) ? bounded : `(${bounded})`;
+  return outcome.kind === 'no-significant-difference' ? `(${bounded})` : bounded;
 }
 
 /** `Time without writes after a leader crash: 8.5 s with three and 8.7 s with five` */
@@ -49,8 +73,13 @@ function comparisonText(line: Line, results: SideBySide): string {
   const each = namesOf(results).map(
     (name, i) => `${values[i] ? valueText(values[i], unit) : 'not measured'} with ${name}`,
   );
+  return `${fullTitleOf(line)}: ${listed(each)}`;
+}
+
+/** With the drill: `Time without writes after a leader crash`. */
+function fullTitleOf(line: Line): string {
   const noun = drillOf(line)?.noun.replace('{database}', 'the leader');
-  return `${titleOf(line)}${noun === undefined ? '' : ` after ${noun}`}: ${listed(each)}`;
+  return noun === undefined ? titleOf(line) : `${titleOf(line)} after ${noun}`;
 }
 
 /** The table's lines (one per metric) by their role in the conclusion. Each role is a list, which may be empty. */
@@ -71,17 +100,15 @@ function linesOf({ lines, conclusion, costs }: SideBySide) {
 }
 
 /** The headline is the most serious metric in which the designs differ. The reason adds the other differences, and caveats. */
-function designsAnswer(results: SideBySide): DifferenceHeadline {
+function designsAnswer(results: SideBySide): Headline {
   const { deciding, mainLatency, contrary, uncertain, incomparable, drawbacks } = linesOf(results);
   const sentenceFor = (line: Line): string => {
     const pairs = results.pairs.filter(({ metric }) => metric === line.metric);
     const text = comparisonText(line, results);
-    if (!pairs.some(isDecisive) && (pairs.length === 0 || pairs.some(isIncomparable)))
-      return `${text}, which cannot be compared.`;
-    if (!pairs.some(isDecisive))
-      return `${text}, which is no ${pairs.some(isCertain) ? 'material' : 'significant'} difference.`;
+    const outcomes = pairs.map(outcomeOf);
+    if (!outcomes.some(isNotable)) return `${text}${caveatClause(outcomes)}.`;
     const yardstick = harmClassOf(line.metric) === 'latency' ? yardstickOf(line.metric, results.assertions) : undefined;
-    return sentences(`${text}.`, smallText(pairs, { yardstick, unit: ` ${line.unit}` }));
+    return sentences(`${text}.`, smallText(pairs, yardstick, ` ${line.unit}`));
   };
   // The latency of a design that fails in normal operation is that of its errors.
   const isBroken = deciding.some(({ metric, failure }) => !failure && harmClassOf(metric) !== 'latency');
@@ -95,9 +122,10 @@ function designsAnswer(results: SideBySide): DifferenceHeadline {
   return {
     answer: first === undefined ? 'The designs have no metric in common.' : sentenceFor(first),
     reason: sentences(
-      ...uncertain.map((line) => `${comparisonText(line, results)}, but that may be chance: try more replications.`),
+      ...uncertain.map((line) => `${sentenceFor(line)} ${MORE_RUNS_HINT}`),
       ...contrary.map((line) => `It is a trade-off. ${sentenceFor(line)}`),
       ...new Set([...worstFirst, ...mainLatency].map((line) => unfinishedText(line, results))),
+      ...[...new Set([...worstFirst, ...uncertain, ...mainLatency])].map((line) => groupedText(line, results)),
       finishingHint(
         [...worstFirst, ...mainLatency].flatMap(({ failure, values }) =>
           failure ? [] : values.flatMap((value) => value ?? []),
@@ -110,6 +138,7 @@ function designsAnswer(results: SideBySide): DifferenceHeadline {
       failingEverywhere && ![...deciding, ...uncertain, ...drawbacks].includes(failingEverywhere)
         ? `Requests fail in every design. ${sentenceFor(failingEverywhere)}`
         : '',
+      results.outcomes[0]!.runs.length === 1 ? UNTESTED_NOTE : '',
       evenSizeText(results),
       hasDrills ? '' : 'Add --drills to compare them under failures too.',
     ),
@@ -120,6 +149,16 @@ function designsAnswer(results: SideBySide): DifferenceHeadline {
 function unfinishedText({ values, unit, failure }: Line, results: SideBySide): string {
   const texts = values.map((value) => (value === undefined || failure ? '' : censoringText(value, ` ${unit}`)));
   return sentences(...namesOf(results).map((name, i) => texts[i] && `With ${name}, ${texts[i]}.`));
+}
+
+/** Names the designs whose runs fall into separate groups in this metric. */
+function groupedText(line: Line, results: SideBySide): string {
+  const unit = unitSuffix(line.unit);
+  const texts = namesOf(results).flatMap((name, i) => {
+    const groups = line.values[i]?.groups;
+    return groups === undefined ? [] : `${fullTitleOf(line)} with ${name}: ${misleadingMeanText(groups, unit)}`;
+  });
+  return sentences(...texts);
 }
 
 /** No run of one failure shows what an even number of members costs. */
@@ -162,7 +201,7 @@ function notesOf({ outcomes }: SideBySide): readonly string[] {
   ]);
   return [
     length === 1
-      ? `One run each, so no difference from ${baseline} is known to be significant.`
+      ? `One run each, and its difference from ${baseline}.`
       : `Means of ${length} paired runs, and their differences from ${baseline}; those in parentheses are not significant.`,
     ...(estimated.length === 0 ? [] : [`Assumed: the fsync latency of ${listed(estimated)} is an estimate.`]),
     ...(hasOtherEtcd

@@ -1,8 +1,8 @@
 import { readableLabels } from '../../report/cells.js';
 import { COLORS } from '../../report/colors.js';
-import { boundSign, cellLabel } from '../../report/difference-text.js';
+import { boundSign, hasMissedFault, whyIncomparable } from '../../report/comparison-words.js';
+import { cellLabel } from '../../report/difference-text.js';
 import { CARD, FILL, GRID, INK, px, SOFT, svgDocument, textAt, textWidth } from '../../report/figure-frame.js';
-import { hasMissedFault, whyIncomparable } from '../../report/incomparable.js';
 import { STAR_NOTE } from '../../report/numbers.js';
 import { isIncomparable } from '../../run/judging/harm.js';
 import type { DifferenceRow } from '../../run/result.js';

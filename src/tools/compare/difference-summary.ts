@@ -1,6 +1,6 @@
 import { readableLabel } from '../../report/cells.js';
+import { hasMissedFault } from '../../report/comparison-words.js';
 import { type ComparedWith, cellLabel, HOW_CERTAIN } from '../../report/difference-text.js';
-import { hasMissedFault } from '../../report/incomparable.js';
 import { markdownTable, markdownText } from '../../report/markdown.js';
 import { boundText, significant } from '../../report/numbers.js';
 import type { DifferenceRow, LeastRow } from '../../run/result.js';
@@ -32,7 +32,7 @@ export function differenceSummary(
     '',
     '## How often better, how often worse',
     '',
-    `Number of cells that are significantly better / worse than ${base}. 0 / 0 means no significant difference in any cell.`,
+    `Number of cells that are significantly better / worse than ${base}. The other cells show no significant difference, or cannot be compared.`,
     '',
     ...scoreTable(rows),
     '',

@@ -1,5 +1,5 @@
-import type { DifferenceHeadline } from '../../explain/report/difference-answer.js';
 import { amountText } from '../../explain/report/metric-words.js';
+import type { Headline } from '../../explain/report/section.js';
 import { percentText } from '../../report/accuracy.js';
 import { type Colors, terminalLines } from '../../report/table.js';
 import type { Ratio, ReproduceRow } from '../../run/result.js';
@@ -122,7 +122,7 @@ export function conclusion(tables: readonly StartUpTable[]): string {
 }
 
 /** The headline of one release's report. */
-export function startUpAnswer(table: StartUpTable): DifferenceHeadline {
+export function startUpAnswer(table: StartUpTable): Headline {
   const win = largestWin(table);
   if (win === undefined) return { answer: NO_WIN, reason: '' };
   const [roundRobin, pickLeader] = [win.roundRobin, win.pickLeader].map(({ simulated }) => amountText(simulated, 's'));

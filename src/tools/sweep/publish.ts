@@ -1,3 +1,8 @@
+/*
+ * Delivers the results of a sweep, or of the part of it that has run: the files of `--out`, the report, and what is printed.
+ * `sweep` and `merge` both end here, so that merged shards give the same bytes as the whole sweep.
+ */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { OutputFormat } from '../../cli/arguments.js';
@@ -11,10 +16,12 @@ import type { ReportFile } from '../../cli/report-file.js';
 import { type OutFolder, printResults } from '../../cli/results.js';
 import type { ScenarioSource, ValidScenario } from '../../cli/scenario-file.js';
 import { sweptScenario } from '../../cli/whole-sweep.js';
-import { ratioText } from '../../explain/report/section-text.js';
+import { comparisonTable } from '../../explain/report/comparison-table.js';
+import { comparisonTablesText } from '../../explain/report/section-text.js';
 import { sweepAnswer } from '../../explain/report/sweep-answer.js';
-import { baselineIn, sweepFigure, sweepRatios, sweepReport } from '../../explain/report/sweep-report.js';
-import type { SweptScenario } from '../../explain/report/swept-scenario.js';
+import { comparisonsOf } from '../../explain/report/sweep-comparison.js';
+import { sweepFigure, sweepRatioFigure, sweepReport } from '../../explain/report/sweep-report.js';
+import { baselineIn, type SweptScenario } from '../../explain/report/swept-scenario.js';
 import type { AxisColumn } from '../../report/axis-columns.js';
 import { axisColumns, axisValues } from '../../report/axis-columns.js';
 import { jsonPieces } from '../../report/json.js';
@@ -22,6 +29,7 @@ import { firstVarying } from '../../report/sweep-focus.js';
 import type { Colors } from '../../report/table.js';
 import type { CellResult } from '../../run/index.js';
 import type { SweepRow } from '../../run/result.js';
+import { plannedRuns } from '../../run/sweep/planned-runs.js';
 import { readPrecision } from '../../run/sweep/precision.js';
 import { shortfalls } from '../../run/sweep/replicate-until.js';
 import { summaries } from '../../run/sweep/summaries.js';
@@ -68,7 +76,8 @@ export async function publish(
     ...sweptScenario(source, valid, cells, names && firstVarying(cells, names, options.metrics)),
     ...view,
   };
-  const swept = { ...viewed, metrics: drawnMetrics(viewed, names), assertions };
+  const planned = identity.shard !== undefined || missing > 0 ? wholeSweepOf(valid, identity, cells) : undefined;
+  const swept = { ...viewed, metrics: drawnMetrics(viewed, names), assertions, planned };
   // Recomputed for each output, so that a large sweep's rows need not all be in memory.
   const summaryRows = {
     *[Symbol.iterator]() {
@@ -100,6 +109,12 @@ export async function publish(
   });
 }
 
+/** All runs of the sweep that these results are a part of. */
+function wholeSweepOf({ scenario }: ValidScenario, identity: SweepIdentity, cells: readonly CellResult[]) {
+  const plan = { replications: identity.replications, until: identity.until?.map(readPrecision) };
+  return plannedRuns(scenario.sweep, plan, new Map(cells.map((run) => [run.index, run])));
+}
+
 /** A folder whose files stay as they are. Only those that it lacks are written. */
 export function withoutOverwriting(folder: string): Publication['out'] {
   return {
@@ -111,22 +126,16 @@ export function withoutOverwriting(folder: string): Publication['out'] {
   };
 }
 
-/** The answer, the table of the most important metrics, and how the cells differ from the best. */
+/** The summary, the means of the most important metrics, and how the cells differ from the reference. */
 async function textOf(swept: SweptScenario, rows: Iterable<SweepRow>, all: boolean) {
-  const [{ sweepText }, { differencesText }, { answerLines }] = await Promise.all([
-    import('./text.js'),
-    import('./differences-text.js'),
-    import('../../report/table.js'),
-  ]);
+  const [{ sweepText }, { answerLines }] = await Promise.all([import('./text.js'), import('../../report/table.js')]);
   return (color: Colors): string => {
     if (swept.cells.length === 0) return sweepText(rows, color);
     const { focus, ...answer } = sweepAnswer(swept);
-    const ratios = sweepRatios(swept);
     const parts = [
       swept.axes.length === 0 ? '' : `${answerLines(answer, color)}\n`,
       sweepText(rows, color, { all, first: [focus.metric, ...focus.alsoDifferent] }),
-      differencesText(swept, focus, color),
-      ratios ? ratioText(ratios, color) : '',
+      comparisonTablesText(comparisonsOf(swept).map(comparisonTable), color),
     ];
     return parts.filter((text) => text !== '').join('\n');
   };
@@ -134,7 +143,7 @@ async function textOf(swept: SweptScenario, rows: Iterable<SweepRow>, all: boole
 
 async function figuresOf(swept: SweptScenario): Promise<Readonly<Record<string, string>>> {
   const { figureSvg, paperSvg } = await import('../../report/figure.js');
-  const [figure, ratios] = [sweepFigure(swept), sweepRatios(swept)?.figure()];
+  const [figure, ratios] = [sweepFigure(swept), sweepRatioFigure(swept)];
   return {
     ...(figure && { 'sweep.svg': figureSvg(figure), 'paper.svg': paperSvg(figure) }),
     ...(ratios && { 'ratio.svg': figureSvg(ratios), 'ratio-paper.svg': paperSvg(ratios) }),

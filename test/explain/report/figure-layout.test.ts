@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { FigureLayout } from '../../../src/explain/report/figure-layout.js';
-import { sweepFigure, sweepRatios } from '../../../src/explain/report/sweep-report.js';
+import { sweepFigure, sweepRatioFigure } from '../../../src/explain/report/sweep-report.js';
 import { figureSvg, paperSvg } from '../../../src/report/figure.js';
 import type { HeatMapSpec } from '../../../src/report/heat-map.js';
 import type { PanelFigureSpec } from '../../../src/report/panel-figure.js';
@@ -59,7 +59,7 @@ describe('a figure of three axes', () => {
   });
 
   test('maps the speed-up over two axes, in ascending order and without the baseline', () => {
-    const { maps, y } = sweepRatios({ ...SWEEP, layout: { heatMap: true } })!.figure() as HeatMapSpec;
+    const { maps, y } = sweepRatioFigure({ ...SWEEP, layout: { heatMap: true } }) as HeatMapSpec;
     expect([y.ticks, maps.map(({ title }) => title)]).toEqual([['3', '5'], ['pick leader']]);
     expect(maps[0]!.tiles.filter(({ column }) => column === 2).map(({ row, mean }) => [row, mean])).toEqual([
       [1, 2.5],

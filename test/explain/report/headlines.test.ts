@@ -55,12 +55,11 @@ describe('a sweep with assertions', () => {
 });
 
 test.each([
-  [4.5, "The difference is small: 1.3 ms, against Kubernetes' SLO of 1 s."],
-  [450, 'versus 450 ms for disk = gp3.'],
-])('a large ratio is called a small difference only if it is one: %d ms', (ms, ending) => {
+  [4.5, "The difference is small: 1.30 ms, against Kubernetes' SLO of 1 s."],
+  [450, ''],
+])('a large ratio is called a small difference only if it is one: %d ms', (ms, caveat) => {
   const sweep = madeUpSweep({ [DISK]: ['gp3', 'ssd'] }, ([disk]) => ({ api_latency_mean: disk === 'ssd' ? 3.2 : ms }));
-  const { answer } = sweepAnswer(sweep);
-  expect([answer.startsWith('API call latency: disk = ssd'), answer.endsWith(ending)], answer).toEqual([true, true]);
+  expect(sweepAnswer(sweep).reason).toBe(caveat);
 });
 
 test('a cell that starts over its quota is warned of', async () => {
@@ -87,13 +86,15 @@ describe('the subject of a headline', () => {
 
   test('is the axis that was typed, and those of the file are named', () => {
     const { answer, reason } = sweepAnswer({ ...sweep, typed: ['cluster.members'] });
-    expect(answer).toBe('Request latency: members = 3 is the fastest, with 14 to 44 ms.');
-    expect(reason).toContain("Kept from the file's sweep: one-way delay (2 values) and balancer (2 values).");
+    expect(answer).toMatch(
+      /^Request latency: members = 7 takes 1.09 to 1.29 times as long as members = 3, depending on/,
+    );
+    expect(reason).toContain('The scenario file itself varies one-way delay and balancer.');
   });
 
-  test('is the delay if only that was typed', () => {
+  test('is the balancer if only the delay was typed', () => {
     expect(sweepAnswer({ ...sweep, typed: [DELAY] }).answer).toBe(
-      'Request latency: 14 to 18 ms with no added delay, 44 to 48 ms at 30 ms one-way delay.',
+      'Request latency: pick leader is identical to round robin.',
     );
   });
 
@@ -110,7 +111,7 @@ describe('the subject of a headline', () => {
         '--jobs',
         '1',
       );
-      expect(stdout).toMatch(/^Write latency: pick-leader takes \d+ % less time/);
+      expect(stdout).toMatch(/^Write latency, in one run each: pick-leader is 1\.\d+ times as fast as random/);
     },
   );
 });

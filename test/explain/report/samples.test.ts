@@ -28,8 +28,8 @@ function swept(balancers: readonly string[] = []) {
 
 test('a report of samples says what matters most, and draws a dot for each along it', () => {
   const [section] = sweepReport(swept()).sections;
-  expect(section!.answer).toBe('Request latency: 3.01 to 36.1 ms, in 12 samples.');
-  expect(section!.reason).toContain('Of the settings that vary, one-way delay matters most.');
+  expect(section!.answer).toBe('Request latency: 3.01 to 36.1 ms, over the 12 cells.');
+  expect(section!.reason).toContain('it follows one-way delay most closely');
   const { series, xLabel } = section!.figure as FigureSpec;
   expect(xLabel).toBe('One-way delay');
   expect(series.map(({ hasDots, points }) => [hasDots, points.length])).toEqual([[true, 12]]);
@@ -37,7 +37,7 @@ test('a report of samples says what matters most, and draws a dot for each along
 
 test('balancers are compared in each sample', () => {
   const [section] = sweepReport(swept(['round-robin', 'pick-leader'])).sections;
-  expect(section!.answer).toMatch(/^Request latency: pick leader takes .* less time, /);
+  expect(section!.answer).toMatch(/^Request latency, in one run each: pick leader is 1.03 to 1.50 times as fast as /);
   const { series } = section!.figure as FigureSpec;
   expect(series.map(({ points }) => points.length)).toEqual([12, 12]);
 });

@@ -1,5 +1,6 @@
 // @module-tag long
 import { describe, expect, test } from 'vitest';
+import type { ReportSection } from '../../../src/explain/report/section.js';
 import { sweepAnswer } from '../../../src/explain/report/sweep-answer.js';
 import { sweepFigure, sweepReport } from '../../../src/explain/report/sweep-report.js';
 import { figureSvg, type PaperFigure, paperSvg } from '../../../src/report/figure.js';
@@ -44,7 +45,7 @@ describe('the metric that a sweep is about', () => {
       errors: balancer === 'random' ? 40 : 0,
     }));
     expect(sweepAnswer(sweep)).toMatchObject({
-      answer: 'Failed requests: nearest does better, with 0 versus 40 for random.',
+      answer: 'Failed requests: nearest is better than random (0 versus 40).',
       focus: { metric: 'errors' },
     });
   });
@@ -55,40 +56,38 @@ describe('the answer and the table of a sweep', () => {
   const disks = (names: readonly string[]) =>
     madeUpSweep({ [DISK]: names }, ([disk]) => ({ wait_mean: TIMES[disk!]! }));
 
-  test.each([
-    ['ssd', 'gp3', 'gp2'],
-    ['gp2', 'gp3', 'ssd'],
-    ['gp3', 'ssd', 'gp2'],
-  ])('compare with the best, wherever it stands: %s, %s, %s', (...names) => {
-    const [{ answer, reason, table }] = sweepReport(disks(names)).sections as [
-      ReturnType<typeof sweepReport>['sections'][0],
+  test('compare with the first value', () => {
+    const [{ answer, reason }, { table }] = sweepReport(disks(['gp3', 'ssd', 'gp2'])).sections as [
+      ReportSection,
+      ReportSection,
     ];
-    expect(answer).toBe('Request latency: disk = ssd is the fastest, with 10 ms.');
-    expect(reason).toContain('disk = gp3 takes 10 % more time, and disk = gp2 takes 75 % more time.');
-    expect(table!.rows[names.indexOf('gp2')]!.cells.at(-1)).toBe('+75 %');
+    expect(answer).toBe('Request latency: disk = ssd is 1.10 times as fast as disk = gp3 (10 ms versus 11 ms).');
+    expect(reason).toBe('Disk = gp2 is slower than disk = gp3 (17.5 ms versus 11 ms).');
+    expect(table!.rows[1]!.cells.slice(1, -1)).toEqual(['17.5 ms', '11 ms', '+6.50 ms', '0.629']);
   });
 
   test('compare with a baseline that was asked for', () => {
-    expect(sweepAnswer({ ...disks(['ssd', 'gp3', 'gp2']), baseline: 'gp3' }).answer).toContain(
-      'ssd takes 9 % less time, with 10 ms versus 11 ms for disk = gp3.',
+    expect(sweepAnswer({ ...disks(['ssd', 'gp3', 'gp2']), axis: DISK, baseline: 'gp2' }).answer).toBe(
+      'Request latency: disk = ssd is 1.75 times as fast as disk = gp2 (10 ms versus 17.5 ms).',
     );
   });
 
   test('know that more requests per second are better', () => {
     const sweep = madeUpSweep({ [DISK]: ['gp3', 'ssd'] }, ([disk]) => ({ throughput: 1100 / TIMES[disk!]! }));
     expect(sweepAnswer(sweep).answer).toBe(
-      'Throughput: disk = ssd is 1.10 times as fast, with 110/s versus 100/s for disk = gp3.',
+      'Throughput: disk = ssd is 1.10 times as fast as disk = gp3 (110/s versus 100/s).',
     );
   });
 
-  test('put a difference in parentheses that is not significant', () => {
+  test('agree on a difference that is not significant', () => {
     const sweep = madeUpSweep({ [DISK]: ['ssd', 'gp3'] }, ([disk], run) => ({
       wait_mean: disk === 'ssd' ? 10 : 11 + 10 * NOISE[run]!,
     }));
-    const [section] = sweepReport(sweep).sections;
-    expect(section!.answer).toBe('Request latency: 10 to 11 ms, with no significant difference.');
-    expect(section!.table!.rows[1]!.cells.at(-1)).toBe('(+10 %)');
-    expect(section!.notes.join(' ')).toContain('Differences in parentheses are not significant.');
+    const [summary, comparison] = sweepReport(sweep).sections;
+    expect(summary!.answer).toContain(
+      'disk = gp3 shows no significant difference from disk = ssd (11 ms versus 10 ms).',
+    );
+    expect(comparison!.table!.rows[0]!.cells.at(-1)).toMatchObject({ text: 'no significant difference' });
   });
 
   test('name both balancers, and say that the delay is one-way', () => {
@@ -102,10 +101,10 @@ describe('the answer and the table of a sweep', () => {
     const asked = question.map((part) => (typeof part === 'string' ? part : part.setting)).join('');
     expect(asked).toContain('have 0 to 30 ms one-way delay, and requests are routed by round robin or pick leader.');
     expect(answer).toBe(
-      'Request latency: pick leader takes 25 % less time, with 46 to 91 ms versus 61 to 121 ms for round robin.',
+      'Request latency: at 15 ms or 30 ms one-way delay, pick leader is 1.33 times as fast as round robin.',
     );
-    expect(reason).toBe('With no added delay, there is no significant difference.');
-    expect(table!.head).toEqual(['one-way delay', 'round robin', 'pick leader', 'difference']);
+    expect(reason).toContain('With no added delay, pick leader is identical to round robin (1 ms).');
+    expect(table!.head).toEqual(['one-way delay', 'round robin', 'pick leader']);
   });
 
   test("call the clients' delay an RTT if the members have none", () => {
@@ -121,7 +120,7 @@ describe('the answer and the table of a sweep', () => {
     const [quick, usual] = ['{ heartbeat-interval: 50ms, election-timeout: 500ms }', '{}'] as const;
     const sweep = madeUpSweep({ 'cluster.raft': [usual, quick] }, ([raft]) => ({ wait_mean: raft === quick ? 5 : 10 }));
     expect(sweepAnswer(sweep).answer).toMatch(
-      /raft = \(heartbeat-interval 50ms, election-timeout 500ms\) takes 50 % less time, .* for raft = default/,
+      /raft = \(heartbeat-interval 50ms, election-timeout 500ms\) is 2 times as fast as raft = default/,
     );
   });
 });

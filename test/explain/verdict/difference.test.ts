@@ -33,5 +33,7 @@ describe('the verdict on a change', () => {
 test('a difference is significant only if it points one way', () => {
   const figure = { metric: 'total', unit: 'time' } as const;
   expect(chanceText([20, 21, 22, 20, 21], [10, 10, 11, 10, 10], figure)).toMatch(/^significant: .*five pairs of runs$/);
-  expect(chanceText([10, 12, 9, 11, 8], [11, 10, 10, 9, 11], figure)).toMatch(/^not significant/);
+  expect(chanceText([10, 12, 9, 11, 8], [11, 10, 10, 9, 11], figure)).toMatch(
+    /^no significant difference in five pairs/,
+  );
 });

@@ -21,10 +21,16 @@ function giving(
   return madeUpSweep(axes, () => ({ [metric]: values[Math.floor(run++ / runs)]! }), runs);
 }
 
+/** Every second run of a sweep. */
+function shardOf(whole: SweptScenario): SweptScenario {
+  return { ...whole, planned: whole.cells, cells: whole.cells.filter((_, i) => i % 2 === 0) };
+}
+
 /** Sweeps with every kind of answer. */
 export function sweeps(): Readonly<Record<string, SweptScenario>> {
   const disks = (values: readonly number[], metric?: string) =>
     giving({ [DISK]: DISKS.slice(0, values.length) }, values, metric);
+  const about = (metric: string, values: readonly number[]) => ({ ...disks(values, metric), metric });
   const both = (values: readonly number[]) => giving({ [DELAY]: DELAYS, [BALANCER]: TWO }, values);
   return {
     'no axis': madeUpSweep({}, (_, run) => ({ wait_mean: 45 + run })),
@@ -72,6 +78,21 @@ export function sweeps(): Readonly<Record<string, SweptScenario>> {
     'a map is compared': giving({ [DISK]: ['ssd', '{ fsync: 3ms }'] }, [10, 8]),
     'a steady rise': giving({ [DELAY]: DELAYS }, [26, 43, 61], 'total'),
     'a peak': giving({ 'workload.clients': ['1', '10', '100'] }, [40, 900, 300], 'throughput'),
+    'more is better': about('acknowledged_writes', [109, 156]),
+    'a time that is no speed': about('time_to_quota', [1090, 4358]),
+    'neither is better': about('request_share_m1', [0.33, 0.99]),
+    'a rate that rises and falls': giving(
+      { [DELAY]: DELAYS, [BALANCER]: TWO },
+      [100, 80, 50, 75, 20, 42],
+      'throughput',
+    ),
+    'a small count in one run each': giving({ [BALANCER]: TWO }, [3, 5], 'errors', 1),
+    'a shard': shardOf(giving({ [BALANCER]: TWO }, [103, 85], 'total')),
+    'two groups of runs': madeUpSweep(
+      { [BALANCER]: TWO },
+      ([balancer], run) => ({ total: (balancer === 'pick-leader' && run < 5 ? 40 : 52) + run / 10 }),
+      8,
+    ),
     'a flat line': giving({ [DELAY]: DELAYS }, [5, 5, 5]),
   };
 }

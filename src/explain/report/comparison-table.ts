@@ -1,0 +1,115 @@
+/*
+ * The table below a sweep's summary: one row per cell, with both means, their difference, the factor and the result. The terminal,
+ * reports and the playground show the same one. sweep-comparison.ts has the rows, and defines the terms.
+ *
+ *   Start-up time, compared with round robin
+ *   one-way delay  pick leader  round robin    difference      times as fast  result
+ *   15 ms               43.5 s       50.8 s  -7.31 ± 0.32  1.17 [1.16, 1.18]  faster
+ */
+
+import { differenceField, factorOf, hidesDifference, isNotable, resultText } from '../../report/comparison-words.js';
+import { meanText, numberText, STAR_NOTE, starOf } from '../../report/numbers.js';
+import type { AxisComparison } from '../../run/judging/comparison.js';
+import type { Ratio } from '../../run/result.js';
+import { countText } from '../../words/number.js';
+import { labelOf, settingOf, type WordedAxis } from './axis-words.js';
+import { courseRows } from './course-answer.js';
+import { gridTitle, unitText } from './grid.js';
+import { meansOf, type SweepComparison } from './sweep-comparison.js';
+
+export interface ComparisonTable {
+  readonly title: string;
+  readonly head: readonly string[];
+  readonly rows: readonly (readonly string[])[];
+  /** The columns with numbers. */
+  readonly right: readonly number[];
+  /** Sentences. */
+  readonly notes: readonly string[];
+}
+
+export function comparisonTable(comparison: SweepComparison): ComparisonTable {
+  const { grid, axis, otherAxes, factorKind } = comparison;
+  const shown = shownRows(comparison);
+  const unit = unitText(grid, grid.metric);
+  const reference = settingOf(axis, comparison.reference);
+
+  // If only one value is compared with the reference, it heads the column of its means.
+  const [onlyValue, secondValue] = new Set(comparison.rows.map(({ value }) => value));
+  const axes = secondValue === undefined ? otherAxes : [...otherAxes, axis];
+  const meanHead = secondValue === undefined ? headOf(axis, onlyValue!, 'mean') : 'mean';
+
+  const rows = shown.map((row) => {
+    const paired = hidesDifference(row.outcome) ? undefined : row.paired;
+    return [
+      ...axes.map((each) => labelOf(each, row.cell[each.path])),
+      ...meansOf(row).map((mean) => (mean === undefined ? '-' : meanText(mean, unit) + starOf(mean))),
+      paired === undefined ? '-' : differenceField(paired) + unit,
+      factorField(factorOf(paired, factorKind)),
+      resultField(row, comparison),
+    ];
+  });
+  return {
+    title: `${gridTitle(grid)}, compared with ${reference}`,
+    head: [
+      ...axes.map(({ name }) => name),
+      meanHead,
+      headOf(axis, comparison.reference, 'reference'),
+      'difference',
+      factorKind,
+      'result',
+    ],
+    rows,
+    right: [0, 1, 2, 3].map((i) => axes.length + i),
+    notes: notesOf(shown, comparison),
+  };
+}
+
+const MAX_HEAD_LENGTH = 16;
+
+/** The fullest name of a value that fits above a column of numbers. */
+function headOf(axis: WordedAxis, value: string, otherwise: string): string {
+  return [settingOf(axis, value), labelOf(axis, value)].find(({ length }) => length <= MAX_HEAD_LENGTH) ?? otherwise;
+}
+
+const MAX_ROWS = 40;
+
+/** Of a long table, the rows that the summary quotes, then those with unfinished runs, then the first of the others. */
+function shownRows(comparison: SweepComparison): readonly AxisComparison[] {
+  const { rows, findings } = comparison;
+  const shown = new Set([...findings.flatMap(({ quoted }) => quoted), ...courseRows(comparison)]);
+  const unfinished = rows.filter(({ own, reference }) => own?.isLowerBound || reference?.isLowerBound);
+  for (const row of [...unfinished, ...rows]) {
+    if (shown.size >= MAX_ROWS) break;
+    shown.add(row);
+  }
+  return rows.filter((row) => shown.has(row));
+}
+
+/** `1.24 [1.21, 1.27]`, `≥ 1.24`, or `-` for none. */
+function factorField(factor: Ratio | undefined): string {
+  if (factor === undefined) return '-';
+  const [value, low, high] = [factor.value, factor.ciLow, factor.ciHigh].map((each) => numberText(each));
+  if (factor.bound !== undefined) return `${factor.bound === 'lower' ? '≥' : '≤'} ${value}`;
+  return factor.ciLow < factor.ciHigh ? `${value} [${low}, ${high}]` : value!;
+}
+
+function resultField({ outcome, paired }: AxisComparison, { isSpeed }: SweepComparison): string {
+  return resultText(outcome, isSpeed) + (isNotable(outcome) && paired!.n === 1 ? ' in one run' : '');
+}
+
+function notesOf(shown: readonly AxisComparison[], { rows, factorKind }: SweepComparison): readonly string[] {
+  const tested = shown.filter(({ outcome, paired }) => !hidesDifference(outcome) && paired!.n > 1);
+  const lacksFactor = tested.some(({ paired }) => factorOf(paired, factorKind) === undefined);
+  const adjustment = rows.length > 1 ? '; ± is adjusted to a false discovery rate of 5 %' : '';
+  const notes = [
+    tested.length > 0
+      ? `Runs are paired by their random numbers. ± and [ ] are 95 % confidence intervals${adjustment}.`
+      : '',
+    lacksFactor ? 'A quotient is left out if the confidence interval of its divisor includes 0.' : '',
+    shown.some(({ own, reference }) => own?.notInjected || reference?.notInjected) ? STAR_NOTE : '',
+    shown.length < rows.length
+      ? `These are ${shown.length} of ${countText(rows.length)} cells; the CSV has all means.`
+      : '',
+  ];
+  return notes.filter((note) => note !== '');
+}

@@ -1,0 +1,57 @@
+/* The figure of a sweep's ratios: each cell against the one that has the baseline's value instead. For a speed, it shows the speed-up. */
+
+import type { PaperFigure } from '../../report/figure.js';
+import { meaningIn } from '../../run/judging/metric-meaning.js';
+import type { Ratio } from '../../run/result.js';
+import type { SweepBaseline } from '../../run/sweep/baseline.js';
+import { compareRuns } from '../../run/sweep/paired-runs.js';
+import { capital } from '../../words/list.js';
+import { counted } from '../../words/number.js';
+import { settingOf } from './axis-words.js';
+import { axisRoles, type FigureLayout } from './figure-layout.js';
+import { type Grid, type GridCell, gridCells, gridTitle, unitOf } from './grid.js';
+import { gridFigure } from './grid-figure.js';
+
+/** @returns undefined if no cell but the baseline has a ratio */
+export function ratioFigure(grid: Grid, baseline: SweepBaseline, layout: FigureLayout): PaperFigure | undefined {
+  const all = gridCells(grid);
+  const axes = grid.axes.filter(({ values }) => values.length > 1);
+  const axis = axes.find(({ path }) => path === baseline.axis)!;
+  const isBaseline = ({ cell }: GridCell): boolean => cell[axis.path] === baseline.value;
+  const { isSpeed } = meaningIn(grid.cells, grid.metric);
+
+  // As a line or a bar, the baseline shows where 1 is. As a panel, it would show nothing.
+  const isPanel = axisRoles(axes, layout, grid.compared?.path).panels.includes(axis);
+  const drawn = isPanel ? all.filter((each) => !isBaseline(each)) : all;
+  const runsByCell = new Map(all.map(({ cell, runs }) => [JSON.stringify(cell), runs]));
+  const metricAndUnit = { metric: grid.metric, unit: unitOf(grid) };
+  const values = drawn.flatMap((each) => {
+    const partners = runsByCell.get(JSON.stringify({ ...each.cell, [axis.path]: baseline.value })) ?? [];
+    return ratioAsCell(each, compareRuns(each.runs, partners, metricAndUnit)?.[isSpeed ? 'speedup' : 'ratio']);
+  });
+  if (values.every(isBaseline)) return undefined;
+
+  const omitted = drawn.length - values.length;
+  const note =
+    omitted === 0 ? '' : `Left out: ${counted(omitted, 'cell')} without a ratio, or with only an upper bound.`;
+  const quantity = `${isSpeed ? 'speed-up over' : 'ratio to'} ${settingOf(axis, baseline.value)}`;
+  const title = `${gridTitle(grid)}: ${quantity}`;
+  return gridFigure(grid, { title, label: capital(quantity), values, layout, areRatios: true, note });
+}
+
+function ratioAsCell(
+  { cell, runs, interval: { n, notInjected } }: GridCell,
+  ratio: Ratio | undefined,
+): readonly GridCell[] {
+  if (ratio === undefined || ratio.bound === 'upper') return [];
+  const { value: mean, bound } = ratio;
+  const [ciLow, ciHigh] = Number.isNaN(ratio.ciLow) ? [mean, mean] : [ratio.ciLow, ratio.ciHigh];
+  return [
+    {
+      cell,
+      runs,
+      measured: undefined,
+      interval: { mean, ciLow, ciHigh, n, ...(bound && { isLowerBound: true }), ...(notInjected && { notInjected }) },
+    },
+  ];
+}

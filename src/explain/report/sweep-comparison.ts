@@ -1,0 +1,148 @@
+/*
+ * Compares the cells of a sweep with one reference, in one metric, and sorts the outcomes into findings. The summary
+ * (comparison-answer.ts) and the table (comparison-table.ts) are both printed from this value, so they cannot disagree.
+ *
+ * Terms:
+ * - The *reference* is the value of the compared axis that all others are compared with: the baseline, or else the first value.
+ * - A *row* compares one cell with the cell that has the reference's value instead.
+ * - A *finding* is a set of rows with the same result, such as `faster`. It becomes one sentence.
+ *
+ * Example: two balancers at 0, 15 and 30 ms of delay give three rows. If pick leader is faster in the last two, there are two findings.
+ */
+
+import { greatest, least, max } from 'd3-array';
+import { groupBy } from '../../engine/index.js';
+import {
+  type FactorKind,
+  factorOf,
+  hasMissedFault,
+  hidesDifference,
+  isNotable,
+  resultText,
+} from '../../report/comparison-words.js';
+import { type AxisComparison, compareAlong, type Outcome } from '../../run/judging/comparison.js';
+import { meaningIn } from '../../run/judging/metric-meaning.js';
+import type { Censoring } from '../../run/result.js';
+import type { WordedAxis } from './axis-words.js';
+import { type Grid, unitOf } from './grid.js';
+import { analysisOf, baselineIn, inReadableUnit, type SweptScenario } from './swept-scenario.js';
+
+export interface SweepComparison {
+  readonly grid: Grid;
+  readonly axis: WordedAxis;
+  readonly reference: string;
+  /** The other axes that have several values. */
+  readonly otherAxes: readonly WordedAxis[];
+  readonly rows: readonly AxisComparison[];
+  /** The most important first. */
+  readonly findings: readonly Finding[];
+  readonly isSpeed: boolean;
+  readonly factorKind: FactorKind;
+}
+
+export interface Finding {
+  readonly outcome: Outcome;
+  readonly rows: readonly AxisComparison[];
+  /** The row with the largest difference. */
+  readonly largest: AxisComparison;
+  /** The rows whose numbers a summary may quote: `largest`, and those with the lowest and the highest factor. */
+  readonly quoted: readonly AxisComparison[];
+}
+
+/** A cache, since the summary, the tables and the report of a sweep all need the same comparisons. */
+const comparisons = new WeakMap<SweptScenario, readonly SweepComparison[]>();
+
+/**
+ * The comparison in the headline metric, then those in other metrics that the summary has to mention: a worse harm that differs too,
+ * and the price that the best value pays.
+ *
+ * @returns nothing if no two cells differ in one axis alone, as in a sweep of samples
+ */
+export function comparisonsOf(swept: SweptScenario): readonly SweepComparison[] {
+  if (!comparisons.has(swept)) comparisons.set(swept, compareMetrics(swept));
+  return comparisons.get(swept)!;
+}
+
+function compareMetrics(swept: SweptScenario): readonly SweepComparison[] {
+  const { grid, focus } = analysisOf(swept);
+  const axis = grid.axes.find(({ path }) => path === focus.axis);
+  if (axis === undefined) return [];
+  const baseline = baselineIn(swept);
+  const reference = baseline?.axis === axis.path ? baseline.value : axis.values[0]!.value;
+  const compare = (metric: string) =>
+    compareMetric({ ...grid, metric, cells: inReadableUnit(swept.cells, metric) }, { axis, reference, swept });
+
+  const worse = focus.worse === undefined ? [] : [compare(focus.worse)];
+  const costs = focus.costs.map(compare).filter(({ rows }) => rows.some(({ outcome }) => isNotable(outcome)));
+  return [compare(focus.metric), ...worse, ...costs].filter(({ rows }) => rows.length > 0);
+}
+
+interface ComparedAlong extends Pick<SweepComparison, 'axis' | 'reference'> {
+  readonly swept: SweptScenario;
+}
+
+function compareMetric(grid: Grid, { axis, reference, swept }: ComparedAlong): SweepComparison {
+  const { metric, cells } = grid;
+  const { error, planned } = swept;
+  const rows = compareAlong(cells, { metric, unit: unitOf(grid), axis: axis.path, reference, error, planned });
+  const { isSpeed, better } = meaningIn(cells, metric);
+
+  // A factor reads best if it is above 1.
+  const winners = new Set(
+    rows.map(({ outcome }) => outcome.kind === 'different' && outcome.isMaterial && outcome.winner),
+  );
+  let factorKind: FactorKind = isSpeed ? 'times as fast' : 'ratio';
+  if (isSpeed && better === 'lower' && winners.has('reference') && !winners.has('cell')) factorKind = 'times as long';
+
+  const otherAxes = grid.axes.filter((each) => each !== axis && each.values.length > 1);
+  return { grid, axis, reference, otherAxes, rows, findings: findingsOf(rows, factorKind), isSpeed, factorKind };
+}
+
+/** Up to this many values that differ in the same way get a finding each. More share one. */
+const MAX_SEPARATE_VALUES = 2;
+
+function findingsOf(all: readonly AxisComparison[], factorKind: FactorKind): readonly Finding[] {
+  // Where neither side met a fault, the runs do not answer the question. Such rows count only if there are no others.
+  const exercised = all.filter(({ paired }) => !paired || paired.hasUnequalFaults || !hasMissedFault(paired));
+  const rows = exercised.length > 0 ? exercised : all;
+
+  const findings: Finding[] = [];
+  const byResult = [...groupBy(rows, ({ outcome }) => resultText(outcome)).values()];
+  for (const sameResult of byResult.sort((a, b) => importanceOf(b) - importanceOf(a))) {
+    const byValue = [...groupBy(sameResult, ({ value }) => value).values()];
+    const isSeparate = isNotable(sameResult[0]!.outcome) && byValue.length <= MAX_SEPARATE_VALUES;
+    const found = (isSeparate ? byValue : [sameResult]).map((own) => findingOf(own, factorKind));
+    findings.push(...found.sort((a, b) => sizeOf(b.largest) - sizeOf(a.largest)));
+  }
+  return findings;
+}
+
+/** Differences come first. Within each kind, so does the result that one value has in most cells, and of equals, a win. */
+function importanceOf(rows: readonly AxisComparison[]): number {
+  const { outcome } = rows[0]!;
+  const cells = max(groupBy(rows, ({ value }) => value).values(), (own) => own.length)!;
+  const isWin = outcome.kind === 'different' && outcome.winner === 'cell';
+  const rank = cells + (isWin ? 0.5 : 0);
+  return isNotable(outcome) ? rank : -1 / rank;
+}
+
+function findingOf(rows: readonly AxisComparison[], factorKind: FactorKind): Finding {
+  const largest = greatest(rows, sizeOf)!;
+  const factor = ({ paired }: AxisComparison) => factorOf(paired, factorKind)?.value ?? 1;
+  return { outcome: largest.outcome, rows, largest, quoted: [largest, least(rows, factor)!, greatest(rows, factor)!] };
+}
+
+const sizeOf = ({ paired }: AxisComparison): number => Math.abs(paired?.difference ?? 0);
+
+export interface ShownMean extends Censoring {
+  readonly mean: number;
+}
+
+/** The two means of a row: those of its pairs, or of all runs of each side if the pairs cannot be compared. */
+export function meansOf({ outcome, paired, own, reference }: AxisComparison): readonly (ShownMean | undefined)[] {
+  if (paired === undefined || hidesDifference(outcome)) return [own, reference];
+  return [
+    { ...own, mean: paired.mean },
+    { ...reference, mean: paired.baselineMean },
+  ];
+}

@@ -1,0 +1,180 @@
+/*
+ * Decides what a comparison of two cells has shown, before anything is said about it. `sweep`, `merge`, `compare`, `advise`, reports
+ * and the playground all get their outcome here, and explain/report/comparison-words.ts puts it into words.
+ *
+ * Terms:
+ * - A *cell* is one combination of a sweep's axis values, or one design. It is compared with a *reference* cell.
+ * - A *pair* is one replication of both cells. Its two runs have the same random numbers.
+ * - A pair is *missing* if one of its runs has not been made, as in a shard. It is *broken* if only one of its runs has a value,
+ *   such as the breakdown of a start-up that did not end. The other pairs are then the *survivors*.
+ *
+ * Example: in three pairs, pick leader starts in 84, 83 and 85 s, and round robin in 104, 103 and 106 s. The outcome is `different`,
+ * and pick leader is better. With only the first two pairs of the three that were planned, it is `not-comparable`.
+ */
+
+import { groupBy } from '../../engine/index.js';
+import { type Estimate, estimateOf, valuesOf } from '../measuring/bounds.js';
+import type { PairedComparison } from '../result.js';
+import type { CellResult } from '../sweep/cell.js';
+import { errorForAll } from '../sweep/many-comparisons.js';
+import { type ComparedMetric, compareRuns, type PairableRun } from '../sweep/paired-runs.js';
+import { isCertain, isIncomparable, isMaterial } from './harm.js';
+import { meaningOf } from './metric-meaning.js';
+
+export type Outcome =
+  | Different
+  /** A test ran, on at least two pairs, and its interval includes 0. */
+  | { readonly kind: 'no-significant-difference' }
+  /** The two values of every pair are equal. */
+  | { readonly kind: 'identical' }
+  | { readonly kind: 'not-comparable'; readonly reason: Obstacle };
+
+export interface Different {
+  readonly kind: 'different';
+  /** Of the cell, seen from the reference. */
+  readonly direction: 'lower' | 'higher';
+  /** Undefined if neither direction is better in this metric. */
+  readonly winner: 'cell' | 'reference' | undefined;
+  /** False for a single pair: the difference was observed, but is not known to be significant. */
+  readonly isTested: boolean;
+  /** Whether it is large enough for users to notice; see harm.ts. */
+  readonly isMaterial: boolean;
+}
+
+/** Why two cells cannot be compared. */
+export type Obstacle =
+  | 'missing-runs'
+  /** The reference was never planned, because a condition of the sweep excludes it. */
+  | 'no-reference'
+  /** In no pair do both runs have a value. */
+  | 'no-value'
+  | 'survivors-only'
+  | 'unequal-faults'
+  | 'lower-bound'
+  /** There is only one pair, which allows no test, and its values are close. */
+  | 'single-pair';
+
+export interface CellComparison {
+  readonly outcome: Outcome;
+  /** The means and the difference of the pairs that have both values; undefined if there is no such pair. */
+  readonly paired: PairedComparison | undefined;
+  readonly missingPairs: number;
+  /** All runs of each side, with their lower bounds, missing values and separate groups; undefined if none has a value. */
+  readonly own: Estimate | undefined;
+  readonly reference: Estimate | undefined;
+}
+
+/** The outcome of the pairs that a row of differences stands for. */
+export function outcomeOf(row: PairedComparison): Outcome {
+  if (row.hasUnequalFaults) return notComparable('unequal-faults');
+  if (row.brokenPairs) return notComparable('survivors-only');
+  if (isIncomparable(row)) return notComparable('lower-bound');
+  if (row.difference === 0 && row.ciLow === row.ciHigh) return { kind: 'identical' };
+
+  const isTested = row.n > 1;
+  const isNoticeable = isMaterial(row.metric, row.mean, row.baselineMean);
+  if (!isTested && !(isCertain(row) && isNoticeable)) return notComparable('single-pair');
+  if (!isCertain(row)) return { kind: 'no-significant-difference' };
+
+  const direction = row.difference < 0 ? 'lower' : 'higher';
+  const { better } = meaningOf(row);
+  let winner: Different['winner'];
+  if (better !== 'neither') winner = direction === better ? 'cell' : 'reference';
+  return { kind: 'different', direction, winner, isTested, isMaterial: isNoticeable };
+}
+
+const notComparable = (reason: Obstacle): Outcome => ({ kind: 'not-comparable', reason });
+
+interface ComparisonOptions extends ComparedMetric {
+  /**
+   * How many replications each cell is to have; default: as many as both have. While one is missing, nothing is concluded from the
+   * others: the jobs that a batch system kills are the slow ones, so the runs that are there are no random sample.
+   */
+  readonly replications?: number | undefined;
+}
+
+/** Compares the runs of one cell with those of its reference. */
+export function compareCells(
+  runs: readonly PairableRun[],
+  reference: readonly PairableRun[],
+  options: ComparisonOptions,
+): CellComparison {
+  const partners = new Set(reference.map(({ replication }) => replication));
+  const pairs = runs.filter(({ replication }) => partners.has(replication)).length;
+  const planned = options.replications ?? Math.max(1, Math.min(runs.length, reference.length));
+  const missingPairs = Math.max(0, planned - pairs);
+  const paired = compareRuns(runs, reference, options);
+
+  let outcome = paired === undefined ? notComparable('no-value') : outcomeOf(paired);
+  if (missingPairs > 0) outcome = notComparable('missing-runs');
+
+  const estimate = (side: readonly PairableRun[]) =>
+    valuesOf(side, options).length === 0 ? undefined : estimateOf(side, options);
+  return { outcome, paired, missingPairs, own: estimate(runs), reference: estimate(reference) };
+}
+
+/** Compares plain values, one per replication. A run that had nothing to measure is undefined. */
+export function compareValues(
+  metric: string,
+  values: readonly (number | undefined)[],
+  reference: readonly (number | undefined)[],
+): CellComparison {
+  const asRuns = (side: typeof values): readonly PairableRun[] =>
+    side.map((value, replication) => ({
+      replication,
+      metrics: value === undefined ? {} : { [metric]: { value, unit: '' } },
+    }));
+  return compareCells(asRuns(values), asRuns(reference), { metric, unit: '' });
+}
+
+/** The comparison of one cell of a sweep with the cell that differs from it in the compared axis alone. */
+export interface AxisComparison extends CellComparison {
+  /** All axis values of the cell. `value` is that of the compared axis. */
+  readonly cell: CellResult['cell'];
+  readonly value: string;
+}
+
+interface AxisOptions extends ComparedMetric {
+  readonly axis: string;
+  /** The value of the axis that all others are compared with. */
+  readonly reference: string;
+  /** All runs of the whole sweep; default: those that have results. */
+  readonly planned?: readonly Pick<CellResult, 'cell'>[] | undefined;
+}
+
+/**
+ * Compares every cell of a sweep with its reference. Unless `error` is given, the tests together have a false discovery rate of 5 %.
+ *
+ * @returns in the order of the sweep, without the references themselves
+ */
+export function compareAlong(results: readonly CellResult[], options: AxisOptions): readonly AxisComparison[] {
+  const { axis, reference, planned = results } = options;
+  const keyOf = ({ cell }: Pick<CellResult, 'cell'>): string => JSON.stringify(cell);
+  const [resultsByCell, plannedByCell] = [groupBy(results, keyOf), groupBy(planned, keyOf)];
+
+  const sides = [];
+  for (const [key, plannedRuns] of plannedByCell) {
+    const { cell } = plannedRuns[0]!;
+    if (cell[axis] === reference) continue;
+    const partnerKey = keyOf({ cell: { ...cell, [axis]: reference } });
+    // With `--until`, two cells may have different numbers of replications.
+    const replications = Math.min(plannedRuns.length, plannedByCell.get(partnerKey)?.length ?? 0);
+    sides.push({
+      cell,
+      replications,
+      runs: resultsByCell.get(key) ?? [],
+      partners: resultsByCell.get(partnerKey) ?? [],
+    });
+  }
+  const error =
+    options.error ?? errorForAll(sides.flatMap(({ runs, partners }) => compareRuns(runs, partners, options) ?? []));
+
+  return sides.map(({ cell, replications, runs, partners }) => {
+    const comparison = {
+      ...compareCells(runs, partners, { ...options, error, replications }),
+      cell,
+      value: cell[axis]!,
+    };
+    return replications > 0 ? comparison : { ...comparison, outcome: notComparable('no-reference') };
+  });
+}
