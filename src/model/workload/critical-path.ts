@@ -14,7 +14,7 @@ import type { Request, WatchEvent } from '../api/index.js';
  * context, so one that waits for several others continues the path of the last. Outside `tracePath`, these functions do nothing.
  */
 
-/** A request to etcd, a new connection, or the back-off after an error. */
+/** A request to etcd, a new connection, or a back-off: the pause after an error, or the wait for a frozen watch. */
 export type Awaited = Request | 'connection' | 'back-off';
 
 export interface Wait {
@@ -81,6 +81,20 @@ function* record<Result>(path: Path, awaited: Awaited, waiting: Process<Result>)
   if (write?.kind === 'put') path.trace.writers.set(write.value.text, untilNow);
   const result = yield* waiting;
   replaceContext(untilNow());
+  return result;
+}
+
+/** A wait for a watch cache takes a progress interval and an RTT. One that takes this long has met a frozen watch. */
+const FROZEN_US = 1_000_000;
+
+/** Adds a wait for a watch cache to the path, if etcd is to blame for its length. */
+export function* onPathIfFrozen<Result>(waiting: Process<Result>): Process<Result> {
+  const path = currentPath();
+  if (path === undefined) return yield* waiting;
+  const { simulator } = path.trace;
+  const fromUs = simulator.nowUs;
+  const result = yield* waiting;
+  if (simulator.nowUs - fromUs > FROZEN_US) replaceContext(extended(path, 'back-off', fromUs));
   return result;
 }
 

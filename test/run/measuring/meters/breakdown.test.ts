@@ -56,6 +56,14 @@ test.each<[keyof Seconds, Settings, Settings?]>([
   expect(Math.abs(shareOf(part, partsOf({ ...set, ...both }), both && partsOf(both)) - 1)).toBeLessThan(0.2);
 });
 
+test('a watch cache that a hung follower has frozen is not charged to the control plane', () => {
+  const restart = { delay: '10ms', 'workload.restart': true, 'workload.version': '"1.36"' };
+  const faults = '[{at: 3s, action: pause, target: m2, for: 5s}]';
+  const usualSec = partsOf(restart).control_plane;
+  const withFault = [1, 2, 3, 4, 5, 6].map((seed) => partsOf({ ...restart, faults, seed }).control_plane);
+  expect(Math.max(...withFault)).toBeLessThan(usualSec + 1);
+});
+
 test('a single member neither forwards nor replicates, in a restart of the API server too', () => {
   const { forwarding, replication, client, total } = partsOf({ members: 1, 'workload.restart': true });
   expect([forwarding, replication]).toEqual([0, 0]);
