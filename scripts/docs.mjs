@@ -33,6 +33,7 @@ import {
   forecastScoresTable,
   hedgingTable,
   leaderAwareTable,
+  routingTable,
 } from './docs/comparisons.mjs';
 import { distanceFigure } from './docs/distance-figure.mjs';
 import { exampleFile } from './docs/examples.mjs';
@@ -81,6 +82,7 @@ export const BLOCKS = {
   'symptoms-messages-table': symptomsMessagesTable,
   'balancers-table': balancersTable,
   'balancers-in-trouble-table': balancersInTroubleTable,
+  'routing-table': routingTable,
   'leader-aware-table': leaderAwareTable,
   'hedging-table': hedgingTable,
   'forecast-scores-table': forecastScoresTable,

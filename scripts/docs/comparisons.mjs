@@ -21,7 +21,7 @@ function change({ difference, baseline_mean: baseline, shown }) {
 
 const DELAY = 'network.members.egress.delay';
 const has = (text) => (value) => value.includes(text);
-const none = (value) => value === '' || value === '[]';
+const none = (value) => ['', '[]', 'none'].includes(value);
 
 /** Each column: its heading, the rows that it is about, and the unit of the baseline. */
 const BALANCERS_WITHOUT_TROUBLE = [
@@ -71,6 +71,36 @@ function againstRoundRobin(columns) {
 
 export const balancersTable = () => againstRoundRobin(BALANCERS_WITHOUT_TROUBLE);
 export const balancersInTroubleTable = () => againstRoundRobin(BALANCERS_IN_TROUBLE);
+
+/** The ways of routing to the leader, in a running cluster and at its start. */
+export function routingTable() {
+  const [running, writes, start] = ['running', 'writes', 'start'].map((part) => readCsv(`routing/${part}/sweep.csv`));
+  const policies = [
+    ['round robin', (client) => client.includes('round-robin') && !client.includes('proxy')],
+    ['`nearest`', has('nearest')],
+    ["`leader-aware`, as upstream's pull request", has('leader-aware')],
+    ['`pick-leader`', has('pick-leader')],
+    ['round robin through the proxy', (client) => client.includes('round-robin') && client.includes('proxy')],
+    ['**`follow-leader` through the proxy**', has('follow-leader')],
+  ];
+  const rows = policies.map(([title, client]) => {
+    const healthy = (metric) => Number(findRow(running, { client, faults: none, metric }).mean);
+    const hung = (metric) => Number(findRow(running, { client, faults: has('pause'), metric }).mean).toFixed(0);
+    return [
+      title,
+      `${Number(findRow(start, { client, metric: 'total' }).mean).toFixed(1)} s`,
+      `${Number(findRow(writes, { client, metric: 'put_latency_mean' }).mean).toFixed(1)} ms`,
+      `${(healthy('cross_zone_client_bytes') / 1e6).toFixed(1)} + ${(healthy('cross_zone_peer_bytes') / 1e6).toFixed(1)} MB`,
+      hung('user_calls_failed'),
+      hung('user_calls_over_1s'),
+    ];
+  });
+  const headings = ['start-up', 'write latency', 'between zones per minute: clients + peers'];
+  return markdownTable(
+    ['policy', ...headings, "hung leader: users' calls that fail", 'that fail or take over 1 s'],
+    rows,
+  );
+}
 
 /** Both forms of leader-aware beside round robin. */
 export function leaderAwareTable() {

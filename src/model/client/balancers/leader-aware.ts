@@ -13,6 +13,8 @@ import { rotation } from './round-robin.js';
  *
  * No release sends that header, and the pull request does not read it: `headers: false` is what can be had.
  *
+ * Model: `leader-aware` polls once per program. Upstream's branch polls once per client, which is 66 times as often in an API server.
+ *
  * Source: etcd issue 22268, pull requests 22327 and 22328.
  */
 export const leaderAware = balancer({
