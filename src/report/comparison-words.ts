@@ -15,15 +15,19 @@ import { eitherOf } from '../words/list.js';
 import { numberText } from './numbers.js';
 
 /** Why two cells cannot be compared: briefly for a table, and as a clause. */
-const OBSTACLES: Readonly<Record<Obstacle, { readonly label: string; readonly clause: string }>> = {
+const OBSTACLES: Readonly<
+  Record<Exclude<Obstacle, 'single-pair'>, { readonly label: string; readonly clause: string }>
+> = {
   'missing-runs': { label: 'runs missing', clause: 'some of their runs have not been made yet' },
   'no-reference': { label: 'no reference', clause: 'the sweep has no such cell to compare with' },
   'no-value': { label: 'no value', clause: 'no pair of runs has a value on both sides' },
   'survivors-only': { label: 'values missing', clause: 'some runs have no value, and the others are no fair sample' },
   'unequal-faults': { label: 'unequal faults', clause: 'runs did not meet the same faults' },
   'lower-bound': { label: 'unfinished', clause: 'runs did not finish' },
-  'single-pair': { label: 'one run each', clause: 'one run each cannot tell so small a difference from chance' },
 };
+
+/** A single pair with close values cannot be compared either, but its numbers mislead nobody. */
+const TOO_CLOSE = 'too close to call in one run each';
 
 export const UNTESTED_NOTE = 'One run each allows no test of significance: add replications.';
 export const MORE_RUNS_HINT = 'More replications may show a difference.';
@@ -32,7 +36,9 @@ export const MORE_RUNS_HINT = 'More replications may show a difference.';
 export function resultText(outcome: Outcome, isSpeed = false): string {
   if (outcome.kind === 'identical') return 'identical';
   if (outcome.kind === 'no-significant-difference') return 'no significant difference';
-  if (outcome.kind === 'not-comparable') return `not comparable: ${OBSTACLES[outcome.reason].label}`;
+  if (outcome.kind === 'not-comparable') {
+    return outcome.reason === 'single-pair' ? TOO_CLOSE : `not comparable: ${OBSTACLES[outcome.reason].label}`;
+  }
   if (!outcome.isMaterial) return 'no material difference';
   if (outcome.winner === undefined) return outcome.direction;
   if (outcome.winner === 'cell') return isSpeed ? 'faster' : 'better';
@@ -70,6 +76,8 @@ export function claimText(claim: Claim): string {
   const [is, s] = isPlural ? ['are', ''] : ['is', 's'];
   const result = resultText(outcome, claim.isSpeed);
   if (outcome.kind === 'not-comparable') {
+    if (outcome.reason === 'single-pair')
+      return `${subject} ${is} too close to ${reference} to tell them apart in one run each`;
     return `${subject} cannot be compared with ${reference}, since ${OBSTACLES[outcome.reason].clause}`;
   }
   if (outcome.kind === 'identical') return `${subject} ${is} identical to ${reference}`;
@@ -106,19 +114,17 @@ export function caveatClause(outcomes: readonly Outcome[]): string {
 }
 
 function obstaclesText(outcomes: readonly Outcome[]): string {
-  const clauses = outcomes.flatMap((outcome) =>
-    outcome.kind === 'not-comparable' ? OBSTACLES[outcome.reason].clause : [],
-  );
+  const clauses = outcomes.flatMap((outcome) => (hidesDifference(outcome) ? OBSTACLES[outcome.reason].clause : []));
   return eitherOf([...new Set(clauses)].sort());
 }
 
 /** Why the rows that a table or figure marks with `?` cannot be compared, as a clause: `runs did not finish`. */
 export function whyIncomparable(rows: readonly DifferenceRow[]): string {
-  return obstaclesText(rows.map(outcomeOf).filter(hidesDifference));
+  return obstaclesText(rows.map(outcomeOf));
 }
 
 /** Whether a table leaves the difference out, because the number would mislead. That of a single pair is just not tested. */
-export function hidesDifference(outcome: Outcome): boolean {
+export function hidesDifference(outcome: Outcome): outcome is Outcome & { readonly reason: keyof typeof OBSTACLES } {
   return outcome.kind === 'not-comparable' && outcome.reason !== 'single-pair';
 }
 

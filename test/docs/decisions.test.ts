@@ -30,7 +30,7 @@ const EXPECTED: readonly (readonly [smaller: string, conclusion: RegExp])[] = [
     `${SMALL} --replications 1`,
     /Requests to etcd .* with events = shared, .* with events = elsewhere and .* with events = only/,
   ],
-  [`${SMALL} --set stop.after=10s --replications 5`, /pick leader takes \d+ % less time/],
+  [`${SMALL} --set stop.after=10s --replications 5`, /pick leader is 1\.\d+ times as fast as round robin/],
 ];
 
 test('docs/guides/design.md has six commands', () => {

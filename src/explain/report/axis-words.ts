@@ -245,7 +245,11 @@ function rangeOf(controls: readonly Control[]): string {
   const unit = commonUnit(controls);
   if (unit !== undefined) {
     const values = controls.flatMap(({ input }) => (input.kind === 'number' ? [input.value] : []));
-    return `${Math.min(...values)} to ${Math.max(...values)}${unit === '' ? '' : ` ${unit}`}`;
+    const [min, max] = [Math.min(...values), Math.max(...values)];
+    if (unit !== '') return `${min} to ${max} ${unit}`;
+    // A count has no unit, but its text may name what is counted: `7 members`.
+    const { text } = controls[values.indexOf(max)]!;
+    return `${min} to ${text.startsWith(`${max} `) ? text : max}`;
   }
   return namedOrCounted(controls.map(({ text }) => text));
 }

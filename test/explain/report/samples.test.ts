@@ -41,3 +41,11 @@ test('balancers are compared in each sample', () => {
   const { series } = section!.figure as FigureSpec;
   expect(series.map(({ points }) => points.length)).toEqual([12, 12]);
 });
+
+test('samples that happen to have the same balancer are not compared with each other', () => {
+  const crossed = swept(['round-robin', 'pick-leader']);
+  const cells = crossed.cells.filter((_, i) => i % 4 === 0 || i % 4 === 3);
+  const withoutSize = cells.map((run) => ({ ...run, cell: { ...run.cell, [SIZE]: '100B' } }));
+  const { sections } = sweepReport({ ...crossed, cells: withoutSize });
+  expect(sections.map(({ answer }) => answer)).toEqual([expect.stringContaining('over the 12 cells')]);
+});

@@ -116,6 +116,11 @@ describe('the answer and the table of a sweep', () => {
     );
   });
 
+  test('say what a range of counts is of', () => {
+    const sweep = madeUpSweep({ 'cluster.members': ['3', '5', '7'] }, () => ({ wait_mean: 1 }));
+    expect(sweepReport(sweep).sections[0]!.question).toContainEqual({ setting: '3 to 7 members' });
+  });
+
   test('put a map of settings in parentheses', () => {
     const [quick, usual] = ['{ heartbeat-interval: 50ms, election-timeout: 500ms }', '{}'] as const;
     const sweep = madeUpSweep({ 'cluster.raft': [usual, quick] }, ([raft]) => ({ wait_mean: raft === quick ? 5 : 10 }));

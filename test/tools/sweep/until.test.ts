@@ -55,7 +55,7 @@ test.each([
   [['--until', 'put_latency: 5'], /did you mean 5ms/],
   [['--samples', '5'], /--samples: expected an axis to sample/],
   [['--vary', `${DELAY}=0ms..5ms`], /a step or a number of points/],
-  [['--vary', `${DELAY}=0ms,5ms`, '--where', 'delay < 5ms'], new RegExp(`did you mean ${DELAY}\\?`)],
+  [['--vary', `${DELAY}=0ms,5ms`, '--where', 'delay < 9ms'], /always true/],
 ])('%s is refused before anything runs', async (options, message) => {
   const folder = join(emptyFolder(), 'out');
   const { exitCode, stdout, stderr } = await invoke(...SMALL, ...options, '--out', folder);
