@@ -1,74 +1,62 @@
+/*
+ * Keeps invariants working that were written for 123462c4, the first release. It had other names for eight events, a `digest` in each
+ * entry, and `isUp` and `snapshotIndex` in the view of a member. event-names.ts tells which of these an invariant expects.
+ *
+ * The old fields are added to today's, and never replace them.
+ */
+
 import type { ClusterView } from '../checking/invariants/cluster-view.js';
 import type { Invariant, InvariantCheck, InvariantEvent } from '../checking/invariants/invariant.js';
 import type { Entry } from '../model/raft/types.js';
-
-/** What 123462c4 called its events, by today's names. Events without a name here were called the same, or did not exist. */
-const EARLIER_NAMES = {
-  started: 'restart',
-  crashed: 'crash',
-  'vote-stored': 'vote-persisted',
-  'entries-stored': 'log-append',
-  committed: 'commit-advanced',
-  configured: 'config-applied',
-  hashed: 'kv-hash',
-  'snapshot-stored': 'snapshot-installed',
-} as const satisfies Readonly<Partial<Record<InvariantEvent['kind'], string>>>;
-
-/** Events that did not exist. */
-const NEW: readonly InvariantEvent['kind'][] = [
-  'campaigned',
-  'leader-changed',
-  'database-full',
-  'out-of-memory',
-  'snapshot-applied',
-  'message-sent',
-  'message-received',
-  'message-dropped',
-  'lease-renewed',
-  'leases-expired-in-pause',
-  'expired-leases-restarted',
-];
+import { type Expectation, expectationOf, LATER_EVENTS, ORIGINAL_NAMES } from './event-names.js';
 
 /**
- * Lets an invariant of 123462c4 hear the events under their names of that time.
+ * Returns an invariant that takes today's events. One that was written for them is returned as it is.
  *
- * @param code in which more earlier names stand than today's
+ * @param source the text of its module, or of its functions
  */
-export function withCurrentEvents(invariant: Invariant, code: string): Invariant {
-  const count = (names: readonly string[]): number =>
-    names.filter((name) => new RegExp(`['"\`]${name}['"\`]`).test(code)).length;
-  const earlier = count(Object.values(EARLIER_NAMES)) + Number(/\bdigest\b/.test(code));
-  if (earlier <= count([...Object.keys(EARLIER_NAMES), ...NEW])) return invariant;
+export function withCurrentEvents(invariant: Invariant, source: string): Invariant {
+  const expectation = expectationOf(invariant, source);
+  if (!expectation.readsOriginalFields && expectation.alsoAs.length === 0) return invariant;
   return {
     ...invariant,
     start(view) {
       const members = new EarlierMembers(view);
       const check = invariant.start(members.view);
-      if (typeof check !== 'object' || check === null) return check;
+      // The guard reports such a check as the plug-in's mistake.
+      if (check?.before === undefined && check?.after === undefined) return check;
+
+      const pass = (hook: keyof InvariantCheck, event: InvariantEvent): string | undefined => {
+        for (const kind of namesOf(event, expectation)) {
+          const violation = check[hook]?.({ ...withDigests(event, view), kind } as InvariantEvent);
+          if (violation !== undefined) return violation;
+        }
+        return undefined;
+      };
       return {
-        before: (event) => heard(check, 'before', event, view),
+        before: (event) => pass('before', event),
         after(event) {
           members.takeIn(event);
-          return heard(check, 'after', event, view);
+          return pass('after', event);
         },
       };
     },
   };
 }
 
-function heard(check: InvariantCheck, moment: keyof InvariantCheck, event: InvariantEvent, view: ClusterView) {
-  const earlier = earlierEvent(event, view);
-  return earlier && check[moment]?.(earlier as InvariantEvent);
+/** The names under which the invariant gets this event: none, one or two. */
+function namesOf(event: InvariantEvent, { names, alsoAs }: Expectation): readonly string[] {
+  const existed = !LATER_EVENTS.includes(event.kind) && (event.kind !== 'started' || event.isRestart);
+  const originalName = ORIGINAL_NAMES[event.kind] ?? event.kind;
+  if (names === 'original') return existed ? [originalName] : [];
+  return existed && alsoAs.includes(originalName) ? [event.kind, originalName] : [event.kind];
 }
 
-/** @returns undefined if there was no such event */
-function earlierEvent(event: InvariantEvent, view: ClusterView): object | undefined {
-  const mark = (entry: Entry) => ({ index: entry.index, term: entry.term, digest: view.digestOf(entry) });
-  if (NEW.includes(event.kind) || (event.kind === 'started' && !event.isRestart)) return undefined;
-  const kind = (EARLIER_NAMES as Readonly<Record<string, string>>)[event.kind] ?? event.kind;
-  if (event.kind === 'applied') return { ...event, kind, entry: mark(event.entry) };
-  if (event.kind === 'entries-stored') return { ...event, kind, entries: event.entries.map(mark) };
-  return { ...event, kind };
+function withDigests(event: InvariantEvent, view: ClusterView): object {
+  const withDigest = (entry: Entry): object => ({ ...entry, digest: view.digestOf(entry) });
+  if (event.kind === 'applied') return { ...event, entry: withDigest(event.entry) };
+  if (event.kind === 'entries-stored') return { ...event, entries: event.entries.map(withDigest) };
+  return event;
 }
 
 /** What the view of 123462c4 said about members, and today's does not. */

@@ -34,8 +34,13 @@ const EVENT_KINDS = Object.keys({
   'message-dropped': true,
 } satisfies Record<InvariantEvent['kind'], true>);
 
-/** What is wrong with an invariant's `events` or `levels`. With a misspelt name, it would pass without being checked. */
+/** What is wrong with an invariant's `eventNames`, `events` or `levels`. With a misspelt name, it would pass without being checked. */
 export function selectionProblem(invariant: Invariant): string | undefined {
+  const { eventNames = 'current', events } = invariant;
+  if (eventNames !== 'current' && eventNames !== 'original') {
+    return `eventNames is ${describe(eventNames)}, expected 'current' or 'original'`;
+  }
+  if (eventNames === 'original' && events !== undefined) return "events needs eventNames: 'current'";
   for (const [name, allowed] of [
     ['events', EVENT_KINDS],
     ['levels', ['core', 'members']],

@@ -1,4 +1,5 @@
 import type { CheckLevel, Invariant } from '../../checking/invariants/invariant.js';
+import { expectationOf } from '../../compat/event-names.js';
 import { areTexts, inCurrentForm } from '../../compat/plug-in.js';
 import { type EarlierFault, injectorName } from '../../compat/strike.js';
 import { declarationProblem, type OptionDeclarations, type Phrase } from '../../engine/index.js';
@@ -16,7 +17,7 @@ export type PlugIn =
   | { readonly kind: 'balancer'; readonly file: string; readonly object: PickerPolicy }
   | { readonly kind: 'workload'; readonly file: string; readonly object: Workload }
   | { readonly kind: 'fault'; readonly file: string; readonly object: EarlierFault }
-  | { readonly kind: 'invariant'; readonly file: string; readonly object: Invariant }
+  | { readonly kind: 'invariant'; readonly file: string; readonly object: Invariant; readonly warning?: string }
   | { readonly kind: 'variant'; readonly file: string; readonly object: Variant };
 
 export type PlugInKind = PlugIn['kind'];
@@ -36,6 +37,8 @@ export interface PlugInDescription {
   readonly decisions?: readonly DecisionName[];
   /** Of an invariant: where it holds. */
   readonly levels?: readonly CheckLevel[];
+  /** Of an invariant: why it may not get the events that it waits for. */
+  readonly warning?: string;
 }
 
 type MemberType = 'name' | 'text' | 'phrase' | 'function' | 'object';
@@ -150,7 +153,8 @@ export function recognise(file: string, object: unknown, code = codeOf(object)):
   }
   const problem = shapeProblem(kind, object);
   if (problem !== undefined) throw new PlugInError(file, ruleAgainst('shape', kind === 'balancer'), problem);
-  return { kind, file, object: inCurrentForm[kind](object as never, code) } as PlugIn;
+  const warning = kind === 'invariant' ? expectationOf(object as Invariant, code).warning : undefined;
+  return { kind, file, object: inCurrentForm[kind](object as never, code), ...(warning && { warning }) } as PlugIn;
 }
 
 function codeOf(object: unknown): string {
@@ -201,6 +205,7 @@ export function description(plugIn: PlugIn): PlugInDescription {
     options: { ...options },
     ...own,
     ...(kind === 'invariant' && levels && { levels: [...levels] }),
+    ...(plugIn.kind === 'invariant' && plugIn.warning && { warning: plugIn.warning }),
   };
 }
 

@@ -90,11 +90,19 @@ export function checkSchedule(schedule: AnySchedule, subject: SafetySubject = {}
   if (violation !== undefined) throw new ViolationError(violation);
 }
 
+/** `checkSchedule` is called once per schedule, and should warn only once per invariant. */
+const warnedAbout = new Set<string>();
+
 function plugInsFor({ variant, variantOptions: options = {}, invariants = [] }: SafetySubject) {
   const all = [
     ...(variant ? [recognise('variant', variant)] : []),
     ...invariants.map((each, i) => recognise(`invariants[${i}]`, each)),
   ];
+  for (const { name, warning } of all.map(description)) {
+    if (warning === undefined || warnedAbout.has(name)) continue;
+    warnedAbout.add(name);
+    process.emitWarning(`the invariant ${name}: ${warning}`);
+  }
   const [problem] = optionProblems(variant?.options ?? {}, options);
   if (problem !== undefined)
     throw new TypeError(`variantOptions.${problem.path.join('.')} does not fit the options of the variant`);
