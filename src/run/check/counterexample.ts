@@ -12,6 +12,7 @@ import { callRows, stepRows } from './diagram-steps.js';
 import { type AnySchedule, describeSteps, isCore, runAtItsLevel } from './levels.js';
 import { memberNames, memberSettingFacts, scheduleShape } from './members/schedule.js';
 import type { CheckRunOptions, KnownViolation } from './subject.js';
+import { whyUnjudged } from './unjudged.js';
 
 export const FORMAT = 'etcdsim-counterexample-4';
 /** Later formats have only added to these. */
@@ -89,14 +90,20 @@ export interface ReplayedRun {
   readonly known: KnownViolation | undefined;
   readonly trace: readonly DiagramRow[];
   readonly needsClock: boolean;
+  /** Why the run could not have violated the property that it was asked about, if that is so. */
+  readonly unjudged?: string | undefined;
   /** The names of the clients that have made calls, and of the members. */
   readonly members: readonly string[];
   /** The settings in words. */
   readonly cluster: string;
 }
 
-/** Runs a schedule once more and records its events. */
-export function replaySchedule(schedule: AnySchedule, options: CheckRunOptions = {}): ReplayedRun {
+/**
+ * Runs a schedule once more and records its events.
+ *
+ * @param property the one that the schedule once violated
+ */
+export function replaySchedule(schedule: AnySchedule, options: CheckRunOptions = {}, property?: string): ReplayedRun {
   const observations = new Observations();
   const events: DiagramEvent[] = [];
   for (const topic of ['roles', 'steps', 'messages', 'faults'] as const) {
@@ -117,6 +124,7 @@ export function replaySchedule(schedule: AnySchedule, options: CheckRunOptions =
     violation,
     known: run.known,
     needsClock,
+    ...(property !== undefined && violation === undefined && { unjudged: whyUnjudged(property, schedule, run) }),
     trace,
     cluster: describeCluster(schedule),
     members: [...[...clients].sort(), ...names],

@@ -13,7 +13,7 @@ export const replayCommand = () =>
     )
     .option(
       '--fixed',
-      'runs it as a regression test: on the present code, without its mutant, and with exit code 0 if nothing is violated',
+      'runs it as a regression test: on the present code, without its mutant, with exit code 0 if nothing is violated, and 2 if the run no longer judges the recorded property',
     )
     .option(
       '--raft <program>',

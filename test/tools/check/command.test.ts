@@ -1,5 +1,5 @@
 // @module-tag long
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { emptyFolder, typed } from '../../cli/invoke.js';
@@ -36,6 +36,41 @@ test('figure 8 replays, and passes as a regression test once it is fixed', async
   const replay = 'etcdsim replay counterexamples/commits-older-terms.json';
   expect(await typed(replay, folder)).toMatchObject({ exitCode: 1, stderr: 'the same as recorded\n' });
   expect(await typed(`${replay} --fixed`, folder)).toMatchObject({ exitCode: 0, stdout: 'no violation\n' });
+});
+
+test('a schedule that does not wait for leases to end is no regression test of Lease Ends', async () => {
+  const folder = emptyFolder();
+  await typed('etcdsim check --mutant leases-never-expire --core-runs 0 --jobs 1', folder);
+  const file = join(folder, 'counterexamples/leases-never-expire.json');
+  expect((await typed(`etcdsim replay ${file} --fixed`, folder)).exitCode).toBe(0);
+
+  const stored = JSON.parse(readFileSync(file, 'utf8'));
+  writeFileSync(file, JSON.stringify({ ...stored, schedule: { ...stored.schedule, awaitsLeases: undefined } }));
+  expect(await typed(`etcdsim replay ${file} --fixed`, folder)).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining('did not judge Lease Ends'),
+  });
+  expect(await typed(`etcdsim replay ${file}`, folder)).toMatchObject({ exitCode: 1, stdout: 'no violation\n' });
+});
+
+test('renaming an invariant does not fix its counterexample', async () => {
+  const folder = emptyFolder();
+  const write = (property: string, result: string) =>
+    writeFileSync(
+      join(folder, 'mine.mjs'),
+      `export default { property: '${property}', meaning: 'is mine', start: () => ({ after: () => ${result} }) };`,
+    );
+  write('Mine', "'always'");
+  await typed('etcdsim check --invariant ./mine.mjs --core-runs 0 --runs 1 --seed 1 --jobs 1', folder);
+  const replay = `etcdsim replay counterexamples/${readdirSync(join(folder, 'counterexamples')).find((name) => name.endsWith('.json'))} --fixed`;
+
+  write('Mine', 'undefined');
+  expect((await typed(replay, folder)).exitCode).toBe(0);
+  write('Other', 'undefined');
+  expect(await typed(replay, folder)).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining('no invariant of that name'),
+  });
 });
 
 test('the diagram of a stale read has the calls, under the names of the steps and the violation', async () => {
