@@ -23,6 +23,8 @@ const REPLACED = [
   /json: \[.*\]\.(ciLow|ciHigh): number$/,
   /csv: \[errors: [^\]]*\]\./,
   /machine\.json: commit: string$/,
+  // etcd refuses this replacement during a rolling restart, and a refused operation has no duration.
+  /maintenance\.csv: \[operation_time_replace-member_m5\]/,
 ];
 
 describe.each(RELEASES)('what worked with %s', (release) => {
