@@ -26,7 +26,7 @@ property('a cell that ends before its fault is marked everywhere, and is never t
     const read = (name: string) => readFileSync(join(out, name), 'utf8');
     const { stdout } = await bench.etcdsim('sweep', ...args, '--baseline', '50ms', '--out', out);
     expect(stdout.replace(/\s+/g, ' ')).toContain('never met faults[0]');
-    expect(stdout).not.toMatch(/1ms, the best|: 1 ms one-way delay (is|does|takes|seems)/);
+    expect(stdout).toMatch(/^1 ms .* not comparable/m);
     for (const name of ['sweep.svg', 'paper.svg']) expect(read(name)).toContain('>*<');
     expect(read('sweep.csv')).toMatch(new RegExp(`,not_injected$.*^1,[^\\n]*,${replications}$`, 'ms'));
     for (const { axes, notInjected, ratio } of JSON.parse(read('sweep.json'))) {

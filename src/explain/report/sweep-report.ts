@@ -139,5 +139,5 @@ function alsoDifferentText(grid: Grid, { alsoDifferent }: Focus): string {
   const omitted = alsoDifferent.length - others.length;
   const all = listed(omitted === 0 ? others : [...others, `${omitted} more`]);
   const first = alsoDifferent[0]!;
-  return `Other metrics that differ: ${all}. For a report on ${metricPhrase(first)}, add --metrics ${first}.`;
+  return `Other metrics that differ, with their range over all cells: ${all}. For a report on ${metricPhrase(first)}, add --metrics ${first}.`;
 }

@@ -144,7 +144,9 @@ test('a report names the other metrics that differ in words', async () => {
   const file = join(emptyFolder(), 'compare.html');
   const flags = ['--vary', 'client.balancer=round-robin,pick-leader', '--replications', '3', '--jobs', '1'];
   await invoke('compare', 'hello', ...flags, '--report', file);
-  const [, others, flag] = /Other metrics that differ: (.*?)(--metrics \w+)/.exec(read(file).section)!;
+  const [, others, flag] = /Other metrics that differ, with their range over all cells: (.*?)(--metrics \w+)/.exec(
+    read(file).section,
+  )!;
   expect(others).toContain('write latency (p99, ');
   expect(others).not.toContain('_');
   expect(flag).toBe('--metrics put_latency_mean');

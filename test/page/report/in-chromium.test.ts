@@ -71,7 +71,7 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     await page.getByRole('button', { name: 'Play', exact: true }).waitFor();
     expect(await page.locator('h1').textContent()).toMatch(/25\sms/);
     await page.getByText('Back to the report').click();
-    await page.locator('#report table').waitFor();
+    await page.locator('#report table').first().waitFor();
     expect(troubles).toEqual([]);
   });
 
