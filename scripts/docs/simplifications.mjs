@@ -30,7 +30,7 @@ export function simplificationsList() {
     const own = entries.filter(({ path }) => folder.test(path) && !earlier.some((each) => each.test(path)));
     const lines = [...group(own, ({ path }) => path)].map(([path, ofFile]) => {
       const list = ofFile.map(({ text }) => (ofFile.length === 1 ? ` ${text}` : `\n  - ${text}`));
-      return `- [\`${path}\`](../../src/${path}):${list.join('')}`;
+      return `- \`src/${path}\`:${list.join('')}`;
     });
     return `## ${heading}\n\n${lines.join('\n')}`;
   }).join('\n\n');
