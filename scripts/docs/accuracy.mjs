@@ -17,9 +17,8 @@ export async function accuracyChart() {
 
 /** Whether round robin or pick leader starts a control plane sooner. */
 export async function startUpConclusion() {
-  const [{ startUp }, { conclusion, heldOutText }] = await Promise.all([accuracy(), startUps()]);
-  const newest = startUp.slice(0, 1);
-  return `**${conclusion(newest)}** ${heldOutText(newest)}`;
+  const [{ startUp }, { conclusion }] = await Promise.all([accuracy(), startUps()]);
+  return `**${conclusion(startUp.slice(0, 1))}** See [how accurate it is](#accuracy-and-limits).`;
 }
 
 /** The README's summary of the table of predictions. */
