@@ -7,6 +7,7 @@
  */
 
 import { sum } from 'd3-array';
+import { median } from '../sweep/statistics.js';
 
 /** Mean latencies. */
 export interface LastingChange {
@@ -67,4 +68,14 @@ export function lastingChangeOf(
   const isHigher = isNoticeablyHigher(Math.min(earlierMs, laterMs), beforeMs);
   const isLower = isNoticeablyHigher(beforeMs, Math.max(earlierMs, laterMs));
   return isHigher || isLower ? { beforeMs, afterMs: meanLatencyMs(recent)! } : undefined;
+}
+
+/** The medians of the levels, if the latency has settled at a new level in most runs. */
+export function usualLastingChange(ofRuns: readonly (LastingChange | undefined)[]): LastingChange | undefined {
+  const changes = ofRuns.filter((change) => change !== undefined);
+  if (2 * changes.length <= ofRuns.length) return undefined;
+  return {
+    beforeMs: median(changes.map(({ beforeMs }) => beforeMs)),
+    afterMs: median(changes.map(({ afterMs }) => afterMs)),
+  };
 }

@@ -10,6 +10,7 @@ import type { ReportOfCommand } from '../../explain/report/document.js';
 import { amountText, metricTitle, yardstickOf } from '../../explain/report/metric-words.js';
 import { RunList } from '../../explain/report/run-list.js';
 import type { Headline, ReportSection, SectionCell, SectionRow } from '../../explain/report/section.js';
+import { levelsText } from '../../explain/verdict/lasting-change-text.js';
 import {
   boundSign,
   caveatClause,
@@ -32,6 +33,7 @@ import type { RankFigureSpec } from '../../report/rank-figure.js';
 import { drills } from '../../run/drills/index.js';
 import { outcomeOf } from '../../run/judging/comparison.js';
 import { harmClassOf, rankOf } from '../../run/judging/harm.js';
+import { usualLastingChange } from '../../run/judging/lasting-change.js';
 import { isOfFamily, parseMetric } from '../../run/measuring/metric-key.js';
 import { ESTIMATED_DISKS } from '../../scenario/disks.js';
 import { releaseWithOrigin } from '../../scenario/kubernetes-release.js';
@@ -139,6 +141,7 @@ function designsAnswer(results: SideBySide): Headline {
         ? `Requests fail in every design. ${sentenceFor(failingEverywhere)}`
         : '',
       results.outcomes[0]!.runs.length === 1 ? UNTESTED_NOTE : '',
+      ...lastingChangeTexts(results),
       evenSizeText(results),
       hasDrills ? '' : 'Add --drills to compare them under failures too.',
     ),
@@ -159,6 +162,18 @@ function groupedText(line: Line, results: SideBySide): string {
     return groups === undefined ? [] : `${fullTitleOf(line)} with ${name}: ${misleadingMeanText(groups, unit)}`;
   });
   return sentences(...texts);
+}
+
+/** `With three, the loss of zone a changes mean latency permanently, from 18 ms to 172 ms.` */
+function lastingChangeTexts({ outcomes }: SideBySide): readonly string[] {
+  return outcomes.flatMap(({ design, drills: output }) =>
+    (output?.rows ?? []).flatMap(({ plan, seen }) => {
+      const change = usualLastingChange(seen.map(({ impact }) => impact.lastingChange));
+      if (change === undefined) return [];
+      const failure = drills.find(({ name }) => name === plan.drill)!.noun.replace('{database}', 'the leader');
+      return `With ${design.label}, ${failure} changes mean latency permanently, ${levelsText(change)}.`;
+    }),
+  );
 }
 
 /** No run of one failure shows what an even number of members costs. */

@@ -1,6 +1,6 @@
 import { csvOf } from '../../report/csv.js';
 import type { DrillImpact, DrillResult } from '../../run/drills/index.js';
-import { isNoticeablyHigher, type LastingChange } from '../../run/judging/lasting-change.js';
+import { isNoticeablyHigher, type LastingChange, usualLastingChange } from '../../run/judging/lasting-change.js';
 import type { StuckClient } from '../../run/measuring/availability.js';
 import type { Estimate } from '../../run/measuring/bounds.js';
 import type { DrillRow } from '../../run/study/study.js';
@@ -115,17 +115,8 @@ export function summaryOf({ plan, seen }: DrillRow): DrillSummary {
     recovered,
     replications: seen.length,
     stays: plan.stays,
-    lastingChange: usualLastingChange(seen),
+    lastingChange: usualLastingChange(seen.map(({ impact }) => impact.lastingChange)),
     watchedSec: unrecovered.length > 0 ? Math.min(...watched(unrecovered)) : Math.max(0, ...watched(seen)),
-  };
-}
-
-function usualLastingChange(seen: readonly DrillResult[]): LastingChange | undefined {
-  const changes = seen.flatMap(({ impact }) => impact.lastingChange ?? []);
-  if (2 * changes.length <= seen.length) return undefined;
-  return {
-    beforeMs: median(changes.map(({ beforeMs }) => beforeMs)),
-    afterMs: median(changes.map(({ afterMs }) => afterMs)),
   };
 }
 

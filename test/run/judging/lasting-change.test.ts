@@ -56,4 +56,15 @@ stop: { after: 25s }
     expect(stdout.replace(/\s+/g, ' ')).toMatch(PERMANENT);
     expect(stdout).not.toContain('Full recovery takes');
   });
+
+  it('compare says so of the design that it concerns', async () => {
+    const [far, near] = ['far.yaml', 'near.yaml'].map((name) => join(emptyFolder(), name));
+    writeFileSync(far!, STRETCHED);
+    writeFileSync(near!, STRETCHED.replace('stretched', 'near').replace(/92ms|85ms/g, '8ms'));
+    const { stdout } = await invoke('compare', far!, near!, '--drills', 'leader-dies', '--replications', '1');
+    const text = stdout.replace(/\s+/g, ' ');
+    expect(text).toMatch(
+      /With stretched, a leader crash changes mean latency permanently, from 18 ms to (8\d|17\d) ms/,
+    );
+  });
 });
