@@ -47,10 +47,15 @@ export class OutFolder {
     await writeAll(this.folder, { 'machine.json': machineJson(this.startedMs, { durationSec: undefined }) });
   }
 
-  /** Writes the files, and `machine.json` beside them; does nothing without `--out`. */
-  async write(files: Readonly<Record<string, FileContent>>): Promise<void> {
+  /**
+   * Writes the files, and `machine.json` beside them; does nothing without `--out`.
+   *
+   * @param finish writes what has to come last, before the folder is reported as written
+   */
+  async write(files: Readonly<Record<string, FileContent>>, finish?: () => Promise<void> | undefined): Promise<void> {
     if (this.folder === undefined) return;
     await writeAll(this.folder, { ...files, 'machine.json': machineJson(this.startedMs) });
+    await finish?.();
     printStderr(`written: ${this.folder}`);
   }
 }

@@ -32,7 +32,7 @@ export function caveatText({ settings, summary: { metrics, bounds, members } }: 
 }
 
 /** @param share the metric `reads_without_key`, which a run has only if it warrants this warning */
-export function emptyReadsWarning(share: number | undefined): string {
+function emptyReadsWarning(share: number | undefined): string {
   if (share === undefined) return '';
   return `Warning: ${percentText(share)} of the reads found no key, so value-size did not apply to them. Set workload.existing-keys to true, or lower key-space.`;
 }

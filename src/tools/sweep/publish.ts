@@ -88,18 +88,19 @@ export async function publish(
   const csv = async () => (await import('../../report/csv.js')).sweepCsv(summaryRows, axes);
   if (out.folder !== undefined) {
     const { origin: _, ...manifest } = identity;
-    await out.write({
+    const contents = {
       'sweep.json': jsonPieces(summaryRows),
       'sweep.csv': await csv(),
       ...(cells.length > 0 && (await figuresOf(swept))),
       ...(await runFiles(cells, { valid, axes, metrics: names, version: identity.version })),
       'manifest.json': manifestJson('sweep', missing === 0 ? manifest : { ...manifest, missing }),
-    });
+    };
+    await out.write(contents, () => journal?.finish(cells, { isWhole: missing === 0 }));
   }
-  if (journal) await journal.finish(cells, { isWhole: missing === 0 });
   if (report !== undefined && cells.length > 0) {
     await report.write(withAssertions({ ...sweepReport(swept), ...files }, judged));
   }
+  warnOfEmptyReads(cells);
   if (identity.until !== undefined) await warnOfShortfalls(cells, identity.until);
   if (report?.isPrinted) return;
   await printResults(options.format, {
@@ -107,6 +108,15 @@ export async function publish(
     csv: async () => [...(await csv())].join(''),
     text: options.format === 'table' ? await textOf(swept, summaryRows, names !== undefined) : () => '',
   });
+}
+
+function warnOfEmptyReads(cells: readonly CellResult[]): void {
+  const affected = cells.filter(({ metrics }) => 'reads_without_key' in metrics).length;
+  if (affected === 0) return;
+  printStderr(
+    `warning: in ${affected} of ${cells.length} runs, most reads found no key, so value-size did not apply to them\n` +
+      'hint: set workload.existing-keys to true, or lower key-space',
+  );
 }
 
 /** All runs of the sweep that these results are a part of. */

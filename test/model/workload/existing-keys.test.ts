@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { runScenario } from '../../../src/run/index.js';
+import { invoke } from '../../cli/invoke.js';
 import { OPTIONS, resolved } from '../../run/scenarios.js';
 
 const READS = 40;
@@ -32,4 +33,11 @@ describe.each([{ kind: 'sequential' }, { kind: 'open-loop', rate: '100/s' }, { k
 
 it('values that etcd refuses are reported as missing', () => {
   expect(reading({ kind: 'sequential', 'value-size': '2MB', 'key-space': 3 }).empty).toBe(1);
+});
+
+it('a sweep warns if the reads of its runs found nothing', { tags: 'long' }, async () => {
+  const workload = '{kind: sequential, operations: lget, count: 20, value-size: 10kB}';
+  const vary = 'workload.existing-keys=true,false';
+  const { stderr } = await invoke('sweep', 'hello', '--set', `workload=${workload}`, '--vary', vary, '--jobs', '1');
+  expect(stderr).toMatch(/warning: in 1 of 2 runs, most reads found no key/);
 });
