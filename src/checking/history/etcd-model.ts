@@ -158,7 +158,9 @@ function fits(operation: TxnOperation, effect: Effect, answer: TxnOperationRespo
 }
 
 function isSame(shown: KeyValue, own: KeyValue, mode: RevisionMode, keysOnly: boolean): boolean {
-  if (shown.key !== own.key || shown.version !== own.version || shown.leaseId !== own.leaseId) return false;
+  if (shown.key !== own.key || shown.version !== own.version) return false;
+  // From etcd 3.7 on, a read of keys only leaves out their leases.
+  if (shown.leaseId !== own.leaseId && !(keysOnly && shown.leaseId === 0)) return false;
   if (!keysOnly && shown.value.text !== own.value.text) return false;
   if (!mode.hasRevisions) return true;
   return shown.modRevision === own.modRevision && shown.createRevision === own.createRevision;

@@ -35,6 +35,7 @@ export const ETCD_ERRORS = {
   futureRevision: error('OutOfRange', 'etcdserver: mvcc: required revision is a future revision'),
   leaseNotFound: error('NotFound', 'etcdserver: requested lease not found'),
   leaseExists: error('FailedPrecondition', 'etcdserver: lease already exists'),
+  leaseTtlTooLarge: error('OutOfRange', 'etcdserver: too large lease TTL'),
   notPrimary: error('Unknown', 'not a primary lessor'),
   /** What a learner does not answer. Whether a client repeats the call depends on its release and on this code. */
   notForLearner: error('FailedPrecondition', 'etcdserver: rpc not supported for learner'),
@@ -47,13 +48,11 @@ export const ETCD_ERRORS = {
     'etcdserver: can only promote a learner member which is in sync with leader',
   ),
   tooManyLearners: error('FailedPrecondition', 'etcdserver: too many learner members in cluster'),
-  /** The two refusals of --strict-reconfig-check. */
+  /** The two refusals of --strict-reconfig-check. etcd sends the second without the status code that it declares for it. */
   unhealthy: error('Unavailable', 'etcdserver: unhealthy cluster'),
-  notEnoughStarted: error(
-    'FailedPrecondition',
-    'etcdserver: re-configuration failed due to not enough started members',
-  ),
+  notEnoughStarted: error('Unknown', 'etcdserver: re-configuration failed due to not enough started members'),
   duplicateKey: error('InvalidArgument', 'etcdserver: duplicate key given in txn request'),
+  tooManyOperations: error('InvalidArgument', 'etcdserver: too many operations in txn request'),
   emptyKey: error('InvalidArgument', 'etcdserver: key is not provided'),
   proposalDropped: error('Unknown', 'raft proposal dropped'),
 } as const;

@@ -24,7 +24,7 @@ import type { RaftDriver } from './raft-driver.js';
 import type { ReadIndexLoop } from './read-index.js';
 import { ETCD_RELEASES, type EtcdRelease } from './release.js';
 import type { Roster } from './roster.js';
-import { checkTxn, type Lessor, type MvccStore, withHeader } from './storage/index.js';
+import { checkRequest, type Lessor, type MvccStore, withHeader } from './storage/index.js';
 
 /** A call, as it arrived. */
 export type ServerCall = Pick<ClientFrame & { kind: 'call' }, 'request' | 'deadlineUs' | 'trace'>;
@@ -54,7 +54,7 @@ export interface CallHandlerParts
   readonly quota: Quota;
   readonly reads: Pick<ReadIndexLoop, 'read'>;
   readonly renewals: Pick<LeaseRenewals, 'renew'>;
-  readonly roster: Pick<Roster, 'isLearner'>;
+  readonly roster: Pick<Roster, 'isLearner' | 'confState'>;
 }
 
 /** Unary calls. Mutations become proposals, reads go through the read loop, and the rest is answered here. */
@@ -71,6 +71,11 @@ export class CallHandler {
 
   call(call: ServerCall, done: Done, sendPart: SendPart): void {
     const { request, deadlineUs } = call;
+    // gRPC refuses an unknown method before etcd sees the call.
+    if (request.kind === 'range' && request.streamed && !this.release.streamsRanges) {
+      done(ETCD_ERRORS.noRangeStream);
+      return;
+    }
     if (this.parts.roster.isLearner && !isForLearners(request)) {
       done(refusalOfLearner(this.release));
       return;
@@ -113,15 +118,16 @@ export class CallHandler {
   }
 
   private mutate({ request, deadlineUs, trace }: ServerCall, done: Done): void {
-    const error = request.kind === 'txn' ? checkTxn(request) : undefined;
-    if (error !== undefined) {
-      done(error);
-      return;
-    }
     const { proposals, quota, publish } = this.parts;
     const command = this.commandFor(request);
     if (!quota.hasRoomFor(command)) {
       proposals.raiseAlarm(() => done(ETCD_ERRORS.noSpace));
+      return;
+    }
+    // etcd checks the quota first, so even a malformed request can raise the alarm.
+    const error = checkRequest(request);
+    if (error !== undefined) {
+      done(error);
       return;
     }
     const sequence = proposals.propose(command, requestBytes(request), deadlineUs, done);
@@ -137,8 +143,9 @@ export class CallHandler {
 
   private read(request: RangeRequest | TxnRequest, done: Done, sendPart: SendPart): void {
     const isStreamed = request.kind === 'range' && request.streamed === true;
-    if (isStreamed && !this.release.streamsRanges) {
-      done(ETCD_ERRORS.noRangeStream);
+    const refusal = checkRequest(request);
+    if (refusal !== undefined) {
+      done(refusal);
       return;
     }
     const { simulator, program, metrics, config, backend, decisions, reads, memory } = this.parts;
@@ -210,8 +217,8 @@ export class CallHandler {
   }
 
   private moveLeader(target: string, deadlineUs: number, done: Done): void {
-    const { simulator, program, addresses, leadership, driver, config, header } = this.parts;
-    const to = addresses.find(({ name }) => name === target);
+    const { simulator, program, addresses, leadership, driver, config, header, roster } = this.parts;
+    const to = addresses.find(({ name, id }) => name === target && roster.confState.voters.includes(id));
     if (!leadership.leads || to === undefined) {
       done(leadership.leads ? ETCD_ERRORS.badLeaderTransferee : ETCD_ERRORS.notLeader);
       return;

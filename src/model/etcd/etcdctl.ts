@@ -21,7 +21,11 @@ export function refusedChange(
   members: readonly Member[],
 ): string | undefined {
   const { change, id } = request;
-  if (change === 'promote') return refusedPromotion(asked, id) ?? refusedAsUnsafe(asked, request, members);
+  if (change === 'promote') {
+    // etcd notices only when it applies the change that the member has a vote already.
+    const voterRefusal = asked.voters.includes(id) ? ETCD_ERRORS.noLearner.text : undefined;
+    return refusedPromotion(asked, id) ?? refusedAsUnsafe(asked, request, members) ?? voterRefusal;
+  }
   const refusal = refusedAsUnsafe(asked, request, members);
   return change === 'add-learner' ? (refusal ?? refusedLearner(asked, id)) : refusal;
 }
@@ -42,8 +46,7 @@ function refusedLearner(leader: Member, id: MemberId): string | undefined {
 
 /** Etcd's error if it refuses to promote a learner. Source: etcd, server.go (mayPromoteMember, isLearnerReady). */
 function refusedPromotion(leader: Member, id: MemberId): string | undefined {
-  if (leader.voters.includes(id)) return ETCD_ERRORS.noLearner.text;
-  if (!leader.learners.includes(id)) return ETCD_ERRORS.memberNotFound.text;
+  if (!leader.knows(id)) return ETCD_ERRORS.memberNotFound.text;
   return leader.shareOf(id) < READY_SHARE ? ETCD_ERRORS.learnerNotReady.text : undefined;
 }
 

@@ -36,6 +36,8 @@ interface Lease {
 const NEVER = Number.POSITIVE_INFINITY;
 const STOPPED = { expiryUs: NEVER, checkUs: NEVER, checkpointUs: NEVER };
 const SECOND_US = 1_000_000;
+/** etcd: MaxLeaseTTL. */
+const MAX_TTL_SEC = 9_000_000_000;
 /** etcd revokes at most 1,000 leases per second, and looks for expired ones twice a second. */
 const REVOKES_PER_SEC = 1000;
 const REVOKES_PER_CHECK = REVOKES_PER_SEC / 2;
@@ -63,9 +65,10 @@ export class Lessor {
     return this.primary;
   }
 
-  /** @returns the TTL granted, seconds, which may be more than was asked for; an error if the id is taken or 0 */
+  /** @returns the TTL granted, seconds, which may be more than was asked for; an error if the id is taken or 0, or the TTL too large */
   grant(leaseId: number, ttlSec: number, nowUs: number): number | ErrorResponse {
     if (leaseId === 0) return ETCD_ERRORS.leaseNotFound;
+    if (ttlSec > MAX_TTL_SEC) return ETCD_ERRORS.leaseTtlTooLarge;
     if (this.leases.has(leaseId)) return ETCD_ERRORS.leaseExists;
     // etcd: minLeaseTTL.
     const granted = Math.max(ttlSec, Math.ceil((3 * this.config.electionTimeoutUs) / 2 / SECOND_US));

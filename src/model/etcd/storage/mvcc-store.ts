@@ -61,6 +61,8 @@ export class MvccStore implements Reader {
   sizeBytes = 0;
   /** How many keys there are, including deleted ones that no compaction has removed. */
   keys = 0;
+  /** Whether a read of keys without values uses only the index, which does not know their leases. */
+  readsKeysFromIndex = false;
   private readonly shared: SharedHistory;
   private history: History;
   /** How many writes it has made: where its next one is in the history's log. */
@@ -299,7 +301,7 @@ export class MvccStore implements Reader {
     let count = 0;
     const visit = (record: KeyRecord): void => {
       const kv = unlessDeleted(changed?.get(record.key) ?? record.lastAt(revision));
-      if (kv !== undefined && count++ < limit) kvs.push(request.keysOnly ? { ...kv, value: NO_VALUE } : kv);
+      if (kv !== undefined && count++ < limit) kvs.push(request.keysOnly ? this.keyOnly(kv) : kv);
     };
     const { index } = this.history;
     if (isSingleKey(request.rangeEnd)) {
@@ -311,6 +313,10 @@ export class MvccStore implements Reader {
       count += leftOut;
     }
     return { kind: 'range', kvs, count, more: !request.countOnly && count > limit };
+  }
+
+  private keyOnly(kv: KeyValue): KeyValue {
+    return { ...kv, value: NO_VALUE, leaseId: this.readsKeysFromIndex ? 0 : kv.leaseId };
   }
 
   private put({ key, value, leaseId = 0 }: PutRequest): WatchEvent {

@@ -38,6 +38,15 @@ export function withHeader(result: ApplyResult | RangeResult | ErrorResponse, he
     return { kind: 'range', kvs, count, more, header };
   }
   if (result.kind !== 'txn') return { ...result, header };
-  const responses = result.responses.map((response) => withHeader(response, header)) as TxnResponse['responses'];
+  // The operations before the first change still see the old revision.
+  const firstChange = result.responses.findIndex(isChange);
+  const oldHeader = firstChange > 0 ? { ...header, revision: header.revision - 1 } : header;
+  const responses = result.responses.map((response, i) =>
+    withHeader(response, i < firstChange ? oldHeader : header),
+  ) as TxnResponse['responses'];
   return { kind: 'txn', header, succeeded: result.succeeded, responses };
+}
+
+function isChange(result: TxnOperationResult): boolean {
+  return result.kind === 'put' || (result.kind === 'delete-range' && result.deleted > 0);
 }

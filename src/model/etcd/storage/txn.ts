@@ -3,20 +3,31 @@ import {
   type ErrorResponse,
   ETCD_ERRORS,
   type KeyValue,
+  type Request,
   type TxnOperation,
   type TxnRequest,
 } from '../../api/index.js';
 import { keyRange, rangeContains } from './key-range.js';
 
+/** etcd's default of --max-txn-ops. It holds for the comparisons and for each branch. */
+const MAX_TXN_OPERATIONS = 128;
+
+/** The error of a malformed request, which is neither proposed nor executed. Source: etcd, v3rpc/key.go. */
+export function checkRequest(request: Request): ErrorResponse | undefined {
+  if (request.kind === 'txn') return checkTxn(request);
+  return 'key' in request && request.key === '' ? ETCD_ERRORS.emptyKey : undefined;
+}
+
 /**
- * The error that a transaction gets before it is proposed: because of an empty key, or because one branch puts a key
- * twice or both puts and deletes it.
+ * The error that a transaction gets before it is proposed: because it has too many operations or an empty key, or because one
+ * branch puts a key twice or both puts and deletes it.
  *
  * Source: etcd v3rpc checkTxnRequest, checkIntervals.
- * Model: the limit on operations per transaction (`--max-txn-ops`) is not enforced. No workload comes near 128
- * operations.
  */
 export function checkTxn(txn: TxnRequest): ErrorResponse | undefined {
+  if (Math.max(txn.compares.length, txn.success.length, txn.failure.length) > MAX_TXN_OPERATIONS) {
+    return ETCD_ERRORS.tooManyOperations;
+  }
   const hasNoKey = ({ key }: { readonly key: string }): boolean => key === '';
   if (txn.compares.some(hasNoKey) || txn.success.some(hasNoKey) || txn.failure.some(hasNoKey)) {
     return ETCD_ERRORS.emptyKey;

@@ -1,11 +1,5 @@
 import { invariant } from '../../../engine/index.js';
-import {
-  ETCD_ERRORS,
-  type ResponseHeader,
-  type WatchCreateRequest,
-  type WatchEvent,
-  type WatchResponse,
-} from '../../api/index.js';
+import type { ResponseHeader, WatchCreateRequest, WatchEvent, WatchResponse } from '../../api/index.js';
 import { IntervalIndex } from './interval-index.js';
 import { type KeyRange, keyRange } from './key-range.js';
 import type { MvccStore } from './mvcc-store.js';
@@ -30,6 +24,8 @@ interface Watcher {
   readonly sequence: number;
   /** The first revision that the client wants. */
   readonly startRevision: number;
+  /** Whether the client has named no revision. Such a watcher never counts as starting in the future. */
+  readonly isFromNow: boolean;
   /** The first revision that an unsynced watcher has not seen. */
   nextRevision: number;
   /** Whether it got an event since the last progress tick. */
@@ -109,6 +105,7 @@ export class WatchHub {
       progressNotify: create.progressNotify ?? false,
       sequence: this.sequence++,
       startRevision,
+      isFromNow: !create.startRevision,
       nextRevision: startRevision,
       active: false,
       pending: undefined,
@@ -222,7 +219,7 @@ export class WatchHub {
   }
 
   private isCurrent(watcher: Watcher, revision: number): boolean {
-    return !this.unsynced.has(watcher) && watcher.startRevision <= revision;
+    return !this.unsynced.has(watcher) && (watcher.isFromNow || watcher.startRevision <= revision);
   }
 
   private offer(watcher: Watcher, event: WatchEvent, touched: Watcher[]): void {
@@ -244,7 +241,8 @@ export class WatchHub {
     if (watcher.nextRevision < history.compactRevision) {
       this.remove(watcher);
       const { streamId, watchId } = watcher;
-      this.refuse(streamId, watchId, header, ETCD_ERRORS.compacted.text, history.compactRevision);
+      // etcd gives neither a reason nor its current revision.
+      this.refuse(streamId, watchId, this.parts.header(0), '', history.compactRevision);
       return;
     }
     const events = history.events(watcher.range, watcher.nextRevision, revision);

@@ -1,6 +1,5 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { ETCD_ERRORS } from '../../../../src/model/api/index.js';
 import { SEEDS, Sometimes } from '../../../seeds.js';
 import { key, keys, revisionOf, revisionShare, write } from './operations.js';
 import { WatchedStore } from './watch-client.js';
@@ -51,6 +50,13 @@ describe('a watcher', () => {
     expect(watched.hub.progress(1)).toBe(true);
   });
 
+  it('that starts from now on is told its progress before any write', () => {
+    const watched = new WatchedStore('at-once');
+    watched.create(1, { watchId: 1, key: 'a' });
+    expect(watched.hub.progress(1)).toBe(true);
+    expect(watched.progressed).toEqual([{ streamId: 1, watchId: -1, revision: 1 }]);
+  });
+
   it('that starts in the future gets nothing before it', () => {
     const watched = new WatchedStore('at-once');
     const watch = watched.create(1, { watchId: 1, key: 'a', startRevision: 4 });
@@ -65,7 +71,7 @@ describe('a watcher', () => {
     watched.store.compact(4);
     const late = watched.create(1, { watchId: 1, key: 'a', startRevision: 3 });
     const intime = watched.create(1, { watchId: 2, key: 'a', startRevision: 4 });
-    expect(late.canceled).toMatchObject({ compactRevision: 4, reason: ETCD_ERRORS.compacted.text });
+    expect(late.canceled).toMatchObject({ compactRevision: 4, reason: '' });
     expect(revisionsOf(intime.received)).toEqual([4, 5]);
     expect(watched.hub.watcherCount).toBe(1);
   });
