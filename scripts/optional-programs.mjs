@@ -6,7 +6,7 @@ import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const TENSORFLOW = fileURLToPath(new URL('../training/node_modules/@tensorflow/tfjs', import.meta.url));
-const GO_MODULES = ['../balancer', '../driver', '../driver/raft'].map((path) =>
+const GO_MODULES = ['../balancer', '../driver', '../driver/raft', '../driver/server'].map((path) =>
   fileURLToPath(new URL(path, import.meta.url)),
 );
 

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execFileSync } from './processes.js';
 
-type GoModule = 'balancer' | 'driver' | 'driver/raft';
+type GoModule = 'balancer' | 'driver' | 'driver/raft' | 'driver/server';
 
 export function folderOf(module: GoModule): string {
   return fileURLToPath(new URL(`../${module}`, import.meta.url));
