@@ -38,6 +38,7 @@ import {
 import { distanceFigure } from './docs/distance-figure.mjs';
 import { exampleFile } from './docs/examples.mjs';
 import { importFormatsTable } from './docs/import-formats.mjs';
+import { intendedDifferencesTable } from './docs/intended-differences.mjs';
 import { invariantsTable, precautionsTable } from './docs/invariants.mjs';
 import { metricsTable } from './docs/metrics.mjs';
 import { observationsTable } from './docs/observations.mjs';
@@ -70,6 +71,7 @@ export const BLOCKS = {
   'wrong-simulations': wrongSimulationTable,
   'role-list': roleList,
   'invariants-table': invariantsTable,
+  'intended-differences-table': intendedDifferencesTable,
   'precautions-table': precautionsTable,
   'check-power-table': checkPowerTable,
   'example-safety-test': exampleFile('safety.test.mjs'),

@@ -69,8 +69,12 @@ export class RealMember {
     return this.isUp || this.isMeantToEnd ? undefined : `${this.name} has exited: ${this.lastLine}`;
   }
 
-  /** Does nothing while it runs, or while a fault keeps it down. */
-  start(): void {
+  /**
+   * Does nothing while it runs, or while a fault keeps it down.
+   *
+   * @param ownFlags take precedence over the cluster's, as a member needs that joins later
+   */
+  start(ownFlags: Readonly<Record<string, string>> = {}): void {
     if (this.isUp || this.faults.down > 0) return;
     const { cluster, name } = this;
     const { processes, network, command } = cluster.parts;
@@ -88,6 +92,7 @@ export class RealMember {
       'advertise-client-urls': this.url,
       logger: 'zap',
       ...flagsOf(this.raft),
+      ...ownFlags,
     };
     const args = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
     this.isMeantToEnd = false;

@@ -1,10 +1,12 @@
-import { type ChannelOptions, Client, credentials, Metadata, status } from '@grpc/grpc-js';
+import { type ChannelOptions, Client, credentials, Metadata, type ServiceError, status } from '@grpc/grpc-js';
 import protobuf from 'protobufjs';
 import type {
+  Compare,
   ErrorResponse,
   KeyValue,
   Outcome,
   Request,
+  ResponseHeader,
   StatusCode,
   TxnOperationResponse,
   Value,
@@ -26,11 +28,15 @@ const { root } = protobuf.parse(`
     bool count_only = 9;
   }
   message RangeResponse { Header header = 1; repeated KeyValue kvs = 2; bool more = 3; int64 count = 4; }
-  message PutRequest { string key = 1; string value = 2; int64 lease = 3; }
-  message PutResponse { Header header = 1; }
-  message DeleteRangeRequest { string key = 1; string range_end = 2; }
-  message DeleteRangeResponse { Header header = 1; int64 deleted = 2; }
-  message Compare { int32 target = 2; string key = 3; oneof operand { int64 version = 4; int64 mod = 6; } }
+  message RangeStreamResponse { RangeResponse part = 1; }
+  message PutRequest { string key = 1; string value = 2; int64 lease = 3; bool previous_kv = 4; }
+  message PutResponse { Header header = 1; KeyValue previous = 2; }
+  message DeleteRangeRequest { string key = 1; string range_end = 2; bool previous_kv = 3; }
+  message DeleteRangeResponse { Header header = 1; int64 deleted = 2; repeated KeyValue kvs = 3; }
+  message Compare {
+    int32 result = 1; int32 target = 2; string key = 3;
+    oneof operand { int64 version = 4; int64 create = 5; int64 mod = 6; string value = 7; int64 lease = 8; }
+  }
   message RequestOp { RangeRequest Range = 1; PutRequest Put = 2; DeleteRangeRequest DeleteRange = 3; }
   message ResponseOp { RangeResponse Range = 1; PutResponse Put = 2; DeleteRangeResponse DeleteRange = 3; }
   message TxnRequest { repeated Compare compare = 1; repeated RequestOp success = 2; repeated RequestOp failure = 3; }
@@ -39,13 +45,21 @@ const { root } = protobuf.parse(`
   message LeaseGrantResponse { Header header = 1; int64 lease_id = 2; int64 ttl_sec = 3; }
   message LeaseKeepAliveRequest { int64 lease_id = 1; }
   message LeaseKeepAliveResponse { Header header = 1; int64 lease_id = 2; int64 ttl_sec = 3; }
+  message LeaseRevokeRequest { int64 lease_id = 1; }
+  message LeaseRevokeResponse { Header header = 1; }
+  message LeaseTimeToLiveRequest { int64 lease_id = 1; }
+  message LeaseTimeToLiveResponse { Header header = 1; int64 lease_id = 2; int64 ttl_sec = 3; int64 granted_ttl_sec = 4; }
   message WatchCreate {
     string key = 1; string range_end = 2; int64 start_revision = 3; bool progress_notify = 4; bool previous_kv = 6;
+    int64 watch_id = 7;
   }
-  message WatchRequest { WatchCreate create = 1; }
-  message Event { bool is_delete = 1; KeyValue kv = 2; }
+  message WatchCancel { int64 watch_id = 1; }
+  message WatchProgress {}
+  message WatchRequest { WatchCreate create = 1; WatchCancel cancel = 2; WatchProgress progress = 3; }
+  message Event { bool is_delete = 1; KeyValue kv = 2; KeyValue previous = 3; }
   message WatchResponse {
-    Header header = 1; bool created = 3; bool canceled = 4; int64 compact_revision = 5; repeated Event events = 11;
+    Header header = 1; int64 watch_id = 2; bool created = 3; bool canceled = 4; int64 compact_revision = 5; string reason = 6;
+    repeated Event events = 11;
   }
   message CompactRequest { int64 revision = 1; bool physical = 2; }
   message CompactResponse { Header header = 1; }
@@ -58,6 +72,16 @@ const { root } = protobuf.parse(`
   message MoveLeaderResponse { Header header = 1; }
   message DefragmentRequest {}
   message DefragmentResponse { Header header = 1; }
+  message Alarm { uint64 member_id = 1; int32 alarm = 2; }
+  message AlarmRequest { int32 action = 1; uint64 member_id = 2; int32 alarm = 3; }
+  message AlarmResponse { Header header = 1; repeated Alarm alarms = 2; }
+  message Member { uint64 id = 1; bool is_learner = 5; }
+  message MemberAddRequest { repeated string peer_urls = 1; bool is_learner = 2; }
+  message MemberAddResponse { Header header = 1; Member member = 2; repeated Member members = 3; }
+  message MemberRemoveRequest { uint64 id = 1; }
+  message MemberRemoveResponse { Header header = 1; repeated Member members = 2; }
+  message MemberPromoteRequest { uint64 id = 1; }
+  message MemberPromoteResponse { Header header = 1; repeated Member members = 2; }
 `);
 
 const SERVICES = {
@@ -68,14 +92,25 @@ const SERVICES = {
   Compact: 'KV',
   LeaseGrant: 'Lease',
   LeaseKeepAlive: 'Lease',
+  LeaseRevoke: 'Lease',
+  LeaseTimeToLive: 'Lease',
   Watch: 'Watch',
   Status: 'Maintenance',
   MoveLeader: 'Maintenance',
   Defragment: 'Maintenance',
+  Alarm: 'Maintenance',
+  MemberAdd: 'Cluster',
+  MemberRemove: 'Cluster',
+  MemberPromote: 'Cluster',
 } as const;
-type Method = keyof typeof SERVICES;
+export type Method = keyof typeof SERVICES;
 
 type StoredKey = Readonly<Record<'key' | 'createRevision' | 'modRevision' | 'version' | 'value' | 'lease', string>>;
+
+interface ListedMember {
+  readonly id: string;
+  readonly isLearner: boolean;
+}
 
 /** A response, with the fields of its method. Numbers of 64 bits are decimal texts. */
 export interface Reply {
@@ -85,10 +120,21 @@ export interface Reply {
   readonly responses: readonly Readonly<Record<string, Reply>>[];
   readonly leaseId: string;
   readonly ttlSec: string;
+  readonly grantedTtlSec: string;
   readonly created: boolean;
   readonly canceled: boolean;
   readonly compactRevision: string;
-  readonly events: readonly { readonly isDelete: boolean; readonly kv: StoredKey }[];
+  readonly watchId: string;
+  readonly reason: string;
+  readonly events: readonly {
+    readonly isDelete: boolean;
+    readonly kv: StoredKey;
+    readonly previous?: StoredKey | null;
+  }[];
+  readonly previous?: StoredKey | null;
+  readonly alarms: readonly { readonly memberId: string; readonly alarm: number }[];
+  readonly member: ListedMember;
+  readonly members: readonly ListedMember[];
   readonly count: string;
   readonly deleted: string;
   readonly succeeded: boolean;
@@ -150,9 +196,31 @@ export function send(connection: Client, call: Call, done: (reply: Reply | Error
     ...codecOf(method),
     message,
     { deadline: Date.now() + Math.ceil(timeoutUs / 1000) },
-    (error, reply) => done(error ? { kind: 'error', code: codeName(error.code), text: error.details } : reply!),
+    (error, reply) => done(error ? errorOf(error) : reply!),
   );
   return () => sent.cancel();
+}
+
+/** Reads a range through RangeStream (etcd 3.7), and joins the parts. The last part has the header and the count. */
+export async function streamRange(connection: Client, { message, timeoutUs }: Call): Promise<Reply | ErrorResponse> {
+  const response = root.lookupType('RangeStreamResponse');
+  const parts = connection.makeServerStreamRequest(
+    '/etcdserverpb.KV/RangeStream',
+    (value: object) => encoded('Range', value),
+    (bytes) => response.toObject(response.decode(bytes), { longs: String, defaults: true })['part'] as Reply,
+    message,
+    { deadline: Date.now() + Math.ceil(timeoutUs / 1000) },
+  );
+  try {
+    const replies: Reply[] = await parts.toArray();
+    return { ...replies.at(-1)!, kvs: replies.flatMap(({ kvs }) => kvs) };
+  } catch (error) {
+    return errorOf(error as ServiceError);
+  }
+}
+
+export function errorOf({ code, details }: ServiceError): ErrorResponse {
+  return { kind: 'error', code: codeName(code), text: details };
 }
 
 /** `DEADLINE_EXCEEDED` as Go writes it: `DeadlineExceeded`. */
@@ -176,21 +244,23 @@ export function asStored({ text, sizeBytes }: Value): Value {
 }
 
 const padded = ({ text, sizeBytes }: Value): string => text.padEnd(sizeBytes);
-/** etcd's numbers for what the workloads compare, always for equality. */
-const TARGETS: Readonly<Record<string, number>> = { version: 0, mod: 2 };
+/** etcd's numbers for what a transaction compares, and how. */
+const TARGETS: Readonly<Record<Compare['target'], number>> = { version: 0, create: 1, mod: 2, value: 3, lease: 4 };
+const RESULTS: Readonly<Record<Compare['result'], number>> = { '=': 0, '>': 1, '<': 2, '!=': 3 };
 
-/** @param request one that a synthetic workload or a balancer sends */
+/** @param request neither a keep-alive, which needs a stream, nor `move-leader`, which needs a member's id */
 export function callOf(request: Request): Omit<Call, 'timeoutUs'> {
   switch (request.kind) {
     case 'range':
       return { method: 'Range', message: request };
     case 'put':
-      return { method: 'Put', message: { key: request.key, value: padded(request.value), lease: request.leaseId } };
+      return { method: 'Put', message: { ...request, value: padded(request.value), lease: request.leaseId } };
     case 'delete-range':
       return { method: 'DeleteRange', message: request };
     case 'txn': {
-      const compare = request.compares.map(({ key, target, operand }) => ({
+      const compare = request.compares.map(({ key, target, result, operand }) => ({
         key,
+        result: RESULTS[result],
         target: TARGETS[target],
         [target]: operand,
       }));
@@ -203,6 +273,10 @@ export function callOf(request: Request): Omit<Call, 'timeoutUs'> {
       return { method: 'Compact', message: request };
     case 'lease-grant':
       return { method: 'LeaseGrant', message: request };
+    case 'lease-revoke':
+      return { method: 'LeaseRevoke', message: request };
+    case 'lease-time-to-live':
+      return { method: 'LeaseTimeToLive', message: request };
     default:
       return { method: 'Status', message: {} };
   }
@@ -210,25 +284,30 @@ export function callOf(request: Request): Omit<Call, 'timeoutUs'> {
 
 /** A response in the simulator's terms, which the checker of histories and the balancers read. @param names by member id */
 export function outcomeOf(request: Request, reply: Reply, names: ReadonlyMap<string, string>): Outcome {
-  const { memberId, revision, raftTerm } = reply.header;
-  const header = { member: names.get(memberId) ?? memberId, revision: Number(revision), raftTerm: Number(raftTerm) };
+  const header = headerOf(reply, names);
   switch (request.kind) {
     case 'range':
       return { kind: 'range', header, kvs: reply.kvs.map(keyValueOf), count: Number(reply.count), more: reply.more };
     case 'put':
-      return { kind: 'put', header };
+      return reply.previous ? { kind: 'put', header, previous: keyValueOf(reply.previous) } : { kind: 'put', header };
     case 'delete-range':
-      return { kind: 'delete-range', header, deleted: Number(reply.deleted), previous: [] };
+      return { kind: 'delete-range', header, deleted: Number(reply.deleted), previous: reply.kvs.map(keyValueOf) };
     case 'txn': {
       const responses = (reply.succeeded ? request.success : request.failure).map((operation, i) => {
-        const own = { ...reply.responses[i]![callOf(operation).method]!, header: reply.header };
-        return outcomeOf(operation, own, names) as TxnOperationResponse;
+        const own = reply.responses[i]![callOf(operation).method]!;
+        // etcd fills in only the revision of an inner header.
+        const innerHeader = { ...reply.header, revision: own.header?.revision ?? '0' };
+        return outcomeOf(operation, { ...own, header: innerHeader }, names) as TxnOperationResponse;
       });
       return { kind: 'txn', header, succeeded: reply.succeeded, responses };
     }
     case 'compact':
-      return { kind: 'compact', header };
+    case 'move-leader':
+      return { kind: request.kind, header };
+    case 'lease-revoke':
+      return { kind: 'lease', header, leaseId: request.leaseId, ttlSec: 0 };
     case 'lease-grant':
+    case 'lease-time-to-live':
     case 'lease-keep-alive':
       return { kind: 'lease', header, leaseId: Number(reply.leaseId), ttlSec: Number(reply.ttlSec) };
     default: {
@@ -238,8 +317,15 @@ export function outcomeOf(request: Request, reply: Reply, names: ReadonlyMap<str
   }
 }
 
-export function eventOf({ isDelete, kv }: Reply['events'][number]): WatchEvent {
-  return { type: isDelete ? 'delete' : 'put', kv: keyValueOf(kv) };
+/** Some responses, such as that of MoveLeader, have no header. They get one with zeros. */
+export function headerOf(reply: Reply, names: ReadonlyMap<string, string>): ResponseHeader {
+  const { memberId = '0', revision = '0', raftTerm = '0' } = reply.header ?? {};
+  return { member: names.get(memberId) ?? memberId, revision: Number(revision), raftTerm: Number(raftTerm) };
+}
+
+export function eventOf({ isDelete, kv, previous }: Reply['events'][number]): WatchEvent {
+  const event = { type: isDelete ? 'delete' : 'put', kv: keyValueOf(kv) } as const;
+  return previous ? { ...event, previous: keyValueOf(previous) } : event;
 }
 
 function keyValueOf({ key, value, createRevision, modRevision, version, lease }: StoredKey): KeyValue {

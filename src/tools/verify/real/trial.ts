@@ -124,7 +124,7 @@ async function statusOf({ members }: RealCluster): Promise<Record<string, string
   const statuses = await successfulAnswers(members, async (member) => {
     const { header, ...status } = await member.ask('Status', {}, 1e6);
     const { clusterId, memberId, revision, raftTerm } = header;
-    const known = Object.entries(status).filter(([, value]) => value !== '0' && value.toString() !== '');
+    const known = Object.entries(status).filter(([, value]) => value !== '0' && String(value) !== '');
     const named = { cluster_id: clusterId, member_id: memberId, revision, raft_term: raftTerm };
     return { Endpoint: member.url, Status: { header: named, ...Object.fromEntries(known) } };
   });

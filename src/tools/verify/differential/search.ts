@@ -1,0 +1,93 @@
+/*
+ * Compares random sequences until one shows a difference (step.ts has the terms).
+ *
+ * On a busy machine, real members can be disturbed: by an election that nobody asked for, or a call that times out. So a difference
+ * counts only if new members show it again. One that they do not show is reported as a *disturbance*.
+ */
+
+import { TrialFailed } from '../real/clock.js';
+import {
+  type ComparisonOptions,
+  compareSequence,
+  type Difference,
+  describeDifference,
+  type SequenceResult,
+} from './comparison.js';
+import { randomSequence, type Theme } from './random-sequence.js';
+import type { RealSide } from './real-side.js';
+import { isAtLeast37, type Sequence } from './step.js';
+
+const MANY_CALLS = Array<Theme>(12).fill('calls');
+/** The themes of a search repeat in this order. Those that need new members come together. */
+const ROUND: readonly Theme[] = [
+  ...MANY_CALLS,
+  'limits',
+  ...MANY_CALLS,
+  'expiry',
+  'membership',
+  'membership',
+  'quota',
+  'quota',
+];
+/** How often a sequence is tried at most. */
+const MAX_ATTEMPTS = 3;
+
+export interface SearchOptions extends ComparisonOptions {
+  readonly seed: string;
+  /** The search ends with the sequence in which it has compared so many steps. */
+  readonly steps: number;
+  /** By default a mix of all, mostly `calls`. */
+  readonly themes?: readonly Theme[] | undefined;
+  readonly onProgress?: (soFar: SearchResult) => void;
+}
+
+export interface SearchResult {
+  /** Of the sequences without a difference. */
+  steps: number;
+  sequences: number;
+  readonly stepsByKind: Record<string, number>;
+  /** What went wrong in each attempt that was given up and repeated. */
+  readonly disturbances: string[];
+  found?: { readonly sequence: Sequence; readonly difference: Difference };
+}
+
+export async function search(real: RealSide, options: SearchOptions): Promise<SearchResult> {
+  const { seed, themes = ROUND } = options;
+  const streamsRanges = isAtLeast37(real.release);
+  const result: SearchResult = { steps: 0, sequences: 0, stepsByKind: {}, disturbances: [] };
+  while (result.steps < options.steps) {
+    const theme = themes[result.sequences % themes.length]!;
+    const sequence = randomSequence(`${seed}/${result.sequences}`, theme, streamsRanges);
+    const { compared, difference } = await compareConfirmed(sequence, real, options, result.disturbances);
+    if (difference !== undefined) return { ...result, found: { sequence, difference } };
+    result.sequences++;
+    result.steps += compared.length;
+    for (const { action } of compared) result.stepsByKind[action.kind] = (result.stepsByKind[action.kind] ?? 0) + 1;
+    options.onProgress?.(result);
+  }
+  return result;
+}
+
+/** @throws TrialFailed if the real members fail in every attempt */
+async function compareConfirmed(
+  sequence: Sequence,
+  real: RealSide,
+  options: ComparisonOptions,
+  disturbances: string[],
+): Promise<SequenceResult> {
+  let suspicion: Difference | undefined;
+  for (let attempt = 1; ; attempt++) {
+    try {
+      const result = await compareSequence(sequence, real, options);
+      const { difference } = result;
+      const isConfirmed = difference?.index === suspicion?.index;
+      if (suspicion !== undefined && !isConfirmed) disturbances.push(describeDifference(suspicion));
+      if (difference === undefined || isConfirmed || attempt >= MAX_ATTEMPTS) return result;
+      suspicion = difference;
+    } catch (error) {
+      if (!(error instanceof TrialFailed) || attempt >= MAX_ATTEMPTS) throw error;
+      disturbances.push(error.message);
+    }
+    await real.close();
+  }
+}

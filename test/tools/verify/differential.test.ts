@@ -1,0 +1,80 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { describe, expect, it } from 'vitest';
+import { mutants } from '../../../src/checking/mutants/index.js';
+import {
+  describeDifference,
+  differingFields,
+  type Recording,
+  replay,
+} from '../../../src/tools/verify/differential/comparison.js';
+import { INTENDED_DIFFERENCES } from '../../../src/tools/verify/differential/intended.js';
+import { shifted } from '../../../src/tools/verify/differential/offsets.js';
+import { emptyFolder } from '../../empty-folder.js';
+import { buildGoProgram } from '../../go-programs.js';
+import { execFile } from '../../processes.js';
+
+/*
+ * The simulated server against etcd: docs/internals/differential-test.md. Each file in recordings/ has a few steps and what real
+ * members answered. `mutant-NAME.json` is what the search found and shrank with that mutant.
+ */
+
+const FOLDER = fileURLToPath(new URL('recordings', import.meta.url));
+const SCRIPT = fileURLToPath(new URL('../../../scripts/differential.mjs', import.meta.url));
+const FILES = readdirSync(FOLDER);
+
+const read = (file: string): Recording => JSON.parse(readFileSync(join(FOLDER, file), 'utf8'));
+
+describe('recordings of real members', () => {
+  it.each(FILES)('the simulated server answers as in %s', async (file) => {
+    const recording = read(file);
+    const { compared, difference } = await replay(recording);
+    expect(difference && describeDifference(difference)).toBeUndefined();
+    expect(compared).toHaveLength(recording.observations.length);
+  });
+
+  it.each(FILES.filter((file) => file.startsWith('mutant-')))('%s exposes its mutant', async (file) => {
+    const { overrides } = mutants.find(({ name }) => file === `mutant-${name}.json`)!;
+    expect((await replay(read(file), { overrides })).difference).toBeDefined();
+  });
+
+  it('show every intended difference that is compared', async () => {
+    const results = await Promise.all(FILES.map((file) => replay(read(file))));
+    const steps = results.flatMap(({ compared }) => compared);
+    const unused = INTENDED_DIFFERENCES.filter(
+      ({ covers }) =>
+        covers !== undefined &&
+        !steps.some((step) => differingFields(step.simulated, step.real).some((field) => covers(field, step))),
+    );
+    expect(unused.map(({ what }) => what)).toEqual([]);
+  });
+
+  it('name the field that differs', async () => {
+    const changed = JSON.stringify(read('keys-only-with-leases.json')).replace('"version":1', '"version":2');
+    const { difference } = await replay(JSON.parse(changed));
+    expect(difference?.fields).toEqual([{ path: 'outcome.kvs.0.version', simulated: 1, real: 2 }]);
+  });
+});
+
+it('offsets move revisions, but neither "none" nor other numbers', () => {
+  const compares = (operand: number) => [
+    { target: 'mod', operand },
+    { target: 'create', operand: 0 },
+    { target: 'version', operand: 2 },
+  ];
+  const offsets = { revision: 500, term: 0, index: 0 };
+  expect(shifted({ revision: 3, limit: 3, compares: compares(2) }, offsets, 1)).toEqual({
+    revision: 503,
+    limit: 3,
+    compares: compares(502),
+  });
+});
+
+// Building etcd takes minutes if Go's cache is empty.
+it('the simulated server answers as real members do', { tags: ['go', 'long'], timeout: 900_000 }, async () => {
+  const etcd = buildGoProgram('driver/server', emptyFolder());
+  const themes = 'calls,calls,limits,calls,quota';
+  const { stdout } = await execFile(process.execPath, [SCRIPT, '--etcd', etcd, '--steps', '1000', '--themes', themes]);
+  expect(stdout).toMatch(/: \d{4} steps in \d+ sequences without a difference/);
+});
