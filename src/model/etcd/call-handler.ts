@@ -235,9 +235,9 @@ export class CallHandler {
   }
 }
 
-/** Source: etcd, v3rpc/util.go (isRPCSupportedForLearner). */
+/** A learner serves no stream, so no streamed range either. Source: etcd, v3rpc/util.go (isRPCSupportedForLearner), interceptor.go. */
 function isForLearners(request: Request): boolean {
-  return request.kind === 'status' || (request.kind === 'range' && request.serializable === true);
+  return request.kind === 'status' || (request.kind === 'range' && request.serializable === true && !request.streamed);
 }
 
 export function refusalOfLearner({ storesMembers }: EtcdRelease): ErrorResponse {
