@@ -21,6 +21,10 @@ describe.each([{ kind: 'sequential' }, { kind: 'open-loop', rate: '100/s' }, { k
       expect(reading({ ...kind, operations: 'sget', 'key-size': '1B' })).toEqual({ values: 1, empty: undefined });
     });
 
+    it('does not report empty reads if the values are small anyway', () => {
+      expect(reading({ ...kind, 'existing-keys': false, 'value-size': '256B' }).empty).toBeUndefined();
+    });
+
     it('reports reads that find nothing', () => {
       expect(reading({ ...kind, 'existing-keys': false })).toEqual({ values: 0, empty: 1 });
       expect(reading({ ...kind, 'key-space': 1e9 }).empty).toBe(1);

@@ -1,3 +1,5 @@
+import { optionValues } from '../../../engine/index.js';
+import { workloads } from '../../../model/workload/index.js';
 import { KEY_PREFIX } from '../../../model/workload/operation-source.js';
 import type { MeasuredRun, Meter } from './meter.js';
 
@@ -10,7 +12,8 @@ const SMALL_VALUE_BYTES = 256;
 /** Reports the share of reads that found no key, if that is most of them although the scenario asks for larger values. */
 export function emptyReads({ scenario: { workload }, observations }: MeasuredRun): Meter {
   if (!WORKLOADS.includes(workload.kind)) return {};
-  if (Number(workload.options['value-size'] ?? 0) <= SMALL_VALUE_BYTES) return {};
+  const declared = workloads.find(({ kind }) => kind === workload.kind)!.options!;
+  if (Number(optionValues(declared, workload.options)['valueSizeBytes']) <= SMALL_VALUE_BYTES) return {};
 
   let reads = 0;
   let empty = 0;
