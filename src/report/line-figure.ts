@@ -1,6 +1,6 @@
 import { area, line } from 'd3-shape';
 import type { FigureSeries, FigureSpec } from '../run/result.js';
-import { CARD, px, SOFT, textAt, textWidth, wrapText } from './figure-frame.js';
+import { CARD, INK, px, SOFT, textAt, textWidth, wrapText } from './figure-frame.js';
 import { boundText, significant } from './numbers.js';
 import {
   edgeOf,
@@ -15,6 +15,7 @@ import {
   WIDTH,
 } from './plot-frame.js';
 import { colorsByName, counterpart, sourceOf } from './series-names.js';
+import { cutEnds, type Ends, whisker } from './whisker.js';
 import { xAxis } from './x-axis.js';
 import { bandOf, yAxis } from './y-axis.js';
 
@@ -61,7 +62,7 @@ export function lineFigureSvg(figure: FigureSpec, width = WIDTH): string {
       ...sourceKeys(series),
     ],
   };
-  const vertical = yAxis(points, { ...figure, count: 5, steps: 5, reach: 2 });
+  const vertical = yAxis(points, { ...figure, count: 5, steps: 5 });
   const yTexts = tickTexts(vertical.texts, hasUnitsOnTicks ? unit : '');
   const frame = plotArea(heading, { ticks: yTexts, beside: areNamesBeside ? widest + 16 : 12 });
   const y = vertical.scale([frame.bottom, frame.top]);
@@ -86,13 +87,25 @@ export function lineFigureSvg(figure: FigureSpec, width = WIDTH): string {
       y: vertical.ticks.map((value, i) => ({ at: y(value), text: yTexts[i]! })),
     },
     [
+      ...originLine(figure, y, frame),
       ...(threshold === undefined ? [] : [thresholdLine(threshold.label, y(threshold.value), frame)]),
-      ...linesFirst.map((each) => drawSeries(each, colors.get(each.name)!, { x, y, frame })),
+      ...linesFirst.map((each) => drawSeries(each, colors.get(each.name)!, { x, y, axis: vertical.ends })),
       ...series.flatMap((each) => pointMarks(each, colors.get(each.name)!, { x, y })),
       ...notes.map((text, i) => textAt(edgeOf(width), notesTop + i * TICK_LINE, text, { color: SOFT })),
       ...(areNamesBeside ? namesBeside(named, { colors, y, left: frame.right + 16, unit }) : []),
     ],
   );
+}
+
+/** Ratios are read against a line at 1. */
+export function originLine(
+  { yOrigin = 0 }: Pick<FigureSpec, 'yOrigin'>,
+  y: Scale,
+  { left, right }: PlotArea,
+): string[] {
+  return yOrigin === 0
+    ? []
+    : [`<path class="origin" d="M${px(left)},${px(y(yOrigin))}H${px(right)}" stroke="${INK}"/>`];
 }
 
 function thresholdLine(label: string, y: number, { left, right }: PlotArea): string {
@@ -170,14 +183,17 @@ export function isFinitePoint([x, y]: Point): boolean {
 interface Scales {
   readonly x: Scale;
   readonly y: Scale;
-  /** Bands end there. */
-  readonly frame: PlotArea;
+  /** The ends of the vertical axis. */
+  readonly axis: Ends;
 }
 
-function drawSeries(series: FigureSeries, color: string, { x, y, frame }: Scales): string {
+function drawSeries(series: FigureSeries, color: string, scales: Scales): string {
+  const { x, y, axis } = scales;
   const points = series.points.filter(isFinitePoint);
   if (series.measured) return points.map(([dataX, dataY]) => ring(x(dataX), y(dataY), color, series.hasDots)).join('');
-  if (series.hasDots) return points.map(([dataX, dataY]) => dot(x(dataX), y(dataY), color)).join('');
+  if (series.hasDots) {
+    return whiskersOf(points, color, scales) + points.map(([dataX, dataY]) => dot(x(dataX), y(dataY), color)).join('');
+  }
   const band = area<Point>()
     .x(([at]) => x(at))
     .y0((point) => y(bandOf(point)[0]))
@@ -189,21 +205,20 @@ function drawSeries(series: FigureSeries, color: string, { x, y, frame }: Scales
     .digits(1);
   const hasBand = points.some(([, , low, high]) => low !== undefined && high !== undefined && high > low);
   const shade = hasBand ? `<path d="${band(points) ?? ''}" fill="${color}" fill-opacity="0.18"/>` : '';
-  const overflowsFrame = points.some((point) =>
-    bandOf(point).some((end) => y(end) < frame.top - 0.05 || y(end) > frame.bottom + 0.05),
-  );
+  // A band shows neither the interval of a single point, nor that it goes on beyond the axis.
+  const beyondBand = points.filter((point) => points.length === 1 || cutEnds(bandOf(point), axis).includes(true));
   // Smaller than the rings and dots of measurements.
   const marks = (points.length <= MAX_MARKED ? points : []).map(
     ([at, value]) => `<circle cx="${px(x(at))}" cy="${px(y(value))}" r="3.2" fill="${color}"/>`,
   );
-  return `${overflowsFrame ? clipTo(shade, frame) : shade}<path d="${path(points) ?? ''}" fill="none" stroke="${color}" stroke-width="2.6" stroke-linejoin="round"/>${marks.join('')}`;
+  return `${shade}${whiskersOf(beyondBand, color, scales)}<path d="${path(points) ?? ''}" fill="none" stroke="${color}" stroke-width="2.6" stroke-linejoin="round"/>${marks.join('')}`;
 }
 
 /** An arrow upwards from each point that is a lower bound, and an asterisk beside each that is starred. */
 export function pointMarks(
   { points, bounds = [], starred = [] }: FigureSeries,
   color: string,
-  { x, y }: Omit<Scales, 'frame'>,
+  { x, y }: Omit<Scales, 'axis'>,
 ): readonly string[] {
   const stars = points
     .filter(([at]) => starred.includes(at))
@@ -217,10 +232,10 @@ export function pointMarks(
   return [...arrows, ...stars];
 }
 
-/** Shows only what lies in an area: a nested drawing ends at its edges. */
-function clipTo(parts: string, { left, right, top, bottom }: PlotArea): string {
-  const [x, y, width, height] = [left, top, right - left, bottom - top].map(px);
-  return `<svg x="${x}" y="${y}" width="${width}" height="${height}" viewBox="${x} ${y} ${width} ${height}">${parts}</svg>`;
+export function whiskersOf(points: readonly Point[], color: string, { x, y, axis }: Scales): string {
+  return points
+    .map((point) => whisker(bandOf(point), color, { axis, scale: y, at: x(point[0]), direction: 'vertical' }))
+    .join('');
 }
 
 function dot(cx: number, cy: number, color: string): string {

@@ -2,10 +2,11 @@ import { area, line } from 'd3-shape';
 import type { FigureSeries, FigureSpec } from '../run/result.js';
 import { sentences } from '../words/list.js';
 import { CARD, GRID, INK, px, SOFT, textAt, textWidth } from './figure-frame.js';
-import { isFinitePoint, pointMarks } from './line-figure.js';
+import { isFinitePoint, originLine, pointMarks, whiskersOf } from './line-figure.js';
 import { type PlotArea, type Tick, tickTexts, unitOf, WIDTH } from './plot-frame.js';
 import { colorsByName } from './series-names.js';
 import { OWN_SCALES, pageSheet, paperSheet, type Sheet, sharesScale, wrapLabel, wrapTitle } from './sheet.js';
+import { cutEnds, type Ends } from './whisker.js';
 import { xAxis } from './x-axis.js';
 import { bandOf, yAxis } from './y-axis.js';
 
@@ -115,10 +116,7 @@ function draw(figure: PanelFigureSpec, sheet: Sheet, layout: Layout, keys: reado
   const count = width > 300 ? 5 : 3;
   const all = panels.flatMap(pointsOf);
   const isShared = hasOneScale(figure);
-  // Panels are low, so wide intervals are cut off sooner than in a figure of one.
-  const scales = panels.map((panel) =>
-    yAxis(isShared ? all : pointsOf(panel), { ...figure, count, steps: 2 * count, reach: 1.4 }),
-  );
+  const scales = panels.map((panel) => yAxis(isShared ? all : pointsOf(panel), { ...figure, count, steps: 2 * count }));
   const yTexts = scales.map((y) => tickTexts(y.texts, isPaper ? '' : unitOf(yLabel)));
   const ticksWidth = Math.max(...yTexts.flat().map((text) => textWidth(text, { size: 12 }))) + 6;
   const xs = all.map(([x]) => x);
@@ -136,8 +134,7 @@ function draw(figure: PanelFigureSpec, sheet: Sheet, layout: Layout, keys: reado
       // In a paper, marks and whiskers keep clear of the vertical axis.
       const range = [frame.left + (isPaper ? 10 : 0), frame.right] as const;
       const { x, ticks } = xAxis(xs, { range, isLogarithmic, count, mostOwn: count + 3, unit: isPaper ? '' : xUnit });
-      const unclampedY = scales[i]!.scale([bottom, top]);
-      const y = (value: number): number => Math.min(bottom, Math.max(top, unclampedY(value)));
+      const y = scales[i]!.scale([bottom, top]);
       const titleY = top - 14 - (titles[i]!.length - 1) * LINE_HEIGHT;
       const small = { size: 12, color: soft };
       parts.push(
@@ -154,7 +151,8 @@ function draw(figure: PanelFigureSpec, sheet: Sheet, layout: Layout, keys: reado
         }),
         ...ticks.map(({ at, text }) => textAt(at, bottom + 17, text, { ...small, anchor: 'middle' })),
         ...(isPaper ? [axesOf(frame, ticks)] : []),
-        ...panelParts(panels[i]!, { x, y, looks, isPaper }),
+        ...originLine(figure, y, frame),
+        ...panelParts(panels[i]!, { x, y, axis: scales[i]!.ends, looks, isPaper }),
       );
     }
   }
@@ -180,6 +178,8 @@ function axesOf({ left, right, top, bottom }: PlotArea, ticks: readonly Tick[]):
 interface DrawContext {
   readonly x: (value: number) => number;
   readonly y: (value: number) => number;
+  /** The ends of the vertical axis. */
+  readonly axis: Ends;
   readonly looks: ReadonlyMap<string, Look>;
   readonly isPaper: boolean;
 }
@@ -187,7 +187,10 @@ interface DrawContext {
 /** More points than these get a band instead of whiskers, and no marks. */
 const MAX_MARKED = 15;
 
-function panelParts({ series, others = [] }: LinePanel, { x, y, looks, isPaper }: DrawContext): readonly string[] {
+function panelParts(
+  { series, others = [] }: LinePanel,
+  { x, y, axis, looks, isPaper }: DrawContext,
+): readonly string[] {
   const pathOf = line<Point>(
     ([at]) => x(at),
     ([, value]) => y(value),
@@ -205,21 +208,11 @@ function panelParts({ series, others = [] }: LinePanel, { x, y, looks, isPaper }
     const points = all.filter(isFinitePoint);
     const look = looks.get(name)!;
     const isMarked = hasDots || points.length <= MAX_MARKED;
-    const withInterval = points.filter((point) => bandOf(point)[1] > bandOf(point)[0]);
-    const whiskers = withInterval.map((point) => {
-      const [low, high] = bandOf(point);
-      const at = x(point[0]);
-      // A whisker that is cut off has no cap. `y` clamps there, so a slightly larger value has the same position.
-      const caps = [low, high]
-        .filter((end) => y(end) !== y(end * 1.001))
-        .map((end) => `M${px(at - 3)},${px(y(end))}h6`);
-      return `${caps.join('')}M${px(at)},${px(y(low))}V${px(y(high))}`;
-    });
-    const interval = isMarked
-      ? `<path d="${whiskers.join('')}" stroke="${look.color}"/>`
-      : `<path d="${bandAround(points)}" fill="${look.color}" fill-opacity="0.18"/>`;
+    const hasBand = !isMarked && points.some((point) => bandOf(point)[1] > bandOf(point)[0]);
+    const withWhisker = points.filter((point) => isMarked || cutEnds(bandOf(point), axis).includes(true));
     return [
-      withInterval.length > 0 ? interval : '',
+      hasBand ? `<path d="${bandAround(points)}" fill="${look.color}" fill-opacity="0.18"/>` : '',
+      whiskersOf(withWhisker, look.color, { x, y, axis }),
       hasDots ? '' : strokeOf(pathOf(points) ?? '', look, isPaper),
       ...(isMarked ? points.map(([at, value]) => markAt(x(at), y(value), look)) : []),
     ].join('');

@@ -6,6 +6,7 @@ import { GRID, INK, px, textAt, textWidth, wrapText } from './figure-frame.js';
 import { boundText, significant } from './numbers.js';
 import { unitOf, WIDTH } from './plot-frame.js';
 import { OWN_SCALES, pageSheet, paperSheet, type Sheet, sharesScale, wrapLabel, wrapTitle } from './sheet.js';
+import { furthestShown, whisker } from './whisker.js';
 
 /** A horizontal bar chart with one row per category. Long names are wrapped. */
 export interface RankFigureSpec {
@@ -16,6 +17,10 @@ export interface RankFigureSpec {
   readonly panels: readonly RankPanel[];
   /** One scale for all panels, even if some bars then vanish. */
   readonly isShared?: boolean;
+  /** Where the bars begin: 1 for ratios. Default: 0. */
+  readonly origin?: number;
+  /** The setting whose values the rows are. A paper has it above them; a page has it in `aside`. */
+  readonly rowsTitle?: string | undefined;
   readonly note?: string | undefined;
 }
 
@@ -26,7 +31,7 @@ export interface RankPanel {
   readonly label: string;
   /** One for each row, with the ends of its whisker; undefined where nothing was measured. */
   readonly values: readonly (readonly [value: number, low?: number, high?: number] | undefined)[];
-  /** Whether the whiskers show a range of observed values. Otherwise they are confidence intervals, which may be cut off. */
+  /** Whether the whiskers show a range of observed values. Otherwise they are confidence intervals, which may end in an arrow. */
   readonly isRange?: boolean;
   /** The rows whose values are lower bounds. */
   readonly bounds?: readonly number[];
@@ -66,10 +71,14 @@ function highestOf({ values }: RankPanel): number {
 /** The end of the scale. The interval of a few runs may reach so far that the bars would vanish. */
 function reachOf(panel: RankPanel): number {
   const furthest = Math.max(0, ...panel.values.map((each) => each?.[2] ?? each?.[0] ?? 0));
-  return panel.isRange ? furthest : Math.min(furthest, 1.5 * highestOf(panel) || furthest);
+  return panel.isRange ? furthest : Math.min(furthest, furthestShown(highestOf(panel)) || furthest);
 }
 
-function draw({ rows, panels, isShared }: RankFigureSpec, sheet: Sheet, maxColumns: number): string {
+function draw(
+  { rows, panels, isShared, origin = 0, rowsTitle }: RankFigureSpec,
+  sheet: Sheet,
+  maxColumns: number,
+): string {
   const { left, right } = sheet;
   const names = rows.map((name) => wrapText(name, { width: 0.42 * (right - left), size: 13 }));
   const namesWidth = Math.max(...names.flat().map((line) => textWidth(line))) + 8;
@@ -82,6 +91,12 @@ function draw({ rows, panels, isShared }: RankFigureSpec, sheet: Sheet, maxColum
   const sharedReach = isShared || hasOneScale(panels) ? Math.max(...panels.map(reachOf)) : undefined;
   const parts: string[] = [];
   let top = sheet.top;
+  if (sheet.isPaper && rowsTitle !== undefined) {
+    for (const line of wrapTitle(rowsTitle, right - left)) {
+      top += LINE_HEIGHT;
+      parts.push(textAt(left, top - 4, line, { bold: true }));
+    }
+  }
   for (let first = 0; first < panels.length; first += columns) {
     const panelRow = panels.slice(first, first + columns);
     const titles = panelRow.map(({ title }) => wrapTitle(title, width));
@@ -99,7 +114,9 @@ function draw({ rows, panels, isShared }: RankFigureSpec, sheet: Sheet, maxColum
       const titleY = rowsTop - 8 - (titles[i]!.length - 1) * LINE_HEIGHT;
       parts.push(...titles[i]!.map((line, k) => textAt(from, titleY + k * LINE_HEIGHT, line, { bold: true })));
       const layout = { from, width, top: rowsTop, bottom, middles, thickness: Math.min(22, LINE_HEIGHT + padding - 6) };
-      parts.push(...panelParts(panel, { ...layout, reach: sharedReach ?? reachOf(panel) }, sheet));
+      parts.push(
+        ...panelParts(panel, { ...layout, origin, reach: Math.max(origin, sharedReach ?? reachOf(panel)) }, sheet),
+      );
     }
     top =
       bottom +
@@ -118,6 +135,7 @@ interface PanelLayout {
   /** The y of each row's centre. */
   readonly middles: readonly number[];
   readonly thickness: number;
+  readonly origin: number;
   /** The greatest value on the scale. */
   readonly reach: number;
 }
@@ -127,7 +145,7 @@ function panelParts(
   layout: PanelLayout,
   { isPaper, soft }: Sheet,
 ): string[] {
-  const { from, width, top, bottom, middles, thickness, reach } = layout;
+  const { from, width, top, bottom, middles, thickness, origin, reach } = layout;
   const unit = unitOf(label).replace(/^(?=\w)/, ' ');
   const isRoomy = width > 300;
   const texts = values.map((each, row) => {
@@ -160,17 +178,16 @@ function panelParts(
     if (each === undefined) return textAt(from + 6, y + 4, 'not measured', { size: 12, color: soft });
     const [value, low = value, high = value] = each;
     const opacity = isPaper || best.length === 0 ? 0.6 : best.includes(row) ? 0.95 : 0.4;
-    const bar = `<rect x="${px(from)}" y="${px(y - thickness / 2)}" width="${px(x(value) - from)}" height="${thickness}" fill="${BAR_COLOR}" fill-opacity="${opacity}"/>`;
-    const caps = [low, high]
-      .filter((at) => at >= 0 && at <= x.domain()[1]!)
-      .map((at) => `M${px(x(at))},${px(y - 3.5)}v7`);
-    const whisker =
-      high > low ? `<path d="M${px(x(low))},${px(y)}H${px(x(high))}${caps.join('')}" stroke="${INK}"/>` : '';
+    const bar = `<rect x="${px(x(Math.min(origin, value)))}" y="${px(y - thickness / 2)}" width="${px(Math.abs(x(value) - x(origin)))}" height="${thickness}" fill="${BAR_COLOR}" fill-opacity="${opacity}"/>`;
+    const axis = x.domain() as [number, number];
+    const interval = whisker([low, high], INK, { axis, scale: x, at: y, direction: 'horizontal' });
     const look = { size: 12, bold: best.includes(row), halo: true };
-    return bar + whisker + (texts[row] === '' ? '' : textAt(x(Math.max(value, high)) + 6, y + 4, texts[row]!, look));
+    return bar + interval + (texts[row] === '' ? '' : textAt(x(Math.max(value, high)) + 6, y + 4, texts[row]!, look));
   });
   const below = (isPaper ? wrapLabel(label, width) : []).map((line, i) =>
     textAt((from + end) / 2, bottom + 34 + i * LINE_HEIGHT, line, { anchor: 'middle' }),
   );
-  return [...ticks, ...bars, ...below];
+  const originLine =
+    origin === 0 ? [] : [`<path class="origin" d="M${px(x(origin))},${px(top)}V${px(bottom)}" stroke="${INK}"/>`];
+  return [...ticks, ...bars, ...originLine, ...below];
 }

@@ -42,10 +42,10 @@ export function xAxis(values: readonly number[], { range, isLogarithmic, count, 
   return { x, ticks: withoutOverlaps(tickValues.map((value, i) => ({ at: x(value), text: texts[i]! }))) };
 }
 
-/** Whether values span a factor of 10 or more, and are spread more evenly on a log axis than on a linear one. */
+/** Whether values span a factor of 30 or more, and are spread more evenly on a log axis than on a linear one. */
 export function isSpreadByFactors(values: readonly number[]): boolean {
   const dataValues = distinct(values);
-  if (dataValues.length < 3 || dataValues[0]! <= 0 || dataValues.at(-1)! < 10 * dataValues[0]!) return false;
+  if (dataValues.length < 3 || dataValues[0]! <= 0 || dataValues.at(-1)! < 30 * dataValues[0]!) return false;
   return widestGap(dataValues.map((value) => log(value))) < widestGap(dataValues);
 }
 

@@ -2,6 +2,7 @@ import { extent } from 'd3-array';
 import { scaleLinear } from 'd3-scale';
 import { log } from '../engine/index.js';
 import type { FigureSeries, FigureSpec } from '../run/result.js';
+import { clampTo, type Ends, furthestShown } from './whisker.js';
 import { powersBetween, ROUND_NUMBERS } from './x-axis.js';
 
 type Point = FigureSeries['points'][number];
@@ -10,14 +11,13 @@ interface YLayout extends Pick<FigureSpec, 'isYLogarithmic' | 'yOrigin' | 'thres
   /** About how many ticks it has, and to how many steps its ends are rounded. */
   readonly count: number;
   readonly steps: number;
-  /** Confidence intervals are clipped at this multiple of the highest value, since a very wide one would flatten the lines. */
-  readonly reach: number;
 }
 
 interface YAxis {
   readonly ticks: readonly number[];
   readonly texts: readonly string[];
-  /** The place of each value, px. */
+  readonly ends: Ends;
+  /** The place of each value, px. A value beyond the axis is at its end. */
   scale(range: readonly [bottom: number, top: number]): (value: number) => number;
 }
 
@@ -28,12 +28,12 @@ export function bandOf([, value, low = value, high = value]: Point): readonly [l
 
 /** The vertical axis of a line chart. */
 export function yAxis(points: readonly Point[], layout: YLayout): YAxis {
-  const { count, steps, reach, yOrigin = 0, threshold } = layout;
+  const { count, steps, yOrigin = 0, threshold } = layout;
   const [lowest = 0, highest = 0] = extent(points, ([, y]) => y);
-  if (layout.isYLogarithmic && lowest > 0) return logAxis(lowest, highest);
+  if (layout.isYLogarithmic && lowest > 0) return logAxis(points, [lowest, highest]);
   // A time or a count is never below 0, although its interval may be.
   const clamp = (end: number): number =>
-    highest > 0 && lowest >= 0 ? Math.min(reach * highest, Math.max(0, end)) : end;
+    highest > 0 && lowest >= 0 ? Math.min(furthestShown(highest), Math.max(0, end)) : end;
   const [low, high] = extent([...points.flatMap(bandOf).map(clamp), yOrigin, threshold?.value ?? yOrigin]) as [
     number,
     number,
@@ -42,19 +42,29 @@ export function yAxis(points: readonly Point[], layout: YLayout): YAxis {
     .domain([low, high > low ? high : low + 1])
     .nice(steps);
   const ticks = linear.ticks(count);
-  return { ticks, texts: ticks.map(linear.tickFormat(count)), scale: (range) => linear.range(range) };
+  const ends = linear.domain() as [number, number];
+  return {
+    ticks,
+    texts: ticks.map(linear.tickFormat(count)),
+    ends,
+    scale: (range) => (value) => linear.range(range)(clampTo(ends, value)),
+  };
 }
 
-function logAxis(lowest: number, highest: number): YAxis {
+function logAxis(points: readonly Point[], [lowestValue, highestValue]: Ends): YAxis {
+  // An interval may reach 0, which a log axis cannot show.
+  const limits: Ends = [lowestValue / furthestShown(1), furthestShown(highestValue)];
+  const [lowest, highest] = extent(points.flatMap(bandOf), (end) => clampTo(limits, end)) as [number, number];
   const low = ROUND_NUMBERS.findLast((each) => each <= lowest) ?? lowest;
   const high = ROUND_NUMBERS.find((each) => each > highest) ?? highest;
   const ticks = powersBetween(low, high);
   return {
     ticks,
     texts: ticks.map(String),
+    ends: [low, high],
     scale(range) {
       const linear = scaleLinear([log(low), log(high)], range);
-      return (value) => linear(log(Math.max(low, value)));
+      return (value) => linear(log(clampTo([low, high], value)));
     },
   };
 }

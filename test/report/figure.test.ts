@@ -65,7 +65,7 @@ describe('a figure of lines', () => {
     };
     const wide = figureSvg(lines(-150, 190));
     const ticks = [...wide.matchAll(/text-anchor="end"[^>]*>([^<]+)</g)].map(([, text]) => Number(text));
-    expect([Math.min(...ticks), Math.max(...ticks)]).toEqual([0, 40]);
+    expect([Math.min(...ticks), Math.max(...ticks)]).toEqual([0, 60]);
     const one = figureSvg(lines(Number.NaN, Number.NaN));
     expect(one).not.toContain('NaN');
     expect(count(one, /fill-opacity="0\.18"/g)).toBe(0);

@@ -16,7 +16,7 @@ export interface FigureLayout {
   readonly x?: string | undefined;
   readonly series?: string | undefined;
   readonly panels?: string | undefined;
-  /** Default: x, if its values are spread by factors, and y too if the axis was given with `scale=log`. */
+  /** Default: x, if its values span a factor of 30 or more, and y too if the axis was given with `scale=log`. */
   readonly log?: 'x' | 'y' | 'xy' | 'none' | undefined;
   readonly heatMap?: boolean | undefined;
 }

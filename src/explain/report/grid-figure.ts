@@ -239,6 +239,8 @@ function bars(grid: Grid, { title, label, values: all, layout, areRatios }: Plot
     panels,
     title,
     isShared: layout.panels !== undefined,
+    origin: areRatios ? 1 : 0,
+    rowsTitle: series && !areSamples ? axisTitle(series) : undefined,
     aside: series && !areSamples ? `by ${series.quantity}` : undefined,
     note: allRows.length > rows.length ? leftOutText(rows.length, allRows.length, 'values') : note,
   };

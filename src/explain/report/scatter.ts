@@ -5,7 +5,13 @@ import type { WordedAxis } from './axis-words.js';
 /** A value of the metric, and the cell that it belongs to. */
 interface CellValue {
   readonly cell: Readonly<Record<string, string>>;
-  readonly interval: { readonly mean: number; readonly isLowerBound?: true; readonly notInjected?: number };
+  readonly interval: {
+    readonly mean: number;
+    readonly ciLow: number;
+    readonly ciHigh: number;
+    readonly isLowerBound?: true;
+    readonly notInjected?: number;
+  };
 }
 
 /**
@@ -22,7 +28,7 @@ export function mostTellingAxis(axes: readonly WordedAxis[], cells: readonly Cel
   return first && others.reduce((best, each) => (each.strength > best.strength ? each : best), first).axis;
 }
 
-/** One dot per cell, in the colour of the value that is compared. */
+/** One dot per cell with its interval, in the colour of the value that is compared. */
 export function dotsOf(
   along: WordedAxis,
   cells: readonly CellValue[],
@@ -33,7 +39,10 @@ export function dotsOf(
     hasDots: true,
     ...marksOf(along, own),
     points: own
-      .map(({ cell, interval }) => [numberOf(along, cell[along.path]), interval.mean] as const)
+      .map(
+        ({ cell, interval: { mean, ciLow, ciHigh } }) =>
+          [numberOf(along, cell[along.path]), mean, ciLow, ciHigh] as const,
+      )
       .sort(([a], [b]) => a - b),
   }));
 }

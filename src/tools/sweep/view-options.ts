@@ -27,7 +27,7 @@ export const panelsOption = () =>
   );
 
 export const logOption = () =>
-  new Option('--log <scales>', 'log scales; default: where values are spread by factors').choices([
+  new Option('--log <scales>', 'log scales; default: where values span a factor of 30 or more').choices([
     'x',
     'y',
     'xy',
