@@ -151,9 +151,12 @@ export class RealMembers {
     return this.call(asked, 'MemberAdd', { peerUrls, isLearner: change === 'add-learner' });
   }
 
-  /** Waits until the metrics of each running member show exactly the other running members as its active peers. */
+  /**
+   * Waits until the first members, which receive the membership changes, have exactly the other running members as active peers.
+   * The metric of a member that has joined later is of no use: it can count a peer twice.
+   */
   private async awaitConnections(): Promise<void> {
-    for (const name of this.running) {
+    for (const name of FIRST_MEMBERS.filter((first) => this.running.includes(first))) {
       await until(`${name} to notice which peers run`, async () => {
         const response = await fetch(`${this.listed.get(name)!.url}/metrics`, { signal: AbortSignal.timeout(5000) });
         const metrics = await response.text();
