@@ -129,6 +129,8 @@ export class RealMembers {
       member.id = reply.member.id;
       this.listed.set(target, member);
       this.names.set(member.id, target);
+      // An id is made from the URL and the current second. Adding the member again within it would get another error.
+      await sleepUntil(nowUs() + 1_000_000);
     }
     // The response of a follower that has forwarded a promotion may come before that follower has applied it.
     await this.settle();
