@@ -212,7 +212,7 @@ function slowLeaderWarning({ slowLeaders }: Advice): readonly string[] {
     sentences(
       `${eitherOf(slowLeaders.map(({ member }) => member))} can win any election, since etcd has no leader priorities.`,
       `The mean etcd request latency is then ${range}, versus ${significant(first.bestMs, 3)} ms while ${first.best} leads.`,
-      'Alert on etcd_server_is_leader there, and move the leader back.',
+      `Alert on etcd_server_is_leader of ${listed(slowLeaders.map(({ member }) => member))}, and move the leader back.`,
     ),
   ];
 }
