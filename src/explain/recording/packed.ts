@@ -1,3 +1,10 @@
+/*
+ * This folder puts the recording of a run (run/recording/) into a report, which is a single HTML file. This file packs a recording
+ * into text and unpacks it.
+ *
+ * If the recording is too large, thinned.ts first leaves out the messages that matter least.
+ */
+
 import type { Recording } from '../../run/recording/recording.js';
 import { fromBase64Url, toBase64Url } from './base64-url.js';
 import { thinnedRecording } from './thinned.js';

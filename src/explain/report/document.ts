@@ -1,3 +1,12 @@
+/*
+ * This folder has the parts of which reports are made. This file writes a report as one HTML file, with the playground inside it, so
+ * that its runs can be opened and replayed.
+ *
+ * A report is a list of *sections* (section.ts), each with a question, its answer, a figure and a table. section-text.ts prints the
+ * same sections in a terminal. Most other files build the sections of a sweep: sweep-report.ts assembles them, sweep-answer.ts words
+ * the answer, and grid-figure.ts chooses the figure.
+ */
+
 import { escapeXml } from '../../report/figure-frame.js';
 import { CONTENT_ID, type ReportContent } from './content.js';
 import { type ReportSection, sectionsHtml } from './section.js';

@@ -1,3 +1,11 @@
+/*
+ * This folder describes a scenario in a few sentences of English, which the playground and reports show. This file joins the
+ * clauses.
+ *
+ * A value in such a sentence is a *control* (control.ts): the reader can change it, which edits the text of the scenario (edit.ts).
+ * Each file *-clause.ts words one part of the scenario, such as its members or its faults.
+ */
+
 import { type ResolvedScenario, SHIPPED_CHOICES } from '../../scenario/index.js';
 import { capital } from '../../words/list.js';
 import { balancerClause, hasBalancer } from './balancer-clause.js';

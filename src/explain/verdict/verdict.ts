@@ -1,3 +1,11 @@
+/*
+ * This folder writes the *verdict*, the words with which a run ends. This file assembles it.
+ *
+ * A verdict first says what was observed: the damage that users suffered (observed.ts), or that there was none (calm.ts). It then
+ * says which fault caused the damage (cause.ts), which is known from experiments (run/judging/experiments/). signs.ts adds warnings,
+ * such as a load at which the model is not accurate.
+ */
+
 import { damagesOf } from '../../run/judging/experiments/damage.js';
 import { type Findings, goalOf } from '../../run/judging/experiments/findings.js';
 import { TOO_THIN } from '../../run/judging/judgement.js';

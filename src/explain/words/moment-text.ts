@@ -1,3 +1,10 @@
+/*
+ * This folder has the phrases that several explanations share, so that each thing is worded in one way. This file words the
+ * *moments* of a run: its notable events, such as an election or a fault.
+ *
+ * fault-words.ts names faults, damage-words.ts what users suffered, and step-text.ts the steps of a schedule of `check`.
+ */
+
 import type { Injection } from '../../model/faults/index.js';
 import { leaseLostNote } from '../../model/workload/notes.js';
 import { miscountText } from '../../run/measuring/timeline.js';

@@ -1,3 +1,11 @@
+/*
+ * The cache of results, which lets a command skip a run that was made before. Every job asks it first (../jobs/simulate.ts).
+ *
+ * A run is deterministic, so its result depends only on its inputs: the program, the scenario, the replication, and the files that
+ * the scenario names. key.ts turns these into a key, identity.ts describes the files, and store.ts keeps the entries on disk. A run
+ * whose inputs are not all known, such as one with a plug-in that reads the clock, has no key and is never cached.
+ */
+
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { readSize } from '../../engine/options/units.js';

@@ -1,3 +1,15 @@
+/*
+ * This folder is the engine of `etcdsim check`, which looks for a run that violates one of Raft's or etcd's properties. This file
+ * joins its two steps.
+ *
+ * 1. explore.ts draws random *schedules*, which are the settings and the steps of one run, and runs them until one has a violation.
+ *    It does so at two levels: core/ runs Raft alone, and members/ runs complete etcd members.
+ * 2. shrink.ts removes steps for as long as the violation stays. counterexample.ts stores the result, and the files diagram-*.ts
+ *    prepare its picture.
+ *
+ * The properties themselves are in src/checking/, and the command line is in tools/check/.
+ */
+
 import type { Budget } from './batches.js';
 import type { CoreSearch } from './core/random-cluster.js';
 import {

@@ -1,3 +1,11 @@
+/*
+ * This folder gets the runs of every command done, in as many threads as `--jobs` allows. This file schedules them.
+ *
+ * A *job* is one run as plain data, so that it can be sent to a thread. simulate.ts does one job. Starting threads takes longer than
+ * a short run, so the first jobs run in the calling thread, until inline-budget.ts says that threads would pay. memory.ts turns a
+ * run that outgrows the heap into an error with advice.
+ */
+
 import { randomUUID } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import { existsSync } from 'node:fs';

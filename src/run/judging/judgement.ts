@@ -1,3 +1,12 @@
+/*
+ * This folder turns the metrics of runs into conclusions. docs/reference/conclusions.md has its rules for users.
+ *
+ * - Does a run meet its assertions? assertions.ts reads them, and this file judges them.
+ * - Do two cells differ? comparison.ts gives the outcome.
+ * - Which design is best? conclusion.ts decides by the worst class of harm that differs (harm.ts).
+ * - Which fault caused a run's damage? experiments/ finds out by running the scenario again with fewer faults.
+ */
+
 import { durationText } from '../../words/duration.js';
 import { listed } from '../../words/list.js';
 import { faultsNotInjected } from '../measuring/metric-key.js';

@@ -1,3 +1,11 @@
+/*
+ * This folder records everything that happens in a run: every message, request and change of role. Reports and the playground replay
+ * that *recording*. This file makes it.
+ *
+ * A recording is a set of tables with one typed array per column (recording.ts, table.ts), since a run can have millions of events.
+ * stages.ts reads from it what one request went through, and breakdown.ts adds up those stages along the critical path of a start.
+ */
+
 import type { Outcome, RequestEvent } from '../../model/api/index.js';
 import type { DiskEvent, MessageEvent, RoleEvent, StepEvent } from '../../model/etcd/index.js';
 import type { Observations } from '../../model/observations.js';

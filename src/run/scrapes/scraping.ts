@@ -1,3 +1,11 @@
+/*
+ * This folder gives a simulated cluster the Prometheus metrics of a real one, for `--openmetrics`. This file scrapes its processes
+ * at intervals.
+ *
+ * scrape-record.ts keeps the values over time. apiserver-metrics.ts counts what an API server would, and peer-probes.ts sends the
+ * probes from which etcd derives the RTT to its peers.
+ */
+
 import { type Gauge, MetricRegistry } from '../../model/metrics/index.js';
 import type { Observations } from '../../model/observations.js';
 import type { WorkloadConfig } from '../../model/workload/index.js';

@@ -1,3 +1,11 @@
+/*
+ * This folder writes the Raft events of a run as a trace for the TLA+ specification of etcd-io/raft, so that a model checker can
+ * confirm that the run is one of the specification's behaviours. This file collects the trace.
+ *
+ * trace-line.ts names the specification's action for each message, and traced-node.ts keeps the state of a member that each line has
+ * to repeat.
+ */
+
 import type { RaftEvent } from '../../model/etcd/index.js';
 import type { Observations } from '../../model/observations.js';
 import { kindOf } from '../../model/raft/confchange/conf-change.js';

@@ -1,3 +1,12 @@
+/*
+ * `etcdsim advise`: recommends changes to a cluster, each with the gain that the simulation expects. This file reads the options and
+ * prints the advice.
+ *
+ * advise.ts first runs the scenario as it is (health.ts), and looks for a fix if it is unhealthy (diagnose.ts). It then tries other
+ * timeouts (choose-timeouts.ts), and other leaders, endpoints and balancers (choose-placement.ts). rollout.ts simulates how a change
+ * would be made, and report.ts words the result.
+ */
+
 import { dirname } from 'node:path';
 import { stringify } from 'yaml';
 import { skipAssertions } from '../../cli/assertions.js';

@@ -1,3 +1,11 @@
+/*
+ * `etcdsim atlas`: tries every way in which the network between a few members can be cut, and reports which cuts still leave a
+ * stable leader.
+ *
+ * A cut is a directed graph, since a link may work in one direction only. digraphs.ts lists the graphs, atlas.ts runs each on a
+ * cluster of Raft alone (bare-cluster.ts), and text.ts prints the tables.
+ */
+
 import type { OptionsOf } from '../../cli/command.js';
 import { EXIT, UsageError } from '../../cli/failure.js';
 import { printStderr } from '../../cli/output.js';

@@ -1,3 +1,7 @@
+/*
+ * `etcdsim cache`: shows where the cache of results lies and how large it is, or clears it. The cache itself is in run/cache/.
+ */
+
 import type { OptionsOf } from '../../cli/command.js';
 import { printStderr } from '../../cli/output.js';
 import { printResults } from '../../cli/results.js';

@@ -1,3 +1,11 @@
+/*
+ * `etcdsim drill`: shows what the clients of a cluster would see of standard failures, such as a leader crash. run/drills/ defines
+ * and measures these failures.
+ *
+ * This file runs them. summary.ts reduces the replications of each failure to one row, verdict.ts words the conclusion, and
+ * report.ts and figures.ts present it.
+ */
+
 import { assertionsOf, checkAssertions, checkJunit, conclude, withAssertions } from '../../cli/assertions.js';
 import type { OptionsOf } from '../../cli/command.js';
 import { checkRates, withDowntime } from '../../cli/downtime.js';

@@ -1,3 +1,12 @@
+/*
+ * `etcdsim import`: reads what a real cluster says about itself, such as its metrics, logs and manifests. It writes a scenario of
+ * that cluster, its *twin*, or with `--explain` diagnoses the cluster. This file reads the options and the sources, and writes the
+ * result.
+ *
+ * sources/ fetches texts, and formats/ parses each kind of text. members.ts sorts the results by member, facts/ derives settings
+ * from them, and cluster-scenario.ts assembles the scenario. explain/ has the diagnosis.
+ */
+
 import { basename } from 'node:path';
 import { type OptionsOf, requireBeside } from '../../cli/command.js';
 import { UsageError } from '../../cli/failure.js';

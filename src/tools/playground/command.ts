@@ -1,3 +1,8 @@
+/*
+ * `etcdsim playground`: prints the path of the playground, opens it, or serves it (server.ts). The playground is one HTML file,
+ * which is built from src/page/.
+ */
+
 import { isIP } from 'node:net';
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { newCommand, requireBeside } from '../../cli/command.js';

@@ -1,3 +1,11 @@
+/*
+ * `etcdsim reproduce`: compares the simulation with what was measured on real etcd and Kubernetes.
+ *
+ * A *suite* (suites/) declares runs, and the measured values that they should match. runner.ts simulates a suite, and judge.ts
+ * checks each value against its tolerance. A value that is known to be off is listed as a *known miss* (known-misses.ts).
+ * predictions.ts scores the trials that were predicted before they were measured.
+ */
+
 import { join, resolve } from 'node:path';
 import type { OutputFormat } from '../../cli/arguments.js';
 import type { OptionsOf } from '../../cli/command.js';

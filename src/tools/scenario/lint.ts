@@ -1,3 +1,11 @@
+/*
+ * This folder has the three commands that help with writing a scenario, and run nothing. This file is `etcdsim lint`, which checks
+ * scenario files.
+ *
+ * `etcdsim list` (action-list.ts) names what a scenario can use, and `etcdsim schema` (schema.ts) prints the JSON schema for
+ * editors.
+ */
+
 import { newCommand } from '../../cli/command.js';
 import { EXIT, explain } from '../../cli/failure.js';
 import { printStderr } from '../../cli/output.js';
