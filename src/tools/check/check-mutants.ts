@@ -1,0 +1,131 @@
+/*
+ * `etcdsim check --mutant NAME`: tests the search itself. A *mutant* is a bug that is built in and can be switched on. The search is the
+ * same as in check-cluster.ts, and it has *killed* the mutant if it finds a violation.
+ *
+ * Some mutants are *equivalent*: they change the code, but break no property. The exit code is 1 if the search misses a real bug, or
+ * reports an equivalent change.
+ */
+
+import { type Mutant, mutants } from '../../checking/mutants/index.js';
+import { EXIT, UsageError } from '../../cli/failure.js';
+import { print, printStderr, printText, wantsColor } from '../../cli/output.js';
+import { interruption, type Session } from '../../cli/session.js';
+import { nearest } from '../../engine/index.js';
+import { toJson } from '../../report/json.js';
+import { colors } from '../../report/table.js';
+import { omissions } from '../../run/check/left-out.js';
+import { LEVEL_NAMES } from '../../run/check/levels.js';
+import type { SearchResult } from '../../run/check/search.js';
+import { type ClusterCheckOptions, planOf, refuseEmptyPass } from './check-cluster.js';
+import { searchInThreads } from './check-in-worker.js';
+import { killTable, type MutantVerdict } from './check-text.js';
+import { counterexampleText, writeCounterexample } from './counterexample-files.js';
+import type { Counterexample } from './index.js';
+import { mutantReport, violationReport } from './report.js';
+import { type SearchSpace, searchSpace } from './search-space.js';
+
+/** The result of the search for one mutant. */
+interface MutantResult {
+  readonly verdict: MutantVerdict;
+  /** Undefined if the search found nothing. */
+  readonly stored: { readonly counterexample: Counterexample; readonly path: string } | undefined;
+}
+
+/** @param which the name of a mutant, or `all` */
+export async function checkMutants(session: Session, which: string, options: ClusterCheckOptions): Promise<void> {
+  const { format, report } = options;
+  const chosen = mutantsNamed(which);
+  const space = await searchSpace(options);
+  if (space.variant !== undefined) {
+    throw new UsageError(`--mutant: expected no variant beside it, found ${space.variant.name}`, 'add --variant etcd');
+  }
+
+  const signal = interruption(session);
+  const results: MutantResult[] = [];
+  for await (const result of searchEach(chosen, space, { ...options, signal })) {
+    results.push(result);
+    if (result.verdict.killed === result.verdict.equivalent) session.setExitCode(EXIT.checkFailed);
+  }
+  if (signal.aborted) session.setExitCode(EXIT.interrupted);
+
+  const only = results.length === 1 ? results[0]!.stored : undefined;
+  if (report !== undefined) {
+    const found = results.map(({ verdict, stored }) => ({
+      name: verdict.name,
+      counterexample: stored?.counterexample,
+    }));
+    await report.write(only === undefined ? mutantReport(found) : violationReport(only.counterexample));
+    if (report.isPrinted) return;
+  }
+
+  const verdicts = results.map(({ verdict }) => verdict);
+  const steps = only === undefined || which === 'all' ? '' : counterexampleText(only.counterexample, only.path);
+  if (format === 'json') {
+    await print(toJson(verdicts));
+    if (steps !== '') printStderr(steps.trimEnd());
+  } else {
+    await printText(`${killTable(verdicts, colors(wantsColor()))}${steps && `\n${steps}`}`);
+  }
+}
+
+/** @throws UsageError for an unknown name */
+function mutantsNamed(which: string): readonly Mutant[] {
+  const chosen = which === 'all' ? mutants : mutants.filter(({ name }) => name === which);
+  if (chosen.length > 0) return chosen;
+  const names = mutants.map(({ name }) => name);
+  const close = nearest(which, names);
+  const hint = close === undefined ? '"etcdsim list mutants" shows them' : `did you mean ${close}?`;
+  throw new UsageError(`--mutant ${which}: no such mutant`, hint);
+}
+
+/** Searches for one mutant after another, until the user interrupts. Each result is shown on stderr as it comes. */
+async function* searchEach(
+  chosen: readonly Mutant[],
+  space: SearchSpace,
+  options: ClusterCheckOptions & { readonly signal: AbortSignal },
+): AsyncGenerator<MutantResult> {
+  const { seed = '1', out, jobs, signal } = options;
+  for (const mutant of chosen) {
+    const { name } = mutant;
+    const startedMs = Date.now();
+    const explored = await searchInThreads({ ...planOf(space, options), seed, mutant: name }, { signal, jobs });
+    const { found, shrunk, runs } = explored;
+    // An interrupted search has not missed its mutant, so it gets no verdict.
+    if (signal.aborted && found === undefined) return;
+    refuseEmptyPass(explored, space);
+
+    // Every search leaves out the same parts, so they are named once.
+    if (mutant === chosen[0]) {
+      for (const part of omissions(explored, space.constraints, space.described)) printStderr(`left out: ${part}`);
+    }
+    const verdict = verdictOf(mutant, explored, (Date.now() - startedMs) / 1000);
+    const finding = found && `${found.violation.property} in run ${runs} of the ${LEVEL_NAMES[found.level]}`;
+    printStderr(`${name}: ${finding ?? 'nothing found'}`);
+
+    const stored = shrunk && {
+      counterexample: shrunk.counterexample,
+      path: await writeCounterexample(out, name, shrunk.counterexample, shrunk.replayed),
+    };
+    yield { verdict, stored };
+    if (signal.aborted) return;
+  }
+}
+
+function verdictOf(
+  { name, source, property, equivalent = false }: Mutant,
+  { found, shrunk, runs }: SearchResult,
+  seconds: number,
+): MutantVerdict {
+  return {
+    name,
+    source,
+    property,
+    equivalent,
+    killed: found !== undefined,
+    level: found?.level,
+    violated: found?.violation.property,
+    runs,
+    seconds,
+    events: shrunk?.counterexample.steps.length ?? 0,
+  };
+}
