@@ -1,3 +1,11 @@
+/*
+ * Divides the runs of a search into *batches*, which explore.ts hands to threads. The order of the batches is fixed, so that the same seed
+ * finds the same violation with any number of threads.
+ *
+ * The two levels take turns in *rounds*. With the default budget, a round is 25 batches of 60 runs of the Raft core, and then 25 batches of
+ * 4 runs of complete members. Both halves take about the same time.
+ */
+
 import type { CheckLevel } from '../../checking/index.js';
 import { LEVELS } from './levels.js';
 
@@ -21,7 +29,8 @@ export function budgetOf(
 ): Budget {
   const { runs = DEFAULT_RUNS } = given;
   const coreRunsPerMemberRun = BATCH_RUNS.core / BATCH_RUNS.members / (hasPlugIns ? PLUG_IN_SLOWDOWN : 1);
-  return { core: given.coreRuns ?? Math.ceil((runs || DEFAULT_RUNS) * coreRunsPerMemberRun), members: runs };
+  const matchedRuns = runs === 0 ? DEFAULT_RUNS : runs;
+  return { core: given.coreRuns ?? Math.ceil(matchedRuns * coreRunsPerMemberRun), members: runs };
 }
 
 /** Consecutive runs of one level, counted from 1. */
@@ -52,7 +61,7 @@ export function* batchesOf(budget: Budget, isTimed: boolean): Generator<Batch> {
   }
 }
 
-/** More threads would take longer to start than they save. */
+/** How many threads a search can keep busy. More would take longer to start than they save. */
 export function usefulThreads({ core, members }: Budget): number {
   return Math.max(1, Math.ceil((core / BATCH_RUNS.core + members / BATCH_RUNS.members) / BATCHES_PER_ROUND));
 }

@@ -1,3 +1,15 @@
+/*
+ * The first step of `check`: runs random schedules until one violates a property. tools/check/ uses it in several threads, and the
+ * library in one.
+ *
+ * - A *batch* is a few consecutive runs of one level (batches.ts). It is the unit of work that a thread gets.
+ * - A *tally* is what one or more batches have shown: the situations that they reached, and the first violation.
+ * - A `Search` hands out batches, and adds up their tallies in the order of the batches. Its result is an `Exploration`.
+ *
+ * Example: two threads run batches 7 and 8, and both find a violation. Batch 8 ends first, so its tally waits. The violation of batch 7
+ * is reported, as it would have been with one thread.
+ */
+
 import type { CheckLevel, Violation } from '../../checking/index.js';
 import { Stream } from '../../engine/index.js';
 import type { DecisionName } from '../../model/etcd/variant.js';
@@ -63,7 +75,7 @@ export async function explore(options: ExploreOptions & Parameters<typeof budget
 
 /** Hands out batches, and adds up their tallies in order, up to the first violation. So the number of threads does not matter. */
 export class Search {
-  /** Of both levels. */
+  /** The runs of both levels that have ended, for the progress display. */
   runsDone = 0;
   private readonly sum = emptyTally(0);
   /** Tallies that wait for that of an earlier batch, which may have a violation. */
@@ -95,23 +107,27 @@ export class Search {
   }
 
   private mergeBatch(batch: number): void {
-    if (this.sum.found === undefined) add(this.sum, this.waiting.get(batch)!);
+    if (this.sum.found === undefined) addTally(this.sum, this.waiting.get(batch)!);
     this.waiting.delete(batch);
   }
 }
 
-/** Each run depends only on the seed, its level and its number. */
+/** Makes the runs of one batch, up to the first violation. Each run depends only on the seed, its level and its number. */
 export async function runBatch({ number, level, first, last }: Batch, options: ExploreOptions): Promise<Tally> {
   const { seed, constraints = {}, stop } = options;
   const tally = emptyTally(number);
-  for (let run = first; run <= last && tally.found === undefined && !stop?.(); run++) {
+  for (let run = first; run <= last; run++) {
+    if (tally.found !== undefined || stop?.()) break;
+
     const draws = new Stream(`${seed}/${level}/${run}`);
     const schedule = level === 'core' ? drawCluster(draws, options) : drawSchedule(draws, constraints);
     const { violation, known, needsClock, calledDecisions, coverage, events } = await runOnce(options, (runOptions) =>
       isCore(schedule) ? runRandomWalk(schedule, runOptions) : runSchedule(schedule, runOptions),
     );
-    if (needsClock) tally.abandonedRuns++;
-    else {
+
+    if (needsClock) {
+      tally.abandonedRuns++;
+    } else {
       addRun(tally.coverage[level], coverage, events);
       for (const name of calledDecisions ?? []) tally.calledDecisions.add(name);
     }
@@ -121,7 +137,7 @@ export async function runBatch({ number, level, first, last }: Batch, options: E
   return tally;
 }
 
-/** Repeats a random walk to record its steps. */
+/** A run of the core draws its steps as it goes, and does not keep them. This repeats such a run to record them. */
 async function withSteps(schedule: AnySchedule, setup: RunSetup): Promise<AnySchedule> {
   if (!isCore(schedule)) return schedule;
   const steps: CoreStep[] = [];
@@ -134,7 +150,7 @@ export function emptyTally(batch: number): Tally {
   return { batch, coverage, found: undefined, known: {}, abandonedRuns: 0, calledDecisions: new Set() };
 }
 
-function add(sum: Tally, { coverage, found, known, abandonedRuns, calledDecisions }: Tally): void {
+function addTally(sum: Tally, { coverage, found, known, abandonedRuns, calledDecisions }: Tally): void {
   for (const level of LEVELS) addCoverage(sum.coverage[level], coverage[level]);
   sum.found = found;
   for (const behaviour of Object.values(known)) addKnown(sum, behaviour);
@@ -142,6 +158,7 @@ function add(sum: Tally, { coverage, found, known, abandonedRuns, calledDecision
   for (const name of calledDecisions) sum.calledDecisions.add(name);
 }
 
+/** Counts the runs with a known behaviour, and keeps the earliest as its example. */
 function addKnown({ known }: Tally, more: KnownBehaviour): void {
   const soFar = known[more.cause] ?? { ...more, runs: 0 };
   known[more.cause] = { ...(soFar.run < more.run ? soFar : more), runs: soFar.runs + more.runs };

@@ -1,3 +1,11 @@
+/*
+ * One run of `check` on the Raft core: Raft alone, without clocks, network or clients. Each step is one call to a node, such as a tick or
+ * the delivery of a message, and the invariants are checked after each.
+ *
+ * The search draws the steps as the run goes (`runRandomWalk`), since a step can only deliver a message that has been sent. Shrinking and
+ * `replay` run a stored list of steps (`runCoreSchedule`). Some runs end with *healing* (healing.ts), which checks liveness.
+ */
+
 import type { Violation } from '../../../checking/index.js';
 import type { MemberEvent, MessageEvent, RoleEvent, StepEvent } from '../../../model/etcd/index.js';
 import type { Observations } from '../../../model/observations.js';

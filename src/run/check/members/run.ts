@@ -1,3 +1,17 @@
+/*
+ * One run of `check` on complete members: whole etcd servers with their network, disks and clients. explore.ts calls it for each random
+ * schedule, and `replay` for a stored one.
+ *
+ * A run has four phases:
+ * 1. The members start and elect a leader.
+ * 2. The schedule's steps happen: calls of clients, and faults.
+ * 3. The faults are *healed*, except those that the schedule means to last, and the cluster gets time to recover.
+ * 4. The clients' history is judged, and so is liveness: every client has to get a write and a read through.
+ *
+ * Invariants are checked at every event of all four phases. A *required member* is a voter without a lasting fault. Liveness is judged only
+ * if the required members are a quorum, and one of them can win an election.
+ */
+
 import { isStale } from '../../../checking/history/etcd-operation.js';
 import { judgeLiveness, type Violation, ViolationError } from '../../../checking/index.js';
 import { countOccasions } from '../../../checking/occasions.js';
