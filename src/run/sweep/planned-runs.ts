@@ -1,3 +1,12 @@
+/*
+ * Lists the runs that a sweep consists of. sweep.ts makes them, and `merge` uses the same list to find the runs that are missing.
+ *
+ * Every run has an *index*, which is the same on every machine: the number of its cell times the most replications that a cell can have,
+ * plus its replication. A *shard* is the part of a sweep that one machine runs.
+ *
+ * Example: with two cells and three replications, the indexes are 0 to 5. Shard 1/2 has 0, 2 and 4, and shard 2/2 has 1, 3 and 5.
+ */
+
 import { cellsOf, type SweepConfig } from '../../scenario/index.js';
 import type { CellResult } from './cell.js';
 import { checkSweepSize, type SweepPlan } from './plan.js';
@@ -22,25 +31,24 @@ export function plannedRuns(
   results: ReadonlyMap<number, CellResult> = new Map(),
 ): PlannedRun[] {
   checkSweepSize(sweep, plan);
-  const {
-    replications: maxReplications,
-    until,
-    shard: { index: shardNumber, of: shards } = { index: 1, of: 1 },
-  } = plan;
-  return cellsOf(sweep).flatMap((cell, i) => {
-    const firstIndex = i * maxReplications;
-    const run = (replication: number): PlannedRun => ({ index: firstIndex + replication, cell, replication });
+  const { replications: maxReplications, until, shard = { index: 1, of: 1 } } = plan;
+
+  const runs: PlannedRun[] = [];
+  for (const [cellNumber, cell] of cellsOf(sweep).entries()) {
+    const firstIndex = cellNumber * maxReplications;
+    const add = (replication: number): void => void runs.push({ index: firstIndex + replication, cell, replication });
+
     if (until === undefined) {
-      // Runs are dealt to the shards round robin, by index. This many of the cell's runs precede this shard's first.
-      const skipped = (shardNumber - 1 - (firstIndex % shards) + shards) % shards;
-      return Array.from({ length: Math.ceil((maxReplications - skipped) / shards) }, (_, n) =>
-        run(skipped + n * shards),
-      );
+      // Runs are dealt to the shards in turn. A shard steps over the runs of the others, since a sweep can have very many.
+      const first = (shard.index - 1 - (firstIndex % shard.of) + shard.of) % shard.of;
+      for (let replication = first; replication < maxReplications; replication += shard.of) add(replication);
+    } else if (cellNumber % shard.of === shard.index - 1) {
+      // The stopping rule needs all replications of a cell, so whole cells are dealt to the shards.
+      const count = replicationsOf(firstIndex, until, maxReplications, results);
+      for (let replication = 0; replication < count; replication++) add(replication);
     }
-    // The stopping rule needs all replications of a cell, so they belong to one shard.
-    if (i % shards !== shardNumber - 1) return [];
-    return Array.from({ length: replicationsOf(firstIndex, until, maxReplications, results) }, (_, n) => run(n));
-  });
+  }
+  return runs;
 }
 
 /** Replays the stopping rule on a cell's results, until it is satisfied or asks for a run that has no result yet. */

@@ -1,3 +1,11 @@
+/*
+ * Reduces the runs of a sweep to the rows of `sweep.csv` and `sweep.json`: the mean of each metric in each cell, with its confidence
+ * interval and its quartiles.
+ *
+ * If the sweep has a *baseline*, such as `balancer=round-robin`, a row also has its ratio to the cell that differs only in that value. So
+ * the cell (15 ms, pick leader) is compared with (15 ms, round robin).
+ */
+
 import { groupBy } from '../../engine/index.js';
 import { estimateOf, valuesOf } from '../measuring/bounds.js';
 import type { SweepRow } from '../result.js';
@@ -21,22 +29,20 @@ export function* summaries(
   cells: readonly CellResult[],
   { names, baseline }: SummaryOptions = {},
 ): Generator<SweepRow> {
-  const groups = groupBy(cells, ({ cell }) => JSON.stringify(cell));
-  for (const group of groups.values()) {
-    const { cell } = group[0]!;
-    const partners = baseline && groups.get(JSON.stringify({ ...cell, [baseline.axis]: baseline.value }));
-    const units = new Map<string, string>();
-    for (const { metrics } of group) for (const [name, { unit }] of Object.entries(metrics)) units.set(name, unit);
-    for (const metric of [...units.keys()].sort()) {
-      if (names?.includes(metric) === false) continue;
-      const unit = units.get(metric)!;
-      const values = valuesOf(group, { metric, unit });
-      const { ratio, speedup } = (partners && compareRuns(group, partners, { metric, unit })) ?? {};
+  const runsByCell = groupBy(cells, ({ cell }) => JSON.stringify(cell));
+  for (const runs of runsByCell.values()) {
+    const { cell } = runs[0]!;
+    const baselineRuns = baseline && runsByCell.get(JSON.stringify({ ...cell, [baseline.axis]: baseline.value }));
+
+    for (const { metric, unit } of metricsOf(runs)) {
+      if (names !== undefined && !names.includes(metric)) continue;
+      const values = valuesOf(runs, { metric, unit });
+      const { ratio, speedup } = (baselineRuns && compareRuns(runs, baselineRuns, { metric, unit })) ?? {};
       yield {
         cell,
         metric,
         unit,
-        ...published(estimateOf(group, { metric, unit })),
+        ...published(estimateOf(runs, { metric, unit })),
         ...quartiles(values),
         ...(baseline && { baseline: `${baseline.axis}=${baseline.value}` }),
         ...(ratio && { ratio }),
@@ -44,4 +50,13 @@ export function* summaries(
       };
     }
   }
+}
+
+/** The metrics that any of these runs has, sorted by name. */
+function metricsOf(runs: readonly CellResult[]): readonly { readonly metric: string; readonly unit: string }[] {
+  const unitByMetric = new Map<string, string>();
+  for (const { metrics } of runs) {
+    for (const [metric, { unit }] of Object.entries(metrics)) unitByMetric.set(metric, unit);
+  }
+  return [...unitByMetric.keys()].sort().map((metric) => ({ metric, unit: unitByMetric.get(metric)! }));
 }

@@ -7,7 +7,13 @@
  * paired-runs.ts and ratio.ts use to compare cells.
  */
 
-import { InvalidScenario, parseScenario, type Setting, type SweepAxis } from '../../scenario/index.js';
+import {
+  InvalidScenario,
+  parseScenario,
+  type Setting,
+  type SweepAxis,
+  type SweepConfig,
+} from '../../scenario/index.js';
 import type { Cache } from '../cache/cache.js';
 import type { Input } from '../cache/identity.js';
 import { Executor } from '../jobs/executor.js';
@@ -74,43 +80,15 @@ export interface SweepOutput {
  * @throws InvalidScenario; an `AbortError` if the signal ended it
  */
 export async function runSweep(options: SweepOptions): Promise<SweepOutput> {
-  const { text, fileName, set = [], axes: vary, where, shard, onCell, signal, plugIns = [] } = options;
+  const { text, fileName, set = [], axes: vary, where, plugIns = [] } = options;
   const choices = choicesWith(await describePlugIns(plugIns));
   const parsed = parseScenario(text, fileName, { set, vary, where, choices });
   if (!parsed.ok) throw new InvalidScenario(parsed.errors);
-  const { scenario } = parsed;
-  const baseline = findBaseline(scenario.sweep.axes, options.baseline, 'baseline');
-  const { until, folder, cache } = options;
-  const replications = options.replications ?? (until ? MAX_REPLICATIONS : scenario.sweep.replications);
-  const results = new Map((options.completed ?? []).map((result) => [result.index, result]));
-  const common = { text, fileName, folder, plugIns, inputs: options.inputs, collector: 'metrics' } as const;
-  const planned = () => plannedRuns(scenario.sweep, { replications, until, shard }, results);
-  let runs = planned();
-  const isPending = ({ index }: PlannedRun): boolean => !results.has(index);
-  const threads = Math.min(options.jobs ?? 1, runs.filter(isPending).length);
-  const executor = options.sharedExecutor ?? new Executor({ threads, plugIns, signal, cache });
-  try {
-    // With `until`, the results decide whether others are needed.
-    for (let pending = runs.filter(isPending); pending.length > 0; pending = runs.filter(isPending)) {
-      const jobs = pending.map(({ cell, replication }) => ({
-        ...common,
-        replication,
-        set: [...set, ...settingsOf(cell)],
-        keepsRates: options.keepsRates && replication === 0,
-        title: titleOf(cell),
-      }));
-      await executor.runAll(SIMULATIONS, jobs, (collected, i) => {
-        const result = { ...pending[i]!, ...(collected as ProbedRun) };
-        results.set(result.index, result);
-        onCell?.(result, results.size, runs.length);
-        options.onProgress?.(results.size, runs.length);
-      });
-      if (until !== undefined) runs = planned();
-    }
-  } finally {
-    if (executor !== options.sharedExecutor) await executor.close();
-  }
-  const cells = runs.map(({ index }) => results.get(index)!);
+  const { sweep } = parsed.scenario;
+  const baseline = findBaseline(sweep.axes, options.baseline, 'baseline');
+
+  const cells = await runCells(sweep, options);
+
   let rows: readonly SweepRow[] | undefined;
   return {
     get rows() {
@@ -118,6 +96,55 @@ export async function runSweep(options: SweepOptions): Promise<SweepOutput> {
       return rows;
     },
     cells,
+  };
+}
+
+/** Makes every run of the sweep that has no result yet. @returns the results of all its runs, in the order of the sweep */
+async function runCells(sweep: SweepConfig, options: SweepOptions): Promise<readonly CellResult[]> {
+  const { until, shard, signal, cache, plugIns = [], completed = [], sharedExecutor } = options;
+  const replications = options.replications ?? (until ? MAX_REPLICATIONS : sweep.replications);
+  const resultByIndex = new Map(completed.map((result) => [result.index, result]));
+  const plan = (): readonly PlannedRun[] => plannedRuns(sweep, { replications, until, shard }, resultByIndex);
+  const isPending = ({ index }: PlannedRun): boolean => !resultByIndex.has(index);
+
+  let runs = plan();
+  let pending = runs.filter(isPending);
+  const threads = Math.min(options.jobs ?? 1, pending.length);
+  const executor = sharedExecutor ?? new Executor({ threads, plugIns, signal, cache });
+  try {
+    while (pending.length > 0) {
+      const jobs = pending.map((run) => jobOf(run, options));
+      await executor.runAll(SIMULATIONS, jobs, (collected, i) => {
+        const result = { ...pending[i]!, ...(collected as ProbedRun) };
+        resultByIndex.set(result.index, result);
+        options.onCell?.(result, resultByIndex.size, runs.length);
+        options.onProgress?.(resultByIndex.size, runs.length);
+      });
+
+      // With `until`, a cell whose mean is not yet precise enough gets further runs. Otherwise one round is all.
+      if (until !== undefined) runs = plan();
+      pending = runs.filter(isPending);
+    }
+  } finally {
+    if (executor !== sharedExecutor) await executor.close();
+  }
+  return runs.map(({ index }) => resultByIndex.get(index)!);
+}
+
+/** One run as plain data for the executor. */
+function jobOf({ cell, replication }: PlannedRun, options: SweepOptions) {
+  const { text, fileName, folder, plugIns = [], inputs, set = [], keepsRates } = options;
+  return {
+    text,
+    fileName,
+    folder,
+    plugIns,
+    inputs,
+    collector: 'metrics' as const,
+    replication,
+    set: [...set, ...settingsOf(cell)],
+    keepsRates: keepsRates && replication === 0,
+    title: titleOf(cell),
   };
 }
 
