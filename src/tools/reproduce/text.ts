@@ -39,7 +39,12 @@ export function reproduceText(suites: readonly SuiteOutcome[], color: Colors, { 
 /** How well the simulator has predicted, for other questions too. */
 function questionsText(color: Colors): string {
   const { head, rows } = questionTable();
-  return renderTable({ head: ['out-of-sample check', ...head.slice(1)], rows, right: [1, 2, 3, 4, 5] }, color);
+  // The last column lists the releases. It does not fit on a terminal's line, and docs/reference/accuracy.md has it.
+  const counts = rows.map((row) => row.slice(0, -1));
+  return renderTable(
+    { head: ['out-of-sample check', ...head.slice(1, -1)], rows: counts, right: [1, 2, 3, 4, 5] },
+    color,
+  );
 }
 
 function rowsThatAreOff({ suite, skipped, rows }: SuiteOutcome, color: Colors): string {
