@@ -23,7 +23,7 @@ export const OPERATION_OPTIONS = {
   'existing-keys': {
     type: 'flag',
     optional: 'true if the workload only reads, up to 1,000,000 keys and 1 GiB',
-    help: 'whether all keys are written before the run begins, so that every read finds a value',
+    help: 'whether all keys are written before the run, so that reads find values',
   },
   count: { type: 'whole-number', min: 0, max: 1e9, default: 0, help: 'number of operations; 0: until stop.after' },
   timeout: { type: 'duration', default: '0s', help: "deadline of an operation; 0s: the client's" },
