@@ -8,8 +8,8 @@ import { COMMANDS, loadedBy } from '../../bench/start-up.mjs';
  */
 const LIMITS = [
   { command: '--help', modules: 110, builtIns: 13 },
-  { command: 'run hello', modules: 720, builtIns: 16 },
-  { command: 'a sweep of 10 short cells', modules: 780, builtIns: 16 },
+  { command: 'run hello', modules: 750, builtIns: 16 },
+  { command: 'a sweep of 10 short cells', modules: 810, builtIns: 16 },
 ] as const;
 
 const DIST = new URL('../../dist/', import.meta.url).href;

@@ -67,7 +67,7 @@ const ADVICE: Advice = {
   changes: [TIMEOUTS, latency('leader', 'm2', [30, 20, 1])],
   rejected: [latency('balancer', 'nearest', [20, 19.5, 0.1])],
   slowLeaders: [],
-  size: latency('members', '5', [9.02, 8.3, 1.95]),
+  size: { ...latency('members', '5', [9.02, 8.3, 1.95]), outcome: { kind: 'no-significant-difference' } },
   timeouts: [
     { whose: 'today', heartbeatMs: 100, electionMs: 1000, outage: around(1.12, 0.1) },
     { whose: 'advice', ...SHORT, outage: around(0.56, 0.05) },
