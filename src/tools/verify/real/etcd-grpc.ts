@@ -290,8 +290,11 @@ export function outcomeOf(request: Request, reply: Reply, names: ReadonlyMap<str
       return { kind: 'range', header, kvs: reply.kvs.map(keyValueOf), count: Number(reply.count), more: reply.more };
     case 'put':
       return reply.previous ? { kind: 'put', header, previous: keyValueOf(reply.previous) } : { kind: 'put', header };
-    case 'delete-range':
-      return { kind: 'delete-range', header, deleted: Number(reply.deleted), previous: reply.kvs.map(keyValueOf) };
+    case 'delete-range': {
+      // The Go driver does not pass on the deleted keys.
+      const { kvs = [] } = reply;
+      return { kind: 'delete-range', header, deleted: Number(reply.deleted), previous: kvs.map(keyValueOf) };
+    }
     case 'txn': {
       const responses = (reply.succeeded ? request.success : request.failure).map((operation, i) => {
         const own = reply.responses[i]![callOf(operation).method]!;
