@@ -44,10 +44,12 @@ export const requestChart: Chart = {
   },
 
   summary({ recording }) {
-    const { error } = recording.requests.columns;
-    const failed = sum(error, (each) => Number(each >= 0));
+    const { error, issuedUs } = recording.requests.columns;
+    // Requests before the start only prepare the workload, and are not in the chart.
+    const errors = error.filter((_, row) => issuedUs[row]! >= recording.startUs);
+    const failed = sum(errors, (each) => Number(each >= 0));
     const [median, p99, most] = [0.5, 0.99, 1].map((share) => millisecondsText(latencyQuantile(recording, share)));
-    return `${error.length.toLocaleString('en')} requests: median ${median}, p99 ${p99}, max ${most}. ${failed} failed.`;
+    return `${errors.length.toLocaleString('en')} requests: median ${median}, p99 ${p99}, max ${most}. ${failed} failed.`;
   },
 
   finder({ run, ...scene }) {
