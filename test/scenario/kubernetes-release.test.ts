@@ -9,5 +9,5 @@ test('a start-up result names its release, unless the cells have several', async
   expect(await printed('run thesis-init-time --set delay=0ms')).toContain('round-robin, Kubernetes 1.20');
   expect(await printed(`${SWEEP} --set workload.version=1.34`)).toContain('Start-up time of Kubernetes 1.34');
   const both = await printed(`${SWEEP} --set balancer=round-robin --vary workload.version=1.34,1.36 --metrics total`);
-  expect(both).toContain('Start-up time: ');
+  expect(both).toMatch(/^Start-up time, in one run each: /);
 });
