@@ -63,7 +63,7 @@ export function latencyQuantile(recording: Recording, share: number): number {
   if (all === undefined) {
     // Large runs take a while to sort, and charts ask several times.
     all = latenciesMs(recording)
-      .filter((ms) => !Number.isNaN(ms))
+      .filter((ms, row) => !Number.isNaN(ms) && recording.requests.columns.issuedUs[row]! >= recording.startUs)
       .sort();
     sorted.set(recording, all);
   }
