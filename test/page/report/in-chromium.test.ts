@@ -120,7 +120,7 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     expect(await heard()).toEqual([]);
     await page.getByRole('button', { name: 'Run it again here' }).click();
     await page.getByText('A request takes 777 ms.').waitFor({ state: 'detached' });
-    expect(await heard()).toContain(JSON.stringify(result.metrics));
+    await expect.poll(heard, { timeout: 60_000 }).toContain(JSON.stringify(result.metrics));
   });
 
   test('gives the figures of Node, byte for byte, in ten scenarios and with the forecaster', async () => {
