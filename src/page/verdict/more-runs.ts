@@ -63,6 +63,8 @@ export function followWithMoreRuns({ isForDifferences = false } = {}): void {
       comparison.value = undefined;
       isChance.value = false;
       if (run === undefined || run.text !== session.text.value || run.events > MAX_EVENTS) return;
+      // A report stores a recording because its run takes long. It is simulated again only when the reader asks.
+      if (run.known !== undefined) return;
       if (isForDifferences && pinned === undefined) return;
       present = new MoreRuns(run);
       void present.go();
