@@ -1,7 +1,21 @@
+/*
+ * Publishes what one member of a run of the Raft core does, as the events that a complete member would publish. So the same
+ * invariants, diagrams and explanations serve both levels. node.ts calls it.
+ *
+ * Raft does not announce a change of its role or commit index, so the reporter compares its status with the one that it saw last.
+ */
+
 import type { ChangeCause, MemberEvent } from '../../../model/etcd/index.js';
 import type { WalWrite } from '../../../model/etcd/unsynced-writes.js';
-import type { Raft } from '../../../model/raft/raft.js';
-import { type ConfState, type Entry, type MemberId, NONE, type RaftState } from '../../../model/raft/types.js';
+import {
+  type ConfState,
+  type Entry,
+  type MemberId,
+  NONE,
+  type RaftConfig,
+  type RaftState,
+} from '../../../model/raft/types.js';
+import type { RaftStatus } from './raft-node.js';
 
 /** Where the events of a core's run go. */
 export interface CoreObserver {
@@ -11,32 +25,33 @@ export interface CoreObserver {
   publish(event: MemberEvent): void;
 }
 
-/** Publishes what one Raft core does, as the events that a complete member would publish. */
 export class CoreReporter {
   private readonly observer: CoreObserver;
-  private readonly raft: Raft;
+  private readonly raft: RaftStatus;
+  private readonly hasAsyncWrites: boolean;
   private readonly member: string;
   private term: number;
   private state: RaftState = 'StateFollower';
   private lead = NONE;
   private committed: number;
 
-  constructor(observer: CoreObserver, raft: Raft) {
+  constructor(observer: CoreObserver, raft: RaftStatus, config: Pick<RaftConfig, 'asyncStorageWrites'>) {
     this.observer = observer;
     this.raft = raft;
+    this.hasAsyncWrites = config.asyncStorageWrites;
     this.member = observer.names[raft.id - 1]!;
     this.term = raft.term;
-    this.committed = raft.log.applied;
+    this.committed = raft.appliedIndex;
   }
 
   /** Publishes any change of term, role, leader or commit index since the last call. */
   publishChanges(): void {
     const { raft, observer, member } = this;
     if (raft.term !== this.term || raft.state !== this.state || raft.lead !== this.lead) this.roleChanged();
-    const index = raft.log.committed;
+    const index = raft.commitIndex;
     if (index === this.committed) return;
     this.committed = index;
-    observer.publish({ kind: 'committed', atUs: observer.nowUs, member, index, entryTerm: raft.log.termOrZero(index) });
+    observer.publish({ kind: 'committed', atUs: observer.nowUs, member, index, entryTerm: raft.termAt(index) });
   }
 
   stored({ snapshot, hardState, entries }: WalWrite): void {
@@ -92,11 +107,9 @@ export class CoreReporter {
 
   /** The entries with which a leader was elected, and whose writes Raft has not seen complete. */
   private unstored(): { unstored: readonly Entry[] } | undefined {
-    const { config, log, term } = this.raft;
-    if (!config.asyncStorageWrites) return undefined;
-    const { entries } = log.unstable;
-    const all = entries.slice(entries.offset, entries.end, Number.POSITIVE_INFINITY);
-    return { unstored: all.filter((entry) => entry.term < term) };
+    if (!this.hasAsyncWrites) return undefined;
+    const { raft } = this;
+    return { unstored: raft.unstableEntries().filter((entry) => entry.term < raft.term) };
   }
 
   private cause(): ChangeCause {
