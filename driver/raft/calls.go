@@ -4,6 +4,7 @@ import (
 	"io"
 	"log"
 	"reflect"
+	"strings"
 
 	"go.etcd.io/raft/v3"
 )
@@ -26,6 +27,9 @@ const (
 	forgetLeader
 	reportUnreachable
 	reportSnapshot
+	deliver
+	startRun
+	inspect
 )
 
 type member struct {
@@ -33,10 +37,11 @@ type member struct {
 	storage   *raft.MemoryStorage
 	lastReady raft.Ready
 	timeout   *int
+	network   *network
 }
 
-func startMember(id uint64, in *reader) *member {
-	m := &member{storage: raft.NewMemoryStorage()}
+func startMember(id uint64, in *reader, network *network) *member {
+	m := &member{storage: raft.NewMemoryStorage(), network: network}
 	m.store(in)
 	node, err := raft.NewRawNode(&raft.Config{
 		ID:                          id,
@@ -59,19 +64,23 @@ func startMember(id uint64, in *reader) *member {
 		StepDownOnRemoval:           in.flag(),
 	})
 	must(err)
-	m.RawNode, m.timeout = node, electionTimeoutOf(node)
+	// The library draws this timeout from crypto/rand, so each tick overwrites it.
+	m.RawNode, m.timeout = node, privateField[int](node, "raft", "randomizedElectionTimeout")
 	return m
 }
 
-// electionTimeoutOf finds the only private field that this program uses. The library draws it from crypto/rand.
-func electionTimeoutOf(node *raft.RawNode) *int {
+// privateField finds a field that the library does not export, by the names that lead to it from a node.
+func privateField[T any](node *raft.RawNode, path ...string) *T {
 	field := reflect.ValueOf(node)
-	for _, name := range []string{"raft", "randomizedElectionTimeout"} {
+	for _, name := range path {
 		if field = reflect.Indirect(field).FieldByName(name); !field.IsValid() {
-			log.Fatalf("the library has no field %s: adapt electionTimeoutOf in calls.go", name)
+			log.Fatalf("the library has no field %s: adapt the call of privateField", strings.Join(path, "."))
 		}
 	}
-	return (*int)(field.Addr().UnsafePointer())
+	if want := reflect.TypeFor[T](); field.Type() != want {
+		log.Fatalf("the library's field %s is no %v: adapt the call of privateField", strings.Join(path, "."), want)
+	}
+	return (*T)(field.Addr().UnsafePointer())
 }
 
 func (m *member) perform(call uint64, in *reader, out *writer) {
@@ -99,6 +108,9 @@ func (m *member) perform(call uint64, in *reader, out *writer) {
 	case ready:
 		m.lastReady = m.Ready()
 		out.ready(m.lastReady)
+		if m.network != nil {
+			m.network.send(m.lastReady.Messages)
+		}
 	case advance:
 		m.Advance(m.lastReady)
 	case readIndex:
@@ -115,6 +127,8 @@ func (m *member) perform(call uint64, in *reader, out *writer) {
 			outcome = raft.SnapshotFailure
 		}
 		m.ReportSnapshot(id, outcome)
+	case deliver:
+		out.error(m.Step(m.network.receive(in.number(), in.snapshot())))
 	default:
 		log.Fatalf("unknown call %d", call)
 	}

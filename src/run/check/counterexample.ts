@@ -1,4 +1,14 @@
-import { fitting, list, number, object, type Shape, type Shaped, text, words } from '../../checking/history/shape.js';
+import {
+  fitting,
+  flag,
+  list,
+  number,
+  object,
+  type Shape,
+  type Shaped,
+  text,
+  words,
+} from '../../checking/history/shape.js';
 import { violationText } from '../../checking/index.js';
 import { type Mutant, mutants } from '../../checking/mutants/index.js';
 import { fromFirstFormat } from '../../compat/counterexample.js';
@@ -33,6 +43,8 @@ const counterexampleShape = object({
   'plugIns?': list(text),
   /** The file of the schedule's variant, which is among the plug-ins, and the fingerprint of its code. */
   'variant?': object({ file: text, fingerprint: text }),
+  /** Whether the real etcd-io/raft drove the run (`--safety-only`). Our port need not have the violation then. */
+  'isDrivenByLibrary?': flag,
   /** The steps of the schedule in words. */
   steps: list(text),
   /** What they set off before the violation, such as elections and snapshots, in words. */
@@ -47,12 +59,13 @@ export interface CounterexampleOrigin {
   readonly mutant?: Mutant | undefined;
   readonly plugIns?: readonly string[] | undefined;
   readonly variant?: Counterexample['variant'] | undefined;
+  readonly safetyOnly?: boolean | undefined;
 }
 
 export function newCounterexample(
   schedule: AnySchedule,
   { violation, trace }: Pick<Counterexample, 'violation'> & Pick<ReplayedRun, 'trace'>,
-  { version, mutant, plugIns = [], variant }: CounterexampleOrigin,
+  { version, mutant, plugIns = [], variant, safetyOnly }: CounterexampleOrigin,
 ): Counterexample {
   return {
     format: FORMAT,
@@ -60,6 +73,7 @@ export function newCounterexample(
     ...(mutant === undefined ? {} : { mutant: mutant.name }),
     ...(plugIns.length === 0 ? {} : { plugIns }),
     ...(variant && { variant }),
+    ...(safetyOnly && { isDrivenByLibrary: true }),
     steps: describeSteps(schedule),
     keyEvents: keyEventTexts(trace),
     schedule,

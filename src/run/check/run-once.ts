@@ -1,21 +1,24 @@
 import { CallLog } from './core/comparison/call-log.js';
 import type { RaftLibrary } from './core/comparison/compare.js';
+import { libraryNodes } from './core/library-node.js';
+import type { CoreSearch } from './core/random-cluster.js';
 import type { CheckedRun, CheckRunOptions } from './subject.js';
 import { type WithPlugIns, withoutPlugIns } from './with-plug-ins.js';
 
 /** What all runs of a search share. */
-export interface RunSetup extends Pick<CheckRunOptions, 'mutant'> {
+export interface RunSetup extends Pick<CheckRunOptions, 'mutant'>, Pick<CoreSearch, 'safetyOnly'> {
   readonly withPlugIns?: WithPlugIns | undefined;
-  /** The real etcd-io/raft, on which the run's calls to Raft are repeated. Only for runs of Raft alone. */
+  /** The real etcd-io/raft, on which the run's calls to Raft are repeated, or which drives the run with `safetyOnly`. Only for runs of Raft alone. */
   readonly library?: RaftLibrary | undefined;
 }
 
 /** Makes one run, with fresh plug-ins. A difference from `library` takes precedence over any other violation. */
 export async function runOnce<Result extends Pick<CheckedRun, 'violation'>>(
-  { mutant, library, withPlugIns = withoutPlugIns }: RunSetup,
+  { mutant, library, safetyOnly, withPlugIns = withoutPlugIns }: RunSetup,
   run: (options: CheckRunOptions) => Result,
 ): Promise<Result> {
   if (library === undefined) return withPlugIns((plugIns) => run({ mutant, plugIns }));
+  if (safetyOnly) return withPlugIns((plugIns) => run({ plugIns, startRaft: libraryNodes(library) }));
   const callLog = new CallLog();
   const result = await withPlugIns((plugIns) => run({ plugIns, callLog }));
   const { difference } = await library.compare(callLog);

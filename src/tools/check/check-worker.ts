@@ -29,7 +29,7 @@ export default jobHandler(async (job: CheckJob, { watchdog }): Promise<CheckResu
     case 'replay':
       return replayAndConfirm(
         job.counterexample,
-        job.raft,
+        job.library,
         withPlugInFiles(job.counterexample.plugIns ?? [], watchdog),
       );
     case 'balancer': {
@@ -45,6 +45,9 @@ export default jobHandler(async (job: CheckJob, { watchdog }): Promise<CheckResu
   }
 });
 
-function withLibrary<Result>({ raft }: SearchPlan, use: (library?: RaftLibrary) => Promise<Result>): Promise<Result> {
-  return raft === undefined ? use() : withRaftProgram(raft, use);
+function withLibrary<Result>(
+  { raft, safetyOnly }: SearchPlan,
+  use: (library?: RaftLibrary) => Promise<Result>,
+): Promise<Result> {
+  return raft === undefined ? use() : withRaftProgram(raft, use, { safetyOnly });
 }

@@ -19,6 +19,10 @@ export const replayCommand = () =>
       '--raft <program>',
       'confirms a counterexample of the Raft core on the real etcd-io/raft, in the program built from driver/raft (example: --raft ./etcdsim-raft)',
     )
+    .option(
+      '--safety-only',
+      'with --raft: the library drives the run, and its own answers are judged; with --fixed, this confirms a fix in the library',
+    )
     .option('--out <folder>', 'also writes the counterexample, its diagrams and its ShiViz log to this folder')
     .addOption(reportOption('the violation, explained and replayable'))
     .addHelpText(

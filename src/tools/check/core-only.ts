@@ -1,3 +1,12 @@
+/*
+ * The options of `check` with which only the Raft core runs, without complete members. action-check.ts reads them, and
+ * check-cluster.ts adds them to its plan.
+ *
+ * - `--raft` names a program with the real etcd-io/raft, with which our port is compared call by call.
+ * - `--safety-only` has that library drive the runs instead, so that the properties judge its own answers.
+ * - `--without` switches off a precaution: a workaround for a bug in that library.
+ */
+
 import { UsageError } from '../../cli/failure.js';
 import { nearest } from '../../engine/index.js';
 import { PRECAUTION_NAMES, type PrecautionName } from '../../run/check/core/precautions.js';
@@ -7,22 +16,32 @@ import type { SearchPlan } from '../../run/check/search.js';
 import { withRaftProgram } from './raft-program.js';
 import type { SearchSpace } from './search-space.js';
 
-/**
- * The options with which only the Raft core runs, without complete members. `--raft` names a program with the real
- * etcd-io/raft to compare with. `--without` switches off a precaution: a workaround for a bug in that library.
- */
-export interface CoreOnlySearch extends Pick<CoreSearch, 'raft' | 'without'> {
+/** What the options ask of a search of the core alone. */
+export interface CoreOnlySearch extends Pick<CoreSearch, 'raft' | 'safetyOnly' | 'without'> {
   /** The option to name in errors. */
   readonly flag: string;
   /** For the output. */
   readonly notes: readonly string[];
 }
 
+/** The options of `check` and `replay` that name the real library, and say how it is used. */
+export type LibraryOptions = Pick<CoreSearch, 'raft' | 'safetyOnly'>;
+
+export function checkLibraryOptions({ raft, safetyOnly }: LibraryOptions): void {
+  if (safetyOnly && raft === undefined) {
+    throw new UsageError(
+      '--safety-only: expected --raft beside it, since it judges the real etcd-io/raft',
+      'add --raft PROGRAM; see docs/guides/real-raft.md',
+    );
+  }
+}
+
 /** @param others the options that cannot be combined with these, by name */
 export async function readCoreOnly(
-  { raft, without = [] }: { readonly raft: string | undefined; readonly without: readonly string[] | undefined },
+  { raft, safetyOnly, without = [] }: LibraryOptions & { readonly without: readonly string[] | undefined },
   others: Readonly<Record<string, unknown>>,
 ): Promise<CoreOnlySearch | undefined> {
+  checkLibraryOptions({ raft, safetyOnly });
   if (raft === undefined && without.length === 0) return undefined;
   const flag = raft === undefined ? '--without' : '--raft';
   const other = Object.keys(others).find((name) => others[name]);
@@ -32,13 +51,18 @@ export async function readCoreOnly(
   }
   const precautions = [...new Set(without)].map(precautionNamed);
   const notes = precautions.map((name) => `without the precaution ${name}`);
-  if (raft !== undefined) {
-    notes.push(
-      `every call was compared with ${await withRaftProgram(raft, async ({ title }) => title)}`,
-      `about one run in ${COMPARED_ONLY_ONE_IN} draws settings that give up a guarantee, and is only compared`,
-    );
-  }
-  return { flag, raft, without: precautions, notes };
+  if (raft !== undefined) notes.push(...(await libraryNotes(raft, safetyOnly)));
+  return { flag, raft, safetyOnly, without: precautions, notes };
+}
+
+/** Says how the library is used. This starts the program once, so a bad one is refused before the search. */
+async function libraryNotes(raft: string, safetyOnly: boolean | undefined): Promise<string[]> {
+  const title = await withRaftProgram(raft, async (program) => program.title, { safetyOnly });
+  if (safetyOnly) return [`${title} drove every run, and was not compared with etcdsim's port`];
+  return [
+    `every call was compared with ${title}`,
+    `about one run in ${COMPARED_ONLY_ONE_IN} draws settings that give up a guarantee, and is only compared`,
+  ];
 }
 
 function precautionNamed(name: string): PrecautionName {
@@ -52,7 +76,7 @@ function precautionNamed(name: string): PrecautionName {
 export function coreOnlyPlan(
   plan: SearchPlan,
   space: SearchSpace,
-  { flag, raft, without }: CoreOnlySearch,
+  { flag, raft, safetyOnly, without }: CoreOnlySearch,
 ): SearchPlan {
   if (raft !== undefined && space.variant !== undefined) {
     throw new UsageError(
@@ -62,5 +86,5 @@ export function coreOnlyPlan(
   }
   const reason = whyNotCore(space.constraints, space.described);
   if (reason !== undefined) throw new UsageError(`${flag}: needs the Raft core, but ${reason}`);
-  return { ...plan, raft, without, budget: { ...plan.budget, members: 0 } };
+  return { ...plan, raft, safetyOnly, without, budget: { ...plan.budget, members: 0 } };
 }

@@ -1,6 +1,8 @@
 import { writeAll } from '../../cli/out-files.js';
+import { SAME_AS_LIBRARY } from '../../run/check/core/comparison/compare.js';
 import { counterexampleLines } from '../../run/check/counterexample.js';
 import { shellWord } from '../../words/shell.js';
+import type { LibraryOptions } from './core-only.js';
 import type { Counterexample, ReplayedRun } from './index.js';
 
 /** Writes a counterexample with its diagrams. @returns the path of the file to replay */
@@ -24,7 +26,20 @@ export async function writeCounterexample(
 }
 
 /** The last line is the command that replays the counterexample. */
-export function counterexampleText(counterexample: Counterexample, path: string, raft?: string): string {
-  const words = [path, ...(raft === undefined ? [] : ['--raft', raft])];
-  return `${counterexampleLines(counterexample).join('\n')}\nreplay: etcdsim replay ${words.map(shellWord).join(' ')}\n`;
+export function counterexampleText(
+  counterexample: Counterexample,
+  path: string,
+  { raft, safetyOnly }: LibraryOptions = {},
+): string {
+  const lines = counterexampleLines(counterexample);
+  if (counterexample.violation.property === SAME_AS_LIBRARY) {
+    lines.push(
+      'safety was not judged: the library differs from the port, which may be a bug or may be harmless',
+      "hint: add --safety-only to have the invariants judge the library's own answers",
+    );
+  }
+  const words = [path];
+  if (raft !== undefined) words.push('--raft', raft);
+  if (safetyOnly) words.push('--safety-only');
+  return `${lines.join('\n')}\nreplay: etcdsim replay ${words.map(shellWord).join(' ')}\n`;
 }

@@ -1,14 +1,28 @@
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+/*
+ * The Go program of driver/raft as a child process, which runs the real etcd-io/raft for `check --raft` and `replay --raft`.
+ *
+ * It is used in one of two ways. For a comparison, it gets all calls of a run at once, after our port has made them. With
+ * `--safety-only`, it gets each call as the run makes it, and this thread blocks until the answer has come.
+ * A message in either direction is a count, followed by that many 32-bit words (run/check/core/comparison/protocol.ts).
+ *
+ * Whatever goes wrong with the program itself becomes a `RaftProgramError`, which is bad input and no violation.
+ */
+
+import { type ChildProcessByStdio, spawn } from 'node:child_process';
+import type { Readable, Writable } from 'node:stream';
 import type { CallLog } from '../../run/check/core/comparison/call-log.js';
 import { MalformedAnswer } from '../../run/check/core/comparison/codec.js';
 import { compareAnswers, type LibraryComparison, type RaftLibrary } from '../../run/check/core/comparison/compare.js';
-import { PROTOCOL } from '../../run/check/core/comparison/protocol.js';
+import { COMPARING_PROTOCOL, PROTOCOL } from '../../run/check/core/comparison/protocol.js';
+import { BlockingPipes, PipeClosed } from './blocking-pipes.js';
 
 /** The timeout of a read. It is generous, since a run takes milliseconds. */
 const PATIENCE_MS = 20_000;
 const MAX_GREETING_BYTES = 4096;
 const MAX_ANSWER_WORDS = 2 ** 26;
 const MAX_STDERR_LENGTH = 1000;
+/** With this exit code, the program says that it has given up on a call. driver/raft/watchdog.go has the same number. */
+const EXIT_STUCK = 124;
 const BUILD_HINT =
   'build it in etcdsim\'s folder with "go build -C driver/raft -o ../.."; see docs/guides/real-raft.md';
 
@@ -16,16 +30,24 @@ class RaftProgramError extends Error {
   override readonly name = 'RaftProgramError';
 }
 
-/** Starts the Go program of driver/raft, which repeats recorded calls on the real etcd-io/raft, and kills it after `use`. */
+export interface ProgramUse {
+  /** Whether the library is to drive runs, and not to be compared. */
+  readonly safetyOnly?: boolean | undefined;
+  readonly patienceMs?: number;
+}
+
+/** Starts the program, and kills it after `use`. */
 export async function withRaftProgram<Result>(
   file: string,
   use: (program: RaftProgram) => Promise<Result>,
-  patienceMs = PATIENCE_MS,
+  { safetyOnly = false, patienceMs = PATIENCE_MS }: ProgramUse = {},
 ): Promise<Result> {
-  const program = new RaftProgram(file, patienceMs);
+  const program = new RaftProgram(file, { safetyOnly, patienceMs });
   try {
     await program.readGreeting();
     return await use(program);
+  } catch (error) {
+    throw await program.explain(error);
   } finally {
     program.close();
   }
@@ -36,30 +58,40 @@ class RaftProgram implements RaftLibrary {
   title = '';
   private readonly file: string;
   private readonly patienceMs: number;
-  private readonly child: ChildProcessWithoutNullStreams;
+  private readonly safetyOnly: boolean;
+  private readonly child: ChildProcessByStdio<Writable, Readable, Readable | null>;
+  private pipes: BlockingPipes | undefined = undefined;
+  /** Receives each answer of `exchange`, and grows with the largest. */
+  private answer = new Uint8Array(1 << 12);
   private stderr = '';
   /** How the process has ended. */
   private ending: string | undefined = undefined;
   private wake = (): void => {};
 
-  constructor(file: string, patienceMs: number) {
+  constructor(file: string, { safetyOnly, patienceMs }: { readonly safetyOnly: boolean; readonly patienceMs: number }) {
     this.file = file;
     this.patienceMs = patienceMs;
+    this.safetyOnly = safetyOnly;
     const end = (ending: string): void => {
       this.ending ??= ending;
       this.wake();
     };
     try {
-      this.child = spawn(file);
+      const args = [`-patience=${patienceMs}ms`];
+      // A blocked thread could not empty a pipe for standard error, so there the program prints to ours.
+      this.child = safetyOnly ? spawn(file, args, { stdio: ['pipe', 'pipe', 'inherit'] }) : spawn(file, args);
     } catch (error) {
       throw this.failure(startProblem(error as Error));
     }
     this.child.on('error', (error) => end(startProblem(error)));
-    this.child.on('close', (code, signal) => end(`ended with ${signal ?? `exit code ${code}`} before it had answered`));
+    this.child.on('close', (code, signal) => {
+      if (code === EXIT_STUCK) end(this.silence);
+      else end(`ended with ${signal ?? `exit code ${code}`} before it had answered`);
+    });
     // The end of the process says more than its broken pipe.
     this.child.stdin.on('error', () => {});
     this.child.stdout.on('readable', () => this.wake());
-    this.child.stderr.on('data', (text) => {
+    this.child.stderr?.on('data', (text) => {
       this.stderr = `${this.stderr}${text}`.slice(0, MAX_STDERR_LENGTH);
     });
   }
@@ -71,26 +103,50 @@ class RaftProgram implements RaftLibrary {
     const [, protocol, version] = /^etcdsim-raft (\d+) (.+)$/.exec(line) ?? [];
     if (protocol === undefined)
       throw this.failure(`expected the greeting of etcdsim-raft, found ${JSON.stringify(line.slice(0, 60))}`);
-    if (Number(protocol) !== PROTOCOL) throw this.failure(`expected protocol ${PROTOCOL}, found ${protocol}`);
+    if (Number(protocol) !== PROTOCOL && Number(protocol) !== COMPARING_PROTOCOL)
+      throw this.failure(`expected protocol ${COMPARING_PROTOCOL} or ${PROTOCOL}, found ${protocol}`);
+    if (this.safetyOnly && Number(protocol) === COMPARING_PROTOCOL)
+      throw this.failure('--safety-only needs a newer program: this one is from etcdsim 1.1.0, and can only compare');
     this.title = `etcd-io/raft ${version}`;
   }
 
   async compare(log: CallLog): Promise<LibraryComparison> {
-    // A message in either direction is a count, followed by that many 32-bit words.
-    const calls = log.calls.written;
-    const batch = new Int32Array(1 + calls.length);
-    batch[0] = calls.length;
-    batch.set(calls, 1);
-    this.child.stdin.write(new Uint8Array(batch.buffer));
-    try {
-      const words = (await this.read(4)).readUInt32LE();
-      if (words === 0 || words > MAX_ANSWER_WORDS) throw new MalformedAnswer();
-      // Copy the bytes, since an Int32Array needs 4-byte alignment.
-      return compareAnswers(log, new Int32Array(new Uint8Array(await this.read(4 * words)).buffer));
-    } catch (error) {
-      if (!(error instanceof MalformedAnswer)) throw error;
-      throw this.failure('its answer is malformed', 'the library must not print to standard output');
+    this.child.stdin.write(withCount(log.calls.written));
+    const words = checkedCount((await this.read(4)).readUInt32LE());
+    // Copy the bytes, since an Int32Array needs 4-byte alignment.
+    return compareAnswers(log, new Int32Array(new Uint8Array(await this.read(4 * words)).buffer));
+  }
+
+  exchange(calls: Int32Array): Int32Array {
+    this.pipes ??= BlockingPipes.of(this.child);
+    const { pipes } = this;
+    if (pipes === undefined) throw this.failure('--safety-only is not available on this system', 'on Windows, use WSL');
+    pipes.write(withCount(calls));
+
+    // Most answers come with the first read, along with their count.
+    let received = 0;
+    while (received < 4) received += pipes.read(this.answer, received);
+    const words = checkedCount(new DataView(this.answer.buffer).getUint32(0, true));
+    const size = 4 * (1 + words);
+    if (size > this.answer.length) {
+      const larger = new Uint8Array(2 * size);
+      larger.set(this.answer);
+      this.answer = larger;
     }
+    while (received < size) received += pipes.read(this.answer, received);
+    if (received > size) throw new MalformedAnswer();
+    return new Int32Array(this.answer.buffer, 4, words);
+  }
+
+  /** Puts an error of the protocol or of the pipes into words. Any other error is returned as it is. */
+  async explain(error: unknown): Promise<unknown> {
+    if (error instanceof MalformedAnswer)
+      return this.failure('its answer is malformed', 'the library must not print to standard output');
+    if (!(error instanceof PipeClosed)) return error;
+    // The stream has to see the end of the pipe too, before Node reports how the process has ended.
+    this.child.stdout.resume();
+    while (this.ending === undefined) await this.news();
+    return this.failure(this.ending);
   }
 
   close(): void {
@@ -104,17 +160,23 @@ class RaftProgram implements RaftLibrary {
       const bytes: Buffer | null = this.child.stdout.read(size);
       if (bytes?.length === size) return bytes;
       if (this.ending !== undefined) throw this.failure(this.ending);
-      await new Promise<void>((resolve, reject) => {
-        const timer = setTimeout(
-          () => reject(this.failure(`no answer within ${this.patienceMs / 1000} s`)),
-          this.patienceMs,
-        );
-        this.wake = () => {
-          clearTimeout(timer);
-          resolve();
-        };
-      });
+      await this.news();
     }
+  }
+
+  /** Waits until the program has written something, or has ended. */
+  private news(): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const timer = setTimeout(() => reject(this.failure(this.silence)), this.patienceMs);
+      this.wake = () => {
+        clearTimeout(timer);
+        resolve();
+      };
+    });
+  }
+
+  private get silence(): string {
+    return `no answer within ${this.patienceMs / 1000} s`;
   }
 
   private failure(
@@ -130,6 +192,19 @@ class RaftProgram implements RaftLibrary {
       .map((line) => `  ${line}`);
     return new RaftProgramError([`--raft ${this.file}: ${problem}`, ...printed, `hint: ${hint}`].join('\n'));
   }
+}
+
+function withCount(words: Int32Array): Uint8Array {
+  // Node takes a small Buffer from its pool, which is much faster than memory of its own.
+  const bytes = Buffer.allocUnsafe(4 + words.byteLength);
+  bytes.writeUInt32LE(words.length);
+  bytes.set(new Uint8Array(words.buffer, words.byteOffset, words.byteLength), 4);
+  return bytes;
+}
+
+function checkedCount(words: number): number {
+  if (words === 0 || words > MAX_ANSWER_WORDS) throw new MalformedAnswer();
+  return words;
 }
 
 function startProblem({ code }: NodeJS.ErrnoException): string {

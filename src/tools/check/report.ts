@@ -1,6 +1,7 @@
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
 import { violationSection } from '../../explain/report/violation-section.js';
+import { SAME_AS_LIBRARY } from '../../run/check/core/comparison/compare.js';
 import { capital } from '../../words/list.js';
 import { coverageTable, type Pass, searchedText } from './check-text.js';
 import type { Counterexample } from './index.js';
@@ -10,11 +11,14 @@ export function violationReport(counterexample: Counterexample): ReportOfCommand
   const { scenarios, runs } = new RunList();
   runs.push({ counterexample });
   const section = violationSection(counterexample);
+  const missing = [...(counterexample.plugIns ?? [])];
+  if (counterexample.isDrivenByLibrary || counterexample.violation.property === SAME_AS_LIBRARY)
+    missing.push('the real etcd-io/raft');
   return {
     title: section.answer,
     sections: [section],
     content: { scenarios, runs, isOneRun: true },
-    missing: counterexample.plugIns ?? [],
+    missing,
   };
 }
 

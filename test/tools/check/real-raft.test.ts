@@ -1,14 +1,20 @@
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { Stream } from '../../../src/engine/index.js';
 import { Progress } from '../../../src/model/raft/tracker/progress.js';
 import { SAME_AS_LIBRARY } from '../../../src/run/check/core/comparison/compare.js';
+import { libraryNodes } from '../../../src/run/check/core/library-node.js';
 import { PRECAUTION_NAMES } from '../../../src/run/check/core/precautions.js';
+import { drawCluster } from '../../../src/run/check/core/random-cluster.js';
+import { runRandomWalk } from '../../../src/run/check/core/run.js';
+import type { CoreSchedule, CoreStep } from '../../../src/run/check/core/schedule.js';
+import { replaySchedule } from '../../../src/run/check/counterexample.js';
 import { explore } from '../../../src/run/check/explore.js';
 import { counterexampleOf } from '../../../src/run/check/search.js';
 import { withRaftProgram } from '../../../src/tools/check/raft-program.js';
 import { emptyFolder, invoke } from '../../cli/invoke.js';
-import { buildGoProgram, go } from '../../go-programs.js';
+import { buildChangedLibrary, type Change } from './changed-library.js';
 
 const BUILD_TIMEOUT_MS = 600_000;
 const SCHEDULE = 'examples/precautions/keep-one-voter.json';
@@ -16,30 +22,24 @@ const SCHEDULE = 'examples/precautions/keep-one-voter.json';
 const check = (raft: string, out: string) =>
   invoke('check', '--raft', raft, ...'--seed 1 --core-runs 300 --jobs 1 --format json'.split(' '), '--out', out);
 
-/** Builds the program as a contributor does: with a `replace` line that names a changed copy of the library. */
-function buildWithChange(folder: string, change: (code: string) => string): string {
-  const library = go('driver/raft', 'list', '-m', '-f', '{{.Dir}}', 'go.etcd.io/raft/v3');
-  for (const name of readdirSync(library, { recursive: true, encoding: 'utf8' })) {
-    if (!/\.(go|mod)$/.test(name)) continue;
-    mkdirSync(dirname(join(folder, 'raft', name)), { recursive: true });
-    writeFileSync(join(folder, 'raft', name), change(readFileSync(join(library, name), 'utf8')));
-  }
-  for (const name of ['go.mod', 'go.sum']) writeFileSync(join(folder, name), readFileSync(`driver/raft/${name}`));
-  const modFile = `-modfile=${join(folder, 'go.mod')}`;
-  go('driver/raft', 'mod', 'edit', modFile, `-replace=go.etcd.io/raft/v3=${join(folder, 'raft')}`);
-  return buildGoProgram('driver/raft', folder, modFile);
-}
+const SAFETY_ONLY = ['--safety-only', '--jobs', '1', '--seed', '7702'];
+const SINGLE_VOTER = 'examples/precautions/hold-single-voter-reads.json';
+
+const counterexampleIn = (out: string): string => join(out, readdirSync(out).find((name) => name.endsWith('.json'))!);
 
 describe('the real etcd-io/raft', { tags: 'go', timeout: BUILD_TIMEOUT_MS }, () => {
   let raft: string;
+  let changedBy: (...changes: Change[]) => string;
   beforeAll(() => {
-    raft = buildGoProgram('driver/raft', join(process.cwd(), 'node_modules/.cache/etcdsim-raft'));
+    changedBy = buildChangedLibrary(join(process.cwd(), 'node_modules/.cache/etcdsim-raft'));
+    raft = changedBy();
   }, BUILD_TIMEOUT_MS);
 
   it('answers as the port does', async () => {
     const { exitCode, stdout } = await check(raft, emptyFolder());
     expect(JSON.parse(stdout)).toMatchObject({ coreCoverage: { runs: 300 }, coverage: { runs: 0 } });
-    expect(stdout).toMatch(/compared with etcd-io\/raft v3\./);
+    expect(stdout).toMatch(/compared with etcd-io\/raft at /);
+    expect(JSON.parse(stdout).neverReached).toEqual([]);
     expect(exitCode).toBe(0);
   });
 
@@ -51,22 +51,22 @@ describe('the real etcd-io/raft', { tags: 'go', timeout: BUILD_TIMEOUT_MS }, () 
   });
 
   it('differs after a change of one line, in a schedule that is shrunk, stored and replayed', async () => {
-    const [folder, out] = [emptyFolder(), emptyFolder()];
-    const changed = buildWithChange(folder, (code) =>
-      code.replace('min(pr.Match, r.raftLog.committed)', 'r.raftLog.committed'),
-    );
-    const { exitCode, stdout } = await check(changed, out);
+    const [changed, out] = [changedBy('eager-heartbeat'), emptyFolder()];
+    const { exitCode, stdout, stderr } = await check(changed, out);
+    expect(stderr).toMatch(/safety was not judged.*\nhint: add --safety-only/);
     const { violation, steps } = JSON.parse(stdout).counterexample;
     expect(violation.text).toMatch(/Ready\(\): result\.messages\[\d\]\.commit is 0 in etcdsim, but \d in the library/);
     expect(steps.length).toBeLessThanOrEqual(10);
     expect(exitCode).toBe(1);
-    const file = join(out, readdirSync(out).find((name) => name.endsWith('.json'))!);
+    const file = counterexampleIn(out);
     expect(await invoke('replay', file, '--raft', changed)).toMatchObject({
       exitCode: 1,
       stderr: 'the same as recorded\n',
     });
     expect(await invoke('replay', file, '--raft', raft, '--fixed')).toMatchObject({ exitCode: 0 });
     expect(await invoke('replay', file)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('add --raft') });
+    // A run that compares nothing cannot show that a difference is gone.
+    expect(await invoke('replay', file, '--raft', changed, '--safety-only', '--fixed')).toMatchObject({ exitCode: 2 });
   });
 
   it('differs from a port with a change that violates no invariant', async () => {
@@ -79,6 +79,106 @@ describe('the real etcd-io/raft', { tags: 'go', timeout: BUILD_TIMEOUT_MS }, () 
     );
     expect(counterexample.violation.property).toBe(SAME_AS_LIBRARY);
     expect(counterexample.steps.length).toBeLessThanOrEqual(20);
+  });
+
+  describe('with --safety-only', () => {
+    const search = (program: string, runs: number, ...more: string[]) =>
+      invoke('check', '--raft', program, ...SAFETY_ONLY, '--core-runs', String(runs), ...more);
+    const replay = (file: string, program: string, ...more: string[]) =>
+      invoke('replay', file, '--raft', program, '--safety-only', ...more);
+    const drive = <Result>(program: string, use: Parameters<typeof withRaftProgram<Result>>[1], patienceMs = 20_000) =>
+      withRaftProgram(program, use, { safetyOnly: true, patienceMs });
+
+    it('passes, and goes through the same events as the port, if it is unchanged', () =>
+      drive(raft, async (library) => {
+        for (let run = 1; run <= 12; run++) {
+          const drawn = drawCluster(new Stream(`same events/${run}`), {});
+          const steps: CoreStep[] = [];
+          runRandomWalk(drawn, { onStep: (step) => steps.push(step) });
+          const schedule: CoreSchedule = { ...drawn, steps };
+          const driven = replaySchedule(schedule, { startRaft: libraryNodes(library) });
+          expect(driven).toEqual({ ...replaySchedule(schedule), violation: undefined });
+        }
+      }));
+
+    // The optimisation differs from the port within 10 runs. A lost context would end the first election.
+    it('passes harmless changes', async () => {
+      const { exitCode, stdout } = await search(changedBy('optimisation', 'own-context', 'print'), 20);
+      expect(stdout).toMatch(/drove every run.*no violation in 20 runs of the Raft core/s);
+      expect(exitCode).toBe(0);
+    });
+
+    it('is needed for the optimisation, which differs from the port', async () => {
+      const { stdout } = await check(changedBy('optimisation'), emptyFolder());
+      expect(JSON.parse(stdout).counterexample.violation.property).toBe(SAME_AS_LIBRARY);
+    });
+
+    // Each search also has the optimisation, at which a comparison would stop. Its counterexample then fails without it too.
+    it.each<[Change, RegExp]>([
+      ['stale-read', /violated: Linearizability.*\n.*may serve its read/],
+      ['panic', /violated: No Panic.*\n.*m\d panics: error scanning unapplied entries/],
+    ])('reports the %s, in a schedule that is shrunk, stored and replayed', async (change, violation) => {
+      const [changed, out] = [changedBy(change, 'optimisation'), emptyFolder()];
+      const { exitCode, stdout } = await search(changed, 1000, '--out', out);
+      const file = counterexampleIn(out);
+      expect(stdout).toMatch(violation);
+      expect(stdout).toContain(`replay: etcdsim replay ${file} --raft ${changed} --safety-only\n`);
+      expect(JSON.parse(readFileSync(file, 'utf8')).steps.length).toBeLessThanOrEqual(30);
+      expect(exitCode).toBe(1);
+
+      expect((await replay(file, changed)).stderr).toMatch(/\nthe same as recorded\n$/);
+      expect((await replay(file, changedBy(change))).stdout).toMatch(violation);
+      expect(await replay(file, changedBy('optimisation'), '--fixed')).toMatchObject({ exitCode: 0 });
+      // The port never had this bug, so it cannot show that the bug is gone.
+      expect(await invoke('replay', file, '--fixed')).toMatchObject({
+        exitCode: 2,
+        stderr: expect.stringContaining('add --raft PROGRAM --safety-only'),
+      });
+    });
+
+    it("confirms a fix of the single voter's stale read", async () => {
+      const unfixed = await replay(SINGLE_VOTER, raft, '--fixed');
+      expect(unfixed).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('violated: Linearizability') });
+      const fixed = await replay(SINGLE_VOTER, changedBy('single-voter-fix'), '--fixed');
+      expect(fixed).toMatchObject({ exitCode: 0, stdout: 'no violation\n' });
+      expect(fixed.stderr).not.toContain('no longer');
+    });
+
+    it('reports the steps that no longer apply', async () => {
+      const file = join(emptyFolder(), 'heartbeat.json');
+      const recorded = JSON.parse(readFileSync(SINGLE_VOTER, 'utf8'));
+      recorded.schedule.settings = { ...recorded.schedule.settings, spares: 1, learners: 1 };
+      recorded.schedule.steps = [
+        { atMs: 1, action: 'campaign', member: 1 },
+        { atMs: 2, action: 'tick', member: 1 },
+        { atMs: 3, action: 'receive', member: 2, peer: 1, message: { type: 'MsgHeartbeat', sentMs: 2, nth: 0 } },
+      ];
+      writeFileSync(file, JSON.stringify(recorded));
+      expect((await replay(file, raft, '--fixed')).stderr).not.toContain('no longer');
+      expect(await replay(file, changedBy('no-heartbeat'), '--fixed')).toMatchObject({
+        exitCode: 0,
+        stderr: expect.stringMatching(
+          /1 step no longer applies.*\n {2}3 ms m2 receives MsgHeartbeat from m1 .*: skipped/,
+        ),
+      });
+    });
+
+    const ticking: CoreSchedule = { ...drawCluster(new Stream('ticking'), {}), steps: [], healsWithout: 0 };
+    const tick = (change: Change, patienceMs?: number) =>
+      drive(
+        changedBy(change),
+        async (library) => replaySchedule(ticking, { startRaft: libraryNodes(library) }).violation,
+        patienceMs,
+      );
+
+    it('names the function of a runtime error', async () => {
+      expect((await tick('nil-pointer'))?.text).toMatch(/nil pointer dereference, in raft\.\(\*raft\)\.tickElection$/);
+    });
+
+    it('gives up on a library that loops for ever, or ends its process', async () => {
+      await expect(tick('endless-loop', 1000)).rejects.toThrow('no answer within 1 s');
+      await expect(tick('exit')).rejects.toThrow('ended with exit code 7');
+    });
   });
 });
 
@@ -93,7 +193,7 @@ describe('another program', () => {
 
   it.each([
     ['prints something else', 'console.log("hello")', 'expected the greeting of etcdsim-raft, found "hello"'],
-    ['is of another release', 'console.log("etcdsim-raft 99 v0")', 'expected protocol 1, found 99'],
+    ['is of another release', 'console.log("etcdsim-raft 99 v0")', 'expected protocol 1 or 2, found 99'],
     [
       'dies',
       answering('console.error("out of memory"); process.exit(7)'),
@@ -118,7 +218,7 @@ describe('another program', () => {
     const hung = withRaftProgram(
       programOf(answering('')),
       (library) => explore({ seed: '1', runs: 0, coreRuns: 1, library }),
-      300,
+      { patienceMs: 300 },
     );
     await expect(hung).rejects.toThrow('no answer within 0.3 s');
   });
@@ -130,6 +230,10 @@ describe('another program', () => {
     ['check --raft PROGRAM --runs 5', 'use --core-runs'],
     ['check --raft PROGRAM --variant examples/variants/flexible-quorums.js', 'expected no variant'],
     ['check leader-crash --raft PROGRAM', 'needs the Raft core'],
+    ['check --safety-only', 'expected --raft beside it'],
+    [`replay ${SCHEDULE} --safety-only`, 'expected --raft beside it'],
+    ['check --raft PROGRAM --safety-only', 'needs a newer program'],
+    [`replay ${SCHEDULE} --raft PROGRAM --safety-only`, 'needs a newer program'],
     ['check --without store-term-frist', 'did you mean store-term-first?'],
     ['replay test/released/8ffd0e43/counterexample-core.json --raft PROGRAM', 'expected no mutant'],
   ])('%s is refused', async (line, problem) => {

@@ -1,5 +1,5 @@
 /*
- * Our port of etcd-io/raft (model/raft) behind the driver's interface (raft-node.ts). cluster.ts starts one for each member.
+ * Our port of etcd-io/raft (model/raft) behind the driver's interface (raft-node.ts). run.ts has the driver start one for each member.
  *
  * This is the only file of the driver that looks into the port, and the place where variants and mutants get to decide.
  * With a `CallLog`, each call is also recorded, so that it can be repeated on the Go library.

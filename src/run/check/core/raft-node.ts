@@ -3,7 +3,7 @@
  * it plays the application, with a WAL, a state machine and a network, and it judges the run.
  *
  * The interface has the calls of etcd-io/raft's RawNode, and only the state that a RawNode in Go can report too. So the driver works
- * with our port of that library (port-node.ts) and with the library itself, and cannot tell which of the two it drives.
+ * with our port of that library (port-node.ts) and with the library itself (library-node.ts), and cannot tell which of the two it drives.
  *
  * All state is current: it changes with each call, and not only with the next Ready.
  */

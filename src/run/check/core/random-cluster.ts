@@ -8,11 +8,13 @@ export interface CoreSearch {
   readonly constraints?: ScheduleConstraints;
   /** The program that runs the real library, with which every run is compared. */
   readonly raft?: string | undefined;
+  /** With `raft`: the library drives each run in place of the port, and nothing is compared. */
+  readonly safetyOnly?: boolean | undefined;
   /** The workarounds for known bugs in etcd-io/raft that are switched off. */
   readonly without?: readonly PrecautionName[] | undefined;
 }
 
-/** With `raft`, one run in this many draws unsafe settings. Only a difference from the library can fail it. */
+/** In a comparison, one run in this many draws unsafe settings. Only a difference from the library can fail it. */
 export const COMPARED_ONLY_ONE_IN = 5;
 
 /** They give up a guarantee, so only a comparison with the library draws them. */
@@ -23,7 +25,7 @@ type DrawnSettings = Required<Omit<CoreSettings, keyof UnsafeSettings | 'names' 
 /** Draws a cluster. Its steps are drawn while it runs, since they depend on the messages that it sends. */
 export function drawCluster(
   draws: Stream,
-  { constraints = {}, raft, without = [] }: CoreSearch,
+  { constraints = {}, raft, safetyOnly, without = [] }: CoreSearch,
   fixed = coreSettingsOf(constraints),
 ): CoreSchedule {
   const spares = fixed.spares ?? draws.pickFrom([0, 0, 0, 1, 2]);
@@ -48,7 +50,7 @@ export function drawCluster(
     ...fixed,
   };
   const schedule = { level: 'core', seed: draws.below(1e9), settings, steps: [] } as const;
-  if (raft !== undefined && schedule.seed % COMPARED_ONLY_ONE_IN === 0)
+  if (raft !== undefined && !safetyOnly && schedule.seed % COMPARED_ONLY_ONE_IN === 0)
     return { ...schedule, settings: { ...settings, ...drawUnsafe(draws, settings) }, isOnlyCompared: true };
   // A quarter of the runs end with a check of liveness; with a single voter all do, since it takes only a few steps.
   if (!draws.chance(0.25) && settings.voters > 1) return schedule;

@@ -3,7 +3,6 @@ import { RawNode } from '../../../../model/raft/raw-node.js';
 import type {
   ConfChangeV2,
   ConfState,
-  Entry,
   MemberId,
   Message,
   RaftConfig,
@@ -11,7 +10,7 @@ import type {
   StepError,
 } from '../../../../model/raft/types.js';
 import { type Codec, string, WordWriter } from './codec.js';
-import { type ArgumentOf, CALLS, type CallName, callName, PANICKED, RETURNED, status } from './protocol.js';
+import { type ArgumentOf, CALLS, type CallName, callName, contentOf, PANICKED, RETURNED, status } from './protocol.js';
 
 /** Encodes the calls that one run makes to our port of etcd-io/raft, and their results, for comparison with the Go library. */
 export class CallLog {
@@ -25,12 +24,7 @@ export class CallLog {
 
   /** Starts a node whose calls are recorded. */
   startNode(config: RaftConfig, storage: MemoryStorage): RawNode {
-    const stored = {
-      snapshot: storage.snapshot(),
-      hardState: storage.initialState().hardState,
-      entries: storage.entries(storage.firstIndex(), storage.lastIndex() + 1, Number.POSITIVE_INFINITY) as Entry[],
-    };
-    this.record({ id: config.id, name: 'NewRawNode', argument: { stored, config } }, () => {
+    this.record({ id: config.id, name: 'NewRawNode', argument: { stored: contentOf(storage), config } }, () => {
       this.nodes[config.id] = new RecordedNode(config, this);
     });
     return this.nodes[config.id]!;

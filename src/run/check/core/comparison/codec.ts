@@ -1,7 +1,7 @@
 /** Translates between values and sequences of 32-bit integers, which are much cheaper to write and to compare than JSON. */
 export interface Codec<Value> {
   write(words: WordWriter, value: Value): void;
-  /** @returns plain data, to show to people */
+  /** @returns plain data with the fields that were written */
   read(words: WordReader): unknown;
 }
 
@@ -18,6 +18,10 @@ export class WordWriter {
   push(word: number): void {
     if (this.length === this.buffer.length) this.grow();
     this.buffer[this.length++] = word;
+  }
+
+  clear(): void {
+    this.length = 0;
   }
 
   private grow(): void {
@@ -94,7 +98,11 @@ export function listOf<Value>(codec: Codec<Value>): Codec<readonly Value[]> {
       words.push(values.length);
       for (let i = 0; i < values.length; i++) codec.write(words, values[i]!);
     },
-    read: (words) => Array.from({ length: words.nextLength() }, () => codec.read(words)),
+    read(words) {
+      const values: unknown[] = [];
+      for (let left = words.nextLength(); left > 0; left--) values.push(codec.read(words));
+      return values;
+    },
   };
 }
 
@@ -106,7 +114,11 @@ export function struct<Value>(fields: { readonly [Name in keyof Value]-?: Codec<
     write(words, value) {
       for (let i = 0; i < names.length; i++) codecs[i]!.write(words, value[names[i]!]);
     },
-    read: (words) => Object.fromEntries(names.map((name, i) => [name, codecs[i]!.read(words)])),
+    read(words) {
+      const value: Partial<Record<keyof Value, unknown>> = {};
+      for (let i = 0; i < names.length; i++) value[names[i]!] = codecs[i]!.read(words);
+      return value;
+    },
   };
 }
 

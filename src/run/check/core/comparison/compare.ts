@@ -17,6 +17,8 @@ export interface LibraryComparison {
 export interface RaftLibrary {
   /** Makes the calls of a run, and compares the answers. */
   compare(log: CallLog): Promise<LibraryComparison>;
+  /** Makes some calls, and blocks until their answers have come. The answers are valid until the next exchange. */
+  exchange(calls: Int32Array): Int32Array;
 }
 
 /** Finds the first call to which our port of Raft and the Go library gave different answers. @throws MalformedAnswer */

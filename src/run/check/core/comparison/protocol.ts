@@ -1,6 +1,7 @@
 /** The wire format of driver/raft, which runs the real etcd-io/raft. Its calls.go and values.go have the same fields in the same order. */
 
 import type { WalWrite } from '../../../../model/etcd/unsynced-writes.js';
+import type { MemoryStorage } from '../../../../model/raft/memory-storage.js';
 import type { RawNode } from '../../../../model/raft/raw-node.js';
 import { CAMPAIGN_TRANSFER } from '../../../../model/raft/rules.js';
 import type {
@@ -19,7 +20,9 @@ import type {
 import { boolean, type Codec, converted, enumOf, integer, listOf, nothing, optional, string, struct } from './codec.js';
 
 /** driver/raft/main.go has the same number. */
-export const PROTOCOL = 1;
+export const PROTOCOL = 2;
+/** Programs of etcdsim 1.1.0 speak this one. It lacks the calls with which the library drives a run, and is otherwise the same. */
+export const COMPARING_PROTOCOL = 1;
 
 // Enumerations are in the order of raftpb's numbers.
 const messageType = enumOf([
@@ -64,10 +67,13 @@ const confChange = struct<Omit<ConfChangeV2, 'context'>>({
   ),
 });
 
+/** Stands for the context of the vote requests in a leadership transfer. */
+export const TRANSFER_NUMBER = -1;
+
 /** What is opaque to Raft travels as one number: a proposal, the position of a read, or the step at which a read began. */
 const opaque = converted(optional(integer), (value: unknown) => {
   if (value === undefined || typeof value === 'number') return value;
-  return value === CAMPAIGN_TRANSFER ? -1 : (value as { readonly beganMs: number }).beganMs;
+  return value === CAMPAIGN_TRANSFER ? TRANSFER_NUMBER : (value as { readonly beganMs: number }).beganMs;
 });
 
 const entries = listOf(
@@ -144,6 +150,16 @@ const config = struct<Omit<RaftConfig, 'id' | 'storage' | 'drawElectionTimeout' 
 });
 
 const write = struct<WalWrite>({ snapshot, hardState, entries });
+
+/** All that is stored, as the one write with which NewRawNode fills an empty storage. */
+export function contentOf(storage: MemoryStorage): WalWrite {
+  return {
+    snapshot: storage.snapshot(),
+    hardState: storage.initialState().hardState,
+    entries: storage.entries(storage.firstIndex(), storage.lastIndex() + 1, Number.POSITIVE_INFINITY) as Entry[],
+  };
+}
+
 const error = optional(string);
 
 const progress = struct({
@@ -204,6 +220,10 @@ export const CALLS = {
   ForgetLeader: [nothing, nothing],
   ReportUnreachable: [integer, nothing],
   ReportSnapshot: [struct({ id: integer, hasFailed: boolean }), nothing],
+  // The rest is for a run that the library drives (library-run.ts). No status follows the last two.
+  Deliver: [struct({ position: integer, snapshot }), error],
+  StartRun: [nothing, nothing],
+  Inspect: [nothing, struct({ confState, progressIds: ids, snapshot, entries })],
 } as const;
 
 export type CallName = keyof typeof CALLS;
