@@ -83,12 +83,15 @@ function currentFault(fault: Fault | EarlierFault): Fault & EarlierFault {
   });
 }
 
-/** Workloads declared no options, and took whatever the scenario had under `options`. */
+/**
+ * Workloads declared no options, and took whatever the scenario had under `options`. Nothing tells such a workload from one of today
+ * that has no options, so both are treated alike. Without `options` in the scenario, `start` gets an empty object either way.
+ */
 function currentWorkload(workload: Workload): Workload {
-  if (workload.options !== undefined || workload.start.length < 2) return workload;
+  if (workload.options !== undefined) return workload;
   return {
     ...workload,
-    options: { options: { type: 'anything', help: 'what the workload takes', optional: 'none' } },
+    options: { options: { type: 'anything', help: 'passed to the workload as it is', optional: 'none' } },
     start: (env, { options }) => workload.start(env, Object(options)),
   };
 }
