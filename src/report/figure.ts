@@ -1,30 +1,56 @@
+/*
+ * Turns the description of a figure into SVG, for a page or for a paper. Commands, reports and the playground call it.
+ *
+ * A description is plain data. The file of its kind turns it into a `Chart`, and chart.ts draws that.
+ */
+
+import { max } from 'd3-array';
 import type { BarFigureSpec, FigureSpec } from '../run/result.js';
-import { type BandFigureSpec, bandFigureSvg } from './band-figure.js';
-import { barFigureSvg } from './bar-figure.js';
-import { type HeatMapSpec, heatMapPaperSvg, heatMapSvg } from './heat-map.js';
-import { lineFigureSvg } from './line-figure.js';
-import { type PanelFigureSpec, panelFigureSvg, panelPaperSvg } from './panel-figure.js';
-import { type RankFigureSpec, rankFigureSvg, rankPaperSvg } from './rank-figure.js';
-import { type RunFigureSpec, runFigureSvg } from './run-figure.js';
+import { type BandFigureSpec, bandChart } from './band-figure.js';
+import { barChart, type CategoryFigureSpec, fromBarSpec } from './bar-figure.js';
+import { type Chart, drawChart } from './chart.js';
+import { type HeatMapSpec, heatMapChart } from './heat-map.js';
+import { lineChart, type PanelFigureSpec } from './line-figure.js';
+import { pageSheet, paperSheet, type Sheet } from './plot-frame.js';
+import { fromRankSpec, type RankFigureSpec } from './rank-figure.js';
+import { type RunFigureSpec, runChart } from './run-figure.js';
 
 /** What can also be drawn for a paper. */
-export type PaperFigure = FigureSpec | PanelFigureSpec | RankFigureSpec | HeatMapSpec;
+export type PaperFigure = FigureSpec | PanelFigureSpec | CategoryFigureSpec | RankFigureSpec | HeatMapSpec;
 
 export type Figure = PaperFigure | BarFigureSpec | BandFigureSpec | RunFigureSpec;
 
-/** @param width default: that of a page or a slide */
+/** @param width px; default: that of a page or a slide */
 export function figureSvg(figure: Figure, width?: number): string {
-  if ('leaderships' in figure) return runFigureSvg(figure, width);
-  if ('maps' in figure) return heatMapSvg(figure, width);
-  if ('bands' in figure) return bandFigureSvg(figure, width);
-  if ('rows' in figure) return rankFigureSvg(figure, width);
-  if ('panels' in figure) return panelFigureSvg(figure, width);
-  return 'groups' in figure ? barFigureSvg(figure, width) : lineFigureSvg(figure, width);
+  const sheet = pageSheet(width);
+  return drawChart(chartOf(figure, sheet), sheet);
 }
 
-/** As wide as a column of a paper, or as two if it has many panels; with texts of 8 pt, and without its title. */
+/** As wide as a column of a paper, or as two if it has many panels or bars; with texts of 8 pt, and without its title. */
 export function paperSvg(figure: PaperFigure): string {
-  if ('maps' in figure) return heatMapPaperSvg(figure);
-  if ('rows' in figure) return rankPaperSvg(figure);
-  return panelPaperSvg('panels' in figure ? figure : { ...figure, panels: [{ title: '', series: figure.series }] });
+  const sheet = paperSheet({ isWide: needsTwoColumns(figure) });
+  return drawChart(chartOf(figure, sheet), sheet);
+}
+
+export function chartOf(figure: Figure, sheet: Sheet): Chart {
+  if ('leaderships' in figure) return runChart(figure, sheet);
+  if ('maps' in figure) return heatMapChart(figure, sheet);
+  if ('bands' in figure) return bandChart(figure, sheet);
+  if ('categories' in figure) return barChart(figure, sheet);
+  if ('rows' in figure) return barChart(fromRankSpec(figure), sheet);
+  if ('groups' in figure) return barChart(fromBarSpec(figure), sheet);
+  return lineChart('panels' in figure ? figure : { ...figure, panels: [{ title: '', series: figure.series }] }, sheet);
+}
+
+/** More upright bars than these are too thin in one column. */
+const MAX_BARS_IN_COLUMN = 20;
+
+function needsTwoColumns(figure: PaperFigure): boolean {
+  if ('maps' in figure) return figure.maps.length > 1;
+  if (!('panels' in figure)) return false;
+  const { length } = figure.panels;
+  if ('xLabel' in figure) return length > 2;
+  if (!('categories' in figure) || !figure.isUpright) return length > 1;
+  const bars = length * figure.categories.length * (max(figure.panels, ({ series }) => series.length) ?? 0);
+  return length > 2 || bars > MAX_BARS_IN_COLUMN;
 }

@@ -1,247 +1,312 @@
-import { area, line } from 'd3-shape';
+/*
+ * Lines or dots along an axis of numbers, in one panel or several. figure.ts calls it.
+ *
+ * A simulated series is a line with its confidence intervals: a band on a page, and whiskers in a paper. A measured series is drawn as
+ * rings, in the colour of the line that simulates it. On a page with one panel, each line has its name at its end instead of in a legend.
+ */
+
+import { cross, max, sum } from 'd3-array';
+import { area, curveLinear, curveStepAfter, line } from 'd3-shape';
+import type { LeaderSpan } from '../run/measuring/leaderships.js';
 import type { FigureSeries, FigureSpec } from '../run/result.js';
-import { CARD, INK, px, SOFT, textAt, textWidth, wrapText } from './figure-frame.js';
-import { boundText, significant } from './numbers.js';
+import { sentences } from '../words/list.js';
+import { type Axis, type Estimated, intervalOf, OWN_SCALES, sharesScale, spanAxis, unitOf, valueAxis } from './axis.js';
+import type { Chart, LegendKey, Panel, Plot } from './chart.js';
+import { px, SOFT, textAt, textWidth } from './figure-frame.js';
 import {
-  edgeOf,
-  type Heading,
-  type Key,
-  type PlotArea,
-  plotArea,
-  plotDocument,
-  TICK_LINE,
-  tickTexts,
-  unitOf,
-  WIDTH,
-} from './plot-frame.js';
-import { colorsByName, counterpart, sourceOf } from './series-names.js';
-import { cutEnds, type Ends, whisker } from './whisker.js';
-import { xAxis } from './x-axis.js';
-import { bandOf, yAxis } from './y-axis.js';
+  boundArrowAt,
+  jitterOf,
+  LEADER_STRIP,
+  leaderStrip,
+  markerAt,
+  pointKey,
+  RUN_KEY,
+  ringAt,
+  runDotAt,
+  type SeriesLook,
+  strokeAt,
+} from './marks.js';
+import { boundText, significant } from './numbers.js';
+import type { Sheet } from './plot-frame.js';
+import { counterpart, looksByName, sourceOf } from './series-names.js';
+import { cutEnds, whisker } from './whisker.js';
+
+/** Small multiples: more lines than one plot can hold, in panels with the same axes. */
+export interface PanelFigureSpec extends Omit<FigureSpec, 'series'> {
+  readonly panels: readonly LinePanel[];
+  /** One vertical scale for all panels, even if some then lie flat. */
+  readonly isShared?: boolean;
+}
+
+export interface LinePanel {
+  /** Above it; empty: nothing. */
+  readonly title: string;
+  /** A name has the same look in all panels. A series without one needs no key. */
+  readonly series: readonly FigureSeries[];
+  /** Drawn behind them in grey, for comparison. */
+  readonly others?: readonly FigureSeries[];
+  /** For series over time that are named after members: who led. */
+  readonly leaders?: readonly LeaderSpan[] | undefined;
+}
 
 type Point = FigureSeries['points'][number];
-type Scale = (value: number) => number;
 
-/** Names beside the lines may take this share of the figure. Longer ones stand above it. */
-const MAX_NAME_WIDTH_SHARE = 0.32;
-const NAME_FONT = { bold: true, size: 14 } as const;
-const NAME_LINE = 18;
-const VALUE_LINE = 17;
-/** The marks of more points would merge into a thick line. */
-const MAX_MARKED = 61;
+/** What the marks of all panels have in common. */
+interface LineStyle {
+  readonly sheet: Sheet;
+  readonly looks: ReadonlyMap<string, SeriesLook>;
+  /** Whether the points of lines have markers. */
+  readonly isMarked: boolean;
+}
 
-/**
- * Draws simulated series as lines with their points and 95 % bands or as dots, and measured ones as rings. The vertical axis starts at 0 if possible.
- *
- * Each line has its name at its end.
- */
-export function lineFigureSvg(figure: FigureSpec, width = WIDTH): string {
-  const { title, aside, xLabel, xUnit, yLabel, series, threshold, isLogarithmic = false } = figure;
-  const points = series.flatMap((each) => each.points.filter(isFinitePoint));
-  const xs = points.map(([x]) => x);
-  const colors = colorsByName(series);
-  const named = series.filter((each) => counterpart(each, series) === undefined && each.points.some(isFinitePoint));
-  const widest = named.reduce((most, { name }) => Math.max(most, textWidth(name, NAME_FONT)), 0);
-  // Dots have no end at which a name could stand.
+/** The markers of more points would merge into a thick line. */
+const MAX_MARKED = { smallPlot: 15, largePlot: 61 } as const;
+
+export function lineChart(figure: PanelFigureSpec, sheet: Sheet): Chart {
+  const { panels, threshold } = figure;
+  const all = panels.flatMap(({ series }) => series);
+  const isLarge = !sheet.isPaper && panels.length === 1;
+  const mostPoints = max(all, ({ points, measured, hasDots }) => (measured || hasDots ? 0 : points.length)) ?? 0;
+  const isMarked =
+    mostPoints <= MAX_MARKED[isLarge ? 'largePlot' : 'smallPlot'] && !all.some(({ isStepped }) => isStepped);
+  const style = { sheet, looks: looksByName(all), isMarked };
+
+  // Names stand beside the lines if they fit. Dots have no end at which a name could stand, and steps all end at the same height.
+  const named = all.filter((each) => each.name !== '' && !counterpart(each, all) && each.points.some(isFinitePoint));
+  const namesWidth = max(named, ({ name }) => textWidth(name, NAME_FONT)) ?? 0;
   const areNamesBeside =
-    widest <= width * MAX_NAME_WIDTH_SHARE && named.length <= 12 && named.every(({ hasDots }) => hasDots !== true);
-  const hasUnitsOnTicks = aside !== undefined;
-  const unit = unitOf(yLabel);
-  const heading: Heading = {
-    width,
-    title,
-    aside,
-    yLabel: hasUnitsOnTicks ? '' : yLabel,
-    xLabel: hasUnitsOnTicks ? '' : xUnit === '' ? xLabel : `${xLabel} (${xUnit})`,
-    keys: [
-      ...(areNamesBeside
-        ? []
-        : named
-            .filter(({ name }) => name !== '')
-            .map(({ name, measured }) => keyOf(name, colors.get(name)!, measured ?? false))),
-      ...sourceKeys(series),
-    ],
+    isLarge &&
+    namesWidth <= MAX_NAME_SHARE * sheet.width &&
+    named.length <= MAX_NAMES_BESIDE &&
+    !named.some(({ hasDots, isStepped }) => hasDots || isStepped);
+
+  const { x, ys, isShared } = axesOf(figure, style);
+  return {
+    title: figure.title,
+    aside: figure.aside,
+    note: sentences(isShared ? '' : OWN_SCALES, figure.note),
+    keys: [...(areNamesBeside ? [] : seriesKeys(named, style)), ...furtherKeys(all)],
+    maxColumns: maxColumnsOf(panels.length, sheet),
+    panels: panels.map(
+      (panel, i): Panel => ({
+        title: panel.title,
+        x,
+        y: ys[i]!,
+        room: { right: areNamesBeside ? namesWidth + 16 : 0, above: panel.leaders ? LEADER_STRIP : 0 },
+        marks: (plot) => [
+          threshold ? thresholdLine(threshold, plot) : '',
+          ...panelMarks(panel, { ...plot, yAxis: ys[i]! }, style),
+          ...(areNamesBeside ? namesBeside(named, plot, { ...style, unit: unitOf(figure.yLabel) }) : []),
+        ],
+      }),
+    ),
   };
-  const vertical = yAxis(points, { ...figure, count: 5, steps: 5 });
-  const yTexts = tickTexts(vertical.texts, hasUnitsOnTicks ? unit : '');
-  const frame = plotArea(heading, { ticks: yTexts, beside: areNamesBeside ? widest + 16 : 12 });
-  const y = vertical.scale([frame.bottom, frame.top]);
-  const count = width < WIDTH ? 5 : 8;
-  const { x, ticks } = xAxis(xs, {
-    range: [frame.left, frame.right],
-    isLogarithmic,
-    count,
+}
+
+function maxColumnsOf(panelCount: number, { isPaper, isNarrow }: Sheet): number {
+  if (isNarrow) return 2;
+  return isPaper || panelCount > 9 ? 4 : 3;
+}
+
+/** One x axis for all panels, and the y axis of each. */
+function axesOf(figure: PanelFigureSpec, { sheet, isMarked }: LineStyle) {
+  const { panels, xLabel, xUnit, yLabel, xEnds = [], threshold } = figure;
+  const isInHeading = !sheet.isPaper && figure.aside !== undefined;
+  const seriesOf = ({ series, others = [] }: LinePanel) => [...series, ...others];
+  const pointsOf = (panel: LinePanel) => seriesOf(panel).flatMap(({ points }) => points.filter(isFinitePoint));
+  const yAxisOf = (shown: readonly LinePanel[]): Axis => {
+    const runs = shown.flatMap(({ series }) => series.flatMap(({ runs = [] }) => runs.map(([, y]) => y)));
+    return valueAxis(shown.flatMap(pointsOf).map(estimateOf), {
+      label: yLabel,
+      isInHeading,
+      isLogarithmic: figure.isYLogarithmic,
+      origin: figure.yOrigin,
+      includes: threshold ? [...runs, threshold.value] : runs,
+    });
+  };
+
+  const x = spanAxis([...panels.flatMap(pointsOf).map(([at]) => at), ...xEnds], {
+    label: xUnit === '' ? xLabel : `${xLabel} (${xUnit})`,
+    isInHeading,
+    isLogarithmic: figure.isLogarithmic,
     // The points of a search for a threshold are uneven.
-    mostOwn: threshold === undefined ? count : 0,
-    unit: hasUnitsOnTicks ? xUnit : '',
+    hasOwnTicks: threshold === undefined && xEnds.length === 0,
   });
-  const linesFirst = [...series].sort((a, b) => Number(a.measured ?? false) - Number(b.measured ?? false));
-  const notes = figure.note ? wrapText(figure.note, { width: width - 2 * edgeOf(width), size: 13 }) : [];
-  const notesTop = frame.bottom + (hasUnitsOnTicks ? 50 : 72);
-  return plotDocument(
-    heading,
-    {
-      area: frame,
-      x: ticks,
-      below: notes.length === 0 ? 0 : notes.length * TICK_LINE + 8,
-      y: vertical.ticks.map((value, i) => ({ at: y(value), text: yTexts[i]! })),
-    },
-    [
-      ...originLine(figure, y, frame),
-      ...(threshold === undefined ? [] : [thresholdLine(threshold.label, y(threshold.value), frame)]),
-      ...linesFirst.map((each) => drawSeries(each, colors.get(each.name)!, { x, y, axis: vertical.ends })),
-      ...series.flatMap((each) => pointMarks(each, colors.get(each.name)!, { x, y })),
-      ...notes.map((text, i) => textAt(edgeOf(width), notesTop + i * TICK_LINE, text, { color: SOFT })),
-      ...(areNamesBeside ? namesBeside(named, { colors, y, left: frame.right + 16, unit }) : []),
-    ],
-  );
+  const highest = panels.map((panel) => max(pointsOf(panel), ([, y]) => y) ?? 0);
+  const isShared = figure.isShared || figure.isYLogarithmic || sharesScale(highest);
+  const shared = isShared ? yAxisOf(panels) : undefined;
+  // Markers and whiskers keep clear of the vertical axis.
+  return { x: { ...x, inset: isMarked ? 10 : 0 }, ys: panels.map((panel) => shared ?? yAxisOf([panel])), isShared };
 }
 
-/** Ratios are read against a line at 1. */
-export function originLine(
-  { yOrigin = 0 }: Pick<FigureSpec, 'yOrigin'>,
-  y: Scale,
-  { left, right }: PlotArea,
-): string[] {
-  return yOrigin === 0
-    ? []
-    : [`<path class="origin" d="M${px(left)},${px(y(yOrigin))}H${px(right)}" stroke="${INK}"/>`];
-}
-
-function thresholdLine(label: string, y: number, { left, right }: PlotArea): string {
-  const dashed = `<path d="M${px(left)},${px(y)}H${px(right)}" stroke="${SOFT}" stroke-width="1.5" stroke-dasharray="6 4"/>`;
-  return dashed + textAt(left + 4, y - 7, label, { color: SOFT });
-}
-
-function keyOf(name: string, color: string, isMeasured: boolean): Key {
-  return { name, color, isMeasured };
-}
-
-/** Legend entries for the sources of the measurements that accompany simulated lines. */
-function sourceKeys(series: readonly FigureSeries[]): readonly Key[] {
-  const sources = series.flatMap((each) => {
-    const simulated = counterpart(each, series);
-    return simulated === undefined ? [] : [[sourceOf(each, simulated), each.hasDots !== true] as const];
-  });
-  return [...new Map(sources)].map(([source, isRing]) => keyOf(source, SOFT, isRing));
-}
-
-interface Beside {
-  readonly colors: ReadonlyMap<string, string>;
-  readonly y: Scale;
-  readonly left: number;
-  readonly unit: string;
-}
-
-/** Writes names and last values at the height of the lines' ends, or as near as there is room. */
-function namesBeside(series: readonly FigureSeries[], { colors, y, left, unit }: Beside): string[] {
-  const ends = series
-    .map(({ name, points, bounds }) => {
-      const [x, value] = points.filter(isFinitePoint).at(-1)!;
-      return { name, value, at: y(value), isLowerBound: bounds?.includes(x) };
-    })
-    .sort((a, b) => a.at - b.at);
-  const isRoomy = ends.every(({ at }, i) => i === 0 || at - ends[i - 1]!.at >= NAME_LINE + VALUE_LINE);
-  const hasValues = isRoomy && ends.length > 1 && unit !== '';
-  const places = spreadApart(
-    ends.map(({ at }) => at),
-    NAME_LINE,
-  );
-  return ends.map(({ name, value }, i) => {
-    const at = places[i]! + 4.5;
-    const last = hasValues
-      ? textAt(left, at + VALUE_LINE, `${boundText(ends[i]!)}${significant(value, 3)} ${unit}`, { color: SOFT })
-      : '';
-    return textAt(left, at, name, { ...NAME_FONT, color: colors.get(name)! }) + last;
-  });
-}
-
-/** Moves ascending positions apart until they differ by `gap`, each as little as possible. */
-function spreadApart(positions: readonly number[], gap: number): number[] {
-  const groups: { sum: number; count: number }[] = [];
-  const middle = ({ sum, count }: { sum: number; count: number }) => sum / count;
-  for (const position of positions) {
-    let group = { sum: position, count: 1 };
-    for (;;) {
-      const above = groups.at(-1);
-      const touches = above !== undefined && middle(group) - middle(above) < ((group.count + above.count) / 2) * gap;
-      if (!touches) break;
-      groups.pop();
-      group = { sum: above.sum + group.sum, count: above.count + group.count };
-    }
-    groups.push(group);
-  }
-  return groups.flatMap((group) =>
-    Array.from({ length: group.count }, (_, i) => middle(group) + (i - (group.count - 1) / 2) * gap),
-  );
-}
-
-export function isFinitePoint([x, y]: Point): boolean {
+function isFinitePoint([x, y]: Point): boolean {
   return Number.isFinite(x) && Number.isFinite(y);
 }
 
-interface Scales {
-  readonly x: Scale;
-  readonly y: Scale;
-  /** The ends of the vertical axis. */
-  readonly axis: Ends;
+function estimateOf([, value, low, high]: Point): Estimated {
+  return [value, low, high];
 }
 
-function drawSeries(series: FigureSeries, color: string, scales: Scales): string {
-  const { x, y, axis } = scales;
-  const points = series.points.filter(isFinitePoint);
-  if (series.measured) return points.map(([dataX, dataY]) => ring(x(dataX), y(dataY), color, series.hasDots)).join('');
-  if (series.hasDots) {
-    return whiskersOf(points, color, scales) + points.map(([dataX, dataY]) => dot(x(dataX), y(dataY), color)).join('');
+/** One key per name, with the line and the marker that its series has. */
+function seriesKeys(named: readonly FigureSeries[], { looks, isMarked, sheet }: LineStyle): readonly LegendKey[] {
+  return [...new Map(named.map((each) => [each.name, each])).values()].map(({ name, measured, hasDots = false }) => {
+    const look = looks.get(name)!;
+    if (measured) return pointKey(name, look.color, (x, y) => ringAt(x, y, look.color, { isFilled: hasDots }));
+    if (hasDots) return pointKey(name, look.color, (x, y) => markerAt(x, y, look));
+    const sample = (x: number, y: number): string =>
+      strokeAt(`M${px(x)},${px(y)}h24`, look, sheet) + (isMarked ? markerAt(x + 12, y, look) : '');
+    return { name, color: look.color, sampleWidth: 24, sample };
+  });
+}
+
+/** Keys for the sources of the measurements that accompany simulated lines, and for the dots of single runs. */
+function furtherKeys(all: readonly FigureSeries[]): readonly LegendKey[] {
+  const keys = new Map<string, LegendKey>();
+  for (const each of all) {
+    const simulated = counterpart(each, all);
+    const source = simulated && sourceOf(each, simulated);
+    const isFilled = each.hasDots === true;
+    if (source)
+      keys.set(
+        source,
+        pointKey(source, SOFT, (x, y) => ringAt(x, y, SOFT, { isFilled })),
+      );
   }
-  const band = area<Point>()
-    .x(([at]) => x(at))
-    .y0((point) => y(bandOf(point)[0]))
-    .y1((point) => y(bandOf(point)[1]))
-    .digits(1);
-  const path = line<Point>()
-    .x(([at]) => x(at))
-    .y(([, value]) => y(value))
-    .digits(1);
-  const hasBand = points.some(([, , low, high]) => low !== undefined && high !== undefined && high > low);
-  const shade = hasBand ? `<path d="${band(points) ?? ''}" fill="${color}" fill-opacity="0.18"/>` : '';
-  // A band shows neither the interval of a single point, nor that it goes on beyond the axis.
-  const beyondBand = points.filter((point) => points.length === 1 || cutEnds(bandOf(point), axis).includes(true));
-  // Smaller than the rings and dots of measurements.
-  const marks = (points.length <= MAX_MARKED ? points : []).map(
-    ([at, value]) => `<circle cx="${px(x(at))}" cy="${px(y(value))}" r="3.2" fill="${color}"/>`,
+  return [...keys.values(), ...(all.some(({ runs }) => runs?.length) ? [RUN_KEY] : [])];
+}
+
+function thresholdLine({ value, label }: NonNullable<FigureSpec['threshold']>, { left, right, y }: Plot): string {
+  const dashed = `<path d="M${px(left)},${px(y(value))}H${px(right)}" stroke="${SOFT}" stroke-width="1.5" stroke-dasharray="6 4"/>`;
+  return dashed + textAt(left + 4, y(value) - 7, label, { color: SOFT });
+}
+
+interface LinePlot extends Plot {
+  readonly yAxis: Axis;
+}
+
+function panelMarks({ series, others = [], leaders }: LinePanel, plot: LinePlot, style: LineStyle): readonly string[] {
+  const { x, y } = plot;
+  const colorOf = (name: string): string => style.looks.get(name)?.color ?? SOFT;
+  const parts = others.map(
+    (each) => `<path d="${pathOf(each, plot)}" fill="none" stroke="${SOFT}" stroke-opacity="0.25"/>`,
   );
-  return `${shade}${whiskersOf(beyondBand, color, scales)}<path d="${path(points) ?? ''}" fill="none" stroke="${color}" stroke-width="2.6" stroke-linejoin="round"/>${marks.join('')}`;
+  const simulated = series.filter(({ measured }) => !measured);
+  const dodge = style.sheet.isPaper && style.isMarked && doWhiskersOverlap(simulated, plot) ? DODGE : 0;
+  for (const [i, each] of simulated.entries()) {
+    const own = { ...plot, x: (value: number) => x(value) + dodge * ((i + 0.5) / simulated.length - 0.5) };
+    const color = colorOf(each.name);
+    const runs = (each.runs ?? []).map(([at, value], run) => runDotAt(own.x(at) + 12 * jitterOf(run), y(value), color));
+    parts.push(simulatedMarks(each, own, style), runs.join(''), ...caveatMarks(each, color, own));
+  }
+  for (const { name, points, hasDots = false } of series.filter(({ measured }) => measured)) {
+    const rings = points
+      .filter(isFinitePoint)
+      .map(([at, value]) => ringAt(x(at), y(value), colorOf(name), { isFilled: hasDots }));
+    parts.push(rings.join(''));
+  }
+  return leaders ? [...parts, leaderStrip(leaders, colorOf, plot)] : parts;
 }
 
-/** An arrow upwards from each point that is a lower bound, and an asterisk beside each that is starred. */
-export function pointMarks(
-  { points, bounds = [], starred = [] }: FigureSeries,
-  color: string,
-  { x, y }: Omit<Scales, 'axis'>,
-): readonly string[] {
-  const stars = points
-    .filter(([at]) => starred.includes(at))
-    .map(([at, value]) => textAt(x(at) + 3, y(value) - 1, '*', { size: 18, bold: true, color }));
-  const arrows = points
-    .filter(([at]) => bounds.includes(at))
-    .map(
-      ([at, value]) =>
-        `<path d="M${px(x(at))},${px(y(value))}v-14m-4,5l4,-5l4,5" fill="none" stroke="${color}" stroke-width="1.8"/>`,
+/** Series whose whiskers would hide each other are spread over this width, px. */
+const DODGE = 12;
+
+/** Whether two whiskers at the same x have more than a marker's height in common. */
+function doWhiskersOverlap(series: readonly FigureSeries[], { y }: Plot): boolean {
+  const points = series.flatMap((each) => (each.hasDots ? [] : each.points.filter(isFinitePoint)));
+  return cross(points, points).some(([a, b]) => {
+    if (a === b || a[0] !== b[0]) return false;
+    const [[lowA, highA], [lowB, highB]] = [intervalOf(estimateOf(a)), intervalOf(estimateOf(b))];
+    return y(Math.max(lowA, lowB)) - y(Math.min(highA, highB)) > 8;
+  });
+}
+
+function pathOf({ points, isStepped }: FigureSeries, { x, y }: Plot): string {
+  const path = line<Point>(
+    ([at]) => x(at),
+    ([, value]) => y(value),
+  );
+  return path.curve(isStepped ? curveStepAfter : curveLinear).digits(1)(points.filter(isFinitePoint)) ?? '';
+}
+
+/** A series with its intervals, its line and its markers. */
+function simulatedMarks(series: FigureSeries, plot: LinePlot, { looks, isMarked, sheet }: LineStyle): string {
+  const { x, y, yAxis } = plot;
+  const { hasDots = false, isStepped } = series;
+  const look = looks.get(series.name)!;
+  const points = series.points.filter(isFinitePoint);
+  const intervalAt = (point: Point) => intervalOf(estimateOf(point));
+
+  // A band shows neither the interval of a single point, nor that it goes on beyond the axis.
+  const hasWhiskers = hasDots || points.length === 1 || (sheet.isPaper && isMarked);
+  const whiskers = points
+    .filter((point) => hasWhiskers || cutEnds(intervalAt(point), yAxis.ends).includes(true))
+    .map((point) =>
+      whisker(intervalAt(point), look.color, { axis: yAxis.ends, scale: y, at: x(point[0]), direction: 'vertical' }),
     );
-  return [...arrows, ...stars];
+  const hasBand = !hasWhiskers && points.map(intervalAt).some(([low, high]) => high > low);
+  const band = area<Point>(
+    ([at]) => x(at),
+    (point) => y(intervalAt(point)[0]),
+    (point) => y(intervalAt(point)[1]),
+  ).curve(isStepped ? curveStepAfter : curveLinear);
+
+  return [
+    hasBand ? `<path class="band" d="${band.digits(1)(points)}" fill="${look.color}" fill-opacity="0.18"/>` : '',
+    ...whiskers,
+    hasDots ? '' : strokeAt(pathOf(series, plot), look, sheet),
+    ...(hasDots || isMarked ? points : []).map(([at, value]) => markerAt(x(at), y(value), look)),
+  ].join('');
 }
 
-export function whiskersOf(points: readonly Point[], color: string, { x, y, axis }: Scales): string {
-  return points
-    .map((point) => whisker(bandOf(point), color, { axis, scale: y, at: x(point[0]), direction: 'vertical' }))
-    .join('');
+/** An arrow upwards from each point that is a lower bound, and an asterisk beside each whose runs never met a fault. */
+function caveatMarks({ points, bounds = [], starred = [] }: FigureSeries, color: string, { x, y }: Plot): string[] {
+  const marks: string[] = [];
+  for (const [at, value] of points) {
+    if (bounds.includes(at)) marks.push(boundArrowAt(x(at), y(value), color));
+    if (starred.includes(at)) marks.push(textAt(x(at) + 3, y(value) - 1, '*', { size: 18, bold: true, color }));
+  }
+  return marks;
 }
 
-function dot(cx: number, cy: number, color: string): string {
-  return `<circle cx="${px(cx)}" cy="${px(cy)}" r="4" fill="${color}" fill-opacity="0.75"/>`;
+/** Names beside the lines may take this share of the figure. Longer ones stand in the legend. */
+const MAX_NAME_SHARE = 0.32;
+const MAX_NAMES_BESIDE = 12;
+const NAME_FONT = { bold: true, size: 14 } as const;
+const NAME_LINE = 18;
+
+/** Writes names and last values at the height of the lines' ends, or as near as there is room. */
+function namesBeside(
+  series: readonly FigureSeries[],
+  plot: Plot,
+  { looks, unit }: LineStyle & { readonly unit: string },
+): string[] {
+  const ends = series
+    .map(({ name, points, bounds }) => {
+      const [x, value] = points.findLast(isFinitePoint)!;
+      return { name, value, at: plot.y(value), isLowerBound: bounds?.includes(x) };
+    })
+    .sort((a, b) => a.at - b.at);
+  const isRoomy = ends.every(({ at }, i) => i === 0 || at - ends[i - 1]!.at >= 2 * NAME_LINE);
+  const hasValues = isRoomy && ends.length > 1 && unit !== '';
+  const places = spreadApart(ends.map(({ at }) => at));
+  return ends.map((end, i) => {
+    const [x, y] = [plot.right + 10, places[i]! + 4.5];
+    const name = textAt(x, y, end.name, { ...NAME_FONT, color: looks.get(end.name)!.color });
+    const value = `${boundText(end)}${significant(end.value, 3)} ${unit}`;
+    return hasValues ? name + textAt(x, y + NAME_LINE, value, { color: SOFT }) : name;
+  });
 }
 
-function ring(cx: number, cy: number, color: string, isFilled = false): string {
-  return `<circle cx="${px(cx)}" cy="${px(cy)}" r="5" fill="${isFilled ? color : CARD}" stroke="${color}" stroke-width="2"/>`;
+/** Moves ascending positions apart until they differ by a line of text, each as little as possible. */
+function spreadApart(positions: readonly number[]): number[] {
+  // Names that touch form a block, which is centred on the mean of their positions.
+  const blocks: number[][] = [];
+  const topOf = (block: readonly number[]): number => sum(block) / block.length - ((block.length - 1) * NAME_LINE) / 2;
+  const endOf = (block: readonly number[]): number => topOf(block) + block.length * NAME_LINE;
+  for (const position of positions) {
+    let block = [position];
+    while (blocks.length > 0 && topOf(block) < endOf(blocks.at(-1)!)) block = [...blocks.pop()!, ...block];
+    blocks.push(block);
+  }
+  return blocks.flatMap((block) => block.map((_, i) => topOf(block) + i * NAME_LINE));
 }

@@ -1,158 +1,120 @@
-import { GRID, px, SOFT, svgDocument, textAt, textWidth, wrapText } from './figure-frame.js';
+/*
+ * What surrounds the plots of a figure: its size, its heading and the note below it. chart.ts draws the plots inside.
+ *
+ * A *sheet* is what a figure is drawn on: a card on a web page, or a column of a printed paper. A paper gets no title, no background
+ * and no dark theme, since the caption is the author's and the page is white.
+ */
 
-/** The common parts of figures with two axes: heading, grid, ticks and the names of the series. */
+import { CARD, escapeXml, INK, px, SOFT, svgDocument, textAt, textWidth, wrapText } from './figure-frame.js';
 
+/** The width of a card on a page or a slide, px. */
 export const WIDTH = 760;
-/** For a phone, which shows it at its own size. */
+/** The width of a card on a phone, which shows it at its own size. */
 export const NARROW = 344;
-const PLOT_HEIGHT = 300;
-const NARROW_PLOT_HEIGHT = 210;
-const TITLE = { size: 19, bold: true } as const;
-const TITLE_LINE = 25;
-const KEY_LINE = 22;
-export const TICK_LINE = 16;
+/** The distance between two lines of text, px. */
+export const LINE = 16;
 
-/** The area for the data, in pixels from the upper left corner of the figure. */
-export interface PlotArea {
+export interface Sheet {
+  readonly isPaper: boolean;
+  /** Whether it is a card on a phone. */
+  readonly isNarrow: boolean;
+  /** In px, as all positions are. */
+  readonly width: number;
+  /** The room between the margins. */
   readonly left: number;
   readonly right: number;
-  readonly top: number;
+  /** The colour of ticks and labels. */
+  readonly soft: string;
+}
+
+export interface FigureWords {
+  readonly title: string;
+  /** Stands at the other end of the title's line, or else below it: `by one-way delay`. */
+  readonly aside?: string | undefined;
+  readonly subtitle?: string | undefined;
+  /** Stands below the figure, in a paper too: what it leaves out, or how to read it. */
+  readonly note?: string | undefined;
+  /** Colours of its own that have another shade on a dark page. */
+  readonly colors?: readonly { readonly light: string; readonly dark: string }[];
+}
+
+/** SVG elements, and the height at which they end. */
+export interface Drawn {
+  readonly parts: readonly string[];
   readonly bottom: number;
 }
 
-export interface Tick {
-  readonly at: number;
-  /** May have several lines below the horizontal axis. */
-  readonly text: string;
+export function pageSheet(width = WIDTH): Sheet {
+  const isNarrow = width < WIDTH;
+  const margin = isNarrow ? 18 : 28;
+  return { isPaper: false, isNarrow, width, left: margin, right: width - margin, soft: SOFT };
 }
 
-export interface Heading {
-  /** Of the whole figure, px. */
-  readonly width: number;
-  readonly title: string;
-  /** Stands at the other end of the title's line, or below it. */
-  readonly aside?: string | undefined;
-  /** What the vertical axis shows, with its unit; empty: nothing. */
-  readonly yLabel: string;
-  /** Below the horizontal axis; empty: nothing. */
-  readonly xLabel: string;
-  readonly keys: readonly Key[];
+/** Texts of 13 px become 8 pt, which is a caption's size. */
+const PX_PER_MM = (13 / 8) * (72 / 25.4);
+
+/** 85 mm or 178 mm: the widths of one column and of two in most journals and proceedings. */
+export function paperSheet({ isWide }: { readonly isWide: boolean }): Sheet {
+  const width = (isWide ? 178 : 85) * PX_PER_MM;
+  return { isPaper: true, isNarrow: false, width, left: 2, right: width - 2, soft: INK };
 }
 
-/** An entry of the legend. */
-export interface Key {
-  readonly name: string;
-  readonly color: string;
-  readonly isMeasured: boolean;
+const TITLE = { size: 19, bold: true } as const;
+const TITLE_LINE = 25;
+
+export function drawHeading({ title, aside = '', subtitle = '' }: FigureWords, sheet: Sheet): Drawn {
+  const { left, right } = sheet;
+  if (sheet.isPaper) return { parts: [], bottom: 0 };
+  const width = right - left;
+  const parts: string[] = [];
+
+  const isAsideBeside = textWidth(title, TITLE) + textWidth(aside) + 24 <= width;
+  if (aside !== '' && isAsideBeside) parts.push(textAt(right, left + 14, aside, { anchor: 'end', color: SOFT }));
+
+  // The margin above equals that at the sides.
+  let bottom = left;
+  for (const line of wrapText(title, { width, ...TITLE })) {
+    parts.push(textAt(left, bottom + 14, line, TITLE));
+    bottom += TITLE_LINE;
+  }
+  const below = [isAsideBeside ? '' : aside, subtitle].filter((text) => text !== '');
+  for (const line of below.flatMap((text) => wrapText(text, { width, size: 13 }))) {
+    parts.push(textAt(left, bottom + 12, line, { color: SOFT }));
+    bottom += LINE + 1;
+  }
+  return { parts, bottom: bottom + 4 };
 }
 
-/** Finds the area that heading, ticks and labels leave. @param beside room to the right of the data */
-export function plotArea(heading: Heading, { ticks, beside }: { ticks: readonly string[]; beside: number }): PlotArea {
-  const widest = ticks.reduce((most, text) => Math.max(most, textWidth(text)), 0);
-  const top = headingHeight(heading) + 22;
-  const { width } = heading;
-  const edge = edgeOf(width);
-  const height = width < WIDTH ? NARROW_PLOT_HEIGHT : PLOT_HEIGHT;
-  return { left: edge + widest + 10, right: width - edge - beside, top, bottom: top + height };
+/** The SVG document of a figure, with its note below what has been drawn. */
+export function documentOf({ title, note, colors = [] }: FigureWords, drawn: Drawn, sheet: Sheet): string {
+  const { width, left, right } = sheet;
+  const lines = note ? wrapText(note, { width: right - left, size: 13 }) : [];
+  const notes = lines.map((line, i) => textAt(left, drawn.bottom + 4 + (i + 1) * LINE, line, { color: SOFT }));
+  const parts = [...drawn.parts, ...notes];
+  const bottom = drawn.bottom + (lines.length === 0 ? 0 : lines.length * LINE + 8);
+  if (!sheet.isPaper) return svgDocument({ width, height: bottom + left - 6, title, colors }, parts);
+
+  const height = bottom + 2;
+  const [widthMm, heightMm] = [width, height].map((length) => px(length / PX_PER_MM));
+  const size = `width="${widthMm}mm" height="${heightMm}mm" viewBox="0 0 ${px(width)} ${px(height)}"`;
+  const font = escapeXml('Helvetica, Arial, "Liberation Sans", sans-serif');
+  const start = `<svg xmlns="http://www.w3.org/2000/svg" ${size} font-family="${font}" fill="${INK}">`;
+  return [start, ...hatchDefinitions(parts), ...parts, '</svg>', ''].join('\n');
 }
 
-/** The margin of a figure of this width, px. */
-export function edgeOf(width: number): number {
-  return width < WIDTH ? 18 : 28;
+/** White lines in a tile of 6 px: none, rising, falling, and crossed. They tell bars apart where a paper is printed in grey. */
+const HATCHES = ['', 'M-1,1l2,-2M0,6l6,-6M5,7l2,-2', 'M-1,5l2,2M0,0l6,6M5,-1l2,2', 'M3,0v6M0,3h6'] as const;
+
+/** The fill that hatches the bars of the series with this index in a paper; undefined if they stay plain. */
+export function hatchOf(index: number): string | undefined {
+  const hatch = index % HATCHES.length;
+  return hatch === 0 ? undefined : `url(#hatch-${hatch})`;
 }
 
-export function headingHeight(heading: Heading): number {
-  const lastKeyRow = keyPlaces(heading).at(-1)?.row ?? -1;
-  return titleBottom(heading) + (subtitleOf(heading) === '' ? 0 : 20) + (lastKeyRow + 1) * KEY_LINE;
-}
-
-function titleBottom(heading: Heading): number {
-  return edgeOf(heading.width) + titleLines(heading).length * TITLE_LINE;
-}
-
-function titleLines({ title, width }: Heading): string[] {
-  return wrapText(title, { width: width - 2 * edgeOf(width), ...TITLE });
-}
-
-/** The aside moves below a title that leaves it no room. */
-function subtitleOf(heading: Heading): string {
-  const { aside = '', yLabel } = heading;
-  return fitsBesideTitle(heading) ? yLabel : [aside, yLabel].filter((text) => text !== '').join(', ');
-}
-
-function fitsBesideTitle({ title, aside = '', width }: Heading): boolean {
-  return textWidth(title, TITLE) + textWidth(aside) + 24 <= width - 2 * edgeOf(width);
-}
-
-/** Keys from left to right, in as many rows as they need. */
-function keyPlaces({ keys, width: whole }: Heading): readonly { readonly x: number; readonly row: number }[] {
-  const edge = edgeOf(whole);
-  let x = edge;
-  let row = 0;
-  return keys.map(({ name }) => {
-    const width = 18 + textWidth(name, { bold: true }) + 18;
-    if (x > edge && x + width > whole - edge) {
-      x = edge;
-      row++;
-    }
-    const place = { x, row };
-    x += width;
-    return place;
+function hatchDefinitions(parts: readonly string[]): readonly string[] {
+  const patterns = HATCHES.flatMap((path, i) => {
+    if (!parts.some((part) => part.includes(`url(#hatch-${i})`))) return [];
+    return `<pattern id="hatch-${i}" width="6" height="6" patternUnits="userSpaceOnUse"><path d="${path}" stroke="${CARD}" stroke-width="1.1"/></pattern>`;
   });
-}
-
-/** `s` of `time until all is up (s)`. */
-export function unitOf(label: string): string {
-  return /\(([^)]+)\)$/.exec(label)?.[1] ?? '';
-}
-
-/** Appends the unit to the last tick label. */
-export function tickTexts(texts: readonly string[], unit: string): string[] {
-  return texts.map((text, i) => (i === texts.length - 1 && unit !== '' ? `${text} ${unit}` : text));
-}
-
-/** Title, subtitle and keys. They end at `headingHeight`. */
-export function headingParts(heading: Heading): string[] {
-  const { aside, keys, width } = heading;
-  const edge = edgeOf(width);
-  const subtitle = subtitleOf(heading);
-  const titleEnd = titleBottom(heading);
-  const keysTop = titleEnd + (subtitle === '' ? 17 : 37);
-  const places = keyPlaces(heading);
-  const hasAside = aside !== undefined && fitsBesideTitle(heading);
-  return [
-    ...titleLines(heading).map((line, i) => textAt(edge, edge + 14 + i * TITLE_LINE, line, TITLE)),
-    ...(hasAside ? [textAt(width - edge, edge + 14, aside, { anchor: 'end', color: SOFT })] : []),
-    ...(subtitle === '' ? [] : [textAt(edge, titleEnd + 12, subtitle, { color: SOFT })]),
-    ...keys.map((key, i) => keyAt(key, places[i]!.x, keysTop + places[i]!.row * KEY_LINE)),
-  ];
-}
-
-export function plotDocument(
-  heading: Heading,
-  { area, x, y, below = 0 }: { area: PlotArea; x: readonly Tick[]; y: readonly Tick[]; below?: number },
-  data: readonly string[],
-): string {
-  const { title, xLabel, width } = heading;
-  return svgDocument({ width, height: area.bottom + (xLabel === '' ? 46 : 68) + below, title }, [
-    ...headingParts(heading),
-    ...y.map(
-      ({ at, text }) =>
-        `<path d="M${px(area.left)},${px(at)}H${px(area.right)}" stroke="${GRID}"/>` +
-        textAt(area.left - 10, at + 4.5, text, { anchor: 'end', color: SOFT }),
-    ),
-    ...x.flatMap(({ at, text }) =>
-      text
-        .split('\n')
-        .map((line, i) => textAt(at, area.bottom + 22 + i * TICK_LINE, line, { anchor: 'middle', color: SOFT })),
-    ),
-    textAt((area.left + area.right) / 2, area.bottom + 46, xLabel, { anchor: 'middle', color: SOFT }),
-    ...data,
-  ]);
-}
-
-function keyAt({ name, color, isMeasured }: Key, x: number, y: number): string {
-  const look = isMeasured ? `fill="none" stroke="${color}" stroke-width="2"` : `fill="${color}"`;
-  const text = textAt(x + 17, y, name, { bold: !isMeasured, color });
-  return `<circle cx="${px(x + 6)}" cy="${px(y - 4.5)}" r="5" ${look}/>${text}`;
+  return patterns.length === 0 ? [] : [`<defs>${patterns.join('')}</defs>`];
 }

@@ -1,4 +1,5 @@
 import { COLORS } from './colors.js';
+import type { SeriesLook } from './marks.js';
 
 interface Named {
   readonly name: string;
@@ -11,13 +12,13 @@ export const SERIES_COLORS: readonly string[] = [
   COLORS.ink.light,
 ];
 
-/** A colour for each series. A measured one has the colour of its simulated counterpart. */
-export function colorsByName(series: readonly Named[]): ReadonlyMap<string, string> {
+/** A look for each series. A measured one has the look of its simulated counterpart. */
+export function looksByName(series: readonly Named[]): ReadonlyMap<string, SeriesLook> {
   const owners = [...new Set(series.map((each) => counterpart(each, series)?.name ?? each.name))];
   return new Map(
     series.map((each) => {
-      const place = owners.indexOf(counterpart(each, series)?.name ?? each.name);
-      return [each.name, SERIES_COLORS[place % SERIES_COLORS.length]!];
+      const index = owners.indexOf(counterpart(each, series)?.name ?? each.name);
+      return [each.name, { color: SERIES_COLORS[index % SERIES_COLORS.length]!, index }];
     }),
   );
 }

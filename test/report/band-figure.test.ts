@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { bandFigureSvg } from '../../src/report/band-figure.js';
+import { figureSvg } from '../../src/report/figure.js';
 import { NARROW } from '../../src/report/plot-frame.js';
 
 test('on a phone, no vertical line crosses the name of a band', () => {
   const band = { name: 'leader crash', aside: '', fromSec: -1, stepSec: 1, intervals: [[1], [1], [1]] };
   const shares = [{ name: 'failed', light: '#a00', dark: '#f00' }];
-  const svg = bandFigureSvg({ title: 'Requests', subtitle: '', shares, bands: [band, band], endSec: 2 }, NARROW);
+  const svg = figureSvg({ title: 'Requests', subtitle: '', shares, bands: [band, band], endSec: 2 }, NARROW);
   const baselines = [...svg.matchAll(/ y="([\d.]+)"[^>]*>leader crash</g)].map(([, y]) => Number(y));
   const lines = [...svg.matchAll(/,([\d.]+)V([\d.]+)" stroke/g)];
   expect(baselines).toHaveLength(2);

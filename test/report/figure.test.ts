@@ -50,12 +50,12 @@ describe('a figure of lines', () => {
   const svg = figureSvg(LINES);
 
   test('has a line per simulated series, a band where there is an interval, and a ring per measured point', () => {
-    expect(count(svg, /fill="none" stroke="#\w+" stroke-width="2.6"/g)).toBe(2);
+    expect(count(svg, /class="line"/g)).toBe(2);
     expect(count(svg, /<path [^>]*fill-opacity="0\.18"/g)).toBe(1);
     // Two points, and the key that says what a ring is.
     expect(count(svg, /<circle [^>]*stroke=/g)).toBe(3);
     // The simulated points.
-    expect(count(svg, /<circle [^>]*r="3\.2"/g)).toBe(5);
+    expect(count(svg, /class="marker"/g)).toBe(5);
   });
 
   test('ends bands before they press the lines flat, and has none for a single run', () => {
@@ -72,7 +72,7 @@ describe('a figure of lines', () => {
   });
 
   test('gives what was measured the colour of what simulates it', () => {
-    const [first, second] = [...svg.matchAll(/fill="none" stroke="(#\w+)" stroke-width="2.6"/g)].map(
+    const [first, second] = [...svg.matchAll(/fill="none" stroke="(#\w+)" stroke-width="2.4"/g)].map(
       (match) => match[1],
     );
     expect(first).not.toBe(second);
@@ -104,7 +104,7 @@ describe('a figure of lines', () => {
   });
 
   test('higher values stand higher', () => {
-    const [path] = [...svg.matchAll(/<path d="([^"]*)" fill="none"/g)].map((match) => match[1]!);
+    const [path] = [...svg.matchAll(/class="line" d="([^"]*)"/g)].map((match) => match[1]!);
     const heights = [...path!.matchAll(/,([\d.]+)/g)].map((match) => Number(match[1]));
     expect(heights).toHaveLength(3);
     expect(heights).toEqual([...heights].sort((a, b) => b - a));
@@ -121,17 +121,22 @@ describe('a figure of lines', () => {
 test('values that are spaced by factors stand at equal distances, and dots have no line', () => {
   const points = [1, 10, 100, 1000].map((x) => [x, 5] as const);
   const lines = figureSvg({ ...LINES, isLogarithmic: true, series: [{ name: 'a', points }] });
-  const path = /<path d="M([\d.]+),[\d.]+L([\d.]+),[\d.]+L([\d.]+),[\d.]+L([\d.]+),/.exec(lines)!.slice(1).map(Number);
+  const path = /class="line" d="M([\d.]+),[\d.]+L([\d.]+),[\d.]+L([\d.]+),[\d.]+L([\d.]+),/
+    .exec(lines)!
+    .slice(1)
+    .map(Number);
   const gaps = path.slice(1).map((x, i) => x - path[i]!);
   expect(Math.max(...gaps) - Math.min(...gaps)).toBeLessThan(0.3);
   const dots = figureSvg({ ...LINES, series: [{ name: 'a', hasDots: true, points }] });
-  expect(dots.match(/<circle [^>]*fill-opacity/g)).toHaveLength(4);
+  // The legend has one too.
+  expect(dots.match(/class="marker"/g)).toHaveLength(4 + 1);
   expect(dots).not.toContain('fill="none"');
 });
 
 test('a figure of bars has a bar a group and series, as high as its value', () => {
   const svg = figureSvg(BARS);
-  const bars = [...svg.matchAll(/<rect x="[\d.]+" y="[\d.]+" width="[\d.]+" height="([\d.]+)" fill="(#\w+)"\/>/g)];
+  // The first ones are the keys of the legend.
+  const bars = [...svg.matchAll(/height="([\d.]+)" class="bar"/g)].slice(BARS.series.length);
   expect(bars).toHaveLength(6);
   const heights = bars.map((match) => Number(match[1]));
   expect(heights[3]! / heights[0]!).toBeCloseTo(3, 1);

@@ -1,10 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { sweepFigure, sweepRatioFigure } from '../../src/explain/report/sweep-report.js';
+import { intervalOf, isSpreadByFactors, valueAxis } from '../../src/report/axis.js';
 import { figureSvg, type PaperFigure, paperSvg } from '../../src/report/figure.js';
 import { cutEnds } from '../../src/report/whisker.js';
-import { isSpreadByFactors } from '../../src/report/x-axis.js';
-import { bandOf, yAxis } from '../../src/report/y-axis.js';
 import { BALANCER, DELAY, madeUpSweep } from '../explain/report/made-up-sweep.js';
 import { SEEDS } from '../seeds.js';
 
@@ -25,7 +24,7 @@ const LABELS = { title: 'Latency', xLabel: 'Delay', xUnit: 'ms', yLabel: 'Latenc
 describe.for(SEEDS)('seed %i', (seed) => {
   test('an axis holds every interval that reaches at most three times the highest value', () => {
     const property = fc.property(intervals, fc.boolean(), (all, isYLogarithmic) => {
-      const { ends } = yAxis(pointsOf(all), { count: 5, steps: 5, isYLogarithmic });
+      const { ends } = valueAxis(all, { label: '', isLogarithmic: isYLogarithmic });
       const highest = Math.max(...all.map(([value]) => value));
       for (const [, , high] of all) expect(ends[1]).toBeGreaterThanOrEqual(Math.min(high, 3 * highest) * (1 - 1e-9));
     });
@@ -36,8 +35,8 @@ describe.for(SEEDS)('seed %i', (seed) => {
     const property = fc.property(intervals, fc.boolean(), fc.boolean(), (all, hasDots, isYLogarithmic) => {
       const points = pointsOf(all);
       const svg = figureSvg({ ...LABELS, isYLogarithmic, series: [{ name: 'a', points, hasDots }] });
-      const { ends } = yAxis(points, { count: 5, steps: 5, isYLogarithmic });
-      const cut = points.filter((point) => cutEnds(bandOf(point), ends).includes(true)).length;
+      const { ends } = valueAxis(all, { label: '', isLogarithmic: isYLogarithmic });
+      const cut = all.filter((each) => cutEnds(intervalOf(each), ends).includes(true)).length;
       expect(count(svg, 'interval cut')).toBe(cut);
       if (hasDots || points.length === 1) expect(count(svg, 'interval')).toBe(points.length - cut);
     });
@@ -48,8 +47,8 @@ describe.for(SEEDS)('seed %i', (seed) => {
     const property = fc.property(intervals, (values) => {
       const rows = values.map((_, i) => `row ${i}`);
       const svg = figureSvg({ title: 'Latency', rows, panels: [{ title: '', label: 'Latency (ms)', values }] });
-      const highest = Math.max(...values.map(([value]) => value));
-      const cut = values.filter(([, , high]) => high > 3 * highest).length;
+      const { ends } = valueAxis(values, { label: '' });
+      const cut = values.filter(([, , high]) => high > ends[1]).length;
       expect([count(svg, 'interval'), count(svg, 'interval cut')]).toEqual([values.length - cut, cut]);
     });
     fc.assert(property, { seed });

@@ -1,10 +1,10 @@
 import { groupBy } from '../../engine/index.js';
+import { isSpreadByFactors } from '../../report/axis.js';
+import type { BarPanel, CategoryFigureSpec } from '../../report/bar-figure.js';
 import type { PaperFigure } from '../../report/figure.js';
 import type { HeatMapSpec } from '../../report/heat-map.js';
+import type { LinePanel } from '../../report/line-figure.js';
 import { STAR_NOTE } from '../../report/numbers.js';
-import type { LinePanel } from '../../report/panel-figure.js';
-import type { RankFigureSpec, RankPanel } from '../../report/rank-figure.js';
-import { isSpreadByFactors } from '../../report/x-axis.js';
 import { missedFaultsOf } from '../../run/measuring/bounds.js';
 import type { FigureSeries } from '../../run/result.js';
 import { sentences } from '../../words/list.js';
@@ -207,7 +207,11 @@ function measuredOf(
 }
 
 /** One bar per compared value, and one panel per combination of the other axes. */
-function bars(grid: Grid, { title, label, values: all, layout, areRatios }: Plotted, roles: AxisRoles): RankFigureSpec {
+function bars(
+  grid: Grid,
+  { title, label, values: all, layout, areRatios }: Plotted,
+  roles: AxisRoles,
+): CategoryFigureSpec {
   const { series } = roles;
   // Samples have no axis to compare, so each is a row.
   const areSamples = grid.compared === undefined && !layout.series && !layout.panels;
@@ -219,28 +223,25 @@ function bars(grid: Grid, { title, label, values: all, layout, areRatios }: Plot
   const bestCells = bestCellsOf(grid, areRatios || series !== grid.compared ? [] : all);
   const groups = groupBy(all, nameBy(areSamples ? [] : roles.panels));
   const { panels, note } = limitPanels(
-    [...groups].map(([title, group]): RankPanel => {
+    [...groups].map(([title, group]): BarPanel => {
       const found = rows.map((row) => group.find((each) => rowOf(each) === row));
-      const best = found.flatMap((each, row) =>
-        each !== undefined && bestCells.get(each)?.interval.mean === each.interval.mean ? [row] : [],
-      );
-      return {
-        title,
-        label,
-        best: best.length === rows.length ? [] : best,
-        bounds: found.flatMap((each, row) => (each?.interval.isLowerBound ? row : [])),
-        starred: found.flatMap((each, row) => (each?.interval.notInjected ? row : [])),
-        values: found.map((each) => each && [each.interval.mean, each.interval.ciLow, each.interval.ciHigh]),
-      };
+      const isBest = (each: GridCell | undefined) => each && bestCells.get(each)?.interval.mean === each.interval.mean;
+      const bars = found.map((each) => {
+        if (each === undefined) return 'missing';
+        const { mean, ciLow, ciHigh, isLowerBound, notInjected } = each.interval;
+        const marks = { isLowerBound, isStarred: Boolean(notInjected), isBest: isBest(each) && !found.every(isBest) };
+        return { estimate: [mean, ciLow, ciHigh] as const, ...marks };
+      });
+      return { title, label, series: [{ name: '', bars }] };
     }),
   );
   return {
-    rows,
+    categories: rows,
     panels,
     title,
     isShared: layout.panels !== undefined,
     origin: areRatios ? 1 : 0,
-    rowsTitle: series && !areSamples ? axisTitle(series) : undefined,
+    categoryTitle: series && !areSamples ? axisTitle(series) : undefined,
     aside: series && !areSamples ? `by ${series.quantity}` : undefined,
     note: allRows.length > rows.length ? leftOutText(rows.length, allRows.length, 'values') : note,
   };

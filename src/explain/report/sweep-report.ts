@@ -125,7 +125,7 @@ function intervalsText(grid: Grid, figure: PaperFigure | undefined): string {
   if (intervals.every(({ ciLow, ciHigh }) => ciHigh - ciLow <= INVISIBLE_SHARE * highest)) {
     return 'Their 95 % confidence intervals are too narrow to see.';
   }
-  return `The ${'series' in figure ? 'bands' : 'whiskers'} show their 95 % confidence intervals.`;
+  return `The ${'xLabel' in figure ? 'bands' : 'whiskers'} show their 95 % confidence intervals.`;
 }
 
 const MAX_OTHERS = 5;

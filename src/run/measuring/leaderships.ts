@@ -34,3 +34,17 @@ export function leadershipsOf(events: readonly SomeEvent[], endUs: number): read
   end(endUs);
   return all;
 }
+
+/** A leadership on the time axis of a figure, which counts from the start of the workload. */
+export interface LeaderSpan {
+  readonly member: string;
+  readonly fromSec: number;
+  readonly toSec: number;
+}
+
+export function leaderSpans(leaderships: readonly Leadership[], startUs: number): readonly LeaderSpan[] {
+  const secOf = (us: number): number => Math.max(0, us - startUs) / 1e6;
+  return leaderships
+    .filter(({ toUs }) => toUs > startUs)
+    .map(({ member, fromUs, toUs }) => ({ member, fromSec: secOf(fromUs), toSec: secOf(toUs) }));
+}

@@ -1,8 +1,7 @@
 import { manifestJson } from '../../cli/manifest.js';
 import { groupBy } from '../../engine/index.js';
-import { barFigureSvg } from '../../report/bar-figure.js';
 import { csvOf } from '../../report/csv.js';
-import { lineFigureSvg } from '../../report/line-figure.js';
+import { figureSvg } from '../../report/figure.js';
 import { type Colors, colors, renderTable } from '../../report/table.js';
 import type { BarFigureSpec, FigureSpec } from '../../run/result.js';
 import { mean } from '../../run/sweep/statistics.js';
@@ -133,14 +132,11 @@ export function atlasFiles(
   rows: readonly AtlasRow[],
   manifest: { readonly sizes: readonly number[]; readonly [more: string]: unknown },
 ): Record<string, string> {
-  const figures = manifest.sizes.map((size) => [
-    `availability-${size}.svg`,
-    lineFigureSvg(availabilityFigure(rows, size)),
-  ]);
+  const figures = manifest.sizes.map((size) => [`availability-${size}.svg`, figureSvg(availabilityFigure(rows, size))]);
   return {
     'atlas.csv': atlasCsv(rows),
     'atlas.txt': atlasText(rows, colors(false)),
-    'stability.svg': barFigureSvg(stabilityFigure(rows)),
+    'stability.svg': figureSvg(stabilityFigure(rows)),
     ...Object.fromEntries(figures),
     'manifest.json': manifestJson('atlas', manifest),
   };

@@ -1,22 +1,32 @@
+/*
+ * `summary.svg` of `compare`: all differences on one page. Each metric has a panel, with one row per value and one box per cell. A box has
+ * the difference in per cent of the baseline, or "=" on grey if it is not significant.
+ */
+
+import { max, range } from 'd3-array';
+import { groupBy } from '../../engine/index.js';
+import { type Axis, columnAxis, rowAxis } from '../../report/axis.js';
 import { readableLabels } from '../../report/cells.js';
+import { drawChart, type Panel, type Plot } from '../../report/chart.js';
 import { COLORS } from '../../report/colors.js';
 import { boundSign, hasMissedFault, whyIncomparable } from '../../report/comparison-words.js';
 import { cellLabel } from '../../report/difference-text.js';
-import { CARD, FILL, GRID, INK, px, SOFT, svgDocument, textAt, textWidth } from '../../report/figure-frame.js';
+import { CARD, FILL, GRID, INK, lineAt, SOFT, textAt, textWidth } from '../../report/figure-frame.js';
+import { rectangleAt } from '../../report/marks.js';
 import { STAR_NOTE } from '../../report/numbers.js';
+import { pageSheet, WIDTH } from '../../report/plot-frame.js';
 import { isIncomparable } from '../../run/judging/harm.js';
 import type { DifferenceRow } from '../../run/result.js';
 import { isSignificant } from '../../run/sweep/many-comparisons.js';
 import { sentences } from '../../words/list.js';
 
-const BOX = { width: 46, height: 17, gap: 26 } as const;
-const HEAD = { size: 10, turn: -35 } as const;
-/** Height and width of a rotated text, relative to its length: sine and cosine of the angle. */
-const [UP, ACROSS] = [0.574, 0.819];
-/** Number of cells side by side; further cells go into the next line. */
+const BOX = { width: 46, height: 17 } as const;
+/** Number of cells side by side; further cells go into the next panel. */
 const MAX_COLUMNS = 30;
-const TOP = 78;
-const EDGE = 20;
+/** A figure of the usual width has room for this many boxes of a readable size. */
+const MIN_COLUMNS = 6;
+/** Room above the boxes for the names of groups of cells, px. */
+const GROUP_NAMES = 16;
 const LESS = COLORS['member-1'].light;
 const MORE = COLORS['member-2'].light;
 /** How strong the colour is, from small to large differences. */
@@ -27,38 +37,31 @@ const SHADE_THRESHOLDS = [0, 0.05, 0.15, 0.3, 0.6] as const;
 const LEGEND =
   'In percent of the baseline (absolute where that is 0); blue: lower, orange: higher; "=": not significant.';
 
-/**
- * All differences on one page. Each metric has a block, with one line per value and one box per cell. A box has the
- * difference in per cent of the baseline, or "=" on grey if it is not significant.
- *
- * @param rows of several metrics, in the order of the blocks
- */
+/** @param rows of several metrics, in the order of the panels */
 export function differenceMap(rows: readonly DifferenceRow[], title: string): string {
-  const prefix = commonPrefix([...new Set(rows.map(({ scenario }) => scenario))]);
-  const legend = sentences(
+  const subtitle = sentences(
     LEGEND,
     rows.some(isIncomparable) ? `"?": ${whyIncomparable(rows)}.` : '',
     rows.some(hasMissedFault) ? STAR_NOTE : '',
   );
-  let y = TOP;
-  let width = 2 * EDGE + Math.max(textWidth(title, { size: 17, bold: true }), textWidth(legend, { size: 12 }));
-  const blocks: string[] = [];
-  for (const metric of new Set(rows.map((row) => row.metric))) {
-    const own = rows.filter((row) => row.metric === metric);
+  const byMetric = [...groupBy(rows, ({ metric }) => metric).values()];
+  const mostCells = max(byMetric, (own) => new Set(own.map(cellLabel)).size) ?? 0;
+  const columns = Math.min(MAX_COLUMNS, Math.max(MIN_COLUMNS, mostCells));
+  const values = [...new Set(rows.map(({ value }) => value))];
+  const names = readableLabels(values);
+  const sheet = pageSheet(Math.max(WIDTH, 90 + (max(names, (name) => textWidth(name)) ?? 0) + columns * BOX.width));
+  const layout = {
+    y: rowAxis(names, { rowHeight: BOX.height }, sheet),
+    values,
+    columns,
+    prefix: commonPrefix([...new Set(rows.map(({ scenario }) => scenario))]),
+  };
+
+  const panels = byMetric.flatMap((own) => {
     const cells = [...new Set(own.map(cellLabel))];
-    for (let from = 0; from < cells.length; from += MAX_COLUMNS) {
-      const columns = cells.slice(from, from + MAX_COLUMNS);
-      const { svg, right, bottom } = block(own, columns, { heading: `${metric} (${own[0]!.unit})`, prefix, top: y });
-      blocks.push(svg);
-      y = bottom + BOX.gap;
-      width = Math.max(width, right + 20);
-    }
-  }
-  return svgDocument({ width, height: y, title }, [
-    textAt(EDGE, 34, title, { size: 17, bold: true }),
-    textAt(EDGE, 56, legend, { size: 12, color: SOFT }),
-    ...blocks,
-  ]);
+    return range(0, cells.length, columns).map((from) => panelOf(own, cells.slice(from, from + columns), layout));
+  });
+  return drawChart({ title, subtitle, keys: [], panels }, sheet);
 }
 
 /** The scenario's name that all others begin with; empty if there is none. */
@@ -67,47 +70,53 @@ function commonPrefix(scenarios: readonly string[]): string {
   return scenarios.length > 1 && scenarios.every((name) => name.startsWith(shortest)) ? shortest : '';
 }
 
-interface BlockPlace {
-  readonly heading: string;
+/** What all panels have in common. */
+interface MapLayout {
+  readonly y: Axis;
+  /** The value of each row. */
+  readonly values: readonly string[];
+  /** The number of boxes that fill the width. */
+  readonly columns: number;
+  /** Left out of the scenarios' names. */
   readonly prefix: string;
-  readonly top: number;
 }
 
-function block(rows: readonly DifferenceRow[], cells: readonly string[], { heading, prefix, top }: BlockPlace) {
-  const values = [...new Set(rows.map(({ value }) => value))];
-  const labels = readableLabels(values);
-  const namesWidth = Math.max(160, ...labels.map((label) => 18 + textWidth(label, { size: 12 })));
-  const left = (column: number): number => namesWidth + column * BOX.width;
-  const names = cells.map((label) => headOf(label, prefix));
-  const longest = names.reduce((most, { leaf }) => Math.max(most, textWidth(leaf, HEAD)), 0);
-  // Rotated column headings must not overlap the block's heading and the names of the groups.
-  const firstLine = top + 48 + longest * UP;
-  const heads = names.flatMap(({ group, leaf }, i) => [
-    textAt(left(i) + BOX.width / 2, firstLine - 6, leaf, HEAD),
-    ...(group === names[i - 1]?.group || group === ''
-      ? []
-      : [
-          textAt(left(i) + 4, top + 34, group, { size: 11, bold: true }),
-          `<path d="M${px(left(i))},${px(top + 24)}V${px(firstLine + values.length * BOX.height)}" stroke="${GRID}"/>`,
-        ]),
-  ]);
-  const lines = values.map((value, line) => {
-    const y = firstLine + line * BOX.height;
-    const boxes = cells.map((label, i) => {
-      const row = rows.find((each) => each.value === value && cellLabel(each) === label);
-      return row === undefined ? '' : box(row, left(i), y);
-    });
-    return textAt(namesWidth - 8, y + 13, labels[line]!, { anchor: 'end', size: 12 }) + boxes.join('');
-  });
-  return {
-    svg: textAt(EDGE, top + 14, heading, { size: 13, bold: true }) + heads.join('') + lines.join(''),
-    // The last rotated headings extend beyond the boxes.
-    right: left(cells.length) + longest * ACROSS,
-    bottom: firstLine + values.length * BOX.height,
+/** @param rows of one metric */
+function panelOf(
+  rows: readonly DifferenceRow[],
+  cells: readonly string[],
+  { y, values, columns, prefix }: MapLayout,
+): Panel {
+  const heads = cells.map((label) => headOf(label, prefix));
+  const marks = (plot: Plot): readonly string[] => {
+    const parts: string[] = [];
+    for (const [column, { group }] of heads.entries()) {
+      if (group === '' || group === heads[column - 1]?.group) continue;
+      const left = plot.x(column - 0.5);
+      parts.push(
+        textAt(left + 4, plot.top - 5, group, { size: 11, bold: true }),
+        lineAt(left, plot.top - GROUP_NAMES, left, plot.bottom, GRID),
+      );
+    }
+    for (const row of rows) {
+      const column = cells.indexOf(cellLabel(row));
+      if (column >= 0) parts.push(box(row, { column, line: values.indexOf(row.value) }, plot));
+    }
+    return parts;
   };
+  const x = columnAxis(
+    range(columns).map((column) => heads[column]?.leaf ?? ''),
+    '',
+  );
+  const above = heads.some(({ group }) => group !== '') ? GROUP_NAMES : 0;
+  return { title: `${rows[0]!.metric} (${rows[0]!.unit})`, x, y, room: { above }, marks };
 }
 
-function box(row: DifferenceRow, x: number, y: number): string {
+function box(
+  row: DifferenceRow,
+  { column, line }: { readonly column: number; readonly line: number },
+  { x, y }: Plot,
+): string {
   const ratio = row.baselineMean === 0 ? Number.NaN : row.difference / row.baselineMean;
   const differs = isSignificant(row) && row.difference !== 0;
   const shade = Number.isNaN(ratio) ? 2 : SHADE_THRESHOLDS.findLastIndex((step) => Math.abs(ratio) >= step);
@@ -119,13 +128,14 @@ function box(row: DifferenceRow, x: number, y: number): string {
     : isIncomparable(row)
       ? '?'
       : '=';
+  const place = {
+    x: [x(column - 0.5) + 0.5, x(column + 0.5) - 0.5],
+    y: [y(line - 0.5) + 0.5, y(line + 0.5) - 0.5],
+  } as const;
+  const look = { anchor: 'middle', size: 10.5, color };
   return (
-    `<rect x="${px(x + 0.5)}" y="${px(y + 0.5)}" width="${BOX.width - 1}" height="${BOX.height - 1}" fill="${fill}"${opacity}/>` +
-    textAt(x + BOX.width / 2, y + 12.5, hasMissedFault(row) ? `${text}*` : text, {
-      anchor: 'middle',
-      size: 10.5,
-      color,
-    })
+    rectangleAt(place, `fill="${fill}"${opacity}`) +
+    textAt(x(column), y(line) + 4, hasMissedFault(row) ? `${text}*` : text, look)
   );
 }
 

@@ -3,7 +3,7 @@ import type { FigureLayout } from '../../../src/explain/report/figure-layout.js'
 import { sweepFigure, sweepRatioFigure } from '../../../src/explain/report/sweep-report.js';
 import { figureSvg, paperSvg } from '../../../src/report/figure.js';
 import type { HeatMapSpec } from '../../../src/report/heat-map.js';
-import type { PanelFigureSpec } from '../../../src/report/panel-figure.js';
+import type { PanelFigureSpec } from '../../../src/report/line-figure.js';
 import { BALANCER, DELAY, madeUpSweep } from './made-up-sweep.js';
 
 const MEMBERS = 'cluster.members';

@@ -148,7 +148,11 @@ describe('the picture of a sweep', () => {
 
   function valuesIn(figure: PaperFigure): readonly number[] {
     if ('maps' in figure) return figure.maps.flatMap(({ tiles }) => tiles.map(({ mean }) => mean));
-    if ('rows' in figure) return figure.panels.flatMap(({ values }) => values.flatMap((each) => each?.[0] ?? []));
+    if ('rows' in figure) return [];
+    if ('categories' in figure) {
+      const bars = figure.panels.flatMap(({ series }) => series.flatMap((each) => each.bars));
+      return bars.flatMap((bar) => (typeof bar === 'object' ? bar.estimate[0] : []));
+    }
     const series = 'panels' in figure ? figure.panels.flatMap((panel) => panel.series) : figure.series;
     return series.flatMap(({ points }) => points.map(([, y]) => y));
   }

@@ -1,0 +1,349 @@
+/*
+ * The one routine that draws every figure: heading, legend, panels in a grid, their axes, and the note. A kind of figure, such as
+ * line-figure.ts, only describes a `Chart`: two axes per panel (axis.ts), and a function that draws its marks (marks.ts).
+ *
+ * Terms:
+ * - A *panel* is one plot with its title and its axes. The *plot* is the rectangle for the data.
+ * - Panels *share* an axis if they have the same object. Only the first panel of each row then shows the y axis's ticks.
+ * - The *gutter* is the room at the left of a plot, for those ticks.
+ *
+ * Example: one dot at (2, 5).
+ *
+ *     const x = spanAxis([0, 4], { label: 'Delay (ms)' });
+ *     const y = valueAxis([[5]], { label: 'Latency (ms)' });
+ *     const marks = (plot: Plot) => [circleAt(plot.x(2), plot.y(5), 4, `fill="${INK}"`)];
+ *     drawChart({ title: 'Latency', keys: [], panels: [{ x, y, marks }] }, pageSheet());
+ */
+
+import { max, range, sum } from 'd3-array';
+import { type Axis, MAX_NAME_SHARE, type Scale, scaleOf, TICK_FONT, type Tick } from './axis.js';
+import { GRID, INK, px, textAt, textWidth, wrapText } from './figure-frame.js';
+import { type Drawn, documentOf, drawHeading, type FigureWords, LINE, type Sheet } from './plot-frame.js';
+
+export interface Chart extends FigureWords {
+  readonly keys: readonly LegendKey[];
+  readonly panels: readonly Panel[];
+  /** The most panels side by side; default: 1. */
+  readonly maxColumns?: number;
+  /** The height of a plot of this width, px. Plots with rows are as high as their rows; others have a default. */
+  readonly plotHeight?: (width: number) => number;
+}
+
+/** An entry of the legend. */
+export interface LegendKey {
+  readonly name: string;
+  /** The colour of the name on a page. */
+  readonly color?: string;
+  readonly sampleWidth: number;
+  /** Draws what the marks look like, from `x` to the right, and centred on `y`. */
+  sample(x: number, y: number): string;
+}
+
+export interface Panel {
+  readonly title?: string;
+  readonly x: Axis;
+  readonly y: Axis;
+  /** Room around the plot into which the marks may reach, px. */
+  readonly room?: { readonly right?: number; readonly above?: number };
+  marks(plot: Plot): readonly string[];
+}
+
+/** The rectangle for the data, px from the upper left corner of the figure, and where values stand in it. */
+export interface Plot {
+  readonly left: number;
+  readonly right: number;
+  readonly top: number;
+  readonly bottom: number;
+  readonly x: Scale;
+  readonly y: Scale;
+}
+
+export function drawChart(chart: Chart, sheet: Sheet): string {
+  const heading = drawHeading(chart, sheet);
+  const legend = drawLegend(chart.keys, heading.bottom, sheet);
+  const panels = chart.panels.length === 0 ? { ...legend, parts: [] } : drawPanels(chart, legend.bottom, sheet);
+  const parts = [...heading.parts, ...legend.parts, ...panels.parts].filter((part) => part !== '');
+  return documentOf(chart, { parts, bottom: panels.bottom }, sheet);
+}
+
+/** Keys from left to right, in as many rows as they need. */
+function drawLegend(keys: readonly LegendKey[], top: number, { left, right, isPaper }: Sheet): Drawn {
+  const parts: string[] = [];
+  let [x, rowTop, bottom] = [left, top, top];
+  for (const { name, color = INK, sampleWidth, sample } of keys) {
+    const look = { size: 13, bold: !isPaper && color !== INK, color: isPaper ? INK : color };
+    const indent = sampleWidth === 0 ? 0 : sampleWidth + 5;
+    const lines = wrapText(name, { width: right - left - indent, ...look });
+    const width = indent + widestOf(lines, look);
+    if (x > left && x + width > right) [x, rowTop] = [left, bottom];
+    parts.push(sample(x, rowTop + 9) + linesAt(x + indent, rowTop + 13.5, lines, look));
+    bottom = Math.max(bottom, rowTop + Math.max(1, lines.length) * LINE + (isPaper ? 2 : 6));
+    x += width + (isPaper ? 14 : 20);
+  }
+  return { parts, bottom };
+}
+
+const PANEL_GAP = 12;
+/** The distance between a plot and the ticks at its left. */
+const TICK_GAP = 7;
+
+/** The horizontal layout, which all rows of panels have in common. */
+interface Columns {
+  /** The left edge of the plots in each column. */
+  readonly lefts: readonly number[];
+  readonly plotWidth: number;
+  /** The room at the right of each plot. */
+  readonly rightRoom: number;
+}
+
+function drawPanels(chart: Chart, top: number, sheet: Sheet): Drawn {
+  const { panels, maxColumns = 1 } = chart;
+  // Four panels are two and two, not three and one.
+  const rowCount = Math.ceil(panels.length / maxColumns);
+  const columnCount = Math.ceil(panels.length / rowCount);
+  const rows = range(rowCount).map((row) => panels.slice(row * columnCount, (row + 1) * columnCount));
+
+  // A label that all panels have in common is written once.
+  const { x, y } = panels[0]!;
+  const xLabel = panels.every((panel) => panel.x.label === x.label) ? x.label : '';
+  const yLabel = y.rowHeight === undefined && panels.every((panel) => panel.y.label === y.label) ? y.label : '';
+
+  // The height follows from the width, and the width from the room that the ticks and the label need at that height.
+  const roughWidth = (sheet.right - sheet.left) / columnCount - 60;
+  const roughHeight = plotHeightOf(chart, roughWidth, sheet);
+  const yLabelLines = wrapLabel(yLabel, rowCount * (roughHeight + 30));
+  const start = sheet.left + (yLabel === '' ? 0 : yLabelLines.length * LINE + 2);
+  const columns = columnsOf(rows, { start, width: roughWidth, height: roughHeight, yLabel }, sheet);
+  const height = plotHeightOf(chart, columns.plotWidth, sheet);
+
+  const parts: string[] = [];
+  const middles: number[] = [];
+  let bottom = top;
+  for (const row of rows) {
+    const rowTop = bottom + (sheet.isPaper && row === rows[0] ? 0 : 8);
+    const drawn = drawRow(row, { ...columns, top: rowTop, height, xLabel, yLabel }, sheet);
+    parts.push(...drawn.parts);
+    middles.push(drawn.middle);
+    bottom = drawn.bottom;
+  }
+
+  const [first, last] = [columns.lefts[0]!, columns.lefts.at(-1)! + columns.plotWidth];
+  const below = drawXLabel(xLabel, { middle: (first + last) / 2, top: bottom }, sheet);
+  parts.push(...below.parts, drawYLabel(yLabelLines, sheet.left, (middles[0]! + middles.at(-1)!) / 2, sheet));
+  return { parts, bottom: below.bottom };
+}
+
+function plotHeightOf({ panels, plotHeight }: Chart, width: number, { isPaper, isNarrow }: Sheet): number {
+  const { rowHeight, ends } = panels[0]!.y;
+  if (rowHeight !== undefined) return rowHeight * Math.abs(ends[1] - ends[0]);
+  if (plotHeight !== undefined) return plotHeight(width);
+  if (!isPaper && panels.length === 1) return isNarrow ? 210 : 300;
+  return Math.min(190, Math.max(110, 0.65 * width));
+}
+
+/** The last tick of an x axis reaches beyond its plot by about this much. */
+const OVERHANG = { paper: 13, page: 18 } as const;
+
+/** What is known of the layout before the columns are. */
+interface RoughLayout {
+  /** Where the first gutter begins. */
+  readonly start: number;
+  /** About the size of each plot. */
+  readonly width: number;
+  readonly height: number;
+  /** The label that all panels have in common, which needs no room in the gutters. */
+  readonly yLabel: string;
+}
+
+function columnsOf(rows: readonly (readonly Panel[])[], rough: RoughLayout, sheet: Sheet): Columns {
+  const { start } = rough;
+  const gutters = rows[0]!.map(() => 0);
+  for (const row of rows) {
+    for (const [column, { x, y }] of row.entries()) {
+      const ticksRoom = showsYTicks(row, column) ? gutterOf(y, rough, sheet) : 0;
+      gutters[column] = Math.max(gutters[column]!, ticksRoom, column === 0 ? slantOverhang(x, rough.width) : 0);
+    }
+  }
+  const rightRoom = Math.max(
+    OVERHANG[sheet.isPaper ? 'paper' : 'page'],
+    ...rows.flat().map(({ room }) => room?.right ?? 0),
+  );
+  const free = sheet.right - start - sum(gutters) - (gutters.length - 1) * PANEL_GAP;
+  const plotWidth = Math.max(20, free / gutters.length - rightRoom);
+  const lefts = gutters.map(
+    (_, column) => start + sum(gutters.slice(0, column + 1)) + column * (plotWidth + rightRoom + PANEL_GAP),
+  );
+  return { lefts, plotWidth, rightRoom };
+}
+
+function showsYTicks(row: readonly Panel[], column: number): boolean {
+  return row[column]!.y !== row[column - 1]?.y;
+}
+
+function gutterOf(y: Axis, { height, yLabel }: Pick<RoughLayout, 'height' | 'yLabel'>, sheet: Sheet): number {
+  const tickLines = yTicksOf(y, height).flatMap(({ text }) => text.split('\n'));
+  const ticksWidth = widestOf(tickLines, TICK_FONT);
+  if (y.rowHeight !== undefined) return Math.max(ticksWidth, widestOf(rowsTitleOf(y, sheet), BOLD)) + TICK_GAP + 2;
+  return ticksWidth + TICK_GAP + 2 + (y.label === yLabel ? 0 : LINE + 2);
+}
+
+const BOLD = { size: 13, bold: true } as const;
+
+/** The lines above the names of rows, which say what the rows are. */
+function rowsTitleOf({ rowHeight, label }: Axis, { left, right }: Sheet): readonly string[] {
+  return rowHeight === undefined || label === ''
+    ? []
+    : wrapText(label, { width: MAX_NAME_SHARE * (right - left), ...BOLD });
+}
+
+interface RowLayout extends Columns {
+  readonly top: number;
+  /** Of each plot. */
+  readonly height: number;
+  /** The labels that all panels have in common; empty: there is none. */
+  readonly xLabel: string;
+  readonly yLabel: string;
+}
+
+/** @returns also the height of the plots' middle */
+function drawRow(row: readonly Panel[], layout: RowLayout, sheet: Sheet): Drawn & { readonly middle: number } {
+  const { lefts, plotWidth, rightRoom, height, xLabel, yLabel } = layout;
+  const titleLook = sheet.isPaper ? { size: 13, anchor: 'middle' } : BOLD;
+  const titles = row.map(({ title = '' }) => wrapTitle(title, { width: plotWidth + rightRoom + 8, ...titleLook }));
+  const rowsTitle = rowsTitleOf(row[0]!.y, sheet);
+  const above = max(row, ({ room }) => room?.above ?? 0)!;
+  const titlesHeight = max(titles, (lines) => lines.length)! * LINE + above;
+  const top = layout.top + Math.max(titlesHeight, rowsTitle.length * LINE) + 9;
+  const middle = top + height / 2;
+
+  const parts = [linesAbove(lefts[0]! - TICK_GAP, top - 6, rowsTitle, { ...BOLD, anchor: 'end' })];
+  let bottom = top + height;
+  for (const [column, panel] of row.entries()) {
+    const left = lefts[column]!;
+    const plot = plotOf(panel, { left, right: left + plotWidth, top, bottom: top + height });
+    const centre = left + plotWidth / 2;
+    const hasYTicks = showsYTicks(row, column);
+    const xAxis = drawXAxis(panel.x, plot, sheet);
+    const below = drawXLabel(
+      panel.x.label === xLabel ? '' : panel.x.label,
+      { middle: centre, top: xAxis.bottom, width: plotWidth + rightRoom },
+      sheet,
+    );
+    if (hasYTicks && panel.y.rowHeight === undefined && panel.y.label !== yLabel) {
+      parts.push(drawYLabel([panel.y.label], left - gutterOf(panel.y, layout, sheet), middle, sheet));
+    }
+    parts.push(
+      linesAbove(sheet.isPaper ? centre : left, top - above - 8, titles[column]!, titleLook),
+      ...drawYAxis(panel.y, { ...plot, hasYTicks }, sheet),
+      ...xAxis.parts,
+      ...below.parts,
+      ...panel.marks(plot),
+    );
+    bottom = Math.max(bottom, below.bottom);
+  }
+  return { parts, bottom, middle };
+}
+
+function plotOf({ x, y }: Panel, area: Omit<Plot, 'x' | 'y'>): Plot {
+  const { inset = 0 } = x;
+  return { ...area, x: scaleOf(x, [area.left + inset, area.right - inset]), y: scaleOf(y, [area.bottom, area.top]) };
+}
+
+function yTicksOf(y: Axis, length: number): readonly Tick[] {
+  return y.ticks({ length, sizeOf: () => LINE + 2 });
+}
+
+function drawYAxis(axis: Axis, plot: Plot & { readonly hasYTicks: boolean }, sheet: Sheet): readonly string[] {
+  const { left, right, top, bottom, y } = plot;
+  const across = (value: number): string => `d="M${px(left)},${px(y(value))}H${px(right)}"`;
+  const look = { ...TICK_FONT, anchor: 'end', color: axis.rowHeight === undefined ? sheet.soft : INK };
+  const parts = yTicksOf(axis, bottom - top).map(({ value, text }) => {
+    const lines = plot.hasYTicks ? text.split('\n') : [];
+    const grid = axis.hasGrid ? `<path ${across(value)} stroke="${GRID}"/>` : '';
+    return grid + linesAt(left - TICK_GAP, y(value) + 4 - ((lines.length - 1) * LINE) / 2, lines, look);
+  });
+  if (axis.origin) parts.push(`<path class="origin" ${across(axis.origin)} stroke="${INK}"/>`);
+  if (sheet.isPaper) parts.push(`<path d="M${px(left)},${px(top)}V${px(bottom)}" stroke="${INK}"/>`);
+  return parts;
+}
+
+/** Slanted ticks are turned by this angle. Their height and width are its sine and cosine times their length. */
+const SLANT = { degrees: -40, sine: 0.643, cosine: 0.766 } as const;
+
+function xTicksOf({ ticks, inset = 0 }: Axis, plotWidth: number): readonly Tick[] {
+  return ticks({ length: plotWidth - 2 * inset, sizeOf: (text) => textWidth(text, TICK_FONT) + 9 });
+}
+
+/** How far slanted ticks reach beyond the left edge of their plot. */
+function slantOverhang(x: Axis, plotWidth: number): number {
+  const scale = scaleOf(x, [0, plotWidth]);
+  const slanted = xTicksOf(x, plotWidth).filter(({ isSlanted }) => isSlanted);
+  return max(slanted, ({ value, text }) => SLANT.cosine * textWidth(text, TICK_FONT) - scale(value)) ?? 0;
+}
+
+function drawXAxis(axis: Axis, { left, right, top, bottom, x }: Plot, sheet: Sheet): Drawn {
+  const ticks = xTicksOf(axis, right - left);
+  const upright = (value: number): string => `d="M${px(x(value))},${px(top)}V${px(bottom)}"`;
+  const look = { ...TICK_FONT, color: sheet.soft };
+
+  const parts: string[] = [];
+  let depth = LINE;
+  for (const { value, text, isSlanted } of ticks) {
+    if (axis.hasGrid) parts.push(`<path ${upright(value)} stroke="${value === 0 ? sheet.soft : GRID}"/>`);
+    const lines = text.split('\n');
+    if (isSlanted) parts.push(textAt(x(value) + 4, bottom + 14, text, { ...look, anchor: 'end', turn: SLANT.degrees }));
+    else parts.push(linesAt(x(value), bottom + 17, lines, { ...look, anchor: 'middle' }));
+    depth = Math.max(depth, isSlanted ? 12 + SLANT.sine * textWidth(text, TICK_FONT) : lines.length * LINE);
+  }
+  if (axis.origin) parts.push(`<path class="origin" ${upright(axis.origin)} stroke="${INK}"/>`);
+  if (sheet.isPaper) {
+    const marks = ticks.map(({ value }) => `M${px(x(value))},${px(bottom)}v4`).join('');
+    parts.push(`<path d="M${px(left)},${px(bottom)}H${px(right)}${marks}" stroke="${INK}"/>`);
+  }
+  return { parts, bottom: bottom + depth + 5 };
+}
+
+/** @param width the room for it; default: as far as the sheet allows on both sides of `middle` */
+function drawXLabel(
+  label: string,
+  { middle, top, width }: { readonly middle: number; readonly top: number; readonly width?: number },
+  { left, right, soft }: Sheet,
+): Drawn {
+  const lines = wrapLabel(label, width ?? 2 * Math.min(middle - left, right - middle));
+  const parts = [linesAt(middle, top + 14, lines, { anchor: 'middle', color: soft })];
+  return { parts, bottom: top + (lines.length === 0 ? 0 : lines.length * LINE + 3) };
+}
+
+function drawYLabel(lines: readonly string[], left: number, middle: number, { soft }: Sheet): string {
+  const look = { anchor: 'middle', turn: -90, color: soft };
+  return lines.map((line, i) => textAt(left + 11 + i * LINE, middle, line, look)).join('');
+}
+
+type TextLook = NonNullable<Parameters<typeof textAt>[3]>;
+
+/** @param y the baseline of the first line */
+function linesAt(x: number, y: number, lines: readonly string[], look: TextLook): string {
+  return lines.map((line, i) => (line === '' ? '' : textAt(x, y + i * LINE, line, look))).join('');
+}
+
+/** @param y the baseline of the last line */
+function linesAbove(x: number, y: number, lines: readonly string[], look: TextLook): string {
+  return linesAt(x, y - (lines.length - 1) * LINE, lines, look);
+}
+
+function widestOf(lines: readonly string[], look: TextLook): number {
+  return max(lines, (line) => textWidth(line, look)) ?? 0;
+}
+
+/** The lines of a panel's title. One with several settings breaks between them. */
+function wrapTitle(title: string, room: Parameters<typeof wrapText>[1]): readonly string[] {
+  if (textWidth(title, room) <= room.width) return title === '' ? [] : [title];
+  return title.split(/(?<=,) /).flatMap((part) => wrapText(part, room));
+}
+
+/** The lines of the label of an axis. They are of similar length, so that the unit does not stand alone. */
+function wrapLabel(label: string, width: number): readonly string[] {
+  const whole = textWidth(label);
+  if (whole <= width) return label === '' ? [] : [label];
+  return wrapText(label, { width: Math.min(width, 0.65 * whole), size: 13 });
+}

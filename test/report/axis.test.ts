@@ -1,0 +1,54 @@
+import { expect, test } from 'vitest';
+import { type Axis, columnAxis, scaleOf, spanAxis, tileAxis, valueAxis } from '../../src/report/axis.js';
+
+const DELAY = { label: 'Delay (ms)', isInHeading: true, hasOwnTicks: true };
+const ticksOf = (axis: Axis, length = 300) => axis.ticks({ length, sizeOf: (text) => 7 * text.length + 6 });
+const textsOf = (axis: Axis, length?: number) => ticksOf(axis, length).map(({ text }) => text);
+
+test('the axis of a setting starts and ends where the data do', () => {
+  const x = scaleOf(spanAxis([1.05, 1.2, 2], DELAY), [0, 300]);
+  expect([x(1.05), x(2)]).toEqual([0, 300]);
+});
+
+test('ticks that would overlap are left out, but not those at the ends', () => {
+  const values = [1, 2, 4, 8, 16, 64, 512];
+  expect(textsOf(spanAxis(values, DELAY))).toEqual(['1', '64', '512 ms']);
+  expect(textsOf(spanAxis(values, { ...DELAY, isLogarithmic: true }))).toEqual([
+    '1',
+    '2',
+    '4',
+    '8',
+    '16',
+    '64',
+    '512 ms',
+  ]);
+});
+
+test('a short log axis without round numbers has ticks at its ends', () => {
+  expect(textsOf(spanAxis([11, 13, 17], { ...DELAY, isLogarithmic: true, hasOwnTicks: false }))).toEqual([
+    '11',
+    '17 ms',
+  ]);
+});
+
+test('a single value stands in the middle', () => {
+  const axis = spanAxis([5, 5], DELAY);
+  expect([scaleOf(axis, [0, 300])(5), textsOf(axis)]).toEqual([150, ['5 ms']]);
+});
+
+test('a crowded axis of ratios keeps evenly spaced ticks, and the one at 1', () => {
+  const axis = valueAxis([[1.2, 0.9, 1.4]], { label: 'Ratio', origin: 1 });
+  expect(textsOf(axis)).toEqual(['0.9', '1.0', '1.1', '1.2', '1.3', '1.4']);
+  expect(textsOf(axis, 100)).toEqual(['1.0', '1.2', '1.4']);
+});
+
+test('a label says that its axis is logarithmic', () => {
+  expect(valueAxis([[1], [100]], { label: 'Latency (ms)', isLogarithmic: true }).label).toBe('Latency (ms, log scale)');
+});
+
+test('categories keep all their names, wrapped or slanted, and tiles only those that fit', () => {
+  const names = ['round robin', 'pick leader'];
+  expect(textsOf(columnAxis(names, ''), 120)).toEqual(['round\nrobin', 'pick\nleader']);
+  expect(ticksOf(columnAxis(names, ''), 60)).toMatchObject(names.map((text) => ({ text, isSlanted: true })));
+  expect(textsOf(tileAxis(['10', '20', '30', '40'], ''), 60)).toEqual(['10', '30']);
+});
