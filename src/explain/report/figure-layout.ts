@@ -19,15 +19,21 @@ export interface FigureLayout {
   /** Default: x, if its values span a factor of 30 or more, and y too if the axis was given with `scale=log`. */
   readonly log?: 'x' | 'y' | 'xy' | 'none' | undefined;
   readonly heatMap?: boolean | undefined;
+  /** Whether single runs are drawn. Default: those of cells whose runs fall into separate groups. */
+  readonly dots?: boolean | undefined;
 }
 
 /** The role of each axis that varies. */
 export interface AxisRoles {
-  /** Undefined: bars. */
+  /** An axis of numbers gives lines, and any other gives groups of bars. Undefined: grid-bars.ts chooses. */
   readonly x: WordedAxis | undefined;
   /** The lines or bars of a panel, or the rows of a heat map. */
   readonly series: WordedAxis | undefined;
   readonly panels: readonly WordedAxis[];
+}
+
+export function isNumeric({ values }: WordedAxis): boolean {
+  return values.every(({ number }) => number !== undefined);
 }
 
 /**
@@ -79,14 +85,19 @@ export function resolveLayout(axes: readonly SweepAxis[], given: FigureLayout): 
     taken.add(path);
     return path;
   };
-  const { log, heatMap } = given;
+  const { log, heatMap, dots } = given;
   const layout = {
     x: pathOf('x', TIME),
     series: pathOf('series', METRIC),
     panels: pathOf('panels', METRIC),
     log,
     heatMap,
+    dots,
   };
+  if (dots && (heatMap || layout.x === TIME)) {
+    const other = heatMap ? '--heat-map' : '--x time';
+    throw optionError('--dots', `expected a figure of lines or bars, found ${other}`, 'leave out one of the two');
+  }
   if (layout.x !== TIME) checkRoles(axisRoles(plainAxes(axes), layout), layout);
   else if (layout.series || layout.panels === METRIC || heatMap || (log ?? 'none') !== 'none') {
     throw optionError(
@@ -99,8 +110,6 @@ export function resolveLayout(axes: readonly SweepAxis[], given: FigureLayout): 
 }
 
 function checkRoles({ x, series }: AxisRoles, { log = 'none', heatMap, series: chosen }: FigureLayout): void {
-  if (x && !longestNumericAxis([x], undefined))
-    throw optionError(`--x ${x.name}`, 'expected an axis of numbers', `try --series ${x.name}`);
   if (heatMap) {
     if (x && series) return;
     throw optionError(
@@ -117,7 +126,13 @@ function checkRoles({ x, series }: AxisRoles, { log = 'none', heatMap, series: c
     );
   }
   if (log !== 'none' && !x)
-    throw optionError(`--log ${log}`, 'expected an axis of numbers to draw lines along', 'bars always start at 0');
+    throw optionError(
+      `--log ${log}`,
+      'expected an axis of numbers to draw lines along',
+      'bars start at 0; for dots on a log scale, use --x with --log y',
+    );
+  if (log.includes('x') && x && !isNumeric(x))
+    throw optionError(`--log ${log}`, `expected numbers on the x axis, found ${x.name}`, 'use --log y');
   const nonPositive = log.includes('x') ? x?.values.find(({ number }) => number! <= 0) : undefined;
   if (nonPositive)
     throw optionError(

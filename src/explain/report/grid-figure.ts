@@ -1,6 +1,10 @@
+/*
+ * Chooses the figure of a sweep, and shares its cells out among lines and panels. figure-layout.ts gives each axis its role, grid-bars.ts
+ * has the figures along categories, and report/figure.ts draws the result.
+ */
+
 import { groupBy } from '../../engine/index.js';
 import { isSpreadByFactors } from '../../report/axis.js';
-import type { BarPanel, CategoryFigureSpec } from '../../report/bar-figure.js';
 import type { PaperFigure } from '../../report/figure.js';
 import type { HeatMapSpec } from '../../report/heat-map.js';
 import type { LinePanel } from '../../report/line-figure.js';
@@ -8,27 +12,12 @@ import { STAR_NOTE } from '../../report/numbers.js';
 import { missedFaultsOf } from '../../run/measuring/bounds.js';
 import type { FigureSeries } from '../../run/result.js';
 import { sentences } from '../../words/list.js';
-import { countText } from '../../words/number.js';
-import { axisTitle, labelOf, settingOf, type WordedAxis } from './axis-words.js';
-import { type AxisRoles, axisRoles, type FigureLayout, MAX_LINES, METRIC } from './figure-layout.js';
-import { bestCellsOf, type Grid, type GridCell, longestNumericAxis } from './grid.js';
+import { axisTitle, type WordedAxis } from './axis-words.js';
+import { type AxisRoles, axisRoles, isNumeric, MAX_LINES } from './figure-layout.js';
+import type { Grid, GridCell } from './grid.js';
+import { gridBars } from './grid-bars.js';
+import { limitPanels, MAX_PANELS, nameBy, type Plotted } from './plotted.js';
 import { dotsOf, marksOf, mostTellingAxis, numberOf } from './scatter.js';
-
-/** What a figure shows. */
-export interface Plotted {
-  /** `Request latency`, and for its axis `Request latency (ms)`. */
-  readonly title: string;
-  readonly label: string;
-  readonly values: readonly GridCell[];
-  readonly layout: FigureLayout;
-  /** Ratios lie around 1, and none of them is the best. */
-  readonly areRatios?: boolean;
-  readonly note: string;
-}
-
-/** Maximum number of panels. A note says how many are omitted. */
-const MAX_PANELS = 36;
-const MAX_ROWS = 60;
 
 /** Every cell of a sweep: lines along an axis of numbers, a heat map, or else bars. Undefined for a single cell. */
 export function gridFigure(grid: Grid, plotted: Plotted): PaperFigure | undefined {
@@ -36,8 +25,7 @@ export function gridFigure(grid: Grid, plotted: Plotted): PaperFigure | undefine
   if (all.length < 2) return undefined;
   const values = layout.log?.includes('y') ? all.filter(({ interval }) => interval.mean > 0) : all;
   const roles = axisRoles(grid.axes, layout, grid.compared?.path);
-  const draw = roles.x === undefined ? bars : layout.heatMap ? heatMap : lines;
-  const figure = draw(grid, { ...plotted, values }, roles);
+  const figure = kindOf(roles, layout)(grid, { ...plotted, values }, roles);
   const note = sentences(
     figure.note,
     values.length < all.length ? 'A log scale cannot show values of 0, so they are left out.' : '',
@@ -45,6 +33,14 @@ export function gridFigure(grid: Grid, plotted: Plotted): PaperFigure | undefine
     plotted.note,
   );
   return note === '' ? figure : { ...figure, note };
+}
+
+function kindOf(
+  { x }: AxisRoles,
+  layout: Plotted['layout'],
+): (grid: Grid, plotted: Plotted, roles: AxisRoles) => PaperFigure {
+  if (x !== undefined && layout.heatMap) return heatMap;
+  return x !== undefined && isNumeric(x) ? lines : gridBars;
 }
 
 function lines(grid: Grid, { title, label, values, layout, areRatios }: Plotted, roles: AxisRoles): PaperFigure {
@@ -107,11 +103,11 @@ function lines(grid: Grid, { title, label, values, layout, areRatios }: Plotted,
 
 function heatMap(_grid: Grid, { title, label, values, layout }: Plotted, roles: AxisRoles): HeatMapSpec {
   const tileAxis = (axis: WordedAxis) => {
-    const isNumeric = longestNumericAxis([axis], undefined) !== undefined;
-    const sorted = isNumeric ? axis.values.toSorted((a, b) => a.number! - b.number!) : axis.values;
+    const hasNumbers = isNumeric(axis);
+    const sorted = hasNumbers ? axis.values.toSorted((a, b) => a.number! - b.number!) : axis.values;
     return {
-      label: axisTitle(axis) + (isNumeric && axis.unit ? ` (${axis.unit})` : ''),
-      ticks: sorted.map((each) => (isNumeric ? String(each.number) : each.label)),
+      label: axisTitle(axis) + (hasNumbers && axis.unit ? ` (${axis.unit})` : ''),
+      ticks: sorted.map((each) => (hasNumbers ? String(each.number) : each.label)),
       indexOf: (cell: GridCell['cell']) => sorted.findIndex(({ value }) => value === cell[axis.path]),
     };
   };
@@ -162,26 +158,12 @@ export function timeFigure({ axes, cells, metric }: Grid): PaperFigure | undefin
   };
 }
 
-function nameBy(axes: readonly WordedAxis[]): (found: Pick<GridCell, 'cell'>) => string {
-  return ({ cell }) =>
-    axes.map((axis) => (axis.path === METRIC ? labelOf : settingOf)(axis, cell[axis.path])).join(', ');
-}
-
 /** Each panel of a single line has the others behind it. */
 function withOtherLinesBehind(panels: readonly LinePanel[]): readonly LinePanel[] {
   return panels.map((panel) => ({
     ...panel,
     others: panels.flatMap((other) => (other === panel ? [] : other.series)),
   }));
-}
-
-function limitPanels<Panel>(panels: readonly Panel[]): { readonly panels: readonly Panel[]; readonly note?: string } {
-  if (panels.length <= MAX_PANELS) return { panels };
-  return { panels: panels.slice(0, MAX_PANELS), note: leftOutText(MAX_PANELS, panels.length, 'panels') };
-}
-
-function leftOutText(shown: number, all: number, what: string): string {
-  return `These are the first ${shown} of ${countText(all)} ${what}. The tables have all values.`;
 }
 
 function lineOf(along: WordedAxis, name: string, group: readonly GridCell[]): FigureSeries {
@@ -204,45 +186,4 @@ function measuredOf(
     measured: true,
     hasDots,
   }));
-}
-
-/** One bar per compared value, and one panel per combination of the other axes. */
-function bars(
-  grid: Grid,
-  { title, label, values: all, layout, areRatios }: Plotted,
-  roles: AxisRoles,
-): CategoryFigureSpec {
-  const { series } = roles;
-  // Samples have no axis to compare, so each is a row.
-  const areSamples = grid.compared === undefined && !layout.series && !layout.panels;
-  const rowOf = areSamples
-    ? nameBy(grid.axes.filter(({ values }) => values.length > 1))
-    : ({ cell }: GridCell) => (series ? labelOf(series, cell[series.path]) : '');
-  const allRows = [...new Set(all.map(rowOf))];
-  const rows = allRows.slice(0, MAX_ROWS);
-  const bestCells = bestCellsOf(grid, areRatios || series !== grid.compared ? [] : all);
-  const groups = groupBy(all, nameBy(areSamples ? [] : roles.panels));
-  const { panels, note } = limitPanels(
-    [...groups].map(([title, group]): BarPanel => {
-      const found = rows.map((row) => group.find((each) => rowOf(each) === row));
-      const isBest = (each: GridCell | undefined) => each && bestCells.get(each)?.interval.mean === each.interval.mean;
-      const bars = found.map((each) => {
-        if (each === undefined) return 'missing';
-        const { mean, ciLow, ciHigh, isLowerBound, notInjected } = each.interval;
-        const marks = { isLowerBound, isStarred: Boolean(notInjected), isBest: isBest(each) && !found.every(isBest) };
-        return { estimate: [mean, ciLow, ciHigh] as const, ...marks };
-      });
-      return { title, label, series: [{ name: '', bars }] };
-    }),
-  );
-  return {
-    categories: rows,
-    panels,
-    title,
-    isShared: layout.panels !== undefined,
-    origin: areRatios ? 1 : 0,
-    categoryTitle: series && !areSamples ? axisTitle(series) : undefined,
-    aside: series && !areSamples ? `by ${series.quantity}` : undefined,
-    note: allRows.length > rows.length ? leftOutText(rows.length, allRows.length, 'values') : note,
-  };
 }

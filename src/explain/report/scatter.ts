@@ -12,6 +12,8 @@ interface CellValue {
     readonly isLowerBound?: true;
     readonly notInjected?: number;
   };
+  /** The values of its single runs, if they are to be drawn. */
+  readonly dots?: readonly number[];
 }
 
 /**
@@ -47,12 +49,17 @@ export function dotsOf(
   }));
 }
 
-/** The x values of the points that get a mark: an arrow for a lower bound, an asterisk if a fault was never injected. */
-export function marksOf(along: WordedAxis, cells: readonly CellValue[]): Pick<FigureSeries, 'bounds' | 'starred'> {
+/** What is drawn beside the points: an arrow for a lower bound, an asterisk if a fault was never injected, and single runs. */
+export function marksOf(
+  along: WordedAxis,
+  cells: readonly CellValue[],
+): Pick<FigureSeries, 'bounds' | 'starred' | 'runs'> {
   const where = (mark: keyof CellValue['interval']) =>
     cells.flatMap(({ cell, interval }) => (interval[mark] ? numberOf(along, cell[along.path]) : []));
-  const [bounds, starred] = [where('isLowerBound'), where('notInjected')];
-  return { ...(bounds.length > 0 && { bounds }), ...(starred.length > 0 && { starred }) };
+  const runs = cells.flatMap(({ cell, dots = [] }) =>
+    dots.map((value) => [numberOf(along, cell[along.path]), value] as const),
+  );
+  return { bounds: where('isLowerBound'), starred: where('notInjected'), runs };
 }
 
 export function numberOf({ values }: WordedAxis, value: string | undefined): number {

@@ -13,6 +13,7 @@ import { METRIC, TIME } from './figure-layout.js';
 import { type Grid, gridCells, gridTable, gridTitle, unfinishedText, unitOf, unitText } from './grid.js';
 import { gridFigure, timeFigure } from './grid-figure.js';
 import { metricPhrase } from './metric-words.js';
+import { plottedCells } from './plotted.js';
 import { ratioFigure } from './ratio-figure.js';
 import { RunList } from './run-list.js';
 import type { ReportSection, SectionCell } from './section.js';
@@ -47,7 +48,10 @@ export function sweepFigure(swept: SweptScenario): PaperFigure | undefined {
     const labels = metrics.map((value) => ({ value, label: metricPhrase(value), number: undefined }));
     const axis = { path: METRIC, name: METRIC, quantity: METRIC, unit: '', values: labels };
     const values = metrics.flatMap((metric) =>
-      gridCells({ ...unscaledGrid, metric }).map((each) => ({ ...each, cell: { ...each.cell, [METRIC]: metric } })),
+      plottedCells({ ...unscaledGrid, metric }, layout).map((each) => ({
+        ...each,
+        cell: { ...each.cell, [METRIC]: metric },
+      })),
     );
     const title = unit === 's' || unit === 'ms' ? 'Time' : 'Mean';
     return gridFigure(
@@ -58,7 +62,13 @@ export function sweepFigure(swept: SweptScenario): PaperFigure | undefined {
   const title = gridTitle(grid);
   // A metric without a title goes by its key.
   const name = title === grid.metric ? capital(title.replaceAll('_', ' ')) : title;
-  return gridFigure(grid, { title, label: name + bracketed(unitOf(grid)), values: gridCells(grid), layout, note });
+  return gridFigure(grid, {
+    title,
+    label: name + bracketed(unitOf(grid)),
+    values: plottedCells(grid, layout),
+    layout,
+    note,
+  });
 }
 
 /** The figure of the headline metric against the baseline; undefined without one. */

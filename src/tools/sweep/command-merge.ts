@@ -2,7 +2,16 @@ import { newCommand } from '../../cli/command.js';
 import { metricsOption } from '../../cli/metric-choice.js';
 import { formatOption, outOption } from '../../cli/options.js';
 import { reportOption } from '../../cli/report-file.js';
-import { baselineOption, heatMapOption, logOption, panelsOption, seriesOption, xOption } from './view-options.js';
+import {
+  baselineOption,
+  dotsOption,
+  heatMapOption,
+  logOption,
+  noDotsOption,
+  panelsOption,
+  seriesOption,
+  xOption,
+} from './view-options.js';
 
 /** `etcdsim merge DIR...`: joins the parts of a sweep. */
 export const mergeCommand = () =>
@@ -19,6 +28,8 @@ export const mergeCommand = () =>
     .addOption(panelsOption())
     .addOption(logOption())
     .addOption(heatMapOption())
+    .addOption(dotsOption())
+    .addOption(noDotsOption())
     .addOption(formatOption())
     .addOption(reportOption('a summary, a chart and a table whose values open as runs'))
     .option('--partial', 'merges even if runs are missing; default: lists them and exits with code 1')

@@ -20,7 +20,16 @@ import {
   workloadOption,
 } from '../../cli/options.js';
 import { reportOption } from '../../cli/report-file.js';
-import { baselineOption, heatMapOption, logOption, panelsOption, seriesOption, xOption } from './view-options.js';
+import {
+  baselineOption,
+  dotsOption,
+  heatMapOption,
+  logOption,
+  noDotsOption,
+  panelsOption,
+  seriesOption,
+  xOption,
+} from './view-options.js';
 
 /** `etcdsim sweep SCENARIO`: runs every combination of the axes' values, with several replications. */
 export const sweepCommand = () =>
@@ -53,6 +62,8 @@ export const sweepCommand = () =>
     .addOption(panelsOption())
     .addOption(logOption())
     .addOption(heatMapOption())
+    .addOption(dotsOption())
+    .addOption(noDotsOption())
     .addOption(formatOption())
     .addOption(
       outOption(

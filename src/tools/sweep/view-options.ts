@@ -11,7 +11,7 @@ export const baselineOption = () =>
 export const xOption = () =>
   new Option(
     '--x <axis>',
-    'the x axis of the figures, or "time" for the requests of each member during a run; default: the longest axis of numbers (example: --x delay)',
+    'the x axis of the figures: numbers give lines, other values groups of bars, and "time" the requests of each member during a run; default: the longest axis of numbers (example: --x delay)',
   );
 
 export const seriesOption = () =>
@@ -36,3 +36,11 @@ export const logOption = () =>
 
 export const heatMapOption = () =>
   new Option('--heat-map', 'draws two axes of numbers as a heat map, with --series as its rows; default: lines');
+
+export const dotsOption = () =>
+  new Option(
+    '--dots',
+    'draws every single run as a dot; default: only where the runs of a cell fall into separate groups',
+  );
+
+export const noDotsOption = () => new Option('--no-dots', 'draws no single runs, even where they fall into groups');

@@ -18,14 +18,21 @@ interface ViewOptions extends FigureLayout {
 /** How the results of a sweep are to be shown. */
 export type SweepView = Pick<SweptScenario, 'axis' | 'baseline' | 'layout'>;
 
-const FIGURE_FLAGS = { x: '--x', series: '--series', panels: '--panels', log: '--log', heatMap: '--heat-map' } as const;
+const FIGURE_FLAGS = {
+  x: '--x',
+  series: '--series',
+  panels: '--panels',
+  log: '--log',
+  heatMap: '--heat-map',
+  dots: '--dots',
+} as const;
 
 /** Checks the options against the axes, before anything runs or is written. @throws UsageError, InvalidScenario */
 export function resolveView(axes: readonly SweepAxis[], options: ViewOptions): SweepView {
   const layout = resolveLayout(axes, options);
   for (const [name, flag] of Object.entries(FIGURE_FLAGS)) {
     const value = layout[name as keyof FigureLayout];
-    requireBeside(flag, value !== undefined, '--out or --report', (options.out ?? options.report) !== undefined);
+    requireBeside(flag, Boolean(value), '--out or --report', (options.out ?? options.report) !== undefined);
     requireBeside(`${flag} ${METRIC}`, value === METRIC, '--metrics', options.metrics !== undefined);
   }
   const baseline = options.baseline === undefined ? undefined : findBaseline(axes, options.baseline);

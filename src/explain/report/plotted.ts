@@ -1,0 +1,56 @@
+/* What the figures of a sweep have in common: the values that they show, and how cells are named and shared out among panels. */
+
+import { valuesOf } from '../../run/measuring/bounds.js';
+import { countText } from '../../words/number.js';
+import { labelOf, settingOf, type WordedAxis } from './axis-words.js';
+import { type FigureLayout, METRIC } from './figure-layout.js';
+import { type Grid, type GridCell, gridCells, unitOf } from './grid.js';
+
+/** What a figure shows. */
+export interface Plotted {
+  /** `Request latency`, and for its axis `Request latency (ms)`. */
+  readonly title: string;
+  readonly label: string;
+  readonly values: readonly PlottedCell[];
+  readonly layout: FigureLayout;
+  /** Ratios lie around 1, and none of them is the best. */
+  readonly areRatios?: boolean;
+  readonly note: string;
+}
+
+export interface PlottedCell extends GridCell {
+  /** The values of its single runs, if they are to be drawn. */
+  readonly dots?: readonly number[];
+}
+
+/** The mean of each cell, with its single runs if the user has asked for them. By default, only runs in separate groups are drawn. */
+export function plottedCells(grid: Grid, { dots }: FigureLayout): readonly PlottedCell[] {
+  const metricAndUnit = { metric: grid.metric, unit: unitOf(grid) };
+  return gridCells(grid).map((each) => {
+    const hasDots = dots ?? each.interval.groups !== undefined;
+    return hasDots ? { ...each, dots: valuesOf(each.runs, metricAndUnit) } : each;
+  });
+}
+
+/** Names a cell by its values of these axes: `members = 5, round robin`. */
+export function nameBy(axes: readonly WordedAxis[]): (found: Pick<GridCell, 'cell'>) => string {
+  return ({ cell }) =>
+    axes.map((axis) => (axis.path === METRIC ? labelOf : settingOf)(axis, cell[axis.path])).join(', ');
+}
+
+/** A figure has at most this many panels, and this many rows of bars. A note says how many are omitted. */
+export const MAX_PANELS = 36;
+export const MAX_ROWS = 60;
+
+export function limitPanels<Panel>(panels: readonly Panel[]): {
+  readonly panels: readonly Panel[];
+  readonly note?: string;
+} {
+  if (panels.length <= MAX_PANELS) return { panels };
+  return { panels: panels.slice(0, MAX_PANELS), note: leftOutText(MAX_PANELS, panels.length, 'panels') };
+}
+
+/** Empty if all are shown. */
+export function leftOutText(shown: number, all: number, what: string): string {
+  return shown < all ? `These are the first ${shown} of ${countText(all)} ${what}. The tables have all values.` : '';
+}
