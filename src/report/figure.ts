@@ -14,9 +14,16 @@ import { lineChart, type PanelFigureSpec } from './line-figure.js';
 import { pageSheet, paperSheet, type Sheet } from './plot-frame.js';
 import { fromRankSpec, type RankFigureSpec } from './rank-figure.js';
 import { type RunFigureSpec, runChart } from './run-figure.js';
+import { type StackFigureSpec, stackChart } from './stack-figure.js';
 
 /** What can also be drawn for a paper. */
-export type PaperFigure = FigureSpec | PanelFigureSpec | CategoryFigureSpec | RankFigureSpec | HeatMapSpec;
+export type PaperFigure =
+  | FigureSpec
+  | PanelFigureSpec
+  | CategoryFigureSpec
+  | RankFigureSpec
+  | StackFigureSpec
+  | HeatMapSpec;
 
 export type Figure = PaperFigure | BarFigureSpec | BandFigureSpec | RunFigureSpec;
 
@@ -36,6 +43,7 @@ export function chartOf(figure: Figure, sheet: Sheet): Chart {
   if ('leaderships' in figure) return runChart(figure, sheet);
   if ('maps' in figure) return heatMapChart(figure, sheet);
   if ('bands' in figure) return bandChart(figure, sheet);
+  if ('parts' in figure) return stackChart(figure, sheet);
   if ('categories' in figure) return barChart(figure, sheet);
   if ('rows' in figure) return barChart(fromRankSpec(figure), sheet);
   if ('groups' in figure) return barChart(fromBarSpec(figure), sheet);

@@ -4,7 +4,10 @@ import type { WorkloadConfig } from '../model/workload/config.js';
 export const ON_REQUEST = ['recovery', 'breakdown'] as const;
 export type Requested = (typeof ON_REQUEST)[number];
 
-const NAMED_BY: Readonly<Record<Requested, RegExp>> = { recovery: /^\s*recovery\b/, breakdown: /^\s*breakdown/ };
+const NAMED_BY: Readonly<Record<Requested, RegExp>> = {
+  recovery: /^\s*recovery\b/,
+  breakdown: /^\s*(breakdown|sequential_requests)/,
+};
 
 /** What assertions and the patterns of `--metrics` ask for. */
 export function requestedBy(texts: readonly string[]): readonly Requested[] {

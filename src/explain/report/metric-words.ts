@@ -11,6 +11,7 @@ import { BREAKDOWN_TITLES } from '../why/breakdown.js';
 const TITLES: Readonly<Record<string, string>> = {
   total: 'Start-up time',
   ...BREAKDOWN_TITLES,
+  sequential_requests: 'Sequential requests',
   wait: 'Request latency',
   put_latency: 'Write latency',
   lget_latency: 'Linearizable read latency',

@@ -6,7 +6,7 @@ import { declarationOf, headlinesOf } from '../../run/measuring/metrics.js';
 import type { RunResult } from '../../run/result.js';
 import { plainText, sentenceOf } from '../sentence/sentence.js';
 import type { JudgedRun, Verdict } from '../verdict/verdict.js';
-import { BREAKDOWN_HEADING, breakdownRows } from '../why/breakdown.js';
+import { BREAKDOWN_HEADING, breakdownRows, sequentialRequestsText } from '../why/breakdown.js';
 import type { ReportSection, SectionRow } from './section.js';
 
 /** One run as a section of a report: its verdict, its requests over time and its most important metrics. */
@@ -37,7 +37,9 @@ export function breakdownSections({ metrics }: RunResult): readonly ReportSectio
   const panel = { title: '', label: 'Time (s)', values: rows.map(({ seconds }) => [seconds] as const) };
   const figure = { title: 'Critical path', rows: rows.map(({ title }) => title), panels: [panel] };
   const table = { head: ['', 'time', 'share'], rows: rows.map(({ title, texts }) => ({ cells: [title, ...texts] })) };
-  return [{ question: [BREAKDOWN_HEADING], answer: '', reason: '', figure, table, notes: [] }];
+  return [
+    { question: [BREAKDOWN_HEADING], answer: '', reason: '', figure, table, notes: [sequentialRequestsText(metrics)] },
+  ];
 }
 
 const MAX_EVENTS = 12;

@@ -7,6 +7,7 @@ import type { PaperFigure } from '../../report/figure.js';
 import { meansText } from '../../report/numbers.js';
 import type { Focus } from '../../report/sweep-focus.js';
 import { capital, listed, sentences } from '../../words/list.js';
+import { breakdownFigure, isStacked } from './breakdown-figure.js';
 import { comparisonTable } from './comparison-table.js';
 import type { ReportOfCommand } from './document.js';
 import { METRIC, TIME } from './figure-layout.js';
@@ -36,6 +37,7 @@ export function sweepFigure(swept: SweptScenario): PaperFigure | undefined {
   const { grid } = analysisOf(swept);
   const { layout = {}, metrics = [] } = swept;
   if (layout.x === TIME) return timeFigure(grid);
+  if (isStacked(metrics, layout)) return breakdownFigure(grid, layout);
   // Missed faults have an asterisk instead.
   const note = unfinishedText(
     grid,
@@ -127,6 +129,7 @@ function intervalsText(grid: Grid, figure: PaperFigure | undefined): string {
   if (
     figure === undefined ||
     'maps' in figure ||
+    'parts' in figure ||
     ('series' in figure && figure.series.some(({ hasDots, measured }) => hasDots && !measured))
   )
     return '';

@@ -1,6 +1,8 @@
 import type { BreakdownPart } from '../../run/recording/breakdown.js';
 import type { RunResult } from '../../run/result.js';
+import { counted } from '../../words/number.js';
 
+/** The parts in the order of a request's path, and last the time in which no request is awaited. */
 export const BREAKDOWN_TITLES: Readonly<Record<`breakdown_${BreakdownPart}`, string>> = {
   breakdown_client: 'Between client and member',
   breakdown_forwarding: 'Forwarding by a follower',
@@ -10,6 +12,15 @@ export const BREAKDOWN_TITLES: Readonly<Record<`breakdown_${BreakdownPart}`, str
   breakdown_waiting: 'Waiting for a leader or a retry',
   breakdown_control_plane: "Control plane's work and timers",
 };
+
+/** The metric that is measured with the parts: how many requests the critical path has waited for, one after the other. */
+export const SEQUENTIAL_REQUESTS = 'sequential_requests';
+
+/** `The critical path has 520 sequential requests.` Empty if the run has not counted them. */
+export function sequentialRequestsText(metrics: RunResult['metrics']): string {
+  const count = metrics[SEQUENTIAL_REQUESTS]?.value;
+  return count === undefined ? '' : `The critical path has ${counted(count, 'sequential request')}.`;
+}
 
 export const BREAKDOWN_HEADING = 'Where the start-up time goes';
 

@@ -1,5 +1,5 @@
 import { sum } from 'd3-array';
-import { BREAKDOWN_HEADING, breakdownRows } from '../../explain/why/breakdown.js';
+import { BREAKDOWN_HEADING, breakdownRows, sequentialRequestsText } from '../../explain/why/breakdown.js';
 import { boundText, significant } from '../../report/numbers.js';
 import { type Colors, renderTable } from '../../report/table.js';
 import { requestCount } from '../../run/measuring/meters/traffic.js';
@@ -34,7 +34,11 @@ export function runText(result: RunResult, setup: string, color: Colors): string
 export function breakdownText({ metrics }: RunResult, color: Colors): string {
   const rows = breakdownRows(metrics).map(({ title, texts }) => [title, ...texts]);
   const total = ['Total', `${metrics['total']!.value.toFixed(2)} s`, '100 %'];
-  return renderTable({ head: [BREAKDOWN_HEADING, 'time', 'share'], rows: [...rows, total], right: [1, 2] }, color);
+  const table = renderTable(
+    { head: [BREAKDOWN_HEADING, 'time', 'share'], rows: [...rows, total], right: [1, 2] },
+    color,
+  );
+  return `${table}\n${sequentialRequestsText(metrics)}`;
 }
 
 function legend(metrics: readonly string[]): readonly string[] {

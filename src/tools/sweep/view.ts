@@ -1,6 +1,7 @@
 import { requireBeside } from '../../cli/command.js';
 import { UsageError } from '../../cli/failure.js';
 import { printStderr } from '../../cli/output.js';
+import { isStacked } from '../../explain/report/breakdown-figure.js';
 import { type FigureLayout, MAX_LINES, METRIC, resolveLayout, TIME } from '../../explain/report/figure-layout.js';
 import { unitOf } from '../../explain/report/grid.js';
 import type { SweptScenario } from '../../explain/report/swept-scenario.js';
@@ -49,11 +50,12 @@ export function checkDrawable(cells: readonly CellResult[], { layout }: SweepVie
   }
 }
 
-/** The metrics that fit on one scale with the headline's. Warns of the others, if the figure was to show them. */
+/** The parts of a stack, or else the metrics that fit on one scale with the headline's. Warns of the others, if the figure was to show them. */
 export function drawnMetrics(
   { cells, metric, layout = {} }: SweptScenario,
   names: readonly string[] = [],
 ): readonly string[] {
+  if (isStacked(names, layout)) return names;
   if (metric === undefined || ![layout.series, layout.panels].includes(METRIC)) return [];
   const unit = unitOf({ cells, metric });
   const sameUnit = names.filter((name) => unitOf({ cells, metric: name }) === unit);

@@ -148,7 +148,7 @@ describe('the picture of a sweep', () => {
 
   function valuesIn(figure: PaperFigure): readonly number[] {
     if ('maps' in figure) return figure.maps.flatMap(({ tiles }) => tiles.map(({ mean }) => mean));
-    if ('rows' in figure) return [];
+    if ('rows' in figure || 'parts' in figure) return [];
     if ('categories' in figure) {
       const bars = figure.panels.flatMap(({ series }) => series.flatMap((each) => each.bars));
       return bars.flatMap((bar) => (typeof bar === 'object' ? bar.estimate[0] : []));

@@ -22,6 +22,8 @@ export function breakdown(run: MeasuredRun): Meter {
       const recording = recorder.finish({ startUs: criticalPath.fromUs, endUs: run.cluster.simulator.nowUs });
       const parts = breakdownOf(criticalPath, recording, (request, atUs) => rows.get(request)!.get(atUs)!);
       for (const [part, us] of Object.entries(parts)) record(`breakdown_${part}`, 's', us / 1e6);
+      const requests = criticalPath.waits.filter(({ awaited }) => typeof awaited === 'object');
+      record('sequential_requests', 'count', requests.length);
     },
   };
 }
