@@ -9,7 +9,6 @@ import type { PaperFigure } from '../../report/figure.js';
 import type { HeatMapSpec } from '../../report/heat-map.js';
 import type { LinePanel } from '../../report/line-figure.js';
 import { STAR_NOTE } from '../../report/numbers.js';
-import { missedFaultsOf } from '../../run/measuring/bounds.js';
 import type { FigureSeries } from '../../run/result.js';
 import { sentences } from '../../words/list.js';
 import { axisTitle, type WordedAxis } from './axis-words.js';
@@ -126,35 +125,6 @@ function heatMap(_grid: Grid, { title, label, values, layout }: Plotted, roles: 
     maps: maps.length > 0 ? maps : [{ title: '', tiles: [] }],
     note,
     isLogarithmic: layout.log?.includes('y') === true,
-  };
-}
-
-/** The requests that each member received during the first replication of each cell, all on one scale. */
-export function timeFigure({ axes, cells, metric }: Grid): PaperFigure | undefined {
-  const titleOf = nameBy(axes.filter(({ values }) => values.length > 1));
-  const runs = cells.filter(({ requestRates }) => requestRates !== undefined);
-  const isStarred = (run: (typeof runs)[number]): boolean => missedFaultsOf(run, metric).length > 0;
-  const { panels, note } = limitPanels(
-    runs.map((run): LinePanel => {
-      const { stepSec, members } = run.requestRates!;
-      const series = Object.entries(members).map(([name, rates]) => ({
-        name,
-        points: rates.map((rate, i) => [(i + 1) * stepSec, rate] as const),
-      }));
-      return { title: titleOf(run) + (isStarred(run) ? '*' : ''), series };
-    }),
-  );
-  if (panels.length === 0) return undefined;
-  const title = 'Requests per second';
-  return {
-    title,
-    aside: 'by member, over time',
-    xLabel: 'Time',
-    xUnit: 's',
-    yLabel: title,
-    panels,
-    isShared: true,
-    note: sentences(note, runs.some(isStarred) ? STAR_NOTE : ''),
   };
 }
 

@@ -12,7 +12,7 @@ import { comparisonTable } from './comparison-table.js';
 import type { ReportOfCommand } from './document.js';
 import { METRIC, TIME } from './figure-layout.js';
 import { type Grid, gridCells, gridTable, gridTitle, unfinishedText, unitOf, unitText } from './grid.js';
-import { gridFigure, timeFigure } from './grid-figure.js';
+import { gridFigure } from './grid-figure.js';
 import { metricPhrase } from './metric-words.js';
 import { plottedCells } from './plotted.js';
 import { ratioFigure } from './ratio-figure.js';
@@ -21,6 +21,7 @@ import type { ReportSection, SectionCell } from './section.js';
 import { sweepAnswer } from './sweep-answer.js';
 import { comparisonsOf } from './sweep-comparison.js';
 import { analysisOf, baselineIn, inReadableUnit, type SweptScenario } from './swept-scenario.js';
+import { timeFigure } from './time-figure.js';
 
 /** Each sweep as a question, its answer, a figure and a table whose values open as runs. */
 export function sweepReport(...sweeps: readonly SweptScenario[]): ReportOfCommand {

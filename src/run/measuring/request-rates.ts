@@ -1,18 +1,21 @@
 import { mean, range } from 'd3-array';
 import type { Series } from '../result.js';
+import type { LeaderSpan } from './leaderships.js';
 
 /** The requests per second that each member received over a run. Small enough to keep for every cell of a sweep. */
 export interface RequestRates {
   /** Each value is the mean over this time. */
   readonly stepSec: number;
   readonly members: Readonly<Record<string, readonly number[]>>;
+  /** Who led. Undefined in the runs that etcdsim 1.1.0 has stored. */
+  readonly leaders?: readonly LeaderSpan[];
 }
 
 /** More points than these blur a line of a column's width. */
 const MAX_POINTS = 120;
 
 /** @param series of a run, with a point for each whole second */
-export function requestRatesOf(series: readonly Series[]): RequestRates {
+export function requestRatesOf(series: readonly Series[], leaders: readonly LeaderSpan[]): RequestRates {
   const stepSec = Math.max(1, Math.ceil((series[0]?.points.length ?? 0) / MAX_POINTS));
   const members = series.map(({ name, points }) => [
     name.replace(/^requests /, ''),
@@ -20,5 +23,5 @@ export function requestRatesOf(series: readonly Series[]): RequestRates {
       Number(mean(points.slice(from, from + stepSec), ([, rate]) => rate)!.toFixed(2)),
     ),
   ]);
-  return { stepSec, members: Object.fromEntries(members) };
+  return { stepSec, members: Object.fromEntries(members), leaders };
 }

@@ -1,5 +1,7 @@
+import type { RoleEvent } from '../../../model/etcd/index.js';
 import type { Collector } from '../../jobs/simulate.js';
 import type { MetricValue } from '../../result.js';
+import { leaderSpans, leadershipsOf } from '../leaderships.js';
 import { type RequestRates, requestRatesOf } from '../request-rates.js';
 import { disruptions } from './disruptions.js';
 import { health } from './health.js';
@@ -36,9 +38,14 @@ export function metricsCollector(probe: ProbeName | undefined): Collector<Probed
     about: ['figures', probe],
     observe(observations) {
       const observed = probe && probes[probe](observations);
+      const roles: RoleEvent[] = [];
+      observations.subscribe('roles', (event) => roles.push(event));
       return (output) => ({
         metrics: output.result.metrics,
-        requestRates: requestRatesOf(output.result.series),
+        requestRates: requestRatesOf(
+          output.result.series,
+          leaderSpans(leadershipsOf(roles, output.endUs), output.startUs),
+        ),
         ...(observed && { samples: observed(output) }),
       });
     },
