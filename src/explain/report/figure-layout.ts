@@ -11,6 +11,8 @@ export const METRIC = 'metric';
 /** Maximum number of distinguishable lines. More go into panels. */
 export const MAX_LINES = SERIES_COLORS.length;
 
+export type CdfRequests = 'all' | 'reads' | 'writes';
+
 /** How the user wants a sweep to be drawn. Axes are named by their paths. */
 export interface FigureLayout {
   readonly x?: string | undefined;
@@ -21,6 +23,8 @@ export interface FigureLayout {
   readonly heatMap?: boolean | undefined;
   /** Whether single runs are drawn. Default: those of cells whose runs fall into separate groups. */
   readonly dots?: boolean | undefined;
+  /** Asks for the latency CDF, of these requests. Runs that have kept their latencies get one of all requests by default. */
+  readonly cdf?: CdfRequests | undefined;
 }
 
 /** The role of each axis that varies. */
@@ -63,6 +67,15 @@ export function axisRoles(axes: readonly WordedAxis[], layout: FigureLayout, com
   return { x, series, panels: varied.filter((axis) => axis !== x && axis !== series) };
 }
 
+/** A CDF has the latency as its x axis, so every axis of the sweep gives lines or panels. */
+export function cdfRoles(axes: readonly WordedAxis[], layout: FigureLayout, compared?: string): Omit<AxisRoles, 'x'> {
+  const varied = axes.filter(({ values }) => values.length > 1);
+  const fitting = varied.filter(({ path, values }) => path !== layout.panels && values.length <= MAX_LINES);
+  const preferred = [layout.series, BALANCER_AXIS, compared].map((path) => fitting.find((axis) => axis.path === path));
+  const series = [...preferred, ...fitting].find((axis) => axis !== undefined);
+  return { series, panels: varied.filter((axis) => axis !== series) };
+}
+
 /**
  * Checks the options of a figure against a sweep, before it runs.
  *
@@ -85,7 +98,7 @@ export function resolveLayout(axes: readonly SweepAxis[], given: FigureLayout): 
     taken.add(path);
     return path;
   };
-  const { log, heatMap, dots } = given;
+  const { log, heatMap, dots, cdf } = given;
   const layout = {
     x: pathOf('x', TIME),
     series: pathOf('series', METRIC),
@@ -93,6 +106,7 @@ export function resolveLayout(axes: readonly SweepAxis[], given: FigureLayout): 
     log,
     heatMap,
     dots,
+    cdf,
   };
   if (dots && (heatMap || layout.x === TIME)) {
     const other = heatMap ? '--heat-map' : '--x time';
@@ -109,7 +123,7 @@ export function resolveLayout(axes: readonly SweepAxis[], given: FigureLayout): 
   return layout;
 }
 
-function checkRoles({ x, series }: AxisRoles, { log = 'none', heatMap, series: chosen }: FigureLayout): void {
+function checkRoles({ x, series }: AxisRoles, { log = 'none', heatMap, cdf, series: chosen }: FigureLayout): void {
   if (heatMap) {
     if (x && series) return;
     throw optionError(
@@ -125,6 +139,8 @@ function checkRoles({ x, series }: AxisRoles, { log = 'none', heatMap, series: c
       `try --panels ${series.name}, or --heat-map`,
     );
   }
+  // A CDF has an x axis of numbers, whatever the other figures have.
+  if (log === 'x' && cdf && !(x && isNumeric(x))) return;
   if (log !== 'none' && !x)
     throw optionError(
       `--log ${log}`,

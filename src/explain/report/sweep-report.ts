@@ -13,6 +13,7 @@ import type { ReportOfCommand } from './document.js';
 import { METRIC, TIME } from './figure-layout.js';
 import { type Grid, gridCells, gridTable, gridTitle, unfinishedText, unitOf, unitText } from './grid.js';
 import { gridFigure } from './grid-figure.js';
+import { sweepCdfSections } from './latency-cdf.js';
 import { metricPhrase } from './metric-words.js';
 import { plottedCells } from './plotted.js';
 import { ratioFigure } from './ratio-figure.js';
@@ -28,6 +29,7 @@ export function sweepReport(...sweeps: readonly SweptScenario[]): ReportOfComman
   const content = new RunList();
   const sections = [
     ...sweeps.map((swept) => sweepSection(swept, content)),
+    ...sweeps.flatMap(sweepCdfSections),
     ...sweeps.flatMap((swept) => comparisonSections(swept, sweeps.length > 1)),
   ];
   return { title: `${sweeps[0]!.name}: ${sections[0]!.answer}`, sections, content };

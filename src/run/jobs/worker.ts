@@ -29,6 +29,8 @@ export interface CollectorInput extends SimulationJob {
   readonly probe?: ProbeName | undefined;
   /** For `metrics`. The cache has the `requestRates` in any case, so that all commands share their runs. */
   readonly keepsRates?: boolean | undefined;
+  /** For `metrics`: counts the latencies of all requests, for a CDF. */
+  readonly keepsLatencies?: boolean | undefined;
   readonly failure?: InjectedFailure;
   /** For `metrics` without a probe: the run is stopped when it has failed one of these. */
   readonly untilFailed?: readonly Assertion[] | undefined;
@@ -43,7 +45,8 @@ class TooManyEvents extends Error {}
 
 /** A collector says what to observe in a run. Its `about` is part of the cache key. */
 const COLLECTORS: { readonly [Name in keyof Collected]: (job: CollectorInput) => Collector<Collected[Name]> } = {
-  metrics: ({ probe, untilFailed }) => (untilFailed ? untilFailedCollector(untilFailed) : metricsCollector(probe)),
+  metrics: ({ probe, untilFailed, keepsLatencies = false }) =>
+    untilFailed ? untilFailedCollector(untilFailed) : metricsCollector(probe, { keepsLatencies }),
   baseline: () => baselineCollector,
   failure: ({ failure }) => failureCollector(failure!),
   summary: ({ summary }) => ({

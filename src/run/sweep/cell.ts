@@ -1,3 +1,4 @@
+import type { LatencyCounts } from '../measuring/latency-counts.js';
 import type { ProbeSamples } from '../measuring/probes/index.js';
 import type { RequestRates } from '../measuring/request-rates.js';
 import type { MetricValue } from '../result.js';
@@ -16,4 +17,6 @@ export interface CellResult {
   readonly samples?: ProbeSamples;
   /** For a figure over time. */
   readonly requestRates?: RequestRates;
+  /** For a CDF; only on request. */
+  readonly latencies?: LatencyCounts;
 }

@@ -43,6 +43,8 @@ export interface SweepOptions {
   readonly baseline?: string | undefined;
   /** Whether the first replication of each cell keeps its `requestRates`. */
   readonly keepsRates?: boolean;
+  /** Whether every run keeps its `latencies`. */
+  readonly keepsLatencies?: boolean;
   /** Worker threads; with 1, the default, and no signal, everything runs in the calling one. */
   readonly jobs?: number;
   /** Runs only every `of`-th run, starting with the `index`-th (1-based). With `until`, every `of`-th cell. */
@@ -133,7 +135,7 @@ async function runCells(sweep: SweepConfig, options: SweepOptions): Promise<read
 
 /** One run as plain data for the executor. */
 function jobOf({ cell, replication }: PlannedRun, options: SweepOptions) {
-  const { text, fileName, folder, plugIns = [], inputs, set = [], keepsRates } = options;
+  const { text, fileName, folder, plugIns = [], inputs, set = [], keepsRates, keepsLatencies } = options;
   return {
     text,
     fileName,
@@ -144,6 +146,7 @@ function jobOf({ cell, replication }: PlannedRun, options: SweepOptions) {
     replication,
     set: [...set, ...settingsOf(cell)],
     keepsRates: keepsRates && replication === 0,
+    keepsLatencies,
     title: titleOf(cell),
   };
 }

@@ -4,6 +4,7 @@ import type { RequestRecord } from '../../report/request-table.js';
 import type { RunFigureSpec } from '../../report/run-figure.js';
 import type { ScrapedMetrics, SimulationJob } from '../../run/index.js';
 import type { RunSummary } from '../../run/judging/experiments/summary.js';
+import type { LatencyCounts } from '../../run/measuring/latency-counts.js';
 import type { RunResult } from '../../run/result.js';
 
 /** The outputs that the command needs from a run. */
@@ -31,6 +32,7 @@ export interface CollectedRun {
 /** What a report needs of the run. */
 export interface ReportedRun {
   readonly section: ReportSection;
+  readonly latencies: LatencyCounts;
   /** Undefined for a short run, which the page repeats at once. */
   readonly recorded: Omit<RecordedRun, 'result'> | undefined;
 }

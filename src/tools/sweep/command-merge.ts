@@ -4,6 +4,7 @@ import { formatOption, outOption } from '../../cli/options.js';
 import { reportOption } from '../../cli/report-file.js';
 import {
   baselineOption,
+  cdfOption,
   dotsOption,
   heatMapOption,
   logOption,
@@ -30,6 +31,7 @@ export const mergeCommand = () =>
     .addOption(heatMapOption())
     .addOption(dotsOption())
     .addOption(noDotsOption())
+    .addOption(cdfOption())
     .addOption(formatOption())
     .addOption(reportOption('a summary, a chart and a table whose values open as runs'))
     .option('--partial', 'merges even if runs are missing; default: lists them and exits with code 1')

@@ -113,12 +113,17 @@ export function joined(parts: readonly Part[]): ReadonlyMap<number, CellResult> 
       if (before === undefined) {
         results.set(result.index, result);
         owners.set(result.index, part);
-      } else if (JSON.stringify(before) !== JSON.stringify(result)) {
+      } else if (withoutLatencies(before) !== withoutLatencies(result)) {
         throw disagreement(owners.get(result.index)!.folder, before, part.folder, result);
-      }
+      } else if (result.latencies !== undefined) results.set(result.index, result);
     }
   }
   return results;
+}
+
+/** A run is the same whether or not `--cdf` has kept its latencies. */
+function withoutLatencies(result: CellResult): string {
+  return JSON.stringify({ ...result, latencies: undefined });
 }
 
 function disagreement(folder: string, first: CellResult, otherFolder: string, second: CellResult): UsageError {

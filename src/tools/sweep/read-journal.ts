@@ -82,7 +82,7 @@ const origin = object({ build: text, inputs: list(object({ name: text, fingerpri
 const headerShape = object({ ...identityFields, source, 'origin?': origin });
 
 /** Whether a line is whole: a result, or the end of the sweep. */
-function isValid({ index, cell, replication, metrics }: Line): boolean {
+function isValid({ index, cell, replication, metrics, latencies }: Line): boolean {
   if (index === undefined) return true;
   const isMetricValue = (metric: unknown): boolean =>
     isObject(metric) && typeof metric['unit'] === 'string' && Number.isFinite(metric['value']);
@@ -91,8 +91,14 @@ function isValid({ index, cell, replication, metrics }: Line): boolean {
     Number.isSafeInteger(replication) &&
     isObject(cell) &&
     isObject(metrics) &&
-    Object.values(metrics).every(isMetricValue)
+    Object.values(metrics).every(isMetricValue) &&
+    (latencies === undefined || (isObject(latencies) && [latencies['reads'], latencies['writes']].every(isHistogram)))
   );
+}
+
+function isHistogram(value: unknown): boolean {
+  const isPair = (pair: unknown): boolean => Array.isArray(pair) && pair.length === 2 && pair.every(Number.isFinite);
+  return Array.isArray(value) && value.every(isPair);
 }
 
 /** Of a journal, the first line is the longest: it holds the scenario and the files that this names. */

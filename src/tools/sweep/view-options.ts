@@ -1,6 +1,6 @@
 import { Option } from '@commander-js/extra-typings';
 
-/* How `sweep` and `merge` show results. None of these options changes what runs. */
+/* How `sweep` and `merge` show results. None of these options changes the result of a run. */
 
 export const baselineOption = () =>
   new Option(
@@ -44,3 +44,11 @@ export const dotsOption = () =>
   );
 
 export const noDotsOption = () => new Option('--no-dots', 'draws no single runs, even where they fall into groups');
+
+export const cdfOption = () =>
+  new Option(
+    '--cdf [requests]',
+    'draws the latency CDF of each cell from its pooled runs, as cdf.svg, cdf-paper.svg and cdf.csv; merge can do so only if sweep had this option; default: none',
+  )
+    .choices(['all', 'reads', 'writes'] as const)
+    .preset('all' as const);

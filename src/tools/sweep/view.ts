@@ -26,6 +26,7 @@ const FIGURE_FLAGS = {
   log: '--log',
   heatMap: '--heat-map',
   dots: '--dots',
+  cdf: '--cdf',
 } as const;
 
 /** Checks the options against the axes, before anything runs or is written. @throws UsageError, InvalidScenario */
@@ -42,6 +43,13 @@ export function resolveView(axes: readonly SweepAxis[], options: ViewOptions): S
 
 /** @throws UsageError if stored runs lack what the figure needs */
 export function checkDrawable(cells: readonly CellResult[], { layout }: SweepView): void {
+  const lacking = cells.filter(({ latencies }) => latencies === undefined).length;
+  if (layout?.cdf && lacking > 0) {
+    throw new UsageError(
+      `--cdf: expected runs that have kept their latencies, found ${lacking} of ${cells.length} without`,
+      'only sweep --cdf keeps them, and etcdsim 1.1.0 or before never did: run the sweep again with --cdf',
+    );
+  }
   if (layout?.x === TIME && !cells.some(({ requestRates }) => requestRates)) {
     throw new UsageError(
       '--x time: expected runs with their requests over time, found none',

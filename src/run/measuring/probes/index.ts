@@ -1,6 +1,7 @@
 import type { RoleEvent } from '../../../model/etcd/index.js';
 import type { Collector } from '../../jobs/simulate.js';
 import type { MetricValue } from '../../result.js';
+import { type LatencyCounts, observeLatencies } from '../latency-counts.js';
 import { leaderSpans, leadershipsOf } from '../leaderships.js';
 import { type RequestRates, requestRatesOf } from '../request-rates.js';
 import { disruptions } from './disruptions.js';
@@ -28,16 +29,18 @@ export interface ProbedRun {
   readonly metrics: Readonly<Record<string, MetricValue>>;
   readonly samples?: ProbeSamples;
   readonly requestRates?: RequestRates;
+  readonly latencies?: LatencyCounts;
   /** Set if the run was stopped because it had failed: the metrics of the part that ran. `metrics` has only those that failed. */
   readonly untilStopped?: ProbedRun['metrics'];
 }
 
-export function metricsCollector(probe: ProbeName | undefined): Collector<ProbedRun> {
+export function metricsCollector(probe: ProbeName | undefined, { keepsLatencies = false } = {}): Collector<ProbedRun> {
   return {
     // Part of the cache key.
-    about: ['figures', probe],
+    about: ['figures', probe, keepsLatencies],
     observe(observations) {
       const observed = probe && probes[probe](observations);
+      const counted = keepsLatencies && observeLatencies(observations);
       const roles: RoleEvent[] = [];
       observations.subscribe('roles', (event) => roles.push(event));
       return (output) => ({
@@ -47,6 +50,7 @@ export function metricsCollector(probe: ProbeName | undefined): Collector<Probed
           leaderSpans(leadershipsOf(roles, output.endUs), output.startUs),
         ),
         ...(observed && { samples: observed(output) }),
+        ...(counted && { latencies: counted(output) }),
       });
     },
   };

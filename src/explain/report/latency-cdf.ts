@@ -1,0 +1,127 @@
+/*
+ * The latency CDF of a sweep and of a single run, as a figure, a table for programs, and a section of a report.
+ * run/measuring/latency-counts.ts says what a latency is, and report/cdf.ts what the figure shows.
+ *
+ * In a sweep, each cell is a line. Lines are balancers or else the compared values, and further axes are panels.
+ */
+
+import { sum } from 'd3-array';
+import { groupBy } from '../../engine/index.js';
+import type { AxisColumn } from '../../report/axis-columns.js';
+import { type CdfPanel, cdfFigure, cdfOf, quantileOf } from '../../report/cdf.js';
+import type { Table } from '../../report/columns.js';
+import type { PanelFigureSpec } from '../../report/line-figure.js';
+import { numberText } from '../../report/numbers.js';
+import { type Histogram, type LatencyCounts, pooled } from '../../run/measuring/latency-counts.js';
+import type { CellResult } from '../../run/sweep/cell.js';
+import { sentences } from '../../words/list.js';
+import { countText } from '../../words/number.js';
+import { type CdfRequests, cdfRoles } from './figure-layout.js';
+import { limitPanels, nameBy } from './plotted.js';
+import type { ReportSection } from './section.js';
+import { analysisOf, type SweptScenario } from './swept-scenario.js';
+
+const QUANTITIES: Readonly<Record<CdfRequests, string>> = {
+  all: 'Request latency',
+  reads: 'Read latency',
+  writes: 'Write latency',
+};
+
+/** Whether a CDF can be drawn. It needs every run, since some of them would be a different experiment. */
+export function hasLatencies(cells: readonly CellResult[]): boolean {
+  return cells.length > 0 && cells.every(({ latencies }) => latencies !== undefined);
+}
+
+function histogramOf({ latencies }: CellResult, requests: CdfRequests = 'all'): Histogram {
+  const { reads, writes } = latencies!;
+  return requests === 'all' ? pooled([reads, writes]) : latencies![requests];
+}
+
+function panelsOf(swept: SweptScenario): readonly CdfPanel[] {
+  const { grid } = analysisOf(swept);
+  const { layout = {} } = swept;
+  const { series, panels } = cdfRoles(grid.axes, layout, grid.compared?.path);
+  return [...groupBy(swept.cells, nameBy(panels))].map(([title, runs]) => ({
+    title,
+    lines: [...groupBy(runs, nameBy(series ? [series] : []))].map(([name, own]) => ({
+      name,
+      runs: own.map((run) => histogramOf(run, layout.cdf)),
+    })),
+  }));
+}
+
+/** @returns undefined if the runs have not kept their latencies, or have no such requests */
+export function sweepCdfFigure(swept: SweptScenario): PanelFigureSpec | undefined {
+  const { cells, layout: { cdf = 'all', log } = {} } = swept;
+  if (!hasLatencies(cells)) return undefined;
+  const { panels, note } = limitPanels(panelsOf(swept));
+  return cdfFigure(panels, {
+    quantity: QUANTITIES[cdf],
+    isLogarithmic: log?.includes('x'),
+    note: sentences(note, unansweredText(cells)),
+  });
+}
+
+function unansweredText(runs: readonly Pick<CellResult, 'metrics'>[]): string {
+  const hasAny = runs.some(({ metrics }) => metrics['unanswered']?.value);
+  return hasAny ? 'Requests that were unanswered at the end of a run are left out.' : '';
+}
+
+/** `cdf.csv`: one row for each cell and each latency that occurs in it. */
+export function cdfTable({ cells, layout }: SweptScenario, axes: readonly AxisColumn[]): Table {
+  function* rows() {
+    for (const runs of groupBy(cells, ({ cell }) => JSON.stringify(cell)).values()) {
+      const histograms = runs.map((run) => histogramOf(run, layout?.cdf));
+      const counts = pooled(histograms);
+      const cell = axes.map(({ valueIn }) => valueIn(runs[0]!.cell));
+      for (const [i, [latencyMs, ...shares]] of cdfOf(histograms).entries()) {
+        yield [...cell, latencyMs, counts[i]![1], ...shares.map((share) => Number(share.toPrecision(6)))];
+      }
+    }
+  }
+  const names = ['latency_ms', 'requests', 'share', 'share_lowest_run', 'share_highest_run'];
+  return { columns: [...axes, ...names.map((name) => ({ name, type: 'number' as const }))], rows: rows() };
+}
+
+/** Nothing without a CDF. */
+export function sweepCdfSections(swept: SweptScenario): readonly ReportSection[] {
+  const figure = sweepCdfFigure(swept);
+  return figure === undefined ? [] : [sectionOf(figure, limitPanels(panelsOf(swept)).panels)];
+}
+
+/** The reads and the writes of one run; nothing if it has neither. */
+export function runCdfSections(
+  { reads, writes }: LatencyCounts,
+  run: Pick<CellResult, 'metrics'>,
+): readonly ReportSection[] {
+  const lines = [
+    { name: 'reads', runs: [reads] },
+    { name: 'writes', runs: [writes] },
+  ];
+  const panels = [{ title: '', lines }];
+  const figure = cdfFigure(panels, { quantity: QUANTITIES.all, note: unansweredText([run]) });
+  return figure === undefined ? [] : [sectionOf(figure, panels)];
+}
+
+const QUANTILES = { median: 0.5, p90: 0.9, p99: 0.99 };
+
+function sectionOf(figure: PanelFigureSpec, panels: readonly CdfPanel[]): ReportSection {
+  const rows = [];
+  for (const { title, lines } of panels) {
+    for (const { name, runs } of lines) {
+      const cdf = cdfOf(runs);
+      if (cdf.length === 0) continue;
+      const requests = countText(sum(runs.flat(), ([, count]) => count));
+      const quantiles = Object.values(QUANTILES).map((share) => `${numberText(quantileOf(cdf, share))} ms`);
+      rows.push({ cells: [[title, name].filter((text) => text !== '').join(', '), ...quantiles, requests] });
+    }
+  }
+  return {
+    question: ['How the latency is distributed'],
+    answer: '',
+    reason: '',
+    figure,
+    table: { head: ['', ...Object.keys(QUANTILES), { text: 'requests', look: 'soft' }], rows },
+    notes: ['A request counts from the call of an etcd client until it has the response or the error.'],
+  };
+}

@@ -1,0 +1,113 @@
+/*
+ * The cumulative distribution (CDF) of request latencies as a figure: for each latency, the share of requests that took at most that long.
+ * explain/report/latency-cdf.ts calls it for a sweep and for a run.
+ *
+ * A line *pools* the requests of several runs. Requests of one run are not independent of each other, so no confidence interval can be
+ * computed from their number. The band around a line therefore reaches from the lowest single run to the highest.
+ */
+
+import { extent, max, sum } from 'd3-array';
+import { type Histogram, pooled } from '../run/measuring/latency-counts.js';
+import type { FigureSeries } from '../run/result.js';
+import { sentences } from '../words/list.js';
+import { isSpreadByFactors } from './axis.js';
+import type { PanelFigureSpec } from './line-figure.js';
+import { numberText } from './numbers.js';
+
+export interface CdfPanel {
+  readonly title: string;
+  readonly lines: readonly { readonly name: string; readonly runs: readonly Histogram[] }[];
+}
+
+interface CdfOptions {
+  /** `Request latency` */
+  readonly quantity: string;
+  /** Default: if the latencies span a factor of 30 or more. */
+  readonly isLogarithmic?: boolean | undefined;
+  readonly note?: string | undefined;
+}
+
+/** A latency with the share of requests up to it: of all runs together, and of the single runs with the lowest and the highest share. */
+export type CdfPoint = readonly [latencyMs: number, share: number, low: number, high: number];
+
+/** One point for each latency that occurs. */
+export function cdfOf(histograms: readonly Histogram[]): readonly CdfPoint[] {
+  const runs = histograms.filter((histogram) => histogram.length > 0);
+  const states = runs.map((histogram) => ({
+    histogram,
+    next: 0,
+    upTo: 0,
+    total: sum(histogram, ([, count]) => count),
+  }));
+  const total = sum(states, (state) => state.total);
+  return pooled(runs).map(([latencyMs]) => {
+    for (const state of states) {
+      if (state.histogram[state.next]?.[0] === latencyMs) state.upTo += state.histogram[state.next++]![1];
+    }
+    const [low, high] = extent(states, (state) => state.upTo / state.total) as [number, number];
+    return [latencyMs, sum(states, ({ upTo }) => upTo) / total, low, high];
+  });
+}
+
+/** The least latency that this share of the requests did not exceed. @param cdf not empty */
+export function quantileOf(cdf: readonly CdfPoint[], share: number): number {
+  return cdf.find((point) => point[1] >= share)![0];
+}
+
+/** A linear axis holds at least this share of each line, and the rest too unless that would make it half as long again. */
+const SHOWN_SHARE = 0.99;
+const MAX_STRETCH = 1.5;
+
+/** @returns undefined if no request has ended */
+export function cdfFigure(given: readonly CdfPanel[], options: CdfOptions): PanelFigureSpec | undefined {
+  const panels = given.map(({ title, lines }) => ({
+    title,
+    lines: lines.map(({ name, runs }) => ({ name, cdf: cdfOf(runs) })).filter(({ cdf }) => cdf.length > 0),
+  }));
+  const all = panels.flatMap(({ lines }) => lines.map(({ cdf }) => cdf));
+  if (all.length === 0) return undefined;
+
+  // A few slow requests must not squeeze all others against the axis.
+  const slowest = max(all, (cdf) => cdf.at(-1)![0])!;
+  const bulkEnd = max(all, (cdf) => quantileOf(cdf, SHOWN_SHARE))!;
+  const bulk = all.flatMap((cdf) => cdf.map(([latencyMs]) => latencyMs).filter((latencyMs) => latencyMs <= bulkEnd));
+  const isLogarithmic = (options.isLogarithmic ?? isSpreadByFactors(bulk)) && !bulk.includes(0);
+  const isCut = !isLogarithmic && slowest > MAX_STRETCH * bulkEnd;
+  const end = 1.05 * (isCut ? bulkEnd : slowest);
+
+  const hasBands = all.some((cdf) => cdf.some(([, , low, high]) => high > low));
+  return {
+    title: `${options.quantity}: cumulative distribution`,
+    xLabel: options.quantity,
+    xUnit: 'ms',
+    xEnds: isLogarithmic ? [end] : [0, end],
+    isLogarithmic,
+    yLabel: 'Share of requests (CDF)',
+    isShared: true,
+    panels: panels.map(({ title, lines }) => ({
+      title,
+      series: lines.map(({ name, cdf }) => stepsOf(name, cdf, end)),
+    })),
+    note: sentences(
+      hasBands ? 'Bands span the single runs.' : '',
+      isCut ? `Less than 1 % of requests lie beyond the axis, up to ${numberText(slowest)} ms.` : '',
+      options.note,
+    ),
+  };
+}
+
+/** A step of less than this share is less than a pixel high, and is drawn as a part of the next one. */
+const MIN_STEP = 0.002;
+
+/** A line from a share of 0 to the end of the axis. */
+function stepsOf(name: string, cdf: readonly CdfPoint[], end: number): FigureSeries {
+  const shown = cdf.filter(([latencyMs]) => latencyMs <= end);
+  const points: CdfPoint[] = [[cdf[0]![0], 0, 0, 0]];
+  for (const point of shown) {
+    const last = points.at(-1)!;
+    const isVisible = [1, 2, 3].some((i) => point[i]! - last[i]! >= MIN_STEP);
+    if (isVisible || point === shown.at(-1)) points.push(point);
+  }
+  const [, ...shares] = points.at(-1)!;
+  return { name, points: [...points, [end, ...shares]], isStepped: true };
+}
