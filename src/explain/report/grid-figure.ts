@@ -10,13 +10,15 @@ import type { HeatMapSpec } from '../../report/heat-map.js';
 import type { LinePanel } from '../../report/line-figure.js';
 import { STAR_NOTE } from '../../report/numbers.js';
 import type { FigureSeries } from '../../run/result.js';
+import { BALANCER_AXIS } from '../../run/sweep/baseline.js';
 import { sentences } from '../../words/list.js';
 import { axisTitle, type WordedAxis } from './axis-words.js';
 import { type AxisRoles, axisRoles, isNumeric, MAX_LINES } from './figure-layout.js';
 import type { Grid, GridCell } from './grid.js';
 import { gridBars } from './grid-bars.js';
 import { limitPanels, MAX_PANELS, nameBy, type Plotted } from './plotted.js';
-import { dotsOf, marksOf, mostTellingAxis, numberOf } from './scatter.js';
+import { rankSettings, sampledAxes } from './sample-ranking.js';
+import { dotsOf, marksOf, numberOf } from './scatter.js';
 
 /** Every cell of a sweep: lines along an axis of numbers, a heat map, or else bars. Undefined for a single cell. */
 export function gridFigure(grid: Grid, plotted: Plotted): PaperFigure | undefined {
@@ -43,7 +45,7 @@ function kindOf(
 }
 
 function lines(grid: Grid, { title, label, values, layout, areRatios }: Plotted, roles: AxisRoles): PaperFigure {
-  const { axes, compared } = grid;
+  const { axes } = grid;
   const { log } = layout;
   const along = roles.x!;
   const means = values.map(({ interval }) => interval.mean);
@@ -65,14 +67,7 @@ function lines(grid: Grid, { title, label, values, layout, areRatios }: Plotted,
   const isScatter =
     values.length > 1 && groupBy(values, nameBy([...seriesAxes, ...roles.panels])).size === values.length;
   if (isScatter) {
-    const legendAxes = layout.series ? seriesAxes : axes.filter((axis) => axis === compared);
-    const scatterAxis =
-      (layout.x || log
-        ? undefined
-        : mostTellingAxis(
-            axes.filter((axis) => !legendAxes.includes(axis)),
-            values,
-          )) ?? along;
+    const { legendAxes, scatterAxis = along } = scatterRoles(grid, layout, roles);
     const dots = (group: readonly GridCell[]) => dotsOf(scatterAxis, group, (cell) => nameBy(legendAxes)({ cell }));
     const series = dots(values);
     if (series.length <= MAX_LINES && !layout.panels) return { ...frameOf(scatterAxis), series };
@@ -98,6 +93,21 @@ function lines(grid: Grid, { title, label, values, layout, areRatios }: Plotted,
     ...frameOf(along),
     ...limitPanels(roles.series || panels.length > MAX_PANELS ? panels : withOtherLinesBehind(panels)),
   };
+}
+
+/** A scatter plot runs along the number that the metric follows most closely. Its colours are the values that are compared. */
+function scatterRoles(grid: Grid, layout: Plotted['layout'], { series }: AxisRoles) {
+  const ranked = [...rankSettings(grid).map(({ axis }) => axis), ...sampledAxes(grid)];
+  const categories = ranked.filter(
+    (axis) => !isNumeric(axis) && axis.values.length <= MAX_LINES && axis.path !== layout.panels,
+  );
+  const sampledCategory = categories.find(({ path }) => path === BALANCER_AXIS) ?? categories[0];
+  const legendAxis = layout.series ? series : (grid.compared ?? sampledCategory);
+  const isFree = (axis: WordedAxis): boolean => axis !== legendAxis && axis.path !== layout.panels;
+  // The options have been checked against the x axis that `axisRoles` gives.
+  const isChosen = layout.x !== undefined || layout.log !== undefined;
+  const scatterAxis = isChosen ? undefined : ranked.filter(isFree).find(isNumeric);
+  return { legendAxes: legendAxis ? [legendAxis] : [], scatterAxis };
 }
 
 function heatMap(_grid: Grid, { title, label, values, layout }: Plotted, roles: AxisRoles): HeatMapSpec {

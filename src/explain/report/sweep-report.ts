@@ -8,7 +8,7 @@ import { meansText } from '../../report/numbers.js';
 import type { Focus } from '../../report/sweep-focus.js';
 import { capital, listed, sentences } from '../../words/list.js';
 import { breakdownFigure, isStacked } from './breakdown-figure.js';
-import { comparisonTable } from './comparison-table.js';
+import { type ComparisonTable, comparisonTable } from './comparison-table.js';
 import type { ReportOfCommand } from './document.js';
 import { METRIC, TIME } from './figure-layout.js';
 import { type Grid, gridCells, gridTable, gridTitle, unfinishedText, unitOf, unitText } from './grid.js';
@@ -18,6 +18,7 @@ import { metricPhrase } from './metric-words.js';
 import { plottedCells } from './plotted.js';
 import { ratioFigure } from './ratio-figure.js';
 import { RunList } from './run-list.js';
+import { rankingTables } from './sample-ranking.js';
 import type { ReportSection, SectionCell } from './section.js';
 import { sweepAnswer } from './sweep-answer.js';
 import { comparisonsOf } from './sweep-comparison.js';
@@ -83,21 +84,29 @@ export function sweepRatioFigure(swept: SweptScenario): PaperFigure | undefined 
 }
 
 function comparisonSections(swept: SweptScenario, isNamed: boolean): readonly ReportSection[] {
-  return comparisonsOf(swept).map((comparison, i) => {
-    const { title, head, rows, right, notes } = comparisonTable(comparison);
-    const aligned = (texts: readonly string[]): readonly SectionCell[] =>
-      texts.map((text, column) => (right.includes(column) ? text : { text, look: 'text' }));
+  const name = isNamed ? swept.name : undefined;
+  const comparisons = comparisonsOf(swept).map((comparison, i) => {
     // The figure is about the headline metric, and has to have the table's reference.
     const hasFigure = i === 0 && baselineIn(swept)?.axis === comparison.axis.path;
     return {
-      question: [isNamed ? `${title} (${swept.name})` : title],
-      answer: '',
-      reason: '',
+      ...tableSection(comparisonTable(comparison), name),
       figure: hasFigure ? sweepRatioFigure(swept) : undefined,
-      table: { head: aligned(head), rows: rows.map((texts) => ({ cells: aligned(texts) })) },
-      notes,
     };
   });
+  return [...comparisons, ...rankingTables(analysisOf(swept).grid).map((table) => tableSection(table, name))];
+}
+
+/** @param name of the sweep, if the report has several */
+function tableSection({ title, head, rows, right, notes }: ComparisonTable, name: string | undefined): ReportSection {
+  const aligned = (texts: readonly string[]): readonly SectionCell[] =>
+    texts.map((text, column) => (right.includes(column) ? text : { text, look: 'text' }));
+  return {
+    question: [name === undefined ? title : `${title} (${name})`],
+    answer: '',
+    reason: '',
+    table: { head: aligned(head), rows: rows.map((texts) => ({ cells: aligned(texts) })) },
+    notes,
+  };
 }
 
 function bracketed(unit: string): string {
