@@ -116,7 +116,10 @@ export function valueAxis(estimates: readonly Estimated[], options: ValueOptions
     .flatMap(intervalOf)
     .map((end) => (isPositive ? clampTo([0, furthestShown(highest)], end) : end));
   const [low, high] = extent([...shown, ...includes, origin]) as Ends;
-  const linear = scaleLinear([low, high > low ? high : low + 1], [0, 1]).nice(VALUE_STEPS);
+  // The line at 1 must not be taken for the edge of the plot.
+  const margin = origin === 0 ? 0 : 0.02 * (high - low || origin);
+  const ends = [Math.min(low, origin - margin), Math.max(high, origin + margin)] as const;
+  const linear = scaleLinear([ends[0], ends[1] > ends[0] ? ends[1] : ends[0] + 1], [0, 1]).nice(VALUE_STEPS);
   const format = linear.tickFormat(VALUE_STEPS);
   const all = linear.ticks(VALUE_STEPS).map((value) => ({ value, text: format(value) }));
   return {
@@ -269,11 +272,12 @@ function widestGap(sorted: readonly number[]): number {
 /** 1, 2, 5, 10, 20, ... */
 const ROUND_NUMBERS = range(-20, 21).flatMap((power) => [1, 2, 5].map((digit) => Number(`${digit}e${power}`)));
 
-/** Powers of ten; where there are few, also their doubles and halves. */
+/** Powers of ten; where there are few, also their doubles and halves; and within less than a decade, evenly spaced numbers. */
 function powersBetween(low: number, high: number): readonly number[] {
   const round = ROUND_NUMBERS.filter((value) => value >= low && value <= high);
   const powers = round.filter((value) => value.toExponential().startsWith('1'));
-  return powers.length > 2 ? powers : round;
+  if (powers.length > 2) return powers;
+  return round.length > 2 ? round : scaleLinear([low, high], [0, 1]).ticks(VALUE_STEPS);
 }
 
 export const OWN_SCALES = 'Each panel has its own scale.';

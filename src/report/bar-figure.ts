@@ -73,7 +73,7 @@ export interface BarSeries {
   readonly name: string;
   /** Bars of measured values are outlined, and those of simulated values are filled. */
   readonly measured?: boolean;
-  /** One for each category. `missing` says "not measured", and undefined leaves the place empty. */
+  /** One for each category. `missing` says "not measured", and undefined leaves the place empty. A series without any takes no room. */
   readonly bars: readonly (Bar | 'missing' | undefined)[];
 }
 
@@ -185,7 +185,9 @@ function valueAxisOf(panels: readonly BarPanel[], figure: CategoryFigureSpec, { 
 }
 
 function keysOf(all: readonly BarSeries[], style: BarStyle): readonly LegendKey[] {
-  const byName = new Map(all.filter(({ name }) => name !== '').map((each) => [each.name, each]));
+  const byName = new Map(
+    all.filter(({ name, bars }) => name !== '' && bars.length > 0).map((each) => [each.name, each]),
+  );
   return [...byName.values()].map((series) => {
     const look = style.looks.get(series.name)!;
     if (style.areDots) return pointKey(series.name, look.color, (x, y) => markerAt(x, y, look));
@@ -215,7 +217,7 @@ const GROUP_SHARE = 0.76;
 const MAX_THICKNESS = { upright: 80, lying: 22 } as const;
 
 function panelMarks(panel: BarPanel, plot: BarPlot, style: BarStyle): readonly string[] {
-  const { series } = panel;
+  const series = panel.series.filter(({ bars }) => bars.length > 0);
   const { isUpright, sheet } = style;
   const across = isUpright ? plot.x : plot.y;
   const categoryRoom = Math.abs(across(0.5) - across(-0.5));

@@ -57,6 +57,8 @@ export function quantileOf(cdf: readonly CdfPoint[], share: number): number {
 /** A linear axis holds at least this share of each line, and the rest too unless that would make it half as long again. */
 const SHOWN_SHARE = 0.99;
 const MAX_STRETCH = 1.5;
+/** A band that spans a smaller share is hidden by its line, and needs no explanation. */
+const VISIBLE_BAND = 0.01;
 
 /** @returns undefined if no request has ended */
 export function cdfFigure(given: readonly CdfPanel[], options: CdfOptions): PanelFigureSpec | undefined {
@@ -75,7 +77,7 @@ export function cdfFigure(given: readonly CdfPanel[], options: CdfOptions): Pane
   const isCut = !isLogarithmic && slowest > MAX_STRETCH * bulkEnd;
   const end = 1.05 * (isCut ? bulkEnd : slowest);
 
-  const hasBands = all.some((cdf) => cdf.some(([, , low, high]) => high > low));
+  const hasBands = all.some((cdf) => cdf.some(([, , low, high]) => high - low > VISIBLE_BAND));
   return {
     title: `${options.quantity}: cumulative distribution`,
     xLabel: options.quantity,
@@ -90,7 +92,7 @@ export function cdfFigure(given: readonly CdfPanel[], options: CdfOptions): Pane
     })),
     note: sentences(
       hasBands ? 'Bands span the single runs.' : '',
-      isCut ? `Less than 1 % of requests lie beyond the axis, up to ${numberText(slowest)} ms.` : '',
+      isCut ? `Up to 1 % of a line lies beyond the axis; the slowest request took ${numberText(slowest)} ms.` : '',
       options.note,
     ),
   };

@@ -183,7 +183,8 @@ function showsYTicks(row: readonly Panel[], column: number): boolean {
 function gutterOf(y: Axis, { height, yLabel }: Pick<RoughLayout, 'height' | 'yLabel'>, sheet: Sheet): number {
   const tickLines = yTicksOf(y, height).flatMap(({ text }) => text.split('\n'));
   const ticksWidth = widestOf(tickLines, TICK_FONT);
-  if (y.rowHeight !== undefined) return Math.max(ticksWidth, widestOf(rowsTitleOf(y, sheet), BOLD)) + TICK_GAP + 2;
+  if (y.rowHeight !== undefined)
+    return Math.max(ticksWidth, 1.08 * widestOf(rowsTitleOf(y, sheet), BOLD)) + TICK_GAP + 2;
   return ticksWidth + TICK_GAP + 2 + (y.label === yLabel ? 0 : LINE + 2);
 }
 

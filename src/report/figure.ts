@@ -55,6 +55,8 @@ const MAX_BARS_IN_COLUMN = 20;
 
 function needsTwoColumns(figure: PaperFigure): boolean {
   if ('maps' in figure) return figure.maps.length > 1;
+  // The legend of a stack would fill half of one column.
+  if ('parts' in figure) return true;
   if (!('panels' in figure)) return false;
   const { length } = figure.panels;
   if ('xLabel' in figure) return length > 2;

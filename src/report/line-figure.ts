@@ -7,7 +7,7 @@
 
 import { cross, max, sum } from 'd3-array';
 import { area, curveLinear, curveStepAfter, line } from 'd3-shape';
-import type { LeaderSpan } from '../run/measuring/leaderships.js';
+import type { Leaders } from '../run/measuring/leaderships.js';
 import type { FigureSeries, FigureSpec } from '../run/result.js';
 import { sentences } from '../words/list.js';
 import { type Axis, type Estimated, intervalOf, OWN_SCALES, sharesScale, spanAxis, unitOf, valueAxis } from './axis.js';
@@ -46,7 +46,7 @@ export interface LinePanel {
   /** Drawn behind them in grey, for comparison. */
   readonly others?: readonly FigureSeries[];
   /** For series over time that are named after members: who led. */
-  readonly leaders?: readonly LeaderSpan[] | undefined;
+  readonly leaders?: Leaders | undefined;
 }
 
 type Point = FigureSeries['points'][number];

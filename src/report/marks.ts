@@ -5,7 +5,7 @@
  * A *look* tells one series from the others: by its colour, and for a print in grey by its marker, dashes or hatching.
  */
 
-import type { LeaderSpan } from '../run/measuring/leaderships.js';
+import type { Leaders } from '../run/measuring/leaderships.js';
 import type { LegendKey, Plot } from './chart.js';
 import { CARD, INK, px, TROUBLE, textAt, textWidth } from './figure-frame.js';
 import { hatchOf, type Sheet } from './plot-frame.js';
@@ -100,7 +100,7 @@ export function pointKey(name: string, color: string, draw: LegendKey['sample'])
 export const LEADER_STRIP = 22;
 
 /** Says above a plot over time who led. A thin red line shows where nobody did. */
-export function leaderStrip(spans: readonly LeaderSpan[], colorOf: (member: string) => string, plot: Plot): string {
+export function leaderStrip({ spans, endSec }: Leaders, colorOf: (member: string) => string, plot: Plot): string {
   const [top, bottom] = [plot.top - LEADER_STRIP, plot.top - 6];
   const middle = (top + bottom) / 2;
   const font = { size: 12, bold: true };
@@ -110,6 +110,6 @@ export function leaderStrip(spans: readonly LeaderSpan[], colorOf: (member: stri
     const strip = rectangleAt({ x: [left, Math.max(left + 1, right)], y: [top, bottom] }, `fill="${colorOf(member)}"`);
     return strip + (text === undefined ? '' : textAt(left + 5, middle + 4, text, { ...font, color: CARD }));
   });
-  const whole = [plot.x(Number.NEGATIVE_INFINITY) + 1, plot.x(Number.POSITIVE_INFINITY) - 1] as const;
+  const whole = [plot.x(0) + 1, plot.x(endSec) - 1] as const;
   return rectangleAt({ x: whole, y: [middle - 1, middle + 1] }, `fill="${TROUBLE}"`) + strips.join('');
 }

@@ -24,11 +24,9 @@ test('ticks that would overlap are left out, but not those at the ends', () => {
   ]);
 });
 
-test('a short log axis without round numbers has ticks at its ends', () => {
-  expect(textsOf(spanAxis([11, 13, 17], { ...DELAY, isLogarithmic: true, hasOwnTicks: false }))).toEqual([
-    '11',
-    '17 ms',
-  ]);
+test('a log axis within one decade has evenly spaced numbers as ticks', () => {
+  const axis = spanAxis([11, 13, 15], { ...DELAY, isLogarithmic: true, hasOwnTicks: false });
+  expect(textsOf(axis)).toEqual(['11', '12', '13', '14', '15 ms']);
 });
 
 test('a single value stands in the middle', () => {

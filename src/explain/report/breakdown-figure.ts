@@ -2,7 +2,7 @@
  * Where the start-up time of each cell goes, as stacked bars. sweep-report.ts calls it if `--metrics` has all of `breakdown_*`.
  *
  * The parts stand in the order of a request's path. Beside each bar is the number of sequential requests, which multiplies every
- * delay: 520 requests that each wait 45 ms for their response spend 23 s between client and member.
+ * delay: 360 requests that each need a round trip of 90 ms to a quorum spend 32 s on replication.
  */
 
 import { mean } from 'd3-array';
@@ -12,7 +12,7 @@ import type { Stack, StackFigureSpec } from '../../report/stack-figure.js';
 import { capital, listed, sentences } from '../../words/list.js';
 import { counted, countText } from '../../words/number.js';
 import { BREAKDOWN_HEADING, BREAKDOWN_TITLES, SEQUENTIAL_REQUESTS } from '../why/breakdown.js';
-import { axisTitle, labelOf } from './axis-words.js';
+import { axisTitle, labelOf, type WordedAxis } from './axis-words.js';
 import { type FigureLayout, METRIC } from './figure-layout.js';
 import { type Grid, gridTitle } from './grid.js';
 import { barOf } from './grid-bars.js';
@@ -34,9 +34,16 @@ export function breakdownFigure(grid: Grid, layout: FigureLayout): StackFigureSp
   // A start-up that did not end has no parts, so its time must not count in the whole either.
   const ended = grid.cells.filter(({ metrics }) => PARTS.every((part) => part in metrics));
   const totals = { ...grid, cells: ended, metric: 'total' };
-  const cells = plottedCells(totals, layout);
 
-  const varied = grid.axes.filter(({ values }) => values.length > 1);
+  // The compared axis changes fastest, so that the bars to be compared are neighbours.
+  const varied = grid.axes
+    .filter(({ values }) => values.length > 1)
+    .sort((a, b) => Number(a === grid.compared) - Number(b === grid.compared));
+  const placeIn = (axis: WordedAxis, { cell }: PlottedCell): number =>
+    axis.values.findIndex(({ value }) => value === cell[axis.path]);
+  const cells = plottedCells(totals, layout).toSorted(
+    (a, b) => varied.map((axis) => placeIn(axis, a) - placeIn(axis, b)).find((difference) => difference !== 0) ?? 0,
+  );
   const rowAxes = varied.filter(({ path }) => path !== layout.panels);
   const rowOf = ({ cell }: PlottedCell): string => rowAxes.map((axis) => labelOf(axis, cell[axis.path])).join(', ');
   const allRows = [...new Set(cells.map(rowOf))];

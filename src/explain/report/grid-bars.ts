@@ -73,6 +73,8 @@ function inGroups(
       const own = new Map(
         cells.filter((each) => seriesName(each) === name).map((each) => [each.cell[axis.path], each]),
       );
+      // The line at 1 stands for the baseline. Its series stays, so that the others have the colours of the other figures.
+      if (own.size > 0 && [...own.values()].every(({ isBaseline }) => isBaseline)) return { name, bars: [] };
       return { name, bars: shown.map(({ value }) => own.get(value)).map((found) => found && barOf(found)) };
     });
     return { title, label, series };

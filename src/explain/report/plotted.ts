@@ -21,6 +21,8 @@ export interface Plotted {
 export interface PlottedCell extends GridCell {
   /** The values of its single runs, if they are to be drawn. */
   readonly dots?: readonly number[];
+  /** Whether it is the cell that ratios refer to, so that its own is 1. */
+  readonly isBaseline?: boolean;
 }
 
 /** The mean of each cell, with its single runs if the user has asked for them. By default, only runs in separate groups are drawn. */

@@ -27,7 +27,8 @@ export function ratioFigure(grid: Grid, baseline: SweepBaseline, layout: FigureL
   const metricAndUnit = { metric: grid.metric, unit: unitOf(grid) };
   const values = drawn.flatMap((each) => {
     const partners = runsByCell.get(JSON.stringify({ ...each.cell, [axis.path]: baseline.value })) ?? [];
-    return ratioAsCell(each, compareRuns(each.runs, partners, metricAndUnit)?.[isSpeed ? 'speedup' : 'ratio']);
+    const ratio = compareRuns(each.runs, partners, metricAndUnit)?.[isSpeed ? 'speedup' : 'ratio'];
+    return ratioAsCell(each, ratio).map((cell) => ({ ...cell, isBaseline: isBaseline(each) }));
   });
   if (values.every(isBaseline)) return undefined;
 

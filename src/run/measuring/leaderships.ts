@@ -35,16 +35,20 @@ export function leadershipsOf(events: readonly SomeEvent[], endUs: number): read
   return all;
 }
 
-/** A leadership on the time axis of a figure, which counts from the start of the workload. */
-export interface LeaderSpan {
-  readonly member: string;
-  readonly fromSec: number;
-  readonly toSec: number;
+/** Who led, on the time axis of a figure. That axis counts from the start of the workload. */
+export interface Leaders {
+  readonly spans: readonly { readonly member: string; readonly fromSec: number; readonly toSec: number }[];
+  /** The end of the run. Where no span covers a time before it, nobody led. */
+  readonly endSec: number;
 }
 
-export function leaderSpans(leaderships: readonly Leadership[], startUs: number): readonly LeaderSpan[] {
+export function leadersOver(
+  leaderships: readonly Leadership[],
+  { startUs, endUs }: { readonly startUs: number; readonly endUs: number },
+): Leaders {
   const secOf = (us: number): number => Math.max(0, us - startUs) / 1e6;
-  return leaderships
+  const spans = leaderships
     .filter(({ toUs }) => toUs > startUs)
     .map(({ member, fromUs, toUs }) => ({ member, fromSec: secOf(fromUs), toSec: secOf(toUs) }));
+  return { spans, endSec: secOf(endUs) };
 }

@@ -1,6 +1,6 @@
 import { mean, range } from 'd3-array';
 import type { Series } from '../result.js';
-import type { LeaderSpan } from './leaderships.js';
+import type { Leaders } from './leaderships.js';
 
 /** The requests per second that each member received over a run. Small enough to keep for every cell of a sweep. */
 export interface RequestRates {
@@ -8,14 +8,14 @@ export interface RequestRates {
   readonly stepSec: number;
   readonly members: Readonly<Record<string, readonly number[]>>;
   /** Who led. Undefined in the runs that etcdsim 1.1.0 has stored. */
-  readonly leaders?: readonly LeaderSpan[];
+  readonly leaders?: Leaders;
 }
 
 /** More points than these blur a line of a column's width. */
 const MAX_POINTS = 120;
 
 /** @param series of a run, with a point for each whole second */
-export function requestRatesOf(series: readonly Series[], leaders: readonly LeaderSpan[]): RequestRates {
+export function requestRatesOf(series: readonly Series[], leaders: Leaders): RequestRates {
   const stepSec = Math.max(1, Math.ceil((series[0]?.points.length ?? 0) / MAX_POINTS));
   const members = series.map(({ name, points }) => [
     name.replace(/^requests /, ''),

@@ -2,7 +2,7 @@ import type { RoleEvent } from '../../../model/etcd/index.js';
 import type { Collector } from '../../jobs/simulate.js';
 import type { MetricValue } from '../../result.js';
 import { type LatencyCounts, observeLatencies } from '../latency-counts.js';
-import { leaderSpans, leadershipsOf } from '../leaderships.js';
+import { leadershipsOf, leadersOver } from '../leaderships.js';
 import { type RequestRates, requestRatesOf } from '../request-rates.js';
 import { disruptions } from './disruptions.js';
 import { health } from './health.js';
@@ -45,10 +45,7 @@ export function metricsCollector(probe: ProbeName | undefined, { keepsLatencies 
       observations.subscribe('roles', (event) => roles.push(event));
       return (output) => ({
         metrics: output.result.metrics,
-        requestRates: requestRatesOf(
-          output.result.series,
-          leaderSpans(leadershipsOf(roles, output.endUs), output.startUs),
-        ),
+        requestRates: requestRatesOf(output.result.series, leadersOver(leadershipsOf(roles, output.endUs), output)),
         ...(observed && { samples: observed(output) }),
         ...(counted && { latencies: counted(output) }),
       });
