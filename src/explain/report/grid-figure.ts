@@ -27,10 +27,12 @@ export function gridFigure(grid: Grid, plotted: Plotted): PaperFigure | undefine
   const values = layout.log?.includes('y') ? all.filter(({ interval }) => interval.mean > 0) : all;
   const roles = axisRoles(grid.axes, layout, grid.compared?.path);
   const figure = kindOf(roles, layout)(grid, { ...plotted, values }, roles);
+  const hasSomeDots = values.some(({ dots }) => dots) && !values.every(({ dots }) => dots);
   const note = sentences(
     figure.note,
     values.length < all.length ? 'A log scale cannot show values of 0, so they are left out.' : '',
     values.some(({ interval }) => interval.notInjected) ? STAR_NOTE : '',
+    hasSomeDots && !layout.heatMap ? 'Single runs are shown where they fall into separate groups.' : '',
     plotted.note,
   );
   return note === '' ? figure : { ...figure, note };

@@ -23,7 +23,9 @@ export interface LatencyCounts {
 }
 
 /** Subscribes before a run. @returns a function to call after it */
-export function observeLatencies(observations: Observations): (output: RunOutput) => LatencyCounts {
+export function observeLatencies(
+  observations: Observations,
+): (output: Pick<RunOutput, 'startUs' | 'endUs' | 'result'>) => LatencyCounts {
   const observed = latencies(observations);
   return ({ startUs, endUs, result }) => {
     const { read = [], write = [] } = observed({ startUs: startUs + warmUpUs(result), endUs });
