@@ -1,10 +1,15 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { sweepFigure, sweepRatioFigure } from '../../src/explain/report/sweep-report.js';
+import type { SweptScenario } from '../../src/explain/report/swept-scenario.js';
+import { BREAKDOWN_TITLES } from '../../src/explain/why/breakdown.js';
 import { intervalOf, isSpreadByFactors, valueAxis } from '../../src/report/axis.js';
-import { figureSvg, type PaperFigure, paperSvg } from '../../src/report/figure.js';
+import { cdfFigure } from '../../src/report/cdf.js';
+import { chartOf, figureSvg, type PaperFigure, paperSvg } from '../../src/report/figure.js';
+import { NARROW, paperSheet } from '../../src/report/plot-frame.js';
 import { cutEnds } from '../../src/report/whisker.js';
-import { BALANCER, DELAY, madeUpSweep } from '../explain/report/made-up-sweep.js';
+import { pooled } from '../../src/run/measuring/latency-counts.js';
+import { BALANCER, DELAY, DISK, madeUpSweep } from '../explain/report/made-up-sweep.js';
 import { SEEDS } from '../seeds.js';
 
 /* No figure hides its uncertainty: an axis holds every interval, or an arrow shows where it is cut. */
@@ -89,4 +94,105 @@ describe('the ratios of a sweep', () => {
 test('bars in a paper name their setting', () => {
   const sweep = madeUpSweep({ 'cluster.raft.pre-vote': ['true', 'false'] }, (_, i) => ({ wait_mean: 10 + i }));
   expect(paperSvg(sweepFigure(sweep)!)).toMatch(/>Pre vote</);
+});
+
+describe.for(SEEDS)('generated sweeps, seed %i', (seed) => {
+  const PARTS = Object.keys(BREAKDOWN_TITLES);
+  const AXES = {
+    [DELAY]: ['5ms', '10ms', '40ms'],
+    [BALANCER]: ['round-robin', 'pick-leader'],
+    [DISK]: ['ssd', 'gp3', 'nvme'],
+    'cluster.raft.pre-vote': ['true', 'false'],
+  };
+  const sweeps = fc
+    .tuple(
+      fc.subarray(Object.entries(AXES), { minLength: 1, maxLength: 3 }),
+      fc.array(positive, { minLength: 7, maxLength: 40 }),
+    )
+    .map(([axes, values]) => {
+      let drawn = 0;
+      return madeUpSweep(Object.fromEntries(axes), () => {
+        // No two runs are equal, so every interval has a width.
+        const total = values[drawn++ % values.length]! + drawn / 1000;
+        return { total, ...Object.fromEntries(PARTS.map((part) => [part, total / PARTS.length])) };
+      });
+    });
+  const cellCount = ({ cells }: SweptScenario): number => cells.length / 3;
+  const whiskers = (svg: string): number => count(svg, 'interval') + count(svg, 'interval cut');
+  const options = { seed, numRuns: 25 };
+
+  /** Lines, groups of bars, rows and stacks. */
+  const figures = fc.tuple(sweeps, fc.nat(3), fc.boolean(), fc.boolean()).map(([sweep, x, dots, isStack]) => {
+    const layout = { x: isStack ? undefined : sweep.axes[x]?.path, dots };
+    const swept = { ...sweep, metric: 'total', layout, metrics: isStack ? PARTS : [] };
+    return { swept, figure: sweepFigure(swept)! };
+  });
+
+  test('every mean has a whisker in a paper, and every single run that was asked for lies on the axis', () => {
+    const property = fc.property(figures, ({ swept, figure }) => {
+      const svg = paperSvg(figure);
+      expect(whiskers(svg)).toBe(cellCount(swept));
+      expect(count(svg, 'run')).toBe(swept.layout.dots ? swept.cells.length + 1 : 0);
+      const axes = chartOf(figure, paperSheet({ isWide: true })).panels.flatMap(({ x, y }) =>
+        [x, y].filter(({ hasGrid }) => hasGrid),
+      );
+      const highest = Math.max(...swept.cells.map(({ metrics }) => metrics['total']!.value));
+      if (swept.layout.dots) expect(Math.max(...axes.map(({ ends }) => ends[1]))).toBeGreaterThanOrEqual(highest);
+    });
+    fc.assert(property, options);
+  });
+
+  test('a figure in a paper names every setting, and nothing lies outside a figure of any size', () => {
+    const property = fc.property(figures, ({ swept, figure }) => {
+      const words = paperSvg(figure)
+        .replace(/<[^>]*>/g, ' ')
+        .replace(/[\s-]+/g, ' ')
+        .toLowerCase();
+      const names = {
+        [DELAY]: 'delay',
+        [BALANCER]: 'pick leader',
+        [DISK]: 'disk',
+        'cluster.raft.pre-vote': 'pre vote',
+      };
+      for (const { path } of swept.axes) expect(words).toContain(names[path as keyof typeof names]);
+      for (const svg of [...bothForms(figure), figureSvg(figure, NARROW)]) {
+        const width = Number(/viewBox="0 0 ([\d.]+)/.exec(svg)![1]);
+        expect(svg).not.toMatch(/NaN|undefined|Infinity|="-/);
+        expect(Math.max(...[...svg.matchAll(/ c?x="([\d.]+)"/g)].map(([, x]) => Number(x)))).toBeLessThanOrEqual(width);
+      }
+    });
+    fc.assert(property, options);
+  });
+
+  test('every panel of ratios has a line at 1, inside its axis', () => {
+    const property = fc.property(sweeps, fc.nat(3), (sweep, x) => {
+      const figure = sweepRatioFigure({ ...sweep, metric: 'total', layout: { x: sweep.axes[x]?.path } });
+      if (figure === undefined) return;
+      const { panels } = chartOf(figure, paperSheet({ isWide: true }));
+      for (const svg of bothForms(figure)) expect(count(svg, 'origin')).toBe(panels.length);
+      for (const { ends } of panels.map(({ x, y }) => (y.origin === 1 ? y : x)))
+        expect(ends[0] < 1 && 1 < ends[1]).toBe(true);
+    });
+    fc.assert(property, options);
+  });
+
+  test('the band of a CDF holds every single run and their pool, and a log axis needs a factor of 30', () => {
+    const run = fc.array(positive, { minLength: 1, maxLength: 30 });
+    const property = fc.property(fc.array(run, { minLength: 1, maxLength: 4 }), (runs) => {
+      const histograms = runs.map((latencies) => pooled([latencies.map((ms) => [ms, 1])]));
+      const figure = cdfFigure([{ title: '', lines: [{ name: '', runs: histograms }] }], { quantity: 'Latency' })!;
+      const rounded = runs.map((latencies) => latencies.map((ms) => Number(ms.toPrecision(3))));
+      const shareOf = (latencies: readonly number[], at: number) =>
+        latencies.filter((ms) => ms <= at).length / latencies.length;
+      for (const [at, share, low, high] of figure.panels[0]!.series[0]!.points.slice(1)) {
+        const shares = rounded.map((latencies) => shareOf(latencies, at));
+        expect([share, low, high]).toEqual([shareOf(rounded.flat(), at), Math.min(...shares), Math.max(...shares)]);
+      }
+      if (figure.isLogarithmic)
+        expect(Math.max(...rounded.flat()) / Math.min(...rounded.flat())).toBeGreaterThanOrEqual(29.99);
+      const differ = figure.panels[0]!.series[0]!.points.some(([, , low, high]) => high! > low!);
+      for (const svg of bothForms(figure)) expect(count(svg, 'band')).toBe(Number(differ));
+    });
+    fc.assert(property, { seed });
+  });
 });

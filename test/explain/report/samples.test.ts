@@ -47,5 +47,8 @@ test('samples that happen to have the same balancer are not compared with each o
   const cells = crossed.cells.filter((_, i) => i % 4 === 0 || i % 4 === 3);
   const withoutSize = cells.map((run) => ({ ...run, cell: { ...run.cell, [SIZE]: '100B' } }));
   const { sections } = sweepReport({ ...crossed, cells: withoutSize });
-  expect(sections.map(({ answer }) => answer)).toEqual([expect.stringContaining('over the 12 cells')]);
+  expect(sections[0]!.answer).toContain('over the 12 cells');
+  expect(sections.slice(1).map(({ question }) => question)).toEqual([
+    [expect.stringContaining('partial rank correlation')],
+  ]);
 });

@@ -42,7 +42,7 @@ describe('ratios to a baseline', () => {
 test.each([
   ['--baseline balancer=round-robbin', 'did you mean round-robin?'],
   ['--baseline members=3', 'this sweep varies'],
-  ['--x balancer', 'expected an axis of numbers'],
+  ['--x balancer --log x', 'expected numbers on the x axis'],
   ['--x delay --panels delay', 'twice'],
   ['--heat-map', 'expected two axes of numbers'],
   ['--x time --log y', 'one line per member'],

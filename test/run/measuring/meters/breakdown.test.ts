@@ -37,6 +37,13 @@ test('pick leader forwards nothing, and that is most of what it saves', () => {
   expect(Math.abs(shareOf('forwarding', pickLeader) - 1)).toBeLessThan(0.2);
 });
 
+test('each sequential request costs pick leader one round trip to a quorum, or a little more if it waits for a ReadIndex round', () => {
+  const metrics = metricsOf({ balancer: 'pick-leader', delay: '50ms', measure: '[breakdown]' });
+  const roundTrips = metrics['breakdown_replication']!.value / 0.1 / metrics['sequential_requests']!.value;
+  expect(roundTrips).toBeGreaterThan(0.95);
+  expect(roundTrips).toBeLessThan(1.5);
+});
+
 test('the parts on the network predict what twice the delay costs', () => {
   const { client, forwarding, replication, total } = roundRobin;
   expect(Math.abs((partsOf({ delay: '60ms' }).total - total) / (client + forwarding + replication) - 1)).toBeLessThan(
