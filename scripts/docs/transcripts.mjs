@@ -68,13 +68,14 @@ export const TRANSCRIPTS = {
     'sizes/ratio-paper.svg',
   ),
   requests: drawn('thesis-init-time --vary delay=15ms --x time', 'requests/paper.svg', [0, 1]),
+  cdf: drawn('thesis-init-time --vary delay=30ms --cdf writes', 'latencies/cdf-paper.svg', [0, 1]),
   regions: drawn(`examples/regions.yaml --vary leader=m1,m2,m3 ${BOTH} --replications 3`, 'regions/paper.svg'),
   polls: drawn(
     'examples/leader-change.yaml --vary poll-interval=1s,5s,30s --baseline poll-interval=1s --replications 10',
     'polls/paper.svg',
   ),
   breakdown: drawn(
-    "thesis-init-time --vary delay=45ms --metrics 'breakdown_*' --series metric --panels balancer",
+    "thesis-init-time --vary delay=45ms --metrics 'total,breakdown_*,sequential_requests'",
     'breakdown/paper.svg',
     [1, 2],
   ),
