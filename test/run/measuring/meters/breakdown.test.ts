@@ -80,7 +80,8 @@ test('a single member neither forwards nor replicates, in a restart of the API s
 test('measuring it changes no other metric', () => {
   const [plain, measured] = [metricsOf({ delay: '1ms' }), metricsOf({ delay: '1ms', measure: '[breakdown]' })];
   expect(measured).toMatchObject(plain);
-  expect(Object.keys(measured).length - Object.keys(plain).length).toBe(PARTS.length);
+  const added = Object.keys(measured).filter((name) => !(name in plain));
+  expect(added).toEqual([...PARTS.map((part) => `breakdown_${part}`), 'sequential_requests'].sort());
 });
 
 test('run prints it on request, and its report always has it', async () => {
