@@ -26,6 +26,8 @@ const BY_LEADER = ['append', 'ack', 'response'] as const;
 const BY_FOLLOWER = ['forward', 'append', 'ack', 'commit', 'response'] as const;
 /** By how much the median may differ from the sum of its steps. */
 const CLOSE = 0.12;
+/** A way that a smaller share of the requests takes is not usual. With nine members, round robin still sends 11 % to the leader. */
+const MIN_SHARE = 0.1;
 const LEADER = ROLES.indexOf('leader');
 
 /**
@@ -42,12 +44,12 @@ export function usualWays({ recording, settings }: JudgedRun): UsualWays | undef
   const stepMs = areSideBySide ? clientMs : memberMs;
   if (stepMs === undefined || stepMs < 2 || (!areSideBySide && (clientMs ?? 0) > 0)) return undefined;
   const { leader, follower } = latenciesByRole(recording);
-  const ways = (
-    [
-      { asked: 'a follower', steps: areSideBySide ? ROUND_TRIP : BY_FOLLOWER, ms: median(follower) },
-      { asked: 'the leader', steps: areSideBySide ? ROUND_TRIP : BY_LEADER, ms: median(leader) },
-    ] as const
-  ).filter(({ ms }) => !Number.isNaN(ms));
+  const isUsual = ({ length }: readonly number[]) => length > MIN_SHARE * (leader.length + follower.length);
+  const ways: UsualSteps[] = [];
+  if (isUsual(follower))
+    ways.push({ asked: 'a follower', steps: areSideBySide ? ROUND_TRIP : BY_FOLLOWER, ms: median(follower) });
+  if (isUsual(leader))
+    ways.push({ asked: 'the leader', steps: areSideBySide ? ROUND_TRIP : BY_LEADER, ms: median(leader) });
   const areExplained = ways.every(({ steps, ms }) => Math.abs(ms / (steps.length * stepMs) - 1) < CLOSE);
   return ways.length > 0 && areExplained ? { stepMs, isRoundTrip: areSideBySide, ways } : undefined;
 }

@@ -76,5 +76,11 @@ b {
     gap: 3px;
     font-size: 11px;
   }
+  dd {
+    grid-template-columns: repeat(5, minmax(0, 1fr)) 46px;
+  }
+  span[style] {
+    padding-inline: 0;
+  }
 }
 </style>

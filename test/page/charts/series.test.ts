@@ -6,6 +6,7 @@ import { latencyLines, latencyQuantile, visibleRequests } from '../../../src/pag
 import { errorRates, requestRates, totalRates } from '../../../src/page/charts/request-rates.js';
 import { faultStretches, lengthS, secondsAt } from '../../../src/page/charts/time.js';
 import { usualWays } from '../../../src/page/charts/usual-steps.js';
+import { QUESTIONS } from '../../../src/page/lessons/questions.js';
 import { simulate } from '../../../src/page/simulate.js';
 import type { Recording } from '../../../src/run/recording/recording.js';
 
@@ -163,6 +164,11 @@ describe('the usual steps', () => {
       ['the leader', 3],
     ]);
     for (const { steps, ms } of usual.ways) expect(ms / (steps.length * 15)).toBeCloseTo(1, 0);
+  });
+
+  test('leave out the few requests that pick leader sends to a follower before it knows the leader', () => {
+    const { scenario } = QUESTIONS.find(({ name }) => name === 'leader-only')!;
+    expect(usualWays(played(scenario))!.ways.map(({ asked }) => asked)).toEqual(['the leader']);
   });
 
   test('are not claimed where something else decides', () => {
