@@ -96,10 +96,32 @@ function joined(marks: readonly TimeMark[]): TimeMark {
   return { ...chief[0]!, text: named.join(', ') };
 }
 
-/** The times at which requests failed, in ascending order. */
-export function failuresOf({ requests }: Recording): Float64Array {
-  const { endedUs, error } = requests.columns;
-  return endedUs.filter((_, row) => error[row]! >= 0).sort();
+/** Requests that failed, and the stretches of time in which at least one of them was in flight. */
+export interface Failures {
+  readonly count: number;
+  /** Chronological and without overlaps. */
+  readonly stretches: readonly TimeView[];
+}
+
+/**
+ * The requests that had failed by a moment. A stretch begins where the chart of latencies has a request, which is when it was sent, and ends
+ * where the chart of errors has it.
+ */
+export function failuresOf({ requests, startUs }: Recording, byUs: number): Failures {
+  const { issuedUs, endedUs, error } = requests.columns;
+  const stretches: { fromUs: number; toUs: number }[] = [];
+  let count = 0;
+  // The rows are in the order in which the requests were sent.
+  for (let row = 0; row < error.length; row++) {
+    const [fromUs, toUs] = [issuedUs[row]!, endedUs[row]!];
+    const hasFailed = error[row]! >= 0 && toUs <= byUs;
+    if (!hasFailed || fromUs < startUs) continue;
+    count++;
+    const last = stretches.at(-1);
+    if (last !== undefined && fromUs <= last.toUs) last.toUs = Math.max(last.toUs, toUs);
+    else stretches.push({ fromUs, toUs });
+  }
+  return { count, stretches };
 }
 
 /** A stretch of a run with a name. */

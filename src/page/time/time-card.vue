@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed, onBeforeUnmount, onMounted, ref, watch } from 'vue';
-import { lastUntil } from '../../run/recording/lookup.js';
+import { counted } from '../../words/number.js';
 import { memberColor, memberTextColor } from '../member-color.js';
 import { headingForUs, player } from '../player.js';
 import { session } from '../session.js';
@@ -16,6 +16,7 @@ const props = defineProps<{
 const EDGE = 11;
 const CHARACTER = 6.9;
 const PHONE = 560;
+const MIN_FAILED_PX = 3;
 
 const frame = ref<SVGSVGElement>();
 const width = ref(1200);
@@ -48,7 +49,12 @@ const rows = computed(() => {
   return isPhone.value || inOne.some(({ mark, label }) => label === undefined && mark.rank >= NEWS) ? 2 : 1;
 });
 const bar = computed(() => ({ y: 12 + 16 * rows.value, height: isPhone.value ? 18 : 12 }));
-const height = computed(() => bar.value.y + bar.value.height + (isPhone.value ? 26 : 28));
+/** On a phone, the cursor's caption is below the bar too, so the failures' label needs a row of its own. */
+const belowBar = computed(() => {
+  if (!isPhone.value) return 28;
+  return failures.value.count > 0 ? 42 : 26;
+});
+const height = computed(() => bar.value.y + bar.value.height + belowBar.value);
 const pxPerUs = computed(() => (width.value - 2 * EDGE) / (view.value.toUs - view.value.fromUs));
 /** A new function for each view, so that everything that uses it follows. */
 const scale = computed(() => {
@@ -72,22 +78,38 @@ const phases = computed(() => {
   });
   return shown.filter(({ left, right }) => right > left);
 });
-const failures = computed(() => failuresOf(recording.value));
-/** Stretches of a few pixels in which requests failed. */
+const failures = computed(() => failuresOf(recording.value, knownUs.value));
+/** The failures' stretches that are in view, in pixels. Those that would touch are joined. */
 const failed = computed(() => {
-  const places = new Set<number>();
-  const times = failures.value;
-  for (
-    let i = lastUntil(times, view.value.fromUs) + 1;
-    i < times.length && times[i]! <= Math.min(view.value.toUs, knownUs.value);
-  ) {
-    const place = Math.floor(x(times[i]!) / 3) * 3;
-    places.add(place);
-    // All others of this place add nothing.
-    i = Math.max(i, lastUntil(times, timeAt(place + 3))) + 1;
+  const lines: { left: number; right: number }[] = [];
+  for (const { fromUs, toUs } of failures.value.stretches) {
+    if (toUs < view.value.fromUs || fromUs > view.value.toUs) continue;
+    const left = Math.max(0, x(fromUs));
+    const right = Math.min(width.value, Math.max(left + MIN_FAILED_PX, x(toUs)));
+    const last = lines.at(-1);
+    if (last !== undefined && left <= last.right) last.right = right;
+    else lines.push({ left, right });
   }
-  return [...places];
+  return lines;
 });
+/** Names the red lines, below the end of the first. Its beginning usually has a phase of its own, such as `no leader`. */
+const failedLabel = computed(() => {
+  const [first] = failed.value;
+  if (first === undefined) return undefined;
+  const text = `${counted(failures.value.count, 'failed request')}, from send to error`;
+  const length = text.length * CHARACTER;
+  const left = Math.max(first.left, first.right - length);
+  return { text, left: Math.max(0, Math.min(left, width.value - length)), length };
+});
+
+/** Where the name of a phase begins: at its start, or after the failures' label if that is in the way. Undefined if it has no room. */
+function nameX({ text, left, right }: { text: string; left: number; right: number }): number | undefined {
+  const length = text.length * CHARACTER;
+  const label = failedLabel.value;
+  const isCovered = label !== undefined && left < label.left + label.length && left + length > label.left;
+  const start = isCovered ? label.left + label.length : left;
+  return start + length < right + 4 ? start + 2 : undefined;
+}
 
 const seconds = (atUs: number): string => {
   const digits = view.value.toUs - view.value.fromUs < 1e6 ? 3 : 1;
@@ -179,17 +201,10 @@ onBeforeUnmount(() => observer.disconnect());
           class="phase"
           :opacity="each.opacity"
         />
-        <text
-          v-if="!isPhone && each.text.length * CHARACTER < each.right - each.left + 4"
-          :x="each.left + 2"
-          :y="bar.y + bar.height + 19"
-        >
-          {{ each.text }}
-        </text>
+        <text v-if="!isPhone && nameX(each) !== undefined" :x="nameX(each)" :y="bar.y + bar.height + 19">{{ each.text }}</text>
       </g>
-      <rect v-for="place in failed" :key="place" :x="place" :y="bar.y + bar.height + 1" width="3" height="3" class="failed">
-        <title>requests failed</title>
-      </rect>
+      <rect v-for="{ left, right } in failed" :key="left" :x="left" :y="bar.y + bar.height + 1" :width="right - left" height="3" class="failed" />
+      <text v-if="failedLabel" :x="failedLabel.left" :y="bar.y + bar.height + 19" class="failed">{{ failedLabel.text }}</text>
       <g
         v-for="{ mark, x: at, label } in placed"
         :key="`${mark.atUs} ${mark.text}`"

@@ -1,7 +1,24 @@
 import { describe, expect, test } from 'vitest';
-import { moved, placeMarks, showing, type TimeMark, zoomed } from '../../../src/page/time/time-bar.js';
+import { failuresOf, moved, placeMarks, showing, type TimeMark, zoomed } from '../../../src/page/time/time-bar.js';
+import { recorded } from '../recorded.js';
 
 const WHOLE = { fromUs: 1e6, toUs: 61e6 };
+
+test('failed requests are marked from when they were sent, as in the chart of latencies, until they failed', () => {
+  const { recording, result } = recorded(`name: hung
+client: { request-timeout: 2s }
+workload: { kind: open-loop, operations: put, rate: 20/s, count: 100 }
+faults: [{ at: 1s, action: pause, target: follower }]`);
+  const { issuedUs, endedUs, error } = recording.requests.columns;
+  const failed = [...error.keys()].filter((row) => error[row]! >= 0);
+  const [first, last] = [failed[0]!, failed.at(-1)!];
+  expect(failuresOf(recording, recording.endUs)).toEqual({
+    count: result.metrics['errors']!.value,
+    stretches: [{ fromUs: issuedUs[first], toUs: endedUs[last] }],
+  });
+  // A lesson that hides the future must not give away a failure that is still to come.
+  expect(failuresOf(recording, endedUs[first]! - 1)).toEqual({ count: 0, stretches: [] });
+});
 
 describe('the stretch of time that is looked at', () => {
   test('keeps the moment under the pointer in its place when it is zoomed', () => {
