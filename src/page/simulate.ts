@@ -18,6 +18,7 @@ import { type RunOptions, runScenario } from '../run/run.js';
 import { traceRecords, withRecording } from '../run/trace-records.js';
 import type { ResolvedScenario } from '../scenario/config.js';
 import type { ScenarioError } from '../scenario/error.js';
+import { startsControlPlane } from '../scenario/on-request.js';
 import type { Setting } from '../scenario/settings.js';
 
 /** A request for a run. */
@@ -55,9 +56,16 @@ export function simulate(job: ScenarioJob): RunReply {
   const observations = new Observations();
   const names = settings.cluster.members.map(({ name }) => name);
   const recorder = job.record ? new Recorder(observations, names) : undefined;
-  const output = play(settings, { replication: job.replication, observations, summary: recorder && {} });
+  const measured = job.record ? withBreakdown(settings) : settings;
+  const output = play(measured, { replication: job.replication, observations, summary: recorder && {} });
   const { result, events, summary = NO_SUMMARY } = output;
   return { kind: 'ran', result, settings, events, summary, recording: recorder?.finish(output) };
+}
+
+/** A start-up that is looked at always says where its time goes, as its report does. */
+function withBreakdown(settings: ResolvedScenario): ResolvedScenario {
+  if (!startsControlPlane(settings.workload)) return settings;
+  return { ...settings, measure: [...(settings.measure ?? []), 'breakdown'] };
 }
 
 /** The experiments on a run that the page shows. */

@@ -91,7 +91,7 @@ function limitOf(chart: Chart): number {
       </div>
     </section>
     <BandLegend class="legend" :runs="panels" />
-    <StartBreakdown v-if="!isCompared" />
+    <StartBreakdown :runs="panels" :names="captions.map(({ words }) => words)" />
     <UsualSteps v-if="!isCompared" />
     <p v-for="{ text, source } in measured" :key="text" class="measured">
       On a real cluster it took <b>{{ text }}</b> ({{ source }}).
