@@ -108,8 +108,9 @@ function tableHtml({ head, rows }: SectionTable, canOpenRuns: boolean): string {
   const cellHtml = ({ text, look, run }: StyledCell, i: number): string => {
     const content =
       run === undefined || !canOpenRuns ? escapeXml(text) : `<a href="#run=${run}">${escapeXml(text)}</a>`;
-    if (i === 0) return `<th scope="row"${classes(look)}>${content}</th>`;
-    return `<td${classes(look, columns[i]?.look)} data-label="${escapeXml(columns[i]?.text ?? '')}">${content}</td>`;
+    const label = `data-label="${escapeXml(columns[i]?.text ?? '')}"`;
+    if (i === 0) return `<th scope="row"${classes(look)} ${label}>${content}</th>`;
+    return `<td${classes(look, columns[i]?.look)} ${label}>${content}</td>`;
   };
   const body = rows.map(({ cells }) =>
     cells.length === 1 && typeof cells[0] === 'string'
