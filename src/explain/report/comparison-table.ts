@@ -94,6 +94,9 @@ function factorField(factor: Ratio | undefined): string {
 }
 
 function resultField({ outcome, paired }: AxisComparison, { isSpeed }: SweepComparison): string {
+  // The full phrases would be wrapped in a terminal. The column of differences is close by, so its word can go.
+  if (outcome.kind === 'no-significant-difference') return 'not significant';
+  if (outcome.kind === 'different' && !outcome.isMaterial) return 'not material';
   return resultText(outcome, isSpeed) + (isNotable(outcome) && paired!.n === 1 ? ' in one run' : '');
 }
 

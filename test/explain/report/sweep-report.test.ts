@@ -1,9 +1,13 @@
 // @module-tag long
 import { describe, expect, test } from 'vitest';
+import { comparisonTable } from '../../../src/explain/report/comparison-table.js';
 import type { ReportSection } from '../../../src/explain/report/section.js';
+import { comparisonTablesText } from '../../../src/explain/report/section-text.js';
 import { sweepAnswer } from '../../../src/explain/report/sweep-answer.js';
+import { comparisonsOf } from '../../../src/explain/report/sweep-comparison.js';
 import { sweepFigure, sweepReport } from '../../../src/explain/report/sweep-report.js';
 import { figureSvg, type PaperFigure, paperSvg } from '../../../src/report/figure.js';
+import { colors } from '../../../src/report/table.js';
 import { BALANCER, DELAY, DISK, madeUpSweep } from './made-up-sweep.js';
 
 const NOISE = [0.3, -0.4, 0.1];
@@ -87,7 +91,20 @@ describe('the answer and the table of a sweep', () => {
     expect(summary!.answer).toContain(
       'disk = gp3 shows no significant difference from disk = ssd (11 ms versus 10 ms).',
     );
-    expect(comparison!.table!.rows[0]!.cells.at(-1)).toMatchObject({ text: 'no significant difference' });
+    expect(comparison!.table!.rows[0]!.cells.at(-1)).toMatchObject({ text: 'not significant' });
+  });
+
+  test('keep each row on one line of a terminal, with two axes beside the numbers', () => {
+    const axes = {
+      [DELAY]: ['0ms', '15ms'],
+      'cluster.members': ['3', '5'],
+      [BALANCER]: ['round-robin', 'pick-leader'],
+    };
+    const sweep = madeUpSweep(axes, ([, , balancer], run) => ({
+      total: 25 + run + (balancer === 'pick-leader' ? NOISE[run]! / 2 : 0),
+    }));
+    const text = comparisonTablesText(comparisonsOf(sweep).map(comparisonTable), colors(false));
+    expect(text.match(/^\d+ ms .* not significant$/gm)).toHaveLength(4);
   });
 
   test('name both balancers, and say that the delay is one-way', () => {
