@@ -5,7 +5,7 @@ import ClusterCard from './cluster/cluster-card.vue';
 import EditorPanel from './editor/editor-panel.vue';
 import { QUESTIONS } from './lessons/questions.js';
 import { notice } from './navigation/open-place.js';
-import { panel, togglePanel } from './navigation/panel.js';
+import { panel } from './navigation/panel.js';
 import { place } from './navigation/place.js';
 import QuestionList from './navigation/question-list.vue';
 import BackToReport from './report/back-to-report.vue';
@@ -16,6 +16,7 @@ import ViolationLine from './report/violation-line.vue';
 import SentenceLine from './sentence/sentence-line.vue';
 import { session } from './session.js';
 import { askedQuestion, isAnswerHidden } from './share/question.js';
+import { isSweeping, toggleSweep } from './sweep/shown-sweep.js';
 import SweepCard from './sweep/sweep-card.vue';
 import TimeCard from './time/time-card.vue';
 import VerdictLine from './verdict/verdict-line.vue';
@@ -34,7 +35,7 @@ const sweepName = computed(() => {
   return now.kind === 'scenario' && /^ {2}axes:/m.test(session.text.value) ? now.name : undefined;
 });
 /** A sweep takes the place of the single run. */
-const sweeps = computed(() => panel.value === 'sweep' && !openedCounterexample.value);
+const sweeps = computed(() => isSweeping.value && !openedCounterexample.value);
 const verdict = useTemplateRef('verdict');
 
 async function reveal(): Promise<void> {
@@ -56,17 +57,17 @@ async function reveal(): Promise<void> {
     <div>
       <p v-if="question" class="question">{{ question }}</p>
       <p v-if="question && sweepName && !sweeps" class="sweep">
-        This is one run. <button type="button" class="plain" @click="togglePanel('sweep')">Vary a number</button>, or compare all of
+        This is one run. <button type="button" class="plain" @click="toggleSweep">Vary a number</button>, or compare all of
         its settings with <code>etcdsim sweep {{ sweepName }}</code>.
       </p>
       <SentenceLine />
-      <KeepAlive><SweepCard v-if="sweeps" /></KeepAlive>
-      <button v-if="isAnswerHidden" type="button" class="main reveal" @click="reveal">Show the answer</button>
+      <button v-if="isAnswerHidden && !sweeps" type="button" class="main reveal" @click="reveal">Show the answer</button>
       <VerdictLine v-else-if="run && !sweeps" ref="verdict" tabindex="-1" />
     </div>
     <EditorPanel />
   </div>
-  <template v-if="run && !sweeps">
+  <SweepCard v-if="valid && sweeps" />
+  <template v-else-if="run">
     <template v-if="!isAnswerHidden">
       <RecordedLine />
       <TimeCard class="whole" />

@@ -73,3 +73,13 @@ export async function open(
   if (!isStalled) await page.locator('[data-ready]').waitFor({ state: 'attached' });
   return { page, troubles };
 }
+
+/** Presses a button as on a plain http address, where there is no `navigator.clipboard`. @returns what it copies */
+export async function copied(page: Page, button: string): Promise<string> {
+  await page.evaluate(`
+    Object.defineProperty(navigator, 'clipboard', { value: undefined, configurable: true });
+    globalThis.copied = new Promise((done) => addEventListener('copy', (event) => done(event.clipboardData.getData('text/plain'))));
+    0`);
+  await page.getByRole('button', { name: button }).click();
+  return page.evaluate<string>('copied');
+}

@@ -1,12 +1,14 @@
-import { deflateSync } from 'node:zlib';
+import { deflateSync, inflateSync } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { QUESTIONS } from '../../src/page/lessons/questions.js';
 import { BadLink, packRun, unpackRun } from '../../src/page/share/link.js';
+import { BLANK_FORM } from '../../src/page/sweep/form.js';
 import { parseScenario } from '../../src/scenario/index.js';
 
 const pack = (content: string): string => `1${deflateSync(content).toString('base64url')}`;
 const link = (text: string): string => pack(JSON.stringify(['1.0.0', 0, text]));
+const sweepLink = (sweep: unknown): string => pack(JSON.stringify(['1.0.0', 0, 'name: a', '', '', 0, sweep]));
 
 describe('a link', () => {
   test('opens exactly what was shared', async () => {
@@ -16,17 +18,28 @@ describe('a link', () => {
       pinned: fc.option(fc.string({ minLength: 1 }), { nil: undefined }),
       version: fc.string({ maxLength: 40 }),
     });
+    const field = fc.string({ unit: 'grapheme', maxLength: 10 });
+    const sweeps = fc.record({
+      ...{ path: field, from: field, to: field, points: fc.nat(), replications: fc.nat() },
+      ...{ balancer: field, otherBalancer: field, baseline: field, metric: field, showsRatios: fc.boolean() },
+    });
     const questions = fc.record({
-      question: fc.string({ unit: 'grapheme', maxLength: 20 }),
+      question: fc.string({ unit: 'grapheme', minLength: 1, maxLength: 20 }),
       hidesAnswer: fc.boolean(),
     });
-    const roundTrip = fc.asyncProperty(runs, fc.option(questions), async (plain, asked) => {
-      const run = { ...plain, ...asked };
+    const roundTrip = fc.asyncProperty(runs, fc.option(questions), fc.option(sweeps), async (plain, asked, sweep) => {
+      const run = { ...plain, ...asked, sweep: sweep ?? undefined };
       const packed = await packRun(run);
       expect(packed).toMatch(/^[\w-]+$/);
       expect(await unpackRun(packed)).toEqual(run);
     });
     await fc.assert(roundTrip);
+  });
+
+  test('with a sweep begins as the links of 1.1.0 do, so that an earlier page opens its single run', async () => {
+    const packed = await packRun({ text: 'name: a', atS: 1, version: '9.0.0', sweep: BLANK_FORM });
+    const content = JSON.parse(inflateSync(Buffer.from(packed.slice(1), 'base64url')).toString());
+    expect([packed[0], ...content]).toEqual(['2', '9.0.0', 1, 'name: a', '', '', 0, BLANK_FORM]);
   });
 
   test('keeps its meaning if it was made when etcd 3.5 and Kubernetes 1.20 were the defaults', async () => {
@@ -64,6 +77,10 @@ describe('a link', () => {
     ['made by a later version', '3abc', /later version/],
     ['too long', `1${'A'.repeat(40_000)}`, /too long/],
     ['asking what is no text', pack(JSON.stringify(['1.0.0', 0, 'name: a', '', 7])), /damaged/],
+    ['with a sweep that is no form', sweepLink(null), /sweep.*damaged/],
+    ['with a sweep that lacks a field', sweepLink({ ...BLANK_FORM, to: undefined }), /sweep.*damaged/],
+    ['with a sweep of the wrong types', sweepLink({ ...BLANK_FORM, path: { toString: 1 } }), /sweep.*damaged/],
+    ['with a sweep with a long field', sweepLink({ ...BLANK_FORM, metric: 'a'.repeat(201) }), /sweep.*damaged/],
     ['a bomb', pack(' '.repeat(20_000_000)), /too large/],
     ['a scenario of 10,000 faults', link(`faults:\n${'  - { at: 1s, action: crash }\n'.repeat(10_000)}`), /too large/],
     ['naming a plug-in', link('plug-ins: [./mine.js]'), /"\.\/mine\.js".*files/],

@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { emptyFolder } from '../cli/invoke.js';
-import { open, PLAYGROUND, startChromium } from './chromium.js';
+import { copied, open, PLAYGROUND, startChromium } from './chromium.js';
 
 const QUESTION = 'Does <b>anybody</b> notice?';
 
@@ -16,16 +16,6 @@ async function saved(page: Page, button: string): Promise<string> {
   const file = join(emptyFolder(), download.suggestedFilename());
   await download.saveAs(file);
   return file;
-}
-
-/** Presses a button as on a plain http address, where there is no `navigator.clipboard`. */
-async function copied(page: Page, button: string): Promise<string> {
-  await page.evaluate(`
-    Object.defineProperty(navigator, 'clipboard', { value: undefined, configurable: true });
-    globalThis.copied = new Promise((done) => addEventListener('copy', (event) => done(event.clipboardData.getData('text/plain'))));
-    0`);
-  await page.getByRole('button', { name: button }).click();
-  return page.evaluate<string>('copied');
 }
 
 /** Notes what the page orders from its threads: `0` for the run that is shown, others for those in the background. */

@@ -1,39 +1,139 @@
-import { readFileSync } from 'node:fs';
-import { expect, test } from 'vitest';
-import { numbersOf } from '../../src/page/sweep/numbers.js';
-import { planOf, type SweepForm } from '../../src/page/sweep/plan.js';
+import { readdirSync, readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { QUESTIONS } from '../../src/page/lessons/questions.js';
+import { BLANK_FORM, type SweepForm } from '../../src/page/sweep/form.js';
+import { offeredMetrics } from '../../src/page/sweep/metrics.js';
+import { planOf } from '../../src/page/sweep/plan.js';
+import { SweepSettings } from '../../src/page/sweep/settings.js';
 import { parseScenario } from '../../src/scenario/index.js';
+import { parsePath, valueAt } from '../../src/scenario/path.js';
+import { recorded } from './recorded.js';
 
 function scenarioOf(text: string) {
-  const parsed = parseScenario(text, 'a.yaml');
+  const parsed = parseScenario(text, 'a.yaml', { sweep: 'ignored' });
   if (!parsed.ok) throw new Error(parsed.errors[0]!.message);
   return { text, settings: parsed.scenario, data: parsed.document };
 }
 
 const CRASH = scenarioOf(readFileSync('scenarios/leader-crash.yaml', 'utf8'));
 const FORM: SweepForm = {
+  ...BLANK_FORM,
   path: 'network.members.egress.delay',
   from: '0 ms',
   to: '9ms',
   points: 2,
-  balancers: ['round-robin', 'pick-leader'],
   replications: 1,
 };
 
-test.for(['cluster.members', 'cluster.raft.election-timeout', 'network.members.egress.loss', 'faults[0].at'])(
-  '%s is offered with a range that runs',
-  (path) => {
-    const [from, to] = numbersOf(CRASH.data).find((each) => each.path === path)!.ends;
-    expect(planOf(CRASH, { ...FORM, path, from, to })).toMatchObject({ runs: { length: 4 } });
-  },
-);
+describe('the settings', () => {
+  const settings = new SweepSettings(CRASH.data);
+  const found = (query: string) => [...settings.search(query)].map(({ path }) => path);
 
-test("the command has short names, and leaves out the scenario's own sweep", () => {
-  expect(planOf(CRASH, FORM)).toMatchObject({
-    options: "--set 'sweep={}' --vary delay=0ms..9ms,points=2 --vary balancer=round-robin,pick-leader --replications 1",
+  test('are a short list with names', () => {
+    const titles = settings.useful().map(({ title }) => title);
+    expect(titles).toEqual(expect.arrayContaining(['Election timeout', 'Heartbeat interval', 'Start of fault 1']));
+    expect(titles.length).toBeLessThan(15);
+  });
+
+  test('are found by words of their path or help text', () => {
+    expect(found('Snapshot count')[0]).toBe('cluster.raft.snapshot-count');
+    expect(found('cluster.cpu.cores')).toContain('cluster.cpu.cores');
+    expect(found('fsync')[0]).toBe('cluster.disk.fsync');
+    expect([found('no such words'), found(' ')]).toEqual([[], []]);
+  });
+
+  test('leave out a part of a distribution that the scenario does not have', () => {
+    expect(found('fsync uniform')).toEqual([]);
+    const uniform = scenarioOf(`name: a
+cluster: { disk: { fsync: { uniform: { min: 5ms, max: 6ms } } } }
+workload: { kind: sequential, operations: put, count: 1 }`);
+    expect(new SweepSettings(uniform.data).at('cluster.disk.fsync.uniform.min')?.range).toMatchObject({ to: '5ms' });
+  });
+
+  test('get another range where the usual one is invalid', () => {
+    const slow = scenarioOf(`name: a
+cluster: { raft: { heartbeat-interval: 500ms, election-timeout: 5s } }
+workload: { kind: sequential, operations: put, count: 1 }`);
+    const rangeIn = ({ data }: typeof slow) => new SweepSettings(data).at('cluster.raft.election-timeout')?.range.from;
+    expect([rangeIn(CRASH), rangeIn(slow)]).toEqual(['500ms', '5s']);
   });
 });
 
-test.for([{ from: '' }, { to: '5kB' }, { points: 1e9 }, { replications: 0.5 }])('%o is refused', (change) => {
-  expect(planOf(CRASH, { ...FORM, ...change })).toEqual({ problem: expect.stringMatching(/expected/i) });
+describe('every offered setting is valid with its own range', { tags: ['long'] }, () => {
+  const files = readdirSync('scenarios').filter((file) => file.endsWith('.yaml'));
+  const scenarios = [
+    ...QUESTIONS.map(({ name, scenario }) => ({ name, text: scenario })),
+    ...files.map((name) => ({ name, text: readFileSync(`scenarios/${name}`, 'utf8') })),
+  ];
+  // Outside the short list, a setting is checked once for each value that it has in a scenario. ETCDSIM_ALL_SETTINGS=1 checks it in
+  // every scenario, which takes minutes.
+  const checked = new Set<string>();
+
+  test.for(scenarios)('in $name', ({ text }) => {
+    const scenario = scenarioOf(text);
+    const settings = new SweepSettings(scenario.data);
+    const useful = settings.useful().map(({ path }) => path);
+    expect(useful.length).toBeGreaterThan(4);
+    const problems: string[] = [];
+    for (const path of settings.paths) {
+      const key = JSON.stringify([path, valueAt(scenario.data, parsePath(path)!)]);
+      if (checked.has(key) && !useful.includes(path) && !process.env['ETCDSIM_ALL_SETTINGS']) continue;
+      const offered = settings.at(path);
+      checked.add(key);
+      if (offered === undefined) continue;
+      const plan = planOf(scenario, { ...BLANK_FORM, path, ...offered.range }, settings);
+      if ('problem' in plan) problems.push(`${path}: ${plan.problem}`);
+    }
+    expect(problems).toEqual([]);
+  });
+});
+
+test('the metrics have distinct, readable names, and the asked one comes first', () => {
+  const { metrics } = recorded(QUESTIONS.at(-1)!.scenario).result;
+  const offered = offeredMetrics(Object.keys(metrics), 'after_fault_new_leader');
+  expect(offered[0]).toEqual({ name: 'after_fault_new_leader', title: 'Time to elect a new leader', isKey: true });
+  expect(new Set(offered.map(({ title }) => title)).size).toBe(Object.keys(metrics).length);
+  expect(offered.filter(({ title }) => title.includes('_'))).toEqual([]);
+});
+
+describe('the plan', () => {
+  test("has a command with short names, the baseline and the metric, and without the scenario's own sweep", () => {
+    expect(planOf(CRASH, { ...FORM, metric: 'errors' })).toMatchObject({
+      options:
+        "--set 'sweep={}' --vary delay=0ms..9ms,points=2 --vary balancer=round-robin,pick-leader " +
+        '--baseline balancer=round-robin --metrics errors --replications 1',
+    });
+  });
+
+  test.for([
+    [{ baseline: 'pick-leader' }, 'balancer=pick-leader'],
+    [{ baseline: '9ms' }, 'delay=9ms'],
+    [{ balancer: 'nearest', otherBalancer: 'round-robin' }, 'balancer=nearest'],
+    [{ otherBalancer: '', baseline: 'pick-leader' }, 'delay=0ms'],
+  ] as const)('with %o has the baseline %s', ([change, baseline]) => {
+    expect(planOf(CRASH, { ...FORM, ...change })).toMatchObject({
+      options: expect.stringContaining(`--baseline ${baseline} `),
+    });
+  });
+
+  test('measures what a metric needs, as the command does', () => {
+    expect(planOf(CRASH, { ...FORM, metric: 'recovery' })).toMatchObject({ scenario: { measure: ['recovery'] } });
+  });
+
+  test.for([
+    { from: '' },
+    { to: '5kB' },
+    { to: '9ms;true' },
+    { points: 1e9 },
+    { replications: 0.5 },
+    { path: 'plug-ins[0]' },
+    { path: '__proto__.x' },
+    { balancer: '' },
+    { otherBalancer: './mine.js' },
+    { metric: '--out' },
+    { metric: 'errors,*' },
+    { metric: 'errors\ntrue' },
+  ])('is refused with %o', (change) => {
+    expect(planOf(CRASH, { ...FORM, ...change })).toEqual({ problem: expect.stringMatching(/expected/i) });
+  });
 });

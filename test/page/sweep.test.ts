@@ -1,15 +1,49 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Browser } from 'playwright-core';
+import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { packRun } from '../../src/page/share/link.js';
+import { BLANK_FORM, type SweepForm } from '../../src/page/sweep/form.js';
 import { emptyFolder, inShell } from '../cli/invoke.js';
-import { linkTo, open, startChromium } from './chromium.js';
+import { copied, linkTo, open, startChromium } from './chromium.js';
 
-const SCENARIO = await linkTo(`name: small
+const TEXT = `name: small
 client: { balancer: { name: pick-leader } }
 workload: { kind: sequential, operations: put, count: 20 }
 sweep: { axes: { cluster.members: [3, 5] } }
-`);
+`;
+const SCENARIO = await linkTo(TEXT);
+
+/** The hash of a link to a small sweep. */
+async function linkWith(change: Partial<SweepForm>, more: { question?: string; hidesAnswer?: boolean } = {}) {
+  const sweep = { ...BLANK_FORM, path: 'workload.count', from: '5', to: '9', points: 2, replications: 1, ...change };
+  return `#/run/${await packRun({ text: TEXT, atS: 0, version: '0.0.1', sweep, ...more })}`;
+}
+
+const cardOf = (page: Page) => page.getByRole('region', { name: 'Sweep', exact: true });
+
+/** The sweep's table, one text per line, with single spaces between its cells. */
+async function tableOf(page: Page): Promise<readonly string[]> {
+  const table = cardOf(page).getByRole('table');
+  const lines = [(await table.locator('caption').textContent())!];
+  for (const row of await table.locator('tr').all())
+    lines.push((await row.locator('th, td').allTextContents()).join(' '));
+  return lines.map(withSingleSpaces);
+}
+
+const withSingleSpaces = (line: string): string => line.trim().replace(/\s+/g, ' ');
+
+/** Presses a button that saves a file, and puts the file into a folder. @returns its path */
+async function saved(page: Page, button: string, folder: string): Promise<string> {
+  const pressed = page.getByRole('button', { name: button, exact: true }).click();
+  const [download] = await Promise.all([page.waitForEvent('download'), pressed]);
+  const file = join(folder, download.suggestedFilename());
+  await download.saveAs(file);
+  return file;
+}
+
+const commandOf = async (page: Page): Promise<string> =>
+  (await cardOf(page).locator('code').textContent())!.replace('etcdsim', '$ETCDSIM');
 
 /** Holds back the runs of a sweep once `allowed` of them have begun. */
 const GATE = `{
@@ -29,10 +63,10 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     const { page, troubles } = await open(browser, { hash: SCENARIO, viewport: { width, height: 800 } });
     const press = (name: string) => page.getByRole('button', { name, exact: true }).click();
     await press('Sweep');
-    return { page, troubles, press, card: page.getByRole('region', { name: 'Sweep' }) };
+    return { page, troubles, press, card: cardOf(page) };
   }
 
-  test("fills in, stops, resumes, fits 1280x800, and has the bytes of its command's CSV", async () => {
+  test("fills in, stops, resumes, shows its answer within 1280x800, and has the bytes of its command's CSV", async () => {
     const { page, troubles, press, card } = await opened(1280);
     await page.evaluate(GATE);
     await press('Run');
@@ -43,9 +77,8 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     await press('Resume');
     await card.locator('strong', { hasText: /pick.leader/i }).waitFor();
     expect(await card.locator('circle').count()).toBe(10);
-    const { y, height } = (await card.boundingBox())!;
+    const { y, height } = (await card.locator('strong').boundingBox())!;
     expect(y + height).toBeLessThanOrEqual(800);
-    await press('Show the ratios');
     expect(
       await card
         .getByRole('table', { name: /latency, compared with round.robin/i })
@@ -54,27 +87,121 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     ).toBe(6);
 
     const cwd = emptyFolder();
-    for (const button of ['CSV', 'Save the scenario']) {
-      const [download] = await Promise.all([page.waitForEvent('download'), press(button)]);
-      await download.saveAs(join(cwd, download.suggestedFilename()));
-    }
-    const command = (await card.locator('code').textContent())!.replace('etcdsim', '$ETCDSIM');
-    const { stdout } = await inShell(`${command} --jobs 1 --format csv`, { cwd });
+    for (const button of ['CSV', 'Save the scenario']) await saved(page, button, cwd);
+    const forAllMetrics = (await commandOf(page)).replace(/--metrics \S+/, '');
+    const { stdout } = await inShell(`${forAllMetrics} --jobs 1 --format csv`, { cwd });
     expect(readFileSync(join(cwd, 'small-sweep.csv'), 'utf8')).toBe(stdout);
     expect(troubles).toEqual([]);
   });
 
-  test('the question about the balancers keeps its Play button within 1280x800', async () => {
+  test.for([
+    { baseline: 'pick-leader', metric: 'Write latency, p99', title: 'Write latency, p99, compared with pick-leader' },
+    { baseline: '5', metric: 'Throughput', title: 'Throughput, compared with members = 5' },
+  ])(
+    'against $baseline is shared, and its link shows the table of its command',
+    async ({ baseline, metric, title }) => {
+      const { page, troubles, press, card } = await opened(1280);
+      const choose = (name: string, label: string) =>
+        card.getByRole('combobox', { name, exact: true }).selectOption({ label });
+      await choose('Setting', 'Number of members');
+      await choose('Balancer', 'nearest');
+      await choose('Baseline', baseline);
+      await choose('Metric', metric);
+      await card.getByLabel('Runs each').fill('2');
+      await press('Share');
+      const { hash } = new URL(await copied(page, 'Copy a link for this computer'));
+      expect(await page.locator('.share .command code').textContent()).toBe(await card.locator('code').textContent());
+
+      const reader = await open(browser, { hash, viewport: { width: 390, height: 800 } });
+      const table = await tableOf(reader.page);
+      expect(table[0]).toBe(title);
+      expect(table.length).toBeGreaterThanOrEqual(5);
+      expect(await reader.page.evaluate('document.documentElement.scrollWidth')).toBe(390);
+
+      const cwd = emptyFolder();
+      await saved(reader.page, 'Save the scenario', cwd);
+      const { stdout } = await inShell(`${await commandOf(reader.page)} --jobs 1`, { cwd });
+      expect(stdout.split('\n').map(withSingleSpaces).filter(Boolean).join('\n')).toContain(table.join('\n'));
+      expect([...troubles, ...reader.troubles]).toEqual([]);
+    },
+  );
+
+  test('is in the address and in a saved report, follows the window, and ends with the back button', async () => {
+    const { page, troubles, press, card } = await opened(900);
+    await card.getByLabel('Points').fill('2');
+    await card.getByLabel('Runs each').fill('1');
+    await press('Run');
+    await press('Show the ratios');
+    const table = await tableOf(page);
+    const drawnWidth = async () =>
+      (await card.locator('figure svg').getAttribute('viewBox'))!.split(' ').map(Number)[2];
+    const narrow = (await drawnWidth())!;
+    await page.setViewportSize({ width: 1300, height: 800 });
+    await expect.poll(drawnWidth, { timeout: 100_000 }).toBe(narrow + 400);
+
+    await press('Share');
+    const report = await open(browser, { file: await saved(page, 'Save as an interactive report', emptyFolder()) });
+    await page.reload();
+    for (const each of [page, report.page]) {
+      expect(await tableOf(each)).toEqual(table);
+      await each.getByRole('button', { name: 'Show the values' }).waitFor();
+    }
+    await page.goBack();
+    await card.waitFor({ state: 'detached' });
+    expect([...troubles, ...report.troubles]).toEqual([]);
+  });
+
+  test('of the question about the election is about the election, before anything is swept', async () => {
+    const { page } = await open(browser, { hash: '#/ask/election', reducedMotion: 'reduce' });
+    await page.getByRole('button', { name: 'Sweep' }).click();
+    const chosen = cardOf(page).getByRole('combobox', { name: 'Metric' }).locator(':checked');
+    expect(await chosen.textContent()).toBe('Time to elect a new leader');
+    expect(await commandOf(page)).toContain('--metrics after_fault_new_leader');
+  });
+
+  test('from a link says what is wrong with it, as text, and waits if it is large or an exercise', async () => {
+    const markup = '<img src=x onerror=alert(1)>';
+    const { page, troubles } = await open(browser, { hash: await linkWith({ path: markup }) });
+    const follow = (hash: string) => page.evaluate(`location.hash = '${hash}'`);
+    expect(await page.locator('.notice').textContent()).toMatch(/sweep in this link has an error.*found "<img src/);
+    expect(await cardOf(page).count()).toBe(0);
+
+    await follow(await linkWith({ metric: `x${markup}` }));
+    await page.getByRole('alert').getByText(`No run has measured "x${markup}"`).waitFor();
+    expect(await page.locator('main img').count()).toBe(0);
+
+    const waiting = [
+      { hash: await linkWith({ replications: 100 }), progress: '0 of 400 runs' },
+      { hash: await linkWith({ replications: 2 }, { question: 'Why?', hidesAnswer: true }), progress: '0 of 8 runs' },
+    ];
+    for (const { hash, progress } of waiting) {
+      await follow(hash);
+      await page.getByText(progress).waitFor();
+      expect(await cardOf(page).locator('[type=submit]').textContent()).toBe('Run');
+    }
+    expect(troubles).toEqual([]);
+  });
+
+  test('the question about the balancers keeps its Play button within 1280x800, and breaks both start-ups down', async () => {
     const viewport = { width: 1280, height: 800 };
     const { page } = await open(browser, { hash: '#/ask/leader-only', viewport, reducedMotion: 'reduce' });
     const { y, height } = (await page.getByRole('button', { name: 'Play', exact: true }).boundingBox())!;
     expect(y + height).toBeLessThanOrEqual(800);
+    const forwarding = await page
+      .getByRole('row', { name: 'Forwarding by a follower' })
+      .getByRole('cell')
+      .allTextContents();
+    const [roundRobinS, pickLeaderS] = forwarding.map((text) => Number.parseFloat(text));
+    expect(roundRobinS).toBeGreaterThan(10);
+    expect(pickLeaderS).toBeLessThan(1);
   });
 
   test('takes any number, explains a bad range, and shows no results of another form, on a phone', async () => {
     const { page, troubles, press, card } = await opened(360);
-    await card.getByRole('combobox', { name: 'Setting' }).selectOption('workload.count');
-    const to = card.getByRole('textbox', { name: 'To' });
+    await press('Search');
+    await card.getByRole('searchbox').fill('workload count');
+    await page.keyboard.press('Enter');
+    const to = card.getByRole('textbox', { name: 'To', exact: true });
     await to.fill('5');
     expect(await card.getByRole('alert').textContent()).toContain('the smaller end first');
     await to.fill('24');

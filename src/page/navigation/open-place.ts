@@ -6,6 +6,7 @@ import { session } from '../session.js';
 import { BadLink, packRun, type SharedRun, unpackRun } from '../share/link.js';
 import { shownRun, takeQuestion } from '../share/question.js';
 import { openingUs } from '../stage/elections.js';
+import { sharedSweep, takeSweep } from '../sweep/shown-sweep.js';
 import { panel } from './panel.js';
 import { isPlayground, type Place, place, rename } from './place.js';
 import { SHIPPED } from './shipped.js';
@@ -25,7 +26,7 @@ let openings = 0;
 export function followAddress(): void {
   watch(place, open, { immediate: true });
   // A question is typed while the panel is open.
-  watch([session.run, session.pinned, session.isRunning, player.isPlaying, panel], writeAddress);
+  watch([session.run, session.pinned, session.isRunning, player.isPlaying, panel, sharedSweep], writeAddress);
 }
 
 /** What an embed is about: a question, a scenario that ships, or a packed run. Undefined if it is none of them. */
@@ -41,6 +42,7 @@ async function open(wanted: Place): Promise<void> {
   // A lesson shows runs of its own, so the way back from it has to open the address again.
   written = '';
   takeQuestion({});
+  takeSweep(undefined);
   if (next === undefined || !isPlayground(next)) return;
   notice.value = '';
   openings++;
@@ -72,15 +74,21 @@ async function openNamed(next: Place): Promise<void> {
 async function openLink(packed: string): Promise<void> {
   const shared = await unpackRun(packed);
   const { text, pinned, atS, version } = shared;
-  opened = textsOf(shared);
   takeQuestion(shared);
   if (version !== __VERSION__) {
     notice.value = `This link was made by version ${version} of etcdsim. This is version ${__VERSION__}, so some results may differ.`;
   }
-  await session.open(text, pinned);
+  // The session has read the text by the time this returns. Only the run is still to come.
+  const played = session.open(text, pinned);
   const { run, errors } = session;
   const problem = errors.value[0];
   if (problem !== undefined) throw new BadLink(`The scenario in this link has an error: ${problem.message}`);
+
+  const sweepProblem = takeSweep(shared.sweep, { isExercise: shared.hidesAnswer });
+  if (sweepProblem !== '')
+    notice.value = `The sweep in this link has an error, so this is a single run. ${sweepProblem}`;
+  opened = textsOf({ ...shared, sweep: sharedSweep.value });
+  await played;
   if (run.value?.text === text) player.seek(run.value.recording.startUs + atS * 1e6);
 }
 
@@ -90,13 +98,14 @@ export async function packShown(): Promise<string | undefined> {
   return shown && packRun(shown);
 }
 
-/** After a change of the scenario, the address holds the run itself. */
+/** After a change of the scenario, and while a sweep is open, the address holds the run itself. */
 async function writeAddress(): Promise<void> {
   const [run, shown] = [session.run.value, shownRun()];
   if (shown === undefined || openings > 0 || session.isRunning.value || !isPlayground(place.value)) return;
   if (written === '' && textsOf(shown) === opened) return;
   const packed = await packRun(shown);
-  if (run !== session.run.value || openings > 0 || !isPlayground(place.value)) return;
+  const isOutdated = run !== session.run.value || shown.sweep !== sharedSweep.value;
+  if (isOutdated || openings > 0 || !isPlayground(place.value)) return;
   // The first change gets an entry of its own, so that the back button undoes all of them.
   const newEntry = written === '';
   written = packed;
@@ -104,6 +113,6 @@ async function writeAddress(): Promise<void> {
   rename({ kind: 'run', packed }, { newEntry });
 }
 
-function textsOf({ text, pinned, question, hidesAnswer }: Omit<SharedRun, 'atS' | 'version'>): string {
-  return JSON.stringify([text, pinned, question, hidesAnswer]);
+function textsOf({ text, pinned, question, hidesAnswer, sweep }: Omit<SharedRun, 'atS' | 'version'>): string {
+  return JSON.stringify([text, pinned, question, hidesAnswer, sweep]);
 }

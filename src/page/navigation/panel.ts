@@ -1,7 +1,7 @@
 import { ref } from 'vue';
 
-/** A panel that the header opens beside the playground: a sweep, the scenario's text, or ways to take the run along. */
-export type Panel = 'sweep' | 'yaml' | 'share';
+/** A panel that the header opens beside the playground: the scenario's text, or ways to take the run along. */
+export type Panel = 'yaml' | 'share';
 
 export const panel = ref<Panel>();
 

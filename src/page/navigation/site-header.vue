@@ -3,6 +3,7 @@ import { computed } from 'vue';
 import { content } from '../report/content.js';
 import { openedCounterexample, showsReport } from '../report/opened.js';
 import StoryEntry from '../story/story-entry.vue';
+import { isSweeping, toggleSweep } from '../sweep/shown-sweep.js';
 import { panel, togglePanel } from './panel.js';
 import { isPlayground, lastPlayground, place } from './place.js';
 
@@ -24,7 +25,7 @@ const pages = computed(() => [
       <StoryEntry />
     </nav>
     <div v-if="isPlayground(place) && !showsReport && !openedCounterexample" class="panels">
-      <button type="button" :aria-expanded="panel === 'sweep'" @click="togglePanel('sweep')">Sweep</button>
+      <button type="button" :aria-expanded="isSweeping" @click="toggleSweep">Sweep</button>
       <button type="button" :aria-expanded="panel === 'yaml'" @click="togglePanel('yaml')">YAML</button>
       <button type="button" :aria-expanded="panel === 'share'" @click="togglePanel('share')">Share</button>
     </div>

@@ -42,7 +42,7 @@ async function copy(): Promise<void> {
   <button type="button" :class="state" @click="copy">
     <span><slot /></span>
     <span class="answer" role="status">
-      <template v-if="state === 'copied'">Copied<span class="unseen"> {{ what }}</span></template>
+      <template v-if="state === 'copied'">Copied<span class="unseen">{{ ` ${what}` }}</span></template>
       <template v-else-if="state === 'refused'">Not allowed here</template>
     </span>
   </button>

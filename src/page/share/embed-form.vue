@@ -33,7 +33,7 @@ watchEffect(async (onCleanup) => {
   onCleanup(() => {
     isOld = true;
   });
-  const packed = await packRun(shownRun()!);
+  const packed = await packRun({ ...shownRun()!, sweep: undefined });
   if (!isOld) source.value = packed;
 });
 

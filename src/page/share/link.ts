@@ -2,8 +2,9 @@ import { fromBase64Url, toBase64Url } from '../../explain/recording/base64-url.j
 import { withWritten } from '../../explain/sentence/splice.js';
 import { namedFiles, parseScenario } from '../../scenario/parse.js';
 import { type KeyPath, valueAt } from '../../scenario/path.js';
+import { readForm, type SweepForm } from '../sweep/form.js';
 
-/** What a link opens: a run, and a moment of it. */
+/** What a link opens: a run and a moment of it, or a sweep of its scenario. */
 export interface SharedRun {
   /** The scenario as YAML. */
   readonly text: string;
@@ -17,6 +18,8 @@ export interface SharedRun {
   readonly question?: string;
   /** With a question: whether the reader is to think first. */
   readonly hidesAnswer?: boolean;
+  /** The sweep that is shown in place of the run. Only its types have been checked: `planOf` checks its values. */
+  readonly sweep?: SweepForm | undefined;
 }
 
 /** Characters of a question. */
@@ -37,9 +40,13 @@ const FORMAT = '2';
 const FIRST_FORMAT = '1';
 
 /** Packs a run into characters that a URL may contain. */
-export async function packRun({ text, atS, pinned, version, question, hidesAnswer }: SharedRun): Promise<string> {
-  // Pages that know nothing of questions overlook what follows the pinned scenario, and pin no empty one.
-  const more = question === undefined ? (pinned ? [pinned] : []) : [pinned ?? '', question, hidesAnswer ? 1 : 0];
+export async function packRun(run: SharedRun): Promise<string> {
+  const { text, atS, pinned = '', version, question = '', hidesAnswer, sweep } = run;
+  // Earlier pages ignore the items that they do not know, and take an empty text for none. So they still open the run.
+  const more: unknown[] = [];
+  if (pinned || question || sweep) more.push(pinned);
+  if (question || sweep) more.push(question, hidesAnswer ? 1 : 0);
+  if (sweep) more.push(sweep);
   const content = JSON.stringify([version, Math.round(atS * 1000) / 1000, text, ...more]);
   const bytes = new TextEncoder().encode(content);
   const packed = await readAll(through(bytes, new CompressionStream('deflate')), Number.POSITIVE_INFINITY);
@@ -84,7 +91,9 @@ function readContent(content: string): SharedRun {
   } catch {
     throw new BadLink(DAMAGED);
   }
-  const [version, atS, text, pinned, question, hidesAnswer] = Array.isArray(value) ? (value as unknown[]) : [];
+  const [version, atS, text, pinned, question, hidesAnswer, storedSweep] = Array.isArray(value)
+    ? (value as unknown[])
+    : [];
   const isValid =
     typeof version === 'string' &&
     version.length <= 40 &&
@@ -93,8 +102,10 @@ function readContent(content: string): SharedRun {
     (pinned === undefined || typeof pinned === 'string') &&
     (question === undefined || (typeof question === 'string' && question.length <= MAX_QUESTION));
   if (!isValid) throw new BadLink(DAMAGED);
-  const asked = question === undefined ? {} : { question, hidesAnswer: hidesAnswer === 1 };
-  return { version, atS: Number(atS), text, pinned: pinned || undefined, ...asked };
+  const sweep = readForm(storedSweep);
+  if (storedSweep !== undefined && sweep === undefined) throw new BadLink('The sweep in this link is damaged.');
+  const asked = question ? { question, hidesAnswer: hidesAnswer === 1 } : {};
+  return { version, atS: Number(atS), text, pinned: pinned || undefined, ...asked, sweep };
 }
 
 /** A file that a scenario names: a plug-in, a recording or a model. Models that ship have names without a dot. */

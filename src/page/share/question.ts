@@ -1,10 +1,11 @@
 import { computed, ref } from 'vue';
 import { QUESTIONS } from '../lessons/questions.js';
 import { place } from '../navigation/place.js';
-import { SHIPPED_QUESTIONS } from '../navigation/shipped.js';
+import { SHIPPED, SHIPPED_QUESTIONS } from '../navigation/shipped.js';
 import { player } from '../player.js';
 import { session } from '../session.js';
 import { presentVerdict } from '../shown-run.js';
+import { sharedSweep } from '../sweep/shown-sweep.js';
 import type { SharedRun } from './link.js';
 
 /** The reader's own question, or that of whoever sent the link; empty if there is none. */
@@ -33,17 +34,22 @@ export const askedQuestion = computed((): string => {
   const pending = session.run.value?.text === text ? undefined : QUESTIONS.find(({ scenario }) => scenario === text);
   const top = pending ?? QUESTIONS.find(({ name }) => name === presentVerdict.value?.question);
   const now = place.value;
-  const shipped = now.kind === 'scenario' ? SHIPPED_QUESTIONS.get(now.name) : undefined;
+  // The address of a sweep holds the scenario's text instead of its name.
+  const name = now.kind === 'scenario' ? now.name : [...SHIPPED].find(([, own]) => own === text)?.[0];
+  const shipped = name === undefined ? undefined : SHIPPED_QUESTIONS.get(name);
   return ownQuestion.value.trim() || (top?.text ?? shipped ?? '');
 });
 
-/** The run and the moment that are shown, with the reader's question. */
+/** The run and the moment that are shown, with the reader's question and sweep. */
 export function shownRun(): SharedRun | undefined {
   const run = session.run.value;
   if (run === undefined) return undefined;
   const question = ownQuestion.value.trim();
+  const sweep = sharedSweep.value;
   return {
-    text: run.text,
+    // A sweep follows an edit at once, without waiting for the single run.
+    text: sweep === undefined ? run.text : session.valid.value!.text,
+    sweep,
     atS: player.nowS.value,
     pinned: session.pinned.value?.text,
     version: __VERSION__,

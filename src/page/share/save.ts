@@ -6,6 +6,7 @@ import { player } from '../player.js';
 import { content } from '../report/content.js';
 import { type PlayedRun, session } from '../session.js';
 import { plainVerdict } from '../shown-run.js';
+import { takeSweep } from '../sweep/shown-sweep.js';
 import { findings } from '../verdict/experiments.js';
 import { headlineOf } from '../verdict/headline.js';
 import type { SharedRun } from './link.js';
@@ -35,11 +36,13 @@ export function fileNameOf(scenarioName: string): string {
 /** Saves a run as a report: this page with the scenario in it, which plays the run again wherever it is opened. */
 export function saveReport(run: PlayedRun): void {
   const shared = shownRun();
+  // While a sweep is open, its scenario may be newer than the run.
+  const isOfThisRun = shared?.text === run.text;
   const own: SavedContent = {
     shared,
     version: __BUILD__,
-    scenarios: [run.text],
-    runs: [{ scenario: 0, set: [], findings: findings.value }],
+    scenarios: [shared?.text ?? run.text],
+    runs: [{ scenario: 0, set: [], findings: isOfThisRun ? findings.value : undefined }],
     files: content?.files ?? {},
     plugIns: content?.plugIns ?? [],
     isOneRun: true,
@@ -48,18 +51,19 @@ export function saveReport(run: PlayedRun): void {
   const html = reportDocument(emptyPage(), {
     title,
     // The article is seen before the page has started, which would give an exercise away.
-    sections: shared?.hidesAnswer ? [] : [runSection(run, headlineOf(run, plainVerdict.value!))],
+    sections: shared?.hidesAnswer || !isOfThisRun ? [] : [runSection(run, headlineOf(run, plainVerdict.value!))],
     content: own,
   });
   saveFile(`${fileNameOf(run.settings.name)}.html`, html, 'text/html');
 }
 
-/** If this file was saved from the page, shows the question, the comparison and the moment that it was saved with. */
+/** If this file was saved from the page, shows the question, the comparison, the sweep and the moment that it was saved with. */
 export function restoreSaved(): void {
   const shared = (content as SavedContent | undefined)?.shared;
   if (shared === undefined) return;
   takeQuestion(shared);
   const restore = async (): Promise<void> => {
+    takeSweep(shared.sweep, { isExercise: shared.hidesAnswer });
     if (shared.pinned !== undefined) await session.open(shared.text, shared.pinned);
     player.seek(session.run.value!.recording.startUs + shared.atS * 1e6);
   };

@@ -8,6 +8,8 @@ import { panel } from '../navigation/panel.js';
 import { hashOf, isPlayground, place } from '../navigation/place.js';
 import { content } from '../report/content.js';
 import { session } from '../session.js';
+import { isSweeping, plan } from '../sweep/shown-sweep.js';
+import CommandLine from './command-line.vue';
 import CopyButton from './copy-button.vue';
 import EmbedForm from './embed-form.vue';
 import { MAX_QUESTION } from './link.js';
@@ -19,9 +21,11 @@ import { fileNameOf, saveFile, saveReport } from './save.js';
 
 const { run } = session;
 const box = useTemplateRef('box');
-const file = computed(() => `${fileNameOf(run.value?.settings.name ?? '')}.yaml`);
-const command = computed(() => `etcdsim run ${file.value}`);
-const text = (): string => run.value?.text ?? '';
+const file = computed(() => `${fileNameOf((plan.value?.scenario ?? run.value?.settings)?.name ?? '')}.yaml`);
+const command = computed(() =>
+  plan.value ? `etcdsim sweep ${file.value} ${plan.value.options}` : `etcdsim run ${file.value}`,
+);
+const text = (): string => (plan.value ?? run.value)?.text ?? '';
 
 async function link(): Promise<string> {
   const packed = await packShown();
@@ -96,7 +100,8 @@ watch(place, (now) => {
     aria-labelledby="share-title"
     @keydown.esc="close"
   >
-    <h2><span id="share-title">Share this run</span> <button type="button" class="plain" @click="close">Close</button></h2>
+    <h2><span id="share-title">Share this {{ plan ? 'sweep' : 'run' }}</span> <button type="button" class="plain" @click="close">Close</button></h2>
+    <p v-if="isSweeping && !plan" class="trouble">The sweep has an error, so only the single run is shared.</p>
     <div class="field">
       <label for="share-question">Your own question (optional)</label>
       <input id="share-question" v-model="ownQuestion" type="text" :maxlength="MAX_QUESTION" :placeholder="askedQuestion" autocomplete="off">
@@ -104,7 +109,7 @@ watch(place, (now) => {
         <input v-model="isExercise" type="checkbox"> Hide the answer until the reader asks for it
       </label>
     </div>
-    <CopyButton v-if="linksArrive" class="main" :text="link" what="the link">Copy a link to this run and moment</CopyButton>
+    <CopyButton v-if="linksArrive" class="main" :text="link" what="the link">Copy a link to this {{ plan ? 'sweep' : 'run and moment' }}</CopyButton>
     <button v-else type="button" class="main" @click="saveReport(run)">Save as an interactive report</button>
     <p v-if="hasLinks && linkReach === 'network'">The link works only in this network, and as long as the playground is served.</p>
     <div v-if="hasLinks && isPrivate(ownReach)" class="field reach">
@@ -134,7 +139,7 @@ watch(place, (now) => {
         <dt>Link</dt>
         <dd><CopyButton :text="link" what="the link">Copy a link for this computer</CopyButton></dd>
       </template>
-      <template v-if="!isAnswerHidden">
+      <template v-if="!isAnswerHidden && !isSweeping">
         <dt>Answer</dt>
         <dd>
           <button type="button" @click="savePicture('png')">As a PNG</button>
@@ -162,11 +167,11 @@ watch(place, (now) => {
     <div>
       <p>With that file, the command line gives the same results:</p>
       <div class="command">
-        <code>{{ command }}</code>
+        <CommandLine :command="command" />
         <CopyButton :text="() => command" what="the command">Copy</CopyButton>
       </div>
     </div>
-    <details v-if="hasLinks" class="embedding" :open="embeds" @toggle="embeds = ($event.target as HTMLDetailsElement).open">
+    <details v-if="hasLinks && !isSweeping" class="embedding" :open="embeds" @toggle="embeds = ($event.target as HTMLDetailsElement).open">
       <summary>Embed in a wiki or in slides</summary>
       <div v-if="embeds" class="field">
         <p v-if="!linksArrive">Like a link, this code works only on this computer.</p>

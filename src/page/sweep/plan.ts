@@ -1,31 +1,40 @@
+/*
+ * Turns the form of the playground's sweep into runs, and into the options with which `etcdsim sweep` makes the same runs and prints the
+ * same table. The form may come from a link, so every field is checked before it reaches a run or the command.
+ *
+ * Example: the delay from 0ms to 60ms for two balancers gives
+ *   --vary delay=0ms..60ms,points=5 --vary balancer=round-robin,pick-leader --baseline balancer=round-robin --metrics total --replications 3
+ */
+
 import { knownChoices, readScenario } from '../../explain/read-scenario.js';
 import type { SweptScenario } from '../../explain/report/swept-scenario.js';
 import { axisColumns } from '../../report/axis-columns.js';
 import { sweepCsv } from '../../report/csv.js';
 import { withHarmTotals } from '../../run/judging/harm.js';
-import { BALANCER_AXIS, findBaseline, type SweepBaseline } from '../../run/sweep/baseline.js';
+import { BALANCER_AXIS, type SweepBaseline } from '../../run/sweep/baseline.js';
 import type { CellResult } from '../../run/sweep/cell.js';
 import { type PlannedRun, plannedRuns } from '../../run/sweep/planned-runs.js';
 import { summaries } from '../../run/sweep/summaries.js';
+import type { SweepAxis } from '../../scenario/config.js';
 import { fullPath } from '../../scenario/find-path.js';
 import type { ResolvedScenario, ScenarioError, Setting } from '../../scenario/index.js';
+import { requestedBy } from '../../scenario/on-request.js';
 import { valueAt } from '../../scenario/path.js';
 import { shellWord } from '../../words/shell.js';
 import type { PlayableScenario } from '../known-runs.js';
-
-/** What the reader has chosen. */
-export interface SweepForm {
-  path: string;
-  from: string;
-  to: string;
-  points: number;
-  balancers: [string, string];
-  replications: number;
-}
+import type { SweepForm } from './form.js';
+import { isMetricName } from './metrics.js';
+import { SweepSettings } from './settings.js';
 
 /** More is a job for the command line. */
 export const MAX_POINTS = 50;
 export const MAX_REPLICATIONS = 100;
+
+/** A value that the others can be compared with. */
+export interface NamedBaseline extends SweepBaseline {
+  /** As the form has it: a balancer without its options, or the setting's value. */
+  readonly name: string;
+}
 
 export interface SweepPlan {
   readonly text: string;
@@ -34,9 +43,16 @@ export interface SweepPlan {
   readonly document: unknown;
   /** The first replication of every cell comes first, so that the whole curve is there early. */
   readonly runs: readonly PlannedRun[];
-  /** The first of two balancers, unless that is round robin, which is the baseline by default. */
-  readonly baseline: SweepBaseline | undefined;
-  /** The options with which `etcdsim sweep` makes the same runs. */
+  /** Plans with the same key have the same runs, and differ only in how they show them. */
+  readonly runsKey: string;
+  /** The balancers, if there are two, and then the values of the setting. */
+  readonly baselines: readonly NamedBaseline[];
+  readonly baseline: NamedBaseline;
+  /** Undefined until a run has shown which metrics there are. */
+  readonly metric: string | undefined;
+  /** What the command would warn of in these settings. */
+  readonly warnings: readonly string[];
+  /** The options of `etcdsim sweep`, quoted for a shell. */
   readonly options: string;
 }
 
@@ -44,58 +60,99 @@ export function errorText({ path, message, hint }: ScenarioError): string {
   return `${path && `${path}: `}${message}${hint ? ` (${hint})` : ''}`;
 }
 
-export function planOf({ text, data }: PlayableScenario, form: SweepForm): SweepPlan | { readonly problem: string } {
+/** An option of the scenario's balancer is swept for that balancer alone, since another one does not have it. */
+export const isOfBalancer = (path: string): boolean => path.startsWith('client.balancer.');
+
+export function planOf(
+  { text, data }: PlayableScenario,
+  form: SweepForm,
+  settings = new SweepSettings(data),
+): SweepPlan | { readonly problem: string } {
+  const problem = formProblem(form, settings);
+  if (problem !== undefined) return { problem };
   const { path, points, replications } = form;
-  const isWithin = (count: number, min: number, max: number) => Number.isInteger(count) && count >= min && count <= max;
-  if (!isWithin(points, 2, MAX_POINTS)) return { problem: `Expected 2 to ${MAX_POINTS} points.` };
-  if (!isWithin(replications, 1, MAX_REPLICATIONS)) return { problem: `Expected 1 to ${MAX_REPLICATIONS} runs each.` };
-  const ends = [form.from, form.to].map((end) => end.replace(/\s/g, ''));
-  if (!ends.every((end) => /^\.?\d[^,]*$/.test(end)))
-    return { problem: 'Expected a number at each end, such as 10ms.' };
-  // The scenario's own balancer keeps its options. Another one has none of them, so those are swept for it alone.
-  const own = valueAt(data, ['client', 'balancer']);
-  const balancers = [...new Set(form.balancers)].map((name) =>
-    valueAt(own, ['name']) === name ? JSON.stringify(own) : name,
-  );
-  const vary = [
-    { path, values: [ends.join('..'), `points=${points}`] },
-    ...(isOfBalancer(path) ? [] : [{ path: BALANCER_AXIS, values: balancers }]),
-  ];
-  const set = valueAt(data, ['sweep']) === undefined ? [] : [{ path: 'sweep', value: '{}' }];
+
+  // Check every cell, as the command would.
+  const balancers = balancersOf(form, data);
+  const vary: SweepAxis[] = [{ path, values: [endsOf(form).join('..'), `points=${points}`] }];
+  if (balancers.length > 0) vary.push({ path: BALANCER_AXIS, values: balancers.map(({ value }) => value) });
+  const withoutOwnSweep = valueAt(data, ['sweep']) === undefined ? [] : [{ path: 'sweep', value: '{}' }];
+  // The command derives this setting from `--metrics`.
+  const measure = requestedBy([form.metric]).map((name) => ({ path: 'measure', value: `[${name}]` }));
+  const set = [...withoutOwnSweep, ...measure];
   const parsed = readScenario(text, { set, vary, sweep: undefined });
   if (!parsed.ok) return { problem: errorText(parsed.errors[0]!) };
-  const short = (full: string): string =>
-    [full.replace(/.*\./, '')].find((end) => fullPath(end, text) === full) ?? full;
   const { scenario, document } = parsed;
-  const compared = scenario.sweep.axes.find(({ path, values }) => path === BALANCER_AXIS && values.length > 1);
-  const baseline =
-    compared && findBaseline([compared])?.value !== compared.values[0]
-      ? { axis: compared.path, value: compared.values[0]! }
-      : undefined;
-  const words = [
-    ...set.flatMap((each) => ['--set', `${each.path}=${each.value}`]),
-    ...vary.flatMap((axis) => ['--vary', `${short(axis.path)}=${axis.values}`]),
-    ...(baseline ? ['--baseline', `balancer=${form.balancers[0]}`] : []),
+
+  const { values } = scenario.sweep.axes.find((axis) => axis.path === path)!;
+  const baselines = [
+    ...(balancers.length > 1 ? balancers : []),
+    ...values.map((value) => ({ axis: path, value, name: value })),
   ];
-  const runs = plannedRuns(scenario.sweep, { replications }).sort((a, b) => a.replication - b.replication);
+  const baseline = baselines.find(({ name }) => name === form.baseline) ?? baselines[0]!;
+
+  const words = [
+    ...withoutOwnSweep.flatMap((each) => ['--set', `${each.path}=${each.value}`]),
+    ...vary.flatMap((axis) => ['--vary', `${shortPath(axis.path, text)}=${axis.values}`]),
+    ...['--baseline', `${shortPath(baseline.axis, text)}=${baseline.name}`],
+    ...(form.metric === '' ? [] : ['--metrics', form.metric]),
+    ...['--replications', String(replications)],
+  ];
   return {
     text,
     set,
     scenario,
     document,
-    runs,
+    runs: plannedRuns(scenario.sweep, { replications }).sort((a, b) => a.replication - b.replication),
+    runsKey: JSON.stringify([text, set, scenario.sweep.axes, replications]),
+    baselines,
     baseline,
-    options: `${words.map(shellWord).join(' ')} --replications ${replications}`,
+    metric: form.metric || undefined,
+    warnings: [...new Set(parsed.warnings.filter(({ place }) => place.kind === 'flag').map(errorText))],
+    options: words.map(shellWord).join(' '),
   };
 }
 
-export const isOfBalancer = (path: string): boolean => path.startsWith('client.balancer.');
+const endsOf = ({ from, to }: SweepForm): readonly string[] => [from, to].map((end) => end.replace(/\s/g, ''));
 
-/** What the answer and the chart are made of. @param metric default: the one that the command would choose */
+/** What is wrong with the form itself. The scenario's own checks find the rest, such as a wrong unit. */
+function formProblem(form: SweepForm, settings: SweepSettings): string | undefined {
+  const { path, points, replications, balancer, otherBalancer, metric } = form;
+  const isWithin = (count: number, min: number, max: number) => Number.isInteger(count) && count >= min && count <= max;
+  if (!settings.paths.includes(path)) return `Expected a setting of this scenario that is a number, found "${path}".`;
+  if (!isWithin(points, 2, MAX_POINTS)) return `Expected 2 to ${MAX_POINTS} points.`;
+  if (!isWithin(replications, 1, MAX_REPLICATIONS)) return `Expected 1 to ${MAX_REPLICATIONS} runs each.`;
+  if (!endsOf(form).every((end) => /^\d*\.?\d+[a-zµ%/]*$/i.test(end)))
+    return 'Expected a number at each end, such as 10ms.';
+  const unknown = (otherBalancer === '' ? [balancer] : [balancer, otherBalancer]).find(
+    (wanted) => !knownChoices().balancers.some(({ name }) => name === wanted),
+  );
+  if (unknown !== undefined) return `Expected the name of a balancer, found "${unknown}".`;
+  if (metric !== '' && !isMetricName(metric)) return `Expected the name of one metric, found "${metric}".`;
+  return undefined;
+}
+
+/** The values of the balancers' axis. The scenario's own balancer keeps its options. */
+function balancersOf({ path, balancer, otherBalancer }: SweepForm, data: unknown): readonly NamedBaseline[] {
+  if (isOfBalancer(path)) return [];
+  const own = valueAt(data, ['client', 'balancer']);
+  return [...new Set([balancer, otherBalancer || balancer])].map((name) => ({
+    axis: BALANCER_AXIS,
+    value: valueAt(own, ['name']) === name ? JSON.stringify(own) : name,
+    name,
+  }));
+}
+
+/** The last key of a path, if the command understands it as that path. */
+function shortPath(path: string, text: string): string {
+  const lastKey = path.replace(/.*\./, '');
+  return fullPath(lastKey, text) === path ? lastKey : path;
+}
+
+/** What the answer, the chart and the tables are made of. */
 export function sweptOf(
-  { text, set, scenario, baseline }: SweepPlan,
+  { text, set, scenario, baseline, metric }: SweepPlan,
   cells: readonly CellResult[],
-  metric?: string,
 ): SweptScenario {
   const { name, sweep } = scenario;
   return {
@@ -106,16 +163,13 @@ export function sweptOf(
     choices: knownChoices(),
     cells: withHarmTotals(cells),
     metric,
-    axis: baseline?.axis,
-    baseline: baseline?.value,
+    axis: baseline.axis,
+    baseline: baseline.value,
   };
 }
 
-/** The command's `sweep.csv`. */
-export function csvOf(
-  { scenario, document, baseline = findBaseline(scenario.sweep.axes) }: SweepPlan,
-  cells: readonly CellResult[],
-): string {
+/** The command's `sweep.csv` with all metrics, as it is without `--metrics`. */
+export function csvOf({ scenario, document, baseline }: SweepPlan, cells: readonly CellResult[]): string {
   const columns = axisColumns({ axes: scenario.sweep.axes, document, choices: knownChoices() });
   return [...sweepCsv([...summaries(cells, { baseline })], columns)].join('');
 }

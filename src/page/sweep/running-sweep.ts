@@ -1,3 +1,6 @@
+/* Runs the playground's sweeps on threads, and keeps the results of the last few. The sweep's card starts and stops them. */
+
+import { LRUCache } from 'lru-cache';
 import { ref, shallowRef } from 'vue';
 import type { CellResult } from '../../run/sweep/cell.js';
 import { SimulationThread } from '../simulation-thread.js';
@@ -14,7 +17,7 @@ const SHOW_MS = 250;
 
 /** The runs of one plan. After a stop, it resumes with those that are missing. */
 export class RunningSweep {
-  readonly plan: SweepPlan;
+  private readonly plan: SweepPlan;
   /** In the order of the command's results. */
   readonly cells = shallowRef<readonly CellResult[]>([]);
   readonly isRunning = ref(false);
@@ -59,4 +62,12 @@ export class RunningSweep {
     this.timer = undefined;
     this.cells.value = [...this.results.values()].sort((a, b) => a.index - b.index);
   }
+}
+
+const recent = new LRUCache<string, RunningSweep>({ max: 8 });
+
+/** The runs of a plan. Another metric or baseline needs no new runs, and neither does going back to an earlier form. */
+export function runningSweepOf(plan: SweepPlan): RunningSweep {
+  if (!recent.has(plan.runsKey)) recent.set(plan.runsKey, new RunningSweep(plan));
+  return recent.get(plan.runsKey)!;
 }

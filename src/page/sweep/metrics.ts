@@ -1,0 +1,48 @@
+/*
+ * The menu of metrics in the playground's sweep. It is made from the metrics of the scenario's single run, so it is there before the sweep
+ * has begun. Example: `put_latency_p99` is offered as "Write latency, p99", among the key metrics.
+ */
+
+import { groupBy } from '../../engine/index.js';
+import { metricPhrase, metricTitle } from '../../explain/report/metric-words.js';
+import { BREAKDOWN_TITLES } from '../../explain/why/breakdown.js';
+import { parseMetric } from '../../run/measuring/metric-key.js';
+import { declarationOf, inReadingOrder, isHeadline } from '../../run/measuring/metrics.js';
+
+export interface OfferedMetric {
+  readonly name: string;
+  readonly title: string;
+  /** Whether it is in the first, short group of the menu. */
+  readonly isKey: boolean;
+}
+
+/** Whether `--metrics` takes the text as the name of one metric, and not as a list, a pattern or another option. */
+export const isMetricName = (text: string): boolean => /^\w[^,*\p{C}]*$/u.test(text);
+
+/** @param asked the metric that the scenario's question is about, which comes first */
+export function offeredMetrics(names: Iterable<string>, asked: string | undefined): readonly OfferedMetric[] {
+  const ordered = inReadingOrder([...names].filter(isMetricName));
+  const distinct = [...new Set(asked === undefined ? ordered : [asked, ...ordered])];
+  const byTitle = groupBy(distinct, titleOf);
+  return distinct.map((name) => {
+    const title = titleOf(name);
+    const isUsualStatistic = ['mean', 'p99'].includes(parseMetric(name).statistic ?? 'mean');
+    return {
+      name,
+      title: byTitle.get(title)!.length > 1 ? `${title} (${name})` : title,
+      isKey: name === asked || (isHeadline(name, true) && isUsualStatistic),
+    };
+  });
+}
+
+/** Tables call a count, and a metric of one stream or member, by its name. The menu has room for its help text. */
+function titleOf(name: string): string {
+  const declared = declarationOf(name);
+  const { quantity, labels, statistic } = parseMetric(name);
+  if (declared === undefined) return name;
+  if (Object.hasOwn(BREAKDOWN_TITLES, name)) return `Part of the start-up time: ${metricPhrase(name)}`;
+  if (Object.keys(labels).length === 0)
+    return statistic === 'count' ? `${metricTitle(`${quantity}_mean`)}, number of samples` : metricTitle(name);
+  if (metricTitle(name) !== name) return metricTitle(name);
+  return `${declared.help}: ${[...Object.values(labels), statistic].filter(Boolean).join(', ')}`;
+}

@@ -1,0 +1,95 @@
+/*
+ * The sweep that the playground shows in place of the single run: whether it is open, its form, and the plan that follows from the form.
+ * The sweep's card edits it. Links, saved reports and the address of the page hold it (`sharedSweep`) and restore it (`takeSweep`).
+ */
+
+import { computed, ref, shallowRef, watch } from 'vue';
+import { focusOf } from '../../report/sweep-focus.js';
+import { session } from '../session.js';
+import { presentVerdict } from '../shown-run.js';
+import { BLANK_FORM, type SweepForm } from './form.js';
+import { planOf } from './plan.js';
+import { type OfferedSetting, SweepSettings } from './settings.js';
+
+export const isSweeping = ref(false);
+
+/** Set when a sweep came with a link or a file. The card takes it as a press of Run. */
+export const startsByItself = ref(false);
+
+export const form = shallowRef(BLANK_FORM);
+
+export function changeForm(change: Partial<SweepForm>): void {
+  form.value = { ...form.value, ...change };
+}
+
+export function chooseSetting({ path, range }: OfferedSetting): void {
+  changeForm({ path, ...range });
+}
+
+export const sweepSettings = computed(() => new SweepSettings(session.valid.value?.data));
+
+/** The metric of the single run's headline, or else the most important one that the run has. */
+export const askedMetric = computed((): string | undefined => {
+  const metrics = session.run.value?.result.metrics;
+  if (metrics === undefined) return undefined;
+  const ofHeadline = presentVerdict.value?.figure?.metric;
+  if (ofHeadline !== undefined && ofHeadline in metrics) return ofHeadline;
+  return focusOf({ axes: [], cells: [{ index: 0, cell: {}, replication: 0, metrics }] }).metric;
+});
+
+/** The metric is named even if it is the default, so that a link and the command do not depend on a run. */
+const completeForm = computed(
+  (): SweepForm => ({ ...form.value, metric: form.value.metric || askedMetric.value || '' }),
+);
+
+const planned = computed(() => {
+  const scenario = session.valid.value;
+  return scenario && isSweeping.value ? planOf(scenario, completeForm.value, sweepSettings.value) : undefined;
+});
+
+/** Undefined if no sweep is open, or if its form has a problem. */
+export const plan = computed(() => (planned.value && 'problem' in planned.value ? undefined : planned.value));
+export const formProblem = computed(() => (planned.value && 'problem' in planned.value ? planned.value.problem : ''));
+
+/** What a link holds of the sweep; undefined if there is no plan. */
+export const sharedSweep = computed(
+  (): SweepForm | undefined => plan.value && { ...completeForm.value, baseline: plan.value.baseline.name },
+);
+
+export function toggleSweep(): void {
+  isSweeping.value = !isSweeping.value;
+  if (isSweeping.value) fitFormToScenario();
+}
+
+/** A new form begins with the first useful setting, and so does one whose setting an edit has removed from the scenario. */
+function fitFormToScenario(): void {
+  const scenario = session.valid.value;
+  if (scenario === undefined || sweepSettings.value.paths.includes(form.value.path)) return;
+  const own = scenario.settings.client.balancer.name;
+  if (form.value === BLANK_FORM && own !== BLANK_FORM.balancer) changeForm({ otherBalancer: own });
+  const [first] = sweepSettings.value.useful();
+  if (first !== undefined) chooseSetting(first);
+}
+
+watch(session.valid, () => isSweeping.value && fitFormToScenario(), { flush: 'sync' });
+
+/** More runs than this wait for the reader, whose computer a link should not keep busy unasked. */
+const MAX_UNASKED_RUNS = 200;
+
+/**
+ * Shows the sweep that came with a link or a file, or none. The session has to have its scenario already.
+ *
+ * @param isExercise whether the reader is to think before the sweep runs
+ * @returns why the sweep cannot be shown; empty if it can
+ */
+export function takeSweep(
+  shared: SweepForm | undefined,
+  { isExercise }: { readonly isExercise?: boolean | undefined } = {},
+): string {
+  form.value = shared ?? BLANK_FORM;
+  isSweeping.value = shared !== undefined;
+  startsByItself.value = plan.value !== undefined && plan.value.runs.length <= MAX_UNASKED_RUNS && !isExercise;
+  const problem = formProblem.value;
+  if (problem !== '') takeSweep(undefined);
+  return problem;
+}
