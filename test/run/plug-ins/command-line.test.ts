@@ -59,6 +59,19 @@ describe('etcdsim run', () => {
     expect([exitCode, stderr]).toEqual([0, expect.not.stringMatching(/error/)]);
   });
 
+  it.each([
+    { how: 'ends', code: "return async () => { throw new Error('half way'); };", said: 'Error: half way (own.mjs:1)' },
+    { how: 'goes on', code: "env.simulator.schedule(10, () => Promise.reject('no'), undefined);", said: '"no"' },
+    { how: 'ends', code: 'return async () => {};', said: undefined },
+  ])('reports a promise with which a fault $how only if it is rejected: $said', async ({ code, said }) => {
+    const file = join(emptyFolder(), 'own.mjs');
+    writeFileSync(file, `export default { name: 'own', summary: 'x', inject(env) { ${code} } };`);
+    const faults = 'faults=[{ at: 1ms, action: own, target: m2, for: 5ms }]';
+    const { exitCode, stderr } = await invoke('run', ...SHORT, '--fault', file, '--set', faults, '--format', 'json');
+    expect(exitCode).toBe(said === undefined ? 0 : 2);
+    if (said) expect(stderr.replace(/\s+/g, ' ')).toContain(`own.mjs: [P3] a promise was rejected with ${said}`);
+  });
+
   it('takes a balancer from a file', async () => {
     const { exitCode, stdout } = await invoke('run', ...SHORT, '--balancer', sticky, '--format', 'json');
     expect(exitCode).toBe(0);
