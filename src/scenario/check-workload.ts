@@ -97,11 +97,9 @@ export function checkWarmUp({ file, choices, add, isInvalid }: CheckContext): vo
   if (warmUp === undefined || isInvalid('warm-up')) return;
   const complain = (message: string, hint: string) => add({ path: ['warm-up'], message, hint });
   const found = choices.workloads.find(({ name }) => name === workload?.kind);
-  const { options: declared = {}, isEndless, prepare } = found ?? {};
+  const { options: declared = {}, isEndless, beginsSteady } = found ?? {};
   if (found !== undefined && !isInvalid('workload') && optionProblems(declared, workload!.options ?? {}).length === 0) {
     const goesOn = isEndless?.(optionValues(declared, workload!.options ?? {})) ?? false;
-    // The simple workloads prepare nothing but their keys, so their first requests still meet empty queues.
-    const beginsSteady = prepare !== undefined && !('existing-keys' in declared);
     if (!goesOn) {
       const hint = 'count' in declared ? 'leave out count, and write stop: {after: 60s}' : 'leave out the warm-up';
       complain(`expected no warm-up before a workload that ends by itself, such as ${found.name}`, hint);
