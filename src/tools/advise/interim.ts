@@ -2,7 +2,7 @@ import { countText } from '../../words/number.js';
 import type { AdviceObserver } from './advise.js';
 import { isHealthy } from './diagnose.js';
 import { fixText, runsText, symptomsText } from './health-section.js';
-import { shortName, valueText } from './report.js';
+import { afterAndBeforeText, shortName } from './report.js';
 
 /** One line for each step of `advise`. None of them recommends anything, since a later step may still rule a change out. */
 export function interimAdvice(show: (line: string) => void): AdviceObserver {
@@ -18,8 +18,7 @@ export function interimAdvice(show: (line: string) => void): AdviceObserver {
     },
     tried(change) {
       const metric = change.measure === 'latency' ? 'mean latency' : 'time without a leader';
-      const [before, after] = [change.before, change.after].map((value) => valueText(change, value));
-      show(`tried ${shortName(change)}: ${metric} ${after} instead of ${before}`);
+      show(`tried ${shortName(change)}: ${metric} ${afterAndBeforeText(change)}`);
     },
   };
 }

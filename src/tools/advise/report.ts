@@ -141,8 +141,8 @@ export function shortName({ kind, to, timeouts }: Change): string {
 }
 
 function gainText(change: Change): string {
-  const { measure, before, after, needless, timeouts, outcome } = change;
-  const instead = `${valueText(change, after)} instead of ${valueText(change, before)}`;
+  const { measure, needless, timeouts, outcome } = change;
+  const instead = afterAndBeforeText(change);
   if (measure === 'latency') return `The mean etcd request latency is then ${instead}.`;
   return sentences(
     needless && `Spurious elections fall from ${frequency(needless.before)} to ${frequency(needless.after)}.`,
@@ -153,9 +153,8 @@ function gainText(change: Change): string {
 }
 
 function tradeOffText(change: Change): string {
-  const { timeouts, before, after } = change;
-  const instead = `${valueText(change, after)} instead of ${valueText(change, before)}`;
-  return `Timeouts of ${timeoutsText(timeouts!)} are a trade-off: they replace a dead leader after ${instead}, but also one that only stalls, and nothing shows that this cluster's stalls are short enough.`;
+  const instead = afterAndBeforeText(change);
+  return `Timeouts of ${timeoutsText(change.timeouts!)} are a trade-off: they replace a dead leader after ${instead}, but also one that only stalls, and nothing shows that this cluster's stalls are short enough.`;
 }
 
 const CHOSEN_IN_ORDER: readonly Change['kind'][] = ['leader', 'endpoints', 'balancer'];
@@ -193,11 +192,11 @@ function afterElectionText({ afterElection = [] }: Change): string {
 }
 
 function membersText(change: Change): string {
-  const { to, before, after, outcome } = change;
+  const { to, outcome } = change;
   const caveat = caveatClause(outcome ? [outcome] : []);
   return sentences(
     to === '5' ? 'Of five members two may fail, not just one.' : 'Of three members only one may fail, not two.',
-    caveat && `The latency is ${valueText(change, after)} instead of ${valueText(change, before)}${caveat}.`,
+    caveat && `The latency is ${afterAndBeforeText(change)}${caveat}.`,
   );
 }
 
@@ -221,6 +220,14 @@ const unitOf = ({ measure }: Change): string => (measure === 'outage' ? 's' : 'm
 
 export function valueText(change: Change, value: number): string {
   return `${significant(value, 3)} ${unitOf(change)}`;
+}
+
+/** `20 ms instead of 30 ms`, or `105 ms either way` if the two are the same after rounding. */
+export function afterAndBeforeText(change: Change): string {
+  const [after, before] = [change.after, change.before].map((value) => valueText(change, value));
+  // `20.0 ms` is the same as `20 ms`.
+  const isSame = Number.parseFloat(after!) === Number.parseFloat(before!);
+  return isSame ? `${after} either way` : `${after} instead of ${before}`;
 }
 
 function differenceOf(change: Change): string {

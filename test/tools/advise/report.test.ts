@@ -119,6 +119,15 @@ test('a difference that may be chance is not stated as one', () => {
   expect(textOf({})).toMatch(/no\s+significant\s+difference/);
 });
 
+test.for([
+  [105.2, 104.9, '105 ms either way'],
+  [20, 20.01, '20.0 ms either way'],
+  [105.2, 106.1, '106 ms instead of 105 ms'],
+] as const)('a latency that goes from %d to %d ms is %s', ([before, after, words]) => {
+  const size = { ...ADVICE.size!, ...latency('members', '5', [before, after, 2]) };
+  expect(textOf({ size }).replace(/\s+/g, ' ')).toContain(`The latency is ${words},`);
+});
+
 test('a trade-off is not recommended, and no rate of spurious elections is promised', () => {
   const text = textOf({ changes: [], tradeOffs: [TIMEOUTS] });
   expect(text).toMatch(/^No change is recommended\.\nTimeouts of 50 \/ 500 ms are a trade-off/m);
