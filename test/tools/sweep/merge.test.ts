@@ -25,6 +25,15 @@ function tear(part: string, lines: number): void {
   writeFileSync(journal, `${all.slice(0, lines).join('\n')}\n${all[lines]!.slice(0, 100)}`);
 }
 
+test.for([
+  ['2', 'etcdsim merge of all shards gives confidence intervals'],
+  ['1', '--replications N gives confidence intervals'],
+])('a shard with one run per cell, of %s planned, says that %s', async ([replications, note]) => {
+  const out = join(emptyFolder(), 'part');
+  const { stdout } = await invoke(...SWEEP, '--replications', replications!, '--shard', '1/2', '--out', out);
+  expect(stdout).toContain(note);
+});
+
 describe('merge', () => {
   test('gives the bytes of the whole sweep, from parts in any order, some of them twice', async () => {
     const folder = emptyFolder();
