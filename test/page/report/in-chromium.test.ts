@@ -136,7 +136,7 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     // Listens to what the simulation's thread answers.
     await page.addInitScript(LISTEN);
     for (const [place, run] of runs.entries()) {
-      const node = simulate({ text: textOfRun(content, run), replication: 0, version: '', record: false });
+      const node = simulate({ text: textOfRun(content, run), replication: 0, version: '', record: true });
       const expected = JSON.stringify(node.kind === 'ran' && node.result.metrics);
       await page.goto(`${pathToFileURL(file)}#run=${place}`);
       await page.waitForFunction(
