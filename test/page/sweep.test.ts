@@ -71,12 +71,12 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     await page.evaluate(GATE);
     await press('Run');
     await card.getByText('4 of 30 runs').waitFor();
-    expect([await card.locator('circle').count(), await card.locator('strong').count()]).toEqual([4, 0]);
+    expect([await card.locator('figure .marker').count(), await card.locator('strong').count()]).toEqual([4, 0]);
     await press('Stop');
     await page.evaluate('allowed = 26');
     await press('Resume');
     await card.locator('strong', { hasText: /pick.leader/i }).waitFor();
-    expect(await card.locator('circle').count()).toBe(10);
+    expect(await card.locator('figure .marker').count()).toBe(10);
     const { y, height } = (await card.locator('strong').boundingBox())!;
     expect(y + height).toBeLessThanOrEqual(800);
     expect(
