@@ -1,3 +1,18 @@
+/*
+ * Turns the text of a scenario file, with the settings of the command line, into a `ResolvedScenario` or a list of errors.
+ * The commands (cli/scenario-file.ts), the jobs, the library and the playground all read scenarios with `parseScenario`.
+ *
+ * A scenario passes through three forms:
+ * - The *document* is the YAML as plain data, with the line and column of every value (document.ts).
+ * - The *file* is that data after `--set`, checked, with defaults and with units converted (checks.ts).
+ * - The *resolved scenario* is what the simulator runs (resolve.ts).
+ *
+ * A *problem* is a finding of the checks, at a path such as `cluster.members`. It becomes an error or a warning once it has a
+ * *place*: a line of the file, or the flag that set the value.
+ *
+ * Example: a file with `cluster: { members: 3 }` and `--set cluster.members=many` gives one error, whose place is that flag.
+ */
+
 import { inCurrentForm } from '../compat/scenario.js';
 import { choosesBalancer, foreignOption, withoutForeignOptions } from './balancer-options.js';
 import { checkMemory } from './check-memory.js';
@@ -10,15 +25,20 @@ import { withFullPaths } from './find-path.js';
 import { type Problem, toError } from './issues.js';
 import { valueAt } from './path.js';
 import { resolve } from './resolve.js';
-import { applySettings, placeOf, type Setting } from './settings.js';
+import { applySettings, type DataWithSettings, placeOf, type Setting } from './settings.js';
 import { readSweep, type SweepOptions, type SweepReading } from './sweep/read-sweep.js';
 
+/** How many problems of the checks are reported at once, at most. */
+const MAX_PROBLEMS = 100;
+
 export interface ParseOptions extends SweepOptions {
+  /** The values of `--set`, which replace those of the file. */
   readonly set?: readonly Setting[] | undefined;
   /** The heap limit, for the warning about runs that will not fit; default: Node's usual one. */
   readonly heapBytes?: number | undefined;
 }
 
+/** A scenario that can be run, or the errors that prevent it. Warnings are only reported if there is no error. */
 export type Parsed =
   | {
       readonly ok: true;
@@ -37,97 +57,139 @@ export type Parsed =
  * @param fileName as it is shown in errors
  */
 export function parseScenario(input: string | Uint8Array, fileName: string, options: ParseOptions = {}): Parsed {
+  // 1. Read the YAML. If that fails, nothing else can be checked.
   const reading = readDocument(input, fileName);
   if (!reading.ok) return reading;
   const { document } = reading;
+
+  // 2. Apply `--set`. Flags may abbreviate a path, such as `delay` for `network.members.egress.delay`.
   const set = withFullPaths(options.set, input, options.choices);
   const vary = withFullPaths(options.vary, input, options.choices);
-  const { data, settings, errors, warnings: flagWarnings } = applyFlags(document.data, { ...options, set, vary });
-  const { file, problems: all } = checkData(data, options);
-  const problems = all.slice(0, MAX_PROBLEMS);
-  const placed = (problem: Problem) => toError(problem, placeOf(problem, document, settings));
-  errors.push(...problems.filter(({ isWarning }) => !isWarning).map(placed));
-  const seed = file?.seed ?? '1';
-  const {
-    errors: sweepErrors,
-    warnings: cellWarnings = [],
-    ...sweep
-  } = options.sweep === 'ignored'
-    ? NO_SWEEP
-    : readSweep({ document, data, settings, problems, seed, set }, { ...options, vary });
-  errors.push(...sweepErrors);
+  const flags = applyFlags(document.data, { ...options, set, vary });
+  const { data, settings } = flags;
+
+  // 3. Check the values.
+  const { file, problems: allProblems } = checkData(data, options);
+  const problems = allProblems.slice(0, MAX_PROBLEMS);
+  const withPlace = (problem: Problem) => toError(problem, placeOf(problem, document, settings));
+  const checkErrors = problems.filter(({ isWarning }) => !isWarning).map(withPlace);
+  const checkWarnings = problems.filter(({ isWarning }) => isWarning);
+
+  // 4. Read the sweep and check its cells. This also happens after errors, so that the user sees all errors at once.
+  let sweepReading: SweepReading = { axes: [], errors: [] };
+  if (options.sweep !== 'ignored') {
+    const seed = file?.seed ?? '1';
+    sweepReading = readSweep({ document, data, settings, problems, seed, set }, { ...options, vary });
+  }
+  const { errors: sweepErrors, warnings: sweepWarnings = [], ...sweep } = sweepReading;
+
+  const errors = [...flags.errors, ...checkErrors, ...sweepErrors];
   if (errors.length > 0 || file === undefined) return { ok: false, errors: inFileOrder(errors) };
+
+  // 5. Resolve the scenario. Only then can its need for memory be estimated.
   const scenario = resolve(file, sweep);
-  const warnings = [...problems.filter(({ isWarning }) => isWarning), ...checkMemory(scenario, options.heapBytes)];
-  return {
-    ok: true,
-    scenario,
-    document: data,
-    warnings: inFileOrder([...flagWarnings, ...cellWarnings, ...warnings.map(placed)]),
-  };
+  const scenarioWarnings = [...checkWarnings, ...checkMemory(scenario, options.heapBytes)].map(withPlace);
+  const warnings = inFileOrder([...flags.warnings, ...sweepWarnings, ...scenarioWarnings]);
+  return { ok: true, scenario, document: data, warnings };
 }
 
-/** Applies `--set`. An option of another balancer is dropped if a flag or an axis chooses the balancer; else it is an error. */
-function applyFlags(original: unknown, { set = [], vary = [], choices = SHIPPED_CHOICES }: ParseOptions) {
+/**
+ * Applies `--set`, and drops the *foreign options* among the settings: options that only other balancers than the scenario's have,
+ * such as pick leader's `poll-interval` with round robin.
+ */
+function applyFlags(
+  original: unknown,
+  { set = [], vary = [], choices = SHIPPED_CHOICES }: ParseOptions,
+): DataWithSettings {
   const { data, settings, errors, warnings } = applySettings(original, set);
-  const fileAxes = Object.keys(valueAt(data, ['sweep', 'axes']) ?? {});
+
+  // With `--vary` over balancers, an option is meant for those balancers that have it, so there is nothing to report here.
   const isBalancerVaried = vary.some(({ path }) => choosesBalancer(path));
-  const isBalancerChosen = [...fileAxes, ...set.map(({ path }) => path)].some(choosesBalancer);
-  for (const { path, flag } of isBalancerVaried ? [] : settings) {
-    const { message, hint } = foreignOption(path, data, choices) ?? {};
-    if (message !== undefined)
-      (isBalancerChosen ? warnings : errors).push({ place: { kind: 'flag', flag }, path: '', message, hint });
+  if (!isBalancerVaried) {
+    // If `--set` or an axis of the file chooses the balancer, the same command may also be used for a balancer that has the option.
+    const fileAxes = Object.keys(valueAt(data, ['sweep', 'axes']) ?? {});
+    const mayBeIntended = [...fileAxes, ...set.map(({ path }) => path)].some(choosesBalancer);
+    for (const { path, flag } of settings) {
+      const foreign = foreignOption(path, data, choices);
+      if (foreign === undefined) continue;
+      const report: ScenarioError = {
+        place: { kind: 'flag', flag },
+        path: '',
+        message: foreign.message,
+        hint: foreign.hint,
+      };
+      if (mayBeIntended) warnings.push(report);
+      else errors.push(report);
+    }
   }
+
   const paths = settings.map(({ path }) => path);
   return { data: withoutForeignOptions(data, paths, choices), settings, errors, warnings };
 }
 
-const NO_SWEEP: SweepReading = { axes: [], errors: [] };
+/** Sorts errors by line and column. Errors in flags come last, in the order in which they were found. */
+function inFileOrder(errors: readonly ScenarioError[]): readonly ScenarioError[] {
+  const rank = ({ place }: ScenarioError) =>
+    place.kind === 'file' ? place.line * 1e6 + place.column : Number.MAX_SAFE_INTEGER;
+  return [...errors].sort((a, b) => rank(a) - rank(b));
+}
 
 /** The keys whose value may be the file of a plug-in. */
 export const CHOICE_KEYS = { balancer: 'client.balancer', variant: 'cluster.variant' } as const;
 
-/** What a scenario names that may come from plug-ins, whose files are loaded before it is checked. */
+/** A balancer or a Raft variant that a scenario names by the file of a plug-in. */
+interface ChosenFile {
+  readonly kind: keyof typeof CHOICE_KEYS;
+  readonly file: string;
+  /** The path of the setting that holds the file name, such as `client.balancer`. */
+  readonly at: string;
+}
+
+/** The parts of a scenario that may refer to plug-ins. A *plug-in* is a user's file that adds a balancer, a workload or the like. */
 export interface NamedFiles {
+  /** The files under the key `plug-ins`. */
   readonly plugIns: readonly string[];
-  /** The balancer and the variant, if they are named by their files; `at` is the path of the name. */
-  readonly chosen: readonly { readonly kind: keyof typeof CHOICE_KEYS; readonly file: string; readonly at: string }[];
+  readonly chosen: readonly ChosenFile[];
+  /** The kind of the workload. */
   readonly workload: string | undefined;
+  /** The faults, as they are written. */
   readonly faults: readonly unknown[];
 }
 
-/** Looks up what a scenario names, after `--set`, without checking anything. */
+/**
+ * Looks up what a scenario names, after `--set`, without checking anything. Plug-ins have to be loaded before `parseScenario` is called,
+ * since the checks need the names and options that they declare.
+ */
 export function namedFiles(input: string | Uint8Array, fileName: string, set: readonly Setting[] = []): NamedFiles {
   const reading = readDocument(input, fileName);
-  const data = inCurrentForm(applySettings(reading.ok ? reading.document.data : undefined, set).data);
-  const list = valueAt(data, ['plug-ins']);
+  const written = reading.ok ? reading.document.data : undefined;
+  const data = inCurrentForm(applySettings(written, set).data);
+
+  const plugIns = valueAt(data, ['plug-ins']);
   const workload = valueAt(data, ['workload', 'kind']);
   const faults = valueAt(data, ['faults']);
-  const chosen = (['balancer', 'variant'] as const).flatMap((kind) => {
-    const key = CHOICE_KEYS[kind];
-    const at = typeof valueAt(data, key.split('.')) === 'string' ? key : `${key}.name`;
-    const file = valueAt(data, at.split('.'));
-    return typeof file === 'string' && isPlugInFile(file) ? [{ kind, file, at }] : [];
-  });
   return {
-    plugIns: Array.isArray(list) ? list.filter((file): file is string => typeof file === 'string') : [],
-    chosen,
+    plugIns: Array.isArray(plugIns) ? plugIns.filter((file): file is string => typeof file === 'string') : [],
+    chosen: chosenFilesIn(data),
     workload: typeof workload === 'string' ? workload : undefined,
     faults: Array.isArray(faults) ? faults : [],
   };
 }
 
-export function isPlugInFile(text: string): boolean {
-  return /\.[cm]?[jt]s$/.test(text);
+function chosenFilesIn(data: unknown): readonly ChosenFile[] {
+  const chosen: ChosenFile[] = [];
+  for (const kind of ['balancer', 'variant'] as const) {
+    // A choice is written as `balancer: NAME`, or as `balancer: { name: NAME, ... }` if it has options.
+    const key = CHOICE_KEYS[kind];
+    const isShortForm = typeof valueAt(data, key.split('.')) === 'string';
+    const at = isShortForm ? key : `${key}.name`;
+    const file = valueAt(data, at.split('.'));
+    if (typeof file === 'string' && isPlugInFile(file)) chosen.push({ kind, file, at });
+  }
+  return chosen;
 }
 
-/** Maximum number of errors to report at once. */
-const MAX_PROBLEMS = 100;
-
-function inFileOrder(errors: readonly ScenarioError[]): readonly ScenarioError[] {
-  const rank = ({ place }: ScenarioError) => (place.kind === 'file' ? place.line * 1e6 + place.column : Infinity);
-  return errors
-    .map((error, i) => ({ error, i }))
-    .sort((a, b) => (rank(a.error) === rank(b.error) ? a.i - b.i : rank(a.error) - rank(b.error)))
-    .map(({ error }) => error);
+/** Whether a name ends like a JavaScript or TypeScript file. */
+export function isPlugInFile(text: string): boolean {
+  return /\.[cm]?[jt]s$/.test(text);
 }
