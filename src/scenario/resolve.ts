@@ -1,3 +1,14 @@
+/*
+ * The last step of reading a scenario: turns the checked file into a `ResolvedScenario` (config.ts), which the simulator runs.
+ * parse.ts calls `resolve`. Nothing can fail here, since checks.ts has already rejected what is invalid.
+ *
+ * In the file, a value may be given for one member, for the whole cluster, or not at all. To *resolve* it is to pick the one that applies:
+ * the member's value, or else the cluster's, or else the default of the member's etcd release.
+ *
+ * Example: with `cluster.raft.election-timeout: 2s`, and `raft: { election-timeout: 5s }` for m3, the resolved members m1 and m2 have
+ * an `electionTimeoutUs` of 2,000,000, and m3 has 5,000,000.
+ */
+
 import { optionValues } from '../engine/index.js';
 import type { ClientConfig } from '../model/client/config.js';
 import { clientRelease, MIN_KEEPALIVE_US } from '../model/client/release.js';
@@ -16,12 +27,26 @@ import { requestedBy } from './on-request.js';
 import { resolveNetwork } from './resolve-network.js';
 import type { FaultFile, ScenarioFile } from './schema.js';
 
+/** A run without `stop.after` ends after ten minutes of virtual time at the latest. */
 const DEFAULT_STOP_US = 600_000_000;
 
-/** Turns a checked scenario file into the simulator's configuration. @param sweep its axes, with their values as written */
+const CPU_DEFAULTS = optionValues(CPU, {});
+const RAFT_DEFAULTS = optionValues(RAFT, {});
+
+/** The round trips that a TLS handshake adds to a new connection, by TLS version. */
+const TLS_ROUND_TRIPS = { off: 0, '1.2': 2, '1.3': 1 } as const;
+
+/**
+ * Turns a checked scenario file into the simulator's configuration.
+ *
+ * @param sweep the axes and cells that `readSweep` found, with their values as written
+ */
 export function resolve(file: ScenarioFile, sweep: Omit<SweepConfig, 'replications'> = { axes: [] }): ResolvedScenario {
   const cluster = resolveCluster(file.cluster, file.workload);
-  const measure = requestedBy([...(file.measure ?? []), ...(file.expect ?? [])]);
+  // Some metrics are only measured on request: if `measure` or an assertion names them.
+  const requested = requestedBy([...(file.measure ?? []), ...(file.expect ?? [])]);
+  const measure = requested.length > 0 ? requested : undefined;
+
   return {
     name: file.name,
     description: file.description ?? '',
@@ -33,19 +58,20 @@ export function resolve(file: ScenarioFile, sweep: Omit<SweepConfig, 'replicatio
     faults: resolveFaults(file.faults),
     stop: { whenDone: file.stop.whenDone, afterUs: file.stop.afterUs ?? DEFAULT_STOP_US },
     warmUp: file.warmUp,
-    ...(measure.length > 0 && { measure }),
+    ...optional('measure', measure),
     sweep: { ...sweep, replications: file.sweep.replications },
-    ...(file.expect && { expect: file.expect }),
+    ...optional('expect', file.expect),
   };
 }
 
 function resolveCluster(file: ClusterFile, workload: WorkloadConfig): ClusterConfig {
   const { cores, speed, wakeAfterUs, wakeUs, spinUs } = file.clientCpu;
+  const variant = file.variant.name === STOCK_ETCD ? undefined : file.variant;
   return {
     topology: file.topology,
-    ...(file.distribution && { distribution: file.distribution }),
+    ...optional('distribution', file.distribution),
     members: file.members.map((member) => resolveMember(member, file)),
-    ...(file.variant.name !== STOCK_ETCD && { variant: file.variant }),
+    ...optional('variant', variant),
     prefill: file.prefill && resolvePrefill(file.prefill, workload),
     apiservers: file.apiservers,
     leader: file.leader,
@@ -60,28 +86,21 @@ function resolveCluster(file: ClusterFile, workload: WorkloadConfig): ClusterCon
 
 function resolveMember(member: MemberFile, cluster: ClusterFile): MemberSetting {
   const version = member.version ?? cluster.version;
+  // The cluster's patch number belongs to the cluster's release, so a member of another release does not inherit it.
+  const inheritedPatch = version === cluster.version ? cluster.patch : undefined;
+  const releases = resolveReleases(member, cluster);
   const cpu = { ...CPU_DEFAULTS, ...cluster.cpu, ...member.cpu };
-  const memoryLimitBytes = member.memoryLimitBytes ?? cluster.memoryLimitBytes;
-  const inRelease = (release: EtcdVersion): ReleaseConfig => ({
-    raft: resolveRaft(release, cluster.raft, member.raft),
-    cpu: { ...COSTS_BY_VERSION[release], ...cluster.cpu.costs, ...member.cpu?.costs },
-  });
-  const releases = {
-    '3.4': inRelease('3.4'),
-    '3.5': inRelease('3.5'),
-    '3.6': inRelease('3.6'),
-    '3.7': inRelease('3.7'),
-  };
+
   return {
     name: member.name,
-    ...(member.etcdName !== undefined && { etcdName: member.etcdName }),
-    ...(member.spare && { spare: true }),
+    ...optional('etcdName', member.etcdName),
+    ...optional('spare', member.spare ? true : undefined),
     version,
-    // The cluster's patch belongs to the cluster's release.
-    patch: member.patch ?? (version === cluster.version ? cluster.patch : undefined),
-    ...releases[version],
+    patch: member.patch ?? inheritedPatch,
+    raft: releases[version].raft,
+    cpu: releases[version].cpu,
     disk: member.disk ?? cluster.disk,
-    ...(memoryLimitBytes !== undefined && { memoryLimitBytes }),
+    ...optional('memoryLimitBytes', member.memoryLimitBytes ?? cluster.memoryLimitBytes),
     tls: roundTripsOf(cluster.tls),
     releases,
     cores: cpu.cores,
@@ -91,13 +110,28 @@ function resolveMember(member: MemberFile, cluster: ClusterFile): MemberSetting 
   };
 }
 
-/** @param workload says how many nodes a Kubernetes cluster has; with any other workload, it has the default number */
+/** A member's Raft settings and CPU costs under every release of etcd, since the member may be upgraded during the run. */
+function resolveReleases(member: MemberFile, cluster: ClusterFile): Readonly<Record<EtcdVersion, ReleaseConfig>> {
+  const under = (release: EtcdVersion): ReleaseConfig => ({
+    raft: resolveRaft(release, cluster.raft, member.raft),
+    cpu: { ...COSTS_BY_VERSION[release], ...cluster.cpu.costs, ...member.cpu?.costs },
+  });
+  return { '3.4': under('3.4'), '3.5': under('3.5'), '3.6': under('3.6'), '3.7': under('3.7') };
+}
+
+/**
+ * Resolves `cluster.prefill`, the content of the database before the run. The word `kubernetes` stands for the usual objects of a
+ * Kubernetes cluster.
+ *
+ * @param workload gives that cluster's number of nodes if it is the Kubernetes workload; otherwise the default number applies
+ */
 export function resolvePrefill(
   prefill: NonNullable<ClusterFile['prefill']>,
   workload: Partial<WorkloadConfig> = {},
 ): Prefill {
   if (prefill === 'kubernetes') {
-    const { nodes, events } = optionValues(KUBERNETES, workload.kind === 'kubernetes' ? (workload.options ?? {}) : {});
+    const written = workload.kind === 'kubernetes' ? workload.options : undefined;
+    const { nodes, events } = optionValues(KUBERNETES, written ?? {});
     return prefillOf('/registry/', usualObjects(nodes, events), USUALLY_FREE);
   }
   const { free, ...rest } = prefill;
@@ -109,10 +143,7 @@ export function startsOverQuota({ cluster: { prefill, members } }: ResolvedScena
   return prefill !== undefined && members.some(({ raft }) => prefill.sizeBytes >= raft.quotaBackendBytes);
 }
 
-const CPU_DEFAULTS = optionValues(CPU, {});
-const RAFT_DEFAULTS = optionValues(RAFT, {});
-
-/** A member's own setting overrides the cluster's, and that overrides the version's. */
+/** A member's own setting overrides the cluster's setting, which overrides the default of the release. */
 export function resolveRaft(version: EtcdVersion, cluster: RaftFile = {}, member: RaftFile = {}): RaftSettings {
   const { autoCompactionMode, autoCompactionRetention, ...settings } = {
     ...RAFT_DEFAULTS,
@@ -127,37 +158,53 @@ export function resolveRaft(version: EtcdVersion, cluster: RaftFile = {}, member
   };
 }
 
-const TLS_ROUND_TRIPS = { off: 0, '1.2': 2, '1.3': 1 } as const;
-
+/** Returns undefined if neither clients nor members use TLS. */
 function roundTripsOf({ clients, members }: ClusterFile['tls']): TlsRoundTrips | undefined {
   if (clients === 'off' && members === 'off') return undefined;
   return { clients: TLS_ROUND_TRIPS[clients], members: TLS_ROUND_TRIPS[members] };
 }
 
-function resolveClient({ client, cluster, workload }: ScenarioFile): ClientConfig {
-  const { retry, version, patch, ...settings } = client;
-  const { attempts, backoffUs, jitter } = retry;
-  const { clientVersion, options = {} } = workloads.find(({ kind }) => kind === workload.kind) ?? {};
-  const defaultRelease = clientVersion?.(optionValues(options, workload.options)) ?? cluster;
+function resolveClient(file: ScenarioFile): ClientConfig {
+  const { retry, version, patch, ...settings } = file.client;
   return {
     ...settings,
-    release:
-      version === undefined
-        ? clientRelease(defaultRelease.version, patch ?? defaultRelease.patch)
-        : clientRelease(version, patch),
+    release: resolveClientRelease(file),
+    // gRPC raises a shorter keepalive time to its minimum. Without a keepalive time, no pings are sent.
     keepaliveTimeUs: settings.keepaliveTimeUs && Math.max(settings.keepaliveTimeUs, MIN_KEEPALIVE_US),
-    tlsRoundTrips: TLS_ROUND_TRIPS[cluster.tls.clients],
-    retry: { attempts, backoffUs, jitterRatio: jitter },
+    tlsRoundTrips: TLS_ROUND_TRIPS[file.cluster.tls.clients],
+    retry: { attempts: retry.attempts, backoffUs: retry.backoffUs, jitterRatio: retry.jitter },
   };
 }
 
+/** The release of etcd's client library: `client.version`, or else the one that the workload's program uses, or else the cluster's. */
+function resolveClientRelease({ client, cluster, workload }: ScenarioFile): ClientConfig['release'] {
+  if (client.version !== undefined) return clientRelease(client.version, client.patch);
+
+  const declared = workloads.find(({ kind }) => kind === workload.kind);
+  const ofWorkload = declared?.clientVersion?.(optionValues(declared.options ?? {}, workload.options));
+  const { version, patch } = ofWorkload ?? cluster;
+  return clientRelease(version, client.patch ?? patch);
+}
+
 function resolveFaults(faults: readonly FaultFile[]): readonly FaultConfig[] {
-  let randomStreams = 0;
-  return faults.map(({ at, everyUs = 0, forUs = 0, ...fault }) => ({
-    ...fault,
-    atUs: at?.minUs ?? everyUs,
-    everyUs,
-    forUs,
-    ...(at !== undefined && at.maxUs > at.minUs && { drawnAt: { ...at, stream: `faults/${randomStreams++}/at` } }),
-  }));
+  const resolved: FaultConfig[] = [];
+  let randomTimes = 0;
+  for (const { at, everyUs = 0, forUs = 0, ...rest } of faults) {
+    // A repeated fault without `at` is first injected after one period.
+    const fault = { ...rest, atUs: at?.minUs ?? everyUs, everyUs, forUs };
+    if (at !== undefined && at.maxUs > at.minUs) {
+      // Each run draws a time from the range. Only such faults are counted, so adding a fault with a fixed time changes no draw.
+      resolved.push({ ...fault, drawnAt: { ...at, stream: `faults/${randomTimes++}/at` } });
+    } else {
+      resolved.push(fault);
+    }
+  }
+  return resolved;
+}
+
+/** An optional property, to be spread into an object: `{ key: value }`, or nothing if the value is undefined. */
+function optional<Key extends string, const Value>(key: Key, value: Value | undefined): { [K in Key]?: Value } {
+  const property: { [K in Key]?: Value } = {};
+  if (value !== undefined) property[key] = value;
+  return property;
 }
