@@ -1,3 +1,17 @@
+/*
+ * This folder works out which cells a sweep has, from the scenario's `sweep` section and from `--vary` and `--where`. This file leads
+ * through the steps, and checks that every cell is a valid scenario. parse.ts calls `readSweep`. Nothing is simulated here.
+ *
+ * Terms:
+ * - An *axis* is a setting that the sweep varies. Its values are listed, or *sampled*: drawn at random from a range.
+ * - A *cell* is one combination of the axes' values.
+ * - A *group* is a set of alternatives that combines freely with the other groups: the values of one listed axis, or the samples of
+ *   all sampled axes together (cells.ts).
+ * - A *condition*, from `sweep.where` or `--where`, leaves out the cells that do not meet it.
+ *
+ * Example: `--vary members=3,5 --vary delay=0ms,15ms` gives four cells. With `--where 'members == 3 or delay > 0ms'`, three remain.
+ */
+
 import type { Checks } from '../checks.js';
 import { type Choices, SHIPPED_CHOICES } from '../choices.js';
 import type { SweepAxis, SweepConfig } from '../config.js';
@@ -5,14 +19,14 @@ import type { ScenarioDocument } from '../document.js';
 import type { ErrorPlace, ScenarioError } from '../error.js';
 import type { Problem } from '../issues.js';
 import { optionAt } from '../option-at.js';
-import { parsePath, valueAt } from '../path.js';
+import { type KeyPath, parsePath, valueAt } from '../path.js';
 import { type AppliedSetting, placeOf, type Setting } from '../settings.js';
 import { writtenAxes } from './axes.js';
-import { cellProblems, validAxes, withCell } from './axis-errors.js';
+import { cellProblems, validAxes as checkAxes, withCell } from './axis-errors.js';
 import { arrangeBalancerAxes } from './balancer-axes.js';
-import { type AxisCell, combinations, freeGroups } from './cells.js';
+import { type AxisCell, combinations, freeGroups, type SweepCell } from './cells.js';
 import { BadCondition, type Condition, readCondition } from './condition.js';
-import { withValues } from './values.js';
+import { type Axis, withValues } from './values.js';
 
 export interface SweepOptions extends Checks {
   /** Axes in addition to the file's; one with the same path replaces the file's. */
@@ -23,97 +37,137 @@ export interface SweepOptions extends Checks {
   readonly sweep?: 'ignored' | 'by-value' | undefined;
 }
 
+/** What `parseScenario` knows of the scenario before it reads the sweep. */
 interface ReadScenario {
   readonly document: ScenarioDocument;
-  /** After `--set`. */
+  /** The scenario's data after `--set`. */
   readonly data: unknown;
   readonly settings: readonly AppliedSetting[];
+  /** The problems that the scenario has without any axis. They are not reported again for its cells. */
   readonly problems: readonly Problem[];
+  /** Selects the random numbers for the samples. */
   readonly seed: string;
   readonly set: readonly Setting[];
 }
 
+/** The axes of a sweep. `cells` is only listed if samples or conditions make the sweep less than every combination of the values. */
 export interface SweepReading extends Omit<SweepConfig, 'replications'> {
   readonly errors: readonly ScenarioError[];
   readonly warnings?: readonly ScenarioError[];
 }
 
+/** A sweep with more cells is an error. Cells count before conditions leave any out. */
 const MAX_CELLS = 1_000_000;
-/** In a sweep with more cells, each value is checked by itself instead of each cell. */
+/** Checking every cell of a larger sweep would take too long, so each value of each axis is then checked only once. */
 const MAX_CELLS_CHECKED = 2000;
 
 /** Reads the axes of a sweep, draws its samples, leaves out what its conditions exclude, and checks the cells. */
 export function readSweep(scenario: ReadScenario, options: SweepOptions): SweepReading {
-  const { document, data, settings, problems, seed } = scenario;
-  const { vary = [], choices = SHIPPED_CHOICES } = options;
-  const place = (...path: readonly string[]) => placeOf({ path, message: '' }, document, settings);
-  const written = writtenAxes(document, data, settings, vary);
-  const samples = valueAt(data, ['sweep', 'samples']);
-  const { axes, errors } = withValues(written, data, choices, {
-    samples: typeof samples === 'number' && samples >= 1 ? Math.min(samples, MAX_CELLS) : undefined,
-    samplesPlace: place('sweep', 'samples'),
-    seed,
-  });
-  const arranged = arrangeBalancerAxes(axes, { ...scenario, choices });
-  const { valid, errors: axisErrors } = validAxes(arranged.axes, data);
-  const groups = freeGroups(valid);
+  const { data, problems } = scenario;
+  const { choices = SHIPPED_CHOICES } = options;
+
+  // 1. Read the axes, and count the cells without building them.
+  const { validAxes, axisErrors } = readAxes(scenario, options);
+  const groups = freeGroups(validAxes);
+  const axes = configOf(groups);
   const cellCount = groups.reduce((product, group) => product * group.length, 1);
-  const reading = { axes: configOf(groups), errors: [...errors, ...arranged.errors, ...axisErrors] };
-  if (cellCount > MAX_CELLS) {
-    const message = `expected at most ${MAX_CELLS} cells, found ${cellCount}`;
-    const hint = 'use larger steps, or draw samples: ranges without a step, and sweep.samples';
-    return {
-      ...reading,
-      errors: [...reading.errors, { place: place('sweep', 'axes'), path: 'sweep.axes', message, hint }],
-    };
-  }
+  if (cellCount > MAX_CELLS) return { axes, errors: [...axisErrors, tooManyCells(scenario, cellCount)] };
+
+  // 2. Without conditions and samples, every combination is a cell, and the axes alone describe the sweep.
   const conditions = conditionsOf(scenario, options);
-  const isFullProduct = conditions.length === 0 && valid.every(({ isSampled }) => !isSampled);
-  if (isFullProduct) {
-    const checksEveryCell = options.sweep !== 'by-value' && cellCount <= MAX_CELLS_CHECKED;
-    const checked = checksEveryCell ? combinations(groups) : groups.flat();
-    const found = cellProblems(valid.length === 0 ? [] : checked, data, problems, options);
-    return { ...reading, errors: [...reading.errors, ...found.errors], warnings: found.warnings };
+  if (conditions.length === 0 && validAxes.every(({ isSampled }) => !isSampled)) {
+    let toCheck: readonly AxisCell[] = [];
+    if (validAxes.length > 0) toCheck = checksEveryCell(cellCount, options) ? combinations(groups) : groups.flat();
+    const found = cellProblems(toCheck, data, problems, options);
+    return { axes, errors: [...axisErrors, ...found.errors], warnings: found.warnings };
   }
-  // A condition may need an axis that has problems.
-  if (reading.errors.length > 0) return reading;
-  const { cells, errors: unmet } = cellsThatMeet(conditions, { cells: combinations(groups), data, choices });
-  const checked = options.sweep !== 'by-value' && cells.length <= MAX_CELLS_CHECKED ? cells : oneForEachValue(cells);
-  const found = cellProblems(checked, data, problems, options);
+
+  // 3. Otherwise the cells have to be listed. That needs all axes to be valid, since a condition may refer to any of them.
+  if (axisErrors.length > 0) return { axes, errors: axisErrors };
+  const { cells, errors: conditionErrors } = cellsThatMeet(conditions, { cells: combinations(groups), data, choices });
+  const toCheck = checksEveryCell(cells.length, options) ? cells : oneForEachValue(cells);
+  const found = cellProblems(toCheck, data, problems, options);
   return {
-    ...reading,
-    cells: cells.map((cell) => Object.fromEntries(cell.map(({ axis, value }) => [axis.path, value.text]))),
-    errors: [...unmet, ...found.errors],
+    axes,
+    errors: [...conditionErrors, ...found.errors],
+    cells: cells.map(valuesByPath),
     warnings: found.warnings,
   };
 }
 
-/** Every value of each axis once. Axes that are sampled together stand beside each other, as in the cells. */
-function configOf(groups: readonly (readonly AxisCell[])[]): SweepAxis[] {
-  return groups.flatMap((group) =>
-    group[0]!.map(({ axis: { path, values, isLogarithmic } }) => ({
-      path,
-      values: [...new Set(values.map(({ text }) => text))],
-      ...(isLogarithmic && { isLogarithmic }),
-    })),
-  );
+/** Collects the axes of the file and of `--vary`, and expands ranges and samples to values. Invalid axes only appear as errors. */
+function readAxes(
+  scenario: ReadScenario,
+  { vary = [], choices = SHIPPED_CHOICES }: SweepOptions,
+): { readonly validAxes: readonly Axis[]; readonly axisErrors: readonly ScenarioError[] } {
+  const { document, data, settings, seed } = scenario;
+  const written = writtenAxes(document, data, settings, vary);
+
+  const samples = valueAt(data, ['sweep', 'samples']);
+  const expanded = withValues(written, data, choices, {
+    samples: typeof samples === 'number' && samples >= 1 ? Math.min(samples, MAX_CELLS) : undefined,
+    samplesPlace: placeIn(scenario, ['sweep', 'samples']),
+    seed,
+  });
+
+  const arranged = arrangeBalancerAxes(expanded.axes, { ...scenario, choices });
+  const checked = checkAxes(arranged.axes, data);
+  return { validAxes: checked.valid, axisErrors: [...expanded.errors, ...arranged.errors, ...checked.errors] };
 }
 
-function conditionsOf({ document, data, settings }: ReadScenario, { vary = [], where = [] }: SweepOptions) {
-  const written = valueAt(data, ['sweep', 'where']);
+/** The line of the file, or the flag, that gave the value at a path. */
+function placeIn({ document, settings }: ReadScenario, path: KeyPath): ErrorPlace {
+  return placeOf({ path, message: '' }, document, settings);
+}
+
+function tooManyCells(scenario: ReadScenario, cellCount: number): ScenarioError {
+  return {
+    place: placeIn(scenario, ['sweep', 'axes']),
+    path: 'sweep.axes',
+    message: `expected at most ${MAX_CELLS} cells, found ${cellCount}`,
+    hint: 'use larger steps, or draw samples: ranges without a step, and sweep.samples',
+  };
+}
+
+function checksEveryCell(cellCount: number, { sweep }: SweepOptions): boolean {
+  return sweep !== 'by-value' && cellCount <= MAX_CELLS_CHECKED;
+}
+
+function valuesByPath(cell: AxisCell): SweepCell {
+  return Object.fromEntries(cell.map(({ axis, value }) => [axis.path, value.text]));
+}
+
+/** Lists the axes as plain data, with each value once. Sampled axes stand next to each other, in the same order as in the cells. */
+function configOf(groups: readonly (readonly AxisCell[])[]): SweepAxis[] {
+  const axes: SweepAxis[] = [];
+  for (const group of groups) {
+    // All alternatives of a group have the same axes.
+    for (const { axis } of group[0]!) {
+      const config = { path: axis.path, values: [...new Set(axis.values.map(({ text }) => text))] };
+      axes.push(axis.isLogarithmic ? { ...config, isLogarithmic: true } : config);
+    }
+  }
+  return axes;
+}
+
+/** The conditions of the file, followed by those of `--where`. */
+function conditionsOf(scenario: ReadScenario, { vary = [], where = [] }: SweepOptions): readonly PlacedCondition[] {
+  const conditions: PlacedCondition[] = [];
+
+  // `sweep.where` is one condition or a list of conditions.
+  const written = valueAt(scenario.data, ['sweep', 'where']);
   const isList = Array.isArray(written);
   const texts = (isList ? written : [written]).filter((text): text is string => typeof text === 'string');
-  const fromFile = texts.map((text, i): PlacedCondition => {
-    const path = ['sweep', 'where', ...(isList ? [i] : [])];
-    return { text, place: placeOf({ path, message: '' }, document, settings), isOptional: vary.length > 0 };
-  });
-  const fromFlags = where.map(
-    (text): PlacedCondition => ({ text, place: { kind: 'flag', flag: '--where' }, isOptional: false }),
-  );
-  return [...fromFile, ...fromFlags];
+  for (const [i, text] of texts.entries()) {
+    const place = placeIn(scenario, isList ? ['sweep', 'where', i] : ['sweep', 'where']);
+    conditions.push({ text, place, mayBeAlwaysTrue: vary.length > 0 });
+  }
+
+  for (const text of where) conditions.push({ text, place: { kind: 'flag', flag: '--where' }, mayBeAlwaysTrue: false });
+  return conditions;
 }
 
-/** For each value of each axis, the first cell that has it. */
+/** Picks a few cells in which every value of every axis occurs: for each value, the first cell that has it. */
 function oneForEachValue(cells: readonly AxisCell[]): readonly AxisCell[] {
   const seen = new Set<object>();
   return cells.filter((cell) => {
@@ -123,73 +177,91 @@ function oneForEachValue(cells: readonly AxisCell[]): readonly AxisCell[] {
   });
 }
 
+/** The text of a condition, and where it was written. */
 interface PlacedCondition {
   readonly text: string;
   readonly place: ErrorPlace;
-  /** Whether it may be true of all cells, since `--vary` has changed the axes that it was written for. */
-  readonly isOptional: boolean;
+  /** Set for a condition of the file if `--vary` is given, which may have changed the axes that the condition was written for. */
+  readonly mayBeAlwaysTrue: boolean;
 }
 
-interface Sweep {
+/** A sweep before its conditions are applied. */
+interface UnfilteredSweep {
   readonly cells: readonly AxisCell[];
-  /** The scenario without its axes. */
+  /** The scenario's data, without the values of any cell. */
   readonly data: unknown;
   readonly choices: Choices;
 }
 
-/** The cells that meet all conditions. A condition that all cells meet, or none, is an error. */
+/** The cells that meet all conditions. A condition that no cell meets, or that every cell meets, is probably a slip and gets an error. */
 function cellsThatMeet(
   conditions: readonly PlacedCondition[],
-  { cells, data, choices }: Sweep,
+  sweep: UnfilteredSweep,
 ): { readonly cells: readonly AxisCell[]; readonly errors: readonly ScenarioError[] } {
   const errors: ScenarioError[] = [];
-  let remaining = cells;
-  const paths = cells[0]!.map(({ axis }) => axis.path);
-  for (const { text, place, isOptional } of conditions) {
-    const complain = (message: string, hint = 'such as network.members.egress.delay < client.request-timeout') =>
-      errors.push({ place, path: place.kind === 'flag' ? '' : 'sweep.where', message, hint });
-    try {
-      const condition = readCondition(text, { choices, axes: paths });
-      const meets = memoized(condition, data);
-      const met = new Set(cells.filter(meets));
-      remaining = remaining.filter((cell) => met.has(cell));
-      if (met.size === 0)
-        complain(
-          `expected a condition that some cells meet, but "${text}" is never true`,
-          example(condition, withCell(data, cells[0]!), choices),
-        );
-      else if (met.size === cells.length && !isOptional)
-        complain(`expected a condition that leaves out some cells, but "${text}" is always true`, 'remove it');
-    } catch (error) {
-      if (!(error instanceof BadCondition)) throw error;
-      complain(error.message, error.hint);
-    }
+  let remaining = sweep.cells;
+  for (const condition of conditions) {
+    const { met, error } = evaluate(condition, sweep);
+    remaining = remaining.filter((cell) => met.has(cell));
+    if (error !== undefined) errors.push(error);
   }
+
   if (errors.length === 0 && remaining.length === 0) {
-    const { place } = conditions[0]!;
     const message = 'expected conditions that some cells meet, but no cell meets all of them';
-    errors.push({ place, path: '', message, hint: 'leave one of them out' });
+    errors.push({ place: conditions[0]!.place, path: '', message, hint: 'leave one of them out' });
   }
   return { cells: remaining, errors };
 }
 
-/** Remembers the answer for the values that it depends on: those in the sections of the paths that are compared. */
+/** Evaluates one condition for all cells, regardless of the other conditions. A condition that cannot be read leaves out no cell. */
+function evaluate(
+  { text, place, mayBeAlwaysTrue }: PlacedCondition,
+  { cells, data, choices }: UnfilteredSweep,
+): { readonly met: ReadonlySet<AxisCell>; readonly error?: ScenarioError } {
+  const path = place.kind === 'flag' ? '' : 'sweep.where';
+  const firstCell = cells[0]!;
+  try {
+    const condition = readCondition(text, { choices, axes: firstCell.map(({ axis }) => axis.path) });
+    const met = new Set(cells.filter(memoized(condition, data)));
+    if (met.size === 0) {
+      const message = `expected a condition that some cells meet, but "${text}" is never true`;
+      return {
+        met,
+        error: { place, path, message, hint: comparedValuesText(condition, withCell(data, firstCell), choices) },
+      };
+    }
+    if (met.size === cells.length && !mayBeAlwaysTrue) {
+      const message = `expected a condition that leaves out some cells, but "${text}" is always true`;
+      return { met, error: { place, path, message, hint: 'remove it' } };
+    }
+    return { met };
+  } catch (error) {
+    if (!(error instanceof BadCondition)) throw error;
+    const hint = error.hint ?? 'such as network.members.egress.delay < client.request-timeout';
+    return { met: new Set(cells), error: { place, path, message: error.message, hint } };
+  }
+}
+
+/**
+ * Returns a cached test of whether a cell meets the condition. Only axes in the sections that the condition reads, such as `network`,
+ * can change the result, so cells that agree in those axes share one evaluation.
+ */
 function memoized(condition: Condition, data: unknown): (cell: AxisCell) => boolean {
   const sections = new Set(condition.paths.map((path) => parsePath(path)![0]));
-  const known = new Map<string, boolean>();
+  const cache = new Map<string, boolean>();
   return (cell) => {
     const related = cell.filter(({ axis }) => sections.has(parsePath(axis.path)![0]));
     const key = JSON.stringify(related.map(({ value }) => value.text));
-    const answer = known.get(key) ?? condition.holds(withCell(data, related));
-    known.set(key, answer);
-    return answer;
+    const holds = cache.get(key) ?? condition.holds(withCell(data, related));
+    cache.set(key, holds);
+    return holds;
   };
 }
 
-/** `network.members.egress.delay is 15ms, client.request-timeout is 0s` */
-function example({ paths }: Condition, data: unknown, choices: Choices): string {
+/** A hint with the values that a condition compares: `in the first cell, network.members.egress.delay is 15ms, and ...`. */
+function comparedValuesText({ paths }: Condition, firstCellData: unknown, choices: Choices): string {
   const values = [...new Set(paths)].map((path) => {
-    const option = optionAt(data, parsePath(path)!, choices);
+    const option = optionAt(firstCellData, parsePath(path)!, choices);
     const value = 'missing' in option ? undefined : (option.written ?? option.optional);
     return `${path} is ${typeof value === 'object' ? JSON.stringify(value) : value}`;
   });
