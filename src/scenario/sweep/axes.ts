@@ -1,3 +1,17 @@
+/*
+ * Collects the axes of a sweep as the user wrote them, in `sweep.axes` or with `--vary`. read-sweep.ts calls `writtenAxes`, and
+ * values.ts then expands the ranges to values.
+ *
+ * An *axis* is a setting that the sweep varies. Its *source* is the form in which its values are given:
+ *
+ *     [0ms, 15ms]                          a list
+ *     0ms..60ms,step=15ms                  a range, as text
+ *     { from: 0ms, to: 60ms, points: 5 }   a range, as a map
+ *     { one-of: [3.5, 3.6] }               values from which each sample draws one
+ *
+ * Values stay text, as written, since tables and files show them that way. Each has a *place* for errors: its line, or its flag.
+ */
+
 import { readValue as readOption } from '../../engine/index.js';
 import type { SweepAxis } from '../config.js';
 import { readYamlValue, type ScenarioDocument } from '../document.js';
@@ -13,19 +27,21 @@ export interface AxisValue {
   readonly place: ErrorPlace;
 }
 
-/** Where the values of an axis come from. */
+/** The form in which the values of an axis are given, or the reason why they cannot be read. */
 export type AxisSource =
   | { readonly values: readonly AxisValue[] }
   | { readonly range: WrittenRange }
-  /** Each sample has one of these. */
+  /** Each sample draws one of these values. */
   | { readonly oneOf: readonly string[] }
   | RangeProblem;
 
 /** An axis as it is written. */
 export interface WrittenAxis {
   readonly path: string;
+  /** Where the path is written. */
   readonly place: ErrorPlace;
   readonly source: AxisSource;
+  /** Where the values are written. */
   readonly sourcePlace: ErrorPlace;
 }
 
@@ -41,61 +57,94 @@ export function writtenAxes(
 ): readonly WrittenAxis[] {
   const written = valueAt(data, ['sweep', 'axes']);
   const entries = Object.entries(typeof written === 'object' && written !== null ? written : {});
-  const fileAxes = entries.slice(0, MAX_AXES).flatMap(([path, content]): WrittenAxis[] => {
-    if (vary.some((axis) => axis.path === path)) return [];
-    if (settings.some((setting) => !setting.isDerived && formatPath(setting.path) === path)) return [];
-    const at: KeyPath = ['sweep', 'axes', path];
-    const place = (of: KeyPath, atKey: boolean) => placeOf({ path: of, message: '', atKey }, document, settings);
-    if (!Array.isArray(content)) {
-      const source = typeof content === 'string' ? sourceInText(content) : sourceInMap(content);
-      return source === undefined ? [] : [{ path, place: place(at, true), source, sourcePlace: place(at, false) }];
-    }
-    const fromFile = !settings.some((setting) => startsWith(at, setting.path));
-    const values = content.slice(0, MAX_AXIS_VALUES).map((value, i) => ({
-      text: asText(fromFile ? document.textOf([...at, i]) : undefined, value),
-      place: place([...at, i], false),
-    }));
-    const axis = { path, place: place(at, true), source: { values }, sourcePlace: place(at, false) };
-    return values.length === 0 ? [] : [axis];
-  });
-  return [...fileAxes, ...vary.map(variedAxis)];
+  const axes: WrittenAxis[] = [];
+  for (const [path, content] of entries.slice(0, MAX_AXES)) {
+    const isVaried = vary.some((axis) => axis.path === path);
+    const isSet = settings.some((setting) => !setting.isDerived && formatPath(setting.path) === path);
+    if (isVaried || isSet) continue;
+    const axis = axisOfScenario(path, content, { document, settings });
+    if (axis !== undefined) axes.push(axis);
+  }
+  return [...axes, ...vary.map(axisOfFlag)];
 }
 
-function variedAxis({ path, values }: SweepAxis): WrittenAxis {
-  const place: ErrorPlace = { kind: 'flag', flag: `--vary ${path}` };
-  const listed = () =>
-    values.map((text): AxisValue => ({ text, place: { kind: 'flag', flag: `${place.flag}=${text}` } }));
-  const source = sourceInList(values) ?? sourceInMapText(values, path) ?? { values: listed() };
+/** Reads one entry of `sweep.axes`. Returns undefined if the entry is malformed or an empty list. */
+function axisOfScenario(
+  path: string,
+  content: unknown,
+  { document, settings }: { readonly document: ScenarioDocument; readonly settings: readonly AppliedSetting[] },
+): WrittenAxis | undefined {
+  const entry: KeyPath = ['sweep', 'axes', path];
+  const placeOfValue = (at: KeyPath) => placeOf({ path: at, message: '' }, document, settings);
+
+  let source: AxisSource | undefined;
+  if (typeof content === 'string') {
+    source = sourceInText(content);
+  } else if (!Array.isArray(content)) {
+    source = sourceInMap(content);
+  } else if (content.length > 0) {
+    // If a flag such as `--set sweep.axes=...` gave this list, the text of the file says nothing about it.
+    const isFromFile = !settings.some((setting) => startsWith(entry, setting.path));
+    const values = content.slice(0, MAX_AXIS_VALUES).map((value, i) => {
+      const asWritten = isFromFile ? document.textOf([...entry, i]) : undefined;
+      return { text: asText(asWritten, value), place: placeOfValue([...entry, i]) };
+    });
+    source = { values };
+  }
+  if (source === undefined) return undefined;
+
+  const place = placeOf({ path: entry, message: '', atKey: true }, document, settings);
+  return { path, place, source, sourcePlace: placeOfValue(entry) };
+}
+
+/** Reads one `--vary`, whose text has already been split at its commas. */
+function axisOfFlag({ path, values: parts }: SweepAxis): WrittenAxis {
+  const flag = `--vary ${path}`;
+  let source = rangeInParts(parts) ?? sourceInMapText(parts, path);
+  if (source === undefined) {
+    const values = parts.map((text): AxisValue => ({ text, place: { kind: 'flag', flag: `${flag}=${text}` } }));
+    source = { values };
+  }
+  const place: ErrorPlace = { kind: 'flag', flag };
   return { path, place, source, sourcePlace: place };
 }
 
+/** In a file, a text can only be a range, since a list needs brackets. */
 function sourceInText(text: string): AxisSource {
-  return (
-    sourceInList(text.split(',')) ?? {
-      problem: `expected a list of values or a range such as 0ms..60ms,step=15ms, found "${text}"`,
-      hint: `did you mean [${text}]?`,
-    }
-  );
+  const range = rangeInParts(text.split(','));
+  if (range !== undefined) return range;
+  return {
+    problem: `expected a list of values or a range such as 0ms..60ms,step=15ms, found "${text}"`,
+    hint: `did you mean [${text}]?`,
+  };
 }
 
-function sourceInList(parts: readonly string[]): AxisSource | undefined {
+/** Reads `['0ms..60ms', 'step=15ms']`. Returns undefined if the parts do not look like a range. */
+function rangeInParts(parts: readonly string[]): AxisSource | undefined {
   const range = writtenRange(parts);
-  return range === undefined || 'problem' in range ? range : { range };
+  if (range === undefined) return undefined;
+  return 'problem' in range ? range : { range };
 }
 
-/** Reads `{ from: 1, to: 9, points: 3 }`; undefined for any other value that happens to be a map. */
+/**
+ * Reads a flag's value such as `{ from: 1, to: 9, points: 3 }`. Returns undefined for any other map, such as `{ name: pick-leader }`,
+ * which is an ordinary value of the axis.
+ */
 function sourceInMapText([text = '', ...others]: readonly string[], path: string): AxisSource | undefined {
   if (others.length > 0 || !text.startsWith('{')) return undefined;
   const read = readYamlValue(text, [path]);
-  const source = 'value' in read ? sourceInMap(read.value) : undefined;
+  if ('problem' in read) return undefined;
+  const source = sourceInMap(read.value);
   if (source === undefined) return undefined;
-  const [first] = readOption(SPREAD, (read as { value: unknown }).value).problems;
-  if (first === undefined) return source;
-  const { path: at, message, hint } = problemOf(first, (read as { value: unknown }).value);
+
+  // The schema check covers such a map in the file, but never sees the map of a flag.
+  const [firstProblem] = readOption(SPREAD, read.value).problems;
+  if (firstProblem === undefined) return source;
+  const { path: at, message, hint } = problemOf(firstProblem, read.value);
   return { problem: at.length === 0 ? message : `${formatPath(at)}: ${message}`, hint };
 }
 
-/** @returns undefined for anything but a range or a `one-of` */
+/** Returns undefined for anything but a map with `one-of`, or with `from` and `to`. */
 function sourceInMap(content: unknown): AxisSource | undefined {
   if (typeof content !== 'object' || content === null) return undefined;
   const { from, to, 'one-of': oneOf, ...others } = content as Readonly<Record<string, unknown>>;
@@ -105,11 +154,12 @@ function sourceInMap(content: unknown): AxisSource | undefined {
   return { range: { from: String(from), to: String(to), ...Object.fromEntries(options) } };
 }
 
+/** Whether a value is a number, or a text that begins like one, such as `15ms`. */
 function isQuantity(value: unknown): boolean {
   return typeof value === 'number' || (typeof value === 'string' && /^\.?\d/.test(value));
 }
 
-/** As written, or as JSON if that has several lines: a value has to fit into the head of a table. */
+/** A value as it was written. If that is unknown or has several lines, JSON is used, since the value must fit into a table's header. */
 function asText(written: string | undefined, value: unknown): string {
   if (written !== undefined && !written.includes('\n')) return written;
   return typeof value === 'string' ? value : JSON.stringify(value);
