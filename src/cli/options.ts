@@ -3,7 +3,7 @@ import { type Precision, readPrecision } from '../run/sweep/precision.js';
 import { requestedBy } from '../scenario/on-request.js';
 import type { Setting } from '../scenario/settings.js';
 import { collectAxis, collectSetting, FORMATS, positiveCount } from './arguments.js';
-import type { OwnFiles } from './scenario-file.js';
+import type { OwnFiles } from './scenario-plug-ins.js';
 
 /** The warning in the help of every option that loads a plug-in. */
 export const PRIVILEGES_WARNING = 'its code runs with your privileges';
