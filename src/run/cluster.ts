@@ -1,3 +1,17 @@
+/*
+ * Builds the simulated machines of a scenario: the network, the CPUs, the etcd members, and the processes of their clients. It starts
+ * no member; settle.ts does that. run.ts builds one `Cluster` per run, and so do `check` and the other commands that drive members directly.
+ *
+ * Terms:
+ * - A *host* is a machine of the network. Each member has one. A client runs on a host of its own, or on a member's host.
+ * - An *apiserver* is any client process, whatever its workload. In the *stacked* topology, apiserver i talks only to member i.
+ * - A *spare* is a member that is not part of the cluster at first, and can be added during the run.
+ * - A *program* is a process's share of a host's CPU. A `ClientProgram` adds the etcd client.
+ *
+ * Example: `cluster: { members: 3 }` gives the members m1 to m3 with the ids 1 to 3, and the client `apiserver1` on the host client1,
+ * with all three members as its endpoints.
+ */
+
 import { Cpu, invariant, Program, Simulator, type WakeUp } from '../engine/index.js';
 import { balancers, ClientProgram, type Endpoint, type PickerPolicy, RequestTrace } from '../model/client/index.js';
 import {
@@ -12,73 +26,112 @@ import {
 import { Network } from '../model/network/index.js';
 import { Observations } from '../model/observations.js';
 import type { MemberId } from '../model/raft/types.js';
-import type { ResolvedScenario, SwitchCosts } from '../scenario/config.js';
+import type { ClusterConfig, ResolvedScenario, SwitchCosts } from '../scenario/config.js';
 import { apiserverHosts } from '../scenario/placement.js';
 import { startCpuNeighbours } from './cpu-neighbours.js';
 
 interface ClusterOptions {
+  /** Where members and clients publish their events. Subscribe before the cluster is built. */
   readonly observations?: Observations;
   /** Lets two clusters share one run; default: a new simulator with the seed. */
   readonly simulator?: Simulator;
   /** How a variant or a mutant changes the members' behaviour; default: they behave as etcd. */
   readonly overrides?: MemberOverrides | undefined;
-  /** The voters of the first configuration; default: all members. */
+  /** The voters of the first configuration; default: all members except the spares. */
   readonly initialVoters?: readonly MemberId[];
   /** Finds a balancer by name; default: among those that ship. */
   readonly policyNamed?: (name: string) => PickerPolicy;
+}
+
+/** How members and clients find a member. */
+interface MemberAddress extends Endpoint {
+  readonly id: MemberId;
 }
 
 /** The hosts, members and apiservers of one scenario, connected but not started. */
 export class Cluster {
   readonly simulator: Simulator;
   readonly network: Network;
-  /** In the order of the scenario and of their ids. */
+  /** In the order of the scenario, which is also the order of their ids. */
   readonly members: readonly Member[];
-  /** One per apiserver. */
+  /** The first process of each apiserver. A restart does not replace it here. */
   readonly programs: readonly [ClientProgram, ...ClientProgram[]];
+  /** The host of each apiserver. */
+  readonly programHosts: readonly string[];
   /** Hosts with clients but no member. */
   readonly clientHosts: readonly string[];
-  /** Makes a new process for an apiserver. They are named `apiserver1`, then `apiserver1/2` after a restart, and so on. */
-  readonly newClientProgram: (apiserverIndex: number) => ClientProgram;
-  /** By apiserver: the endpoints that its next process starts with. */
+  /** For each apiserver, the endpoints that its next process starts with. Callers may replace an entry. */
   readonly endpoints: (readonly Endpoint[])[];
+  /** Makes a new process for an apiserver. The processes are named `apiserver1`, then `apiserver1/2` after a restart, and so on. */
+  readonly newClientProgram: (apiserverIndex: number) => ClientProgram;
+  /** The CPU of each host. */
   private readonly cpus: ReadonlyMap<string, Cpu>;
-  /** The host of each of the `programs`. */
-  readonly programHosts: readonly string[];
   private readonly clientWakeUp: WakeUp;
 
   constructor(scenario: ResolvedScenario, seed: string, options: ClusterOptions = {}) {
-    const { cluster, network, client } = scenario;
-    const { simulator = new Simulator(seed) } = options;
+    const { cluster, network } = scenario;
+    const { simulator = new Simulator(seed), observations = new Observations() } = options;
     invariant(cluster.variant === undefined || options.overrides !== undefined, 'a variant needs its plug-in');
-    this.clientWakeUp = cluster.clientWakeUp;
     this.simulator = simulator;
+    this.clientWakeUp = cluster.clientWakeUp;
+
+    // 1. The hosts. The scenario lists the members' hosts first.
     this.network = new Network(simulator, network.config);
     for (const host of network.hosts) this.network.addHost(host);
-    const memberHosts = network.hosts.slice(0, cluster.members.length).map((host) => host.name);
-    this.clientHosts = network.hosts.slice(cluster.members.length).map((host) => host.name);
+    const hosts = network.hosts.map(({ name }) => name);
+    const memberHosts = hosts.slice(0, cluster.members.length);
+    this.clientHosts = hosts.slice(cluster.members.length);
     this.programHosts = apiserverHosts(scenario);
-    const { sharedCores, switchCosts } = cluster;
-    this.cpus = makeCpus(simulator, scenario, memberHosts, this.clientHosts);
 
-    if (sharedCores !== undefined && switchCosts !== undefined) {
-      this.network.listenIn(packetSwitch(new Program(this.cpus.get(memberHosts[0]!)!), switchCosts));
+    // 2. The CPUs, and the other programs that compete for them.
+    this.cpus = makeCpus(simulator, scenario, memberHosts, this.clientHosts);
+    this.startOtherCpuLoad(cluster, memberHosts);
+
+    // 3. The members.
+    const addresses = cluster.members.map(({ name }, i) => ({ id: (i + 1) as MemberId, name, host: memberHosts[i]! }));
+    this.members = this.makeMembers(cluster, addresses, { ...options, observations });
+
+    // 4. The clients.
+    this.endpoints = this.programHosts.map((_, i) => firstEndpoints(scenario, addresses, i));
+    this.newClientProgram = this.clientFactory(scenario, observations, options.policyNamed ?? policyNamed);
+    this.programs = this.programHosts.map((_, i) => this.newClientProgram(i)) as [ClientProgram, ...ClientProgram[]];
+  }
+
+  /** Starts what takes CPU time besides etcd and its clients: a software switch, and *neighbours*, which are unrelated programs. */
+  private startOtherCpuLoad(
+    { members, sharedCores, switchCosts }: ClusterConfig,
+    memberHosts: readonly string[],
+  ): void {
+    if (sharedCores === undefined) {
+      for (const [i, { cpuNeighbours }] of members.entries()) {
+        const host = memberHosts[i]!;
+        if (cpuNeighbours !== undefined) startCpuNeighbours(this.simulator, this.cpus.get(host)!, cpuNeighbours, host);
+      }
+      return;
     }
 
-    cluster.members.forEach(({ cpuNeighbours }, i) => {
-      // Shared cores have the neighbours of the first member.
-      if (cpuNeighbours === undefined || (sharedCores !== undefined && i > 0)) return;
-      const host = memberHosts[i]!;
-      startCpuNeighbours(simulator, this.cpus.get(host)!, cpuNeighbours, sharedCores === undefined ? host : 'shared');
-    });
+    // All hosts share one CPU, which has the neighbours of the first member only.
+    const sharedCpu = this.cpus.get(memberHosts[0]!)!;
+    if (switchCosts !== undefined) this.network.listenIn(packetSwitch(new Program(sharedCpu), switchCosts));
+    const { cpuNeighbours } = members[0]!;
+    if (cpuNeighbours !== undefined) startCpuNeighbours(this.simulator, sharedCpu, cpuNeighbours, 'shared');
+  }
 
-    const sharedDisk = cluster.sharedDisk
-      ? new Disk({ simulator, cpu: this.cpus.get(memberHosts[0]!)!, config: cluster.members[0]!.disk, owner: 'shared' })
-      : undefined;
-    const addresses = cluster.members.map(({ name }, i) => ({ id: (i + 1) as MemberId, name, host: memberHosts[i]! }));
-    const isSpare = cluster.members.map(({ spare }) => spare === true);
-    const { observations = new Observations(), overrides } = options;
-    const { initialVoters = addresses.filter((_, i) => !isSpare[i]).map(({ id }) => id) } = options;
+  private makeMembers(
+    cluster: ClusterConfig,
+    addresses: readonly MemberAddress[],
+    options: ClusterOptions & { readonly observations: Observations },
+  ): readonly Member[] {
+    const { simulator, network } = this;
+    const { observations, overrides } = options;
+    const cpuOf = (memberIndex: number): Cpu => this.cpus.get(addresses[memberIndex]!.host)!;
+
+    // Each member makes its own disk, unless all share one. A shared disk has the settings of the first member.
+    let disk: Disk | undefined;
+    if (cluster.sharedDisk)
+      disk = new Disk({ simulator, cpu: cpuOf(0), config: cluster.members[0]!.disk, owner: 'shared' });
+
+    // A publisher is undefined if nobody has subscribed to its topic, so that unobserved events cost nothing.
     const publish = {
       roles: observations.publisher('roles'),
       steps: observations.publisher('steps'),
@@ -90,47 +143,53 @@ export class Cluster {
     const publishMessage = observations.publisher('messages');
     const names = addresses.map(({ name }) => name);
     const messageLog = publishMessage && new MessageLog({ publish: publishMessage, clock: simulator, names });
+
+    // The state in which the cluster begins. Spares are not part of it.
+    const founders = cluster.members.filter(({ spare }) => !spare);
+    const founderIds = addresses.filter((_, i) => !cluster.members[i]!.spare).map(({ id }) => id);
+    const initialVoters = options.initialVoters ?? founderIds;
     const initialState = cluster.prefill && prefilledState(cluster.prefill);
-    const clusterVersion = clusterVersionOf(
-      cluster.members.filter((_, i) => !isSpare[i]).map(({ version }) => version),
+    const clusterVersion = clusterVersionOf(founders.map(({ version }) => version));
+
+    const shared = { simulator, network, addresses, disk, publish, messageLog, history: new SharedHistory() };
+    return cluster.members.map(
+      (config, i) =>
+        new Member({ ...shared, cpu: cpuOf(i), config, clusterVersion, initialVoters, initialState, overrides }),
     );
-    const history = new SharedHistory();
-    this.members = cluster.members.map((config, i) => {
-      const cpu = this.cpus.get(memberHosts[i]!)!;
-      const shared = { simulator, network: this.network, addresses, disk: sharedDisk, publish, messageLog, history };
-      return new Member({ ...shared, cpu, config, clusterVersion, initialVoters, initialState, overrides });
-    });
-    const publishByClients = {
-      clients: observations.publisher('clients'),
-      requests: publish.requests && new RequestTrace(publish.requests, simulator),
-    };
-    // Clients keep the list that they were started with. To read from a learner, they have to name it.
-    const endpoints = addresses
-      .filter(({ name }, i) => !isSpare[i] || client.balancer.options['to'] === name)
-      .map(({ name, host }) => ({ name, host }));
-    const configuredEndpoints = client.endpoints?.map((name) => ({ name, host: memberHosts[names.indexOf(name)]! }));
-    this.endpoints = this.programHosts.map(
-      (_, i) => configuredEndpoints ?? (cluster.topology === 'stacked' ? [endpoints[i]!] : endpoints),
-    );
-    const processCounts = this.programHosts.map(() => 0);
-    this.newClientProgram = (i) => {
-      const processNumber = ++processCounts[i]!;
-      return new ClientProgram({
-        name: `apiserver${i + 1}${processNumber === 1 ? '' : `/${processNumber}`}`,
-        simulator,
-        network: this.network,
-        host: this.programHosts[i]!,
-        program: this.newProgram(i),
-        endpoints: this.endpoints[i]!,
-        config: client,
-        hasProxy: client.proxy,
-        policyNamed: options.policyNamed ?? policyNamed,
-        publish: publishByClients,
-      });
-    };
-    this.programs = this.programHosts.map((_, i) => this.newClientProgram(i)) as [ClientProgram, ...ClientProgram[]];
   }
 
+  /** Returns the function that becomes `newClientProgram`. */
+  private clientFactory(
+    { client }: ResolvedScenario,
+    observations: Observations,
+    findPolicy: (name: string) => PickerPolicy,
+  ): (apiserverIndex: number) => ClientProgram {
+    const publishRequest = observations.publisher('requests');
+    const publish = {
+      clients: observations.publisher('clients'),
+      requests: publishRequest && new RequestTrace(publishRequest, this.simulator),
+    };
+    const processCounts = this.programHosts.map(() => 0);
+
+    return (index) => {
+      const processNumber = ++processCounts[index]!;
+      const suffix = processNumber === 1 ? '' : `/${processNumber}`;
+      return new ClientProgram({
+        name: `apiserver${index + 1}${suffix}`,
+        simulator: this.simulator,
+        network: this.network,
+        host: this.programHosts[index]!,
+        program: this.newProgram(index),
+        endpoints: this.endpoints[index]!,
+        config: client,
+        hasProxy: client.proxy,
+        policyNamed: findPolicy,
+        publish,
+      });
+    };
+  }
+
+  /** Makes a program that takes CPU time on an apiserver's host, without an etcd client. */
   newProgram(apiserverIndex: number): Program {
     return new Program(this.cpus.get(this.programHosts[apiserverIndex]!)!, this.clientWakeUp);
   }
@@ -145,23 +204,44 @@ export class Cluster {
   }
 }
 
+/** The endpoints with which an apiserver starts, like kube-apiserver's `--etcd-servers`. */
+function firstEndpoints(
+  { cluster, client }: ResolvedScenario,
+  addresses: readonly MemberAddress[],
+  apiserverIndex: number,
+): readonly Endpoint[] {
+  const all = addresses.map(({ name, host }) => ({ name, host }));
+  if (client.endpoints !== undefined) return client.endpoints.map((wanted) => all.find(({ name }) => name === wanted)!);
+
+  // A client does not discover members that join later. So if its balancer is to send `to` a spare, that spare is listed from the start.
+  const listed = all.filter(({ name }, i) => !cluster.members[i]!.spare || client.balancer.options['to'] === name);
+  return cluster.topology === 'stacked' ? [listed[apiserverIndex]!] : listed;
+}
+
+/** Gives each host a CPU. */
 function makeCpus(
   simulator: Simulator,
   { cluster }: ResolvedScenario,
   memberHosts: readonly string[],
   clientHosts: readonly string[],
 ): Map<string, Cpu> {
-  const { sharedCores, clientCores, clientSpeed } = cluster;
-  // Whatever members share has the settings of the first.
-  const shared = sharedCores === undefined ? undefined : new Cpu(simulator, sharedCores, cluster.members[0]!.speed);
   const cpus = new Map<string, Cpu>();
-  cluster.members.forEach(({ cores, speed, quotaPeriodUs }, i) => {
-    cpus.set(memberHosts[i]!, shared ?? new Cpu(simulator, cores, speed, quotaPeriodUs));
-  });
-  for (const host of clientHosts) cpus.set(host, shared ?? new Cpu(simulator, clientCores, clientSpeed));
+
+  // With `shared-cores`, everything runs on one machine, which has the speed of the first member.
+  if (cluster.sharedCores !== undefined) {
+    const sharedCpu = new Cpu(simulator, cluster.sharedCores, cluster.members[0]!.speed);
+    for (const host of [...memberHosts, ...clientHosts]) cpus.set(host, sharedCpu);
+    return cpus;
+  }
+
+  for (const [i, { cores, speed, quotaPeriodUs }] of cluster.members.entries()) {
+    cpus.set(memberHosts[i]!, new Cpu(simulator, cores, speed, quotaPeriodUs));
+  }
+  for (const host of clientHosts) cpus.set(host, new Cpu(simulator, cluster.clientCores, cluster.clientSpeed));
   return cpus;
 }
 
+/** Finds a built-in balancer by its name, such as `round-robin`. */
 export function policyNamed(name: string): PickerPolicy {
   const policy = balancers.find((each) => each.name === name);
   invariant(policy !== undefined, 'a scenario must name a policy', { name });
@@ -174,7 +254,7 @@ export function policyNamed(name: string): PickerPolicy {
  * Model: packets do not wait until the testbed's software switch gets CPU time. Under overload, latencies are lower
  * than the measured ones. The delay that the switch causes on an idle machine is part of the measured base latency.
  *
- * @returns to be called for each packet
+ * @returns the function to call for each packet
  */
 function packetSwitch(program: Program, { loopUs, packetUs }: SwitchCosts): () => void {
   let waiting = 0;
