@@ -1,3 +1,13 @@
+/*
+ * Parses an *assertion*: a condition on a metric that every run must meet, from a scenario's `expect` or from `--expect`.
+ * cli/assertions.ts and the checks of a scenario call `readAssertion`. judgement.ts later decides whether a run passes.
+ *
+ * An assertion is about a plain run, or about a *drill*, which is a run with a standard failure such as `leader-dies`. The metrics of
+ * a drill are named `drill.FAILURE.METRIC`.
+ *
+ * Example: `put_latency < 0.1s` gives the metric `put_latency_mean`, the comparison `<`, and the limit 100, since that metric is in ms.
+ */
+
 import { nearest, type OptionType, readValue } from '../../engine/index.js';
 import { isOfDrill, parseMetric } from '../measuring/metric-key.js';
 import { declarationOf, type MetricDeclaration, matches, namesOf, RUN_METRICS } from '../measuring/metrics.js';
@@ -8,7 +18,7 @@ export interface Assertion {
   readonly text: string;
   readonly metric: string;
   readonly comparison: Comparison;
-  /** In the metric's unit; a text if only a run can tell the unit, as for the metrics of plug-ins. */
+  /** The limit in the metric's unit. For a plug-in's metric, the unit is unknown until a run reports it, so the limit stays text. */
   readonly limit: number | string;
 }
 
@@ -20,7 +30,7 @@ export interface AssertionProblem {
   readonly hint?: string | undefined;
 }
 
-/** What `etcdsim drill` measures of each failure, after its name: `drill.leader-dies.no_writes`. */
+/** What `etcdsim drill` measures for each failure. A full name includes the failure: `drill.leader-dies.no_writes`. */
 export const DRILL_METRICS = [
   { name: 'no_writes', unit: 's', better: 'lower', isSpeed: false },
   { name: 'failed_requests', unit: 'count', better: 'lower', isSpeed: false },
@@ -33,6 +43,7 @@ export const DRILL_METRICS = [
   { name: 'late_events', unit: 'count', better: 'lower', isSpeed: false },
 ] as const satisfies readonly Omit<MetricDeclaration, 'help'>[];
 
+/** A metric, a comparison and an amount. */
 const SYNTAX = /^\s*([^\s<>=]+)\s*(<=|>=|==|<|>|=)\s*([^<>=]+?)\s*$/;
 const EXAMPLE = 'a metric, a comparison and a value, as in errors = 0 or put_latency_p99 < 100ms';
 
@@ -50,14 +61,20 @@ export function readAssertion(
   if (match === null) return { expected: EXAMPLE, hint: 'etcdsim list metrics lists the metrics' };
   const [, name, sign, amount] = match as unknown as readonly [string, string, string, string];
   const comparison = (sign === '==' ? '=' : sign) as Comparison;
+  // A sampled quantity such as `put_latency` has several metrics. Its bare name means the mean.
   const isSampled = RUN_METRICS.some((declared) => declared.sampled && declared.name === name);
   const metric = isSampled ? `${name}_mean` : name;
-  const unit = unitOrProblem(metric, failures);
-  // An unknown metric is an error, unless a plug-in may report it.
-  if (typeof unit === 'object' && !(hasPlugIns && !isOfDrill(metric))) return unit;
-  if (typeof unit === 'object') return { text, metric, comparison, limit: amount };
-  const limit = readAmount(amount, unit);
-  return typeof limit === 'number' ? { text: text.trim(), metric, comparison, limit } : limit;
+
+  const found = unitOf(metric, failures);
+  if ('expected' in found) {
+    // An unknown metric is an error, unless a plug-in may report it. Plug-ins cannot add metrics to a drill.
+    const mayBeOfPlugIn = hasPlugIns && !isOfDrill(metric);
+    return mayBeOfPlugIn ? { text, metric, comparison, limit: amount } : found;
+  }
+
+  const limit = readAmount(amount, found.unit);
+  if (typeof limit !== 'number') return limit;
+  return { text: text.trim(), metric, comparison, limit };
 }
 
 /** The name of the drill that an assertion is about, such as `leader-dies`; undefined for an assertion on a plain run. */
@@ -65,20 +82,18 @@ export function failureOf({ metric }: Assertion): string | undefined {
   return parseMetric(metric).drill;
 }
 
-function unitOrProblem(metric: string, failures: readonly string[]): string | AssertionProblem {
-  const { drill: failure, quantity: own } = parseMetric(metric);
-  if (failure !== undefined) {
-    const known = DRILL_METRICS.find(({ name }) => name === own);
-    if (failures.includes(failure) && known !== undefined) return known.unit;
-    const names = DRILL_METRICS.map(({ name }) => name);
-    const suggestion = failures.includes(failure) ? undefined : nearest(failure, failures);
-    return {
-      expected: `drill.FAILURE.METRIC with one of ${names.join(', ')}`,
-      hint: suggestion === undefined ? `the failures: ${failures.join(', ')}` : `did you mean drill.${suggestion}?`,
-    };
-  }
+/** The unit of a metric, or the problem to report if there is no such metric. */
+type UnitLookup = { readonly unit: string } | AssertionProblem;
+
+function unitOf(metric: string, failures: readonly string[]): UnitLookup {
+  const { drill, quantity } = parseMetric(metric);
+  return drill === undefined ? unitOfRunMetric(metric) : unitOfDrillMetric(drill, quantity, failures);
+}
+
+function unitOfRunMetric(metric: string): UnitLookup {
   const declared = declarationOf(metric);
-  if (declared !== undefined) return declared.unit;
+  if (declared !== undefined) return { unit: declared.unit };
+
   const known = RUN_METRICS.flatMap((each) => [each.name, ...namesOf(each)]);
   const suggestion = known.find((each) => matches(each, metric)) ?? nearest(metric, known);
   return {
@@ -87,27 +102,47 @@ function unitOrProblem(metric: string, failures: readonly string[]): string | As
   };
 }
 
-/** For each unit of a metric: how an amount is parsed, and the conversion factor. */
-const UNITS: Readonly<Record<string, readonly [type: OptionType, size: number]>> = {
-  s: [{ type: 'duration' }, 1e6],
-  ms: [{ type: 'duration' }, 1e3],
-  '1/s': [{ type: 'rate' }, 1],
-  bytes: [{ type: 'size' }, 1],
-  'bytes/s': [{ type: 'byte-rate' }, 1],
-  ratio: [{ type: 'ratio' }, 1],
-};
+function unitOfDrillMetric(failure: string, quantity: string, failures: readonly string[]): UnitLookup {
+  const isKnownFailure = failures.includes(failure);
+  const declared = DRILL_METRICS.find(({ name }) => name === quantity);
+  if (isKnownFailure && declared !== undefined) return { unit: declared.unit };
 
-export function readAmount(text: string, unit: string): number | AssertionProblem {
-  const [type, size] = UNITS[unit] ?? [{ type: 'number' }, 1];
-  const plain = Number(text);
-  // Zero needs no unit.
-  if (plain === 0) return 0;
-  const { value, problems } = readValue(type, type.type === 'number' || type.type === 'ratio' ? numberIn(text) : text);
-  const [problem] = problems;
-  if (problem === undefined) return (value as number) / size;
-  return { expected: `${problem.expected} after the comparison, found ${text}`, hint: problem.hint };
+  const suggestion = isKnownFailure ? undefined : nearest(failure, failures);
+  return {
+    expected: `drill.FAILURE.METRIC with one of ${DRILL_METRICS.map(({ name }) => name).join(', ')}`,
+    hint: suggestion === undefined ? `the failures: ${failures.join(', ')}` : `did you mean drill.${suggestion}?`,
+  };
 }
 
-function numberIn(text: string): number | string {
-  return Number.isNaN(Number(text)) ? text : Number(text);
+/** How an amount is read for a metric of some unit. */
+interface AmountFormat {
+  readonly type: OptionType;
+  /** What the parsed value is divided by. Durations are parsed to µs, so this is 1,000 for a metric in ms. */
+  readonly divisor: number;
+}
+
+const FORMAT_BY_UNIT: Readonly<Record<string, AmountFormat>> = {
+  s: { type: { type: 'duration' }, divisor: 1e6 },
+  ms: { type: { type: 'duration' }, divisor: 1e3 },
+  '1/s': { type: { type: 'rate' }, divisor: 1 },
+  bytes: { type: { type: 'size' }, divisor: 1 },
+  'bytes/s': { type: { type: 'byte-rate' }, divisor: 1 },
+  ratio: { type: { type: 'ratio' }, divisor: 1 },
+};
+const PLAIN_NUMBER: AmountFormat = { type: { type: 'number' }, divisor: 1 };
+
+/** Converts an amount such as `0.1s` to a number in the given unit. */
+export function readAmount(text: string, unit: string): number | AssertionProblem {
+  // Zero needs no unit.
+  const asNumber = Number(text);
+  if (asNumber === 0) return 0;
+
+  // `readValue` expects what YAML would give: a number for `5` or `0.5`, and text for `50%` or `5ms`.
+  const { type, divisor } = FORMAT_BY_UNIT[unit] ?? PLAIN_NUMBER;
+  const takesNumber = type.type === 'number' || type.type === 'ratio';
+  const { value, problems } = readValue(type, takesNumber && !Number.isNaN(asNumber) ? asNumber : text);
+
+  const [problem] = problems;
+  if (problem === undefined) return (value as number) / divisor;
+  return { expected: `${problem.expected} after the comparison, found ${text}`, hint: problem.hint };
 }
