@@ -1,3 +1,14 @@
+/*
+ * Finds the axis or the value that an option such as `--baseline` means. `sweep`, `compare`, `merge`, the library and the playground
+ * call it once the sweep's axes are known.
+ *
+ * An *axis* is a setting that a sweep varies, and a *cell* is one combination of the axes' values. The *baseline* is one value of one
+ * axis, with which the other values of that axis are compared. Only an axis with at least two values counts as *varied*.
+ *
+ * Example: a sweep has `cluster.members=3,5` and two delays. `--baseline members=3` and `--baseline 3` both give
+ * `{ axis: 'cluster.members', value: '3' }`. Each cell with five members is then compared with the cell that has three members and the same delay.
+ */
+
 import { nearest } from '../../engine/index.js';
 import type { SweepAxis } from '../../scenario/config.js';
 import { InvalidScenario } from '../../scenario/error.js';
@@ -6,83 +17,123 @@ import { readQuantities } from '../../scenario/sweep/quantity.js';
 export const BALANCER_AXIS = 'client.balancer';
 export const DELAY_AXIS = 'network.members.egress.delay';
 
-/** Each cell is compared with the one that has this value of an axis, and the same values of all others. */
+/** An error lists at most this many of the values that would have been valid. */
+const MAX_LISTED = 20;
+
+/** A value of an axis. Each cell is compared with the cell that has this value, and the same values on all other axes. */
 export interface SweepBaseline {
-  /** Its full path. */
+  /** The full path of the axis. */
   readonly axis: string;
   readonly value: string;
 }
 
-/** The error for an option that does not fit a sweep. @param flag the option with its value */
+/**
+ * The error for an option that does not fit a sweep.
+ *
+ * @param flag the option with its value, such as `--baseline 3`
+ */
 export function optionError(flag: string, message: string, hint: string): InvalidScenario {
   return new InvalidScenario([{ place: { kind: 'flag', flag }, path: '', message, hint }]);
 }
 
-/** Finds an axis with several values by its path, or by the end of it. @throws InvalidScenario */
+/**
+ * Finds a varied axis by its full path, or by the end of its path, such as `delay`.
+ *
+ * @throws InvalidScenario if no axis matches, or if several do
+ */
 export function findAxis(axes: readonly SweepAxis[], name: string, flag: string): SweepAxis {
-  const varied = axes.filter(({ values }) => values.length > 1);
-  const found = varied.filter(({ path }) => path.endsWith(`.${name}`));
-  const axis = varied.find(({ path }) => path === name) ?? (found.length === 1 ? found[0] : undefined);
-  if (axis !== undefined) return axis;
-  const paths = (found.length > 0 ? found : varied).map(({ path }) => path).join(', ');
-  if (found.length > 0) throw optionError(flag, `expected one axis, found ${paths}`, 'write more of its path');
-  throw optionError(
-    flag,
-    `expected an axis with several values, found "${name}"`,
-    paths ? `this sweep varies ${paths}` : 'add one with --vary',
-  );
+  const varied = variedAxes(axes);
+  const exact = varied.find(({ path }) => path === name);
+  if (exact !== undefined) return exact;
+
+  const byEnding = varied.filter(({ path }) => path.endsWith(`.${name}`));
+  if (byEnding.length === 1) return byEnding[0]!;
+  if (byEnding.length > 1)
+    throw optionError(flag, `expected one axis, found ${pathsOf(byEnding)}`, 'write more of its path');
+
+  const hint = varied.length > 0 ? `this sweep varies ${pathsOf(varied)}` : 'add one with --vary';
+  throw optionError(flag, `expected an axis with several values, found "${name}"`, hint);
 }
 
-/** `balancer=round-robin`, or a bare value. */
+function variedAxes(axes: readonly SweepAxis[]): readonly SweepAxis[] {
+  return axes.filter(({ values }) => values.length > 1);
+}
+
+function pathsOf(axes: readonly SweepAxis[]): string {
+  return axes.map(({ path }) => path).join(', ');
+}
+
+/** Splits `balancer=round-robin` into the name of the axis and the value. A bare value such as `round-robin` has no name. */
 export function splitBaseline(written: string): { readonly name: string | undefined; readonly value: string } {
-  const [, name, value = written] = /^\s*([a-z][\w.[\]-]*)\s*=(.*)$/s.exec(written) ?? [];
-  return { name, value: value.trim() };
+  const match = /^\s*([a-z][\w.[\]-]*)\s*=(.*)$/s.exec(written);
+  if (match === null) return { name: undefined, value: written.trim() };
+  return { name: match[1], value: match[2]!.trim() };
 }
 
 /**
- * @param written `AXIS=VALUE`, or a value that only one axis has; default: round robin, if the sweep compares it with other balancers
- * @throws InvalidScenario
+ * Finds the baseline of a sweep.
+ *
+ * @param written `AXIS=VALUE`, or a value that only one axis has. Without it, the baseline is round robin if the sweep compares that
+ *   with other balancers, and otherwise there is no baseline.
+ * @param option the option's name, for errors
+ * @throws InvalidScenario unless `written` matches exactly one value
  */
 export function findBaseline(
   axes: readonly SweepAxis[],
   written?: string,
   option = '--baseline',
 ): SweepBaseline | undefined {
-  const varied = axes.filter(({ values }) => values.length > 1);
-  if (written === undefined) return baselinesWith('round-robin', varied).find(({ axis }) => axis === BALANCER_AXIS);
+  const varied = variedAxes(axes);
+  if (written === undefined) return matchingValues('round-robin', varied).find(({ axis }) => axis === BALANCER_AXIS);
+
+  // Decide in which axes to look.
   const flag = `${option} ${written}`;
   const { name, value } = splitBaseline(written);
-  const candidates = name === undefined ? varied : [findAxis(axes, name, flag)];
-  if (candidates.length === 0)
+  const searched = name === undefined ? varied : [findAxis(axes, name, flag)];
+  if (searched.length === 0) {
     throw optionError(flag, 'expected an axis with several values, found none', 'add one with --vary');
-  const [found, second] = baselinesWith(value, candidates);
-  if (found && !second) return found;
-  if (found)
+  }
+
+  // Exactly one of their values has to match.
+  const [found, another] = matchingValues(value, searched);
+  if (found === undefined) throw noSuchValue(flag, value, searched);
+  if (another !== undefined) {
     throw optionError(
       flag,
       'expected one such value, found several',
       `write it in full, such as ${found.axis}=${found.value}`,
     );
-  const values = candidates.flatMap((axis) => axis.values);
-  const close = nearest(value, values);
-  const shown = values.length > MAX_LISTED ? [...values.slice(0, MAX_LISTED), '...'] : values;
-  throw optionError(
-    flag,
-    `expected one of ${shown.join(', ')}`,
-    close ? `did you mean ${close}?` : 'the baseline has to run too: add it to --vary',
-  );
+  }
+  return found;
 }
 
-const MAX_LISTED = 20;
+function noSuchValue(flag: string, wanted: string, axes: readonly SweepAxis[]): InvalidScenario {
+  const values = axes.flatMap((axis) => axis.values);
+  const shown = values.length > MAX_LISTED ? [...values.slice(0, MAX_LISTED), '...'] : values;
+  const similar = nearest(wanted, values);
+  const hint = similar ? `did you mean ${similar}?` : 'the baseline has to run too: add it to --vary';
+  return optionError(flag, `expected one of ${shown.join(', ')}`, hint);
+}
 
-/** `1s` also finds `1000ms`, and `pick-leader` a balancer with options, unless a value is written exactly so. */
-function baselinesWith(wanted: string, axes: readonly SweepAxis[]): readonly SweepBaseline[] {
+/** The values that are written like `wanted`. Only if there are none, the values that mean the same are returned. */
+function matchingValues(wanted: string, axes: readonly SweepAxis[]): readonly SweepBaseline[] {
   const all = axes.flatMap(({ path, values }) => values.map((value) => ({ axis: path, value })));
-  const bare = (text: string): string => text.replace(/["'\s]/g, '');
-  const exact = all.filter(({ value }) => bare(value) === bare(wanted));
-  if (exact.length > 0) return exact;
-  return all.filter(({ axis, value }) => {
-    const [one, other] = (axis.endsWith('version') ? undefined : readQuantities([value, bare(wanted)])) ?? [];
-    return one ? one.value === other!.value : /^\{name:([^,}]+)/.exec(bare(value))?.[1] === wanted;
-  });
+  const exact = all.filter(({ value }) => withoutQuotesAndSpaces(value) === withoutQuotesAndSpaces(wanted));
+  return exact.length > 0 ? exact : all.filter((candidate) => meansTheSame(candidate, wanted));
+}
+
+function meansTheSame({ axis, value }: SweepBaseline, wanted: string): boolean {
+  // Quantities are compared by their amounts, so `1s` finds `1000ms`. A version is no quantity: 1.2 is not 1.20.
+  if (!axis.endsWith('version')) {
+    const [ofAxis, ofOption] = readQuantities([value, withoutQuotesAndSpaces(wanted)]) ?? [];
+    if (ofAxis) return ofAxis.value === ofOption!.value;
+  }
+
+  // A name finds a map that begins with that name, so `pick-leader` finds `{name: pick-leader, poll-interval: 5s}`.
+  const nameInMap = /^\{name:([^,}]+)/.exec(withoutQuotesAndSpaces(value))?.[1];
+  return nameInMap === wanted;
+}
+
+function withoutQuotesAndSpaces(text: string): string {
+  return text.replace(/["'\s]/g, '');
 }
