@@ -1,3 +1,21 @@
+/*
+ * Finds which faults cause one damage of a run, by running the scenario again with subsets of its faults. findings.ts calls `originOf`
+ * for each damage.
+ *
+ * Terms:
+ * - A *damage* is one episode that users suffered, such as an outage. Its *amount* is a count or a time (damage.ts). Some kinds are
+ *   *relative*: every run has some latency, so only the excess over the run without faults is damage.
+ * - A *subset* is a list of indexes into the scenario's faults. It is *minimal* if it reproduces the damage and no part of it does.
+ * - A *seed* selects a run's random numbers; seed 0 is the run under investigation. The two `FIRST_SEEDS` are tried first, and the
+ *   five `ALL_SEEDS` only if those two leave a doubt.
+ * - A subset's *share* of the damage is 0 if its amount is that of the run without faults, and 1 if it is that of the run with all.
+ *
+ * Example: the outage lasts 0 s without faults, 2 s with both of two faults, 1.8 s with fault 0 and 0.1 s with fault 1. The shares are
+ * 0.9 and 0.05, so the only minimal subset is [0].
+ *
+ * Nothing is simulated here. `yield* runner.need(...)` asks the caller for runs, and `runner.run(...)` looks one up.
+ */
+
 import { amountOf, type Damage, exceeds, isRelative, WHOLE_RUN } from './damage.js';
 import {
   ALL_SEEDS,
@@ -11,52 +29,60 @@ import {
 /** Where a damage comes from. */
 export interface DamageOrigin {
   /**
-   * `faults`: each of `subsets` reproduces it. `background`: the run without faults has it too. `chance`: few seeds have it, and the
-   * experiments cannot tell it from noise.
+   * - `faults`: each of `subsets` reproduces the damage.
+   * - `background`: the run without faults has the damage too.
+   * - `chance`: the experiments cannot tell the damage from noise.
    */
   readonly source: 'faults' | 'background' | 'chance';
-  /** The minimal subsets that reproduce it, the smallest first. */
+  /** The minimal subsets that reproduce the damage, the smallest first. Empty unless the source is `faults`. */
   readonly subsets: readonly Subset[];
-  /** In how many of the seeds the faults add it. */
+  /** The number of seeds in which the faults add the damage. */
   readonly shown: number;
+  /** The number of seeds that were tried. */
   readonly seeds: number;
 }
 
-/** Up to this many faults, all subsets are tried. */
+const OWN_SEED = 0;
+const NO_FAULTS: Subset = [];
+
+/** With up to this many faults, all subsets are tried. */
 const MAX_EXHAUSTIVE = 6;
-/** A subset's share of the damage within this range is too close to the threshold, and needs more seeds. */
-const AMBIGUOUS_SHARES = [0.3, 0.7] as const;
-/** The faults add a damage if the run without them has less than this share of it. */
+/** With one seed, a subset reproduces a damage if its share is at least this. */
+const REPRODUCING_SHARE = 0.5;
+/** A share in this range is too close to that threshold to be trusted without more seeds. */
+const AMBIGUOUS_SHARES = { from: 0.3, to: 0.7 };
+/** A damage is background if the run without faults has at least this fraction of its amount. */
 const BACKGROUND_SHARE = 0.8;
-/** Fewer requests than this, in few seeds, may depend on any fault that shifts the random numbers. */
+/** A damage to fewer requests than this may be triggered by any fault that merely shifts the random numbers. */
 const FEW_REQUESTS = 5;
 
 /**
- * Finds the faults that cause a damage, such as an outage, by running the scenario again with subsets of them.
+ * Finds the faults that cause a damage.
  *
  * @param suspects the faults that were due before the damage was over, in chronological order
  */
 export function* originOf(runner: ExperimentRunner, damage: Damage, suspects: Subset): Investigation<DamageOrigin> {
-  const trial = new SubsetTest(runner, damage);
-  let seeds: readonly number[] = FIRST_SEEDS;
-  yield* runner.need([[], runner.all], seeds);
-  const isAlwaysBackground = (): boolean => seeds.every((seed) => trial.isBackground(seed));
-  if (trial.seedsWithDamage(seeds).length < seeds.length && !isAlwaysBackground()) {
-    seeds = ALL_SEEDS;
-    yield* runner.need([[], runner.all], seeds);
-  }
-  const counts = { shown: trial.seedsWithDamage(seeds).length, seeds: seeds.length };
+  const test = new SubsetTest(runner, damage);
+
+  // 1. Compare all faults with no faults. The damage is *rare* if the faults add it in fewer than half of the seeds.
+  const seeds = yield* test.compareAllWithNone();
+  const counts = { shown: test.seedsWithDamage(seeds).length, seeds: seeds.length };
   const isRare = 2 * counts.shown < seeds.length;
-  if (isRare && !trial.isAbsentWithoutFaults(seeds)) {
-    const isBackground = trial.isBackground(0) || isRelative(damage.kind);
+
+  // 2. A rare damage is only blamed on faults if it never occurs without them.
+  if (isRare && !test.isAbsentWithoutFaults(seeds)) {
+    const isBackground = test.isBackground(OWN_SEED) || isRelative(damage.kind);
     return { source: isBackground ? 'background' : 'chance', subsets: [], ...counts };
   }
-  const search = (faults: Subset) => (faults.length <= MAX_EXHAUSTIVE ? bySize : byShrinking)(trial, faults);
-  let subsets = yield* search(suspects);
-  // With other seeds, the damage may last until a later fault.
-  if (subsets.length === 0) subsets = yield* search(runner.all);
-  const isFew = ['failed', 'unanswered', 'slow'].includes(damage.kind) && damage.amount < FEW_REQUESTS;
-  if (isRare && isFew) subsets = subsets.filter((subset) => subset.length === 1);
+
+  // 3. Search among the suspects. With other seeds, the damage may last until a later fault, so all faults are the fallback.
+  let subsets = yield* minimalSubsets(test, suspects);
+  if (subsets.length === 0) subsets = yield* minimalSubsets(test, runner.all);
+
+  // 4. If a rare damage hits few requests, a combination of faults probably reproduces it by chance. Only single faults count then.
+  const hitsFewRequests = ['failed', 'unanswered', 'slow'].includes(damage.kind) && damage.amount < FEW_REQUESTS;
+  if (isRare && hitsFewRequests) subsets = subsets.filter((subset) => subset.length === 1);
+
   return { source: subsets.length === 0 ? 'chance' : 'faults', subsets, ...counts };
 }
 
@@ -70,55 +96,89 @@ class SubsetTest {
     this.damage = damage;
   }
 
-  /** The seeds in which all faults together reproduce the damage. The others are ignored. */
+  /** Runs the scenario with all faults and with none, and returns the seeds used: the first seeds if they agree, or else all. */
+  *compareAllWithNone(): Investigation<readonly number[]> {
+    const { runner } = this;
+    yield* runner.need([NO_FAULTS, runner.all], FIRST_SEEDS);
+    const isAlwaysAdded = this.seedsWithDamage(FIRST_SEEDS).length === FIRST_SEEDS.length;
+    if (isAlwaysAdded || FIRST_SEEDS.every((seed) => this.isBackground(seed))) return FIRST_SEEDS;
+
+    yield* runner.need([NO_FAULTS, runner.all], ALL_SEEDS);
+    return ALL_SEEDS;
+  }
+
+  /** The seeds in which all faults together add the damage. Only these can tell anything about a subset. */
   seedsWithDamage(seeds: readonly number[]): readonly number[] {
     return seeds.filter((seed) => this.amount(this.runner.all, seed) > 0 && !this.isBackground(seed));
   }
 
+  /** Whether, with this seed, the run without faults has about as much of the damage as the run with all faults. */
   isBackground(seed: number): boolean {
     const { kind } = this.damage;
-    const [none, all] = [this.amount([], seed), this.amount(this.runner.all, seed)];
-    return isRelative(kind) ? !exceeds(kind, all, none) : none > 0 && none >= BACKGROUND_SHARE * all;
+    const withNone = this.amount(NO_FAULTS, seed);
+    const withAll = this.amount(this.runner.all, seed);
+    if (isRelative(kind)) return !exceeds(kind, withAll, withNone);
+    return withNone > 0 && withNone >= BACKGROUND_SHARE * withAll;
   }
 
   /** Whether no run without faults has such damage at any time. */
   isAbsentWithoutFaults(seeds: readonly number[]): boolean {
     const anywhere = { ...this.damage, window: WHOLE_RUN };
-    return seeds.every((seed) => !exceeds(anywhere.kind, amountOf(this.runner.run([], seed), anywhere), 0));
+    return seeds.every((seed) => !exceeds(anywhere.kind, amountOf(this.runner.run(NO_FAULTS, seed), anywhere), 0));
   }
 
-  /** Those of the subsets that, with most of the seeds that show the damage, reach half of it above the run without faults. */
+  /** Returns those of the subsets that reproduce the damage, in the given order. */
   *reproducing(subsets: readonly Subset[]): Investigation<readonly Subset[]> {
-    const { runner } = this;
-    const first = this.seedsWithDamage(FIRST_SEEDS);
-    yield* runner.need(subsets, first);
-    const isClear = (subset: Subset): boolean => {
-      const shares = first.map((seed) => this.share(subset, seed));
-      const agree =
-        shares.every((share) => share < AMBIGUOUS_SHARES[0]) || shares.every((share) => share > AMBIGUOUS_SHARES[1]);
-      return shares.length === FIRST_SEEDS.length && agree;
-    };
-    const found = subsets.filter((subset) => isClear(subset) && this.share(subset, 0) >= 0.5);
-    let undecided = subsets.filter((subset) => !isClear(subset));
-    if (undecided.length > 0) yield* runner.need([[], runner.all], ALL_SEEDS);
-    // One seed after the other, until the rest could not change the majority.
-    for (let count = 1; undecided.length > 0; count++) {
-      const seeds = this.seedsWithDamage(ALL_SEEDS);
-      const asked = seeds.slice(0, count);
-      yield* runner.need(undecided, asked);
-      const votes = (subset: Subset): number => asked.filter((seed) => this.share(subset, seed) >= 0.5).length;
-      found.push(...undecided.filter((subset) => 2 * votes(subset) > seeds.length));
-      undecided = undecided.filter(
-        (subset) => !found.includes(subset) && 2 * (votes(subset) + seeds.length - count) > seeds.length,
-      );
+    const firstSeeds = this.seedsWithDamage(FIRST_SEEDS);
+    yield* this.runner.need(subsets, firstSeeds);
+
+    // The first seeds decide a subset if both show the damage, and both shares are clearly high or both are clearly low.
+    const accepted: Subset[] = [];
+    const undecided: Subset[] = [];
+    const areBothUsable = firstSeeds.length === FIRST_SEEDS.length;
+    for (const subset of subsets) {
+      const shares = firstSeeds.map((seed) => this.share(subset, seed));
+      const isClearlyHigh = areBothUsable && shares.every((share) => share > AMBIGUOUS_SHARES.to);
+      const isClearlyLow = areBothUsable && shares.every((share) => share < AMBIGUOUS_SHARES.from);
+      if (isClearlyHigh) accepted.push(subset);
+      else if (!isClearlyLow) undecided.push(subset);
     }
-    return subsets.filter((subset) => found.includes(subset));
+
+    if (undecided.length > 0) accepted.push(...(yield* this.acceptedByVote(undecided)));
+    return subsets.filter((subset) => accepted.includes(subset));
   }
 
-  /** How much of the damage a subset causes: 0 is as without faults, 1 as with all of them. */
+  /**
+   * Returns the subsets that reproduce the damage in more than half of all seeds that show it. To save runs, the seeds vote one after
+   * the other, and a subset drops out as soon as the remaining seeds cannot change its result.
+   */
+  private *acceptedByVote(subsets: readonly Subset[]): Investigation<readonly Subset[]> {
+    const { runner } = this;
+    yield* runner.need([NO_FAULTS, runner.all], ALL_SEEDS);
+    const voters = this.seedsWithDamage(ALL_SEEDS);
+    const isMajority = (votes: number): boolean => 2 * votes > voters.length;
+
+    const accepted: Subset[] = [];
+    let undecided = subsets;
+    for (let askedCount = 1; undecided.length > 0; askedCount++) {
+      const asked = voters.slice(0, askedCount);
+      yield* runner.need(undecided, asked);
+
+      const stillUndecided: Subset[] = [];
+      const remainingVoters = voters.length - askedCount;
+      for (const subset of undecided) {
+        const votes = asked.filter((seed) => this.share(subset, seed) >= REPRODUCING_SHARE).length;
+        if (isMajority(votes)) accepted.push(subset);
+        else if (isMajority(votes + remainingVoters)) stillUndecided.push(subset);
+      }
+      undecided = stillUndecided;
+    }
+    return accepted;
+  }
+
   private share(subset: Subset, seed: number): number {
-    const none = this.amount([], seed);
-    return (this.amount(subset, seed) - none) / (this.amount(this.runner.all, seed) - none);
+    const withNone = this.amount(NO_FAULTS, seed);
+    return (this.amount(subset, seed) - withNone) / (this.amount(this.runner.all, seed) - withNone);
   }
 
   private amount(subset: Subset, seed: number): number {
@@ -126,38 +186,60 @@ class SubsetTest {
   }
 }
 
-/** All minimal subsets. One that contains a smaller one is not minimal, so it need not be run. */
-function* bySize(trial: SubsetTest, faults: Subset): Investigation<readonly Subset[]> {
+function minimalSubsets(test: SubsetTest, faults: Subset): Investigation<readonly Subset[]> {
+  return faults.length <= MAX_EXHAUSTIVE ? searchBySize(test, faults) : searchByShrinking(test, faults);
+}
+
+/** Finds all minimal subsets, by testing single faults, then pairs, and so on. A subset that contains a minimal subset is skipped. */
+function* searchBySize(test: SubsetTest, faults: Subset): Investigation<readonly Subset[]> {
   const minimal: Subset[] = [];
   for (let size = 1; size <= faults.length; size++) {
-    const undecided = combinations(faults, size).filter((subset) => !minimal.some((found) => contains(subset, found)));
-    minimal.push(...(yield* trial.reproducing(undecided)));
+    const candidates = combinations(faults, size).filter((subset) => !minimal.some((found) => contains(subset, found)));
+    minimal.push(...(yield* test.reproducing(candidates)));
   }
   return minimal;
 }
 
-/** Each fault alone; then, for each of the others, a minimal subset that keeps it for as long as possible. */
-function* byShrinking(trial: SubsetTest, faults: Subset): Investigation<readonly Subset[]> {
-  const minimal = [...(yield* trial.reproducing(faults.map((fault) => [fault])))];
+/** Finds minimal subsets with far fewer runs than trying all subsets, but may miss some. */
+function* searchByShrinking(test: SubsetTest, faults: Subset): Investigation<readonly Subset[]> {
+  // Test each fault alone.
+  const minimal = [...(yield* test.reproducing(faults.map((fault) => [fault])))];
+
+  // If the other faults together do not reproduce the damage, no combination of them is looked for.
   const others = without(faults, ...minimal.flat());
-  if (others.length < 2 || (yield* trial.reproducing([others])).length === 0) return minimal;
-  for (const kept of others) {
-    if (minimal.some((found) => found.includes(kept))) continue;
-    let subset = others;
-    for (const fault of [...without(others, kept), kept]) {
-      const smaller = without(subset, fault);
-      if (smaller.length > 1) subset = (yield* trial.reproducing([smaller]))[0] ?? subset;
-    }
+  if (others.length < 2) return minimal;
+  const together = yield* test.reproducing([others]);
+  if (together.length === 0) return minimal;
+
+  // For each fault that is in no minimal subset yet, look for a minimal subset that contains it.
+  for (const favoured of others) {
+    if (minimal.some((found) => found.includes(favoured))) continue;
+    const subset = yield* shrink(test, others, favoured);
     if (!minimal.some((found) => contains(subset, found))) minimal.push(subset);
   }
   return minimal;
 }
 
+/** Removes one fault after the other, `favoured` last, and keeps each removal after which the damage is still reproduced. */
+function* shrink(test: SubsetTest, faults: Subset, favoured: number): Investigation<Subset> {
+  let subset = faults;
+  for (const fault of [...without(faults, favoured), favoured]) {
+    const smaller = without(subset, fault);
+    // Single faults have been tested already.
+    if (smaller.length < 2) continue;
+    const reproducing = yield* test.reproducing([smaller]);
+    if (reproducing.length > 0) subset = smaller;
+  }
+  return subset;
+}
+
+/** All subsets with `size` faults. */
 function combinations(faults: Subset, size: number): readonly Subset[] {
   if (size === 0) return [[]];
   return faults.flatMap((first, i) => combinations(faults.slice(i + 1), size - 1).map((rest) => [first, ...rest]));
 }
 
+/** Whether `subset` has every fault of `other`. */
 function contains(subset: Subset, other: Subset): boolean {
   return other.every((fault) => subset.includes(fault));
 }
