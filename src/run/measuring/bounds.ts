@@ -1,3 +1,16 @@
+/*
+ * Reads a metric from runs in which it may be incomplete, and averages it without hiding that. The tables, charts and comparisons of
+ * sweeps get their means from `estimateOf`.
+ *
+ * A run's value can be incomplete in three ways:
+ * - It is a *lower bound*: a duration that had not ended when the run did.
+ * - It is *missing*: the run has no such metric, for example because no election ever began.
+ * - The run *missed a fault*: it ended before one of its faults was injected.
+ *
+ * Example: an outage lasts 2 s and 4 s in two runs, and over 30 s in a third. The estimate is "over 12 s", with `unfinished: 1` and
+ * no confidence interval. Dropping the third run would have given 3 s.
+ */
+
 import type { Censoring, MetricValue, RunResult } from '../result.js';
 import { separateGroups } from '../sweep/groups.js';
 import { confidenceInterval, type Interval } from '../sweep/statistics.js';
@@ -10,69 +23,82 @@ export function exactValue(metric: MetricValue | undefined): number | undefined 
   return metric?.isLowerBound ? undefined : metric?.value;
 }
 
-/** The metrics that are plain numbers. */
+/** The metrics whose values are finite, and no lower bounds. */
 export function exactValues(metrics: RunResult['metrics']): Numbers {
   return numbersOf(metrics, ({ isLowerBound, value }) => !isLowerBound && Number.isFinite(value));
 }
 
+/** The metrics whose values are lower bounds. */
 export function lowerBounds(metrics: RunResult['metrics']): Numbers {
   return numbersOf(metrics, ({ isLowerBound }) => isLowerBound === true);
 }
 
 function numbersOf(metrics: RunResult['metrics'], isWanted: (metric: MetricValue) => boolean): Numbers {
-  return Object.fromEntries(
-    Object.entries(metrics).flatMap(([name, metric]) => (isWanted(metric) ? [[name, metric.value]] : [])),
-  );
+  const wanted = Object.entries(metrics).filter(([, metric]) => isWanted(metric));
+  return Object.fromEntries(wanted.map(([name, { value }]) => [name, value]));
 }
 
 type Runs = readonly Pick<RunResult, 'metrics'>[];
 
-interface Named {
+/** The name of a metric, and its unit. */
+interface NamedMetric {
   readonly metric: string;
   readonly unit: string;
 }
 
-/** A metric of each run that has it, lower bounds included. A count that a run does not report is 0. */
-export function valuesOf(runs: Runs, { metric, unit }: Named): number[] {
-  return runs.flatMap(({ metrics }) => metrics[metric]?.value ?? (unit === 'count' ? 0 : []));
+/** The value of a metric in each run that has it, lower bounds included. A count that a run does not report is 0. */
+export function valuesOf(runs: Runs, { metric, unit }: NamedMetric): number[] {
+  const values: number[] = [];
+  for (const { metrics } of runs) {
+    const value = metrics[metric]?.value ?? (unit === 'count' ? 0 : undefined);
+    if (value !== undefined) values.push(value);
+  }
+  return values;
 }
 
 /** Caches the missed faults of a run, since they are looked up for each of its metrics. */
 const missedByRun = new WeakMap<RunResult['metrics'], readonly string[]>();
 
-/** The faults that a run never injected. None for a drill's metric, which comes from a separate run that waits for its failure. */
+/** The faults that a run never injected, as far as they concern a metric. */
 export function missedFaultsOf({ metrics }: Runs[number], metric: string): readonly string[] {
-  if (!missedByRun.has(metrics)) missedByRun.set(metrics, faultsNotInjected(metrics));
-  const missed = missedByRun.get(metrics)!;
+  let missed = missedByRun.get(metrics);
+  if (missed === undefined) {
+    missed = faultsNotInjected(metrics);
+    missedByRun.set(metrics, missed);
+  }
+  // A drill's metric comes from a separate run, which waits for its failure.
   return missed.length > 0 && isOfDrill(metric) ? [] : missed;
 }
 
-/** A mean that accounts for every run. The interval of a lower bound has no width. */
+/** The mean of a metric with its confidence interval, and with notes on the runs whose values are incomplete. */
 export interface Estimate extends Interval, Censoring {}
 
-/** @param runs of which at least one has the metric */
-export function estimateOf(runs: Runs, named: Named): Estimate {
+/** @param runs at least one of them must have the metric */
+export function estimateOf(runs: Runs, named: NamedMetric): Estimate {
   const values = valuesOf(runs, named);
-  const interval = confidenceInterval(values);
-  const { mean, n } = interval;
-  const bounds = runs.map(({ metrics }) => metrics[named.metric]).filter((each) => each?.isLowerBound);
-  const missed = runs.map((run) => missedFaultsOf(run, named.metric)).filter((faults) => faults.length > 0);
-  const all = {
-    ...interval,
-    ...(n < runs.length && { missing: runs.length - n }),
-    ...(missed.length > 0 && { notInjected: missed.length, missedFaults: [...new Set(missed.flat())] }),
-  };
-  if (bounds.length === 0) {
-    const groups = separateGroups(values);
-    return groups === undefined ? all : { ...all, groups };
+  const estimate: { -readonly [Key in keyof Estimate]: Estimate[Key] } = confidenceInterval(values);
+  if (values.length < runs.length) estimate.missing = runs.length - values.length;
+
+  const missedFaults = runs.map((run) => missedFaultsOf(run, named.metric)).filter((faults) => faults.length > 0);
+  if (missedFaults.length > 0) {
+    estimate.notInjected = missedFaults.length;
+    estimate.missedFaults = [...new Set(missedFaults.flat())];
   }
-  const isThin = bounds.every((each) => each!.isThin);
-  return {
-    ...all,
-    ciLow: mean,
-    ciHigh: mean,
-    isLowerBound: true,
-    unfinished: bounds.length,
-    ...(isThin && { isThin }),
-  };
+
+  const bounds = runs.map(({ metrics }) => metrics[named.metric]).filter((value) => value?.isLowerBound);
+  if (bounds.length > 0) {
+    // If one value is a lower bound, so is the mean. Its error is unknown, so its interval gets no width.
+    estimate.ciLow = estimate.mean;
+    estimate.ciHigh = estimate.mean;
+    estimate.isLowerBound = true;
+    estimate.unfinished = bounds.length;
+    // A *thin* bound comes from a run that sent too few writes to tell.
+    if (bounds.every((bound) => bound!.isThin)) estimate.isThin = true;
+    return estimate;
+  }
+
+  // If the values fall into separate groups, the mean may describe none of the runs.
+  const groups = separateGroups(values);
+  if (groups !== undefined) estimate.groups = groups;
+  return estimate;
 }
