@@ -13,6 +13,7 @@
  */
 
 import { Cpu, invariant, Program, Simulator, type WakeUp } from '../engine/index.js';
+import type { ClientPublishers } from '../model/client/events.js';
 import { balancers, ClientProgram, type Endpoint, type PickerPolicy, RequestTrace } from '../model/client/index.js';
 import {
   clusterVersionOf,
@@ -64,6 +65,8 @@ export class Cluster {
   readonly endpoints: (readonly Endpoint[])[];
   /** Makes a new process for an apiserver. The processes are named `apiserver1`, then `apiserver1/2` after a restart, and so on. */
   readonly newClientProgram: (apiserverIndex: number) => ClientProgram;
+  /** Makes a process on the first apiserver's host that has this member as its only endpoint, as etcdctl often has. */
+  readonly newDirectProgram: (member: Member) => ClientProgram;
   /** The CPU of each host. */
   private readonly cpus: ReadonlyMap<string, Cpu>;
   private readonly clientWakeUp: WakeUp;
@@ -93,7 +96,9 @@ export class Cluster {
 
     // 4. The clients.
     this.endpoints = this.programHosts.map((_, i) => firstEndpoints(scenario, addresses, i));
-    this.newClientProgram = this.clientFactory(scenario, observations, options.policyNamed ?? policyNamed);
+    const publish = clientPublishers(observations, simulator);
+    this.newClientProgram = this.clientFactory(scenario, publish, options.policyNamed ?? policyNamed);
+    this.newDirectProgram = (member) => this.makeDirectProgram(scenario, publish, member);
     this.programs = this.programHosts.map((_, i) => this.newClientProgram(i)) as [ClientProgram, ...ClientProgram[]];
   }
 
@@ -161,14 +166,9 @@ export class Cluster {
   /** Returns the function that becomes `newClientProgram`. */
   private clientFactory(
     { client }: ResolvedScenario,
-    observations: Observations,
+    publish: ClientPublishers,
     findPolicy: (name: string) => PickerPolicy,
   ): (apiserverIndex: number) => ClientProgram {
-    const publishRequest = observations.publisher('requests');
-    const publish = {
-      clients: observations.publisher('clients'),
-      requests: publishRequest && new RequestTrace(publishRequest, this.simulator),
-    };
     const processCounts = this.programHosts.map(() => 0);
 
     return (index) => {
@@ -189,6 +189,20 @@ export class Cluster {
     };
   }
 
+  private makeDirectProgram({ client }: ResolvedScenario, publish: ClientPublishers, member: Member): ClientProgram {
+    return new ClientProgram({
+      name: `direct/${member.name}`,
+      simulator: this.simulator,
+      network: this.network,
+      host: this.programHosts[0]!,
+      program: this.newProgram(0),
+      endpoints: [member.address],
+      config: { ...client, balancer: { name: 'round-robin', options: {} } },
+      policyNamed,
+      publish,
+    });
+  }
+
   /** Makes a program that takes CPU time on an apiserver's host, without an etcd client. */
   newProgram(apiserverIndex: number): Program {
     return new Program(this.cpus.get(this.programHosts[apiserverIndex]!)!, this.clientWakeUp);
@@ -202,6 +216,15 @@ export class Cluster {
     }
     return leader;
   }
+}
+
+/** All clients share these, so that their requests get different ids. */
+function clientPublishers(observations: Observations, simulator: Simulator): ClientPublishers {
+  const publishRequest = observations.publisher('requests');
+  return {
+    clients: observations.publisher('clients'),
+    requests: publishRequest && new RequestTrace(publishRequest, simulator),
+  };
 }
 
 /** The endpoints with which an apiserver starts, like kube-apiserver's `--etcd-servers`. */

@@ -131,6 +131,12 @@ export const electionMutants: readonly Mutant[] = [
     })),
   },
   {
+    name: 'leader-without-a-quorum',
+    source: 'Raft thesis §6.2: with CheckQuorum, a leader that is cut off steps down, and so releases its clients',
+    property: 'Leader Steps Down',
+    overrides: withRules({ isQuorumActive: () => true }),
+  },
+  {
     name: 'check-quorum-wedge',
     source: 'etcd pull request 8288 and issue 5468: a member with a higher term never rejoins its leader',
     property: 'A Leader Stands',

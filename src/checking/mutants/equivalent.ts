@@ -25,12 +25,6 @@ const changes: readonly Mutant[] = [
     overrides: withRules({ isLeaseHeld: () => false }),
   },
   {
-    name: 'leader-without-a-quorum',
-    source: 'Raft thesis §6.2: CheckQuorum is an addition to Raft',
-    property: 'none: a leader that is cut off commits nothing',
-    overrides: withRules({ isQuorumActive: () => true }),
-  },
-  {
     name: 'commit-not-checked-after-a-change',
     source: 'etcd-io/raft, switchToConfig: a smaller quorum may have committed more',
     property: 'none: the next acknowledgement commits it',

@@ -1,7 +1,9 @@
-import type { SafetyMonitor } from '../../checking/index.js';
 import { countOccasions, type Occasions } from '../../checking/occasions.js';
+import { EVERY_MEMBER_SERVES } from '../../checking/properties.js';
+import { LEADER_STEPS_DOWN } from '../../checking/step-down.js';
 import type { Member, MemberEvent } from '../../model/etcd/index.js';
 import { kindOf } from '../../model/raft/confchange/conf-change.js';
+import type { CheckSubject } from './subject.js';
 
 /** The situations that a search counts, in words. */
 export const SITUATIONS = {
@@ -40,12 +42,18 @@ export class CoverageMeter {
   private readonly lastIndexes = new Map<string, number>();
 
   /** Counts the occasions on which each property of both levels could have failed. Call it at the end of the run. */
-  finish(monitor: SafetyMonitor): void {
+  finish({ monitor, stepDownRule }: Pick<CheckSubject, 'monitor' | 'stepDownRule'>): void {
     const { occasions, counts } = this;
     monitor.addOccasionsTo(occasions);
+    if (stepDownRule !== undefined) countOccasions(occasions, LEADER_STEPS_DOWN, stepDownRule.occasions);
     occasions['Linearizability'] ??= counts.reads;
     for (const property of ['No Panic', 'No Livelock']) countOccasions(occasions, property);
-    for (const property of ['A Leader Stands', 'Every Member Catches Up', 'Every Client Gets Through'])
+    for (const property of [
+      'A Leader Stands',
+      'Every Member Catches Up',
+      'Every Client Gets Through',
+      EVERY_MEMBER_SERVES,
+    ])
       countOccasions(occasions, property, counts.recoveries);
     countOccasions(occasions, 'A Change Ends', counts.recoveries * counts.jointConfigurations);
   }

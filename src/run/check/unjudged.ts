@@ -7,6 +7,7 @@
 
 import { invariants } from '../../checking/invariants/index.js';
 import { checkedProperties, LIVENESS } from '../../checking/properties.js';
+import { LEADER_STEPS_DOWN } from '../../checking/step-down.js';
 import type { AnySchedule } from './levels.js';
 import type { CheckedRun } from './subject.js';
 
@@ -25,7 +26,7 @@ export function whyUnjudged(property: string, schedule: AnySchedule, { coverage 
     return counts.recoveries > 0 ? undefined : 'the schedule now ends in a cluster that cannot elect a leader';
   }
 
-  if (invariants.some((each) => each.property === property)) {
+  if (property === LEADER_STEPS_DOWN || invariants.some((each) => each.property === property)) {
     return property in occasions ? undefined : 'it counts majorities, and the variant has quorums of its own';
   }
   if (Object.values(checkedProperties()).flat().includes(property)) return undefined;

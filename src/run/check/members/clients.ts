@@ -1,8 +1,17 @@
+/*
+ * The clients of one run of complete members. They take the client steps of a schedule, and record every call and watch for
+ * history-judge.ts.
+ *
+ * `client1`, `client2` and so on know all members, and use the schedule's balancer. A *direct client*, such as `m2-client`, knows only
+ * one member.
+ */
+
 import type { RecordedOperation, RecordedWatch, WatchObservation } from '../../../checking/index.js';
 import type { ReplayedLog } from '../../../checking/replay/replayed-log.js';
 import type { Simulator } from '../../../engine/index.js';
 import type { Outcome, PutRequest, Request } from '../../../model/api/index.js';
 import type { EtcdClient } from '../../../model/client/index.js';
+import type { Member } from '../../../model/etcd/index.js';
 import type { Cluster } from '../../cluster.js';
 import { type CallTemplate, fillIn, type PlaceholderName, type WatchCall } from './call.js';
 import { VALUE_BYTES } from './grammar.js';
@@ -15,10 +24,10 @@ const FIRST_LEASE_ID = 1001;
 const LEASE_TTLS = 2;
 const PUT_GET_ROUNDS = 5;
 const IDLE_TTL_SEC = 6;
+const RETRY_PAUSE_US = 100_000;
 /** The range that holds the keys k0, k1, ... */
 const ALL_KEYS = { key: 'k', rangeEnd: 'l' };
 
-/** The clients of one run. They record every call and watch. */
 export class CheckClients {
   readonly operations: RecordedOperation[] = [];
   readonly watches: RecordedWatch[] = [];
@@ -32,8 +41,10 @@ export class CheckClients {
   patientCalls = 0;
   readonly open = new Set<RecordedOperation>();
   private readonly simulator: Simulator;
-  private readonly members: Cluster['members'];
+  private readonly cluster: Cluster;
   private readonly clients: readonly EtcdClient[];
+  private readonly directClients = new Map<Member, EtcdClient>();
+  private readonly names = new Map<EtcdClient, string>();
   private readonly log: ReplayedLog;
   /** By key: the last acknowledged put. */
   private readonly lastPuts = new Map<string, { readonly revision: number; readonly text: string }>();
@@ -43,11 +54,23 @@ export class CheckClients {
   private leaseCount = 0;
   private newestRevision = 1;
 
-  constructor({ simulator, members, programs }: Cluster, log: ReplayedLog) {
-    this.simulator = simulator;
-    this.members = members;
-    this.clients = programs.map((program) => program.newClient('c'));
+  constructor(cluster: Cluster, log: ReplayedLog) {
+    this.simulator = cluster.simulator;
+    this.cluster = cluster;
+    this.clients = cluster.programs.map((program) => program.newClient('c'));
+    for (const [i, client] of this.clients.entries()) this.names.set(client, `client${i + 1}`);
     this.log = log;
+  }
+
+  /** The client that knows only this member. It connects when it is first used. */
+  directClient(member: Member): EtcdClient {
+    let client = this.directClients.get(member);
+    if (client === undefined) {
+      client = this.cluster.newDirectProgram(member).newClient('c');
+      this.directClients.set(member, client);
+      this.names.set(client, `${member.name}-client`);
+    }
+    return client;
   }
 
   /** @param leftUs how long the steps of the schedule go on */
@@ -110,16 +133,24 @@ export class CheckClients {
       case 'value':
         return this.lastPuts.get(key)?.text ?? '';
       case 'follower':
-        return (this.members.find(({ role }) => role === 'follower') ?? this.members[0]!).name;
+        return (this.cluster.members.find(({ role }) => role === 'follower') ?? this.cluster.members[0]!).name;
     }
   }
 
   /** Repeats a call until it succeeds, then passes its revision to `done`. */
   insist(index: number, ask: 'put' | 'get', done: (revision: number) => void): void {
+    const newRequest = (): Request => (ask === 'put' ? this.put('k0') : { kind: 'range', key: 'k0' });
+    this.repeatUntil(this.clients[index]!, newRequest, (outcome) => {
+      if (outcome.kind !== 'error') done(outcome.header.revision);
+      return outcome.kind !== 'error';
+    });
+  }
+
+  /** Makes one call after another, with a short pause, until `isDone` accepts an outcome. */
+  repeatUntil(client: EtcdClient, newRequest: () => Request, isDone: (outcome: Outcome) => boolean): void {
     const again = (): void =>
-      this.call(this.clients[index]!, ask === 'put' ? this.put('k0') : { kind: 'range', key: 'k0' }, (outcome) => {
-        if (outcome.kind === 'error') this.simulator.schedule(100_000, again, undefined);
-        else done(outcome.header.revision);
+      this.call(client, newRequest(), (outcome) => {
+        if (!isDone(outcome)) this.simulator.schedule(RETRY_PAUSE_US, again, undefined);
       });
     again();
   }
@@ -130,7 +161,7 @@ export class CheckClients {
   }
 
   private nameOf(client: EtcdClient): string {
-    return `client${this.clients.indexOf(client) + 1}`;
+    return this.names.get(client)!;
   }
 
   private put(key: string): PutRequest {

@@ -32,7 +32,7 @@ export class HistoryJudge {
   /** The first violation that real etcd has too. */
   known: KnownViolation | undefined = undefined;
   isLinearizable = false;
-  private readonly causes: KnownCauses;
+  readonly causes: KnownCauses;
   private readonly restarts: MemberRestart[] = [];
 
   constructor(members: readonly string[]) {

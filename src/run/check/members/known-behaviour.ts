@@ -80,6 +80,11 @@ export class KnownCauses {
     }
   }
 
+  /** The member leads for longer than CheckQuorum allows. What it does to leases from now on has no excuse. */
+  overstayed(member: string): void {
+    this.leads.delete(member);
+  }
+
   /** The known cause, if any, of a lease that ended before its time. */
   ofEarlyEnd({ leaseId, operation, revocation }: EarlyEnd): string | undefined {
     const isSameLease = (act: LeaseAct): boolean => act.leaseId === leaseId;

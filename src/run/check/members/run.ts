@@ -6,7 +6,8 @@
  * 1. The members start and elect a leader.
  * 2. The schedule's steps happen: calls of clients, and faults.
  * 3. The faults are *healed*, except those that the schedule means to last, and the cluster gets time to recover.
- * 4. The clients' history is judged, and so is liveness: every client has to get a write and a read through.
+ * 4. The clients' history is judged, and so is liveness: every client has to get a write and a read through, and then every member has
+ *    to serve each kind of request.
  *
  * Invariants are checked at every event of all four phases. A *required member* is a voter without a lasting fault. Liveness is judged only
  * if the required members are a quorum, and one of them can win an election.
@@ -15,7 +16,9 @@
 import { isStale } from '../../../checking/history/etcd-operation.js';
 import { judgeLiveness, type Violation, ViolationError } from '../../../checking/index.js';
 import { countOccasions } from '../../../checking/occasions.js';
+import { EVERY_MEMBER_SERVES } from '../../../checking/properties.js';
 import { owedRevision } from '../../../checking/replay/watches.js';
+import { LEADER_STEPS_DOWN } from '../../../checking/step-down.js';
 import { requestTimeoutUs } from '../../../model/etcd/config.js';
 import { etcdDecisions, type Member, type MemberEvent, type MemberOverrides } from '../../../model/etcd/index.js';
 import type { FaultEvent } from '../../../model/faults/index.js';
@@ -28,7 +31,9 @@ import { type CheckedRun, type CheckRunOptions, CheckSubject } from '../subject.
 import { CheckClients } from './clients.js';
 import { FaultSteps } from './fault-steps.js';
 import { HistoryJudge } from './history-judge.js';
+import { askEveryMember, type UnservedRequest, unservedText } from './member-service.js';
 import { mutatedPolicy } from './mutated-policy.js';
+import { type RaftProbe, withProbe } from './raft-probe.js';
 import { checkScenario } from './scenario.js';
 import { hasFault, memberNames, type Schedule, withNames } from './schedule.js';
 
@@ -64,7 +69,6 @@ class CheckRun {
   private readonly faults: FaultSteps;
   private readonly publishFault: ((event: FaultEvent) => void) | undefined;
   private readonly history: HistoryJudge;
-  private readonly only: string | undefined;
   /** When the TTL of any lease last began to run. */
   private leasesStartedUs = 0;
   private started = false;
@@ -77,7 +81,6 @@ class CheckRun {
     const { mutant, observations = new Observations() } = options;
     const { settings, seed } = schedule;
     this.schedule = schedule;
-    this.only = options.only;
     this.history = new HistoryJudge(memberNames(settings));
     this.subject = new CheckSubject(settings, 'members', options);
     const { monitor, overrides, plugIns } = this.subject;
@@ -87,7 +90,7 @@ class CheckRun {
     const client = mutant?.client;
     this.cluster = new Cluster(checkScenario(settings), `check/${seed}`, {
       observations,
-      overrides: withCheckpoints(overrides, settings.leaseCheckpointMs),
+      overrides: withProbe(withCheckpoints(overrides, settings.leaseCheckpointMs), this.probe()),
       policyNamed: client ? mutatedPolicy(client) : (name) => plugIns?.balancer(name) ?? policyNamed(name),
       initialVoters: Array.from({ length: settings.voters }, (_, i) => (i + 1) as MemberId),
     });
@@ -116,7 +119,7 @@ class CheckRun {
       ({ request, outcome }) => outcome?.kind === 'range' && !isStale(request),
     ).length;
     const { eventCount: events, nowUs: endUs } = cluster.simulator;
-    coverage.finish(this.subject.monitor);
+    coverage.finish(this.subject);
     return {
       violation,
       known: this.history.known,
@@ -132,10 +135,29 @@ class CheckRun {
   private readonly observe = (event: MemberEvent): void => {
     this.coverage.observe(event, this.cluster.members);
     this.history.observe(event);
+    if (event.kind === 'configured') this.subject.stepDownRule?.configured(event.member, event.config);
     if (event.kind === 'lease-started' || event.kind === 'lease-renewed' || event.kind === 'stepped-down')
       this.leasesStartedUs = event.atUs;
     if (this.started) this.faults.observe(event);
   };
+
+  /** Tells the rule on stepping down what each member's Raft does. */
+  private probe(): RaftProbe {
+    const { stepDownRule: rule, isChecked } = this.subject;
+    const names = memberNames(this.schedule.settings);
+    return {
+      receiving: ({ id }, { from, term }) => rule?.received(names[id - 1]!, { from: names[from - 1]!, term }),
+      acted: ({ id, raft }) => rule?.update(names[id - 1]!, raft),
+      ticked: ({ id, raft }) => {
+        const member = names[id - 1]!;
+        const text = rule?.ticked(member, raft);
+        if (text === undefined) return;
+        this.history.causes.overstayed(member);
+        if (!isChecked(LEADER_STEPS_DOWN)) return;
+        throw new ViolationError({ property: LEADER_STEPS_DOWN, atUs: this.cluster.simulator.nowUs, member, text });
+      },
+    };
+  }
 
   /** Runs the steps of the schedule, heals everything and waits until the cluster has recovered. */
   private runAndHeal(): void {
@@ -164,19 +186,21 @@ class CheckRun {
   }
 
   private judge(): Violation | undefined {
-    const { clients, history, coverage, only } = this;
+    const { clients, history, coverage } = this;
     const [healthyVoters, voters] = [this.requiredMembers().length, this.voters().length];
     const hasQuorum = healthyVoters === voters || (!this.subject.needsAllVoters && 2 * healthyVoters > voters);
     const unserved = hasQuorum ? this.serveEveryClient() : new Set<number>();
     const judgesLiveness = hasQuorum && this.canHaveLeader();
     const isWanted = (violation?: Violation): boolean =>
-      violation !== undefined && violation.property === (only ?? violation.property);
+      violation !== undefined && this.subject.isChecked(violation.property);
     const livenessViolation = judgesLiveness
       ? (this.judgeLiveness().find(isWanted) ?? this.judgeService(unserved) ?? this.judgeLeaseEnds())
       : undefined;
-    const first =
-      [...history.judge(clients, coverage.occasions), livenessViolation].find(isWanted) ??
-      (judgesLiveness ? [this.judgeReads()].find(isWanted) : undefined);
+    let first = [...history.judge(clients, coverage.occasions), livenessViolation].find(isWanted);
+    if (judgesLiveness) {
+      first ??= [this.judgeReads()].find(isWanted);
+      first ??= [this.judgeMembers()].find(isWanted);
+    }
     if (history.isLinearizable) coverage.counts.histories++;
     if (!judgesLiveness || first !== undefined) return first;
     coverage.counts.recoveries++;
@@ -251,6 +275,19 @@ class CheckRun {
     return this.judgeClients(waiting, 'linearizable read answered');
   }
 
+  /** Checks that each running voter and learner serves the requests that its role allows. */
+  private judgeMembers(): Violation | undefined {
+    const { cluster, clients, history } = this;
+    const unserved = askEveryMember(clients, this.servingMembers(), history.log.state.store.revision);
+    // A membership change that was still in flight may remove a member in the meantime.
+    const owed = (): UnservedRequest[] => [...unserved].filter(({ member }) => this.servingMembers().includes(member));
+    this.waitUntil(() => owed().length === 0);
+    const [first] = owed();
+    if (first === undefined || !this.canHaveLeader()) return undefined;
+    const text = unservedText(owed(), RECOVERY_LIMIT_US);
+    return { property: EVERY_MEMBER_SERVES, atUs: cluster.simulator.nowUs, member: first.member.name, text };
+  }
+
   private judgeClients(waiting: ReadonlySet<number>, awaited: string): Violation | undefined {
     const { nowUs: atUs } = this.cluster.simulator;
     const { balancer } = this.schedule.settings;
@@ -319,6 +356,14 @@ class CheckRun {
   private requiredMembers(): readonly Member[] {
     const voters = this.voters();
     return this.cluster.members.filter((member) => voters.includes(member.id) && !this.faults.holds(member));
+  }
+
+  /** The required members, and the running learners without a lasting fault. */
+  private servingMembers(): readonly Member[] {
+    const learners = this.cluster.leader?.learners ?? [];
+    const isServing = (member: Member): boolean =>
+      member.up && learners.includes(member.id) && !this.faults.holds(member);
+    return [...this.requiredMembers(), ...this.cluster.members.filter(isServing)];
   }
 
   private areAllRequired(): boolean {

@@ -1,0 +1,95 @@
+/*
+ * The property "Every Member Serves": after healing, each running member answers every kind of request that its role allows.
+ * run.ts checks it last.
+ *
+ * The schedule's own clients cannot show this, since their balancer may take them past a member that is stuck. So a *direct client*,
+ * which knows only one member, sends that member one request of each kind, and repeats the request until it is served. A verdict about
+ * the data, such as "lease not found", counts as served: the request has gone all the way to get it.
+ *
+ * MoveLeader is left out, since it would end the quiet that the other requests need.
+ */
+
+import { STATE_ERRORS } from '../../../checking/replay/responses.js';
+import type { Outcome, PutRequest, Request } from '../../../model/api/index.js';
+import type { Member } from '../../../model/etcd/index.js';
+import type { CheckClients } from './clients.js';
+import { VALUE_BYTES } from './grammar.js';
+
+/** No step of a schedule uses this key or this lease. */
+const KEY = 'served';
+const ABSENT_LEASE_ID = 999;
+const PUT: PutRequest = { kind: 'put', key: KEY, value: { text: 'yes', sizeBytes: VALUE_BYTES } };
+
+const LEARNER_REQUESTS: Readonly<Record<string, Request>> = {
+  'serializable read': { kind: 'range', key: KEY, serializable: true },
+  'status request': { kind: 'status' },
+};
+
+const VOTER_REQUESTS: Readonly<Record<string, Request>> = {
+  put: PUT,
+  'linearizable read': { kind: 'range', key: KEY },
+  delete: { kind: 'delete-range', key: KEY },
+  transaction: { kind: 'txn', compares: [], success: [PUT], failure: [] },
+  compaction: { kind: 'compact', revision: 1 },
+  'lease grant': { kind: 'lease-grant', ttlSec: 3600 },
+  'lease renewal': { kind: 'lease-keep-alive', leaseId: ABSENT_LEASE_ID },
+  'lease revocation': { kind: 'lease-revoke', leaseId: ABSENT_LEASE_ID },
+  'request for a TTL': { kind: 'lease-time-to-live', leaseId: ABSENT_LEASE_ID },
+  ...LEARNER_REQUESTS,
+};
+
+/** A request that a member has not served yet. */
+export interface UnservedRequest {
+  readonly member: Member;
+  /** Its kind, in words. */
+  readonly kind: string;
+  /** The error of the latest attempt. */
+  lastError: string | undefined;
+}
+
+/**
+ * Starts to send each member the requests that its role allows.
+ *
+ * @param revision the store's newest revision; the watches start after it
+ * @returns a live set, which is empty once all requests are served
+ */
+export function askEveryMember(
+  clients: CheckClients,
+  members: readonly Member[],
+  revision: number,
+): ReadonlySet<UnservedRequest> {
+  const unserved = new Set<UnservedRequest>();
+  const expect = (member: Member, kind: string): UnservedRequest => {
+    const request = { member, kind, lastError: undefined };
+    unserved.add(request);
+    return request;
+  };
+
+  for (const member of members) {
+    const client = clients.directClient(member);
+    const isLearner = !member.voters.includes(member.id);
+    for (const [kind, request] of Object.entries(isLearner ? LEARNER_REQUESTS : VOTER_REQUESTS)) {
+      const expected = expect(member, kind);
+      const isServed = (outcome: Outcome): boolean => {
+        if (outcome.kind !== 'error' || STATE_ERRORS.includes(outcome.text)) return unserved.delete(expected);
+        expected.lastError = outcome.text;
+        return false;
+      };
+      clients.repeatUntil(client, () => ({ ...request }), isServed);
+    }
+    if (isLearner) continue;
+
+    // The puts above give the watch its event.
+    const watch = expect(member, 'watch');
+    client.watch({ key: KEY, startRevision: revision + 1 }, { events: () => void unserved.delete(watch) });
+  }
+  return unserved;
+}
+
+/** Such as `m2 has served no lease renewal in 30 s, though there is a quorum; the last error is "context deadline exceeded"`. */
+export function unservedText(unserved: readonly UnservedRequest[], waitedUs: number): string {
+  const { member, lastError } = unserved[0]!;
+  const kinds = unserved.filter((each) => each.member === member).map(({ kind }) => `no ${kind}`);
+  const error = lastError === undefined ? '' : `; the last error is "${lastError}"`;
+  return `${member.name} has served ${kinds.join(', ')} in ${waitedUs / 1e6} s, though there is a quorum${error}`;
+}

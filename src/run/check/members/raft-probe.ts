@@ -1,0 +1,42 @@
+/*
+ * Lets a run of complete members see what each member's Raft is given: its ticks, its messages, and requests from its own process.
+ * Members publish no events for these, since ordinary runs would pay for them. So run.ts wraps the members' decisions instead.
+ */
+
+import { etcdDecisions, type MemberDecisions, type MemberOverrides } from '../../../model/etcd/index.js';
+import type { RawNode } from '../../../model/raft/raw-node.js';
+import type { Message } from '../../../model/raft/types.js';
+
+export interface RaftProbe {
+  /** Raft is about to process a message from another member. */
+  receiving(raw: RawNode, message: Message): void;
+  /** Raft has ticked. */
+  ticked(raw: RawNode): void;
+  /** Raft has processed a message or a request. */
+  acted(raw: RawNode): void;
+}
+
+/** Members that behave as `overrides` says, and that also report to the probe. */
+export function withProbe(overrides: MemberOverrides | undefined, probe: RaftProbe): MemberOverrides {
+  return () => {
+    const own = overrides?.();
+    const inner = own?.decisions ?? etcdDecisions;
+    const decisions: MemberDecisions = {
+      ...inner,
+      step(raw, message) {
+        probe.receiving(raw, message);
+        inner.step(raw, message);
+        probe.acted(raw);
+      },
+      ticked(raw) {
+        inner.ticked(raw);
+        probe.ticked(raw);
+      },
+      asked(raw) {
+        inner.asked(raw);
+        probe.acted(raw);
+      },
+    };
+    return { ...own, decisions };
+  };
+}
