@@ -2,8 +2,8 @@
  * Divides the runs of a search into *batches*, which explore.ts hands to threads. The order of the batches is fixed, so that the same seed
  * finds the same violation with any number of threads.
  *
- * The two levels take turns in *rounds*. With the default budget, a round is 25 batches of 60 runs of the Raft core, and then 25 batches of
- * 4 runs of complete members. Both halves take about the same time.
+ * A search begins with an *opening* of fresh runs: 25 batches of 60 runs of the Raft core, and then 25 batches of 4 runs of complete
+ * members. After that the levels take turns batch by batch, and half of each batch varies earlier runs. Both levels take about the same time.
  */
 
 import type { CheckLevel } from '../../checking/index.js';
@@ -12,9 +12,13 @@ import { LEVELS } from './levels.js';
 /** How many runs each level of a check gets: `core` runs Raft alone, `members` runs complete etcd members with clients. */
 export type Budget = Readonly<Record<CheckLevel, number>>;
 
-/** A round has this many batches of each level. The core comes first, since it is faster and its counterexamples are simpler. */
-const BATCHES_PER_ROUND = 25;
+/** The opening has this many batches of each level. The core comes first, since it is faster and its counterexamples are simpler. */
+const OPENING_BATCHES = 25;
 const BATCH_RUNS: Budget = { core: 60, members: 4 };
+/** The share of the runs after the opening that are variations. */
+const VARIED_RATIO = 0.5;
+/** So many batches can run at once. More would delay what the search learns from each. */
+const MIN_LEAD = 16;
 const DEFAULT_RUNS = 800;
 /** Each run loads its plug-ins again, which takes longer than a run of the core. */
 const PLUG_IN_SLOWDOWN = 5;
@@ -49,19 +53,34 @@ export interface Batch {
 export function* batchesOf(budget: Budget, isTimed: boolean): Generator<Batch> {
   const done = { core: 0, members: 0 };
   let number = 0;
-  const batchesPerRound = isTimed ? 1 : BATCHES_PER_ROUND;
+  let batchesPerTurn = isTimed ? 1 : OPENING_BATCHES;
   while (LEVELS.some((level) => done[level] < budget[level])) {
     for (const level of LEVELS) {
-      for (let i = 0; i < batchesPerRound && done[level] < budget[level]; i++) {
+      for (let i = 0; i < batchesPerTurn && done[level] < budget[level]; i++) {
         const first = done[level] + 1;
         done[level] = Math.min(done[level] + BATCH_RUNS[level], budget[level]);
         yield { number: number++, level, first, last: done[level] };
       }
     }
+    batchesPerTurn = 1;
   }
+}
+
+/** How many runs of a batch are variations of earlier runs. The opening has none, since it cannot tell yet what is rare. */
+export function variationsIn({ level, first, last }: Batch): number {
+  if (first <= OPENING_BATCHES * BATCH_RUNS[level]) return 0;
+  return Math.floor((last - first + 1) * VARIED_RATIO);
+}
+
+/**
+ * The number of the last batch that may be planned once the first `tallied` batches have been added up. The lead keeps the threads
+ * busy, and grows in a long search, where the newest results matter less.
+ */
+export function lastPlannable(tallied: number): number {
+  return tallied + Math.max(MIN_LEAD, tallied >> 4) - 1;
 }
 
 /** How many threads a search can keep busy. More would take longer to start than they save. */
 export function usefulThreads({ core, members }: Budget): number {
-  return Math.max(1, Math.ceil((core / BATCH_RUNS.core + members / BATCH_RUNS.members) / BATCHES_PER_ROUND));
+  return Math.max(1, Math.ceil((core / BATCH_RUNS.core + members / BATCH_RUNS.members) / OPENING_BATCHES));
 }

@@ -24,9 +24,13 @@ import { memberNames, memberSettingFacts, scheduleShape } from './members/schedu
 import type { CheckRunOptions, KnownViolation } from './subject.js';
 import { whyUnjudged } from './unjudged.js';
 
-export const FORMAT = 'etcdsim-counterexample-4';
+export const FORMAT = 'etcdsim-counterexample-5';
 /** Later formats have only added to these. */
-const COMPATIBLE_FORMATS = ['etcdsim-counterexample-3', 'etcdsim-counterexample-2'] as const;
+const COMPATIBLE_FORMATS = [
+  'etcdsim-counterexample-4',
+  'etcdsim-counterexample-3',
+  'etcdsim-counterexample-2',
+] as const;
 const FIRST_FORMAT = 'etcdsim-counterexample-1';
 
 const anyScheduleShape: Shape<AnySchedule> = (value, path) =>

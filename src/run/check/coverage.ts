@@ -1,12 +1,21 @@
+/*
+ * Counts what the runs of a search have exercised, for the table with which a pass shows its worth.
+ *
+ * A `CoverageMeter` watches one run. `Coverage` adds up many, and `CoverageSummary` is what users see. Besides the *counted events*, such
+ * as elections and snapshots, they hold each property's *occasions*: the times at which it could have failed. The finer *situations* that
+ * steer the search are in steering/.
+ */
+
 import { countOccasions, type Occasions } from '../../checking/occasions.js';
 import { EVERY_MEMBER_SERVES } from '../../checking/properties.js';
 import { LEADER_STEPS_DOWN } from '../../checking/step-down.js';
 import type { Member, MemberEvent } from '../../model/etcd/index.js';
 import { kindOf } from '../../model/raft/confchange/conf-change.js';
+import { type SituationSummary, type SituationTable, summaryOfTable } from './steering/rarity.js';
 import type { CheckSubject } from './subject.js';
 
-/** The situations that a search counts, in words. */
-export const SITUATIONS = {
+/** The events that a search counts, in words. */
+export const COUNTED_EVENTS = {
   leaders: 'elections won',
   splitVotes: 'split votes',
   staleLeaders: 'stale leaders',
@@ -21,9 +30,9 @@ export const SITUATIONS = {
   histories: 'histories proved linearizable',
   recoveries: 'recoveries after healing',
 } as const;
-export type Situation = keyof typeof SITUATIONS;
-const SITUATION_NAMES = Object.keys(SITUATIONS) as readonly Situation[];
-const ZERO_COUNTS = Object.fromEntries(SITUATION_NAMES.map((name) => [name, 0])) as Record<Situation, number>;
+export type CountedEvent = keyof typeof COUNTED_EVENTS;
+const COUNTED_EVENT_NAMES = Object.keys(COUNTED_EVENTS) as readonly CountedEvent[];
+const ZERO_COUNTS = Object.fromEntries(COUNTED_EVENT_NAMES.map((name) => [name, 0])) as Record<CountedEvent, number>;
 
 type MemberState = Pick<Member, 'role' | 'term' | 'commitIndex'>;
 
@@ -135,15 +144,15 @@ export interface Coverage {
   events: number;
   highestTerm: number;
   readonly states: Set<number>;
-  /** How often each situation came about, and in how many runs. */
-  readonly reached: readonly { readonly name: Situation; total: number; runs: number }[];
+  /** How often each counted event happened, and in how many runs. */
+  readonly reached: readonly { readonly name: CountedEvent; total: number; runs: number }[];
   readonly occasions: Occasions;
   /** The number of runs with each fault. */
   readonly faults: Map<string, number>;
 }
 
 export function noCoverage(): Coverage {
-  const reached = SITUATION_NAMES.map((name) => ({ name, total: 0, runs: 0 }));
+  const reached = COUNTED_EVENT_NAMES.map((name) => ({ name, total: 0, runs: 0 }));
   return { runs: 0, events: 0, highestTerm: 0, states: new Set(), reached, occasions: {}, faults: new Map() };
 }
 
@@ -181,9 +190,10 @@ export interface CoverageSummary extends Readonly<Omit<Coverage, 'states' | 'fau
   /** The number of different protocol states. */
   readonly states: number;
   readonly faults: readonly { readonly name: string; readonly runs: number }[];
+  readonly situations: SituationSummary;
 }
 
-export function summaryOf(coverage: Coverage): CoverageSummary {
+export function summaryOf(coverage: Coverage, situations: SituationTable<unknown>): CoverageSummary {
   const faults = [...coverage.faults].sort(([a], [b]) => (a < b ? -1 : 1)).map(([name, runs]) => ({ name, runs }));
-  return { ...coverage, states: coverage.states.size, faults };
+  return { ...coverage, states: coverage.states.size, faults, situations: summaryOfTable(situations) };
 }

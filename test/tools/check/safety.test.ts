@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { SITUATIONS } from '../../../src/run/check/coverage.js';
+import { COUNTED_EVENTS } from '../../../src/run/check/coverage.js';
 import { CHECKED_FAULTS } from '../../../src/run/check/members/random-schedule.js';
 import { coreSchedules, schedules } from '../../../src/tools/check/arbitraries.js';
 import { checkSafety, checkSchedule } from '../../../src/tools/check/check-safety.js';
@@ -12,7 +12,7 @@ describe.each(SEEDS)("Raft's safety properties hold, and the cluster recovers (s
   test('in the Raft core, in every situation that the search counts', async () => {
     const { levels } = await checkSafety({ seed, runs: 0, coreRuns: 1000 });
     const reached = levels.core.reached.filter(({ runs }) => runs > 0).map(({ name }) => name);
-    expect(reached).toEqual(Object.keys(SITUATIONS).filter((name) => name !== 'histories'));
+    expect(reached).toEqual(Object.keys(COUNTED_EVENTS).filter((name) => name !== 'histories'));
   });
 
   test('in complete members, though there are restarts and elections', async () => {

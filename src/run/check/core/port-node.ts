@@ -1,95 +1,30 @@
 /*
  * Our port of etcd-io/raft (model/raft) behind the driver's interface (raft-node.ts). run.ts has the driver start one for each member.
  *
- * This is the only file of the driver that looks into the port, and the place where variants and mutants get to decide.
+ * With port-status.ts, this is the only file of the driver that looks into the port. It is also the place where variants and mutants get to decide.
  * With a `CallLog`, each call is also recorded, so that it can be repeated on the Go library.
  */
 
 import type { MemberDecisions } from '../../../model/etcd/decisions.js';
 import type { WalWrite } from '../../../model/etcd/unsynced-writes.js';
-import type { RoleCause } from '../../../model/raft/events.js';
-import type { Raft } from '../../../model/raft/raft.js';
 import { RawNode } from '../../../model/raft/raw-node.js';
-import type { Configuration } from '../../../model/raft/tracker/configuration.js';
-import type { ConfChangeV2, ConfState, Entry, MemberId, Message, RaftState, Ready } from '../../../model/raft/types.js';
+import type { ConfChangeV2, ConfState, MemberId, Message, Ready } from '../../../model/raft/types.js';
 import type { CallLog } from './comparison/call-log.js';
-import { type NodeStart, type PeerProgress, PROPOSAL_BYTES, type RaftNode, type ReadContext } from './raft-node.js';
+import { PortStatus } from './port-status.js';
+import { type NodeStart, PROPOSAL_BYTES, type RaftNode, type ReadContext } from './raft-node.js';
 
-export class PortNode implements RaftNode {
-  readonly id: MemberId;
+export class PortNode extends PortStatus implements RaftNode {
   private readonly raw: RawNode;
-  private readonly raft: Raft;
   private readonly decisions: MemberDecisions;
   private readonly callLog: CallLog | undefined;
 
   constructor({ config, storage, rules, decisions, process }: NodeStart, callLog: CallLog | undefined) {
-    this.id = config.id;
-    this.raw = callLog?.startNode(config, storage) ?? new RawNode(config, { rules });
-    this.raft = this.raw.raft;
+    const raw = callLog?.startNode(config, storage) ?? new RawNode(config, { rules });
+    super(raw.raft);
+    this.raw = raw;
     this.decisions = decisions;
     this.callLog = callLog;
     decisions.started({ raw: this.raw, ...process });
-  }
-
-  get state(): RaftState {
-    return this.raft.state;
-  }
-
-  get term(): number {
-    return this.raft.term;
-  }
-
-  get vote(): MemberId {
-    return this.raft.vote;
-  }
-
-  get lead(): MemberId {
-    return this.raft.lead;
-  }
-
-  get leadTransferee(): MemberId {
-    return this.raft.leadTransferee;
-  }
-
-  get commitIndex(): number {
-    return this.raft.log.committed;
-  }
-
-  get appliedIndex(): number {
-    return this.raft.log.applied;
-  }
-
-  get firstIndex(): number {
-    return this.raft.log.firstIndex();
-  }
-
-  get lastIndex(): number {
-    return this.raft.log.lastIndex();
-  }
-
-  get hasPendingSnapshot(): boolean {
-    return this.raft.log.unstable.snapshot !== undefined;
-  }
-
-  get configuration(): Configuration {
-    return this.raft.tracker.configuration;
-  }
-
-  get cause(): RoleCause | undefined {
-    return this.raft.cause;
-  }
-
-  progress(id: MemberId): PeerProgress | undefined {
-    return this.raft.state === 'StateLeader' ? this.raft.tracker.progress(id) : undefined;
-  }
-
-  termAt(index: number): number {
-    return this.raft.log.termOrZero(index);
-  }
-
-  unstableEntries(): readonly Entry[] {
-    const { entries } = this.raft.log.unstable;
-    return entries.slice(entries.offset, entries.end, Number.POSITIVE_INFINITY);
   }
 
   tick(): void {

@@ -56,6 +56,8 @@ export interface RaftStatus {
   /** The bounds of the log, including the part that is not stored yet. */
   readonly firstIndex: number;
   readonly lastIndex: number;
+  /** Whether `unstableEntries` has any. */
+  readonly hasUnstableEntries: boolean;
   /** Whether Raft has accepted a snapshot, and has not seen its write complete. */
   readonly hasPendingSnapshot: boolean;
   readonly configuration: Configuration;

@@ -12,6 +12,7 @@ import type { Simulator } from '../../../engine/index.js';
 import type { Outcome, PutRequest, Request } from '../../../model/api/index.js';
 import type { EtcdClient } from '../../../model/client/index.js';
 import type { Member } from '../../../model/etcd/index.js';
+import type { Proposal } from '../../../model/etcd/proposals.js';
 import type { Cluster } from '../../cluster.js';
 import { type CallTemplate, fillIn, type PlaceholderName, type WatchCall } from './call.js';
 import { VALUE_BYTES } from './grammar.js';
@@ -73,22 +74,24 @@ export class CheckClients {
     return client;
   }
 
-  /** @param leftUs how long the steps of the schedule go on */
-  perform(step: ClientStep, leftUs: number): void {
+  /**
+   * @param leftUs how long the steps of the schedule go on
+   * @param via the member whose direct client takes the step, if any
+   */
+  perform(step: ClientStep, leftUs: number, via?: Member): void {
     const { ask, key, calls = [] } = step;
-    const client = this.clients[step.client]!;
+    const client = via === undefined ? this.clients[step.client]! : this.directClient(via);
     if (ask === 'lease') this.lease(client);
     else if (ask === 'session') this.lease(client, leftUs);
     else if (ask === 'put-get') this.putAndGet(client, `k${key}`, PUT_GET_ROUNDS);
-    else this.callInTurn(step, ask === 'calls' ? calls : [shorthands(`k${key}`)[ask]]);
+    else this.callInTurn(client, step, ask === 'calls' ? calls : [shorthands(`k${key}`)[ask]]);
   }
 
-  private callInTurn(step: ClientStep, [template, ...rest]: readonly CallTemplate[]): void {
+  private callInTurn(client: EtcdClient, step: ClientStep, [template, ...rest]: readonly CallTemplate[]): void {
     if (template === undefined) return;
-    const client = this.clients[step.client]!;
     const call = fillIn(template, (name) => this.lookUp(name, `k${step.key}`));
     const next = (): void => {
-      if (!this.isOver) this.callInTurn(step, rest);
+      if (!this.isOver) this.callInTurn(client, step, rest);
     };
     switch (call.kind) {
       case 'watch-create':
@@ -126,6 +129,8 @@ export class CheckClients {
         return this.grantedLeaseIds.at(-1) ?? 0;
       case 'olderLease':
         return this.grantedLeaseIds.at(-2) ?? 0;
+      case 'pendingLease':
+        return pendingLeaseIn(this.cluster) ?? this.lookUp('lease', key);
       case 'leasedKey':
         return this.leasedKey;
       case 'newValue':
@@ -255,6 +260,20 @@ export class CheckClients {
       }
     });
   }
+}
+
+/** The lease of the oldest unapplied entry that is about a lease. The leader's log comes first, since it answers renewals. */
+function pendingLeaseIn({ leader, members }: Cluster): number | undefined {
+  for (const member of leader === undefined ? members : [leader, ...members]) {
+    const log = member.process?.parts.driver.raw.raft.log;
+    const entries = log?.entriesFrom(Math.max(member.appliedIndex + 1, log.firstIndex()), Number.POSITIVE_INFINITY);
+    if (entries === undefined || entries === 'compacted') continue;
+    for (const { data } of entries) {
+      const command = (data as Proposal | undefined)?.command;
+      if (command?.kind.startsWith('lease-') && 'leaseId' in command) return command.leaseId;
+    }
+  }
+  return undefined;
 }
 
 /** The operations that stand for one call. */

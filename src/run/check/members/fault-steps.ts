@@ -104,7 +104,8 @@ export class FaultSteps {
     return members.find(({ id }) => voters.includes(id) !== isAddition);
   }
 
-  private byRole(target: Target, subject: Member | undefined): Member | undefined {
+  /** The member that has this role or name now, if there is one. */
+  byRole(target: Target, subject: Member | undefined): Member | undefined {
     const { members, leader } = this.cluster;
     const first = (role: string): Member | undefined => members.find((member) => member.role === role);
     switch (target) {

@@ -14,7 +14,8 @@ type Rules<Of> = { readonly [Name in Exclude<keyof Of, 'kind'>]: (from: Grammar)
 
 // Texts such as `$lease` are placeholders, which are filled in when the call is made: see call.ts.
 const key = (from: Grammar): string => from.key();
-const lease = (from: Grammar): Template<number> => from.oneOf('$lease', '$lease', '$lease', '$olderLease', '$lease+1');
+const lease = (from: Grammar): Template<number> =>
+  from.oneOf('$lease', '$lease', '$lease', '$pendingLease', '$pendingLease', '$pendingLease', '$olderLease', '$lease+1');
 const revision = (from: Grammar): Placeholder =>
   from.oneOf(
     '$current',
@@ -95,6 +96,9 @@ const CALLS: { readonly [Name in Kind]: readonly [number, Rules<CallOf<Name>>] }
   'move-leader': [1, { target: () => '$follower' }],
 };
 
+/** The calls that a member answers from its state, without a new entry in the log. */
+const QUERIES: readonly Kind[] = ['range', 'lease-keep-alive'];
+
 const OPERANDS: Readonly<Record<Compare['target'], readonly Template<Compare['operand']>[]>> = {
   version: [0, 1, 2],
   create: [0, '$written'],
@@ -111,6 +115,13 @@ function comparison(from: Grammar): Template<Required<Compare>> {
   return { key: from.key(), target, result: from.oneOf(...RESULTS), operand: from.oneOf(...OPERANDS[target]) };
 }
 
+interface GrammarOptions {
+  readonly streamsRanges: boolean;
+  readonly movesLeader: boolean;
+  /** Whether every kind of call is used. The options are still a random subset. */
+  readonly hasEveryKind?: boolean;
+}
+
 /** Draws the calls of one run, from a random subset of the API's calls and options. */
 export class Grammar {
   readonly streamsRanges: boolean;
@@ -124,7 +135,7 @@ export class Grammar {
 
   constructor(
     draws: Stream,
-    { streamsRanges, movesLeader }: { readonly streamsRanges: boolean; readonly movesLeader: boolean },
+    { streamsRanges, movesLeader, hasEveryKind = false }: GrammarOptions,
   ) {
     this.draws = draws;
     this.streamsRanges = streamsRanges;
@@ -135,6 +146,7 @@ export class Grammar {
       .set('range', true)
       .set('move-leader', movesLeader)
       .set('large values', draws.chance(0.03));
+    if (hasEveryKind) for (const kind of Object.keys(CALLS)) if (!this.features.has(kind)) this.features.set(kind, true);
     const hasPrerequisite = (kind: Kind): boolean =>
       kind.startsWith('lease-') ? this.has('lease-grant') : !kind.startsWith('watch-') || this.has('watch-create');
     this.kinds = (Object.keys(CALLS) as Kind[])
@@ -149,6 +161,13 @@ export class Grammar {
       key: this.stepKey,
       calls: Array.from({ length: this.oneOf(1, 1, 1, 2, 3) }, () => this.call(this.draws.pickFrom(this.kinds))),
     };
+  }
+
+  /** One call of each kind that this run uses, in a random order. Queries are cheap and show stale state, so each comes three times. */
+  oneOfEach(): { readonly key: number; readonly calls: readonly CallTemplate[] }[] {
+    this.stepKey = this.draws.below(this.keys);
+    const kinds = [...new Set(this.kinds)].flatMap((kind) => (QUERIES.includes(kind) ? [kind, kind, kind] : kind));
+    return this.draws.shuffled(kinds).map((kind) => ({ key: this.stepKey, calls: [this.call(kind)] }));
   }
 
   call(kind: Kind): CallTemplate {

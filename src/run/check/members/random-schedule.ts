@@ -1,12 +1,22 @@
+/*
+ * Draws a fresh random schedule of complete members: a cluster, its faults, and the calls of its clients (random-calls.ts). run-plan.ts
+ * calls it. It is not aimed at any particular bug.
+ *
+ * There are three groups of faults: *disruptions* take a member away, *maintenance* is what an operator does, and *conditions* make the
+ * network or a disk worse for a long time. Each schedule has only a few kinds of faults and calls, but many of each, so that the kinds do
+ * not suppress each other's effects. Source: Groce et al., "Swarm testing", ISSTA 2012.
+ *
+ * Example: three members with slow disks, whose leader is paused or cut off every second or so, while clients put, watch and compact.
+ */
+
 import type { Stream } from '../../../engine/index.js';
-import { ETCD_RELEASES } from '../../../model/etcd/index.js';
 import type { FaultName } from '../../../model/faults/index.js';
-import { Grammar } from './grammar.js';
+import { drawCalls } from './random-calls.js';
 import {
   type CheckSettings,
-  type ClientStep,
   type FaultStep,
   hasFault,
+  MAX_MS,
   MOMENTS,
   PLAIN_SETTINGS,
   ROLES,
@@ -83,32 +93,29 @@ export const UNCHECKED_FAULTS: Readonly<Record<Exclude<FaultName, keyof typeof D
 
 export const CHECKED_FAULTS: readonly string[] = Object.keys(ACTIONS);
 
-/** A session is a lease that is kept alive for the rest of the run, and costs as much as many other operations. */
-const MAX_SESSIONS = 2;
-
-/**
- * A random schedule of complete members. It is not aimed at any particular bug.
- *
- * Each schedule has only a few kinds of faults and operations, but many of each, so that the kinds do not suppress each other's effects.
- * Source: Groce et al., "Swarm testing", ISSTA 2012.
- */
 export function drawSchedule(
   draws: Stream,
   { settings: fixed, actions = CHECKED_FAULTS }: ScheduleConstraints,
 ): Schedule {
   const drawActions = (faults: Faults, count: number): string[] => {
-    const weighted = actions.flatMap((action) => times(faults[action]?.weight ?? 0, () => action));
+    const weighted = weightedActions(faults, actions);
     return weighted.length === 0 ? [] : times(count, () => draws.pickFrom(weighted));
   };
+
+  // Which kinds of faults this run has.
   const disruptions = drawActions(DISRUPTIONS, 1 + draws.below(3));
   const conditions = drawActions(CONDITIONS, draws.below(3) + Number(disruptions.length === 0));
   const maintenance = drawActions(MAINTENANCE, disruptions.length === 0 ? 1 : draws.pickFrom([0, 0, 1, 2]));
   if (maintenance.includes('promote-learner') && actions.includes('add-learner')) maintenance.push('add-learner');
+
+  // A cluster that has room for them.
   const spares = disruptions.includes('change-members') ? draws.below(3) : Number(maintenance.includes('add-learner'));
   const settings = { ...drawSettings(draws, maintenance), spares, ...fixed };
   const timeoutMs = settings.tickMs * settings.electionTicks;
-  const runMs = Math.min(draws.pickFrom([500, 1500, 2500]) + 4 * timeoutMs, 600_000);
+  const runMs = Math.min(draws.pickFrom([500, 1500, 2500]) + 4 * timeoutMs, MAX_MS);
   const shape = { ...settings, runMs, timeoutMs };
+
+  // The faults themselves, and calls around them.
   const faults = [
     ...(actions.includes('clock-drift') && draws.chance(0.4) ? drawClocks(draws, shape) : []),
     ...conditions.map((action) => drawCondition(draws, shape, action)),
@@ -120,12 +127,31 @@ export function drawSchedule(
     seed: 1 + draws.below(1e9),
     settings,
     runMs,
+    connectsDirectly: true,
     ...(draws.chance(0.1) && { awaitsLeases: true }),
     steps: fitted(steps, settings, runMs),
   };
+
   // The strict check refuses the riskiest changes of membership, so most schedules do without it.
   const isStrict = hasFault(schedule.steps, 'change-members', 'add-learner') && draws.chance(0.25);
   return isStrict ? { ...schedule, settings: { strictReconfigCheck: true, ...settings } } : schedule;
+}
+
+/** One fault of a kind, with its options; undefined if the constraints allow none. */
+export function drawFault(
+  draws: Stream,
+  kind: 'disruption' | 'condition',
+  { actions = CHECKED_FAULTS }: ScheduleConstraints,
+): Pick<FaultStep, 'action' | 'options'> | undefined {
+  const weighted = weightedActions(kind === 'disruption' ? DISRUPTIONS : CONDITIONS, actions);
+  if (weighted.length === 0) return undefined;
+  const action = draws.pickFrom(weighted);
+  return { action, options: drawOptions(draws, action) };
+}
+
+/** Each of the allowed actions as often as its weight says. */
+function weightedActions(faults: Faults, allowed: readonly string[]): string[] {
+  return allowed.flatMap((action) => times(faults[action]?.weight ?? 0, () => action));
 }
 
 type RunShape = CheckSettings & { readonly runMs: number; readonly timeoutMs: number };
@@ -155,7 +181,7 @@ function drawSettings(draws: Stream, maintenance: readonly string[]): DrawnSetti
     fsyncMs: draws.pickFrom([1, 1, 1, 20, 60]),
     balancer: draws.pickFrom(['round-robin', 'round-robin', 'random', 'random', 'pick-first']),
     requestTimeoutMs: draws.pickFrom([800, 2000]),
-    release: sometimes(0.4, ['3.5', '3.6', '3.7']),
+    release: sometimes(0.75, ['3.5', '3.6', '3.7']),
     progressNotifyMs: sometimes(0.4, [100, 500]),
     leaseCheckpointMs: sometimes(0.2, [1000]),
     quotaBytes: sometimes(maintenance.includes('disarm') ? 1 : 0, [26_000, 60_000]),
@@ -238,53 +264,6 @@ function split(step: FaultStep, members: readonly Target[]): FaultStep[] {
     .flatMap((target) =>
       members.slice(half).map((peer) => ({ ...step, target, options: { direction: 'both', peer } })),
     );
-}
-
-/** Bursts of concurrent calls on few keys, most of them around a fault or right after an election. */
-function drawCalls(
-  draws: Stream,
-  { runMs, clients, release = '3.5' }: RunShape,
-  faults: readonly FaultStep[],
-): ClientStep[] {
-  const { streamsRanges } = ETCD_RELEASES[release];
-  const grammar = new Grammar(draws, { streamsRanges, movesLeader: hasFault(faults, 'move-leader') });
-  const withoutDeadline = draws.chance(0.05) && { patient: true };
-  const putGetRatio = draws.pickFrom([0, 0, 0.15]);
-  const faultEdgesMs = faults.flatMap(({ after, atMs, forMs }) => (after === undefined ? [atMs, atMs + forMs] : []));
-  // These leases are there before the first fault.
-  const steps = times(
-    draws.chance(0.6) ? 1 + draws.below(MAX_SESSIONS) : 0,
-    (): ClientStep => ({
-      kind: 'client',
-      atMs: draws.below(100),
-      client: draws.below(clients),
-      ask: draws.pickFrom(['session', 'session', 'idle-lease']),
-      key: 0,
-    }),
-  );
-  for (let bursts = draws.pickFrom([4, 8, 12]); bursts > 0; bursts--) {
-    const gapMs = draws.pickFrom([3, 20, 60, 200]);
-    const isAtEdge = faultEdgesMs.length > 0 && draws.chance(0.5);
-    const after =
-      bursts <= 2 || draws.chance(0.2)
-        ? ({ step: 'became-leader', count: draws.pickFrom([1, 1, 1, 2, 3]) } as const)
-        : undefined;
-    let atMs = after
-      ? 0
-      : isAtEdge
-        ? Math.max(0, draws.pickFrom(faultEdgesMs) - draws.below(2 * gapMs))
-        : draws.below(runMs);
-    for (let calls = 2 + draws.below(10); calls > 0; calls--) {
-      const step = { kind: 'client', atMs, ...(after && { after }), client: draws.below(clients) } as const;
-      steps.push(
-        draws.chance(putGetRatio)
-          ? { ...step, ask: 'put-get', key: 0 }
-          : { ...step, ask: 'calls', ...grammar.sequence(), ...withoutDeadline },
-      );
-      atMs += draws.below(gapMs);
-    }
-  }
-  return steps;
 }
 
 function times<Item>(count: number, item: (i: number) => Item): Item[] {

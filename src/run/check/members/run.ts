@@ -27,15 +27,17 @@ import type { MemberId } from '../../../model/raft/types.js';
 import { Cluster, policyNamed } from '../../cluster.js';
 import { CoverageMeter } from '../coverage.js';
 import { someoneCanWin } from '../electable.js';
+import type { EncounterLog } from '../steering/situations.js';
 import { type CheckedRun, type CheckRunOptions, CheckSubject } from '../subject.js';
 import { CheckClients } from './clients.js';
 import { FaultSteps } from './fault-steps.js';
 import { HistoryJudge } from './history-judge.js';
+import { lookAt } from './member-look.js';
 import { askEveryMember, type UnservedRequest, unservedText } from './member-service.js';
 import { mutatedPolicy } from './mutated-policy.js';
 import { type RaftProbe, withProbe } from './raft-probe.js';
 import { checkScenario } from './scenario.js';
-import { hasFault, memberNames, type Schedule, withNames } from './schedule.js';
+import { type ClientStep, hasFault, memberNames, type Schedule, withNames } from './schedule.js';
 
 /** How long a cluster without faults may take to recover. */
 const RECOVERY_LIMIT_US = 30_000_000;
@@ -69,6 +71,7 @@ class CheckRun {
   private readonly faults: FaultSteps;
   private readonly publishFault: ((event: FaultEvent) => void) | undefined;
   private readonly history: HistoryJudge;
+  private readonly encounters: EncounterLog | undefined;
   /** When the TTL of any lease last began to run. */
   private leasesStartedUs = 0;
   private started = false;
@@ -81,12 +84,20 @@ class CheckRun {
     const { mutant, observations = new Observations() } = options;
     const { settings, seed } = schedule;
     this.schedule = schedule;
+    this.encounters = options.encounters;
     this.history = new HistoryJudge(memberNames(settings));
     this.subject = new CheckSubject(settings, 'members', options);
     const { monitor, overrides, plugIns } = this.subject;
     monitor.listenTo(observations);
     observations.subscribe('roles', this.observe);
     observations.subscribe('steps', this.observe);
+    const requestKinds = new Map<number, string>();
+    if (this.encounters !== undefined) {
+      observations.subscribe('requests', (event) => {
+        if (event.kind === 'request-issued') requestKinds.set(event.id, event.request.kind);
+        else if (event.kind === 'request-begun') this.meet(requestKinds.get(event.id)!, event.member);
+      });
+    }
     const client = mutant?.client;
     this.cluster = new Cluster(checkScenario(settings), `check/${seed}`, {
       observations,
@@ -100,6 +111,7 @@ class CheckRun {
     this.publishFault = observations.publisher('faults');
     this.faults = new FaultSteps(this.cluster, (kind, injection) => {
       this.coverage.faults.push(injection.fault);
+      if (kind === 'fault-struck') this.meet(injection.fault, injection.member);
       this.publishFault?.({ atUs: simulator.nowUs, kind, ...injection });
     });
   }
@@ -138,15 +150,35 @@ class CheckRun {
     if (event.kind === 'configured') this.subject.stepDownRule?.configured(event.member, event.config);
     if (event.kind === 'lease-started' || event.kind === 'lease-renewed' || event.kind === 'stepped-down')
       this.leasesStartedUs = event.atUs;
+    this.encounters?.observe(event);
+    this.meet(event.kind, event.member);
     if (this.started) this.faults.observe(event);
   };
+
+  private meet(event: string, name: string): void {
+    if (this.encounters === undefined || !this.started || this.healedUs > 0) return;
+    const { members, simulator } = this.cluster;
+    const atMs = Math.floor((simulator.nowUs - this.startUs) / 1000);
+    if (atMs >= this.schedule.runMs) return;
+    const look = lookAt(members.find((member) => member.name === name)!, simulator.nowUs);
+    if (look !== undefined) this.encounters.add(event, look, atMs);
+  }
+
+  private takeClientStep(step: ClientStep, subject: Member | undefined): void {
+    const { schedule, faults, clients } = this;
+    const { via } = withNames(step, schedule.settings);
+    clients.perform(step, (schedule.runMs - step.atMs) * 1000, via && faults.byRole(via, subject));
+  }
 
   /** Tells the rule on stepping down what each member's Raft does. */
   private probe(): RaftProbe {
     const { stepDownRule: rule, isChecked } = this.subject;
     const names = memberNames(this.schedule.settings);
     return {
-      receiving: ({ id }, { from, term }) => rule?.received(names[id - 1]!, { from: names[from - 1]!, term }),
+      receiving: ({ id }, { type, from, term }) => {
+        this.meet(type, names[id - 1]!);
+        rule?.received(names[id - 1]!, { from: names[from - 1]!, term });
+      },
       acted: ({ id, raft }) => rule?.update(names[id - 1]!, raft),
       ticked: ({ id, raft }) => {
         const member = names[id - 1]!;
@@ -165,6 +197,7 @@ class CheckRun {
     const { simulator, members } = cluster;
     const initial = hasFault(schedule.steps, 'add-learner') ? members.slice(0, schedule.settings.voters) : members;
     for (const member of initial) member.start();
+    if (schedule.connectsDirectly) for (const member of initial) clients.directClient(member).dial(() => {});
     while (simulator.nowUs < START_US && !isSettled(cluster, schedule.settings.voters)) {
       simulator.run(simulator.nowUs + POLL_INTERVAL_US);
     }
@@ -172,7 +205,7 @@ class CheckRun {
     this.startUs = simulator.nowUs;
     for (const step of schedule.steps) {
       if (step.kind === 'fault') faults.schedule(withNames(step, schedule.settings));
-      else faults.whenDue(step, () => clients.perform(step, (schedule.runMs - step.atMs) * 1000));
+      else faults.whenDue(step, (subject) => this.takeClientStep(step, subject));
     }
     this.runUntil(simulator.nowUs + schedule.runMs * 1000);
     this.runUntil(clients.busyUntilUs);

@@ -14,7 +14,9 @@ import {
 import type { FaultName } from '../../../model/faults/index.js';
 import { callShape, describeCalls } from './call.js';
 
-const ms = whole(0, 600_000);
+/** The longest time that a schedule can state. */
+export const MAX_MS = 600_000;
+const ms = whole(0, MAX_MS);
 
 export const settingsShape = object({
   /** The members m1, m2, ... that are voters at the start. */
@@ -173,10 +175,19 @@ const when = {
   'after?': object({ step: words(MOMENTS), count: whole(1, 1e6) }),
 };
 
+/** A member by its part in the protocol when the step is taken. `subject` is the member of the event that the step waited for. */
+export const ROLES = ['leader', 'old-leader', 'follower', 'laggard', 'candidate', 'subject', 'all'] as const;
+const TARGET = new RegExp(`^(${ROLES.join('|')}|m\\d+)$`);
+const targetShape = fitting<(typeof ROLES)[number] | `m${number}`>('a role or a member', (target) =>
+  TARGET.test(String(target)),
+);
+
 const clientStep = object({
   ...when,
   /** The number of the client, from 0. */
   client: whole(0, 10),
+  /** If present, the step is taken by the direct client of this member instead, which knows no other member. */
+  'via?': targetShape,
   ask: words(OPERATIONS),
   /** The number of the key, from 0. */
   key: whole(0, 100),
@@ -186,15 +197,11 @@ const clientStep = object({
 });
 export type ClientStep = { readonly kind: 'client' } & Shaped<typeof clientStep>;
 
-/** A member by its part in the protocol when the fault is injected. `subject` is the member of the event that it waited for. */
-export const ROLES = ['leader', 'old-leader', 'follower', 'laggard', 'candidate', 'subject', 'all'] as const;
-const TARGET = new RegExp(`^(${ROLES.join('|')}|m\\d+)$`);
-
 const faultStep = object({
   ...when,
   /** The name of a fault in `src/model/faults`. */
   action: text,
-  target: fitting<(typeof ROLES)[number] | `m${number}`>('a role or a member', (target) => TARGET.test(String(target))),
+  target: targetShape,
   /** 0 until everything is healed. */
   forMs: ms,
   options: fitting<Readonly<Record<string, string | number>>>('an object', isObject),
@@ -218,14 +225,16 @@ export const scheduleShape = object({
   runMs: ms,
   /** Whether the run goes on until every lease has expired. */
   'awaitsLeases?': flag,
+  /** Whether the direct clients connect at the start. Otherwise each connects for its first step. */
+  'connectsDirectly?': flag,
   steps: list(oneOf({ client: clientStep, fault: faultStep })),
 });
 export type Schedule = Shaped<typeof scheduleShape>;
 
 /** The step with the names of its members in place of m1, m2, ... */
 export function withNames<Of extends Step>(step: Of, { names = [] }: CheckSettings): Of {
-  if (step.kind !== 'fault') return step;
   const nameOf = (member: string): string => names[Number(/^m(\d+)$/.exec(member)?.[1]) - 1] ?? member;
+  if (step.kind === 'client') return step.via === undefined ? step : { ...step, via: nameOf(step.via) };
   const { peer } = step.options;
   const options = typeof peer === 'string' ? { ...step.options, peer: nameOf(peer) } : step.options;
   return { ...step, target: nameOf(step.target), options };
@@ -236,8 +245,9 @@ export function describeStep(step: Step): string {
   const { after } = step;
   const time = after === undefined ? `${step.atMs} ms` : `${step.atMs} ms after ${after.step} ${after.count}:`;
   if (step.kind === 'client') {
-    const { client, ask, key, calls = [], patient } = step;
-    return `${time} client${client + 1} ${ask === 'calls' ? describeCalls(calls) : `${ask} k${key}`}${patient ? ' without a deadline' : ''}`;
+    const { client, via, ask, key, calls = [], patient } = step;
+    const who = via === undefined ? `client${client + 1}` : `${via}-client`;
+    return `${time} ${who} ${ask === 'calls' ? describeCalls(calls) : `${ask} k${key}`}${patient ? ' without a deadline' : ''}`;
   }
   const { action, target, forMs, options, lasting } = step;
   const how = Object.entries(options).map(([name, value]) => ` ${name}=${value}`);

@@ -17,6 +17,8 @@ export class Placeholders {
     deleted: 0,
     written: 0,
     lease: 0,
+    // Calls are made one at a time, so no entry is pending.
+    pendingLease: 0,
     olderLease: 0,
     leasedKey: 'k0',
     value: '',
