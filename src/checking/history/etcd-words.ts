@@ -88,7 +88,8 @@ function describeBriefly(operation: TxnOperation): string {
 
 const MAX_KEYS = 3;
 
-function describeKeys(kvs: readonly KeyValue[]): string {
+/** Such as `a = "x" @5, b = "y" @3`. */
+export function describeKeys(kvs: readonly KeyValue[]): string {
   const shown = kvs.slice(0, MAX_KEYS).map(({ key, value, modRevision, version }) => {
     return `${key} = ${quote(value.text)} ${modRevision > 0 ? `@${modRevision}` : `version ${version}`}`;
   });

@@ -1,5 +1,6 @@
 import type { KeyValue, WatchEvent } from '../../model/api/index.js';
 import { coversKey } from '../history/etcd-operation.js';
+import { describeKeys } from '../history/etcd-words.js';
 import { describeEvent, judgeWatches, type RecordedWatch } from '../history/watch-guarantees.js';
 import type { Violation } from '../invariants/index.js';
 import { countOccasions, type Occasions } from '../occasions.js';
@@ -44,7 +45,10 @@ function judgeWatch(watch: RecordedWatch, log: ReplayedLog, occasions: Occasions
       countOccasions(occasions, 'Watch Resumable');
       const expected = watchedEvents.find(({ kv }) => kv.modRevision >= resumedFrom!);
       if (expected !== undefined && expected.kv.modRevision !== observation.events[0]?.kv.modRevision)
-        report('Watch Resumable', `does not resume with ${describeEvent(expected)}`);
+        report(
+          'Watch Resumable',
+          `should resume with ${describeEvent(expected)}, but gets ${observation.events.map(describeEvent).join(', ')}`,
+        );
       resumedFrom = undefined;
     }
     for (const property of ['Watch Ordered', 'Watch Unique', 'Watch Reliable'])
@@ -53,12 +57,20 @@ function judgeWatch(watch: RecordedWatch, log: ReplayedLog, occasions: Occasions
       const ofRevision = watchedEvents.filter(({ kv }) => kv.modRevision === event.kv.modRevision);
       if (ofRevision.length > 1) countOccasions(occasions, 'Watch Atomic');
       const logged = ofRevision.find(({ type, kv }) => type === event.type && isSame(kv, event.kv));
-      if (logged === undefined) report('Watch Reliable', `${describeEvent(event)} is not as in the log`);
-      else if (
+      if (logged === undefined) {
+        const expected = ofRevision.map(({ type, kv }) => `${type} ${describeKeys([kv])}`).join(', ') || 'no event';
+        report('Watch Reliable', `gets ${event.type} ${describeKeys([event.kv])}, where the log has ${expected}`);
+      } else if (
         !isSame(event.previous, watch.previousKv ? logged.previous : undefined) &&
         !hasLostPrevious(event, log)
       ) {
-        report('Watch Reliable', `${describeEvent(event)} has the wrong previous value`);
+        const [found, expected] = [event.previous, watch.previousKv ? logged.previous : undefined].map((kv) =>
+          kv === undefined ? 'none' : describeKeys([kv]),
+        );
+        report(
+          'Watch Reliable',
+          `${describeEvent(event)} has the wrong previous value: expected ${expected}, found ${found}`,
+        );
       }
     }
   }
@@ -93,8 +105,8 @@ function nextRevisionOf({ startRevision = 0, observations }: RecordedWatch): num
   return next;
 }
 
-/** The revision of the last event up to `revision` that a watch is still owed. */
-export function owedRevision(watch: RecordedWatch, { events }: ReplayedLog, revision: number): number | undefined {
-  const last = events.findLast(({ kv }) => kv.modRevision <= revision && coversKey(kv.key, watch))?.kv.modRevision;
-  return last !== undefined && last >= nextRevisionOf(watch) ? last : undefined;
+/** The last event up to `revision` that a watch is still owed. */
+export function owedEvent(watch: RecordedWatch, { events }: ReplayedLog, revision: number): WatchEvent | undefined {
+  const last = events.findLast(({ kv }) => kv.modRevision <= revision && coversKey(kv.key, watch));
+  return last !== undefined && last.kv.modRevision >= nextRevisionOf(watch) ? last : undefined;
 }

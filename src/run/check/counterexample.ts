@@ -54,7 +54,7 @@ const counterexampleShape = object({
   /** What they set off before the violation, such as elections and snapshots, in words. */
   'keyEvents?': list(text),
   schedule: anyScheduleShape,
-  violation: object({ property: text, atUs: number, member: text, text }),
+  violation: object({ property: text, atUs: number, member: text, text, 'leaseId?': number }),
 });
 export type Counterexample = Shaped<typeof counterexampleShape>;
 
@@ -136,7 +136,7 @@ export function replaySchedule(schedule: AnySchedule, options: CheckRunOptions =
   const shown = [...stepRows(steps, names), ...events, ...(history ? callRows(history) : [])]
     .filter(({ atUs }) => atUs <= untilUs)
     .sort((a, b) => a.atUs - b.atUs);
-  const trace = diagramRows(shown, { isCore: isCore(schedule) });
+  const trace = diagramRows(shown, { isCore: isCore(schedule), leaseId: violation?.leaseId });
   const clients = new Set(trace.map(({ member }) => member).filter((name) => name !== '' && !names.includes(name)));
   return {
     violation,

@@ -52,8 +52,14 @@ type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 /** There are so many heartbeats that a diagram with them would show nothing else. Those that confirm reads are shown. */
 const HEARTBEATS = ['MsgHeartbeat', 'MsgHeartbeatResp'];
 
+interface DiagramOptions {
+  readonly isCore: boolean;
+  /** The lease that the violation is about. What each member does to it is a key event. */
+  readonly leaseId?: number | undefined;
+}
+
 /** Selects the events that a diagram shows, and puts them into words. */
-export function diagramRows(trace: readonly DiagramEvent[], { isCore }: { readonly isCore: boolean }): DiagramRow[] {
+export function diagramRows(trace: readonly DiagramEvent[], { isCore, leaseId }: DiagramOptions): DiagramRow[] {
   // In a shrunk schedule of Raft alone (`isCore`), most messages are lost. Only those that arrive are shown.
   const arrived = new Set(trace.flatMap((event) => (event.kind === 'message-received' ? event.id : [])));
   const rows: Mutable<DiagramRow>[] = [];
@@ -61,7 +67,7 @@ export function diagramRows(trace: readonly DiagramEvent[], { isCore }: { readon
   const sends = new Map<number, Mutable<DiagramRow>>();
   /** By member: its last stored vote, which is stored again with each new commit index. */
   const votes = new Map<string, string>();
-  const keyEvents = new KeyEvents();
+  const keyEvents = new KeyEvents(leaseId);
   const add = (row: Omit<DiagramRow, 'number'>): Mutable<DiagramRow> => {
     const numbered = { number: rows.length, ...row };
     rows.push(numbered);
@@ -155,12 +161,26 @@ export function diagramRows(trace: readonly DiagramEvent[], { isCore }: { readon
 /** Picks the events that a quiet cluster does not have. One that all members repeat counts once. */
 class KeyEvents {
   private readonly lastIndexes = new Map<string, number>();
+  private readonly appliedIndexes = new Map<string, number>();
+  private readonly leaseId: number | undefined;
   private appliedIndex = 0;
   private configuredIndex = 0;
   private voters: string | undefined = undefined;
 
+  constructor(leaseId: number | undefined) {
+    this.leaseId = leaseId;
+  }
+
   textOf(event: MemberEvent): string | undefined {
     switch (event.kind) {
+      case 'lease-renewed': {
+        if (event.leaseId !== this.leaseId) return undefined;
+        const applied = `having applied up to entry ${this.appliedIndexes.get(event.member)}`;
+        return `${event.ttlSec > 0 ? 'renews' : 'does not find'} lease ${event.leaseId}, ${applied}`;
+      }
+      case 'snapshot-applied':
+        this.appliedIndexes.set(event.member, event.index);
+        return undefined;
       case 'became-leader':
       case 'stepped-down':
       case 'started':
@@ -183,11 +203,20 @@ class KeyEvents {
         return `changes the voters to ${voters}`;
       }
       case 'applied': {
-        if (event.entry.index <= this.appliedIndex) return undefined;
-        this.appliedIndex = event.entry.index;
-        const command = (event.entry.data as Partial<Proposal> | undefined)?.command;
-        if (command?.kind === 'compact') return `applies a compaction at revision ${command.revision}`;
-        return command?.kind === 'lease-revoke' ? `applies the revocation of lease ${command.leaseId}` : undefined;
+        const { index, data } = event.entry;
+        const command = (data as Partial<Proposal> | undefined)?.command;
+        const isFirst = index > this.appliedIndex;
+        this.appliedIndex = Math.max(this.appliedIndex, index);
+        this.appliedIndexes.set(event.member, index);
+        if (command?.kind === 'lease-grant' && command.leaseId === this.leaseId) {
+          return `applies entry ${index}, the grant of lease ${command.leaseId}`;
+        }
+        if (command?.kind === 'lease-revoke' && isFirst && command.leaseId === (this.leaseId ?? command.leaseId)) {
+          return `applies entry ${index}, the revocation of lease ${command.leaseId}`;
+        }
+        return command?.kind === 'compact' && isFirst
+          ? `applies a compaction at revision ${command.revision}`
+          : undefined;
       }
       default:
         return undefined;

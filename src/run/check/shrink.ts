@@ -6,24 +6,34 @@
  * candidate is run, and replaces the current schedule if it still violates the same property. That goes on until no candidate does, or the
  * budget is used up. The result is deterministic. Source: delta debugging, Zeller and Hildebrandt (2002).
  *
+ * That alone often ends in a local minimum, in which each step is needed only because it keeps the timing or the roles of the others. So
+ * the shrinker then *wanders*: it makes random edits, keeps those that still fail and are no longer, and so finds its way to a
+ * neighbouring schedule from which more can be removed.
+ *
  * Example: a schedule has 40 steps on five members, but a stale read needs only a partition, a write and a read. Those three steps
  * remain, on three members with plain settings.
  */
 
-import { isObject } from '../../checking/history/shape.js';
-import type { CoreSchedule, CoreStep } from './core/schedule.js';
-import { simplerCores } from './core/simpler.js';
+import { Stream } from '../../engine/index.js';
+import type { CoreStep } from './core/schedule.js';
+import { editCore, simplerCores } from './core/simpler.js';
 import type { ExploreOptions, FailedSchedule } from './explore.js';
 import { type AnySchedule, isCore, runAtItsLevel } from './levels.js';
-import { callShape } from './members/call.js';
-import { fitted } from './members/random-schedule.js';
-import { type CheckSettings, PLAIN_SETTINGS, type Schedule } from './members/schedule.js';
+import type { ScheduleConstraints } from './members/random-schedule.js';
+import { editMembers, plainerMembers, simplerMembers } from './members/simpler.js';
 import { runOnce } from './run-once.js';
 
-/** The budget of all attempts together, a few seconds: simulator events, or steps in runs of Raft alone (the core). */
-const MAX_EVENTS = 1_500_000;
+/** The budget of all attempts together, about 15 s: simulator events, or steps in runs of Raft alone (the core). */
+const MAX_EVENTS = 3_000_000;
 /** Building a cluster takes as long as this many events. */
 const EVENTS_PER_ATTEMPT = 200;
+
+/** Wandering ends when it has spent so many events without removing a step, for each step that is left. */
+const PATIENCE_EVENTS = 40_000;
+/** A schedule this short shows its cause. */
+const FEW_STEPS = 2;
+/** Simplifying each call takes many slow runs. In a longer schedule of complete members, the budget is better spent on removing steps. */
+const MAX_STEPS_TO_POLISH = 12;
 
 /** Returns a schedule that violates the same property with fewer steps, on a simpler cluster. Settings that the user has fixed stay. */
 export async function shrinkSchedule(failed: FailedSchedule, options: ShrinkOptions): Promise<AnySchedule> {
@@ -36,13 +46,51 @@ export async function shrinkSchedule(failed: FailedSchedule, options: ShrinkOpti
     await shrinker.attempt(unhealed);
   }
 
+  await descend(shrinker);
+  const draws = new Stream('shrink');
+  while (await wander(shrinker, draws)) await descend(shrinker);
+  return shrinker.current;
+}
+
+/** Removes and simplifies until nothing changes. */
+async function descend(shrinker: Shrinker): Promise<void> {
   let before: AnySchedule;
   do {
     before = shrinker.current;
+    if (!isCore(before)) await tryEach(shrinker, plainerMembers);
     await removeSteps(shrinker);
-    await simplify(shrinker);
+    if (isCore(before)) await tryEach(shrinker, simplerCores);
+    else if (shrinker.current.steps.length <= MAX_STEPS_TO_POLISH) await tryEach(shrinker, simplerMembers);
   } while (!isSame(shrinker.current, before));
-  return shrinker.current;
+}
+
+/** Tries random edits until the schedule is shorter. If it gives up, the schedule is as it was. @returns whether it is shorter */
+async function wander(shrinker: Shrinker, draws: Stream): Promise<boolean> {
+  const start = shrinker.current;
+  const { length } = start.steps;
+  if (length <= FEW_STEPS) return false;
+
+  // What is kept in reserve pays for the descent that follows.
+  const endsAt = Math.max(shrinker.eventsLeft - PATIENCE_EVENTS * length, MAX_EVENTS / 10);
+  while (shrinker.eventsLeft > endsAt && !shrinker.isStopped) {
+    let candidate = shrinker.current;
+    for (let edits = 1 + draws.below(2); edits > 0; edits--) {
+      candidate = isCore(candidate) ? editCore(draws, candidate) : editMembers(draws, candidate, shrinker.constraints);
+    }
+    // A long schedule has much to spare, so it loses several steps at a time.
+    const removals = draws.pickFrom([0, 1, 1, 2, 1 + (length >> 2)]);
+    for (let i = 0; i < removals && candidate.steps.length > 0; i++) {
+      candidate = withoutSteps(candidate, draws.below(candidate.steps.length), 1);
+    }
+    await shrinker.attempt(candidate);
+    if (shrinker.current.steps.length < length) return true;
+  }
+  shrinker.current = start;
+  return false;
+}
+
+function withoutSteps(schedule: AnySchedule, from: number, count: number): AnySchedule {
+  return { ...schedule, steps: schedule.steps.toSpliced(from, count) } as AnySchedule;
 }
 
 type ShrinkOptions = Omit<ExploreOptions, 'seed'>;
@@ -50,9 +98,9 @@ type ShrinkOptions = Omit<ExploreOptions, 'seed'>;
 /** Holds the smallest failing schedule so far, and the budget that is left for further attempts. */
 class Shrinker {
   current: AnySchedule;
+  eventsLeft = MAX_EVENTS;
   private readonly failed: FailedSchedule;
   private readonly options: ShrinkOptions;
-  private eventsLeft = MAX_EVENTS;
 
   constructor(failed: FailedSchedule, options: ShrinkOptions) {
     this.current = failed.schedule;
@@ -60,15 +108,29 @@ class Shrinker {
     this.options = options;
   }
 
+  get constraints(): ScheduleConstraints {
+    return this.options.constraints ?? {};
+  }
+
+  get isStopped(): boolean {
+    return this.eventsLeft <= 0 || this.options.stop?.() === true;
+  }
+
   /** Runs a candidate, and makes it the current schedule if it violates the same property. */
   async attempt(candidate: AnySchedule): Promise<void> {
-    if (this.eventsLeft <= 0 || this.options.stop?.() || this.changesFixedSetting(candidate)) return;
+    if (this.isStopped) return;
+    this.eventsLeft -= EVENTS_PER_ATTEMPT;
+    if (this.changesFixedSetting(candidate)) return;
 
     const stepsTaken: CoreStep[] = [];
     const run = await runOnce(this.options, (runOptions) =>
-      runAtItsLevel(candidate, { ...runOptions, onStep: (step) => stepsTaken.push(step) }),
+      runAtItsLevel(candidate, {
+        ...runOptions,
+        sought: this.failed.violation.property,
+        onStep: (step) => stepsTaken.push(step),
+      }),
     );
-    this.eventsLeft -= run.events + EVENTS_PER_ATTEMPT;
+    this.eventsLeft -= run.events;
     if (run.violation?.property !== this.failed.violation.property) return;
 
     // The core skips steps that depended on a removed one, so those are dropped too.
@@ -76,7 +138,7 @@ class Shrinker {
   }
 
   private changesFixedSetting({ settings }: AnySchedule): boolean {
-    const fixed = this.options.constraints?.settings ?? {};
+    const fixed = this.constraints.settings ?? {};
     const original = this.failed.schedule.settings;
     return (['voters', 'preVote', 'checkQuorum'] as const).some(
       (name) => name in fixed && settings[name] !== original[name],
@@ -91,103 +153,21 @@ async function removeSteps(shrinker: Shrinker): Promise<void> {
     // Late steps first, since fewer others depend on them.
     for (let end = length(); end > 0; end = Math.min(end - size, length())) {
       const from = Math.max(0, end - size);
-      const { current } = shrinker;
-      await shrinker.attempt({ ...current, steps: current.steps.toSpliced(from, end - from) } as AnySchedule);
+      await shrinker.attempt(withoutSteps(shrinker.current, from, end - from));
     }
   }
 }
 
-/** Tries simpler settings and simpler steps, one change at a time. */
-async function simplify(shrinker: Shrinker): Promise<void> {
-  const candidates = isCore(shrinker.current)
-    ? simplerCores(() => shrinker.current as CoreSchedule)
-    : simplerMembers(() => shrinker.current as Schedule);
-  for (const candidate of candidates) {
+/** Tries the candidates of a generator, which must be one for the level of the shrinker's schedule. */
+async function tryEach<Of extends AnySchedule>(
+  shrinker: Shrinker,
+  candidates: (current: () => Of) => Iterable<Of>,
+): Promise<void> {
+  for (const candidate of candidates(() => shrinker.current as Of)) {
     if (!isSame(candidate, shrinker.current)) await shrinker.attempt(candidate);
   }
 }
 
 function isSame(a: AnySchedule, b: AnySchedule): boolean {
   return JSON.stringify(a) === JSON.stringify(b);
-}
-
-/** A schedule of complete members is simpler without these settings. */
-const OPTIONAL_SETTINGS = [
-  'release',
-  'progressNotifyMs',
-  'leaseCheckpointMs',
-  'quotaBytes',
-  'backendBatchLimit',
-  'strictReconfigCheck',
-] as const;
-
-/** Yields simpler schedules of complete members. The consumer adopts each that still fails, so `current()` may change at any `yield`. */
-function* simplerMembers(current: () => Schedule): Generator<Schedule> {
-  const changed = (changes: Partial<CheckSettings>, runMs = current().runMs): Schedule => {
-    const settings = { ...current().settings, ...changes };
-    return { ...current(), settings, runMs, steps: fitted(current().steps, settings, runMs) };
-  };
-
-  // Plain settings, and none of the optional ones.
-  const { voters: _voters, tickMs: _tickMs, electionTicks: _electionTicks, ...plain } = PLAIN_SETTINGS;
-  for (const [name, value] of Object.entries(plain)) yield changed({ [name]: value });
-  for (const name of OPTIONAL_SETTINGS) {
-    const { [name]: _dropped, ...settings } = current().settings;
-    yield { ...current(), settings };
-  }
-  const { awaitsLeases: _awaitsLeases, ...shorter } = current();
-  yield shorter;
-
-  // Simpler calls, fewer voters, and a shorter run.
-  for (const i of current().steps.keys()) yield* simplerCalls(current, i);
-  for (const voters of [3, 4, 5]) if (voters < current().settings.voters) yield changed({ voters });
-  const lastMs = Math.max(0, ...current().steps.map(({ atMs }) => atMs));
-  for (const runMs of [500, 1000, 1500, 3000]) if (runMs > lastMs && runMs < current().runMs) yield changed({}, runMs);
-
-  // Round times, which are easier to read.
-  for (const i of current().steps.keys()) {
-    for (const unitMs of [100, 10]) {
-      const { steps } = current();
-      yield {
-        ...current(),
-        steps: steps.with(i, { ...steps[i]!, atMs: Math.round(steps[i]!.atMs / unitMs) * unitMs }),
-      };
-    }
-  }
-}
-
-/** Leaves out one call of a step, one part of a transaction or one option at a time. */
-function* simplerCalls(current: () => Schedule, i: number): Generator<Schedule> {
-  for (let rejected = 0; ; ) {
-    const step = current().steps[i]!;
-    if (step.kind !== 'client' || step.calls === undefined) return;
-    const { patient, ...withDeadline } = step;
-    const valid = withOnePartLess(step.calls).filter(
-      (calls) => calls.length > 0 && calls.every((call) => callShape(call, '').length === 0),
-    );
-    const candidates = [
-      ...(patient === undefined ? [] : [withDeadline]),
-      ...valid.map((calls) => ({ ...step, calls })),
-    ];
-    const simpler = candidates[rejected];
-    if (simpler === undefined) return;
-    yield { ...current(), steps: current().steps.with(i, simpler) };
-    // If the step is unchanged, the consumer has rejected the candidate.
-    if (current().steps[i] === step) rejected++;
-  }
-}
-
-/** Every copy of a JSON value that lacks exactly one element or key, at any depth. */
-function withOnePartLess<Value>(value: Value): Value[] {
-  if (Array.isArray(value)) {
-    return value.flatMap((part, i) => [
-      value.toSpliced(i, 1),
-      ...withOnePartLess(part).map((less) => value.with(i, less)),
-    ]) as Value[];
-  }
-  if (!isObject(value)) return [];
-  return Object.keys(value).flatMap((name) => {
-    const { [name]: part, ...rest } = value;
-    return [rest, ...withOnePartLess(part).map((less) => ({ ...value, [name]: less }))];
-  }) as Value[];
 }

@@ -14,12 +14,14 @@ import { listed } from '../../../words/list.js';
 import { memberNames } from '../members/schedule.js';
 import { PRECAUTION_NAMES } from './precautions.js';
 
+export const MAX_SPARES = 4;
+
 const settingsShape = object({
   /** The members m1, m2, ... that are voters at the start. */
   voters: whole(1, 7),
   /** Further members. The first `learners` of them are learners, and the others are not in the configuration yet. */
-  spares: whole(0, 4),
-  learners: whole(0, 4),
+  spares: whole(0, MAX_SPARES),
+  learners: whole(0, MAX_SPARES),
   electionTicks: whole(2, 1000),
   preVote: flag,
   checkQuorum: flag,

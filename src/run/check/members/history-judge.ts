@@ -1,3 +1,12 @@
+/*
+ * Judges what the clients of one run of complete members saw: their responses, their watches and their leases. run.ts calls it at the
+ * end of the run.
+ *
+ * Everything is checked against the committed log, which the checker executes on its own model of the API (checking/replay/). If the
+ * responses also contradict each other, that is reported first, since a user of etcd could see it. A violation that real etcd is known
+ * to have (known-behaviour.ts) is *excused*: it is counted, and the search goes on.
+ */
+
 import {
   acknowledgedEvents,
   judgeEtcdHistory,
@@ -14,28 +23,26 @@ import { ReplayedLog } from '../../../checking/replay/replayed-log.js';
 import { judgeResponses } from '../../../checking/replay/responses.js';
 import { judgeWatchesByLog } from '../../../checking/replay/watches.js';
 import type { MemberEvent } from '../../../model/etcd/index.js';
+import type { MvccStore } from '../../../model/etcd/storage/index.js';
 import type { KnownViolation } from '../subject.js';
 import type { CheckClients } from './clients.js';
 import { KnownCauses } from './known-behaviour.js';
+import { WrongChangeFinder } from './wrong-change.js';
 
 /** How many configurations the linearizability checker may try when it judges the responses without the log. */
 const SEARCH_LIMIT = 3_000;
 
-/**
- * Judges what the clients of one run saw.
- *
- * Responses are checked against the committed log. If the responses also contradict each other, that is reported first,
- * since a user of etcd could see it.
- */
 export class HistoryJudge {
   readonly log = new ReplayedLog();
   /** The first violation that real etcd has too. */
   known: KnownViolation | undefined = undefined;
   isLinearizable = false;
   readonly causes: KnownCauses;
+  private readonly wrongChange: WrongChangeFinder;
   private readonly restarts: MemberRestart[] = [];
 
-  constructor(members: readonly string[]) {
+  constructor(members: readonly string[], storeOf: (member: string) => MvccStore | undefined) {
+    this.wrongChange = new WrongChangeFinder(this.log, storeOf);
     this.causes = new KnownCauses(members);
   }
 
@@ -43,36 +50,43 @@ export class HistoryJudge {
     if (event.kind === 'applied') this.log.add(event.entry, event.atUs);
     if (event.kind === 'started' && event.isRestart) this.restarts.push(event);
     this.causes.observe(event);
+    this.wrongChange.observe(event);
   }
 
+  /** @returns the violations, with those first that a user of etcd could see without the log */
   judge({ operations: all, open, watches }: CheckClients, occasions: Occasions): Violation[] {
     const { log, causes } = this;
-    const wrongResponses = judgeResponses(all, log, occasions);
-    this.isLinearizable = wrongResponses.length === 0;
-    const excused = wrongResponses.filter((each) => this.excuse(each.violation, causes.ofResponse(each)));
-    const operations = all.filter((each) => !excused.some(({ operation }) => operation === each));
-    const responseViolations = wrongResponses
-      .filter((each) => !excused.includes(each))
-      .map(({ violation }) => violation);
+
+    // By the log. What real etcd is known to do too is excused.
+    const allWrong = judgeResponses(all, log, occasions);
+    this.isLinearizable = allWrong.length === 0;
+    const excused = allWrong.filter((each) => this.excuse(each.violation, causes.ofResponse(each)));
+    const wrongResponses = allWrong.filter((each) => !excused.includes(each));
     const watchViolations = judgeWatchesByLog(watches, log, occasions);
     const earlyLeaseEnds = judgeLeaseLives([...all, ...open], log, occasions).filter(
       (each) => !this.excuse(each.violation, causes.ofEarlyEnd(each)),
     );
-    return [
-      ...(responseViolations.length > 0
-        ? this.contradictionAmong(operations).filter(({ property }) =>
-            responseViolations.some((each) => each.property === property),
-          )
-        : []),
-      ...judgeSessions(operations, this.restarts, occasions),
-      ...(watchViolations.length > 0 ? judgeWatches(watches, acknowledgedEvents(operations)) : []),
-      ...(earlyLeaseEnds.length > 0
-        ? judgeLeases(operations, { driftRatio: 0.01, leaseIds: earlyLeaseEnds.map(({ leaseId }) => leaseId) })
-        : []),
-      ...responseViolations,
+
+    // By the responses alone. Except for sessions, this can only confirm what the log has shown, so it is mostly skipped.
+    const operations = all.filter((each) => !excused.some(({ operation }) => operation === each));
+    const violations: Violation[] = [];
+    for (const contradiction of wrongResponses.length > 0 ? this.contradictionAmong(operations) : []) {
+      const wrong = wrongResponses.find(({ violation }) => violation.property === contradiction.property);
+      if (wrong !== undefined) violations.push(withRemark(contradiction, wrong.expected));
+    }
+    violations.push(...judgeSessions(operations, this.restarts, occasions));
+    if (watchViolations.length > 0) violations.push(...judgeWatches(watches, acknowledgedEvents(operations)));
+    for (const { leaseId } of earlyLeaseEnds) {
+      for (const each of judgeLeases(operations, { driftRatio: 0.01, leaseIds: [leaseId] }))
+        violations.push({ ...each, leaseId });
+    }
+
+    violations.push(
+      ...wrongResponses.map(({ violation, expected }) => withRemark(violation, expected)),
       ...watchViolations,
       ...earlyLeaseEnds.map(({ violation }) => violation),
-    ];
+    );
+    return violations.map((violation) => withRemark(violation, this.wrongChange.text));
   }
 
   /** Records a violation as known behaviour of etcd if it has a known cause. @returns whether it has */
@@ -95,4 +109,8 @@ export class HistoryJudge {
     const words = blamed.map(({ client, asked, answer }) => `${client}: ${asked} -> ${answer}`).join('; ');
     return [{ property, atUs, member: '', text: `${reason}: ${words}` }];
   }
+}
+
+function withRemark(violation: Violation, remark: string | undefined): Violation {
+  return remark === undefined ? violation : { ...violation, text: `${violation.text}; ${remark}` };
 }
