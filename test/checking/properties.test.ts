@@ -15,8 +15,8 @@ test('the properties that check names are those that its judges can report', () 
     const url = new URL(`../../src/${folder}/`, import.meta.url);
     return readdirSync(url).flatMap((file) => (file.endsWith('.ts') ? [readFileSync(new URL(file, url), 'utf8')] : []));
   });
-  const reported = [...code.join('').matchAll(/(?:property: |(?:blame|report)\(\s*)'([A-Z][^']+)'/g)].map(
-    ([, name]) => name,
-  );
+  const reported = [
+    ...code.join('').matchAll(/(?:property: |const [A-Z_]+ = |(?:blame|report)\(\s*)'([A-Z][a-z][^']+)'/g),
+  ].map(([, name]) => name);
   expect(new Set(Object.values(checkedProperties()).flat())).toEqual(new Set(reported));
 });

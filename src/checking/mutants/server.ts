@@ -153,6 +153,12 @@ export const serverMutants: readonly Mutant[] = [
     }),
   },
   {
+    name: 'forwarded-renewals-ignored',
+    source: 'etcd lease/leasehttp: the leader answers the renewals that its followers forward',
+    property: 'Every Member Serves',
+    overrides: withMethod('renewals', 'receive', () => () => {}),
+  },
+  {
     name: 'leases-never-expire',
     source: 'etcd API, Lease: a lease that is not renewed expires',
     property: 'Lease Ends',

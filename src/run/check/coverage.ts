@@ -6,13 +6,13 @@
  * steer the search are in steering/.
  */
 
+import type { SafetyMonitor } from '../../checking/index.js';
 import { countOccasions, type Occasions } from '../../checking/occasions.js';
 import { EVERY_MEMBER_SERVES } from '../../checking/properties.js';
-import { LEADER_STEPS_DOWN } from '../../checking/step-down.js';
+import { LEADER_STEPS_DOWN, type StepDownRule } from '../../checking/step-down.js';
 import type { Member, MemberEvent } from '../../model/etcd/index.js';
 import { kindOf } from '../../model/raft/confchange/conf-change.js';
 import { type SituationSummary, type SituationTable, summaryOfTable } from './steering/rarity.js';
-import type { CheckSubject } from './subject.js';
 
 /** The events that a search counts, in words. */
 export const COUNTED_EVENTS = {
@@ -51,7 +51,7 @@ export class CoverageMeter {
   private readonly lastIndexes = new Map<string, number>();
 
   /** Counts the occasions on which each property of both levels could have failed. Call it at the end of the run. */
-  finish({ monitor, stepDownRule }: Pick<CheckSubject, 'monitor' | 'stepDownRule'>): void {
+  finish(monitor: SafetyMonitor, stepDownRule: StepDownRule | undefined): void {
     const { occasions, counts } = this;
     monitor.addOccasionsTo(occasions);
     if (stepDownRule !== undefined) countOccasions(occasions, LEADER_STEPS_DOWN, stepDownRule.occasions);

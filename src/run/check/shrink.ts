@@ -23,8 +23,8 @@ import type { ScheduleConstraints } from './members/random-schedule.js';
 import { editMembers, plainerMembers, simplerMembers } from './members/simpler.js';
 import { runOnce } from './run-once.js';
 
-/** The budget of all attempts together, about 15 s: simulator events, or steps in runs of Raft alone (the core). */
-const MAX_EVENTS = 3_000_000;
+/** The budget of all attempts together, about 30 s, of which most schedules need a tenth: simulator events, or steps in runs of Raft alone (the core). */
+const MAX_EVENTS = 5_000_000;
 /** Building a cluster takes as long as this many events. */
 const EVENTS_PER_ATTEMPT = 200;
 

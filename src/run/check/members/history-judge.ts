@@ -53,8 +53,11 @@ export class HistoryJudge {
     this.wrongChange.observe(event);
   }
 
-  /** @returns the violations, with those first that a user of etcd could see without the log */
-  judge({ operations: all, open, watches }: CheckClients, occasions: Occasions): Violation[] {
+  /**
+   * @param explains whether to look for responses that contradict each other. That search is slow, and only improves the text.
+   * @returns the violations, with those first that a user of etcd could see without the log
+   */
+  judge({ operations: all, open, watches }: CheckClients, occasions: Occasions, explains: boolean): Violation[] {
     const { log, causes } = this;
 
     // By the log. What real etcd is known to do too is excused.
@@ -70,7 +73,7 @@ export class HistoryJudge {
     // By the responses alone. Except for sessions, this can only confirm what the log has shown, so it is mostly skipped.
     const operations = all.filter((each) => !excused.some(({ operation }) => operation === each));
     const violations: Violation[] = [];
-    for (const contradiction of wrongResponses.length > 0 ? this.contradictionAmong(operations) : []) {
+    for (const contradiction of explains && wrongResponses.length > 0 ? this.contradictionAmong(operations) : []) {
       const wrong = wrongResponses.find(({ violation }) => violation.property === contradiction.property);
       if (wrong !== undefined) violations.push(withRemark(contradiction, wrong.expected));
     }

@@ -125,7 +125,7 @@ class CheckRun {
       ({ request, outcome }) => outcome?.kind === 'range' && !isStale(request),
     ).length;
     const { eventCount: events, nowUs: endUs } = cluster.simulator;
-    coverage.finish(this.subject);
+    coverage.finish(this.subject.monitor, this.subject.stepDownRule);
     return {
       violation,
       known: this.history.known,
@@ -241,7 +241,8 @@ class CheckRun {
         liveness.judgeService(unserved) ??
         liveness.judgeLeaseEnds())
       : undefined;
-    let first = [...history.judge(clients, coverage.occasions), stuck].find(isChecked);
+    const violations = history.judge(clients, coverage.occasions, this.sought === undefined);
+    let first = violations.find(({ property }) => property === this.sought) ?? [...violations, stuck].find(isChecked);
     if (history.isLinearizable) coverage.counts.histories++;
     if (!judgesLiveness) return first;
 
