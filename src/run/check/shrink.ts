@@ -2,58 +2,82 @@
  * Shrinks a failing schedule, so that a counterexample shows only what its violation needs. search.ts calls this after explore.ts has
  * found a violation.
  *
- * A *schedule* is the settings and the steps of one run. A *candidate* is the current schedule with something left out or simplified. Each
- * candidate is run, and replaces the current schedule if it still violates the same property. That goes on until no candidate does, or the
- * budget is used up. The result is deterministic. Source: delta debugging, Zeller and Hildebrandt (2002).
+ * A *schedule* is the settings and the steps of one run. A *candidate* is another schedule to try. It is run, and replaces the current
+ * one if it still violates the same property (shrinker.ts). Candidates come from three moves:
  *
- * That alone often ends in a local minimum, in which each step is needed only because it keeps the timing or the roles of the others. So
- * the shrinker then *wanders*: it makes random edits, keeps those that still fail and are no longer, and so finds its way to a
- * neighbouring schedule from which more can be removed.
+ * 1. To *descend* is to leave out or simplify one thing after another, until nothing more can go. Source: delta debugging, Zeller and
+ *    Hildebrandt (2002).
+ * 2. That often ends in a local minimum, in which each step is needed only because it keeps the timing or the roles of the others. To
+ *    *wander* is to make random edits that still fail and are no longer, until a neighbouring schedule turns out to be shorter.
+ * 3. A bug may also have a much shorter route that no edit leads to. To *restart* is to look for other failing runs, and to shrink those.
  *
- * Example: a schedule has 40 steps on five members, but a stale read needs only a partition, a write and a read. Those three steps
- * remain, on three members with plain settings.
+ * The result is deterministic. Example: a schedule has 140 steps on five members, but a stale read needs only a partition, a write and a
+ * read. Those remain, on three members with plain settings.
  */
 
 import { Stream } from '../../engine/index.js';
-import type { CoreStep } from './core/schedule.js';
 import { editCore, simplerCores } from './core/simpler.js';
-import type { ExploreOptions, FailedSchedule } from './explore.js';
-import { type AnySchedule, isCore, runAtItsLevel } from './levels.js';
-import type { ScheduleConstraints } from './members/random-schedule.js';
+import type { FailedSchedule } from './explore.js';
+import { type AnySchedule, isCore } from './levels.js';
 import { editMembers, plainerMembers, simplerMembers } from './members/simpler.js';
-import { runOnce } from './run-once.js';
+import { drawPlan, scheduleOf } from './run-plan.js';
+import { MAX_EVENTS, Shrinker, type ShrinkOptions } from './shrinker.js';
 
-/** The budget of all attempts together, about 30 s, of which most schedules need a tenth: simulator events, or steps in runs of Raft alone (the core). */
-const MAX_EVENTS = 5_000_000;
-/** Building a cluster takes as long as this many events. */
-const EVENTS_PER_ATTEMPT = 200;
-
-/** Wandering ends when it has spent so many events without removing a step, for each step that is left. */
+/** Wandering, and restarting, end when they have spent so many events for each step that is left. */
 const PATIENCE_EVENTS = 40_000;
+/** Neither touches this part of the budget, which pays for the descent that follows. */
+const RESERVED_EVENTS = MAX_EVENTS / 10;
 /** A schedule this short shows its cause. */
 const FEW_STEPS = 2;
 /** Simplifying each call takes many slow runs. In a longer schedule of complete members, the budget is better spent on removing steps. */
 const MAX_STEPS_TO_POLISH = 12;
+/** The first failing schedule may use this share of the budget, so that a stubborn one leaves some for others. */
+const FIRST_SHARE = 0.4;
 
 /** Returns a schedule that violates the same property with fewer steps, on a simpler cluster. Settings that the user has fixed stay. */
 export async function shrinkSchedule(failed: FailedSchedule, options: ShrinkOptions): Promise<AnySchedule> {
   const shrinker = new Shrinker(failed, options);
-
-  // A run of the core may end with *healing*, a phase in which all messages arrive. Healing could do the work of removed steps, which
-  // the counterexample would then not show, so first try without it.
-  if (isCore(failed.schedule)) {
-    const { healsWithout: _healsWithout, ...unhealed } = failed.schedule;
-    await shrinker.attempt(unhealed);
-  }
-
-  await descend(shrinker);
   const draws = new Stream('shrink');
+  const heldBack = MAX_EVENTS * (1 - FIRST_SHARE);
+
+  shrinker.eventsLeft -= heldBack;
+  await descend(shrinker);
+  shrinker.eventsLeft += heldBack;
+
+  await restart(shrinker, draws);
   while (await wander(shrinker, draws)) await descend(shrinker);
   return shrinker.current;
 }
 
+/** The budget at which a move that has not made the current schedule shorter gives up. */
+function patienceEnd({ eventsLeft, current }: Shrinker): number {
+  return Math.max(eventsLeft - PATIENCE_EVENTS * current.steps.length, RESERVED_EVENTS);
+}
+
+/** Makes fresh runs, descends from those that fail, and keeps the shortest schedule. */
+async function restart(shrinker: Shrinker, draws: Stream): Promise<void> {
+  const { failed, options } = shrinker;
+  let best = shrinker.current;
+  const endsAt = Math.max(patienceEnd(shrinker), shrinker.eventsLeft / 2);
+  while (best.steps.length > FEW_STEPS && shrinker.eventsLeft > endsAt && !shrinker.isStopped) {
+    const plan = drawPlan(draws, failed.level, options);
+    if (!(await shrinker.planFails(plan))) continue;
+    shrinker.current = await scheduleOf(plan, options);
+    await descend(shrinker);
+    if (shrinker.current.steps.length < best.steps.length) best = shrinker.current;
+  }
+  shrinker.current = best;
+}
+
 /** Removes and simplifies until nothing changes. */
 async function descend(shrinker: Shrinker): Promise<void> {
+  // A run of the core may end with *healing*, a phase in which all messages arrive. Healing could do the work of removed steps, which
+  // the counterexample would then not show, so first try without it.
+  if (isCore(shrinker.current)) {
+    const { healsWithout: _healsWithout, ...unhealed } = shrinker.current;
+    await shrinker.attempt(unhealed);
+  }
+
   let before: AnySchedule;
   do {
     before = shrinker.current;
@@ -70,8 +94,7 @@ async function wander(shrinker: Shrinker, draws: Stream): Promise<boolean> {
   const { length } = start.steps;
   if (length <= FEW_STEPS) return false;
 
-  // What is kept in reserve pays for the descent that follows.
-  const endsAt = Math.max(shrinker.eventsLeft - PATIENCE_EVENTS * length, MAX_EVENTS / 10);
+  const endsAt = patienceEnd(shrinker);
   while (shrinker.eventsLeft > endsAt && !shrinker.isStopped) {
     let candidate = shrinker.current;
     for (let edits = 1 + draws.below(2); edits > 0; edits--) {
@@ -91,59 +114,6 @@ async function wander(shrinker: Shrinker, draws: Stream): Promise<boolean> {
 
 function withoutSteps(schedule: AnySchedule, from: number, count: number): AnySchedule {
   return { ...schedule, steps: schedule.steps.toSpliced(from, count) } as AnySchedule;
-}
-
-type ShrinkOptions = Omit<ExploreOptions, 'seed'>;
-
-/** Holds the smallest failing schedule so far, and the budget that is left for further attempts. */
-class Shrinker {
-  current: AnySchedule;
-  eventsLeft = MAX_EVENTS;
-  private readonly failed: FailedSchedule;
-  private readonly options: ShrinkOptions;
-
-  constructor(failed: FailedSchedule, options: ShrinkOptions) {
-    this.current = failed.schedule;
-    this.failed = failed;
-    this.options = options;
-  }
-
-  get constraints(): ScheduleConstraints {
-    return this.options.constraints ?? {};
-  }
-
-  get isStopped(): boolean {
-    return this.eventsLeft <= 0 || this.options.stop?.() === true;
-  }
-
-  /** Runs a candidate, and makes it the current schedule if it violates the same property. */
-  async attempt(candidate: AnySchedule): Promise<void> {
-    if (this.isStopped) return;
-    this.eventsLeft -= EVENTS_PER_ATTEMPT;
-    if (this.changesFixedSetting(candidate)) return;
-
-    const stepsTaken: CoreStep[] = [];
-    const run = await runOnce(this.options, (runOptions) =>
-      runAtItsLevel(candidate, {
-        ...runOptions,
-        sought: this.failed.violation.property,
-        onStep: (step) => stepsTaken.push(step),
-      }),
-    );
-    this.eventsLeft -= run.events;
-    if (run.violation?.property !== this.failed.violation.property) return;
-
-    // The core skips steps that depended on a removed one, so those are dropped too.
-    this.current = isCore(candidate) ? { ...candidate, steps: stepsTaken } : candidate;
-  }
-
-  private changesFixedSetting({ settings }: AnySchedule): boolean {
-    const fixed = this.constraints.settings ?? {};
-    const original = this.failed.schedule.settings;
-    return (['voters', 'preVote', 'checkQuorum'] as const).some(
-      (name) => name in fixed && settings[name] !== original[name],
-    );
-  }
 }
 
 /** Tries to leave out all steps at once, then each half, each quarter and so on, down to single steps. */

@@ -1,0 +1,86 @@
+/*
+ * The state of shrinking (shrink.ts): the smallest failing schedule so far, and the budget that is left for further attempts.
+ *
+ * The budget is counted in events of the simulator, or steps of the Raft core, and not in seconds. So the result is the same on every
+ * machine.
+ */
+
+import type { CoreStep } from './core/schedule.js';
+import type { ExploreOptions, FailedSchedule } from './explore.js';
+import { type AnySchedule, isCore, runAtItsLevel } from './levels.js';
+import type { ScheduleConstraints } from './members/random-schedule.js';
+import { runOnce } from './run-once.js';
+import { type RunPlan, runPlan } from './run-plan.js';
+import type { CheckedRun, CheckRunOptions } from './subject.js';
+
+/** The budget of all attempts together. That is about 30 s, of which most schedules need a tenth. */
+export const MAX_EVENTS = 5_000_000;
+/** Building a cluster takes as long as this many events, and so does loading a plug-in's file again. */
+const EVENTS_PER_CLUSTER = 200;
+const EVENTS_PER_LOADING = 2000;
+/** A step that involves the program of the real library takes as long as this many others. */
+const LIBRARY_SLOWDOWN = 20;
+
+export interface ShrinkOptions extends Omit<ExploreOptions, 'seed'> {
+  /** The files of the plug-ins. */
+  readonly plugIns?: readonly string[] | undefined;
+}
+
+export class Shrinker {
+  current: AnySchedule;
+  eventsLeft = MAX_EVENTS;
+  readonly failed: FailedSchedule;
+  readonly options: ShrinkOptions;
+
+  constructor(failed: FailedSchedule, options: ShrinkOptions) {
+    this.current = failed.schedule;
+    this.failed = failed;
+    this.options = options;
+  }
+
+  get constraints(): ScheduleConstraints {
+    return this.options.constraints ?? {};
+  }
+
+  get isStopped(): boolean {
+    return this.eventsLeft <= 0 || this.options.stop?.() === true;
+  }
+
+  /** Runs a candidate, and makes it the current schedule if it violates the same property. */
+  async attempt(candidate: AnySchedule): Promise<void> {
+    if (this.isStopped) return;
+    if (this.changesFixedSetting(candidate)) {
+      this.eventsLeft -= EVENTS_PER_CLUSTER;
+      return;
+    }
+    const stepsTaken: CoreStep[] = [];
+    const onStep = (step: CoreStep): void => void stepsTaken.push(step);
+    if (!(await this.fails((options) => runAtItsLevel(candidate, { ...options, onStep })))) return;
+
+    // The core skips steps that depended on a removed one, so those are dropped too.
+    this.current = isCore(candidate) ? { ...candidate, steps: stepsTaken } : candidate;
+  }
+
+  /** Whether a run of the search violates the same property. */
+  planFails(plan: RunPlan): Promise<boolean> {
+    return this.fails((options) => runPlan(plan, options));
+  }
+
+  private async fails(run: (options: CheckRunOptions) => CheckedRun): Promise<boolean> {
+    const { plugIns = [], library } = this.options;
+    const sought = this.failed.violation.property;
+    const { events, violation } = await runOnce(this.options, (options) => run({ ...options, sought }));
+    const slowdown = library === undefined ? 1 : LIBRARY_SLOWDOWN;
+    this.eventsLeft -=
+      events * slowdown + (plugIns.length > 0 || library !== undefined ? EVENTS_PER_LOADING : EVENTS_PER_CLUSTER);
+    return violation?.property === sought;
+  }
+
+  private changesFixedSetting({ settings }: AnySchedule): boolean {
+    const fixed = this.constraints.settings ?? {};
+    const original = this.failed.schedule.settings;
+    return (['voters', 'preVote', 'checkQuorum'] as const).some(
+      (name) => name in fixed && settings[name] !== original[name],
+    );
+  }
+}
