@@ -16,7 +16,7 @@ test('the properties that check names are those that its judges can report', () 
     return readdirSync(url).flatMap((file) => (file.endsWith('.ts') ? [readFileSync(new URL(file, url), 'utf8')] : []));
   });
   const reported = [
-    ...code.join('').matchAll(/(?:property: |const [A-Z_]+ = |(?:blame|report)\(\s*)'([A-Z][a-z][^']+)'/g),
+    ...code.join('').matchAll(/(?:property: |const [A-Z_]+ = |(?:blame|report)\(\s*)'([A-Z][a-z ][^']+)'/g),
   ].map(([, name]) => name);
   expect(new Set(Object.values(checkedProperties()).flat())).toEqual(new Set(reported));
 });

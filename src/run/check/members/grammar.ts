@@ -15,7 +15,16 @@ type Rules<Of> = { readonly [Name in Exclude<keyof Of, 'kind'>]: (from: Grammar)
 // Texts such as `$lease` are placeholders, which are filled in when the call is made: see call.ts.
 const key = (from: Grammar): string => from.key();
 const lease = (from: Grammar): Template<number> =>
-  from.oneOf('$lease', '$lease', '$lease', '$pendingLease', '$pendingLease', '$pendingLease', '$olderLease', '$lease+1');
+  from.oneOf(
+    '$lease',
+    '$lease',
+    '$lease',
+    '$pendingLease',
+    '$pendingLease',
+    '$pendingLease',
+    '$olderLease',
+    '$lease+1',
+  );
 const revision = (from: Grammar): Placeholder =>
   from.oneOf(
     '$current',
@@ -133,10 +142,7 @@ export class Grammar {
   private readonly keys: number;
   private stepKey = 0;
 
-  constructor(
-    draws: Stream,
-    { streamsRanges, movesLeader, hasEveryKind = false }: GrammarOptions,
-  ) {
+  constructor(draws: Stream, { streamsRanges, movesLeader, hasEveryKind = false }: GrammarOptions) {
     this.draws = draws;
     this.streamsRanges = streamsRanges;
     this.featureRatio = this.oneOf(0.1, 0.6, 0.9);
@@ -146,7 +152,8 @@ export class Grammar {
       .set('range', true)
       .set('move-leader', movesLeader)
       .set('large values', draws.chance(0.03));
-    if (hasEveryKind) for (const kind of Object.keys(CALLS)) if (!this.features.has(kind)) this.features.set(kind, true);
+    if (hasEveryKind)
+      for (const kind of Object.keys(CALLS)) if (!this.features.has(kind)) this.features.set(kind, true);
     const hasPrerequisite = (kind: Kind): boolean =>
       kind.startsWith('lease-') ? this.has('lease-grant') : !kind.startsWith('watch-') || this.has('watch-create');
     this.kinds = (Object.keys(CALLS) as Kind[])

@@ -48,7 +48,7 @@ function drawBursts(
 ): ClientStep[] {
   const { streamsRanges } = ETCD_RELEASES[release];
   const grammar = new Grammar(draws, { streamsRanges, movesLeader: hasFault(faults, 'move-leader') });
-  const withoutDeadline = draws.chance(0.05) && { patient: true };
+  const withoutDeadline = draws.chance(0.1) && { patient: true };
   const putGetRatio = draws.pickFrom([0, 0, 0.15]);
   const faultEdgesMs = faults.flatMap(({ after, atMs, forMs }) => (after === undefined ? [atMs, atMs + forMs] : []));
 
