@@ -10,6 +10,7 @@ import ChartPlot from './chart-plot.vue';
 import { charts } from './charts.js';
 import { EXPERIMENTS } from './experiments.js';
 import { measuredWith } from './measured.js';
+import ReportCdf from './report-cdf.vue';
 import SaveMenu from './save-menu.vue';
 import StartBreakdown from './start-breakdown.vue';
 import { lengthS } from './time.js';
@@ -93,6 +94,7 @@ function limitOf(chart: Chart): number {
     <BandLegend class="legend" :runs="panels" />
     <StartBreakdown :runs="panels" :names="captions.map(({ words }) => words)" />
     <UsualSteps v-if="!isCompared" />
+    <ReportCdf v-if="!isCompared" />
     <p v-for="{ text, source } in measured" :key="text" class="measured">
       On a real cluster it took <b>{{ text }}</b> ({{ source }}).
     </p>

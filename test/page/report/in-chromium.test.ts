@@ -41,12 +41,13 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
   });
   afterAll(() => browser?.close());
 
-  test('of a run plays that run', async () => {
+  test('of a run plays that run, and shows its latency CDF', async () => {
     const file = join(emptyFolder(), 'run.html');
     await invoke('run', 'hello', ...SMALL, '--report', file);
     const { page, troubles } = await open(browser, { file });
     await page.getByRole('button', { name: 'Play', exact: true }).waitFor();
     expect(await page.locator('#report').count()).toBe(0);
+    expect(await page.locator('figure.cdf svg').textContent()).toMatch(/latency/i);
     expect(troubles).toEqual([]);
   });
 

@@ -1,0 +1,32 @@
+<script setup lang="ts">
+/* The latency CDF of the run that a report shows. Like the other charts, it follows edits of the scenario. */
+import { computed } from 'vue';
+import { runCdfSections } from '../../explain/report/latency-cdf.js';
+import { figureSvg } from '../../report/figure.js';
+import { NARROW } from '../../report/plot-frame.js';
+import { recordedLatencies } from '../../run/measuring/latency-counts.js';
+import { content } from '../report/content.js';
+import { session } from '../session.js';
+
+const chart = computed(() => {
+  if (content === undefined) return undefined;
+  const { recording, result } = session.run.value!;
+  const figure = runCdfSections(recordedLatencies(recording, result), result)[0]?.figure;
+  return figure && figureSvg(figure, innerWidth <= 500 ? NARROW : 520);
+});
+</script>
+
+<template>
+  <!-- The figure escapes every text. -->
+  <figure v-if="chart" class="cdf" v-html="chart" />
+</template>
+
+<style scoped>
+figure {
+  margin: 0;
+}
+figure :deep(svg) {
+  max-width: 100%;
+  height: auto;
+}
+</style>
