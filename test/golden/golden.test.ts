@@ -27,9 +27,13 @@ function unwatched(name: string): RunResult {
   return runScenario(parsed.scenario, { replication: 0, document: parsed.document, version: 'golden' }).result;
 }
 
-/** All but the manifest, which holds the scenario itself. */
+/** The playground, which watches these runs, also measures the breakdown of every start-up. */
+const BREAKDOWN = /^(breakdown_|sequential_requests$)/;
+
+/** All but the manifest, which holds the scenario itself, and the breakdown. */
 function asText({ manifest: _manifest, ...result }: RunResult): string {
-  return recordPerLine(result);
+  const metrics = Object.entries(result.metrics).filter(([name]) => !BREAKDOWN.test(name));
+  return recordPerLine({ ...result, metrics: Object.fromEntries(metrics) });
 }
 
 /** What it should answer, and a part of the reason, for some of the scenarios that ship. */
