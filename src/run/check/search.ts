@@ -3,7 +3,7 @@
  * joins its two steps.
  *
  * 1. explore.ts draws random *schedules*, which are the settings and the steps of one run, and runs them until one has a violation.
- *    It does so at two levels: core/ runs Raft alone, and members/ runs complete etcd members.
+ *    It does so at two levels: core/ runs Raft alone, and members/ runs complete etcd members. steering/ leads it to rare situations.
  * 2. shrink.ts removes steps for as long as the violation stays. counterexample.ts stores the result, and the files diagram-*.ts
  *    prepare its picture.
  *
