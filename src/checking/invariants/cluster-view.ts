@@ -30,6 +30,8 @@ interface Prefix {
 export class ClusterView {
   /** The end of the committed log, according to the first member that committed it. Earlier entries are not kept. */
   readonly committed = new LogView();
+  /** The term that this member was in. A leader may commit an entry of an earlier term than its own. */
+  committedInTerm = 0;
   /** Every configuration that took effect, sorted by index. */
   readonly configs: { readonly index: number; readonly config: VoterSet; readonly member: string }[] = [];
   private readonly members = new Map<string, MemberView>();
@@ -102,7 +104,7 @@ export class ClusterView {
         return;
       case 'committed':
         member.commitIndex = event.index;
-        this.commit(event.index, event.entryTerm);
+        this.commit(event.index, event.entryTerm, member.term);
         return;
       case 'applied':
         member.appliedIndex = event.entry.index;
@@ -135,9 +137,11 @@ export class ClusterView {
     this.prefixes[index] = prefixes.set(term, { hash, member });
   }
 
-  private commit(index: number, term: number): void {
+  private commit(index: number, term: number, memberTerm: number): void {
     const hash = index > this.committed.lastIndex ? this.prefix(index, term)?.hash : undefined;
-    if (hash !== undefined) this.committed.restart({ index, term, hash });
+    if (hash === undefined) return;
+    this.committed.restart({ index, term, hash });
+    this.committedInTerm = Math.max(term, memberTerm);
   }
 
   private configure(index: number, config: VoterSet, member: string): void {

@@ -15,8 +15,8 @@ export const leaderCompleteness: Invariant = {
         if (index === 0) return undefined;
         const term = committed.termAt(index);
         const { log } = view.member(event.member);
-        // A leader of an older term may only now report that it was elected.
-        if (term > event.term) return undefined;
+        // The property is about the terms after that of the commit. A leader of an older term may only now learn that it was elected.
+        if (view.committedInTerm > event.term) return undefined;
         const { unstored = [] } = event;
         const isInMemory = unstored.length > 0 && unstored[0]!.index <= index;
         const ownTerm = isInMemory ? unstored.find((entry) => entry.index === index)?.term : log.termAt(index);

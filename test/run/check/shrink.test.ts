@@ -48,3 +48,12 @@ test('the key events of a violation about a lease are those of that lease', () =
   expect(events).toMatch(/the grant of lease 8.*the revocation of lease 8/s);
   expect(events).not.toMatch(/lease 7/);
 });
+
+test('figure 8 does not shrink to a leader of an older term whose votes come late', async () => {
+  const mutant = mutantNamed('commits-older-terms');
+  const { found } = await explore({ seed: '1', mutant, runs: 0 });
+  const { counterexample } = await counterexampleOf(found!, { version: 'test', mutant });
+  const terms = counterexample.keyEvents!.flatMap((text) => /leads term (\d+)/.exec(text)?.slice(1).map(Number) ?? []);
+  expect(counterexample.violation.property).toBe('Leader Completeness');
+  expect(terms.at(-1)).toBe(Math.max(...terms));
+});
