@@ -20,5 +20,5 @@ test('the table says what its last row is, and aligns the outcomes with their he
 test('the chart of a size has a readable unit', async () => {
   const section = await sectionOf('workload.value-size=1kB..1MB', 'peer_sent < 2MB');
   expect(section).toContain('worst run (MB)');
-  expect(section).toContain('value size (kB)');
+  expect(section).toContain('value size (kB, log scale)');
 });
