@@ -44,3 +44,16 @@ jobs:
         with:
           name: counterexamples
           path: counterexamples
+
+  all-tests:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    env:
+      ETCDSIM_ALL_TESTS: 1
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+      - run: npm ci
+      - run: npm run test:long

@@ -7,6 +7,7 @@ import { planOf } from '../../src/page/sweep/plan.js';
 import { SweepSettings } from '../../src/page/sweep/settings.js';
 import { parseScenario } from '../../src/scenario/index.js';
 import { parsePath, valueAt } from '../../src/scenario/path.js';
+import { RUNS_ALL_TESTS } from '../all-tests.js';
 import { recorded } from './recorded.js';
 
 function scenarioOf(text: string) {
@@ -65,7 +66,7 @@ describe('every offered setting is valid with its own range', { tags: ['long'] }
     ...QUESTIONS.map(({ name, scenario }) => ({ name, text: scenario })),
     ...files.map((name) => ({ name, text: readFileSync(`scenarios/${name}`, 'utf8') })),
   ];
-  // Outside the short list, a setting is checked once for each value that it has in a scenario. ETCDSIM_ALL_SETTINGS=1 checks it in
+  // Outside the short list, a setting is checked once for each value that it has in a scenario. ETCDSIM_ALL_TESTS=1 checks it in
   // every scenario, which takes minutes.
   const checked = new Set<string>();
 
@@ -77,7 +78,7 @@ describe('every offered setting is valid with its own range', { tags: ['long'] }
     const problems: string[] = [];
     for (const path of settings.paths) {
       const key = JSON.stringify([path, valueAt(scenario.data, parsePath(path)!)]);
-      if (checked.has(key) && !useful.includes(path) && !process.env['ETCDSIM_ALL_SETTINGS']) continue;
+      if (checked.has(key) && !useful.includes(path) && !RUNS_ALL_TESTS) continue;
       const offered = settings.at(path);
       checked.add(key);
       if (offered === undefined) continue;

@@ -10,6 +10,7 @@ import type { Advice } from '../../../src/tools/advise/advice.js';
 import { diagnose } from '../../../src/tools/advise/diagnose.js';
 import { countLosses, measureStability } from '../../../src/tools/advise/stability.js';
 import { calmDocument } from '../../../src/tools/advise/variant.js';
+import { RUNS_ALL_TESTS } from '../../all-tests.js';
 import { contentOf, emptyFolder, invoke } from '../../cli/invoke.js';
 import { check, sharedRunner } from './advised.js';
 
@@ -131,26 +132,33 @@ it('a selection refuses observations that are no numbers', async () => {
 });
 
 describe('advise', { timeout: 900_000 }, () => {
-  it.each([
+  const cases = [
     ['1', 'stability'],
     ['2', 'latency'],
     ['3', 'outage'],
-  ])('recommends longer timeouts to a real cluster that kept no leader (seed %s, goal %s)', async (seed, goal) => {
-    const out = emptyFolder();
-    const options = ['--seed', seed, '--goal', goal, '--jobs', '1', '--out', out, '--report', join(out, 'a.html')];
-    // Fewer keys, which each run has to write first.
-    const { stdout } = await invoke('advise', SHORT_TIMEOUTS, ...options, '--set', 'workload.streams.reads.keys=5');
-    expect(stdout).toContain('unhealthy');
-    expect(stdout).toContain('--heartbeat-interval=50 --election-timeout=500');
-    expect(stdout).not.toMatch(/Nothing to gain|NaN/);
-    const files = contentOf(out);
-    const { health, changes } = JSON.parse(files['advice.json']!) as Advice;
-    expect(health).toMatchObject({ status: 'cured', after: { leadersLost: 0, failed: 0 } });
-    expect(health.before.lostQuorum).toBeGreaterThan(10);
-    expect(changes[0]).toMatchObject({ kind: 'timeouts', timeouts: { electionMs: 500 } });
-    expect(files['advised.yaml']).toContain('election-timeout: 500ms');
-    expect(files['a.html']).toContain('<strong>The cluster is unhealthy without any fault: it does not keep a leader');
-  });
+  ] as const;
+
+  it.each(RUNS_ALL_TESTS ? cases : cases.slice(0, 1))(
+    'recommends longer timeouts to a real cluster that kept no leader (seed %s, goal %s)',
+    async (seed, goal) => {
+      const out = emptyFolder();
+      const options = ['--seed', seed, '--goal', goal, '--jobs', '1', '--out', out, '--report', join(out, 'a.html')];
+      // Fewer keys, which each run has to write first.
+      const { stdout } = await invoke('advise', SHORT_TIMEOUTS, ...options, '--set', 'workload.streams.reads.keys=5');
+      expect(stdout).toContain('unhealthy');
+      expect(stdout).toContain('--heartbeat-interval=50 --election-timeout=500');
+      expect(stdout).not.toMatch(/Nothing to gain|NaN/);
+      const files = contentOf(out);
+      const { health, changes } = JSON.parse(files['advice.json']!) as Advice;
+      expect(health).toMatchObject({ status: 'cured', after: { leadersLost: 0, failed: 0 } });
+      expect(health.before.lostQuorum).toBeGreaterThan(10);
+      expect(changes[0]).toMatchObject({ kind: 'timeouts', timeouts: { electionMs: 500 } });
+      expect(files['advised.yaml']).toContain('election-timeout: 500ms');
+      expect(files['a.html']).toContain(
+        '<strong>The cluster is unhealthy without any fault: it does not keep a leader',
+      );
+    },
+  );
 
   it('leaves out a rule of thumb whose timeouts etcd would refuse', async () => {
     const options = ['--set', `${DELAY}=3s`, '--set', 'workload={kind: idle}', '--set', 'stop.after=9s', '--jobs', '1'];
