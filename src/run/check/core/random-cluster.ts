@@ -54,10 +54,12 @@ export function drawCluster(
     return { ...schedule, settings: { ...settings, ...drawUnsafe(draws, settings) }, isOnlyCompared: true };
   // A quarter of the runs end with a check of liveness; with a single voter all do, since it takes only a few steps.
   if (!draws.chance(0.25) && settings.voters > 1) return schedule;
-  return {
-    ...schedule,
-    healsWithout: settings.voters >= 3 && draws.chance(0.5) ? 1 + draws.below(settings.voters) : 0,
-  };
+  return { ...schedule, healsWithout: drawMemberLeftDown(draws, settings) };
+}
+
+/** The id of the voter that stays down while the cluster heals, or 0 for none. */
+export function drawMemberLeftDown(draws: Stream, { voters }: Pick<CoreSettings, 'voters'>): number {
+  return voters >= 3 && draws.chance(0.5) ? 1 + draws.below(voters) : 0;
 }
 
 function drawUnsafe(draws: Stream, { checkQuorum, without = [] }: CoreSettings): UnsafeSettings {

@@ -11,6 +11,7 @@
 
 import type { Stream } from '../../../engine/index.js';
 import type { Example } from '../steering/rarity.js';
+import { drawMemberLeftDown } from './random-cluster.js';
 import type { CoreSchedule } from './schedule.js';
 
 export interface Turn {
@@ -42,7 +43,5 @@ export function varyWalk(draws: Stream, { run: original, moment }: Example<WalkP
   // Healing shows whether the cluster is stuck in the rare state, so a variation that stays close to that state always heals.
   const { healsWithout: _healsWithout, ...unhealed } = original.schedule;
   if (unhealed.isOnlyCompared || !(moves <= FEW_MOVES || draws.chance(0.25))) return { schedule: unhealed, turns };
-  const { voters } = unhealed.settings;
-  const healsWithout = voters >= 3 && draws.chance(0.5) ? 1 + draws.below(voters) : 0;
-  return { schedule: { ...unhealed, healsWithout }, turns };
+  return { schedule: { ...unhealed, healsWithout: drawMemberLeftDown(draws, unhealed.settings) }, turns };
 }
