@@ -3,7 +3,7 @@
  * finds the same violation with any number of threads.
  *
  * A search begins with an *opening* of fresh runs: 25 batches of 60 runs of the Raft core, and then 25 batches of 4 runs of complete
- * members. After that the levels take turns batch by batch, and half of each batch varies earlier runs. Both levels take about the same time.
+ * members. After that the levels take turns batch by batch, and half of each batch varies earlier runs.
  */
 
 import type { CheckLevel } from '../../checking/index.js';
