@@ -29,7 +29,6 @@ import { modelOf, type ScenarioModel } from '../forecast/models.js';
 import { withFaults } from '../judging/experiments/experiment-runner.js';
 import type { WarmUp } from '../measuring/warm-up.js';
 import { choicesWith, PlugInCode, PlugInUse, type Watchdog } from '../plug-ins/index.js';
-import { withoutRejections } from '../plug-ins/rejections.js';
 import { findWarmUp, type RunOptions, type RunOutput, runScenario } from '../run.js';
 import { withTraceInput } from '../trace-file.js';
 import type { JobContext } from './job.js';
@@ -91,15 +90,12 @@ export async function simulate<Result>(
   const hasPlugIns = job.plugIns.length > 0;
 
   /** Calls `run` with newly loaded plug-ins, whose variables no earlier run has changed. */
-  const withFreshPlugIns = <Value>(run: (options: RunOptions) => Value): Promise<Value> => {
-    const work = () =>
-      plugIns.code.forOneRun(watchdog, (loaded) => {
-        // A `PlugInUse` also sends the watchdog its heartbeats, so a watched run needs one even without plug-ins.
-        const use = hasPlugIns || watchdog !== undefined ? new PlugInUse(loaded, watchdog) : undefined;
-        return run(optionsOf(job, prepared, use));
-      });
-    return hasPlugIns ? withoutRejections(job.plugIns, work) : work();
-  };
+  const withFreshPlugIns = <Value>(run: (options: RunOptions) => Value): Promise<Value> =>
+    plugIns.code.forOneRun(watchdog, (loaded) => {
+      // A `PlugInUse` also sends the watchdog its heartbeats, so a watched run needs one even without plug-ins.
+      const use = hasPlugIns || watchdog !== undefined ? new PlugInUse(loaded, watchdog) : undefined;
+      return run(optionsOf(job, prepared, use));
+    });
 
   return memoize(cache, cacheKeyOf(job, about, { prepared, plugIns }), async () => {
     // `warm-up: auto` needs a pilot run. `runScenario` would make it with the plug-ins of the real run, and so change their

@@ -8,7 +8,8 @@ import type { Evaluation } from './modules/evaluation.js';
 import type { ModuleFile } from './modules/module-file.js';
 import type { ModuleGraph } from './modules/module-graph.js';
 import { description, onlyExport, type PlugIn, type PlugInDescription, type PlugInKind, recognise } from './plug-in.js';
-import { PlugInError, ruleAgainst } from './rules.js';
+import { withoutRejections } from './rejections.js';
+import { type Mistake, PlugInError, type RuleId, ruleAgainst } from './rules.js';
 import { sourceLineOf } from './source-line.js';
 import { restoreBuiltIns } from './traps.js';
 import type { Watchdog } from './watchdog.js';
@@ -75,16 +76,22 @@ export class PlugInCode {
     watchdog: Watchdog | undefined,
     run: (plugIns: readonly PlugIn[]) => Result,
   ): Promise<Result> {
-    const globals = new Set(Reflect.ownKeys(globalThis));
+    if (this.files.length === 0) return run([]);
     let plugIns: readonly PlugIn[] = [];
-    try {
-      plugIns = await this.load(watchdog);
-      return run(plugIns);
-    } catch (error) {
-      throw error instanceof OutOfMemory && plugIns.length > 0 ? blamedForMemory(error, plugIns) : error;
-    } finally {
-      for (const key of Reflect.ownKeys(globalThis)) if (!globals.has(key)) Reflect.deleteProperty(globalThis, key);
-    }
+    const loadAndRun = async (): Promise<Result> => {
+      const globals = new Set(Reflect.ownKeys(globalThis));
+      try {
+        plugIns = await this.load(watchdog);
+        return run(plugIns);
+      } catch (error) {
+        throw error instanceof OutOfMemory && plugIns.length > 0 ? blamedForMemory(error, plugIns) : error;
+      } finally {
+        for (const key of Reflect.ownKeys(globalThis)) if (!globals.has(key)) Reflect.deleteProperty(globalThis, key);
+      }
+    };
+    // A rejection does not say which plug-in made the promise, so all files are named.
+    const blame = (text: string): Error => new PlugInError(this.files.join(', '), sharedRule('throws', plugIns), text);
+    return withoutRejections(loadAndRun, blame);
   }
 
   /** @throws PlugInError */
@@ -130,16 +137,19 @@ export class PlugInCode {
   }
 }
 
+/** The rule for a mistake that any of these plug-ins may have made. It is a balancer's rule only if all of them are balancers. */
+function sharedRule(mistake: Mistake, plugIns: readonly PlugIn[]): RuleId {
+  const areAllBalancers = plugIns.every(({ kind }) => kind === 'balancer');
+  return ruleAgainst(mistake, areAllBalancers);
+}
+
 /** The run is garbage by now. If the heap is still half full, the plug-ins' variables hold the memory. */
 function blamedForMemory(error: OutOfMemory, plugIns: readonly PlugIn[]): Error {
   // Until its stack has been read, an error holds the objects of the run.
   void error.stack;
   const isHeldByPlugIns = liveHeapRatio() > 0.5;
   const files = plugIns.map(({ file }) => file);
-  const rule = ruleAgainst(
-    'endless',
-    plugIns.every(({ kind }) => kind === 'balancer'),
-  );
+  const rule = sharedRule('endless', plugIns);
   if (!isHeldByPlugIns) return error.suspecting(files, rule);
   return new PlugInError(files.join(', '), rule, `ran out of memory\n${error.message.replace(/^.*\n/, '')}`);
 }

@@ -1,23 +1,22 @@
 /*
- * Reports a promise that a plug-in rejects, such as that of an `async` handler that throws. jobs/simulate.ts wraps every run with plug-ins.
+ * Reports a promise that a plug-in rejects, such as that of an `async` handler that throws. load.ts wraps every run of a plug-in's file.
  *
  * A `Guard` cannot see such an error: a run is synchronous, and a promise's rejection is known only after it. Without this file, the run
  * would succeed, with half of the handler's work undone.
  */
 
 import { describe } from './arguments.js';
-import { PlugInError } from './rules.js';
 import { sourceLineOf } from './source-line.js';
 
 /**
  * Does some work with plug-ins, in a thread that does nothing else meanwhile.
  *
- * @param files of the plug-ins, which are blamed together
- * @throws PlugInError if a promise was rejected without a handler, and what `work` throws
+ * @param blame makes the error, from a text that says what was rejected and where
+ * @throws that error if a promise was rejected without a handler, and what `work` throws
  */
 export async function withoutRejections<Result>(
-  files: readonly string[],
   work: () => Promise<Result>,
+  blame: (text: string) => Error,
 ): Promise<Result> {
   const reasons: unknown[] = [];
   const collect = (reason: unknown): number => reasons.push(reason);
@@ -32,5 +31,5 @@ export async function withoutRejections<Result>(
   const [reason] = reasons;
   const what = reason instanceof Error ? `${reason.name}: ${reason.message}` : describe(reason);
   const line = sourceLineOf(reason);
-  throw new PlugInError(files.join(', '), 'P3', `a promise was rejected with ${what}${line ? ` (${line})` : ''}`);
+  throw blame(`a promise was rejected with ${what}${line ? ` (${line})` : ''}`);
 }

@@ -24,6 +24,15 @@ describe('etcdsim check --balancer', () => {
     expect(new Set(verdicts.map(({ status }: { status: string }) => status))).toEqual(new Set(['kept']));
   });
 
+  it('reports a rejected promise under the rule for balancers', async () => {
+    const file = join(emptyFolder(), 'own.mjs');
+    const pick = "() => { Promise.reject('no'); return { kind: 'queue' }; }";
+    writeFileSync(file, `export default { name: 'own', summary: 'x', newPicker: () => ({ pick: ${pick} }) };`);
+    const { exitCode, stderr } = await invoke('check', '--balancer', file, '--runs', '0');
+    expect(exitCode).toBe(2);
+    expect(stderr.replace(/\s+/g, ' ')).toContain('[B4] a promise was rejected with "no"');
+  });
+
   it('names the file and the broken rule, with exit code 2', async () => {
     const file = `${ROOT}test/run/plug-ins/bad/nonsense.js`;
     const { exitCode, stdout, stderr } = await invoke('check', '--balancer', file, '--runs', '0');
@@ -298,6 +307,17 @@ describe('plug-ins of the command line', () => {
 });
 
 describe('etcdsim check --invariant', () => {
+  it('does not pass an invariant whose async helper throws', async () => {
+    const file = join(emptyFolder(), 'own.mjs');
+    const code = `
+      async function judge() { throw new Error('half way'); }
+      export default { property: 'Own', meaning: 'x', start: () => ({ after() { judge(); } }) };`;
+    writeFileSync(file, code);
+    const { exitCode, stderr } = await invoke('check', '--invariant', file, '--runs', '1', '--core-runs', '0');
+    expect(exitCode).toBe(2);
+    expect(stderr.replace(/\s+/g, ' ')).toContain('[P3] a promise was rejected with Error: half way (own.mjs:2)');
+  });
+
   it('finds a schedule that violates the invariant, and replays it', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'etcdsim-check-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
