@@ -70,16 +70,20 @@ export function readableLabels(values: readonly string[]): readonly string[] {
         .get(i)
         ?.filter((leaf) => lookalikes.length === 0 || !lookalikes.every((j) => leaves.get(j)!.includes(leaf)));
       if (distinguishing === undefined) return label;
-      if (!isUnnamedMap(i))
-        return distinguishing.length === 0
-          ? briefLabel(data[i])
-          : `${briefLabel(data[i])} (${distinguishing.join(', ')})`;
+      if (!isUnnamedMap(i)) return withDetails(briefLabel(data[i]), distinguishing);
       const [[key, first]] = Object.entries(data[i] as object) as [[string, unknown]];
       const all = distinguishing.length === 0 ? leaves.get(i)! : distinguishing;
       return `${depth === 1 && isRecord(first) ? `${key} ` : ''}${all.join(', ')}`;
     });
   }
   return labels;
+}
+
+/** `fixed (to m1)`. A name is not repeated, unless nothing else tells `{ name: fixed }` from `fixed`. */
+function withDetails(label: string, leaves: readonly string[]): string {
+  if (leaves.length === 0) return label;
+  const details = leaves.length === 1 ? leaves : leaves.filter((leaf) => leaf !== label);
+  return `${label} (${details.join(', ')})`;
 }
 
 function isRecord(data: unknown): data is Readonly<Record<string, unknown>> {
@@ -115,7 +119,9 @@ function leavesOf(data: unknown, depth: number, keys: readonly string[] = []): r
     });
   }
   if (isRecord(data)) return Object.entries(data).flatMap(([key, each]) => leavesOf(each, depth, [...keys, key]));
-  return [[...keys.slice(-depth), String(data)].join(' ')];
+  // A name speaks for itself: `balancer nearest`, not `balancer name nearest`.
+  const lastKeys = keys.slice(-depth).filter((key) => key !== 'name');
+  return [[...lastKeys, String(data)].join(' ')];
 }
 
 /** The label of a value by itself. */

@@ -23,6 +23,18 @@ test.each([
     ['fsync median 3ms', 'fsync median 9ms'],
   ],
   [
+    ['{name: leader-aware, headers: false}', 'leader-aware'],
+    ['leader-aware (headers false)', 'leader-aware'],
+  ],
+  [
+    ['{name: nearest}', 'nearest'],
+    ['nearest (nearest)', 'nearest'],
+  ],
+  [
+    ['{balancer: nearest}', '{balancer: {name: leader-aware, headers: false}}'],
+    ['balancer nearest', 'balancer leader-aware, headers false'],
+  ],
+  [
     ['{name: fixed, to: m1}', '{name: fixed, to: m2}', '{name: nearest}'],
     ['fixed (to m1)', 'fixed (to m2)', 'nearest'],
   ],
