@@ -14,7 +14,7 @@
     Lists are 20 ms faster or slower depending on when they are sent: in all but leader-without-peers, the real probe
     sent them with the updates, and the simulated one between them."
   expected:
-    list_latency_median, leader-loses-power: 37.3
+    list_latency_median, leader-loses-power: 37
     list_latency_median, leader-stopped: 39.4
     list_latency_median, leader-without-peers: 29.1
     list_latency_median, link-cut: 30.8
@@ -38,7 +38,7 @@
   cause: After the isolated leader had returned, real requests kept failing for about 6 s longer than in any run. The cause
     has not been found.
   expected:
-    errors, leader-isolated: 299
+    errors, leader-isolated: 298
     recovery, leader-isolated: 31.1
 
 - suite: failures
