@@ -7,12 +7,13 @@ import {
   isKeyRequest,
   isStale,
   type KeyRange,
+  type KeyResponse,
   partsOf,
   revisionOf,
   shownKeys,
   type TimedEtcdOperation,
 } from './etcd-operation.js';
-import { branchTaken, Draft, type Effect, type EtcdState, type RevisionMode } from './etcd-state.js';
+import { branchTaken, Draft, type Effect, type EtcdState, type RevisionMode, WITH_REVISIONS } from './etcd-state.js';
 import { addTo } from './lists.js';
 import { PersistentMap } from './persistent-map.js';
 import type { RecordedOperation } from './recorded-operation.js';
@@ -34,6 +35,7 @@ export function etcdModel(
 ): SequentialModel<EtcdOperation, EtcdState> {
   const revisions = mode.hasRevisions ? new KnownRevisions(records, operations) : undefined;
   const readKeys = new ReadKeys(records, operations);
+  const pastReads = mode.hasRevisions ? new PastReads(records) : undefined;
   const inputKeys = new Map<EtcdOperation, string>();
   const inputKey = (op: EtcdOperation): string => {
     let key = inputKeys.get(op);
@@ -59,7 +61,7 @@ export function etcdModel(
       const next = stepUnknown(state, op, mode);
       return next === state || revisions?.agrees(next) === false ? undefined : next;
     },
-    stateKey: (state) => `${state.revision}:${state.keys.fingerprint}`,
+    stateKey: (state) => `${state.revision}:${state.keys.fingerprint}${pastReads?.isContradictedBy(state) ? '!' : ''}`,
     inputKey,
     isReadOnly: (op) => op.isReadOnly,
     admitsUnknown: (state) => revisions?.admitsUnknown(state) ?? true,
@@ -92,9 +94,54 @@ class ReadKeys {
 
   private add(operation: TxnOperation): void {
     if (operation.kind === 'put') {
-      if (operation.previousKv) this.single.add(operation.key);
+      // The end of a lease reads whether the key is still attached to it.
+      if (operation.previousKv || operation.leaseId) this.single.add(operation.key);
     } else if (operation.rangeEnd) this.ranges.set(`${operation.key}\u0000${operation.rangeEnd}`, operation);
     else this.single.add(operation.key);
+  }
+}
+
+/**
+ * The ranges that ask for a past revision, with their responses.
+ *
+ * Two orders may reach the same keys by different pasts, such as two deletes in either order. The search tries equal states only
+ * once, so a state whose past contradicts one of these reads must not count as equal to a state whose past agrees with them.
+ */
+class PastReads {
+  /** By the revision that they ask for. */
+  private readonly reads = new Map<number, { readonly range: RangeRequest; readonly answer: TxnOperationResponse }[]>();
+  private readonly isContradicted = new WeakMap<EtcdState, boolean>();
+
+  constructor(records: readonly RecordedOperation[]) {
+    for (const { request, outcome } of records) {
+      if (!isKeyRequest(request) || outcome === undefined || outcome.kind === 'error') continue;
+      for (const { operation, answer } of partsOf(request, outcome as KeyResponse)) {
+        if (operation.kind !== 'range' || !operation.revision || answer === undefined) continue;
+        addTo(this.reads, operation.revision, { range: operation, answer });
+      }
+    }
+  }
+
+  /** Whether this state, or one before it, differs from what a read of its revision showed. */
+  isContradictedBy(state: EtcdState): boolean {
+    if (this.reads.size === 0) return false;
+    const unjudged: EtcdState[] = [];
+    let past: EtcdState | undefined = state;
+    for (; past !== undefined && !this.isContradicted.has(past); past = past.before) unjudged.push(past);
+
+    let isContradicted = past !== undefined && this.isContradicted.get(past)!;
+    for (const each of unjudged.reverse()) {
+      isContradicted ||= !this.agreeWith(each);
+      this.isContradicted.set(each, isContradicted);
+    }
+    return isContradicted;
+  }
+
+  private agreeWith(state: EtcdState): boolean {
+    const reads = this.reads.get(state.revision) ?? [];
+    return reads.every(({ range, answer }) =>
+      fits(range, new Draft(state, WITH_REVISIONS).run(range), answer, WITH_REVISIONS),
+    );
   }
 }
 

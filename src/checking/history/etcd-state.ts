@@ -33,6 +33,8 @@ export interface RevisionMode {
   readonly hasRevisions: boolean;
 }
 
+export const WITH_REVISIONS: RevisionMode = { hasRevisions: true };
+
 /**
  * One request in progress: its operations see what earlier ones wrote, and all share one revision.
  *

@@ -3,21 +3,18 @@ import { etcdModel } from './etcd-model.js';
 import {
   coversKey,
   type EtcdOperation,
-  isKeyRequest,
-  isStale,
   type KeyRange,
-  type KeyResponse,
   keyOperations,
   partsOf,
   revisionOf,
   type TimedEtcdOperation,
 } from './etcd-operation.js';
-import type { EtcdState, RevisionMode } from './etcd-state.js';
+import type { RevisionMode } from './etcd-state.js';
 import { describeOutcome, describeRequest } from './etcd-words.js';
 import { addTo } from './lists.js';
-import { certaintyOf, type RecordedOperation } from './recorded-operation.js';
+import type { RecordedOperation } from './recorded-operation.js';
 import { DEFAULT_SEARCH_LIMIT, search } from './search.js';
-import type { SequentialModel, TimedOperation } from './sequential-model.js';
+import { blameInventedRead, searchWithReads, serializableReadsOf } from './serializable-reads.js';
 import { type Judge, shrink } from './shrink.js';
 import type { Contradiction, HistoryVerdict } from './verdict.js';
 
@@ -53,14 +50,20 @@ export function judgeEtcdHistory(
     // The revisions of two answers show most violations without a search.
     const contradiction = mode.hasRevisions ? findContradiction(partition) : undefined;
     if (contradiction !== undefined) return explain(contradiction.reason, contradiction.operations);
-    const model = etcdModel(records, partition, mode);
-    const result = search(partition, model, limit);
+    const problem = { operations: partition, model: etcdModel(records, partition, mode), limit };
+    const reads = mode.hasRevisions ? serializableReadsOf(records) : [];
+    if (reads.length > 0) {
+      const withReads = searchWithReads(problem, reads);
+      if (withReads !== 'not-linearizable') return withReads === 'undecided' ? 'undecided' : undefined;
+    }
+
+    // If there are serializable reads, no order fits them. This search tells whether they are to blame.
+    const result = search(partition, problem.model, limit);
     if (result.kind === 'undecided') return 'undecided';
     if (result.kind === 'not-linearizable') return explainStuck(partition, result.stuckAt, result.time, mode);
-    if (!mode.hasRevisions) return undefined;
-    const order = result.order.map((i) => partition[i]!);
-    const invented = findInventedRead(records, order, model);
-    return invented && { ...explain(INVENTED_READ_REASON, invented), property: 'Serializable Reads' };
+    if (reads.length === 0) return undefined;
+    const blamed = blameInventedRead(problem, reads, result.order);
+    return { ...explain(INVENTED_READ_REASON, blamed), property: 'Serializable Reads' };
   }
 }
 
@@ -107,44 +110,6 @@ function explain(reason: string, operations: readonly { readonly op: EtcdOperati
       returned: returnedUs,
     })),
   };
-}
-
-/**
- * The first serializable read that shows a state which never existed, preceded by the operation that made its revision.
- *
- * A serializable read may be old, but not invented: what it shows must have been in the store at the revision of its
- * header, and the operation that made this revision must have begun before the read returned.
- * Source: etcd API guarantees, "serializable" reads.
- *
- * @param order the operations in an order in which they are linearizable
- */
-function findInventedRead(
-  records: readonly RecordedOperation[],
-  order: readonly TimedOperation<EtcdOperation>[],
-  { initial, step }: SequentialModel<EtcdOperation, EtcdState>,
-): readonly { readonly op: EtcdOperation }[] | undefined {
-  const reads = records
-    .filter((record) => isStale(record.request) && certaintyOf(record) === 'answered')
-    .sort((a, b) => revisionOf(a.outcome) - revisionOf(b.outcome));
-  let state = initial;
-  let maker: TimedOperation<EtcdOperation> | undefined;
-  let next = 0;
-  for (const record of reads) {
-    const { request, outcome, returnedUs } = record;
-    if (!isKeyRequest(request)) continue;
-    const revision = revisionOf(outcome);
-    for (; state.revision < revision && next < order.length; next++) {
-      const after = step(state, order[next]!.op)!;
-      if (after !== state) maker = order[next];
-      state = after;
-    }
-    // The order ends with the last response, so it lacks later writes without a response.
-    if (state.revision < revision) return undefined;
-    const op: EtcdOperation = { request, response: outcome as KeyResponse, record, isReadOnly: true };
-    const isEarly = maker !== undefined && returnedUs !== undefined && maker.invoked > returnedUs;
-    if (isEarly || step(state, op) === undefined) return maker === undefined ? [{ op }] : [maker, { op }];
-  }
-  return undefined;
 }
 
 /**

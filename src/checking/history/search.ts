@@ -2,7 +2,7 @@ import { OpenOperations } from './open-operations.js';
 import type { SequentialModel, TimedOperation } from './sequential-model.js';
 
 /** Operations are given by their position in the list that is searched; `steps` counts the configurations tried. */
-type SearchResult =
+export type SearchResult =
   | { readonly kind: 'linearizable'; readonly order: readonly number[]; readonly steps: number }
   /** No order reaches beyond the return of the operation `stuckAt`, which is at `time`. */
   | { readonly kind: 'not-linearizable'; readonly stuckAt: number; readonly time: number; readonly steps: number }

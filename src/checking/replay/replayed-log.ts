@@ -9,7 +9,7 @@ import {
 import type { Command, Proposal } from '../../model/etcd/proposals.js';
 import type { Entry } from '../../model/raft/types.js';
 import { stepUnknown } from '../history/etcd-model.js';
-import { branchTaken, type EtcdState } from '../history/etcd-state.js';
+import { branchTaken, type EtcdState, WITH_REVISIONS } from '../history/etcd-state.js';
 import { PersistentMap } from '../history/persistent-map.js';
 
 /** What etcd's API defines after some entries of the log. Immutable. */
@@ -27,8 +27,6 @@ export interface ReplayedEntry extends Proposal, Pick<Entry, 'index' | 'term'> {
   /** Why it changed nothing. */
   readonly error: ErrorResponse | undefined;
 }
-
-export const WITH_REVISIONS = { hasRevisions: true };
 
 /**
  * The committed log, executed by the checker's own model of etcd's API.

@@ -17,14 +17,16 @@ export interface Plan {
 
 const key = fc.constantFrom('a', 'b');
 const value = fc.constantFrom('x', 'y').map((text) => ({ text, sizeBytes: 1 }));
-const put = fc.record({ key, value, previousKv: fc.boolean() }).map((fields) => ({ kind: 'put', ...fields }) as const);
-const range = fc.oneof(
+export const put = fc
+  .record({ key, value, previousKv: fc.boolean() })
+  .map((fields) => ({ kind: 'put', ...fields }) as const);
+export const range = fc.oneof(
   key.map((key) => ({ kind: 'range', key }) as const),
   fc.constant({ kind: 'range', key: 'a', rangeEnd: 'c' } as const),
   fc.constant({ kind: 'range', key: 'a', rangeEnd: 'c', limit: 1 } as const),
   fc.constant({ kind: 'range', key: 'a', rangeEnd: 'c', countOnly: true } as const),
 );
-const remove = fc.oneof(
+export const remove = fc.oneof(
   key.map((key) => ({ kind: 'delete-range', key }) as const),
   fc.constant({ kind: 'delete-range', key: 'a', rangeEnd: 'c', previousKv: true } as const),
 );

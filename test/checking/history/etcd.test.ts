@@ -172,6 +172,35 @@ describe('histories of etcd operations', () => {
     expect(judgeEtcdHistory([put(0), gone]).verdict).toBe('not-linearizable');
   });
 
+  it('lets a put without a response take a key off its lease, even if nobody reads the key', () => {
+    const value = { text: 'x', sizeBytes: 1 };
+    const header = (revision: number) => ({ member: 'm1', revision, raftTerm: 2 });
+    const steps = [
+      [
+        { kind: 'put', key: 'a', value, leaseId: 7 },
+        { kind: 'put', header: header(2) },
+      ],
+      [
+        { kind: 'put', key: 'b', value, leaseId: 7 },
+        { kind: 'put', header: header(3) },
+      ],
+      [{ kind: 'put', key: 'a', value }, undefined],
+      [
+        { kind: 'delete-range', key: 'b' },
+        { kind: 'delete-range', header: header(5), deleted: 1, previous: [] },
+      ],
+      // The lease has no key left, so its end makes no revision.
+      [
+        { kind: 'lease-revoke', leaseId: 7 },
+        { kind: 'lease', header: header(5), leaseId: 7, ttlSec: 0 },
+      ],
+    ] as const;
+    const history = steps.map(([request, outcome], i) => {
+      return { client: 'c1', request, invokedUs: 10 * i, returnedUs: outcome && 10 * i + 5, outcome };
+    });
+    expect(judgeEtcdHistory(history).verdict).toBe('linearizable');
+  });
+
   it('judges thousands of operations with lost ones among them', () => {
     const [plans] = fc.sample(fc.array(plan, { minLength: 5000, maxLength: 5000 }), { seed: 3, numRuns: 1 });
     const records = runSequentially(plans!.map((one, i) => ({ ...one, lost: i % 50 === 0 ? one.lost : 'no' })));
