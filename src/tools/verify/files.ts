@@ -1,3 +1,4 @@
+import type { RecordedOperation } from '../../checking/history/index.js';
 import { manifestJson } from '../../cli/manifest.js';
 import { version } from '../../cli/package-info.js';
 import { AGREEMENT_COLUMNS } from '../../report/agreement-columns.js';
@@ -48,10 +49,13 @@ export function verifyFiles(plan: Feasible, comparison: TrialComparison, machine
   };
 }
 
-function trialFiles({ trial, values, trouble, history }: JudgedTrial): Record<string, string> {
+/** The files of one trial, by name. Its history is among them unless it is linearizable. */
+export function trialFiles({ trial, values, trouble, history }: JudgedTrial): Record<string, string> {
   const { requests, conditions, timeline, failures, files, overhead } = trial;
+  const isHistoryInDoubt = trial.history !== undefined && history !== 'linearizable';
   return {
     ...files,
+    ...(isHistoryInDoubt && { 'history.jsonl': historyJsonl(trial.history) }),
     'requests.csv': csvOf(requests, {
       issued_ms: ({ sentUs }) => sentUs / 1000,
       latency_ms: ({ sentUs, endedUs }) => (endedUs === undefined ? undefined : (endedUs - sentUs) / 1000),
@@ -69,4 +73,17 @@ function trialFiles({ trial, values, trouble, history }: JudgedTrial): Record<st
       timeline,
     }),
   };
+}
+
+/** As `check --history` reads it. That format has no negative times, so they count from the first request of a prefill or setup. */
+function historyJsonl(history: readonly RecordedOperation[]): string {
+  const originUs = history.reduce((earliest, { invokedUs }) => Math.min(earliest, invokedUs), 0);
+  const lines = history.map(({ invokedUs, returnedUs, ...operation }) => {
+    const times = {
+      invokedUs: invokedUs - originUs,
+      returnedUs: returnedUs === undefined ? undefined : returnedUs - originUs,
+    };
+    return `${JSON.stringify({ ...operation, ...times })}\n`;
+  });
+  return lines.join('');
 }

@@ -1,3 +1,5 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { RecordedOperation } from '../../../src/checking/history/index.js';
 import { CLIENT_ERRORS } from '../../../src/model/api/index.js';
@@ -7,10 +9,11 @@ import { valuesOf } from '../../../src/run/verify/observed.js';
 import { simulatedValues } from '../../../src/run/verify/simulated.js';
 import { shippedScenario } from '../../../src/tools/reproduce/runner.js';
 import { allowanceFor, compare, hasPassed, judgeTrial } from '../../../src/tools/verify/comparison.js';
+import { trialFiles } from '../../../src/tools/verify/files.js';
 import { judgeRealHistory } from '../../../src/tools/verify/history.js';
 import type { Trial } from '../../../src/tools/verify/real/trial.js';
 import { conclusionOf, verifyText } from '../../../src/tools/verify/text.js';
-import { invoke } from '../../cli/invoke.js';
+import { emptyFolder, invoke } from '../../cli/invoke.js';
 
 const CALM = { stallMs: 3, diskStallMs: 1, saturatedRatio: 0, clientBusyRatio: 0.1, packetLatenessMs: 0.05 };
 
@@ -129,6 +132,32 @@ describe('the conclusion', () => {
       answer: expect.stringContaining('not linearizable'),
       text: expect.stringContaining('violated: Linearizability'),
     });
+  });
+});
+
+describe('the files of a trial', () => {
+  const header = (revision: number) => ({ member: 'm1', revision, raftTerm: 2 });
+  const put = { kind: 'put', key: 'a', value: { text: 'x', sizeBytes: 1 } } as const;
+  const nothing = { kind: 'range', header: header(1), kvs: [], count: 0, more: false } as const;
+  // A prefill comes before the trial's time begins.
+  const history: RecordedOperation[] = [
+    { client: 'prefill', request: put, invokedUs: -9, returnedUs: -5, outcome: { kind: 'put', header: header(2) } },
+    { client: 'c', request: put, invokedUs: 1 },
+    { client: 'c', request: { kind: 'range', key: 'a' }, invokedUs: 2, returnedUs: 3, outcome: nothing },
+  ];
+  const filesOf = (history: RecordedOperation[]) => trialFiles(judgeTrial(trialOf(50, { history }), undefined));
+
+  it('have a history that is not linearizable, in which check --history finds the violation again', async () => {
+    const path = join(emptyFolder(), 'history.jsonl');
+    writeFileSync(path, filesOf(history)['history.jsonl']!);
+    expect(await invoke('check', '--history', path)).toMatchObject({
+      exitCode: 1,
+      stdout: expect.stringMatching(/not-linearizable: 3 operations.*violated: Linearizability/s),
+    });
+  });
+
+  it('leave out a history that is linearizable', () => {
+    expect(Object.keys(filesOf(history.slice(0, 2)))).toEqual(['requests.csv', 'trial.json']);
   });
 });
 
