@@ -12,6 +12,14 @@ import { execFileSync, spawn } from '../../processes.js';
 
 const MAIN = fileURLToPath(new URL('../../../dist/main.js', import.meta.url));
 
+const NOT_LINEARIZABLE = 'the history is not linearizable';
+
+/**
+ * A busy machine may spoil a trial, which is then repeated. It never explains a wrong history, so a retry must not hide one.
+ * The condition has to be a pattern: Vitest drops a function without a warning.
+ */
+const RETRY = { count: 2, condition: new RegExp(`^(?!${NOT_LINEARIZABLE})`) };
+
 /** Starts `etcdsim verify` with a temporary folder of its own, by which its processes are recognised. */
 function verify(scenario: object, ...args: readonly string[]) {
   const [cwd, temporary] = [emptyFolder(), emptyFolder()];
@@ -30,6 +38,7 @@ function verify(scenario: object, ...args: readonly string[]) {
     const exitCode = await ended;
     expect([0, 1], printed).toContain(exitCode);
     const trial = JSON.parse(read('trial-1/trial.json'));
+    if (trial.history === 'not-linearizable') throw new Error(`${NOT_LINEARIZABLE}:\n${printed}`);
     const requests: Record<string, string>[] = parse(read('trial-1/requests.csv'), { columns: true });
     const timeOf = (pattern: RegExp): number => trial.timeline.find(({ text }: never) => pattern.test(text))?.timeMs;
     return { ...trial, requests, timeOf, read, printed: printed.replace(/\s+/g, ' ') };
@@ -73,7 +82,7 @@ for (const network of ['namespaces', 'loopback']) {
   const tags = network === 'namespaces' ? ['etcd', 'namespaces'] : ['etcd'];
 
   // A machine that stalls for seconds may hold no election within the trial.
-  describe(`real members, with --network ${network}`, { tags, retry: 2, timeout: 240_000 }, () => {
+  describe(`real members, with --network ${network}`, { tags, retry: RETRY, timeout: 240_000 }, () => {
     it('lose their leader, elect another that serves, and leave nothing behind', async () => {
       const faults = [
         { at: '500ms', action: 'power-off', target: 'leader', for: '3s' },
@@ -110,7 +119,7 @@ for (const network of ['namespaces', 'loopback']) {
   });
 }
 
-describe('real members', { tags: 'etcd', retry: 2, timeout: 240_000 }, () => {
+describe('real members', { tags: 'etcd', retry: RETRY, timeout: 240_000 }, () => {
   it('are prefilled, and operated on under a mixed workload, and the rows are like those of reproduce', async () => {
     const faults = [
       { at: '200ms', action: 'move-leader', target: 'm3' },
