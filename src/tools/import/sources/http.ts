@@ -1,4 +1,5 @@
 import { UsageError } from '../../../cli/failure.js';
+import { fetchText } from '../../../cli/fetch-text.js';
 import { addressParts, HIDDEN, hiddenAddress } from '../../../words/address.js';
 
 const TIMEOUT_MS = 30_000;
@@ -78,8 +79,7 @@ export class Address {
       ? { authorization: `Basic ${this.login.toString('base64')}` }
       : {};
     try {
-      const response = await fetch(this.url, { headers, signal: AbortSignal.timeout(TIMEOUT_MS) });
-      const text = await response.text();
+      const { response, text } = await fetchText(this.url, { headers, signal: AbortSignal.timeout(TIMEOUT_MS) });
       if (response.ok) return text;
       const status = `${response.status} ${this.quoted(response.statusText)}`.trim();
       throw new UsageError(`${this}: answers ${status}`, this.quoted(text).slice(0, 300) || undefined);

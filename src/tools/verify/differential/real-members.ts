@@ -5,6 +5,7 @@
  */
 
 import type { Client } from '@grpc/grpc-js';
+import { fetchText } from '../../../cli/fetch-text.js';
 import type { ErrorResponse } from '../../../model/api/index.js';
 import type { MembershipChange } from '../../../model/etcd/index.js';
 import { resolve } from '../../../scenario/resolve.js';
@@ -160,8 +161,8 @@ export class RealMembers {
   private async awaitConnections(): Promise<void> {
     for (const name of FIRST_MEMBERS.filter((first) => this.running.includes(first))) {
       await until(`${name} to notice which peers run`, async () => {
-        const response = await fetch(`${this.listed.get(name)!.url}/metrics`, { signal: AbortSignal.timeout(5000) });
-        const metrics = await response.text();
+        const url = `${this.listed.get(name)!.url}/metrics`;
+        const { text: metrics } = await fetchText(url, { signal: AbortSignal.timeout(5000) });
         return [...this.listed.values()].every((peer) => {
           const active = new RegExp(`^etcd_network_active_peers.*Remote="${BigInt(peer.id).toString(16)}"} 1$`, 'm');
           return peer.name === name || active.test(metrics) === peer.isUp;

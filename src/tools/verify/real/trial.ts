@@ -1,3 +1,4 @@
+import { fetchText } from '../../../cli/fetch-text.js';
 import type { ResolvedScenario } from '../../../scenario/index.js';
 import { nowUs, sleepUntil } from './clock.js';
 import type { KubernetesPrograms } from './control-plane.js';
@@ -113,8 +114,8 @@ export async function runTrial(options: TrialOptions, processes: Processes, begi
 /** A member that is down or paused has none. */
 async function scrapesOf({ members }: RealCluster, when: string): Promise<Record<string, string>> {
   const scrapes = await successfulAnswers(members, async ({ name, url }) => {
-    const response = await fetch(`${url}/metrics`, { signal: AbortSignal.timeout(1000) });
-    return [`${name}-${when}.prom`, await response.text()] as const;
+    const { text } = await fetchText(`${url}/metrics`, { signal: AbortSignal.timeout(1000) });
+    return [`${name}-${when}.prom`, text] as const;
   });
   return Object.fromEntries(scrapes);
 }
