@@ -36,7 +36,7 @@ describe.skipIf(isOverloaded)(
   'real members (needs a machine that is not overloaded)',
   { tags: ['bash', 'etcd', 'strace'] },
   () => {
-    const servers = new RealServers();
+    let servers: RealServers;
     const loads: Load[] = [];
     const explained = new Map<string, string>();
 
@@ -73,7 +73,10 @@ describe.skipIf(isOverloaded)(
       await watch('far away', await servers.cluster(3, { network: { links: ['m1', 'm2'].flatMap(both) } }));
     };
 
-    beforeAll(() => Promise.allSettled([stopped(), slowDisk(), farAway()]), 180_000);
+    beforeAll(async () => {
+      servers = new RealServers();
+      await Promise.allSettled([stopped(), slowDisk(), farAway()]);
+    }, 180_000);
 
     afterAll(async () => {
       for (const load of loads) load.stop();
