@@ -8,6 +8,7 @@
  * got no response, and made the revisions 4 and 5. A read that shows `a` at revision 4 is right, and says that `b` went first. So the
  * reads are checked during the search for an order, and not against the one order that a search happens to find.
  */
+import { groupBy } from '../../engine/index.js';
 import { stepKnown } from './etcd-model.js';
 import {
   type EtcdOperation,
@@ -18,7 +19,7 @@ import {
   type TimedEtcdOperation,
 } from './etcd-operation.js';
 import { type EtcdState, WITH_REVISIONS } from './etcd-state.js';
-import { addTo, countWhile } from './lists.js';
+import { countWhile } from './lists.js';
 import { certaintyOf, type RecordedOperation } from './recorded-operation.js';
 import { type SearchResult, search } from './search.js';
 import type { SequentialModel } from './sequential-model.js';
@@ -59,8 +60,7 @@ export function searchWithReads(problem: SearchProblem, reads: readonly Serializ
   const { initial } = model;
   if (reads.some((read) => read.revision <= initial.revision && !shows(read, initial))) return 'not-linearizable';
 
-  const readsByRevision = new Map<number, SerializableRead[]>();
-  for (const read of reads) addTo(readsByRevision, read.revision, read);
+  const readsByRevision = groupBy(reads, ({ revision }) => revision);
   const invocations = new Map(operations.map(({ op, invoked }) => [op, invoked]));
   const step = (state: EtcdState, op: EtcdOperation): EtcdState | undefined => {
     const next = model.step(state, op);
