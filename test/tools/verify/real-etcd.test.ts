@@ -15,8 +15,8 @@ const MAIN = fileURLToPath(new URL('../../../dist/main.js', import.meta.url));
 const NOT_LINEARIZABLE = 'the history is not linearizable';
 
 /**
- * A busy machine may spoil a trial, which is then repeated. It never explains a wrong history, so a retry must not hide one.
- * The condition has to be a pattern: Vitest drops a function without a warning.
+ * A busy machine may spoil a trial, which is then repeated. But load cannot make a history non-linearizable, so that failure
+ * is never retried. The condition has to be a pattern: Vitest drops a function without a warning.
  */
 const RETRY = { count: 2, condition: new RegExp(`^(?!${NOT_LINEARIZABLE})`) };
 
