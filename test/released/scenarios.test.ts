@@ -25,7 +25,8 @@ describe.each([...RELEASES, ...SCRIPTED_RELEASES].filter((release) => existsSync
     test.each(Object.keys(shipped))('%s means the same', (name) => {
       const today = readFileSync(new URL(`../../scenarios/${name}.yaml`, import.meta.url), 'utf8');
       // A workload that only reads used to find an empty store. This scenario was calibrated so, and now has to say it.
-      const asReleased = name === 'latency-open-loop' ? today.replace(/^ +existing-keys: false.*\n/m, '') : today;
+      const hadEmptyStore = name === 'latency-open-loop' && !shipped[name]!.includes('existing-keys');
+      const asReleased = hadEmptyStore ? today.replace(/^ +existing-keys: false.*\n/m, '') : today;
       expect(meaningOf(asReleased)).toEqual(meaningOf(shipped[name]!));
     });
   },

@@ -9,7 +9,7 @@ const pathTo = (name: string): string => fileURLToPath(new URL(name, import.meta
 
 test.each(SCRIPTED_RELEASES)(
   'what users of %s wrote and stored still works',
-  { tags: ['bash', 'etcd', 'chromium'], timeout: 600_000 },
+  { tags: ['bash', 'etcd', 'chromium', 'go'], timeout: 600_000 },
   (release) => {
     const env = { ...process.env, ETCDSIM_CHROMIUM: pathOf('chromium') };
     const { status, stdout } = spawnSync('bash', [pathTo(`${release}/check.sh`), pathTo('../../dist/main.js')], {
