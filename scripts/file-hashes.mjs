@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 
 /** All files below a folder, in order; or the file itself. */
 export function filesIn(path) {
@@ -11,9 +11,9 @@ export function filesIn(path) {
   return files.map((file) => join(file.parentPath, file.name)).sort();
 }
 
-/** Of the names and contents of files, and of anything else that counts. */
-export function hashOf(files, more = '') {
+/** Of the names and contents of files, and of anything else that counts. Names are taken relative to `root`. */
+export function hashOf(files, more = '', root = '.') {
   const hash = createHash('sha256').update(more);
-  for (const file of files) hash.update(`${file}\0`).update(readFileSync(file));
+  for (const file of files) hash.update(`${relative(root, file)}\0`).update(readFileSync(file));
   return hash.digest('hex');
 }

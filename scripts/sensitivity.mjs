@@ -17,6 +17,7 @@ import { DISK_PROFILES } from '../dist/scenario/disks.js';
 import { runSuite, suites } from '../dist/tools/reproduce/index.js';
 import { writePages } from './docs.mjs';
 import { recordPerLine } from './record-per-line.mjs';
+import { recordSources } from './result-sources.mjs';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const STEP = 0.2;
@@ -123,6 +124,7 @@ function write(lines) {
   writeFileSync(join(folder, 'sensitivity.csv'), stringify([head, ...lines]));
   const manifest = { version: version(), command: 'npm run sensitivity', suites: names, step: STEP };
   writeFileSync(join(folder, 'manifest.json'), recordPerLine(manifest));
+  recordSources('sensitivity');
 }
 
 // Many parameters leave a suite's scenarios as they are. Those runs are cached, and so are those of an interrupted call.

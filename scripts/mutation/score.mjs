@@ -9,6 +9,7 @@
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { recordSources } from '../result-sources.mjs';
 import { bundleWith } from './bundle.mjs';
 import { MUTATIONS } from './method.mjs';
 import { sample } from './sample.mjs';
@@ -55,3 +56,5 @@ for (const [i, mutation] of left.entries()) {
   appendFileSync(JOURNAL, `${JSON.stringify(row)}\n`);
   console.log(`${i + 1}/${left.length} ${row.id} ${row.result}`);
 }
+// A journal that was continued may have rows from other sources.
+if (left.length === drawn.length) recordSources('check-power');

@@ -11,7 +11,7 @@ import { execFileSync } from '../processes.js';
 
 /*
  * Whole runs, byte for byte: what each shipped scenario gives with its own seed. After a change that is meant to change
- * results: npm run golden, and say in the commit why they moved.
+ * results: npm run generate, and say in the commit why they moved.
  */
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));

@@ -1,0 +1,37 @@
+// npm run generate: renews every generated file but the slow results, and says which of those may be stale.
+
+import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { recordTranscripts, TRANSCRIPTS } from './docs/transcripts.mjs';
+import { writePages } from './docs.mjs';
+import { refresh as refreshNotebooks } from './notebooks.mjs';
+import { staleResults } from './result-sources.mjs';
+
+/** The tests that compare with a file of their own making: whole runs, error messages, and the sentences of explanations. */
+const SNAPSHOT_TESTS = ['test/golden', 'test/scenario/bad.test.ts', 'test/explain/words/patterns.test.ts'];
+
+process.chdir(fileURLToPath(new URL('..', import.meta.url)));
+
+writeFileSync(
+  'schema/scenario.schema.json',
+  execFileSync(process.execPath, ['dist/main.js', 'schema'], { maxBuffer: 1e8 }),
+);
+
+const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--mode', 'compiled'];
+execFileSync(process.execPath, [...vitest, ...SNAPSHOT_TESTS, '--update'], { stdio: 'inherit' });
+
+const quickTranscripts = Object.keys(TRANSCRIPTS).filter((name) => !TRANSCRIPTS[name].isSlow);
+recordTranscripts('results/transcripts', quickTranscripts);
+refreshNotebooks();
+
+// The docs come last, since they quote the transcripts.
+await writePages();
+
+const stale = staleResults();
+console.log(
+  stale.length === 0
+    ? '\nThe slow results are up to date.'
+    : '\nThese slow results may be stale, since their sources have changed:',
+);
+for (const { name, command } of stale) console.log(`  results/${name.padEnd(14)}${command}`);

@@ -1,0 +1,63 @@
+/*
+ * Tells which folders of results/ may be stale, without making them again.
+ *
+ * A folder's *sources* are the code and the data that decide its content. Whatever makes a folder records their hash in
+ * results/sources.json. Any change of a source counts, even that of a comment: `npm run results -- --check NAME` gives certainty.
+ */
+
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { filesIn, hashOf } from './file-hashes.mjs';
+
+const ROOT = fileURLToPath(new URL('..', import.meta.url));
+const RECORD = 'results/sources.json';
+
+const SIMULATOR = ['src/engine', 'src/model', 'src/scenario', 'src/run', 'scenarios', 'models'];
+const PRESENTATION = ['src/words', 'src/report', 'src/explain'];
+const SWEEPS = [...PRESENTATION, 'src/tools/sweep', 'src/tools/compare'];
+
+/** The sources besides the simulator, for each folder that is not made of sweeps. */
+const FURTHER_SOURCES = {
+  atlas: [...PRESENTATION, 'src/tools/atlas'],
+  'check-power': ['src/checking', 'scripts/mutation'],
+  detection: ['scripts/forecast-detection.mjs'],
+  forecast: [...PRESENTATION, 'src/tools/forecast', 'measurements'],
+  reproduce: [...PRESENTATION, 'src/tools/reproduce', 'measurements'],
+  sensitivity: ['src/tools/reproduce', 'measurements'],
+  transcripts: [...PRESENTATION, 'src/checking', 'src/cli', 'src/tools', 'examples'],
+};
+
+/** The commands for the folders that `npm run results` does not make. */
+const OTHER_COMMANDS = {
+  'check-power': 'node scripts/mutation/seeded-bugs.mjs && node scripts/mutation/score.mjs',
+  sensitivity: 'npm run sensitivity',
+};
+
+/** Notes that a folder of results/ has just been made. */
+export function recordSources(name, root = ROOT) {
+  const hashes = { ...recordedHashes(root), [name]: sourcesHash(name, root) };
+  writeFileSync(join(root, RECORD), `${JSON.stringify(hashes, Object.keys(hashes).sort(), 1)}\n`);
+}
+
+/** The folders whose sources have changed since they were made, each with the command that makes it. */
+export function staleResults(root = ROOT) {
+  const recorded = recordedHashes(root);
+  return readdirSync(join(root, 'results'), { withFileTypes: true })
+    .filter((entry) => entry.isDirectory() && recorded[entry.name] !== sourcesHash(entry.name, root))
+    .map(({ name }) => ({ name, command: OTHER_COMMANDS[name] ?? `npm run results -- ${name}` }));
+}
+
+function recordedHashes(root) {
+  const path = join(root, RECORD);
+  return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {};
+}
+
+function sourcesHash(name, root) {
+  const sources = [...SIMULATOR, ...(FURTHER_SOURCES[name] ?? SWEEPS)].map((path) => join(root, path));
+  const files = sources
+    .filter(existsSync)
+    .flatMap(filesIn)
+    .filter((file) => !file.endsWith('.md'));
+  return hashOf(files, '', root).slice(0, 16);
+}
