@@ -9,6 +9,11 @@ const hasReference = process.env['ETCDSIM_REFERENCE'] !== undefined && existsSyn
 describe.skipIf(!hasReference)('recorded histories of etcd', () => {
   const verdicts = hasReference ? readFileSync(join(folder, 'verdicts.csv'), 'utf8').trim().split('\n').slice(1) : [];
 
+  // Without the data, the list below is empty. This test is then the one that is named as skipped.
+  it('are in ETCDSIM_REFERENCE', () => {
+    expect(verdicts).not.toHaveLength(0);
+  });
+
   it.each(verdicts)('%s', (row) => {
     const [file, linearizable] = row.split(',');
     const history = readHistory(readFileSync(join(folder, file!), 'utf8'), file);

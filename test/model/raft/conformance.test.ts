@@ -34,7 +34,7 @@ function drawing(newDraw: (id: number) => () => number): ConfigChange {
   };
 }
 
-describe.skipIf(reference === undefined)("conformance with etcd-io/raft's scripts", () => {
+describe.skipIf(reference === undefined)("conformance with etcd-io/raft's scripts (needs ETCDSIM_REFERENCE)", () => {
   const files = reference === undefined ? [] : scriptsBelow(scripts);
 
   test('29 files are here', () => {

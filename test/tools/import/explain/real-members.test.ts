@@ -1,4 +1,3 @@
-import { availableParallelism, loadavg } from 'node:os';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { explain } from '../../../../src/tools/import/explain/explain.js';
 import { indicatorsOf } from '../../../../src/tools/import/explain/indicators.js';
@@ -8,8 +7,8 @@ import { readAddresses } from '../../../../src/tools/import/sources/addresses.js
 import type { RealMember } from '../../../../src/tools/verify/real/etcd-cluster.js';
 import { Load, RealServers } from '../real-servers.js';
 
-/** With so many processes for each core, members do not answer in time, whatever is wrong with one of them. */
-const isOverloaded = loadavg()[0]! > 4 * availableParallelism();
+/** The errors of a wait that has timed out. Only these are put down to a busy machine. */
+const TIMEOUT = /^waited \d+ s for |no response in \d+ s/;
 
 /** An fdatasync of m3 takes so long. The tracer is a process of its own, so that the member has its pid. */
 const SLOW_DISK = [
@@ -30,66 +29,71 @@ const DELAY = '100ms';
 /** An RTT on loopback, on a machine that keeps up. */
 const NEAR_MS = 40;
 const WATCH_SEC = 12;
+const ATTEMPTS = 3;
 
 /** Three clusters at the same time, whose third member has a trouble of its own. */
-describe.skipIf(isOverloaded)(
-  'real members (needs a machine that is not overloaded)',
-  { tags: ['bash', 'etcd', 'strace'] },
-  () => {
-    let servers: RealServers;
-    const loads: Load[] = [];
-    const explained = new Map<string, string>();
+describe('real members', { tags: ['bash', 'etcd', 'strace'] }, () => {
+  let servers: RealServers;
+  const loads: Load[] = [];
+  const measured = new Map<string, Promise<ReturnType<typeof measuredMembers>>>();
 
-    const watch = async (trouble: string, members: readonly RealMember[], begins = () => {}) => {
-      const addresses = members.map(({ url }) => url);
-      loads.push(new Load(addresses, { puts: 16, gets: 4 }));
-      const found = measuredMembers(await readAddresses(addresses, { seconds: WATCH_SEC, begins }));
-      // There are only a few probes. If one between m1 and m2 has waited for a core, the metrics rightly say that they are far apart too.
-      const nearestMs = indicatorsOf(found)!.members.map(({ answersMs }) => answersMs[0] ?? 0);
-      if (trouble === 'far away' && nearestMs.filter((ms) => ms > NEAR_MS).length > 1) return;
-      explained.set(trouble, explanationText(explain(found), found));
-    };
+  const watch = async (members: readonly RealMember[], begins = () => {}) => {
+    const addresses = members.map(({ url }) => url);
+    loads.push(new Load(addresses, { puts: 16, gets: 4 }));
+    return measuredMembers(await readAddresses(addresses, { seconds: WATCH_SEC, begins }));
+  };
 
-    const stopped = async () => {
-      const members = await servers.cluster(3);
-      // A shell keeps the pace, whatever else this process has to do. It is done before the pages are read again.
-      const pause = 'kill -STOP "$0"; sleep 0.6; kill -CONT "$0"; sleep 0.4';
-      const pauses = `for i in $(seq ${WATCH_SEC - 1}); do ${pause}; done`;
-      await watch('stopped', members, () => {
-        servers.processes.start('pauses', ['sh', '-c', pauses, `${members[2]!.pid}`]);
-      });
-    };
-
-    const slowDisk = async () => {
-      const members = await servers.cluster(3, { command: (name) => (name === 'm3' ? SLOW_DISK : ['etcd']) });
-      await watch('slow disk', members);
-    };
-
-    const farAway = async () => {
-      const both = (peer: string) => [
-        { from: 'm3', to: peer, delay: DELAY },
-        { from: peer, to: 'm3', delay: DELAY },
-      ];
-      await watch('far away', await servers.cluster(3, { network: { links: ['m1', 'm2'].flatMap(both) } }));
-    };
-
-    beforeAll(async () => {
-      servers = new RealServers();
-      await Promise.allSettled([stopped(), slowDisk(), farAway()]);
-    }, 180_000);
-
-    afterAll(async () => {
-      for (const load of loads) load.stop();
-      await servers.stop();
+  const stopped = async () => {
+    const members = await servers.cluster(3);
+    // A shell keeps the pace, whatever else this process has to do. It is done before the pages are read again.
+    const pause = 'kill -STOP "$0"; sleep 0.6; kill -CONT "$0"; sleep 0.4';
+    const pauses = `for i in $(seq ${WATCH_SEC - 1}); do ${pause}; done`;
+    return watch(members, () => {
+      servers.processes.start('pauses', ['sh', '-c', pauses, `${members[2]!.pid}`]);
     });
+  };
 
-    it.for<readonly [trouble: string, words: string | RegExp]>([
-      ['stopped', 'm3 stalls repeatedly'],
-      ['slow disk', /The disk of (?:a follower|the leader), m3, is slow/],
-      ['far away', /m3,? is far from all others/],
-    ])('%s', ([trouble, words], { skip }) => {
-      if (!explained.has(trouble)) skip('this machine is so busy that its members do not answer in time');
-      expect(explained.get(trouble)).toMatch(words);
+  const slowDisk = async () => {
+    const members = await servers.cluster(3, { command: (name) => (name === 'm3' ? SLOW_DISK : ['etcd']) });
+    return watch(members);
+  };
+
+  const farAway = async () => {
+    const both = (peer: string) => [
+      { from: 'm3', to: peer, delay: DELAY },
+      { from: peer, to: 'm3', delay: DELAY },
+    ];
+    const network = { links: ['m1', 'm2'].flatMap(both) };
+    // There are only a few probes. If one between m1 and m2 has waited for a core, the metrics rightly say that they are far apart too.
+    for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+      const found = await watch(await servers.cluster(3, { network }));
+      const far = indicatorsOf(found)!.members.filter(({ answersMs }) => (answersMs[0] ?? 0) > NEAR_MS);
+      if (far.length <= 1) return found;
+    }
+    throw new Error(`waited ${ATTEMPTS * WATCH_SEC} s for m1 and m2 to answer each other within ${NEAR_MS} ms`);
+  };
+
+  beforeAll(async () => {
+    servers = new RealServers();
+    measured.set('stopped', stopped()).set('slow disk', slowDisk()).set('far away', farAway());
+    // Each test awaits its own measurement again, and so gets its error.
+    await Promise.allSettled(measured.values());
+  }, 180_000);
+
+  afterAll(async () => {
+    for (const load of loads) load.stop();
+    await servers.stop();
+  });
+
+  it.for<readonly [trouble: string, words: string | RegExp]>([
+    ['stopped', 'm3 stalls repeatedly'],
+    ['slow disk', /The disk of (?:a follower|the leader), m3, is slow/],
+    ['far away', /m3,? is far from all others/],
+  ])('%s', async ([trouble, words], { skip }) => {
+    const found = await measured.get(trouble)!.catch((error: Error) => {
+      skip(TIMEOUT.test(error.message), `this machine is too busy: ${error.message}`);
+      throw error;
     });
-  },
-);
+    expect(explanationText(explain(found), found)).toMatch(words);
+  });
+});
