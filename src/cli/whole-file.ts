@@ -38,7 +38,7 @@ async function write(path: string, content: FileContent): Promise<void> {
     return replace(target, existing, content);
   const { writeInto, writeToDescriptor } = await import('./out-stream.js');
   if (descriptor !== undefined) await writeToDescriptor(descriptor, target, content);
-  else await writeInto(target, existing!.isFIFO(), content);
+  else await writeInto(path, existing!.isFIFO(), content);
 }
 
 /** Linux's limit on nested symlinks. */

@@ -20,8 +20,8 @@ describe.each(BAD_FILES)('$file', ({ path, file, expected }) => {
       expect(stderr).toMatch(new RegExp(`${file.replaceAll('.', '\\.')}:\\d+:\\d+: `));
       expect(stderr).toContain('hint: ');
       expect(stderr).not.toMatch(/^ +at /m);
-      // The same words as the scenario room's; only the file is shown by its path.
-      expect(stderr.replace(/^error: \S*?([^/\s]+\.yaml):/gm, 'error: $1:')).toBe(messages);
+      // The same words as the parser's; only the file is shown by its path.
+      expect(stderr.replaceAll(path, file)).toBe(messages);
       expect(existsSync(out)).toBe(false);
       expect(existsSync(`${out}.om`)).toBe(false);
     }

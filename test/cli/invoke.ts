@@ -83,10 +83,11 @@ export function start(args: readonly string[], { cwd }: { cwd?: string } = {}) {
   return outcomeOf(spawn(process.execPath, [MAIN, ...args], { cwd, stdio: ['ignore', 'pipe', 'pipe'] }));
 }
 
-/** A shell's command, in which `$ETCDSIM` is the command line. */
+/** A shell's command, in which `etcdsim` is the command line. */
 export function inShell(command: string, { cwd }: { cwd?: string } = {}): Promise<Outcome> {
-  const env = { ...process.env, ETCDSIM: `${process.execPath} ${MAIN}` };
-  return outcomeOf(spawn('bash', ['-c', command], { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] })).ended;
+  const env = { ...process.env, NODE: process.execPath, MAIN };
+  const script = `etcdsim() { "$NODE" "$MAIN" "$@"; }\n${command}`;
+  return outcomeOf(spawn('bash', ['-c', script], { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] })).ended;
 }
 
 function outcomeOf(child: ChildProcessByStdio<null, Readable, Readable>) {

@@ -38,17 +38,11 @@ test('an interrupted run ends with 130 and writes nothing', async () => {
   expect(existsSync(out)).toBe(false);
 });
 
-test('a full disk ends a command with the name of what could not be written', { tags: 'bash' }, async () => {
-  if (!existsSync('/dev/full')) return;
-  const toFull = await inShell(`$ETCDSIM schema > /dev/full`);
-  expect(toFull).toEqual({ exitCode: 2, stdout: '', stderr: 'error: stdout: no space left\n' });
-});
-
 test('a sweep ends at the first result that it cannot keep, and keeps the others', { tags: 'bash' }, async () => {
   const out = join(emptyFolder(), 'sweep');
   // Files of more than 8 blocks are refused, as on a full disk.
   const command = `sweep hello --set workload.count=5 --replications 400 --jobs 1 --out ${out}`;
-  const { exitCode, stdout, stderr } = await inShell(`ulimit -f 8; $ETCDSIM ${command}`);
+  const { exitCode, stdout, stderr } = await inShell(`ulimit -f 8; etcdsim ${command}`);
   expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: '' });
   expect(stderr).toMatch(/^error: .*cells\.jsonl: file too large\n$/);
   const kept = readFileSync(join(out, 'cells.jsonl'), 'utf8').split('\n').length - 2;
@@ -83,7 +77,7 @@ test('an internal error ends with 3, and its stack names the places in the sourc
     };`,
   );
   const { exitCode, stdout, stderr } = await inShell(
-    `NODE_OPTIONS='--require=${bug} --stack-trace-limit=100' $ETCDSIM run hello`,
+    `NODE_OPTIONS='--require=${bug} --stack-trace-limit=100' etcdsim run hello`,
   );
   expect({ exitCode, stdout }).toEqual({ exitCode: 3, stdout: '' });
   expect(stderr).toMatch(/^internal error: TypeError: a bug\n/);

@@ -62,6 +62,8 @@ describe('a device', { tags: 'bash' }, () => {
     if (!makeDevice(device, 7)) return;
     const { exitCode, stderr } = await invoke('playground', '--out', device);
     expect({ exitCode, stderr }).toEqual({ exitCode: 2, stderr: `error: ${device}: no space left\n` });
+    const redirected = await inShell(`etcdsim schema > '${device}'`);
+    expect(redirected).toEqual({ exitCode: 2, stdout: '', stderr: 'error: stdout: no space left\n' });
     expect(lstatSync(device).isCharacterDevice()).toBe(true);
   });
 });
@@ -106,7 +108,7 @@ describe('an open file of the process', { tags: 'bash' }, () => {
   test('as a shell makes it for >(...)', async () => {
     const file = join(emptyFolder(), 'a.gz');
     const { exitCode, stderr } = await inShell(
-      `$ETCDSIM run hello --set workload.count=5 --openmetrics >(gzip > ${file}) >/dev/null; status=$?; wait $!; exit $status`,
+      `etcdsim run hello --set workload.count=5 --openmetrics >(gzip > ${file}) >/dev/null; status=$?; wait $!; exit $status`,
     );
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
     expect(gunzipSync(readFileSync(file)).toString()).toMatch(/^# TYPE [\s\S]*\n# EOF\n$/);
@@ -116,7 +118,7 @@ describe('an open file of the process', { tags: 'bash' }, () => {
     const folder = emptyFolder();
     symlinkSync('/proc/self/fd/3', join(folder, 'three'));
     if (!existsSync('/proc/self/fd')) return;
-    await inShell(`cd ${folder}; { echo before >&3; $ETCDSIM playground --out three; echo after >&3; } 3> file`);
+    await inShell(`cd ${folder}; { echo before >&3; etcdsim playground --out three; echo after >&3; } 3> file`);
     const text = readFileSync(join(folder, 'file'), 'utf8');
     expect([text.slice(0, 22), text.slice(-7)]).toEqual(['before\n<!doctype html>', '\nafter\n']);
   });
@@ -125,7 +127,7 @@ describe('an open file of the process', { tags: 'bash' }, () => {
     const folder = emptyFolder();
     symlinkSync('/proc/self/fd/1', join(folder, 'out'));
     if (!existsSync('/proc/self/fd')) return;
-    const run = `cd ${folder}; $ETCDSIM run hello --set workload.count=5`;
+    const run = `cd ${folder}; etcdsim run hello --set workload.count=5`;
     for (const option of ['--report', '--openmetrics']) {
       const expected = await inShell(`${run} ${option} -`);
       expect(await inShell(`${run} ${option} out`)).toEqual(expected);
@@ -229,7 +231,7 @@ describe('an existing file', () => {
     }
     await expect(writeWhole(file, unfinished())).rejects.toThrow('a bug');
     // Files of more than 8 blocks are refused, as on a full disk.
-    const { exitCode, stderr } = await inShell(`ulimit -f 8; $ETCDSIM playground --out ${file}`);
+    const { exitCode, stderr } = await inShell(`ulimit -f 8; etcdsim playground --out ${file}`);
     expect(exitCode).toBe(2);
     expect(stderr).toMatch(/^error: .*report\.html: file too large/);
     expect(readFileSync(file, 'utf8')).toBe('old');

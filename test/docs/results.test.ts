@@ -22,7 +22,7 @@ const example = (language: string): string => examples(language)[0]!;
 let folder = '';
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'etcdsim-'));
-  const { exitCode, stderr } = await inShell(`cd ${folder} && ${command.replace('etcdsim', '$ETCDSIM')}`);
+  const { exitCode, stderr } = await inShell(command, { cwd: folder });
   expect({ exitCode, stderr }).toMatchObject({ exitCode: 0 });
 }, 300_000);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -52,7 +52,7 @@ describe('docs/guides/experiments.md', () => {
         .filter((cell) => !/^`(?!ms)/.test(cell))
         .map((cell) => cell.replaceAll('`', '')),
     );
-    const { exitCode } = await inShell(`cd ${folder} && $ETCDSIM run hello --out results/requests --requests`);
+    const { exitCode } = await inShell(`cd ${folder} && etcdsim run hello --out results/requests --requests`);
     expect(exitCode).toBe(0);
     // The first request got its answer.
     expect(rowsOf('results/requests/requests.csv')[1]).toEqual(exampleRow('Single requests').with(-3, '').with(-1, ''));

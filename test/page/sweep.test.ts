@@ -42,8 +42,7 @@ async function saved(page: Page, button: string, folder: string): Promise<string
   return file;
 }
 
-const commandOf = async (page: Page): Promise<string> =>
-  (await cardOf(page).locator('code').textContent())!.replace('etcdsim', '$ETCDSIM');
+const commandOf = async (page: Page): Promise<string> => (await cardOf(page).locator('code').textContent())!;
 
 /** Holds back the runs of a sweep once `allowed` of them have begun. */
 const GATE = `{

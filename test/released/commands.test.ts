@@ -37,7 +37,7 @@ describe.each(RELEASES)('what worked with %s', (release) => {
     test(command, { tags: programsFor(command) }, async () => {
       for (const file of made(command, printed)) rmSync(join(project, file));
       const { exitCode, stderr } = await (needsShell(command)
-        ? inShell(command.replace(/^etcdsim /, '$ETCDSIM '), { cwd: project })
+        ? inShell(command, { cwd: project })
         : typed(command, project));
       expect(exitCode, stderr).toBe(0);
       const missing = made(command, printed).flatMap((file) => {

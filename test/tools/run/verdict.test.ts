@@ -70,7 +70,7 @@ test('a run with an outage says how its two measures of it differ', async () => 
 });
 
 test('a log of both streams has the verdict on a failed assertion once', { tags: 'bash' }, async () => {
-  const { stdout } = await inShell(`$ETCDSIM run ${written()} --expect 'errors = 0' --jobs 1 2>&1`);
+  const { stdout } = await inShell(`etcdsim run ${written()} --expect 'errors = 0' --jobs 1 2>&1`);
   expect(stdout).toContain('failed: errors = 0');
   expect(stdout.match(/Observed:/g)).toHaveLength(1);
 });

@@ -1,6 +1,8 @@
 // @module-tag long
+
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { contentOf, emptyFolder, inShell, invoke, invokeBuilt, resultsIn, start } from '../../cli/invoke.js';
 
@@ -72,7 +74,7 @@ describe('merge', () => {
     const folder = emptyFolder();
     const own = join(folder, 'own');
     mkdirSync(own);
-    const here = new URL('../../../examples/', import.meta.url).pathname;
+    const here = fileURLToPath(new URL('../../../examples/', import.meta.url));
     for (const name of readdirSync(here).filter((file) => /^(burst|flapping|sticky)/.test(file))) {
       copyFileSync(join(here, name), join(own, name));
     }
@@ -118,7 +120,7 @@ describe('merge', () => {
     expect(readdirSync(folder).sort()).toEqual(['part-1', 'part-3', 'part-4']);
     const commands = incomplete.stderr.split('\n').filter((line) => line.startsWith('    etcdsim '));
     expect(commands).toHaveLength(2);
-    const made = await inShell(`etcdsim() { $ETCDSIM "$@"; }; set -e\n${commands.join('\n')}`);
+    const made = await inShell(`set -e\n${commands.join('\n')}`);
     expect(made.exitCode).toBe(0);
     const whole = join(folder, 'whole');
     const { stdout } = await invokeBuilt([...SWEEP, '--out', whole]);

@@ -93,7 +93,7 @@ describe('what people paste', () => {
     const cwd = emptyFolder();
     writeFileSync(join(cwd, 'big.log'), textOf('no-time.log').repeat(400_000));
     const { stderr } = await inShell(
-      'NODE_OPTIONS=--max-old-space-size=50 $ETCDSIM import big.log --explain; echo "exit $?" >&2',
+      'NODE_OPTIONS=--max-old-space-size=50 etcdsim import big.log --explain; echo "exit $?" >&2',
       { cwd },
     );
     expect(stderr).toMatch(/too large for Node's heap.*\nhint: [\s\S]*exit 2\n$/);
