@@ -58,9 +58,12 @@ interface UnnamedColumn extends Pick<AxisColumn, 'type'> {
 }
 
 function columnsOf(
-  { path: axis, values: written }: SweepAxis,
+  { path: axis, values: written, cases }: SweepAxis,
   { document, choices }: SweptAxes,
 ): readonly UnnamedColumn[] {
+  if (cases !== undefined) {
+    return [{ axis, path: axis, unit: '', type: 'text', values: new Map(written.map((name) => [name, name])) }];
+  }
   const quantities = written.map((value) => {
     const found = quantitiesIn({ path: axis, value }, document, choices);
     return new Map(found.map(({ path, ...quantity }) => [formatPath(path), quantity]));

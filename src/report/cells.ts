@@ -1,4 +1,7 @@
+import { groupBy } from '../engine/index.js';
 import { readYamlValue } from '../scenario/document.js';
+import { isMap } from '../scenario/path.js';
+import { listed } from '../words/list.js';
 
 /** A cell of a sweep or of a comparison: the value of each axis, as written. */
 export type Cell = Readonly<Record<string, string>>;
@@ -47,15 +50,54 @@ export function axisLabels(values: readonly string[]): readonly string[] {
   return values.map((value, i) => (short.indexOf(short[i]!) === short.lastIndexOf(short[i]!) ? short[i]! : value));
 }
 
+function dataOf(text: string): unknown {
+  const read = /^[{["']/.test(text) ? readYamlValue(text, []) : undefined;
+  return read !== undefined && 'value' in read ? read.value : text;
+}
+
 /**
- * Labels for people alone, which are never YAML. Of a map, they have the first key and the innermost ones, without those that all values
- * share: `{ fsync: { lognormal: { median: 3ms, sigma: 0.6 } } }` is `fsync median 3ms, sigma 0.6`. A list of members is `5 members`.
+ * Short labels for tables and figures, which differ from each other: `{ balancer: follow-leader, proxy: true }` is `follow-leader, proxy`.
+ * Keys that all values share are left out.
  */
 export function readableLabels(values: readonly string[]): readonly string[] {
-  const data = values.map((text) => {
-    const read = /^[{["']/.test(text) ? readYamlValue(text, []) : undefined;
-    return read !== undefined && 'value' in read ? read.value : text;
+  const names = valueNames(values);
+  const data = values.map(dataOf);
+  const isShared = (key: string, value: unknown): boolean =>
+    data.every((other) => isMap(other) && JSON.stringify(other[key]) === JSON.stringify(value));
+  const labels = data.map((each, i) => {
+    if (!isMap(each) || briefLabel(each) !== '') return names[i]!;
+    const entries = Object.entries(each);
+    // The name of a single nested map leaves out more: the inner values that all share.
+    if (entries.length === 1 && briefLabel(entries[0]![1]) === '') return names[i]!;
+    const own = entries.filter(([key, value]) => !isShared(key, value));
+    return entriesLabel(own.length > 0 ? own : entries);
   });
+  return [labels, names].find((all) => new Set(all).size === all.length) ?? values;
+}
+
+/** The values of these keys speak for themselves. */
+const CHOICE_KEYS: readonly string[] = ['balancer', 'kind', 'variant'];
+
+/** Keys with the same nested map are named together: `m2 and m3 delay 50ms`. */
+function entriesLabel(entries: readonly (readonly [string, unknown])[]): string {
+  const groups = groupBy(entries, ([key, value]) => (isMap(value) ? JSON.stringify(value) : key));
+  const parts = [...groups.values()].map((group) => {
+    const [key, value] = group[0]!;
+    if (typeof value === 'boolean') return value ? key : `no ${key}`;
+    const leaves = Array.isArray(value) ? briefLabel(value) : leavesOf(value, 1).join(', ') || 'default';
+    return CHOICE_KEYS.includes(key) ? leaves : `${listed(group.map(([each]) => each))} ${leaves}`;
+  });
+  return parts.join(', ');
+}
+
+/**
+ * The values of an axis in words. The JSON and CSV of `compare` name designs by them, so they must not change.
+ *
+ * Of a map, they have the first key and the innermost ones, without those that all values share:
+ * `{ fsync: { lognormal: { median: 3ms, sigma: 0.6 } } }` is `fsync median 3ms, sigma 0.6`. A list of members is `5 members`.
+ */
+export function valueNames(values: readonly string[]): readonly string[] {
+  const data = values.map(dataOf);
   // An ambiguous label gets the leaves that set it apart, with more of their keys in each round.
   let labels = data.map(briefLabel);
   for (const depth of [1, 2, Number.POSITIVE_INFINITY]) {
@@ -73,7 +115,7 @@ export function readableLabels(values: readonly string[]): readonly string[] {
       if (!isUnnamedMap(i)) return withDetails(briefLabel(data[i]), distinguishing);
       const [[key, first]] = Object.entries(data[i] as object) as [[string, unknown]];
       const all = distinguishing.length === 0 ? leaves.get(i)! : distinguishing;
-      return `${depth === 1 && isRecord(first) ? `${key} ` : ''}${all.join(', ')}`;
+      return `${depth === 1 && isMap(first) ? `${key} ` : ''}${all.join(', ')}`;
     });
   }
   return labels;
@@ -86,20 +128,16 @@ function withDetails(label: string, leaves: readonly string[]): string {
   return `${label} (${details.join(', ')})`;
 }
 
-function isRecord(data: unknown): data is Readonly<Record<string, unknown>> {
-  return typeof data === 'object' && data !== null && !Array.isArray(data);
-}
-
 /** @returns '' for a map that only its keys can describe */
 function briefLabel(data: unknown): string {
-  if (isRecord(data)) {
+  if (isMap(data)) {
     if (Object.keys(data).length === 0) return 'default';
     return [data['name'] ?? data['action'] ?? '', data['target'] ?? ''].join(' ').trim();
   }
   if (!Array.isArray(data)) return String(data);
   if (data.length === 0) return 'none';
   const count = (noun: string): string => `${data.length} ${noun}${data.length === 1 ? '' : 's'}`;
-  if (data.some((each) => isRecord(each) && 'name' in each)) return count('member');
+  if (data.some((each) => isMap(each) && 'name' in each)) return count('member');
   const names = data.map(briefLabel);
   return names.includes('') ? count('item') : names.join(', ');
 }
@@ -108,17 +146,17 @@ function briefLabel(data: unknown): string {
 function leavesOf(data: unknown, depth: number, keys: readonly string[] = []): readonly string[] {
   if (Array.isArray(data)) {
     return data.flatMap((each, i) => {
-      const key = isRecord(each) && typeof each['name'] === 'string' ? each['name'] : String(i + 1);
+      const key = isMap(each) && typeof each['name'] === 'string' ? each['name'] : String(i + 1);
       const isMember = key !== String(i + 1);
       // A member's settings mean nothing without its name.
       if (isMember)
         return Object.keys(each).length === 1
           ? key
           : leavesOf({ ...each, name: {} }, depth).map((leaf) => `${key} ${leaf}`);
-      return leavesOf(each, depth, isRecord(each) && depth > 2 ? [...keys, key] : keys);
+      return leavesOf(each, depth, isMap(each) && depth > 2 ? [...keys, key] : keys);
     });
   }
-  if (isRecord(data)) return Object.entries(data).flatMap(([key, each]) => leavesOf(each, depth, [...keys, key]));
+  if (isMap(data)) return Object.entries(data).flatMap(([key, each]) => leavesOf(each, depth, [...keys, key]));
   // A name speaks for itself: `balancer nearest`, not `balancer name nearest`.
   const lastKeys = keys.slice(-depth).filter((key) => key !== 'name');
   return [[...lastKeys, String(data)].join(' ')];

@@ -129,10 +129,12 @@ export interface SweepConfig {
 }
 
 export interface SweepAxis {
-  /** Path in the scenario file: `network.members.egress.delay`. */
+  /** Path in the scenario file: `network.members.egress.delay`. For named cases, the name of their axis. */
   readonly path: string;
   /** As written, each once. For `ParseOptions.vary`, also a range: `0ms..60ms`, `step=15ms`. */
   readonly values: readonly string[];
   /** Set for a range whose values are spaced by factors. */
   readonly isLogarithmic?: true;
+  /** Set if the values are the names of cases: what each case sets, by path. */
+  readonly cases?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 }

@@ -80,6 +80,14 @@ export function fullPath(short: string, input: string | Uint8Array, choices = SH
   if (section === undefined || Object.hasOwn(SCENARIO.of, section)) return short;
   const reading = readDocument(input, '');
   const data = reading.ok ? reading.document.data : undefined;
+  const namesCases = valueAt(data, ['sweep', 'axes', short, 'cases']) !== undefined;
+  return namesCases ? short : fullPathIn(short, data, choices);
+}
+
+/** Like `fullPath`, for a scenario as plain data. */
+export function fullPathIn(short: string, data: unknown, choices = SHIPPED_CHOICES): string {
+  const [section] = parsePath(short) ?? [];
+  if (section === undefined || Object.hasOwn(SCENARIO.of, section)) return short;
   const fits = (path: string): boolean => path.endsWith(`.${short}`);
   const axes = Object.keys(valueAt(data, ['sweep', 'axes']) ?? {}).filter(fits);
   const found = axes.length > 0 ? axes : preferredOf(pathsOf(short, data).filter((path) => fits(formatPath(path))));

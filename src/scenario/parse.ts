@@ -26,6 +26,8 @@ import { type Problem, toError } from './issues.js';
 import { valueAt } from './path.js';
 import { resolve } from './resolve.js';
 import { applySettings, type DataWithSettings, placeOf, type Setting } from './settings.js';
+import { casesAt, pathsSetBy } from './sweep/cases.js';
+import { isPlugInFile, plugInFilesInAxes } from './sweep/plug-in-files.js';
 import { readSweep, type SweepOptions, type SweepReading } from './sweep/read-sweep.js';
 
 /** How many problems of the checks are reported at once, at most. */
@@ -107,7 +109,9 @@ function applyFlags(
   const isBalancerVaried = vary.some(({ path }) => choosesBalancer(path));
   if (!isBalancerVaried) {
     // If `--set` or an axis of the file chooses the balancer, the same command may also be used for a balancer that has the option.
-    const fileAxes = Object.keys(valueAt(data, ['sweep', 'axes']) ?? {});
+    const fileAxes = Object.keys(valueAt(data, ['sweep', 'axes']) ?? {}).flatMap((path) =>
+      pathsSetBy({ path, ...casesAt(data, path) }),
+    );
     const mayBeIntended = [...fileAxes, ...set.map(({ path }) => path)].some(choosesBalancer);
     for (const { path, flag } of settings) {
       const foreign = foreignOption(path, data, choices);
@@ -150,6 +154,8 @@ export interface NamedFiles {
   /** The files under the key `plug-ins`. */
   readonly plugIns: readonly string[];
   readonly chosen: readonly ChosenFile[];
+  /** The files inside the values of the sweep's axes. */
+  readonly inAxes: readonly string[];
   /** The kind of the workload. */
   readonly workload: string | undefined;
   /** The faults, as they are written. */
@@ -171,6 +177,7 @@ export function namedFiles(input: string | Uint8Array, fileName: string, set: re
   return {
     plugIns: Array.isArray(plugIns) ? plugIns.filter((file): file is string => typeof file === 'string') : [],
     chosen: chosenFilesIn(data),
+    inAxes: plugInFilesInAxes(data),
     workload: typeof workload === 'string' ? workload : undefined,
     faults: Array.isArray(faults) ? faults : [],
   };
@@ -187,9 +194,4 @@ function chosenFilesIn(data: unknown): readonly ChosenFile[] {
     if (typeof file === 'string' && isPlugInFile(file)) chosen.push({ kind, file, at });
   }
   return chosen;
-}
-
-/** Whether a name ends like a JavaScript or TypeScript file. */
-export function isPlugInFile(text: string): boolean {
-  return /\.[cm]?[jt]s$/.test(text);
 }

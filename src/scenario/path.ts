@@ -33,6 +33,10 @@ export function startsWith(path: KeyPath, start: KeyPath): boolean {
   return start.length <= path.length && start.every((segment, i) => String(segment) === String(path[i]));
 }
 
+export function isMap(data: unknown): data is Readonly<Record<string, unknown>> {
+  return typeof data === 'object' && data !== null && !Array.isArray(data);
+}
+
 export function valueAt(data: unknown, path: KeyPath): unknown {
   let here = data;
   for (const segment of path) {

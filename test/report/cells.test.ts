@@ -3,6 +3,14 @@ import { readableLabels } from '../../src/report/cells.js';
 
 test.each([
   [
+    ['{ balancer: nearest }', '{ balancer: follow-leader, proxy: true }'],
+    ['nearest', 'follow-leader, proxy'],
+  ],
+  [
+    ['{}', '{ m2: { egress: { delay: 5ms } } }', '{ m2: { egress: { delay: 5ms } }, m3: { egress: { delay: 5ms } } }'],
+    ['default', 'm2 delay 5ms', 'm2 and m3 delay 5ms'],
+  ],
+  [
     ['ssd', '"3.5"', '15ms'],
     ['ssd', '3.5', '15ms'],
   ],
@@ -16,7 +24,7 @@ test.each([
   ],
   [
     ['{}', '{ heartbeat-interval: 50ms, pre-vote: true }'],
-    ['default', 'heartbeat-interval 50ms, pre-vote true'],
+    ['default', 'heartbeat-interval 50ms, pre-vote'],
   ],
   [
     ['{ fsync: { lognormal: { median: 3ms, sigma: 0.6 } } }', '{"fsync":{"lognormal":{"median":"9ms","sigma":0.6}}}'],
@@ -32,7 +40,7 @@ test.each([
   ],
   [
     ['{balancer: nearest}', '{balancer: {name: leader-aware, headers: false}}'],
-    ['balancer nearest', 'balancer leader-aware, headers false'],
+    ['nearest', 'leader-aware, headers false'],
   ],
   [
     ['{name: fixed, to: m1}', '{name: fixed, to: m2}', '{name: nearest}'],

@@ -5,6 +5,7 @@ import type { ResolvedScenario, SweepAxis } from '../../scenario/config.js';
 import { kubernetesRelease } from '../../scenario/kubernetes-release.js';
 import { parseScenario } from '../../scenario/parse.js';
 import type { Setting } from '../../scenario/settings.js';
+import { pathsSetBy } from '../../scenario/sweep/cases.js';
 import { readQuantities } from '../../scenario/sweep/quantity.js';
 import { capital, eitherOf, listed, sentences } from '../../words/list.js';
 import { countText } from '../../words/number.js';
@@ -42,6 +43,8 @@ export interface WordedAxis {
   readonly unit: string;
   /** Whether the numbers are spaced by factors. */
   readonly isLogarithmic?: boolean;
+  /** Whether the values are named cases, whose names are never reworded. */
+  readonly hasCases?: boolean;
 }
 
 export interface WordedValue {
@@ -67,7 +70,7 @@ const BALANCERS: ReadonlySet<string> = new Set(['pick-leader', 'round-robin']);
 
 /** The release of Kubernetes; undefined if there is none, or if an axis varies it. */
 export function releaseOf({ text, set, axes, choices }: VariedScenario): string | undefined {
-  const deciding = axes.filter(({ path }) => /^workload(?:\.version|\.kind)?$/.test(path));
+  const deciding = axes.filter((axis) => pathsSetBy(axis).some((path) => /^workload(?:\.version|\.kind)?$/.test(path)));
   if (deciding.some(({ values }) => values.length > 1)) return undefined;
   const fixed = deciding.map(({ path, values }) => ({ path, value: values[0]! }));
   const parsed = parseScenario(text, 'scenario.yaml', { set: [...set, ...fixed], choices, sweep: 'ignored' });
@@ -86,6 +89,7 @@ export function labelOf({ values }: WordedAxis, value: string | undefined): stri
 /** A value that can be read without its axis: `poll-interval = 1 s`. Only delays and balancers are prose. */
 export function settingOf(axis: WordedAxis, value: string | undefined): string {
   const label = labelOf(axis, value);
+  if (axis.hasCases) return `"${label}"`;
   if (axis.path === BALANCER_AXIS) return label;
   if (axis.path === DELAY_AXIS) return `${label} ${axis.name}`;
   const isCompound = /^[[{]/.test(value ?? '') && label.includes(' ');
@@ -154,7 +158,7 @@ export function plainAxes(axes: readonly SweepAxis[]): readonly WordedAxis[] {
     const { path, isLogarithmic = false } = axis;
     // The key of an item, such as a fault's `at`, says too little without its list.
     const name = /[^.]+\]\.[^.]+$/.exec(path)?.[0] ?? short[i]!;
-    return { path, name, quantity: name, isLogarithmic, ...plainValues(axis) };
+    return { path, name, quantity: name, isLogarithmic, hasCases: axis.cases !== undefined, ...plainValues(axis) };
   });
 }
 
@@ -170,7 +174,7 @@ export function wordsOf(scenario: VariedScenario): {
   const worded = plainAxes(axes).map((axis) => inProse(axis, scenario));
   for (const axis of worded) {
     const { path, values } = axis;
-    const controls = (values.length > MAX_WORDED ? [] : values).map(({ value }) => {
+    const controls = (axis.hasCases || values.length > MAX_WORDED ? [] : values).map(({ value }) => {
       const sentence = sentenceWith(scenario, { [path]: value });
       return sentence && changedControls(baseSentence, sentence);
     });
@@ -198,6 +202,7 @@ export function wordsOf(scenario: VariedScenario): {
 }
 
 function inProse(axis: WordedAxis, { aliases }: VariedScenario): WordedAxis {
+  if (axis.hasCases) return axis;
   const names = axis.values.map(({ value }) => aliases?.[value] ?? value);
   if (!names.every((name) => BALANCERS.has(name))) return { ...axis, ...NAMES[axis.path] };
   return { ...axis, values: axis.values.map((each, i) => ({ ...each, label: names[i]!.replace('-', ' ') })) };
@@ -267,6 +272,7 @@ const NUMBER = /^(-?\d+(?:\.\d+)?) ?([a-zA-Zµ%/]*)$/;
 /** Values that no sentence mentions. Their numbers are in the largest of their units: `500us` is 0.5 beside `2ms`. */
 function plainValues(axis: SweepAxis): Pick<WordedAxis, 'values' | 'unit'> {
   const { values } = axis;
+  if (axis.cases) return { unit: '', values: values.map((value) => ({ value, label: value, number: undefined })) };
   const labels = readableLabels(values);
   const parts = values.map((value) => (axis.path.endsWith('version') ? null : NUMBER.exec(value)));
   const quantities = readQuantities(values);

@@ -7,6 +7,7 @@ import { max } from 'd3-array';
 import { groupBy } from '../../engine/index.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import { parseScenario } from '../../scenario/parse.js';
+import { pathsSetBy } from '../../scenario/sweep/cases.js';
 import { capital, sentences } from '../../words/list.js';
 import { extrapolationNote, kubeadmNote, originNote } from '../start-notes.js';
 import { placesOf } from './axis-words.js';
@@ -22,9 +23,8 @@ export function kubernetesNotes(grid: Grid): string {
   const cells = gridCells(grid).filter(({ runs }) =>
     runs.some(({ metrics }) => 'readyz' in metrics || 'api_calls' in metrics),
   );
-  const alike = groupBy(cells, ({ cell }) =>
-    JSON.stringify(Object.entries(cell).filter(([path]) => RELEVANT_PATHS.test(path))),
-  );
+  const relevant = grid.scenario.axes.filter((axis) => pathsSetBy(axis).some((path) => RELEVANT_PATHS.test(path)));
+  const alike = groupBy(cells, ({ cell }) => JSON.stringify(relevant.map(({ path }) => cell[path])));
   const scenarios = new Map<GridCell, ResolvedScenario>();
   for (const group of alike.values()) {
     const values = Object.entries(group[0]!.cell).map(([path, value]) => ({ path, value }));

@@ -1,7 +1,7 @@
 import type { Counterexample } from '../../run/check/counterexample.js';
-import { readYamlValue } from '../../scenario/document.js';
+import { readDocument, readYamlValue } from '../../scenario/document.js';
 import { parsePath } from '../../scenario/path.js';
-import type { Setting } from '../../scenario/settings.js';
+import { type Setting, withCasesExpanded } from '../../scenario/settings.js';
 import { applyEdits, type Edit } from '../sentence/edit.js';
 import type { ReportContent, ReportedRun, ScenarioRun } from './content.js';
 
@@ -24,11 +24,12 @@ export class RunList implements Pick<ReportContent, 'scenarios' | 'runs'> {
 
 /** The scenario of a run as one text: its settings are written into it, and the axes of a sweep are left out. */
 export function textOfRun({ scenarios, isOneRun }: ReportContent, { scenario, set }: ScenarioRun): string {
-  const edits = set.map(({ path, value }): Edit => {
+  const text = scenarios[scenario]!;
+  const reading = readDocument(text, 'scenario.yaml');
+  const edits = withCasesExpanded(reading.ok ? reading.document.data : undefined, set).map(({ path, value }): Edit => {
     const read = readYamlValue(value, parsePath(path) ?? []);
     return { path, value: 'value' in read ? read.value : value };
   });
-  const text = scenarios[scenario]!;
   if (!isOneRun) edits.push({ path: 'sweep' });
   return edits.length === 0 ? text : applyEdits(text, edits);
 }

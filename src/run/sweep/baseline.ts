@@ -65,7 +65,7 @@ function pathsOf(axes: readonly SweepAxis[]): string {
 
 /** Splits `balancer=round-robin` into the name of the axis and the value. A bare value such as `round-robin` has no name. */
 export function splitBaseline(written: string): { readonly name: string | undefined; readonly value: string } {
-  const match = /^\s*([a-z][\w.[\]-]*)\s*=(.*)$/s.exec(written);
+  const match = /^\s*([a-z][\w.[\]-]*)\s*=(.*)$/is.exec(written);
   if (match === null) return { name: undefined, value: written.trim() };
   return { name: match[1], value: match[2]!.trim() };
 }
@@ -88,7 +88,8 @@ export function findBaseline(
 
   // Decide in which axes to look.
   const flag = `${option} ${written}`;
-  const { name, value } = splitBaseline(written);
+  const isCase = varied.some(({ cases, values }) => cases && values.includes(written));
+  const { name, value } = isCase ? { name: undefined, value: written } : splitBaseline(written);
   const searched = name === undefined ? varied : [findAxis(axes, name, flag)];
   if (searched.length === 0) {
     throw optionError(flag, 'expected an axis with several values, found none', 'add one with --vary');
@@ -118,6 +119,8 @@ function noSuchValue(flag: string, wanted: string, axes: readonly SweepAxis[]): 
 /** The values that are written like `wanted`. Only if there are none, the values that mean the same are returned. */
 function matchingValues(wanted: string, axes: readonly SweepAxis[]): readonly SweepBaseline[] {
   const all = axes.flatMap(({ path, values }) => values.map((value) => ({ axis: path, value })));
+  const identical = all.filter(({ value }) => value === wanted);
+  if (identical.length > 0) return identical;
   const exact = all.filter(({ value }) => withoutQuotesAndSpaces(value) === withoutQuotesAndSpaces(wanted));
   return exact.length > 0 ? exact : all.filter((candidate) => meansTheSame(candidate, wanted));
 }

@@ -8,6 +8,7 @@
  *     0ms..60ms,step=15ms                  a range, as text
  *     { from: 0ms, to: 60ms, points: 5 }   a range, as a map
  *     { one-of: [3.5, 3.6] }               values from which each sample draws one
+ *     { cases: { near: {}, far: {...} } }  named cases (cases.ts)
  *
  * Values stay text, as written, since tables and files show them that way. Each has a *place* for errors: its line, or its flag.
  */
@@ -16,15 +17,18 @@ import { readValue as readOption } from '../../engine/index.js';
 import type { SweepAxis } from '../config.js';
 import { readYamlValue, type ScenarioDocument } from '../document.js';
 import type { ErrorPlace } from '../error.js';
-import { problemOf } from '../issues.js';
-import { formatPath, type KeyPath, startsWith, valueAt } from '../path.js';
+import { type Problem, problemOf } from '../issues.js';
+import { formatPath, type KeyPath, parsePath, startsWith, valueAt } from '../path.js';
 import { type AppliedSetting, placeOf } from '../settings.js';
+import { caseNames, pathOfCases, settingsOfCase, unquoted } from './cases.js';
 import { MAX_AXES, MAX_AXIS_VALUES, SPREAD } from './declaration.js';
 import { type RangeProblem, type WrittenRange, writtenRange } from './range.js';
 
 export interface AxisValue {
   readonly text: string;
   readonly place: ErrorPlace;
+  /** Only for a named case: where it sets the value or key that a problem is about, if it does. */
+  readonly placeOfProblem?: (problem: Problem) => ErrorPlace | undefined;
 }
 
 /** The form in which the values of an axis are given, or the reason why they cannot be read. */
@@ -62,30 +66,80 @@ export function writtenAxes(
     const isVaried = vary.some((axis) => axis.path === path);
     const isSet = settings.some((setting) => !setting.isDerived && formatPath(setting.path) === path);
     if (isVaried || isSet) continue;
-    const axis = axisOfScenario(path, content, { document, settings });
+    const axis = axisOfScenario(path, content, { document, data, settings });
     if (axis !== undefined) axes.push(axis);
   }
-  return [...axes, ...vary.map(axisOfFlag)];
+  const ofFlags = vary.map((axis) =>
+    caseNames(data, axis.path) ? { ...axis, values: axis.values.map(unquoted) } : axis,
+  );
+  return [...axes, ...ofFlags.map(axisOfFlag)];
+}
+
+interface WrittenScenario {
+  readonly document: ScenarioDocument;
+  /** After `--set`. */
+  readonly data: unknown;
+  readonly settings: readonly AppliedSetting[];
+}
+
+/** The named cases of an axis, in the order of the file. */
+function sourceInCases(axis: string, { document, data, settings }: WrittenScenario): AxisSource {
+  const names = caseNames(data, axis)!;
+  if (!/^[a-z][\w.-]*$/i.test(axis)) {
+    return { problem: `expected one word as the name of an axis of cases, found "${axis}"`, hint: 'such as design' };
+  }
+  if (names.length === 0 || names.length > MAX_AXIS_VALUES) {
+    const problem = `expected 1 to ${MAX_AXIS_VALUES} cases, found ${names.length}`;
+    return { problem, hint: 'such as cases: { today: {}, larger: { members: 5 } }' };
+  }
+  // Other values of axes are YAML, which a name must not be taken for.
+  const badName = names.find((name) => /^$|^[\s[{"']|\s$|\p{Cc}/u.test(name));
+  if (badName !== undefined) {
+    const problem = `expected the name of a case, found ${JSON.stringify(badName)}`;
+    return { problem, hint: 'write one line that starts with neither a bracket, a quote nor a space' };
+  }
+
+  const values = names.map(
+    (text): AxisValue => ({
+      text,
+      place: placeOf({ path: [...pathOfCases(axis), text], message: '', atKey: true }, document, settings),
+      placeOfProblem(problem) {
+        for (const { path, writtenAt } of settingsOfCase(data, axis, text)!) {
+          const keys = parsePath(path) ?? [];
+          if (!startsWith(problem.path, keys) && !startsWith(keys, problem.path)) continue;
+          return placeOf({ ...problem, path: [...writtenAt, ...problem.path.slice(keys.length)] }, document, settings);
+        }
+        return undefined;
+      },
+    }),
+  );
+  // JavaScript puts keys such as `5` first.
+  const position = ({ place }: AxisValue): number => (place.kind === 'file' ? place.line * 1e6 + place.column : 0);
+  return { values: values.sort((a, b) => position(a) - position(b)) };
 }
 
 /** Reads one entry of `sweep.axes`. Returns undefined if the entry is malformed or an empty list. */
 function axisOfScenario(
   path: string,
   content: unknown,
-  { document, settings }: { readonly document: ScenarioDocument; readonly settings: readonly AppliedSetting[] },
+  { document, data, settings }: WrittenScenario,
 ): WrittenAxis | undefined {
   const entry: KeyPath = ['sweep', 'axes', path];
   const placeOfValue = (at: KeyPath) => placeOf({ path: at, message: '' }, document, settings);
 
   let source: AxisSource | undefined;
-  if (typeof content === 'string') {
+  if (caseNames(data, path) !== undefined) {
+    source = sourceInCases(path, { document, data, settings });
+  } else if (typeof content === 'string') {
     source = sourceInText(content);
   } else if (!Array.isArray(content)) {
     source = sourceInMap(content);
   } else if (content.length > 0) {
-    // If a flag such as `--set sweep.axes=...` gave this list, the text of the file says nothing about it.
-    const isFromFile = !settings.some((setting) => startsWith(entry, setting.path));
     const values = content.slice(0, MAX_AXIS_VALUES).map((value, i) => {
+      // The file's text does not count if `--set sweep.axes=...` gave this list, or a plug-in's name has replaced its file.
+      const isFromFile =
+        !settings.some((setting) => startsWith(entry, setting.path)) &&
+        JSON.stringify(value) === JSON.stringify(valueAt(document.data, [...entry, i]));
       const asWritten = isFromFile ? document.textOf([...entry, i]) : undefined;
       return { text: asText(asWritten, value), place: placeOfValue([...entry, i]) };
     });

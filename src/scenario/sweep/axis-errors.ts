@@ -5,6 +5,7 @@ import type { ScenarioError } from '../error.js';
 import { type Problem, toError } from '../issues.js';
 import { formatPath, parsePath, startsWith } from '../path.js';
 import { applySetting } from '../settings.js';
+import { pathsSetBy } from './cases.js';
 import type { AxisCell } from './cells.js';
 import type { Axis } from './values.js';
 
@@ -53,8 +54,9 @@ export function withCell(data: unknown, cell: AxisCell): unknown {
 
 function ownErrors(axis: Axis, data: unknown): readonly ScenarioError[] {
   const errors: ScenarioError[] = [];
-  if (NOT_VARIED.includes(axis.path.split('.')[0]!)) {
-    const message = `expected an axis that a run depends on, found ${axis.path}`;
+  const notVaried = [axis.path, ...pathsSetBy(axis)].find((path) => NOT_VARIED.includes(path.split('.')[0]!));
+  if (notVaried !== undefined) {
+    const message = `expected an axis that a run depends on, found ${notVaried}`;
     const hint = 'such as network.members.egress.delay or client.balancer';
     return [{ place: axis.place, path: axis.path, message, hint }];
   }
@@ -72,15 +74,20 @@ function ownErrors(axis: Axis, data: unknown): readonly ScenarioError[] {
 
 /** If one axis sets a value inside that of another, the later one would undo the earlier. */
 function overlaps(axis: Axis, others: readonly Axis[]): readonly ScenarioError[] {
-  const path = parsePath(axis.path);
-  const other = others.find((each) => {
-    if (choosesBalancer(each.path) && balancerOptionIn(axis.path) !== undefined) return false;
-    const otherPath = parsePath(each.path);
-    return path && otherPath && (startsWith(path, otherPath) || startsWith(otherPath, path));
-  });
-  if (other === undefined) return [];
-  const message = `expected independent axes, found one that overlaps with ${other.path}`;
-  return [{ place: axis.place, path: axis.path, message, hint: 'vary one of the two' }];
+  for (const other of others) {
+    const shared = pathsSetBy(other).find((earlier) => pathsSetBy(axis).some((later) => overlap(earlier, later)));
+    if (shared === undefined && other.path !== axis.path) continue;
+    const message = `expected independent axes, found one that overlaps with ${other.path}`;
+    const hint = shared && (axis.cases ?? other.cases) ? `set ${shared} in only one of the two` : 'vary one of the two';
+    return [{ place: axis.place, path: axis.path, message, hint }];
+  }
+  return [];
+}
+
+function overlap(earlier: string, later: string): boolean {
+  if (choosesBalancer(earlier) && balancerOptionIn(later) !== undefined) return false;
+  const [a, b] = [parsePath(earlier), parsePath(later)];
+  return a !== undefined && b !== undefined && (startsWith(a, b) || startsWith(b, a));
 }
 
 const NOT_VARIED = ['name', 'description', 'sweep'];
@@ -96,14 +103,15 @@ function axisError(
   cell: AxisCell,
   causesItAlone: (value: AxisCell[number]) => boolean,
 ): ScenarioError {
-  const related = cell.find(({ axis }) => {
+  const related = cell.find(({ axis, value }) => {
+    if (value.placeOfProblem) return value.placeOfProblem(problem) !== undefined;
     const path = parsePath(axis.path) ?? [];
     return startsWith(problem.path, path) || startsWith(path, problem.path);
   });
   const blamed = related ?? cell.find(causesItAlone) ?? cell[cell.length - 1]!;
   // An unknown key is wrong whatever its value.
   const place = related && problem.atKey ? blamed.axis.place : blamed.value.place;
-  const error = toError(problem, place);
+  const error = toError(problem, blamed.value.placeOfProblem?.(problem) ?? place);
   if (related && causesItAlone(related)) return error;
   const values = (causesItAlone(blamed) ? [blamed] : cell).map(({ axis, value }) => `${axis.path}=${value.text}`);
   return { ...error, message: `${error.message} (with ${values.join(', ')})` };

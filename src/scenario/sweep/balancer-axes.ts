@@ -4,6 +4,7 @@ import type { ScenarioError } from '../error.js';
 import { valueAt } from '../path.js';
 import type { Setting } from '../settings.js';
 import { withCell } from './axis-errors.js';
+import { pathsSetBy } from './cases.js';
 import type { Axis } from './values.js';
 
 interface Swept {
@@ -17,7 +18,7 @@ interface Swept {
  * such an option becomes an axis with one value. An axis that applies to no balancer is an error.
  */
 export function arrangeBalancerAxes(given: readonly Axis[], { data, set, choices }: Swept) {
-  const balancerAxis = given.find(({ path }) => choosesBalancer(path));
+  const balancerAxis = given.find((axis) => pathsSetBy(axis).some(choosesBalancer));
   const scenarios = balancerAxis?.values.map((value) => withCell(data, [{ axis: balancerAxis, value }])) ?? [data];
   const problemOf = (path: string): Pick<ScenarioError, 'message' | 'hint'> | undefined => {
     const option = balancerOptionIn(path);
@@ -29,7 +30,8 @@ export function arrangeBalancerAxes(given: readonly Axis[], { data, set, choices
         hint: foreign[0]?.hint,
       };
     const isSetTwice =
-      balancerAxis?.path === 'client.balancer' &&
+      balancerAxis !== undefined &&
+      pathsSetBy(balancerAxis).includes('client.balancer') &&
       scenarios.some((each) => valueAt(each, [...BALANCER, option]) !== undefined);
     return isSetTwice
       ? {

@@ -5,14 +5,19 @@ import { readYamlValue } from '../document.js';
 import { type FoundOption, optionAt } from '../option-at.js';
 import { parsePath } from '../path.js';
 import { SCENARIO } from '../schema.js';
+import { caseNames, unknownCase, unquoted } from './cases.js';
 
 /** A condition that cells have to meet, such as `2 * network.members.egress.delay <= client.request-timeout`. */
 export interface Condition {
   readonly text: string;
   /** Paths of the options that it compares. */
   readonly paths: readonly string[];
-  /** @param data the cell's scenario as written @throws BadCondition if the scenario has no such options */
-  holds(data: unknown): boolean;
+  /**
+   * @param data the cell's scenario as written
+   * @param cases the cell's named case, for each axis that has cases
+   * @throws BadCondition if the scenario has no such options
+   */
+  holds(data: unknown, cases: Readonly<Record<string, string>>): boolean;
 }
 
 export class BadCondition extends Error {
@@ -39,30 +44,40 @@ const COMPARISON = /^(.+?)\s*(<=|>=|!=|==|<|>|=)\s*([^<>=!].*)$/s;
 interface KnownPaths {
   /** With those of plug-ins. */
   readonly choices: Choices;
+  /** The scenario as written. */
+  readonly data: unknown;
   /** Paths of the sweep's axes. */
   readonly axes: readonly string[];
 }
 
 /** Reads comparisons that are combined by `and` and `or`, where `and` binds more tightly. @throws BadCondition */
 export function readCondition(text: string, known: KnownPaths): Condition {
-  const split = (part: string, word: string, sign: string): readonly string[] =>
-    part.split(new RegExp(`\\s+${word}\\s+|\\s*${sign}\\s*`, 'i'));
+  // What is quoted, such as the name of a case, is never split.
+  const quotes = /(?<=[=\s])(["']).*?\1/g;
+  const split = (part: string, word: string, sign: string): readonly string[] => {
+    const separators = new RegExp(`${quotes.source}|\\s+${word}\\s+|\\s*${sign}\\s*`, 'gi');
+    return part.replace(separators, (match, quote) => (quote ? match : '\0')).split('\0');
+  };
   const alternatives = split(text, 'or', '\\|\\|').map((part) =>
     split(part, 'and', '&&').map((comparison) => readComparison(comparison.trim(), known)),
   );
   return {
     text,
     paths: alternatives.flat().flatMap(({ paths }) => paths),
-    holds: (data) => alternatives.some((all) => all.every(({ holds }) => holds(data))),
+    holds: (data, cases) => alternatives.some((all) => all.every(({ holds }) => holds(data, cases))),
   };
 }
 
-function readComparison(text: string, { choices, axes }: KnownPaths): Condition {
+function readComparison(text: string, { choices, axes, data: scenario }: KnownPaths): Condition {
   const [, left = '', operator = '', right = ''] = COMPARISON.exec(text) ?? [];
   if (operator === '') {
     const hint = 'such as network.members.egress.delay <= client.request-timeout; combine several with "and" and "or"';
     throw new BadCondition(`expected a comparison with <, <=, ==, !=, >= or >, found "${text}"`, hint);
   }
+  const names = caseNames(scenario, left);
+  if (names !== undefined)
+    return { text, paths: [], holds: caseTest({ axis: left, operator, name: unquoted(right) }, names) };
+
   // After `==` or `!=`, a word is a value, even if an axis ends in it: `faults[0].target == leader`.
   const isOrdered = /[<>]/.test(operator);
   const sides = [readOperand(left, axes), readOperand(right, isOrdered ? axes : [])] as const;
@@ -91,6 +106,21 @@ function readComparison(text: string, { choices, axes }: KnownPaths): Condition 
       return OPERATORS[operator]!(a.value === b.value ? 0 : a.value < b.value ? -1 : 1);
     },
   };
+}
+
+/** The test for a comparison such as `design != today`. @param names all cases of the axis */
+function caseTest(
+  { axis, operator, name }: Readonly<Record<'axis' | 'operator' | 'name', string>>,
+  names: readonly string[],
+): Condition['holds'] {
+  if (/[<>]/.test(operator)) {
+    throw new BadCondition(`expected == or != before a case, found ${operator}`, `such as ${axis} != "${names[0]}"`);
+  }
+  if (!names.includes(name)) {
+    const { problem, hint } = unknownCase(name, names);
+    throw new BadCondition(problem, hint);
+  }
+  return (_, cases) => OPERATORS[operator]!(unquoted(cases[axis] ?? '') === name ? 0 : 1);
 }
 
 interface Operand {

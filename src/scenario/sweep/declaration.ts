@@ -7,7 +7,7 @@ const MAX_SAMPLES = 10_000;
 const quantity = keyOf({ type: 'any-of', of: [{ type: 'number' }, { type: 'text' }] });
 const values = keyOf({ type: 'list', of: { type: 'anything' }, minLength: 1, maxLength: MAX_AXIS_VALUES });
 
-/** Values that are not listed: those of a range, or those that a sample is drawn from. */
+/** Values that are not listed: those of a range, those that a sample is drawn from, or named cases. */
 export const SPREAD = derived(
   map('', {
     from: quantity('the smallest value, such as 0ms', { optional: 'none' }),
@@ -21,13 +21,21 @@ export const SPREAD = derived(
     }),
     scale: keyOf({ type: 'one-of', words: ['linear', 'log'] })('how points are spaced', { optional: 'linear' }),
     'one-of': values('values to sample from', { optional: 'none' }),
+    cases: keyOf({ type: 'names', of: { type: 'anything' } })(
+      'named cases, each with any number of settings, such as { today: {}, larger: { members: 5, disk: nvme } }',
+      { optional: 'none' },
+    ),
   }),
   (spread, complain) => {
-    const { oneOf, from, to, ...others } = spread;
-    if (oneOf === undefined && (from === undefined || to === undefined)) {
-      complain([], 'from and to, or one-of', 'such as { from: 0ms, to: 60ms, step: 15ms }');
-    }
+    const { cases, oneOf, from, to, ...others } = spread;
     const isMixed = [from, to, ...Object.values(others)].some((each) => each !== undefined);
+    if (cases !== undefined) {
+      if (isMixed || oneOf !== undefined) complain([], 'cases without any other key');
+      return spread;
+    }
+    if (oneOf === undefined && (from === undefined || to === undefined)) {
+      complain([], 'from and to, one-of, or cases', 'such as { from: 0ms, to: 60ms, step: 15ms }');
+    }
     if (oneOf !== undefined && isMixed) complain([], 'one-of without any other key');
     return spread;
   },
@@ -49,7 +57,7 @@ const AXES = derived({ type: 'names', of: { type: 'any-of', of: [values(''), SPR
 
 export const SWEEP = {
   axes: keyOf(AXES)(
-    'values by path, such as network.members.egress.delay: [0ms, 15ms], or a range: 0ms..60ms,step=15ms',
+    'values by path, such as network.members.egress.delay: [0ms, 15ms], a range: 0ms..60ms,step=15ms, or named cases',
     { optional: 'none' },
   ),
   samples: wholeNumber('number of samples that are drawn from all ranges without a step', {

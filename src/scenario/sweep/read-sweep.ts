@@ -24,6 +24,7 @@ import { type AppliedSetting, placeOf, type Setting } from '../settings.js';
 import { writtenAxes } from './axes.js';
 import { cellProblems, validAxes as checkAxes, withCell } from './axis-errors.js';
 import { arrangeBalancerAxes } from './balancer-axes.js';
+import { caseNames } from './cases.js';
 import { type AxisCell, combinations, freeGroups, type SweepCell } from './cells.js';
 import { BadCondition, type Condition, readCondition } from './condition.js';
 import { type Axis, withValues } from './values.js';
@@ -84,7 +85,12 @@ export function readSweep(scenario: ReadScenario, options: SweepOptions): SweepR
 
   // 3. Otherwise the cells have to be listed. That needs all axes to be valid, since a condition may refer to any of them.
   if (axisErrors.length > 0) return { axes, errors: axisErrors };
-  const { cells, errors: conditionErrors } = cellsThatMeet(conditions, { cells: combinations(groups), data, choices });
+  const { cells, errors: conditionErrors } = cellsThatMeet(conditions, {
+    cells: combinations(groups),
+    data,
+    choices,
+    set: scenario.set,
+  });
   const toCheck = checksEveryCell(cells.length, options) ? cells : oneForEachValue(cells);
   const found = cellProblems(toCheck, data, problems, options);
   return {
@@ -143,7 +149,11 @@ function configOf(groups: readonly (readonly AxisCell[])[]): SweepAxis[] {
   for (const group of groups) {
     // All alternatives of a group have the same axes.
     for (const { axis } of group[0]!) {
-      const config = { path: axis.path, values: [...new Set(axis.values.map(({ text }) => text))] };
+      const config = {
+        path: axis.path,
+        values: [...new Set(axis.values.map(({ text }) => text))],
+        ...(axis.cases && { cases: axis.cases }),
+      };
       axes.push(axis.isLogarithmic ? { ...config, isLogarithmic: true } : config);
     }
   }
@@ -156,11 +166,12 @@ function conditionsOf(scenario: ReadScenario, { vary = [], where = [] }: SweepOp
 
   // `sweep.where` is one condition or a list of conditions.
   const written = valueAt(scenario.data, ['sweep', 'where']);
+  const selectsCase = scenario.set.some(({ path }) => caseNames(scenario.data, path));
   const isList = Array.isArray(written);
   const texts = (isList ? written : [written]).filter((text): text is string => typeof text === 'string');
   for (const [i, text] of texts.entries()) {
     const place = placeIn(scenario, isList ? ['sweep', 'where', i] : ['sweep', 'where']);
-    conditions.push({ text, place, mayBeAlwaysTrue: vary.length > 0 });
+    conditions.push({ text, place, mayBeAlwaysTrue: vary.length > 0 || selectsCase });
   }
 
   for (const text of where) conditions.push({ text, place: { kind: 'flag', flag: '--where' }, mayBeAlwaysTrue: false });
@@ -191,6 +202,7 @@ interface UnfilteredSweep {
   /** The scenario's data, without the values of any cell. */
   readonly data: unknown;
   readonly choices: Choices;
+  readonly set: readonly Setting[];
 }
 
 /** The cells that meet all conditions. A condition that no cell meets, or that every cell meets, is probably a slip and gets an error. */
@@ -216,13 +228,13 @@ function cellsThatMeet(
 /** Evaluates one condition for all cells, regardless of the other conditions. A condition that cannot be read leaves out no cell. */
 function evaluate(
   { text, place, mayBeAlwaysTrue }: PlacedCondition,
-  { cells, data, choices }: UnfilteredSweep,
+  { cells, data, choices, set }: UnfilteredSweep,
 ): { readonly met: ReadonlySet<AxisCell>; readonly error?: ScenarioError } {
   const path = place.kind === 'flag' ? '' : 'sweep.where';
   const firstCell = cells[0]!;
   try {
-    const condition = readCondition(text, { choices, axes: firstCell.map(({ axis }) => axis.path) });
-    const met = new Set(cells.filter(memoized(condition, data)));
+    const condition = readCondition(text, { choices, data, axes: firstCell.map(({ axis }) => axis.path) });
+    const met = new Set(cells.filter(memoized(condition, data, set)));
     if (met.size === 0) {
       const message = `expected a condition that some cells meet, but "${text}" is never true`;
       return {
@@ -243,16 +255,17 @@ function evaluate(
 }
 
 /**
- * Returns a cached test of whether a cell meets the condition. Only axes in the sections that the condition reads, such as `network`,
+ * Returns a cached test of whether a cell meets the condition. Only named cases, and axes in the sections that the condition reads, such as `network`,
  * can change the result, so cells that agree in those axes share one evaluation.
  */
-function memoized(condition: Condition, data: unknown): (cell: AxisCell) => boolean {
+function memoized(condition: Condition, data: unknown, set: readonly Setting[]): (cell: AxisCell) => boolean {
+  const fixed = Object.fromEntries(set.map(({ path, value }) => [path, value]));
   const sections = new Set(condition.paths.map((path) => parsePath(path)![0]));
   const cache = new Map<string, boolean>();
   return (cell) => {
-    const related = cell.filter(({ axis }) => sections.has(parsePath(axis.path)![0]));
+    const related = cell.filter(({ axis }) => axis.cases || sections.has(parsePath(axis.path)![0]));
     const key = JSON.stringify(related.map(({ value }) => value.text));
-    const holds = cache.get(key) ?? condition.holds(withCell(data, related));
+    const holds = cache.get(key) ?? condition.holds(withCell(data, related), { ...fixed, ...valuesByPath(related) });
     cache.set(key, holds);
     return holds;
   };
@@ -260,6 +273,7 @@ function memoized(condition: Condition, data: unknown): (cell: AxisCell) => bool
 
 /** A hint with the values that a condition compares: `in the first cell, network.members.egress.delay is 15ms, and ...`. */
 function comparedValuesText({ paths }: Condition, firstCellData: unknown, choices: Choices): string {
+  if (paths.length === 0) return 'a cell has one case of each axis: combine several cases with "or"';
   const values = [...new Set(paths)].map((path) => {
     const option = optionAt(firstCellData, parsePath(path)!, choices);
     const value = 'missing' in option ? undefined : (option.written ?? option.optional);

@@ -1,14 +1,16 @@
 import { type OptionType, Streams } from '../../engine/index.js';
 import type { Choices } from '../choices.js';
+import type { SweepAxis } from '../config.js';
 import type { ErrorPlace, ScenarioError } from '../error.js';
 import { optionAt } from '../option-at.js';
 import { parsePath } from '../path.js';
 import type { AxisSource, AxisValue, WrittenAxis } from './axes.js';
+import { casesAt } from './cases.js';
 import { latinHypercube } from './latin-hypercube.js';
 import { isLogarithmic, readRange } from './range.js';
 
 /** An axis with its values. */
-export interface Axis {
+export interface Axis extends Pick<SweepAxis, 'cases'> {
   readonly path: string;
   readonly place: ErrorPlace;
   readonly values: readonly AxisValue[];
@@ -58,11 +60,21 @@ export function withValues(
   const count = errors.length > 0 || sampledAxes.length === 0 ? 0 : samples!;
   const points = count === 0 ? [] : latinHypercube({ points: count, dimensions: sampledAxes.length }, stream);
   const axes = expanded.flatMap(({ values, ...axis }): Axis[] => {
-    if ('listed' in values) return [{ ...axis, values: values.listed, isSampled: false }];
+    if ('listed' in values) {
+      const texts = values.listed.map(({ text }) => text);
+      return [{ ...axis, ...casesAt(data, axis.path, texts), values: values.listed, isSampled: false }];
+    }
     if (!('valueAt' in values) || points.length === 0) return [];
     const dimension = sampledAxes.findIndex(({ path }) => path === axis.path);
     const texts = points.map((point) => values.valueAt(point[dimension]!, points.length));
-    return [{ ...axis, values: texts.map((text) => ({ text, place: axis.place })), isSampled: true }];
+    return [
+      {
+        ...axis,
+        ...casesAt(data, axis.path, texts),
+        values: texts.map((text) => ({ text, place: axis.place })),
+        isSampled: true,
+      },
+    ];
   });
   return { axes, errors };
 }

@@ -1,7 +1,7 @@
 import { UsageError } from '../../cli/failure.js';
 import { jobOf, type ScenarioSource, type ValidScenario } from '../../cli/scenario-file.js';
 import { labelOf, plainAxes, settingOf, type WordedAxis } from '../../explain/report/axis-words.js';
-import { type Cell, shortNames } from '../../report/cells.js';
+import { type Cell, shortNames, valueNames } from '../../report/cells.js';
 import type { SimulationJob } from '../../run/index.js';
 import { DELAY_AXIS } from '../../run/sweep/baseline.js';
 import type { Document } from '../../scenario/change.js';
@@ -84,7 +84,10 @@ export function designsOf(loaded: readonly Loaded[]): readonly Design[] {
 
 /** A value in the name of a design. Scripts rely on these forms. */
 function axisValueName(axis: WordedAxis, key: string, cell: Cell): string {
-  const label = labelOf(axis, cell[axis.path]);
+  const value = cell[axis.path]!;
+  if (axis.hasCases) return value;
+  const values = axis.values.map((each) => each.value);
+  const label = /^[[{]/.test(value) ? valueNames(values)[values.indexOf(value)]! : labelOf(axis, value);
   if (axis.path === 'faults' && label === 'none') return 'no fault';
   if (/^\d+ members?\b/.test(label)) return label;
   if (['client.endpoints', 'workload.events'].includes(axis.path)) return `${key} ${label}`;

@@ -1,0 +1,117 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { parse } from 'yaml';
+import type { ReportContent } from '../../../src/explain/report/content.js';
+import { textOfRun } from '../../../src/explain/report/run-list.js';
+import type { SweepRow } from '../../../src/run/result.js';
+import { cellsOf, formatScenarioError, type ParseOptions, parseScenario } from '../../../src/scenario/index.js';
+import { emptyFolder, invoke } from '../../cli/invoke.js';
+
+const withAxes = (axes: string): string => `name: cases
+cluster: { members: 3, leader: m1 }
+network: { members: { egress: { delay: 10ms } } }
+workload: { kind: sequential, operations: put, count: 12 }
+sweep:
+  axes:
+    ${axes}
+`;
+
+const DESIGNS = withAxes(`design:
+      cases:
+        today: {}
+        far and direct: { delay: 30ms, balancer: pick-leader }
+        5: { cluster: { members: 5 } }
+        <b>, & co: { faults: [{ at: 0s, action: slow-disk, target: m3, extra: 5ms }] }`);
+
+function saved(text: string, folder = emptyFolder()): string {
+  writeFileSync(join(folder, 'cases.yaml'), text);
+  return join(folder, 'cases.yaml');
+}
+
+async function rowsOf(...args: readonly string[]): Promise<readonly SweepRow[]> {
+  const { exitCode, stdout, stderr } = await invoke(...args, '--metrics', 'wait_mean', '--format', 'json');
+  expect(exitCode, stderr).toBe(0);
+  return JSON.parse(stdout);
+}
+
+function read(text: string, options?: ParseOptions) {
+  const parsed = parseScenario(text, 'cases.yaml', options);
+  if (!parsed.ok) throw new Error(parsed.errors.map((error) => formatScenarioError(error)).join('\n'));
+  return parsed;
+}
+
+test('a case gives the result of its settings, and its name stays text in every file', async () => {
+  const out = emptyFolder();
+  const rows = await rowsOf('sweep', saved(DESIGNS), '--jobs', '1', '--baseline', 'far and direct', '--out', out);
+  expect(rows.map(({ cell }) => cell['design'])).toEqual(['today', 'far and direct', '5', '<b>, & co']);
+  // A write through the leader takes three one-way delays.
+  expect(rows[1]!.mean / 30).toBeCloseTo(3, 0);
+  expect(rows[0]!.ratio!.value).toBeCloseTo(rows[0]!.mean / rows[1]!.mean, 3);
+  expect(rows[2]).toMatchObject({ axes: { design: '5' } });
+  expect(readFileSync(join(out, 'runs.csv'), 'utf8')).toContain('"<b>, & co"');
+  expect(readFileSync(join(out, 'paper.svg'), 'utf8')).toContain('&lt;b&gt;, &amp; co');
+  expect(await rowsOf('merge', out, '--baseline', 'design=far and direct')).toEqual(rows);
+});
+
+test('--set selects one case, which keeps the rest of a section, also when a report opens it', () => {
+  const set = [{ path: 'design', value: '5' }];
+  const expected = { cluster: { members: 5, leader: 'm1' } };
+  expect(read(DESIGNS, { set })).toMatchObject({ document: expected, scenario: { sweep: { axes: [] } } });
+  const report = { scenarios: [DESIGNS] } as unknown as ReportContent;
+  expect(parse(textOfRun(report, { scenario: 0, set }))).toMatchObject(expected);
+});
+
+test('an axis may be named after a section, and a workload with its kind replaces that of the scenario', () => {
+  const text = withAxes(`faults: { cases: { crash: [{ at: 0s, action: crash, target: m2 }] } }
+    load: { cases: { open: { workload: { kind: open-loop, operations: put, rate: 5/s }, stop.after: 1s } } }`);
+  const set = Object.entries({ faults: 'crash', load: 'open' }).map(([path, value]) => ({ path, value }));
+  const { document } = read(text, { set });
+  expect(document).toHaveProperty('faults.0.target', 'm2');
+  expect(document).toHaveProperty('workload', { kind: 'open-loop', operations: 'put', rate: '5/s' });
+});
+
+test.each<[ParseOptions, string[]]>([
+  [{ where: ['design == "far and direct" or design == 5'] }, ['far and direct', '5']],
+  [{ where: ['cluster.members == 3 and design != today'] }, ['far and direct', '<b>, & co']],
+  [{ vary: [{ path: 'design', values: ['5', 'today'] }] }, ['5', 'today']],
+])('%j selects cases', (options, names) => {
+  expect(cellsOf(read(DESIGNS, options).scenario.sweep).map((cell) => cell['design'])).toEqual(names);
+});
+
+test.each<[string, ParseOptions, RegExp]>([
+  [DESIGNS, { set: [{ path: 'design', value: 'todya' }] }, /did you mean "today"/],
+  [DESIGNS, { where: ['design == constructor'] }, /expected one of the cases/],
+  [DESIGNS, { vary: [{ path: 'members', values: ['3', '7'] }] }, /set cluster.members in only one/],
+  [DESIGNS.replace('members: 5', 'members: many'), {}, /cases.yaml:11:34: cluster.members/],
+  [DESIGNS.replace('delay: 30ms', 'dealy: 30ms'), {}, /cases.yaml:10:27: dealy: unknown key/],
+  [withAxes('design: { cases: {} }'), {}, /expected 1 to 1000 cases/],
+  [withAxes('design: { cases: { "[a]": {} } }'), {}, /expected the name of a case/],
+  [withAxes('design: { cases: { a: { sweep: {} } } }'), {}, /an axis that a run depends on/],
+])('error %# in cases is reported with its place', (text, options, message) => {
+  expect(() => read(text, options)).toThrow(message);
+});
+
+test('a --set that a case overrides gets a warning', async () => {
+  const { stderr } = await invoke('sweep', saved(DESIGNS), '--jobs', '1', '--set', 'delay=1ms');
+  expect(stderr).toContain('is overridden in the case "far and direct"');
+});
+
+test.each([
+  'design: { cases: { today: {}, mine: { balancer: ./own/first.mjs } } }',
+  'design: { cases: { today: {}, mine: { plug-ins: [own/first.mjs], balancer: always-first } } }',
+  'client: [{ balancer: round-robin }, { balancer: ./own/first.mjs }]',
+])('a plug-in is found beside the scenario in %s', { tags: 'long' }, async (axes) => {
+  const [folder, out] = [emptyFolder(), emptyFolder()];
+  mkdirSync(join(folder, 'own'));
+  writeFileSync(
+    join(folder, 'own/first.mjs'),
+    `export default { name: 'always-first', summary: 'The first member.',
+      newPicker: (ready) => ({ pick: () => ({ kind: 'complete', subconnection: ready[0] }) }) };`,
+  );
+  const file = saved(withAxes(axes), folder);
+  const rows = await rowsOf('sweep', file, '--jobs', '1', '--out', out);
+  expect(rows[1]!.mean).toBeLessThan(0.85 * rows[0]!.mean);
+  expect(await rowsOf('merge', out)).toEqual(rows);
+  expect((await invoke('lint', file)).exitCode).toBe(0);
+});
