@@ -1,9 +1,11 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import type { ReportOfCommand } from '../explain/report/document.js';
 import type { Colors } from '../report/table.js';
 import type { OutputFormat } from './arguments.js';
 import { machineJson } from './manifest.js';
-import { checkOutFolder, writeAll } from './out-files.js';
-import type { FileContent } from './out-stream.js';
+import { checkOutFolder } from './out-files.js';
+import type { Replacement, ResultFiles } from './out-folder/replace-results.js';
 import { print, printStderr, printText, wantsColor } from './output.js';
 import { ReportFile } from './report-file.js';
 
@@ -26,49 +28,61 @@ function isList(data: unknown): data is Iterable<unknown> {
   return typeof data === 'object' && data !== null && Symbol.iterator in data;
 }
 
+/** `--out`, and the options with which a command writes single files, perhaps into the same folder. */
+type OutOptions = { readonly [Name in 'out' | 'report' | 'junit' | 'openmetrics' | 'tla']?: string | undefined };
+
 /** The folder that `--out` names, if it is given. */
 export class OutFolder {
   readonly folder: string | undefined;
+  private readonly options: OutOptions;
+  private readonly replacement: Replacement;
   private readonly startedMs = Date.now();
 
-  private constructor(folder: string | undefined) {
-    this.folder = folder;
+  private constructor(options: OutOptions, replacement: Replacement) {
+    this.folder = options.out;
+    this.options = options;
+    this.replacement = replacement;
   }
 
-  /** @throws UsageError if it cannot be a folder; before any work is done */
-  static async at(folder: string | undefined): Promise<OutFolder> {
-    await checkOutFolder(folder);
-    return new OutFolder(folder);
-  }
-
-  /** Writes `machine.json` before the work begins, so that an interrupted command can be found there. */
-  async begin(): Promise<void> {
-    if (this.folder === undefined) return;
-    await writeAll(this.folder, { 'machine.json': machineJson(this.startedMs, { durationSec: undefined }) });
+  /**
+   * @param replacement says which earlier results in the folder the new ones replace
+   * @throws UsageError if it cannot be a folder; before any work is done
+   */
+  static async at(options: OutOptions, replacement: Replacement): Promise<OutFolder> {
+    await checkOutFolder(options.out);
+    return new OutFolder(options, replacement);
   }
 
   /**
    * Writes the files, and `machine.json` beside them; does nothing without `--out`.
    *
-   * @param finish writes what has to come last, before the folder is reported as written
+   * @param more what was not yet known when the command began
    */
-  async write(files: Readonly<Record<string, FileContent>>, finish?: () => Promise<void> | undefined): Promise<void> {
-    if (this.folder === undefined) return;
-    await writeAll(this.folder, { ...files, 'machine.json': machineJson(this.startedMs) });
-    await finish?.();
-    printStderr(`written: ${this.folder}`);
+  async write(files: ResultFiles, more: Partial<Replacement> = {}): Promise<void> {
+    const { folder, startedMs } = this;
+    if (folder === undefined) return;
+    const replacement = { ...this.replacement, ...more };
+    const all = { ...files, 'machine.json': machineJson(startedMs) };
+    const hadResults = existsSync(join(folder, 'manifest.json'));
+    await (await import('./out-folder/replace-results.js')).replaceResults(folder, all, replacement);
+    printStderr(`written: ${folder}`);
+    if (!hadResults || replacement.accumulates) return;
+
+    const { inputs = [], drafts = [], retained = [] } = replacement;
+    const { report, junit, openmetrics, tla } = this.options;
+    const own = [...Object.keys(all), ...drafts, ...retained].map((name) => join(folder, name));
+    const paths = [...own, ...inputs, report, junit, openmetrics, tla].filter((path) => path !== undefined);
+    (await import('./out-folder/other-files.js')).mentionOtherFiles(folder, { paths, sinceMs: startedMs });
   }
 }
 
 /** What a command has to show at its end. */
 interface CommandResults extends Results {
   /** The files for `--out`; only made if there is a folder for them. Left out by an interrupted command. */
-  readonly files?: () => Files | Promise<Files>;
+  readonly files?: () => ResultFiles | Promise<ResultFiles>;
   /** The page for `--report`; only made if it is wanted. */
   readonly report?: () => Promise<ReportOfCommand>;
 }
-
-type Files = Readonly<Record<string, FileContent>>;
 
 /** Where a command's results go: what `--out`, `--report` and `--format` say. */
 export class Destination {
@@ -84,12 +98,11 @@ export class Destination {
   }
 
   /** @throws UsageError if something cannot be written; before any work is done */
-  static async of(options: {
-    readonly out?: string | undefined;
-    readonly report?: string | undefined;
-    readonly format: OutputFormat;
-  }): Promise<Destination> {
-    const out = await OutFolder.at(options.out);
+  static async of(
+    options: OutOptions & { readonly format: OutputFormat },
+    replacement: Replacement,
+  ): Promise<Destination> {
+    const out = await OutFolder.at(options, replacement);
     return new Destination(out, await ReportFile.at(options), options.format);
   }
 

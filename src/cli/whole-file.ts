@@ -16,13 +16,6 @@ export async function writeWhole(path: string, content: FileContent): Promise<vo
   await naming(path, write(path, content));
 }
 
-/** Deletes what `writeWhole` wrote, if it is there. Links, devices and pipes stay. */
-export async function removeFile(path: string): Promise<void> {
-  const target = await realTarget(path);
-  if (ownDescriptor(target) !== undefined) return;
-  if ((await statOrNothing(target))?.isFile()) await naming(path, rm(target, { force: true }));
-}
-
 /** Adds the path to an error: that of a full disk does not say which file could not be written. */
 export async function naming<T>(path: string, work: Promise<T>): Promise<T> {
   return work.catch((error: unknown) => {
@@ -125,9 +118,9 @@ async function overwrite(path: string, content: FileContent | Readable): Promise
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-/** Deletes a file if the process ends before the returned function is called. */
-function removeAtExit(path: string): () => void {
-  const remove = () => rmSync(path, { force: true });
+/** Deletes a file or a folder if the process ends before the returned function is called. */
+export function removeAtExit(path: string): () => void {
+  const remove = () => rmSync(path, { recursive: true, force: true });
   const onSignal = (signal: NodeJS.Signals) => {
     // Without this listener, the signal ends the process as usual. If the command has one, that decides.
     if (process.listenerCount(signal) > 1) return;

@@ -1,10 +1,11 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { vi } from 'vitest';
+import { INVENTORY } from '../../src/cli/out-folder/inventory.js';
 import { etcdsim } from '../../src/commands.js';
 import { type ChildProcessByStdio, spawn } from '../processes.js';
 
@@ -109,10 +110,11 @@ function outcomeOf(child: ChildProcessByStdio<null, Readable, Readable>) {
   return { child, ended };
 }
 
-/** Name to content of a folder's files. */
+/** Name to content of a folder's files, without its inventory and its subfolders. */
 export function contentOf(folder: string): Record<string, string> {
   return Object.fromEntries(
     readdirSync(folder)
+      .filter((name) => name !== INVENTORY && statSync(join(folder, name)).isFile())
       .sort()
       .map((name) => [name, readFileSync(join(folder, name), 'utf8')]),
   );

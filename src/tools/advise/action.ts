@@ -35,7 +35,7 @@ export default async function giveAdvice(
   name: string,
   options: OptionsOf<typeof adviseCommand>,
 ): Promise<void> {
-  const destination = await Destination.of(options);
+  const destination = await Destination.of(options, { owner: 'advise', inputs: [name] });
   const source = readScenario(name);
   const valid = await loadScenario(source, { set: settingsOf(options), sweep: 'ignored' });
   const { scenario, plugIns, choices } = valid;

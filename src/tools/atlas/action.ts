@@ -18,7 +18,7 @@ import { type atlasCommand, SEED } from './command.js';
 import { atlasCsv, atlasFiles, atlasText } from './text.js';
 
 export default async function atlas(session: Session, options: OptionsOf<typeof atlasCommand>): Promise<void> {
-  const destination = await Destination.of(options);
+  const destination = await Destination.of(options, { owner: 'atlas' });
   const { members, replications, seed = SEED } = options;
   const sizes = members.split(',').map(Number);
   if (!sizes.every((size) => [2, 3, 4].includes(size)) || new Set(sizes).size < sizes.length) {

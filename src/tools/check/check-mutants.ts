@@ -104,7 +104,7 @@ async function* searchEach(
 
     const stored = shrunk && {
       counterexample: shrunk.counterexample,
-      path: await writeCounterexample(out, name, shrunk.counterexample, shrunk.replayed),
+      path: await writeCounterexample({ folder: out, name }, shrunk.counterexample, shrunk.replayed),
     };
     yield { verdict, stored };
     if (signal.aborted) return;

@@ -1,4 +1,4 @@
-import { writeAll } from '../../cli/out-files.js';
+import { replaceResults } from '../../cli/out-folder/replace-results.js';
 import { SAME_AS_LIBRARY } from '../../run/check/core/comparison/compare.js';
 import { counterexampleLines } from '../../run/check/counterexample.js';
 import { shellWord } from '../../words/shell.js';
@@ -7,8 +7,11 @@ import type { Counterexample, ReplayedRun } from './index.js';
 
 /** Writes a counterexample with its diagrams. @returns the path of the file to replay */
 export async function writeCounterexample(
-  folder: string,
-  name: string,
+  {
+    folder,
+    name,
+    inputs = [],
+  }: { readonly folder: string; readonly name: string; readonly inputs?: readonly string[] },
   counterexample: Counterexample,
   run: ReplayedRun,
 ): Promise<string> {
@@ -16,12 +19,13 @@ export async function writeCounterexample(
     import('../../report/json.js'),
     import('./space-time.js'),
   ]);
-  await writeAll(folder, {
+  const files = {
     [`${name}.json`]: toJson(counterexample),
     [`${name}.svg`]: spaceTimeSvg(run),
     [`${name}.mmd`]: mermaidText(run),
     [`${name}.shiviz.log`]: shivizLog(run),
-  });
+  };
+  await replaceResults(folder, files, { owner: 'check', accumulates: true, inputs });
   return `${folder}/${name}.json`;
 }
 

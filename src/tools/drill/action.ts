@@ -35,7 +35,7 @@ export default async function drill(
   name: string,
   options: OptionsOf<typeof drillCommand>,
 ): Promise<void> {
-  const destination = await Destination.of(options);
+  const destination = await Destination.of(options, { owner: 'drill', inputs: [name] });
   const source = readScenario(name);
   const valid = await loadScenario(source, { set: settingsOf(options), sweep: 'ignored' });
   await checkJunit(options);

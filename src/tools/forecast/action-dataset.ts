@@ -13,7 +13,7 @@ export default async function makeDataSetFiles(
   session: Session,
   { seed, episodes, jobs, ...options }: OptionsOf<typeof dataSetCommand>,
 ): Promise<void> {
-  const out = await OutFolder.at(options.out);
+  const out = await OutFolder.at(options, { owner: 'forecast-dataset' });
   session.onInterrupt(endAtOnce);
   const setting = EPISODE_SETTINGS.find(({ name }) => name === options.setting)!;
   const { windowsCsv, episodesCsv, scenario, summary } = await makeDataSet({ setting, episodes, seed, jobs });

@@ -42,7 +42,7 @@ export default async function evaluateModels(
   models: readonly string[],
   options: OptionsOf<typeof evaluateCommand>,
 ): Promise<void> {
-  const destination = await Destination.of(options);
+  const destination = await Destination.of(options, { owner: 'forecast-evaluate' });
   const { data, train: trainingFile, retrain, repeats, windows, seed } = options;
   if (data !== undefined && (options.episodes !== undefined || options.jobs !== undefined)) {
     const flag = options.episodes === undefined ? '--jobs' : '--episodes';

@@ -30,7 +30,7 @@ export default async function value(
   name: string,
   options: OptionsOf<typeof valueCommand>,
 ): Promise<void> {
-  const out = await OutFolder.at(options.out);
+  const out = await OutFolder.at(options, { owner: 'forecast-value' });
   const reportFile = await ReportFile.at(options);
   const { baseline } = options;
   const source = readScenario(name);

@@ -32,7 +32,7 @@ export default async function reproduce(
   names: readonly string[],
   options: OptionsOf<typeof reproduceCommand>,
 ): Promise<void> {
-  const out = await OutFolder.at(options.out);
+  const out = await OutFolder.at(options, { owner: 'reproduce', accumulates: true });
   const report = await ReportFile.at(options);
   if (options.list) {
     await printList(suites, options.format);

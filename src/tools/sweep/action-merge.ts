@@ -7,6 +7,7 @@
  * Example: `merge parts` with only shard 1/2 in `parts` prints the command that runs shard 2/2, and exits with 1.
  */
 
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { skipAssertions } from '../../cli/assertions.js';
 import type { OptionsOf } from '../../cli/command.js';
@@ -24,11 +25,12 @@ import { plannedRuns } from '../../run/sweep/planned-runs.js';
 import { balancerOptionIn } from '../../scenario/balancer-options.js';
 import type { mergeCommand } from './command-merge.js';
 import { buildText, type SweepIdentity, uncheckedText } from './identity.js';
-import { JOURNAL, SweepJournal } from './journal.js';
+import { JOURNAL } from './journal.js';
 import { type MissingRuns, missingRuns, missingText } from './missing-runs.js';
 import { joined, type Part, readParts } from './parts.js';
-import { publish, RESULTS } from './publish.js';
+import { publish } from './publish.js';
 import { fromCopy } from './scenario-copy.js';
+import { SweepFolder, UNFINISHED } from './sweep-folder.js';
 import { checkDrawable, resolveView } from './view.js';
 
 export default async function merge(
@@ -36,7 +38,7 @@ export default async function merge(
   folders: readonly string[],
   options: OptionsOf<typeof mergeCommand>,
 ): Promise<void> {
-  const out = await OutFolder.at(options.out);
+  const out = await OutFolder.at(options, { owner: 'sweep' });
   const report = await ReportFile.at(options);
 
   // All parts have the same scenario and identity, or `readParts` refuses them.
@@ -66,16 +68,19 @@ export default async function merge(
 
   const cells = runsOf().flatMap(({ index }) => results.get(index) ?? []);
   checkDrawable(cells, view);
-  let journal: SweepJournal | undefined;
-  if (out.folder !== undefined) {
-    journal = await SweepJournal.open(out.folder, { identity, source: copy, given: cells, results: RESULTS });
-  }
+  const folder = out.folder === undefined ? undefined : await SweepFolder.lock(out, { identity, source: copy });
   try {
+    const merged = { cells, parts, isWhole: gaps.missing === 0 };
     const about = { view, source, valid, files: copy.files, identity, missing: gaps.missing };
-    await publish(cells, { ...about, journal, out, report, options });
+    await publish(cells, {
+      ...about,
+      store: folder && ((files) => folder.finishMerge(files, merged)),
+      report,
+      options,
+    });
     skipAssertions(valid, 'etcdsim sweep checks the runs of each shard');
   } finally {
-    await journal?.close();
+    await folder?.close();
   }
 }
 
@@ -102,6 +107,9 @@ function warnOfParts(parts: readonly Part[], folderProblems: readonly string[]):
   if (unchecked !== undefined) printStderr(`warning: ${unchecked}`);
   for (const line of folderProblems) printStderr(`warning: ${line}`);
   for (const { folder, damaged } of parts) {
+    if (existsSync(join(folder, UNFINISHED, JOURNAL))) {
+      printStderr(`warning: ${join(folder, UNFINISHED)} holds a later sweep that has not finished; it is left out`);
+    }
     for (const number of damaged) {
       const place = `${join(folder, JOURNAL)}:${number}`;
       printStderr(

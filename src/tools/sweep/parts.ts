@@ -1,6 +1,7 @@
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { UsageError } from '../../cli/failure.js';
+import { KEPT } from '../../cli/out-folder/replace-results.js';
 import type { CellResult } from '../../run/index.js';
 import { buildText, differences, isSameBuild, relabelled, sweepId } from './identity.js';
 import { JOURNAL } from './journal.js';
@@ -28,7 +29,7 @@ export async function readParts(
   const folderProblems: string[] = [];
   for (const folder of new Set(folders)) {
     const own = await partIn(folder);
-    const inside = own === undefined ? await partsInside(folder, except) : [own];
+    const inside = own === undefined ? await partsInside(folder, except) : [own, ...(await keptShards(own))];
     if (inside.length === 0) folderProblems.push(await whyNoPart(folder));
     parts.push(...inside);
   }
@@ -57,6 +58,13 @@ async function partsInside(folder: string, except: string | undefined): Promise<
     .filter((path) => resolve(path) !== (except && resolve(except)));
   const parts = await Promise.all(inside.map(partIn));
   return parts.filter((part) => part !== undefined);
+}
+
+/** Shards that were written into one folder, one after another, have moved each other into subfolders. */
+async function keptShards({ folder, identity }: Part): Promise<readonly Part[]> {
+  const names = (await readdir(folder)).filter((name) => name.startsWith(`${KEPT}shard-`));
+  const parts = await Promise.all(names.map((name) => partIn(join(folder, name))));
+  return parts.filter((part) => part !== undefined).filter((part) => sweepId(part.identity) === sweepId(identity));
 }
 
 async function whyNoPart(folder: string): Promise<string> {

@@ -16,6 +16,8 @@ export interface JournalContent {
   readonly damaged: readonly number[];
   /** Whether all runs are there; otherwise the sweep was interrupted, or is still running. */
   readonly finished: boolean;
+  /** Whether the sweep ended in an error, such as that of a plug-in. */
+  readonly hasFailed?: boolean;
 }
 
 type Line = Readonly<Record<string, unknown>>;
@@ -68,6 +70,7 @@ export async function readJournal(path: string): Promise<JournalContent | undefi
       .map(({ sweep: _, ...result }) => result as unknown as CellResult),
     damaged,
     finished: entries.some(({ finished }) => finished === true),
+    hasFailed: entries.some(({ failed }) => failed === true),
   };
 }
 

@@ -1,0 +1,72 @@
+/*
+ * Decides whether a sweep may go on from the runs in a journal (journal.ts), or may start afresh where that journal is.
+ * A sweep's *identity* is everything that determines its results (identity.ts).
+ */
+
+import { join } from 'node:path';
+import { UsageError } from '../../cli/failure.js';
+import type { CellResult } from '../../run/index.js';
+import { counted } from '../../words/number.js';
+import { shellWord } from '../../words/shell.js';
+import { buildText, differences, isSameBuild, relabelled, type SweepIdentity, sweepId } from './identity.js';
+import { JOURNAL } from './journal.js';
+import type { JournalContent } from './read-journal.js';
+
+export interface ResumedSweep {
+  readonly identity: SweepIdentity;
+  /** Whether these are all runs of the sweep. */
+  readonly isComplete: (completed: readonly CellResult[]) => boolean;
+}
+
+/** @throws UsageError if a new sweep would overwrite the runs of one that can still be finished */
+export function checkNothingUnfinished(folder: string, existing: JournalContent, identity: SweepIdentity): void {
+  if (existing.finished || existing.completed.length === 0) return;
+  // Once the user has corrected what made a sweep fail, it is another sweep.
+  if (existing.hasFailed && sweepId(existing.identity) !== sweepId(identity)) return;
+  if (!isSameBuild(existing.identity, identity)) throw otherBuildError(folder, existing, identity);
+  throw new UsageError(
+    `${join(folder, JOURNAL)}: holds an interrupted sweep, with ${counted(existing.completed.length, 'finished run')}`,
+    'continue with --resume, choose another --out, or delete that file',
+  );
+}
+
+/**
+ * The runs that a sweep goes on from.
+ *
+ * @throws UsageError if they belong to another sweep, or if another build has made them and some are missing
+ */
+export function resumableRuns(
+  folder: string,
+  existing: JournalContent,
+  { identity, isComplete }: ResumedSweep,
+): readonly CellResult[] {
+  // The first release kept no fingerprints of files.
+  const { shard, files = identity.files } = existing.identity;
+  const differing = differences({ ...existing.identity, files }, identity);
+  if (shard !== identity.shard) differing.push(`shard: ${shard ?? 'all'}, not ${identity.shard ?? 'all'}`);
+  if (differing.length > 0) {
+    throw new UsageError(
+      `--resume: ${join(folder, JOURNAL)} belongs to another sweep:\n${differing.map((line) => `  ${line}`).join('\n')}`,
+      'run it with the same options and files as before, or choose another --out',
+    );
+  }
+  const completed = relabelled(existing.completed, existing.identity, identity);
+  if (completed.length === 0 || isSameBuild(existing.identity, identity)) return completed;
+  if (existing.finished && isComplete(completed)) return completed;
+  throw otherBuildError(folder, existing, identity);
+}
+
+/** The runs of two builds do not go together, since the model changes. */
+function otherBuildError(folder: string, { identity, completed }: JournalContent, now: SweepIdentity): UsageError {
+  return new UsageError(
+    [
+      `${folder}: holds ${counted(completed.length, 'run')} of an unfinished sweep, from another build`,
+      `  it began with etcdsim ${buildText(identity)}`,
+      `  this is etcdsim ${buildText(now)}, which may simulate differently`,
+    ].join('\n'),
+    [
+      'finish it with that build, or start again with another --out. This shows the finished runs:',
+      `  etcdsim merge ${shellWord(folder)} --partial`,
+    ].join('\n'),
+  );
+}
