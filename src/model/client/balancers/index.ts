@@ -13,6 +13,7 @@ import { pickLeader } from './pick-leader.js';
 import { pickLeaderForecast } from './pick-leader-forecast.js';
 import { random } from './random.js';
 import { roundRobin } from './round-robin.js';
+import { service } from './service.js';
 import { weightedRoundRobin } from './weighted-round-robin.js';
 import { writesToLeader } from './writes-to-leader.js';
 
@@ -37,6 +38,7 @@ export const balancers: readonly PickerPolicy[] = [
   followLeader,
   grpc17,
   pickFirst,
+  service,
   fixed,
   outlierDetectionAround(choosing),
 ];

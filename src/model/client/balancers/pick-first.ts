@@ -17,23 +17,28 @@ export const pickFirst = balancer({
   phrase: 'by [pick first]',
   explanation: 'the client pins the first endpoint that it can reach',
   options: { shuffle: { type: 'flag', default: false, help: 'whether each client shuffles its list once' } },
-  remember: (channel, env) =>
-    tryInTurn(channel, env.options.shuffle ? env.stream('shuffle').shuffled(env.endpoints) : env.endpoints),
+  remember(channel, env) {
+    const list = env.options.shuffle ? env.stream('shuffle').shuffled(env.endpoints) : env.endpoints;
+    return tryInTurn(channel, () => list);
+  },
   newPicker: (_ready, _env, _shared, memory) => ({ pick: () => pickIfReady(memory.chosen) }),
 });
 
-interface Choice {
+export interface Choice {
   chosen: PickableSubconnection | undefined;
   start(): void;
   stateChanged(subconnection: PickableSubconnection): void;
 }
 
-function tryInTurn(channel: ChannelControl, list: readonly string[]): Choice {
+/** Keeps one connection. `nextList` gives the order in which to try the endpoints, at first and whenever that connection ends. */
+export function tryInTurn(channel: ChannelControl, nextList: () => readonly string[]): Choice {
+  let list: readonly string[] = [];
   /** Place in the list of the endpoint that is being tried. */
   let trying = 0;
   const memory: Choice = {
     chosen: undefined,
     start() {
+      list = nextList();
       trying = 0;
       channel.connect(list[0]!);
     },

@@ -1,0 +1,19 @@
+import { balancer } from '../policy.js';
+import { tryInTurn } from './pick-first.js';
+import { pickIfReady } from './pick-results.js';
+
+/**
+ * Stands in for one address in front of all members: a Kubernetes Service, a TCP load balancer or `etcd gateway`. These balance
+ * connections, so all calls of a client go to one random member until that connection ends.
+ *
+ * Model: `service` has no readiness checks, and adds no hop. A real Service stops giving new connections to a member that fails its
+ * probe, so clients that reconnect during a long fault fare better than simulated.
+ */
+export const service = balancer({
+  name: 'service',
+  summary: 'each connection to a random member, as behind a Kubernetes Service or a TCP load balancer',
+  phrase: 'through [one Service]',
+  explanation: 'each client stays with a random member until its connection ends',
+  remember: (channel, env) => tryInTurn(channel, () => env.stream('shuffle').shuffled(env.endpoints)),
+  newPicker: (_ready, _env, _shared, memory) => ({ pick: () => pickIfReady(memory.chosen) }),
+});
