@@ -72,7 +72,9 @@ function accountOf(inputs: readonly ParsedInput[], { members, parsedInputs, cast
       return isTimed ? told('requests of an apiserver') : { told: [], unused: [why] };
     }
     case 'member-status':
-      return told(`status of ${counted(inputs.length, 'member')}`);
+      return told(
+        `status of ${counted(new Set(inputsOfKind(inputs, 'member-status').map(({ memberId }) => memberId)).size, 'member')}`,
+      );
     case 'listed-member': {
       const answered = (inputs as readonly ListedMember[]).filter(({ failure }) => failure === undefined);
       const count = new Set(answered.map(({ memberId }) => memberId)).size;
@@ -86,6 +88,8 @@ function accountOf(inputs: readonly ParsedInput[], { members, parsedInputs, cast
       return told(`health of ${counted(inputs.length, 'endpoint')}`);
     case 'alarm':
       return told(counted(inputs.length, 'alarm'));
+    case 'etcd-servers':
+      return told(`${counted(first.urls.length, 'endpoint')} of an API server`);
     case 'topology':
       return told(`${first.topology} topology`);
     case 'round-trip':

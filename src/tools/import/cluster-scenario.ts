@@ -3,7 +3,7 @@ import { apiserverRate, apiserverStreams } from './facts/apiserver-requests.js';
 import { copyCosts, databaseOf } from './facts/database.js';
 import { diskOf, diskWithPhases, testedDisk } from './facts/disk.js';
 import { distributionOf } from './facts/distribution.js';
-import { endpointsOf } from './facts/endpoints.js';
+import { routingOf } from './facts/endpoints.js';
 import { flagsOf } from './facts/flags.js';
 import { leaderOf } from './facts/leader.js';
 import { linksOf } from './facts/links.js';
@@ -75,7 +75,7 @@ export function clusterScenario(
       prefill: databaseOf(members, Object.values(workload.streams ?? {}), quotaBytes(flags.raft[QUOTA_FLAG]?.value)),
     },
     network: links && { links },
-    client: { ...CLIENTS.program, endpoints: endpointsOf(members, parsedInputs) },
+    client: { ...CLIENTS.program, ...routingOf(members, parsedInputs) },
     workload,
     faults: replay?.faults,
     stop: { after: replay?.stopAfter ?? '60s' },

@@ -5,6 +5,7 @@ import { roughSize } from '../../words/number.js';
 import { statedTrips } from './facts/links.js';
 import { QUOTA_FLAG, ROUNDING, statedQuotas } from './facts/quota.js';
 import { simulatedRelease, statedReleases } from './facts/release.js';
+import { statedTopologies } from './facts/topology.js';
 import type { MeasuredMember } from './members.js';
 import { inputsOfKind, type ParsedInput } from './parsed-input.js';
 import { claimsOf, memberOf } from './settings/claims.js';
@@ -123,9 +124,9 @@ function statementsIn(members: readonly MeasuredMember[], parsedInputs: readonly
   const trips = statedTrips(members, parsedInputs).map(({ a, b, us, lowUs, highUs, source }): Statement => {
     return { about: `the RTT between ${a.name} and ${b.name}`, text: durationText(us), source, range: [lowUs, highUs] };
   });
-  const topologies = inputsOfKind(parsedInputs, 'topology').map(({ topology, source }) => ({
+  const topologies = statedTopologies(members, parsedInputs).map(({ topology, source }) => ({
     about: 'the topology',
-    text: topology,
+    text: String(topology.value),
     source,
   }));
   const lists = groupBy(

@@ -6,6 +6,7 @@ import { COLUMNS, linesOf } from '../../words/lines.js';
 import { listed } from '../../words/list.js';
 import { roughSize } from '../../words/number.js';
 import { Annotated, assumed, type Basis, plain } from './annotated.js';
+import type { Routing } from './facts/endpoints.js';
 import { inPerSec } from './facts/rates.js';
 
 /** One setting of the twin (the scenario that models the user's cluster), and how its value is known. */
@@ -29,7 +30,7 @@ interface Entry {
 /** The imported file, with its notes. */
 interface Content {
   readonly cluster: Readonly<Record<string, unknown>>;
-  readonly client: { readonly endpoints: Annotated | undefined };
+  readonly client: Routing;
   /** RTTs by pair, µs. */
   readonly trips: ReadonlyMap<string, Annotated | undefined>;
   readonly workload: {
@@ -91,6 +92,12 @@ const SETTINGS: readonly Setting[] = [
     advice: 'Set client.endpoints to the members that the API servers reach.',
     entries: ({ client }, { client: { endpoints: annotated } }) =>
       annotated === undefined ? [] : [{ value: client.endpoints!.join(', '), annotated }],
+  },
+  {
+    name: 'balancer',
+    advice: 'Set client.balancer and client.proxy to what stands between the API servers and the members.',
+    entries: ({ client }, { client: { balancer: annotated } }) =>
+      annotated === undefined ? [] : [{ value: client.balancer.name, annotated }],
   },
   {
     name: 'RTT',

@@ -1,7 +1,8 @@
 import { basename, dirname } from 'node:path';
+import { AddressBook, hostOf } from './address-book.js';
 import { elapsedBetween, uptimeSec } from './elapsed.js';
 import type { ListedMember, MemberLog, MemberScrape, MemberStatus, ParsedInput } from './parsed-input.js';
-import { hostOf, rosterOf, stem } from './roster.js';
+import { rosterOf, stem } from './roster.js';
 import { Samples } from './samples.js';
 
 /** What is known about one member. */
@@ -13,7 +14,9 @@ export interface MeasuredMember {
   readonly id: string | undefined;
   /** Everything that some source calls it: names, hosts, addresses. */
   readonly knownAs: readonly string[];
-  /** Hosts with their ports; none of an anonymous member. */
+  /** Where clients have reached it or may reach it, including addresses that it shares with other members. */
+  readonly clientAddresses: readonly string[];
+  /** Hosts with their ports that no other member has; none of an anonymous member. */
   readonly addresses: readonly string[];
   /** The latest scrape; without series if there is none. */
   readonly now: Samples;
@@ -47,10 +50,13 @@ export function measuredMembers(
   parsedInputs: readonly ParsedInput[],
   { isAnonymous = false, betweenSec }: MemberOptions = {},
 ): readonly MeasuredMember[] {
+  const book = new AddressBook(parsedInputs);
   const found = [...rosterOf(parsedInputs)].map(([key, { scrapes: ownScrapes, logs, entries, status }]) => {
     const urls = [...entries, ...logs].flatMap(({ endpoints }) => endpoints);
     const endpoints = [ownScrapes[0]?.endpoint, status?.endpoint, ...urls].map(hostOf);
-    const addresses = [...new Set(endpoints)].filter((endpoint) => endpoint !== '');
+    const clientAddresses = [...new Set(endpoints)].filter((endpoint) => endpoint !== '');
+    const peerAddresses = entries.flatMap(({ peerUrls }) => peerUrls.map(hostOf));
+    const addresses = ownAddresses(clientAddresses, peerAddresses, book);
     const files = ownScrapes.filter(({ endpoint, source }) => endpoint === undefined && source !== STDIN);
     // Candidate names, the best first. Each position is one kind of name; see `chooseNames`.
     const names = [
@@ -68,6 +74,7 @@ export function measuredMembers(
       names,
       etcdName: isAnonymous ? undefined : names[0],
       knownAs: [...names.filter((name) => name !== undefined), ...addresses],
+      clientAddresses,
       addresses,
       status,
       logs,
@@ -87,6 +94,13 @@ export function measuredMembers(
     }))
     .sort((a, b) => (naturalSortKey(a.name) < naturalSortKey(b.name) ? -1 : 1))
     .map((member, i) => (isAnonymous ? { ...member, name: `m${i + 1}`, addresses: [] } : member));
+}
+
+/** If no client address identifies a member, as when all listen on loopback, its peer addresses show where it runs. */
+function ownAddresses(ofClients: readonly string[], ofPeers: readonly string[], book: AddressBook): readonly string[] {
+  const identifying = ofClients.filter((each) => !book.isAmbiguous(each));
+  if (identifying.length > 0 || ofClients.length === 0) return identifying;
+  return [...new Set([...ofPeers, ...ofClients.filter((each) => !book.isShared(each))])];
 }
 
 /** A member's own metrics and status are newer than a member list, so they win. */

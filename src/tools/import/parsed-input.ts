@@ -119,13 +119,20 @@ export interface LogLines
   readonly clusterIds: readonly string[];
 }
 
-/** Whether each API server knows only the member beside it. */
+/** Whether the API servers run on the members' machines. */
 export interface Topology extends From<'topology'> {
   readonly topology: 'stacked' | 'external';
-  /** The value of `--etcd-servers`, if it was read from that. */
-  readonly urls?: readonly string[];
-  /** The evidence that it was derived from; undefined if it was read from `--etcd-servers`. */
-  readonly why: string | undefined;
+  /** The evidence that it was derived from. */
+  readonly why: string;
+}
+
+/** The URLs at which an API server looks for etcd. */
+export interface EtcdServers extends From<'etcd-servers'> {
+  /** The flag or key that has them. */
+  readonly setting: string;
+  readonly urls: readonly string[];
+  /** The API server's `--advertise-address`. */
+  readonly ownAddress?: string | undefined;
 }
 
 /** A member's entry in the list of members (`etcdctl member list`). */
@@ -241,6 +248,7 @@ export type ParsedInput =
   | Alarm
   | MemberLog
   | LogLines
+  | EtcdServers
   | Topology
   | ListedMember
   | RoundTrip

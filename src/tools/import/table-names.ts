@@ -1,8 +1,8 @@
 import { UsageError } from '../../cli/failure.js';
 import { groupBy } from '../../engine/index.js';
+import { hostOf } from './address-book.js';
 import type { MeasuredMember } from './members.js';
 import { inputsOfKind, type ParsedInput, type RoundTrip } from './parsed-input.js';
-import { hostOf } from './roster.js';
 
 interface NamedTables {
   /** With the members' own names in tables of round trips, and without times to anybody else. */

@@ -56,7 +56,7 @@ describe('the account of what is known', () => {
 
   it.for([
     ['stacked', 'read', pod('kube-apiserver', 'kube-apiserver', '--etcd-servers=https://127.0.0.1:2379')],
-    ['external', 'read', 'kube-apiserver --etcd-servers=https://e1:2379,https://e2:2379\n'],
+    ['external', 'assumed', 'kube-apiserver --etcd-servers=https://e1:2379,https://e2:2379\n'],
     ['stacked', 'derived', pod('etcd', 'etcd', '--cert-file=/etc/kubernetes/pki/etcd/server.crt')],
     ['stacked', 'derived', 'kind: ClusterConfiguration\n'],
     ['external', 'derived', 'kind: ClusterConfiguration\netcd: { external: { endpoints: [x] } }\n'],

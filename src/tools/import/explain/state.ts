@@ -3,7 +3,8 @@ import type { Actor } from '../log/cast.js';
 import type { LogEpisode } from '../log/episodes.js';
 import { firstIn, type Logged, type Search } from '../log/events.js';
 import { inputsOfKind, type MemberStatus } from '../parsed-input.js';
-import { countBasis, hostOf, withoutPort } from '../roster.js';
+import { countBasis } from '../roster.js';
+import { failedChecks, nameAt } from './failed-checks.js';
 
 /** Why a member does not count towards the quorum. */
 export type Absence = 'down' | 'cut off' | 'not responding' | 'unhealthy';
@@ -57,7 +58,7 @@ export function stateOf(sources: ImportedSources): DiagnosedCluster {
   const removed = new Set(lasting.flatMap(({ kind, member }) => (kind === 'removed' ? (member ?? []) : [])));
   const voters = cast.filter(({ name, member }) => member !== undefined && !removed.has(name));
   const checks = inputsOfKind(parsedInputs, 'endpoint-health');
-  const healthy = checks.flatMap(({ endpoint, failure }) => (failure ? [] : nameAt(sources, endpoint)));
+  const healthy = checks.flatMap((check) => (check.failure ? [] : (nameAt(sources, check) ?? check.endpoint)));
   const statuses = statusesOf(sources);
   const responding = [...healthy, ...statuses.map(({ name }) => name)];
   // If health checks pass and no member that responds leads, the leader runs where etcdctl cannot reach it.
@@ -65,20 +66,13 @@ export function stateOf(sources: ImportedSources): DiagnosedCluster {
   const workingSchemes = [...statuses, ...checks.filter(({ failure }) => !failure)].map(({ endpoint }) =>
     schemeOf(endpoint),
   );
-  // A health check fails while there is an alarm, and at a learner.
-  const failures = [...checks, ...inputsOfKind(parsedInputs, 'listed-member')].flatMap((each) => {
-    const { failure, source } = each;
-    if (!failure || /NOSPACE|CORRUPT|for learner/.test(failure)) return [];
-    const endpoint = 'endpoint' in each ? each.endpoint : each.endpoints[0]!;
+  const failures = failedChecks(sources).flatMap(({ name, why, failure, source, endpoint }) => {
+    if (name === undefined) return [];
     const warnings = events.by(undefined, 'client', 'lookup', 'certificate').filter((line) => line.source === source);
     const words = failure + warnings.map(({ message }) => message);
     const isEtcdctlSide =
       missesLeader || !workingSchemes.includes(schemeOf(endpoint)) || ETCDCTL_SIDE_ERROR.test(words);
-    return {
-      name: nameAt(sources, endpoint),
-      isEtcdctlSide,
-      why: 'endpoint' in each ? 'unhealthy' : 'not responding',
-    } as const;
+    return { name, isEtcdctlSide, why };
   });
   const absent = new Map<string, Absence>(
     failures.flatMap(({ name, why, isEtcdctlSide }) => (isEtcdctlSide ? [] : [[name, why]])),
@@ -143,22 +137,18 @@ export function stateOf(sources: ImportedSources): DiagnosedCluster {
   };
 }
 
-/** The last status from each endpoint, learners included. */
+/** The last status from each endpoint, learners included. A shared address adds only members that have no other. */
 export function statusesOf({
   cast,
   parsedInputs,
+  addressBook,
 }: ImportedSources): readonly (MemberStatus & { readonly name: string })[] {
-  const latest = new Map(
-    inputsOfKind(parsedInputs, 'member-status').map((each) => [each.endpoint + each.memberId, each]),
-  );
+  const all = inputsOfKind(parsedInputs, 'member-status');
+  const direct = all.filter(({ endpoint }) => !addressBook.isShared(endpoint));
+  const distinct = all.filter((each) => direct.includes(each) || !direct.some((own) => own.memberId === each.memberId));
+  const latest = new Map(distinct.map((each) => [each.endpoint + each.memberId, each]));
   const nameOf = (id: string): string => cast.find(({ member }) => member?.id === id)?.name ?? `the learner ${id}`;
   return [...latest.values()].map((each) => ({ ...each, name: nameOf(each.memberId) }));
-}
-
-/** The member at an endpoint, or else the endpoint's host. */
-export function nameAt({ cast }: ImportedSources, endpoint: string): string {
-  const host = hostOf(endpoint);
-  return cast.find(({ member }) => member?.addresses.includes(host))?.name ?? withoutPort(host);
 }
 
 function lacksLeader({ member }: Actor): boolean {

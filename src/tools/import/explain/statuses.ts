@@ -6,8 +6,9 @@ import { disputedLearners } from '../disagreements.js';
 import type { ImportedSources } from '../imported.js';
 import { helpFor, SCRAPES, secondsText } from '../log/words.js';
 import { inputsOfKind, type MemberStatus } from '../parsed-input.js';
+import { failedChecks, nameAt } from './failed-checks.js';
 import type { Finding } from './finding.js';
-import { type DiagnosedCluster, nameAt, statusesOf } from './state.js';
+import { type DiagnosedCluster, statusesOf } from './state.js';
 
 /** Share of the quota from which the database size gets a warning. */
 const NEARLY_FULL = 0.8;
@@ -34,10 +35,16 @@ export function signsIn(sources: ImportedSources, { alarms, leaders }: Diagnosed
   const checks = inputsOfKind(sources.parsedInputs, 'endpoint-health').filter(({ failure }) => failure === undefined);
   const slow = checks.filter(({ tookSec }) => tookSec >= SLOW_CHECK_SEC);
   const usualSec = median(checks, ({ tookSec }) => (tookSec < SLOW_CHECK_SEC ? tookSec : undefined));
-  const names = listed([...new Set(slow.map(({ endpoint }) => nameAt(sources, endpoint)))]);
+  const names = listed([...new Set(slow.map((check) => nameAt(sources, check) ?? check.endpoint))]);
   const highestIndex = max(statuses, ({ index }) => index) ?? 0;
+  const failedAddresses = failedChecks(sources).flatMap(({ name, endpoint }) => (name === undefined ? endpoint : []));
   return [
     disagreementIn(statuses, leaders),
+    ...[...new Set(failedAddresses)].map((endpoint) =>
+      sign(`etcdctl failed at ${endpoint}, an address that does not identify a member.`, {
+        helps: `Check what serves ${endpoint}, such as a Service or a load balancer. Restart no member on this evidence.`,
+      }),
+    ),
     ...disputedLearners([...sources.members, ...sources.learners], sources.parsedInputs).map((text) =>
       sign(`${text}.`, {
         helps: "Take both again at once. If they still disagree, compare each member's own member list.",

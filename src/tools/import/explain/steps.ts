@@ -12,7 +12,7 @@ export interface RemedyStep {
 }
 
 /** What to do now: protect the data and the quorum, end what lasts, look into the causes, and get what is missing. */
-export function stepsFor(diagnosis: Diagnosis, { cast }: ImportedSources): readonly RemedyStep[] {
+export function stepsFor(diagnosis: Diagnosis, { cast, addressBook }: ImportedSources): readonly RemedyStep[] {
   const { verdict, state, findings } = diagnosis;
   const { quorum, absent, spare, leader, alarms, size, isSizeKnown, unreached } = state;
   if (verdict === 'all-clear') return [];
@@ -27,7 +27,7 @@ export function stepsFor(diagnosis: Diagnosis, { cast }: ImportedSources): reado
   const urls = running.flatMap((each) => urlOf(each) ?? []);
   const withEvidence = running.find(({ member, logs }) => member!.status || logs.length > 0);
   const cluster = { url: urls[0], memberId: withEvidence?.member?.id };
-  const hasAllUrls = isSizeKnown && urls.length === size;
+  const hasAllUrls = isSizeKnown && urls.length === size && !urls.some((url) => addressBook.isShared(url));
   const isEndangered = findings.some(({ endangersData }) => endangersData);
   const needsHashes = findings.some(({ kind }) => kind === 'corrupt' || kind === 'doubt');
   // A mere suspicion of diverged data (`doubt`) forbids no change: the script for NOSPACE compares the hashes itself.

@@ -1,39 +1,84 @@
 /*
- * Which members the API servers know, from their `--etcd-servers`. A twin whose clients used all members would hide that a short list
- * is a single point of failure.
+ * How the API servers reach etcd, from their `--etcd-servers`. A twin whose clients used all members would hide that a short list
+ * is a single point of failure. Where the API servers run is another fact: see topology.ts.
  */
 
 import { listed } from '../../../words/list.js';
+import { hostOf, isLoopback, withoutPort } from '../address-book.js';
 import { type Annotated, assumed, read } from '../annotated.js';
 import type { MeasuredMember } from '../members.js';
-import { inputsOfKind, type ParsedInput } from '../parsed-input.js';
-import { hostOf, withoutPort } from '../roster.js';
+import { type EtcdServers, inputsOfKind, type ParsedInput } from '../parsed-input.js';
 
-/** The setting `client.endpoints`. Undefined if no source has the flag, or if each API server uses the member beside it. */
-export function endpointsOf(
-  members: readonly MeasuredMember[],
-  parsedInputs: readonly ParsedInput[],
-): Annotated | undefined {
-  const lists = inputsOfKind(parsedInputs, 'topology').filter(({ urls }) => urls !== undefined);
-  if (lists.length === 0 || lists.some(({ topology }) => topology === 'stacked')) return undefined;
-  const flag = `--etcd-servers in ${listed([...new Set(lists.map(({ source }) => source))])}`;
-  const urls = [...new Set(lists.flatMap((list) => list.urls!))];
+/** Where a URL leads: to a member, to the member on the API server's machine, to leader-proxy, or to an address that is no member's. */
+export type Destination = MeasuredMember | 'local member' | 'proxy' | 'unknown';
 
-  const strangers = urls.filter((url) => memberAt(url, members) === undefined).length;
-  if (strangers > 0) {
-    const which = strangers === 1 ? "an address that is no member's" : `${strangers} addresses that are no member's`;
-    return assumed(
+/** The client ports of etcd itself, and of kops. */
+const USUAL_PORTS = ['2379', '4001'];
+
+/** Settings of the section `client`. */
+export interface Routing {
+  readonly endpoints?: Annotated;
+  readonly balancer?: Annotated;
+  readonly proxy?: Annotated;
+}
+
+/** Empty if no source has a list, or if each API server uses only the member beside it. */
+export function routingOf(members: readonly MeasuredMember[], parsedInputs: readonly ParsedInput[]): Routing {
+  const lists = inputsOfKind(parsedInputs, 'etcd-servers');
+  const perList = lists.map((list) => destinationsOf(list, members));
+  const destinations = [...new Set(perList.flat())];
+  if (destinations.every((each) => each === 'local member')) return {};
+  const flag = listed([...new Set(lists.map(({ setting, source }) => `${setting} in ${source}`))]);
+  const allMembers = (why: string): Annotated =>
+    assumed(
       members.map(({ name }) => name),
-      `${flag} has ${which}, such as a load balancer's`,
+      `${flag} ${why}`,
     );
+
+  if (destinations.includes('proxy')) {
+    return {
+      endpoints: allMembers("is a proxy's socket"),
+      balancer: assumed('follow-leader', "leader-proxy's default --policy"),
+      proxy: assumed(true, 'the socket is taken for that of leader-proxy'),
+    };
+  }
+  if (destinations.includes('unknown')) {
+    if (perList.some(({ length }) => length > 1))
+      return { endpoints: allMembers("has addresses that are no member's") };
+    return {
+      endpoints: allMembers("has an address that is no single member's, such as a Service's"),
+      balancer: assumed('service', 'one address balances connections, and not calls'),
+    };
   }
 
-  const names = [...new Set(urls.map((url) => memberAt(url, members)!.name))];
-  const areListsAlike = lists.every((list) => new Set(list.urls).size === urls.length);
-  return areListsAlike
-    ? read(names, flag)
-    : assumed(names, `the lists of ${flag} differ, and a scenario has one for all API servers`);
+  const names = destinations.flatMap((each) => (typeof each === 'string' ? [] : each.name));
+  if (perList.some((own) => new Set(own).size < destinations.length)) {
+    return { endpoints: assumed(names, `the lists of ${flag} differ, and a scenario has one for all API servers`) };
+  }
+  if (!destinations.includes('local member')) return { endpoints: read(names, flag) };
+  if (names.length < members.length) return { endpoints: allMembers('has the local member and others') };
+  return { endpoints: read(names, `${flag}, which names the local member twice; a scenario cannot`) };
 }
+
+export function destinationsOf(
+  { urls, ownAddress }: EtcdServers,
+  members: readonly MeasuredMember[],
+): readonly Destination[] {
+  const portOf = (address: string): string => address.slice(withoutPort(address).length + 1);
+  const memberPorts = [...USUAL_PORTS, ...members.flatMap(({ clientAddresses }) => clientAddresses.map(portOf))];
+  // Several loopback URLs are those of a cluster on one machine.
+  const hasOneLoopback = urls.filter(isLoopback).length === 1;
+  return urls.map((url) => {
+    if (url.startsWith('unix')) return url.includes('proxy') ? 'proxy' : 'local member';
+    const isLocal = isLoopback(url) ? hasOneLoopback : urls.length === 1 && machineOf(url) === ownAddress;
+    // On another port of this machine listens something else, such as etcd gateway.
+    if (isLocal) return memberPorts.includes(portOf(hostOf(url))) ? 'local member' : 'unknown';
+    return memberAt(url, members) ?? 'unknown';
+  });
+}
+
+/** The host of a URL or an address, without the port and the brackets of IPv6. */
+export const machineOf = (url: string): string => withoutPort(hostOf(url)).replace(/^\[|\]$/g, '');
 
 /** A member is known by its client port or by that of its metrics, so the host decides, unless several members share it. */
 function memberAt(url: string, members: readonly MeasuredMember[]): MeasuredMember | undefined {

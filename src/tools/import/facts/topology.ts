@@ -1,26 +1,54 @@
+/* Where the API servers run. Which members they call is another fact: see endpoints.ts. */
+
+import { isIP } from 'node:net';
+import { isLoopback } from '../address-book.js';
 import { type Annotated, derived, read } from '../annotated.js';
 import type { MeasuredMember } from '../members.js';
-import { inputsOfKind, type ParsedInput } from '../parsed-input.js';
+import { type EtcdServers, inputsOfKind, type ParsedInput } from '../parsed-input.js';
 import { setupsOf } from '../settings/setups.js';
 import { RANCHER } from '../settings/start.js';
+import { destinationsOf, machineOf } from './endpoints.js';
 
-/** Whether each API server knows only the member beside it, for the section `cluster`. Empty if no source has it. */
+/** Whether the API servers run on the members' machines, for the section `cluster`. Empty if no source has it. */
 export function topologyOf(
   members: readonly MeasuredMember[],
   parsedInputs: readonly ParsedInput[],
 ): { readonly topology?: Annotated; readonly apiservers?: Annotated } {
-  const topology = statedTopology(parsedInputs) ?? likelyTopology(members, parsedInputs);
+  const topology = statedTopologies(members, parsedInputs)[0]?.topology ?? likelyTopology(members, parsedInputs);
   if (topology === undefined) return {};
   if (topology.value !== 'stacked') return { topology };
   return { topology, apiservers: derived(members.length, 'one beside each member') };
 }
 
-function statedTopology(parsedInputs: readonly ParsedInput[]): Annotated | undefined {
-  const all = inputsOfKind(parsedInputs, 'topology');
-  const found = all.find(({ why }) => why === undefined) ?? all[0];
-  if (found === undefined) return undefined;
-  const { topology, source, why } = found;
-  return why === undefined ? read(topology, `--etcd-servers in ${source}`) : derived(topology, `${source}: ${why}`);
+/** What each source says, the API servers' own flags first. */
+export function statedTopologies(
+  members: readonly MeasuredMember[],
+  parsedInputs: readonly ParsedInput[],
+): readonly { readonly source: string; readonly topology: Annotated }[] {
+  const ofFlags = inputsOfKind(parsedInputs, 'etcd-servers').flatMap((servers) => {
+    const topology = placementOf(servers, members);
+    return topology === undefined ? [] : { source: servers.source, topology };
+  });
+  const ofDistributions = inputsOfKind(parsedInputs, 'topology').map(({ topology, source, why }) => ({
+    source,
+    topology: derived(topology, `${source}: ${why}`),
+  }));
+  return [...ofFlags, ...ofDistributions];
+}
+
+/** Undefined if an API server's flags do not show whether its machine has a member. */
+function placementOf(servers: EtcdServers, members: readonly MeasuredMember[]): Annotated | undefined {
+  const { setting, source, ownAddress, urls } = servers;
+  if (destinationsOf(servers, members).includes('local member')) return read('stacked', `${setting} in ${source}`);
+  if (ownAddress === undefined || isLoopback(ownAddress)) return undefined;
+
+  const flag = `--advertise-address in ${source}`;
+  const machines = members.map(({ knownAs }) => knownAs.filter((each) => !isLoopback(each)).map(machineOf));
+  const listedMachines = urls.length > 1 ? urls.map(machineOf) : [];
+  if ([...machines.flat(), ...listedMachines].includes(ownAddress)) return read('stacked', `${flag} is a member's`);
+  // A member that is known only by its name may have that address.
+  const areComparable = machines.every((own) => own.some((each) => isIP(each) === isIP(ownAddress)));
+  return areComparable ? derived('external', `${flag} is no member's`) : undefined;
 }
 
 function likelyTopology(

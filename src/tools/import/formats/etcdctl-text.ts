@@ -18,7 +18,7 @@ export const etcdctlText: InputFormat = {
     const leaders = rows.filter(({ isleader }) => isleader === 'true');
     // The command may have been run repeatedly. The last output counts.
     const latest = new Map(
-      rows.map((row) => [`${Object.keys(row)} ${row['endpoint'] ?? row['id'] ?? row['alarm']}`, row]),
+      rows.map((row) => [`${Object.keys(row)} ${row['endpoint']} ${row['id']} ${row['alarm']}`, row]),
     );
     const found = [...latest.values()].map((row) => parseRow(row, source, leaders.at(-1)?.['id']));
     const parsedInputs = [...found.flatMap((each) => each ?? []), ...failedEndpoints(text, source)];

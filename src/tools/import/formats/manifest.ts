@@ -28,6 +28,7 @@ export const manifest: InputFormat = {
       // Of a chart, only etcd's own variables have a certain meaning.
       const settings = settingsIn(content).filter((each) => chart.length === 0 || 'variables' in each);
       const own = [...settings, ...chart].map((each): ParsedInput => {
+        if ('urls' in each) return { kind: 'etcd-servers', source, ...each };
         if ('topology' in each) return { kind: 'topology', source, ...each };
         return 'why' in each ? { kind: 'unused', source, ...each } : { kind: 'settings', source, ...each };
       });

@@ -1,4 +1,3 @@
-import type { ParsedInput } from '../parsed-input.js';
 import type { InputFormat } from './format.js';
 
 /** Common outputs that `import` cannot use: a pattern that recognises each, and a message that says what to provide instead. */
@@ -29,25 +28,3 @@ export const otherOutput: Pick<InputFormat, 'read' | 'longest'> = {
     return found && [{ kind: 'unused', source, why: found[1] }];
   },
 };
-
-/** In a manifest, a unit or a command line; not in a comment. */
-const ETCD_SERVERS =
-  /^[^#\n]*?(?:--|["'\s])etcd-servers(?:=|"?,?\s+(?:- )?"?)(?<urls>(?:https?|unixs?):\/\/[^\s"'\\]+)/m;
-const ADVERTISE_ADDRESS = /^[^#\n]*?(?:--|["'\s])advertise-address(?:=|"?,?\s+(?:- )?"?)(?<address>[\da-f.:]+)/im;
-/** The host of a URL, without the brackets of IPv6. */
-const HOST = /\/\/\[?(?<host>(?<=\[)[^\]]+|[^:/[]+)/;
-const LOCAL = /^unix|\/\/(?:127\.[\d.]+|localhost|\[::1\])(?::|$)/;
-
-/** What kube-apiserver's `--etcd-servers` says, in whatever text it stands. */
-export function etcdServersIn(text: string, source: string): readonly ParsedInput[] {
-  const value = text.includes('etcd-servers') ? ETCD_SERVERS.exec(text)?.groups?.['urls'] : undefined;
-  if (value === undefined) return [];
-  const urls = value.split(',').filter((url) => url !== '');
-
-  // A stacked API server knows one member, on its own machine. It may name that by the machine's address.
-  const ownAddress = ADVERTISE_ADDRESS.exec(text)?.groups?.['address'];
-  const isOwn = (url: string): boolean =>
-    LOCAL.test(url) || (ownAddress !== undefined && HOST.exec(url)?.groups?.['host'] === ownAddress);
-  const isStacked = urls.length === 1 && isOwn(urls[0]!);
-  return [{ kind: 'topology', source, topology: isStacked ? 'stacked' : 'external', urls, why: undefined }];
-}

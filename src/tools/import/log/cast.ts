@@ -1,6 +1,7 @@
+import { withoutPort } from '../address-book.js';
 import type { MeasuredMember } from '../members.js';
 import { inputsOfKind, type MemberLog, type ParsedInput } from '../parsed-input.js';
-import { dialedHosts, withoutPort } from '../roster.js';
+import { dialedHosts } from '../roster.js';
 
 /** A member or client that a diagnosis mentions. */
 export interface Actor {

@@ -1,5 +1,5 @@
 import { isObject } from '../../../checking/history/shape.js';
-import type { Settings, Topology, Unused } from '../parsed-input.js';
+import type { EtcdServers, Settings, Topology, Unused } from '../parsed-input.js';
 import { isOfEtcd } from './flags.js';
 import type { Variables } from './shell.js';
 import {
@@ -17,8 +17,12 @@ import {
 /* How etcd is started, in manifests and configuration files of all kinds. */
 
 type Content = Readonly<Record<string, unknown>>;
-/** etcd's flags (`usual`: the distribution's defaults), a reason to ignore the document, or the topology. */
-export type Found = Omit<Settings, 'kind' | 'source'> | Pick<Unused, 'why'> | Pick<Topology, 'topology' | 'why'>;
+/** etcd's flags (`usual`: the distribution's defaults), a reason to ignore the document, the topology, or the endpoints. */
+export type Found =
+  | Omit<Settings, 'kind' | 'source'>
+  | Pick<Unused, 'why'>
+  | Pick<Topology, 'topology' | 'why'>
+  | Pick<EtcdServers, 'setting' | 'urls'>;
 
 const stacked = (why: string): Found => ({ topology: 'stacked', why });
 
@@ -171,7 +175,9 @@ function etcdSection(content: Content, path: readonly string[]): readonly Found[
   const localTopology = isKubeadm || path.at(-1) === 'clusterConfiguration' ? [stacked('kubeadm runs etcd')] : [];
   if (!isObject(etcd)) return isKubeadm ? [{ form: 'file', flags: {}, usual: KUBEADM }, ...localTopology] : undefined;
   if (isObject(etcd['external']) && 'endpoints' in etcd['external']) {
-    return [{ topology: 'external', why: 'etcd runs outside this cluster' }];
+    const urls = textsIn(etcd['external']['endpoints']);
+    const external: Found = { topology: 'external', why: 'etcd runs outside this cluster' };
+    return urls.length === 0 ? [external] : [external, { setting: 'etcd.external.endpoints', urls }];
   }
   const own = [etcd['local'], etcd['customConfig'], etcd].find(
     (each) => isObject(each) && EXTRA_ARG_KEYS.some((name) => name in each),

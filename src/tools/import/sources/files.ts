@@ -4,8 +4,9 @@ import { stripVTControlCharacters } from 'node:util';
 import { UsageError } from '../../../cli/failure.js';
 import { readTextBytes, STDIN, textOf, UnreadableFile } from '../../../run/text-file.js';
 import { jsonProblem } from '../../../words/json-problem.js';
+import { etcdServersIn } from '../formats/etcd-servers.js';
 import { FORMATS } from '../formats/index.js';
-import { etcdServersIn, otherOutput } from '../formats/others.js';
+import { otherOutput } from '../formats/others.js';
 import { needRoom } from '../log/heap.js';
 import { STDIN as STDIN_NAME } from '../members.js';
 import type { ParsedInput } from '../parsed-input.js';
@@ -48,16 +49,14 @@ export function readFiles(
 /** @returns undefined if the text is of no known format */
 export function readText(given: string, source: string): readonly ParsedInput[] | undefined {
   const text = withoutFormatting(given);
-  const topology = etcdServersIn(text, source);
+  const servers = etcdServersIn(text, source);
   // The last format, a table of RTTs, matches almost anything, so known unusable output is tried before it.
   for (const { longest = Number.POSITIVE_INFINITY, read } of [...FORMATS.slice(0, -1), otherOutput, FORMATS.at(-1)!]) {
     const parsedInputs = text.length > longest ? undefined : read(text, source);
     if (parsedInputs === undefined) continue;
-    return topology.length === 0
-      ? parsedInputs
-      : [...parsedInputs.filter(({ kind }) => kind !== 'unused'), ...topology];
+    return servers.length === 0 ? parsedInputs : [...parsedInputs.filter(({ kind }) => kind !== 'unused'), ...servers];
   }
-  return topology.length === 0 ? undefined : topology;
+  return servers.length === 0 ? undefined : servers;
 }
 
 /** Removes what copying and pasting adds: terminal colours, non-breaking spaces and a Markdown code fence. */
