@@ -7,6 +7,8 @@ export interface ScenarioError {
   /** What is wrong: `expected a ratio 0..1 or a percentage, found 5`. */
   readonly message: string;
   readonly hint?: string | undefined;
+  /** Lines to paste, which go with the hint. */
+  readonly examples?: readonly string[];
 }
 
 /** Where the problem is: in the file, or in a flag such as `--set client.balancer`. */
@@ -45,7 +47,7 @@ const EXCERPT_WIDTH = 92;
 export function formatScenarioError(error: ScenarioError, word: 'error' | 'warning' | '' = 'error'): string {
   const { place } = error;
   const prefix = word === '' ? '' : `${word}: `;
-  const hint = error.hint === undefined ? '' : `\nhint: ${error.hint}`;
+  const hint = error.hint === undefined ? '' : `\nhint: ${[error.hint, ...(error.examples ?? [])].join('\n  ')}`;
   if (place.kind === 'flag') {
     // The flag already names the path, unless the problem lies inside the value that the flag set.
     const where = error.path === '' || place.flag.includes(error.path) ? '' : `${printable(error.path)}: `;

@@ -93,6 +93,9 @@ export function fullPathIn(short: string, data: unknown, choices = SHIPPED_CHOIC
   const found = axes.length > 0 ? axes : preferredOf(pathsOf(short, data).filter((path) => fits(formatPath(path))));
   if (found.length === 0 && section === 'balancer') return `client.${short}`;
   if (found.length === 0 && balancersWith(String(section), choices).size > 0) return `client.balancer.${short}`;
+  // Of several, the one that the file sets is meant, unless that is a whole section. Versions of etcd and Kubernetes are too easily mixed up.
+  const own = found.filter((path) => !['undefined', 'object'].includes(typeof valueAt(data, parsePath(path) ?? [])));
+  if (own.length === 1 && short !== 'version') return own[0]!;
   return found.length === 1 ? found[0]! : short;
 }
 

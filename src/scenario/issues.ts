@@ -1,8 +1,9 @@
 import { nearest, type OptionProblem } from '../engine/index.js';
 import { withoutSecrets } from '../words/address.js';
-import { printable, type ScenarioError } from './error.js';
-import { likelyPaths } from './find-path.js';
+import { type ErrorPlace, printable, type ScenarioError } from './error.js';
+import { lineToPaste } from './examples.js';
 import { formatPath, type KeyPath, valueAt } from './path.js';
+import { examplesFor, LIST_SETTINGS, ofOtherWorkloads, type Suggestion, suggestionsFor } from './suggestions.js';
 
 /** A problem with its path, before its line and column are looked up. */
 export interface Problem {
@@ -11,11 +12,15 @@ export interface Problem {
   readonly atKey?: boolean;
   readonly message: string;
   readonly hint?: string | undefined;
+  /** Finds the hint if there is none. A file may have thousands of problems, so only those that are reported are searched for. */
+  readonly advise?: (place: ErrorPlace['kind']) => Advice;
   /** Whether it is only a warning, so that the scenario still runs. */
   readonly isWarning?: boolean;
   /** Whether the written value was replaced, such as by a minimum. Only such warnings are given for the cells of a sweep. */
   readonly isCorrected?: boolean;
 }
+
+type Advice = Pick<ScenarioError, 'hint' | 'examples'>;
 
 /** Puts a problem with options into words. @param data the whole scenario @param above path of the map with the options */
 export function problemOf({ path, known, expected, hint }: OptionProblem, data: unknown, above: KeyPath = []): Problem {
@@ -24,20 +29,63 @@ export function problemOf({ path, known, expected, hint }: OptionProblem, data: 
 }
 
 function unknownKey(path: KeyPath, data: unknown, known: readonly string[]): Problem {
-  const key = String(path.at(-1));
-  const close =
-    nearest(key, known) ?? known.find((name) => name.replaceAll('-', '') === key.replace(/[-_]/g, '').toLowerCase());
-  const meant = close ?? likelyPaths(path, data).slice(0, 3).join(' or ');
-  const hint = meant === '' ? 'remove it, or see what etcdsim schema prints' : `did you mean ${printable(meant)}?`;
   const expected = known.length === 0 ? 'no key here' : `one of ${known.join(', ')}`;
-  const found = printable(key);
-  return { path, atKey: true, message: `unknown key "${found}"; expected ${expected}`, hint };
+  const message = `unknown key "${printable(String(path.at(-1)))}"; expected ${expected}`;
+  return { path, atKey: true, message, advise: (place) => adviceOnKey(path, { data, known, place }) };
+}
+
+/** A longer line would be wrapped, and could not be pasted. */
+const MAX_EXAMPLE_LENGTH = 98;
+
+function adviceOnKey(
+  path: KeyPath,
+  {
+    data,
+    known,
+    place,
+  }: { readonly data: unknown; readonly known: readonly string[]; readonly place: ErrorPlace['kind'] },
+): Advice {
+  const key = String(path.at(-1));
+  if (path[0] === 'sweep' && nearest(key, known) === undefined) {
+    const examples = [
+      'sweep: { axes: { cluster.members: [3, 5] } }',
+      'sweep: { axes: { design: { cases: { today: {}, larger: { members: 5 } } } } }',
+    ];
+    return { hint: 'an axis has a list of values, or named cases', examples };
+  }
+  const suggestions = suggestionsFor(path, data, known);
+  if (suggestions.length === 0) return { hint: `remove it; ${LIST_SETTINGS}` };
+  // A key that is only misspelled is quicker to correct than to paste.
+  return adviceOf(
+    suggestions.map((each) => (known.includes(each.name) ? { ...each, examples: [] } : each)),
+    place,
+  );
+}
+
+function adviceOf(suggestions: readonly Suggestion[], place: ErrorPlace['kind']): Advice {
+  const lines = [...new Set(suggestions.flatMap(({ examples }) => examples))].map((each) => lineToPaste(each, place));
+  return {
+    hint: `did you mean ${printable(suggestions.map(({ name }) => name).join(' or '))}?`,
+    examples: lines.filter(({ length }) => length <= MAX_EXAMPLE_LENGTH).map((line) => printable(withoutSecrets(line))),
+  };
 }
 
 function mismatch(path: KeyPath, data: unknown, expected: string, hint?: string): Problem {
+  const advise = (place: ErrorPlace['kind']): Advice => {
+    // `--set clients=4` has been taken for `network.clients`, since the scenario's workload has no such option.
+    const ofWorkloads = place === 'flag' && path.length === 2 ? ofOtherWorkloads(path, data) : [];
+    if (ofWorkloads.length > 0) return adviceOf(ofWorkloads, place);
+    const examples = examplesFor(path, data).map((each) => printable(lineToPaste(each, place)));
+    return examples.length > 0 ? { hint: 'for example', examples } : {};
+  };
   const value = valueAt(data, path);
-  if (value === undefined) return { path, message: `missing; expected ${expected}`, hint };
-  return { path, message: `expected ${expected}, found ${describe(value)}`, hint: drawnTimeHint(path, value) ?? hint };
+  if (value === undefined) return { path, message: `missing; expected ${expected}`, hint, advise };
+  return {
+    path,
+    message: `expected ${expected}, found ${describe(value)}`,
+    hint: drawnTimeHint(path, value) ?? hint,
+    advise,
+  };
 }
 
 /** A hint for a fault time that is written as `1s..5s`, which only a sweep axis accepts. */
@@ -58,9 +106,10 @@ function describe(value: unknown): string {
 }
 
 /** The hint of problems without one of their own. */
-const WHERE_TO_LOOK = 'the shipped scenario hello shows how one is written, and etcdsim schema prints every key';
+const WHERE_TO_LOOK = `docs/guides/recipes.md has examples, and ${LIST_SETTINGS}`;
 
 export function toError(problem: Problem, place: ScenarioError['place']): ScenarioError {
-  const { path, message, hint = WHERE_TO_LOOK } = problem;
-  return { place, path: formatPath(path), message, hint };
+  const { path, message, hint, advise } = problem;
+  const advice = hint === undefined ? advise?.(place.kind) : { hint };
+  return { place, path: formatPath(path), message, hint: WHERE_TO_LOOK, ...advice };
 }

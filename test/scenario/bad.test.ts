@@ -32,7 +32,7 @@ describe('a bad scenario file', () => {
       expect(text).toMatch(new RegExp(`^error: ${file.replaceAll('.', '\\.')}:\\d+:\\d+: `));
       expect(text).toMatch(/expected/);
       expect(text).toMatch(/\nhint: ./);
-      expect(text.split('\n').length).toBeLessThanOrEqual(4);
+      expect(text.split('\n').length).toBeLessThanOrEqual(4 + (error.examples?.length ?? 0));
     }
     await expect(`${errors.map((error) => formatScenarioError(error)).join('\n')}\n`).toMatchFileSnapshot(expected);
   });

@@ -30,8 +30,8 @@ function problemsIn(text: string) {
   return (parsed.ok ? parsed.warnings : parsed.errors).map((error) => ({ error, isWarning }));
 }
 
-function textOf({ message, hint }: ScenarioError): string {
-  return hint === undefined ? message : `${message}; ${hint}`;
+function textOf({ message, hint, examples = [] }: ScenarioError): string {
+  return hint === undefined ? message : `${message}; ${[hint, ...examples].join('\n')}`;
 }
 
 class Message extends WidgetType {

@@ -56,8 +56,9 @@ export interface SweepPlan {
   readonly options: string;
 }
 
-export function errorText({ path, message, hint }: ScenarioError): string {
-  return `${path && `${path}: `}${message}${hint ? ` (${hint})` : ''}`;
+export function errorText({ path, message, hint, examples }: ScenarioError): string {
+  // Lines to paste are of no use in a form.
+  return `${path && `${path}: `}${message}${hint && !examples ? ` (${hint})` : ''}`;
 }
 
 /** An option of the scenario's balancer is swept for that balancer alone, since another one does not have it. */

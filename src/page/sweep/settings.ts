@@ -17,6 +17,7 @@ import { formatPath, valueAt, withoutValueAt } from '../../scenario/path.js';
 import { applySetting } from '../../scenario/settings.js';
 import { QuantityWriter, readQuantities } from '../../scenario/sweep/quantity.js';
 import { capital } from '../../words/list.js';
+import { search } from '../../words/search.js';
 import { BLANK_FORM, type SweepForm } from './form.js';
 
 export type SweepRange = Pick<SweepForm, 'from' | 'to' | 'points'>;
@@ -115,13 +116,8 @@ export class SweepSettings {
 
   /** The settings that have all words of the query. Those that need their help text for it come last. */
   *search(query: string): Generator<OfferedSetting> {
-    const words = query.toLowerCase().match(/[a-z\d]+/g);
-    if (words === null) return;
-    const hasAllWords = (...texts: readonly string[]): boolean =>
-      words.every((word) => texts.some((text) => text.toLowerCase().includes(word)));
-    const byName = this.candidates.filter(({ title, path }) => hasAllWords(title, path));
-    const byHelp = this.candidates.filter(({ title, path, help }) => hasAllWords(title, path, help));
-    for (const candidate of new Set([...byName, ...byHelp])) {
+    const textsOf = ({ title, path, help }: Candidate) => ({ name: `${title} ${path}`, help });
+    for (const candidate of search(query, this.candidates, textsOf)) {
       const offered = this.offer(candidate);
       if (offered !== undefined) yield offered;
     }

@@ -10,7 +10,8 @@
 
 import { nearest, type OptionType, readValue } from '../../engine/index.js';
 import { isOfDrill, parseMetric } from '../measuring/metric-key.js';
-import { declarationOf, type MetricDeclaration, matches, namesOf, RUN_METRICS } from '../measuring/metrics.js';
+import { metricHint, withMedian } from '../measuring/metric-search.js';
+import { declarationOf, type MetricDeclaration, RUN_METRICS } from '../measuring/metrics.js';
 
 /** What every run must satisfy: `put_latency_p99 < 100ms`. */
 export interface Assertion {
@@ -63,7 +64,7 @@ export function readAssertion(
   const comparison = (sign === '==' ? '=' : sign) as Comparison;
   // A sampled quantity such as `put_latency` has several metrics. Its bare name means the mean.
   const isSampled = RUN_METRICS.some((declared) => declared.sampled && declared.name === name);
-  const metric = isSampled ? `${name}_mean` : name;
+  const metric = isSampled ? `${name}_mean` : withMedian(name);
 
   const found = unitOf(metric, failures);
   if ('expected' in found) {
@@ -94,11 +95,9 @@ function unitOfRunMetric(metric: string): UnitLookup {
   const declared = declarationOf(metric);
   if (declared !== undefined) return { unit: declared.unit };
 
-  const known = RUN_METRICS.flatMap((each) => [each.name, ...namesOf(each)]);
-  const suggestion = known.find((each) => matches(each, metric)) ?? nearest(metric, known);
   return {
     expected: `a metric of a run before the comparison, found ${metric}`,
-    hint: suggestion === undefined ? 'etcdsim list metrics lists them' : `did you mean ${suggestion}?`,
+    hint: metricHint(metric),
   };
 }
 

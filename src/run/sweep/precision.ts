@@ -1,4 +1,5 @@
 import { type OptionType, readValue } from '../../engine/index.js';
+import { withMedian } from '../measuring/metric-search.js';
 import { declarationOf, RUN_METRICS } from '../measuring/metrics.js';
 
 /** How narrow the 95 % interval of a metric's mean has to be: `total: 1%` is at most 1 % of the mean to either side. */
@@ -24,7 +25,7 @@ export function readPrecision(text: string): Precision {
   }
   const name = match[1]!.trim();
   const isSampled = RUN_METRICS.some((declared) => declared.sampled && declared.name === name);
-  const precision = { metric: isSampled ? `${name}_mean` : name, within: match[2]!.trim() };
+  const precision = { metric: isSampled ? `${name}_mean` : withMedian(name), within: match[2]!.trim() };
   const unit = declarationOf(precision.metric)?.unit;
   if (unit !== undefined) halfWidth(precision, { mean: 1, unit });
   return precision;

@@ -17,7 +17,7 @@ import { readValue as readOption } from '../../engine/index.js';
 import type { SweepAxis } from '../config.js';
 import { readYamlValue, type ScenarioDocument } from '../document.js';
 import type { ErrorPlace } from '../error.js';
-import { type Problem, problemOf } from '../issues.js';
+import { type Problem, problemOf, toError } from '../issues.js';
 import { formatPath, type KeyPath, parsePath, startsWith, valueAt } from '../path.js';
 import { type AppliedSetting, placeOf } from '../settings.js';
 import { caseNames, pathOfCases, settingsOfCase, unquoted } from './cases.js';
@@ -194,8 +194,8 @@ function sourceInMapText([text = '', ...others]: readonly string[], path: string
   // The schema check covers such a map in the file, but never sees the map of a flag.
   const [firstProblem] = readOption(SPREAD, read.value).problems;
   if (firstProblem === undefined) return source;
-  const { path: at, message, hint } = problemOf(firstProblem, read.value);
-  return { problem: at.length === 0 ? message : `${formatPath(at)}: ${message}`, hint };
+  const { path: at, message, hint } = toError(problemOf(firstProblem, read.value), { kind: 'flag', flag: '--vary' });
+  return { problem: at.length === 0 ? message : `${at}: ${message}`, hint };
 }
 
 /** Returns undefined for anything but a map with `one-of`, or with `from` and `to`. */

@@ -67,7 +67,8 @@ function ownErrors(axis: Axis, data: unknown): readonly ScenarioError[] {
       add(`expected each value once, found ${value.text} a second time`, 'remove it');
     seen.add(value.text);
     const applied = applySetting(data, { path: axis.path, value: value.text });
-    if ('problem' in applied) add(applied.problem, applied.hint);
+    // A wrong path is wrong with every value.
+    if ('problem' in applied && errors.at(-1)?.message !== applied.problem) add(applied.problem, applied.hint);
   }
   return errors;
 }
@@ -112,9 +113,24 @@ function axisError(
   // An unknown key is wrong whatever its value.
   const place = related && problem.atKey ? blamed.axis.place : blamed.value.place;
   const error = toError(problem, blamed.value.placeOfProblem?.(problem) ?? place);
+  if (related && problem.atKey && !related.axis.cases && formatPath(problem.path) === related.axis.path)
+    return withAxisExamples(problem, related.axis);
   if (related && causesItAlone(related)) return error;
   const values = (causesItAlone(blamed) ? [blamed] : cell).map(({ axis, value }) => `${axis.path}=${value.text}`);
   return { ...error, message: `${error.message} (with ${values.join(', ')})` };
+}
+
+/** The error for an axis with an unknown path. Where a suggested setting takes the axis's value, its line is the whole axis. */
+function withAxisExamples(problem: Problem, { place, values }: Axis): ScenarioError {
+  const error = toError(problem, place);
+  const texts = values.map(({ text }) => text);
+  const ofFlag = problem.advise?.('flag').examples ?? [];
+  const examples = error.examples?.map((line, i) => {
+    const [, path, value] = /^--set ([\w.-]+)=(.*)$/.exec(ofFlag[i] ?? '') ?? [];
+    if (value !== texts[0] || !/^[\w.,%/-]{1,60}$/.test(texts.join())) return line;
+    return place.kind === 'flag' ? `--vary ${path}=${texts.join()}` : `${path}: [${texts.join(', ')}]`;
+  });
+  return examples ? { ...error, examples } : error;
 }
 
 function problemKey(problem: Problem): string {

@@ -1,13 +1,19 @@
 import { mutants } from '../../checking/mutants/index.js';
 import type { OptionsOf } from '../../cli/command.js';
+import { printStderr } from '../../cli/output.js';
 import { printResults } from '../../cli/results.js';
 import { loadScenario, readScenario, shippedScenarios } from '../../cli/scenario-file.js';
 import type { Session } from '../../cli/session.js';
-import { describeOptions, type OptionDescription } from '../../engine/index.js';
+import { describeOptions, type OptionDeclaration, type OptionDescription } from '../../engine/index.js';
 import { renderTable } from '../../report/table.js';
 import { memberMetrics } from '../../run/measuring/member-metrics.js';
 import { RUN_METRICS, STATISTICS } from '../../run/measuring/metrics.js';
+import { exampleAt, yamlLine } from '../../scenario/examples.js';
 import { SHIPPED_CHOICES } from '../../scenario/index.js';
+import { allOptions } from '../../scenario/option-at.js';
+import { formatPath } from '../../scenario/path.js';
+import { eitherOf } from '../../words/list.js';
+import { search } from '../../words/search.js';
 import type { Listable, listCommand } from './command-list.js';
 
 interface Listed {
@@ -20,17 +26,62 @@ interface Listed {
 const FAULT_SYNTAX = `In a scenario, \`target\` is the member that a fault hits, and \`for\` its duration:
   faults: [{ at: 10s, action: crash, target: leader, for: 30s }]`;
 
+const NOTES: Readonly<Partial<Record<Listable, string>>> = {
+  faults: FAULT_SYNTAX,
+  settings: `Use a name with --set NAME=VALUE or --vary NAME=A,B. In a scenario file, each dot opens a map.
+Workloads, faults and balancers have further options: see etcdsim list workloads, and so on.`,
+};
+
 /** @param suites those of `etcdsim reproduce`, which are loaded on demand */
 export function listWith(suites: () => Promise<readonly Listed[]>) {
-  return async (_session: Session, what: Listable, { format }: OptionsOf<typeof listCommand>): Promise<void> => {
-    const listed =
-      what === 'suites' ? (await suites()).map(({ name, summary }) => ({ name, summary })) : await list(what);
-    const note = what === 'faults' ? `\n${FAULT_SYNTAX}\n` : '';
+  return async (
+    _session: Session,
+    what: Listable,
+    words: readonly string[],
+    { format }: OptionsOf<typeof listCommand>,
+  ): Promise<void> => {
+    const all = what === 'suites' ? (await suites()).map(({ name, summary }) => ({ name, summary })) : await list(what);
+    const query = words.join(' ');
+    const listed = query === '' ? all : matching(all, query);
+    if (listed.length === 0) printStderr(`no ${what} match "${query}"\nhint: ${await whereElse(query, what)}`);
+    if (listed.length === 0 && format === 'table') return;
+    const note = what in NOTES ? `\n${NOTES[what]}\n` : '';
     await printResults(format, { data: listed, text: (color) => `${renderTable(tableOf(listed), color)}\n${note}` });
   };
 }
 
+/** The entry with exactly this name, or else those that match. An entry that only matches by some of its options keeps only those. */
+function matching(all: readonly Listed[], query: string): readonly Listed[] {
+  const named = all.filter(({ name, options }) => name === query && options);
+  if (named.length > 0) return named;
+  const found = search(query, all, ({ name, summary }) => ({ name, help: summary }));
+  const byOptions = all
+    .filter((entry) => !found.includes(entry))
+    .map((entry) => ({ ...entry, options: search(query, entry.options ?? [], (option) => option) }));
+  return [...found, ...byOptions.filter(({ options }) => options.length > 0)];
+}
+
+async function whereElse(query: string, searched: Listable): Promise<string> {
+  const others: string[] = [];
+  for (const what of ['settings', 'faults', 'workloads', 'balancers', 'metrics'] as const) {
+    if (matching(await list(what), query).length > 0) others.push(`etcdsim list ${what} ${query}`);
+  }
+  return others.length > 0 ? `try ${eitherOf(others)}` : `etcdsim list ${searched} shows all`;
+}
+
+/** Every setting that does not depend on the workload, a fault or the balancer. */
+function settings(): readonly Listed[] {
+  return allOptions({}, SHIPPED_CHOICES).map(({ path, type }) => {
+    const described = describeOptions({ setting: type as OptionDeclaration })[0]!;
+    const example = yamlLine(exampleAt(path, type).value);
+    const values =
+      described.default === `default ${example}` ? described.default : `${described.default}; example: ${example}`;
+    return { name: formatPath(path), summary: `${described.help} (${values})` };
+  });
+}
+
 async function list(what: Exclude<Listable, 'suites'>): Promise<readonly Listed[]> {
+  if (what === 'settings') return settings();
   if (what === 'scenarios') return Promise.all(shippedScenarios().map(describeScenario));
   if (what === 'mutants') {
     return mutants.map(({ name, source, property }) => ({ name, summary: `${property}. ${source}` }));

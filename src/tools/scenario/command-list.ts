@@ -1,7 +1,7 @@
 import { Argument, Option } from '@commander-js/extra-typings';
 import { newCommand } from '../../cli/command.js';
 
-const WHAT = ['balancers', 'workloads', 'faults', 'scenarios', 'suites', 'mutants', 'metrics'] as const;
+const WHAT = ['balancers', 'workloads', 'faults', 'settings', 'scenarios', 'suites', 'mutants', 'metrics'] as const;
 
 /** What there are lists of. */
 export type Listable = (typeof WHAT)[number];
@@ -10,8 +10,12 @@ export type Listable = (typeof WHAT)[number];
 export const listCommand = () =>
   newCommand('list')
     .description(
-      'Lists the available balancers, workloads, faults, scenarios, suites, mutants (seeded bugs) or metrics, with a short description.',
+      'Lists the available settings, balancers, workloads, faults, scenarios, suites, mutants (seeded bugs) or metrics, with a short description.',
     )
     .addArgument(new Argument('<what>', 'what to list').choices(WHAT))
+    .argument('[words...]', 'lists only what has these words in its name or description (example: quota)')
     .addOption(new Option('--format <format>', 'output format').choices(['table', 'json']).default('table' as const))
-    .addHelpText('after', '\nExample:\n  etcdsim list balancers\n');
+    .addHelpText(
+      'after',
+      '\nExamples:\n  etcdsim list balancers\n  etcdsim list settings bandwidth\n  etcdsim list workloads closed-loop\n',
+    );

@@ -1,0 +1,51 @@
+/* The names of metrics as users type them, in `--metrics`, `--until` and assertions: other spellings, and hints for unknown names. */
+
+import { nearest } from '../../engine/index.js';
+import { eitherOf } from '../../words/list.js';
+import { search } from '../../words/search.js';
+import { declarationOf, namesOf, RUN_METRICS } from './metrics.js';
+
+/** `wait_p50` is `wait_median`. A metric that only a plug-in has keeps its name. */
+export function withMedian(name: string): string {
+  const median = name.replace(/_p50$/, '_median');
+  return name.includes('*') || declarationOf(median) ? median : name;
+}
+
+/** The metrics that most questions are about, with the words that their names lack. */
+const USUAL: ReadonlyMap<string | undefined, string> = new Map([
+  ['wait', 'request latency'],
+  ['put_latency', 'write'],
+  ['lget_latency', 'read'],
+  ['errors', 'failed requests'],
+  ['no_writes', ''],
+  ['total', 'startup start-up time'],
+  ['api_latency', ''],
+]);
+
+/** The usual metrics come first, then the others that are printed by default. */
+function rankOf(metric: string): number {
+  const declared = declarationOf(metric);
+  if (USUAL.has(declared?.name)) return [...USUAL.keys()].indexOf(declared?.name);
+  return USUAL.size + (declared?.headline ? 0 : 1);
+}
+
+const MAX_SUGGESTIONS = 4;
+
+/** @param known the metrics to choose from; default: all that are declared */
+export function metricHint(name: string, known: readonly string[] = RUN_METRICS.flatMap(namesOf)): string {
+  const similar = nearest(name, [...known, ...known.map((each) => each.replace(/_mean$/, ''))]);
+  const found = search(
+    name,
+    known.toSorted((a, b) => rankOf(a) - rankOf(b)),
+    (each) => {
+      const declared = declarationOf(each);
+      return { name: `${each} ${USUAL.get(declared?.name) ?? ''}`, help: declared?.help ?? '' };
+    },
+  );
+  // One statistic of each quantity is enough.
+  const distinct = found.filter(
+    (each, i) => found.findIndex((other) => declarationOf(other) === declarationOf(each)) === i,
+  );
+  const meant = distinct.length > 0 ? distinct.slice(0, MAX_SUGGESTIONS) : [similar ?? []].flat();
+  return meant.length > 0 ? `did you mean ${eitherOf(meant)}?` : 'etcdsim list metrics WORD searches all metrics';
+}

@@ -1,0 +1,146 @@
+/*
+ * Finds what a user may have meant by a key that does not exist. issues.ts turns the suggestions into a hint, with a line to paste for each.
+ *
+ * A setting of that name elsewhere, or a similar spelling in the same place, is most likely. Without either, the names and help
+ * texts of all settings, faults and workloads are searched, those that the user's own file has first.
+ *
+ * Example: `quota` gives `cluster.raft.quota-backend-bytes`, and `learners` gives the fault `add-learner`.
+ */
+
+import { nearest, type OptionDeclaration, readValue } from '../engine/index.js';
+import { type SearchTexts, search } from '../words/search.js';
+import { SHIPPED_CHOICES } from './choices.js';
+import { exampleAt, LEARNER, lineToPaste, requiredOptions, type SettingExample } from './examples.js';
+import { likelyPaths } from './find-path.js';
+import { allOptions, optionAt } from './option-at.js';
+import { formatPath, isMap, type KeyPath, parsePath, startsWith, valueAt, withValueAt } from './path.js';
+
+export interface Suggestion {
+  /** As the hint names it: a key, a path, or `the fault add-learner`. */
+  readonly name: string;
+  readonly examples: readonly SettingExample[];
+}
+
+const MAX_SUGGESTIONS = 3;
+
+/**
+ * @param path ends in the unknown key
+ * @param known the keys that its map may have
+ */
+export function suggestionsFor(path: KeyPath, data: unknown, known: readonly string[]): readonly Suggestion[] {
+  const key = String(path.at(-1));
+  const value = valueAt(data, path);
+  const suggest = (name: string, at = parsePath(name) ?? []): Suggestion => ({
+    name,
+    examples: examplesFor(at, data, value),
+  });
+  const takesValue = ({ examples }: Suggestion): boolean => examples[0]?.value === value;
+
+  // 1. By its spelling, or by its name elsewhere. `clients: 4` is spelled like `client`, but only `workload.clients` takes a number.
+  const bare = key.replace(/[-_]/g, '').toLowerCase();
+  const similar = nearest(key, known) ?? known.find((name) => name.replaceAll('-', '') === bare);
+  const respelled = similar === undefined ? [] : [suggest(similar, [...path.slice(0, -1), similar])];
+  if (respelled.some(takesValue)) return respelled;
+  const elsewhere = likelyPaths(path, data)
+    .slice(0, MAX_SUGGESTIONS)
+    .map((name) => suggest(name));
+  const mayBeOfWorkload = path.length === 1 || formatPath(path) === `workload.${key}`;
+  const fitting = [...elsewhere.filter(takesValue), ...(mayBeOfWorkload ? ofOtherWorkloads(path, data) : [])];
+  const named = [fitting, respelled, elsewhere].find(({ length }) => length > 0);
+  if (named !== undefined) return named;
+
+  // 2. By the words of names and help texts.
+  const settings = settingsByLikelihood(path, data);
+  const entries = [...settings.map((each) => ({ ...each, suggestion: () => suggest(each.name) })), ...faultEntries()];
+  const found = search(key, entries, (each) => each).map((each) => each.suggestion());
+  const likely = found.some(takesValue) && typeof value === 'string' ? found.filter(takesValue) : found;
+  const outermost = likely.filter(({ name }) => !likely.some((other) => name.startsWith(`${other.name}.`)));
+  if (outermost.length > 0) return outermost.slice(0, MAX_SUGGESTIONS);
+
+  // 3. The key may be both misplaced and misspelled, as `dealy` is.
+  const meant = nearest(
+    key,
+    settings.map(({ name }) => name.split('.').at(-1)!),
+  );
+  const paths = meant === undefined ? [] : likelyPaths([...path.slice(0, -1), meant], data);
+  return paths.slice(0, MAX_SUGGESTIONS).map((name) => suggest(name));
+}
+
+function faultEntries(): readonly (SearchTexts & { suggestion(): Suggestion })[] {
+  return SHIPPED_CHOICES.faults.map(({ name, summary, options, example }) => {
+    const fault = { at: '1s', action: name, target: 'follower', ...requiredOptions(options), ...example };
+    const examples = name.endsWith('-learner') ? LEARNER : [{ path: ['faults'], value: [fault] }];
+    return { name, help: summary, suggestion: () => ({ name: `the fault ${name}`, examples }) };
+  });
+}
+
+/** A file with thousands of members or faults is only searched in part. */
+const MAX_SEARCHED = 1000;
+const optionsCache = new WeakMap<object, ReturnType<typeof allOptions>>();
+
+/** All settings: first those beside the unknown key, then those that the file has, and short paths before long ones. */
+function settingsByLikelihood(unknown: KeyPath, written: unknown): readonly SearchTexts[] {
+  const data: object = Object(written);
+  if (!optionsCache.has(data)) optionsCache.set(data, allOptions(data, SHIPPED_CHOICES).slice(0, MAX_SEARCHED));
+  const rank = (path: KeyPath): number =>
+    path.length -
+    (startsWith(path, unknown.slice(0, -1)) ? 100 : 0) -
+    (valueAt(data, path) === undefined ? 0 : 10) -
+    (valueAt(data, path.slice(0, -1)) === undefined ? 0 : 2);
+  return (
+    optionsCache
+      .get(data)!
+      .filter(({ path }) => path.length > 1 && path[0] !== 'sweep' && !startsWith(unknown, path))
+      // Deep inside one section, a word of another section means something else.
+      .filter(({ path }) => unknown.length <= 2 || path[0] === unknown[0])
+      .sort((a, b) => rank(a.path) - rank(b.path))
+      .map(({ path, type }) => ({ name: formatPath(path), help: (type as Partial<OptionDeclaration>).help ?? '' }))
+  );
+}
+
+/** The first workload that has the key as an option, if the scenario's own workload does not. */
+export function ofOtherWorkloads(path: KeyPath, data: unknown): readonly Suggestion[] {
+  const key = String(path.at(-1));
+  const owners = SHIPPED_CHOICES.workloads.filter(({ options = {} }) => Object.hasOwn(options, key));
+  if (owners.some(({ name }) => name === valueAt(data, ['workload', 'kind']))) return [];
+  const value = valueAt(data, path);
+  const owner = owners.find(({ options }) => readValue(options![key]!, value).problems.length === 0);
+  if (owner === undefined) return [];
+  const workload = { kind: owner.name, ...requiredOptions(owner.options), [key]: value };
+  return [{ name: `the workload ${owner.name}`, examples: [{ path: ['workload'], value: workload }] }];
+}
+
+/** An example of the setting at a path; none if there is no such setting. @param wanted the user's value, which is kept if it fits */
+export function examplesFor(path: KeyPath, data: unknown, wanted?: unknown): readonly SettingExample[] {
+  const option = optionAt(data, path, SHIPPED_CHOICES);
+  if ('missing' in option || path.length === 0) return [];
+  const fits = wanted !== undefined && readValue(option.type, wanted).problems.length === 0;
+  const example = fits ? { path, value: wanted } : exampleAt(path, option.type);
+  return example.value === undefined ? [] : [example];
+}
+
+/** The hint for a path that leads through a single value, or past the end of a list. */
+export function deadEndHint({ path, value }: SettingExample, data: unknown): string {
+  const [section, key, member, ...inner] = path;
+  if (section === 'cluster' && key === 'members') {
+    const members = memberList(valueAt(data, ['cluster', 'members']));
+    const index =
+      typeof member === 'number' ? member : members.findIndex((each) => (valueAt(each, ['name']) ?? each) === member);
+    const own = members[index];
+    const changed = withValueAt(isMap(own) ? own : { name: own }, inner, value);
+    if (own !== undefined && inner.length > 0 && 'data' in changed) {
+      const line = lineToPaste({ path: ['cluster', 'members'], value: members.with(index, changed.data) }, 'flag');
+      return `list the members to change one of them; its path is then ${formatPath(['cluster', 'members', index, ...inner])}\n  ${line}`;
+    }
+  }
+  const end = path.findIndex((_, i) => valueAt(data, path.slice(0, i + 1)) === undefined);
+  const [example] = examplesFor(path.slice(0, Math.max(1, end)), data);
+  return example ? `set it as a whole, as in\n  ${lineToPaste(example, 'flag')}` : LIST_SETTINGS;
+}
+
+export const LIST_SETTINGS = 'etcdsim list settings WORD searches all settings';
+
+function memberList(written: unknown = 3): readonly unknown[] {
+  if (Array.isArray(written)) return written;
+  return Array.from({ length: Math.min(Number(written) || 0, 100) }, (_, i) => `m${i + 1}`);
+}

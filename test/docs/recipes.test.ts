@@ -1,0 +1,62 @@
+// @module-tag long
+
+/* Runs every command of the page of recipes, and checks that its setting has the effect that the heading promises. */
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import type { SweepRow } from '../../src/run/result.js';
+import { emptyFolder, typed } from '../cli/invoke.js';
+
+const PAGE = readFileSync('docs/guides/recipes.md', 'utf8');
+const RECIPES = PAGE.split('\n## ')
+  .slice(1)
+  .map((text) => ({ title: text.split('\n')[0]!, commands: text.match(/(?<=^ {4})etcdsim .*/gm) ?? [] }));
+
+/** For a sweep: the range in which the second cell's mean minus the first cell's has to lie. Otherwise: what the last command prints. */
+const EFFECTS: Readonly<Record<string, RegExp | readonly [metric: string, least: number, most: number]>> = {
+  'Find a setting, a fault or a metric': /^leader_changes/m,
+  // Two thirds of the writes save two delays of 5 ms.
+  'Delays by balancers': ['wait_mean', -8, -6],
+  // A third of the writes leave m3 twice, each time 48 ms later.
+  'One distant member': ['wait_mean', 29, 35],
+  // Every write takes two RTTs instead of a third of them.
+  'Two regions': ['wait_mean', 75, 85],
+  'Packet loss and jitter': ['wait_p99', 20, 1000],
+  // 20 kB take 8 ms on each of one to three hops.
+  'A bandwidth limit': ['wait_mean', 8, 35],
+  'One slow disk': ['wait_mean', 2, 40],
+  'Reads against writes': ['wait_mean', -3, 0],
+  'Failover by election timeout': ['no_writes', 1, 3.5],
+  // A third of the 80 writes that time out within the pause go to the follower.
+  'Faults by balancers': ['errors', -35, -18],
+  'A learner': /m4 .*(promot|vot)|promot.* m4/,
+  // Half of the 4 MB fit.
+  'A full database': ['errors', 80, 130],
+  'Kubernetes instead of plain requests': /^api_latency /m,
+  'A latency CDF': ['wait_mean', -4, -2],
+  // Five delays have to fit into 100 ms.
+  'The largest delay that meets a target': /\b1[6-9](\.\d)? ?ms/,
+};
+
+test.for(RECIPES)('$title', async ({ title, commands }) => {
+  const folder = emptyFolder();
+  for (const [, text, name] of PAGE.matchAll(/^```yaml\n(name: (\w+)\n.*?)^```/gms)) {
+    writeFileSync(join(folder, `${name}.yaml`), text!);
+  }
+
+  let printed = '';
+  for (const command of commands) {
+    const more = command.startsWith('etcdsim sweep') ? ' --jobs 1 --format json' : '';
+    const { exitCode, stdout, stderr } = await typed(command + more, folder);
+    expect(stderr).not.toMatch(/error|warning(?!: The database reaches)/);
+    expect(exitCode).toBe(0);
+    printed = stdout;
+  }
+
+  const effect = EFFECTS[title]!;
+  if (effect instanceof RegExp) return expect(printed).toMatch(effect);
+  const [first, second] = (JSON.parse(printed) as SweepRow[]).filter(({ metric }) => metric === effect[0]);
+  expect(second!.mean - first!.mean).toBeGreaterThan(effect[1]);
+  expect(second!.mean - first!.mean).toBeLessThan(effect[2]);
+});

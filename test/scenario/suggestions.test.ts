@@ -1,0 +1,79 @@
+import { expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { readValue } from '../../src/engine/index.js';
+import { exampleAt, yamlLine } from '../../src/scenario/examples.js';
+import { fullPath } from '../../src/scenario/find-path.js';
+import { formatScenarioError, parseScenario, SHIPPED_CHOICES } from '../../src/scenario/index.js';
+import { allOptions } from '../../src/scenario/option-at.js';
+import { formatPath } from '../../src/scenario/path.js';
+import { invoke } from '../cli/invoke.js';
+
+const PLAIN = 'name: a\nworkload: { kind: sequential, operations: put, count: 5 }\nstop: { after: 10s }\n';
+
+function errorOf(...args: Parameters<typeof parseScenario>): string {
+  const parsed = parseScenario(...args);
+  return parsed.ok ? '' : formatScenarioError(parsed.errors[0]!);
+}
+
+test.for([
+  ['quota', '1GB', 'cluster.raft.quota-backend-bytes=1GB'],
+  ['bandwidth', '10Mbit', 'network.members.egress.rate=10Mbit'],
+  ['learners', '1', 'action: add-learner, target: m4'],
+  ['cluster.members.m3.disk.fsync', '5ms', '[m1, m2, { name: m3, disk: { fsync: 5ms } }]'],
+  ['zones', '3', 'spread: [a, b, c]'],
+  ['regions', '2', 'network.zones='],
+  ['clients', '4', 'kind: closed-loop'],
+  ['workload.rate', '10/s', 'kind: open-loop'],
+  ['dealy', '1ms', 'network.members.egress.delay=1ms'],
+  ['faults[0].at', '1s', 'action: crash'],
+] as const)('--set %s=%s gets lines that can be pasted', ([path, value, wanted]) => {
+  const error = errorOf(PLAIN, 'a.yaml', { set: [{ path, value }] });
+  expect(error).toContain(wanted);
+  const set = [...error.matchAll(/^ {2}--set '?(.+?)=(.+?)'?$/gm)].map((match) => ({
+    path: match[1]!,
+    value: match[2]!,
+  }));
+  expect(set).not.toEqual([]);
+  expect(errorOf(PLAIN, 'a.yaml', { set })).toBe('');
+});
+
+test('the line has the form of a file, or of an axis, if the error is in one', () => {
+  expect(errorOf(`${PLAIN}quota: 1GB`, 'a.yaml')).toContain('\n  cluster: { raft: { quota-backend-bytes: 1GB } }');
+  expect(errorOf(`${PLAIN}sweep: { axes: { delay: [1ms, 2ms] } }`, 'a.yaml')).toContain(
+    '\n  network.members.egress.delay: [1ms, 2ms]',
+  );
+  const vary = [{ path: 'quota', values: ['1GB', '2GB'] }];
+  expect(errorOf(PLAIN, 'a.yaml', { vary })).toContain('\n  --vary cluster.raft.quota-backend-bytes=1GB,2GB');
+});
+
+test('a fault is found by its help text', () => {
+  expect(errorOf(`${PLAIN}faults: [{ at: 1s, action: kill, target: m1 }]`, 'a.yaml')).toContain('did you mean crash');
+});
+
+test('of two settings with one name, a flag means the one that the file sets', () => {
+  expect(fullPath('clients', 'workload: { kind: closed-loop, clients: 1 }')).toBe('workload.clients');
+});
+
+test('every setting accepts its example', () => {
+  const refused = allOptions({}, SHIPPED_CHOICES).filter(
+    ({ path, type }) => readValue(type, parse(yamlLine(exampleAt(path, type).value))).problems.length > 0,
+  );
+  expect(refused.map(({ path }) => formatPath(path))).toEqual([]);
+});
+
+test('p50 is the median, and a metric is found by what people call it', async () => {
+  const run = (...args: string[]) => invoke('run', 'hello', '--set', 'count=5', ...args);
+  expect(await run('--metrics', 'wait_p50')).toEqual(await run('--metrics', 'wait_median'));
+  expect((await run('--expect', 'wait_p50 < 1ms')).exitCode).toBe(1);
+  expect((await run('--metrics', 'downtime')).stderr).toContain('did you mean no_writes');
+  expect((await run('--metrics', 'failed_requests')).stderr).toContain('did you mean errors');
+  expect((await run('--expect', 'p99 < 1s')).stderr).toContain('did you mean wait_p99');
+});
+
+test('list filters by words, and says where else to look', async () => {
+  const names = async (...args: string[]) =>
+    JSON.parse((await invoke('list', ...args, '--format', 'json')).stdout).map(({ name }: { name: string }) => name);
+  expect(await names('workloads', 'closed-loop')).toEqual(['closed-loop']);
+  expect(await names('settings', 'bandwidth')).toContain('network.members.egress.rate');
+  expect((await invoke('list', 'settings', 'learner')).stderr).toContain('etcdsim list faults learner');
+});
