@@ -8,7 +8,7 @@
 // With any argument, the driver prints its versions, and on a second line the balancers that it has:
 //
 //	etcdsim driver 1, clientv3 3.6.14, grpc-go 1.82.1
-//	balancers: follow-leader pick-leader round-robin writes-to-leader
+//	balancers: follow-leader nearest-healthy pick-leader round-robin writes-to-leader
 //
 // A driver of etcdsim 1.1 or earlier prints no second line, and would ignore the balancer of an order.
 package main

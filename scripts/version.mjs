@@ -16,6 +16,7 @@ function replace(file, pattern, text) {
 
 replace('CITATION.cff', /^version: .*$/m, `version: ${version}`);
 replace('CITATION.cff', /^date-released: .*$/m, `date-released: ${new Date().toISOString().slice(0, 10)}`);
+replace('balancer/internal/proxy/proxy.go', /^const Version = .*$/m, `const Version = "${version}"`);
 const results = readdirSync('results', { recursive: true }).filter((file) => /(^|[/.])manifest\.json$/.test(file));
 // The scenarios inside name versions of etcd and Kubernetes, which have two numbers.
 for (const file of results) replace(`results/${file}`, /(?<="version": ?")\d+\.\d+\.\d+(?=")/g, version);

@@ -8,9 +8,10 @@
 //
 // A policy finds the leader by asking every endpoint for its Status, over the client's own connections. Clients of one process
 // that have the same policy and endpoints share this poll. While no leader is known or reachable, calls go round robin, as they
-// do without this package. A policy only chooses a member: it never repeats a call, and any member handles any call correctly.
+// do without this package. A policy only chooses a member: it never repeats a call. Learners get no calls, and neither do
+// members of another cluster than that of most endpoints.
 //
-// Changes of the leader are logged through grpclog, at the level INFO.
+// Changes of the leader and of the members' fitness are logged through grpclog, at the level INFO.
 package pickleader
 
 import (
@@ -26,10 +27,11 @@ import (
 type Policy string
 
 const (
-	// FollowLeader sends calls to the leader, and spreads watch and keep-alive streams over the members. It polls every 5 s, and
-	// also after a new term, a lost connection, or a call at the leader that waits 0.5 s or finds it unavailable. It avoids a
-	// member whose Status takes more than 2 s.
+	// FollowLeader sends calls to the leader, and spreads watch and keep-alive streams over the members. It polls every 2 s, and
+	// at any sign of trouble. It avoids a member that serves a linearizable read much later than another.
 	FollowLeader Policy = "follow-leader"
+	// NearestHealthy sends calls and streams to the member with the lowest RTT. It polls and avoids members as FollowLeader does.
+	NearestHealthy Policy = "nearest-healthy"
 	// PickLeader sends all calls and streams to the leader, and polls every 5 s. If that member hangs, all watches stall until
 	// the client's keepalive closes the connection.
 	PickLeader Policy = "pick-leader"
@@ -38,12 +40,12 @@ const (
 )
 
 // Policies lists all policies.
-func Policies() []Policy { return []Policy{FollowLeader, PickLeader, WritesToLeader} }
+func Policies() []Policy { return []Policy{FollowLeader, PickLeader, WritesToLeader, NearestHealthy} }
 
 // ParsePolicy returns the policy with a name such as "follow-leader".
 func ParsePolicy(name string) (Policy, error) {
 	if !slices.Contains(Policies(), Policy(name)) {
-		return "", fmt.Errorf("unknown policy %q: expected %s, %s or %s", name, FollowLeader, PickLeader, WritesToLeader)
+		return "", fmt.Errorf("unknown policy %q: expected %s, %s, %s or %s", name, FollowLeader, NearestHealthy, PickLeader, WritesToLeader)
 	}
 	return Policy(name), nil
 }
@@ -51,6 +53,6 @@ func ParsePolicy(name string) (Policy, error) {
 // DialOptions returns the options for clientv3.Config that select the policy. With an unknown policy, clientv3.New fails.
 func (p Policy) DialOptions() []grpc.DialOption { return routing.DialOptions(string(p)) }
 
-// MoveStreams is a further option for FollowLeader, and has no effect with other policies. It ends the watch and keep-alive
-// streams of a member that has stopped responding, and clientv3 resumes them at another member. leader-proxy always does this.
+// MoveStreams is a further option for FollowLeader and NearestHealthy. It ends the watch and keep-alive streams of an unfit member,
+// and clientv3 resumes them at another. A watch fails instead if its last revision is compacted, so ask for progress notifications.
 func MoveStreams() grpc.DialOption { return routing.MoveStreams() }

@@ -39,8 +39,9 @@ type fakeMember struct {
 	id       uint64
 	listener *bufconn.Listener
 
-	hangs          atomic.Bool
-	polls, streams atomic.Int64
+	hangs, isLearner atomic.Bool
+	delayMs          atomic.Int64
+	polls, streams   atomic.Int64
 }
 
 // inVirtualTime runs a test with a new cluster.
@@ -108,6 +109,10 @@ func (c *fakeCluster) keepWatching(client *clientv3.Client) {
 }
 
 func (m *fakeMember) header() *pb.ResponseHeader {
+	select {
+	case <-time.After(time.Duration(m.delayMs.Load()) * time.Millisecond):
+	case <-m.cluster.t.Context().Done():
+	}
 	if m.hangs.Load() {
 		<-m.cluster.t.Context().Done() // It hangs until the end of the test.
 	}
@@ -117,7 +122,11 @@ func (m *fakeMember) header() *pb.ResponseHeader {
 func (m *fakeMember) Status(_ context.Context, _ *pb.StatusRequest) (*pb.StatusResponse, error) {
 	m.polls.Add(1)
 	header := m.header()
-	return &pb.StatusResponse{Header: header, Leader: m.cluster.leader.Load(), RaftTerm: header.RaftTerm}, nil
+	return &pb.StatusResponse{Header: header, Leader: m.cluster.leader.Load(), RaftTerm: header.RaftTerm, IsLearner: m.isLearner.Load()}, nil
+}
+
+func (m *fakeMember) Range(_ context.Context, _ *pb.RangeRequest) (*pb.RangeResponse, error) {
+	return &pb.RangeResponse{Header: m.header()}, nil
 }
 
 func (m *fakeMember) Put(_ context.Context, request *pb.PutRequest) (*pb.PutResponse, error) {
@@ -167,7 +176,11 @@ func TestClientsShareOnePollWhichEndsWithTheLastOfThem(t *testing.T) {
 				clients = append(clients, c.client(policy.DialOptions()...))
 			}
 			// Polls per minute, after each client has closed. The survivors must not depend on the first one's connections.
-			for i, want := range []int64{12, 12, 0} {
+			perMinute := int64(12)
+			if policy == pickleader.FollowLeader || policy == pickleader.NearestHealthy {
+				perMinute = 30
+			}
+			for i, want := range []int64{perMinute, perMinute, 0} {
 				clients[i].Close()
 				c.members["m2"].polls.Store(0)
 				time.Sleep(time.Minute)
@@ -199,7 +212,7 @@ func TestFollowLeaderFindsANewLeaderAtOnce(t *testing.T) {
 		"a slow call": func(c *fakeCluster, client *clientv3.Client) {
 			c.members["m1"].hangs.Store(true)
 			go client.Put(client.Ctx(), "key", "")
-			time.Sleep(500 * time.Millisecond)
+			time.Sleep(250 * time.Millisecond)
 		},
 	} {
 		t.Run(sign, func(t *testing.T) {
@@ -215,16 +228,17 @@ func TestFollowLeaderFindsANewLeaderAtOnce(t *testing.T) {
 }
 
 func TestFailingCallsCauseNoPollStorm(t *testing.T) {
-	for key, want := range map[string]int64{"no such lease": 0, "unavailable": 12} {
+	// The regular polls, or one per second and a burst of 8.
+	for key, want := range map[string]int64{"no such lease": 30, "unavailable": 68} {
 		inVirtualTime(t, func(t *testing.T, c *fakeCluster) {
 			client := c.client(pickleader.FollowLeader.DialOptions()...)
 			c.members["m2"].polls.Store(0)
-			for range 145 {
+			for range 600 {
 				client.Put(t.Context(), key, "")
-				time.Sleep(20 * time.Millisecond)
+				time.Sleep(100 * time.Millisecond)
 			}
-			if got := c.members["m2"].polls.Load(); got != want {
-				t.Errorf("%s: %d polls in 2.9 s, want %d", key, got, want)
+			if got := c.members["m2"].polls.Load(); got < want-1 || got > want+1 {
+				t.Errorf("%s: %d polls in a minute, want %d", key, got, want)
 			}
 		})
 	}
@@ -248,13 +262,59 @@ func TestStreamsOfAHungMemberMoveOnlyOnRequest(t *testing.T) {
 			m1, m2, m3 := cluster.members["m1"], cluster.members["m2"], cluster.members["m3"]
 			m1.hangs.Store(true)
 
-			// The regular poll is 4 s away, and then Status has 2 s.
-			time.Sleep(5900 * time.Millisecond)
+			// The regular poll is 1 s away. The member is late 100 ms after that, which is confirmed after another second.
+			time.Sleep(2000 * time.Millisecond)
 			before := m1.streams.Load()
 			time.Sleep(200 * time.Millisecond)
 			after := m1.streams.Load()
 			if all := after + m2.streams.Load() + m3.streams.Load(); before != c.before || after != c.after || all != 3 {
 				t.Errorf("%s: m1 had %d and then %d of %d streams, want %d and %d of 3", name, before, after, all, c.before, c.after)
+			}
+		})
+	}
+}
+
+func TestNearestHealthyLeavesASlowMemberAndReturns(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T, c *fakeCluster) {
+		c.members["m1"].delayMs.Store(10)
+		c.members["m3"].delayMs.Store(5)
+		client := c.client(append(pickleader.NearestHealthy.DialOptions(), pickleader.MoveStreams())...)
+		for range 4 {
+			c.keepWatching(client)
+		}
+		for _, phase := range []struct {
+			delayMs        int64
+			lasts          time.Duration
+			calls, streams uint64
+		}{
+			{delayMs: 0, lasts: time.Minute, calls: 2, streams: 2},
+			{delayMs: 400, lasts: 5 * time.Second, calls: 3, streams: 2}, // The streams are quiet by now, and so stay longer.
+			{delayMs: 400, lasts: 10 * time.Second, calls: 3, streams: 3},
+			{delayMs: 0, lasts: 13 * time.Second, calls: 2, streams: 3},
+			{delayMs: 0, lasts: 10 * time.Second, calls: 2, streams: 2},
+		} {
+			c.members["m2"].delayMs.Store(phase.delayMs)
+			time.Sleep(phase.lasts)
+			expectWritesAt(t, client, phase.calls)
+			if got := c.members[fmt.Sprint("m", phase.streams)].streams.Load(); got != 4 {
+				t.Errorf("%+v: that member has %d of 4 streams", phase, got)
+			}
+		}
+	})
+}
+
+func TestACallWaitsUntilALearnerIsPromoted(t *testing.T) {
+	for _, policy := range pickleader.Policies() {
+		inVirtualTime(t, func(t *testing.T, c *fakeCluster) {
+			for _, m := range c.members {
+				m.isLearner.Store(true)
+			}
+			client := c.client(policy.DialOptions()...)
+			time.AfterFunc(time.Second, func() { c.members["m3"].isLearner.Store(false) })
+			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+			defer cancel()
+			if response, err := client.Put(ctx, "key", ""); err != nil || response.Header.MemberId != 3 {
+				t.Errorf("%s: got %v, %v; want a response of m3", policy, response, err)
 			}
 		})
 	}

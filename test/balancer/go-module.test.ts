@@ -40,7 +40,7 @@ test('the driver lists its balancers, and refuses another', { tags: 'go', timeou
   const driver = buildGoProgram('driver', emptyFolder());
   const [versions, balancers] = String(execFileSync(driver, ['--version'])).split('\n');
   expect(versions).toMatch(/^etcdsim driver 1, /);
-  expect(balancers).toBe('balancers: follow-leader pick-leader round-robin writes-to-leader');
+  expect(balancers).toBe('balancers: follow-leader nearest-healthy pick-leader round-robin writes-to-leader');
 
   const input = JSON.stringify({ id: 1, kind: 'dial', endpoints: [], balancer: 'nearest' });
   const { status, stderr } = spawnSync(driver, [], { input, encoding: 'utf8' });

@@ -69,7 +69,7 @@ func TestHistoriesStayLinearizableThroughFaults(t *testing.T) {
 		h.watch(t, client)
 		calling.Go(func() { h.keepCalling(ctx, client, &c.puts) })
 	}
-	for _, policy := range []string{"follow-leader", "pick-leader", "writes-to-leader", "round-robin"} {
+	for _, policy := range []string{"follow-leader", "nearest-healthy", "pick-leader", "writes-to-leader", "round-robin"} {
 		addCaller("the proxy with "+policy, startProxy(t, cluster.URLs(), "--policy", policy).client(t))
 	}
 	for _, policy := range pickleader.Policies() {
@@ -108,7 +108,7 @@ func TestHistoriesStayLinearizableThroughFaults(t *testing.T) {
 		if !fault.keepsLeader {
 			leaderOf(t, cluster, leader)
 		}
-		awaitPuts(t, "during "+fault.name, callers[0])
+		awaitPuts(t, "during "+fault.name, callers[0], callers[1])
 		fault.heal(leader)
 		awaitPut(t, "at the former leader after "+fault.name, etcdtest.NewClient(t, []string{leader.URL}))
 		awaitPuts(t, "after "+fault.name, callers...)

@@ -21,7 +21,8 @@ import (
 	"etcdsim-balancer/internal/proxy"
 )
 
-const help = `leader-proxy sends the calls of an etcd client to the leader. It is experimental.
+const help = `leader-proxy sends the calls of an etcd client to the leader or the nearest member, and away
+from a member that is unfit. It is experimental.
 
 Usage:
   leader-proxy --listen SOCKET --endpoints URL,URL,... [options]
@@ -30,13 +31,15 @@ Usage:
 Options:
   --listen SOCKET              path of the Unix socket, which only this user can open
   --endpoints URL,URL,...      the members' client URLs, all http:// or all https://
-  --policy NAME                follow-leader (default), pick-leader, writes-to-leader or round-robin
+  --policy NAME                follow-leader (default), nearest-healthy, pick-leader,
+                               writes-to-leader or round-robin
   --cacert FILE                authority of the members' certificates (default: the system's)
   --cert FILE, --key FILE      client certificate and its key
   --metrics-address HOST:PORT  serve Prometheus metrics at /metrics (default: off)
   --check live                 exit with 0 if the proxy at SOCKET responds, and with 1 if not
   --check ready                the same, but it must also reach a member that has a leader
   --check-timeout DURATION     how long a check waits (default: 3s)
+  --version                    print the version
 
 Example:
   leader-proxy --listen /run/leader-proxy/etcd.sock --endpoints http://a:2379,http://b:2379,http://c:2379
@@ -55,6 +58,7 @@ type options struct {
 	metricsAddress string
 	check          string
 	checkTimeout   time.Duration
+	version        bool
 }
 
 // A usageError is the user's to mend, and ends the program with exit code 2.
@@ -81,6 +85,7 @@ func parseFlags(args []string) (o options, err error) {
 	flags.StringVar(&o.metricsAddress, "metrics-address", "", "")
 	flags.StringVar(&o.check, "check", "", "")
 	flags.DurationVar(&o.checkTimeout, "check-timeout", 3*time.Second, "")
+	flags.BoolVar(&o.version, "version", false, "")
 	if err := flags.Parse(args); errors.Is(err, flag.ErrHelp) {
 		return o, err
 	} else if err != nil {
@@ -90,6 +95,9 @@ func parseFlags(args []string) (o options, err error) {
 		return o, badUsage("separate endpoints with commas and no spaces; "+seeHelp, "unexpected argument %q", flags.Arg(0))
 	}
 
+	if o.version {
+		return o, nil
+	}
 	if err := validateSocket(o.socket); err != nil {
 		return o, err
 	}
@@ -98,7 +106,7 @@ func parseFlags(args []string) (o options, err error) {
 	}
 	if _, ok := decision.Policies[o.config.Policy]; !ok {
 		return o, badUsage("without --policy, it is follow-leader",
-			"--policy: expected follow-leader, pick-leader, writes-to-leader or round-robin, found %q", o.config.Policy)
+			"--policy: expected follow-leader, nearest-healthy, pick-leader, writes-to-leader or round-robin, found %q", o.config.Policy)
 	}
 	if _, port, err := net.SplitHostPort(o.metricsAddress); o.metricsAddress != "" && (err != nil || !isPort(port)) {
 		return o, badUsage("for example, --metrics-address 127.0.0.1:2390", "--metrics-address: expected HOST:PORT, found %q", o.metricsAddress)

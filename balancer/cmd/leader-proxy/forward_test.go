@@ -7,14 +7,11 @@ package main
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net"
-	"os"
 	"slices"
 	"sync/atomic"
-	"syscall"
 	"testing"
 	"time"
 
@@ -28,13 +25,15 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"etcdsim-balancer/internal/etcdtest"
+	"etcdsim-balancer/internal/routing"
 )
 
 const (
-	putMethod   = "/etcdserverpb.KV/Put"
-	watchMethod = "/etcdserverpb.Watch/Watch"
-	clusterID   = 0xfedcba9876543210
-	hugeBytes   = 4<<20 + 100 // gRPC's default limit is 4 MiB.
+	putMethod    = "/etcdserverpb.KV/Put"
+	statusMethod = "/etcdserverpb.Maintenance/Status"
+	watchMethod  = "/etcdserverpb.Watch/Watch"
+	clusterID    = 0xfedcba9876543210
+	hugeBytes    = 4<<20 + 100 // gRPC's default limit is 4 MiB.
 )
 
 // The proxy forwards each of these in its own way.
@@ -45,16 +44,27 @@ type fakeMember struct {
 	url string
 }
 
-// startFakeMember serves every method but Status with one handler. Its Status names a leader that is not among the endpoints.
-func startFakeMember(t *testing.T, handle func(grpc.ServerStream) error) fakeMember {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
-	server := grpc.NewServer(grpc.MaxRecvMsgSize(2*hugeBytes), grpc.UnknownServiceHandler(func(_ any, stream grpc.ServerStream) error {
-		if method, _ := grpc.MethodFromServerStream(stream); method == "/etcdserverpb.Maintenance/Status" {
+// startFakeMember serves every method but Status and Range with one handler. Its Status names a leader that is not among the endpoints.
+func startFakeMember(t *testing.T, handle func(grpc.ServerStream) error, options ...grpc.ServerOption) fakeMember {
+	return serveFake(t, func(method string, stream grpc.ServerStream) error {
+		switch method {
+		case statusMethod:
 			return stream.SendMsg(&pb.StatusResponse{Header: &pb.ResponseHeader{ClusterId: clusterID, MemberId: 1}, Leader: 99})
+		case routing.RangeMethod:
+			return stream.SendMsg(&pb.RangeResponse{})
 		}
 		return handle(stream)
-	}))
+	}, options...)
+}
+
+func serveFake(t *testing.T, handle func(method string, stream grpc.ServerStream) error, options ...grpc.ServerOption) fakeMember {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	handler := grpc.UnknownServiceHandler(func(_ any, stream grpc.ServerStream) error {
+		method, _ := grpc.MethodFromServerStream(stream)
+		return handle(method, stream)
+	})
+	server := grpc.NewServer(append(options, handler, grpc.MaxRecvMsgSize(2*hugeBytes))...)
 	go server.Serve(listener)
 	t.Cleanup(server.Stop)
 	return fakeMember{Server: server, url: "http://" + listener.Addr().String()}
@@ -235,45 +245,10 @@ func TestANewTermInAResponseCausesAPoll(t *testing.T) {
 			if err := conn.Invoke(ctx, method, &pb.PutRequest{}, &pb.PutResponse{}); err != nil {
 				return err
 			}
-			if polls := proxy.metrics(t)["polls_total"]; polls <= time.Since(start).Seconds()/5+2 {
+			if polls := proxy.metrics(t)["polls_total"]; polls <= time.Since(start).Seconds()/2+2 {
 				return fmt.Errorf("%s: there were %v", method, polls)
 			}
 			return nil
 		})
-	}
-}
-
-func TestShutdownEndsStreamsAndFinishesCalls(t *testing.T) {
-	t.Parallel()
-	arrived, release := make(chan bool), make(chan bool)
-	member := startFakeMember(t, func(stream grpc.ServerStream) error {
-		arrived <- true
-		<-release
-		return echo(stream)
-	})
-	proxy := startProxy(t, []string{member.url})
-	mute, err := net.Dial("unix", proxy.socket) // This client never says anything, and must not hold up the shutdown for long.
-	must(t, err)
-	defer mute.Close()
-	conn, ctx := proxy.dial(t), patientContext(t)
-	put, watch := make(chan error, 1), make(chan error, 1)
-	go func() { put <- send(ctx, conn, putMethod) }()
-	go func() { watch <- send(ctx, conn, watchMethod) }()
-	await(t, arrived)
-	await(t, arrived)
-
-	proxy.Signal(syscall.SIGTERM)
-	if err := await(t, watch); status.Code(err) != codes.Unavailable {
-		t.Errorf("the watch ended with %v, after which clientv3 would not resume it", err)
-	}
-	eventually(t, "the socket is free for a successor", func(context.Context) error {
-		if _, err := os.Stat(proxy.socket); err == nil {
-			return errors.New("it still exists")
-		}
-		return nil
-	})
-	close(release)
-	if err, code := await(t, put), proxy.Wait(); err != nil || code != 0 {
-		t.Errorf("the write in flight ended with %v, and the proxy with exit code %d", err, code)
 	}
 }

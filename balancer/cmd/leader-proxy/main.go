@@ -1,4 +1,4 @@
-// leader-proxy sends the calls of an unchanged etcd client to the leader. It runs beside the client, on a Unix socket:
+// leader-proxy sends the calls of an unchanged etcd client to a fit member. It runs beside the client, on a Unix socket:
 //
 //	leader-proxy --listen /run/leader-proxy/etcd.sock --endpoints https://a:2379,https://b:2379,https://c:2379 \
 //		--cacert ca.crt --cert client.crt --key client.key
@@ -54,6 +54,10 @@ func run(args []string) error {
 	if err != nil {
 		return err
 	}
+	if options.version {
+		fmt.Printf("leader-proxy %s (%s)\n", proxy.Version, runtime.Version())
+		return nil
+	}
 	if options.check != "" {
 		return check(options)
 	}
@@ -75,6 +79,11 @@ func serve(options options) error {
 	ctx, restoreSignals := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
 	defer restoreSignals()
 	context.AfterFunc(ctx, restoreSignals) // A second signal ends the process at once.
+	signal.Ignore(syscall.SIGHUP)          // There is nothing to reload: each new connection reads the certificates again.
+	if len(options.config.Addresses) == 1 {
+		log.Print("warning: with a single endpoint, the proxy cannot avoid a member that fails. If that endpoint is a load balancer, " +
+			"all watches end up at one member. Give --endpoints each member's own URL")
+	}
 
 	defer runtime.KeepAlive(make([]byte, ballastBytes))
 

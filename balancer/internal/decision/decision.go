@@ -1,12 +1,26 @@
-// Package decision holds what the policies decide: which member gets a call, when to ask who leads, and whose streams to end.
+// Package decision holds what the policies decide: which member gets a call, when to poll, and which calls and streams to end.
 //
-// A State has no clock, no lock and no connection. Package pickleader tells it what happened and carries out the Reaction.
-// The simulator has the same policies, and both run the cases in testdata/decisions.json.
+// A State has no timer, no lock and no connection. Package routing tells it the time and what has happened, and asks it what to do.
+// The simulator has the same rules in src/model/client/fitness/, and both run the cases in testdata/decisions.json.
 //
-// Members are numbered from 0, in the order of the endpoints. A poll asks members for their Status. A member is silent from
-// the moment its Status times out until it responds or its connection is lost. The rotation is the set of members over which
-// round robin spreads the calls that do not go to the leader.
+// Members are numbered from 0, in the order of the endpoints. A poll asks each member for its Status, which names its cluster and
+// its leader (cluster.go). An eager policy's poll also sends each member a probe: a linearizable read, whose duration shows whether
+// the member is fit (fitness.go). Calls and streams go to the members in the best condition (route.go).
+//
+// Each event returns whether it calls for a poll ahead of the regular one.
 package decision
+
+import "time"
+
+const (
+	// SlowCall is how long a call may wait before it calls for a poll.
+	SlowCall = 250 * time.Millisecond
+	// pollGap is the least time between two polls, however many events call for one.
+	pollGap = 250 * time.Millisecond
+	// Each poll spends pollCost of a budget that time refills. So after a burst, there is at most one poll per second.
+	pollCost   = time.Second
+	pollBudget = 8 * time.Second
+)
 
 // Kind is what a policy knows about a call.
 type Kind int
@@ -26,241 +40,205 @@ func (k Kind) String() string { return [Kinds]string{"read", "write", "stream"}[
 
 // Rules describe a policy.
 type Rules struct {
-	// Reads, Writes and Streams say which kinds of calls go to the leader.
-	Reads, Writes, Streams bool
-	// Eager policies poll as soon as there is a sign of a new leader. They also avoid silent members, and end their streams.
+	// ToLeader says which kinds of calls go to the leader.
+	ToLeader [Kinds]bool
+	// Nearest sends all kinds to the member with the lowest RTT.
+	Nearest bool
+	// Eager policies poll at any sign of trouble, probe the members, and avoid those that are unfit.
 	Eager bool
 }
 
 // Policies has the rules of each policy, by name.
 var Policies = map[string]Rules{
 	"round-robin":      {},
-	"pick-leader":      {Reads: true, Writes: true, Streams: true},
-	"writes-to-leader": {Writes: true},
-	"follow-leader":    {Reads: true, Writes: true, Eager: true},
+	"pick-leader":      {ToLeader: [Kinds]bool{Read: true, Write: true, Stream: true}},
+	"writes-to-leader": {ToLeader: [Kinds]bool{Write: true}},
+	"follow-leader":    {ToLeader: [Kinds]bool{Read: true, Write: true}, Eager: true},
+	"nearest-healthy":  {Nearest: true, Eager: true},
 }
 
 // Status is a member's response to a poll.
 type Status struct {
 	// ID is the responding member's own ID.
-	ID uint64
+	ID, ClusterID uint64
 	// LeaderID is 0 if the member knows no leader.
 	LeaderID uint64
 	// Term is the term of the last entry that the member has applied.
 	Term         uint64
 	AppliedIndex uint64
+	IsLearner    bool
 }
 
-// Reaction is what the caller has to do after an event.
-type Reaction struct {
-	// Poll asks for a poll now, ahead of the regular one.
-	Poll bool
-	// EndStreams asks to end the streams of the member that the event was about.
-	EndStreams bool
-}
-
-// State is one program's view of one cluster.
+// State is one program's view of one cluster. Its times count from its creation.
 type State struct {
 	rules   Rules
+	now     time.Duration
 	members []member
-	// claim is the most credible response that named a leader.
-	claim Status
+	// clusterID is that of most endpoints.
+	clusterID uint64
+	claim     claim
 	// highestTerm is the highest term in any response, to a poll or to a call.
 	highestTerm uint64
-	// responses counts the successful responses to polls. It orders events without a clock.
-	responses uint64
+	// byDistance has the members' numbers, the nearest first.
+	byDistance []int
+	// budgetFullAt is when the budget for polls has been refilled.
+	budgetFullAt time.Duration
+	// rebalanceAt is the earliest time at which streams may leave a fit member.
+	rebalanceAt time.Duration
 }
 
 type member struct {
 	connected bool
-	asking    bool // a Status call is in flight
-	healthy   bool // the last Status call on the current connection succeeded
-	silent    bool
-	last      Status // the last successful response
-	// The value of State.responses when the member was last asked, and when it last responded.
-	askedAt, respondedAt uint64
+	// Whether the last Status call that has ended on the current connection succeeded or failed. A timeout changes neither.
+	responds, refuses bool
+	last              Status // the last successful response
+	status, probe     question
+	probeTook         time.Duration // the duration of the last probe that it has served
+	trouble           trouble
+	rtts              []time.Duration // of its latest Status calls
 }
 
 // New returns the state of a program that has no connection yet.
 func New(rules Rules, endpoints int) *State {
 	if endpoints < 2 {
-		rules.Eager = false // There is no other member to turn to.
+		rules = Rules{} // There is no other member to turn to.
 	}
-	return &State{rules: rules, members: make([]member, endpoints)}
-}
-
-// Target returns the member that a call must go to. If ok is false, the call goes to the rotation.
-func (s *State) Target(kind Kind) (member int, ok bool) {
-	if kind == Read && s.rules.Reads || kind == Write && s.rules.Writes || kind == Stream && s.rules.Streams {
-		return s.Leader()
+	s := &State{rules: rules, members: make([]member, endpoints), rebalanceAt: firstRebalance}
+	for i := range endpoints {
+		s.byDistance = append(s.byDistance, i)
 	}
-	return 0, false
+	return s
 }
 
-// Leader returns the leader, if it is known and can be used.
-func (s *State) Leader() (member int, ok bool) {
-	i, ok := s.claimed()
-	if !ok || !s.members[i].connected {
-		return 0, false
+// Advance sets the clock. Call it before each event, and every few tens of milliseconds while IsWaiting.
+func (s *State) Advance(now time.Duration) (poll bool) {
+	s.now = now
+	if now-s.claim.at >= claimLifetime {
+		s.claim = claim{}
 	}
-	if s.rules.Eager {
-		// The followers may still follow a leader that this program cannot reach, or that has just stepped down.
-		m := s.members[i]
-		steppedDown := m.last.LeaderID == 0 && m.last.Term >= s.claim.Term
-		if !m.healthy || steppedDown {
-			return 0, false
-		}
+	for i := range s.members {
+		poll = s.judge(&s.members[i]) || poll
 	}
-	return i, true
+	return poll
 }
 
-// InRotation reports whether a member takes part in round robin. Silent members do so only if all connected members are silent.
-func (s *State) InRotation(member int) bool {
-	if m := s.members[member]; !m.connected || !m.silent {
-		return m.connected
-	}
-	for _, other := range s.members {
-		if other.connected && !other.silent {
-			return false
-		}
-	}
-	return true
-}
-
-// Identified reports whether a member has ever responded. Until then its ID is unknown, so it cannot be recognized as the leader.
-func (s *State) Identified(member int) bool { return s.members[member].last.ID != 0 }
-
-// Ask reports whether a poll should ask this member, and if so notes that it does. The caller must then report the outcome
-// with Responded, Failed or TimedOut.
-func (s *State) Ask(member int) bool {
-	m := &s.members[member]
-	if !m.connected || m.asking {
-		return false
-	}
-	m.asking, m.askedAt = true, s.responses
-	return true
-}
-
-// Responded takes a member's Status.
-func (s *State) Responded(member int, status Status) Reaction {
-	m := &s.members[member]
-	if m.last.ID != 0 && (status.Term < m.last.Term || status.ID != m.last.ID) {
-		// A member's term never falls, so the cluster was restored from a snapshot or replaced. Earlier terms mean nothing now.
-		s.forgetTerms()
-	}
-	s.responses++
-	m.asking, m.healthy, m.silent = false, true, false
-	m.last, m.respondedAt = status, s.responses
-
-	s.highestTerm = max(s.highestTerm, status.Term)
-	if status.LeaderID != 0 && !isOlder(status, s.claim) {
-		s.claim = status
-	}
-	return Reaction{Poll: s.rules.Eager && s.awaitsLeader()}
-}
-
-// Failed takes a Status call that ended with an error before its timeout.
-//
-// Only the loss of the leader calls for a poll. Otherwise a cluster that refuses every Status would be polled without pause.
-func (s *State) Failed(member int) Reaction {
-	wasLeader := s.isLeader(member)
-	m := &s.members[member]
-	m.asking, m.healthy, m.silent = false, false, false
-	return Reaction{Poll: s.rules.Eager && wasLeader}
-}
-
-// TimedOut takes a Status call that got no response in time.
-func (s *State) TimedOut(member int) Reaction {
-	reaction := s.Failed(member)
-	if m := &s.members[member]; s.rules.Eager && m.connected {
-		m.silent = true
-		// If no other member has responded meanwhile, the trouble may be this program's own, and moving streams would not help.
-		reaction.EndStreams = s.anyRespondedAfter(m.askedAt)
-	}
-	return reaction
-}
-
-// Connected takes a member's connection becoming ready.
-func (s *State) Connected(member int) Reaction {
-	s.members[member].connected = true
-	return Reaction{Poll: s.rules.Eager}
-}
-
-// Disconnected takes the loss of a member's connection.
-func (s *State) Disconnected(member int) Reaction {
-	m := &s.members[member]
-	m.connected, m.healthy, m.silent = false, false, false
-	return Reaction{Poll: s.rules.Eager}
-}
-
-// SawTerm takes the term in the header of a response to a call. Each new term calls for one poll.
-func (s *State) SawTerm(term uint64) Reaction {
-	if term <= s.highestTerm {
-		return Reaction{}
-	}
-	s.highestTerm = term
-	return Reaction{Poll: s.rules.Eager}
-}
-
-// CallSlow takes a call that has waited too long for a member's response.
-func (s *State) CallSlow(member int) Reaction {
-	return Reaction{Poll: s.rules.Eager && s.isLeader(member)}
-}
-
-// CallFailed takes a call that ended with a gRPC status code, such as "Unavailable". Most codes are the application's affair
-// (a compacted revision, an expired lease), and say nothing about who leads.
-func (s *State) CallFailed(member int, code string) Reaction {
-	if code != "Unavailable" && code != "DeadlineExceeded" {
-		return Reaction{}
-	}
-	return s.CallSlow(member)
-}
-
-// isOlder orders two responses. The higher term wins, since a deposed leader may not know yet. A member learns of a new
-// leader before it applies an entry of the new term, so two leaders can be reported with one term. The applied index decides then.
-func isOlder(a, b Status) bool {
-	if a.Term != b.Term {
-		return a.Term < b.Term
-	}
-	return a.AppliedIndex < b.AppliedIndex
-}
-
-// claimed returns the member that the claim names, if it is among the endpoints.
-func (s *State) claimed() (member int, ok bool) {
-	for i, m := range s.members {
-		if m.last.ID != 0 && m.last.ID == s.claim.LeaderID {
-			return i, true
-		}
-	}
-	return 0, false
-}
-
-func (s *State) isLeader(member int) bool {
-	leader, ok := s.Leader()
-	return ok && leader == member
-}
-
-// awaitsLeader reports whether another poll might find a usable leader. It would not if the leader is not among the endpoints.
-func (s *State) awaitsLeader() bool {
-	if _, ok := s.Leader(); ok {
-		return false
-	}
-	_, isEndpoint := s.claimed()
-	return isEndpoint || s.claim.LeaderID == 0
-}
-
-func (s *State) anyRespondedAfter(moment uint64) bool {
-	for _, m := range s.members {
-		if m.connected && m.healthy && m.respondedAt > moment {
+// IsWaiting reports whether a Status call or a probe is in flight.
+func (s *State) IsWaiting() bool {
+	for i := range s.members {
+		if s.members[i].status.inFlight || s.members[i].probe.inFlight {
 			return true
 		}
 	}
 	return false
 }
 
-func (s *State) forgetTerms() {
-	s.claim, s.highestTerm = Status{}, 0
-	for i := range s.members {
-		s.members[i].last.Term = 0
+// BeginPoll takes the start of a poll, and returns how long the next one has to wait.
+func (s *State) BeginPoll() (gap time.Duration) {
+	s.budgetFullAt = max(s.budgetFullAt, s.now) + pollCost
+	return max(pollGap, s.budgetFullAt-s.now-pollBudget)
+}
+
+// AskStatus reports whether a poll should ask this member. If so, the caller must report the outcome with Responded, Failed or
+// TimedOut.
+func (s *State) AskStatus(member int) bool {
+	m := &s.members[member]
+	return m.connected && m.status.send(s.now)
+}
+
+// AskProbe reports whether a poll should probe this member. If so, the caller must report the outcome with ProbeServed or
+// ProbeFailed.
+func (s *State) AskProbe(member int) bool {
+	return s.isJudged(member) && s.members[member].probe.send(s.now)
+}
+
+// Responded takes a member's Status.
+func (s *State) Responded(member int, status Status) (poll bool) {
+	m := &s.members[member]
+	m.responds, m.refuses = m.connected, false
+	s.takeStatus(member, status)
+	if s.isJudged(member) {
+		for i := range s.members {
+			s.members[i].status.compareWith(m.status, s.now)
+		}
 	}
+	needsRTTs := s.rules.Nearest && s.takeRTT(m, s.now-m.status.sentAt)
+	m.status = question{}
+	return needsRTTs || s.rules.Eager && s.awaitsLeader()
+}
+
+// Failed takes a Status call that ended with an error before its timeout.
+//
+// Only the loss of the leader calls for a poll. Otherwise a cluster that refuses every Status would be polled without pause.
+func (s *State) Failed(member int) (poll bool) {
+	leader, ok := s.Leader()
+	m := &s.members[member]
+	m.status, m.responds, m.refuses = question{}, false, m.connected
+	m.probe.excuse()
+	return s.rules.Eager && ok && leader == member
+}
+
+// TimedOut takes a Status call that got no response in time.
+func (s *State) TimedOut(member int) { s.members[member].status.inFlight = false }
+
+// ProbeServed takes the response to a probe.
+func (s *State) ProbeServed(member int) {
+	m := &s.members[member]
+	m.probeTook = s.now - m.probe.sentAt
+	if !m.probe.isLate(s.now) {
+		m.trouble.servedInTime(s.now)
+	}
+	if s.isJudged(member) {
+		for i := range s.members {
+			s.members[i].probe.compareWith(m.probe, s.now)
+		}
+	}
+	m.probe = question{}
+}
+
+// ProbeFailed takes a probe that timed out, or ended with an error, as reads do when the leader changes.
+func (s *State) ProbeFailed(member int) (poll bool) {
+	s.members[member].probe.inFlight = false
+	return s.isUnsuspected(member)
+}
+
+// Connected takes a member's connection becoming ready.
+func (s *State) Connected(member int) (poll bool) {
+	m := &s.members[member]
+	m.connected = true
+	if m.last.ID != 0 {
+		s.rebalanceAt = s.now + restPeriod // It may be in a crash loop.
+	}
+	return s.rules.Eager
+}
+
+// Disconnected takes the loss of a member's connection. The member may have to catch up, so it is avoided until it serves a probe.
+func (s *State) Disconnected(member int) (poll bool) {
+	m := &s.members[member]
+	m.connected, m.responds, m.refuses = false, false, false
+	m.status.excuse()
+	m.probe.excuse()
+	m.trouble.begin(s.now)
+	return s.rules.Eager
+}
+
+// SawTerm takes the term in the header of a response to a call. Each new term calls for one poll. It needs no Advance.
+func (s *State) SawTerm(term uint64) (poll bool) {
+	isNew := term > s.highestTerm
+	s.highestTerm = max(s.highestTerm, term)
+	return s.rules.Eager && isNew
+}
+
+// CallSlow takes a call that has waited SlowCall for a member. That is no news if the member is known to be slow or far away.
+func (s *State) CallSlow(member int) (poll bool) {
+	return s.isUnsuspected(member) && s.members[member].probeTook < SlowCall/2
+}
+
+// CallFailed takes a call that ended with a gRPC status code, such as "Unavailable". Most codes are the application's affair
+// (a compacted revision, an expired lease), and say nothing about the member.
+func (s *State) CallFailed(member int, code string) (poll bool) {
+	return s.isUnsuspected(member) && (code == "Unavailable" || code == "DeadlineExceeded")
+}
+
+func (s *State) isUnsuspected(member int) bool {
+	return s.isJudged(member) && s.Condition(member) < Slow
 }

@@ -8,6 +8,7 @@ import (
 	"os"
 	"slices"
 	"testing"
+	"time"
 )
 
 type testCase struct {
@@ -20,11 +21,16 @@ type testCase struct {
 
 type step struct {
 	Event, Member, Leader, Code string
-	Term, Applied               uint64
+	Term, Applied, Cluster      uint64
+	Learner                     bool
+	Ms                          int
+	// A null is read as 0, and means no response.
+	Took, RTT        []int
+	Streams, Surplus []int
 	// A route is a member's name, or the list of the members in the rotation.
-	Write, Read, Stream any
-	Poll                bool
-	Ends                []string
+	Write, Read, Stream         any
+	Poll                        bool
+	Ends, EndsQuiet, EndsRanges []string
 }
 
 func TestDecisions(t *testing.T) {
@@ -39,8 +45,8 @@ func TestDecisions(t *testing.T) {
 				state.Connected(member)
 			}
 			for i, step := range c.Steps {
-				reaction := apply(t, state, step)
-				for _, difference := range compare(state, step, reaction) {
+				poll := apply(t, state, step)
+				for _, difference := range compare(state, step, poll) {
 					t.Errorf("step %d (%s %s): %s", i+1, step.Event, step.Member, difference)
 				}
 			}
@@ -63,24 +69,40 @@ func readCases(t *testing.T) []testCase {
 	return cases
 }
 
-func apply(t *testing.T, state *State, step step) Reaction {
+// apply returns whether the event calls for a poll.
+func apply(t *testing.T, state *State, step step) bool {
 	member := int(idOf(step.Member)) - 1
-	if slices.Contains([]string{"status", "status-fails", "status-times-out"}, step.Event) && !state.members[member].asking {
+	if slices.Contains([]string{"status", "status-fails", "status-times-out"}, step.Event) && !state.members[member].status.inFlight {
 		t.Fatalf("the case is malformed: %s of %s, which no poll has asked", step.Event, step.Member)
 	}
 	switch step.Event {
 	case "poll":
-		for member := range state.members {
-			state.Ask(member)
+		askAll(state)
+		return false
+	case "wait":
+		return state.Advance(state.now + time.Duration(step.Ms)*time.Millisecond)
+	case "rounds":
+		for range step.Ms / roundMs {
+			playRound(state, step)
 		}
-		return Reaction{}
+		return false
+	case "rebalance":
+		if got := state.Rebalance(step.Streams); !slices.Equal(got, step.Surplus) {
+			t.Errorf("at %v, the surplus is %v, want %v", state.now, got, step.Surplus)
+		}
+		return false
 	case "status":
-		status := Status{ID: idOf(step.Member), LeaderID: idOf(step.Leader), Term: step.Term, AppliedIndex: step.Applied}
-		return state.Responded(member, status)
+		return state.Responded(member, statusOf(member, step))
 	case "status-fails":
 		return state.Failed(member)
 	case "status-times-out":
-		return state.TimedOut(member)
+		state.TimedOut(member)
+		return false
+	case "probe":
+		state.ProbeServed(member)
+		return false
+	case "probe-fails":
+		return state.ProbeFailed(member)
 	case "connection-lost":
 		return state.Disconnected(member)
 	case "connection-ready":
@@ -93,17 +115,54 @@ func apply(t *testing.T, state *State, step step) Reaction {
 		return state.CallFailed(member, step.Code)
 	}
 	t.Fatalf("unknown event %q", step.Event)
-	return Reaction{}
+	return false
 }
 
-// compare describes each way in which the state and the reaction differ from what a step expects.
-func compare(state *State, step step, reaction Reaction) (differences []string) {
+func askAll(state *State) {
+	for member := range state.members {
+		state.AskStatus(member)
+		state.AskProbe(member)
+	}
+}
+
+const roundMs = 500
+
+func playRound(state *State, step step) {
+	if step.RTT == nil {
+		step.RTT = step.Took
+	}
+	askAll(state)
+	for ms := 1; ms <= roundMs; ms++ {
+		state.Advance(state.now + time.Millisecond)
+		for member := range state.members {
+			if step.RTT[member] == ms {
+				state.Responded(member, statusOf(member, step))
+			}
+			if step.Took[member] == ms && state.members[member].probe.inFlight {
+				state.ProbeServed(member)
+			}
+		}
+	}
+}
+
+func statusOf(member int, step step) Status {
+	return Status{
+		ID: uint64(member + 1), ClusterID: 100 + step.Cluster, LeaderID: idOf(step.Leader),
+		Term: step.Term, AppliedIndex: step.Applied, IsLearner: step.Learner,
+	}
+}
+
+// compare describes each way in which the state and its wish for a poll differ from what a step expects.
+func compare(state *State, step step, poll bool) (differences []string) {
 	check := func(what string, got, want any) {
 		if fmt.Sprint(got) != fmt.Sprint(want) {
 			differences = append(differences, fmt.Sprintf("%s: got %v, want %v", what, got, want))
 		}
 	}
 	checkRoute := func(what string, kind Kind, want any) {
+		if name, ok := want.(string); ok {
+			want = []string{name}
+		}
 		if want != nil {
 			check(what, routeOf(state, kind), want)
 		}
@@ -112,26 +171,26 @@ func compare(state *State, step step, reaction Reaction) (differences []string) 
 	checkRoute("read", Read, step.Read)
 	checkRoute("stream", Stream, step.Stream)
 
-	var ended []string
-	if reaction.EndStreams {
-		ended = append(ended, step.Member)
+	evicted := func(has func(Eviction) bool) (names []string) {
+		for member := range state.members {
+			if has(state.Eviction(member)) {
+				names = append(names, nameOf(member))
+			}
+		}
+		return names
 	}
-	check("poll", reaction.Poll, step.Poll)
-	check("ends", ended, step.Ends)
+	check("poll", poll, step.Poll)
+	check("ends", evicted(func(e Eviction) bool { return e.ActiveStreams }), step.Ends)
+	check("endsQuiet", evicted(func(e Eviction) bool { return e.QuietStreams }), step.EndsQuiet)
+	check("endsRanges", evicted(func(e Eviction) bool { return e.Ranges }), step.EndsRanges)
 	return differences
 }
 
-func routeOf(state *State, kind Kind) any {
-	if member, ok := state.Target(kind); ok {
-		return nameOf(member)
+func routeOf(state *State, kind Kind) (names []string) {
+	for _, member := range state.Route(kind, slices.Sorted(slices.Values(state.byDistance))) {
+		names = append(names, nameOf(member))
 	}
-	var rotation []string
-	for member := range state.members {
-		if state.InRotation(member) {
-			rotation = append(rotation, nameOf(member))
-		}
-	}
-	return rotation
+	return names
 }
 
 func nameOf(member int) string { return fmt.Sprintf("m%d", member+1) }

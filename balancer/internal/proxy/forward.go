@@ -40,21 +40,42 @@ func (p *Proxy) handle(serving context.Context, client grpc.ServerStream) (err e
 	}
 
 	kind, start := routing.KindOf(method), time.Now()
+	defer func() { p.calls.record(kind, status.Code(err), time.Since(start)) }()
+	members, err := p.channelFor(ctx, kind)
+	if err != nil {
+		return err
+	}
+	defer members.release()
+	if mayChangeState(method) {
+		p.writes.add(client, start)
+		defer p.writes.remove(client)
+	}
+
 	switch {
 	case kind == decision.Stream:
-		err = p.forwardUntilShutdown(ctx, serving, method, client)
-	case kind == decision.Write || method == "/etcdserverpb.KV/Range":
-		err = p.forwardUnary(ctx, method, client)
-	default:
-		err = p.forwardStream(ctx, method, client)
+		return members.forwardUntilShutdown(ctx, serving, method, client)
+	case kind == decision.Write || method == routing.RangeMethod:
+		return members.forwardUnary(ctx, method, client)
 	}
-	p.calls.record(kind, status.Code(err), time.Since(start))
-	return err
+	return members.forwardStream(ctx, method, client)
+}
+
+// channelFor waits until the proxy has started. The caller must release the channel.
+func (p *Proxy) channelFor(ctx context.Context, kind decision.Kind) (*pooledChannel, error) {
+	select {
+	case <-p.started:
+	case <-ctx.Done():
+		return nil, status.FromContextError(ctx.Err()).Err()
+	}
+	if kind == decision.Stream {
+		return p.forStreams.acquire()
+	}
+	return p.forCalls.acquire()
 }
 
 // forwardStream works for any method, since every gRPC call is a stream in both directions on the wire.
-func (p *Proxy) forwardStream(ctx context.Context, method string, client grpc.ServerStream) error {
-	member, err := p.members.NewStream(ctx, bidirectional, method, asFrames)
+func (c *pooledChannel) forwardStream(ctx context.Context, method string, client grpc.ServerStream) error {
+	member, err := c.NewStream(ctx, bidirectional, method, asFrames)
 	if err != nil {
 		return err
 	}
@@ -63,13 +84,13 @@ func (p *Proxy) forwardStream(ctx context.Context, method string, client grpc.Se
 }
 
 // forwardUnary is a shortcut for the frequent methods, which have one request and one response. It saves two goroutines per call.
-func (p *Proxy) forwardUnary(ctx context.Context, method string, client grpc.ServerStream) error {
+func (c *pooledChannel) forwardUnary(ctx context.Context, method string, client grpc.ServerStream) error {
 	var request, response frame
 	if err := client.RecvMsg(&request); err != nil {
 		return err
 	}
 	var header, trailer metadata.MD
-	err := p.members.Invoke(ctx, method, &request, &response, asFrames, grpc.Header(&header), grpc.Trailer(&trailer))
+	err := c.Invoke(ctx, method, &request, &response, asFrames, grpc.Header(&header), grpc.Trailer(&trailer))
 	client.SetHeader(header)
 	client.SetTrailer(trailer)
 	if err != nil {
@@ -80,12 +101,12 @@ func (p *Proxy) forwardUnary(ctx context.Context, method string, client grpc.Ser
 }
 
 // forwardUntilShutdown is for streams that never end by themselves, and would hold up a graceful shutdown.
-func (p *Proxy) forwardUntilShutdown(ctx, serving context.Context, method string, client grpc.ServerStream) error {
+func (c *pooledChannel) forwardUntilShutdown(ctx, serving context.Context, method string, client grpc.ServerStream) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	stopWaiting := context.AfterFunc(serving, cancel)
 	defer stopWaiting()
-	err := p.forwardStream(ctx, method, client)
+	err := c.forwardStream(ctx, method, client)
 	if err != nil && serving.Err() != nil {
 		return errShuttingDown
 	}

@@ -43,6 +43,8 @@ func (p *Proxy) ServeMetrics(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
 	info := declare(w, "info", "gauge", "Always 1. The label names the policy.")
 	fmt.Fprintf(w, "%s{policy=%q} 1\n", info, p.config.Policy)
+	build := declare(w, "build_info", "gauge", "Always 1. The label names the version.")
+	fmt.Fprintf(w, "%s{version=%q} 1\n", build, Version)
 	p.calls.writeCounts(w)
 	p.calls.writeDurations(w)
 
@@ -98,8 +100,10 @@ var memberMetrics = []struct {
 		func(m routing.MemberReport) uint64 { return oneIf(m.IsLeader) }},
 	{"member_streams", "gauge", "Open watch and keep-alive streams.",
 		func(m routing.MemberReport) uint64 { return m.OpenStreams }},
-	{"member_streams_moved_total", "counter", "Streams that were ended because the member did not respond.",
+	{"member_streams_moved_total", "counter", "Streams that were ended so that they move to another member.",
 		func(m routing.MemberReport) uint64 { return m.MovedStreams }},
+	{"member_ranges_moved_total", "counter", "Range calls that were ended because the member had stalled.",
+		func(m routing.MemberReport) uint64 { return m.MovedRanges }},
 }
 
 func writeMembers(w io.Writer, members []routing.MemberReport) {
@@ -109,7 +113,13 @@ func writeMembers(w io.Writer, members []routing.MemberReport) {
 			fmt.Fprintf(w, "%s{member=%q} %d\n", name, member.Address, metric.value(member))
 		}
 	}
-	name := declare(w, "member_calls_total", "counter", "Calls that were sent to the member, by kind.")
+	name := declare(w, "member_condition", "gauge", "1 for the condition that the member is in.")
+	for _, member := range members {
+		for condition := range decision.Conditions {
+			fmt.Fprintf(w, "%s{member=%q,condition=%q} %d\n", name, member.Address, condition, oneIf(condition == member.Condition))
+		}
+	}
+	name = declare(w, "member_calls_total", "counter", "Calls that were sent to the member, by kind.")
 	for _, member := range members {
 		for kind := range decision.Kinds {
 			fmt.Fprintf(w, "%s{member=%q,kind=%q} %d\n", name, member.Address, kind, member.Calls[kind])

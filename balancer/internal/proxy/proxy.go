@@ -1,7 +1,7 @@
 // Package proxy passes etcd's gRPC calls from a Unix socket to the member that a policy chooses. cmd/leader-proxy is its program.
 //
-// All clients share one connection to each member. Messages are passed on as bytes; the proxy reads only the cluster ID and the
-// term in a response's header. It logs nothing about a call.
+// The clients share three connections to each member: for calls, for streams and for polls. Messages are passed on as bytes; the
+// proxy reads only the cluster ID and the term in a response's header. It logs nothing about a call.
 package proxy
 
 import (
@@ -10,6 +10,7 @@ import (
 	"log"
 	"math"
 	"net"
+	"slices"
 	"time"
 
 	"google.golang.org/grpc"
@@ -22,9 +23,12 @@ import (
 	"etcdsim-balancer/internal/routing"
 )
 
+// Version is that of the release of etcdsim that has this module.
+const Version = "1.2.0"
+
 const (
-	// ShutdownTimeout is how long calls in flight may take after the proxy was told to stop. etcd gives up on a write after 7 s.
-	ShutdownTimeout = 10 * time.Second
+	// firstPollTimeout is how long the first calls wait for the other members once one is connected.
+	firstPollTimeout = 500 * time.Millisecond
 	// maxReconnectDelay replaces gRPC's 2 minutes. Restarting a client does not reset the proxy's backoff, as it would its own.
 	maxReconnectDelay = 5 * time.Second
 	// streamWorkers are goroutines that gRPC reuses, so that not every call has to grow a new stack. Each open stream occupies
@@ -46,26 +50,73 @@ type Config struct {
 
 // A Proxy is the connections to the members, and the counters of the calls that it has passed on.
 type Proxy struct {
-	config  Config
-	members *grpc.ClientConn
+	config                         Config
+	limit                          *streamLimit
+	forCalls, forStreams, forPolls pool
+	// started is closed when enough is known about the members to pass on calls.
+	started chan struct{}
+	writes  openWrites
 	calls   callMetrics
 }
 
 // New starts to connect to the members, and does not wait for them.
 func New(config Config) (*Proxy, error) {
+	p := &Proxy{
+		config:  config,
+		limit:   newStreamLimit(config.Credentials),
+		started: make(chan struct{}),
+		writes:  openWrites{starts: map[grpc.ServerStream]time.Time{}},
+	}
+	for scheme, pool := range p.poolsByScheme() {
+		pool.limit = p.limit
+		pool.dial = func() (*grpc.ClientConn, error) { return p.dial(scheme) }
+		if err := pool.grow(); err != nil {
+			p.close()
+			return nil, err
+		}
+	}
+	go p.awaitFirstPoll()
+	return p, nil
+}
+
+func (p *Proxy) poolsByScheme() map[string]*pool {
+	return map[string]*pool{"calls": &p.forCalls, "streams": &p.forStreams, routing.PollScheme: &p.forPolls}
+}
+
+func (p *Proxy) close() {
+	for _, pool := range p.poolsByScheme() {
+		pool.close()
+	}
+}
+
+// awaitFirstPoll keeps the first calls from a learner or a foreign member that merely connects sooner than the others.
+func (p *Proxy) awaitFirstPoll() {
+	defer close(p.started)
+	<-p.limit.known
+	for giveUp := time.Now().Add(firstPollTimeout); time.Now().Before(giveUp); time.Sleep(checkInterval) {
+		members, _ := routing.Report(p.config.Policy, p.config.Addresses)
+		if len(members) == 1 || !slices.ContainsFunc(members, func(m routing.MemberReport) bool { return !m.IsKnown }) {
+			return
+		}
+	}
+}
+
+// dial returns a new channel, with a connection to each member.
+func (p *Proxy) dial(scheme string) (*grpc.ClientConn, error) {
 	var state resolver.State
-	for _, address := range config.Addresses {
+	for _, address := range p.config.Addresses {
 		state.Addresses = append(state.Addresses, resolver.Address{Addr: address, ServerName: address})
 	}
-	addresses := manual.NewBuilderWithScheme("members")
+	addresses := manual.NewBuilderWithScheme(scheme)
 	addresses.InitialState(state)
 
 	reconnect := backoff.DefaultConfig
 	reconnect.MaxDelay = maxReconnectDelay
-	members, err := grpc.NewClient("members:///etcd", append(routing.DialOptions(config.Policy),
+	members, err := grpc.NewClient(scheme+":///etcd", append(routing.DialOptions(p.config.Policy),
 		routing.MoveStreams(),
+		routing.MoveRanges(),
 		grpc.WithResolvers(addresses),
-		grpc.WithTransportCredentials(config.Credentials),
+		grpc.WithTransportCredentials(p.limit),
 		grpc.WithNoProxy(),
 		grpc.WithIdleTimeout(0),
 		grpc.WithConnectParams(grpc.ConnectParams{Backoff: reconnect, MinConnectTimeout: 20 * time.Second}),
@@ -78,19 +129,19 @@ func New(config Config) (*Proxy, error) {
 		return nil, fmt.Errorf("setting up the connections to etcd: %w", err)
 	}
 	members.Connect()
-	return &Proxy{config: config, members: members}, nil
+	return members, nil
 }
 
-// Serve passes on calls until ctx ends. Then it closes the listener, ends the watch and keep-alive streams so that clients
-// resume them later, waits up to ShutdownTimeout for the other calls, and closes the connections to the members.
+// Serve passes on calls until ctx ends. Then it shuts down as shutdown.go describes, and the process must end.
 func (p *Proxy) Serve(ctx context.Context, listener net.Listener) error {
-	defer p.members.Close()
+	serving, endStreams := context.WithCancel(context.Background())
+	defer endStreams()
 	server := grpc.NewServer(
-		grpc.UnknownServiceHandler(func(_ any, client grpc.ServerStream) error { return p.handle(ctx, client) }),
+		grpc.UnknownServiceHandler(func(_ any, client grpc.ServerStream) error { return p.handle(serving, client) }),
 		grpc.ForceServerCodecV2(frameCodec{}),
 		grpc.MaxRecvMsgSize(math.MaxInt32),
 		// Stopping waits for handshakes, so a client that connects and says nothing would hold it up for gRPC's 2 minutes.
-		grpc.ConnectionTimeout(ShutdownTimeout),
+		grpc.ConnectionTimeout(2*time.Second),
 		grpc.NumStreamWorkers(streamWorkers),
 		grpc.StaticStreamWindowSize(socketWindowBytes),
 		grpc.StaticConnWindowSize(socketWindowBytes),
@@ -107,9 +158,6 @@ func (p *Proxy) Serve(ctx context.Context, listener net.Listener) error {
 	}
 
 	log.Print("shutting down")
-	listener.Close()
-	giveUp := time.AfterFunc(ShutdownTimeout, server.Stop)
-	defer giveUp.Stop()
-	server.GracefulStop()
+	p.shutDown(server, listener, endStreams)
 	return nil
 }

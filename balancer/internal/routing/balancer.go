@@ -1,7 +1,7 @@
 // Package routing connects the policies of package decision to gRPC. Package pickleader and the proxy are built on it.
 //
 // A channel is one grpc.ClientConn, with a connection to each member. All channels of a process that have the same policy and
-// endpoints share a tracker, which polls the members and knows who leads. For each call, a channel's picker asks that tracker.
+// endpoints share a tracker, which polls the members and knows who leads and who is fit. For each call, a channel's picker asks that tracker.
 //
 // gRPC tells a balancer nothing about responses, and does not let it end a stream. The interceptors in interceptors.go do both.
 package routing
@@ -13,7 +13,6 @@ import (
 	"math/rand/v2"
 	"slices"
 	"sync"
-	"sync/atomic"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/balancer"
@@ -75,7 +74,7 @@ func (b builder) Name() string { return namePrefix + b.policy }
 
 // Build leaves connecting and reconnecting to the same parts of gRPC that its round robin uses.
 func (b builder) Build(cc balancer.ClientConn, options balancer.BuildOptions) balancer.Balancer {
-	c := &channel{ClientConn: cc, policy: b.policy}
+	c := &channel{ClientConn: cc, policy: b.policy, isForPolls: options.Target.URL.Scheme == PollScheme}
 	connections := endpointsharding.NewBalancer(c, options, balancer.Get(pickfirst.Name).Build, endpointsharding.Options{})
 	return &channelBalancer{Balancer: connections, channel: c}
 }
@@ -93,11 +92,13 @@ func (b *channelBalancer) Close() {
 // channel stands between gRPC and the balancer that manages the connections, and replaces that balancer's pickers.
 type channel struct {
 	balancer.ClientConn
-	policy string
+	policy     string
+	isForPolls bool
 
 	mu      sync.Mutex
 	tracker *tracker
 	closed  bool
+	state   balancer.State // the last that gRPC was given
 }
 
 // A link is the state of one channel's connection to one member.
@@ -109,19 +110,28 @@ type link struct {
 // UpdateState is called whenever the endpoints or the state of a connection change.
 func (c *channel) UpdateState(state balancer.State) {
 	addresses, links := linksOf(state.Picker)
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	tracker := c.report(addresses, links)
 	if tracker != nil && state.ConnectivityState == connectivity.Ready {
-		p := &picker{tracker: tracker, links: links}
-		p.turn.Store(rand.Uint32()) // Otherwise the first stream of every client would go to the same member.
-		state.Picker = p
+		// Without a random start, the first stream of every client would go to the same member.
+		state.Picker = &picker{channel: c, tracker: tracker, links: links, turn: rand.Uint32()}
 	}
+	c.state = state
 	c.ClientConn.UpdateState(state)
 }
 
-// report passes the state of the connections to the tracker of these addresses, and returns that tracker.
-func (c *channel) report(addresses []string, links []link) *tracker {
+// pickAgain makes gRPC pick again for the calls that wait.
+func (c *channel) pickAgain() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if !c.closed {
+		c.ClientConn.UpdateState(c.state)
+	}
+}
+
+// report passes the state of the connections to the tracker of these addresses, and returns that tracker. It needs c.mu.
+func (c *channel) report(addresses []string, links []link) *tracker {
 	if c.tracker != nil && !slices.Equal(c.tracker.addresses, addresses) {
 		c.tracker.leave(c)
 		c.tracker = nil
@@ -138,8 +148,8 @@ func (c *channel) report(addresses []string, links []link) *tracker {
 
 func (c *channel) close() {
 	c.mu.Lock()
+	defer c.mu.Unlock()
 	c.closed = true
-	c.mu.Unlock()
 	c.report(nil, nil)
 }
 
@@ -169,20 +179,27 @@ func linksOf(sharded balancer.Picker) (addresses []string, links []link) {
 type picker struct {
 	tracker *tracker
 	links   []link
-	turn    atomic.Uint32
+	channel *channel
+	turn    uint32 // of round robin; guarded by tracker.mu
 }
 
 func (p *picker) Pick(info balancer.PickInfo) (balancer.PickResult, error) {
 	kind := KindOf(info.FullMethodName)
-	member := p.tracker.choose(kind, p.links, &p.turn)
+	member, ok := p.tracker.choose(kind, p)
+	if !ok {
+		return balancer.PickResult{}, balancer.ErrNoSubConnAvailable
+	}
 	result := balancer.PickResult{SubConn: p.links[member].subConn}
 	if kind == decision.Stream {
 		result.Done = p.tracker.followStream(info.Ctx, member)
 	} else {
-		result.Done = p.tracker.followCall(member)
+		result.Done = p.tracker.followCall(info.Ctx, member)
 	}
 	return result, nil
 }
+
+// RangeMethod is the read that clientv3 repeats after Unavailable.
+const RangeMethod = "/etcdserverpb.KV/Range"
 
 // KindOf classifies a gRPC method. A picker does not see the request, so a Txn that only reads counts as a write.
 func KindOf(method string) decision.Kind {

@@ -1,6 +1,6 @@
 package routing
 
-// This file does the two things that a balancer cannot: it reads the term in responses, and it ends streams.
+// This file does the two things that a balancer cannot: it reads the term in responses, and it ends streams and reads.
 
 import (
 	"context"
@@ -49,13 +49,23 @@ func (s termReadingStream) RecvMsg(message any) error {
 	return err
 }
 
-// errMoved has the code Unavailable, after which clientv3 opens a new stream and resumes each watch at its next revision.
-var errMoved = status.Error(codes.Unavailable, "the member does not respond, so this stream has to move to another")
+// errMoved has the code Unavailable, after which clientv3 repeats a Range, and resumes the watches of a stream on a new one.
+var errMoved = status.Error(codes.Unavailable, "this call has to move to another member")
 
-// endStreamKey is the key under which a movable stream's context carries the function that ends it, for the picker to find.
-type endStreamKey struct{}
+// MoveRanges lets an eager policy end the Range calls that wait at a stalled member. It needs a channel with PollScheme beside it:
+// a probe that waited behind a large response would end that very call.
+func MoveRanges() grpc.DialOption { return grpc.WithChainUnaryInterceptor(makeRangeMovable) }
 
-// MoveStreams lets an eager policy end the watch and keep-alive streams of a silent member.
+func makeRangeMovable(ctx context.Context, method string, request, response any, conn *grpc.ClientConn,
+	invoke grpc.UnaryInvoker, options ...grpc.CallOption) error {
+	if method != RangeMethod {
+		return invoke(ctx, method, request, response, conn, options...)
+	}
+	ctx, h := withHandle(ctx)
+	return h.finish(ctx, invoke(ctx, method, request, response, conn, options...))
+}
+
+// MoveStreams lets a policy end watch and keep-alive streams, so that the client opens them at another member.
 func MoveStreams() grpc.DialOption { return grpc.WithChainStreamInterceptor(makeMovable) }
 
 func makeMovable(ctx context.Context, desc *grpc.StreamDesc, conn *grpc.ClientConn, method string,
@@ -63,34 +73,38 @@ func makeMovable(ctx context.Context, desc *grpc.StreamDesc, conn *grpc.ClientCo
 	if KindOf(method) != decision.Stream {
 		return open(ctx, desc, conn, method, options...)
 	}
-	ctx, end := context.WithCancelCause(ctx)
-	s := &movableStream{ctx: ctx, end: end}
-	var err error
-	s.ClientStream, err = open(context.WithValue(ctx, endStreamKey{}, end), desc, conn, method, options...)
+	ctx, h := withHandle(ctx)
+	stream, err := open(ctx, desc, conn, method, options...)
 	if err != nil {
-		return nil, s.finish(err)
+		return nil, h.finish(ctx, err)
 	}
-	return s, nil
+	return &movableStream{ClientStream: stream, ctx: ctx, handle: h}, nil
 }
 
 type movableStream struct {
 	grpc.ClientStream
-	ctx context.Context
-	end context.CancelCauseFunc
+	ctx    context.Context
+	handle *handle
+}
+
+func (s *movableStream) SendMsg(message any) error {
+	s.handle.noteMessage()
+	return s.ClientStream.SendMsg(message)
 }
 
 func (s *movableStream) RecvMsg(message any) error {
 	if err := s.ClientStream.RecvMsg(message); err != nil {
-		return s.finish(err)
+		return s.handle.finish(s.ctx, err)
 	}
+	s.handle.noteMessage()
 	return nil
 }
 
-// finish releases the context, and returns the error for the caller. gRPC reports a moved stream as Canceled, which would make
-// clientv3 give up its watches.
-func (s *movableStream) finish(err error) error {
-	s.end(nil)
-	if context.Cause(s.ctx) == errMoved {
+// finish releases a call's context, and returns the error for the caller. gRPC reports a moved call as Canceled, which would make
+// clientv3 give up.
+func (h *handle) finish(ctx context.Context, err error) error {
+	h.end(nil)
+	if err != nil && context.Cause(ctx) == errMoved {
 		return errMoved
 	}
 	return err

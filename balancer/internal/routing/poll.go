@@ -1,7 +1,7 @@
 package routing
 
-// This file asks the members who leads. A tracker has no connections of its own: it borrows those of its channels, and with
-// them their TLS settings, dialer and token.
+// This file polls the members. A tracker has no connections of its own: it borrows those of its channels, and with them their TLS
+// settings, dialer and token.
 
 import (
 	"context"
@@ -10,22 +10,32 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/balancer"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"etcdsim-balancer/internal/decision"
 )
 
 const (
-	pollInterval = 5 * time.Second
-	// pollGap is the least time between two polls, however many events call for one.
-	pollGap = 250 * time.Millisecond
-	// statusTimeout is etcdctl's default for a command.
-	statusTimeout = 5 * time.Second
-	// eagerStatusTimeout is the time after which an eager policy takes a member for silent.
-	eagerStatusTimeout = 2 * time.Second
+	pollInterval      = 5 * time.Second
+	eagerPollInterval = 2 * time.Second
+	// pollTimeout is etcdctl's default for a command.
+	pollTimeout = 5 * time.Second
+	// judgeInterval is how often the members are judged while one of them owes a response.
+	judgeInterval = 50 * time.Millisecond
+
+	// probeKey is the key that a probe counts. `etcdctl endpoint health` reads it too.
+	probeKey = "health"
+	// PollScheme marks the target of a channel that carries nothing but polls, so that they wait behind no large response.
+	PollScheme = "etcdsim-polls"
 )
 
 func (t *tracker) keepPolling() {
-	ticker := time.NewTicker(pollInterval)
+	interval := pollInterval
+	if t.eager {
+		interval = eagerPollInterval
+	}
+	ticker := time.NewTicker(interval)
 	defer ticker.Stop()
 	for {
 		select {
@@ -34,79 +44,116 @@ func (t *tracker) keepPolling() {
 		case <-ticker.C:
 		case <-t.pollNow:
 		}
-		t.poll()
+		gap := t.poll()
 		select {
 		case <-t.ctx.Done():
-		case <-time.After(pollGap):
+		case <-time.After(gap):
 		}
 	}
 }
 
-func (t *tracker) pollSoon() {
+// pollIf asks for a poll ahead of the regular one.
+func (t *tracker) pollIf(isWanted bool) {
+	if !isWanted {
+		return
+	}
 	select {
 	case t.pollNow <- struct{}{}:
 	default: // One is pending already.
 	}
 }
 
-func (t *tracker) poll() {
-	t.mu.Lock()
-	defer t.mu.Unlock()
+func (t *tracker) poll() (gap time.Duration) {
+	t.beginEvent()
+	defer t.endEvent()
 	t.polls++
 	for member := range t.members {
-		t.ask(member)
+		t.askStatus(member)
+		if t.state.AskProbe(member) {
+			go t.awaitProbe(member, t.members[member].pollConn())
+		}
+	}
+	t.rebalance()
+	return t.state.BeginPoll()
+}
+
+// askStatus starts a Status call, unless the member is not connected or has one in flight. It needs t.mu.
+func (t *tracker) askStatus(member int) {
+	if t.state.AskStatus(member) {
+		go t.awaitStatus(member, t.members[member].pollConn())
 	}
 }
 
-// ask starts a Status call, unless the member is not connected or has one in flight. It needs t.mu.
-func (t *tracker) ask(member int) {
-	if !t.state.Ask(member) {
-		return
+// pollConn returns the connection that is meant for polls, or else any.
+func (m *member) pollConn() (chosen balancer.SubConn) {
+	for c, subConn := range m.subConns {
+		if chosen == nil || c.isForPolls {
+			chosen = subConn
+		}
 	}
-	for _, subConn := range t.members[member].subConns {
-		go t.awaitStatus(member, subConn)
-		return // Any one connection will do.
-	}
+	return chosen
 }
 
 func (t *tracker) awaitStatus(member int, subConn balancer.SubConn) {
-	timeout := statusTimeout
-	if t.eager {
-		timeout = eagerStatusTimeout
-	}
-	deadline := time.Now().Add(timeout)
-	response, err := callStatus(t.ctx, subConn, deadline)
-	timedOut := !time.Now().Before(deadline)
+	var response pb.StatusResponse
+	timedOut, err := t.invoke(subConn, "/etcdserverpb.Maintenance/Status", &pb.StatusRequest{}, &response)
 
-	t.mu.Lock()
-	defer t.unlockAndLog()
+	t.beginEvent()
+	defer t.endEvent()
+	t.members[member].isKnown = true
 	switch {
 	case err == nil:
-		t.clusterID.Store(response.GetHeader().GetClusterId())
 		t.noteResponse(member)
-		t.react(member, t.state.Responded(member, decision.Status{
+		t.pollIf(t.state.Responded(member, decision.Status{
 			ID:           response.GetHeader().GetMemberId(),
+			ClusterID:    response.GetHeader().GetClusterId(),
 			LeaderID:     response.GetLeader(),
 			Term:         response.GetRaftTerm(),
 			AppliedIndex: response.GetRaftAppliedIndex(),
+			IsLearner:    response.GetIsLearner(),
 		}))
+		t.clusterID.Store(t.state.ClusterID())
 	case timedOut:
-		t.noteTrouble(member, "does not respond to Status", context.DeadlineExceeded)
-		t.react(member, t.state.TimedOut(member))
+		t.noteError(member, "does not respond to Status", context.DeadlineExceeded)
+		t.state.TimedOut(member)
 	default:
-		t.noteTrouble(member, "fails Status", err)
-		t.react(member, t.state.Failed(member))
+		t.noteError(member, "fails Status", err)
+		t.pollIf(t.state.Failed(member))
 	}
 }
 
-func callStatus(ctx context.Context, subConn balancer.SubConn, deadline time.Time) (*pb.StatusResponse, error) {
-	ctx, cancel := context.WithDeadline(ctx, deadline)
+func (t *tracker) awaitProbe(member int, subConn balancer.SubConn) {
+	var response pb.RangeResponse
+	_, err := t.invoke(subConn, RangeMethod, &pb.RangeRequest{Key: []byte(probeKey), CountOnly: true}, &response)
+	ReadTerm(&response)
+
+	t.beginEvent()
+	defer t.endEvent()
+	if isServed(err) {
+		t.state.ProbeServed(member)
+	} else {
+		t.pollIf(t.state.ProbeFailed(member))
+	}
+}
+
+// isServed counts a refusal as a response. etcd checks the user only after it has confirmed the read, so a probe needs no rights.
+func isServed(err error) bool {
+	switch status.Code(err) {
+	case codes.OK, codes.PermissionDenied, codes.Unauthenticated, codes.InvalidArgument, codes.Unimplemented:
+		return true
+	}
+	return false
+}
+
+// invoke makes a call on one given connection.
+func (t *tracker) invoke(subConn balancer.SubConn, method string, request, response any) (timedOut bool, err error) {
+	deadline := time.Now().Add(pollTimeout)
+	ctx, cancel := context.WithDeadline(t.ctx, deadline)
 	defer cancel()
 	conn, release := subConn.GetOrBuildProducer(borrower{})
 	defer release()
-	response := &pb.StatusResponse{}
-	err := conn.(grpc.ClientConnInterface).Invoke(ctx, "/etcdserverpb.Maintenance/Status", &pb.StatusRequest{}, response)
-	return response, err
+	err = conn.(grpc.ClientConnInterface).Invoke(ctx, method, request, response)
+	return !time.Now().Before(deadline), err
 }
 
 // borrower builds a "producer", which is gRPC's way for a balancer to make calls on one given connection.

@@ -5,8 +5,8 @@
 //
 // If the variable is empty or "round-robin", nothing changes. An unknown policy ends the program with exit code 2.
 //
-// The package replaces gRPC's balancer round_robin, and for follow-leader wraps its protobuf codec. Both are global, but
-// channels to other servers than etcd behave as before. Streams cannot be moved this way.
+// The package replaces gRPC's balancer round_robin, and for follow-leader and nearest-healthy wraps its protobuf codec. Both are
+// global, but channels to other servers than etcd behave as before. Streams cannot be moved this way.
 package auto
 
 import (
@@ -18,6 +18,7 @@ import (
 	"google.golang.org/grpc/encoding/proto"
 	"google.golang.org/grpc/mem"
 
+	"etcdsim-balancer/internal/decision"
 	"etcdsim-balancer/internal/routing"
 	"etcdsim-balancer/pickleader"
 )
@@ -34,7 +35,7 @@ func init() {
 	}
 	routing.Logf = func(format string, args ...any) { log.Printf("pickleader: "+format, args...) }
 	routing.ReplaceRoundRobin(name)
-	if policy == pickleader.FollowLeader {
+	if decision.Policies[string(policy)].Eager {
 		encoding.RegisterCodecV2(termReadingCodec{encoding.GetCodecV2(proto.Name)})
 	}
 }

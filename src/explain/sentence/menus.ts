@@ -39,7 +39,7 @@ export const FAULT_GROUPS: Groups = {
 export const BALANCER_GROUPS: Groups = {
   'Spread over all members': ['round-robin', 'random', 'outlier-detection'],
   'Prefer the leader': ['pick-leader', 'follow-leader', 'leader-aware', 'writes-to-leader', 'pick-leader-forecast'],
-  'Prefer fast members': ['nearest', 'least-request', 'peak-ewma', 'weighted-round-robin'],
+  'Prefer fast members': ['nearest', 'nearest-healthy', 'least-request', 'peak-ewma', 'weighted-round-robin'],
   'Pin to one member': ['pick-first', 'service', 'grpc-1.0', 'grpc-1.7', 'fixed'],
 };
 

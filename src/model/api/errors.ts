@@ -62,8 +62,8 @@ export const CLIENT_ERRORS = {
   deadlineExceeded: error('DeadlineExceeded', 'context deadline exceeded'),
   canceled: error('Canceled', 'context canceled'),
   transportClosing: error('Unavailable', 'transport is closing'),
-  /** leader-proxy ends the streams of a member that does not respond. */
-  streamMoved: error('Unavailable', 'the member does not respond, so this stream has to move to another'),
+  /** leader-proxy ends the streams and the waiting reads of an unfit member. */
+  streamMoved: error('Unavailable', 'this call has to move to another member'),
   /** The channel could not send the call. clientv3 (retry.go) recognises these by their texts. */
   noAddress: error('Unavailable', 'there is no address available'),
   noConnection: error('Unavailable', 'there is no connection available'),

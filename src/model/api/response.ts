@@ -53,6 +53,8 @@ export interface StatusResponse extends Answer<'status'> {
   readonly leader: string | undefined;
   readonly raftIndex: number;
   readonly raftAppliedIndex: number;
+  /** Absent at a voter. */
+  readonly isLearner?: true;
 }
 
 export type Response =

@@ -4,6 +4,9 @@ import type { ChannelControl, ChannelMemory, Picker, PickInfo } from './policy.j
 import type { Subconnection } from './subconnection.js';
 import type { StreamHandlers } from './transport.js';
 
+const STATUS: Request = { kind: 'status' };
+const PROBE: Request = { kind: 'range', key: 'health', countOnly: true };
+
 /** A call or stream that waits for a subconnection. */
 interface Queued {
   readonly attempt: Attempt | undefined;
@@ -52,8 +55,8 @@ export interface ChannelParts {
   readonly requests?: RequestTrace | undefined;
   /** Called before the channel connects for the first time. */
   readonly connects?: (() => void) | undefined;
-  /** Whether the policy may end streams. A gRPC balancer cannot, unless the channel belongs to a proxy. */
-  readonly canEndStreams?: boolean;
+  /** Whether the channel belongs to a proxy. Unlike a gRPC balancer, its policy may then end streams and reads. */
+  readonly isProxy?: boolean;
 }
 
 /** What a client needs of its channel. Behind a proxy, its connection to the proxy takes the channel's place. */
@@ -76,6 +79,10 @@ export class Channel {
   private queue: Queued[] = [];
   private waitingForReady: (() => void)[] = [];
   private memory: ChannelMemory | undefined = undefined;
+  /** A proxy's connections for polls, by endpoint. The first poll dials each. */
+  private forPolls = new Map<string, Subconnection>();
+  /** A proxy's Range calls in flight, each with the function that ends it. */
+  private readonly ranges = new Map<Attempt, (outcome: Outcome) => void>();
   private nextId = 1;
   private connecting = false;
   private closed = false;
@@ -96,7 +103,9 @@ export class Channel {
    */
   reopen(parts: ChannelParts): () => void {
     if (this.closed) return () => {};
-    const { subconnections: old, connecting } = this;
+    const { connecting } = this;
+    const old = [...this.subconnections, ...this.forPolls.values()];
+    this.forPolls = new Map();
     this.parts = parts;
     this.subconnections = this.newSubconnections();
     this.picker = undefined;
@@ -140,7 +149,11 @@ export class Channel {
         attempt.placed = placed;
         if (route !== undefined) route.sentTo = subconnection.endpoint;
         if (trace !== undefined) this.parts.requests?.sent(trace, subconnection.endpoint);
+        // clientv3 does not repeat a streamed range.
+        const isMovable = this.parts.isProxy && request.kind === 'range' && !request.streamed;
+        if (isMovable) this.ranges.set(attempt, done);
         subconnection.call({ kind: 'call', id, request, deadlineUs, trace }, (outcome) => {
+          if (isMovable) this.ranges.delete(attempt);
           attempt.placed = undefined;
           tell(placed, outcome);
           done(outcome);
@@ -158,6 +171,7 @@ export class Channel {
       this.queue = this.queue.filter((queued) => queued.attempt !== attempt);
       return;
     }
+    this.ranges.delete(attempt);
     placed.subconnection.cancel(placed.id);
     attempt.placed = undefined;
     tell(placed, outcome);
@@ -191,7 +205,7 @@ export class Channel {
 
   close(): void {
     this.closed = true;
-    for (const subconnection of this.subconnections) subconnection.shutdown();
+    for (const subconnection of [...this.subconnections, ...this.forPolls.values()]) subconnection.shutdown();
     this.picker = undefined;
     this.repick();
   }
@@ -250,15 +264,53 @@ export class Channel {
         this.picker = this.parts.newPicker(this.ready(), this.memory);
         this.repick();
       },
-      askStatus: (endpoint, timeoutUs, done) => {
-        const subconnection = named(endpoint);
-        const deadlineUs = this.parts.clock.nowUs + timeoutUs;
-        if (subconnection.state !== 'READY') done(CLIENT_ERRORS.noConnection);
-        else subconnection.call({ kind: 'call', id: this.nextId++, request: { kind: 'status' }, deadlineUs }, done);
+      askStatus: (endpoint, timeoutUs, done) => this.ask(named(endpoint), { request: STATUS, timeoutUs }, done),
+      pollStatus: (endpoint, timeoutUs, done) =>
+        this.ask(this.pollConnection(named(endpoint)), { request: STATUS, timeoutUs }, done),
+      probe: (endpoint, timeoutUs, done) =>
+        this.ask(this.pollConnection(named(endpoint)), { request: PROBE, timeoutUs }, done),
+    };
+    if (!this.parts.isProxy) return control;
+    return {
+      ...control,
+      endStreams: (endpoint) => named(endpoint).endStreams(CLIENT_ERRORS.streamMoved),
+      proxy: {
+        streamsAt: (endpoint) => named(endpoint).streamCount,
+        endStreams: (endpoint, selection) => named(endpoint).endStreams(CLIENT_ERRORS.streamMoved, selection),
+        endRanges: (endpoint) => this.endRanges(named(endpoint)),
       },
     };
-    if (!this.parts.canEndStreams) return control;
-    return { ...control, endStreams: (endpoint) => named(endpoint).endStreams(CLIENT_ERRORS.streamMoved) };
+  }
+
+  /** A policy's own call, which no picker places. */
+  private ask(
+    over: Subconnection,
+    { request, timeoutUs }: { readonly request: Request; readonly timeoutUs: number },
+    done: (outcome: Outcome) => void,
+  ): void {
+    const deadlineUs = this.parts.clock.nowUs + timeoutUs;
+    if (over.state !== 'READY') done(CLIENT_ERRORS.noConnection);
+    else over.call({ kind: 'call', id: this.nextId++, request, deadlineUs }, done);
+  }
+
+  /** A proxy's connection for polls to the same member, if that is ready. Otherwise the poll shares the connection of the calls. */
+  private pollConnection(ofCalls: Subconnection): Subconnection {
+    if (!this.parts.isProxy || this.closed || !this.subconnections.includes(ofCalls)) return ofCalls;
+    let own = this.forPolls.get(ofCalls.endpoint);
+    if (own === undefined) {
+      own = this.parts.newSubconnection(ofCalls.endpoint, () => {});
+      this.forPolls.set(ofCalls.endpoint, own);
+      own.connect();
+    }
+    return own.state === 'READY' ? own : ofCalls;
+  }
+
+  private endRanges(subconnection: Subconnection): void {
+    for (const [attempt, done] of [...this.ranges]) {
+      if (attempt.placed?.subconnection !== subconnection) continue;
+      this.cancel(attempt);
+      done(CLIENT_ERRORS.streamMoved);
+    }
   }
 
   private ready(): readonly Subconnection[] {

@@ -121,7 +121,7 @@ export class ClientProgram {
         remember: (control) => policy.remember?.(control, env, shared()),
         requests: publish.requests,
         connects: dialsInVain ? () => this.dialInVain(config) : undefined,
-        canEndStreams: isProxy,
+        isProxy,
       };
     };
     const channel = new Channel(channelParts());

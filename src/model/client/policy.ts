@@ -62,6 +62,27 @@ export interface ChannelControl {
   askStatus?(endpoint: string, timeoutUs: number, done: (outcome: Outcome) => void): void;
   /** Ends the streams at an endpoint, so that clients open them again. Only the channel of a proxy (`client.proxy`) has this. */
   endStreams?(endpoint: string): void;
+  /** Like `askStatus`, but a proxy sends it over a connection that carries only polls. */
+  pollStatus?(endpoint: string, timeoutUs: number, done: (outcome: Outcome) => void): void;
+  /** Like `pollStatus`, with a linearizable read of one key. */
+  probe?(endpoint: string, timeoutUs: number, done: (outcome: Outcome) => void): void;
+  /** Only the channel of a proxy has this, and plug-ins do not get it. */
+  readonly proxy?: ProxyControl;
+}
+
+/** Which of an endpoint's streams to end; by default, all. */
+export interface StreamSelection {
+  /** Only those that have had a message within this time. */
+  readonly activeWithinUs?: number;
+  /** At most this many, the most recently active first. */
+  readonly most?: number;
+}
+
+/** How a proxy moves what is open at an endpoint: it ends that with Unavailable, and the client tries again. */
+export interface ProxyControl {
+  streamsAt(endpoint: string): number;
+  endStreams(endpoint: string, selection: StreamSelection): void;
+  endRanges(endpoint: string): void;
 }
 
 /**

@@ -5,8 +5,13 @@
  * The proxy changes three things:
  * - All clients share the proxy's *upstream* channel, with one connection per member and one balancer. So a new client is ready at
  *   once, however far away the members are, but a large response can delay the calls of other clients.
- * - The balancer can end streams, which clients then resume at another member.
+ * - The balancer can end streams and waiting reads, which clients then resume at another member.
  * - A client knows a single endpoint, the proxy's socket. It therefore backs off after every failed attempt of a read.
+ *
+ * Model: behind the proxy, streams share the connection of the calls, so a large response delays watch events too. The real proxy has
+ * separate connections for streams.
+ *
+ * Model: only `follow-leader` and `nearest-healthy` keep calls from learners. In the Go module and its proxy, every policy does.
  *
  * Model: the proxy starts with a program's first client and ends with its last, and never fails by itself. A real one outlives a
  * restart of its API server, which saves that restart one handshake with the members.

@@ -12,6 +12,7 @@ import {
 } from '../api/index.js';
 import type { ConnectionEnd } from '../network/index.js';
 import type { ClientConfig } from './config.js';
+import type { StreamSelection } from './policy.js';
 
 /** The first frame of a stream. */
 export type OpeningFrame = ClientFrame & { kind: 'watch-open' | 'lease-open' };
@@ -20,6 +21,12 @@ export interface StreamHandlers<Message = WatchResponse | LeaseResponse> {
   message(message: Message): void;
   /** The stream has ended, because the connection broke or the member closed it. */
   readonly ended: (error: ErrorResponse) => void;
+}
+
+interface OpenStream {
+  readonly handlers: StreamHandlers;
+  /** When it last had a message, in either direction. */
+  activeUs: number;
 }
 
 export interface TransportEnv {
@@ -48,7 +55,7 @@ export class Transport {
   /** CPU time still needed for the bytes of the frames in `arrived`, µs. */
   private unreadUs = 0;
   private readonly calls = new ByNumber<(outcome: Outcome) => void>();
-  private readonly streams = new Map<number, StreamHandlers>();
+  private readonly streams = new Map<number, OpenStream>();
   private keepalive: Timer = NO_TIMER;
   private lastHeardUs = 0;
   private pingedUs = 0;
@@ -92,7 +99,7 @@ export class Transport {
   }
 
   openStream(frame: OpeningFrame, handlers: StreamHandlers): void {
-    this.streams.set(frame.id, handlers);
+    this.streams.set(frame.id, { handlers, activeUs: this.env.simulator.nowUs });
     this.send(frame);
     this.awaken();
   }
@@ -103,15 +110,34 @@ export class Transport {
     if (stream === undefined) return;
     this.streams.delete(id);
     this.send({ kind: 'watch-close', id });
-    stream.ended(error);
+    stream.handlers.ended(error);
     this.closeIfDrained();
   }
 
-  endStreams(error: ErrorResponse): void {
-    for (const id of [...this.streams.keys()]) this.endStream(id, error);
+  get streamCount(): number {
+    return this.streams.size;
   }
 
-  send(frame: ClientFrame): void {
+  endStreams(error: ErrorResponse, { activeWithinUs = Number.POSITIVE_INFINITY, most }: StreamSelection): void {
+    const selected = [...this.streams].filter(
+      ([, { activeUs }]) => this.env.simulator.nowUs - activeUs < activeWithinUs,
+    );
+    if (most !== undefined) selected.sort(([, a], [, b]) => b.activeUs - a.activeUs);
+    for (const [id] of selected.slice(0, most)) this.endStream(id, error);
+  }
+
+  sendOnStream(frame: ClientFrame): void {
+    this.markActive(frame.id);
+    this.send(frame);
+  }
+
+  private markActive(id: number): OpenStream | undefined {
+    const stream = this.streams.get(id);
+    if (stream !== undefined) stream.activeUs = this.env.simulator.nowUs;
+    return stream;
+  }
+
+  private send(frame: ClientFrame): void {
     this.writer.push(frame, clientFrameBytes(frame), 0);
   }
 
@@ -130,7 +156,7 @@ export class Transport {
     const streams = [...this.streams.values()];
     this.streams.clear();
     for (const done of calls) done(CLIENT_ERRORS.transportClosing);
-    for (const stream of streams) stream.ended(CLIENT_ERRORS.transportClosing);
+    for (const stream of streams) stream.handlers.ended(CLIENT_ERRORS.transportClosing);
   }
 
   private closeIfDrained(): void {
@@ -174,12 +200,12 @@ export class Transport {
       }
       case 'watch-message':
       case 'lease-message':
-        this.streams.get(frame.id)?.message(frame.message);
+        this.markActive(frame.id)?.handlers.message(frame.message);
         return;
       case 'watch-ended': {
         const stream = this.streams.get(frame.id);
         this.streams.delete(frame.id);
-        stream?.ended(frame.error);
+        stream?.handlers.ended(frame.error);
         this.closeIfDrained();
         return;
       }

@@ -93,7 +93,8 @@ export class CallHandler {
       case 'status': {
         const own = header();
         const [raftIndex, raftAppliedIndex] = [driver.raw.commitIndex, applier.appliedIndex];
-        done({ kind: 'status', header: own, leader: own.leader, raftIndex, raftAppliedIndex });
+        const status = { kind: 'status', header: own, leader: own.leader, raftIndex, raftAppliedIndex } as const;
+        done(this.parts.roster.isLearner ? { ...status, isLearner: true } : status);
         return;
       }
       case 'move-leader':

@@ -48,6 +48,8 @@ export function guardedBalancer(policy: PickerPolicy, guard: Guard, witness: Wit
           disconnect: { takes: [endpoint] },
           renewPicker: { takes: [] },
           askStatus: statusQuestion(env, guard, witness),
+          pollStatus: statusQuestion(env, guard, witness),
+          probe: { takes: [endpoint, wholeUs, runs('a response')] },
           endStreams: { takes: [endpoint] },
         });
         const memory = guard.run('remember', () => policy.remember!(control, viewOf(env), shared)) as ChannelMemory;

@@ -86,7 +86,7 @@ test('a write is never hedged', () => {
 });
 
 /** These keep a connection to one member only, or need a forecaster. */
-const WITHOUT_SECOND_MEMBER = ['grpc-1.0', 'grpc-1.7', 'pick-first', 'fixed', 'pick-leader-forecast'];
+const WITHOUT_SECOND_MEMBER = ['grpc-1.0', 'grpc-1.7', 'pick-first', 'service', 'fixed', 'pick-leader-forecast'];
 
 test.each(balancers.map(({ name }) => name).filter((name) => !WITHOUT_SECOND_MEMBER.includes(name)))(
   'with %s, no read waits for a follower that hangs',

@@ -21,13 +21,13 @@ const received = (result: ReturnType<typeof run>, kind: string) =>
   result.members.map(({ requests }) => requests[kind] ?? 0);
 
 describe('follow-leader', () => {
-  it('writes in three one-way delays, and asks each member once in 5 s, however many clients there are', () => {
+  it('writes in three one-way delays, and asks each member once in 2 s, however many clients there are', () => {
     for (const proxy of [false, true]) {
       const workload = { kind: 'closed-loop', operations: 'put', clients: 10, count: 0 };
       const result = run({ workload, client: { balancer: 'follow-leader', proxy } });
       expect(result.metrics['put_latency_median']!.value / DELAY_MS).toBeCloseTo(3, 0);
-      // Two regular polls, and up to three while the connections come up.
-      for (const polls of received(result, 'status')) expect(polls).toBeLessThanOrEqual(5);
+      // Five regular polls, and up to three while the connections come up.
+      for (const polls of received(result, 'status')) expect(polls).toBeLessThanOrEqual(8);
     }
   });
 
@@ -45,6 +45,27 @@ describe('follow-leader', () => {
   });
 });
 
+describe('nearest-healthy', () => {
+  const zones = {
+    cluster: { members: 3, leader: 'm2', disk: 'memory' },
+    network: { zones: { rtt: '1ms', spread: ['a', 'b', 'c'] } },
+    client: { balancer: 'nearest-healthy', proxy: true },
+  };
+
+  it("stays in the client's zone, even at 1 ms RTT", () => {
+    expect(received(run(zones), 'put')[0]).toBeGreaterThan(20 * 11);
+  });
+
+  it('leaves a member whose disk is slow, and comes back', () => {
+    const faults = [{ at: '3s', action: 'slow-disk', target: 'm1', extra: '500ms', for: '4s' }];
+    const [, ...others] = received(run({ ...zones, faults, stop: { after: '30s' } }), 'put');
+    const awaySec = (others[0]! + others[1]!) / 20;
+    // The fault, as long again to recover, and up to one poll.
+    expect(awaySec).toBeGreaterThan(4);
+    expect(awaySec).toBeLessThan(12);
+  });
+});
+
 describe('client.proxy', () => {
   /** The watch caches of an API server, whose leader hangs for the rest of the run. */
   const hungLeader = (client: object) =>
@@ -57,7 +78,7 @@ describe('client.proxy', () => {
     }).metrics['user_calls_over_1s']!.value;
 
   it('moves the watches of a hung leader, which pick-leader leaves frozen', { tags: 'long' }, () => {
-    // follow-leader finds the hung member silent after 2.5 s, and the probe makes six calls per second.
+    // follow-leader finds the hung member stalled within 2.5 s, and the probe makes six calls per second.
     const moved = hungLeader({ balancer: 'follow-leader', proxy: true });
     expect(moved).toBeLessThanOrEqual(6 * 3);
     expect(hungLeader({ balancer: 'pick-leader', proxy: true })).toBeGreaterThan(3 * moved);
@@ -92,13 +113,35 @@ describe('client.proxy', () => {
     const resume = test.member('m3').disturb({ isPaused: true });
     write(2);
     expect(seen.map(({ length }) => length).sort()).toEqual([2, 4, 4]);
-    // The next regular poll comes within 5 s, and its Status times out 2 s later.
+    // The next regular poll comes within 2 s, and the trouble is confirmed a second later.
     write(14);
     expect(seen.map(({ length }) => length)).toEqual([18, 18, 18]);
     resume();
     write(2);
     const all = Array.from({ length: 20 }, (_, i) => seen[0]![0]! + i);
     expect(seen).toEqual([all, all, all]);
+  });
+
+  it('leaves a quiet watch at a hung follower for 10 s, unless its client asks for progress', () => {
+    for (const asks of [false, true]) {
+      const { test, clients, seen, write } = watched();
+      test.runFor(11_000_000);
+      test.member('m3').disturb({ isPaused: true });
+      if (asks) for (const client of clients) client.requestProgress();
+      write(16);
+      expect(Math.min(...seen.map(({ length }) => length))).toBe(asks ? 16 : 0);
+      write(10);
+      expect(seen.map(({ length }) => length)).toEqual([26, 26, 26]);
+    }
+  });
+
+  it('has a read that waits at a hung leader repeated elsewhere, but not a write', () => {
+    const { test, clients } = watched();
+    test.member('m1').disturb({ isPaused: true });
+    const outcomes: string[] = [];
+    for (const request of [put('k'), get('k')]) clients[0]!.request(request, ({ kind }) => outcomes.push(kind), 0);
+    test.runFor(4_000_000);
+    expect(outcomes).toEqual(['range']);
   });
 
   it('ends the watches and calls of a client that closes, and no others', () => {

@@ -6,6 +6,7 @@ import { grpc17 } from './grpc-1-7.js';
 import { leaderAware } from './leader-aware.js';
 import { leastRequest } from './least-request.js';
 import { nearest } from './nearest.js';
+import { nearestHealthy } from './nearest-healthy.js';
 import { outlierDetectionAround } from './outlier-detection.js';
 import { peakEwma } from './peak-ewma.js';
 import { pickFirst } from './pick-first.js';
@@ -36,6 +37,7 @@ const choosing: readonly PickerPolicy[] = [
 export const balancers: readonly PickerPolicy[] = [
   ...choosing,
   followLeader,
+  nearestHealthy,
   grpc17,
   pickFirst,
   service,

@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { optionValues, Simulator } from '../../../../src/engine/index.js';
-import { FollowState, type Reaction } from '../../../../src/model/client/follow-state.js';
+import { type Eviction, FitnessState, type Preference } from '../../../../src/model/client/fitness/state.js';
 import { balancers, type PickResult, type PolicyEnv } from '../../../../src/model/client/index.js';
 
 type Place = string | string[];
@@ -19,6 +19,14 @@ interface Step {
   code: never;
   poll?: boolean;
   ends?: string[];
+  endsQuiet?: string[];
+  endsRanges?: string[];
+  learner?: boolean;
+  ms: number;
+  took: (number | null)[];
+  rtt?: (number | null)[];
+  streams: number[];
+  surplus: number[];
   write?: Place;
   read?: Place;
   stream?: Place;
@@ -39,25 +47,66 @@ const CALLS = {
   read: { kind: 'range', mutation: false },
   stream: { kind: 'watch', mutation: false },
 } as const;
-const NO_REACTION: Reaction = { poll: false };
+const EVICTIONS = [
+  ['ends', 'activeStreams'],
+  ['endsQuiet', 'quietStreams'],
+  ['endsRanges', 'ranges'],
+] as const;
+const PREFERENCES: Record<string, Preference> = { 'follow-leader': 'leader', 'nearest-healthy': 'nearest' };
+const ROUND_MS = 500;
 
 /** A policy's shared state, and a function that tells it of an event. */
 interface Subject {
   shared: unknown;
-  tell(step: Step): Reaction;
+  /** @returns whether the event calls for a poll */
+  tell(step: Step): boolean;
+  eviction?(endpoint: string): Eviction;
 }
 
-/** `follow-leader`: the events go to its state, as its tracker would pass them on. */
-function following(endpoints: string[]): Subject {
-  const state = new FollowState(endpoints);
+/** The policies that judge fitness. The events go to their state, as its tracker would pass them on. */
+function judging(preference: Preference, endpoints: string[]): Subject {
+  const state = new FitnessState(preference, endpoints);
   for (const endpoint of endpoints) state.connected(endpoint);
-  const events: Record<string, (step: Step) => Reaction> = {
-    poll() {
-      for (const endpoint of endpoints) state.beginAsking(endpoint);
-      return NO_REACTION;
+  const probed = new Set<string>();
+  let nowMs = 0;
+  const wait = (ms: number): boolean => {
+    nowMs += ms;
+    return state.advance(1000 * nowMs);
+  };
+  const poll = (): void => {
+    for (const endpoint of endpoints) {
+      state.askStatus(endpoint);
+      if (state.askProbe(endpoint)) probed.add(endpoint);
+    }
+  };
+  const status = ({ member, leader, term, applied = 0, learner = false }: Step): boolean =>
+    state.responded(member, { leader: leader ?? undefined, term, appliedIndex: applied, isLearner: learner });
+  const playRound = (step: Step): void => {
+    poll();
+    for (let ms = 1; ms <= ROUND_MS; ms++) {
+      wait(1);
+      for (const [i, member] of endpoints.entries()) {
+        if ((step.rtt ?? step.took)[i] === ms) status({ ...step, member });
+        if (step.took[i] === ms && probed.delete(member)) state.probeServed(member);
+      }
+    }
+  };
+  const events: Record<string, (step: Step) => unknown> = {
+    poll,
+    status,
+    wait: ({ ms }) => wait(ms),
+    rounds(step) {
+      for (let ms = 0; ms < step.ms; ms += ROUND_MS) playRound(step);
     },
-    status: ({ member, leader, term, applied = 0 }) =>
-      state.responded(member, { leader: leader ?? undefined, term, appliedIndex: applied }),
+    rebalance({ streams, surplus }) {
+      const found = state.rebalance((endpoint) => streams[endpoints.indexOf(endpoint)]!);
+      expect(
+        endpoints.map((endpoint) => found.get(endpoint) ?? 0),
+        `surplus at ${nowMs} ms`,
+      ).toEqual(surplus);
+    },
+    probe: ({ member }) => state.probeServed(member),
+    'probe-fails': ({ member }) => state.probeFailed(member),
     'status-fails': ({ member }) => state.failed(member),
     'status-times-out': ({ member }) => state.timedOut(member),
     'connection-lost': ({ member }) => state.disconnected(member),
@@ -66,7 +115,11 @@ function following(endpoints: string[]): Subject {
     'call-slow': ({ member }) => state.callSlow(member),
     'call-fails': ({ member, code }) => state.callFailed(member, code),
   };
-  return { shared: { state, callSent() {} }, tell: (step) => events[step.event]!(step) };
+  return {
+    shared: { state, callSent() {} },
+    tell: (step) => events[step.event]!(step) === true,
+    eviction: (endpoint) => state.eviction(endpoint),
+  };
 }
 
 /** The policies that only poll. They run whole, on an env whose timer and Status calls the case controls. */
@@ -84,13 +137,13 @@ function polling(policy: (typeof balancers)[number], env: PolicyEnv): Subject {
       waiting.set(endpoint, done as (outcome: unknown) => void);
     },
   });
-  const tell = ({ event, member, leader, term }: Step): Reaction => {
+  const tell = ({ event, member, leader, term }: Step): boolean => {
     if (event === 'poll') nextPoll();
     const questionsBefore = questions;
     const respond = waiting.get(member);
     if (event === 'status') respond!({ kind: 'status', leader: leader ?? undefined, header: { raftTerm: term } });
     if (event === 'status-fails') respond!({ kind: 'error', code: 'Unavailable', text: '' });
-    return { poll: questions > questionsBefore };
+    return questions > questionsBefore;
   };
   return { shared, tell };
 }
@@ -104,24 +157,31 @@ function runCase({ policy: name, members, steps }: Case): void {
     options: optionValues(policy.options ?? {}, {}),
     stream: (of: string) => streams.stream(of),
   } as unknown as PolicyEnv;
-  const { shared, tell } = name === 'follow-leader' ? following(endpoints) : polling(policy, env);
+  const { shared, tell, eviction } =
+    name in PREFERENCES ? judging(PREFERENCES[name]!, endpoints) : polling(policy, env);
   const memory = policy.remember?.({} as never, env, shared);
   const connected = new Set(endpoints);
 
   for (const [i, step] of steps.entries()) {
     if (step.event === 'connection-lost') connected.delete(step.member);
     if (step.event === 'connection-ready') connected.add(step.member);
-    const { poll, endStreams } = tell(step);
+    const poll = tell(step);
     const place = `step ${i + 1} (${step.event})`;
 
     // With one endpoint the tracker never polls, whatever the state asks for.
     if (members > 1) expect(poll, `${place}: poll`).toBe(step.poll ?? false);
-    expect(endStreams ? [step.member] : [], `${place}: ends`).toEqual(step.ends ?? []);
+    for (const [field, what] of EVICTIONS) {
+      expect(
+        endpoints.filter((each) => eviction?.(each)[what]),
+        `${place}: ${field}`,
+      ).toEqual(step[field] ?? []);
+    }
 
     const ready = endpoints.filter((each) => connected.has(each)).map((endpoint) => ({ endpoint, state: 'READY' }));
     for (const [kind, call] of Object.entries(CALLS).filter(([each]) => each in step)) {
       const picker = policy.newPicker(ready as never, env, shared, memory);
       const wanted: string[] = [step[kind as keyof typeof CALLS]!].flat();
+      if (wanted.length === 0) expect(picker.pick(call).kind, `${place}: ${kind}`).toBe('queue');
       // Two rounds of the rotation give each of its members twice.
       const picked = [...wanted, ...wanted].map(
         () => (picker.pick(call) as PickResult & { kind: 'complete' }).subconnection.endpoint,
@@ -131,15 +191,18 @@ function runCase({ policy: name, members, steps }: Case): void {
   }
 }
 
-describe.each(['pick-leader', 'writes-to-leader', 'follow-leader'])('%s decides as in Go', (policy) => {
-  const cases = CASES.filter((each) => each.policy === policy && each.goOnly === undefined);
+describe.each(['pick-leader', 'writes-to-leader', 'follow-leader', 'nearest-healthy'])(
+  '%s decides as in Go',
+  (policy) => {
+    const cases = CASES.filter((each) => each.policy === policy && each.goOnly === undefined);
 
-  it.each(cases.map((each) => [each.name, each] as const))('%s', (_, each) => runCase(each));
+    it.each(cases.map((each) => [each.name, each] as const))('%s', (_, each) => runCase(each));
 
-  it("and fails another policy's cases", () => {
-    const others = CASES.filter((each) => each.policy !== policy && each.goOnly === undefined);
-    expect(() => {
-      for (const each of others) runCase({ ...each, policy });
-    }).toThrow(/step \d+/);
-  });
-});
+    it("and fails another policy's cases", () => {
+      const others = CASES.filter((each) => each.policy !== policy && each.goOnly === undefined);
+      expect(() => {
+        for (const each of others) runCase({ ...each, policy });
+      }).toThrow(/step \d+/);
+    });
+  },
+);

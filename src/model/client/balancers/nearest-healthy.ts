@@ -1,0 +1,18 @@
+import { routingByFitness } from '../fitness/routing.js';
+import { balancer } from '../policy.js';
+
+/**
+ * Calls and streams go to the nearest member that is fit. While all is well, that is the local member of a stacked API server.
+ *
+ * Behind `client.proxy`, it also moves the streams and waiting reads of a member that becomes unfit, and moves the streams back once
+ * that member has recovered. ../fitness/ has the rules.
+ *
+ * Source: balancer/, the Go module of this repository.
+ */
+export const nearestHealthy = balancer({
+  name: 'nearest-healthy',
+  summary: 'calls and watches to the nearest member that is not much slower than another',
+  phrase: 'to the [nearest healthy] member',
+  explanation: 'requests and watches go to the nearest member, unless it hangs or falls behind',
+  ...routingByFitness('nearest'),
+});

@@ -1,0 +1,38 @@
+/* The picker that `follow-leader` and `nearest-healthy` share. state.ts has its rules. */
+
+import { QUEUE } from '../balancers/pick-results.js';
+import type { ChannelMemory, PickerPolicy } from '../policy.js';
+import type { Preference } from './state.js';
+import { FitnessTracker } from './tracker.js';
+
+export interface RoutingMemory extends ChannelMemory {
+  /** Counts the picks by round robin, from a random start. */
+  turn: number;
+}
+
+type FitnessRouting = Pick<PickerPolicy<FitnessTracker, RoutingMemory>, 'shared' | 'remember' | 'newPicker'>;
+
+/** The functions of a policy that avoids unfit members. */
+export function routingByFitness(preference: Preference): FitnessRouting {
+  return {
+    shared: (env) => new FitnessTracker(preference, env),
+    remember: (channel, env, tracker) => ({
+      turn: env.stream('order').below(env.endpoints.length),
+      stateChanged: (subconnection) => tracker.stateChanged(subconnection, channel),
+    }),
+    newPicker: (ready, _env, tracker, memory) => ({
+      pick({ kind }) {
+        const isStream = kind === 'watch' || kind === 'lease-keep-alive';
+        const route = tracker.state.route(isStream ? 'stream' : 'call', ready);
+        if (route.length === 0) {
+          tracker.hasBlockedCalls = true;
+          return QUEUE;
+        }
+        const subconnection = route[route.length === 1 ? 0 : memory.turn++ % route.length]!;
+        if (!isStream) tracker.callSent(subconnection.endpoint);
+        return { kind: 'complete', subconnection };
+      },
+      ended: (end) => tracker.callEnded(end),
+    }),
+  };
+}

@@ -1,0 +1,300 @@
+/*
+ * What `follow-leader` and `nearest-healthy` decide: which member gets a call, when to poll, and which calls and streams to end.
+ * tracker.ts tells a `FitnessState` the time and what has happened, and asks it what to do. Nothing here has a timer or a connection.
+ *
+ * The real balancers have the same rules in balancer/internal/decision/. Both run the cases in balancer/testdata/decisions.json, so
+ * change the two together. Only the real ones know of other clusters and of restored ones, which are not simulated.
+ *
+ * A *poll* asks every connected member for its Status, which names the leader, and sends it a probe (member.ts). Each event returns
+ * whether it calls for a poll ahead of the regular one.
+ */
+
+import type { StatusCode } from '../../api/index.js';
+import { CONDITION, CONFIRM_AFTER_US, JudgedMember, type PolledStatus, REST_PERIOD_US } from './member.js';
+
+/** How long a call may wait before it calls for a poll. */
+export const SLOW_CALL_US = 250_000;
+/** The least time between two polls, however many events call for one. */
+const POLL_GAP_US = 250_000;
+/** Each poll spends this much of a budget that time refills. So after a burst, there is at most one poll per second. */
+const POLL_COST_US = 1_000_000;
+const POLL_BUDGET_US = 8_000_000;
+/** How long a claim holds if no member repeats it. */
+const CLAIM_LIFETIME_US = 15_000_000;
+/** A stream without a message for this long is *quiet*. Its watches may resume at a compacted revision, so it moves last. */
+export const QUIET_AFTER_US = 10_000_000;
+/** How long quiet streams stay at a member in trouble. */
+const QUIET_PATIENCE_US = 10_000_000;
+/** Leaves time for the first connections and RTTs. */
+const FIRST_REBALANCE_US = 2_000_000;
+/** A member's RTT is the least of this many samples. It is trusted from `MIN_RTTS` samples on. */
+const RTT_WINDOW = 16;
+const MIN_RTTS = 3;
+/** To take another's place, a member must be nearer by a fifth, and by this margin on top of that. */
+const NEARER_MARGIN_US = 200;
+
+/** Who is chosen among the members in the best condition: the leader for calls, or the nearest for calls and streams. */
+export type Preference = 'leader' | 'nearest';
+
+/** What has to leave a member now. Writes never do, since they may have taken effect. */
+export interface Eviction {
+  readonly ranges: boolean;
+  readonly activeStreams: boolean;
+  readonly quietStreams: boolean;
+}
+
+const NO_EVICTION: Eviction = { ranges: false, activeStreams: false, quietStreams: false };
+
+/** The most credible Status that named a leader. */
+interface LeaderClaim extends PolledStatus {
+  readonly from: string;
+  readonly atUs: number;
+}
+
+/** One program's view of its cluster. Its times count from its creation. */
+export class FitnessState {
+  private readonly preference: Preference;
+  private readonly byEndpoint: ReadonlyMap<string | undefined, JudgedMember>;
+  /** With the preference `nearest`, the nearest comes first. */
+  private readonly members: JudgedMember[];
+  private nowUs = 0;
+  private claim: LeaderClaim | undefined = undefined;
+  /** The highest term in any response, to a poll or to a call. */
+  private highestTerm = 0;
+  private budgetFullAtUs = 0;
+  /** The earliest time at which streams may leave a fit member. */
+  private rebalanceAtUs = FIRST_REBALANCE_US;
+
+  constructor(preference: Preference, endpoints: readonly string[]) {
+    this.preference = preference;
+    this.members = endpoints.map((endpoint) => new JudgedMember(endpoint));
+    this.byEndpoint = new Map(this.members.map((member) => [member.endpoint, member]));
+  }
+
+  /** Sets the clock. Call it before each event, and every few tens of milliseconds while `isWaiting`. */
+  advance(nowUs: number): boolean {
+    this.nowUs = nowUs;
+    if (this.claim !== undefined && nowUs - this.claim.atUs >= CLAIM_LIFETIME_US) this.claim = undefined;
+    return this.members.map((member) => member.judge(nowUs)).includes(true);
+  }
+
+  get isWaiting(): boolean {
+    return this.members.some(({ status, probe }) => status.isInFlight || probe.isInFlight);
+  }
+
+  /** @returns how long the next poll has to wait, µs */
+  beginPoll(): number {
+    this.budgetFullAtUs = Math.max(this.budgetFullAtUs, this.nowUs) + POLL_COST_US;
+    return Math.max(POLL_GAP_US, this.budgetFullAtUs - this.nowUs - POLL_BUDGET_US);
+  }
+
+  /** Whether a poll should ask this member. If so, the caller has to report the outcome with `responded`, `failed` or `timedOut`. */
+  askStatus(endpoint: string): boolean {
+    const member = this.member(endpoint);
+    return member.isConnected && member.status.send(this.nowUs);
+  }
+
+  /** Whether a poll should probe this member. If so, the caller has to report the outcome with `probeServed` or `probeFailed`. */
+  askProbe(endpoint: string): boolean {
+    const member = this.member(endpoint);
+    return member.isJudged && member.probe.send(this.nowUs);
+  }
+
+  responded(endpoint: string, status: PolledStatus): boolean {
+    const { nowUs, claim } = this;
+    const member = this.member(endpoint);
+    member.responds = member.isConnected;
+    member.refuses = false;
+    member.last = status;
+
+    this.highestTerm = Math.max(this.highestTerm, status.term);
+    // A member may always correct its own claim.
+    const isCredible = claim === undefined || !isOlder(status, claim) || claim.from === endpoint;
+    if (status.leader !== undefined && isCredible) this.claim = { ...status, from: endpoint, atUs: nowUs };
+
+    if (member.isJudged) for (const other of this.members) other.status.compareWith(member.status, nowUs);
+    member.status.settle();
+    const needsRtts = this.preference === 'nearest' && this.takeRtt(member, nowUs - member.status.sentUs);
+    return needsRtts || this.awaitsLeader();
+  }
+
+  /**
+   * A Status call has ended with an error. Only the loss of the leader calls for a poll. Otherwise a cluster that refuses every
+   * Status would be polled without pause.
+   */
+  failed(endpoint: string): boolean {
+    const member = this.member(endpoint);
+    const wasLeader = this.leader() === member;
+    member.status.settle();
+    member.probe.excuse();
+    member.responds = false;
+    member.refuses = member.isConnected;
+    return wasLeader;
+  }
+
+  timedOut(endpoint: string): void {
+    this.member(endpoint).status.isInFlight = false;
+  }
+
+  probeServed(endpoint: string): void {
+    const member = this.member(endpoint);
+    if (member.isJudged) for (const other of this.members) other.probe.compareWith(member.probe, this.nowUs);
+    member.servedProbe(this.nowUs);
+  }
+
+  /** A probe has timed out, or ended with an error, as reads do when the leader changes. */
+  probeFailed(endpoint: string): boolean {
+    this.member(endpoint).probe.isInFlight = false;
+    return this.isUnsuspected(endpoint);
+  }
+
+  connected(endpoint: string): boolean {
+    const member = this.member(endpoint);
+    member.isConnected = true;
+    // A member that returns may be in a crash loop.
+    if (member.last !== undefined) this.rebalanceAtUs = this.nowUs + REST_PERIOD_US;
+    return true;
+  }
+
+  disconnected(endpoint: string): boolean {
+    this.member(endpoint).disconnected(this.nowUs);
+    return true;
+  }
+
+  /** The response to a call has this term in its header. Each new term calls for one poll. This needs no `advance`. */
+  sawTerm(term: number): boolean {
+    const isNew = term > this.highestTerm;
+    if (isNew) this.highestTerm = term;
+    return isNew;
+  }
+
+  /** A call has waited `SLOW_CALL_US` for a member. That is no news if the member is known to be slow or far away. */
+  callSlow(endpoint: string): boolean {
+    return this.isUnsuspected(endpoint) && this.member(endpoint).probeTookUs < SLOW_CALL_US / 2;
+  }
+
+  /** Most codes are the application's affair, such as a compacted revision, and say nothing about the member. */
+  callFailed(endpoint: string, code: StatusCode): boolean {
+    return this.isUnsuspected(endpoint) && (code === 'Unavailable' || code === 'DeadlineExceeded');
+  }
+
+  /** Those of `ready` among which a call or a stream goes round robin. If there is none, it has to wait. */
+  route<Link extends { readonly endpoint: string }>(kind: 'call' | 'stream', ready: readonly Link[]): readonly Link[] {
+    let best: number = CONDITION.stalled;
+    for (const { endpoint } of ready) best = Math.min(best, this.conditionOf(endpoint));
+    let rotation = ready.filter(({ endpoint }) => this.conditionOf(endpoint) === best);
+    if (kind === 'stream') {
+      const rested = rotation.filter(({ endpoint }) => this.isRested(endpoint));
+      if (rested.length > 0) rotation = rested;
+      if (this.preference === 'leader') return rotation;
+    }
+
+    for (const preferred of this.preference === 'nearest' ? this.members : [this.leader()]) {
+      const link = preferred?.responds && rotation.find(({ endpoint }) => endpoint === preferred.endpoint);
+      if (link) return [link];
+    }
+    return rotation;
+  }
+
+  /** What to end at a member, so that the clients try again at another. */
+  eviction(endpoint: string): Eviction {
+    const condition = this.conditionOf(endpoint);
+    if (condition === CONDITION.learner) return { ranges: true, activeStreams: true, quietStreams: true };
+
+    const { troubleUs } = this.member(endpoint);
+    const quietStreams = troubleUs >= QUIET_PATIENCE_US;
+    const serves = (other: JudgedMember): boolean => other.condition(this.nowUs) <= CONDITION.recovering;
+    if (condition === CONDITION.stalled && this.members.some(serves))
+      return { ranges: true, activeStreams: true, quietStreams };
+    // Members that are slow by turns soon leave none that is sound, and then the streams stay.
+    if (condition === CONDITION.slow && this.members.some(this.isSound)) {
+      return { ranges: false, activeStreams: troubleUs >= CONFIRM_AFTER_US, quietStreams };
+    }
+    return NO_EVICTION;
+  }
+
+  /**
+   * With the preference `nearest`, streams return to the nearest member. Otherwise they are spread again if one member has more than
+   * three quarters of them.
+   *
+   * @returns how many streams the caller has to end, by endpoint
+   */
+  rebalance(streamsAt: (endpoint: string) => number): ReadonlyMap<string, number> {
+    const surpluses = new Map<string, number>();
+    const homes = this.route('stream', this.members).filter(this.isSound);
+    if (this.nowUs < this.rebalanceAtUs || homes.length === 0) return surpluses;
+
+    const total = this.members.reduce((sum, { endpoint }) => sum + streamsAt(endpoint), 0);
+    for (const member of this.members.filter(this.isSound)) {
+      const count = streamsAt(member.endpoint);
+      let kept = count;
+      if (!homes.includes(member)) kept = 0;
+      else if (4 * count > 3 * total && count > homes.length) kept = Math.ceil(total / homes.length);
+      if (count > kept) surpluses.set(member.endpoint, count - kept);
+    }
+    if (surpluses.size > 0) this.rebalanceAtUs = this.nowUs + REST_PERIOD_US;
+    return surpluses;
+  }
+
+  /** The leader, if it is known and can be reached. */
+  private leader(): JudgedMember | undefined {
+    const member = this.byEndpoint.get(this.claim?.leader);
+    if (!member?.responds || member.condition(this.nowUs) >= CONDITION.stalled) return undefined;
+    // The followers may still follow a leader that has just stepped down.
+    const hasSteppedDown = member.last!.leader === undefined && member.last!.term >= this.claim!.term;
+    return hasSteppedDown ? undefined : member;
+  }
+
+  /** Whether another poll might find a usable leader. It would not if the leader is not among the endpoints. */
+  private awaitsLeader(): boolean {
+    if (this.leader() !== undefined) return false;
+    // Real members name the leader by its ID, and only the leader's own response links that ID to an endpoint.
+    return this.claim === undefined || this.byEndpoint.get(this.claim.leader)?.last !== undefined;
+  }
+
+  /** Sorts the members again. A member in trouble keeps its place. @returns whether this member needs more samples */
+  private takeRtt(member: JudgedMember, rttUs: number): boolean {
+    if (member.isInTrouble && member.rttsUs.length >= MIN_RTTS) return false;
+    member.rttsUs = [...member.rttsUs, rttUs].slice(-RTT_WINDOW);
+    const order = this.members;
+    for (let i = 0; i < order.length; i++) {
+      for (let j = i + 1; j < order.length; j++) {
+        if (isNearer(order[j]!, order[i]!)) [order[i], order[j]] = [order[j]!, order[i]!];
+      }
+    }
+    return member.rttsUs.length < MIN_RTTS;
+  }
+
+  /** Whether streams may be moved to this member. */
+  private readonly isSound = ({ endpoint, responds }: JudgedMember): boolean =>
+    responds && this.conditionOf(endpoint) === CONDITION.fit && this.isRested(endpoint);
+
+  private isRested(endpoint: string): boolean {
+    return this.nowUs >= this.member(endpoint).restsUntilUs;
+  }
+
+  private isUnsuspected(endpoint: string): boolean {
+    return this.member(endpoint).isJudged && this.conditionOf(endpoint) < CONDITION.slow;
+  }
+
+  private conditionOf(endpoint: string): number {
+    return this.member(endpoint).condition(this.nowUs);
+  }
+
+  private member(endpoint: string): JudgedMember {
+    return this.byEndpoint.get(endpoint)!;
+  }
+}
+
+/** The higher term wins, since a deposed leader may not know yet. Within one term, the member that has applied more wins. */
+function isOlder(status: PolledStatus, other: PolledStatus): boolean {
+  if (status.term !== other.term) return status.term < other.term;
+  return status.appliedIndex < other.appliedIndex;
+}
+
+/** A member without a sample is infinitely far away. */
+function isNearer(challenger: JudgedMember, holder: JudgedMember): boolean {
+  const [challengerUs, holderUs] = [Math.min(...challenger.rttsUs), Math.min(...holder.rttsUs)];
+  const isFindingItsPlace = challenger.rttsUs.length <= MIN_RTTS;
+  return isFindingItsPlace ? challengerUs < holderUs : 5 * (challengerUs + NEARER_MARGIN_US) < 4 * holderUs;
+}
