@@ -15,6 +15,7 @@ const NAMES = [
   'engine',
   'raft',
   'check',
+  'history',
   'e2e',
   'clients',
   'counts',

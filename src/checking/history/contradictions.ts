@@ -1,12 +1,23 @@
 import type { KeyValue } from '../../model/api/index.js';
-import { isStale, partsOf, revisionOf, shownKeys, type TimedEtcdOperation } from './etcd-operation.js';
+import {
+  type AnsweredOperation,
+  makesRevision,
+  partsOf,
+  shownKeys,
+  type TimedEtcdOperation,
+} from './etcd-operation.js';
 import { quote } from './etcd-words.js';
+import { keyMismatch } from './execute.js';
 import { addTo, countWhile } from './lists.js';
+import { UNKNOWN, UNKNOWN_VALUE } from './recorded-operation.js';
+import type { TimedOperation } from './sequential-model.js';
+
+type Answered = TimedOperation<AnsweredOperation>;
 
 /** Operations whose answers cannot all be true, and why. */
 interface Contradiction {
   readonly reason: string;
-  readonly operations: readonly TimedEtcdOperation[];
+  readonly operations: readonly Answered[];
 }
 
 /**
@@ -17,29 +28,29 @@ interface Contradiction {
  * @param operations of one history whose answers have revisions
  */
 export function findContradiction(operations: readonly TimedEtcdOperation[]): Contradiction | undefined {
-  const answered = operations.filter(({ op }) => op.response !== undefined && !isStale(op.request));
+  const answered = operations.filter((each): each is Answered => each.op.kind === 'answered' && each.op.revision > 0);
   answered.sort((a, b) => a.invoked - b.invoked || a.returned - b.returned);
   return findRevisionGoingBack(answered) ?? new Writers(answered).findContradiction(answered);
 }
 
 /** An operation that began after another had returned, but whose revision is not a later one. */
-function findRevisionGoingBack(answered: readonly TimedEtcdOperation[]): Contradiction | undefined {
+function findRevisionGoingBack(answered: readonly Answered[]): Contradiction | undefined {
   const byReturn = [...answered].sort((a, b) => a.returned - b.returned);
-  let newest: TimedEtcdOperation | undefined;
+  let newest: Answered | undefined;
   let cursor = 0;
   for (const operation of answered) {
     for (; byReturn[cursor] !== undefined && byReturn[cursor]!.returned < operation.invoked; cursor++) {
       const before = byReturn[cursor]!;
       if (newest === undefined || headerRevision(before) > headerRevision(newest)) newest = before;
     }
-    if (newest === undefined || newest.op.request.kind === 'lease-revoke') continue;
+    if (newest === undefined) continue;
     const seen = headerRevision(newest);
     const own = headerRevision(operation);
     const operations = [newest, operation];
     if (own < seen) {
       return { reason: `an operation that began after revision ${seen} had been seen got revision ${own}`, operations };
     }
-    if (own === seen && makesRevision(operation)) {
+    if (own === seen && makesRevision(operation.op)) {
       return { reason: `revision ${own} was seen before the operation that made it began`, operations };
     }
   }
@@ -49,15 +60,17 @@ function findRevisionGoingBack(answered: readonly TimedEtcdOperation[]): Contrad
 /** Checks each key in a response against the write that made its revision, against later writes, and against other responses. */
 class Writers {
   /** By revision: the write that made it. */
-  private readonly makers = new Map<number, TimedEtcdOperation>();
+  private readonly makers = new Map<number, Answered>();
   /** By key: operations that certainly put it, sorted by revision. */
-  private readonly putters = new Map<string, TimedEtcdOperation[]>();
+  private readonly putters = new Map<string, Answered[]>();
   /** By mod revision and key: the first operation whose response showed that version. */
-  private readonly witnesses = new Map<string, { readonly kv: KeyValue; readonly by: TimedEtcdOperation }>();
+  private readonly witnesses = new Map<string, { readonly kv: KeyValue; readonly by: Answered }>();
   private madeTwice: Contradiction | undefined;
 
-  constructor(answered: readonly TimedEtcdOperation[]) {
-    for (const maker of answered.filter(makesRevision).sort((a, b) => headerRevision(a) - headerRevision(b))) {
+  constructor(answered: readonly Answered[]) {
+    for (const maker of answered
+      .filter(({ op }) => makesRevision(op))
+      .sort((a, b) => headerRevision(a) - headerRevision(b))) {
       const revision = headerRevision(maker);
       const other = this.makers.get(revision);
       if (other !== undefined) {
@@ -70,10 +83,11 @@ class Writers {
     }
   }
 
-  findContradiction(answered: readonly TimedEtcdOperation[]): Contradiction | undefined {
+  findContradiction(answered: readonly Answered[]): Contradiction | undefined {
     if (this.madeTwice !== undefined) return this.madeTwice;
     for (const operation of answered) {
-      for (const kv of shownKeys(operation.op.response!)) {
+      for (const kv of partsOf(operation.op.request, operation.op.response).flatMap(shownKeys)) {
+        if (kv.modRevision === UNKNOWN) continue;
         const found =
           this.againstMaker(operation, kv) ?? this.againstNewer(operation, kv) ?? this.againstWitness(operation, kv);
         if (found !== undefined) return found;
@@ -82,7 +96,7 @@ class Writers {
     return undefined;
   }
 
-  private againstMaker(operation: TimedEtcdOperation, kv: KeyValue): Contradiction | undefined {
+  private againstMaker(operation: Answered, kv: KeyValue): Contradiction | undefined {
     const { key, modRevision, value } = kv;
     if (modRevision > headerRevision(operation)) {
       const reason = `${key} has revision ${modRevision} in an answer of revision ${headerRevision(operation)}`;
@@ -95,18 +109,17 @@ class Writers {
       (part) => part.operation.kind === 'put' && part.operation.key === key,
     )?.operation;
     if (put?.kind !== 'put') return { reason: `revision ${modRevision} did not write ${key}`, operations };
-    // A keys-only read shows an empty value.
-    if (put.value.text === value.text || value.text === '') return undefined;
+    if (put.value.text === value.text || value === UNKNOWN_VALUE) return undefined;
     const reason = `revision ${modRevision} wrote ${key} = ${quote(put.value.text)}, read as ${quote(value.text)}`;
     return { reason, operations };
   }
 
   /** A newer value that the response should have shown. */
-  private againstNewer(operation: TimedEtcdOperation, kv: KeyValue): Contradiction | undefined {
+  private againstNewer(operation: Answered, kv: KeyValue): Contradiction | undefined {
     const { request } = operation.op;
     // Other requests may read an older state, or what they wrote themselves.
     if (request.kind === 'txn' || (request.kind === 'range' && request.revision)) return undefined;
-    const upTo = headerRevision(operation) - (makesRevision(operation) ? 1 : 0);
+    const upTo = headerRevision(operation) - (makesRevision(operation.op) ? 1 : 0);
     const putters = this.putters.get(kv.key) ?? [];
     const newest = putters[countWhile(putters, (putter) => headerRevision(putter) <= upTo) - 1];
     if (newest === undefined || headerRevision(newest) <= kv.modRevision) return undefined;
@@ -114,24 +127,20 @@ class Writers {
     return { reason: `${shown}, but revision ${headerRevision(newest)} wrote it`, operations: [newest, operation] };
   }
 
-  private againstWitness(operation: TimedEtcdOperation, kv: KeyValue): Contradiction | undefined {
+  private againstWitness(operation: Answered, kv: KeyValue): Contradiction | undefined {
     const id = `${kv.modRevision} ${kv.key}`;
     const seen = this.witnesses.get(id);
     if (seen === undefined) {
       this.witnesses.set(id, { kv, by: operation });
       return undefined;
     }
-    const isSameValue = seen.kv.value.text === kv.value.text || seen.kv.value.text === '' || kv.value.text === '';
-    if (isSameValue && seen.kv.version === kv.version && seen.kv.createRevision === kv.createRevision) return undefined;
-    const reason = `two answers show ${kv.key} of revision ${kv.modRevision} differently`;
+    const mismatch = keyMismatch(kv, seen.kv);
+    if (mismatch === undefined) return undefined;
+    const reason = `two answers show ${kv.key} of revision ${kv.modRevision} differently: ${mismatch}`;
     return { reason, operations: [seen.by, operation] };
   }
 }
 
-function headerRevision(operation: TimedEtcdOperation): number {
-  return revisionOf(operation.op.response);
-}
-
-function makesRevision({ op }: TimedEtcdOperation): boolean {
-  return !op.isReadOnly && op.request.kind !== 'lease-revoke';
+function headerRevision(operation: Answered): number {
+  return operation.op.revision;
 }

@@ -1,282 +1,290 @@
-import { invariant } from '../../engine/index.js';
-import type { KeyValue, RangeRequest, TxnOperation, TxnOperationResponse } from '../../model/api/index.js';
-import {
-  canCompare,
-  coversKey,
-  type EtcdOperation,
-  isKeyRequest,
-  isStale,
-  type KeyRange,
-  type KeyResponse,
-  partsOf,
-  revisionOf,
-  shownKeys,
-  type TimedEtcdOperation,
-} from './etcd-operation.js';
-import { branchTaken, Draft, type Effect, type EtcdState, type RevisionMode, WITH_REVISIONS } from './etcd-state.js';
-import { addTo } from './lists.js';
-import { PersistentMap } from './persistent-map.js';
-import type { RecordedOperation } from './recorded-operation.js';
-import type { SequentialModel } from './sequential-model.js';
-
-/**
- * etcd's key-value store as one object: Range, Put, DeleteRange, Txn, and the end of a lease.
+/*
+ * etcd as one sequential object, for the search of search.ts: its keys, its leases and its last compaction.
  *
- * If the responses carry revisions, these almost determine the order of the known operations (those with a response). An unknown one
- * can only have made a revision that is missing, and what the responses show of that revision says which one it was.
+ * If the responses carry revisions, these almost determine the order of the operations with a response. lost-writes.ts narrows down where
+ * the others fit, and sightings.ts objects to a revision that clients saw otherwise.
  *
- * @param records the whole history, since answers to operations outside of `operations` also show revisions
- * @param operations the part of the history that is searched
+ * A grant, a compaction and the end of a lease without keys are *silent*: they make no revision. Without a response, a silent operation
+ * takes effect only right before an operation that needs it. That loses no order, since nothing in between could notice it.
  */
-export function etcdModel(
-  records: readonly RecordedOperation[],
-  operations: readonly TimedEtcdOperation[],
-  mode: RevisionMode,
-): SequentialModel<EtcdOperation, EtcdState> {
-  const revisions = mode.hasRevisions ? new KnownRevisions(records, operations) : undefined;
-  const readKeys = new ReadKeys(records, operations);
-  const pastReads = mode.hasRevisions ? new PastReads(records) : undefined;
-  const inputKeys = new Map<EtcdOperation, string>();
-  const inputKey = (op: EtcdOperation): string => {
-    let key = inputKeys.get(op);
-    if (key === undefined) {
+import { ETCD_ERRORS, type Request } from '../../model/api/index.js';
+import { compactionsAgainst } from './compactions.js';
+import {
+  type AnsweredOperation,
+  type EtcdOperation,
+  makesRevision,
+  type OrderedRequest,
+  type TimedEtcdOperation,
+  type UnansweredOperation,
+} from './etcd-operation.js';
+import { branchTaken, type EtcdState, type RevisionMode } from './etcd-state.js';
+import { executeAnswered, executeUnanswered } from './execute.js';
+import { addTo } from './lists.js';
+import type { LookAhead } from './look-ahead.js';
+import type { LostWrites } from './lost-writes.js';
+import { type Fingerprinted, PersistentMap, textHash } from './persistent-map.js';
+import type { Prerequisite, SequentialModel } from './sequential-model.js';
+import type { Objection, Sightings } from './sightings.js';
+
+interface Lease extends Fingerprinted {
+  /** When its grant was invoked, if that was acknowledged. It tells leases with one id apart. */
+  readonly grantedUs: number | undefined;
+}
+
+/** etcd between two operations. Immutable. */
+export interface ServerState {
+  readonly store: EtcdState;
+  readonly compactRevision: number;
+  readonly leases: PersistentMap<Lease>;
+}
+
+export interface EtcdModelInput {
+  readonly operations: readonly TimedEtcdOperation[];
+  readonly mode: RevisionMode;
+  /** The store and the leases before the first operation. */
+  readonly store: EtcdState;
+  readonly leaseIds?: Iterable<number> | undefined;
+  /** These three are left out for a history without revisions. */
+  readonly lostWrites?: LostWrites;
+  readonly lookAhead?: LookAhead;
+  readonly sightings?: Sightings;
+}
+
+type RequestOperation = Extract<EtcdOperation, { readonly request: OrderedRequest }>;
+
+/** The input key of all writes that nobody reads: the search treats them as interchangeable. */
+const UNREAD_WRITE = 'unread';
+const { compacted, futureRevision, leaseNotFound, leaseExists } = ETCD_ERRORS;
+
+export class EtcdModel implements SequentialModel<EtcdOperation, ServerState> {
+  readonly initial: ServerState;
+  readonly isDepthFirst: boolean;
+  readonly input: EtcdModelInput;
+  /** For explanations: a state with the highest revision that any order has reached. */
+  furthest: ServerState;
+  /** For explanations: of the writes that could not make the revision after `furthest`, the one with the fewest objections. */
+  closestMiss: { readonly op: EtcdOperation; readonly objections: readonly Objection[] } | undefined = undefined;
+  /** For explanations: why a response did not fit, the first time that it was tried at its revision. */
+  readonly mismatches = new Map<EtcdOperation, string>();
+  /** For explanations: the operations whose response has fitted some state. */
+  readonly fitted = new Set<EtcdOperation>();
+  private readonly simplified = new Map<EtcdOperation, UnansweredOperation>();
+  private readonly inputKeys = new Map<EtcdOperation, string>();
+  /** The grants and ends without a response, by lease; one for each input key. */
+  private readonly leaseChanges = new Map<number, UnansweredOperation[]>();
+  /** The compactions without a response, in ascending order. */
+  private readonly compactions: { readonly revision: number; readonly inputKey: string }[] = [];
+
+  constructor(input: EtcdModelInput) {
+    this.input = input;
+    this.isDepthFirst = input.mode.hasRevisions;
+    let leases = new PersistentMap<Lease>();
+    for (const id of input.leaseIds ?? []) leases = leases.set(newLease(id, undefined));
+    this.initial = { store: input.store, compactRevision: 0, leases };
+    this.furthest = this.initial;
+
+    const distinct = new Map<string, UnansweredOperation>();
+    for (const { op } of input.operations) {
+      if (op.kind !== 'unanswered') continue;
+      this.simplified.set(op, input.lostWrites?.simplified(op) ?? op);
+      distinct.set(this.inputKey(op), op);
+    }
+    for (const [inputKey, op] of distinct) {
       const { request } = op;
-      const isUnreadPut = revisions && request.kind === 'put' && !request.leaseId && !readKeys.has(request.key);
-      key = isUnreadPut ? UNREAD_PUT : JSON.stringify(request);
-      inputKeys.set(op, key);
+      if (request.kind === 'compact') this.compactions.push({ revision: request.revision, inputKey });
+      if (request.kind === 'lease-grant' || request.kind === 'lease-revoke')
+        addTo(this.leaseChanges, request.leaseId!, op);
+    }
+    this.compactions.sort((a, b) => a.revision - b.revision);
+  }
+
+  step(state: ServerState, op: EtcdOperation): ServerState | undefined {
+    const next = this.execute(state, op);
+    if (next === undefined || next.store === state.store) return next;
+    const objections = this.input.sightings?.objectionsTo(next.store) ?? [];
+    const later = op.kind !== 'answered' && objections.length === 0 && this.input.lookAhead?.objectionTo(next.store);
+    if (later) objections.push(later);
+    if (next.store.revision > this.furthest.store.revision) this.noteProgress(next, op, objections);
+    return objections.length === 0 ? next : undefined;
+  }
+
+  stateKey({ store, compactRevision, leases }: ServerState): string {
+    return `${store.revision}:${store.keys.fingerprint}:${compactRevision}:${leases.fingerprint}`;
+  }
+
+  inputKey(op: EtcdOperation): string {
+    let key = this.inputKeys.get(op);
+    if (key === undefined) {
+      key = op.kind === 'outside-write' ? UNREAD_WRITE : `answered ${this.inputKeys.size}`;
+      const simple = this.simplified.get(op);
+      if (simple !== undefined) key = this.input.lostWrites?.isUnread(simple) ? UNREAD_WRITE : inputOf(simple);
+      this.inputKeys.set(op, key);
     }
     return key;
-  };
-  return {
-    initial: { revision: mode.hasRevisions ? 1 : 0, keys: new PersistentMap(), before: undefined },
-    step(state, op) {
-      if (op.response !== undefined) return stepKnown(state, op, mode);
-      if (revisions?.admitsUnknown(state) === false) return undefined;
-      // The key of such a write was never read: all that matters is its revision.
-      if (revisions && inputKey(op) === UNREAD_PUT) {
-        const next = { revision: state.revision + 1, keys: state.keys, before: state };
-        return revisions.agrees(next) ? next : undefined;
-      }
-      if (revisions?.mayMake(op, state.revision + 1) === false) return undefined;
-      const next = stepUnknown(state, op, mode);
-      return next === state || revisions?.agrees(next) === false ? undefined : next;
-    },
-    stateKey: (state) => `${state.revision}:${state.keys.fingerprint}${pastReads?.isContradictedBy(state) ? '!' : ''}`,
-    inputKey,
-    isReadOnly: (op) => op.isReadOnly,
-    admitsUnknown: (state) => revisions?.admitsUnknown(state) ?? true,
-  };
-}
+  }
 
-/** The input key that all puts to keys which nobody reads share: the search treats them as interchangeable. */
-const UNREAD_PUT = 'unseen';
+  isReadOnly(op: EtcdOperation): boolean {
+    return op.kind === 'answered' ? op.isReadOnly : op.kind === 'refused' || op.kind === 'reached';
+  }
 
-/** The keys that any operation reads. */
-class ReadKeys {
-  private readonly single = new Set<string>();
-  private readonly ranges = new Map<string, KeyRange>();
+  isTooLate({ store }: ServerState, op: EtcdOperation): boolean {
+    return op.kind === 'answered' && op.revision > 0 && op.revision < store.revision;
+  }
 
-  /** @param records for the reads that may be stale, which are not among `operations` */
-  constructor(records: readonly RecordedOperation[], operations: readonly TimedEtcdOperation[]) {
-    for (const { request } of records) {
-      if (!isKeyRequest(request) || !isStale(request)) continue;
-      for (const { operation } of partsOf(request, undefined)) this.add(operation);
+  admitsUnknown({ store }: ServerState): boolean {
+    return this.input.lostWrites?.isMissing(store.revision + 1) ?? true;
+  }
+
+  prerequisites(
+    state: ServerState,
+    op: EtcdOperation,
+    isAvailable: (inputKey: string) => boolean,
+  ): Prerequisite<ServerState>[] {
+    if (!('request' in op) || (op.kind === 'answered' && !isDue(op, state))) return [];
+    if (op.kind === 'unanswered' && op.request.kind !== 'put' && op.request.kind !== 'txn') return [];
+    const requests = this.requestsRun(state, op);
+    const wanted = op.kind === 'refused' ? op.error : undefined;
+
+    // Of the compactions that suffice, the lowest leaves the most room for other operations.
+    if (wanted === compacted.text) {
+      const lowest = Math.min(...requests.flatMap(compactionsAgainst));
+      const found = this.compactions.find(({ revision, inputKey }) => revision >= lowest && isAvailable(inputKey));
+      if (found === undefined || found.revision > state.store.revision) return [];
+      return [{ inputKey: found.inputKey, state: { ...state, compactRevision: found.revision } }];
     }
-    for (const { op } of operations) {
-      if (op.request.kind === 'txn') for (const { key } of op.request.compares) this.single.add(key);
-      for (const { operation } of partsOf(op.request, op.response)) this.add(operation);
-    }
-  }
 
-  has(key: string): boolean {
-    return this.single.has(key) || [...this.ranges.values()].some((range) => coversKey(key, range));
-  }
-
-  private add(operation: TxnOperation): void {
-    if (operation.kind === 'put') {
-      // The end of a lease reads whether the key is still attached to it.
-      if (operation.previousKv || operation.leaseId) this.single.add(operation.key);
-    } else if (operation.rangeEnd) this.ranges.set(`${operation.key}\u0000${operation.rangeEnd}`, operation);
-    else this.single.add(operation.key);
-  }
-}
-
-/**
- * The ranges that ask for a past revision, with their responses.
- *
- * Two orders may reach the same keys by different pasts, such as two deletes in either order. The search tries equal states only
- * once, so a state whose past contradicts one of these reads must not count as equal to a state whose past agrees with them.
- */
-class PastReads {
-  /** By the revision that they ask for. */
-  private readonly reads = new Map<number, { readonly range: RangeRequest; readonly answer: TxnOperationResponse }[]>();
-  private readonly isContradicted = new WeakMap<EtcdState, boolean>();
-
-  constructor(records: readonly RecordedOperation[]) {
-    for (const { request, outcome } of records) {
-      if (!isKeyRequest(request) || outcome === undefined || outcome.kind === 'error') continue;
-      for (const { operation, answer } of partsOf(request, outcome as KeyResponse)) {
-        if (operation.kind !== 'range' || !operation.revision || answer === undefined) continue;
-        addTo(this.reads, operation.revision, { range: operation, answer });
+    // A lease that is in the way ends, and one that is lacking is granted.
+    const found: Prerequisite<ServerState>[] = [];
+    for (const request of requests) {
+      if (!('leaseId' in request) || !request.leaseId || refusalOf(request, state) === wanted) continue;
+      if (wanted !== undefined && wanted !== (request.kind === 'lease-grant' ? leaseExists : leaseNotFound).text)
+        continue;
+      for (const change of this.leaseChanges.get(request.leaseId) ?? []) {
+        const inputKey = this.inputKey(change);
+        const next = isAvailable(inputKey) ? this.afterUnanswered(state, change) : undefined;
+        if (next?.store === state.store) found.push({ inputKey, state: next });
       }
     }
+    return found;
   }
 
-  /** Whether this state, or one before it, differs from what a read of its revision showed. */
-  isContradictedBy(state: EtcdState): boolean {
-    if (this.reads.size === 0) return false;
-    const unjudged: EtcdState[] = [];
-    let past: EtcdState | undefined = state;
-    for (; past !== undefined && !this.isContradicted.has(past); past = past.before) unjudged.push(past);
-
-    let isContradicted = past !== undefined && this.isContradicted.get(past)!;
-    for (const each of unjudged.reverse()) {
-      isContradicted ||= !this.agreeWith(each);
-      this.isContradicted.set(each, isContradicted);
+  /** The state after an operation without a response, silent or not; undefined if it would fail. */
+  afterUnanswered(state: ServerState, op: UnansweredOperation): ServerState | undefined {
+    const { request, succeeded, grantedUs } = op;
+    const { mode } = this.input;
+    if (request.kind === 'txn' && succeeded !== undefined && branchTaken(state.store, request, mode) === !succeeded)
+      return undefined;
+    if (request.kind === 'lease-revoke' && grantedUs !== undefined) {
+      if (state.leases.get(String(request.leaseId))?.grantedUs !== grantedUs) return undefined;
     }
-    return isContradicted;
+    return this.refusals(state, op).length > 0
+      ? undefined
+      : withEffect(state, op, executeUnanswered(state.store, op, mode));
   }
 
-  private agreeWith(state: EtcdState): boolean {
-    const reads = this.reads.get(state.revision) ?? [];
-    return reads.every(({ range, answer }) =>
-      fits(range, new Draft(state, WITH_REVISIONS).run(range), answer, WITH_REVISIONS),
-    );
+  private execute(state: ServerState, op: EtcdOperation): ServerState | undefined {
+    const { store } = state;
+    if (op.kind === 'reached') return store.revision >= op.revision ? state : undefined;
+    if (op.kind === 'refused') return this.refusals(state, op).includes(op.error) ? state : undefined;
+    if (op.kind === 'answered') {
+      // The quick check comes first: most operations fail it.
+      const next = isDue(op, state) ? this.afterAnswered(state, op) : undefined;
+      if (typeof next === 'object') this.fitted.add(op);
+      if (typeof next !== 'string') return next;
+      if (!this.mismatches.has(op)) this.mismatches.set(op, next);
+      return undefined;
+    }
+
+    const revision = store.revision + 1;
+    if (op.kind === 'outside-write' || this.inputKey(op) === UNREAD_WRITE) {
+      return { ...state, store: { revision, keys: store.keys, before: store, events: [], mayHaveDeletedMore: true } };
+    }
+    if (this.input.lostWrites?.mayMake(op, revision) === false) return undefined;
+    const next = this.afterUnanswered(state, this.simplified.get(op)!);
+    return next?.store === store ? undefined : next;
+  }
+
+  /** The state after an operation with a response, or why the response does not fit. */
+  private afterAnswered(state: ServerState, op: AnsweredOperation): ServerState | string {
+    const [refusal] = this.refusals(state, op);
+    if (refusal !== undefined) return `it must fail with "${refusal}"`;
+    const store = executeAnswered(state.store, op, this.input.mode);
+    if (typeof store === 'string') return store;
+    if (op.revision > 0 && store.revision !== op.revision)
+      return `its revision is ${op.revision}, expected ${store.revision}`;
+    return op.isReadOnly ? state : withEffect(state, op, store);
+  }
+
+  /** The errors that an operation may get in this state. Releases differ in which of several a transaction gets. */
+  private refusals(state: ServerState, op: RequestOperation): string[] {
+    const errors: string[] = [];
+    for (const request of this.requestsRun(state, op)) {
+      const error = request.kind === 'range' && !this.input.mode.hasRevisions ? undefined : refusalOf(request, state);
+      if (error !== undefined) errors.push(error);
+    }
+    return errors;
+  }
+
+  /** The request itself, or the branch that a transaction takes; both branches if that is unknown. */
+  private requestsRun({ store }: ServerState, op: RequestOperation): readonly Request[] {
+    const { request } = op;
+    if (request.kind !== 'txn') return [request];
+    let succeeded = op.kind === 'unanswered' ? op.succeeded : undefined;
+    if (op.kind === 'answered' && op.response.kind === 'txn') succeeded = op.response.succeeded;
+    succeeded ??= branchTaken(store, request, this.input.mode);
+    if (succeeded === undefined) return [...request.success, ...request.failure];
+    return succeeded ? request.success : request.failure;
+  }
+
+  private noteProgress(state: ServerState, op: EtcdOperation, objections: readonly Objection[]): void {
+    if (objections.length === 0) {
+      this.furthest = state;
+      this.closestMiss = undefined;
+    } else if (objections.length < (this.closestMiss?.objections.length ?? Number.POSITIVE_INFINITY)) {
+      this.closestMiss = { op, objections };
+    }
   }
 }
 
-/** The state after an operation with a response; undefined if the response does not fit. */
-export function stepKnown(state: EtcdState, op: EtcdOperation, mode: RevisionMode): EtcdState | undefined {
-  const { request, response } = op;
-  invariant(response !== undefined, 'an operation without an answer has nothing to fit');
-  const expected = state.revision + (op.isReadOnly ? 0 : 1);
-  // The quick check comes first: most operations fail it.
-  if (mode.hasRevisions && request.kind !== 'lease-revoke' && revisionOf(response) !== expected) return undefined;
-  const draft = new Draft(state, mode);
-  if (request.kind === 'lease-revoke') draft.revoke(request.leaseId);
-  else {
-    if (request.kind === 'txn' && canCompare(request, mode)) {
-      const { succeeded } = response as { readonly succeeded?: boolean };
-      if (branchTaken(state, request) !== succeeded) return undefined;
-    }
-    for (const { operation, answer } of partsOf(request, response)) {
-      const effect = draft.run(operation);
-      if (answer === undefined || !fits(operation, effect, answer, mode)) return undefined;
-    }
-  }
-  const next = draft.end();
-  return mode.hasRevisions && revisionOf(response) !== next.revision ? undefined : next;
+/** Whether the revision of a response allows its operation to come next. */
+function isDue(op: AnsweredOperation, { store }: ServerState): boolean {
+  const ahead = op.revision - store.revision;
+  if (op.revision === 0 || (ahead === 1 && op.request.kind === 'lease-revoke')) return true;
+  return ahead === 0 ? !makesRevision(op) : ahead === 1 && makesRevision(op);
 }
 
-/** The state after a request, whatever its response. */
-export function stepUnknown(
-  state: EtcdState,
-  { request }: Pick<EtcdOperation, 'request'>,
-  mode: RevisionMode,
-): EtcdState {
-  const draft = new Draft(state, mode);
-  if (request.kind === 'lease-revoke') draft.revoke(request.leaseId);
-  else if (request.kind !== 'txn') draft.run(request);
-  else for (const operation of branchTaken(state, request) ? request.success : request.failure) draft.run(operation);
-  return draft.end();
+/** The text of the error that a request other than a transaction must get in this state. */
+function refusalOf(request: Request, { store, compactRevision, leases }: ServerState): string | undefined {
+  if (request.kind === 'range' || request.kind === 'compact') {
+    if (!request.revision) return undefined;
+    if (request.revision > store.revision) return futureRevision.text;
+    return compactionsAgainst(request)[0]! <= compactRevision ? compacted.text : undefined;
+  }
+  if (!('leaseId' in request) || (request.kind === 'put' && !request.leaseId)) return undefined;
+  const exists = leases.get(String(request.leaseId)) !== undefined;
+  if (request.kind === 'lease-grant') return exists ? leaseExists.text : undefined;
+  return exists ? undefined : leaseNotFound.text;
 }
 
-function fits(operation: TxnOperation, effect: Effect, answer: TxnOperationResponse, mode: RevisionMode): boolean {
-  const areSame = (shown: readonly KeyValue[], own: readonly KeyValue[], keysOnly = false): boolean =>
-    shown.length === own.length && shown.every((kv, i) => isSame(kv, own[i]!, mode, keysOnly));
-  switch (effect.kind) {
-    case 'range': {
-      if (answer.kind !== 'range') return false;
-      const { revision, keysOnly } = operation as RangeRequest;
-      // Without revisions, nothing is known about an older state.
-      if (!mode.hasRevisions && revision) return true;
-      return answer.count === effect.count && areSame(answer.kvs, effect.kvs, keysOnly);
-    }
-    case 'put': {
-      if (answer.kind !== 'put') return false;
-      if (operation.kind !== 'put' || !operation.previousKv) return true;
-      return areSame(answer.previous ? [answer.previous] : [], effect.previous ? [effect.previous] : []);
-    }
-    case 'delete-range':
-      if (answer.kind !== 'delete-range' || answer.deleted !== effect.deleted.length) return false;
-      if (operation.kind !== 'delete-range' || !operation.previousKv) return true;
-      return areSame(answer.previous, effect.deleted);
+/** The state after an operation that succeeds, given its effect on the keys. */
+function withEffect(state: ServerState, op: RequestOperation, store: EtcdState): ServerState {
+  const { request } = op;
+  let { compactRevision, leases } = state;
+  if (request.kind === 'compact') compactRevision = request.revision;
+  if (request.kind === 'lease-revoke') leases = leases.delete(String(request.leaseId));
+  if (request.kind === 'lease-grant') {
+    leases = leases.set(newLease(request.leaseId!, op.kind === 'answered' ? op.record.invokedUs : undefined));
   }
+  return { store, compactRevision, leases };
 }
 
-function isSame(shown: KeyValue, own: KeyValue, mode: RevisionMode, keysOnly: boolean): boolean {
-  if (shown.key !== own.key || shown.version !== own.version) return false;
-  // From etcd 3.7 on, a read of keys only leaves out their leases.
-  if (shown.leaseId !== own.leaseId && !(keysOnly && shown.leaseId === 0)) return false;
-  if (!keysOnly && shown.value.text !== own.value.text) return false;
-  if (!mode.hasRevisions) return true;
-  return shown.modRevision === own.modRevision && shown.createRevision === own.createRevision;
+function newLease(id: number, grantedUs: number | undefined): Lease {
+  const content = `${id} ${grantedUs}`;
+  return { key: String(id), grantedUs, high: textHash(content), low: textHash(content, 0x3c6ef372) };
 }
 
-/** An empty store has revision 1. */
-const FIRST_WRITE = 2;
-
-/** What all answers together say about the revisions of a history. */
-class KnownRevisions {
-  /** The revisions made by an operation with a response. */
-  private readonly acknowledged = new Set<number>();
-  /** Keys that were seen with a revision of an operation without a response. */
-  private readonly shown = new Map<number, Map<string, KeyValue>>();
-  /** Operations without a response that must have made a certain revision. */
-  private readonly pinnedRevisions = new Map<EtcdOperation, number>();
-  private newest = 0;
-
-  constructor(records: readonly RecordedOperation[], operations: readonly TimedEtcdOperation[]) {
-    for (const { op } of operations) {
-      if (op.response !== undefined && !op.isReadOnly && op.request.kind !== 'lease-revoke') {
-        this.acknowledged.add(revisionOf(op.response));
-      }
-    }
-    for (const { outcome } of records) {
-      this.newest = Math.max(this.newest, revisionOf(outcome));
-      for (const kv of outcome === undefined ? [] : shownKeys(outcome)) {
-        if (this.acknowledged.has(kv.modRevision) || kv.modRevision < FIRST_WRITE) continue;
-        const keys = this.shown.get(kv.modRevision) ?? new Map<string, KeyValue>();
-        this.shown.set(kv.modRevision, keys.set(kv.key, kv));
-      }
-    }
-    this.pinRevisions(operations);
-  }
-
-  /** Whether an operation without a response may make the next revision after a state. */
-  admitsUnknown({ revision }: EtcdState): boolean {
-    return revision < this.newest && !this.acknowledged.has(revision + 1);
-  }
-
-  /** Whether this operation without a response may have made the revision, unless it is known to have made another. */
-  mayMake(op: EtcdOperation, revision: number): boolean {
-    return (this.pinnedRevisions.get(op) ?? revision) === revision;
-  }
-
-  /** Whether the newest write of a state is what others saw of its revision. */
-  agrees({ revision, keys }: EtcdState): boolean {
-    for (const kv of this.shown.get(revision)?.values() ?? []) {
-      const own = keys.get(kv.key)?.kv;
-      if (own === undefined || own.modRevision !== kv.modRevision || own.version !== kv.version) return false;
-      // A read of keys alone shows no value.
-      if (kv.value.text !== '' && own.value.text !== kv.value.text) return false;
-    }
-    return true;
-  }
-
-  /** Where only one operation can have written a value that was seen, that operation made its revision. */
-  private pinRevisions(operations: readonly TimedEtcdOperation[]): void {
-    const writers = new Map<string, EtcdOperation[]>();
-    for (const { op } of operations) {
-      for (const { operation } of op.response === undefined ? partsOf(op.request, undefined) : []) {
-        if (operation.kind === 'put') addTo(writers, `${operation.key}\u0000${operation.value.text}`, op);
-      }
-    }
-    for (const [revision, keys] of this.shown) {
-      for (const { key, value } of keys.values()) {
-        const candidates = writers.get(`${key}\u0000${value.text}`) ?? [];
-        if (value.text !== '' && candidates.length === 1) this.pinnedRevisions.set(candidates[0]!, revision);
-      }
-    }
-  }
+function inputOf({ request, succeeded, grantedUs }: UnansweredOperation): string {
+  if (request.kind === 'lease-grant' || request.kind === 'lease-revoke')
+    return `${request.kind} ${request.leaseId} ${grantedUs}`;
+  return JSON.stringify([request, succeeded]);
 }

@@ -4,13 +4,13 @@ import {
   type KeyValue,
   type Outcome,
   type Request,
+  type Response,
   type TxnOperation,
   type TxnOperationResponse,
-  type TxnRequest,
 } from '../../model/api/index.js';
-import type { RevisionMode } from './etcd-state.js';
-import { certaintyOf, type RecordedOperation } from './recorded-operation.js';
+import { type RecordedOperation, UNKNOWN, UNKNOWN_VALUE } from './recorded-operation.js';
 import type { TimedOperation } from './sequential-model.js';
+import type { ExplainedOperation } from './verdict.js';
 
 const KEY_REQUESTS = ['range', 'put', 'delete-range', 'txn', 'lease-revoke'] as const;
 
@@ -18,61 +18,66 @@ const KEY_REQUESTS = ['range', 'put', 'delete-range', 'txn', 'lease-revoke'] as 
 export type KeyRequest = Request & { readonly kind: (typeof KEY_REQUESTS)[number] };
 export type KeyResponse = Extract<Outcome, { kind: 'range' | 'put' | 'delete-range' | 'txn' | 'lease' }>;
 
-/** An operation as the etcd model takes it. */
-export interface EtcdOperation {
-  readonly request: KeyRequest;
-  /** Undefined if the response is unknown. */
-  readonly response: KeyResponse | undefined;
-  /** Undefined for the expiry of a lease, which no client requests. */
-  readonly record: RecordedOperation | undefined;
+/** A request that has a place in the order: it goes through the log or through ReadIndex. */
+export type OrderedRequest = KeyRequest | Extract<Request, { kind: 'compact' | 'lease-grant' }>;
+
+/** Who saw something, for the explanation if it cannot be true. */
+export interface Witness {
+  /** The property that is then violated. */
+  readonly property: string;
+  describe(): ExplainedOperation;
+}
+
+/** A request with a response. */
+export interface AnsweredOperation {
+  readonly kind: 'answered';
+  /** A grant has the id of its lease, even if the server chose it. */
+  readonly request: OrderedRequest;
+  readonly response: Response;
+  readonly record: RecordedOperation;
+  /** The revision of the store right after it; 0 if the response does not tell. */
+  readonly revision: number;
   /** Whether it changes nothing, by its kind or by its response. */
   readonly isReadOnly: boolean;
 }
 
+/** A request that may have taken effect. The expiry of a lease is an unanswered revocation without a record. */
+export interface UnansweredOperation {
+  readonly kind: 'unanswered';
+  readonly request: OrderedRequest;
+  readonly record?: RecordedOperation;
+  /** For a transaction whose comparisons cannot always be evaluated: whether this is its success branch. */
+  readonly succeeded?: boolean;
+  /** For an expiry, if the id was granted several times: when the grant was invoked whose lease it ends. */
+  readonly grantedUs?: number;
+}
+
+/** An operation as the etcd model takes it. */
+export type EtcdOperation =
+  | AnsweredOperation
+  | UnansweredOperation
+  /** A request that failed with one of the `STATE_ERRORS`. */
+  | {
+      readonly kind: 'refused';
+      readonly request: OrderedRequest;
+      readonly error: string;
+      readonly record: RecordedOperation;
+    }
+  /** A member has shown this revision, so the store must have reached it. */
+  | { readonly kind: 'reached'; readonly revision: number; readonly witness: Witness }
+  /** A revision that changes only keys which the history never shows. */
+  | { readonly kind: 'outside-write' };
+
 export type TimedEtcdOperation = TimedOperation<EtcdOperation>;
 
-/**
- * The operations that have to fit into one order.
- *
- * Left out are operations that certainly did not happen, reads without a response, reads that may be stale (`serializable`)
- * and requests that touch no key. Each lease adds its expiry, which may happen at any time or never.
- *
- * Model: if it is unknown which branch of a transaction ran, the check allows for both. So it also accepts a history
- * that would be possible only if both had run.
- */
-export function keyOperations(records: readonly RecordedOperation[], mode: RevisionMode): TimedEtcdOperation[] {
-  const operations: TimedEtcdOperation[] = [];
-  /** By lease id: when the first put with it was invoked. */
-  const leaseFirstUsedUs = new Map<number, number>();
-  const addUnanswered = (request: KeyRequest, record: RecordedOperation | undefined, invoked: number): void => {
-    const op = { request, response: undefined, record, isReadOnly: false };
-    operations.push({ op, invoked, returned: Number.POSITIVE_INFINITY });
-  };
-  for (const record of records) {
-    const { request, invokedUs, returnedUs = Number.POSITIVE_INFINITY } = record;
-    const certainty = certaintyOf(record);
-    if (!isKeyRequest(request) || isStale(request) || certainty === 'did-not-happen') continue;
-    if (certainty === 'unknown' && isRead(request)) continue;
-    for (const { operation } of partsOf(request, undefined)) {
-      if (operation.kind !== 'put' || !operation.leaseId) continue;
-      leaseFirstUsedUs.set(
-        operation.leaseId,
-        Math.min(invokedUs, leaseFirstUsedUs.get(operation.leaseId) ?? Number.POSITIVE_INFINITY),
-      );
-    }
-    if (certainty === 'answered') {
-      const response = record.outcome as KeyResponse;
-      const op = { request, response, record, isReadOnly: changesNothing(request, response) };
-      operations.push({ op, invoked: invokedUs, returned: returnedUs });
-    } else if (request.kind === 'txn' && !canCompare(request, mode)) {
-      for (const success of [request.success, request.failure]) {
-        addUnanswered({ kind: 'txn', compares: [], success, failure: [] }, record, invokedUs);
-      }
-    } else addUnanswered(request, record, invokedUs);
-  }
-  for (const [leaseId, invoked] of leaseFirstUsedUs)
-    addUnanswered({ kind: 'lease-revoke', leaseId }, undefined, invoked);
-  return operations;
+/** An operation that may take effect at any time from `invoked` on, or never. */
+export function possibleFrom(invoked: number, op: EtcdOperation): TimedEtcdOperation {
+  return { op, invoked, returned: Number.POSITIVE_INFINITY };
+}
+
+/** Whether the response proves that the operation made a revision. That of a revocation does not tell. */
+export function makesRevision({ request, isReadOnly }: AnsweredOperation): boolean {
+  return !isReadOnly && isKeyRequest(request) && request.kind !== 'lease-revoke';
 }
 
 /** Whether a read may be answered from an older state, so that real time does not restrict it. */
@@ -94,28 +99,27 @@ export interface Part {
 }
 
 /** The operations of a request that took place, or may have, each with its response if there is one. */
-export function partsOf(request: KeyRequest, response: KeyResponse | undefined): readonly Part[] {
-  if (request.kind === 'lease-revoke') return [];
+export function partsOf(request: Request, response: Response | undefined): readonly Part[] {
+  if (!isKeyRequest(request) || request.kind === 'lease-revoke') return [];
   if (request.kind !== 'txn') return [{ operation: request, answer: response as TxnOperationResponse | undefined }];
   if (response?.kind !== 'txn') return [...request.success, ...request.failure].map((operation) => ({ operation }));
   const branch = response.succeeded ? request.success : request.failure;
   return branch.map((operation, i) => ({ operation, answer: response.responses[i] }));
 }
 
-/** The keys that a response shows, as they stood at its revision or before. */
-export function shownKeys(outcome: Outcome): readonly KeyValue[] {
-  switch (outcome.kind) {
-    case 'range':
-      return outcome.kvs;
-    case 'put':
-      return outcome.previous === undefined ? [] : [outcome.previous];
-    case 'delete-range':
-      return outcome.previous;
-    case 'txn':
-      return outcome.responses.flatMap(shownKeys);
-    default:
-      return [];
-  }
+/** The keys that the response to one operation shows, as they stood at its revision or before. */
+export function shownKeys({ operation, answer }: Part): readonly KeyValue[] {
+  if (answer === undefined) return [];
+  if (answer.kind === 'put') return answer.previous === undefined ? [] : [answer.previous];
+  if (answer.kind === 'delete-range') return answer.previous;
+  if (operation.kind !== 'range' || !operation.keysOnly) return answer.kvs;
+  // From etcd 3.7 on, a read of keys only also leaves out their leases.
+  return answer.kvs.map((kv) => ({ ...kv, value: UNKNOWN_VALUE, leaseId: kv.leaseId || UNKNOWN }));
+}
+
+/** The response to an operation, unless it failed or has none. */
+export function responseOf({ outcome }: RecordedOperation): Response | undefined {
+  return outcome?.kind === 'error' ? undefined : outcome;
 }
 
 /** The revision in a response's header; 0 if it has none. */
@@ -133,18 +137,8 @@ export function coversKey(key: string, { key: start, rangeEnd }: KeyRange): bool
   return key >= start && (rangeEnd === ALL_KEYS_END || key < rangeEnd);
 }
 
-/** Whether the model can evaluate a transaction's comparisons. It cannot compare revisions in a history that has none. */
-export function canCompare({ compares }: TxnRequest, mode: RevisionMode): boolean {
-  return mode.hasRevisions || compares.every(({ target }) => target !== 'mod' && target !== 'create');
-}
-
-function isRead(request: KeyRequest): boolean {
-  return request.kind === 'range' || (request.kind === 'txn' && isReadOnlyTxn(request));
-}
-
-function changesNothing(request: KeyRequest, response: KeyResponse): boolean {
-  if (isRead(request)) return true;
-  if (request.kind === 'lease-revoke') return false;
+export function changesNothing(request: OrderedRequest, response: Response): boolean {
+  if (!isKeyRequest(request) || request.kind === 'lease-revoke') return false;
   return partsOf(request, response).every(
     ({ operation, answer }) =>
       operation.kind === 'range' ||

@@ -3,12 +3,16 @@ import {
   type Compare,
   type DeleteRangeRequest,
   type KeyValue,
+  NO_VALUE,
   type PutRequest,
   type RangeRequest,
   type TxnOperation,
   type TxnRequest,
+  type WatchEvent,
 } from '../../model/api/index.js';
+import type { KeyRange } from './etcd-operation.js';
 import { type Fingerprinted, type PersistentMap, textHash } from './persistent-map.js';
+import { UNKNOWN, UNKNOWN_VALUE } from './recorded-operation.js';
 
 interface StoredKey extends Fingerprinted {
   readonly kv: KeyValue;
@@ -20,17 +24,33 @@ export interface EtcdState {
   readonly keys: PersistentMap<StoredKey>;
   /** The state before the write that made this revision. */
   readonly before: EtcdState | undefined;
+  /** What that write changed. */
+  readonly events?: readonly WatchEvent[];
+  /** Whether that write may also have deleted hidden keys. */
+  readonly mayHaveDeletedMore?: boolean;
 }
 
 /** What one operation of a request does, as far as a client can see it. */
-export type Effect =
-  | { readonly kind: 'range'; readonly kvs: readonly KeyValue[]; readonly count: number }
-  | { readonly kind: 'put'; readonly previous: KeyValue | undefined }
-  | { readonly kind: 'delete-range'; readonly deleted: readonly KeyValue[] };
+export interface Effect {
+  /** All keys in the range that is read, or the keys that are overwritten or deleted. */
+  readonly kvs: readonly KeyValue[];
+  /** Whether there may be hidden keys besides these. */
+  readonly mayBeMore: boolean;
+}
 
-/** Whether keys carry their revisions. A history without revisions is judged by values and versions alone. */
+/** *Hidden keys* were in the store before a history began, and no response shows them. */
+export interface HiddenKeys {
+  mayBeIn(range: KeyRange, revision: number): boolean;
+  /** What responses show of the key that a put wrote at this revision, perhaps over a hidden one. */
+  writtenAt(key: string, revision: number): KeyValue | undefined;
+}
+
+/** How much a history tells about the store. */
 export interface RevisionMode {
+  /** Whether keys carry their revisions. A history without revisions is judged by values and versions alone. */
   readonly hasRevisions: boolean;
+  /** Undefined if the store was empty at first. */
+  readonly hidden?: HiddenKeys | undefined;
 }
 
 export const WITH_REVISIONS: RevisionMode = { hasRevisions: true };
@@ -42,6 +62,8 @@ export const WITH_REVISIONS: RevisionMode = { hasRevisions: true };
  */
 export class Draft {
   private keys: PersistentMap<StoredKey>;
+  private readonly events: WatchEvent[] = [];
+  private mayHaveDeletedMore = false;
   private readonly start: EtcdState;
   private readonly mode: RevisionMode;
 
@@ -51,7 +73,8 @@ export class Draft {
     this.mode = mode;
   }
 
-  run(operation: TxnOperation): Effect {
+  /** @returns undefined for a read of a revision about which nothing is known */
+  run(operation: TxnOperation): Effect | undefined {
     switch (operation.kind) {
       case 'range':
         return this.range(operation);
@@ -64,16 +87,22 @@ export class Draft {
 
   /** Deletes all keys of a lease. */
   revoke(leaseId: number): void {
+    this.mayHaveDeletedMore = this.mode.hidden !== undefined;
     this.keys.scan('', undefined, ({ key, kv }) => {
-      if (kv.leaseId === leaseId) this.keys = this.keys.delete(key);
+      if (kv.leaseId === leaseId) this.delete(key);
     });
   }
 
-  /** The state afterwards; the same object if nothing was written. */
-  end(): EtcdState {
-    const { start, keys } = this;
-    if (keys === start.keys) return start;
-    return { revision: this.nextRevision, keys, before: this.mode.hasRevisions ? start : undefined };
+  /**
+   * The state afterwards; the same object if nothing was written.
+   *
+   * @param hasWritten whether the request is known to have made a revision, if only by deleting hidden keys
+   */
+  end(hasWritten = false): EtcdState {
+    const { start, keys, events, mayHaveDeletedMore } = this;
+    if (events.length === 0 && !hasWritten) return start;
+    const before = this.mode.hasRevisions ? start : undefined;
+    return { revision: this.nextRevision, keys, before, events, mayHaveDeletedMore };
   }
 
   private get nextRevision(): number {
@@ -83,36 +112,66 @@ export class Draft {
   private put({ key, value, leaseId = 0 }: PutRequest): Effect {
     const previous = this.keys.get(key)?.kv;
     const modRevision = this.nextRevision;
-    const createRevision = previous?.createRevision ?? modRevision;
-    const version = (previous?.version ?? 0) + 1;
-    this.keys = this.keys.set(withFingerprint({ key, value, createRevision, modRevision, version, leaseId }));
-    return { kind: 'put', previous };
+    let createRevision = previous?.createRevision ?? modRevision;
+    let version = (previous?.version ?? 0) + 1;
+    const mayBeMore = previous === undefined && this.mayHide({ key }, this.start.revision);
+    if (mayBeMore || previous?.version === UNKNOWN) {
+      const shown = this.mode.hidden?.writtenAt(key, modRevision);
+      createRevision = shown?.createRevision ?? UNKNOWN;
+      version = shown?.version ?? UNKNOWN;
+    }
+    const kv = { key, value, createRevision, modRevision, version, leaseId };
+    this.keys = this.keys.set(withFingerprint(kv));
+    this.events.push({ type: 'put', kv, previous });
+    return { kvs: previous === undefined ? [] : [previous], mayBeMore };
   }
 
   private deleteRange(request: DeleteRangeRequest): Effect {
-    const deleted = inRange(this.keys, request);
-    for (const { key } of deleted) this.keys = this.keys.delete(key);
-    return { kind: 'delete-range', deleted };
+    const kvs = inRange(this.keys, request);
+    for (const { key } of kvs) this.delete(key);
+    const mayBeMore = this.mayHideBeside(kvs, request, this.start.revision);
+    this.mayHaveDeletedMore ||= mayBeMore;
+    return { kvs, mayBeMore };
   }
 
-  private range(request: RangeRequest): Effect {
-    const { revision = 0, countOnly, limit } = request;
-    const kvs = inRange(this.keysAt(revision), request);
-    const shown = limit ? kvs.slice(0, limit) : kvs;
-    return { kind: 'range', kvs: countOnly ? [] : shown, count: kvs.length };
+  private delete(key: string): void {
+    this.keys = this.keys.delete(key);
+    const kv = { key, value: NO_VALUE, createRevision: 0, modRevision: this.nextRevision, version: 0, leaseId: 0 };
+    this.events.push({ type: 'delete', kv, previous: this.start.keys.get(key)?.kv });
   }
 
-  private keysAt(revision: number): PersistentMap<StoredKey> {
-    if (revision === 0 || revision > this.start.revision) return this.keys;
-    let state = this.start;
-    while (state.revision > revision && state.before !== undefined) state = state.before;
-    return state.keys;
+  private range(request: RangeRequest): Effect | undefined {
+    const keys = request.revision ? stateAt(this.start, request.revision)?.keys : this.keys;
+    if (keys === undefined) return undefined;
+    const kvs = inRange(keys, request);
+    return { kvs, mayBeMore: this.mayHideBeside(kvs, request, request.revision || this.start.revision) };
+  }
+
+  private mayHideBeside(found: readonly KeyValue[], range: KeyRange, revision: number): boolean {
+    return (Boolean(range.rangeEnd) || found.length === 0) && this.mayHide(range, revision);
+  }
+
+  private mayHide(range: KeyRange, revision: number): boolean {
+    return this.mode.hidden?.mayBeIn(range, revision) ?? false;
   }
 }
 
-/** Whether a transaction takes its success branch: all its comparisons hold. */
-export function branchTaken(state: EtcdState, txn: TxnRequest): boolean {
-  return txn.compares.every((compare) => holds(compare, state.keys.get(compare.key)?.kv));
+/** The state with this revision, among `newest` and those before it. */
+export function stateAt(newest: EtcdState, revision: number): EtcdState | undefined {
+  let state: EtcdState | undefined = newest;
+  while (state !== undefined && state.revision > revision) state = state.before;
+  return state?.revision === revision ? state : undefined;
+}
+
+/** Whether a transaction takes its success branch: all its comparisons hold. Undefined if the history does not tell. */
+export function branchTaken(state: EtcdState, txn: TxnRequest, mode = WITH_REVISIONS): boolean | undefined {
+  const results = txn.compares.map((compare) => {
+    const kv = state.keys.get(compare.key)?.kv;
+    if (!mode.hasRevisions && (compare.target === 'mod' || compare.target === 'create')) return undefined;
+    return kv === undefined && mode.hidden?.mayBeIn(compare, state.revision) ? undefined : holds(compare, kv);
+  });
+  if (results.includes(false)) return false;
+  return results.includes(undefined) ? undefined : true;
 }
 
 function inRange(keys: PersistentMap<StoredKey>, { key, rangeEnd }: RangeRequest | DeleteRangeRequest): KeyValue[] {
@@ -126,18 +185,20 @@ function inRange(keys: PersistentMap<StoredKey>, { key, rangeEnd }: RangeRequest
 }
 
 /** etcd: the numbers of a missing key count as 0, and no comparison of its value holds. */
-function holds({ target, result, operand }: Compare, kv: KeyValue | undefined): boolean {
+function holds({ target, result, operand }: Compare, kv: KeyValue | undefined): boolean | undefined {
+  if (target === 'value' && kv?.value === UNKNOWN_VALUE) return undefined;
   if (target === 'value') return kv !== undefined && compareValues(kv.value.text, result, String(operand));
   const field = { version: 'version', create: 'createRevision', mod: 'modRevision', lease: 'leaseId' } as const;
-  return compareValues(kv?.[field[target]] ?? 0, result, Number(operand));
+  const own = kv?.[field[target]] ?? 0;
+  return own === UNKNOWN ? undefined : compareValues(own, result, Number(operand));
 }
 
-function compareValues<T extends number | string>(left: T, result: Compare['result'], right: T): boolean {
+export function compareValues<T extends number | string>(left: T, result: Compare['result'], right: T): boolean {
   if (result === '=' || result === '!=') return (left === right) === (result === '=');
   return result === '<' ? left < right : left > right;
 }
 
-function withFingerprint(kv: KeyValue): StoredKey {
+export function withFingerprint(kv: KeyValue): StoredKey {
   const numbers = `${kv.createRevision} ${kv.modRevision} ${kv.version} ${kv.leaseId} `;
   const high = textHash(kv.value.text, textHash(kv.key, textHash(numbers)));
   const low = textHash(kv.key, textHash(numbers, textHash(kv.value.text, 0x3c6ef372)));

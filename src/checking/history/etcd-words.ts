@@ -1,5 +1,24 @@
 import type { KeyValue, Outcome, Request, TxnOperation } from '../../model/api/index.js';
 import type { KeyRange } from './etcd-operation.js';
+import type { RecordedOperation } from './recorded-operation.js';
+import type { ExplainedOperation } from './verdict.js';
+
+/** An operation as a row of an explanation. */
+export function describeRecord({
+  client,
+  request,
+  invokedUs,
+  returnedUs = invokedUs,
+  outcome,
+}: RecordedOperation): ExplainedOperation {
+  return {
+    client,
+    asked: describeInFull(request),
+    answer: describeOutcome(outcome),
+    invoked: invokedUs,
+    returned: returnedUs,
+  };
+}
 
 /** A request in one line, such as `put a = "x"`, `range a..b` or `txn if mod(a) = 3: put a = "y"`. */
 export function describeRequest(request: Request, describeOperation = describeBriefly): string {

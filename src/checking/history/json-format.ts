@@ -1,6 +1,8 @@
 import { jsonProblem } from '../../words/json-problem.js';
 import { HistoryError, type HistoryProblem } from './history-error.js';
-import type { RecordedOperation } from './recorded-operation.js';
+import { LeaseIds } from './lease-ids.js';
+import { completeOperation, completeWatch } from './optional-fields.js';
+import { type RecordedOperation, UNKNOWN } from './recorded-operation.js';
 import { requestShape } from './request-shape.js';
 import { count, flag, isObject, list, number, object, oneOf, type Shaped, text, words } from './shape.js';
 import type { RecordedWatch } from './watch-guarantees.js';
@@ -9,19 +11,24 @@ import type { RecordedWatch } from './watch-guarantees.js';
 export interface OperationHistory {
   readonly operations: readonly RecordedOperation[];
   readonly watches: readonly RecordedWatch[];
+  /** The aliases that stand for long lease ids. */
+  readonly leaseIds?: LeaseIds;
 }
 
+const countIfKnown: typeof count = (value, path) => (value === UNKNOWN ? [] : count(value, path));
 const header = object({ member: text, revision: count, raftTerm: count });
 const kv = object({
   key: text,
   value: object({ text, sizeBytes: count }),
-  createRevision: count,
-  modRevision: count,
-  version: count,
-  leaseId: count,
+  createRevision: countIfKnown,
+  modRevision: countIfKnown,
+  version: countIfKnown,
+  leaseId: countIfKnown,
 });
+const eventKv: typeof kv = (value, path) =>
+  isObject(value) && value['modRevision'] === UNKNOWN ? [`${path}.modRevision: missing`] : kv(value, path);
 
-const range = object({ header, kvs: list(kv), count, more: flag });
+const range = object({ header, kvs: list(kv), count: countIfKnown, more: flag });
 const put = object({ header, 'previous?': kv });
 const deleteRange = object({ header, deleted: count, previous: list(kv) });
 const responses = list(oneOf({ range, put, 'delete-range': deleteRange }));
@@ -45,7 +52,7 @@ const operation = object({
 });
 
 const atUs = count;
-const events = list(object({ type: words(['put', 'delete']), kv, 'previous?': kv }));
+const events = list(object({ type: words(['put', 'delete']), kv: eventKv, 'previous?': kv }));
 const observation = oneOf({
   created: object({ atUs, revision: count }),
   events: object({ atUs, revision: count, events }),
@@ -59,12 +66,13 @@ const watch = object({
   key: text,
   'rangeEnd?': text,
   'startRevision?': count,
+  'previousKv?': flag,
   observations: list(observation),
 });
 
 /**
  * Reads a history of etcd operations: JSON lines, or one JSON list. An element with `observations` is a watch, every other
- * one an operation. Unknown fields are ignored, except in requests.
+ * one an operation. Unknown fields are ignored, except in requests. optional-fields.ts says which fields may be left out.
  *
  * @throws HistoryError with every problem and its line (for a list, its position)
  */
@@ -72,8 +80,11 @@ export function readJsonHistory(content: string, file = 'history'): OperationHis
   const problems: HistoryProblem[] = [];
   const operations: RecordedOperation[] = [];
   const watches: RecordedWatch[] = [];
+  const leaseIds = new LeaseIds([content]);
   const addElement = (element: unknown, line: number, path: string): void => {
     const isWatch = isObject(element) && 'observations' in element;
+    if (isWatch) completeWatch(element, `w${watches.length + 1}`);
+    else if (isObject(element)) completeOperation(element);
     const messages = (isWatch ? watch : operation)(element, path);
     if (!isWatch && messages.length === 0) {
       messages.push(...disagreements(element as Shaped<typeof operation>).map((text) => `${path}: ${text}`));
@@ -85,10 +96,9 @@ export function readJsonHistory(content: string, file = 'history'): OperationHis
   /** Returns the parsed value as a list of one; after a syntax error, records it and returns an empty list. */
   const parse = (json: string, line: number): unknown[] => {
     try {
-      return [JSON.parse(json)];
+      return [leaseIds.parse(json)];
     } catch {
-      const problem = jsonProblem(json);
-      problems.push({ line: line + problem.line - 1, text: `not JSON: column ${problem.column}: ${problem.text}` });
+      problems.push(syntaxProblem(json, line));
       return [];
     }
   };
@@ -100,7 +110,14 @@ export function readJsonHistory(content: string, file = 'history'): OperationHis
     });
   }
   if (problems.length > 0) throw new HistoryError(file, problems);
-  return { operations, watches };
+  return { operations, watches, leaseIds };
+}
+
+/** @param json a text that is not JSON, and begins in this line of its file */
+export function syntaxProblem(json: string, line: number): HistoryProblem {
+  const problem = jsonProblem(json);
+  const hint = /[}\]]$/.test(json.trimEnd()) ? '' : '; is the file cut off?';
+  return { line: line + problem.line - 1, text: `not JSON: column ${problem.column}: ${problem.text}${hint}` };
 }
 
 /** Why the fields of an operation do not fit together, though each is valid on its own. */

@@ -1,181 +1,222 @@
+/*
+ * Judges whether one order of the operations explains everything in a history of etcd: responses, errors about revisions and leases,
+ * serializable reads, and the events of watches. `check`, `verify` and the library call it.
+ *
+ * A history does not say under which *premises* it was recorded. The strictest are tried first: the store was empty, and every lease
+ * lived its time. If no order fits, the excuses of lease-lives.ts are allowed, and then a store with earlier content (earlier-store.ts).
+ * The history is rejected only if the most lenient premises fail too, and a pass says which it needed.
+ */
+import { blame, blameSighting } from './blame.js';
+import { Compactions } from './compactions.js';
 import { findContradiction } from './contradictions.js';
-import { etcdModel } from './etcd-model.js';
-import {
-  coversKey,
-  type EtcdOperation,
-  type KeyRange,
-  keyOperations,
-  partsOf,
-  revisionOf,
-  type TimedEtcdOperation,
-} from './etcd-operation.js';
-import type { RevisionMode } from './etcd-state.js';
-import { describeOutcome, describeRequest } from './etcd-words.js';
-import { addTo } from './lists.js';
-import type { RecordedOperation } from './recorded-operation.js';
+import { EarlierStore } from './earlier-store.js';
+import { EtcdModel, type EtcdModelInput } from './etcd-model.js';
+import { possibleFrom, responseOf, revisionOf } from './etcd-operation.js';
+import { type EtcdState, WITH_REVISIONS } from './etcd-state.js';
+import { describeRecord } from './etcd-words.js';
+import { LeaseLives } from './lease-lives.js';
+import { LookAhead } from './look-ahead.js';
+import { LostWrites } from './lost-writes.js';
+import { orderedOperations } from './ordered-operations.js';
+import { partitionByKey } from './partition.js';
+import { PersistentMap } from './persistent-map.js';
+import { type RecordedOperation, UNKNOWN } from './recorded-operation.js';
 import { DEFAULT_SEARCH_LIMIT, search } from './search.js';
-import { blameInventedRead, searchWithReads, serializableReadsOf } from './serializable-reads.js';
-import { type Judge, shrink } from './shrink.js';
+import { Sightings } from './sightings.js';
 import type { Contradiction, HistoryVerdict } from './verdict.js';
+import type { RecordedWatch } from './watch-guarantees.js';
 
-/** Longer histories are not shrunk: only the operation at which the search got stuck is shown. */
-const MAX_TO_SHRINK = 2000;
+export interface HistoryOptions {
+  /** The number of search states to try before giving up. */
+  readonly limit?: number;
+  /** Whether the store is known to have been empty at first. By default, the responses tell. */
+  readonly startsEmpty?: boolean;
+  /** Whether the store may have been compacted besides the compactions in the history, as by auto-compaction. */
+  readonly hasOtherCompactions?: boolean;
+}
 
 /**
- * Judges whether a history of etcd operations is linearizable (Range, Put, DeleteRange, Txn, lease revocation), and
- * whether each serializable read shows a state that the store really had.
+ * Judges whether a history of etcd operations is linearizable, with its compactions and leases, and whether each serializable read
+ * shows a state that the store really had.
  *
  * Revisions in the responses make the whole store one object with a known order, so that the search hardly ever branches.
- * Without revisions (all headers 0), keys are judged separately unless a range or a transaction connects them.
- *
- * @param limit the number of search states to try before giving up
+ * Without revisions (all headers 0), keys are judged separately unless a range, a transaction or a lease connects them.
  */
-export function judgeEtcdHistory(
+export function judgeEtcdHistory(records: readonly RecordedOperation[], options: HistoryOptions = {}): HistoryVerdict {
+  return judgeWithWatches(records, [], options);
+}
+
+/** Like `judgeEtcdHistory`, but the order also has to give the events of these watches, which `judgeWatches` has accepted. */
+export function judgeWithWatches(
   records: readonly RecordedOperation[],
-  { limit = DEFAULT_SEARCH_LIMIT }: { readonly limit?: number } = {},
+  watches: readonly RecordedWatch[],
+  options: HistoryOptions,
 ): HistoryVerdict {
-  const mode: RevisionMode = { hasRevisions: records.some(({ outcome }) => revisionOf(outcome) > 0) };
-  const all = keyOperations(records, mode);
-  const partitions = mode.hasRevisions ? [all] : partitionByKey(all);
-  const counts = { operations: records.length, partitions: partitions.length };
-  let verdict: HistoryVerdict['verdict'] = 'linearizable';
-  for (const partition of partitions) {
-    const explanation = judgePartition(partition);
-    if (explanation === 'undecided') verdict = 'undecided';
-    else if (explanation !== undefined) return { verdict: 'not-linearizable', ...counts, explanation };
-  }
-  return { verdict, ...counts, explanation: undefined };
-
-  function judgePartition(partition: readonly TimedEtcdOperation[]): Contradiction | 'undecided' | undefined {
-    // The revisions of two answers show most violations without a search.
-    const contradiction = mode.hasRevisions ? findContradiction(partition) : undefined;
-    if (contradiction !== undefined) return explain(contradiction.reason, contradiction.operations);
-    const problem = { operations: partition, model: etcdModel(records, partition, mode), limit };
-    const reads = mode.hasRevisions ? serializableReadsOf(records) : [];
-    if (reads.length > 0) {
-      const withReads = searchWithReads(problem, reads);
-      if (withReads !== 'not-linearizable') return withReads === 'undecided' ? 'undecided' : undefined;
-    }
-
-    // If there are serializable reads, no order fits them. This search tells whether they are to blame.
-    const result = search(partition, problem.model, limit);
-    if (result.kind === 'undecided') return 'undecided';
-    if (result.kind === 'not-linearizable') return explainStuck(partition, result.stuckAt, result.time, mode);
-    if (reads.length === 0) return undefined;
-    const blamed = blameInventedRead(problem, reads, result.order);
-    return { ...explain(INVENTED_READ_REASON, blamed), property: 'Serializable Reads' };
-  }
+  return new EtcdJudge(records, watches, options).judge();
 }
 
-const INVENTED_READ_REASON = 'this read shows a state that the store did not have at that revision';
+type Finding = 'linearizable' | 'undecided' | Contradiction;
 
-function explainStuck(
-  partition: readonly TimedEtcdOperation[],
-  stuckAt: number,
-  time: number,
-  mode: RevisionMode,
-): Contradiction {
-  const begunCount = partition.filter(({ invoked }) => invoked <= time).length;
-  if (begunCount > MAX_TO_SHRINK) {
-    return explain(`no order of the ${begunCount} operations that had begun by then explains this answer`, [
-      partition[stuckAt]!,
+/** The search takes a step for each revision, so a history is undecided if others have made more than this. */
+const MAX_OUTSIDE_WRITES = 200_000;
+
+/** With revisions, a search state takes long, and most operations need only one. The base takes about ten seconds. */
+const BASE_LIMIT = 100_000;
+const LIMIT_PER_OPERATION = 20;
+
+class EtcdJudge {
+  private readonly records: readonly RecordedOperation[];
+  private readonly watches: readonly RecordedWatch[];
+  private readonly options: HistoryOptions;
+  private readonly leases: LeaseLives;
+  private partitions = 1;
+  /** These two describe the premises that were tried last. */
+  private notJudged: string[] = [];
+  private excused: string[] = [];
+
+  constructor(records: readonly RecordedOperation[], watches: readonly RecordedWatch[], options: HistoryOptions) {
+    this.records = records;
+    this.watches = watches;
+    this.options = options;
+    this.leases = new LeaseLives(records);
+  }
+
+  judge(): HistoryVerdict {
+    const { records, leases } = this;
+    const lacksRevisions = records.some(responseOf) && records.every(({ outcome }) => revisionOf(outcome) === 0);
+    const finding =
+      leases.findWrongResponse() ??
+      (lacksRevisions ? this.strictlyFirst((withExcuses) => this.judgeKeyByKey(withExcuses)) : this.judgeByRevisions());
+
+    const { partitions, notJudged, excused } = this;
+    const counts = { operations: records.length, partitions };
+    if (typeof finding !== 'string') return { verdict: 'not-linearizable', ...counts, explanation: finding };
+    if (leases.ungrantedCount > 0)
+      notJudged.push(`the TTL of leases without an acknowledged grant (${leases.ungrantedCount})`);
+    return { verdict: finding, ...counts, explanation: undefined, notJudged, excused };
+  }
+
+  private judgeByRevisions(): Finding {
+    // The revisions of two responses show most violations without a search.
+    const operations = orderedOperations(this.records, WITH_REVISIONS);
+    const contradiction = findContradiction(operations);
+    if (contradiction !== undefined) {
+      const rows = contradiction.operations.map(({ op }) => describeRecord(op.record));
+      return { property: 'Linearizability', reason: contradiction.reason, operations: rows };
+    }
+
+    const fromEmpty = this.strictlyFirst((withExcuses) => this.judgeWholeStore(withExcuses, undefined));
+    if (fromEmpty === 'linearizable' || this.options.startsEmpty) return fromEmpty;
+    const earlier = new EarlierStore(this.records, this.watches, operations);
+    if (earlier.revision <= 1) return fromEmpty;
+    if (Number.isFinite(earlier.revision))
+      return this.strictlyFirst((withExcuses) => this.judgeWholeStore(withExcuses, earlier));
+    this.notJudged = ['the content of the store, since no linearizable operation has a response'];
+    return 'linearizable';
+  }
+
+  private strictlyFirst(judge: (withExcuses: boolean) => Finding): Finding {
+    this.excused = [];
+    const strict = judge(false);
+    if (strict === 'linearizable' || !this.leases.hasExcuses) return strict;
+    const lenient = judge(true);
+    if (lenient !== 'linearizable') return lenient;
+    const what = strict !== 'undecided' ? 'a lease expired early' : 'a lease may have expired early';
+    this.excused = [`${what}, as it can in etcd if the leader changes`];
+    return lenient;
+  }
+
+  /** @param earlier undefined for a store that was empty */
+  private judgeWholeStore(withExcuses: boolean, earlier: EarlierStore | undefined): Finding {
+    const { records, watches, options } = this;
+    const mode = { hasRevisions: true, hidden: earlier };
+    const store = earlier?.state ?? emptyStore(1);
+    const leaseIds = earlier?.leaseIds;
+    this.notJudged = earlier
+      ? [`revisions up to ${store.revision}, and keys that no response shows: the store is taken as not empty at first`]
+      : [];
+
+    // What clients saw of each revision.
+    const compactions = new Compactions(
+      records,
+      options.hasOtherCompactions ? Number.POSITIVE_INFINITY : (earlier?.revision ?? 0),
+    );
+    const sightings = new Sightings(mode, compactions);
+    for (const record of records) sightings.addResponse(record);
+    for (const watch of watches) sightings.addWatch(watch);
+    const [objection] = [...sightings.certain, ...sightings.objectionsTo(store)];
+    if (objection !== undefined) return blameSighting(objection);
+
+    // What clients requested, and what may have happened without them.
+    const requested = orderedOperations(records, mode, earlier?.reachedUs);
+    const operations = [
+      ...requested,
+      ...sightings.reachedOperations(),
+      ...this.leases.unrequestedOperations(withExcuses, leaseIds),
+      ...compactions.outsideOperations(requested),
+    ];
+    const known = { records, operations, watches, shown: sightings.shown, firstRevision: store.revision };
+    const lostWrites = new LostWrites(known);
+    const outsideWrites = earlier === undefined ? 0 : lostWrites.missingCount;
+    if (outsideWrites > MAX_OUTSIDE_WRITES)
+      return this.undecided(`${outsideWrites} revisions were made outside the history`);
+    const outsideWrite = possibleFrom(Number.MIN_SAFE_INTEGER, { kind: 'outside-write' });
+    for (let i = 0; i < outsideWrites; i++) operations.push(outsideWrite);
+
+    const finding = this.searchOrder({
+      operations,
+      mode,
+      store,
+      leaseIds,
+      lostWrites,
+      sightings,
+      lookAhead: new LookAhead(known),
+    });
+    if (compactions.hasAssumedOutside)
+      this.notJudged.push('whether revisions were compacted rightly: the history lacks these compactions');
+    if (typeof finding === 'string') return finding;
+    if (earlier?.hasUndatedKeys)
+      return this.undecided('no order fits, but keys without a revision may be older than the history');
+    if (leaseIds?.has(UNKNOWN) && outsideWrites > 0)
+      return this.undecided('no order fits, but keys with an unknown lease may have expired');
+    return finding;
+  }
+
+  private judgeKeyByKey(withExcuses: boolean): Finding {
+    const mode = { hasRevisions: false };
+    const partitions = partitionByKey([
+      ...orderedOperations(this.records, mode),
+      ...this.leases.unrequestedOperations(withExcuses, undefined),
     ]);
-  }
-  const judge: Judge<EtcdOperation> = {
-    model: (operations) => etcdModel(answeredRecords(operations), operations, mode),
-    withoutAnswer: (op) => (op.isReadOnly ? undefined : { ...op, response: undefined }),
-  };
-  const kept = shrink(partition, judge, time);
-  const reason =
-    kept.length === 1
-      ? 'nothing that began before it returned explains this answer'
-      : `no order of these ${kept.length} operations gives these answers, whatever the others did`;
-  return explain(reason, kept);
-}
-
-function answeredRecords(operations: readonly TimedEtcdOperation[]): RecordedOperation[] {
-  return operations.flatMap(({ op }) => (op.response === undefined || op.record === undefined ? [] : [op.record]));
-}
-
-function explain(reason: string, operations: readonly { readonly op: EtcdOperation }[]): Contradiction {
-  const records = operations.flatMap(({ op }) => op.record ?? []);
-  return {
-    property: 'Linearizability',
-    reason,
-    operations: records.map(({ client, request, invokedUs, returnedUs = invokedUs, outcome }) => ({
-      client,
-      asked: describeRequest(request),
-      answer: describeOutcome(outcome),
-      invoked: invokedUs,
-      returned: returnedUs,
-    })),
-  };
-}
-
-/**
- * Splits operations into groups that have no key in common, so that each can be judged on its own.
- *
- * A range connects all keys that it covers, a transaction all that it names. Source: locality, Herlihy & Wing 1990.
- */
-function partitionByKey(operations: readonly TimedEtcdOperation[]): TimedEtcdOperation[][] {
-  const leased = keysOfLeases(operations);
-  const keysOf = operations.map(({ op: { request } }) => {
-    // The end of a lease may delete every key that was ever put with it.
-    if (request.kind === 'lease-revoke') return leased.get(request.leaseId) ?? [];
-    const compared = request.kind === 'txn' ? request.compares.map(({ key }) => key) : [];
-    return [...compared, ...partsOf(request, undefined).map(({ operation }) => operation.key)];
-  });
-  const groups = new KeyGroups([...new Set(keysOf.flat())].sort());
-  operations.forEach(({ op }, i) => {
-    for (const key of keysOf[i]!) groups.join(keysOf[i]![0]!, key);
-    for (const { operation } of partsOf(op.request, undefined)) {
-      if (operation.kind !== 'put' && operation.rangeEnd) groups.joinRange(operation);
+    this.partitions = partitions.length;
+    this.notJudged = [
+      'compactions, past and serializable reads, and the content of events: the responses have no revisions',
+    ];
+    let result: Finding = 'linearizable';
+    for (const operations of partitions) {
+      const finding = this.searchOrder({ operations, mode, store: emptyStore(0) });
+      if (typeof finding !== 'string') return finding;
+      if (finding === 'undecided') result = finding;
     }
-  });
-  const partitions = new Map<string, TimedEtcdOperation[]>();
-  operations.forEach((operation, i) => {
-    const [first] = keysOf[i]!;
-    // An empty transaction and the end of a lease without keys touch nothing.
-    if (first !== undefined) addTo(partitions, groups.rootOf(first), operation);
-  });
-  return [...partitions.values()];
+    return result;
+  }
+
+  private searchOrder(input: EtcdModelInput): Finding {
+    const model = new EtcdModel(input);
+    const defaultLimit = input.mode.hasRevisions
+      ? BASE_LIMIT + LIMIT_PER_OPERATION * input.operations.length
+      : DEFAULT_SEARCH_LIMIT;
+    const result = search(input.operations, model, this.options.limit ?? defaultLimit);
+    if (result.kind === 'undecided') return this.undecided('the search reached its limit');
+    return result.kind === 'linearizable' ? result.kind : blame(model, input.operations[result.stuckAt]!, this.leases);
+  }
+
+  private undecided(why: string): Finding {
+    this.notJudged = [`the order of the operations: ${why}`];
+    return 'undecided';
+  }
 }
 
-/** By lease: the keys that were put with it. */
-function keysOfLeases(operations: readonly TimedEtcdOperation[]): ReadonlyMap<number, string[]> {
-  const keys = new Map<number, string[]>();
-  for (const { op } of operations) {
-    for (const { operation } of partsOf(op.request, undefined)) {
-      if (operation.kind === 'put' && operation.leaseId) addTo(keys, operation.leaseId, operation.key);
-    }
-  }
-  return keys;
-}
-
-/** Union-find over keys. */
-class KeyGroups {
-  private readonly parent: Map<string, string>;
-  private readonly joinedRanges = new Set<string>();
-
-  constructor(keys: readonly string[]) {
-    this.parent = new Map(keys.map((key) => [key, key]));
-  }
-
-  rootOf(key: string): string {
-    let root = key;
-    while (this.parent.get(root) !== root) root = this.parent.get(root)!;
-    this.parent.set(key, root);
-    return root;
-  }
-
-  join(a: string, b: string): void {
-    this.parent.set(this.rootOf(a), this.rootOf(b));
-  }
-
-  joinRange(range: KeyRange): void {
-    const id = `${range.key}\u0000${range.rangeEnd}`;
-    if (this.joinedRanges.has(id)) return;
-    this.joinedRanges.add(id);
-    for (const key of this.parent.keys()) if (coversKey(key, range)) this.join(range.key, key);
-  }
+function emptyStore(revision: number): EtcdState {
+  return { revision, keys: new PersistentMap(), before: undefined };
 }

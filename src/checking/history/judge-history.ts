@@ -3,12 +3,13 @@ import type { Violation } from '../invariants/index.js';
 import { partsOf, revisionOf } from './etcd-operation.js';
 import { type RegisterRecord, readJepsenLog } from './jepsen-log.js';
 import { type OperationHistory, readJsonHistory } from './json-format.js';
-import { judgeEtcdHistory } from './judge-etcd.js';
+import { type HistoryOptions, judgeWithWatches } from './judge-etcd.js';
 import { judgeRegisters } from './judge-registers.js';
 import { certaintyOf, type RecordedOperation } from './recorded-operation.js';
+import { judgedCounts, unjudgedParts } from './scope.js';
 import { judgeSessions } from './sessions.js';
 import type { HistoryTime, HistoryVerdict } from './verdict.js';
-import { judgeWatches } from './watch-guarantees.js';
+import { eventsOf, judgeWatches, type RecordedWatch } from './watch-guarantees.js';
 
 /** The content of a history file. */
 export type History =
@@ -19,6 +20,8 @@ export interface HistoryJudgement extends HistoryVerdict {
   readonly time: HistoryTime;
   /** Violated properties of sessions and watches. */
   readonly violations: readonly Violation[];
+  /** How many responses of each kind the judge looked at. */
+  readonly judged: Readonly<Record<string, number>>;
 }
 
 /**
@@ -32,11 +35,35 @@ export function readHistory(content: string, file = 'history'): History {
 }
 
 /** Checks a history for linearizability and, if it has etcd operations, for the session and watch guarantees. */
-export function judgeHistory(history: History): HistoryJudgement {
-  if (history.format === 'jepsen') return { ...judgeRegisters(history.records), time: 'line', violations: [] };
-  const { operations, watches } = history;
-  const violations = [...judgeSessions(operations), ...judgeWatches(watches, acknowledgedEvents(operations))];
-  return { ...judgeEtcdHistory(operations), time: 'us', violations };
+export function judgeHistory(history: History, options: HistoryOptions = {}): HistoryJudgement {
+  if (history.format === 'jepsen') {
+    const judged = { 'register operations': history.records.length };
+    return { ...judgeRegisters(history.records, options.limit), time: 'line', violations: [], judged };
+  }
+  const { operations } = history;
+  const watches = history.watches.map(withTrueStart);
+  const watchViolations = judgeWatches(watches, acknowledgedEvents(operations));
+  // Watches that are wrong in themselves say nothing about the order.
+  const verdict = judgeWithWatches(operations, watchViolations.length === 0 ? watches : [], options);
+  return {
+    ...verdict,
+    time: 'us',
+    violations: [...judgeSessions(operations), ...watchViolations],
+    judged: judgedCounts(history),
+    notJudged: [...(verdict.notJudged ?? []), ...unjudgedParts(history)],
+  };
+}
+
+/** etcd registers a watch before it reads the revision for `created`, so the first events may be from that revision or earlier. */
+function withTrueStart(watch: RecordedWatch): RecordedWatch {
+  const [created] = watch.observations;
+  const [first] = eventsOf(watch);
+  if (watch.startRevision || created?.kind !== 'created' || first === undefined) return watch;
+  const isResumedFirst =
+    watch.observations.find(({ kind }) => kind === 'resumed' || kind === 'events')?.kind === 'resumed';
+  return isResumedFirst || first.kv.modRevision > created.revision
+    ? watch
+    : { ...watch, startRevision: first.kv.modRevision };
 }
 
 /** The acknowledged puts as events, which certainly happened. The response to a delete does not name the deleted keys. */

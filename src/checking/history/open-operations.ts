@@ -23,6 +23,7 @@ export class OpenOperations<Op> {
   activeClasses = 0;
   /** The operations of each class in the order of their invocation. */
   readonly membersOf: number[][] = [];
+  readonly classByInput = new Map<string, number>();
   private readonly edges: readonly Edge[];
   private readonly nextOpen: Int32Array;
   private readonly previousOpen: Int32Array;
@@ -42,7 +43,7 @@ export class OpenOperations<Op> {
     this.nextOpen = new Int32Array(operations.length).fill(NONE);
     this.previousOpen = new Int32Array(operations.length).fill(NONE);
     this.classOf = new Int32Array(operations.length).fill(NONE);
-    const classes = new Map<string, number>();
+    const classes = this.classByInput;
     for (const { operation, isReturn } of edges) {
       const { op, returned } = operations[operation]!;
       if (isReturn || returned !== Number.POSITIVE_INFINITY) continue;

@@ -1,4 +1,4 @@
-import { CLIENT_ERRORS, ETCD_ERRORS, type Outcome, type Request } from '../../model/api/index.js';
+import { CLIENT_ERRORS, ETCD_ERRORS, type Outcome, type Request, type Value } from '../../model/api/index.js';
 
 /** One operation as its client saw it. Without a response, `returnedUs` and `outcome` are left out. */
 export interface RecordedOperation {
@@ -8,6 +8,19 @@ export interface RecordedOperation {
   readonly returnedUs?: number | undefined;
   readonly outcome?: Outcome | undefined;
 }
+
+/** Stands for a revision, version or lease of a key that a history does not tell. */
+export const UNKNOWN = -1;
+/** Stands for a value that a history does not tell. It is recognised by its identity. */
+export const UNKNOWN_VALUE: Value = { text: '', sizeBytes: 0 };
+
+/** These errors say something about the state, as a response does. */
+export const STATE_ERRORS: readonly string[] = [
+  ETCD_ERRORS.compacted,
+  ETCD_ERRORS.futureRevision,
+  ETCD_ERRORS.leaseNotFound,
+  ETCD_ERRORS.leaseExists,
+].map(({ text }) => text);
 
 /** What a client can conclude from the end of a call. */
 type Certainty = 'answered' | 'did-not-happen' | 'unknown';

@@ -28,7 +28,7 @@ interface Configuration<State> {
 interface Frame<State> {
   /** The position of that return among the edges: all invocations and returns, in the order of time. */
   readonly edge: number;
-  /** Not tried yet. First in, first out, so that short chains come first. */
+  /** Not tried yet. First in, first out, so that short chains come first, unless the model is depth-first. */
   readonly queue: Configuration<State>[];
   head: number;
   /** In these, the returning operation has taken effect, so the search can pass the edge. */
@@ -41,6 +41,8 @@ export const DEFAULT_SEARCH_LIMIT = 2_000_000;
 
 /** The cost of trying one operation, where trying a configuration costs 1. */
 const TRIAL_COST = 0.1;
+/** The cost of comparing a configuration with one that was tried. */
+const COMPARISON_COST = 0.001;
 
 /**
  * Looks for an order of the operations that agrees with real time and in which the model gives every response.
@@ -133,7 +135,7 @@ class Search<Op, State> {
   private nextReadyOf(frame: Frame<State>): Configuration<State> | undefined {
     while (frame.nextReady === frame.ready.length && frame.head < frame.queue.length && this.steps <= this.limit) {
       this.open.moveTo(frame.edge);
-      this.expand(frame, frame.queue[frame.head++]!);
+      this.expand(frame, this.model.isDepthFirst ? frame.queue.pop()! : frame.queue[frame.head++]!);
     }
     return frame.ready[frame.nextReady++];
   }
@@ -150,8 +152,10 @@ class Search<Op, State> {
     for (let other = open.firstOpen(); other >= 0; other = open.openAfter(other)) {
       // Both lists ascend.
       while (i < done.length && done[i]! < other) i++;
-      if (done[i] === other || other === returning || model.isReadOnly(operations[other]!.op)) continue;
-      this.tryNext(next, configuration, other);
+      if (done[i] === other || other === returning) continue;
+      // A read that fits this state has taken effect already.
+      if (model.isReadOnly(operations[other]!.op)) this.tryAfterPrerequisites(next, configuration, other);
+      else this.tryNext(next, configuration, other);
     }
     if (model.admitsUnknown?.(configuration.state) !== false) {
       for (let classId = 0; classId < open.activeClasses; classId++) {
@@ -161,16 +165,23 @@ class Search<Op, State> {
     }
     // If there is only one way on, the search cannot reach it again.
     const isOnlySuccessor = next.length === 1 && this.frames.length === 1 && isExhausted(frame);
+    const queued: Configuration<State>[] = [];
     for (const successor of next) {
       if (successor.done.includes(returning)) frame.ready.push(successor);
-      else if (isOnlySuccessor || !this.checkVisited(frame.edge, successor)) frame.queue.push(successor);
+      else if (isOnlySuccessor || !this.checkVisited(frame.edge, successor)) queued.push(successor);
     }
+    // Either way, the operation that was invoked first is tried first.
+    for (const successor of model.isDepthFirst ? queued.reverse() : queued) frame.queue.push(successor);
   }
 
   private tryNext(into: Configuration<State>[], configuration: Configuration<State>, operation: number): void {
     this.steps += TRIAL_COST;
     const state = this.model.step(configuration.state, this.operations[operation]!.op);
-    if (state === undefined) return;
+    if (state === undefined) {
+      this.tryAfterPrerequisites(into, configuration, operation);
+      return;
+    }
+    if (this.leavesBehind(state, configuration.done, operation)) return;
     const classId = this.open.classOf[operation]!;
     into.push(
       this.applyReads({
@@ -180,6 +191,41 @@ class Search<Op, State> {
         trail: { operation, before: configuration.trail },
       }),
     );
+  }
+
+  /** Whether `state`, which `operation` has led to, is too late for another open operation that has not taken effect. */
+  private leavesBehind(state: State, done: readonly number[], operation: number): boolean {
+    const { open, model, operations } = this;
+    if (model.isTooLate === undefined) return false;
+    let i = 0;
+    for (let other = open.firstOpen(); other >= 0; other = open.openAfter(other)) {
+      while (i < done.length && done[i]! < other) i++;
+      if (done[i] !== other && other !== operation && model.isTooLate(state, operations[other]!.op)) return true;
+    }
+    return false;
+  }
+
+  private tryAfterPrerequisites(
+    into: Configuration<State>[],
+    configuration: Configuration<State>,
+    operation: number,
+  ): void {
+    const { open, model, operations } = this;
+    if (model.prerequisites === undefined) return;
+    const { done, used } = configuration;
+    const isAvailable = (inputKey: string): boolean => {
+      const classId = open.classByInput.get(inputKey)!;
+      return (used[classId] ?? 0) < open.available[classId]!;
+    };
+    for (const { inputKey, state } of model.prerequisites(
+      configuration.state,
+      operations[operation]!.op,
+      isAvailable,
+    )) {
+      const classId = open.classByInput.get(inputKey)!;
+      const trail = { operation: open.membersOf[classId]![used[classId] ?? 0]!, before: configuration.trail };
+      this.tryNext(into, { state, done, used: increment(used, classId), trail }, operation);
+    }
   }
 
   /** Lets every open read that fits take effect. */
@@ -205,6 +251,7 @@ class Search<Op, State> {
     const key = `${this.model.stateKey(state)}|${done.join(' ')}`;
     const earlierUses = here.get(key) ?? [];
     const use = useOf(used);
+    this.steps += earlierUses.length * COMPARISON_COST;
     if (earlierUses.some((other) => usesNoMoreThan(other, use))) return true;
     here.set(key, [...earlierUses.filter((other) => !usesNoMoreThan(use, other)), use]);
     return false;

@@ -5,6 +5,8 @@
  */
 export interface SequentialModel<Op, State> {
   readonly initial: State;
+  /** Whether to follow one chain of operations to its end before trying others. That pays if the responses tell how long it must be. */
+  readonly isDepthFirst?: boolean;
   /** The next state; undefined if `op` cannot give its response in `state`, or if its response is unknown and it changes nothing. */
   step(state: State, op: Op): State | undefined;
   /** Equal for equal states, and different for different ones. */
@@ -13,8 +15,24 @@ export interface SequentialModel<Op, State> {
   inputKey(op: Op): string;
   /** Whether the operation never changes the state. */
   isReadOnly(op: Op): boolean;
+  /** Whether neither this state nor any later one can give the operation's response. This is a shortcut. */
+  isTooLate?(state: State, op: Op): boolean;
   /** Whether an operation with an unknown answer may come next. This is a shortcut for `step`. */
   admitsUnknown?(state: State): boolean;
+  /**
+   * The operations with an unknown answer that would remove an obstacle to `op`, as the grant of a lease does for a put with it.
+   *
+   * This is for operations whose effect nothing else can notice. If `step` took them, the search would try every subset of them.
+   *
+   * @param isAvailable whether an operation with this input key has been invoked, and has not taken effect
+   */
+  prerequisites?(state: State, op: Op, isAvailable: (inputKey: string) => boolean): readonly Prerequisite<State>[];
+}
+
+/** An operation with an unknown answer, and the state after it. */
+export interface Prerequisite<State> {
+  readonly inputKey: string;
+  readonly state: State;
 }
 
 /**

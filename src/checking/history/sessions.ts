@@ -55,6 +55,7 @@ function judgeSession(client: string, session: Answered[], restarts: readonly Me
     }
     const { member, revision, request, returnedUs } = record;
     const isLocal = isAnsweredLocally(record);
+    if (isLocal && member === '') continue;
     const bound = isLocal ? newestOf.get(member) : newest;
     if (bound === undefined || revision >= bound.revision) continue;
     const isBetween = (atUs: number): boolean => atUs >= bound.invokedUs && atUs <= returnedUs;

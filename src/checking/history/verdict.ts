@@ -1,7 +1,7 @@
 import { milliseconds } from '../invariants/index.js';
 
 /** One operation of an explanation, in words. Times are in the unit of the history. */
-interface ExplainedOperation {
+export interface ExplainedOperation {
   readonly client: string;
   /** Such as `write 3` or `put a = "x"`. */
   readonly asked: string;
@@ -27,6 +27,10 @@ export interface HistoryVerdict {
   readonly partitions: number;
   /** Present if the verdict is `not-linearizable`. */
   readonly explanation: Contradiction | undefined;
+  /** What the history does not tell enough about, in words. */
+  readonly notJudged?: readonly string[];
+  /** What is legal only because etcd is known to behave so, in words. */
+  readonly excused?: readonly string[];
 }
 
 /** The unit in which a history counts its time. */
@@ -37,14 +41,25 @@ function describeTime(time: number, unit: HistoryTime): string {
   return unit === 'line' ? `line ${time}` : milliseconds(time);
 }
 
-/** An explanation as several lines, with aligned columns. */
+/** Rows that are wider do not fit a terminal. */
+const MAX_ROW_WIDTH = 98;
+
+/** An explanation as several lines: with aligned columns, or with two lines for each operation if these would be too wide. */
 export function explanationText({ property, reason, operations }: Contradiction, unit: HistoryTime): string {
   const last = operations.reduce((latest, { returned }) => Math.max(latest, returned), 0);
   const rows = operations.map(({ client, asked, answer, invoked, returned }) => {
     const from = describeTime(invoked, unit);
-    return [`client ${client}`, asked, `-> ${answer}`, `${from} to ${describeTime(returned, unit)}`];
+    return [
+      `client ${client}`,
+      asked,
+      `-> ${answer}`,
+      invoked === returned ? from : `${from} to ${describeTime(returned, unit)}`,
+    ];
   });
   const widths = [0, 1, 2].map((column) => Math.max(0, ...rows.map((row) => row[column]!.length)));
-  const lines = rows.map((row) => row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('  '));
+  let lines = rows.map((row) => row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('  '));
+  if (lines.some(({ length }) => length > MAX_ROW_WIDTH)) {
+    lines = rows.flatMap(([client, asked, answer, time]) => [`${client}, ${time}: ${asked}`, `  ${answer}`]);
+  }
   return [`violated: ${property} at ${describeTime(last, unit)}`, reason, ...lines].join('\n  ');
 }

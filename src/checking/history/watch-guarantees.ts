@@ -2,11 +2,15 @@ import type { WatchEvent } from '../../model/api/index.js';
 import type { Violation } from '../invariants/index.js';
 import { coversKey } from './etcd-operation.js';
 import { countWhile } from './lists.js';
+import { UNKNOWN_VALUE } from './recorded-operation.js';
+
+/** An event as a history has it. Some histories lack the version, and only say whether the event created its key. */
+export type RecordedEvent = WatchEvent & { readonly isCreate?: boolean };
 
 /** What a client sees of a watch. */
 export type WatchObservation = { readonly atUs: number } & (
   | { readonly kind: 'created'; readonly revision: number }
-  | { readonly kind: 'events'; readonly revision: number; readonly events: readonly WatchEvent[] }
+  | { readonly kind: 'events'; readonly revision: number; readonly events: readonly RecordedEvent[] }
   | { readonly kind: 'progress'; readonly revision: number }
   /** The connection broke, and the client asked for everything from `fromRevision` on. */
   | { readonly kind: 'resumed'; readonly fromRevision: number }
@@ -56,9 +60,9 @@ class WatchJudge {
   /** All events up to this revision have come, or are from before the watch. Undefined until that is known. */
   private seenTo: number | undefined;
   private progressRevision = 0;
-  /** The newest revision with an event, and the keys of its events so far. */
+  /** The newest revision with an event, and the `changeOf` its events so far. */
   private lastRevision = 0;
-  private lastKeys = new Set<string>();
+  private lastChanges = new Set<string>();
   private atUs = 0;
   private readonly watch: RecordedWatch;
   private readonly known: KnownEvents;
@@ -143,7 +147,7 @@ class WatchJudge {
   }
 
   private startRevision(event: WatchEvent): void {
-    const { modRevision, key } = event.kv;
+    const { modRevision } = event.kv;
     if (this.progressRevision >= modRevision) {
       this.report(
         'Watch Bookmarkable',
@@ -161,18 +165,18 @@ class WatchJudge {
     }
     this.sawAllTo(modRevision - 1);
     this.lastRevision = modRevision;
-    this.lastKeys = new Set([key]);
+    this.lastChanges = new Set([changeOf(event)]);
     this.checkKey(event);
   }
 
   private continueRevision(event: WatchEvent): void {
-    const { modRevision, key } = event.kv;
+    const { modRevision } = event.kv;
     if (modRevision < this.lastRevision) {
       this.report('Watch Ordered', `${describeEvent(event)} comes after revision ${this.lastRevision}`);
-    } else if (this.lastKeys.has(key)) {
+    } else if (this.lastChanges.has(changeOf(event))) {
       this.report('Watch Unique', `${describeEvent(event)} comes twice`);
     } else {
-      this.lastKeys.add(key);
+      this.lastChanges.add(changeOf(event));
       this.checkKey(event);
     }
   }
@@ -183,7 +187,9 @@ class WatchJudge {
   }
 
   private endRevision(): void {
-    const lacking = this.known.at(this.lastRevision, this.watch).find(({ kv }) => !this.lastKeys.has(kv.key));
+    const lacking = this.known
+      .at(this.lastRevision, this.watch)
+      .find((event) => !this.lastChanges.has(changeOf(event)));
     if (lacking !== undefined) {
       this.report('Watch Atomic', `revision ${this.lastRevision} comes without ${describeEvent(lacking)}`);
     }
@@ -196,7 +202,7 @@ class WatchJudge {
 
   /** Called after a missing event was reported too, so that it is reported only once. */
   private sawAllTo(revision: number): void {
-    if (this.seenTo !== undefined) this.seenTo = Math.max(this.seenTo, revision);
+    this.seenTo = Math.max(this.seenTo ?? 0, revision);
   }
 }
 
@@ -207,11 +213,11 @@ class KnownEvents {
 
   /** @returns a different event that is already known for this key and revision */
   add(event: WatchEvent): WatchEvent | undefined {
-    const { modRevision, key } = event.kv;
+    const { modRevision } = event.kv;
     const events = this.byRevision.get(modRevision) ?? new Map<string, WatchEvent>();
     this.byRevision.set(modRevision, events);
-    const other = events.get(key);
-    if (other === undefined) events.set(key, event);
+    const other = events.get(changeOf(event));
+    if (other === undefined) events.set(changeOf(event), event);
     return other === undefined || isSame(other, event) ? undefined : other;
   }
 
@@ -234,13 +240,35 @@ class KnownEvents {
   }
 }
 
-/** A version of 0 is unknown. */
+/** Tells the events of one revision apart. etcd lets a transaction both put and delete a key, if the deleted range has no end. */
+function changeOf({ type, kv }: WatchEvent): string {
+  return `${type} ${kv.key}`;
+}
+
+/** A version below 1 is unknown. */
 function isSame(a: WatchEvent, b: WatchEvent): boolean {
-  if (a.type !== b.type || a.type === 'delete') return a.type === b.type;
-  const isSameVersion = a.kv.version === b.kv.version || a.kv.version === 0 || b.kv.version === 0;
-  return isSameVersion && a.kv.value.text === b.kv.value.text;
+  if (a.type === 'delete') return true;
+  const isSameVersion = a.kv.version === b.kv.version || a.kv.version < 1 || b.kv.version < 1;
+  const isValueUnknown = a.kv.value === UNKNOWN_VALUE || b.kv.value === UNKNOWN_VALUE;
+  return isSameVersion && (isValueUnknown || a.kv.value.text === b.kv.value.text);
 }
 
 export function describeEvent({ type, kv }: WatchEvent): string {
   return `${type} ${kv.key} of revision ${kv.modRevision}`;
+}
+
+/** The first revision that a watch has not seen; 0 if it starts at its creation, and that is still to come. */
+export function nextRevisionOf({ startRevision = 0, observations }: RecordedWatch): number {
+  let next = startRevision;
+  for (const observation of observations) {
+    if (observation.kind === 'created') next ||= observation.revision + 1;
+    if (observation.kind === 'progress') next = Math.max(next, observation.revision + 1);
+    if (observation.kind === 'events') next = Math.max(next, (observation.events.at(-1)?.kv.modRevision ?? 0) + 1);
+  }
+  return next;
+}
+
+/** All events that a watch got. */
+export function eventsOf({ observations }: RecordedWatch): RecordedEvent[] {
+  return observations.flatMap((observation) => (observation.kind === 'events' ? observation.events : []));
 }

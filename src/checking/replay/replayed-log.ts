@@ -8,8 +8,8 @@ import {
 } from '../../model/api/index.js';
 import type { Command, Proposal } from '../../model/etcd/proposals.js';
 import type { Entry } from '../../model/raft/types.js';
-import { stepUnknown } from '../history/etcd-model.js';
 import { branchTaken, type EtcdState, WITH_REVISIONS } from '../history/etcd-state.js';
+import { executeUnanswered } from '../history/execute.js';
 import { PersistentMap } from '../history/persistent-map.js';
 
 /** What etcd's API defines after some entries of the log. Immutable. */
@@ -107,14 +107,14 @@ function execute(request: Command, state: ReplayedState): ReplayedState {
     case 'put':
     case 'delete-range':
     case 'txn':
-      return { ...state, store: stepUnknown(state.store, { request }, WITH_REVISIONS) };
+      return { ...state, store: executeUnanswered(state.store, { request }, WITH_REVISIONS) };
     case 'compact':
       return { ...state, compactRevision: request.revision };
     case 'lease-grant':
       return { ...state, leases: [...state.leases, request.leaseId] };
     case 'lease-revoke': {
       const leases = state.leases.filter((id) => id !== request.leaseId);
-      return { ...state, leases, store: stepUnknown(state.store, { request }, WITH_REVISIONS) };
+      return { ...state, leases, store: executeUnanswered(state.store, { request }, WITH_REVISIONS) };
     }
     case 'alarm': {
       const others = state.alarms.filter((member) => member !== request.member);

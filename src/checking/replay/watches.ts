@@ -1,7 +1,7 @@
 import type { KeyValue, WatchEvent } from '../../model/api/index.js';
 import { coversKey } from '../history/etcd-operation.js';
 import { describeKeys } from '../history/etcd-words.js';
-import { describeEvent, judgeWatches, type RecordedWatch } from '../history/watch-guarantees.js';
+import { describeEvent, judgeWatches, nextRevisionOf, type RecordedWatch } from '../history/watch-guarantees.js';
 import type { Violation } from '../invariants/index.js';
 import { countOccasions, type Occasions } from '../occasions.js';
 import type { ReplayedLog } from './replayed-log.js';
@@ -92,17 +92,6 @@ function isSame(a: KeyValue | undefined, b: KeyValue | undefined): boolean {
     a.version === b.version &&
     a.leaseId === b.leaseId
   );
-}
-
-/** The first revision that a watch has not seen; 0 if it starts at its creation, and that is still to come. */
-function nextRevisionOf({ startRevision = 0, observations }: RecordedWatch): number {
-  let next = startRevision;
-  for (const observation of observations) {
-    if (observation.kind === 'created') next ||= observation.revision + 1;
-    if (observation.kind === 'progress') next = Math.max(next, observation.revision + 1);
-    if (observation.kind === 'events') next = Math.max(next, (observation.events.at(-1)?.kv.modRevision ?? 0) + 1);
-  }
-  return next;
 }
 
 /** The last event up to `revision` that a watch is still owed. */

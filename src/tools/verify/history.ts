@@ -11,9 +11,13 @@ const limitFor = ({ length }: readonly unknown[]): number => 20_000 + 5 * length
  * end. Then each key is judged by its values alone, which suffices: linearizability is local (Herlihy and Wing, 1990).
  */
 export function judgeRealHistory(history: readonly RecordedOperation[]): HistoryVerdict {
-  const options = { limit: limitFor(history) };
-  const whole = judgeEtcdHistory(history, options);
-  return whole.verdict === 'undecided' ? judgeEtcdHistory(history.map(withoutRevisions), options) : whole;
+  // A trial has a new cluster, whose members may compact by themselves.
+  const options = { limit: limitFor(history), startsEmpty: true, hasOtherCompactions: true };
+  // A renewal is recorded when the harness hears of it, which is too late to count a TTL from.
+  const timed = history.filter(({ request }) => request.kind !== 'lease-keep-alive');
+  const whole = judgeEtcdHistory(timed, options);
+  const verdict = whole.verdict === 'undecided' ? judgeEtcdHistory(timed.map(withoutRevisions), options) : whole;
+  return { ...verdict, operations: history.length };
 }
 
 function withoutRevisions(operation: RecordedOperation): RecordedOperation {

@@ -104,7 +104,7 @@ describe('histories of etcd operations', () => {
       fc.property(fc.array(plan, { minLength: 1, maxLength: 6, size: 'max' }), mutation, (plans, change) => {
         const records = mutate(runSequentially(plans), change);
         const expected = isLinearizableByForce(timed(records), replay);
-        const { verdict, explanation } = judgeEtcdHistory(records);
+        const { verdict, explanation } = judgeEtcdHistory(records, { startsEmpty: true });
         expect(verdict).toBe(expected ? 'linearizable' : 'not-linearizable');
         sometimes.saw(expected ? 'linearizable' : 'not linearizable');
         const blamed = explanation?.operations.length;

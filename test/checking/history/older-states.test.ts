@@ -58,7 +58,7 @@ describe('two deletes without a response, of which the later one took effect fir
   it('do not put the blame for an invented read on an earlier one that is right', () => {
     const invented = serializable('c', storeAfter([...plans.slice(0, 4), at(write('d'))]));
     const { explanation } = judgeEtcdHistory([...history, serializable('a', betweenDeletes), invented]);
-    expect(explanation?.operations.map(({ asked }) => asked)).toEqual(['put c = "x"', 'range c']);
+    expect(explanation?.operations.map(({ asked }) => asked)).toEqual(['put c = "x"', 'range c (serializable)']);
   });
 });
 
@@ -87,8 +87,6 @@ function performRead(plans: readonly Plan[], { request, after, lag, back }: Olde
 }
 
 const isSerializable = ({ request }: RecordedOperation): boolean => request.kind === 'range' && !!request.serializable;
-const revisionOf = ({ outcome }: RecordedOperation): number =>
-  outcome!.kind === 'error' ? 0 : outcome!.header.revision;
 
 /** By definition: a serializable read is a linearizable one that was invoked before everything else. */
 function isRightByForce(history: readonly RecordedOperation[]): boolean {
@@ -138,11 +136,7 @@ describe('histories with lost responses and reads of older states', () => {
           ...runSequentially(plans),
           ...reads.map(([read, done]) => performRead(withEffects(done), read)),
         ];
-        // The checker does not judge a serializable read that is newer than every linearizable response.
-        const newest = Math.max(...history.filter((each) => !isSerializable(each)).map(revisionOf));
-        fc.pre(history.every((each) => revisionOf(each) <= newest));
-
-        const { verdict, explanation } = judgeEtcdHistory(history);
+        const { verdict, explanation } = judgeEtcdHistory(history, { startsEmpty: true });
         expect(verdict).toBe(isRightByForce(history) ? 'linearizable' : 'not-linearizable');
         sometimes.saw((explanation?.property ?? verdict) as never);
       }),

@@ -105,7 +105,10 @@ export class HistoryJudge {
         ? []
         : [{ client: 'operator', request, invokedUs: 0 }],
     );
-    const { explanation } = judgeEtcdHistory([...operations, ...operatorOperations], { limit: SEARCH_LIMIT });
+    const { explanation } = judgeEtcdHistory([...operations, ...operatorOperations], {
+      limit: SEARCH_LIMIT,
+      startsEmpty: true,
+    });
     if (explanation === undefined) return [];
     const { property, reason, operations: blamed } = explanation;
     const atUs = blamed.reduce((latest, { returned }) => Math.max(latest, returned), 0);

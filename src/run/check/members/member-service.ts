@@ -9,7 +9,7 @@
  * MoveLeader is left out, since it would end the quiet that the other requests need.
  */
 
-import { STATE_ERRORS } from '../../../checking/replay/responses.js';
+import { STATE_ERRORS } from '../../../checking/history/recorded-operation.js';
 import type { Outcome, PutRequest, Request } from '../../../model/api/index.js';
 import type { Member } from '../../../model/etcd/index.js';
 import type { CheckClients } from './clients.js';

@@ -1,0 +1,133 @@
+/*
+ * Names the first response that cannot be explained, after the search has found no order for a history of etcd operations.
+ *
+ * The search is *stuck* at the first return that no order gets past. That operation is not always the wrong one: a read of revision 9
+ * is stuck if the write of revision 8 has a wrong response, or if a watch saw revision 8 otherwise. So the blame goes to whatever keeps
+ * the store from its next revision.
+ */
+import { ETCD_ERRORS } from '../../model/api/index.js';
+import type { EtcdModel } from './etcd-model.js';
+import { coversKey, type EtcdOperation, makesRevision, partsOf, type TimedEtcdOperation } from './etcd-operation.js';
+import { describeRecord } from './etcd-words.js';
+import { LEASE_LIVES, type LeaseLives } from './lease-lives.js';
+import type { Objection } from './sightings.js';
+import type { Contradiction, ExplainedOperation } from './verdict.js';
+
+/** So many earlier operations are shown beside the one that is blamed. */
+const MAX_RELATED = 3;
+
+/** @param model as the failed search has left it */
+export function blame(model: EtcdModel, stuck: TimedEtcdOperation, leases: LeaseLives): Contradiction {
+  const { op } = stuck;
+  const { closestMiss, furthest } = model;
+  const next = furthest.store.revision + 1;
+  const misfit = model.input.operations.find(
+    ({ op }) =>
+      op.kind === 'answered' &&
+      op.revision > 0 &&
+      op.revision < next &&
+      model.mismatches.has(op) &&
+      !model.fitted.has(op),
+  );
+  if (misfit !== undefined) return blameEarlyExpiry(model, misfit, leases) ?? blameResponse(model, misfit);
+  if (!('revision' in op) || op.revision < next)
+    return blameEarlyExpiry(model, stuck, leases) ?? blameResponse(model, stuck);
+
+  const maker = model.input.operations.find(
+    ({ op }) => op.kind === 'answered' && op.revision === next && makesRevision(op),
+  );
+  const expiry = maker === undefined ? blameEarlyExpiry(model, stuck, leases) : undefined;
+  if (expiry !== undefined) return expiry;
+  if (closestMiss !== undefined) return blameSighting(closestMiss.objections[0]!, next, closestMiss.op);
+  if (maker !== undefined && maker.invoked <= stuck.returned) return blameResponse(model, maker);
+  return {
+    property: op.kind === 'reached' ? op.witness.property : 'Linearizability',
+    reason: `this response needs revision ${next}, which no operation that had begun can have made`,
+    operations: [...rowsOf(op), ...rowsOf(maker?.op)],
+  };
+}
+
+/** @param maker the operation that made the revision, or that comes closest to what was seen of it */
+export function blameSighting({ witness, reason }: Objection, revision?: number, maker?: EtcdOperation): Contradiction {
+  return {
+    property: witness.property,
+    reason: revision === undefined ? reason : `no order explains the last response at revision ${revision}: ${reason}`,
+    operations: [...rowsOf(maker), witness.describe()],
+  };
+}
+
+function blameResponse(model: EtcdModel, blamed: TimedEtcdOperation): Contradiction {
+  const { op } = blamed;
+  const isCompacted = op.kind === 'refused' && op.error === ETCD_ERRORS.compacted.text;
+  const hint = isCompacted ? '; if others compacted the store, add their compactions without an outcome' : '';
+  const otherwise =
+    op.kind === 'refused' ? 'nothing in the history causes this error' : 'the store had moved on when it began';
+  return {
+    property: 'Linearizability',
+    reason: `no order explains the last response: ${model.mismatches.get(op) ?? otherwise}${hint}`,
+    operations: [...relatedWrites(model.input.operations, blamed), blamed].flatMap((each) => rowsOf(each.op)),
+  };
+}
+
+/** The lease, if there is one, whose expiry would let the search go on although its time has not come. */
+function blameEarlyExpiry(
+  model: EtcdModel,
+  { op, returned }: TimedEtcdOperation,
+  leases: LeaseLives,
+): Contradiction | undefined {
+  const { furthest, input } = model;
+  for (const { op: expiry, invoked } of input.operations) {
+    if (expiry.kind !== 'unanswered' || expiry.request.kind !== 'lease-revoke' || expiry.record || invoked <= returned)
+      continue;
+    const state = model.afterUnanswered(furthest, expiry);
+    if (state === undefined || input.sightings?.objectionsTo(state.store).length) continue;
+    const helps = model.step(furthest, op) === undefined && model.step(state, op) !== undefined;
+    const broken = helps ? leases.brokenPromise(expiry.request.leaseId, returned) : undefined;
+    if (broken === undefined) continue;
+    return {
+      property: LEASE_LIVES,
+      reason: broken.reason,
+      operations: [describeRecord(broken.promise), ...rowsOf(op)],
+    };
+  }
+  return undefined;
+}
+
+/** The last acknowledged writes before an operation that concern its keys, its leases, or the revision that it asks for. */
+function relatedWrites(
+  operations: readonly TimedEtcdOperation[],
+  { op: blamed, returned }: TimedEtcdOperation,
+): TimedEtcdOperation[] {
+  if (!('request' in blamed)) return [];
+  const { request } = blamed;
+  const named = [
+    request,
+    ...partsOf(request, undefined).map(({ operation }) => operation),
+    ...(request.kind === 'txn' ? request.compares : []),
+  ];
+  const upToRevision = (blamed.kind === 'answered' && blamed.revision) || Number.POSITIVE_INFINITY;
+
+  const isRelated = ({ op, invoked }: TimedEtcdOperation): boolean => {
+    if (op === blamed || op.kind !== 'answered' || op.isReadOnly || invoked > returned || op.revision > upToRevision)
+      return false;
+    const write = op.request;
+    if (write.kind === 'compact') return named.some((each) => 'revision' in each && each.revision);
+    if (write.kind === 'lease-grant' || write.kind === 'lease-revoke')
+      return named.some((each) => 'leaseId' in each && each.leaseId === write.leaseId);
+    return partsOf(write, op.response).some(
+      ({ operation }) =>
+        operation.kind !== 'range' &&
+        named.some((each) => 'key' in each && (coversKey(operation.key, each) || coversKey(each.key, operation))),
+    );
+  };
+  return operations
+    .filter(isRelated)
+    .sort((a, b) => a.returned - b.returned)
+    .slice(-MAX_RELATED);
+}
+
+function rowsOf(op: EtcdOperation | undefined): ExplainedOperation[] {
+  if (op === undefined || op.kind === 'outside-write') return [];
+  if (op.kind === 'reached') return [op.witness.describe()];
+  return op.record === undefined ? [] : [describeRecord(op.record)];
+}

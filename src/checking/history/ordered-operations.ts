@@ -1,0 +1,84 @@
+/*
+ * Turns the records of a history into the operations that have to fit into one order. judge-etcd.ts adds what no client requests, such
+ * as the expiry of a lease.
+ *
+ * Left out are requests that were turned away before the proposal, reads without a response, and whatever a member answers from its own
+ * state. sightings.ts judges the last kind.
+ */
+import { ETCD_ERRORS, isMutation, type Request } from '../../model/api/index.js';
+import {
+  changesNothing,
+  isKeyRequest,
+  isStale,
+  type OrderedRequest,
+  possibleFrom,
+  responseOf,
+  type TimedEtcdOperation,
+} from './etcd-operation.js';
+import type { RevisionMode } from './etcd-state.js';
+import { certaintyOf, type RecordedOperation, STATE_ERRORS } from './recorded-operation.js';
+
+const LEASE_ERRORS: readonly string[] = [ETCD_ERRORS.leaseNotFound.text, ETCD_ERRORS.leaseExists.text];
+
+/** @param unplacedUntilUs an operation that began by then, and whose outcome has no revision, counts as unanswered */
+export function orderedOperations(
+  records: readonly RecordedOperation[],
+  mode: RevisionMode,
+  unplacedUntilUs = Number.NEGATIVE_INFINITY,
+): TimedEtcdOperation[] {
+  const operations: TimedEtcdOperation[] = [];
+  for (const record of records) {
+    const request = orderedRequestOf(record, mode);
+    if (request === undefined) continue;
+    const { outcome, invokedUs: invoked, returnedUs: returned = Number.POSITIVE_INFINITY } = record;
+    const response = responseOf(record);
+    // etcd: the header of a compaction is filled in later, when the store may have moved on.
+    const revision = request.kind === 'compact' ? 0 : (response?.header.revision ?? 0);
+    const isPlaced = revision > 0 || invoked > unplacedUntilUs;
+
+    if (response !== undefined && isPlaced) {
+      const isReadOnly = changesNothing(request, response);
+      operations.push({ op: { kind: 'answered', request, response, record, revision, isReadOnly }, invoked, returned });
+      continue;
+    }
+    if (
+      outcome?.kind === 'error' &&
+      isPlaced &&
+      (mode.hasRevisions ? STATE_ERRORS : LEASE_ERRORS).includes(outcome.text)
+    ) {
+      operations.push({ op: { kind: 'refused', request, error: outcome.text, record }, invoked, returned });
+    }
+    if (isMutation(request) && (certaintyOf(record) !== 'did-not-happen' || isRetried(request))) {
+      for (const branch of branchesOf(request, mode)) {
+        operations.push(possibleFrom(invoked, { kind: 'unanswered', request, record, ...branch }));
+      }
+    }
+  }
+  return operations;
+}
+
+function orderedRequestOf({ request, outcome }: RecordedOperation, mode: RevisionMode): OrderedRequest | undefined {
+  // A compaction of revision 0 removes nothing.
+  if (request.kind === 'compact') return mode.hasRevisions && request.revision > 0 ? request : undefined;
+  if (request.kind !== 'lease-grant') return isKeyRequest(request) && !isStale(request) ? request : undefined;
+  const leaseId = request.leaseId || (outcome?.kind === 'lease' ? outcome.leaseId : 0);
+  return leaseId === 0 ? undefined : { ...request, leaseId };
+}
+
+/** clientv3 repeats these by itself. An error is that of the last attempt, and an earlier one may have taken effect. */
+function isRetried({ kind }: Request): boolean {
+  return kind === 'lease-grant' || kind === 'lease-revoke';
+}
+
+/**
+ * Model: if it is unknown which branch of a transaction ran, the check allows for both. So it also accepts a history
+ * that would be possible only if both had run.
+ */
+function branchesOf(request: Request, { hasRevisions, hidden }: RevisionMode): { readonly succeeded?: boolean }[] {
+  const isUncertain =
+    request.kind === 'txn' &&
+    request.compares.some(
+      ({ target }) => hidden !== undefined || (!hasRevisions && ['mod', 'create'].includes(target)),
+    );
+  return isUncertain ? [{ succeeded: true }, { succeeded: false }] : [{}];
+}
