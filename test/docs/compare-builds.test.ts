@@ -1,0 +1,28 @@
+import { expect, test } from 'vitest';
+// @ts-expect-error: a script without types
+import { changesBetween, reportLines } from '../../scripts/comparing/changes.mjs';
+
+const outcome = (wait: number[], exitCode = 0) => ({ exitCode, values: { wait_mean: wait } });
+
+test('a metric has changed only if it moved beyond the spread between seeds', () => {
+  expect(changesBetween(outcome([10, 20]), outcome([15, 25]))).toEqual([]);
+  expect(changesBetween(outcome([10, 10]), outcome([10.1, 10.1]))).toEqual([]);
+  expect(changesBetween(outcome([10, 12]), outcome([30, 32], 1))).toMatchObject([
+    { kind: 'exit code 0 becomes 1' },
+    { kind: 'wait_mean rises', detail: '11 to 31' },
+  ]);
+});
+
+test('a group is described by the traits that set it apart', () => {
+  const changes = changesBetween(outcome([1, 1]), outcome([2, 2]));
+  const cases = [
+    { name: 'a', traits: ['reads', 'zones'], changes },
+    { name: 'b', traits: ['writes', 'zones'], changes },
+    { name: 'c', traits: ['reads', 'even'], changes: [] },
+  ];
+  expect(reportLines(cases)).toEqual([
+    'wait_mean rises in 2',
+    '  2 of 2 with zones; a 1 to 2',
+    '2 of 3 scenarios changed',
+  ]);
+});
