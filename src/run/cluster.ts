@@ -18,15 +18,16 @@ import { balancers, ClientProgram, type Endpoint, type PickerPolicy, RequestTrac
 import {
   clusterVersionOf,
   Disk,
+  initialStateOf,
   Member,
   type MemberOverrides,
   MessageLog,
-  prefilledState,
   SharedHistory,
 } from '../model/etcd/index.js';
 import { Network } from '../model/network/index.js';
 import { Observations } from '../model/observations.js';
 import type { MemberId } from '../model/raft/types.js';
+import type { ExistingKeys } from '../model/workload/existing-keys.js';
 import type { ClusterConfig, ResolvedScenario, SwitchCosts } from '../scenario/config.js';
 import { apiserverHosts } from '../scenario/placement.js';
 import { startCpuNeighbours } from './cpu-neighbours.js';
@@ -40,6 +41,8 @@ interface ClusterOptions {
   readonly overrides?: MemberOverrides | undefined;
   /** The voters of the first configuration; default: all members except the spares. */
   readonly initialVoters?: readonly MemberId[];
+  /** What the workload expects to find, besides the scenario's prefill. */
+  readonly existingKeys?: readonly ExistingKeys[] | undefined;
   /** Finds a balancer by name; default: among those that ship. */
   readonly policyNamed?: (name: string) => PickerPolicy;
 }
@@ -153,7 +156,7 @@ export class Cluster {
     const founders = cluster.members.filter(({ spare }) => !spare);
     const founderIds = addresses.filter((_, i) => !cluster.members[i]!.spare).map(({ id }) => id);
     const initialVoters = options.initialVoters ?? founderIds;
-    const initialState = cluster.prefill && prefilledState(cluster.prefill);
+    const initialState = initialStateOf(cluster.prefill, options.existingKeys);
     const clusterVersion = clusterVersionOf(founders.map(({ version }) => version));
 
     const shared = { simulator, network, addresses, disk, publish, messageLog, history: new SharedHistory() };

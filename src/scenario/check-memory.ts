@@ -26,7 +26,7 @@ export function checkMemory(scenario: ResolvedScenario, heapBytes = USUAL_HEAP_B
   const heap = `NODE_OPTIONS=--max-old-space-size=${Math.ceil((1.5 * bytes) / 1e9) * 1000}`;
   return [
     {
-      path: [...stream.path, ...(kind === 'initial' && !stream.isApiCall ? ['keys'] : [stream.option])],
+      path: [...stream.path, stream.option],
       message: `the run will probably run out of memory:\n  ${what} about ${roughSize(bytes)}, and the heap limit is ${roughSize(heapBytes)}`,
       hint: `${REMEDIES[kind]};\n  or raise the heap limit: ${heap}`,
       isWarning: true,

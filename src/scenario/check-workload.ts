@@ -4,8 +4,11 @@ import {
   type LeaderElectionConfig,
   RETRY_JITTER_RATIO,
 } from '../model/workload/apiserver/leader-elector.js';
+import { MAX_EXISTING_KEYS } from '../model/workload/existing-keys.js';
 import type { OPTIONS as KUBERNETES_OPTIONS } from '../model/workload/kubernetes/options.js';
+import { OPERATION_OPTIONS } from '../model/workload/operation-source.js';
 import { durationText } from '../words/duration.js';
+import { countText } from '../words/number.js';
 import { type CheckContext, checkName } from './check-context.js';
 import { checkChoice, checkOptions } from './check-options.js';
 import { namesOf } from './choices.js';
@@ -26,9 +29,19 @@ export function checkWorkload(context: CheckContext): void {
   const values = optionValues(declared, options);
   checkEnd(context, { isEndless: isEndless?.(values) ?? false, hasCount: 'count' in declared });
   checkValueSize(context, values['valueSizeBytes']);
+  if (declared['existing-keys'] === OPERATION_OPTIONS['existing-keys']) checkExistingKeys(context, values);
   if (kind === 'kubernetes') checkApiserverNumbers(context, values);
   if (Object.keys(ELECTION_OPTIONS).every((key) => key in declared))
     checkElection(context, values as LeaderElectionConfig);
+}
+
+function checkExistingKeys({ add }: CheckContext, { existingKeys, keySpace }: Readonly<Record<string, unknown>>): void {
+  if (!existingKeys || Number(keySpace) <= MAX_EXISTING_KEYS) return;
+  add({
+    path: ['workload', 'key-space'],
+    message: `expected at most ${countText(MAX_EXISTING_KEYS)} keys with existing-keys, found ${countText(Number(keySpace))}`,
+    hint: 'lower key-space, or leave out existing-keys; cluster.prefill makes a database large',
+  });
 }
 
 /** Source: client-go/tools/leaderelection (NewLeaderElector). */

@@ -47,7 +47,6 @@ export const HEAP_BYTES = {
   waitingApiCall: 1100,
   revision: 195,
   key: 400,
-  initialKey: 310,
   watch: 850,
   lease: 3000,
   pod: 3800,
@@ -115,8 +114,7 @@ export function demandOf({ workload, client }: ResolvedScenario): WorkloadDemand
     return Object.entries(values.streams ?? {}).map(([name, stream]) => {
       const operation = OPERATIONS.find((each) => each.name === stream.operation)!;
       const own = { ...stream, ...(optionValues(operation.options, stream.options ?? {}) as LoadOptions) };
-      const initialBytes = operation.existing ? (own.keys ?? 0) * HEAP_BYTES.initialKey : 0;
-      return { ...load(['workload', 'streams', name], own), initialBytes, ttlUs: own.ttlUs };
+      return { ...load(['workload', 'streams', name], own), ttlUs: own.ttlUs };
     });
   };
   return { streams: streams(), compactionSec };

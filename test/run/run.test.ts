@@ -31,11 +31,11 @@ describe('a run', () => {
     expect([1, 2, 3, 4].some((each) => startOf(each) === 'start: no leader that all members follow')).toBe(true);
   });
 
-  it('counts what each member received since the start, polls apart', () => {
+  it('counts what each member received since the start, without the first poll', () => {
     const { result } = runScenario(resolved(PUTS, { 'client.balancer': 'pick-leader' }), OPTIONS);
     const [leader, ...followers] = result.members;
     expect(leader!.requests['put']).toBe(60);
-    for (const follower of followers) expect(Object.keys(follower.requests)).toEqual(['status']);
+    for (const follower of followers) expect(Object.keys(follower.requests)).toEqual([]);
     expect(result.metrics['request_share_m1']!.value).toBe(1);
     expect(leader!.peerSentBytes).toBeGreaterThan(60 * 256 * 2);
   });

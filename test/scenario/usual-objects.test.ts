@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { prefilledState } from '../../src/model/etcd/index.js';
+import { initialStateOf } from '../../src/model/etcd/index.js';
 import { parseScenario } from '../../src/scenario/index.js';
 
 /* A database that is as full as those of real clusters. */
@@ -26,7 +26,7 @@ describe('prefill: kubernetes', () => {
 
   it('fills files of the promised size, with values of the promised size', () => {
     const prefill = prefillBeside('{ kind: kubernetes, nodes: 100 }');
-    const { file, store } = prefilledState(prefill);
+    const { file, store } = initialStateOf(prefill)!;
     expect(file.sizeBytes / prefill.sizeBytes).toBeCloseTo(1, 2);
     expect(file.inUseBytes / file.sizeBytes).toBeCloseTo(0.6, 1);
     // Keys take some space too.

@@ -1,4 +1,5 @@
 import { greatest, max, sum } from 'd3-array';
+import { unconnectedMembers } from '../../run/measuring/metric-key.js';
 import { miscountText } from '../../run/measuring/timeline.js';
 import { roundTripUs } from '../../scenario/resolve-network.js';
 import { durationText } from '../../words/duration.js';
@@ -18,11 +19,13 @@ const HEAVY_LOAD = 10_000;
 /** Where a run has left the range in which the model is accurate, or a start is too slow for kubeadm. */
 export function caveatText({ settings, summary: { metrics, bounds, members } }: SummarizedRun): string {
   const slowWatchStreams = metrics['slow_watch_streams'];
+  const unconnected = unconnectedMembers(metrics);
   const isSaturated = members.some(({ saturatedUs }) => saturatedUs > 0) || (metrics['throughput'] ?? 0) >= HEAVY_LOAD;
   return sentences(
     slowWatchStreams === undefined
       ? ''
       : `Not modelled: ${counted(slowWatchStreams, 'watch stream')} fell behind, which in real etcd can delay writes by a second.`,
+    unconnected.length === 0 ? '' : `Warning: the load began without a connection to ${listed(unconnected)}.`,
     emptyReadsWarning(metrics['reads_without_key']),
     isSaturated ? 'Caveat: under such a load, real throughput can differ by a factor of two.' : '',
     ...[kubeadmNote(settings, metrics['readyz'] ?? bounds?.['readyz']), extrapolationNote(settings)].map(

@@ -7,6 +7,7 @@ import { EtcdClient } from './etcd-client.js';
 import type { ClientPublishers } from './events.js';
 import type { PickableSubconnection, PickerPolicy, PolicyEnv, ReadySubconnections } from './policy.js';
 import { callCpuWithProxyUs, LocalProxy, UPSTREAM_SETTINGS } from './proxy.js';
+import { SetUpWatch } from './set-up-watch.js';
 import { Subconnection, TCP_ROUND_TRIPS } from './subconnection.js';
 
 /** A member's name, and the host that it runs on. */
@@ -45,6 +46,7 @@ interface ClientProgramParts {
 export class ClientProgram {
   readonly name: string;
   readonly program: Program;
+  readonly setUp = new SetUpWatch();
   private parts: ClientProgramParts;
   private endpointNames: readonly string[];
   private readonly connectCpuUs: Sampler;
@@ -118,7 +120,10 @@ export class ClientProgram {
         newSubconnection: (endpoint, changed) => this.subconnection(endpoint, { owner, changed, config }),
         newPicker: (ready, memory) =>
           policy.newPicker(ready as readonly PickableSubconnection[] as ReadySubconnections, env, shared(), memory),
-        remember: (control) => policy.remember?.(control, env, shared()),
+        remember: (control) => {
+          const watched = this.setUp.watchChannel(control);
+          return policy.remember?.(watched, env, shared());
+        },
         requests: publish.requests,
         connects: dialsInVain ? () => this.dialInVain(config) : undefined,
         isProxy,
@@ -186,6 +191,7 @@ export class ClientProgram {
     const key = JSON.stringify([balancer.name, balancer.options]);
     if (!this.shared.has(key)) {
       this.shared.set(key, policy.shared?.(this.policyEnv(`client/${this.name}/${balancer.name}`, policy, balancer)));
+      this.setUp.watchPolicy(policy, this.shared.get(key));
     }
     return this.shared.get(key);
   }
@@ -226,9 +232,9 @@ export class ClientProgram {
       startsUniformly: this.parts.config.release?.startsUniformly,
       stream: (purpose) => simulator.streams.stream(`${prefix}/${purpose}`),
       after: (delayUs, run) => simulator.schedule(delayUs, run, undefined),
-      askStatus: (endpoint, timeoutUs, done) => {
+      askStatus: this.setUp.watchPolls((endpoint, timeoutUs, done) => {
         if (isCurrent()) this.askStatus(endpoint, timeoutUs, done);
-      },
+      }),
       onNotice: (hear) => this.listening.push(hear),
       repick: () => {
         for (const channel of this.channels.keys()) channel.repick();

@@ -137,6 +137,8 @@ export interface PickerPolicy<
   /** Contract rules that the policy breaks on purpose, by id, and why. `etcdsim check` shows them. */
   readonly exceptions?: Readonly<Record<string, string>>;
   shared?(env: PolicyEnv<Declared>): Shared;
+  /** Whether the policy is still learning about the members, beyond its first status poll. Synthetic workloads wait for that, up to 20 s. */
+  isStarting?(shared: Shared): boolean;
   remember?(channel: ChannelControl, env: PolicyEnv<Declared>, shared: Shared): Memory;
   /** @param ready in the order of the endpoints */
   newPicker(ready: ReadySubconnections, env: PolicyEnv<Declared>, shared: Shared, memory: Memory): Picker;

@@ -43,6 +43,10 @@ export class StatusTracker implements LeaderHint {
     this.schedulePromptly();
   }
 
+  get hasPolled(): boolean {
+    return Number.isFinite(this.askedUs);
+  }
+
   disconnected(endpoint: string): void {
     if (endpoint === this.leader) this.invalidate();
   }

@@ -1,5 +1,6 @@
 export type { CpuCosts, DiskConfig, EtcdVersion } from './config.js';
-export { type Prefill, prefilledState, valueBytes } from './database/prefill.js';
+export { initialStateOf } from './database/initial-state.js';
+export { type Prefill, valueBytes } from './database/prefill.js';
 export { etcdDecisions, type MemberDecisions, type MemberOverrides } from './decisions.js';
 export { Disk } from './disk.js';
 export { refusedChange, saveSnapshot } from './etcdctl.js';

@@ -1,11 +1,11 @@
 import { compactFromAll } from './compaction.js';
-import { prepareKeys } from './existing-keys.js';
-import { dialAll, Load } from './load.js';
+import { existingKeySpace } from './existing-keys.js';
+import { Load } from './load.js';
 import { OPERATION_OPTIONS } from './operation-source.js';
-import { workload } from './workload.js';
+import { syntheticWorkload } from './synthetic.js';
 
 /** Like etcd's benchmark tool: callers with one request in flight each share connections. */
-export const closedLoop = workload({
+export const closedLoop = syntheticWorkload({
   kind: 'closed-loop',
   summary: 'callers with one request in flight each, on shared connections; measures the throughput',
   phrase: [
@@ -26,23 +26,22 @@ export const closedLoop = workload({
     'think-time': { type: 'duration', default: '0s', help: 'pause after each response' },
   },
   isEndless: ({ count }) => count === 0,
-  prepare(env, config, ready) {
-    prepareKeys(env, config, () => ready(() => this.start(env, config)));
-  },
-  start(env, config) {
+  existingKeys: existingKeySpace,
+  newLoad(env, config) {
     const { programs } = env;
     const { clients: callers, connections = callers, thinkTimeUs } = config;
-    compactFromAll(env, config.compactionIntervalUs);
     const clients = Array.from({ length: connections }, (_, i) =>
       programs[i % programs.length]!.newClient(`closed-loop/${i + 1}`),
     );
-    dialAll(clients, () => {
+    const begin = (): void => {
+      compactFromAll(env, config.compactionIntervalUs);
       const load = new Load(env, 'closed-loop', config);
       let working = callers;
       const stopped = (): void => {
         if (--working === 0) env.done();
       };
       for (let i = 0; i < callers; i++) load.sendInTurn(clients[i % clients.length]!, thinkTimeUs, stopped);
-    });
+    };
+    return { clients, begin };
   },
 });

@@ -1,11 +1,11 @@
 import { compactFromAll } from './compaction.js';
-import { prepareKeys } from './existing-keys.js';
-import { dialAll, Load } from './load.js';
+import { existingKeySpace } from './existing-keys.js';
+import { Load } from './load.js';
 import { OPERATION_OPTIONS } from './operation-source.js';
-import { workload } from './workload.js';
+import { syntheticWorkload } from './synthetic.js';
 
 /** Requests at a given rate, however many are in flight. Each program has one client, and the clients take turns. */
-export const openLoop = workload({
+export const openLoop = syntheticWorkload({
   kind: 'open-loop',
   summary: 'requests at a given rate, Poisson or evenly spaced, however many are in flight',
   phrase: [
@@ -19,16 +19,14 @@ export const openLoop = workload({
   },
   isEndless: ({ count }) => count === 0,
   hasFixedRate: () => true,
-  prepare(env, config, ready) {
-    prepareKeys(env, config, () => ready(() => this.start(env, config)));
-  },
-  start(env, config) {
+  existingKeys: existingKeySpace,
+  newLoad(env, config) {
     const { simulator } = env;
-    compactFromAll(env, config.compactionIntervalUs);
     const clients = env.programs.map((program) => program.newClient('open-loop'));
     const arrivals = simulator.streams.stream('workload/open-loop/arrivals');
     const meanGapUs = 1e6 / config.ratePerSec;
-    dialAll(clients, () => {
+    const begin = (): void => {
+      compactFromAll(env, config.compactionIntervalUs);
       const load = new Load(env, 'open-loop', config);
       let arrived = 0;
       let ended = 0;
@@ -46,6 +44,7 @@ export const openLoop = workload({
         scheduleNext();
       };
       scheduleNext();
-    });
+    };
+    return { clients, begin };
   },
 });

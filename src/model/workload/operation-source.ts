@@ -8,6 +8,14 @@ import type { Request } from '../api/index.js';
 export const OPERATION_NAMES = ['put', 'txn', 'lget', 'sget', 'delete'] as const;
 export type OperationName = (typeof OPERATION_NAMES)[number];
 
+export const COLD_START_OPTION = {
+  'cold-start': {
+    type: 'flag',
+    default: false,
+    help: 'whether clients connect during the run instead of before it, and send as soon as they reach one member',
+  },
+} as const;
+
 /** Options of the workloads that draw their operations from a mix. */
 export const OPERATION_OPTIONS = {
   operations: {
@@ -23,11 +31,12 @@ export const OPERATION_OPTIONS = {
   'existing-keys': {
     type: 'flag',
     optional: 'true if the workload only reads, up to 1,000,000 keys and 1 GiB',
-    help: 'whether all keys are written before the run, so that reads find values',
+    help: 'whether members have all keys from the start, for reads to find',
   },
   count: { type: 'whole-number', min: 0, max: 1e9, default: 0, help: 'number of operations; 0: until stop.after' },
   timeout: { type: 'duration', default: '0s', help: "deadline of an operation; 0s: the client's" },
   'compaction-interval': { type: 'duration', default: '0s', help: 'time between compactions; 0s: never' },
+  ...COLD_START_OPTION,
 } as const;
 
 /** Relative weights, at least one above 0, and the sizes and number of keys. */
@@ -38,7 +47,7 @@ export type OperationMix = Pick<
 
 export const KEY_PREFIX = 'key';
 
-export function keyNumbered(number: number, keySizeBytes: number): string {
+function keyNumbered(number: number, keySizeBytes: number): string {
   return KEY_PREFIX + String(number).padStart(keySizeBytes - KEY_PREFIX.length, '0');
 }
 

@@ -1,15 +1,15 @@
 import { compactFromAll } from './compaction.js';
 import { EventLatency } from './event-latency.js';
-import { prepareKeys } from './existing-keys.js';
+import { existingKeySpace } from './existing-keys.js';
 import { Load } from './load.js';
 import { OPERATION_OPTIONS } from './operation-source.js';
-import { workload } from './workload.js';
+import { syntheticWorkload } from './synthetic.js';
 
 /** How long the end of the run waits for the last writes' events, µs. */
 const LAST_EVENT_PATIENCE_US = 10_000_000;
 
 /** One request in flight, from one client of the first program, and optional watchers. */
-export const sequential = workload({
+export const sequential = syntheticWorkload({
   kind: 'sequential',
   summary: 'one request in flight; optional watchers measure event latency',
   phrase: ['one client [sends] {count} {operations}(|, one after another)', 'one client [keeps sending] {operations}'],
@@ -30,18 +30,16 @@ export const sequential = workload({
     },
   },
   isEndless: ({ count }) => count === 0,
-  prepare(env, config, ready) {
-    prepareKeys(env, config, () => ready(() => this.start(env, config)));
-  },
-  start(env, config) {
-    compactFromAll(env, config.compactionIntervalUs);
+  existingKeys: existingKeySpace,
+  newLoad(env, config) {
     const client = env.programs[0]!.newClient('sequential');
     const events = new EventLatency(env, config.watchers ?? []);
-    const begin = (): void =>
+    const begin = (): void => {
+      compactFromAll(env, config.compactionIntervalUs);
       new Load(env, 'sequential', config, events).sendInTurn(client, config.thinkTimeUs, () =>
         events.whenAllSeen(LAST_EVENT_PATIENCE_US, () => env.done()),
       );
-    // The client connects before the first call, so that the call's latency does not include the dial.
-    client.dial(() => events.open(begin));
+    };
+    return { clients: [client, ...events.clients], open: (opened) => events.open(opened), begin };
   },
 });

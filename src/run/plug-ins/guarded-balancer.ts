@@ -39,6 +39,9 @@ export function guardedBalancer(policy: PickerPolicy, guard: Guard, witness: Wit
     summary: policy.summary,
     ...(policy.options && { options: policy.options }),
     ...(policy.shared && { shared: (env) => guard.run('shared', () => policy.shared!(viewOf(env))) }),
+    ...(typeof policy.isStarting === 'function' && {
+      isStarting: (shared) => guard.run('isStarting', () => policy.isStarting!(shared)),
+    }),
     ...(policy.remember && {
       remember(channel, env, shared): GuardedMemory {
         const endpoint = endpointArgument(env, guard);

@@ -2,6 +2,7 @@ import { DECISION_NAMES } from '../../model/etcd/variant.js';
 
 const BALANCER_ACTIVITIES = [
   'shared',
+  'isStarting',
   'remember',
   "the channel's start",
   'stateChanged',

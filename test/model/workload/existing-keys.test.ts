@@ -35,8 +35,8 @@ describe.each([{ kind: 'sequential' }, { kind: 'open-loop', rate: '100/s' }, { k
   },
 );
 
-it('values that etcd refuses are reported as missing', () => {
-  expect(reading({ kind: 'sequential', 'value-size': '2MB', 'key-space': 3 }).empty).toBe(1);
+it('values above max-request-bytes exist too', () => {
+  expect(reading({ kind: 'sequential', 'value-size': '2MB', 'key-space': 3 }).empty).toBeUndefined();
 });
 
 it('a sweep warns if the reads of its runs found nothing', { tags: 'long' }, async () => {

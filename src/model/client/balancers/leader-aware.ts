@@ -34,6 +34,8 @@ export const leaderAware = balancer({
   shared(env): LeaderHint {
     return env.options.headers ? new LeaderTracker(env, env.options) : new StatusTracker(env, env.options);
   },
+  // Without headers, the first round of polls begins at a random time.
+  isStarting: (tracker) => tracker instanceof StatusTracker && !tracker.hasPolled,
   remember(_channel, _env, tracker) {
     const ready = new Set<string>();
     return {

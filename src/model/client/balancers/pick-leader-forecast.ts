@@ -59,13 +59,15 @@ export const pickLeaderForecast = balancer({
   phrase: 'by [pick leader with a forecast]',
   explanation: 'moves leadership away from a member whose network is predicted to degrade',
   options: FORECASTER_OPTIONS,
-  shared(env): LeaderView {
-    const view: LeaderView = { leader: undefined };
+  shared(env) {
+    const view: LeaderView & { hasHeard: boolean } = { leader: undefined, hasHeard: false };
     env.onNotice?.((endpoint) => {
+      view.hasHeard = true;
       if (env.endpoints.includes(endpoint)) view.leader = endpoint;
     });
     return view;
   },
+  isStarting: (view) => !view.hasHeard,
   newPicker(ready, env, view) {
     const rotate = rotation(ready, env);
     const pickNamed = picksByName(ready);

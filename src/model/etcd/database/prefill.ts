@@ -1,6 +1,4 @@
 import { keyValueBytes, NO_VALUE } from '../../api/index.js';
-import type { StateSnapshot } from '../applier.js';
-import { MvccStore } from '../storage/mvcc-store.js';
 import { type KeyGroup, keyLength } from '../storage/population.js';
 import { BRANCH_SHARE, DatabaseFile, ENTRY_OVERHEAD_BYTES } from './database-file.js';
 import { PAGE_BYTES } from './leaf-pages.js';
@@ -24,12 +22,16 @@ export interface Prefill {
 const EMPTY_SHARE = 0.2;
 
 /** An empty store has revision 1. */
-const FIRST_WRITE = 2;
+export const FIRST_WRITE = 2;
 
 /** The keys of a prefilled database. The values are as large as the file has room for. */
-export function groupOf(prefill: Prefill): KeyGroup {
-  const { prefix, keys } = prefill;
-  return { prefix, keys, valueBytes: Math.max(Math.floor(valueBytes(prefill)), 0) };
+export function groupsOf(prefill: Prefill | undefined): readonly KeyGroup[] {
+  if (prefill === undefined) return [];
+  return (prefill.parts ?? [prefill]).map((part) => ({
+    prefix: part.prefix,
+    keys: part.keys,
+    valueBytes: Math.max(Math.floor(valueBytes(part)), 0),
+  }));
 }
 
 /** A database with these keys, in a file with a share of free pages. @param groups in the order of their prefixes */
@@ -42,15 +44,6 @@ export function prefillOf(prefix: string, groups: readonly KeyGroup[], freeRatio
   });
   const sum = (of: 'sizeBytes' | 'keys'): number => parts.reduce((total, part) => total + part[of], 0);
   return { sizeBytes: sum('sizeBytes'), keys: sum('keys'), history: 0, freeRatio, prefix, parts };
-}
-
-/** The initial state of each member with such a database. */
-export function prefilledState(prefill: Prefill): StateSnapshot {
-  const groups = (prefill.parts ?? [prefill]).map(groupOf);
-  const store = MvccStore.populated({ groups, firstRevision: FIRST_WRITE + prefill.history });
-  const state = { store: store.snapshot(), leases: [], alarms: [], file: prefilledFile(prefill) };
-  store.close();
-  return state;
 }
 
 /** The value size that fills the file. Negative if the file has no room for this many keys. */
@@ -70,7 +63,7 @@ function entryBytesOf(keys: Pick<KeyGroup, 'prefix' | 'keys'>, valueBytes: numbe
  * real one they lie between those that are still needed, so that a compaction frees fewer pages, and a defragmentation
  * more.
  */
-function prefilledFile({ parts, ...whole }: Prefill): DatabaseFile {
+export function prefilledFile({ parts, ...whole }: Prefill): DatabaseFile {
   const { history, sizeBytes } = whole;
   const file = new DatabaseFile();
   let firstRevision = FIRST_WRITE;

@@ -16,7 +16,7 @@ import { History, type HistoryContents, type Reader, SharedHistory } from './his
 import { isSingleKey, type KeyRange, keyRange, rangeContains } from './key-range.js';
 import { isTombstone, type KeyRecord, unlessDeleted } from './key-record.js';
 import type { Lessor } from './lessor.js';
-import { type Population, Untouched } from './population.js';
+import { keyAt, type Population, Untouched } from './population.js';
 import type { Applied, DeleteRangeResult, PutResult, RangeResult, TxnOperationResult, TxnResult } from './results.js';
 import { type HashState, RevisionHash } from './revision-hash.js';
 import { compareHolds } from './txn.js';
@@ -86,9 +86,9 @@ export class MvccStore implements Reader {
   static populated(population: Population): MvccStore {
     const store = new MvccStore();
     const untouched = new Untouched(population);
-    for (const { keys } of population.groups) {
-      store.sizeBytes += keys * keyValueBytes(untouched.at(store.keys)!);
-      store.keys += keys;
+    for (const group of population.groups) {
+      if (group.keys > 0) store.sizeBytes += group.keys * keyValueBytes(untouched.get(keyAt(group, 0))!);
+      store.keys += group.keys;
     }
     store.revision = population.firstRevision + store.keys - 1;
     store.moveTo(History.begin(untouched));

@@ -5,12 +5,14 @@ import type { KeyValue, Value } from '../../api/index.js';
 export interface KeyGroup {
   readonly prefix: string;
   readonly keys: number;
+  /** Shorter numbers are padded with zeros to this length; default: that of the last number. */
+  readonly digits?: number;
   readonly valueBytes: number;
 }
 
 /** Everything that a database has from the start. */
 export interface Population {
-  /** In the order of their prefixes, none of which begins with another. They were written one after the other. */
+  /** In the order in which they were written. No prefix begins with another, and the keys of a group are equally long. */
   readonly groups: readonly KeyGroup[];
   /** The revision that wrote the first key. */
   readonly firstRevision: number;
@@ -19,8 +21,10 @@ export interface Population {
 /** A group and what follows from its place. */
 interface Placed {
   readonly group: KeyGroup;
-  /** How many keys the groups before it have. */
+  /** How many keys the groups before it have, in the order of their prefixes. */
   readonly from: number;
+  /** The revision that wrote its first key. */
+  readonly firstRevision: number;
   readonly digits: number;
   readonly value: Value;
   /** The versions that have been read, by their place in the group; undefined if it is too large for that. */
@@ -44,11 +48,17 @@ export class Untouched {
 
   constructor(of: Population, taken?: Uint8Array) {
     this.of = of;
+    let revision = of.firstRevision;
+    const written = of.groups.map((group) => {
+      revision += group.keys;
+      return { group, firstRevision: revision - group.keys };
+    });
+    written.sort((a, b) => (a.group.prefix < b.group.prefix ? -1 : 1));
     let from = 0;
-    this.placed = of.groups.map((group) => {
+    this.placed = written.map(({ group, firstRevision }) => {
       const value = { text: PREFILLED, sizeBytes: group.valueBytes };
       const known = group.keys <= MAX_KNOWN ? [] : undefined;
-      const placed = { group, from, digits: digitsOf(group.keys), value, known };
+      const placed = { group, from, firstRevision, digits: keyLength(group) - group.prefix.length, value, known };
       from += group.keys;
       return placed;
     });
@@ -77,10 +87,10 @@ export class Untouched {
 
   at(number: number): KeyValue | undefined {
     if (this.isTaken(number)) return undefined;
-    const { value, from, known } = this.placeOf(number);
+    const { value, from, firstRevision, known } = this.placeOf(number);
     let kv = known?.[number - from];
     if (kv !== undefined) return kv;
-    const revision = this.of.firstRevision + number;
+    const revision = firstRevision + number - from;
     kv = { key: this.key(number), value, createRevision: revision, modRevision: revision, version: 1, leaseId: 0 };
     // Only lists fill it, which go in order. Gaps would make the array a dictionary.
     if (known?.length === number - from) known.push(kv);
@@ -89,12 +99,16 @@ export class Untouched {
 
   /** How many of the keys with `from` <= number < `to` are not taken, and exist at a revision. */
   count({ from, to, revision }: { readonly from: number; readonly to: number; readonly revision: number }): number {
-    const end = Math.min(to, revision - this.of.firstRevision + 1);
-    let count = Math.max(end - from, 0);
-    for (let number = from; number < end; number++) {
-      // Few keys are taken, so most bytes can be skipped.
-      if (this.taken[number >>> 3] === 0) number |= 7;
-      else if (this.isTaken(number)) count--;
+    let count = 0;
+    for (const { group, from: first, firstRevision } of this.placed) {
+      const start = Math.max(from, first);
+      const end = Math.min(to, first + group.keys, first + revision - firstRevision + 1);
+      count += Math.max(end - start, 0);
+      for (let number = start; number < end; number++) {
+        // Few keys are taken, so most bytes can be skipped.
+        if (this.taken[number >>> 3] === 0) number |= 7;
+        else if (this.isTaken(number)) count--;
+      }
     }
     return count;
   }
@@ -139,10 +153,10 @@ export class Untouched {
 export const PREFILLED = 'prefilled';
 
 /** The length of a group's keys. */
-export function keyLength({ prefix, keys }: Pick<KeyGroup, 'prefix' | 'keys'>): number {
-  return prefix.length + digitsOf(keys);
+export function keyLength(group: Omit<KeyGroup, 'valueBytes'>): number {
+  return keyAt(group, 0).length;
 }
 
-function digitsOf(keys: number): number {
-  return String(Math.max(keys - 1, 0)).length;
+export function keyAt({ prefix, keys, digits }: Omit<KeyGroup, 'valueBytes'>, number: number): string {
+  return prefix + String(number).padStart(digits ?? String(Math.max(keys - 1, 0)).length, '0');
 }

@@ -34,9 +34,9 @@ class Keys {
   /** By number. Sharing the strings saves memory, and lets stores find a key without comparing characters. */
   private readonly known = new Map<number, string>();
 
-  constructor(prefix: string, { keys, keySizeBytes = 0 }: KeySpace) {
+  constructor(prefix: string, space: KeySpace) {
     this.prefix = prefix;
-    this.digits = Math.max(String(keys - 1).length, keySizeBytes - prefix.length);
+    this.digits = existingKeysOf(prefix, space).digits;
   }
 
   at(number: number): string {
@@ -68,8 +68,8 @@ export function dateOf({ text }: Value): number | undefined {
   return at < 0 ? undefined : Number(text.slice(at + 1));
 }
 
-/** The keys of a key space, for `writeKeys`. */
-export function existingKeysOf(prefix: string, space: KeySpace): ExistingKeys {
-  const keys = new Keys(prefix, space);
-  return { prefix, count: space.keys, keyAt: (number) => keys.at(number), valueSizeBytes: space.valueSizeBytes };
+/** All keys of a key space. */
+export function existingKeysOf(prefix: string, { keys, keySizeBytes = 0, valueSizeBytes }: KeySpace): ExistingKeys {
+  const digits = Math.max(String(keys - 1).length, keySizeBytes - prefix.length);
+  return { prefix, keys, digits, valueBytes: valueSizeBytes };
 }

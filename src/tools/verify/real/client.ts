@@ -9,6 +9,7 @@ import type {
   PolicyEnv,
   ReadySubconnections,
 } from '../../../model/client/policy.js';
+import { SetUpWatch } from '../../../model/client/set-up-watch.js';
 import type { Subconnection } from '../../../model/client/subconnection.js';
 import { policyNamed } from '../../../run/cluster.js';
 import { nowUs } from './clock.js';
@@ -33,6 +34,7 @@ const CLOCK = {
 
 /** A program that uses real members. Its balancer is the simulator's own code, on the real clock. It never retries. */
 export class RealProgram {
+  readonly setUp = new SetUpWatch();
   private readonly parts: ProgramParts;
   private readonly policy: PickerPolicy;
   private readonly channels: Channel[] = [];
@@ -69,7 +71,10 @@ export class RealProgram {
     const { policy } = this;
     const env = this.envOf(name);
     const shared = (): unknown => {
-      this.shared ??= { value: policy.shared?.(this.envOf(policy.name)) };
+      if (this.shared === undefined) {
+        this.shared = { value: policy.shared?.(this.envOf(policy.name)) };
+        this.setUp.watchPolicy(policy, this.shared.value);
+      }
       return this.shared.value;
     };
     const channel = new Channel({
@@ -78,7 +83,10 @@ export class RealProgram {
       newSubconnection: this.newSubconnection,
       newPicker: (ready, memory) =>
         policy.newPicker(ready as readonly PickableSubconnection[] as ReadySubconnections, env, shared(), memory),
-      remember: (control) => policy.remember?.(control, env, shared()),
+      remember: (control) => {
+        const watched = this.setUp.watchChannel(control);
+        return policy.remember?.(watched, env, shared());
+      },
     });
     this.channels.push(channel);
     channel.connect();
@@ -110,8 +118,9 @@ export class RealProgram {
       startsUniformly: config.release?.startsUniformly,
       stream: (purpose) => streams.stream(`client/${name}/${owner}/${purpose}`),
       after: (delayUs, run) => void setTimeout(() => this.isClosed || run(), delayUs / 1000),
-      askStatus: (endpoint, timeoutUs, done) =>
-        void call(this.probe(endpoint), { kind: 'status' }, timeoutUs).then(done),
+      askStatus: this.setUp.watchPolls(
+        (endpoint, timeoutUs, done) => void call(this.probe(endpoint), { kind: 'status' }, timeoutUs).then(done),
+      ),
       repick: () => {
         for (const channel of this.channels) channel.repick();
       },

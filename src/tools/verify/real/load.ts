@@ -1,21 +1,24 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { RecordedOperation } from '../../../checking/history/index.js';
-import { optionValues } from '../../../engine/index.js';
 import type { Outcome, Request } from '../../../model/api/index.js';
 import type { ClientConfig } from '../../../model/client/config.js';
 import type { ClientProgram, EtcdClient } from '../../../model/client/index.js';
-import { workloads } from '../../../model/workload/index.js';
+import { SET_UP_LIMIT_US } from '../../../model/client/set-up-watch.js';
+import { keysToAdd } from '../../../model/etcd/database/initial-state.js';
+import type { ExistingKeys } from '../../../model/workload/existing-keys.js';
 import type { WorkloadEnv } from '../../../model/workload/workload.js';
 import { isWrite } from '../../../run/drills/request-log.js';
 import { kindOf } from '../../../run/measuring/unanswered.js';
 import type { Reported } from '../../../run/verify/observed.js';
+import { chosenWorkload } from '../../../run/workload.js';
 import type { ResolvedScenario } from '../../../scenario/index.js';
 import { call, RealProgram } from './client.js';
 import { nowUs, WallClockSimulator } from './clock.js';
-import type { RealCluster } from './etcd-cluster.js';
+import type { RealCluster, RealMember } from './etcd-cluster.js';
 import { asStored } from './etcd-grpc.js';
 import { GoDriver, type RealClient } from './go-driver.js';
 import { nodeClient } from './node-client.js';
-import { prefill } from './prefill.js';
+import { prefill, sendOrFail, type Writer, writeKeys } from './prefill.js';
 import type { RealRequest, RealWorkload, WorkloadRecord } from './workload.js';
 import { endpointsOf } from './workload.js';
 
@@ -56,26 +59,62 @@ export class RealLoad implements RealWorkload {
   }
 
   async prepare(): Promise<void> {
-    const { scenario, cluster, simulator } = this;
-    if (scenario.cluster.prefill !== undefined) {
-      const { name, url } = cluster.leader ?? cluster.members[0]!;
-      const program = this.program('prefill', new Map([[name, new URL(url).host]]), {
-        name: 'pick-first',
-        options: {},
-      });
-      const channel = await program.dial('prefill');
-      await prefill(scenario.cluster.prefill, (request) =>
-        this.send('prefill', request, (stored) => call(channel, stored, 60e6)),
-      );
-    }
-    const workload = workloads.find(({ kind }) => kind === scenario.workload.kind)!;
-    const options = optionValues(workload.options ?? {}, scenario.workload.options);
+    const { simulator } = this;
+    const { workload, options } = chosenWorkload(this.scenario);
+    await this.fillDatabase(workload.existingKeys?.(options) ?? []);
     const env = this.env();
     this.begin = await new Promise((ready) =>
       simulator.resume(() =>
         workload.prepare ? workload.prepare(env, options, ready) : ready(() => workload.start(env, options)),
       ),
     );
+  }
+
+  /** Writes the prefill and the workload's keys at the leader, and waits until every member has them. */
+  private async fillDatabase(existingKeys: readonly ExistingKeys[]): Promise<void> {
+    const { leader, members } = this.cluster;
+    const database = this.scenario.cluster.prefill;
+    if (database === undefined && existingKeys.length === 0) return;
+    const writer = await this.writerAt(leader ?? members[0]!);
+    if (database !== undefined) await prefill(writer, database);
+    for (const group of keysToAdd(database, existingKeys)) await writeKeys(writer, group);
+    // A member responds to a linearizable read only when it has applied all earlier writes.
+    for (const member of members) await sendOrFail(await this.writerAt(member), { kind: 'range', key: '~' });
+  }
+
+  /** A client of one member, without the scenario's delays. */
+  private async writerAt({ name, url }: RealMember): Promise<Writer> {
+    const program = this.program(`prefill/${name}`, new Map([[name, new URL(url).host]]), {
+      name: 'pick-first',
+      options: {},
+    });
+    const channel = await program.dial('prefill');
+    return {
+      send: (request) => this.send('prefill', request, (stored) => call(channel, stored, 60e6)),
+      maxRequestBytes: this.scenario.cluster.members[0]!.raft.maxRequestBytes,
+    };
+  }
+
+  /**
+   * Waits until the clients have their connections and their first polls have returned, as the simulator does.
+   *
+   * clientv3 does not show its connections. So a stand-in, which began later, connects and polls over the same paths.
+   */
+  private async clientsSetUp(): Promise<void> {
+    const standIns = Array.from({ length: this.driver ? this.scenario.cluster.apiservers : 0 }, (_, i) =>
+      this.program(`stand-in${i + 1}`, this.addressesFor(i), { name: 'pick-leader', options: {} }),
+    );
+    for (const standIn of standIns) void standIn.dial('set-up');
+    const names = this.cluster.members.map(({ name }) => name);
+    const isDone = (): boolean => [...this.programs.values()].every(({ setUp }) => setUp.isDone(names));
+    for (const deadlineUs = nowUs() + SET_UP_LIMIT_US; nowUs() < deadlineUs && !isDone(); ) await sleep(10);
+    for (const standIn of standIns) standIn.close();
+  }
+
+  /** The address of each member that the clients on one host know. */
+  private addressesFor(hostIndex: number): ReadonlyMap<string, string> {
+    const { network } = this.cluster.parts;
+    return new Map(endpointsOf(this.scenario, hostIndex).map((name) => [name, network.clientAddress(name, hostIndex)]));
   }
 
   run(startUs: number): Promise<void> {
@@ -104,11 +143,9 @@ export class RealLoad implements RealWorkload {
   }
 
   private env(): WorkloadEnv {
-    const { cluster, scenario, simulator } = this;
+    const { scenario, simulator } = this;
     const programs = Array.from({ length: scenario.cluster.apiservers }, (_, i) => {
-      const addresses = new Map(
-        endpointsOf(scenario, i).map((name) => [name, cluster.parts.network.clientAddress(name, i)]),
-      );
+      const addresses = this.addressesFor(i);
       const program: Pick<ClientProgram, 'endpoints' | 'newClient'> = {
         endpoints: [...addresses.keys()],
         newClient: (name, balancer = scenario.client.balancer, { isObserver = false } = {}) => {
@@ -136,6 +173,7 @@ export class RealLoad implements RealWorkload {
       report: (metric, _unit, value, about) => {
         this.reported[metric] = { value, ...about };
       },
+      whenClientsSetUp: (next) => void this.clientsSetUp().then(() => simulator.resume(next)),
       atEnd: (end) => this.endings.push(end),
     };
     const openRequests = { sent: () => 0, ended: ignore };

@@ -1,0 +1,64 @@
+/*
+ * Tells whether the clients of one program are *set up*: they have all connections that their balancers want, and each balancer's
+ * first status poll has returned. A synthetic workload waits for that, in the simulator and in `verify`.
+ *
+ * clientv3's dial returns with the first connection. A short run that began then would never reach a far member.
+ */
+
+import type { Outcome } from '../api/index.js';
+import type { ChannelControl, PickerPolicy } from './policy.js';
+
+/** How long a workload waits for its clients at most, µs. It is gRPC's time limit for one attempt to connect. */
+export const SET_UP_LIMIT_US = 20_000_000;
+
+type AskStatus = (endpoint: string, timeoutUs: number, done: (outcome: Outcome) => void) => void;
+
+export class SetUpWatch {
+  private readonly channels: ChannelControl[] = [];
+  /** For each balancer that has polled: by endpoint, whether any of its questions has ended. */
+  private readonly polls: Map<string, boolean>[] = [];
+  private readonly startingChecks: (() => boolean)[] = [];
+
+  /** @returns the control to hand to the channel's balancer */
+  watchChannel(control: ChannelControl): ChannelControl {
+    this.channels.push(control);
+    return control.askStatus ? { ...control, askStatus: this.watchPolls(control.askStatus) } : control;
+  }
+
+  /** @returns the function to hand to a balancer in place of `ask` */
+  watchPolls(ask: AskStatus): AskStatus {
+    let hasEnded: Map<string, boolean> | undefined;
+    return (endpoint, timeoutUs, done) => {
+      if (hasEnded === undefined) {
+        hasEnded = new Map();
+        this.polls.push(hasEnded);
+      }
+      if (!hasEnded.has(endpoint)) hasEnded.set(endpoint, false);
+      ask(endpoint, timeoutUs, (outcome) => {
+        hasEnded!.set(endpoint, true);
+        done(outcome);
+      });
+    };
+  }
+
+  /** @param shared what `policy.shared` has returned */
+  watchPolicy(policy: PickerPolicy, shared: unknown): void {
+    if (policy.isStarting) this.startingChecks.push(() => policy.isStarting!(shared));
+  }
+
+  /** Whether some channel wants a connection to this endpoint, and has none. */
+  isConnectingTo(endpoint: string): boolean {
+    return this.channels.some(({ subconnections }) =>
+      subconnections.some(
+        (each) => each.endpoint === endpoint && (each.state === 'CONNECTING' || each.state === 'TRANSIENT_FAILURE'),
+      ),
+    );
+  }
+
+  /** @param endpoints those to wait for; a spare member that is not running is not among them */
+  isDone(endpoints: readonly string[]): boolean {
+    const isAwaited = (endpoint: string): boolean =>
+      this.isConnectingTo(endpoint) || this.polls.some((hasEnded) => hasEnded.get(endpoint) === false);
+    return !endpoints.some(isAwaited) && !this.startingChecks.some((isStarting) => isStarting());
+  }
+}

@@ -1,0 +1,51 @@
+/*
+ * What the *synthetic* workloads share: `sequential`, `open-loop`, `closed-loop` and `mixed`. They stand for clients that have been
+ * running for long, so the run's time begins only when their clients are connected and their balancers know the cluster.
+ * With `cold-start`, the clients connect during the run instead, and send as soon as each has one connection.
+ */
+
+import type { OptionDeclarations, OptionValues } from '../../engine/index.js';
+import type { EtcdClient } from '../client/index.js';
+import { dialAll } from './load.js';
+import type { COLD_START_OPTION } from './operation-source.js';
+import type { Workload, WorkloadEnv } from './workload.js';
+
+/** The clients of a workload, and what it does with them. */
+interface ClientLoad {
+  readonly clients: readonly EtcdClient[];
+  /** Opens whatever else the load needs once the clients are connected, such as watches. */
+  readonly open?: (opened: () => void) => void;
+  readonly begin: () => void;
+}
+
+interface SyntheticWorkload<Declared extends OptionDeclarations> extends Omit<Workload<Declared>, 'start' | 'prepare'> {
+  /** Makes the clients, without connecting them. */
+  newLoad(env: WorkloadEnv, options: OptionValues<Declared>): ClientLoad;
+}
+
+export function syntheticWorkload<const Declared extends OptionDeclarations & typeof COLD_START_OPTION>({
+  newLoad,
+  ...declaration
+}: SyntheticWorkload<Declared>): Workload<Declared> {
+  const start = (env: WorkloadEnv, options: OptionValues<Declared>): void => {
+    const { clients, open = atOnce, begin } = newLoad(env, options);
+    dialAll(clients, () => open(begin));
+  };
+  return {
+    ...declaration,
+    start,
+    prepare(env, options, ready) {
+      if ((options as OptionValues<typeof COLD_START_OPTION>).coldStart) {
+        ready(() => start(env, options));
+        return;
+      }
+      const { clients, open = atOnce, begin } = newLoad(env, options);
+      const { whenClientsSetUp = atOnce } = env;
+      dialAll(clients, () => whenClientsSetUp(() => open(() => ready(begin))));
+    },
+  };
+}
+
+function atOnce(next: () => void): void {
+  next();
+}

@@ -1,0 +1,33 @@
+/*
+ * Lets a synthetic workload wait until its clients are *set up*: connected to all members that their balancers want, and past their
+ * first status poll (model/client/set-up-watch.ts). The run's time begins after that.
+ */
+
+import { SET_UP_LIMIT_US } from '../model/client/set-up-watch.js';
+import type { Cluster } from './cluster.js';
+
+/**
+ * Calls `done` when all clients are set up, or after the time limit.
+ *
+ * It looks once per heartbeat interval, counted from `sinceUs`. So paired runs begin at the same phase of the leader's heartbeats,
+ * however long their balancers take.
+ *
+ * @param done gets the members to which some client has no connection
+ */
+export function whenClientsSetUp(
+  { simulator, members, programs }: Cluster,
+  sinceUs: number,
+  done: (unconnected: readonly string[]) => void,
+): void {
+  const intervalUs = members[0]!.config.raft.heartbeatIntervalUs;
+  const deadlineUs = simulator.nowUs + SET_UP_LIMIT_US;
+  const names = members.filter(({ config }) => !config.spare).map(({ name }) => name);
+  const look = (): void => {
+    if (simulator.nowUs < deadlineUs && !programs.every(({ setUp }) => setUp.isDone(names))) {
+      simulator.schedule(intervalUs, look, undefined);
+      return;
+    }
+    done(names.filter((name) => programs.some(({ setUp }) => setUp.isConnectingTo(name))));
+  };
+  simulator.schedule(intervalUs - ((simulator.nowUs - sinceUs) % intervalUs), look, undefined);
+}

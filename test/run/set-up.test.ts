@@ -1,0 +1,82 @@
+import { describe, expect, test } from 'vitest';
+import { explainRun, parseScenario, runScenario } from '../../src/library.js';
+
+const parsed = (scenario: object) =>
+  parseScenario(JSON.stringify({ name: 'test', cluster: { leader: 'm1' }, ...scenario }));
+const measured = (scenario: object, metric: string) => runScenario(parsed(scenario)).result.metrics[metric]?.value;
+
+describe('with one member 150 ms away', () => {
+  const network = { zones: { rtt: '150ms', spread: ['a', 'a', 'b'] } };
+  const workload = { kind: 'sequential', operations: 'put', count: 60 };
+
+  test('round robin uses it from the first request on, unless the start is cold', () => {
+    expect(measured({ network, workload }, 'wait_mean')).toBeCloseTo(101, -0.5);
+    expect(measured({ network, workload: { ...workload, 'cold-start': true } }, 'wait_mean')).toBeLessThan(3);
+  });
+
+  test.each(['pick-leader', 'pick-leader-forecast', 'leader-aware', { name: 'leader-aware', headers: false }])(
+    '%j knows from the first request on that it leads',
+    (balancer) => {
+      const { history } = runScenario(parsed({ cluster: { leader: 'm3' }, network, workload, client: { balancer } }), {
+        history: true,
+      });
+      expect(history[0]!.outcome).toMatchObject({ header: { member: 'm3' } });
+    },
+  );
+
+  test('stop.after counts from the first request', () => {
+    const even = { kind: 'open-loop', operations: 'put', rate: '10/s', arrivals: 'even' };
+    const scenario = {
+      network: { clients: { egress: { delay: '150ms' } } },
+      workload: even,
+      stop: { after: '1200ms' },
+    };
+    expect(measured(scenario, 'operations')).toBe(10);
+  });
+});
+
+test('an endpoint that never connects only gives a warning', () => {
+  const scenario = {
+    network: { links: [{ from: 'client1', to: 'm3', loss: '100%' }] },
+    workload: { kind: 'sequential', operations: 'put', count: 10 },
+  };
+  expect(measured(scenario, 'operations')).toBe(10);
+  expect(explainRun(parsed(scenario)).verdict.reason).toContain('without a connection to m3');
+});
+
+test.each(['1ms', '2ms'])('nearest keeps API servers in their zones at an RTT of %s', { tags: 'long' }, (rtt) => {
+  const scenario = {
+    cluster: { leader: 'm1', apiservers: 3 },
+    network: { zones: { spread: ['a', 'b', 'c'], rtt } },
+    client: { balancer: 'nearest' },
+    workload: { kind: 'kubernetes', version: '1.34', nodes: 5, probe: { gets: '5/s' } },
+    stop: { after: '60s' },
+  };
+  for (const seed of [1, 2, 3]) expect(measured({ ...scenario, seed }, 'cross_zone_client_bytes')).toBeLessThan(10_000);
+});
+
+describe('existing keys', () => {
+  const reads = { kind: 'sequential', operations: 'sget', count: 30, 'value-size': '10kB' };
+  const get = (prefix: string, keys: number) => ({ operation: 'get', prefix, keys, count: 10, callers: 1 });
+
+  test.each([
+    ['behind a thin link', { workload: reads, network: { links: [{ from: 'm1', to: 'm3', rate: '1Mbit' }] } }],
+    ['with a low max-request-bytes', { workload: reads, cluster: { raft: { 'max-request-bytes': '64KiB' } } }],
+    ['with keys too short for their numbers', { workload: { ...reads, 'key-size': '4B' } }],
+    ['beside a prefill', { workload: reads, cluster: { prefill: { size: '10MB', keys: 100, history: 50 } } }],
+    [
+      'with nested prefixes',
+      { workload: { kind: 'mixed', streams: { a: get('/z/', 10), b: get('/z/1/', 20), c: get('/a/', 5) } } },
+    ],
+  ])('are on every member, without a write: %s', (_, scenario) => {
+    const { history } = runScenario(parsed(scenario), { history: true });
+    expect(history).toHaveLength(30);
+    for (const { outcome } of history) expect(outcome).toMatchObject({ kind: 'range', count: 1 });
+  });
+
+  test('are refused beyond their limit', () => {
+    expect(() => parsed({ workload: { ...reads, 'existing-keys': true, 'key-space': 1e9 } })).toThrow(
+      'at most 10,000,000 keys',
+    );
+  });
+});
