@@ -1,5 +1,6 @@
 import { greatest, max, sum } from 'd3-array';
 import { unconnectedMembers } from '../../run/measuring/metric-key.js';
+import { THE_WORKLOAD } from '../../run/measuring/not-injected.js';
 import { miscountText } from '../../run/measuring/timeline.js';
 import { roundTripUs } from '../../scenario/resolve-network.js';
 import { durationText } from '../../words/duration.js';
@@ -25,6 +26,7 @@ export function caveatText({ settings, summary: { metrics, bounds, members } }: 
     slowWatchStreams === undefined
       ? ''
       : `Not modelled: ${counted(slowWatchStreams, 'watch stream')} fell behind, which in real etcd can delay writes by a second.`,
+    `not_injected: ${THE_WORKLOAD}` in metrics ? 'The workload never began, so this run shows nothing about it.' : '',
     unconnected.length === 0 ? '' : `Warning: the load began without a connection to ${listed(unconnected)}.`,
     emptyReadsWarning(metrics['reads_without_key']),
     isSaturated ? 'Caveat: under such a load, real throughput can differ by a factor of two.' : '',

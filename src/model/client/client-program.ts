@@ -118,8 +118,15 @@ export class ClientProgram {
         clock: simulator,
         endpoints: this.endpointNames,
         newSubconnection: (endpoint, changed) => this.subconnection(endpoint, { owner, changed, config }),
-        newPicker: (ready, memory) =>
-          policy.newPicker(ready as readonly PickableSubconnection[] as ReadySubconnections, env, shared(), memory),
+        newPicker: (ready, memory) => {
+          this.setUp.connected();
+          return policy.newPicker(
+            ready as readonly PickableSubconnection[] as ReadySubconnections,
+            env,
+            shared(),
+            memory,
+          );
+        },
         remember: (control) => {
           const watched = this.setUp.watchChannel(control);
           return policy.remember?.(watched, env, shared());

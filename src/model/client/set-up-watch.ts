@@ -18,6 +18,7 @@ export class SetUpWatch {
   /** For each balancer that has polled: by endpoint, whether any of its questions has ended. */
   private readonly polls: Map<string, boolean>[] = [];
   private readonly startingChecks: (() => boolean)[] = [];
+  private hasConnected = false;
 
   /** @returns the control to hand to the channel's balancer */
   watchChannel(control: ChannelControl): ChannelControl {
@@ -44,6 +45,16 @@ export class SetUpWatch {
   /** @param shared what `policy.shared` has returned */
   watchPolicy(policy: PickerPolicy, shared: unknown): void {
     if (policy.isStarting) this.startingChecks.push(() => policy.isStarting!(shared));
+  }
+
+  /** A channel has a connection that is ready. */
+  connected(): void {
+    this.hasConnected = true;
+  }
+
+  /** Whether clients have dialled, and none of them has ever reached a member. */
+  get hasNeverConnected(): boolean {
+    return this.channels.length > 0 && !this.hasConnected;
   }
 
   /** Whether some channel wants a connection to this endpoint, and has none. */

@@ -1,5 +1,5 @@
 import { type Member, refusedChange } from '../etcd/index.js';
-import { type FaultEnv, fault } from './fault.js';
+import { type FaultEnv, fault, NO_LEADER } from './fault.js';
 
 export const changeMembers = fault({
   name: 'change-members',
@@ -29,7 +29,10 @@ export const changeMembers = fault({
   },
   inject(env, target, options) {
     const asked = receiver(env, options.through);
-    if (asked === undefined) return undefined;
+    if (asked === undefined) {
+      env.refused?.(NO_LEADER);
+      return undefined;
+    }
     if (options.change === 'replace') {
       replace(env, asked, target);
       return undefined;

@@ -17,8 +17,9 @@ export const compact = fault({
     mark: 'compaction',
     endMark: 'compacted',
   },
-  inject({ finished = () => {} }, target) {
-    target.maintenance?.compact(finished);
+  inject({ finished = () => {}, refused }, target) {
+    if (target.maintenance === undefined) refused?.('connection refused');
+    else target.maintenance.compact(finished);
     return undefined;
   },
 });

@@ -17,8 +17,9 @@ export const defragment = fault({
     mark: 'defragments',
     endMark: 'answers again',
   },
-  inject({ finished = () => {} }, target) {
-    target.maintenance?.defragment(finished);
+  inject({ finished = () => {}, refused }, target) {
+    if (target.maintenance === undefined) refused?.('connection refused');
+    else target.maintenance.defragment(finished);
     return undefined;
   },
 });

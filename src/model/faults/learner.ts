@@ -86,6 +86,7 @@ function* join(env: FaultEnv, member: Member, isPromoted: boolean): Process {
     let refusal = promotion(env, member);
     if (refusal !== undefined) env.refused?.(refusal, 'promote-learner');
     for (; refusal !== undefined; refusal = promotion(env, member)) yield* sleep(simulator, RETRY_US);
+    env.accepted?.();
     yield* until(simulator, () => member.voters.includes(member.id));
   }
   const committed = leaderOf(members)?.commitIndex ?? 0;

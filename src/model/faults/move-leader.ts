@@ -1,4 +1,4 @@
-import { fault } from './fault.js';
+import { fault, NO_LEADER } from './fault.js';
 
 export const moveLeader = fault({
   name: 'move-leader',
@@ -19,7 +19,9 @@ export const moveLeader = fault({
     endMark: 'leads',
   },
   inject(env, target) {
-    env.members.find((member) => member.role === 'leader')?.transferLeadership(target.id);
+    const leader = env.members.find((member) => member.role === 'leader');
+    if (leader === undefined) env.refused?.(NO_LEADER);
+    else leader.transferLeadership(target.id);
     return undefined;
   },
 });

@@ -42,6 +42,7 @@ function* replace(env: FaultEnv, member: Member): Process {
   member.replaceMachine({ atIndex: leaderOf(members)!.appliedIndex, joinsAsLearner: isLearner });
   member.start();
   yield* add(env, member, isLearner);
+  env.accepted?.();
   const committed = leaderOf(members)?.commitIndex ?? 0;
   yield* until(simulator, () => member.appliedIndex >= committed);
   env.finished?.();

@@ -10,8 +10,25 @@ interface FaultSchedule {
   readonly publish: ((event: FaultEvent) => void) | undefined;
 }
 
-/** Schedules the injections and ends of all faults. Their times count from now. */
-export function scheduleFaults(configs: readonly FaultConfig[], { env, faultNamed, publish }: FaultSchedule): void {
+/** One injection of a fault into one member. */
+export interface FaultAttempt {
+  /** The fault's index in the scenario. */
+  readonly index: number;
+  readonly member: string;
+  /** etcd's error, if it has refused the operation or one of its steps, and no retry of that step has got through. */
+  refusal: string | undefined;
+}
+
+/**
+ * Schedules the injections and ends of all faults. Their times count from now.
+ *
+ * @returns a list that grows with every injection
+ */
+export function scheduleFaults(
+  configs: readonly FaultConfig[],
+  { env, faultNamed, publish }: FaultSchedule,
+): readonly FaultAttempt[] {
+  const attempts: FaultAttempt[] = [];
   const { simulator } = env;
   for (const [index, { action, target, atUs, everyUs, forUs, options: written }] of configs.entries()) {
     const fault = faultNamed(action);
@@ -31,12 +48,24 @@ export function scheduleFaults(configs: readonly FaultConfig[], { env, faultName
       const announce = (kind: 'fault-struck' | 'fault-ended'): void =>
         publish?.({ atUs: simulator.nowUs, kind, ...injection });
       announce('fault-struck');
-      const finished = (): void => announce('fault-ended');
-      const refused = (error: string, step?: string): void =>
+      const attempt: FaultAttempt = { index, member: member.name, refusal: undefined };
+      attempts.push(attempt);
+      let isRetrying = false;
+      const refused = (error: string, step?: string): void => {
+        attempt.refusal = error;
+        isRetrying = step !== undefined;
         publish?.({ atUs: simulator.nowUs, kind: 'operation-refused', ...injection, error, ...(step && { step }) });
+      };
+      const accepted = (): void => {
+        if (isRetrying) attempt.refusal = undefined;
+      };
+      const finished = (): void => {
+        accepted();
+        announce('fault-ended');
+      };
       const upgraded = (version: string): void =>
         publish?.({ atUs: simulator.nowUs, kind: 'cluster-upgraded', version });
-      const end = fault.inject({ ...env, finished, refused, upgraded }, member, options);
+      const end = fault.inject({ ...env, finished, refused, accepted, upgraded }, member, options);
       if (end === undefined || forUs === 0) return;
       const endAndAnnounce = (): void => {
         announce('fault-ended');
@@ -46,6 +75,7 @@ export function scheduleFaults(configs: readonly FaultConfig[], { env, faultName
     };
     simulator.schedule(atUs, inject, undefined);
   }
+  return attempts;
 }
 
 interface Aim {

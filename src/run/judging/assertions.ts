@@ -21,6 +21,8 @@ export interface Assertion {
   readonly comparison: Comparison;
   /** The limit in the metric's unit. For a plug-in's metric, the unit is unknown until a run reports it, so the limit stays text. */
   readonly limit: number | string;
+  /** Set if another assertion of the same runs says that etcd refuses an operation. */
+  readonly isRefusalExpected?: true;
 }
 
 type Comparison = '<' | '<=' | '=' | '>=' | '>';

@@ -8,9 +8,8 @@
  */
 
 import { durationText } from '../../words/duration.js';
-import { listed } from '../../words/list.js';
-import { faultsNotInjected } from '../measuring/metric-key.js';
 import { declarationOf, GOALS } from '../measuring/metrics.js';
+import { notInjectedIn, notInjectedText, OPERATIONS_REFUSED } from '../measuring/not-injected.js';
 import type { MetricValue } from '../result.js';
 import { type Assertion, failureOf, readAmount } from './assertions.js';
 
@@ -51,6 +50,11 @@ export function failedRuns<Run extends MeasuredValues>(
     .map(({ run, finding }) => ({ run, finding }));
 }
 
+/** Whether an assertion says that etcd refuses an operation, as `operations_refused = 1` does. The refusal is then the experiment. */
+export function assertsRefusal(assertion: Assertion): boolean {
+  return assertion.metric === OPERATIONS_REFUSED && !holds(0, assertion, Number(assertion.limit));
+}
+
 /** Whether unanswered requests could decide an assertion, and the run comes from a release that did not count them. */
 export function missesUnanswered(assertion: Assertion, { metrics }: MeasuredValues): boolean {
   const declared = declarationOf(assertion.metric);
@@ -74,12 +78,13 @@ function judgeRun(assertion: Assertion, { metrics }: MeasuredValues): Failure | 
   const notChecked = (why: string): Failure => ({ finding: { kind: 'not-checked', why }, distance: -1 });
   const failed = judgeValue(assertion, metrics);
   const isAboutDrill = failureOf(assertion) !== undefined;
-  const missedFaults = isAboutDrill ? [] : faultsNotInjected(metrics);
+  const allowsRefusals = assertion.isRefusalExpected || assertion.metric === OPERATIONS_REFUSED;
+  const missed = isAboutDrill
+    ? []
+    : notInjectedIn(metrics).filter(({ reason }) => reason !== 'refused' || !allowsRefusals);
   // An exceeded upper bound fails even if a fault was never injected.
   const isLimitExceeded = failed !== undefined && 'found' in failed.finding && exceeds(failed.finding.found, assertion);
-  if (missedFaults.length > 0 && !isLimitExceeded) {
-    return notChecked(`${listed(missedFaults)} ${missedFaults.length === 1 ? 'was' : 'were'} never injected`);
-  }
+  if (missed.length > 0 && !isLimitExceeded) return notChecked(notInjectedText(missed));
   const found = metrics[assertion.metric];
   if (found === undefined) {
     if (declarationOf(assertion.metric)?.interval) return notChecked(notReached(assertion.metric));

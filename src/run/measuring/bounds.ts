@@ -5,7 +5,7 @@
  * A run's value can be incomplete in three ways:
  * - It is a *lower bound*: a duration that had not ended when the run did.
  * - It is *missing*: the run has no such metric, for example because no election ever began.
- * - The run *missed a fault*: it ended before one of its faults was injected.
+ * - The run *missed a fault*: a part of its experiment did not take place (not-injected.ts).
  *
  * Example: an outage lasts 2 s and 4 s in two runs, and over 30 s in a third. The estimate is "over 12 s", with `unfinished: 1` and
  * no confidence interval. Dropping the third run would have given 3 s.
@@ -14,7 +14,8 @@
 import type { Censoring, MetricValue, RunResult } from '../result.js';
 import { separateGroups } from '../sweep/groups.js';
 import { confidenceInterval, type Interval } from '../sweep/statistics.js';
-import { faultsNotInjected, isOfDrill } from './metric-key.js';
+import { isOfDrill } from './metric-key.js';
+import { notInjectedIn } from './not-injected.js';
 
 type Numbers = Readonly<Record<string, number>>;
 
@@ -63,7 +64,7 @@ const missedByRun = new WeakMap<RunResult['metrics'], readonly string[]>();
 export function missedFaultsOf({ metrics }: Runs[number], metric: string): readonly string[] {
   let missed = missedByRun.get(metrics);
   if (missed === undefined) {
-    missed = faultsNotInjected(metrics);
+    missed = notInjectedIn(metrics).map(({ what }) => what);
     missedByRun.set(metrics, missed);
   }
   // A drill's metric comes from a separate run, which waits for its failure.
@@ -83,6 +84,8 @@ export function estimateOf(runs: Runs, named: NamedMetric): Estimate {
   if (missedFaults.length > 0) {
     estimate.notInjected = missedFaults.length;
     estimate.missedFaults = [...new Set(missedFaults.flat())];
+    const parts = runs.flatMap(({ metrics }) => notInjectedIn(metrics));
+    estimate.notInjectedReasons = [...new Map(parts.map((part) => [JSON.stringify(part), part])).values()];
   }
 
   const bounds = runs.map(({ metrics }) => metrics[named.metric]).filter((value) => value?.isLowerBound);

@@ -42,10 +42,6 @@ export function labelValues(metrics: Readonly<Record<string, unknown>>, label: L
   return Object.keys(metrics).flatMap((name) => parseMetric(name).labels[label] ?? []);
 }
 
-/** The faults that a run never injected, such as `faults[0] (crash at 2 s)`. */
-export const faultsNotInjected = (metrics: Readonly<Record<string, unknown>>): readonly string[] =>
-  labelValues(metrics, 'fault');
-
 /** The members to which a client had no connection when the load of a run began. */
 export function unconnectedMembers(metrics: Readonly<Record<string, unknown>>): readonly string[] {
   return Object.keys(metrics).flatMap((name) => /^not_connected: (.*)/s.exec(name)?.[1] ?? []);

@@ -1,0 +1,95 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { parseScenario, runScenario } from '../../../src/library.js';
+import { emptyFolder, invoke } from '../../cli/invoke.js';
+
+const BASE = {
+  name: 'test',
+  cluster: { leader: 'm1' },
+  client: { balancer: 'pick-leader' },
+  workload: { kind: 'open-loop', operations: 'put', rate: '5/s' },
+  stop: { after: '15s' },
+};
+const notInjected = (more: object) =>
+  runScenario(parseScenario(JSON.stringify({ ...BASE, ...more }))).result.notInjected;
+
+const crash = { at: '1s', action: 'crash', target: 'm3' };
+const removal = { at: '8s', action: 'change-members', change: 'remove', target: 'm2' };
+
+function command(name: string, ...args: string[]) {
+  const file = join(emptyFolder(), 'refused.yaml');
+  writeFileSync(file, JSON.stringify({ ...BASE, faults: [crash, removal] }));
+  return invoke(name, file, '--jobs', '1', ...args);
+}
+
+describe('an operation that etcd refuses', () => {
+  test('is in the result, with the error', () => {
+    expect(notInjected({ faults: [crash, removal] })).toEqual([
+      { what: 'faults[1] (change-members at 8 s)', reason: 'refused', error: 'etcdserver: unhealthy cluster' },
+    ]);
+    expect(notInjected({ faults: [crash, { at: '2s', action: 'defragment', target: 'm3' }] })).toMatchObject([
+      { reason: 'refused' },
+    ]);
+  });
+
+  test.each([
+    [[], 0],
+    [['errors = 0'], 1],
+    [['operations_refused = 0'], 1],
+    [['errors = 0', 'operations_refused <= 1'], 1],
+    [['errors = 0', 'operations_refused = 1'], 0],
+  ])('with the assertions %j gives exit code %i', async (assertions, exitCode) => {
+    expect(await command('run', '--format', 'json', ...assertions.flatMap((each) => ['--expect', each]))).toMatchObject(
+      { exitCode },
+    );
+  });
+
+  test('is named by a sweep, and not compared', async () => {
+    const args = [
+      '--vary',
+      'faults[1].target=m3,m2',
+      '--replications',
+      '2',
+      '--metrics',
+      'wait_mean',
+      '--baseline',
+      'faults[1].target=m3',
+    ];
+    const { stdout, stderr } = await command('sweep', ...args);
+    expect((stdout + stderr).replace(/\s+/g, ' ')).toContain('etcd refused faults[1]');
+    const [, refused] = JSON.parse((await command('sweep', ...args, '--format', 'json')).stdout);
+    expect(refused.notInjected).toBe(2);
+    expect(refused.ratio).toBeUndefined();
+  });
+});
+
+test.each([
+  ['a fault of size zero', [{ at: '1s', action: 'egress-delay', target: 'm2', delay: '0ms' }]],
+  [
+    'an operation that repeats until it gets through',
+    [
+      { ...crash, for: '1s' },
+      { ...removal, at: '3s', every: '9s' },
+    ],
+  ],
+  [
+    'an operation that a later entry retries',
+    [
+      { ...crash, for: '1s' },
+      { ...removal, at: '3s' },
+      { ...removal, at: '12s' },
+    ],
+  ],
+])('%s took place', (_, faults) => {
+  expect(notInjected({ faults })).toBeUndefined();
+});
+
+test.each([BASE.workload, { ...BASE.workload, 'cold-start': true }, { kind: 'benchmark-put', total: 5 }])(
+  '%j never begins without a connection',
+  (workload) => {
+    expect(notInjected({ workload, network: { clients: { egress: { loss: '100%' } } } })).toEqual([
+      { what: 'the workload', reason: 'never-began' },
+    ]);
+  },
+);
