@@ -1,5 +1,5 @@
 import { groupBy } from '../engine/index.js';
-import { missedFaultsOf } from '../run/measuring/bounds.js';
+import { missedFaultsOf, valueIn } from '../run/measuring/bounds.js';
 import type { CellResult } from '../run/sweep/cell.js';
 import type { AxisColumn } from './axis-columns.js';
 import type { Column, ColumnValue, Table } from './columns.js';
@@ -40,11 +40,11 @@ function* rowsOf({ cells, axes, metrics }: SweptRuns): Iterable<readonly ColumnV
     const units = new Map<string, string>();
     for (const run of runs) for (const name in run.metrics) units.set(name, run.metrics[name]!.unit);
     const shown = [...units.keys()].sort().filter((name) => metrics?.includes(name) ?? true);
-    const cell = axes.map(({ valueIn }) => valueIn(runs[0]!.cell));
+    const cell = axes.map((axis) => axis.valueIn(runs[0]!.cell));
     for (const run of runs) {
       for (const metric of shown) {
         const unit = units.get(metric)!;
-        const value = run.metrics[metric]?.value ?? (unit === 'count' ? 0 : undefined);
+        const value = valueIn(run, { metric, unit });
         if (value !== undefined)
           yield [
             ...cell,

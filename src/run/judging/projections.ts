@@ -14,14 +14,20 @@ type Metrics = RunResult['metrics'];
 
 /** Only those metrics of a run that its warnings are made of. */
 export function projectionsOf(metrics: Metrics): Metrics {
-  return Object.fromEntries(
-    [...PROJECTION_METRICS, 'time_to_compaction'].flatMap((name) => (name in metrics ? [[name, metrics[name]!]] : [])),
-  );
+  const names = [...PROJECTION_METRICS, 'time_to_compaction'].filter((name) => isProjected(metrics, name));
+  return Object.fromEntries(names.map((name) => [name, metrics[name]!]));
+}
+
+/** The time of a quota that the run has reached was observed. The refused writes tell of it, so it needs no warning. */
+function isProjected(metrics: object, name: string): boolean {
+  return name in metrics && !(name === 'time_to_quota' && 'quota_reached' in metrics);
 }
 
 /** Why the cluster cannot go on as in this run, in sentences; empty if it can, as far as the run shows. */
 export function projectionWarnings(metrics: Readonly<Record<string, { readonly value: number }>>): readonly string[] {
-  const [quotaSec, creditsSec, growth, podGrowth] = PROJECTION_METRICS.map((name) => metrics[name]?.value);
+  const [quotaSec, creditsSec, growth, podGrowth] = PROJECTION_METRICS.map((name) =>
+    isProjected(metrics, name) ? metrics[name]!.value : undefined,
+  );
   const reason = 'time_to_compaction' in metrics ? '' : ', since nothing compacts it';
   return [
     growth !== undefined && `A backlog builds up: latency grows by about ${perMinute(growth)}.`,
@@ -35,7 +41,7 @@ export function projectionWarnings(metrics: Readonly<Record<string, { readonly v
 export function worstProjectionWarnings(runs: readonly Metrics[]): readonly string[] {
   const worst: Record<string, Metrics[string]> = {};
   for (const name of [...PROJECTION_METRICS, 'time_to_compaction']) {
-    const values = runs.flatMap((metrics) => metrics[name] ?? []).sort((a, b) => a.value - b.value);
+    const values = runs.flatMap((metrics) => projectionsOf(metrics)[name] ?? []).sort((a, b) => a.value - b.value);
     // The worst is the shortest time, or the fastest growth.
     const value = values[0]?.unit === 's' ? values[0] : values.at(-1);
     if (value !== undefined) worst[name] = value;

@@ -14,7 +14,8 @@
 import type { Censoring, MetricValue, RunResult } from '../result.js';
 import { separateGroups } from '../sweep/groups.js';
 import { confidenceInterval, type Interval } from '../sweep/statistics.js';
-import { isOfDrill } from './metric-key.js';
+import { isOfDrill, parseMetric } from './metric-key.js';
+import { declarationOf } from './metrics.js';
 import { notInjectedIn } from './not-injected.js';
 
 type Numbers = Readonly<Record<string, number>>;
@@ -47,11 +48,22 @@ interface NamedMetric {
   readonly unit: string;
 }
 
-/** The value of a metric in each run that has it, lower bounds included. A count that a run does not report is 0. */
-export function valuesOf(runs: Runs, { metric, unit }: NamedMetric): number[] {
+/** The value of a metric in a run, which may be a lower bound. A tally that the run does not report is 0. */
+export function valueIn({ metrics }: Runs[number], named: NamedMetric): number | undefined {
+  return metrics[named.metric]?.value ?? (isTally(named) ? 0 : undefined);
+}
+
+/** The counts of plug-ins and drills have no declaration, and are tallies. So is the number of samples of any quantity. */
+function isTally({ metric, unit }: NamedMetric): boolean {
+  if (unit !== 'count') return false;
+  return declarationOf(metric)?.ifAbsent !== 'no-value' || parseMetric(metric).statistic === 'count';
+}
+
+/** The value of a metric in each run that has one. */
+export function valuesOf(runs: Runs, named: NamedMetric): number[] {
   const values: number[] = [];
-  for (const { metrics } of runs) {
-    const value = metrics[metric]?.value ?? (unit === 'count' ? 0 : undefined);
+  for (const run of runs) {
+    const value = valueIn(run, named);
     if (value !== undefined) values.push(value);
   }
   return values;

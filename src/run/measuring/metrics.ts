@@ -11,6 +11,11 @@ export interface MetricDeclaration extends MetricMeaning {
   readonly labels?: readonly LabelName[];
   readonly unit: string;
   readonly help: string;
+  /**
+   * What it means if a run lacks this count: `zero` for a tally of things that may not happen, such as errors; `no-value` for a
+   * property of something that did not happen, such as the terms of an election. Metrics of other units have no value then.
+   */
+  readonly ifAbsent?: 'zero' | 'no-value';
   /** Measured many times in a run: the run reports its mean, quantiles, minimum, maximum and count. */
   readonly sampled?: boolean;
   /** The time from one event to another: a lower bound if the run ends between them, and missing if it ends before the first. */

@@ -1,5 +1,5 @@
 import { meaningOf } from '../judging/metric-meaning.js';
-import { missedFaultsOf } from '../measuring/bounds.js';
+import { missedFaultsOf, valueIn } from '../measuring/bounds.js';
 import type { DifferenceRow, PairedComparison, Ratio } from '../result.js';
 import type { CellResult } from './cell.js';
 import { ratioOfMeans } from './ratio.js';
@@ -14,7 +14,7 @@ export interface ComparedMetric extends Pick<DifferenceRow, 'metric' | 'unit'> {
 }
 
 /**
- * Compares the runs of two cells. Replication r of both had the same random numbers, so they are taken pair by pair. A count that a run
+ * Compares the runs of two cells. Replication r of both had the same random numbers, so they are taken pair by pair. A tally that a run
  * does not report is 0; other metrics count where both runs have them.
  *
  * @returns undefined if there is no pair
@@ -24,7 +24,6 @@ export function compareRuns(
   baseline: readonly PairableRun[],
   { metric, unit, error }: ComparedMetric,
 ): PairedComparison | undefined {
-  const valueIn = ({ metrics }: PairableRun) => metrics[metric]?.value ?? (unit === 'count' ? 0 : undefined);
   const partners = new Map(baseline.map((run) => [run.replication, run]));
   const pairs: (readonly [own: number, base: number])[] = [];
   let hasUnequalFaults = false;
@@ -33,7 +32,7 @@ export function compareRuns(
     const partner = partners.get(run.replication);
     if (partner === undefined) continue;
     hasUnequalFaults ||= missedFaultsOf(run, metric).join() !== missedFaultsOf(partner, metric).join();
-    const [own, base] = [valueIn(run), valueIn(partner)];
+    const [own, base] = [valueIn(run, { metric, unit }), valueIn(partner, { metric, unit })];
     if (own !== undefined && base !== undefined) pairs.push([own, base]);
     else if (own !== base) brokenPairs++;
   }

@@ -6,6 +6,7 @@ import { crossZoneTraffic } from './cross-zone-traffic.js';
 import { databases } from './databases.js';
 import { emptyReads } from './empty-reads.js';
 import { fsyncs } from './fsyncs.js';
+import { fullQuota } from './full-quota.js';
 import { hedges } from './hedges.js';
 import { leaderChanges } from './leader-changes.js';
 import type { MeasuredRun, Meter } from './meter.js';
@@ -27,6 +28,7 @@ export const meters: readonly ((run: MeasuredRun) => Meter)[] = [
   leaderChanges,
   acknowledgedWrites,
   missedFaults,
+  fullQuota,
   aftermath,
   timeWithoutWrites,
   recovery,
