@@ -17,7 +17,6 @@ import { capital, sentences } from '../../words/list.js';
 import type { SummarizedRun, Verdict } from './answer.js';
 import { calmVerdict, goalVerdict } from './calm.js';
 import { causeText } from './cause.js';
-import { lastingChangeIn, lastingChangeText } from './lasting-change-text.js';
 import { observationsOf } from './observed.js';
 import { refusalsText } from './refusals.js';
 import { caveatText, limitsText, miscountsText, strainText, wrongForecastsText } from './signs.js';
@@ -45,7 +44,6 @@ export function verdictOf(run: SummarizedRun, findings?: Findings): Verdict {
     reason: sentences(
       headline.reason,
       ...others.flatMap(({ answer, reason }) => [answer, reason]),
-      lastingChangeText(lastingChangeIn(run)),
       summary.bounds?.['benchmark_total'] === undefined ? '' : 'The benchmark did not finish.',
       isCutShort(run) ? 'The run ended at stop.after.' : '',
       summary.isThin ? `${capital(TOO_THIN)}.` : '',

@@ -73,7 +73,10 @@ export function failureCollector(failure: InjectedFailure): Collector<DrillResul
       endUs: times.endUs,
     });
 
-    const collect = (output: RunOutput): DrillResult => drillResultOf(output, recordUntil(output), baseline);
+    const collect = (output: RunOutput): DrillResult => {
+      const withoutFaults = () => requestsWithoutFaults(output, workload.kind);
+      return drillResultOf(output, { ...recordUntil(output), withoutFaults }, baseline);
+    };
     if (earliestEnd === undefined) return collect;
 
     const isSettled = (times: RunTimes): boolean => {
@@ -96,6 +99,18 @@ type RunRecord = Parameters<typeof impactOf>[0];
 /** The workload's requests so far, including those that are still unanswered. */
 function requestsIn(log: RequestLog, { startUs, endUs }: RunTimes): readonly SeenRequest[] {
   return log.requests(endUs).filter(({ sentUs }) => sentUs >= startUs);
+}
+
+function requestsWithoutFaults(
+  { withoutFaults, startUs, endUs }: RunOutput,
+  workloadKind: string,
+): readonly SeenRequest[] {
+  let log: RequestLog | undefined;
+  const observe = (observations: Observations): void => {
+    log = new RequestLog(observations, workloadKind);
+  };
+  const times = withoutFaults?.(observe, endUs - startUs);
+  return log && times ? requestsIn(log, times) : [];
 }
 
 function drillResultOf(output: RunOutput, record: RunRecord, baseline: DrillBaseline): DrillResult {

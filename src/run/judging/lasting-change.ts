@@ -1,6 +1,6 @@
 /*
  * Decides whether latency has settled at a new level after a fault. Drills (drills/impact.ts) and the verdict of a run
- * (explain/verdict/) call it, so that both mean the same by "permanent".
+ * (experiments/lasting-effect.ts) call it, so that both mean the same by "permanent".
  *
  * Example: a cluster in three sites loses one of its two near members. Every commit now needs the far member, and the mean latency
  * goes from 18 ms to 172 ms for good. That is no slow recovery: nothing will change until somebody replaces the member.
@@ -9,7 +9,7 @@
 import { sum } from 'd3-array';
 import { median } from '../sweep/statistics.js';
 
-/** Mean latencies. */
+/** Mean latencies at the end of a run: without its faults, and with them. */
 export interface LastingChange {
   readonly beforeMs: number;
   readonly afterMs: number;
@@ -43,18 +43,37 @@ export function isNoticeablyHigher(ms: number, otherMs: number): boolean {
   return ms - otherMs > Math.max(NOTICEABLE.ms, NOTICEABLE.share * otherMs);
 }
 
+/** From the last time at which a fault began or ended, until the end of the run. */
+interface CalmTime {
+  readonly fromUs: number;
+  readonly endUs: number;
+}
+
+/** The new level is read from this time on. */
+export function windowStartUs({ fromUs, endUs }: CalmTime): number {
+  return endUs - Math.min(WINDOW_US.most, (endUs - fromUs) / 2);
+}
+
+/** The lasting change against the same window of the run without faults. */
+export function lastingChangeAgainst(
+  withoutFaults: readonly RequestGroup[],
+  groups: readonly RequestGroup[],
+  calm: CalmTime,
+): LastingChange | undefined {
+  const control = withoutFaults.filter(({ sentUs }) => sentUs >= windowStartUs(calm) && sentUs <= calm.endUs);
+  return lastingChangeOf(meanLatencyMs(control), groups, calm);
+}
+
 /**
  * Looks at the second half of the time since the last fault. There is a lasting change if no request fails there, if the mean
  * latency is steady, and if it differs noticeably from `beforeMs`.
- *
- * @param calm from the last time at which a fault began or ended, until the end of the run
  */
 export function lastingChangeOf(
   beforeMs: number | undefined,
   groups: readonly RequestGroup[],
-  calm: { readonly fromUs: number; readonly endUs: number },
+  calm: CalmTime,
 ): LastingChange | undefined {
-  const windowUs = Math.min(WINDOW_US.most, (calm.endUs - calm.fromUs) / 2);
+  const windowUs = calm.endUs - windowStartUs(calm);
   if (beforeMs === undefined || windowUs < WINDOW_US.least) return undefined;
   const recent = groups.filter(({ sentUs }) => sentUs >= calm.endUs - windowUs);
   if (recent.some(({ hasFailure }) => hasFailure)) return undefined;

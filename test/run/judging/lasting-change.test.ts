@@ -68,3 +68,27 @@ stop: { after: 25s }
     );
   });
 });
+
+describe('nothing is permanent', { tags: 'long' }, () => {
+  const CLUSTER = 'name: test\ncluster: { leader: m1 }\nnetwork: { members: { egress: { delay: 15ms } } }\n';
+  const textOf = (rest: string) => JSON.stringify(explainRun(parseScenario(CLUSTER + rest)));
+
+  it('if the load changes by itself', () => {
+    const text = textOf(`workload:
+  kind: mixed
+  streams: { reads: { operation: get, consistency: serializable, rate: 20/s }, writes: { operation: put, rate: 40/s, at: 15s } }
+faults: [{ at: 5s, action: slow-disk, target: m3, factor: 1, for: 1s }]
+stop: { after: 40s }`);
+    expect(text).not.toMatch(/permanent|Until the end/);
+  });
+
+  it("if the balancer's next poll undoes it", () => {
+    const scenario = `client: { balancer: { name: leader-aware, headers: false } }
+workload: { kind: open-loop, operations: put, rate: 20/s }
+faults: [{ at: 5s, action: move-leader, target: m2 }]\n`;
+    expect(textOf(`${scenario}stop: { after: 29s }`)).toContain(
+      'Until the end of the run, mean latency rises from 47 ms to 77 ms',
+    );
+    expect(textOf(`${scenario}stop: { after: 90s }`)).not.toMatch(/permanent|Until the end/);
+  });
+});

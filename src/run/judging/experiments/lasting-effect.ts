@@ -1,0 +1,50 @@
+/*
+ * Finds out whether the faults of a run have changed its latency for good. It compares the end of the run with the same window of
+ * the run without faults, so a load that changes by itself is not put down to a fault. findings.ts calls it.
+ */
+
+import { max } from 'd3-array';
+import { optionValues } from '../../../engine/index.js';
+import { balancers } from '../../../model/client/index.js';
+import type { ResolvedScenario } from '../../../scenario/config.js';
+import { type LastingChange, lastingChangeAgainst, type RequestGroup, windowStartUs } from '../lasting-change.js';
+import { requestsIn } from './slices.js';
+import type { RunSummary } from './summary.js';
+
+export interface LastingEffect extends LastingChange {
+  /** Whether the balancer has yet to poll the members since the last fault, which may undo the change. */
+  readonly isPollPending: boolean;
+}
+
+export function lastingEffectOf(
+  scenario: ResolvedScenario,
+  run: RunSummary,
+  withoutFaults: RunSummary,
+): LastingEffect | undefined {
+  // Nothing is permanent while a fault has yet to end, or will come again. A start-up changes its requests by itself.
+  const { moments, endUs } = run;
+  const willChange = scenario.faults.some(({ atUs, forUs, everyUs }) => everyUs > 0 || atUs + forUs > endUs);
+  if (willChange || scenario.workload.kind === 'kube-apiserver-init') return undefined;
+  const fromUs = moments.findLast(({ kind }) => kind === 'fault-struck' || kind === 'fault-ended')?.atUs;
+  if (fromUs === undefined) return undefined;
+
+  const calm = { fromUs, endUs };
+  const change = lastingChangeAgainst(groupsOf(withoutFaults), groupsOf(run), calm);
+  return change && { ...change, isPollPending: fromUs + longestIntervalUs(scenario) > windowStartUs(calm) };
+}
+
+function groupsOf({ slices }: RunSummary): readonly RequestGroup[] {
+  return slices.map((slice) => ({
+    sentUs: slice.atUs,
+    count: requestsIn(slice),
+    waitUs: slice.waitUs,
+    hasFailure: slice.failed + slice.unanswered > 0,
+  }));
+}
+
+/** The longest duration among the options of a built-in balancer: it has looked at the members again by then. */
+function longestIntervalUs({ client: { balancer } }: ResolvedScenario): number {
+  const declared = balancers.find(({ name }) => name === balancer.name)?.options;
+  const values = Object.entries(declared ? optionValues(declared, balancer.options) : {});
+  return max(values, ([name, value]) => (name.endsWith('Us') ? Number(value) : 0)) ?? 0;
+}
