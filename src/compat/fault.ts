@@ -86,8 +86,8 @@ function earlierNetwork({ network, members }: FaultEnv): NetworkApi & EarlierNet
   const ends = blocks.get(members) ?? new Map<string, (() => void)[]>();
   blocks.set(members, ends);
   const endsOf = (from: string, to: string): (() => void)[] => ends.get(`${from}->${to}`) ?? [];
-  const block = (from: string, to: string): (() => void) => {
-    const end = network.block(from, to);
+  const block: typeof network.block = (from, to, traffic) => {
+    const end = network.block(from, to, traffic);
     ends.set(`${from}->${to}`, [...endsOf(from, to), end]);
     return end;
   };

@@ -1,5 +1,6 @@
 import type { Member } from '../etcd/index.js';
 import type { NetworkApi } from '../network/index.js';
+import type { Traffic } from '../network/types.js';
 import { fault } from './fault.js';
 
 export const DIRECTION = {
@@ -32,7 +33,7 @@ export const cutLink = fault({
   inject({ members, network }, target, options) {
     const peer = peerOf(members, target, options);
     if (peer === target) return undefined;
-    return cutLinks(network, target.address.host, [peer.address.host], options.direction);
+    return blockAll(network, cutsAround(target.address.host, [peer.address.host], { ...options, from: 'peers' }));
   },
 });
 
@@ -40,21 +41,40 @@ function peerOf(members: readonly Member[], target: Member, { peer }: { readonly
   return members.find(({ name }) => name === peer) ?? members[(members.indexOf(target) + 1) % members.length]!;
 }
 
-/**
- * Blocks packets between a host and others.
- *
- * @returns a function that ends these blocks, but not those of other faults
- */
-export function cutLinks(
-  network: NetworkApi,
-  host: string,
-  others: readonly string[],
-  direction: (typeof DIRECTION.words)[number],
-): () => void {
-  const ends = others.flatMap((other) => [
-    ...(direction === 'in' ? [] : [network.block(host, other)]),
-    ...(direction === 'out' ? [] : [network.block(other, host)]),
-  ]);
+/** Packets that are dropped on their way from one host to another. */
+export interface Cut {
+  readonly from: string;
+  readonly to: string;
+  /** Undefined: all kinds. */
+  readonly traffic: Traffic | undefined;
+}
+
+/** What a member receives from, and sends to, each kind of counterpart. */
+const TRAFFIC_WITH = {
+  peers: { in: 'peer', out: 'peer' },
+  clients: { in: 'request', out: 'response' },
+  all: { in: undefined, out: undefined },
+} as const;
+
+export interface CutOptions {
+  /** A host may have both a member and clients, so this says which of them lose contact. */
+  readonly from: keyof typeof TRAFFIC_WITH;
+  readonly direction: (typeof DIRECTION.words)[number];
+}
+
+/** The cuts between a member's host and other hosts. */
+export function cutsAround(host: string, others: readonly string[], { from, direction }: CutOptions): readonly Cut[] {
+  const cuts: Cut[] = [];
+  for (const other of others) {
+    if (direction !== 'in') cuts.push({ from: host, to: other, traffic: TRAFFIC_WITH[from].out });
+    if (direction !== 'out') cuts.push({ from: other, to: host, traffic: TRAFFIC_WITH[from].in });
+  }
+  return cuts;
+}
+
+/** @returns a function that ends these blocks, but not those of other faults */
+export function blockAll(network: Pick<NetworkApi, 'block'>, cuts: readonly Cut[]): () => void {
+  const ends = cuts.map(({ from, to, traffic }) => network.block(from, to, traffic));
   return () => {
     for (const end of ends) end();
   };

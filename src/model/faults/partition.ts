@@ -1,4 +1,4 @@
-import { cutLinks, DIRECTION } from './cut-link.js';
+import { blockAll, type Cut, type CutOptions, cutsAround, DIRECTION } from './cut-link.js';
 import { fault } from './fault.js';
 
 const EFFECTS = { peers: 'no-peers', clients: 'no-clients', all: 'no-network' } as const;
@@ -13,7 +13,7 @@ export const partition = fault({
       type: 'one-of',
       words: ['peers', 'clients', 'all'],
       default: 'peers',
-      help: 'who loses contact with the member: the other members, the clients, or both',
+      help: 'who loses contact with the member: the other members; the clients, even on its own machine; or all other machines',
       inWords: { peers: 'its peers', clients: 'the clients', all: 'everyone' },
     },
     direction: DIRECTION,
@@ -27,9 +27,25 @@ export const partition = fault({
     mark: 'cut off',
     endMark: 'is back',
   },
-  inject({ members, clientHosts, network }, target, { from, direction }) {
-    const peers = members.filter((member) => member !== target).map(({ address }) => address.host);
-    const others = [...(from === 'clients' ? [] : peers), ...(from === 'peers' ? [] : clientHosts)];
-    return cutLinks(network, target.address.host, others, direction);
+  inject({ members, clientHosts, network }, target, options) {
+    const memberHosts = members.map(({ address }) => address.host);
+    return blockAll(network, partitionCuts(target.address.host, { memberHosts, clientHosts }, options));
   },
 });
+
+interface Hosts {
+  readonly memberHosts: readonly string[];
+  /** Those without a member. A stacked cluster has none: its clients run beside the members. */
+  readonly clientHosts: readonly string[];
+}
+
+/** What the partition of the member on `host` cuts, in the simulator and in `verify`. */
+export function partitionCuts(host: string, { memberHosts, clientHosts }: Hosts, options: CutOptions): readonly Cut[] {
+  const peers = memberHosts.filter((other) => other !== host);
+  const others = {
+    peers,
+    clients: clientHosts.length > 0 ? clientHosts : memberHosts,
+    all: [...peers, ...clientHosts],
+  };
+  return cutsAround(host, others[options.from], options);
+}

@@ -5,6 +5,7 @@ import { LOST } from './netem.js';
 import { Path } from './path.js';
 import { packetBytesOf } from './tcp.js';
 import type { DialOptions, EgressDisturbance, HostConfig, NetemConfig, NetworkConfig, Owner, Port } from './types.js';
+import { TRAFFIC, type Traffic } from './types.js';
 
 /** For each setting, the worse value is the one that delays, loses or reorders more packets. */
 const WORSE_EGRESS: Worse<EgressDisturbance> = {
@@ -33,8 +34,9 @@ export class Network {
   private readonly config: NetworkConfig;
   private readonly hosts = new Map<string, Host>();
   private readonly egressDisturbances = new Map<string, Disturbances<NetemConfig, keyof EgressDisturbance>>();
-  /** The paths used so far, by `from->to`. */
-  private readonly paths = new Map<string, Path>();
+  /** The paths used so far, by `from->to` and by their kind of traffic. */
+  private readonly pathsByName = new Map<string, Partial<Record<Traffic, Path>>>();
+  private readonly paths: Path[] = [];
 
   constructor(simulator: Simulator, config: NetworkConfig) {
     this.simulator = simulator;
@@ -61,15 +63,17 @@ export class Network {
   }
 
   dial<Outgoing, Incoming>(options: DialOptions<Outgoing, Incoming>): void {
-    const { from, to } = options;
+    const { from, to, port } = options;
+    const [there, back] = port === 'peer' ? (['peer', 'peer'] as const) : (['request', 'response'] as const);
     this.setPower(this.host(from), true);
-    if (this.hosts.has(to)) new Dial(this.simulator, options, { path: this.path(from, to), back: this.path(to, from) });
+    if (this.hosts.has(to))
+      new Dial(this.simulator, options, { path: this.path(from, to, there), back: this.path(to, from, back) });
     else this.simulator.schedule(0, options.failed, 'unreachable');
   }
 
   /** One unreliable packet (UDP). */
   datagram(from: string, to: string, sizeBytes: number, deliver: () => void): void {
-    const path = this.path(from, to);
+    const path = this.path(from, to, 'datagram');
     const arrivalUs = path.packet(this.simulator.nowUs, sizeBytes);
     const arrive = (): void => {
       if (path.to.powered) deliver();
@@ -99,15 +103,20 @@ export class Network {
 
   setLink(from: string, to: string, link: NetemConfig | undefined): void {
     this.path(from, to).setLink(link);
+    this.refreshPaths();
   }
 
   /**
-   * Blocks all packets in one direction. Established connections stall, and break after TCP's last retransmission.
+   * Blocks packets in one direction. Established connections stall, and break after TCP's last retransmission.
    *
+   * @param traffic the only kind of packets to block; default: all
    * @returns a function that ends this block; packets pass again once no other block is left
    */
-  block(from: string, to: string): () => void {
-    return this.path(from, to).block();
+  block(from: string, to: string, traffic?: Traffic): () => void {
+    const ends = (traffic ? [traffic] : TRAFFIC).map((kind) => this.path(from, to, kind).block());
+    return () => {
+      for (const end of ends) end();
+    };
   }
 
   /** Mean time of a small packet there and back, without queueing; undefined if packets do not get through. */
@@ -119,14 +128,15 @@ export class Network {
   /** What connections to this port have sent so far between hosts in different zones, in both directions. */
   crossZoneBytes(port: Port): number {
     let bytes = 0;
-    for (const { from, to, sent } of this.paths.values()) {
+    for (const { from, to, sent } of this.paths) {
       if (from.zone !== undefined && to.zone !== undefined && from.zone !== to.zone) bytes += sent[port].bytes;
     }
     return bytes;
   }
 
+  /** Whether any kind of traffic is blocked. */
   isBlocked(from: string, to: string): boolean {
-    return this.path(from, to).isBlocked;
+    return TRAFFIC.some((kind) => this.path(from, to, kind).isBlocked);
   }
 
   /**
@@ -203,7 +213,7 @@ export class Network {
   }
 
   private refreshPaths(): void {
-    for (const path of this.paths.values()) path.refresh();
+    for (const path of this.paths) path.refresh();
   }
 
   private host(name: string): Host {
@@ -212,12 +222,16 @@ export class Network {
     return host;
   }
 
-  path(from: string, to: string): Path {
+  path(from: string, to: string, traffic: Traffic = 'peer'): Path {
     const name = `${from}->${to}`;
-    let path = this.paths.get(name);
+    const byTraffic = this.pathsByName.get(name) ?? {};
+    let path = byTraffic[traffic];
     if (path === undefined) {
-      path = new Path(this.simulator, { from: this.host(from), to: this.host(to) }, this.config);
-      this.paths.set(name, path);
+      const [sibling] = Object.values(byTraffic);
+      path = new Path(this.simulator, { from: this.host(from), to: this.host(to), sibling }, this.config);
+      byTraffic[traffic] = path;
+      this.pathsByName.set(name, byTraffic);
+      this.paths.push(path);
     }
     return path;
   }

@@ -17,9 +17,23 @@ export interface ByteCount {
   bytes: number;
 }
 
+/** What the paths of all kinds of traffic from one host to another share. */
+interface Wire {
+  link: Netem | undefined;
+  /** When the sender's tap was last told of a packet. */
+  tappedUs: number;
+}
+
+interface PathEnds {
+  readonly from: Host;
+  readonly to: Host;
+  /** A path between the same hosts, for another kind of traffic. */
+  readonly sibling?: Path | undefined;
+}
+
 /**
- * The path from one host to another: the sender's egress, the link's own discipline if it has one, then the base latency
- * and the latency between the zones.
+ * The path of one kind of traffic from one host to another: the sender's egress, the link's own discipline if it has one, then the
+ * base latency and the latency between the zones.
  *
  * Model: if packets of two hosts meet in the queue of a link, they keep the order in which they were sent. This matters
  * only if the link has a rate limit and the hosts have none.
@@ -54,8 +68,7 @@ export class Path {
     metrics: { bytes: 0 },
   };
   private readonly blocks = new Disturbances({ isBlocked: false }, { isBlocked: either }, () => this.refresh());
-  private tappedUs = -1;
-  private link: Netem | undefined = undefined;
+  private readonly wire: Wire;
   /** True if neither a discipline nor the interface delays anything. */
   private idle = true;
   private readonly simulator: Simulator;
@@ -64,7 +77,7 @@ export class Path {
   private readonly baseMeanUs: number;
   private readonly drawBase: Sampler | undefined;
 
-  constructor(simulator: Simulator, { from, to }: { readonly from: Host; readonly to: Host }, config: NetworkConfig) {
+  constructor(simulator: Simulator, { from, to, sibling }: PathEnds, config: NetworkConfig) {
     const { baseLatency, zoneLatencyUs, links, segmentsPerPacket = 1 } = config;
     const name = `${from.name}->${to.name}`;
     this.simulator = simulator;
@@ -80,7 +93,9 @@ export class Path {
     this.baseMeanUs = Math.min(meanUs(base), 1e9);
     this.drawBase =
       base.kind === 'constant' ? undefined : sampler(base, simulator.streams.stream(`network/${name}/base-latency`));
-    this.setLink(links[name]);
+    this.wire = sibling?.wire ?? { link: undefined, tappedUs: -1 };
+    if (sibling === undefined) this.setLink(links[name]);
+    else this.refresh();
   }
 
   get isBlocked(): boolean {
@@ -93,18 +108,19 @@ export class Path {
   }
 
   setLink(config: NetemConfig | undefined): void {
-    if (config === undefined) this.link = undefined;
-    else if (this.link !== undefined) this.link.configure(config);
+    if (config === undefined) this.wire.link = undefined;
+    else if (this.wire.link !== undefined) this.wire.link.configure(config);
     else {
       const name = `network/${this.from.name}->${this.to.name}/link`;
-      this.link = new Netem(config, { name, streams: this.simulator.streams, packetBytes: this.packetBytes });
+      this.wire.link = new Netem(config, { name, streams: this.simulator.streams, packetBytes: this.packetBytes });
     }
     this.refresh();
   }
 
   /** Must be called after any change of a host's power or discipline. */
   refresh(): void {
-    const { from, to, link, loopback } = this;
+    const { from, to, loopback } = this;
+    const { link } = this.wire;
     const { egress, line } = from;
     this.passable = !this.isBlocked && from.powered && to.powered;
     this.clean =
@@ -128,7 +144,7 @@ export class Path {
     let leavesUs = nowUs;
     if (!this.idle) {
       leavesUs = this.from.egress.enterGroup(nowUs, sizeBytes, flow);
-      if (leavesUs !== LOST && this.link !== undefined) leavesUs = this.link.enterGroup(leavesUs, sizeBytes);
+      if (leavesUs !== LOST && this.wire.link !== undefined) leavesUs = this.wire.link.enterGroup(leavesUs, sizeBytes);
       if (leavesUs === LOST) return LOST;
     }
     this.tellTap();
@@ -140,7 +156,7 @@ export class Path {
     let leavesUs = timeUs;
     if (!this.idle) {
       leavesUs = this.from.egress.enterLater(leavesUs, sizeBytes);
-      if (this.link !== undefined) leavesUs = this.link.enterLater(leavesUs, sizeBytes);
+      if (this.wire.link !== undefined) leavesUs = this.wire.link.enterLater(leavesUs, sizeBytes);
     }
     this.tellTap();
     return this.arrive(leavesUs);
@@ -162,8 +178,8 @@ export class Path {
     if (secondUs !== LOST) this.copyUs = this.beyondEgress(secondUs, payloadBytes);
     if (firstUs === LOST) return LOST;
     const arrivalUs = this.beyondEgress(firstUs, payloadBytes, flow);
-    if (this.link !== undefined && this.copyUs === LOST && this.link.copyUs !== LOST) {
-      this.copyUs = this.arrive(this.link.copyUs);
+    if (this.wire.link !== undefined && this.copyUs === LOST && this.wire.link.copyUs !== LOST) {
+      this.copyUs = this.arrive(this.wire.link.copyUs);
     }
     return arrivalUs;
   }
@@ -173,12 +189,12 @@ export class Path {
     if (tap === undefined || this.loopback) return;
     const { nowUs } = this.simulator;
     // Everything that is written at the same time travels as one large packet (segmentation offload).
-    if (nowUs !== this.tappedUs) tap(this.from.name);
-    this.tappedUs = nowUs;
+    if (nowUs !== this.wire.tappedUs) tap(this.from.name);
+    this.wire.tappedUs = nowUs;
   }
 
   private beyondEgress(timeUs: number, payloadBytes: number, flow?: Flow): number {
-    const leavesUs = this.link === undefined ? timeUs : this.link.enter(timeUs, payloadBytes);
+    const leavesUs = this.wire.link === undefined ? timeUs : this.wire.link.enter(timeUs, payloadBytes);
     if (leavesUs === LOST) return LOST;
     if (flow === undefined || this.drawBase === undefined || leavesUs < flow.pathEnteredUs)
       return this.arrive(leavesUs);

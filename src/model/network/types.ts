@@ -142,3 +142,10 @@ export interface DialOptions<Outgoing, Incoming> {
   readonly opened: (end: ConnectionEnd<Outgoing, Incoming>) => void;
   readonly failed: (reason: CloseReason) => void;
 }
+
+/**
+ * The kinds of packets between two hosts that can be blocked separately, as a firewall does by port: those between members, those
+ * from a client to a member, those back to the client, and datagrams.
+ */
+export const TRAFFIC = ['peer', 'request', 'response', 'datagram'] as const;
+export type Traffic = (typeof TRAFFIC)[number];

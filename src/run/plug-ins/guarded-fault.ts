@@ -1,5 +1,6 @@
 import type { Fault } from '../../model/faults/index.js';
 import type { EgressDisturbance, NetworkApi } from '../../model/network/index.js';
+import { TRAFFIC } from '../../model/network/types.js';
 import {
   type Argument,
   anything,
@@ -46,7 +47,7 @@ function networkView(network: NetworkApi, guard: Guard): NetworkApi {
     disturbEgress: { takes: [host, egressChanges] },
     setEgress: { takes: [host, anything] },
     setLink: { takes: [host, host, anything] },
-    block: { takes: [host, host] },
+    block: { takes: [host, host, optional(traffic)] },
     roundTripUs: { takes: [host, host] },
     isBlocked: { takes: [host, host] },
     resetHost: { takes: [host, optional(text)] },
@@ -54,6 +55,9 @@ function networkView(network: NetworkApi, guard: Guard): NetworkApi {
     listenIn: { takes: [runs('a handler')] },
   });
 }
+
+const traffic: Argument = (value) =>
+  TRAFFIC.some((kind) => kind === value) ? value : expected(`one of ${TRAFFIC.join(', ')}`, value);
 
 function isHost(network: NetworkApi, value: unknown): boolean {
   try {

@@ -21,7 +21,7 @@ function scripted(fates: Fates, lostAcks: readonly number[] = []) {
   const nowMs = (): number => (simulator.nowUs - startUs) / 1000;
   const packets: { readonly atMs: number; readonly bytes: number }[] = [];
   const arrivalsMs: number[] = [];
-  const [path, back] = [network.path('a', 'b'), network.path('b', 'a')];
+  const [path, back] = [network.path('a', 'b', 'request'), network.path('b', 'a', 'response')];
   const [carry, carryBack] = [path.packet.bind(path), back.packet.bind(back)];
   path.packet = (nowUs, bytes, flow) => {
     const fate = fates(packets.push({ atMs: nowMs(), bytes }) - 1) ?? 0;

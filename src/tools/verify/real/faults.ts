@@ -3,14 +3,14 @@ import { type OptionDeclarations, type OptionValues, optionValues } from '../../
 import { compact } from '../../../model/faults/compact.js';
 import type { FaultConfig } from '../../../model/faults/config.js';
 import { crash } from '../../../model/faults/crash.js';
-import { cutLink } from '../../../model/faults/cut-link.js';
+import { type Cut, cutLink, cutsAround } from '../../../model/faults/cut-link.js';
 import { defragment } from '../../../model/faults/defragment.js';
 import { egressDelay } from '../../../model/faults/egress-delay.js';
 import type { Fault } from '../../../model/faults/fault.js';
 import { moveLeader } from '../../../model/faults/move-leader.js';
 import type { Flags } from '../../../model/faults/operator.js';
 import { packetLoss } from '../../../model/faults/packet-loss.js';
-import { partition } from '../../../model/faults/partition.js';
+import { partition, partitionCuts } from '../../../model/faults/partition.js';
 import { pause } from '../../../model/faults/pause.js';
 import { powerOff } from '../../../model/faults/power-off.js';
 import { restartMember } from '../../../model/faults/restart.js';
@@ -62,7 +62,13 @@ export const REAL_FAULTS: ReadonlyMap<string, Injection<FaultConfig['options']>>
     const hosts = topology.network.hosts.map(({ name }) => name);
     const poweredOffHosts = new Set([...site.members, ...apiservers.map((i) => topology.programHosts[i]!)]);
     // Cut first, so that nobody hears the kernel close the connections.
-    const reconnect = combined([...poweredOffHosts].map((host) => cut(scene, host, hosts, 'both')));
+    const cutsOf = (host: string) =>
+      cutsAround(
+        host,
+        hosts.filter((other) => other !== host),
+        { from: 'all', direction: 'both' },
+      );
+    const reconnect = cut(scene, [...poweredOffHosts].flatMap(cutsOf));
     const starts = members.map((member) => member.takeDown('SIGKILL'));
     const switchOn = combined(apiservers.map((i) => workload.switchOff!(i)));
     return async () => {
@@ -72,16 +78,15 @@ export const REAL_FAULTS: ReadonlyMap<string, Injection<FaultConfig['options']>>
       switchOn();
     };
   }),
-  realFault(partition, (scene, target, { from, direction }) => {
+  realFault(partition, (scene, target, options) => {
     const { members, network } = scene.topology;
-    const clients = network.hosts.slice(members.length).map(({ name }) => name);
-    const others = [...(from === 'clients' ? [] : members), ...(from === 'peers' ? [] : clients)];
-    return cut(scene, target.name, others, direction);
+    const clientHosts = network.hosts.slice(members.length).map(({ name }) => name);
+    return cut(scene, partitionCuts(target.name, { memberHosts: members, clientHosts }, options));
   }),
   realFault(cutLink, (scene, target, { peer, direction }) => {
     const { members } = scene.topology;
     const next = members[(members.indexOf(target.name) + 1) % members.length]!;
-    return cut(scene, target.name, [peer ?? next], direction);
+    return cut(scene, cutsAround(target.name, [peer ?? next], { from: 'peers', direction }));
   }),
   realFault(packetLoss, ({ cluster }, { name }, { ratio }) =>
     cluster.parts.network.change({ kind: 'egress', host: name, changes: { lossRatio: ratio } }),
@@ -110,14 +115,8 @@ export const REAL_FAULTS: ReadonlyMap<string, Injection<FaultConfig['options']>>
   }),
 ]);
 
-function cut({ cluster }: Scene, host: string, others: readonly string[], direction: 'both' | 'in' | 'out') {
-  const links = others
-    .filter((other) => other !== host)
-    .flatMap((other) => [
-      ...(direction === 'in' ? [] : [{ from: host, to: other }]),
-      ...(direction === 'out' ? [] : [{ from: other, to: host }]),
-    ]);
-  return combined(links.map((link) => cluster.parts.network.change({ kind: 'block', ...link })));
+function cut({ cluster }: Scene, cuts: readonly Cut[]): () => void {
+  return combined(cuts.map((link) => cluster.parts.network.change({ kind: 'block', ...link })));
 }
 
 function combined(endings: readonly (() => void)[]): () => void {

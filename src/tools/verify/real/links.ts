@@ -1,6 +1,8 @@
 import { Simulator } from '../../../engine/index.js';
+import type { Cut } from '../../../model/faults/cut-link.js';
 import { Network } from '../../../model/network/index.js';
 import { LOST } from '../../../model/network/netem.js';
+import type { Traffic } from '../../../model/network/types.js';
 import type { ResolvedScenario } from '../../../scenario/index.js';
 import { apiserverHosts, type Site, zoneAround } from '../../../scenario/placement.js';
 import type { CommandLine } from './processes.js';
@@ -25,8 +27,15 @@ export function topologyOf(scenario: ResolvedScenario): Topology {
 
 /** What a fault does to the network. */
 export type LinkChange =
-  | { readonly kind: 'block'; readonly from: string; readonly to: string }
+  | ({ readonly kind: 'block' } & Cut)
   | { readonly kind: 'egress'; readonly host: string; readonly changes: Parameters<Network['disturbEgress']>[1] };
+
+/** The hosts between which a packet travels, and its kind. */
+export interface Route {
+  readonly from: string;
+  readonly to: string;
+  readonly traffic: Traffic;
+}
 
 /** Where a member runs. Addresses are `host:port`. */
 export interface MemberPlacement {
@@ -73,9 +82,12 @@ export class Links {
   }
 
   /** @returns no time if the packet is lost, and two if it is duplicated */
-  arrivalsUs(from: string, to: string, packet: { readonly atUs: number; readonly bytes: number }): readonly number[] {
+  arrivalsUs(
+    { from, to, traffic }: Route,
+    packet: { readonly atUs: number; readonly bytes: number },
+  ): readonly number[] {
     this.simulator.run(packet.atUs);
-    const path = this.network.path(from, to);
+    const path = this.network.path(from, to, traffic);
     // `packet` also sets `copyUs`, the arrival of a duplicate.
     const times = [path.packet(packet.atUs, packet.bytes), path.copyUs];
     return times.flatMap((timeUs) => (timeUs === LOST ? [] : Math.max(packet.atUs, timeUs - OWN_LATENCY_US)));
@@ -83,7 +95,7 @@ export class Links {
 
   /** @returns ends the change */
   change(change: LinkChange): () => void {
-    if (change.kind === 'block') return this.network.block(change.from, change.to);
+    if (change.kind === 'block') return this.network.block(change.from, change.to, change.traffic);
     return this.network.disturbEgress(change.host, change.changes);
   }
 }

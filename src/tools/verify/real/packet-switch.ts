@@ -38,7 +38,10 @@ function start({ members, programHosts }: Topology): void {
     const nameOf = (host: number) => (host === HARNESS ? programHosts[packet.subnet - 1] : members[host - 1]);
     const [from, to] = [nameOf(packet.from), nameOf(packet.to)];
     if (from === undefined || to === undefined) return;
-    for (const dueUs of links.arrivalsUs(from, to, { atUs, bytes: packet.payloadBytes })) timers.at(dueUs, send);
+    // All clients run in the harness.
+    const ofMember = packet.to === HARNESS ? 'response' : 'peer';
+    const route = { from, to, traffic: packet.from === HARNESS ? 'request' : ofMember } as const;
+    for (const dueUs of links.arrivalsUs(route, { atUs, bytes: packet.payloadBytes })) timers.at(dueUs, send);
   });
   socket.bind(VXLAN_PORT, () => process.send!('listening'));
 }

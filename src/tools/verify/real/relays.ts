@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { SEGMENT_BYTES } from '../../../model/network/index.js';
 import { ExactTimers, nowUs } from './clock.js';
-import { type LinkChange, Links, type MemberPlacement, type RealNetwork, type Topology } from './links.js';
+import { type LinkChange, Links, type MemberPlacement, type RealNetwork, type Route, type Topology } from './links.js';
 import { freePorts } from './processes.js';
 
 /** What is only approximated without namespaces, and how. */
@@ -40,11 +40,13 @@ export class Relays implements RealNetwork {
     const { members, programHosts } = topology;
     const ports: number[] = [];
     for (const [i, member] of members.entries()) {
-      const toClientPort = programHosts.map((host) => relays.listen(member, () => [host, ports[2 * i]!]));
+      const toClientPort = programHosts.map((host) => relays.listen(member, 'request', () => [host, ports[2 * i]!]));
       relays.clientAddresses.set(member, await Promise.all(toClientPort));
     }
     const peerAddresses = await Promise.all(
-      members.map((member, i) => relays.listen(member, (first) => [relays.senderOf(first, member), ports[2 * i + 1]!])),
+      members.map((member, i) =>
+        relays.listen(member, 'peer', (first) => [relays.senderOf(first, member), ports[2 * i + 1]!]),
+      ),
     );
     // Two per member, for clients and for peers. They are chosen last, or a relay could take one; the routes above read them
     // lazily.
@@ -99,13 +101,17 @@ export class Relays implements RealNetwork {
   }
 
   /** @param route finds the sender's host and the member's port from the first data. @returns the relay's address */
-  private async listen(member: string, route: (first: Buffer) => readonly [string, number]): Promise<string> {
+  private async listen(
+    member: string,
+    traffic: 'request' | 'peer',
+    route: (first: Buffer) => readonly [string, number],
+  ): Promise<string> {
     const server = createServer({ noDelay: true, allowHalfOpen: true }, (caller) => {
       this.keep(caller).once('data', (first: Buffer) => {
         const [host, port] = route(first);
         const callee = this.keep(connect({ host: '127.0.0.1', port, noDelay: true, allowHalfOpen: true }));
-        this.carry(callee, caller, [member, host]);
-        this.carry(caller, callee, [host, member])(first);
+        this.carry(callee, caller, { from: member, to: host, traffic: traffic === 'peer' ? 'peer' : 'response' });
+        this.carry(caller, callee, { from: host, to: member, traffic })(first);
       });
     });
     this.servers.push(server.listen(0, '127.0.0.1'));
@@ -119,14 +125,14 @@ export class Relays implements RealNetwork {
   }
 
   /** Passes data on in order, and then the end of the connection. @returns passes on data that has been read already */
-  private carry(source: Socket, sink: Socket, [from, to]: readonly [string, string]): (data: Buffer) => void {
+  private carry(source: Socket, sink: Socket, route: Route): (data: Buffer) => void {
     /** An entry without data stands for the end of the connection. */
     const queue: { readonly data: Buffer | undefined; hasArrived: boolean }[] = [];
     let bytes = 0;
     const transmit = (piece: (typeof queue)[number]): void => {
       if (sink.destroyed) return;
       const atUs = nowUs();
-      const [dueUs] = this.links.arrivalsUs(from, to, {
+      const [dueUs] = this.links.arrivalsUs(route, {
         atUs,
         bytes: Math.min(piece.data?.length ?? 0, SEGMENT_BYTES),
       });
