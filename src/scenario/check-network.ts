@@ -1,7 +1,9 @@
 import type { NetemConfig } from '../model/network/types.js';
+import { listed } from '../words/list.js';
 import { type CheckContext, checkName } from './check-context.js';
 import type { NetworkFile } from './network.js';
 import type { KeyPath } from './path.js';
+import { MONITOR_HOST } from './resolve-network.js';
 
 export function checkNetwork(context: CheckContext): void {
   const { file, hosts } = context;
@@ -69,6 +71,7 @@ function checkZones(context: CheckContext): void {
     uses.push({ zone, path });
     if (hosts) checkName(context, { path, atKey: true, name: host, what: 'host', known: hosts });
   }
+  if (zones !== undefined && uses.length > 0) checkHostsWithoutZone(context);
   if (typeof rtt === 'number') {
     checkUniformRtt(context, uses);
     return;
@@ -82,6 +85,24 @@ function checkZones(context: CheckContext): void {
   });
   checkSymmetry(context, rtt);
   checkPairs(context, rtt, [...new Set(inUse.map(({ zone }) => zone))]);
+}
+
+/** A host without a zone is next to all zones at once, which no real host can be. */
+function checkHostsWithoutZone({ file: { network }, hosts = [], members = [], add, isInvalid }: CheckContext): void {
+  if (network?.zones?.spread !== undefined || isInvalid('network.hosts')) return;
+  const zoneOf = (host: string): string | undefined =>
+    network?.hosts?.[host]?.zone ?? network?.zones?.of?.[host] ?? members.find(({ name }) => name === host)?.zone;
+  const unplaced = hosts.filter((host) => host !== MONITOR_HOST && zoneOf(host) === undefined);
+  if (unplaced.length === 0) return;
+  const [has, its] = unplaced.length === 1 ? ['has', 'its'] : ['have', 'their'];
+  add({
+    path: ['network', 'zones'],
+    atKey: true,
+    message: `${listed(unplaced)} ${has} no zone, so ${its} RTT to every zone is 0, and ${its} traffic crosses no zones`,
+    hint: `write ${unplaced[0]}: ${hosts.map(zoneOf).find(Boolean)} under network.zones.of`,
+    isWarning: true,
+    isCorrected: true,
+  });
 }
 
 /** With one RTT for all pairs, any zone name is valid, but some host has to be in a zone. */

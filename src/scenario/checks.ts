@@ -4,6 +4,7 @@ import { checkCluster } from './check-cluster.js';
 import { type AssertionProblem, checkContext, type FileProblem } from './check-context.js';
 import { checkFaults, checkQuorum } from './check-faults.js';
 import { checkNetwork } from './check-network.js';
+import { checkNoEffect } from './check-no-effect.js';
 import { checkRestarts } from './check-restarts.js';
 import { checkSpares } from './check-spares.js';
 import { checkUpgrades } from './check-upgrades.js';
@@ -47,6 +48,7 @@ export function checkData(
   checkUpgrades(context);
   checkRestarts(context);
   checkWarmUp(context);
+  checkNoEffect(context);
   for (const [i, assertion] of (context.file.expect ?? []).entries()) {
     const problem = assertion === undefined ? undefined : assertionProblem?.(assertion);
     if (problem !== undefined) context.add({ path: ['expect', i], ...problem });

@@ -18,7 +18,7 @@ export interface Choices {
   readonly variants: readonly (Choice & { readonly decisions?: readonly DecisionName[] })[];
   readonly faults: readonly (Choice &
     Pick<Fault, 'isMomentary' | 'isOperation' | 'whyNotLeader' | 'effect' | 'example'>)[];
-  readonly workloads: readonly (Choice & Pick<Workload, 'isEndless' | 'beginsSteady'>)[];
+  readonly workloads: readonly (Choice & Pick<Workload, 'isEndless' | 'beginsSteady' | 'ignoresBalancer'>)[];
 }
 
 export const SHIPPED_CHOICES: Choices = {

@@ -16,7 +16,7 @@ export interface Problem {
   readonly advise?: (place: ErrorPlace['kind']) => Advice;
   /** Whether it is only a warning, so that the scenario still runs. */
   readonly isWarning?: boolean;
-  /** Whether the written value was replaced, such as by a minimum. Only such warnings are given for the cells of a sweep. */
+  /** Whether the run differs from what was written, as if a minimum replaces a value. Only such warnings are given for the cells of a sweep. */
   readonly isCorrected?: boolean;
 }
 

@@ -37,7 +37,9 @@ export function resolveNetwork(
     ...members.map(({ name }, i) => host(name, file.members, i)),
     ...clientHostNames(cluster).map((name, i) => host(name, file.clients, i)),
   ];
-  const monitor = host(MONITOR_HOST, undefined);
+  // Without a zone, the monitor would be next to every member at once. So by default it is in the first client's.
+  const clientZone = hosts[cluster.topology === 'stacked' ? 0 : members.length]?.zone;
+  const monitor = { ...(clientZone !== undefined && { zone: clientZone }), ...host(MONITOR_HOST, undefined) };
   const zones = [...new Set([...spread, ...[...hosts, monitor].flatMap(({ zone }) => zone ?? [])])];
   return {
     config: {
@@ -61,15 +63,16 @@ function uniformMatrix(zones: readonly string[], rttUs: number): Matrix {
 
 /** One-way latencies, which are half the round trips. If a pair of zones is given in one order only, the value holds in both. */
 function zoneLatencies(rtt: Matrix): Matrix {
-  const oneWay: Record<string, Record<string, number>> = {};
+  const oneWay: Record<string, Record<string, number>> = Object.create(null);
   const put = (from: string, to: string, us: number) => {
-    oneWay[from] ??= {};
+    // A zone may be called `constructor`, so rows inherit nothing.
+    oneWay[from] ??= Object.create(null);
     oneWay[from]![to] = us;
   };
   for (const [from, row] of Object.entries(rtt)) {
     for (const [to, us] of Object.entries(row)) {
       put(from, to, Math.round(us / 2));
-      if (rtt[to]?.[from] === undefined) put(to, from, Math.round(us / 2));
+      if (!Object.hasOwn(rtt, to) || !Object.hasOwn(rtt[to]!, from)) put(to, from, Math.round(us / 2));
     }
   }
   return oneWay;

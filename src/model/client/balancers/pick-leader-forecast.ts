@@ -34,7 +34,7 @@ export const FORECASTER_OPTIONS = {
     type: 'one-of',
     words: ['own-host', 'apiserver'],
     default: 'own-host',
-    help: "where the forecaster runs: on the host monitor, or on the first API server's machine, as in the thesis",
+    help: "where the forecaster runs: on the host monitor, by default in the first client's zone; or on that client's machine, as in the thesis",
   },
   cooldown: { type: 'duration', default: '0s', help: 'minimum time between leadership transfers' },
   choose: {

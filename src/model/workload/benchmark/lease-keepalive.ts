@@ -11,6 +11,7 @@ export const benchmarkLeaseKeepalive = workload({
   summary: "etcd's `benchmark lease-keepalive`, with the same flags and metrics",
   phrase: "etcd's benchmark [renews] leases {total} (time|times) with {clients} (client|clients)",
   options: { ...COMMON_FLAGS, total: TOTAL },
+  ignoresBalancer: true,
   start(env, flags) {
     const tool = new BenchmarkTool(env, flags);
     const grant = function* (client: EtcdClient): Process<number> {

@@ -32,6 +32,7 @@ export const benchmarkPut = workload({
       help: 'how many revisions each compaction retains (--compact-index-delta)',
     },
   },
+  ignoresBalancer: true,
   start(env, flags) {
     const tool = new BenchmarkTool(env, flags);
     const { keySize, valSize, keySpaceSize, sequentialKeys } = flags;

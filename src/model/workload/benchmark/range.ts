@@ -14,6 +14,7 @@ export const benchmarkRange = workload({
     'end-range': { type: 'text', optional: 'only that key', help: 'end of the range to read, the second argument' },
     consistency: CONSISTENCY,
   },
+  ignoresBalancer: true,
   start(env, flags) {
     const { key, endRange, consistency } = flags;
     const serializable = consistency === 's';

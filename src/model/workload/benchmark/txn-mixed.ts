@@ -18,6 +18,7 @@ export const benchmarkTxnMixed = workload({
     limit: { type: 'whole-number', min: 0, max: 1e7, default: 1000, help: 'maximum keys per read (--limit)' },
     'rw-ratio': { type: 'number', min: 0, max: 1e6, default: 1, help: 'reads per write (--rw-ratio)' },
   },
+  ignoresBalancer: true,
   start(env, flags) {
     const { keySize, valSize, keySpaceSize, consistency, limit, rwRatio } = flags;
     const tool = new BenchmarkTool(env, flags);

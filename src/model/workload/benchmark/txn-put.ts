@@ -24,6 +24,7 @@ export const benchmarkTxnPut = workload({
       help: 'number of writes per transaction (--txn-ops)',
     },
   },
+  ignoresBalancer: true,
   start(env, flags) {
     const { keySize, valSize, keySpaceSize, txnOps } = flags;
     new BenchmarkTool(env, flags).run({

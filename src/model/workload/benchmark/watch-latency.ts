@@ -22,6 +22,7 @@ export const benchmarkWatchLatency = workload({
     'key-size': WATCHED_KEY_SIZE,
     'val-size': WATCHED_VALUE_SIZE,
   },
+  ignoresBalancer: true,
   start(env, { total, putRate, keySize, valSize, ...flags }) {
     const { simulator } = env;
     const tool = new BenchmarkTool(env, flags);
