@@ -10,10 +10,15 @@ const MAX_CALLS_PER_INSTANT = 1_000_000;
 const MAX_STEPS = 10_000;
 
 /** How a plug-in may use a member of an object: read it, read a replacement that a function makes of it, or call it. */
-export type Access = 'read' | ((member: never) => unknown) | Call;
+type Access<Member> = 'read' | ((member: never) => unknown) | Call<ChecksOf<Member>>;
 
-interface Call {
-  readonly takes: readonly Argument[];
+/** One check for each parameter of a function, the optional ones too. So a view that would drop an argument does not compile. */
+type ChecksOf<Member> = Member extends (...parameters: infer List) => unknown
+  ? { readonly [Place in keyof List]-?: Argument }
+  : never;
+
+interface Call<Checks = readonly Argument[]> {
+  readonly takes: Checks;
   /** Returns what the plug-in receives instead of the result. */
   readonly gives?: (result: never) => unknown;
 }
@@ -72,10 +77,10 @@ export class Guard {
   }
 
   /** Returns what the plug-in sees of an object: only these members, all read-only. */
-  view<T extends object>(inner: T, members: { readonly [Name in keyof T]?: Access }): T {
+  view<T extends object>(inner: T, members: { readonly [Name in keyof T]?: Access<T[Name]> }): T {
     const exposed: Partial<T> = {};
     for (const name of Object.keys(members) as (keyof T & string)[]) {
-      const access = members[name]!;
+      const access = members[name] as Access<(...parameters: unknown[]) => unknown>;
       if (access === 'read') {
         const get = () => {
           this.countStep();

@@ -139,7 +139,11 @@ function checkedPick(
 }
 
 /** Checks the arguments of `askStatus`, and tells the witness whom it asks. */
-function statusQuestion(env: PolicyEnv, guard: Guard, witness: Witness): { readonly takes: readonly Argument[] } {
+function statusQuestion(
+  env: PolicyEnv,
+  guard: Guard,
+  witness: Witness,
+): { readonly takes: readonly [Argument, Argument, Argument] } {
   const known = endpointArgument(env, guard);
   const asked: Argument = (value, runner) => {
     const endpoint = known(value, runner) as string;

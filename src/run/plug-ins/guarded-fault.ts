@@ -52,6 +52,7 @@ function networkView(network: NetworkApi, guard: Guard): NetworkApi {
     isBlocked: { takes: [host, host] },
     resetHost: { takes: [host, optional(text)] },
     silenceHost: { takes: [host] },
+    cutPower: { takes: [host] },
     listenIn: { takes: [runs('a handler')] },
   });
 }

@@ -1,11 +1,13 @@
 import { requestShape } from '../../checking/history/request-shape.js';
 import type { Program, Simulator } from '../../engine/index.js';
+import type { ClientChanges } from '../../model/client/client-program.js';
 import type { ClientProgram, EtcdClient } from '../../model/client/index.js';
 import type { OpenRequests, RequestKind, Workload } from '../../model/workload/index.js';
 import { kindOf } from '../measuring/unanswered.js';
 import {
   type Argument,
   anything,
+  describe,
   expected,
   Misfit,
   name,
@@ -22,17 +24,22 @@ import type { Guard } from './guard.js';
 export function guardedWorkload(workload: Workload, guard: Guard): Workload {
   return {
     ...workload,
+    // Before workloads declared their keys, this name was free for a plug-in's own use.
+    existingKeys: (options) =>
+      typeof workload.existingKeys === 'function' ? guard.run('start', () => workload.existingKeys!(options)) : [],
     start(env, options) {
+      const about = qualifiers(env.note);
       const guardedEnv = guard.view(env, {
         recording: 'read',
         simulator: (simulator: Simulator) => simulatorView(simulator, guard),
         programs: (programs: readonly ClientProgram[]) =>
           programs.map((program) => clientProgramView(program, env.openRequests, guard)),
         newProgram: { takes: [wholeUs], gives: (program: Program) => programView(program, guard) },
-        observe: { takes: [name, text, number] },
-        report: { takes: [name, text, number] },
+        observe: { takes: [name, text, number, about] },
+        report: { takes: [name, text, number, about] },
         note: { takes: [text] },
         atEnd: { takes: [runs('the end')] },
+        whenWarm: { takes: [runs('a handler')] },
         done: { takes: [] },
       });
       const returned: unknown = guard.run('start', () => workload.start(guardedEnv, options));
@@ -41,6 +48,29 @@ export function guardedWorkload(workload: Workload, guard: Guard): Workload {
     },
   };
 }
+
+/** Takes what a plug-in says about a metric. A meaning that makes no sense is left out with a warning, since such plug-ins have always run. */
+function qualifiers(note: (text: string) => void): Argument {
+  let hasWarned = false;
+  return (value) => {
+    const { isLowerBound, meaning } = Object(value);
+    const { better, isSpeed } = Object(meaning);
+    const isKnown = ['lower', 'higher', 'neither'].includes(better);
+    if (meaning !== undefined && !isKnown && !hasWarned) {
+      hasWarned = true;
+      note(`warning: a metric's meaning is ignored: better is ${describe(better)}, expected lower, higher or neither`);
+    }
+    const checked = isKnown ? { better, isSpeed: better !== 'neither' && Boolean(isSpeed) } : undefined;
+    return { isLowerBound: Boolean(isLowerBound), meaning: checked };
+  };
+}
+
+/** Takes the settings in which one client may differ from its program. */
+const clientChanges: Argument = (value) => {
+  const names: readonly (keyof ClientChanges)[] = ['retry', 'keepaliveTimeUs', 'keepaliveTimeoutUs', 'isObserver'];
+  const given = Object(value);
+  return Object.fromEntries(names.filter((key) => given[key] !== undefined).map((key) => [key, given[key]]));
+};
 
 /** What workloads and faults may do with virtual time. */
 export function simulatorView(simulator: Simulator, guard: Guard): Simulator {
@@ -70,8 +100,12 @@ function programView(program: Program, guard: Guard): Program {
 function clientProgramView(program: ClientProgram, open: OpenRequests, guard: Guard): ClientProgram {
   return guard.view(program, {
     name: 'read',
+    endpoints: (endpoints: readonly string[]) => Object.freeze([...endpoints]),
     program: (inner: Program) => programView(inner, guard),
-    newClient: { takes: [name, anything], gives: (client: EtcdClient) => clientView(tracked(client, open), guard) },
+    newClient: {
+      takes: [name, anything, clientChanges],
+      gives: (client: EtcdClient) => clientView(tracked(client, open), guard),
+    },
     notify: { takes: [name] },
   });
 }
@@ -99,6 +133,7 @@ const PLUG_IN_REQUEST_KIND: Omit<RequestKind, 'name'> = {
 function clientView(client: EtcdClient, guard: Guard): EtcdClient {
   return guard.view(client, {
     name: 'read',
+    timeoutUs: 'read',
     dial: { takes: [runs('a dial')] },
     request: { takes: [request, runs('a response'), optional(wholeUs)] },
     watch: { takes: [anything, watchHandlers] },
