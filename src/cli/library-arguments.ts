@@ -1,0 +1,47 @@
+/*
+ * Checks what a program passes to the functions of library.ts. In JavaScript, no compiler does that.
+ *
+ * A wrong first argument throws. An unknown option only warns, since programs that passed one have always run.
+ */
+
+import { nearest } from '../engine/index.js';
+import { describe } from '../run/plug-ins/arguments.js';
+
+const FIRST_ARGUMENTS = {
+  text: {
+    expected: 'the YAML text of a scenario',
+    hint: "pass readFileSync('mine.yaml', 'utf8'), or JSON.stringify(object)",
+  },
+  scenario: { expected: 'what parseScenario returns', hint: "pass parseScenario(readFileSync('mine.yaml', 'utf8'))" },
+};
+
+export function wrongFirstArgument(
+  functionName: string,
+  kind: keyof typeof FIRST_ARGUMENTS,
+  found: unknown,
+): TypeError {
+  const { expected, hint } = FIRST_ARGUMENTS[kind];
+  return new TypeError(
+    `${functionName}: expected ${expected} as the first argument, found ${describe(found)}\nhint: ${hint}`,
+  );
+}
+
+/** Each warning is given once, since programs call these functions in loops. */
+const givenWarnings = new Set<string>();
+
+/** @param known has a key for each option */
+export function warnOfUnknownOptions<Options extends object>(
+  functionName: string,
+  options: Options,
+  known: Record<keyof Options, true>,
+): void {
+  const names = Object.keys(known);
+  for (const name of Object.keys(options)) {
+    if (names.includes(name)) continue;
+    const suggestion = nearest(name, names);
+    const hint = suggestion === undefined ? `its options are ${names.join(', ')}` : `did you mean ${suggestion}?`;
+    const warning = `${functionName} has no option "${name}"; ${hint}`;
+    if (!givenWarnings.has(warning)) process.emitWarning(warning, 'EtcdsimWarning');
+    givenWarnings.add(warning);
+  }
+}
