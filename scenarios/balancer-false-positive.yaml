@@ -29,6 +29,7 @@ workload:
   rate: 20/s
   arrivals: even
   count: 240
+  cold-start: true # so that the client never connects to the two members below
 
 faults:
   # The client is partitioned from two of the three members from the start.

@@ -1,6 +1,6 @@
 // npm run generate: renews every generated file but the slow results, and says which of those may be stale.
 
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { recordTranscripts, TRANSCRIPTS } from './docs/transcripts.mjs';
@@ -9,7 +9,11 @@ import { refresh as refreshNotebooks } from './notebooks.mjs';
 import { staleResults } from './result-sources.mjs';
 
 /** The tests that compare with a file of their own making: whole runs, error messages, and the sentences of explanations. */
-const SNAPSHOT_TESTS = ['test/golden', 'test/scenario/bad.test.ts', 'test/explain/words/patterns.test.ts'];
+const SNAPSHOT_TESTS = [
+  'test/golden/golden.test.ts',
+  'test/scenario/bad.test.ts',
+  'test/explain/words/patterns.test.ts',
+];
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 
@@ -19,7 +23,7 @@ writeFileSync(
 );
 
 const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--mode', 'compiled'];
-execFileSync(process.execPath, [...vitest, ...SNAPSHOT_TESTS, '--update'], { stdio: 'inherit' });
+const tests = spawnSync(process.execPath, [...vitest, ...SNAPSHOT_TESTS, '--update'], { stdio: 'inherit' });
 
 const quickTranscripts = Object.keys(TRANSCRIPTS).filter((name) => !TRANSCRIPTS[name].isSlow);
 recordTranscripts('results/transcripts', quickTranscripts);
@@ -35,3 +39,8 @@ console.log(
     : '\nThese slow results may be stale, since their sources have changed:',
 );
 for (const { name, command } of stale) console.log(`  results/${name.padEnd(14)}${command}`);
+
+if (tests.status !== 0) {
+  console.error('\nerror: a test above has failed on something that is not generated');
+  process.exitCode = 1;
+}

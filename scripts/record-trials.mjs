@@ -128,6 +128,7 @@ async function measure(record) {
     values,
     history,
     conditions: { ...machine, ...trial.conditions, ...trial.overhead },
+    waitedForSetUp: true,
     score,
   });
   const misses = score.filter(({ outcome }) => outcome === 'disagrees');

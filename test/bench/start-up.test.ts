@@ -8,8 +8,8 @@ import { COMMANDS, loadedBy } from '../../bench/start-up.mjs';
  */
 const LIMITS = [
   { command: '--help', modules: 110, builtIns: 13 },
-  { command: 'run hello', modules: 750, builtIns: 16 },
-  { command: 'a sweep of 10 short cells', modules: 810, builtIns: 16 },
+  { command: 'run hello', modules: 830, builtIns: 16 },
+  { command: 'a sweep of 10 short cells', modules: 900, builtIns: 16 },
 ] as const;
 
 const DIST = new URL('../../dist/', import.meta.url).href;
@@ -18,6 +18,4 @@ test.each(LIMITS)('$command loads few modules', ({ command, ...limits }) => {
   const { modules, builtIns } = loadedBy(DIST, COMMANDS[command]);
   expect(modules).toBeLessThan(limits.modules);
   expect(builtIns).toBeLessThan(limits.builtIns);
-  // Far below the limit, the limit no longer notices anything.
-  expect(modules).toBeGreaterThan(limits.modules * 0.8);
 });

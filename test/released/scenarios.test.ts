@@ -9,6 +9,13 @@ import { RELEASES, SCRIPTED_RELEASES } from './released.js';
  * description may change. A different experiment gets a new name.
  */
 
+/** These experiments depend on what was once a default, and now have to say it: an empty store, or a cold start. */
+const SPELLED_OUT: Readonly<Record<string, string>> = {
+  'latency-open-loop': 'existing-keys',
+  'balancer-dead-leader': 'cold-start',
+  'balancer-false-positive': 'cold-start',
+};
+
 const snapshotOf = (release: string) => new URL(`${release}/shipped.json.gz`, import.meta.url);
 
 function meaningOf(text: string) {
@@ -24,9 +31,9 @@ describe.each([...RELEASES, ...SCRIPTED_RELEASES].filter((release) => existsSync
 
     test.each(Object.keys(shipped))('%s means the same', (name) => {
       const today = readFileSync(new URL(`../../scenarios/${name}.yaml`, import.meta.url), 'utf8');
-      // A workload that only reads used to find an empty store. This scenario was calibrated so, and now has to say it.
-      const hadEmptyStore = name === 'latency-open-loop' && !shipped[name]!.includes('existing-keys');
-      const asReleased = hadEmptyStore ? today.replace(/^ +existing-keys: false.*\n/m, '') : today;
+      const key = SPELLED_OUT[name];
+      const wasDefault = key !== undefined && !shipped[name]!.includes(key);
+      const asReleased = wasDefault ? today.replace(new RegExp(`^ +${key}:.*\n`, 'm'), '') : today;
       expect(meaningOf(asReleased)).toEqual(meaningOf(shipped[name]!));
     });
   },

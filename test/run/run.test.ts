@@ -90,9 +90,10 @@ const CRASH = '[{at: 300ms, action: crash, target: leader, for: 2s}]';
 
 describe('a crash of the leader', () => {
   it('costs time, changes the leader, and loses no acknowledged write', () => {
-    const calm = runScenario(resolved(PUTS, { 'client.request-timeout': '7s' }), OPTIONS).result;
+    const set = { 'client.request-timeout': '7s', 'workload.cold-start': 'true' };
+    const calm = runScenario(resolved(PUTS, set), OPTIONS).result;
     for (const replication of [0, 1, 2, 3, 4]) {
-      const scenario = resolved(PUTS, { faults: CRASH, 'client.request-timeout': '7s' });
+      const scenario = resolved(PUTS, { ...set, faults: CRASH });
       const { metrics, timeline } = runScenario(scenario, { ...OPTIONS, replication }).result;
       expect(metrics['acknowledged_writes_lost']!.value).toBe(0);
       expect(metrics['leader_changes']!.value).toBeGreaterThanOrEqual(1);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Observations, parseScenario, runScenario, type Settings } from '../../src/index.js';
 import { withFaults } from '../../src/run/judging/experiments/experiment-runner.js';
-import { faultsNotInjected } from '../../src/run/measuring/metric-key.js';
+import { notInjectedIn } from '../../src/run/measuring/not-injected.js';
 import { withDrawnTimes } from '../../src/scenario/fault-times.js';
 
 const TEXT = `
@@ -48,7 +48,7 @@ test('drawing them changes no other random number', () => {
 });
 
 test('a fault that comes too late is named by its range', () => {
-  expect(faultsNotInjected(run({ 'stop.after': '1s' }).metrics)[0]).toBe('faults[0] (pause at 1 s to 3 s)');
+  expect(notInjectedIn(run({ 'stop.after': '1s' }).metrics)[0]!.what).toBe('faults[0] (pause at 1 s to 3 s)');
 });
 
 test('a range that ends before it begins is refused', () => {

@@ -23,7 +23,12 @@ export class SetUpWatch {
   /** @returns the control to hand to the channel's balancer */
   watchChannel(control: ChannelControl): ChannelControl {
     this.channels.push(control);
-    return control.askStatus ? { ...control, askStatus: this.watchPolls(control.askStatus) } : control;
+    const watched = { ...control };
+    for (const name of ['askStatus', 'pollStatus', 'probe'] as const) {
+      const ask = control[name];
+      if (ask !== undefined) watched[name] = this.watchPolls(ask);
+    }
+    return watched;
   }
 
   /** @returns the function to hand to a balancer in place of `ask` */

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { faultsNotInjected, parseMetric } from '../../../src/run/measuring/metric-key.js';
+import { parseMetric } from '../../../src/run/measuring/metric-key.js';
+import { notInjectedIn } from '../../../src/run/measuring/not-injected.js';
 
 test.each([
   ['put_latency_p99', { family: 'put_latency', statistic: 'p99' }],
@@ -14,6 +15,7 @@ test.each([
 });
 
 test('lists the faults that were not injected', () => {
-  const metrics = { errors: 1, 'errors: not_injected: x': 1, 'not_injected: faults[1] (crash at 2 s)': 1 };
-  expect(faultsNotInjected(metrics)).toEqual(['faults[1] (crash at 2 s)']);
+  const one = { value: 1, unit: 'count' };
+  const metrics = { errors: one, 'errors: not_injected: x': one, 'not_injected: faults[1] (crash at 2 s)': one };
+  expect(notInjectedIn(metrics)).toEqual([{ what: 'faults[1] (crash at 2 s)', reason: 'never-injected' }]);
 });

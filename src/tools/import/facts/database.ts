@@ -25,7 +25,7 @@ const MIN_SHARE = 0.05;
  * The scenario's `cluster.prefill`: what the database needs, besides the workload's keys, to be as large as that of the largest
  * real member. Members are about equally large, unless some were defragmented.
  *
- * @param streams the workload's, each of which writes its own keys before the first request
+ * @param streams the workload's, each of which adds its own keys to the database
  */
 export function databaseOf(members: readonly MeasuredMember[], streams: readonly WrittenStream[], quotaBytes: number) {
   const largest = members.map(contentOf).reduce((a, b) => (b.bytes > a.bytes ? b : a));

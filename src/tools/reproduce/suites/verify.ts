@@ -17,7 +17,11 @@ interface StoredTrial {
   readonly conditions: Parameters<typeof allowanceOf>[0];
   /** The stall that `recovery` ignores, ms; default: that of the conditions. */
   readonly allowedStallMs?: number;
+  /** Missing in trials of 1.2.0 and earlier, in which the workloads of `WERE_COLD` connected during the trial. */
+  readonly waitedForSetUp?: true;
 }
+
+const WERE_COLD = ['sequential', 'open-loop', 'closed-loop'];
 
 /**
  * Trials of `etcdsim verify` as rows, which are judged as that command judges them.
@@ -39,10 +43,12 @@ function rowsOf(trial: StoredTrial, role: 'calibration' | 'validation') {
   const { no_writes: _, ...others } = trial.values;
   const values = SLOW_TRIALS.includes(trial.name) ? others : trial.values;
   const allowance = { ...allowanceOf(conditions), ...(allowedStallMs !== undefined && { stallMs: allowedStallMs }) };
+  const wasCold = !trial.waitedForSetUp && WERE_COLD.includes(Object(scenario['workload']).kind);
   const runs: Runs = {
     scenario: 'reproduce/verify',
     set: Object.fromEntries([
       ...Object.entries(scenario).map(([section, value]) => [section, JSON.stringify(value)]),
+      ...(wasCold ? [['workload.cold-start', 'true']] : []),
       ...slowedCallers(scenario, allowance).map(({ path, value }) => [path, value]),
     ]),
     replications: REPLICATIONS,

@@ -1,0 +1,22 @@
+import { fileURLToPath } from 'node:url';
+import { describe, expect, it } from 'vitest';
+import { execFileSync } from '../processes.js';
+
+const ROOT = fileURLToPath(new URL('../../', import.meta.url));
+
+it('the check of the build for other systems passes on this one', () => {
+  const printed = execFileSync(process.execPath, [`${ROOT}scripts/check-build.mjs`], { encoding: 'utf8' });
+  expect(printed).toContain('gives the bytes');
+});
+
+describe('two processes', () => {
+  it('print the same bytes', () => {
+    const print = () =>
+      execFileSync(process.execPath, [`${ROOT}dist/main.js`, 'run', 'hello', '--format', 'json'], {
+        encoding: 'utf8',
+      });
+    const once = print();
+    expect(JSON.parse(once).metrics.operations.value).toBe(200);
+    expect(print()).toBe(once);
+  });
+});
