@@ -1,0 +1,32 @@
+/*
+ * Fills dist/types, which ships, with the type declarations that the package's exports lead to. The compiler writes one for every
+ * module into dist/declarations, and most of those are internal.
+ */
+
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import ts from 'typescript';
+
+const [ALL, SHIPPED] = ['dist/declarations', 'dist/types'];
+const ARBITRARIES = 'tools/check/arbitraries';
+
+export function writePublicTypes() {
+  rmSync(SHIPPED, { recursive: true, force: true });
+  // A set's iteration includes what is added meanwhile.
+  const reachable = new Set(['index.d.ts', `${ARBITRARIES}.d.ts`]);
+  for (const file of reachable) {
+    const text = readFileSync(join(ALL, file), 'utf8');
+    mkdirSync(dirname(join(SHIPPED, file)), { recursive: true });
+    writeFileSync(join(SHIPPED, file), text);
+    for (const { fileName } of ts.preProcessFile(text).importedFiles) {
+      const imported = join(dirname(file), fileName.replace(/\.js$/, '.d.ts'));
+      if (fileName.startsWith('.') && existsSync(join(ALL, imported))) reachable.add(imported);
+    }
+  }
+
+  // `require` and `import` get the same CommonJS program, so its types are those of CommonJS modules.
+  writeFileSync(join(SHIPPED, 'package.json'), '{ "type": "commonjs" }\n');
+  // fast-check has separate types for ES modules, and its classes fit only those of the caller's own kind.
+  const types = join(SHIPPED, ARBITRARIES);
+  writeFileSync(`${types}.d.mts`, `${readFileSync(`${types}.d.ts`)}export * as default from './arbitraries.mjs';\n`);
+}
