@@ -1,6 +1,6 @@
 # Shows a run in Grafana:
 #
-#   etcdsim run leader-crash --openmetrics run.om
+#   etcdsim run docs/observability/example.yaml --openmetrics run.om
 #   RUN=$PWD/run.om docker compose -f docs/observability/compose.yaml up
 #
 # Then open http://127.0.0.1:3000. `docker compose ... down --volumes` removes everything again.

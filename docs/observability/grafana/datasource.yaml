@@ -4,4 +4,4 @@ datasources:
     type: prometheus
     url: http://prometheus:9090
     isDefault: true
-    jsonData: { timeInterval: 15s }
+    jsonData: { timeInterval: 5s } # as runs of up to 10 minutes are scraped

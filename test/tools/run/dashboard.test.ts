@@ -1,7 +1,9 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { mean, sum } from 'd3-array';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { RunResult } from '../../../src/run/index.js';
 import { invoke } from '../../cli/invoke.js';
 import { Prometheus } from './prometheus.js';
 
@@ -10,7 +12,10 @@ interface Panel {
   readonly targets: readonly { readonly expr: string }[];
 }
 
-const { panels } = JSON.parse(readFileSync('docs/observability/dashboard.json', 'utf8')) as { panels: Panel[] };
+const { panels, time } = JSON.parse(readFileSync('docs/observability/dashboard.json', 'utf8')) as {
+  panels: Panel[];
+  time: { from: string; to: string };
+};
 const [requests] = panels;
 const STARTS = { 'round-robin': '2026-01-01T00:00:00Z', 'pick-leader': '2026-01-03T00:00:00Z' };
 
@@ -61,5 +66,58 @@ describe("the start of a control plane on Grafana's dashboard, in a real Prometh
     // Nothing fails when all is well.
     if (title.startsWith('Failed')) return;
     for (const result of found) expect(result.length).toBeGreaterThan(0);
+  });
+});
+
+describe("the dashboard's own example, in a real Prometheus", { tags: 'prometheus' }, () => {
+  const [startSec, endSec] = [Date.parse(time.from) / 1000, Date.parse(time.to) / 1000];
+  const stepSec = Number(
+    /timeInterval: (\d+)s/.exec(readFileSync('docs/observability/grafana/datasource.yaml', 'utf8'))![1],
+  );
+  let prometheus: Prometheus;
+  let result: RunResult;
+
+  beforeAll(async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'etcdsim-dashboard-'));
+    const file = join(folder, 'run.om');
+    result = JSON.parse(
+      (await invoke('run', 'docs/observability/example.yaml', '--openmetrics', file, '--format', 'json')).stdout,
+    );
+    prometheus = await Prometheus.holding([file]);
+    rmSync(folder, { recursive: true });
+  }, 600_000);
+
+  afterAll(() => prometheus?.stop());
+
+  /** Grafana's rate interval is four scrape intervals. */
+  const ask = (expr: string, range = { startSec, endSec }) =>
+    prometheus.query(expr.replaceAll('$__rate_interval', `${4 * stepSec}s`), { ...range, stepSec });
+  const WHILE_M1_IS_DEAD = { startSec: startSec + 150, endSec: startSec + 150 };
+  const numbersOf = (found: Awaited<ReturnType<typeof ask>>) =>
+    found.flatMap(({ values }) => values.map(([, value]) => Number(value)));
+
+  test('one member leads while the old leader is dead, and two know it', async () => {
+    const [leads, knows] = panels.find(({ title }) => title === 'Leader')!.targets;
+    expect(numbersOf(await ask(leads!.expr, WHILE_M1_IS_DEAD)).sort()).toEqual([0, 1]);
+    expect(numbersOf(await ask(knows!.expr, WHILE_M1_IS_DEAD))).toEqual([2]);
+  });
+
+  test('no gauge has a value for the dead member', async () => {
+    const gauges = panels.flatMap(({ targets }) => targets).filter(({ expr }) => !/^up|rate\(/.test(expr));
+    for (const { expr } of gauges) {
+      expect(
+        (await ask(expr, WHILE_M1_IS_DEAD)).map(({ metric }) => metric['instance']),
+        expr,
+      ).not.toContain('m1');
+    }
+  });
+
+  test("a member's mean rate over the dashboard's time range is that of the run, within 10 %", async () => {
+    const shown = numbersOf(
+      (await ask(requests!.targets[0]!.expr)).filter(({ metric }) => metric['instance'] === 'm2'),
+    );
+    const { watch: _, ...unary } = result.members[1]!.requests;
+    const ratePerSec = sum(Object.values(unary)) / (endSec - startSec);
+    expect(Math.abs(mean(shown)! / ratePerSec - 1)).toBeLessThan(0.1);
   });
 });
