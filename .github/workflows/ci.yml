@@ -4,6 +4,10 @@ on:
   push:
     branches: [main]
   pull_request:
+  # The weekly workflow and the release run these jobs too, with the slow tests.
+  workflow_call:
+    inputs:
+      all-tests: { type: boolean, default: false }
 
 permissions:
   contents: read
@@ -15,9 +19,10 @@ jobs:
       matrix:
         node: [20, 22, 24, 26]
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: ${{ inputs.all-tests && 180 || 60 }}
     # Images of Debian run as root, which .ci/run needs to install what is missing.
-    container: debian:12
+    # The tests of real servers make network namespaces, which a container may not by default.
+    container: { image: "debian:12", options: --privileged }
     steps:
       # Before the checkout, which would otherwise download the files without their history. Node 26 needs libatomic, and
       # Go's race detector a C compiler.
@@ -36,7 +41,7 @@ jobs:
       # The checkout belongs to another user than root.
       - run: git config --global --add safe.directory '*'
       # The image has no micromamba, so this keeps the Node of the matrix.
-      - run: .ci/run
+      - run: ${{ inputs.all-tests && 'ETCDSIM_ALL_TESTS=1' || '' }} .ci/run
 
   # Holds the Raft core and the history checker against other people's code and data.
   conformance:
@@ -52,26 +57,7 @@ jobs:
           go-version-file: driver/raft/go.mod
           cache-dependency-path: driver/raft/go.sum
       - run: npm ci
-      - name: Run the test scripts of etcd-io/raft
-        run: |
-          raft="$RUNNER_TEMP/raft"
-          git clone --quiet https://github.com/etcd-io/raft "$raft"
-          git -C "$raft" checkout --quiet cdfbeed
-          npm run conformance -- "$raft"/testdata/*.txt "$raft"/quorum/testdata/*.txt "$raft"/confchange/testdata/*.txt
-      - name: Judge Jepsen's histories, and compare with Porcupine's verdicts
-        run: |
-          porcupine="$RUNNER_TEMP/porcupine"
-          histories="$RUNNER_TEMP/histories"
-          git clone --quiet https://github.com/anishathalye/porcupine "$porcupine"
-          git -C "$porcupine" checkout --quiet 55508eb
-          cp -r "$porcupine/test_data/jepsen" "$histories"
-          awk -F '[(), ]+' 'BEGIN { print "file,linearizable" } /^\tcheckJepsen\(t, / { printf "etcd_%03d.log,%s\n", $3, $4 }' \
-            "$porcupine/porcupine_test.go" > "$histories/verdicts.csv"
-          ETCDSIM_REFERENCE="$RUNNER_TEMP" npx vitest run test/checking/history/jepsen-log.test.ts
-      - name: Compare the Raft core with the real library
-        run: |
-          go build -C driver/raft -o ../..
-          node dist/main.js check --raft ./etcdsim-raft --seed 1
+      - run: .ci/conformance
       - uses: actions/upload-artifact@v7
         if: ${{ failure() }}
         with:

@@ -12,7 +12,12 @@ permissions:
   id-token: write
 
 jobs:
+  all-tests:
+    uses: ./.github/workflows/ci.yml
+    with: { all-tests: true }
+
   publish:
+    needs: all-tests
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
@@ -20,10 +25,4 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 24
-      - name: Compare the tag with the version in package.json
-        run: test "$GITHUB_REF_NAME" = "v$(node -p "require('./package.json').version")"
-      - run: npm cit
-      - run: npm run lint && npm run types && npm run test:long
-      # npm checks that the package names the repository that it was built from.
-      - run: npm pkg set repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
-      - run: npm publish --provenance --access public
+      - run: .ci/publish "$GITHUB_REF_NAME" "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" --provenance

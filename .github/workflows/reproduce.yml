@@ -19,15 +19,12 @@ jobs:
         with:
           node-version: 24
       - run: npm ci
-      # Fails for a row outside its tolerance, and for a known miss that has become worse.
-      - run: node dist/main.js reproduce --out results/reproduce --report reproduce.html
-      - name: Compare with the results in the repository
-        run: git diff --exit-code --stat results/reproduce
+      - run: .ci/reproduce
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:
           name: reproduce
-          path: reproduce.html
+          path: results/reproduce.html
 
   raft:
     runs-on: ubuntu-latest
@@ -46,14 +43,5 @@ jobs:
           path: counterexamples
 
   all-tests:
-    runs-on: ubuntu-latest
-    timeout-minutes: 90
-    env:
-      ETCDSIM_ALL_TESTS: 1
-    steps:
-      - uses: actions/checkout@v7
-      - uses: actions/setup-node@v7
-        with:
-          node-version: 24
-      - run: npm ci
-      - run: npm run test:long
+    uses: ./.github/workflows/ci.yml
+    with: { all-tests: true }
