@@ -25,7 +25,7 @@ const anyCluster = fc.record({
 const REQUESTS = 210;
 
 test.each(SEEDS)(
-  'mean latency is within 3 ms plus 5 %% of arithmetic (seed %s)',
+  'mean latency is within 3 ms plus 5 percent of arithmetic (seed %s)',
   { tags: 'long', timeout: 600_000 },
   (seed) => {
     const agrees = fc.property(
