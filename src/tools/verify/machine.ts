@@ -3,10 +3,9 @@ import { closeSync, fdatasyncSync, openSync, rmSync, writeSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { UsageError } from '../../cli/failure.js';
-import { log } from '../../engine/index.js';
 import { ETCD_VERSIONS } from '../../model/etcd/index.js';
 import { KUBERNETES_VERSIONS } from '../../model/workload/apiserver/release.js';
-import { median, quantile } from '../../run/sweep/statistics.js';
+import { median } from '../../run/sweep/statistics.js';
 import { percentText } from '../../words/number.js';
 import type { GoPrograms } from './feasible.js';
 import { nowUs } from './real/clock.js';
@@ -44,7 +43,7 @@ export interface Machine {
   /** The share of the cores' time that other programs used while the disk was measured. */
   readonly busyRatio: number;
   /** A log-normal distribution. */
-  readonly fsync: { readonly medianUs: number; readonly sigma: number };
+  readonly fsync: { readonly medianUs: number; readonly samplesUs: readonly number[] };
 }
 
 const INSTALL = {
@@ -182,8 +181,6 @@ function outputOf([program = '', ...args]: CommandLine, input = '') {
 const PROBE_WRITE = Buffer.alloc(2300, 1);
 /** With pauses, as a member has them: many disks are slower when they have been idle. */
 const FSYNCS = { count: 100, pauseMs: 5, longestUs: 2_000_000 } as const;
-/** The p90 of a normal distribution, in standard deviations. */
-const P90 = 1.2816;
 
 function measureFsync(): Machine['fsync'] {
   const folder = temporaryFolder();
@@ -203,7 +200,5 @@ function measureFsync(): Machine['fsync'] {
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
-  const medianUs = median(timesUs);
-  const sigma = Number((log(quantile(timesUs, 0.9) / medianUs) / P90).toFixed(2));
-  return { medianUs: Math.round(medianUs), sigma: Math.max(0.01, sigma) };
+  return { medianUs: Math.round(median(timesUs)), samplesUs: timesUs.sort((a, b) => a - b) };
 }
