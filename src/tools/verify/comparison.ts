@@ -1,6 +1,7 @@
 import { explanationText } from '../../checking/history/index.js';
 import { baselineOf } from '../../run/drills/baseline.js';
-import type { ReproduceRow } from '../../run/result.js';
+import type { ReproduceRow, RunGroup } from '../../run/result.js';
+import { separateGroups } from '../../run/sweep/groups.js';
 import { median } from '../../run/sweep/statistics.js';
 import { judgeValues, type MetricVerdict, rowOf, ruleOf, valuesIn } from '../../run/verify/agreement.js';
 import { type Allowance, allowanceOf, withStalls } from '../../run/verify/allowance.js';
@@ -21,6 +22,8 @@ export interface VerifyRow
   /** The limits for `measured`. */
   readonly acceptedLow: number;
   readonly acceptedHigh: number;
+  /** Set if the simulated runs have separate outcomes. `simulated`, their median, then describes only one of them. */
+  readonly groups?: readonly RunGroup[];
   /** Set if the duration had not ended in a trial. It then counts until the end on both sides, which shows no agreement. */
   readonly isLowerBound?: true;
 }
@@ -122,7 +125,8 @@ export function compare(
   const rule = ruleOf(model, real.length);
   const rows = judgeValues(real, rule).map((verdict): VerifyRow => {
     const { outcome, trials: values, trialsNeeded, from, to } = verdict;
-    const row = rowOf(verdict);
+    const groups = separateGroups(valuesIn(model, verdict.metric));
+    const row = { ...rowOf(verdict), ...(groups && { groups }) };
     const isLowerBound = counted.some(({ bounds }) => row.name in bounds);
     return {
       suite: 'verify',

@@ -44,7 +44,7 @@ export function comparisonTable({ rows, counted: trials }: TrialComparison) {
     rows: rows.map((row) => [
       row.name,
       boundText(row) + amount(row.measured, row),
-      amount(row.simulated, row),
+      simulatedText(row),
       acceptedText(row),
       row.status === 'inconclusive' ? row.status : OUTCOMES[row.outcome],
     ]),
@@ -65,6 +65,12 @@ function amount(value: number, row: VerifyRow): string {
 function intervalText(low: number, high: number, row: VerifyRow): string {
   if (Number.isNaN(low) || digits(low, row) === digits(high, row)) return amount(high, row);
   return `${digits(low, row)} to ${amount(high, row)}`;
+}
+
+/** The median; or both outcomes, if the runs have two: `14.0 to 15.0 s or 18.0 to 20.0 s`. */
+function simulatedText(row: VerifyRow): string {
+  if (row.groups?.length !== 2) return amount(row.simulated, row);
+  return row.groups.map(({ min, max }) => intervalText(min, max, row)).join(' or ');
 }
 
 function acceptedText(row: VerifyRow): string {

@@ -29,9 +29,9 @@ function trialOf(latencyMs: number, more: Partial<Trial> = {}): Trial {
 
 const compared = (...trials: readonly Trial[]) => comparedWith([], trials);
 
-function comparedWith(assertions: readonly string[], trials: readonly Trial[]) {
+function comparedWith(assertions: readonly string[], trials: readonly Trial[], simulatedMs = [49, 50, 51]) {
   const judged = trials.map((trial) => judgeTrial(trial, undefined));
-  const simulated = [49, 50, 51].map((ms, replication) => {
+  const simulated = simulatedMs.map((ms, replication) => {
     const values = valuesOf(withOverhead(trialOf(ms), allowanceFor(judged)), undefined);
     return { replication, values, moments: [], timeline: [], endUs: 10e6 };
   });
@@ -247,4 +247,9 @@ describe('the simulated side', () => {
     const values = simulatedValues(shippedScenario('slow-return'), 0);
     for (const name of names) expect(values[name], name).toBeCloseTo(JSON.parse(stdout).metrics[name].value, 1);
   });
+});
+
+it('shows both outcomes of the simulated runs beside the trial', () => {
+  const simulatedMs = [40, 40.5, 41, 40.2, 40.7, 60, 60.5, 61, 60.2, 60.7];
+  expect(comparedWith([], [trialOf(40)], simulatedMs).text).toMatch(/40 ms +40 to 41 ms or 60 to 61 ms/);
 });
