@@ -13,7 +13,7 @@ import { mutants } from '../dist/checking/mutants/index.js';
 import { describeDifference, record, replay, shrinkSequence } from '../dist/tools/verify/differential/comparison.js';
 import { THEMES } from '../dist/tools/verify/differential/random-sequence.js';
 import { RealSide, releaseIn } from '../dist/tools/verify/differential/real-side.js';
-import { search } from '../dist/tools/verify/differential/search.js';
+import { search, unreachedParts } from '../dist/tools/verify/differential/search.js';
 import { isExecutable, Processes } from '../dist/tools/verify/real/processes.js';
 import { temporaryFolder } from '../dist/tools/verify/real/start-trial.js';
 
@@ -57,6 +57,10 @@ async function compare(real, { out, options }) {
   console.log(
     `etcd ${real.release}: ${steps} steps in ${sequences} sequences without a difference; ${disturbances.length} attempts were repeated`,
   );
+  const { themes, kinds } = unreachedParts({ sequences, stepsByKind }, options.themes);
+  if (kinds.length > 0) console.log(`kinds of step not reached: ${kinds.join(', ')}`);
+  if (themes.length > 0)
+    console.log(`themes not reached: ${themes.join(', ')}; run again with --themes ${themes.join()}`);
   if (found === undefined) return 0;
 
   console.log(`The next sequence differs in ${describeDifference(found.difference)}`);

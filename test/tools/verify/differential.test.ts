@@ -11,6 +11,7 @@ import {
 } from '../../../src/tools/verify/differential/comparison.js';
 import { INTENDED_DIFFERENCES } from '../../../src/tools/verify/differential/intended.js';
 import { shifted } from '../../../src/tools/verify/differential/offsets.js';
+import { unreachedParts } from '../../../src/tools/verify/differential/search.js';
 import { emptyFolder } from '../../empty-folder.js';
 import { buildGoProgram } from '../../go-programs.js';
 import { execFile } from '../../processes.js';
@@ -77,4 +78,11 @@ it('the simulated server answers as real members do', { tags: ['go', 'long'], ti
   const themes = 'calls,calls,limits,calls,quota';
   const { stdout } = await execFile(process.execPath, [SCRIPT, '--etcd', etcd, '--steps', '1000', '--themes', themes]);
   expect(stdout).toMatch(/: \d{4} steps in \d+ sequences without a difference/);
+});
+
+it('a short search names the parts of the grammar that it did not reach', () => {
+  const { themes, kinds } = unreachedParts({ sequences: 25, stepsByKind: { put: 100 } });
+  expect(themes).toEqual(['expiry', 'membership', 'quota']);
+  expect(kinds).toEqual(expect.arrayContaining(['await-expiry', 'change-members', 'disarm', 'range']));
+  expect(kinds).not.toContain('put');
 });

@@ -13,7 +13,7 @@ import {
   describeDifference,
   type SequenceResult,
 } from './comparison.js';
-import { randomSequence, type Theme } from './random-sequence.js';
+import { randomSequence, THEMES, type Theme } from './random-sequence.js';
 import type { RealSide } from './real-side.js';
 import { isAtLeast37, type Sequence } from './step.js';
 
@@ -66,6 +66,20 @@ export async function search(real: RealSide, options: SearchOptions): Promise<Se
     options.onProgress?.(result);
   }
   return result;
+}
+
+/** The themes, and the kinds of step, that a search has not compared. A short search ends before the rarer themes begin. */
+export function unreachedParts(
+  { sequences, stepsByKind }: Pick<SearchResult, 'sequences' | 'stepsByKind'>,
+  themes = ROUND,
+): { readonly themes: readonly Theme[]; readonly kinds: readonly string[] } {
+  // One whole round shows which kinds of step the grammar has.
+  const steps = ROUND.flatMap((theme, i) => randomSequence(`grammar/${i}`, theme, false).steps);
+  const kinds = [...new Set(steps.map(({ action }) => action.kind))].sort();
+  return {
+    themes: THEMES.filter((theme) => !themes.slice(0, sequences).includes(theme)),
+    kinds: kinds.filter((kind) => stepsByKind[kind] === undefined),
+  };
 }
 
 /** @throws TrialFailed if the real members fail in every attempt */
