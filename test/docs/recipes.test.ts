@@ -49,7 +49,9 @@ test.for(RECIPES)('$title', async ({ title, commands }) => {
   for (const command of commands) {
     const more = command.startsWith('etcdsim sweep') ? ' --jobs 1 --format json' : '';
     const { exitCode, stdout, stderr } = await typed(command + more, folder);
-    expect(stderr).not.toMatch(/error|warning(?!: The database reaches)/);
+    expect(stderr).not.toContain('error');
+    // Only the recipe about growth is warned of its quota.
+    expect(stderr.includes('warning'), stderr).toBe(title === 'A full database');
     expect(exitCode).toBe(0);
     printed = stdout;
   }

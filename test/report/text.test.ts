@@ -23,7 +23,7 @@ function sweepRow(balancer: string, delay: string, mean: number, metric = 'total
 
 test('a sweep of two axes: the last one stands side by side, details are left to the other formats', () => {
   const rows = [sweepRow('rr', '0ms', 26), sweepRow('pl', '0ms', 25), sweepRow('rr', '0ms', 1, 'x_p95')];
-  const text = sweepText(rows, PLAIN);
+  const text = sweepText(rows, PLAIN, { metrics: ['total'] });
   expect(text).toMatch(/metric +delay +rr +pl/);
   expect(text).toMatch(/total \(s\) +0ms +26\.00 ± 0\.50 +25\.00 ± 0\.50/);
   expect(text).not.toContain('x_p95');
@@ -31,7 +31,7 @@ test('a sweep of two axes: the last one stands side by side, details are left to
 
 test('an interval that is only the rounding of equal values is none', () => {
   const equal = { ...sweepRow('rr', '0ms', 31.802000000000003), ciLow: 31.80199999999999, ciHigh: 31.80200000000001 };
-  expect(sweepText([equal], PLAIN)).toMatch(/ 31\.80\n/);
+  expect(sweepText([equal], PLAIN, { metrics: ['total'] })).toMatch(/ 31\.80\n/);
 });
 
 test('a run: quantiles of a quantity in one line, the share of each member', () => {

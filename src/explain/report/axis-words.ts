@@ -1,5 +1,5 @@
 import { type Cell, readableLabels, shortNames } from '../../report/cells.js';
-import { BALANCER_AXIS, DELAY_AXIS } from '../../run/sweep/baseline.js';
+import { BALANCER_AXIS, balancerAxisOf, DELAY_AXIS } from '../../run/sweep/baseline.js';
 import type { Choices } from '../../scenario/choices.js';
 import type { ResolvedScenario, SweepAxis } from '../../scenario/config.js';
 import { kubernetesRelease } from '../../scenario/kubernetes-release.js';
@@ -45,6 +45,8 @@ export interface WordedAxis {
   readonly isLogarithmic?: boolean;
   /** Whether the values are named cases, whose names are never reworded. */
   readonly hasCases?: boolean;
+  /** Whether it is the axis that changes the balancer. */
+  readonly hasBalancers?: boolean;
 }
 
 export interface WordedValue {
@@ -65,6 +67,12 @@ const NAMES: Readonly<Record<string, Pick<WordedAxis, 'name' | 'quantity'>>> = {
   'cluster.members': { name: 'members', quantity: 'number of members' },
 };
 
+/** The operations whose names only this simulator has. */
+const READS: ReadonlyMap<string, string> = new Map([
+  ['lget', 'linearizable read'],
+  ['sget', 'serializable read'],
+]);
+
 /** A comparison of only these balancers uses their names in prose: `pick leader`. */
 const BALANCERS: ReadonlySet<string> = new Set(['pick-leader', 'round-robin']);
 
@@ -79,7 +87,11 @@ export function releaseOf({ text, set, axes, choices }: VariedScenario): string 
 
 /** The title of an axis, without its unit: `One-way delay`, `Election timeout max`. */
 export function axisTitle({ path, quantity }: WordedAxis): string {
-  return capital(Object.hasOwn(NAMES, path) ? quantity : quantity.replace(/[-.]/g, ' '));
+  return capital(
+    Object.hasOwn(NAMES, path)
+      ? quantity
+      : quantity.replace(/[-.]/g, ' ').replace(/\b(rtt|cpu|tls|ttl|qps|api|iops)\b/g, (word) => word.toUpperCase()),
+  );
 }
 
 export function labelOf({ values }: WordedAxis, value: string | undefined): string {
@@ -89,11 +101,26 @@ export function labelOf({ values }: WordedAxis, value: string | undefined): stri
 /** A value that can be read without its axis: `poll-interval = 1 s`. Only delays and balancers are prose. */
 export function settingOf(axis: WordedAxis, value: string | undefined): string {
   const label = labelOf(axis, value);
-  if (axis.hasCases) return `"${label}"`;
   if (axis.path === BALANCER_AXIS) return label;
+  // Quotes show where a name ends, unless the value is a list of labels, which have their own.
+  if (axis.hasCases || axis.hasBalancers)
+    return axis.values.some((each) => each.value === value) ? nameInSentence(axis, value) : label;
   if (axis.path === DELAY_AXIS) return `${label} ${axis.name}`;
   const isCompound = /^[[{]/.test(value ?? '') && label.includes(' ');
   return `${axis.name} = ${isCompound ? `(${label})` : label}`;
+}
+
+/** A label that stands among other words. */
+export function nameInSentence(axis: WordedAxis, value: string | undefined): string {
+  const label = labelOf(axis, value);
+  return axis.hasCases || (axis.hasBalancers && axis.path !== BALANCER_AXIS && label.includes(' '))
+    ? `"${label}"`
+    : label;
+}
+
+/** Like `settingOf`, for a heading or a legend, where a name needs no quotes. */
+export function captionOf(axis: WordedAxis, value: string | undefined): string {
+  return axis.hasCases || axis.hasBalancers ? labelOf(axis, value) : settingOf(axis, value);
 }
 
 /** Describes a cell by its axis values: `at 15 ms one-way delay with members = 5`, `with no added delay`. */
@@ -124,6 +151,15 @@ export function placesOf(
   some: readonly { readonly cell: Cell }[],
   all: readonly { readonly cell: Cell }[],
 ): string {
+  return namedPlaces(axes, some, all) ?? `in ${countText(some.length)} of ${countText(all.length)} cells`;
+}
+
+/** Like `placesOf`, but undefined if the cells are too scattered to be named. */
+export function namedPlaces(
+  axes: readonly WordedAxis[],
+  some: readonly { readonly cell: Cell }[],
+  all: readonly { readonly cell: Cell }[],
+): string | undefined {
   if (some.length === all.length) return '';
   const chosen = new Set(some);
   const rest = all.filter((each) => !chosen.has(each));
@@ -133,7 +169,7 @@ export function placesOf(
     const values = [...new Set(some.map(({ cell }) => cell[axis.path]!))];
     if (values.length > MAX_PLACES || rest.some(({ cell }) => values.includes(cell[axis.path]!))) continue;
     if (values.length === 1) return placeOf([axis], some[0]!.cell);
-    const labels = eitherOf(values.map((value) => labelOf(axis, value)));
+    const labels = eitherOf(values.map((value) => nameInSentence(axis, value)));
     return `${axis.path === DELAY_AXIS ? 'at' : 'with'} ${settingOf(axis, labels)}`;
   }
 
@@ -147,18 +183,26 @@ export function placesOf(
   // With several compared values, two rows have the same place, and only one of them may belong here.
   const taken = new Set(rest.map(({ cell }) => placeOf(axes, cell)));
   const isExact = !some.some(({ cell }) => taken.has(placeOf(axes, cell)));
-  if (places.size <= MAX_LISTED_PLACES && isExact) return listed([...places]);
-  return `in ${countText(some.length)} of ${countText(all.length)} cells`;
+  return places.size <= MAX_LISTED_PLACES && isExact ? listed([...places]) : undefined;
 }
 
 /** The axes as tables name them: `delay`, `round-robin`. */
 export function plainAxes(axes: readonly SweepAxis[]): readonly WordedAxis[] {
+  const balancerAxis = balancerAxisOf(axes);
   const short = shortNames(axes.map(({ path }) => path));
   return axes.map((axis, i) => {
     const { path, isLogarithmic = false } = axis;
     // The key of an item, such as a fault's `at`, says too little without its list.
     const name = /[^.]+\]\.[^.]+$/.exec(path)?.[0] ?? short[i]!;
-    return { path, name, quantity: name, isLogarithmic, hasCases: axis.cases !== undefined, ...plainValues(axis) };
+    return {
+      path,
+      name,
+      quantity: name,
+      isLogarithmic,
+      hasCases: axis.cases !== undefined,
+      hasBalancers: axis === balancerAxis,
+      ...plainValues(axis),
+    };
   });
 }
 
@@ -203,6 +247,9 @@ export function wordsOf(scenario: VariedScenario): {
 
 function inProse(axis: WordedAxis, { aliases }: VariedScenario): WordedAxis {
   if (axis.hasCases) return axis;
+  if (axis.path === 'workload.operations') {
+    return { ...axis, values: axis.values.map((each) => ({ ...each, label: READS.get(each.value) ?? each.label })) };
+  }
   const names = axis.values.map(({ value }) => aliases?.[value] ?? value);
   if (!names.every((name) => BALANCERS.has(name))) return { ...axis, ...NAMES[axis.path] };
   return { ...axis, values: axis.values.map((each, i) => ({ ...each, label: names[i]!.replace('-', ' ') })) };

@@ -1,15 +1,18 @@
 /*
- * Turns the findings of a sweep's comparison (sweep-comparison.ts) into sentences, one per finding. This file says which cells a
- * sentence is about; report/comparison-words.ts says what was found there. Every value that it quotes is in the comparison's table.
+ * Turns the main findings of a sweep's comparison (sweep-comparison.ts) into sentences. This file says which cells a sentence is about;
+ * report/comparison-words.ts says what was found there. Every value that it quotes is in the comparison's table.
+ *
+ * A sentence covers several cells only along a scale, such as the delay. No sentence sums up a grid of unlike cells: it gives the
+ * largest difference, and the table has the rest.
  *
  * Example: "Start-up time: at 15 ms or 30 ms one-way delay, pick leader is 1.17 to 1.22 times as fast as round robin, depending on
- * one-way delay. The largest difference is 63.1 s versus 76.9 s, at 30 ms one-way delay. With no added delay, pick leader shows no
- * significant difference from round robin (25.6 s versus 25.8 s)."
+ * one-way delay. The largest difference is 63.1 s versus 76.9 s, at 30 ms one-way delay."
  */
 
 import {
   claimText,
   factorOf,
+  hasMissedFault,
   hidesDifference,
   isNotable,
   MORE_RUNS_HINT,
@@ -18,36 +21,72 @@ import {
 import { meanText, numberText } from '../../report/numbers.js';
 import type { AxisComparison } from '../../run/judging/comparison.js';
 import type { PairedComparison } from '../../run/result.js';
-import { capital, listed, sentences } from '../../words/list.js';
-import { countWord } from '../../words/number.js';
-import { labelOf, placeOf, placesOf, settingOf } from './axis-words.js';
+import { DELAY_AXIS } from '../../run/sweep/baseline.js';
+import { listed } from '../../words/list.js';
+import { namedPlaces, nameInSentence, placeOf, placesOf, settingOf } from './axis-words.js';
+import { isNumeric } from './figure-layout.js';
 import { gridTitle, unitText } from './grid.js';
 import type { Yardstick } from './metric-words.js';
-import type { Headline } from './section.js';
-import { type Finding, meansOf, type SweepComparison } from './sweep-comparison.js';
+import { type Finding, meansOf, type SweepComparison, winnerOf } from './sweep-comparison.js';
 
-/** The first finding is the answer, and the others are the reason. */
-export function comparisonAnswer(comparison: SweepComparison, yardstick?: Yardstick): Headline {
-  const [first, ...others] = comparison.findings as readonly [Finding, ...Finding[]];
-  const title = gridTitle(comparison.grid);
-  const isUntested = first.outcome.kind === 'different' && !first.outcome.isTested;
+/** What a summary can say of one metric, in single sentences. Those besides the answer may be empty. */
+export interface ResultSentences {
+  readonly answer: string;
+  /** A difference in the other direction, without which the answer would mislead. */
+  readonly contrary: string;
+  /** Said if there is room, the most useful first. */
+  readonly details: readonly string[];
+}
+
+export function comparisonAnswer(comparison: SweepComparison, yardstick?: Yardstick): ResultSentences {
+  const [whole, ...others] = comparison.findings as readonly [Finding, ...Finding[]];
+  const first = sayable(whole, comparison);
+  const contrary = others.find((each) => winnerOf(each) !== undefined && winnerOf(each) !== winnerOf(first));
+  const isUntested = first.outcome.kind === 'different' && !first.outcome.isTested && !comparison.hiddenRows;
   const pairs = comparison.rows.flatMap(({ outcome, paired }) => (isNotable(outcome) ? paired! : []));
+  const isOneOfMany = first !== whole && isNotable(first.outcome);
+  const title = `${gridTitle(comparison.grid)}${isUntested ? ', in one run each' : ''}`;
   return {
-    answer: `${title}${isUntested ? ', in one run each' : ''}: ${findingText(first, comparison)}.`,
-    reason: sentences(
-      largestText(first, comparison),
+    answer: `${title}: ${noDifferenceText(comparison) ?? findingText(first, comparison)}.`,
+    contrary: contrary === undefined ? '' : `But ${findingText(sayable(contrary, comparison), comparison)}.`,
+    details: [
       smallText(pairs, yardstick, unitText(comparison.grid, comparison.grid.metric)),
-      findingsText(others, comparison),
-    ),
+      isOneOfMany ? 'The table has further differences.' : largestText(first, comparison),
+    ],
   };
 }
 
-export function findingsText(findings: readonly Finding[], comparison: SweepComparison): string {
-  return sentences(...findings.map((finding) => `${capital(findingText(finding, comparison))}.`));
+/** More values than these are not named in one sentence. */
+const MAX_NAMED = 4;
+
+/** A finding as it is if one sentence can say it, and otherwise only its largest difference. */
+function sayable(finding: Finding, { rows: all, otherAxes }: SweepComparison): Finding {
+  const { outcome, rows, largest } = finding;
+  const values = new Set(rows.map(({ value }) => value));
+  const where = namedPlaces(
+    otherAxes,
+    rows,
+    all.filter(({ value }) => values.has(value)),
+  );
+  const isAlongDelay = otherAxes.length === 1 && otherAxes[0]!.path === DELAY_AXIS;
+  const isAlongScales = values.size === 1 && where !== undefined && otherAxes.every(isNumeric);
+  const isEverywhere = where === '' && !isNotable(outcome);
+  const isSayable = rows.length === 1 || (values.size <= MAX_NAMED && (isAlongDelay || isAlongScales || isEverywhere));
+  return isSayable ? finding : { ...finding, rows: [largest] };
 }
 
-/** More values than these are counted, not named. */
-const MAX_NAMED = 4;
+/** For many cells that could all be compared, and of which none differs; otherwise undefined. */
+function noDifferenceText(comparison: SweepComparison): string | undefined {
+  const { findings, rows, axis, reference, hiddenRows } = comparison;
+  const isOneFinding = findings.length === 1 && sayable(findings[0]!, comparison) === findings[0];
+  if (
+    isOneFinding ||
+    hiddenRows ||
+    rows.some(({ outcome, paired }) => isNotable(outcome) || hidesDifference(outcome) || hasMissedFault(paired!))
+  )
+    return undefined;
+  return `no clear difference from ${settingOf(axis, reference)} was found`;
+}
 
 function findingText(finding: Finding, comparison: SweepComparison): string {
   const { outcome, rows, largest } = finding;
@@ -57,10 +96,10 @@ function findingText(finding: Finding, comparison: SweepComparison): string {
   const named =
     values.length === 1
       ? settingOf(axis, values[0])
-      : settingOf(axis, listed(values.map((value) => labelOf(axis, value))));
+      : settingOf(axis, listed(values.map((value) => nameInSentence(axis, value))));
   const claim = claimText({
     outcome,
-    subject: values.length > MAX_NAMED ? `${countWord(values.length)} values of ${axis.name}` : named,
+    subject: named,
     isPlural: values.length > 1,
     reference: settingOf(axis, comparison.reference),
     isSpeed,

@@ -1,18 +1,18 @@
 /*
- * The table below a sweep's summary: one row per cell, with both means, their difference, the factor and the result. The terminal,
- * reports and the playground show the same one. sweep-comparison.ts has the rows, and defines the terms.
+ * The table below a sweep's summary: one row per cell, with both means, their difference, the factor and the result. Reports and
+ * the playground show it as it is, and terminal-table.ts shortens it. sweep-comparison.ts has the rows, and defines the terms.
  *
  *   Start-up time, compared with round robin
  *   one-way delay  pick leader  round robin    difference      times as fast  result
  *   15 ms               43.5 s       50.8 s  -7.31 ± 0.32  1.17 [1.16, 1.18]  faster
  */
 
-import { differenceField, factorOf, hidesDifference, isNotable, resultText } from '../../report/comparison-words.js';
+import { differenceField, factorOf, hidesDifference, resultText } from '../../report/comparison-words.js';
 import { meanText, numberText, STAR_NOTE, starOf } from '../../report/numbers.js';
 import type { AxisComparison } from '../../run/judging/comparison.js';
 import type { Ratio } from '../../run/result.js';
 import { countText } from '../../words/number.js';
-import { labelOf, settingOf, type WordedAxis } from './axis-words.js';
+import { captionOf, labelOf, settingOf, type WordedAxis } from './axis-words.js';
 import { courseRows } from './course-answer.js';
 import { gridTitle, unitText } from './grid.js';
 import { meansOf, type SweepComparison } from './sweep-comparison.js';
@@ -64,11 +64,11 @@ export function comparisonTable(comparison: SweepComparison): ComparisonTable {
   };
 }
 
-const MAX_HEAD_LENGTH = 16;
+const MAX_HEAD_LENGTH = 20;
 
 /** The fullest name of a value that fits above a column of numbers. */
 function headOf(axis: WordedAxis, value: string, otherwise: string): string {
-  return [settingOf(axis, value), labelOf(axis, value)].find(({ length }) => length <= MAX_HEAD_LENGTH) ?? otherwise;
+  return [captionOf(axis, value), labelOf(axis, value)].find(({ length }) => length <= MAX_HEAD_LENGTH) ?? otherwise;
 }
 
 const MAX_ROWS = 40;
@@ -93,21 +93,20 @@ function factorField(factor: Ratio | undefined): string {
   return factor.ciLow < factor.ciHigh ? `${value} [${low}, ${high}]` : value!;
 }
 
-function resultField({ outcome, paired }: AxisComparison, { isSpeed }: SweepComparison): string {
+function resultField({ outcome }: AxisComparison, { isSpeed }: SweepComparison): string {
   // The full phrases would be wrapped in a terminal. The column of differences is close by, so its word can go.
   if (outcome.kind === 'no-significant-difference') return 'not significant';
   if (outcome.kind === 'different' && !outcome.isMaterial) return 'not material';
-  return resultText(outcome, isSpeed) + (isNotable(outcome) && paired!.n === 1 ? ' in one run' : '');
+  if (outcome.kind === 'not-comparable' && outcome.reason === 'single-pair') return 'too close to call';
+  return resultText(outcome, isSpeed);
 }
 
 function notesOf(shown: readonly AxisComparison[], { rows, factorKind }: SweepComparison): readonly string[] {
   const tested = shown.filter(({ outcome, paired }) => !hidesDifference(outcome) && paired!.n > 1);
   const lacksFactor = tested.some(({ paired }) => factorOf(paired, factorKind) === undefined);
-  const adjustment = rows.length > 1 ? '; ± is adjusted to a false discovery rate of 5 %' : '';
+  const adjustment = rows.length > 1 ? '; those of differences are adjusted to a false discovery rate of 5 %' : '';
   const notes = [
-    tested.length > 0
-      ? `Runs are paired by their random numbers. ± and [ ] are 95 % confidence intervals${adjustment}.`
-      : '',
+    tested.length > 0 ? `± and [ ] are 95 % confidence intervals${adjustment}.` : '',
     lacksFactor ? 'A quotient is left out if the confidence interval of its divisor includes 0.' : '',
     shown.some(({ own, reference }) => own?.notInjected || reference?.notInjected) ? STAR_NOTE : '',
     shown.length < rows.length

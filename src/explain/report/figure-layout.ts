@@ -1,5 +1,5 @@
 import { SERIES_COLORS } from '../../report/series-names.js';
-import { BALANCER_AXIS, DELAY_AXIS, findAxis, optionError } from '../../run/sweep/baseline.js';
+import { DELAY_AXIS, findAxis, optionError } from '../../run/sweep/baseline.js';
 import type { SweepAxis } from '../../scenario/config.js';
 import { plainAxes, type WordedAxis } from './axis-words.js';
 import { longestNumericAxis } from './grid.js';
@@ -60,7 +60,7 @@ export function axisRoles(axes: readonly WordedAxis[], layout: FigureLayout, com
   const rest = unassigned.filter((axis) => axis !== x);
   const preferred = layout.heatMap
     ? [longestNumericAxis(rest, undefined)]
-    : [axisAt(BALANCER_AXIS, rest), axisAt(compared, rest), ...rest];
+    : [rest.find(({ hasBalancers }) => hasBalancers), axisAt(compared, rest), ...rest];
   const hasLines = x !== undefined && !layout.heatMap;
   const series =
     axisAt(layout.series) ?? preferred.find((axis) => axis && (!hasLines || axis.values.length <= MAX_LINES));
@@ -71,7 +71,9 @@ export function axisRoles(axes: readonly WordedAxis[], layout: FigureLayout, com
 export function cdfRoles(axes: readonly WordedAxis[], layout: FigureLayout, compared?: string): Omit<AxisRoles, 'x'> {
   const varied = axes.filter(({ values }) => values.length > 1);
   const fitting = varied.filter(({ path, values }) => path !== layout.panels && values.length <= MAX_LINES);
-  const preferred = [layout.series, BALANCER_AXIS, compared].map((path) => fitting.find((axis) => axis.path === path));
+  const preferred = [layout.series, axes.find(({ hasBalancers }) => hasBalancers)?.path, compared].map((path) =>
+    fitting.find((axis) => axis.path === path),
+  );
   const series = [...preferred, ...fitting].find((axis) => axis !== undefined);
   return { series, panels: varied.filter((axis) => axis !== series) };
 }

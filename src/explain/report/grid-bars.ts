@@ -32,7 +32,7 @@ export function gridBars(grid: Grid, plotted: Plotted, roles: AxisRoles): Catego
 /** With more bars in a group, the eye has to search the legend. Rows have their names beside them. */
 const MAX_GROUP_SIZE = 4;
 
-/** The longest of the axes that would otherwise become panels, if its values can be compared on one scale. */
+/** The longest of the axes that would otherwise become panels, if its values can be compared on one scale. Balancers always stay together. */
 function defaultCategoryAxis(
   grid: Grid,
   { values, layout }: Plotted,
@@ -43,7 +43,7 @@ function defaultCategoryAxis(
     panels.filter(({ path }) => path !== layout.panels),
     (each) => each.values.length,
   );
-  if (axis === undefined) return undefined;
+  if (axis === undefined || series.hasBalancers) return axis;
   const categories = [...groupBy(values, ({ cell }) => cell[axis.path]!).values()];
   return sharesScale(categories.map((own) => max(own, ({ interval }) => interval.mean)!)) ? axis : undefined;
 }

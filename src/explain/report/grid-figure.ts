@@ -10,7 +10,6 @@ import type { HeatMapSpec } from '../../report/heat-map.js';
 import type { LinePanel } from '../../report/line-figure.js';
 import { STAR_NOTE } from '../../report/numbers.js';
 import type { FigureSeries } from '../../run/result.js';
-import { BALANCER_AXIS } from '../../run/sweep/baseline.js';
 import { sentences } from '../../words/list.js';
 import { axisTitle, type WordedAxis } from './axis-words.js';
 import { type AxisRoles, axisRoles, isNumeric, MAX_LINES } from './figure-layout.js';
@@ -103,7 +102,7 @@ function scatterRoles(grid: Grid, layout: Plotted['layout'], { series }: AxisRol
   const categories = ranked.filter(
     (axis) => !isNumeric(axis) && axis.values.length <= MAX_LINES && axis.path !== layout.panels,
   );
-  const sampledCategory = categories.find(({ path }) => path === BALANCER_AXIS) ?? categories[0];
+  const sampledCategory = categories.find(({ hasBalancers }) => hasBalancers) ?? categories[0];
   const legendAxis = layout.series ? series : (grid.compared ?? sampledCategory);
   const isFree = (axis: WordedAxis): boolean => axis !== legendAxis && axis.path !== layout.panels;
   // The options have been checked against the x axis that `axisRoles` gives.

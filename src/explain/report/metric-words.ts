@@ -42,7 +42,7 @@ const TITLES: Readonly<Record<string, string>> = {
   longest_gap: 'Longest time without a successful request',
   after_fault_new_leader: 'Time to elect a new leader',
   after_fault_first_success: 'Time to first success after the fault',
-  after_fault_errors: 'Failed requests after the fault',
+  after_fault_errors: 'Failed requests after the last fault',
   leader_changes: 'Leader changes',
   acknowledged_writes: 'Acknowledged writes',
   time_to_quota: 'Projected time until the quota is full',
@@ -56,6 +56,14 @@ const TITLES: Readonly<Record<string, string>> = {
   cross_zone_peer_bytes: 'Peer traffic between zones',
   hedges_sent: 'Extra reads',
   'request_share_*': 'Share of requests',
+  'watch_event_latency_*': 'Watch event latency',
+  'latency_*': 'Latency',
+  '*_latency': 'Latency',
+  'throughput_*': 'Throughput',
+  'errors_*': 'Failed operations',
+  'operation_time_*': 'Duration of the operation',
+  'fsync_p99_*': 'WAL fsync p99',
+  'commit_p99_*': 'Backend commit p99',
   'cpu_*': 'CPU time',
   'database_in_use_*': 'Database in use',
   'database_*': 'Database file',
@@ -127,8 +135,9 @@ export function metricTitle(metric: string): string {
   const declared = declarationOf(metric);
   if (declared === undefined) return Object.hasOwn(TITLES, metric) ? TITLES[metric]! : metric;
   const { family, labels, statistic = 'mean' } = parseMetric(metric);
+  if (statistic === 'count') return metric;
+  if (Object.keys(labels).length === 0) return `${TITLES[family] ?? declared.help}${STATISTICS[statistic]}`;
+  if (family in TITLES) return `${TITLES[family]}, ${labels.subject}${STATISTICS[statistic]}`;
   // Without a title, only its name says which member or stream it is about.
-  if (Object.keys(labels).length > 0)
-    return family in TITLES ? `${TITLES[family]}, ${labels.subject}` : (TITLES[metric] ?? metric);
-  return statistic === 'count' ? metric : `${TITLES[family] ?? declared.help}${STATISTICS[statistic]}`;
+  return TITLES[metric] ?? metric;
 }

@@ -2,7 +2,7 @@
 
 import { valuesOf } from '../../run/measuring/bounds.js';
 import { countText } from '../../words/number.js';
-import { labelOf, settingOf, type WordedAxis } from './axis-words.js';
+import { captionOf, labelOf, type WordedAxis } from './axis-words.js';
 import { type FigureLayout, METRIC } from './figure-layout.js';
 import { type Grid, type GridCell, gridCells, unitOf } from './grid.js';
 
@@ -37,7 +37,7 @@ export function plottedCells(grid: Grid, { dots }: FigureLayout): readonly Plott
 /** Names a cell by its values of these axes: `members = 5, round robin`. */
 export function nameBy(axes: readonly WordedAxis[]): (found: Pick<GridCell, 'cell'>) => string {
   return ({ cell }) =>
-    axes.map((axis) => (axis.path === METRIC ? labelOf : settingOf)(axis, cell[axis.path])).join(', ');
+    axes.map((axis) => (axis.path === METRIC ? labelOf : captionOf)(axis, cell[axis.path])).join(', ');
 }
 
 /** A figure has at most this many panels, and this many rows of bars. A note says how many are omitted. */

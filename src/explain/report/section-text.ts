@@ -1,3 +1,4 @@
+import { markdownTable, markdownText } from '../../report/markdown.js';
 import { answerLines, type Colors, renderTable, terminalLines } from '../../report/table.js';
 import { sentences } from '../../words/list.js';
 import type { ComparisonTable } from './comparison-table.js';
@@ -22,6 +23,28 @@ export function sectionsInOrderText(sections: readonly ReportSection[], color: C
   return paragraphs(parts);
 }
 
+/** Sections as Markdown, without their figures and commands. */
+export function sectionsMarkdown(sections: readonly ReportSection[]): string {
+  const parts = sections.flatMap(({ question, answer, reason, table, notes }) => {
+    const heading = question.map((part) => (typeof part === 'string' ? part : part.setting)).join('');
+    const line = (cells: readonly SectionCell[]) => table!.head.map((_, i) => markdownText(textOf(cells[i] ?? '')));
+    return [
+      `## ${markdownText(heading)}`,
+      markdownText(sentences(answer, reason)),
+      table?.rows.length
+        ? markdownTable(
+            line(table.head),
+            table.rows.map(({ cells }) => line(cells)),
+          ).join('\n')
+        : '',
+      ...notes.map(markdownText),
+    ];
+  });
+  return paragraphs(parts);
+}
+
+const textOf = (cell: SectionCell): string => (typeof cell === 'string' ? cell : cell.text);
+
 function answerOf({ answer, reason, cause }: ReportSection, color: Colors): string {
   return answer === '' ? '' : answerLines({ answer, reason: sentences(reason, cause) }, color);
 }
@@ -39,7 +62,6 @@ function detailsOf({ table, commands = [], notes }: ReportSection, color: Colors
 }
 
 function tableText({ head, rows }: SectionTable, color: Colors): string {
-  const textOf = (cell: SectionCell): string => (typeof cell === 'string' ? cell : cell.text);
   const isText = (cell: SectionCell | undefined): boolean => typeof cell === 'object' && cell.look === 'text';
   const right = [...head.keys()].filter(
     (i) => i > 0 && ![head, ...rows.map(({ cells }) => cells)].some((row) => isText(row[i])),

@@ -21,6 +21,8 @@ export interface ReportSection extends Headline {
   readonly table?: SectionTable | undefined;
   /** Lines to copy into a terminal or a file, below the table. */
   readonly commands?: readonly string[];
+  /** Whether a page shows only its question until the reader opens it. */
+  readonly isFolded?: boolean;
   /** Paragraphs below these. */
   readonly notes: readonly string[];
 }
@@ -78,8 +80,7 @@ function sectionHtml(section: ReportSection, heading: 'h1' | 'h2', canOpenRuns: 
       (note) => `<p class="note">${escapeXml(unbroken(note))}</p>`,
     ),
   ];
-  return [
-    `<${heading}>${words.join('')}</${heading}>`,
+  const body = [
     ...(answer === ''
       ? []
       : [
@@ -91,6 +92,8 @@ function sectionHtml(section: ReportSection, heading: 'h1' | 'h2', canOpenRuns: 
     `<section class="card">${cardParts.join('\n')}</section>`,
     '</div>',
   ].join('\n');
+  if (section.isFolded) return `<details><summary>${words.join('')}</summary>\n${body}\n</details>`;
+  return `<${heading}>${words.join('')}</${heading}>\n${body}`;
 }
 
 /** The figure twice: for a phone, and for everything else. Where no styles apply, only the second one is seen. */

@@ -5,7 +5,7 @@
  * Terms:
  * - The *reference* is the value of the compared axis that all others are compared with: the baseline, or else the first value.
  * - A *row* compares one cell with the cell that has the reference's value instead.
- * - A *finding* is a set of rows with the same result, such as `faster`. It becomes one sentence.
+ * - A *finding* is a set of rows with the same result, such as `faster`. The most important ones become a sentence each.
  *
  * Example: two balancers at 0, 15 and 30 ms of delay give three rows. If pick leader is faster in the last two, there are two findings.
  */
@@ -20,7 +20,8 @@ import {
   isNotable,
   resultText,
 } from '../../report/comparison-words.js';
-import { type AxisComparison, compareAlong, type Outcome } from '../../run/judging/comparison.js';
+import { type AxisComparison, compareAlong, type Different, type Outcome } from '../../run/judging/comparison.js';
+import { harmMetricsOf, isLarge } from '../../run/judging/harm.js';
 import { meaningIn } from '../../run/judging/metric-meaning.js';
 import type { Censoring } from '../../run/result.js';
 import type { WordedAxis } from './axis-words.js';
@@ -34,6 +35,8 @@ export interface SweepComparison {
   /** The other axes that have several values. */
   readonly otherAxes: readonly WordedAxis[];
   readonly rows: readonly AxisComparison[];
+  /** Only in a further metric: the rows that show what the main metric hides. The findings are about these. */
+  readonly hiddenRows?: readonly AxisComparison[];
   /** The most important first. */
   readonly findings: readonly Finding[];
   readonly isSpeed: boolean;
@@ -53,8 +56,8 @@ export interface Finding {
 const comparisons = new WeakMap<SweptScenario, readonly SweepComparison[]>();
 
 /**
- * The comparison in the headline metric, then those in other metrics that the summary has to mention: a worse harm that differs too,
- * and the price that the best value pays.
+ * The comparison in the main metric, then those in other metrics that show a harm which the main one hides: first a more
+ * serious harm, then the price that the best value pays, then any other.
  *
  * @returns nothing if no two cells differ in one axis alone, as in a sweep of samples
  */
@@ -72,9 +75,29 @@ function compareMetrics(swept: SweptScenario): readonly SweepComparison[] {
   const compare = (metric: string) =>
     compareMetric({ ...grid, metric, cells: inReadableUnit(swept.cells, metric) }, { axis, reference, swept });
 
-  const worse = focus.worse === undefined ? [] : [compare(focus.worse)];
-  const costs = focus.costs.map(compare).filter(({ rows }) => rows.some(({ outcome }) => isNotable(outcome)));
-  return [compare(focus.metric), ...worse, ...costs].filter(({ rows }) => rows.length > 0);
+  const main = compare(focus.metric);
+  if (main.rows.length === 0) return [];
+  const shown = [main];
+  const others = new Set([focus.worse ?? [], focus.costs, harmMetricsOf(swept.cells)].flat());
+  for (const metric of others) {
+    if (metric === focus.metric || shown.length > MAX_FURTHER_METRICS) continue;
+    const other = compare(metric);
+    // A row is news if no table before it has that winner there. A more serious harm is news even if one has, or if it is only likely.
+    const hiddenRows = other.rows.filter((row, i) => {
+      if (metric === focus.worse) return isNotable(row.outcome) || (row.paired !== undefined && isLarge(row.paired));
+      return winnerOf(row) !== undefined && shown.every(({ rows }) => winnerOf(rows[i]!) !== winnerOf(row));
+    });
+    if (hiddenRows.length > 0) shown.push({ ...other, hiddenRows, findings: findingsOf(hiddenRows, other.factorKind) });
+  }
+  return shown;
+}
+
+/** Harms beyond these are only given with their range (sweep-answer.ts). */
+const MAX_FURTHER_METRICS = 2;
+
+/** Who wins by a material difference; undefined if neither does. */
+export function winnerOf({ outcome }: Pick<AxisComparison, 'outcome'>): Different['winner'] {
+  return outcome.kind === 'different' && outcome.isMaterial ? outcome.winner : undefined;
 }
 
 interface ComparedAlong extends Pick<SweepComparison, 'axis' | 'reference'> {
@@ -88,9 +111,7 @@ function compareMetric(grid: Grid, { axis, reference, swept }: ComparedAlong): S
   const { isSpeed, better } = meaningIn(cells, metric);
 
   // A factor reads best if it is above 1.
-  const winners = new Set(
-    rows.map(({ outcome }) => outcome.kind === 'different' && outcome.isMaterial && outcome.winner),
-  );
+  const winners = new Set(rows.map(winnerOf));
   let factorKind: FactorKind = isSpeed ? 'times as fast' : 'ratio';
   if (isSpeed && better === 'lower' && winners.has('reference') && !winners.has('cell')) factorKind = 'times as long';
 

@@ -9,7 +9,7 @@
 import { damagesOf } from '../../run/judging/experiments/damage.js';
 import { type Findings, goalOf } from '../../run/judging/experiments/findings.js';
 import { TOO_THIN } from '../../run/judging/judgement.js';
-import { projectionWarnings } from '../../run/judging/projections.js';
+import { projectionWarnings, withoutDistantQuota } from '../../run/judging/projections.js';
 import { GOALS } from '../../run/measuring/metrics.js';
 import type { Recording } from '../../run/recording/recording.js';
 import type { RunResult } from '../../run/result.js';
@@ -52,9 +52,7 @@ export function verdictOf(run: SummarizedRun, findings?: Findings): Verdict {
       limitsText(run),
       wrongForecastsText(run),
       hasFaults || damages.length === 0 ? '' : sentences('No fault was injected.', strainText(run)),
-      ...projectionWarnings(
-        Object.fromEntries(Object.entries(summary.metrics).map(([name, value]) => [name, { value }])),
-      ).map((warning) => `Projected: ${warning}`),
+      ...projectionsIn(run).map((warning) => `Projected: ${warning}`),
       caveatText(run),
     ),
     cause: hasFaults && findings !== undefined ? causeText(run, findings) : undefined,
@@ -81,4 +79,15 @@ export function isEventful(run: SummarizedRun): boolean {
 /** A verdict as text: one paragraph for what was observed, and one for the cause. */
 export function verdictParagraphs({ answer, reason, cause }: Verdict): readonly string[] {
   return [sentences('Observed:', answer, reason), ...(cause === undefined ? [] : [cause])];
+}
+
+const DEFAULT_QUOTA_BYTES = 2 ** 31;
+
+/** A distant quota is only mentioned if the scenario is about growth: it sets the quota, or the size of the database. */
+function projectionsIn({ settings: { cluster }, summary }: Pick<JudgedRun, 'settings' | 'summary'>): readonly string[] {
+  const metrics = Object.fromEntries(Object.entries(summary.metrics).map(([name, value]) => [name, { value }]));
+  const isAboutGrowth =
+    cluster.prefill !== undefined ||
+    cluster.members.some((member) => member.raft.quotaBackendBytes !== DEFAULT_QUOTA_BYTES);
+  return projectionWarnings(isAboutGrowth ? metrics : withoutDistantQuota(metrics));
 }

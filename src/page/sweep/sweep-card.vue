@@ -36,6 +36,9 @@ function toggle(): void {
   else void sweep.value?.start();
 }
 
+/** On a phone, a sweep that came with a link shows its result above the form. */
+const isShared = ref(false);
+
 /** All sweeps share their threads, so only the one that is shown may run. */
 let latest: RunningSweep | undefined;
 watch(
@@ -43,6 +46,7 @@ watch(
   ([now, starts]) => {
     if (latest !== now) latest?.stop();
     latest = now;
+    isShared.value ||= starts;
     if (starts && !isRunning.value) void now?.start();
     startsByItself.value = false;
   },
@@ -102,7 +106,7 @@ const saveScenario = (): void => saveFile(`${name.value}.yaml`, plan.value!.text
       <p v-if="problem" class="problem" role="alert">{{ problem }}</p>
       <p v-if="plan?.warnings[0]" class="warning">Warning: {{ plan.warnings[0] }}</p>
     </form>
-    <div>
+    <div :class="{ first: isShared }">
       <div ref="frame" class="frame">
         <!-- The figure escapes every text. -->
         <figure v-if="chart" v-html="chart" />
@@ -194,6 +198,9 @@ figure :deep(svg) {
   color: var(--soft);
 }
 @media (max-width: 860px) {
+  .first {
+    order: -1;
+  }
   section {
     grid-template-columns: minmax(0, 1fr);
   }

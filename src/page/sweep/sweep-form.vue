@@ -49,9 +49,11 @@ const baselineGroups = computed(() => {
   const labels = ['Balancer', settings.value.find((each) => each.path === path.value)!.title] as const;
   return inTwoGroups(plan.value?.baselines ?? [], ({ axis }) => axis === BALANCER_AXIS, labels);
 });
+const showsAllMetrics = ref(false);
 const metricGroups = computed(() => {
   const offered = offeredMetrics([...metricNames, metric.value], askedMetric.value);
-  return inTwoGroups(offered, ({ isKey }) => isKey, ['Key metrics', 'Other metrics']);
+  const shown = offered.filter(({ name, isKey }) => isKey || showsAllMetrics.value || name === metric.value);
+  return inTwoGroups(shown, ({ isKey }) => isKey, ['Key metrics', 'Other metrics']);
 });
 
 const searches = ref(false);
@@ -101,7 +103,7 @@ function endSearch(found?: OfferedSetting): void {
         </optgroup>
       </select>
     </label>
-    <label class="whole">
+    <label class="most">
       Metric
       <select v-model="metric">
         <optgroup v-for="{ label, items } in metricGroups" :key="label" :label="label">
@@ -109,6 +111,7 @@ function endSearch(found?: OfferedSetting): void {
         </optgroup>
       </select>
     </label>
+    <button type="button" @click="showsAllMetrics = !showsAllMetrics">{{ showsAllMetrics ? 'List fewer' : 'List all' }}</button>
   </div>
 </template>
 

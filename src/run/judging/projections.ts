@@ -37,6 +37,21 @@ export function projectionWarnings(metrics: Readonly<Record<string, { readonly v
   ].filter((warning) => warning !== false);
 }
 
+/** A quota is distant if it lasts longer than an hour, and over this many times as long as the run. */
+const DISTANT = { seconds: 3600, runs: 100 } as const;
+
+/**
+ * Leaves out `time_to_quota` if the quota is distant and nothing compacts. That holds for any short experiment with writes, so a
+ * warning only helps if the experiment is about growth.
+ */
+export function withoutDistantQuota<Value extends { readonly value: number }>(
+  metrics: Readonly<Record<string, Value>>,
+): Readonly<Record<string, Value>> {
+  const { time_to_quota: quota, ...others } = metrics;
+  const horizonSec = Math.max(DISTANT.seconds, DISTANT.runs * (metrics['virtual_time']?.value ?? 0));
+  return quota !== undefined && quota.value > horizonSec && !('time_to_compaction' in metrics) ? others : metrics;
+}
+
 /** The warnings of several runs, such as the replications of one design: each with the worst value that any run has. */
 export function worstProjectionWarnings(runs: readonly Metrics[]): readonly string[] {
   const worst: Record<string, Metrics[string]> = {};

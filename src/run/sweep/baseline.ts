@@ -10,8 +10,11 @@
  */
 
 import { nearest } from '../../engine/index.js';
+import { BALANCER, balancerOptionIn } from '../../scenario/balancer-options.js';
 import type { SweepAxis } from '../../scenario/config.js';
 import { InvalidScenario } from '../../scenario/error.js';
+import { valueAt } from '../../scenario/path.js';
+import { applySettings } from '../../scenario/settings.js';
 import { readQuantities } from '../../scenario/sweep/quantity.js';
 
 export const BALANCER_AXIS = 'client.balancer';
@@ -84,7 +87,7 @@ export function findBaseline(
   option = '--baseline',
 ): SweepBaseline | undefined {
   const varied = variedAxes(axes);
-  if (written === undefined) return matchingValues('round-robin', varied).find(({ axis }) => axis === BALANCER_AXIS);
+  if (written === undefined) return roundRobinIn(varied);
 
   // Decide in which axes to look.
   const flag = `${option} ${written}`;
@@ -106,6 +109,36 @@ export function findBaseline(
     );
   }
   return found;
+}
+
+/** The axis that changes the balancer or the proxy: directly, inside its values of `client`, or in its named cases. */
+export function balancerAxisOf(axes: readonly SweepAxis[]): SweepAxis | undefined {
+  return variedAxes(axes).find(
+    (axis) => new Set(axis.values.map((value) => JSON.stringify(routingOf(axis, value)))).size > 1,
+  );
+}
+
+/** What a value of an axis says about the balancer and the proxy; undefined where it leaves them as they are. */
+function routingOf(
+  { path, cases }: SweepAxis,
+  value: string,
+): { readonly balancer?: unknown; readonly proxy?: unknown } {
+  if (cases === undefined && !`${BALANCER_AXIS}.name.`.startsWith(`${path}.`)) return {};
+  const ofCase = Object.entries(cases?.[value] ?? {}).map(([at, each]) => ({ path: at, value: JSON.stringify(each) }));
+  const { data } = applySettings({}, cases ? ofCase.filter((each) => !balancerOptionIn(each.path)) : [{ path, value }]);
+  return { balancer: valueAt(data, BALANCER), proxy: valueAt(data, ['client', 'proxy']) };
+}
+
+/** The value of the balancers' axis that is round robin without a proxy. */
+function roundRobinIn(axes: readonly SweepAxis[]): SweepBaseline | undefined {
+  const direct = matchingValues('round-robin', axes).find(({ axis }) => axis === BALANCER_AXIS);
+  const axis = balancerAxisOf(axes);
+  if (direct !== undefined || axis === undefined) return direct;
+  const value = axis.values.find((each) => {
+    const { balancer, proxy } = routingOf(axis, each);
+    return !proxy && (valueAt(balancer, ['name']) ?? balancer) === 'round-robin';
+  });
+  return value === undefined ? undefined : { axis: axis.path, value };
 }
 
 function noSuchValue(flag: string, wanted: string, axes: readonly SweepAxis[]): InvalidScenario {
@@ -132,8 +165,8 @@ function meansTheSame({ axis, value }: SweepBaseline, wanted: string): boolean {
     if (ofAxis) return ofAxis.value === ofOption!.value;
   }
 
-  // A name finds a map that begins with that name, so `pick-leader` finds `{name: pick-leader, poll-interval: 5s}`.
-  const nameInMap = /^\{name:([^,}]+)/.exec(withoutQuotesAndSpaces(value))?.[1];
+  // A name finds a map that begins with that name, so `pick-leader` finds `{balancer: pick-leader}` and `{name: pick-leader, poll-interval: 5s}`.
+  const nameInMap = /^\{(?:name|balancer):([^,}]+)/.exec(withoutQuotesAndSpaces(value))?.[1];
   return nameInMap === wanted;
 }
 

@@ -60,6 +60,7 @@ export default async function giveAdvice(
     }),
     report: async () => ({ ...report, ...(await filesFor(source, valid)) }),
     data: advice,
-    text: (color) => sectionsInOrderText(report.sections, color),
+    text: (color) =>
+      sectionsInOrderText(adviceReport(advice, { document, scenario }, { isBrief: true }).sections, color),
   });
 }

@@ -20,8 +20,9 @@ import type { Checked } from './variant.js';
  * The advice as sections, for the terminal and for `--report`. The first has the conclusion and the warnings.
  *
  * @param given the scenario as it is
+ * @param isBrief leaves out the commands for changes that are not recommended
  */
-export function adviceReport(advice: Advice, given: Checked): ReportOfCommand {
+export function adviceReport(advice: Advice, given: Checked, { isBrief = false } = {}): ReportOfCommand {
   const content = new RunList();
   const addRun = (document: Document): number => content.add(stringify(document), []);
   const { health, tradeOffs, rejected, size } = advice;
@@ -37,13 +38,20 @@ export function adviceReport(advice: Advice, given: Checked): ReportOfCommand {
     ...fixRolloutSection(advice, given.scenario),
     ...tried.flatMap((change) => [
       ...stallsSection(change, advice),
-      ...rolloutSection(change, { scenario: given.scenario, isTradeOff: tradeOffs.includes(change) }),
+      ...rolloutSection(change, { scenario: given.scenario, isTradeOff: tradeOffs.includes(change) }).map((section) =>
+        isBrief && !advice.changes.includes(change) ? withoutCommands(section) : section,
+      ),
     ]),
     ...(advice.timeouts.length < 2 ? [] : [timeoutsSection(advice, fixed.document, addRun)]),
   ];
   const warnings = [...advice.warnings, ...slowLeaderWarning(advice)].map((warning) => `Warning: ${warning}`);
   const sections = [warnings.length === 0 ? first! : { ...first!, cause: sentences(...warnings) }, ...others];
   return { title: `${advice.scenario}: ${first!.answer}`, sections, content };
+}
+
+function withoutCommands(section: ReportSection): ReportSection {
+  if (!section.commands?.length) return section;
+  return { ...section, commands: [], notes: [...section.notes, 'For its commands, add --out DIR and see advice.txt.'] };
 }
 
 /** The changes that are not part of a fix. */

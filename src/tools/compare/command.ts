@@ -81,7 +81,9 @@ export const compareCommand = () =>
     .addOption(faultOption())
     .addOption(invariantOption())
     .addOption(formatOption())
-    .addOption(outOption('summary.md and .svg, differences.csv and .txt, one figure per metric and paper.svg'))
+    .addOption(
+      outOption('summary.md and .svg, differences.csv and .txt, paper.svg, and along an axis one figure per metric'),
+    )
     .addOption(expectOption())
     .addOption(junitOption())
     .addOption(reportOption('a summary of each scenario, and values that open as runs'))

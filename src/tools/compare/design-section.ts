@@ -45,6 +45,13 @@ function namesOf({ outcomes }: SideBySide): readonly string[] {
   return outcomes.map(({ design }) => design.label);
 }
 
+/** What the runs without a drill are called. */
+function plainRunTitle({ outcomes }: SideBySide): string {
+  return outcomes.some(({ design }) => design.scenario.faults.length > 0)
+    ? 'with their own faults'
+    : 'normal operation';
+}
+
 function drillOf({ failure }: Line) {
   return drills.find(({ name }) => name === failure);
 }
@@ -233,7 +240,7 @@ export function designsFigure(results: SideBySide): RankFigureSpec {
   const panels = [
     ...new Set([...deciding, ...uncertain, ...contrary, ...incomparable, ...drawbacks, ...mainLatency]),
   ].map((line) => ({
-    title: `${capital(drillOf(line)?.title ?? 'normal operation')}: ${titleOf(line).replace(/^[A-Z](?=[a-z])/, (first) => first.toLowerCase())}`,
+    title: `${capital(drillOf(line)?.title ?? plainRunTitle(results))}: ${titleOf(line).replace(/^[A-Z](?=[a-z])/, (first) => first.toLowerCase())}`,
     label: ['count', 'ratio'].includes(line.unit) ? titleOf(line) : `${titleOf(line)} (${line.unit})`,
     values: line.values.map((value) => value && ([value.mean, value.ciLow, value.ciHigh] as const)),
     starred: line.values.flatMap((value, row) => (value?.notInjected ? row : [])),
@@ -271,7 +278,7 @@ export function designsReport(results: SideBySide): ReportOfCommand {
       ...designsAnswer(results),
       figure: designsFigure(results),
       table: {
-        head: ['normal operation', ...names.flatMap((name, i) => (i === 0 ? name : [name, 'difference']))],
+        head: [plainRunTitle(results), ...names.flatMap((name, i) => (i === 0 ? name : [name, 'difference']))],
         rows,
       },
       notes: [ratioNote(results), ...notesOf(results), starNote(results)].filter((note) => note !== ''),

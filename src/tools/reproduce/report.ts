@@ -51,7 +51,12 @@ export function reproduceReport(results: readonly SuiteOutcome[]): ReportOfComma
 function questionsReport(results: readonly SuiteOutcome[]): ReportOfCommand {
   const tables = results.map(({ startUp, rows }) => startUp && startUpTable(startUp, rows));
   const { content, sections: plain } = sweepReport(...results.map(({ swept }, i) => withStartUp(swept!, tables[i])));
-  const sections = plain.map((section, i) => ({ ...section, ...(tables[i] && startUpAnswer(tables[i])) }));
+  // The sections after those of the suites compare the same values again.
+  const sections = plain.map((section, i) => ({
+    ...section,
+    isFolded: i >= results.length,
+    ...(tables[i] && startUpAnswer(tables[i])),
+  }));
   return { title: `${results[0]!.swept!.name}: ${sections[0]!.answer}`, sections, content };
 }
 

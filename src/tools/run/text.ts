@@ -43,7 +43,13 @@ export function breakdownText({ metrics }: RunResult, color: Colors): string {
 
 function legend(metrics: readonly string[]): readonly string[] {
   const declared = new Set(metrics.flatMap((name) => declarationOf(name) ?? []));
-  return [...declared].filter(({ name }) => OPAQUE_NAMES.includes(name)).map(({ name, help }) => `${name}: ${help}`);
+  const afterFault = metrics.some((name) => name.startsWith('after_fault_'))
+    ? ['after_fault_*: Counted from the last fault on']
+    : [];
+  const explained = [...declared]
+    .filter(({ name }) => OPAQUE_NAMES.includes(name))
+    .map(({ name, help }) => `${name}: ${help}`);
+  return [...explained, ...afterFault];
 }
 
 /** The metrics of these names: first those with a mean and quantiles, one per line, then single values. */

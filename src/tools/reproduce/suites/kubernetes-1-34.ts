@@ -217,7 +217,7 @@ export const kubernetes134: Suite = {
       MEASURED_STARTS.find((start) => start.delay === delay && start.balancer === balancer)?.times.at(-1),
     source: 'Kubernetes 1.34.3 on etcd 3.5.30, medians of four starts',
     notes: [
-      'Why? Some 230 objects are created one after another, and a follower has to forward each of them to the leader.',
+      'Why? The start waits for some 400 requests, one after another. Round robin sends two thirds of them to a follower, which adds an RTT to the leader.',
       "Pick leader is set up as it can be today: --etcd-servers has only the leader's address.",
     ],
   },

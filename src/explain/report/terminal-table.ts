@@ -1,0 +1,119 @@
+/*
+ * The table of a sweep's comparison as a terminal shows it. comparison-table.ts has one row per compared cell, which reports show
+ * in full. Two kinds of sweep read better in another form:
+ *
+ * - Along a single axis, the reference is a row instead of a column that repeats it.
+ * - In a grid with several compared values, these stand side by side, without their confidence intervals:
+ *
+ *       API call latency (in brackets: times as fast as round-robin)
+ *       faults    round-robin  nearest                follow-leader, proxy
+ *       none      12.1 ms      9.31 ms (1.30) faster  10.2 ms (1.19) faster
+ */
+
+import { max } from 'd3-array';
+import { groupBy } from '../../engine/index.js';
+import { factorOf, hidesDifference, isNotable, resultText } from '../../report/comparison-words.js';
+import { meanText, numberText, STAR_NOTE, starOf } from '../../report/numbers.js';
+import type { AxisComparison } from '../../run/judging/comparison.js';
+import type { Estimate } from '../../run/measuring/bounds.js';
+import { countText } from '../../words/number.js';
+import { captionOf, labelOf, settingOf } from './axis-words.js';
+import { type ComparisonTable, comparisonTable } from './comparison-table.js';
+import { gridTitle, unitText } from './grid.js';
+import { meansOf, type ShownMean, type SweepComparison } from './sweep-comparison.js';
+
+/** A grid with more compared cells has its values side by side. */
+const MAX_LISTED_CELLS = 8;
+const MAX_LINES = 40;
+const ONLY_NEWS = 'Further tables have only the rows that add to the first.';
+
+export function terminalTable(comparison: SweepComparison): ComparisonTable {
+  const { rows, otherAxes, hiddenRows } = comparison;
+  const hasSeveralValues = rows.some(({ value }) => value !== rows[0]!.value);
+  if (otherAxes.length === 0 && hasSeveralValues && rows.length <= MAX_LINES) return withReferenceAsRow(comparison);
+  if (otherAxes.length > 0 && hasSeveralValues && rows.length > MAX_LISTED_CELLS) return sideBySide(comparison);
+  if (hiddenRows === undefined || hiddenRows.length === rows.length) return comparisonTable(comparison);
+  const table = comparisonTable({ ...comparison, rows: hiddenRows });
+  return { ...table, notes: [...table.notes, ONLY_NEWS] };
+}
+
+function withReferenceAsRow(comparison: SweepComparison): ComparisonTable {
+  const { grid, axis, rows, reference } = comparison;
+  const table = comparisonTable(comparison);
+  const estimates = new Map([[reference, rows[0]!.reference], ...rows.map(({ value, own }) => [value, own] as const)]);
+
+  // The table has the label, both means, and then the difference, the factor and the result.
+  const results = new Map(rows.map(({ value }, i) => [value, table.rows[i]!.slice(3)]));
+  const lines = axis.values
+    .filter(({ value }) => estimates.has(value))
+    .map(({ value, label }) => {
+      const estimate = estimates.get(value);
+      const mean = estimate && estimateText(estimate, unitText(grid, grid.metric));
+      return [label, mean ?? '-', ...(results.get(value) ?? [])];
+    });
+  return { ...table, head: table.head.toSpliced(2, 1), rows: lines, right: [1, 2, 3] };
+}
+
+/** `43.5 ± 0.32 s` */
+function estimateText(estimate: Estimate, unit: string): string {
+  // Equal values may differ by rounding errors.
+  const halfWidth = (estimate.ciHigh - estimate.ciLow) / 2;
+  const interval = halfWidth > 1e-9 * Math.abs(estimate.mean) ? ` ± ${numberText(halfWidth, 2)}` : '';
+  return meanText(estimate, interval + unit) + starOf(estimate);
+}
+
+function sideBySide(comparison: SweepComparison): ComparisonTable {
+  const { grid, axis, otherAxes, rows, factorKind, reference, findings, hiddenRows } = comparison;
+
+  // A line has the cells that differ in the compared axis alone. Those that the summary quotes are always shown.
+  const all = [...groupBy(rows, ({ cell }) => JSON.stringify(otherAxes.map(({ path }) => cell[path]))).values()];
+  const withAnyOf = (some: readonly AxisComparison[]) => all.filter((line) => line.some((row) => some.includes(row)));
+  const wanted = hiddenRows ? withAnyOf(hiddenRows) : all;
+  const kept = [...new Set([...withAnyOf(findings.flatMap(({ quoted }) => quoted)), ...wanted])].slice(0, MAX_LINES);
+  const lines = all.filter((line) => kept.includes(line));
+
+  const textOf = (mean: ShownMean | undefined): string =>
+    mean ? meanText(mean, unitText(grid, grid.metric)) + starOf(mean) : '-';
+  const values = [...new Set(rows.map(({ value }) => value))];
+  const columns = values.map((value) => {
+    const own = lines.map((line) => line.find((row) => row.value === value));
+    return aligned(own.map((row) => [textOf(row && meansOf(row)[0]), row ? remarkOn(row, comparison) : '']));
+  });
+
+  const factor = factorKind === 'ratio' ? 'ratio to' : `${factorKind} as`;
+  const isTested = rows.some(({ paired }) => paired !== undefined && paired.n > 1);
+  const notes = [
+    `A word marks each ${isTested ? 'significant and ' : ''}material difference.`,
+    rows.some(({ own, reference }) => own?.notInjected || reference?.notInjected) ? STAR_NOTE : '',
+    wanted.length < all.length ? ONLY_NEWS : '',
+    lines.length < wanted.length ? `These are ${lines.length} of ${countText(wanted.length)} rows.` : '',
+  ];
+  return {
+    title: `${gridTitle(grid)} (in brackets: ${factor} ${settingOf(axis, reference)})`,
+    head: [...otherAxes.map(({ name }) => name), ...[reference, ...values].map((value) => captionOf(axis, value))],
+    rows: lines.map(([first], i) => [
+      ...otherAxes.map((each) => labelOf(each, first!.cell[each.path])),
+      textOf(first!.reference),
+      ...columns.map((column) => column[i]!),
+    ]),
+    right: [reference, ...values].map((_, i) => otherAxes.length + i),
+    notes: notes.filter((note) => note !== ''),
+  };
+}
+
+/** What follows a mean: ` (1.30) faster`. */
+function remarkOn({ outcome, paired }: AxisComparison, { factorKind, isSpeed }: SweepComparison): string {
+  if (hidesDifference(outcome)) return ' not comparable';
+  const factor = factorOf(paired, factorKind);
+  const sign = { lower: '≥ ', upper: '≤ ', exact: '' }[factor?.bound ?? 'exact'];
+  return (
+    (factor ? ` (${sign}${numberText(factor.value)})` : '') +
+    (isNotable(outcome) ? ` ${resultText(outcome, isSpeed)}` : '')
+  );
+}
+
+/** Pads the remarks, so that the means of a right-aligned column stand below each other. */
+function aligned(fields: readonly (readonly [mean: string, remark: string])[]): readonly string[] {
+  const width = max(fields, ([, remark]) => remark.length) ?? 0;
+  return fields.map(([mean, remark]) => mean + remark.padEnd(width));
+}

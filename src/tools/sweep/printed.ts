@@ -1,0 +1,66 @@
+/*
+ * What `sweep` and `merge` print for people: the summary, the table of the main metric, and the caveats. Another metric is printed only
+ * if `--metrics` asks for it, or if it shows a harm that the main one hides. Files, JSON and CSV have everything.
+ */
+
+import { rankingTables, sampledAxes } from '../../explain/report/sample-ranking.js';
+import { comparisonTablesText } from '../../explain/report/section-text.js';
+import { sweepAnswer } from '../../explain/report/sweep-answer.js';
+import { comparisonsOf } from '../../explain/report/sweep-comparison.js';
+import { analysisOf, type SweptScenario } from '../../explain/report/swept-scenario.js';
+import { terminalTable } from '../../explain/report/terminal-table.js';
+import { answerLines, type Colors, terminalLines } from '../../report/table.js';
+import { harmMetricsOf } from '../../run/judging/harm.js';
+import { parseMetric } from '../../run/measuring/metric-key.js';
+import { headlinesOf } from '../../run/measuring/metrics.js';
+import { summaries } from '../../run/sweep/summaries.js';
+import { capital } from '../../words/list.js';
+import { counted } from '../../words/number.js';
+import { sweepText } from './text.js';
+
+/** @param asked the metrics of `--metrics`; undefined without that option */
+export function printedSweep(swept: SweptScenario, asked: readonly string[] | undefined, color: Colors): string {
+  const { cells, planned = [] } = swept;
+  if (cells.length === 0) return 'nothing to show\n';
+  const { answer, summary, caveats } = sweepAnswer(swept);
+  const { grid } = analysisOf(swept);
+  const comparisons = comparisonsOf(swept);
+
+  // The table of means has the metrics that no table of a comparison shows in full.
+  const metrics = (asked?.length ? asked : defaultMetrics(swept)).filter(
+    (name) => name !== comparisons[0]?.grid.metric,
+  );
+  const means = sweepText([...summaries(cells, { names: metrics })], color, {
+    metrics,
+    sampled: sampledAxes(grid).map(({ path }) => path),
+    isPartOfMore: new Set(planned.map(({ cell }) => JSON.stringify(cell))).size < planned.length,
+    isAlone: comparisons.length === 0,
+  });
+
+  const more = `${capital(counted(cells.length, 'run'))}. For more, add --metrics NAME (see etcdsim list metrics), --format csv or --out DIR.`;
+  const parts = [
+    swept.axes.length === 0 ? '' : `${answerLines({ answer, reason: summary }, color)}\n`,
+    comparisonTablesText([...comparisons.map(terminalTable), ...rankingTables(grid)], color),
+    means,
+    `${caveats && `${terminalLines(caveats)}\n`}${color.dim(more)}\n`,
+  ];
+  return parts.filter((text) => text !== '').join('\n');
+}
+
+/** Without a comparison, the harms go beside the main metric. A single cell has room for all key metrics. */
+function defaultMetrics(swept: SweptScenario): readonly string[] {
+  const { cells, axes } = swept;
+  const { metric } = analysisOf(swept).focus;
+  if (comparisonsOf(swept).length > 0) return [metric];
+  const isOneCell = axes.every(({ values }) => values.length === 1);
+  const others = isOneCell ? headlinesOf(cells).filter((name) => isTelling(name, cells)) : harmMetricsOf(cells);
+  return [...new Set([metric, ...others])];
+}
+
+/** Leaves out quantiles, and metrics that only repeat the scenario or the request latency. */
+function isTelling(name: string, cells: SweptScenario['cells']): boolean {
+  const { statistic } = parseMetric(name);
+  if (name === 'longest_gap') return harmMetricsOf(cells).length > 0;
+  if (statistic === undefined || name === 'wait_mean') return name !== 'operations';
+  return statistic === 'mean' && cells.some(({ metrics }) => metrics[name]?.value !== metrics['wait_mean']?.value);
+}
