@@ -116,8 +116,8 @@ export function valueAxis(estimates: readonly Estimated[], options: ValueOptions
     .flatMap(intervalOf)
     .map((end) => (isPositive ? clampTo([0, furthestShown(highest)], end) : end));
   const [low, high] = extent([...shown, ...includes, origin]) as Ends;
-  // The line at 1 must not be taken for the edge of the plot.
-  const margin = origin === 0 ? 0 : 0.02 * (high - low || origin);
+  // The line at 1 must not be taken for the edge of the plot, and a difference of under a percent must not fill it.
+  const margin = origin === 0 ? 0 : Math.max(0.02 * (high - low), 0.05 * origin - (high - low) / 2);
   const ends = [Math.min(low, origin - margin), Math.max(high, origin + margin)] as const;
   const linear = scaleLinear([ends[0], ends[1] > ends[0] ? ends[1] : ends[0] + 1], [0, 1]).nice(VALUE_STEPS);
   const format = linear.tickFormat(VALUE_STEPS);
@@ -175,10 +175,16 @@ export function spanAxis(values: readonly number[], options: SpanOptions): Axis 
   };
 }
 
+/** Whether values are above 0, and span a factor of 30 or more. */
+export function spansFactors(values: readonly number[]): boolean {
+  const [low = 0, high = 0] = extent(values);
+  return low > 0 && high >= 30 * low;
+}
+
 /** Whether values span a factor of 30 or more, and are spread more evenly on a log axis than on a linear one. */
 export function isSpreadByFactors(values: readonly number[]): boolean {
   const own = distinct(values);
-  if (own.length < 3 || own[0]! <= 0 || own.at(-1)! < 30 * own[0]!) return false;
+  if (own.length < 3 || !spansFactors(own)) return false;
   return widestGap(own.map((value) => log(value))) < widestGap(own);
 }
 

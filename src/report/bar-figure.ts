@@ -170,8 +170,19 @@ function categoryAxisOf(figure: CategoryFigureSpec, sheet: Sheet): Axis {
 }
 
 function valueAxisOf(panels: readonly BarPanel[], figure: CategoryFigureSpec, { isPaper }: Sheet): Axis {
-  const bars = panels.flatMap(barsOf);
-  const ranges = panels.filter(({ isRange }) => isRange).flatMap(barsOf);
+  // A lower bound far above all else only says how long its run was. Its lying bar ends with the axis, and its text has the value.
+  const highest = max(panels.flatMap(barsOf), ({ estimate, isLowerBound }) => (isLowerBound ? 0 : estimate[0])) ?? 0;
+  const fits = (bar: Bar): boolean =>
+    !bar.isLowerBound ||
+    figure.isUpright === true ||
+    bar.estimate[0] <= highest ||
+    sharesScale([highest, bar.estimate[0]]);
+  const bars = panels.flatMap(barsOf).filter(fits);
+  const ranges = panels
+    .filter(({ isRange }) => isRange)
+    .flatMap(barsOf)
+    .filter(fits);
+  const headroom = panels.flatMap(barsOf).every(fits) ? [] : [1.5 * highest];
   return valueAxis(
     bars.map(({ estimate }) => estimate),
     {
@@ -179,7 +190,11 @@ function valueAxisOf(panels: readonly BarPanel[], figure: CategoryFigureSpec, { 
       isInHeading: !isPaper && (!figure.isUpright || figure.aside !== undefined),
       isLogarithmic: figure.isLogarithmic,
       origin: figure.origin,
-      includes: [...bars.flatMap(({ runs = [] }) => runs), ...ranges.flatMap(({ estimate }) => intervalOf(estimate))],
+      includes: [
+        ...headroom,
+        ...bars.flatMap(({ runs = [] }) => runs),
+        ...ranges.flatMap(({ estimate }) => intervalOf(estimate)),
+      ],
     },
   );
 }

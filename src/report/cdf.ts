@@ -16,7 +16,14 @@ import { numberText } from './numbers.js';
 
 export interface CdfPanel {
   readonly title: string;
-  readonly lines: readonly { readonly name: string; readonly runs: readonly Histogram[] }[];
+  readonly lines: readonly CdfLine[];
+}
+
+interface CdfLine {
+  readonly name: string;
+  readonly runs: readonly Histogram[];
+  /** The share of its requests that failed; undefined if that is not known. */
+  readonly failedShare?: number | undefined;
 }
 
 interface CdfOptions {
@@ -62,10 +69,14 @@ const VISIBLE_BAND = 0.01;
 
 /** @returns undefined if no request has ended */
 export function cdfFigure(given: readonly CdfPanel[], options: CdfOptions): PanelFigureSpec | undefined {
-  const panels = given.map(({ title, lines }) => ({
-    title,
-    lines: lines.map(({ name, runs }) => ({ name, cdf: cdfOf(runs) })).filter(({ cdf }) => cdf.length > 0),
-  }));
+  // An error can come faster than a response. If any request failed, each line says how many did: in the legend, or above its panel.
+  const hasFailures = given.some(({ lines }) => lines.some(({ failedShare }) => failedShare));
+  const isInLegend = hasFailures && given.length === 1;
+  const panels = given.map(({ title, lines }) => {
+    const drawn = lines.map((line) => ({ ...line, cdf: cdfOf(line.runs) })).filter(({ cdf }) => cdf.length > 0);
+    if (isInLegend) return { title, lines: drawn.map((line) => ({ ...line, name: withFailures(line) })) };
+    return { title: hasFailures ? [title, ...drawn.map(withFailures)].join(', ') : title, lines: drawn };
+  });
   const all = panels.flatMap(({ lines }) => lines.map(({ cdf }) => cdf));
   if (all.length === 0) return undefined;
 
@@ -91,11 +102,17 @@ export function cdfFigure(given: readonly CdfPanel[], options: CdfOptions): Pane
       series: lines.map(({ name, cdf }) => stepsOf(name, cdf, end)),
     })),
     note: sentences(
+      hasFailures ? 'A failed request counts with the time until its error.' : '',
       hasBands ? 'Bands span the single runs.' : '',
       isCut ? `Up to 1 % of a line lies beyond the axis; the slowest request took ${numberText(slowest)} ms.` : '',
       options.note,
     ),
   };
+}
+
+/** `round robin: 90.2 % failed` */
+function withFailures({ name, failedShare = 0 }: CdfLine): string {
+  return `${name && `${name}: `}${failedShare === 0 ? 'none' : `${numberText(100 * failedShare)} %`} failed`;
 }
 
 /** A step of less than this share is less than a pixel high, and is drawn as a part of the next one. */

@@ -161,12 +161,17 @@ function columnsOf(rows: readonly (readonly Panel[])[], rough: RoughLayout, shee
   for (const row of rows) {
     for (const [column, { x, y }] of row.entries()) {
       const ticksRoom = showsYTicks(row, column) ? gutterOf(y, rough, sheet) : 0;
-      gutters[column] = Math.max(gutters[column]!, ticksRoom, column === 0 ? slantOverhang(x, rough.width) : 0);
+      gutters[column] = Math.max(
+        gutters[column]!,
+        ticksRoom,
+        column === 0 ? slantOverhang(x, rough.width) : tickOverhang(x, rough.width, 'left') - PANEL_GAP / 2,
+      );
     }
   }
   const rightRoom = Math.max(
     OVERHANG[sheet.isPaper ? 'paper' : 'page'],
     ...rows.flat().map(({ room }) => room?.right ?? 0),
+    ...rows.flat().map(({ x }) => tickOverhang(x, rough.width, 'right')),
   );
   const free = sheet.right - start - sum(gutters) - (gutters.length - 1) * PANEL_GAP;
   const plotWidth = Math.max(20, free / gutters.length - rightRoom);
@@ -273,6 +278,16 @@ const SLANT = { degrees: -40, sine: 0.643, cosine: 0.766 } as const;
 
 function xTicksOf({ ticks, inset = 0 }: Axis, plotWidth: number): readonly Tick[] {
   return ticks({ length: plotWidth - 2 * inset, sizeOf: (text) => textWidth(text, TICK_FONT) + 9 });
+}
+
+/** How far the texts of upright ticks reach beyond one edge of their plot. */
+function tickOverhang(x: Axis, plotWidth: number, edge: 'left' | 'right'): number {
+  const { inset = 0 } = x;
+  const scale = scaleOf(x, edge === 'left' ? [inset, plotWidth - inset] : [plotWidth - inset, inset]);
+  // Which ticks fit depends on the final width, so all that may be drawn count.
+  const ticks = x.hasGrid ? x.ticks({ length: plotWidth, sizeOf: () => 0 }) : xTicksOf(x, plotWidth);
+  const upright = ticks.filter(({ isSlanted }) => !isSlanted);
+  return max(upright, ({ value, text }) => widestOf(text.split('\n'), TICK_FONT) / 2 - scale(value)) ?? 0;
 }
 
 /** How far slanted ticks reach beyond the left edge of their plot. */

@@ -6,9 +6,10 @@
 
 import { max } from 'd3-array';
 import type { BarFigureSpec, FigureSpec } from '../run/result.js';
+import type { Axis } from './axis.js';
 import { type BandFigureSpec, bandChart } from './band-figure.js';
 import { barChart, type CategoryFigureSpec, fromBarSpec } from './bar-figure.js';
-import { type Chart, drawChart } from './chart.js';
+import { type Chart, drawChart, type Panel } from './chart.js';
 import { type HeatMapSpec, heatMapChart } from './heat-map.js';
 import { lineChart, type PanelFigureSpec } from './line-figure.js';
 import { pageSheet, paperSheet, type Sheet } from './plot-frame.js';
@@ -27,16 +28,45 @@ export type PaperFigure =
 
 export type Figure = PaperFigure | BarFigureSpec | BandFigureSpec | RunFigureSpec;
 
-/** @param width px; default: that of a page or a slide */
-export function figureSvg(figure: Figure, width?: number): string {
-  const sheet = pageSheet(width);
-  return drawChart(chartOf(figure, sheet), sheet);
+/** What the user wants in place of a figure's title and the labels of its axes. */
+export interface OwnLabels {
+  readonly title?: string | undefined;
+  readonly xLabel?: string | undefined;
+  readonly yLabel?: string | undefined;
 }
 
-/** As wide as a column of a paper, or as two if it has many panels or bars; with texts of 8 pt, and without its title. */
-export function paperSvg(figure: PaperFigure): string {
+export type Labelled<Of> = Of & { readonly own?: OwnLabels };
+
+/** @param width px; default: that of a page or a slide */
+export function figureSvg(figure: Labelled<Figure>, width?: number): string {
+  const sheet = pageSheet(width);
+  return drawChart(relabelled(chartOf(figure, sheet), figure.own), sheet);
+}
+
+/** As wide as a column of a paper, or as two if it has many panels or bars; with texts of 8 pt, and without a title but the user's. */
+export function paperSvg(figure: Labelled<PaperFigure | RunFigureSpec>): string {
   const sheet = paperSheet({ isWide: needsTwoColumns(figure) });
-  return drawChart(chartOf(figure, sheet), sheet);
+  return drawChart(relabelled(chartOf(figure, sheet), figure.own), sheet);
+}
+
+/** If panels show different quantities, a label replaces that of the first. */
+function relabelled(chart: Chart, { title, xLabel, yLabel }: OwnLabels = {}): Chart {
+  // Panels that share an axis have to go on sharing one object.
+  const copies = new Map<Axis, Axis>();
+  const axisOf = (panel: Panel, side: 'x' | 'y', label: string | undefined): Axis => {
+    const axis = panel[side];
+    if (label === undefined || axis.label !== chart.panels[0]![side].label) return axis;
+    if (!copies.has(axis)) copies.set(axis, { ...axis, label });
+    return copies.get(axis)!;
+  };
+  const panels = chart.panels.map((panel) => ({
+    ...panel,
+    x: axisOf(panel, 'x', xLabel),
+    y: axisOf(panel, 'y', yLabel),
+  }));
+  if (title === undefined) return { ...chart, panels };
+  // On a page, the heading may be all that names the metric.
+  return { ...chart, panels, title, hasOwnTitle: true, aside: [chart.title, chart.aside].filter(Boolean).join(' ') };
 }
 
 export function chartOf(figure: Figure, sheet: Sheet): Chart {
@@ -53,7 +83,7 @@ export function chartOf(figure: Figure, sheet: Sheet): Chart {
 /** More upright bars than these are too thin in one column. */
 const MAX_BARS_IN_COLUMN = 20;
 
-function needsTwoColumns(figure: PaperFigure): boolean {
+function needsTwoColumns(figure: PaperFigure | RunFigureSpec): boolean {
   if ('maps' in figure) return figure.maps.length > 1;
   // The legend of a stack would fill half of one column.
   if ('parts' in figure) return true;

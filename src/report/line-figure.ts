@@ -8,6 +8,7 @@
 import { cross, max, sum } from 'd3-array';
 import { area, curveLinear, curveStepAfter, line } from 'd3-shape';
 import type { Leaders } from '../run/measuring/leaderships.js';
+import type { ShadedFault } from '../run/measuring/outcomes.js';
 import type { FigureSeries, FigureSpec } from '../run/result.js';
 import { sentences } from '../words/list.js';
 import { type Axis, type Estimated, intervalOf, OWN_SCALES, sharesScale, spanAxis, unitOf, valueAxis } from './axis.js';
@@ -15,6 +16,8 @@ import type { Chart, LegendKey, Panel, Plot } from './chart.js';
 import { px, SOFT, textAt, textWidth } from './figure-frame.js';
 import {
   boundArrowAt,
+  FAULT_NAMES,
+  faultShades,
   jitterOf,
   LEADER_STRIP,
   leaderStrip,
@@ -36,6 +39,8 @@ export interface PanelFigureSpec extends Omit<FigureSpec, 'series'> {
   readonly panels: readonly LinePanel[];
   /** One vertical scale for all panels, even if some then lie flat. */
   readonly isShared?: boolean;
+  /** Keeps the names in the legend, for lines whose ends say little. */
+  readonly hasLegend?: boolean;
 }
 
 export interface LinePanel {
@@ -47,6 +52,8 @@ export interface LinePanel {
   readonly others?: readonly FigureSeries[];
   /** For series over time that are named after members: who led. */
   readonly leaders?: Leaders | undefined;
+  /** For series over time: the faults to shade. */
+  readonly faults?: readonly ShadedFault[];
 }
 
 type Point = FigureSeries['points'][number];
@@ -76,6 +83,7 @@ export function lineChart(figure: PanelFigureSpec, sheet: Sheet): Chart {
   const namesWidth = max(named, ({ name }) => textWidth(name, NAME_FONT)) ?? 0;
   const areNamesBeside =
     isLarge &&
+    !figure.hasLegend &&
     namesWidth <= MAX_NAME_SHARE * sheet.width &&
     named.length <= MAX_NAMES_BESIDE &&
     !named.some(({ hasDots, isStepped }) => hasDots || isStepped);
@@ -92,8 +100,9 @@ export function lineChart(figure: PanelFigureSpec, sheet: Sheet): Chart {
         title: panel.title,
         x,
         y: ys[i]!,
-        room: { right: areNamesBeside ? namesWidth + 16 : 0, above: panel.leaders ? LEADER_STRIP : 0 },
+        room: { right: areNamesBeside ? namesWidth + 16 : 0, above: roomAbove(panel) },
         marks: (plot) => [
+          faultShades(panel.faults ?? [], plot),
           threshold ? thresholdLine(threshold, plot) : '',
           ...panelMarks(panel, { ...plot, yAxis: ys[i]! }, style),
           ...(areNamesBeside ? namesBeside(named, plot, { ...style, unit: unitOf(figure.yLabel) }) : []),
@@ -101,6 +110,11 @@ export function lineChart(figure: PanelFigureSpec, sheet: Sheet): Chart {
       }),
     ),
   };
+}
+
+function roomAbove({ leaders, faults = [] }: LinePanel): number {
+  if (leaders) return LEADER_STRIP;
+  return faults.length > 0 ? FAULT_NAMES : 0;
 }
 
 function maxColumnsOf(panelCount: number, { isPaper, isNarrow }: Sheet): number {

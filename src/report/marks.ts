@@ -6,6 +6,7 @@
  */
 
 import type { Leaders } from '../run/measuring/leaderships.js';
+import type { ShadedFault } from '../run/measuring/outcomes.js';
 import type { LegendKey, Plot } from './chart.js';
 import { CARD, INK, px, TROUBLE, textAt, textWidth } from './figure-frame.js';
 import { hatchOf, type Sheet } from './plot-frame.js';
@@ -112,4 +113,23 @@ export function leaderStrip({ spans, endSec }: Leaders, colorOf: (member: string
   });
   const whole = [plot.x(0) + 1, plot.x(endSec) - 1] as const;
   return rectangleAt({ x: whole, y: [middle - 1, middle + 1] }, `fill="${TROUBLE}"`) + strips.join('');
+}
+
+/** The room above a plot that the names of faults need, px. */
+export const FAULT_NAMES = 12;
+
+/** Shades the times of faults in a plot over time. A name stands above its fault, unless it would run into the one before. */
+export function faultShades(faults: readonly ShadedFault[], plot: Plot, { areNamed = true } = {}): string {
+  const font = { size: 12, color: TROUBLE };
+  let freeFrom = plot.left;
+  const parts = faults.map(({ name, fromSec, toSec }) => {
+    const left = plot.x(fromSec);
+    const box: Box = { x: [left, Math.max(left + 2, plot.x(toSec))], y: [plot.top, plot.bottom] };
+    const shade = rectangleAt(box, `class="fault" fill="${TROUBLE}" fill-opacity="0.1"`);
+    const nameAt = Math.min(left, plot.right - textWidth(name, font));
+    if (!areNamed || nameAt < freeFrom) return shade;
+    freeFrom = nameAt + textWidth(name, font) + 6;
+    return shade + textAt(nameAt, plot.top - 4, name, font);
+  });
+  return parts.join('');
 }

@@ -29,6 +29,8 @@ export interface Sheet {
 
 export interface FigureWords {
   readonly title: string;
+  /** Whether the user has given the title, so that a paper shows it too. */
+  readonly hasOwnTitle?: boolean;
   /** Stands at the other end of the title's line, or else below it: `by one-way delay`. */
   readonly aside?: string | undefined;
   readonly subtitle?: string | undefined;
@@ -62,10 +64,17 @@ export function paperSheet({ isWide }: { readonly isWide: boolean }): Sheet {
 const TITLE = { size: 19, bold: true } as const;
 const TITLE_LINE = 25;
 
-export function drawHeading({ title, aside = '', subtitle = '' }: FigureWords, sheet: Sheet): Drawn {
+export function drawHeading({ title, hasOwnTitle, aside = '', subtitle = '' }: FigureWords, sheet: Sheet): Drawn {
   const { left, right } = sheet;
-  if (sheet.isPaper) return { parts: [], bottom: 0 };
   const width = right - left;
+  if (sheet.isPaper) {
+    const look = { size: 13, bold: true };
+    const lines = hasOwnTitle && title !== '' ? wrapText(title, { width, ...look }) : [];
+    return {
+      parts: lines.map((line, i) => textAt(left, 13 + i * LINE, line, look)),
+      bottom: lines.length * (LINE + 3),
+    };
+  }
   const parts: string[] = [];
 
   const isAsideBeside = textWidth(title, TITLE) + textWidth(aside) + 24 <= width;

@@ -1,10 +1,13 @@
+import type { OwnLabels } from '../../report/figure.js';
 import { SERIES_COLORS } from '../../report/series-names.js';
+import { withMedian } from '../../run/measuring/metric-search.js';
+import { declarationOf } from '../../run/measuring/metrics.js';
 import { DELAY_AXIS, findAxis, optionError } from '../../run/sweep/baseline.js';
 import type { SweepAxis } from '../../scenario/config.js';
 import { plainAxes, type WordedAxis } from './axis-words.js';
 import { longestNumericAxis } from './grid.js';
 
-/** For `x`: the requests of each member during a run. */
+/** For `x`: a metric, or the requests of each member, during a run. */
 export const TIME = 'time';
 /** For `series` and `panels`: the chosen metrics, as if they were the values of an axis. */
 export const METRIC = 'metric';
@@ -14,11 +17,13 @@ export const MAX_LINES = SERIES_COLORS.length;
 export type CdfRequests = 'all' | 'reads' | 'writes';
 
 /** How the user wants a sweep to be drawn. Axes are named by their paths. */
-export interface FigureLayout {
+export interface FigureLayout extends OwnLabels {
   readonly x?: string | undefined;
+  /** Set instead of `x` if the user has named a metric. */
+  readonly xMetric?: string | undefined;
   readonly series?: string | undefined;
   readonly panels?: string | undefined;
-  /** Default: x, if its values span a factor of 30 or more, and y too if the axis was given with `scale=log`. */
+  /** Default: x, if its values span a factor of 30 or more, and then y if the results do too. */
   readonly log?: 'x' | 'y' | 'xy' | 'none' | undefined;
   readonly heatMap?: boolean | undefined;
   /** Whether single runs are drawn. Default: those of cells whose runs fall into separate groups. */
@@ -82,9 +87,14 @@ export function cdfRoles(axes: readonly WordedAxis[], layout: FigureLayout, comp
  * Checks the options of a figure against a sweep, before it runs.
  *
  * @param given may name an axis by the end of its path, such as `delay`
+ * @param hasPlugIns lets `x` be any metric, since plug-ins have their own
  * @throws InvalidScenario
  */
-export function resolveLayout(axes: readonly SweepAxis[], given: FigureLayout): FigureLayout {
+export function resolveLayout(
+  axes: readonly SweepAxis[],
+  given: FigureLayout & { readonly metrics?: readonly string[] },
+  hasPlugIns = false,
+): FigureLayout {
   const taken = new Set<string>();
   const pathOf = (role: 'x' | 'series' | 'panels', keyword: string): string | undefined => {
     const name = given[role];
@@ -100,9 +110,14 @@ export function resolveLayout(axes: readonly SweepAxis[], given: FigureLayout): 
     taken.add(path);
     return path;
   };
-  const { log, heatMap, dots, cdf } = given;
+  const { log, heatMap, dots, cdf, title, xLabel, yLabel } = given;
+  const xMetric = metricNamed(given.x, axes, hasPlugIns);
   const layout = {
-    x: pathOf('x', TIME),
+    x: xMetric === undefined ? pathOf('x', TIME) : undefined,
+    xMetric,
+    title,
+    xLabel,
+    yLabel,
     series: pathOf('series', METRIC),
     panels: pathOf('panels', METRIC),
     log,
@@ -114,15 +129,30 @@ export function resolveLayout(axes: readonly SweepAxis[], given: FigureLayout): 
     const other = heatMap ? '--heat-map' : '--x time';
     throw optionError('--dots', `expected a figure of lines or bars, found ${other}`, 'leave out one of the two');
   }
-  if (layout.x !== TIME) checkRoles(axisRoles(plainAxes(axes), layout), layout);
+  if (xMetric !== undefined || (layout.x === TIME && given.metrics)) {
+    const isLogTime = layout.x === TIME && log?.includes('x');
+    if (heatMap || isLogTime || [layout.series, layout.panels].includes(METRIC)) {
+      throw optionError(
+        `--x ${given.x}`,
+        'expected lines of one metric',
+        `leave out ${isLogTime ? '--log' : '--heat-map, --series metric and --panels metric'}`,
+      );
+    }
+  } else if (layout.x !== TIME) checkRoles(axisRoles(plainAxes(axes), layout), layout);
   else if (layout.series || layout.panels === METRIC || heatMap || (log ?? 'none') !== 'none') {
     throw optionError(
       '--x time',
       'expected no other choice of series or scales',
-      'it draws one line per member, and one panel per cell',
+      'without --metrics, it draws one line per member, and one panel per cell',
     );
   }
   return layout;
+}
+
+/** The metric that `--x` names; undefined if it names an axis, the time, or nothing that is known. */
+function metricNamed(name: string | undefined, axes: readonly SweepAxis[], hasPlugIns: boolean): string | undefined {
+  if (name === undefined || name === TIME || axes.some(({ path }) => `.${path}`.endsWith(`.${name}`))) return undefined;
+  return [withMedian(name), `${name}_mean`].find(declarationOf) ?? (hasPlugIns ? name : undefined);
 }
 
 function checkRoles({ x, series }: AxisRoles, { log = 'none', heatMap, cdf, series: chosen }: FigureLayout): void {

@@ -4,7 +4,7 @@
  */
 
 import { groupBy } from '../../engine/index.js';
-import { isSpreadByFactors } from '../../report/axis.js';
+import { isSpreadByFactors, spansFactors } from '../../report/axis.js';
 import type { PaperFigure } from '../../report/figure.js';
 import type { HeatMapSpec } from '../../report/heat-map.js';
 import type { LinePanel } from '../../report/line-figure.js';
@@ -50,16 +50,17 @@ function lines(grid: Grid, { title, label, values, layout, areRatios }: Plotted,
   const { log } = layout;
   const along = roles.x!;
   const means = values.map(({ interval }) => interval.mean);
+  const isSpread = (axis: WordedAxis): boolean =>
+    axis.isLogarithmic || isSpreadByFactors(axis.values.flatMap(({ number }) => number ?? []));
   const frameOf = (axis: WordedAxis) => ({
     title,
     aside: `by ${axis.quantity}`,
     xLabel: axisTitle(axis),
     xUnit: axis.unit,
     yLabel: label,
-    isLogarithmic:
-      log?.includes('x') ??
-      (axis.isLogarithmic || isSpreadByFactors(axis.values.flatMap(({ number }) => number ?? []))),
-    isYLogarithmic: log?.includes('y') ?? (axis.isLogarithmic === true && isSpreadByFactors(means)),
+    isLogarithmic: log?.includes('x') ?? isSpread(axis),
+    // Over a log x axis alone, proportional growth would look exponential.
+    isYLogarithmic: log?.includes('y') ?? (isSpread(axis) && spansFactors(means)),
     yOrigin: areRatios ? 1 : 0,
     isShared: layout.panels !== undefined,
   });

@@ -10,6 +10,7 @@ import { groupBy } from '../../engine/index.js';
 import type { AxisColumn } from '../../report/axis-columns.js';
 import { type CdfPanel, cdfFigure, cdfOf, quantileOf } from '../../report/cdf.js';
 import type { Table } from '../../report/columns.js';
+import type { Labelled } from '../../report/figure.js';
 import type { PanelFigureSpec } from '../../report/line-figure.js';
 import { numberText } from '../../report/numbers.js';
 import { type Histogram, type LatencyCounts, pooled } from '../../run/measuring/latency-counts.js';
@@ -32,9 +33,21 @@ export function hasLatencies(cells: readonly CellResult[]): boolean {
   return cells.length > 0 && cells.every(({ latencies }) => latencies !== undefined);
 }
 
-function histogramOf({ latencies }: CellResult, requests: CdfRequests = 'all'): Histogram {
+function histogramOf({ latencies }: Pick<CellResult, 'latencies'>, requests: CdfRequests = 'all'): Histogram {
   const { reads, writes } = latencies!;
   return requests === 'all' ? pooled([reads, writes]) : latencies![requests];
+}
+
+/** The share of the requests of some runs that failed; undefined if the runs have not recorded that. */
+function failedShareOf(
+  runs: readonly Pick<CellResult, 'latencies'>[],
+  requests: CdfRequests = 'all',
+): number | undefined {
+  if (runs.some(({ latencies }) => !latencies!.failed)) return undefined;
+  const groups = requests === 'all' ? (['reads', 'writes'] as const) : [requests];
+  const failed = sum(runs, ({ latencies }) => sum(groups, (group) => latencies!.failed![group]));
+  const all = sum(runs, (run) => sum(histogramOf(run, requests), ([, count]) => count));
+  return all === 0 ? 0 : failed / all;
 }
 
 function panelsOf(swept: SweptScenario): readonly CdfPanel[] {
@@ -46,23 +59,30 @@ function panelsOf(swept: SweptScenario): readonly CdfPanel[] {
     lines: [...groupBy(runs, nameBy(series ? [series] : []))].map(([name, own]) => ({
       name,
       runs: own.map((run) => histogramOf(run, layout.cdf)),
+      failedShare: failedShareOf(own, layout.cdf),
     })),
   }));
 }
 
 /** @returns undefined if the runs have not kept their latencies, or have no such requests */
-export function sweepCdfFigure(swept: SweptScenario): PanelFigureSpec | undefined {
-  const { cells, layout: { cdf = 'all', log } = {} } = swept;
+export function sweepCdfFigure(swept: SweptScenario): Labelled<PanelFigureSpec> | undefined {
+  const { cells, layout: { cdf = 'all', log, title } = {} } = swept;
   if (!hasLatencies(cells)) return undefined;
   const { panels, note } = limitPanels(panelsOf(swept));
-  return cdfFigure(panels, {
+  const isUnknown = cells.some(({ latencies, metrics }) => !latencies!.failed && metrics['errors']?.value !== 0);
+  const figure = cdfFigure(panels, {
     quantity: QUANTITIES[cdf],
     isLogarithmic: log?.includes('x'),
-    note: sentences(note, unansweredText(cells)),
+    note: sentences(
+      note,
+      isUnknown ? 'Failed requests are included; runs of etcdsim 1.2.0 have not recorded their share.' : '',
+      unansweredText(cells),
+    ),
   });
+  return figure && { ...figure, own: { title } };
 }
 
-function unansweredText(runs: readonly Pick<CellResult, 'metrics'>[]): string {
+export function unansweredText(runs: readonly Pick<CellResult, 'metrics'>[]): string {
   const hasAny = runs.some(({ metrics }) => metrics['unanswered']?.value);
   return hasAny ? 'Requests that were unanswered at the end of a run are left out.' : '';
 }
@@ -74,13 +94,23 @@ export function cdfTable({ cells, layout }: SweptScenario, axes: readonly AxisCo
       const histograms = runs.map((run) => histogramOf(run, layout?.cdf));
       const counts = pooled(histograms);
       const cell = axes.map(({ valueIn }) => valueIn(runs[0]!.cell));
+      const failed = failedShareOf(runs, layout?.cdf);
+      const about = [layout?.cdf ?? 'all', failed && Number(failed.toPrecision(6))];
       for (const [i, [latencyMs, ...shares]] of cdfOf(histograms).entries()) {
-        yield [...cell, latencyMs, counts[i]![1], ...shares.map((share) => Number(share.toPrecision(6)))];
+        yield [...cell, latencyMs, counts[i]![1], ...shares.map((share) => Number(share.toPrecision(6))), ...about];
       }
     }
   }
   const names = ['latency_ms', 'requests', 'share', 'share_lowest_run', 'share_highest_run'];
-  return { columns: [...axes, ...names.map((name) => ({ name, type: 'number' as const }))], rows: rows() };
+  return {
+    columns: [
+      ...axes,
+      ...names.map((name) => ({ name, type: 'number' as const })),
+      { name: 'request_kind', type: 'text' },
+      { name: 'failed_share', type: 'number', hasGaps: true },
+    ],
+    rows: rows(),
+  };
 }
 
 /** Nothing without a CDF. */
@@ -90,14 +120,12 @@ export function sweepCdfSections(swept: SweptScenario): readonly ReportSection[]
 }
 
 /** The reads and the writes of one run; nothing if it has neither. */
-export function runCdfSections(
-  { reads, writes }: LatencyCounts,
-  run: Pick<CellResult, 'metrics'>,
-): readonly ReportSection[] {
-  const lines = [
-    { name: 'reads', runs: [reads] },
-    { name: 'writes', runs: [writes] },
-  ];
+export function runCdfSections(latencies: LatencyCounts, run: Pick<CellResult, 'metrics'>): readonly ReportSection[] {
+  const lines = (['reads', 'writes'] as const).map((name) => ({
+    name,
+    runs: [latencies[name]],
+    failedShare: failedShareOf([{ latencies }], name),
+  }));
   const panels = [{ title: '', lines }];
   const figure = cdfFigure(panels, { quantity: QUANTITIES.all, note: unansweredText([run]) });
   return figure === undefined ? [] : [sectionOf(figure, panels)];

@@ -3,7 +3,7 @@
  * further down a section with the table of each comparison that the summary mentions.
  */
 
-import type { PaperFigure } from '../../report/figure.js';
+import type { Labelled, PaperFigure } from '../../report/figure.js';
 import { meansText } from '../../report/numbers.js';
 import type { Focus } from '../../report/sweep-focus.js';
 import { capital, listed, sentences } from '../../words/list.js';
@@ -14,6 +14,7 @@ import { METRIC, TIME } from './figure-layout.js';
 import { type Grid, gridCells, gridTable, gridTitle, unfinishedText, unitOf, unitText } from './grid.js';
 import { gridFigure } from './grid-figure.js';
 import { sweepCdfSections } from './latency-cdf.js';
+import { metricFigure } from './metric-figure.js';
 import { metricPhrase } from './metric-words.js';
 import { plottedCells } from './plotted.js';
 import { ratioFigure } from './ratio-figure.js';
@@ -23,7 +24,7 @@ import type { ReportSection, SectionCell } from './section.js';
 import { sweepAnswer } from './sweep-answer.js';
 import { comparisonsOf } from './sweep-comparison.js';
 import { analysisOf, baselineIn, inReadableUnit, type SweptScenario } from './swept-scenario.js';
-import { timeFigure } from './time-figure.js';
+import { metricTimeFigure, timeFigure } from './time-figure.js';
 
 /** Each sweep as a question, its answer, a figure and a table whose values open as runs. */
 export function sweepReport(...sweeps: readonly SweptScenario[]): ReportOfCommand {
@@ -37,11 +38,17 @@ export function sweepReport(...sweeps: readonly SweptScenario[]): ReportOfComman
 }
 
 /** The figure alone, for those who need no report: with thousands of cells, the rest takes long. */
-export function sweepFigure(swept: SweptScenario): PaperFigure | undefined {
+export function sweepFigure(swept: SweptScenario): Labelled<PaperFigure> | undefined {
+  const figure = plainFigure(swept);
+  return figure && { ...figure, own: swept.layout ?? {} };
+}
+
+function plainFigure(swept: SweptScenario): PaperFigure | undefined {
   const { grid } = analysisOf(swept);
   const { layout = {}, metrics = [] } = swept;
-  if (layout.x === TIME) return timeFigure(grid);
-  if (isStacked(metrics, layout)) return breakdownFigure(grid, layout);
+  if (layout.x === TIME)
+    return metrics[0] === undefined ? timeFigure(grid) : metricTimeFigure(grid, metrics[0], layout);
+  if (layout.xMetric === undefined && isStacked(metrics, layout)) return breakdownFigure(grid, layout);
   // Missed faults have an asterisk instead.
   const note = unfinishedText(
     grid,
@@ -68,19 +75,24 @@ export function sweepFigure(swept: SweptScenario): PaperFigure | undefined {
   const title = gridTitle(grid);
   // A metric without a title goes by its key.
   const name = title === grid.metric ? capital(title.replaceAll('_', ' ')) : title;
-  return gridFigure(grid, {
-    title,
-    label: name + bracketed(unitOf(grid)),
-    values: plottedCells(grid, layout),
-    layout,
-    note,
-  });
+  const plotted = { title, label: name + bracketed(unitOf(grid)), values: plottedCells(grid, layout), layout, note };
+  const { xMetric } = layout;
+  if (xMetric === undefined) return gridFigure(grid, plotted);
+  return metricFigure({ ...grid, metric: xMetric, cells: inReadableUnit(swept.cells, xMetric) }, plotted);
 }
 
 /** The figure of the headline metric against the baseline; undefined without one. */
-export function sweepRatioFigure(swept: SweptScenario): PaperFigure | undefined {
+export function sweepRatioFigure(swept: SweptScenario): Labelled<PaperFigure> | undefined {
   const baseline = baselineIn(swept);
-  return baseline && ratioFigure(analysisOf(swept).grid, baseline, swept.layout ?? {});
+  const { layout = {} } = swept;
+  // Ratios are always drawn along an axis of the sweep, so what the user says about another x axis does not apply.
+  const hasSameX = layout.x !== TIME && layout.xMetric === undefined;
+  const figure =
+    baseline && ratioFigure(analysisOf(swept).grid, baseline, hasSameX ? layout : { ...layout, log: undefined });
+  const hasRows = figure !== undefined && 'categories' in figure && !figure.isUpright;
+  return (
+    figure && { ...figure, own: { title: layout.title, xLabel: hasSameX && !hasRows ? layout.xLabel : undefined } }
+  );
 }
 
 function comparisonSections(swept: SweptScenario, isNamed: boolean): readonly ReportSection[] {

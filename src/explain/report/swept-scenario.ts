@@ -27,7 +27,7 @@ export interface SweptScenario
   /** Those that its runs are judged by. The answer then leads with where they pass. */
   readonly assertions?: readonly Assertion[];
   readonly layout?: FigureLayout;
-  /** For a layout that draws several metrics. They have the same unit. */
+  /** For a layout that draws several metrics. They have the same unit. With the time as x, it is the one metric to draw. */
   readonly metrics?: readonly string[] | undefined;
   /** Further paragraphs. */
   readonly notes?: readonly string[];

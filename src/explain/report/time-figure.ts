@@ -1,11 +1,22 @@
-/* The figure of `--x time`: the requests that each member received during the first replication of each cell, and who led. */
+/*
+ * The figures of `--x time`, from the first replication of each cell: the chosen metric with the faults shaded, or else the requests
+ * that each member received, and who led.
+ */
 
+import { groupBy } from '../../engine/index.js';
+import { spansFactors } from '../../report/axis.js';
 import type { LinePanel, PanelFigureSpec } from '../../report/line-figure.js';
 import { STAR_NOTE } from '../../report/numbers.js';
 import { missedFaultsOf } from '../../run/measuring/bounds.js';
+import { declarationOf } from '../../run/measuring/metrics.js';
+import { pointsOf } from '../../run/measuring/outcomes.js';
 import type { CellResult } from '../../run/sweep/cell.js';
+import { pathsSetBy } from '../../scenario/sweep/cases.js';
 import { sentences } from '../../words/list.js';
+import { cdfRoles, type FigureLayout } from './figure-layout.js';
 import type { Grid } from './grid.js';
+import { unansweredText } from './latency-cdf.js';
+import { metricTitle } from './metric-words.js';
 import { limitPanels, nameBy } from './plotted.js';
 
 const TITLE = 'Requests per second';
@@ -38,6 +49,57 @@ export function timeFigure({ axes, cells, metric }: Grid): PanelFigureSpec | und
       note,
       runs.some(isStarred) ? STAR_NOTE : '',
       panels.some(({ leaders }) => leaders === undefined) ? 'Runs of etcdsim 1.1.0 have not recorded who led.' : '',
+    ),
+  };
+}
+
+/** Each cell is a line. Cells with different faults get different panels, unless the user puts them into one. */
+export function metricTimeFigure(grid: Grid, metric: string, layout: FigureLayout): PanelFigureSpec {
+  const runs = grid.cells.filter(({ outcomes }) => outcomes !== undefined);
+  const ofFaults = grid.scenario.axes.filter(
+    (axis) => axis.path !== layout.series && pathsSetBy(axis).some((path) => path.startsWith('faults')),
+  );
+  const { series } = cdfRoles(
+    grid.axes.filter(({ path }) => !ofFaults.some((axis) => axis.path === path)),
+    layout,
+    grid.compared?.path,
+  );
+  const isStarred = (run: CellResult): boolean => missedFaultsOf(run, metric).length > 0;
+
+  const panelOf = ([title, own]: readonly [string, readonly CellResult[]]): LinePanel => {
+    const faults = new Map(
+      own.flatMap(({ outcomes }) => outcomes!.faults).map((each) => [`${each.name} ${each.fromSec}`, each]),
+    );
+    const lines = own.map((run) => {
+      const points = pointsOf(run.outcomes!, metric);
+      return {
+        name: nameBy(series ? [series] : [])(run),
+        points,
+        starred: isStarred(run) ? points.slice(-1).map(([sec]) => sec) : [],
+      };
+    });
+    return { title, series: lines, faults: [...faults.values()].sort((a, b) => a.fromSec - b.fromSec) };
+  };
+  const panelAxes = grid.axes.filter((axis) => axis !== series && axis.values.length > 1);
+  const { panels, note } = limitPanels([...groupBy(runs, nameBy(panelAxes))].map(panelOf));
+
+  const isLatency = declarationOf(metric)?.unit === 'ms';
+  const values = runs.flatMap(({ outcomes }) => pointsOf(outcomes!, metric).map(([, value]) => value));
+  return {
+    title: `${metricTitle(metric)}, over time`,
+    xLabel: metric === 'throughput' ? 'Time' : 'Time of sending',
+    xUnit: 's',
+    xEnds: [0, ...runs.map(({ outcomes }) => outcomes!.endSec)],
+    yLabel: `${metricTitle(metric)} (${isLatency ? 'ms' : '/s'})`,
+    isYLogarithmic: layout.log?.includes('y') ?? (isLatency && spansFactors(values)),
+    panels,
+    isShared: true,
+    hasLegend: true,
+    note: sentences(
+      'Each line is one run.',
+      isLatency ? unansweredText(runs) : '',
+      note,
+      runs.some(isStarred) ? STAR_NOTE : '',
     ),
   };
 }

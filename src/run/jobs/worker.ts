@@ -31,6 +31,8 @@ export interface CollectorInput extends SimulationJob {
   readonly keepsRates?: boolean | undefined;
   /** For `metrics`: counts the latencies of all requests, for a CDF. */
   readonly keepsLatencies?: boolean | undefined;
+  /** For `metrics`: keeps latency and failures over time. */
+  readonly keepsOutcomes?: boolean | undefined;
   readonly failure?: InjectedFailure;
   /** For `metrics` without a probe: the run is stopped when it has failed one of these. */
   readonly untilFailed?: readonly Assertion[] | undefined;
@@ -45,8 +47,8 @@ class TooManyEvents extends Error {}
 
 /** A collector says what to observe in a run. Its `about` is part of the cache key. */
 const COLLECTORS: { readonly [Name in keyof Collected]: (job: CollectorInput) => Collector<Collected[Name]> } = {
-  metrics: ({ probe, untilFailed, keepsLatencies = false }) =>
-    untilFailed ? untilFailedCollector(untilFailed) : metricsCollector(probe, { keepsLatencies }),
+  metrics: ({ probe, untilFailed, keepsLatencies = false, keepsOutcomes = false }) =>
+    untilFailed ? untilFailedCollector(untilFailed) : metricsCollector(probe, { keepsLatencies, keepsOutcomes }),
   baseline: () => baselineCollector,
   failure: ({ failure }) => failureCollector(failure!),
   summary: ({ summary }) => ({

@@ -12,7 +12,7 @@ import type { Observations } from '../../model/observations.js';
 import type { Recording } from '../recording/recording.js';
 import type { RunResult } from '../result.js';
 import type { RunOutput } from '../run.js';
-import { latencies } from './probes/latencies.js';
+import { kindOf, latencies } from './probes/latencies.js';
 
 /** How many requests took each time. Ascending. */
 export type Histogram = readonly (readonly [latencyMs: number, count: number])[];
@@ -20,6 +20,8 @@ export type Histogram = readonly (readonly [latencyMs: number, count: number])[]
 export interface LatencyCounts {
   readonly reads: Histogram;
   readonly writes: Histogram;
+  /** How many of them failed. Undefined in the runs that etcdsim 1.2.0 has stored. */
+  readonly failed?: { readonly reads: number; readonly writes: number };
 }
 
 /** Subscribes before a run. @returns a function to call after it */
@@ -27,10 +29,19 @@ export function observeLatencies(
   observations: Observations,
 ): (output: Pick<RunOutput, 'startUs' | 'endUs' | 'result'>) => LatencyCounts {
   const observed = latencies(observations);
+  const failuresSentUs = { read: [] as number[], write: [] as number[] };
+  observations.subscribe('clients', (event) => {
+    if (event.kind !== 'operation-ended' || event.operation.outcome.kind !== 'error') return;
+    const kind = kindOf(event.operation.request);
+    if (kind !== undefined) failuresSentUs[kind].push(event.operation.invokedUs);
+  });
   return ({ startUs, endUs, result }) => {
-    const { read = [], write = [] } = observed({ startUs: startUs + warmUpUs(result), endUs });
+    const fromUs = startUs + warmUpUs(result);
+    const count = (sentUs: readonly number[]): number => sentUs.filter((each) => each >= fromUs).length;
+    const failed = { reads: count(failuresSentUs.read), writes: count(failuresSentUs.write) };
+    const { read = [], write = [] } = observed({ startUs: fromUs, endUs });
     const histogramOf = (all: readonly number[]): Histogram => pooled([all.map((ms) => [ms, 1])]);
-    return { reads: histogramOf(read), writes: histogramOf(write) };
+    return { reads: histogramOf(read), writes: histogramOf(write), failed };
   };
 }
 
@@ -41,17 +52,20 @@ const RECORDED_KINDS = { reads: ['read', 'stale read'], writes: ['put', 'txn', '
 export function recordedLatencies({ requests, startUs }: Recording, result: RunResult): LatencyCounts {
   const { kinds, columns, eachStandsFor = 1 } = requests;
   const fromUs = startUs + warmUpUs(result);
-  const histogramOf = (wanted: readonly string[]): Histogram => {
+  const failed = { reads: 0, writes: 0 };
+  const histogramOf = (group: keyof typeof RECORDED_KINDS): Histogram => {
+    const wanted = RECORDED_KINDS[group];
     const counts: [number, number][] = [];
     for (const [row, issuedUs] of columns.issuedUs.entries()) {
       // The end of a request that was still open is NaN.
       const tookUs = columns.endedUs[row]! - issuedUs;
       if (issuedUs < fromUs || Number.isNaN(tookUs) || !wanted.includes(kinds[columns.kind[row]!]!)) continue;
+      if (columns.error[row]! >= 0) failed[group]++;
       counts.push([tookUs / 1000, columns.error[row]! >= 0 ? 1 : eachStandsFor]);
     }
     return pooled([counts]);
   };
-  return { reads: histogramOf(RECORDED_KINDS.reads), writes: histogramOf(RECORDED_KINDS.writes) };
+  return { reads: histogramOf('reads'), writes: histogramOf('writes'), failed };
 }
 
 /** Requests that were sent during the warm-up do not count. */

@@ -1,4 +1,5 @@
 import type { LatencyCounts } from '../measuring/latency-counts.js';
+import type { Outcomes } from '../measuring/outcomes.js';
 import type { ProbeSamples } from '../measuring/probes/index.js';
 import type { RequestRates } from '../measuring/request-rates.js';
 import type { MetricValue } from '../result.js';
@@ -17,6 +18,8 @@ export interface CellResult {
   readonly samples?: ProbeSamples;
   /** For a figure over time. */
   readonly requestRates?: RequestRates;
+  /** For a figure of a metric over time; only on request. */
+  readonly outcomes?: Outcomes;
   /** For a CDF; only on request. */
   readonly latencies?: LatencyCounts;
 }

@@ -43,6 +43,8 @@ export interface SweepOptions {
   readonly baseline?: string | undefined;
   /** Whether the first replication of each cell keeps its `requestRates`. */
   readonly keepsRates?: boolean;
+  /** Whether the first replication of each cell keeps its `outcomes`. */
+  readonly keepsOutcomes?: boolean;
   /** Whether every run keeps its `latencies`. */
   readonly keepsLatencies?: boolean;
   /** Worker threads; with 1, the default, and no signal, everything runs in the calling one. */
@@ -146,6 +148,7 @@ function jobOf({ cell, replication }: PlannedRun, options: SweepOptions) {
     replication,
     set: [...set, ...settingsOf(cell)],
     keepsRates: keepsRates && replication === 0,
+    keepsOutcomes: options.keepsOutcomes && replication === 0,
     keepsLatencies,
     title: titleOf(cell),
   };

@@ -13,6 +13,8 @@ export interface RunJob extends SimulationJob {
   readonly report: boolean;
   /** Whether every single request is wanted. */
   readonly requests: boolean;
+  /** Whether latency and failures over time are wanted. */
+  readonly outcomes: boolean;
 }
 
 export interface CollectedRun {
@@ -23,7 +25,7 @@ export interface CollectedRun {
   readonly tla: CollectedTrace | undefined;
   /** Undefined unless asked for. */
   readonly requests: readonly RequestRecord[] | undefined;
-  /** Requests per second, and who led. */
+  /** Requests per second, who led, and the outcomes if they were asked for. */
   readonly figure: RunFigureSpec;
   /** Undefined unless asked for. */
   readonly report: ReportedRun | undefined;

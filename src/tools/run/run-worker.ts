@@ -3,6 +3,7 @@ import type { RequestRecord } from '../../report/request-table.js';
 import { jobHandler } from '../../run/jobs/job.js';
 import { type Observer, simulate } from '../../run/jobs/simulate.js';
 import { leadershipsOf } from '../../run/measuring/leaderships.js';
+import { observeOutcomes } from '../../run/measuring/outcomes.js';
 import { numbered } from '../../run/tla/trace-line.js';
 import type { CollectedRun, RunJob } from './run-job.js';
 
@@ -10,7 +11,11 @@ export default jobHandler(async (job: RunJob, context): Promise<CollectedRun> =>
   // `about` is part of the cache key: what the result depends on besides the simulation. A report quotes the scenario's
   // name and description, so it depends on the file's text.
   const reportInputs = job.report && [job.text, job.fileName, job.set];
-  return await simulate(job, { about: ['run', job.requests, reportInputs], observe: await observer(job) }, context);
+  return await simulate(
+    job,
+    { about: ['run', job.requests, job.outcomes, reportInputs], observe: await observer(job) },
+    context,
+  );
 });
 
 /** Collects the outputs of `etcdsim run`. The observer subscribes before the run, and returns a function to call after it. */
@@ -19,6 +24,7 @@ async function observer(job: RunJob): Promise<Observer<Promise<CollectedRun>>> {
   const tableModule = job.requests ? await import('../../report/request-table.js') : undefined;
   return (observations, settings) => {
     const recording = reportModule?.startRecording(settings, observations);
+    const outcomesOf = job.outcomes ? observeOutcomes(observations) : undefined;
     const roles: RoleEvent[] = [];
     observations.subscribe('roles', (event) => roles.push(event));
     const requests: RequestRecord[] | undefined = job.requests ? [] : undefined;
@@ -35,7 +41,13 @@ async function observer(job: RunJob): Promise<Observer<Promise<CollectedRun>>> {
         scraped,
         tla: tla && { lines: numbered(tla.lines), end: tla.end },
         requests,
-        figure: { startUs, endUs, series: result.series, leaderships: leadershipsOf(roles, endUs) },
+        figure: {
+          startUs,
+          endUs,
+          series: result.series,
+          leaderships: leadershipsOf(roles, endUs),
+          outcomes: outcomesOf?.(output),
+        },
         report: await recording?.finish(output),
       };
     };

@@ -51,7 +51,7 @@ export default async function merge(
   checkMetricNames(options.metrics, valid.described.length > 0);
   const results = joined(parts);
   const { sweep } = valid.scenario;
-  const view = resolveView(sweep.axes, options);
+  const view = resolveView(valid, options);
 
   // Hold the results against the runs that the whole sweep has.
   const plan = { replications: identity.replications, until: identity.until?.map(readPrecision) };

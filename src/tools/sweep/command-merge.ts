@@ -1,4 +1,5 @@
 import { newCommand } from '../../cli/command.js';
+import { titleOption, xLabelOption, yLabelOption } from '../../cli/figure-labels.js';
 import { metricsOption } from '../../cli/metric-choice.js';
 import { formatOption, outOption } from '../../cli/options.js';
 import { reportOption } from '../../cli/report-file.js';
@@ -32,6 +33,9 @@ export const mergeCommand = () =>
     .addOption(dotsOption())
     .addOption(noDotsOption())
     .addOption(cdfOption())
+    .addOption(titleOption())
+    .addOption(xLabelOption())
+    .addOption(yLabelOption())
     .addOption(formatOption())
     .addOption(reportOption('a summary, a chart and a table whose values open as runs'))
     .option('--partial', 'merges even if runs are missing; default: lists them and exits with code 1')

@@ -1,5 +1,6 @@
 import { positiveCount, shard } from '../../cli/arguments.js';
 import { newCommand } from '../../cli/command.js';
+import { titleOption, xLabelOption, yLabelOption } from '../../cli/figure-labels.js';
 import { metricsOption } from '../../cli/metric-choice.js';
 import {
   balancerOption,
@@ -39,7 +40,9 @@ export const sweepCommand = () =>
       'Runs a scenario for every combination of axis values (a cell); prints means with confidence intervals.',
     )
     .argument('<scenario>', 'a file, or the name of a built-in scenario (example: thesis-init-time)')
+    .optionsGroup('What to run:')
     .addOption(varyOption())
+    .addOption(setOption())
     .addOption(whereOption())
     .addOption(samplesOption())
     .option(
@@ -48,16 +51,20 @@ export const sweepCommand = () =>
       positiveCount,
     )
     .addOption(untilOption())
-    .addOption(jobsOption())
-    .addOption(setOption())
     .addOption(seedOption())
-    .addOption(balancerOption())
-    .addOption(variantOption())
-    .addOption(workloadOption())
-    .addOption(faultOption())
-    .addOption(invariantOption())
+    .optionsGroup('What to print and write:')
     .addOption(metricsOption('the key metrics'))
     .addOption(baselineOption())
+    .addOption(formatOption())
+    .addOption(
+      outOption(
+        'sweep.json, .csv and .svg, paper.svg, ratio.svg and ratio-paper.svg, and the individual runs (runs.csv, .parquet, cells.jsonl)',
+      ),
+    )
+    .addOption(reportOption('a summary, a chart and a table whose values open as runs'))
+    .addOption(expectOption())
+    .addOption(junitOption())
+    .optionsGroup('Figures (with --out or --report):')
     .addOption(xOption())
     .addOption(seriesOption())
     .addOption(panelsOption())
@@ -66,15 +73,17 @@ export const sweepCommand = () =>
     .addOption(dotsOption())
     .addOption(noDotsOption())
     .addOption(cdfOption())
-    .addOption(formatOption())
-    .addOption(
-      outOption(
-        'sweep.json, .csv and .svg, paper.svg, ratio.svg and ratio-paper.svg, and the individual runs (runs.csv, .parquet, cells.jsonl)',
-      ),
-    )
-    .addOption(expectOption())
-    .addOption(junitOption())
-    .addOption(reportOption('a summary, a chart and a table whose values open as runs'))
+    .addOption(titleOption())
+    .addOption(xLabelOption())
+    .addOption(yLabelOption())
+    .optionsGroup('Plug-ins:')
+    .addOption(balancerOption())
+    .addOption(variantOption())
+    .addOption(workloadOption())
+    .addOption(faultOption())
+    .addOption(invariantOption())
+    .optionsGroup('Large sweeps:')
+    .addOption(jobsOption())
     .option('--resume', 'resumes from the finished runs in --out, if there are any; default: starts from scratch')
     .option(
       '--shard <i/n>',

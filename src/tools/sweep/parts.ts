@@ -121,17 +121,17 @@ export function joined(parts: readonly Part[]): ReadonlyMap<number, CellResult> 
       if (before === undefined) {
         results.set(result.index, result);
         owners.set(result.index, part);
-      } else if (withoutLatencies(before) !== withoutLatencies(result)) {
+      } else if (withoutExtras(before) !== withoutExtras(result)) {
         throw disagreement(owners.get(result.index)!.folder, before, part.folder, result);
-      } else if (result.latencies !== undefined) results.set(result.index, result);
+      } else results.set(result.index, { ...before, ...result });
     }
   }
   return results;
 }
 
-/** A run is the same whether or not `--cdf` has kept its latencies. */
-function withoutLatencies(result: CellResult): string {
-  return JSON.stringify({ ...result, latencies: undefined });
+/** A run is the same whether or not `--cdf` has kept its latencies, and `--x time` its outcomes. */
+function withoutExtras(result: CellResult): string {
+  return JSON.stringify({ ...result, latencies: undefined, outcomes: undefined });
 }
 
 function disagreement(folder: string, first: CellResult, otherFolder: string, second: CellResult): UsageError {

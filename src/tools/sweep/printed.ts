@@ -51,7 +51,7 @@ export function printedSweep(swept: SweptScenario, asked: readonly string[] | un
 function defaultMetrics(swept: SweptScenario): readonly string[] {
   const { cells, axes } = swept;
   const { metric } = analysisOf(swept).focus;
-  if (comparisonsOf(swept).length > 0) return [metric];
+  if (comparisonsOf(swept).length > 0) return [metric, swept.layout?.xMetric ?? []].flat();
   const isOneCell = axes.every(({ values }) => values.length === 1);
   const others = isOneCell ? headlinesOf(cells).filter((name) => isTelling(name, cells)) : harmMetricsOf(cells);
   return [...new Set([metric, ...others])];

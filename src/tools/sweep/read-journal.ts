@@ -85,7 +85,7 @@ const origin = object({ build: text, inputs: list(object({ name: text, fingerpri
 const headerShape = object({ ...identityFields, source, 'origin?': origin });
 
 /** Whether a line is whole: a result, or the end of the sweep. */
-function isValid({ index, cell, replication, metrics, latencies }: Line): boolean {
+function isValid({ index, cell, replication, metrics, latencies, outcomes }: Line): boolean {
   if (index === undefined) return true;
   const isMetricValue = (metric: unknown): boolean =>
     isObject(metric) && typeof metric['unit'] === 'string' && Number.isFinite(metric['value']);
@@ -95,7 +95,24 @@ function isValid({ index, cell, replication, metrics, latencies }: Line): boolea
     isObject(cell) &&
     isObject(metrics) &&
     Object.values(metrics).every(isMetricValue) &&
+    (outcomes === undefined || areOutcomes(outcomes)) &&
     (latencies === undefined || (isObject(latencies) && [latencies['reads'], latencies['writes']].every(isHistogram)))
+  );
+}
+
+function areOutcomes(value: unknown): boolean {
+  if (!isObject(value)) return false;
+  const { stepSec, endSec, series, faults } = value;
+  const isSeries = (values: unknown): boolean =>
+    Array.isArray(values) && values.every((each) => each === null || Number.isFinite(each));
+  const isFault = (fault: unknown): boolean =>
+    isObject(fault) && typeof fault['name'] === 'string' && [fault['fromSec'], fault['toSec']].every(Number.isFinite);
+  return (
+    [stepSec, endSec].every(Number.isFinite) &&
+    isObject(series) &&
+    Object.values(series).every(isSeries) &&
+    Array.isArray(faults) &&
+    faults.every(isFault)
   );
 }
 

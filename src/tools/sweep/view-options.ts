@@ -11,7 +11,7 @@ export const baselineOption = () =>
 export const xOption = () =>
   new Option(
     '--x <axis>',
-    'the x axis of the figures: numbers give lines, other values groups of bars, and "time" the requests of each member during a run; default: the longest axis of numbers (example: --x delay)',
+    'the x axis of the figures: an axis of the sweep, a metric such as throughput, or "time" for the metric of --metrics during a run (without one, the requests of each member); default: the longest axis of numbers (example: --x delay)',
   );
 
 export const seriesOption = () =>
@@ -27,12 +27,10 @@ export const panelsOption = () =>
   );
 
 export const logOption = () =>
-  new Option('--log <scales>', 'log scales; default: where values span a factor of 30 or more').choices([
-    'x',
-    'y',
-    'xy',
-    'none',
-  ] as const);
+  new Option(
+    '--log <scales>',
+    'log scales; default: x if its values span a factor of 30 or more, and then y if the results do too',
+  ).choices(['x', 'y', 'xy', 'none'] as const);
 
 export const heatMapOption = () =>
   new Option('--heat-map', 'draws two axes of numbers as a heat map, with --series as its rows; default: lines');

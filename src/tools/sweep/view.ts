@@ -1,13 +1,17 @@
 import { requireBeside } from '../../cli/command.js';
 import { UsageError } from '../../cli/failure.js';
+import { checkLabels } from '../../cli/figure-labels.js';
 import { printStderr } from '../../cli/output.js';
+import type { ValidScenario } from '../../cli/scenario-file.js';
 import { isStacked } from '../../explain/report/breakdown-figure.js';
 import { type FigureLayout, MAX_LINES, METRIC, resolveLayout, TIME } from '../../explain/report/figure-layout.js';
 import { unitOf } from '../../explain/report/grid.js';
 import type { SweptScenario } from '../../explain/report/swept-scenario.js';
+import { firstVarying } from '../../report/sweep-focus.js';
+import { LATENCIES } from '../../run/judging/harm.js';
+import { METRICS_OVER_TIME } from '../../run/measuring/outcomes.js';
 import { findBaseline } from '../../run/sweep/baseline.js';
 import type { CellResult } from '../../run/sweep/cell.js';
-import type { SweepAxis } from '../../scenario/config.js';
 
 interface ViewOptions extends FigureLayout {
   readonly baseline?: string;
@@ -21,6 +25,7 @@ export type SweepView = Pick<SweptScenario, 'axis' | 'baseline' | 'layout'>;
 
 const FIGURE_FLAGS = {
   x: '--x',
+  xMetric: '--x',
   series: '--series',
   panels: '--panels',
   log: '--log',
@@ -30,8 +35,10 @@ const FIGURE_FLAGS = {
 } as const;
 
 /** Checks the options against the axes, before anything runs or is written. @throws UsageError, InvalidScenario */
-export function resolveView(axes: readonly SweepAxis[], options: ViewOptions): SweepView {
-  const layout = resolveLayout(axes, options);
+export function resolveView({ scenario, described }: ValidScenario, options: ViewOptions): SweepView {
+  const { axes } = scenario.sweep;
+  const layout = resolveLayout(axes, options, described.length > 0);
+  checkLabels(options);
   for (const [name, flag] of Object.entries(FIGURE_FLAGS)) {
     const value = layout[name as keyof FigureLayout];
     requireBeside(flag, Boolean(value), '--out or --report', (options.out ?? options.report) !== undefined);
@@ -63,6 +70,7 @@ export function drawnMetrics(
   { cells, metric, layout = {} }: SweptScenario,
   names: readonly string[] = [],
 ): readonly string[] {
+  if (layout.x === TIME) return metric === undefined ? [] : metricOverTime(cells, [metric, ...names]);
   if (isStacked(names, layout)) return names;
   if (metric === undefined || ![layout.series, layout.panels].includes(METRIC)) return [];
   const unit = unitOf({ cells, metric });
@@ -74,4 +82,42 @@ export function drawnMetrics(
       `warning: the figure leaves out ${omitted.join(', ')}: it has one unit (${unit}), and at most ${MAX_LINES} series`,
     );
   return drawn;
+}
+
+/** The first of these metrics that the runs have kept over time. Warns if there is none, since the figure then shows requests. */
+function metricOverTime(cells: readonly CellResult[], names: readonly string[]): readonly string[] {
+  const kept = names.find((name) => cells.some(({ outcomes }) => outcomes?.series[name]));
+  if (kept !== undefined) return [kept];
+  const hint = names.some((name) => METRICS_OVER_TIME.includes(name))
+    ? 'only a sweep with both --x time and --metrics keeps it: run the sweep again with them'
+    : 'choose a latency such as wait_p99 or api_latency_mean, errors, api_calls_failed or throughput';
+  printStderr(
+    `warning: --x time: ${names[0]} is not known over time, so the figure shows the requests of each member\nhint: ${hint}`,
+  );
+  return [];
+}
+
+/**
+ * The main metric, if the options decide it: the first of `--metrics` that varies. Against a metric on the x axis it is another one,
+ * by default the latency.
+ *
+ * @param names what `written` stands for, without wildcards
+ */
+export function chosenMetric(
+  cells: readonly CellResult[],
+  { layout: { xMetric } = {} }: SweepView,
+  { names, written }: Readonly<Record<'names' | 'written', readonly string[] | undefined>>,
+): string | undefined {
+  const asked =
+    names &&
+    firstVarying(
+      cells,
+      names.filter((name) => name !== xMetric),
+      written,
+    );
+  if (xMetric === undefined) return asked;
+  const isMeasured = (name: string): boolean => cells.some(({ metrics }) => name in metrics);
+  if (!isMeasured(xMetric))
+    printStderr(`warning: --x ${xMetric}: not measured in this scenario, so there is no figure`);
+  return asked ?? LATENCIES.find((name) => name !== xMetric && isMeasured(name));
 }

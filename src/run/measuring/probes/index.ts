@@ -3,6 +3,7 @@ import type { Collector } from '../../jobs/simulate.js';
 import type { MetricValue } from '../../result.js';
 import { type LatencyCounts, observeLatencies } from '../latency-counts.js';
 import { leadershipsOf, leadersOver } from '../leaderships.js';
+import { type Outcomes, observeOutcomes } from '../outcomes.js';
 import { type RequestRates, requestRatesOf } from '../request-rates.js';
 import { disruptions } from './disruptions.js';
 import { health } from './health.js';
@@ -30,17 +31,22 @@ export interface ProbedRun {
   readonly samples?: ProbeSamples;
   readonly requestRates?: RequestRates;
   readonly latencies?: LatencyCounts;
+  readonly outcomes?: Outcomes;
   /** Set if the run was stopped because it had failed: the metrics of the part that ran. `metrics` has only those that failed. */
   readonly untilStopped?: ProbedRun['metrics'];
 }
 
-export function metricsCollector(probe: ProbeName | undefined, { keepsLatencies = false } = {}): Collector<ProbedRun> {
+export function metricsCollector(
+  probe: ProbeName | undefined,
+  { keepsLatencies = false, keepsOutcomes = false } = {},
+): Collector<ProbedRun> {
   return {
     // Part of the cache key.
-    about: ['figures', probe, keepsLatencies],
+    about: ['figures', probe, keepsLatencies, keepsOutcomes],
     observe(observations) {
       const observed = probe && probes[probe](observations);
       const counted = keepsLatencies && observeLatencies(observations);
+      const timed = keepsOutcomes && observeOutcomes(observations);
       const roles: RoleEvent[] = [];
       observations.subscribe('roles', (event) => roles.push(event));
       return (output) => ({
@@ -48,6 +54,7 @@ export function metricsCollector(probe: ProbeName | undefined, { keepsLatencies 
         requestRates: requestRatesOf(output.result.series, leadersOver(leadershipsOf(roles, output.endUs), output)),
         ...(observed && { samples: observed(output) }),
         ...(counted && { latencies: counted(output) }),
+        ...(timed && { outcomes: timed(output) }),
       });
     },
   };

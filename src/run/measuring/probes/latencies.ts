@@ -22,7 +22,7 @@ export const latencies: Probe = (observations) => {
   };
 };
 
-function kindOf({ kind }: Request): 'write' | 'read' | undefined {
+export function kindOf({ kind }: Request): 'write' | 'read' | undefined {
   if (kind === 'range') return 'read';
   return kind === 'put' || kind === 'txn' || kind === 'delete-range' ? 'write' : undefined;
 }

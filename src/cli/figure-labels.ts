@@ -1,0 +1,36 @@
+/* The options with which users word a figure themselves. `run`, `sweep` and `merge` have them. */
+
+import { Option } from '@commander-js/extra-typings';
+import type { OwnLabels } from '../report/figure.js';
+import { requireBeside } from './command.js';
+
+export const titleOption = () =>
+  new Option(
+    '--title <text>',
+    "the title of the figures; default: the metric, and none for a paper (example: --title 'Three zones')",
+  );
+
+export const xLabelOption = () =>
+  new Option(
+    '--x-label <text>',
+    "the label of the horizontal axis; default: its quantity and unit (example: --x-label 'Delay (ms)')",
+  );
+
+export const yLabelOption = () =>
+  new Option(
+    '--y-label <text>',
+    "the label of the vertical axis; default: its quantity and unit (example: --y-label 'p99 (ms)')",
+  );
+
+/** @throws UsageError for a label without a figure */
+export function checkLabels({
+  title,
+  xLabel,
+  yLabel,
+  out,
+  report,
+}: OwnLabels & { readonly out?: unknown; readonly report?: unknown }): void {
+  for (const [flag, text] of Object.entries({ '--title': title, '--x-label': xLabel, '--y-label': yLabel })) {
+    requireBeside(flag, text !== undefined, '--out or --report', (out ?? report) !== undefined);
+  }
+}
