@@ -27,7 +27,7 @@ const quorums = (sizes) =>
   );
 const BOTH = '--vary balancer=round-robin,pick-leader';
 /** The table that compares start-up times. Tables for other metrics may follow it. */
-const SPEED_UPS = /^Start-up time.*\n.* {2}times as (fast|long)/;
+const SPEED_UPS = /^Start-up time(, compared| of .*, compared| .*in brackets)/;
 /** A sweep of the guide on the thesis. By default, it shows its speed-ups. */
 const drawn = (sweep, picture, paragraphs = SPEED_UPS) => ({
   command: `sweep ${sweep} --out ${dirname(picture)}`,
@@ -77,7 +77,7 @@ export const TRANSCRIPTS = {
   breakdown: drawn(
     "thesis-init-time --vary delay=45ms --metrics 'total,breakdown_*,sequential_requests'",
     'breakdown/paper.svg',
-    [1, 2],
+    /^metric /,
   ),
   sticky: drawn(
     `thesis-init-time --vary delay=30ms --vary leader=m1,m2 ${BOTH},./examples/sticky-balancer.js`,

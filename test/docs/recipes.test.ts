@@ -34,6 +34,9 @@ const EFFECTS: Readonly<Record<string, RegExp | readonly [metric: string, least:
   // Half of the 4 MB fit.
   'A full database': ['errors', 80, 130],
   'Kubernetes instead of plain requests': /^api_latency /m,
+  // Each further client sends a write every 10 ms or so.
+  'Latency against throughput': ['throughput', 240, 330],
+  'Latency over time': ['wait_p99', -2000, -1000],
   'A latency CDF': ['wait_mean', -4, -2],
   // Five delays have to fit into 100 ms.
   'The largest delay that meets a target': /\b1[6-9](\.\d)? ?ms/,

@@ -8,7 +8,7 @@
 
 import { greatest, max } from 'd3-array';
 import { groupBy } from '../../engine/index.js';
-import { sharesScale } from '../../report/axis.js';
+import { sharesScale, spansFactors } from '../../report/axis.js';
 import type { Bar, BarPanel, CategoryFigureSpec } from '../../report/bar-figure.js';
 import { sentences } from '../../words/list.js';
 import { axisTitle, labelOf, type WordedAxis } from './axis-words.js';
@@ -20,12 +20,15 @@ export function gridBars(grid: Grid, plotted: Plotted, roles: AxisRoles): Catego
   const { title, layout, areRatios } = plotted;
   const categoryAxis = roles.x ?? defaultCategoryAxis(grid, plotted, roles);
   const bars = categoryAxis ? inGroups(categoryAxis, plotted, roles) : inRows(grid, plotted, roles);
+  // Balancers share one scale however far apart the categories are, so short bars may need a log scale.
+  const areBalancersGrouped = categoryAxis !== undefined && roles.series?.hasBalancers === true;
+  const wouldVanish = areBalancersGrouped && spansFactors(plotted.values.map(({ interval }) => interval.mean));
   return {
     title,
     ...bars,
     isShared: layout.panels !== undefined,
     origin: areRatios ? 1 : 0,
-    isLogarithmic: layout.log === 'y',
+    isLogarithmic: layout.log === undefined ? wouldVanish : layout.log === 'y',
   };
 }
 

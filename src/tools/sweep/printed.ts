@@ -15,7 +15,7 @@ import { parseMetric } from '../../run/measuring/metric-key.js';
 import { headlinesOf } from '../../run/measuring/metrics.js';
 import { summaries } from '../../run/sweep/summaries.js';
 import { capital } from '../../words/list.js';
-import { counted } from '../../words/number.js';
+import { counted, countText } from '../../words/number.js';
 import { sweepText } from './text.js';
 
 /** @param asked the metrics of `--metrics`; undefined without that option */
@@ -37,7 +37,11 @@ export function printedSweep(swept: SweptScenario, asked: readonly string[] | un
     isAlone: comparisons.length === 0,
   });
 
-  const more = `${capital(counted(cells.length, 'run'))}. For more, add --metrics NAME (see etcdsim list metrics), --format csv or --out DIR.`;
+  const runs = capital(counted(cells.length, 'run'));
+  const more =
+    planned.length > cells.length
+      ? `${runs} of ${countText(planned.length)}; etcdsim merge of all shards gives the whole result.`
+      : `${runs}. For more, add --metrics NAME (see etcdsim list metrics), --format csv or --out DIR.`;
   const parts = [
     swept.axes.length === 0 ? '' : `${answerLines({ answer, reason: summary }, color)}\n`,
     comparisonTablesText([...comparisons.map(terminalTable), ...rankingTables(grid)], color),

@@ -36,8 +36,9 @@ describe('categories', () => {
     expect(paperSvg(figure)).toContain('width="85mm"');
   });
 
-  test('become panels if one scale would flatten some, unless they were asked for', () => {
-    expect([figureOf(10).panels.length, figureOf(10, { x: VERSION }).panels.length]).toEqual([3, 1]);
+  test('keep the balancers together, on a log scale if a linear one would flatten some', () => {
+    expect(figureOf(10)).toMatchObject({ panels: { length: 1 }, isLogarithmic: true });
+    expect(figureOf(2)).toMatchObject({ isLogarithmic: false });
     expect(figureOf(2, { panels: VERSION }).panels).toHaveLength(3);
   });
 

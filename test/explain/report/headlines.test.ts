@@ -84,16 +84,21 @@ describe('the subject of a headline', () => {
     wait_mean: Number.parseFloat(delay!) + balancer!.length + Number(members),
   }));
 
-  test('is the axis that was typed, and those of the file are named', () => {
-    const { answer, reason } = sweepAnswer({ ...sweep, typed: ['cluster.members'] });
+  test('is the axis of the baseline, and those of the file are named', () => {
+    const { answer, reason } = sweepAnswer({
+      ...sweep,
+      axis: 'cluster.members',
+      baseline: '3',
+      typed: ['cluster.members'],
+    });
     expect(answer).toMatch(
       /^Request latency: members = 7 takes 1.09 to 1.29 times as long as members = 3, depending on/,
     );
     expect(reason).toContain('The scenario file itself varies one-way delay and balancer.');
   });
 
-  test('is the balancer if only the delay was typed', () => {
-    expect(sweepAnswer({ ...sweep, typed: [DELAY] }).answer).toBe(
+  test('is otherwise the balancer, whatever was typed', () => {
+    expect(sweepAnswer({ ...sweep, typed: [DELAY, 'cluster.members'] }).answer).toBe(
       'Request latency: pick leader is identical to round robin.',
     );
   });

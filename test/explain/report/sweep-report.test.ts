@@ -66,7 +66,7 @@ describe('the answer and the table of a sweep', () => {
       ReportSection,
     ];
     expect(answer).toBe('Request latency: disk = ssd is 1.10 times as fast as disk = gp3 (10 ms versus 11 ms).');
-    expect(reason).toBe('Disk = gp2 is slower than disk = gp3 (17.5 ms versus 11 ms).');
+    expect(reason).toBe('But disk = gp2 is slower than disk = gp3 (17.5 ms versus 11 ms).');
     expect(table!.rows[1]!.cells.slice(1, -1)).toEqual(['17.5 ms', '11 ms', '+6.50 ms', '0.629']);
   });
 
@@ -120,7 +120,7 @@ describe('the answer and the table of a sweep', () => {
     expect(answer).toBe(
       'Request latency: at 15 ms or 30 ms one-way delay, pick leader is 1.33 times as fast as round robin.',
     );
-    expect(reason).toContain('With no added delay, pick leader is identical to round robin (1 ms).');
+    expect(reason).toBe('The largest difference is 91 ms versus 121 ms, at 30 ms one-way delay.');
     expect(table!.head).toEqual(['one-way delay', 'round robin', 'pick leader']);
   });
 

@@ -45,7 +45,8 @@ test.each([
   ['--x balancer --log x', 'expected numbers on the x axis'],
   ['--x delay --panels delay', 'twice'],
   ['--heat-map', 'expected two axes of numbers'],
-  ['--x time --log y', 'one line per member'],
+  ['--x time --log x', 'leave out --log'],
+  ['--x throughput --heat-map', 'expected lines of one metric'],
   ['--vary jitter=0ms,1ms,2ms --log x', 'above 0, found 0ms'],
 ])('sweep refuses %s before it writes anything', async (flags, message) => {
   const out = join(emptyFolder(), 'out');
@@ -68,9 +69,11 @@ test('merge draws a finished folder as sweep would have', { tags: 'long' }, asyn
   const figures = (folder: string) =>
     ['paper.svg', 'ratio.svg'].map((name) => readFileSync(join(folder, name), 'utf8'));
   await invoke('sweep', ...PUTS, ...AXES, '--out', plain);
-  for (const flags of ['--x time', '--panels balancer --log xy --baseline 50ms', '--heat-map --series balancer'].map(
-    words,
-  )) {
+  for (const flags of [
+    '--x throughput --title Mine',
+    '--panels balancer --log xy --baseline 50ms',
+    '--heat-map --series balancer',
+  ].map(words)) {
     const before = figures(plain);
     await invoke('sweep', ...PUTS, ...AXES, ...flags, '--out', direct);
     await invoke('merge', plain, '--metrics', 'put_latency_mean', ...flags, '--out', plain);

@@ -27,13 +27,10 @@ function tear(part: string, lines: number): void {
   writeFileSync(journal, `${all.slice(0, lines).join('\n')}\n${all[lines]!.slice(0, 100)}`);
 }
 
-test.for([
-  ['2', 'etcdsim merge of all shards gives confidence intervals'],
-  ['1', '--replications N gives confidence intervals'],
-])('a shard with one run per cell, of %s planned, says that %s', async ([replications, note]) => {
+test('a shard says that it is a part, and how to get the whole', async () => {
   const out = join(emptyFolder(), 'part');
-  const { stdout } = await invoke(...SWEEP, '--replications', replications!, '--shard', '1/2', '--out', out);
-  expect(stdout).toContain(note);
+  const { stdout } = await invoke(...SWEEP, '--replications', '2', '--shard', '1/2', '--out', out);
+  expect(stdout).toContain('Six runs of 12; etcdsim merge of all shards');
 });
 
 describe('merge', () => {

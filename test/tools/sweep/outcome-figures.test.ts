@@ -1,0 +1,114 @@
+// @module-tag long
+
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { median, sum } from 'd3-array';
+import { expect, test } from 'vitest';
+import { sweepFigure } from '../../../src/explain/report/sweep-report.js';
+import { Observations } from '../../../src/model/observations.js';
+import { valueAxis } from '../../../src/report/axis.js';
+import { chartOf } from '../../../src/report/figure.js';
+import { pageSheet } from '../../../src/report/plot-frame.js';
+import { observeOutcomes } from '../../../src/run/measuring/outcomes.js';
+import { runScenario } from '../../../src/run/run.js';
+import { parseScenario } from '../../../src/scenario/index.js';
+import { contentOf, emptyFolder, invoke } from '../../cli/invoke.js';
+import { madeUpSweep } from '../../explain/report/made-up-sweep.js';
+
+const SCENARIO = `name: hang
+cluster: { leader: m1 }
+network: { members: { egress: { delay: 5ms } } }
+workload: { kind: open-loop, operations: put, rate: 100/s, timeout: 200ms }
+faults: [{ at: 2s, action: pause, target: m2, for: 2s }]
+stop: { after: 6s }
+`;
+
+async function filesOf(command: string, flags: readonly string[], out = emptyFolder()) {
+  const file = join(emptyFolder(), 'hang.yaml');
+  writeFileSync(file, SCENARIO);
+  const { exitCode, stderr } = await invoke(command, file, '--jobs', '1', '--format', 'json', '--out', out, ...flags);
+  expect(exitCode, stderr).toBe(0);
+  return contentOf(out);
+}
+
+const BOTH = ['--vary', 'balancer=round-robin,pick-leader'];
+
+test("a run's series and figures have its failures, at the time of the fault", async () => {
+  const files = await filesOf('run', ['--title', 'Mine <1>', '--x-label', 'Seconds']);
+  const errors = JSON.parse(files['run.json']!).metrics.errors.value;
+  const rows = [...files['series.csv']!.matchAll(/^errors,count,(\d+),([1-9]\d*)/gm)];
+  expect(errors).toBeGreaterThan(40);
+  expect(sum(rows, ([, , count]) => Number(count))).toBe(errors);
+  expect(rows.filter(([, ms]) => Number(ms) < 2000 || Number(ms) > 4000)).toEqual([]);
+  // During the pause, the slowest requests take their timeout.
+  expect(files['series.csv']).toMatch(/^wait_p99,ms,3\d00,200\b/m);
+  for (const svg of [files['run.svg'], files['paper.svg']]) {
+    for (const text of [`Failed requests: ${errors}`, 'pause m2', 'Mine &lt;1&gt;', 'Seconds'])
+      expect(svg).toContain(`>${text}<`);
+  }
+});
+
+test('a sample of the successful requests gives the same failures, and about the same throughput and latency', () => {
+  const parsed = parseScenario(SCENARIO, 'hang.yaml');
+  if (!parsed.ok) throw new Error('the scenario has errors');
+  const observations = new Observations();
+  const observers = [observeOutcomes(observations), observeOutcomes(observations, 200)];
+  const output = runScenario(parsed.scenario, { replication: 0, version: '', document: {}, observations });
+  const [all, sample] = observers.map((outcomesOf) => outcomesOf(output).series);
+  expect(sample!['errors']).toEqual(all!['errors']);
+  expect(sample!['throughput']).not.toEqual(all!['throughput']);
+  expect(Math.abs(sum(sample!['throughput']!) / sum(all!['throughput']!) - 1)).toBeLessThan(0.2);
+  expect(Math.abs(median(sample!['put_latency_mean']!)! / median(all!['put_latency_mean']!)! - 1)).toBeLessThan(0.2);
+});
+
+test('--x time draws the chosen metric; --resume adds it to a finished sweep, and merge draws another', async () => {
+  const out = emptyFolder();
+  await filesOf('sweep', BOTH, out);
+  const merge = () => invoke('merge', out, '--out', out, '--x', 'time', '--metrics', 'errors');
+  expect((await merge()).stderr).toContain('errors is not known over time');
+
+  const files = await filesOf('sweep', [...BOTH, '--resume', '--x', 'time', '--metrics', 'wait_p99'], out);
+  expect(files['sweep.svg']).toMatch(/Request latency, p99, over time.*class="fault"/s);
+  expect((await merge()).stderr).not.toContain('warning');
+  expect(contentOf(out)['paper.svg']).toContain('Failed requests (/s)');
+});
+
+test("a CDF gives each line's share of failures, and its table says which requests it holds", async () => {
+  const files = await filesOf('sweep', [...BOTH, '--cdf', 'writes']);
+  const means = JSON.parse(files['sweep.json']!) as { metric: string; mean: number }[];
+  const [errors, ended] = ['errors', 'wait_count'].map((name) => means.find(({ metric }) => metric === name)!.mean);
+  const [head, first] = files['cdf.csv']!.split('\n').map((line) => line.trim().split(',').slice(-2));
+  expect([head, first![0]]).toEqual([['request_kind', 'failed_share'], 'writes']);
+  expect(Number(first![1])).toBeCloseTo(errors! / ended!, 5);
+  expect(files['cdf-paper.svg']).toContain(`round robin: ${((100 * errors!) / ended!).toPrecision(3)} % failed`);
+  expect(files['cdf-paper.svg']).toContain('pick leader: none failed');
+});
+
+const THROUGHPUTS: Readonly<Record<string, number>> = { 1: 10, 10: 900, 100: 700 };
+const LOADS = madeUpSweep({ 'workload.clients': ['100', '1', '10'] }, ([clients]) => ({
+  wait_mean: Number(clients),
+  throughput: THROUGHPUTS[clients!]!,
+}));
+
+test('latency against throughput follows the load, and turns back under overload', () => {
+  const points = [
+    [10, 1, 1, 1],
+    [900, 10, 10, 10],
+    [700, 100, 100, 100],
+  ];
+  expect(sweepFigure({ ...LOADS, layout: { xMetric: 'throughput' } })).toMatchObject({
+    xLabel: 'Throughput',
+    panels: [{ series: [{ points }] }],
+  });
+});
+
+test('proportional growth is a straight line', () => {
+  expect(sweepFigure(LOADS)).toMatchObject({ isLogarithmic: true, isYLogarithmic: true });
+});
+
+test('neither a tiny ratio nor a distant lower bound decides a scale', () => {
+  const [low, high] = valueAxis([[0.996]], { label: '', origin: 1 }).ends;
+  expect(high - low).toBeGreaterThan(0.09);
+  const panels = [{ title: '', label: 's', values: [[2], [10], [300]] as const, bounds: [2] }];
+  expect(chartOf({ title: '', rows: ['a', 'b', 'c'], panels }, pageSheet()).panels[0]!.x.ends[1]).toBeLessThan(30);
+});

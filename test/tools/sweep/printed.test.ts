@@ -1,0 +1,91 @@
+import { expect, test } from 'vitest';
+import { sweepAnswer } from '../../../src/explain/report/sweep-answer.js';
+import { sweepFigure } from '../../../src/explain/report/sweep-report.js';
+import type { SweptScenario } from '../../../src/explain/report/swept-scenario.js';
+import { colors } from '../../../src/report/table.js';
+import { withoutDistantQuota } from '../../../src/run/judging/projections.js';
+import { findBaseline } from '../../../src/run/sweep/baseline.js';
+import { printedSweep } from '../../../src/tools/sweep/printed.js';
+import { DISK, madeUpSweep } from '../../explain/report/made-up-sweep.js';
+
+const printed = (swept: SweptScenario, asked?: readonly string[]): string => printedSweep(swept, asked, colors(false));
+
+const FAULTS = [
+  '[]',
+  ...['pause', 'crash', 'partition'].flatMap((action) =>
+    ['m1', 'm2', 'm3'].map((target) => `[{ at: 0s, action: ${action}, target: ${target} }]`),
+  ),
+];
+const CLIENTS = ['{ balancer: nearest }', '{ balancer: round-robin }', '{ balancer: follow-leader, proxy: true }'];
+
+/** The proxy halves the latency, but loses requests when m1 crashes. */
+const MATRIX: SweptScenario = {
+  ...madeUpSweep({ faults: FAULTS, client: CLIENTS }, ([fault, client]) => ({
+    wait_mean: (10 + FAULTS.indexOf(fault!)) * (client === CLIENTS[2] ? 1 : 2),
+    errors: client === CLIENTS[2] && fault === FAULTS[4] ? 40 : 0,
+    throughput: 100 + CLIENTS.indexOf(client!),
+  })),
+  metric: 'wait_mean',
+};
+
+test('faults by balancers compares the balancers with round robin, side by side in text and figure', () => {
+  const text = printed({ ...MATRIX, typed: ['faults'] });
+  expect(text).toMatch(/^faults +round-robin +nearest +follow-leader, proxy$/m);
+  expect(text).toMatch(/^pause m1 +22 ms +22 ms \(1\) +11 ms \(2\) faster$/m);
+  expect(text.split('\n').length).toBeLessThan(30);
+  expect(sweepAnswer(MATRIX).answer).toBe(
+    'Request latency: with faults = (partition m3), "follow-leader, proxy" is 2 times as fast as round-robin (19 ms versus 38 ms).',
+  );
+  const series = ['nearest', 'round-robin', 'follow-leader, proxy'].map((name) => ({ name }));
+  expect(sweepFigure(MATRIX)).toMatchObject({ panels: [{ series }] });
+});
+
+test('another metric appears in the rows where it shows a hidden harm, or on request', () => {
+  expect(printed(MATRIX)).toMatch(/^Failed requests \(.*\n.*\ncrash m1 +0 +0 +40 worse\n\n/m);
+  expect(printed(MATRIX)).not.toMatch(/throughput/i);
+  expect(printed(MATRIX, ['wait_mean', 'throughput'])).toMatch(/^throughput \(1\/s\) +none +100 +101 +102/m);
+});
+
+test('a harm that all cells share is mentioned', () => {
+  const sweep = madeUpSweep({ [DISK]: ['ssd', 'slow'] }, ([disk]) => ({ wait_mean: disk!.length, errors: 70 }));
+  expect(printed(sweep)).toContain('Not in the tables: failed requests (70).');
+});
+
+test('a baseline decides the axis; without balancers, faults are still not what is compared', () => {
+  expect(sweepAnswer({ ...MATRIX, axis: 'faults', baseline: '[]' }).focus.axis).toBe('faults');
+  const sizes = madeUpSweep({ faults: FAULTS, 'cluster.members': ['3', '5'] }, () => ({ wait_mean: 1 }));
+  expect(sweepAnswer(sizes).focus.axis).toBe('cluster.members');
+});
+
+test('among named cases, the default baseline is round robin without a proxy', () => {
+  const direct = { 'client.balancer': 'round-robin' };
+  const cases = { proxied: { ...direct, 'client.proxy': true }, direct };
+  expect(findBaseline([{ path: 'way', values: Object.keys(cases), cases }])).toEqual({ axis: 'way', value: 'direct' });
+});
+
+test('a fault that was never injected is named, even in a cell without a value', () => {
+  const sweep = madeUpSweep({ [DISK]: ['ssd', 'gp3', 'slow'] }, ([disk]) =>
+    disk === 'slow' ? { 'not_injected: faults[0] (crash at 9 s)': 1 } : { after_fault_new_leader: 1 },
+  );
+  expect(printed({ ...sweep, metric: 'after_fault_new_leader' }).replace(/\s+/g, ' ')).toMatch(
+    /With disk = slow, 3 of 3 .*crash at 9 s/,
+  );
+});
+
+test('a sweep without requests is about peer traffic', () => {
+  const idle = madeUpSweep({ 'cluster.members': ['3', '5'] }, ([members]) => ({
+    peer_sent: Number(members),
+    virtual_time: 10,
+  }));
+  expect(sweepAnswer(idle).focus.metric).toBe('peer_sent');
+});
+
+test.each([
+  [{ time_to_quota: 57_600, virtual_time: 30 }, false],
+  [{ time_to_quota: 900, virtual_time: 3 }, true],
+  [{ time_to_quota: 57_600, virtual_time: 3600 }, true],
+  [{ time_to_quota: 57_600, virtual_time: 30, time_to_compaction: 300 }, true],
+])('the quota of %j is worth a warning: %s', (values, isKept) => {
+  const metrics = Object.fromEntries(Object.entries(values).map(([name, value]) => [name, { value }]));
+  expect('time_to_quota' in withoutDistantQuota(metrics)).toBe(isKept);
+});
