@@ -8,14 +8,13 @@ import { isSpreadByFactors, spansFactors } from '../../report/axis.js';
 import type { PaperFigure } from '../../report/figure.js';
 import type { HeatMapSpec } from '../../report/heat-map.js';
 import type { LinePanel } from '../../report/line-figure.js';
-import { STAR_NOTE } from '../../report/numbers.js';
 import type { FigureSeries } from '../../run/result.js';
 import { sentences } from '../../words/list.js';
 import { axisTitle, type WordedAxis } from './axis-words.js';
 import { type AxisRoles, axisRoles, isNumeric, MAX_LINES } from './figure-layout.js';
 import type { Grid, GridCell } from './grid.js';
 import { gridBars } from './grid-bars.js';
-import { limitPanels, MAX_PANELS, nameBy, type Plotted } from './plotted.js';
+import { limitPanels, MAX_PANELS, nameBy, type Plotted, starNoteOf } from './plotted.js';
 import { rankSettings, sampledAxes } from './sample-ranking.js';
 import { dotsOf, marksOf, numberOf } from './scatter.js';
 
@@ -30,7 +29,7 @@ export function gridFigure(grid: Grid, plotted: Plotted): PaperFigure | undefine
   const note = sentences(
     figure.note,
     values.length < all.length ? 'A log scale cannot show values of 0, so they are left out.' : '',
-    values.some(({ interval }) => interval.notInjected) ? STAR_NOTE : '',
+    values.some(({ interval }) => interval.notInjected) ? starNoteOf(grid.cells) : '',
     hasSomeDots && !layout.heatMap ? 'Single runs are shown where they fall into separate groups.' : '',
     plotted.note,
   );

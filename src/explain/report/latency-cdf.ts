@@ -18,6 +18,7 @@ import type { CellResult } from '../../run/sweep/cell.js';
 import { sentences } from '../../words/list.js';
 import { countText } from '../../words/number.js';
 import { type CdfRequests, cdfRoles } from './figure-layout.js';
+import { missedFaultsText } from './grid.js';
 import { limitPanels, nameBy } from './plotted.js';
 import type { ReportSection } from './section.js';
 import { analysisOf, type SweptScenario } from './swept-scenario.js';
@@ -77,6 +78,7 @@ export function sweepCdfFigure(swept: SweptScenario): Labelled<PanelFigureSpec> 
       note,
       isUnknown ? 'Failed requests are included; runs of etcdsim 1.2.0 have not recorded their share.' : '',
       unansweredText(cells),
+      missedFaultsText(analysisOf(swept).grid),
     ),
   });
   return figure && { ...figure, own: { title } };

@@ -7,12 +7,12 @@
 
 import { groupBy } from '../../engine/index.js';
 import type { PanelFigureSpec } from '../../report/line-figure.js';
-import { STAR_NOTE, unitSuffix } from '../../report/numbers.js';
+import { unitSuffix } from '../../report/numbers.js';
 import type { FigureSeries } from '../../run/result.js';
 import { sentences } from '../../words/list.js';
 import { axisRoles } from './figure-layout.js';
 import { type Grid, gridCells, gridTitle, unfinishedText, unitOf } from './grid.js';
-import { limitPanels, nameBy, type Plotted, type PlottedCell } from './plotted.js';
+import { limitPanels, nameBy, type Plotted, type PlottedCell, starNoteOf } from './plotted.js';
 import { sampledAxes } from './sample-ranking.js';
 import { numberOf } from './scatter.js';
 
@@ -69,7 +69,7 @@ export function metricFigure(
     note: sentences(
       steps && `Each line goes from ${along!.name} = ${steps[0]!.label} to ${steps.at(-1)!.label}.`,
       drawn.length < values.length ? 'Cells without a place on the x axis are left out.' : '',
-      drawn.some(({ interval }) => interval.notInjected) ? STAR_NOTE : '',
+      drawn.some(({ interval }) => interval.notInjected) ? starNoteOf(xGrid.cells) : '',
       xBounds.length > 0 ? `On the x axis: ${unfinishedText(xGrid)}` : '',
       limited.note,
       note,

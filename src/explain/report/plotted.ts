@@ -1,6 +1,9 @@
 /* What the figures of a sweep have in common: the values that they show, and how cells are named and shared out among panels. */
 
+import { STAR_NOTE } from '../../report/numbers.js';
 import { valuesOf } from '../../run/measuring/bounds.js';
+import { notInjectedIn, notInjectedText } from '../../run/measuring/not-injected.js';
+import type { CellResult } from '../../run/sweep/cell.js';
 import { countText } from '../../words/number.js';
 import { captionOf, labelOf, type WordedAxis } from './axis-words.js';
 import { type FigureLayout, METRIC } from './figure-layout.js';
@@ -55,4 +58,18 @@ export function limitPanels<Panel>(panels: readonly Panel[]): {
 /** Empty if all are shown. */
 export function leftOutText(shown: number, all: number, what: string): string {
   return shown < all ? `These are the first ${shown} of ${countText(all)} ${what}. The tables have all values.` : '';
+}
+
+/** More reasons than these would fill a figure. */
+const MAX_REASONS = 2;
+
+/** Explains the asterisks of a figure, which travels without the sweep's text. Empty if all runs went as planned. */
+export function starNoteOf(runs: readonly Pick<CellResult, 'metrics'>[]): string {
+  const reasons = [
+    ...new Map(
+      runs.flatMap(({ metrics }) => notInjectedIn(metrics)).map((each) => [JSON.stringify(each), each]),
+    ).values(),
+  ];
+  if (reasons.length === 0) return '';
+  return reasons.length > MAX_REASONS ? STAR_NOTE : `* Not ranked, since ${notInjectedText(reasons)}.`;
 }

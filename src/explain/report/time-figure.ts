@@ -6,7 +6,6 @@
 import { groupBy } from '../../engine/index.js';
 import { spansFactors } from '../../report/axis.js';
 import type { LinePanel, PanelFigureSpec } from '../../report/line-figure.js';
-import { STAR_NOTE } from '../../report/numbers.js';
 import { missedFaultsOf } from '../../run/measuring/bounds.js';
 import { declarationOf } from '../../run/measuring/metrics.js';
 import { pointsOf } from '../../run/measuring/outcomes.js';
@@ -17,7 +16,7 @@ import { cdfRoles, type FigureLayout } from './figure-layout.js';
 import type { Grid } from './grid.js';
 import { unansweredText } from './latency-cdf.js';
 import { metricTitle } from './metric-words.js';
-import { limitPanels, nameBy } from './plotted.js';
+import { limitPanels, nameBy, starNoteOf } from './plotted.js';
 
 const TITLE = 'Requests per second';
 
@@ -47,7 +46,7 @@ export function timeFigure({ axes, cells, metric }: Grid): PanelFigureSpec | und
     isShared: true,
     note: sentences(
       note,
-      runs.some(isStarred) ? STAR_NOTE : '',
+      starNoteOf(runs),
       panels.some(({ leaders }) => leaders === undefined) ? 'Runs of etcdsim 1.1.0 have not recorded who led.' : '',
     ),
   };
@@ -95,11 +94,6 @@ export function metricTimeFigure(grid: Grid, metric: string, layout: FigureLayou
     panels,
     isShared: true,
     hasLegend: true,
-    note: sentences(
-      'Each line is one run.',
-      isLatency ? unansweredText(runs) : '',
-      note,
-      runs.some(isStarred) ? STAR_NOTE : '',
-    ),
+    note: sentences('Each line is one run.', isLatency ? unansweredText(runs) : '', note, starNoteOf(runs)),
   };
 }

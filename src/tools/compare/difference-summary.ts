@@ -28,7 +28,9 @@ export function differenceSummary(
     `A difference is significant if its confidence interval excludes 0. ${HOW_CERTAIN}`,
     ...(missed.length === 0
       ? []
-      : [`Runs that never met a fault are left out of both tables, in: ${markdownText(missed.join('; '))}.`]),
+      : [
+          `Runs that never met a fault, or whose operation was refused or whose load never began, are left out of both tables, in: ${markdownText(missed.join('; '))}.`,
+        ]),
     '',
     '## How often better, how often worse',
     '',

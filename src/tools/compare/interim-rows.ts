@@ -38,7 +38,7 @@ export class InterimRows {
     const { unit } = run.metrics[metric]!;
     const estimate = estimateOf(runs, { metric, unit });
     const value = boundText(estimate) + amountText(estimate.mean, unit);
-    return `${row}: ${metricPhrase(isOfDrill(metric) ? parseMetric(metric).quantity : metric)} ${value}, from ${counted(estimate.n, 'run')}${estimate.notInjected ? '; a fault was never injected' : ''}`;
+    return `${row}: ${metricPhrase(isOfDrill(metric) ? parseMetric(metric).quantity : metric)} ${value}, from ${counted(estimate.n, 'run')}${estimate.notInjected ? '; did not run as planned' : ''}`;
   }
 }
 

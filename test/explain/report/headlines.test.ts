@@ -92,7 +92,7 @@ describe('the subject of a headline', () => {
       typed: ['cluster.members'],
     });
     expect(answer).toMatch(
-      /^Request latency: members = 7 takes 1.09 to 1.29 times as long as members = 3, depending on/,
+      /^Request latency: with no added delay and round robin, members = 7 takes 1.29 times as long as members = 3/,
     );
     expect(reason).toContain('The scenario file itself varies one-way delay and balancer.');
   });

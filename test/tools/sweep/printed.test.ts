@@ -6,6 +6,7 @@ import { colors } from '../../../src/report/table.js';
 import { withoutDistantQuota } from '../../../src/run/judging/projections.js';
 import { findBaseline } from '../../../src/run/sweep/baseline.js';
 import { printedSweep } from '../../../src/tools/sweep/printed.js';
+import { invoke } from '../../cli/invoke.js';
 import { DISK, madeUpSweep } from '../../explain/report/made-up-sweep.js';
 
 const printed = (swept: SweptScenario, asked?: readonly string[]): string => printedSweep(swept, asked, colors(false));
@@ -88,4 +89,11 @@ test.each([
 ])('the quota of %j is worth a warning: %s', (values, isKept) => {
   const metrics = Object.fromEntries(Object.entries(values).map(([name, value]) => [name, { value }]));
   expect('time_to_quota' in withoutDistantQuota(metrics)).toBe(isKept);
+});
+
+test.for(['sweep', 'compare'])('%s warns of a member that never connects', { tags: 'long' }, async (command) => {
+  const flags = '--set count=3 --vary network.hosts.m3.egress.loss=0%,100% --replications 1 --jobs 1'.split(' ');
+  expect((await invoke(command, 'hello', ...flags)).stderr).toContain(
+    'in 1 of 2 runs, a client had no connection to m3',
+  );
 });
