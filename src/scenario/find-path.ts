@@ -1,7 +1,7 @@
-import { groupBy } from '../engine/index.js';
+import { groupBy, type OptionDeclarations } from '../engine/index.js';
 import { balancerOptionIn, balancersWith, choosesBalancer } from './balancer-options.js';
-import { SHIPPED_CHOICES } from './choices.js';
-import { readDocument } from './document.js';
+import { type Choices, SHIPPED_CHOICES } from './choices.js';
+import { readDocument, readYamlValue } from './document.js';
 import { allOptions } from './option-at.js';
 import { formatPath, type KeyPath, parsePath, startsWith, valueAt } from './path.js';
 import { SCENARIO } from './schema.js';
@@ -76,12 +76,18 @@ export function likelyPaths(unknown: KeyPath, data: unknown): readonly string[] 
  * @param input the scenario's text
  */
 export function fullPath(short: string, input: string | Uint8Array, choices = SHIPPED_CHOICES): string {
-  const [section] = parsePath(short) ?? [];
-  if (section === undefined || Object.hasOwn(SCENARIO.of, section)) return short;
+  return isTakenName(short, input) ? short : fullPathIn(short, dataOf(input), choices);
+}
+
+/** Whether a path begins with a section, or is the name of an axis of named cases. */
+function isTakenName(path: string, input: string | Uint8Array): boolean {
+  const [section = ''] = parsePath(path) ?? [];
+  return Object.hasOwn(SCENARIO.of, section) || valueAt(dataOf(input), ['sweep', 'axes', path, 'cases']) !== undefined;
+}
+
+function dataOf(input: string | Uint8Array): unknown {
   const reading = readDocument(input, '');
-  const data = reading.ok ? reading.document.data : undefined;
-  const namesCases = valueAt(data, ['sweep', 'axes', short, 'cases']) !== undefined;
-  return namesCases ? short : fullPathIn(short, data, choices);
+  return reading.ok ? reading.document.data : undefined;
 }
 
 /** Like `fullPath`, for a scenario as plain data. */
@@ -99,13 +105,39 @@ export function fullPathIn(short: string, data: unknown, choices = SHIPPED_CHOIC
   return found.length === 1 ? found[0]! : short;
 }
 
-/** Settings or axes with their full paths. A balancer's option with a short name comes after the choice of the balancer. */
-export function withFullPaths<Flag extends { readonly path: string }>(
+/** The options of the workload that `--set` chooses in place of the file's. */
+function optionsOfChosenWorkload(set: readonly PathFlag[], { workloads }: Choices): OptionDeclarations {
+  const chosen = set.findLast(({ path }) => ['workload', 'workload.kind', 'kind'].includes(path))?.value;
+  const read = chosen === undefined ? undefined : readYamlValue(chosen, []);
+  const kind = read && 'value' in read && (valueAt(read.value, ['kind']) ?? read.value);
+  return workloads.find(({ name }) => name === kind)?.options ?? {};
+}
+
+/** A `--set` with its value, or a `--vary`. */
+interface PathFlag {
+  readonly path: string;
+  readonly value?: string;
+}
+
+/**
+ * Settings or axes with their full paths. A balancer's option with a short name comes after the choice of the balancer.
+ *
+ * @param set the values of `--set`, if the flags are axes
+ */
+export function withFullPaths<Flag extends PathFlag>(
   flags: readonly Flag[] | undefined,
   input: string | Uint8Array,
   choices = SHIPPED_CHOICES,
+  set: readonly PathFlag[] = flags ?? [],
 ): readonly Flag[] {
-  const full = (flags ?? []).map((flag) => ({ ...flag, path: fullPath(flag.path, input, choices) }));
+  const ofWorkload = optionsOfChosenWorkload(set, choices);
+  const pathOf = (short: string): string => {
+    const path = fullPath(short, input, choices);
+    // The file knows nothing of that workload, so it leaves `rate` open, and takes `clients` for their hosts.
+    const isOpen = (path === short && !isTakenName(short, input)) || path === 'network.clients';
+    return isOpen && Object.hasOwn(ofWorkload, short) ? `workload.${short}` : path;
+  };
+  const full = (flags ?? []).map((flag) => ({ ...flag, path: pathOf(flag.path) }));
   const balancerIndex = full.findLastIndex(({ path }) => choosesBalancer(path));
   const earlyOptions = full.filter(
     ({ path }, i) => i < balancerIndex && path !== flags![i]!.path && balancerOptionIn(path),

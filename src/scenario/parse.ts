@@ -66,7 +66,7 @@ export function parseScenario(input: string | Uint8Array, fileName: string, opti
 
   // 2. Apply `--set`. Flags may abbreviate a path, such as `delay` for `network.members.egress.delay`.
   const set = withFullPaths(options.set, input, options.choices);
-  const vary = withFullPaths(options.vary, input, options.choices);
+  const vary = withFullPaths(options.vary, input, options.choices, set);
   const flags = applyFlags(document.data, { ...options, set, vary });
   const { data, settings } = flags;
 
