@@ -52,7 +52,10 @@ test.each(['1ms', '2ms'])('nearest keeps API servers in their zones at an RTT of
     workload: { kind: 'kubernetes', version: '1.34', nodes: 5, probe: { gets: '5/s' } },
     stop: { after: '60s' },
   };
-  for (const seed of [1, 2, 3]) expect(measured({ ...scenario, seed }, 'cross_zone_client_bytes')).toBeLessThan(10_000);
+  for (const replication of [0, 1, 2, 3, 4])
+    expect(
+      runScenario(parsed(scenario), { replication }).result.metrics['cross_zone_client_bytes']!.value,
+    ).toBeLessThan(10_000);
 });
 
 describe('existing keys', () => {

@@ -1,12 +1,18 @@
 import { balancer, type PolicyEnv } from '../policy.js';
+import { QUEUE } from './pick-results.js';
 import { rotation } from './round-robin.js';
 
 /** A member that does not answer within this time does not count as near, µs. */
 const TIMEOUT_US = 2_000_000;
-/** TCP's weight of a new sample (RFC 6298). */
-const SAMPLE_WEIGHT = 1 / 8;
+/** A sample counts for this many probe intervals. So in the long run, the last two count. */
+const SAMPLE_LIFETIME = 1.5;
 /** The pauses before the first samples on a new connection, µs. A program is busiest as it starts, so one sample would mislead. */
 const FIRST_PAUSES_US = [0, 0, 100_000, 400_000];
+
+interface Sample {
+  readonly atUs: number;
+  readonly rttUs: number;
+}
 
 interface RoundTrips {
   /** By endpoint, for those that have answered lately, µs. */
@@ -19,7 +25,8 @@ interface RoundTrips {
  * Sends all calls to the ready member with the lowest measured round trip, and rotates until one has been measured.
  *
  * Status calls measure the round trips once for all channels of a program. The first call to each member opens a connection, so
- * it does not count. Queueing only adds to a round trip, so a lower sample is believed at once, and a higher one gradually.
+ * it does not count. Queueing only adds to a round trip, so the estimate is the lowest recent sample. An average would let one stall
+ * of the client send its watches to a far member, where they would stay.
  */
 export const nearest = balancer({
   name: 'nearest',
@@ -31,11 +38,13 @@ export const nearest = balancer({
   },
   shared: (env) => measureRoundTrips(env, env.options.probeIntervalUs),
   isStarting: ({ starting }) => starting.size > 0,
-  newPicker(ready, env, { estimatesUs }) {
+  newPicker(ready, env, { estimatesUs, starting }) {
     const rotate = rotation(ready, env);
     const roundTripUs = (endpoint: string): number => estimatesUs.get(endpoint) ?? Number.POSITIVE_INFINITY;
     return {
-      pick() {
+      pick({ kind }) {
+        // A watch stays where it is opened, so it waits for the first samples.
+        if (kind === 'watch' && starting.size > 0) return QUEUE;
         let subconnection = ready[0]!;
         for (const each of ready) {
           if (roundTripUs(each.endpoint) < roundTripUs(subconnection.endpoint)) subconnection = each;
@@ -49,16 +58,19 @@ export const nearest = balancer({
 function measureRoundTrips(env: PolicyEnv, intervalUs: number): RoundTrips {
   const estimatesUs = new Map<string, number>();
   const starting = new Set(env.endpoints);
+  const endStart = (endpoint: string): void => {
+    if (starting.delete(endpoint) && starting.size === 0) env.repick();
+  };
 
   /** @param responses how many probes in a row the endpoint has answered. With 0, this one opens the connection */
-  const probe = (endpoint: string, responses: number): void => {
+  const probe = (endpoint: string, responses: number, earlier: readonly Sample[] = []): void => {
     const askedUs = env.nowUs;
     let isOver = false;
     const fail = (pauseUs: number): void => {
       if (isOver) return;
       isOver = true;
       estimatesUs.delete(endpoint);
-      starting.delete(endpoint);
+      endStart(endpoint);
       env.after(pauseUs, () => probe(endpoint, 0));
     };
     env.after(TIMEOUT_US, () => fail(0));
@@ -66,12 +78,13 @@ function measureRoundTrips(env: PolicyEnv, intervalUs: number): RoundTrips {
       if (kind !== 'status') fail(intervalUs);
       if (isOver) return;
       isOver = true;
-      const sampleUs = env.nowUs - askedUs;
-      const beforeUs = estimatesUs.get(endpoint) ?? sampleUs;
-      if (responses > 0)
-        estimatesUs.set(endpoint, Math.min(sampleUs, beforeUs + SAMPLE_WEIGHT * (sampleUs - beforeUs)));
-      if (responses === FIRST_PAUSES_US.length) starting.delete(endpoint);
-      env.after(FIRST_PAUSES_US[responses] ?? intervalUs, () => probe(endpoint, responses + 1));
+      const samples = earlier.filter(({ atUs }) => askedUs - atUs < SAMPLE_LIFETIME * intervalUs);
+      if (responses > 0) {
+        samples.push({ atUs: env.nowUs, rttUs: env.nowUs - askedUs });
+        estimatesUs.set(endpoint, Math.min(...samples.map(({ rttUs }) => rttUs)));
+      }
+      if (responses === FIRST_PAUSES_US.length) endStart(endpoint);
+      env.after(FIRST_PAUSES_US[responses] ?? intervalUs, () => probe(endpoint, responses + 1, samples));
     });
   };
   for (const endpoint of env.endpoints) probe(endpoint, 0);
