@@ -116,6 +116,8 @@ function requestsWithoutFaults(
 function drillResultOf(output: RunOutput, record: RunRecord, baseline: DrillBaseline): DrillResult {
   const whole = { ...record, availability: output.availability };
   let impact = impactOf(whole, baseline);
+  const { notInjected } = output.result;
+  if (notInjected !== undefined) impact = { ...impact, notInjected };
 
   // Only workloads that hold leases or watches can lose leases or get events late.
   const values = exactValues(output.result.metrics);

@@ -7,6 +7,8 @@ type Name = (typeof DRILL_METRICS)[number]['name'];
 
 /** What one run measured of a failure, under the names that assertions use. */
 export function drillMetrics(failure: string, impact: DrillImpact): Readonly<Record<string, MetricValue>> {
+  // Without values, a drill that did not take place passes no assertion and wins no comparison.
+  if (impact.notInjected !== undefined) return {};
   const requestValues = impact.during && {
     no_writes: impact.withoutWritesSec,
     failed_requests: impact.failedRequests,

@@ -53,9 +53,10 @@ export function valueIn({ metrics }: Runs[number], named: NamedMetric): number |
   return metrics[named.metric]?.value ?? (isTally(named) ? 0 : undefined);
 }
 
-/** The counts of plug-ins and drills have no declaration, and are tallies. So is the number of samples of any quantity. */
+/** The counts of plug-ins have no declaration, and are tallies. So is the number of samples of any quantity. */
 function isTally({ metric, unit }: NamedMetric): boolean {
-  if (unit !== 'count') return false;
+  // A drill reports each count that it could measure.
+  if (unit !== 'count' || isOfDrill(metric)) return false;
   return declarationOf(metric)?.ifAbsent !== 'no-value' || parseMetric(metric).statistic === 'count';
 }
 

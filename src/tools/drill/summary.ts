@@ -58,6 +58,8 @@ export interface DrillSummary {
   readonly stays: boolean;
   /** The medians of the levels before and after, if the latency has settled at a new level in most runs. */
   readonly lastingChange: LastingChange | undefined;
+  /** What did not take place, in the first run that lacked something. */
+  readonly notInjected?: DrillImpact['notInjected'];
   /** How long the runs went on after the failure: the shortest of those that did not recover, or else the longest. */
   readonly watchedSec: number;
 }
@@ -115,6 +117,7 @@ export function summaryOf({ plan, seen }: DrillRow): DrillSummary {
     recovered,
     replications: seen.length,
     stays: plan.stays,
+    notInjected: seen.find(({ impact }) => impact.notInjected)?.impact.notInjected,
     lastingChange: usualLastingChange(seen.map(({ impact }) => impact.lastingChange)),
     watchedSec: unrecovered.length > 0 ? Math.min(...watched(unrecovered)) : Math.max(0, ...watched(seen)),
   };

@@ -93,3 +93,25 @@ test.each([BASE.workload, { ...BASE.workload, 'cold-start': true }, { kind: 'ben
     ]);
   },
 );
+
+test('a drill whose workload never began is not called harmless', { tags: 'long' }, async () => {
+  const args = [
+    '--set',
+    'network.clients.egress.loss=100%',
+    '--failures',
+    'leader-dies',
+    '--replications',
+    '1',
+    '--jobs',
+    '1',
+  ];
+  const { stdout, exitCode } = await invoke(
+    'drill',
+    'hello',
+    ...args,
+    '--expect',
+    'drill.leader-dies.leader_changes = 1',
+  );
+  expect(stdout).toContain('A leader crash was not tested, since the workload never began.');
+  expect(exitCode).toBe(1);
+});
