@@ -152,3 +152,11 @@ describe('replacing results', () => {
     expect(contentOf(parent)).toEqual({ linked: 'new', 'machine.json': 'mine' });
   });
 });
+
+test('import keeps a source that --out names', async () => {
+  const folder = emptyFolder();
+  const [file, table] = [join(folder, 'rtt.csv'), ',a,b,c\na,0,2,2\nb,2,0,2\nc,2,2,0\n'];
+  writeFileSync(file, table);
+  expect(await invoke('import', file, '--out', file, '--no-run')).toMatchObject({ exitCode: 0 });
+  expect(contentOf(join(folder, 'kept-files'))).toEqual({ 'rtt.csv': table });
+});

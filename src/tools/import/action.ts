@@ -7,10 +7,11 @@
  * from them, and cluster-scenario.ts assembles the scenario. explain/ has the diagnosis.
  */
 
-import { basename } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import { type OptionsOf, requireBeside } from '../../cli/command.js';
 import { UsageError } from '../../cli/failure.js';
 import { checkOutFile, isStdout } from '../../cli/out-files.js';
+import { replaceResults } from '../../cli/out-folder/replace-results.js';
 import { print, printStderr, printText, wantsColor } from '../../cli/output.js';
 import { ReportFile } from '../../cli/report-file.js';
 import type { Session } from '../../cli/session.js';
@@ -81,7 +82,7 @@ export default async function importSources(
   printStderr(summary(cluster));
   if (out === undefined) await print(cluster.text, { isFile: true });
   else {
-    await writeWhole(out, cluster.text);
+    await writeScenario(out, cluster.text, sources);
     printStderr(`wrote ${out}; next: etcdsim ${cluster.replay ? 'run' : 'drill'} ${shellWord(out)}`);
   }
   await writeReport(cluster);
@@ -95,6 +96,16 @@ export default async function importSources(
   if (parts.length === 0) return;
   if (isStdoutFree) await printText(parts.join('\n'));
   else printStderr(parts.join('\n'));
+}
+
+/** If the file is also one of the sources, that source is moved aside. */
+async function writeScenario(file: string, text: string, sources: readonly string[]): Promise<void> {
+  if (!sources.some((source) => resolve(source) === resolve(file))) return writeWhole(file, text);
+  await replaceResults(
+    dirname(file),
+    { [basename(file)]: text },
+    { owner: 'import', accumulates: true, inputs: sources },
+  );
 }
 
 const DEFAULT_WATCH_SEC = 60;
