@@ -39,9 +39,9 @@ type fakeMember struct {
 	id       uint64
 	listener *bufconn.Listener
 
-	hangs, isLearner atomic.Bool
-	delayMs          atomic.Int64
-	polls, streams   atomic.Int64
+	hangs, isLearner, dropsStatus atomic.Bool
+	delayMs                       atomic.Int64
+	polls, streams                atomic.Int64
 }
 
 // inVirtualTime runs a test with a new cluster.
@@ -121,6 +121,9 @@ func (m *fakeMember) header() *pb.ResponseHeader {
 
 func (m *fakeMember) Status(_ context.Context, _ *pb.StatusRequest) (*pb.StatusResponse, error) {
 	m.polls.Add(1)
+	if m.dropsStatus.Load() {
+		return nil, status.Error(codes.Unavailable, "the connection has broken")
+	}
 	header := m.header()
 	return &pb.StatusResponse{Header: header, Leader: m.cluster.leader.Load(), RaftTerm: header.RaftTerm, IsLearner: m.isLearner.Load()}, nil
 }
@@ -300,6 +303,18 @@ func TestNearestHealthyLeavesASlowMemberAndReturns(t *testing.T) {
 				t.Errorf("%+v: that member has %d of 4 streams", phase, got)
 			}
 		}
+	})
+}
+
+func TestAHungMemberStaysAvoidedWhenThePollLosesItsConnection(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T, c *fakeCluster) {
+		c.elect(99)
+		client := c.client(pickleader.FollowLeader.DialOptions()...)
+		c.members["m3"].hangs.Store(true)
+		time.Sleep(10 * time.Second)
+		c.members["m3"].dropsStatus.Store(true)
+		time.Sleep(10 * time.Second)
+		expectWritesAt(t, client, 1, 2)
 	})
 }
 

@@ -139,7 +139,7 @@ func (s *State) BeginPoll() (gap time.Duration) {
 }
 
 // AskStatus reports whether a poll should ask this member. If so, the caller must report the outcome with Responded, Failed or
-// TimedOut.
+// Unanswered.
 func (s *State) AskStatus(member int) bool {
 	m := &s.members[member]
 	return m.connected && m.status.send(s.now)
@@ -166,7 +166,7 @@ func (s *State) Responded(member int, status Status) (poll bool) {
 	return needsRTTs || s.rules.Eager && s.awaitsLeader()
 }
 
-// Failed takes a Status call that ended with an error before its timeout.
+// Failed takes a Status call that the member has refused.
 //
 // Only the loss of the leader calls for a poll. Otherwise a cluster that refuses every Status would be polled without pause.
 func (s *State) Failed(member int) (poll bool) {
@@ -177,8 +177,8 @@ func (s *State) Failed(member int) (poll bool) {
 	return s.rules.Eager && ok && leader == member
 }
 
-// TimedOut takes a Status call that got no response in time.
-func (s *State) TimedOut(member int) { s.members[member].status.inFlight = false }
+// Unanswered takes a Status call that timed out, or lost its connection.
+func (s *State) Unanswered(member int) { s.members[member].status.inFlight = false }
 
 // ProbeServed takes the response to a probe.
 func (s *State) ProbeServed(member int) {

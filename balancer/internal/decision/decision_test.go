@@ -96,7 +96,7 @@ func apply(t *testing.T, state *State, step step) bool {
 	case "status-fails":
 		return state.Failed(member)
 	case "status-times-out":
-		state.TimedOut(member)
+		state.Unanswered(member)
 		return false
 	case "probe":
 		state.ProbeServed(member)

@@ -115,7 +115,12 @@ func (t *tracker) awaitStatus(member int, subConn balancer.SubConn) {
 		t.clusterID.Store(t.state.ClusterID())
 	case timedOut:
 		t.noteError(member, "does not respond to Status", context.DeadlineExceeded)
-		t.state.TimedOut(member)
+		t.state.Unanswered(member)
+	case status.Code(err) == codes.Unavailable || status.Code(err) == codes.Canceled:
+		// This connection has broken, while others to a member that hangs may look ready for much longer. It is no refusal.
+		t.noteError(member, "fails Status", err)
+		t.state.Unanswered(member)
+		t.pollIf(t.eager)
 	default:
 		t.noteError(member, "fails Status", err)
 		t.pollIf(t.state.Failed(member))

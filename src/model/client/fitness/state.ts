@@ -88,7 +88,7 @@ export class FitnessState {
     return Math.max(POLL_GAP_US, this.budgetFullAtUs - this.nowUs - POLL_BUDGET_US);
   }
 
-  /** Whether a poll should ask this member. If so, the caller has to report the outcome with `responded`, `failed` or `timedOut`. */
+  /** Whether a poll should ask this member. If so, the caller has to report the outcome with `responded`, `failed` or `unanswered`. */
   askStatus(endpoint: string): boolean {
     const member = this.member(endpoint);
     return member.isConnected && member.status.send(this.nowUs);
@@ -119,7 +119,7 @@ export class FitnessState {
   }
 
   /**
-   * A Status call has ended with an error. Only the loss of the leader calls for a poll. Otherwise a cluster that refuses every
+   * The member has refused a Status call. Only the loss of the leader calls for a poll. Otherwise a cluster that refuses every
    * Status would be polled without pause.
    */
   failed(endpoint: string): boolean {
@@ -132,7 +132,8 @@ export class FitnessState {
     return wasLeader;
   }
 
-  timedOut(endpoint: string): void {
+  /** A Status call has timed out, or lost its connection. */
+  unanswered(endpoint: string): void {
     this.member(endpoint).status.isInFlight = false;
   }
 

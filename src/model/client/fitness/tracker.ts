@@ -177,9 +177,11 @@ export class FitnessTracker {
         const { leader, header, raftAppliedIndex: appliedIndex, isLearner = false } = outcome;
         return this.state.responded(endpoint, { leader, term: header.raftTerm, appliedIndex, isLearner });
       }
-      if (outcome !== CLIENT_ERRORS.deadlineExceeded) return this.state.failed(endpoint);
-      this.state.timedOut(endpoint);
-      return false;
+      // Other connections to a member that hangs may look ready long after this one has broken. That is no refusal.
+      const isBroken = outcome.kind === 'error' && outcome.code === 'Unavailable';
+      if (!isBroken && outcome !== CLIENT_ERRORS.deadlineExceeded) return this.state.failed(endpoint);
+      this.state.unanswered(endpoint);
+      return isBroken;
     });
   }
 

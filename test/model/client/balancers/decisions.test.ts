@@ -108,7 +108,7 @@ function judging(preference: Preference, endpoints: string[]): Subject {
     probe: ({ member }) => state.probeServed(member),
     'probe-fails': ({ member }) => state.probeFailed(member),
     'status-fails': ({ member }) => state.failed(member),
-    'status-times-out': ({ member }) => state.timedOut(member),
+    'status-times-out': ({ member }) => state.unanswered(member),
     'connection-lost': ({ member }) => state.disconnected(member),
     'connection-ready': ({ member }) => state.connected(member),
     header: ({ term }) => state.sawTerm(term),
