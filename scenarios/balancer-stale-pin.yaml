@@ -1,4 +1,4 @@
-# The client of etcd 3.1 (balancer grpc-1.0) sends everything to one member, until that member returns an error or
+# The balancer grpc-1.0 sends everything to one member, until that member returns an error or
 # the connection breaks. A member that is partitioned from the others does neither before the client's deadline.
 #
 #   etcdsim sweep balancer-stale-pin

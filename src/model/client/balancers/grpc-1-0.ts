@@ -5,17 +5,21 @@ import { pickIfReady } from './pick-results.js';
 const HEAD_START_US = 1_000_000;
 
 /**
- * clientv3 up to 3.1: connected to every endpoint, but all calls go to one, drawn at random.
+ * The thesis's description of clientv3 up to 3.1: connected to every endpoint, but all calls go to one, drawn at random.
  *
  * Another endpoint is drawn when the connection to the current one breaks, or when that endpoint answers with an error
  * that may be temporary. Calls that the client itself gave up do not count, so a member that is up but cut off from the
  * others keeps receiving all calls.
  *
- * Source: etcd docs, learning/client-architecture (clientv3-grpc1.0); clientv3 3.1 balancer.go, isHaltErr.
+ * Source: the thesis, after etcd's docs, learning/client-architecture (clientv3-grpc1.0).
+ *
+ * Model: `grpc-1.0` leaves a member after an error. The released clientv3 3.1 pins the first member that connects, and leaves only when
+ * that connection ends, so it fails far more calls at a member that returns errors. `fixed` shows that case.
  */
 export const grpc10 = balancer({
   name: 'grpc-1.0',
-  summary: 'connects to all members, pins a random one, and picks another after an error (clientv3 3.1)',
+  summary:
+    'connects to all members, pins a random one, and picks another after an error (clientv3 3.1 as the thesis describes it)',
   phrase: 'by [the etcd 3.1 balancer]',
   explanation: 'pins one member until it fails',
   remember: pinAtRandom,

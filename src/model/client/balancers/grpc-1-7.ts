@@ -6,7 +6,7 @@ import { pickIfReady } from './pick-results.js';
 const SWITCH_AFTER: ReadonlySet<StatusCode> = new Set(['Unavailable', 'DeadlineExceeded', 'Internal']);
 
 /**
- * clientv3 3.2 and 3.3: one connection. All endpoints are dialled; the first to be ready is pinned, the others are closed.
+ * clientv3 3.2 to 3.3.13: one connection. All endpoints are dialled; the first to be ready is pinned, the others are closed.
  *
  * An endpoint whose connection broke, or that answered with an error of `SWITCH_AFTER`, counts as unhealthy for a fixed
  * time. It is not pinned during that time, even if it is back at once, unless all endpoints are unhealthy.
@@ -18,9 +18,9 @@ const SWITCH_AFTER: ReadonlySet<StatusCode> = new Set(['Unavailable', 'DeadlineE
  */
 export const grpc17 = balancer({
   name: 'grpc-1.7',
-  summary: 'pins the first endpoint that connects; avoids a failed one for 5 s (clientv3 3.2, 3.3)',
+  summary: 'pins the first endpoint that connects; avoids a failed one for 5 s (clientv3 3.2 to 3.3.13)',
   phrase: 'by [the etcd 3.2 balancer]',
-  explanation: 'pins the first member that responds, until it fails; also in etcd 3.3',
+  explanation: 'pins the first member that responds, until it fails; up to etcd 3.3.13',
   options: {
     // clientv3's dial timeout.
     'unhealthy-time': { type: 'duration', above: '0s', default: '5s', help: 'how long a failed endpoint is avoided' },

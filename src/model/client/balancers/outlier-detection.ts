@@ -13,9 +13,19 @@ const OPTIONS = {
   interval: { type: 'duration', above: '0s', default: '10s', help: 'interval between ejection sweeps' },
   'base-ejection': { type: 'duration', above: '0s', default: '30s', help: 'how long the first ejection lasts' },
   'max-ejection': { type: 'duration', above: '0s', default: '5m', help: 'maximum duration of an ejection' },
-  'max-ejected': { type: 'ratio', default: 0.1, help: 'fraction of the members that may be ejected; one always may' },
+  'max-ejected': {
+    type: 'ratio',
+    default: 0.1,
+    help: 'fraction of ejected members from which no further one is ejected',
+  },
   // A50: 5.
-  'minimum-hosts': { type: 'whole-number', min: 1, max: 1000, default: 3, help: 'members needed to detect outliers' },
+  'minimum-hosts': {
+    type: 'whole-number',
+    min: 1,
+    max: 1000,
+    default: 3,
+    help: 'members with enough calls needed to detect outliers',
+  },
   // A50: 50 for the percentage, 100 for the success rate.
   'request-volume': { type: 'whole-number', min: 1, max: 1e6, default: 10, help: 'calls needed to assess a member' },
   'failure-threshold': { type: 'ratio', default: 0.85, help: 'failure ratio above which a member is ejected' },
@@ -144,8 +154,8 @@ class OutlierDetection implements ChannelMemory {
     const { options, nowUs } = this.env;
     const before = this.ejected().join();
     const judged = this.members.filter(({ successes, failures }) => successes + failures >= options.requestVolume);
-    if (judged.length >= options.minimumHosts) this.judgeBySuccessRate(judged);
-    if (this.members.length >= options.minimumHosts) {
+    if (judged.length >= options.minimumHosts) {
+      this.judgeBySuccessRate(judged);
       for (const member of judged) if (1 - successRate(member) > options.failureThreshold) this.eject(member);
     }
     for (const member of this.members) {
@@ -170,8 +180,8 @@ class OutlierDetection implements ChannelMemory {
   }
 
   private eject(member: Counted): void {
-    const ejected = this.ejected().length;
-    const isTooMany = ejected > 0 && ejected + 1 > this.members.length * this.env.options.maxEjected;
+    // As in grpc-go, the limit applies to the share before this ejection: at 50 %, two of three members may go.
+    const isTooMany = this.ejected().length / this.members.length >= this.env.options.maxEjected;
     if (member.ejectedUs !== undefined || isTooMany) return;
     member.ejectedUs = this.env.nowUs;
     member.multiplier++;

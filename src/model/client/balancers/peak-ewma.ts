@@ -23,11 +23,18 @@ export const peakEwma = balancer({
     new Map(endpoints.map((endpoint): [string, Seen] => [endpoint, { averageUs: 0, atUs: 0, underWay: 0 }])),
   newPicker(ready, env, _shared, members) {
     const draws = env.stream('pick');
-    const remains = (atUs: number): number => exp(-(env.nowUs - atUs) / env.options.decayUs);
+    const observe = (seen: Seen, latencyUs: number): void => {
+      const weight = exp(-(env.nowUs - seen.atUs) / env.options.decayUs);
+      seen.averageUs = latencyUs > seen.averageUs ? latencyUs : seen.averageUs * weight + latencyUs * (1 - weight);
+      seen.atUs = env.nowUs;
+    };
     const cost = (endpoint: string): number => {
-      const { averageUs, atUs, underWay } = members.get(endpoint)!;
+      const seen = members.get(endpoint)!;
+      // As in Finagle, every look decays the stored average, so that the next sample is compared with the decayed one.
+      observe(seen, 0);
+      const { averageUs, underWay } = seen;
       if (averageUs === 0 && underWay > 0) return UNKNOWN_COST_US + underWay;
-      return averageUs * remains(atUs) * (underWay + 1);
+      return averageUs * (underWay + 1);
     };
     return {
       pick(call) {
@@ -37,16 +44,14 @@ export const peakEwma = balancer({
         // Another member, if there is one.
         const second = ready[ready.length === 1 ? 0 : (place + 1 + step) % ready.length]!;
         const subconnection = cost(second.endpoint) < cost(first.endpoint) ? second : first;
-        if (call.kind !== 'watch') members.get(subconnection.endpoint)!.underWay++;
+        // A policy is not told when a stream ends, so streams do not count.
+        if (call.kind !== 'watch' && call.kind !== 'lease-keep-alive') members.get(subconnection.endpoint)!.underWay++;
         return { kind: 'complete', subconnection };
       },
       ended({ endpoint, placedUs }) {
         const seen = members.get(endpoint)!;
-        const latencyUs = env.nowUs - placedUs;
-        const weight = remains(seen.atUs);
         seen.underWay--;
-        seen.averageUs = latencyUs > seen.averageUs ? latencyUs : seen.averageUs * weight + latencyUs * (1 - weight);
-        seen.atUs = env.nowUs;
+        observe(seen, env.nowUs - placedUs);
       },
     };
   },

@@ -111,6 +111,18 @@ describe('peak-ewma and weighted-round-robin', () => {
     expect(m1! + m3!).toBeGreaterThan(20);
   });
 
+  it('peak-ewma does not take a keep-alive stream for a call in flight', () => {
+    const streams = {
+      session: { operation: 'lease', callers: 1, keys: 0, client: 'app' },
+      reads: { operation: 'get', consistency: 'serializable', keys: 1, 'think-time': '200ms', client: 'app' },
+    };
+    const reads = received(
+      run('peak-ewma', { workload: JSON.stringify({ kind: 'mixed', streams }), 'stop.after': '60s' }),
+      'range',
+    );
+    expect(Math.min(...reads) / Math.max(...reads)).toBeGreaterThan(0.4);
+  });
+
   it('uses weights only after the blackout', () => {
     const late = run('weighted-round-robin', { ...M2_NEAR, 'workload.operations': 'sget' });
     for (const reads of received(late, 'range')) expect(Math.abs(reads - 500 / 3)).toBeLessThan(15);
@@ -135,12 +147,12 @@ describe('outlier-detection', () => {
     expect(during(result, 'm2', 8, 10)).toBeGreaterThan(25);
   });
 
-  it('ejects at most the configured share, but at least one member', () => {
+  it('ejects members until the configured share is reached', () => {
     const faults = '[{at: 1s, action: pause, target: m2}, {at: 1s, action: pause, target: m3}]';
     const set = { faults, 'workload.operations': 'sget', 'allow-quorum-loss': 'true' };
     // One is out: of two, every second call fails.
     const one = run(balancer, set).metrics['errors']!.value;
-    const two = run(balancer.replace('}', ', max-ejected: 0.7}'), set).metrics['errors']!.value;
+    const two = run(balancer.replace('}', ', max-ejected: 0.5}'), set).metrics['errors']!.value;
     expect(one).toBeGreaterThan(150);
     expect(two).toBeLessThan(one * 0.7);
   });
