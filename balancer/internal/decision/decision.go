@@ -10,16 +10,23 @@
 // Each event returns whether it calls for a poll ahead of the regular one.
 package decision
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 const (
-	// SlowCall is how long a call may wait before it calls for a poll.
+	// SlowCall is how long a call may wait before it calls for a poll, unless the member is far away.
 	SlowCall = 250 * time.Millisecond
 	// pollGap is the least time between two polls, however many events call for one.
 	pollGap = 250 * time.Millisecond
 	// Each poll spends pollCost of a budget that time refills. So after a burst, there is at most one poll per second.
 	pollCost   = time.Second
 	pollBudget = 8 * time.Second
+	// A read that arrives during a probe waits for its end. So while all is well, the pause between two probes is probePause times
+	// their duration, up to maxProbePause.
+	probePause    = 100
+	maxProbePause = 20 * time.Second
 )
 
 // Kind is what a policy knows about a call.
@@ -83,6 +90,11 @@ type State struct {
 	byDistance []int
 	// budgetFullAt is when the budget for polls has been refilled.
 	budgetFullAt time.Duration
+	// probedAt is the start of the last poll with probes, and skipsProbes whether there was one without since.
+	probedAt    time.Duration
+	skipsProbes bool
+	// appliedBeforePoll is the applied index of the claim when the last poll began.
+	appliedBeforePoll uint64
 	// rebalanceAt is the earliest time at which streams may leave a fit member.
 	rebalanceAt time.Duration
 }
@@ -93,9 +105,10 @@ type member struct {
 	responds, refuses bool
 	last              Status // the last successful response
 	status, probe     question
-	probeTook         time.Duration // the duration of the last probe that it has served
-	trouble           trouble
-	rtts              []time.Duration // of its latest Status calls
+	// The duration of the last probe that it has served, and the shorter of the last two.
+	lastProbe, usualProbe time.Duration
+	trouble               trouble
+	rtts                  []time.Duration // of its latest Status calls
 }
 
 // New returns the state of a program that has no connection yet.
@@ -132,10 +145,21 @@ func (s *State) IsWaiting() bool {
 	return false
 }
 
-// BeginPoll takes the start of a poll, and returns how long the next one has to wait.
-func (s *State) BeginPoll() (gap time.Duration) {
+// BeginPoll takes the start of a poll, and returns how long the next one has to wait. A poll is regular if no event called for it.
+func (s *State) BeginPoll(isRegular bool) (gap time.Duration) {
+	s.skipsProbes = isRegular && !s.anyMember(s.needsProbe)
+	if !s.skipsProbes {
+		s.probedAt = s.now
+	}
+	s.appliedBeforePoll = s.claim.AppliedIndex
 	s.budgetFullAt = max(s.budgetFullAt, s.now) + pollCost
 	return max(pollGap, s.budgetFullAt-s.now-pollBudget)
+}
+
+func (s *State) needsProbe(member int) bool {
+	m := &s.members[member]
+	isDue := s.now-s.probedAt >= min(probePause*m.usualProbe, maxProbePause)
+	return s.isJudged(member) && (isDue || m.trouble.isOpen || m.probe.isOwed)
 }
 
 // AskStatus reports whether a poll should ask this member. If so, the caller must report the outcome with Responded, Failed or
@@ -148,7 +172,7 @@ func (s *State) AskStatus(member int) bool {
 // AskProbe reports whether a poll should probe this member. If so, the caller must report the outcome with ProbeServed or
 // ProbeFailed.
 func (s *State) AskProbe(member int) bool {
-	return s.isJudged(member) && s.members[member].probe.send(s.now)
+	return !s.skipsProbes && s.isJudged(member) && s.members[member].probe.send(s.now)
 }
 
 // Responded takes a member's Status.
@@ -163,7 +187,8 @@ func (s *State) Responded(member int, status Status) (poll bool) {
 	}
 	needsRTTs := s.rules.Nearest && s.takeRTT(m, s.now-m.status.sentAt)
 	m.status = question{}
-	return needsRTTs || s.rules.Eager && s.awaitsLeader()
+	isSuspect := s.isJudged(member) && (status.LeaderID == 0 || status.AppliedIndex < s.appliedBeforePoll)
+	return needsRTTs || s.skipsProbes && isSuspect || s.rules.Eager && s.awaitsLeader()
 }
 
 // Failed takes a Status call that the member has refused.
@@ -183,7 +208,8 @@ func (s *State) Unanswered(member int) { s.members[member].status.inFlight = fal
 // ProbeServed takes the response to a probe.
 func (s *State) ProbeServed(member int) {
 	m := &s.members[member]
-	m.probeTook = s.now - m.probe.sentAt
+	took := s.now - m.probe.sentAt
+	m.lastProbe, m.usualProbe = took, min(took, cmp.Or(m.lastProbe, took))
 	if !m.probe.isLate(s.now) {
 		m.trouble.servedInTime(s.now)
 	}
@@ -228,10 +254,13 @@ func (s *State) SawTerm(term uint64) (poll bool) {
 	return s.rules.Eager && isNew
 }
 
-// CallSlow takes a call that has waited SlowCall for a member. That is no news if the member is known to be slow or far away.
-func (s *State) CallSlow(member int) (poll bool) {
-	return s.isUnsuspected(member) && s.members[member].probeTook < SlowCall/2
+// SlowAfter returns how long a call may wait for a member. A healthy one may need two rounds of ReadIndex for a read.
+func (s *State) SlowAfter(member int) time.Duration {
+	return min(max(SlowCall, 3*s.members[member].usualProbe), stallAfter)
 }
+
+// CallSlow takes a call that has waited for SlowAfter. That is no news if the member is known to be slow.
+func (s *State) CallSlow(member int) (poll bool) { return s.isUnsuspected(member) }
 
 // CallFailed takes a call that ended with a gRPC status code, such as "Unavailable". Most codes are the application's affair
 // (a compacted revision, an expired lease), and say nothing about the member.

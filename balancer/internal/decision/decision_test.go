@@ -22,7 +22,7 @@ type testCase struct {
 type step struct {
 	Event, Member, Leader, Code string
 	Term, Applied, Cluster      uint64
-	Learner                     bool
+	Learner, Probes             bool
 	Ms                          int
 	// A null is read as 0, and means no response.
 	Took, RTT        []int
@@ -77,7 +77,13 @@ func apply(t *testing.T, state *State, step step) bool {
 	}
 	switch step.Event {
 	case "poll":
-		askAll(state)
+		askAll(state, false)
+		return false
+	case "regular-poll":
+		askAll(state, true)
+		if got := state.members[0].probe.inFlight; got != step.Probes {
+			t.Errorf("at %v, probes is %v, want %v", state.now, got, step.Probes)
+		}
 		return false
 	case "wait":
 		return state.Advance(state.now + time.Duration(step.Ms)*time.Millisecond)
@@ -118,7 +124,8 @@ func apply(t *testing.T, state *State, step step) bool {
 	return false
 }
 
-func askAll(state *State) {
+func askAll(state *State, isRegular bool) {
+	state.BeginPoll(isRegular)
 	for member := range state.members {
 		state.AskStatus(member)
 		state.AskProbe(member)
@@ -131,7 +138,7 @@ func playRound(state *State, step step) {
 	if step.RTT == nil {
 		step.RTT = step.Took
 	}
-	askAll(state)
+	askAll(state, false)
 	for ms := 1; ms <= roundMs; ms++ {
 		state.Advance(state.now + time.Millisecond)
 		for member := range state.members {

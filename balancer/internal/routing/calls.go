@@ -38,14 +38,16 @@ func (h *handle) silence(now time.Time) time.Duration {
 }
 
 // followCall reports a call that is slow or fails. gRPC calls the result, which may be nil, when the call ends.
-// A call that succeeds in time takes no lock here.
 func (t *tracker) followCall(ctx context.Context, member int) func(balancer.DoneInfo) {
 	if !t.eager {
 		return nil
 	}
 	h, _ := ctx.Value(handleKey{}).(*handle)
 	hasEnded := false // guarded by t.mu
-	timer := time.AfterFunc(decision.SlowCall, func() {
+	t.mu.Lock()
+	slowAfter := t.state.SlowAfter(member)
+	t.mu.Unlock()
+	timer := time.AfterFunc(slowAfter, func() {
 		t.beginEvent()
 		defer t.endEvent()
 		if h != nil && !hasEnded {

@@ -38,13 +38,15 @@ func (t *tracker) keepPolling() {
 	ticker := time.NewTicker(interval)
 	defer ticker.Stop()
 	for {
+		isRegular := false
 		select {
 		case <-t.ctx.Done():
 			return
 		case <-ticker.C:
+			isRegular = len(t.pollNow) == 0
 		case <-t.pollNow:
 		}
-		gap := t.poll()
+		gap := t.poll(isRegular)
 		select {
 		case <-t.ctx.Done():
 		case <-time.After(gap):
@@ -63,10 +65,11 @@ func (t *tracker) pollIf(isWanted bool) {
 	}
 }
 
-func (t *tracker) poll() (gap time.Duration) {
+func (t *tracker) poll(isRegular bool) (gap time.Duration) {
 	t.beginEvent()
 	defer t.endEvent()
 	t.polls++
+	gap = t.state.BeginPoll(isRegular)
 	for member := range t.members {
 		t.askStatus(member)
 		if t.state.AskProbe(member) {
@@ -74,7 +77,7 @@ func (t *tracker) poll() (gap time.Duration) {
 		}
 	}
 	t.rebalance()
-	return t.state.BeginPoll()
+	return gap
 }
 
 // askStatus starts a Status call, unless the member is not connected or has one in flight. It needs t.mu.

@@ -13,7 +13,7 @@
 const LATE_FACTOR = 4;
 const LATE_MARGIN_US = 100_000;
 /** How long a member that is late must have given no response to count as stalled. */
-const STALL_AFTER_US = 2_000_000;
+export const STALL_AFTER_US = 2_000_000;
 /** How long trouble must last to be more than a hiccup. Until then, polls follow each other closely. */
 export const CONFIRM_AFTER_US = 1_000_000;
 /** A member is recovering for as long as its trouble has lasted, within these limits. */
@@ -78,6 +78,10 @@ class Question {
     this.excuse();
   }
 
+  get isOwed(): boolean {
+    return this.owedSinceUs !== NEVER;
+  }
+
   isLate(nowUs: number): boolean {
     return nowUs >= this.lateAtUs;
   }
@@ -96,14 +100,15 @@ export class JudgedMember {
   last: PolledStatus | undefined = undefined;
   readonly status = new Question();
   readonly probe = new Question();
-  /** The duration of the last probe that it has served. */
-  probeTookUs = 0;
+  /** The shorter duration of the last two probes that it has served. */
+  usualProbeUs = 0;
   /** Of its latest Status calls. */
   rttsUs: readonly number[] = [];
   /** *Trouble* lasts from the moment at which the member is late or disconnected until it has recovered. */
   isInTrouble = false;
   /** When it is trusted with streams again. */
   restsUntilUs = 0;
+  private lastProbeUs = NEVER;
   private isLate = false;
   private troubleSinceUs = 0;
   private lastLateUs = 0;
@@ -146,7 +151,9 @@ export class JudgedMember {
   }
 
   servedProbe(nowUs: number): void {
-    this.probeTookUs = nowUs - this.probe.sentUs;
+    const tookUs = nowUs - this.probe.sentUs;
+    this.usualProbeUs = Math.min(tookUs, this.lastProbeUs);
+    this.lastProbeUs = tookUs;
     if (!this.probe.isLate(nowUs)) {
       this.isLate = false;
       const recoveryUs = Math.min(Math.max(this.troubleUs, MIN_RECOVERY_US), MAX_RECOVERY_US);

@@ -10,12 +10,16 @@ export interface RoutingMemory extends ChannelMemory {
   turn: number;
 }
 
-type FitnessRouting = Pick<PickerPolicy<FitnessTracker, RoutingMemory>, 'shared' | 'remember' | 'newPicker'>;
+type FitnessRouting = Pick<
+  PickerPolicy<FitnessTracker, RoutingMemory>,
+  'shared' | 'isStarting' | 'remember' | 'newPicker'
+>;
 
 /** The functions of a policy that avoids unfit members. */
 export function routingByFitness(preference: Preference): FitnessRouting {
   return {
     shared: (env) => new FitnessTracker(preference, env),
+    isStarting: ({ state }) => state.lacksRtts,
     remember: (channel, env, tracker) => ({
       turn: env.stream('order').below(env.endpoints.length),
       stateChanged: (subconnection) => tracker.stateChanged(subconnection, channel),

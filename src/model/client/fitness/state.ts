@@ -10,15 +10,25 @@
  */
 
 import type { StatusCode } from '../../api/index.js';
-import { CONDITION, CONFIRM_AFTER_US, JudgedMember, type PolledStatus, REST_PERIOD_US } from './member.js';
+import {
+  CONDITION,
+  CONFIRM_AFTER_US,
+  JudgedMember,
+  type PolledStatus,
+  REST_PERIOD_US,
+  STALL_AFTER_US,
+} from './member.js';
 
-/** How long a call may wait before it calls for a poll. */
-export const SLOW_CALL_US = 250_000;
+/** How long a call may wait before it calls for a poll, unless the member is far away. */
+const SLOW_CALL_US = 250_000;
 /** The least time between two polls, however many events call for one. */
 const POLL_GAP_US = 250_000;
 /** Each poll spends this much of a budget that time refills. So after a burst, there is at most one poll per second. */
 const POLL_COST_US = 1_000_000;
 const POLL_BUDGET_US = 8_000_000;
+/** A read that arrives during a probe waits for its end. So while all is well, probes pause for this many times their duration. */
+const PROBE_PAUSE = 100;
+const MAX_PROBE_PAUSE_US = 20_000_000;
 /** How long a claim holds if no member repeats it. */
 const CLAIM_LIFETIME_US = 15_000_000;
 /** A stream without a message for this long is *quiet*. Its watches may resume at a compacted revision, so it moves last. */
@@ -62,6 +72,11 @@ export class FitnessState {
   /** The highest term in any response, to a poll or to a call. */
   private highestTerm = 0;
   private budgetFullAtUs = 0;
+  /** The start of the last poll with probes, and whether there was one without since. */
+  private probedAtUs = 0;
+  private skipsProbes = false;
+  /** The applied index of the claim when the last poll began. */
+  private appliedBeforePoll = 0;
   /** The earliest time at which streams may leave a fit member. */
   private rebalanceAtUs = FIRST_REBALANCE_US;
 
@@ -82,8 +97,18 @@ export class FitnessState {
     return this.members.some(({ status, probe }) => status.isInFlight || probe.isInFlight);
   }
 
-  /** @returns how long the next poll has to wait, µs */
-  beginPoll(): number {
+  /** Whether it cannot tell yet which member is the nearest. */
+  get lacksRtts(): boolean {
+    return (
+      this.preference === 'nearest' && this.members.some(({ responds, rttsUs }) => responds && rttsUs.length < MIN_RTTS)
+    );
+  }
+
+  /** A poll is regular if no event called for it. @returns how long the next poll has to wait, µs */
+  beginPoll(isRegular: boolean): number {
+    this.skipsProbes = isRegular && !this.members.some(this.needsProbe);
+    if (!this.skipsProbes) this.probedAtUs = this.nowUs;
+    this.appliedBeforePoll = this.claim?.appliedIndex ?? 0;
     this.budgetFullAtUs = Math.max(this.budgetFullAtUs, this.nowUs) + POLL_COST_US;
     return Math.max(POLL_GAP_US, this.budgetFullAtUs - this.nowUs - POLL_BUDGET_US);
   }
@@ -97,7 +122,7 @@ export class FitnessState {
   /** Whether a poll should probe this member. If so, the caller has to report the outcome with `probeServed` or `probeFailed`. */
   askProbe(endpoint: string): boolean {
     const member = this.member(endpoint);
-    return member.isJudged && member.probe.send(this.nowUs);
+    return !this.skipsProbes && member.isJudged && member.probe.send(this.nowUs);
   }
 
   responded(endpoint: string, status: PolledStatus): boolean {
@@ -115,7 +140,8 @@ export class FitnessState {
     if (member.isJudged) for (const other of this.members) other.status.compareWith(member.status, nowUs);
     member.status.settle();
     const needsRtts = this.preference === 'nearest' && this.takeRtt(member, nowUs - member.status.sentUs);
-    return needsRtts || this.awaitsLeader();
+    const isSuspect = member.isJudged && (status.leader === undefined || status.appliedIndex < this.appliedBeforePoll);
+    return needsRtts || (this.skipsProbes && isSuspect) || this.awaitsLeader();
   }
 
   /**
@@ -169,9 +195,14 @@ export class FitnessState {
     return isNew;
   }
 
-  /** A call has waited `SLOW_CALL_US` for a member. That is no news if the member is known to be slow or far away. */
+  /** How long a call may wait for a member. A healthy one may need two rounds of ReadIndex for a read. */
+  slowAfterUs(endpoint: string): number {
+    return Math.min(Math.max(SLOW_CALL_US, 3 * this.member(endpoint).usualProbeUs), STALL_AFTER_US);
+  }
+
+  /** A call has waited that long. That is no news if the member is known to be slow. */
   callSlow(endpoint: string): boolean {
-    return this.isUnsuspected(endpoint) && this.member(endpoint).probeTookUs < SLOW_CALL_US / 2;
+    return this.isUnsuspected(endpoint);
   }
 
   /** Most codes are the application's affair, such as a compacted revision, and say nothing about the member. */
@@ -265,6 +296,11 @@ export class FitnessState {
     }
     return member.rttsUs.length < MIN_RTTS;
   }
+
+  private readonly needsProbe = ({ isJudged, isInTrouble, probe, usualProbeUs }: JudgedMember): boolean => {
+    const isDue = this.nowUs - this.probedAtUs >= Math.min(PROBE_PAUSE * usualProbeUs, MAX_PROBE_PAUSE_US);
+    return isJudged && (isDue || isInTrouble || probe.isOwed);
+  };
 
   /** Whether streams may be moved to this member. */
   private readonly isSound = ({ endpoint, responds }: JudgedMember): boolean =>

@@ -7,7 +7,7 @@
 
 import { CLIENT_ERRORS, type Outcome } from '../../api/index.js';
 import type { CallEnd, ChannelControl, PickableSubconnection, PolicyEnv } from '../policy.js';
-import { FitnessState, type Preference, QUIET_AFTER_US, SLOW_CALL_US } from './state.js';
+import { FitnessState, type Preference, QUIET_AFTER_US } from './state.js';
 
 const POLL_INTERVAL_US = 2_000_000;
 const POLL_TIMEOUT_US = 5_000_000;
@@ -76,7 +76,7 @@ export class FitnessTracker {
     links.callsBySentUs.set(nowUs, (links.callsBySentUs.get(nowUs) ?? 0) + 1);
     if (links.hasTimer) return;
     links.hasTimer = true;
-    this.env.after(SLOW_CALL_US, () => this.findSlowCalls(endpoint));
+    this.env.after(this.state.slowAfterUs(endpoint), () => this.findSlowCalls(endpoint));
   }
 
   /** Model: `follow-leader` reads the term from the responses to calls. The real one reads it from watch events too, and so may notice a leader change sooner. */
@@ -95,7 +95,7 @@ export class FitnessTracker {
   private findSlowCalls(endpoint: string): void {
     const links = this.links.get(endpoint)!;
     for (const sentUs of links.callsBySentUs.keys()) {
-      const leftUs = sentUs + SLOW_CALL_US - this.env.nowUs;
+      const leftUs = sentUs + this.state.slowAfterUs(endpoint) - this.env.nowUs;
       if (leftUs > 0) {
         this.env.after(leftUs, () => this.findSlowCalls(endpoint));
         return;
@@ -136,11 +136,11 @@ export class FitnessTracker {
   }
 
   private readonly pollRegularly = (): void => {
-    this.pollSoon();
+    if (!this.isInGap) this.pollSoon({ isRegular: true });
     this.env.after(POLL_INTERVAL_US, this.pollRegularly);
   };
 
-  private pollSoon(): void {
+  private pollSoon({ isRegular = false } = {}): void {
     if (!this.hasChoice) return;
     this.isPollWanted = this.isInGap;
     if (this.isInGap) return;
@@ -151,12 +151,13 @@ export class FitnessTracker {
       for (const [each, channel] of ready) if (each.state !== 'READY') this.stateChanged(each, channel);
     }
     this.handle(() => {
-      this.poll();
+      this.poll(isRegular);
       return false;
     });
   }
 
-  private poll(): void {
+  private poll(isRegular: boolean): void {
+    const gapUs = this.state.beginPoll(isRegular);
     for (const endpoint of this.env.endpoints) {
       this.askStatus(endpoint);
       this.askProbe(endpoint);
@@ -164,7 +165,7 @@ export class FitnessTracker {
     const surpluses = this.state.rebalance((endpoint) => this.channelTo(endpoint)?.proxy?.streamsAt(endpoint) ?? 0);
     for (const [endpoint, most] of surpluses) this.channelTo(endpoint)!.proxy!.endStreams(endpoint, { most });
 
-    this.env.after(this.state.beginPoll(), () => {
+    this.env.after(gapUs, () => {
       this.isInGap = false;
       if (this.isPollWanted) this.pollSoon();
     });

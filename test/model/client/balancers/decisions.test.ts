@@ -21,6 +21,7 @@ interface Step {
   ends?: string[];
   endsQuiet?: string[];
   endsRanges?: string[];
+  probes?: boolean;
   learner?: boolean;
   ms: number;
   took: (number | null)[];
@@ -73,7 +74,8 @@ function judging(preference: Preference, endpoints: string[]): Subject {
     nowMs += ms;
     return state.advance(1000 * nowMs);
   };
-  const poll = (): void => {
+  const poll = (isRegular = false): void => {
+    state.beginPoll(isRegular);
     for (const endpoint of endpoints) {
       state.askStatus(endpoint);
       if (state.askProbe(endpoint)) probed.add(endpoint);
@@ -92,7 +94,11 @@ function judging(preference: Preference, endpoints: string[]): Subject {
     }
   };
   const events: Record<string, (step: Step) => unknown> = {
-    poll,
+    poll: () => poll(),
+    'regular-poll'({ probes = false }) {
+      poll(true);
+      expect(probed.has('m1'), `probes at ${nowMs} ms`).toBe(probes);
+    },
     status,
     wait: ({ ms }) => wait(ms),
     rounds(step) {
