@@ -54,7 +54,7 @@ export const CLIENT = {
     default: 'round-robin',
   }),
   proxy: flag(
-    'whether each program reaches etcd through leader-proxy: its clients share its connections, and follow-leader and nearest-healthy can move their streams',
+    'whether each program reaches etcd through leader-proxy: its clients share connections, and its balancer can move their streams',
     { default: false },
   ),
   version: version('the release of clientv3, with or without its patch', {
