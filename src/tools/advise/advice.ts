@@ -2,6 +2,7 @@ import type { Interval } from '../../run/index.js';
 import type { Outcome } from '../../run/judging/comparison.js';
 import type { Diagnosis } from './diagnose.js';
 import type { Rollout } from './rollout.js';
+import type { RoutingRow } from './routing.js';
 import type { Situation } from './situation.js';
 import type { Stall } from './stalls.js';
 import type { Timeouts } from './variant.js';
@@ -88,6 +89,8 @@ export interface Advice {
   readonly size: Change | undefined;
   /** Set if the goal includes latency, and the workload sends too few requests to measure it. */
   readonly hasTooFewRequests?: true;
+  /** The ways in which API servers can reach etcd, while one member is sick. Absent if they were not compared. */
+  readonly routings?: readonly RoutingRow[];
   readonly slowLeaders: readonly SlowLeader[];
   /** Set if the scenario leaves the leader to an election, which may choose a slow one. Latencies "before" are then with this member. */
   readonly assumedLeader?: string;

@@ -11,6 +11,7 @@ import { type AdvisedCluster, adjusted, type Diagnosis, diagnose, healthWith, is
 import { type Health, keepsLeader } from './health.js';
 import { lengthOfRuns } from './latency.js';
 import { endpointsRollout, type Rollout, restartRollout, transferRollout, withRaftChange } from './rollout.js';
+import { compareRoutings } from './routing.js';
 import type { Runner } from './runner.js';
 import { type Situation, situationOf } from './situation.js';
 import { measureStability } from './stability.js';
@@ -72,6 +73,7 @@ export async function advise({ runner, document, choices, goal, observer }: Advi
       ? undefined
       : await choosePlacement({ runner, today: fixed, situation: situationOf(fixed.scenario), check });
   for (const { change } of placement?.tried ?? []) observer?.tried(change);
+  const routings = goal === 'mix' && !isUnfixable ? await compareRoutings(runner, fixed) : [];
 
   const byRating: Record<Rating, Change[]> = { advised: [], 'trade-off': [], rejected: [] };
   const candidates = [...(timeouts?.change ? [timeouts.change] : []), ...(placement?.tried ?? [])];
@@ -100,6 +102,7 @@ export async function advise({ runner, document, choices, goal, observer }: Advi
     ...(isAboutLatency &&
       !isUnfixable &&
       (placement === undefined || finalDiagnosis.before.requests < MIN_REQUESTS) && { hasTooFewRequests: true }),
+    ...(routings.length > 0 && { routings }),
     slowLeaders: placement?.slowLeaders ?? [],
     ...(placement?.assumedLeader !== undefined && { assumedLeader: placement.assumedLeader }),
     timeouts: timeouts?.rows ?? [],

@@ -13,6 +13,7 @@ import { advisedDocument, fixedDocument } from './advise.js';
 import { otherSize } from './choose-placement.js';
 import { healthSection } from './health-section.js';
 import { fixRolloutSection, rolloutSection } from './rollout-section.js';
+import { routingSection, saferRoutings } from './routing.js';
 import { frequency, stallsSection, timeoutsSection, timeoutsText, withLeaderCrash } from './timeouts-sections.js';
 import type { Checked } from './variant.js';
 
@@ -42,6 +43,7 @@ export function adviceReport(advice: Advice, given: Checked, { isBrief = false }
         isBrief && !advice.changes.includes(change) ? withoutCommands(section) : section,
       ),
     ]),
+    ...routingSection(advice.routings ?? [], given.scenario),
     ...(advice.timeouts.length < 2 ? [] : [timeoutsSection(advice, fixed.document, addRun)]),
   ];
   const warnings = [...advice.warnings, ...slowLeaderWarning(advice)].map((warning) => `Warning: ${warning}`);
@@ -115,11 +117,21 @@ function changesSection(advice: Advice, fixed: Checked, addRun: (document: Docum
   };
 }
 
-function noChange({ health, tradeOffs, rejected, warnings, hasTooFewRequests, slowLeaders }: Advice): string {
+function noChange({
+  health,
+  tradeOffs,
+  rejected,
+  warnings,
+  hasTooFewRequests,
+  slowLeaders,
+  routings = [],
+}: Advice): string {
   if (health.status !== 'healthy') return 'Nothing else is recommended.';
   if (health.before.outlook.length > 0) return 'The cluster cannot go on like this.';
   if (hasTooFewRequests) return 'Cannot tell what would lower the latency: the workload sends too few requests.';
   if (slowLeaders.length > 0) return `Keep the leader away from ${listed(slowLeaders.map(({ member }) => member))}.`;
+  if (saferRoutings(routings).length > 0)
+    return 'No change of a flag is recommended, but consider how the API servers reach etcd.';
   return tradeOffs.length + warnings.length > 0 || rejected.some(({ rollout }) => rollout)
     ? 'No change is recommended.'
     : 'Nothing to gain: leave everything as it is.';

@@ -1,0 +1,22 @@
+// @module-tag long
+import { expect, it } from 'vitest';
+import { compareRoutings, routingSection } from '../../../src/tools/advise/routing.js';
+import { clusterOf, printed, sharedRunner } from './advised.js';
+
+const runner = sharedRunner();
+
+it('a hung member of three costs a third of the requests, unless the proxy avoids it', async () => {
+  const stacked = clusterOf({ members: 3, apiservers: 3, topology: 'stacked', leader: 'm1', distribution: 'talos' });
+  const rows = await compareRoutings(runner(), stacked);
+  const [local, all, service, ...proxies] = rows.map(({ lostRatios }) => lostRatios);
+  for (const each of [local, all, service]) expect(each!['pause']).toBeCloseTo(1 / 3, 1);
+  expect(local!['crash']).toBeCloseTo(1 / 3, 1);
+  // An election takes up to 2 s of the 20, and only one voter in three leads.
+  for (const lost of [all!['crash'], ...proxies.flatMap(Object.values)]) expect(lost).toBeLessThan(0.1);
+  expect(printed(routingSection(rows, stacked.scenario))).toMatch(/local member \(today\).*talos\s+sets/s);
+});
+
+it('nothing is compared without API servers, or if no member may fail', async () => {
+  expect(await compareRoutings(runner(), clusterOf({ members: 3 }))).toEqual([]);
+  expect(await compareRoutings(runner(), clusterOf({ members: 1, topology: 'stacked' }))).toEqual([]);
+});
