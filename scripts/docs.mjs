@@ -28,6 +28,7 @@ import { commandReference } from './docs/commands.mjs';
 import {
   balancersInTroubleTable,
   balancersTable,
+  failoverTable,
   forecastByLengthTable,
   forecastDetectionTable,
   forecastScoresTable,
@@ -84,6 +85,7 @@ export const BLOCKS = {
   'symptoms-messages-table': symptomsMessagesTable,
   'balancers-table': balancersTable,
   'balancers-in-trouble-table': balancersInTroubleTable,
+  'failover-table': failoverTable,
   'routing-table': routingTable,
   'leader-aware-table': leaderAwareTable,
   'hedging-table': hedgingTable,

@@ -72,6 +72,32 @@ function againstRoundRobin(columns) {
 export const balancersTable = () => againstRoundRobin(BALANCERS_WITHOUT_TROUBLE);
 export const balancersInTroubleTable = () => againstRoundRobin(BALANCERS_IN_TROUBLE);
 
+/** One column per way to reach etcd: users' slow calls by fault, and what it costs without a fault. */
+export function failoverTable() {
+  const rows = readCsv('failover/sweep.csv');
+  const [failures, routings] = ['failure', 'routing'].map((axis) => [...new Set(rows.map((row) => row[axis]))]);
+  const mean = (failure, routing, metric) => Number(findRow(rows, { failure, routing, metric }).mean);
+  const slowCalls = (failure, routing) => {
+    const [slow, unanswered] = ['over_1s', 'unanswered'].map((kind) =>
+      Math.round(mean(failure, routing, `user_calls_${kind}`)),
+    );
+    return unanswered === 0 ? String(slow) : `${slow} + ${unanswered}`;
+  };
+  return markdownTable(
+    ['fault', ...routings],
+    [
+      ...failures
+        .filter((each) => each !== 'none')
+        .map((failure) => [failure, ...routings.map((each) => slowCalls(failure, each))]),
+      ['none: mean API latency', ...routings.map((each) => `${mean('none', each, 'api_latency_mean').toFixed(1)} ms`)],
+      [
+        'none: bytes between zones',
+        ...routings.map((each) => `${(mean('none', each, 'cross_zone_bytes') / 1e6).toFixed(2)} MB`),
+      ],
+    ],
+  );
+}
+
 /** The ways of routing to the leader, in a running cluster and at its start. */
 export function routingTable() {
   const [running, writes, start] = ['running', 'writes', 'start'].map((part) => readCsv(`routing/${part}/sweep.csv`));
@@ -96,10 +122,7 @@ export function routingTable() {
     ];
   });
   const headings = ['start-up', 'write latency', 'between zones per minute: clients + peers'];
-  return markdownTable(
-    ['policy', ...headings, "hung leader: users' calls that fail", 'that fail or take over 1 s'],
-    rows,
-  );
+  return markdownTable(['policy', ...headings, "hung leader: users' calls that fail", 'that take over 1 s'], rows);
 }
 
 /** Both forms of leader-aware beside round robin. */

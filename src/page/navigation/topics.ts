@@ -51,6 +51,7 @@ const TOPICS: Groups = {
   'Load balancing': [
     'balancers',
     'thesis-init-time',
+    'one-sick-member',
     'balancers-routing',
     'balancers-routing-init',
     'balancers-leader-aware',
