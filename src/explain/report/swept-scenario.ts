@@ -22,6 +22,8 @@ export interface SweptScenario
   readonly cells: readonly CellResult[];
   /** The value of `axis` that the others are compared with; default: round robin among balancers. */
   readonly baseline?: string | undefined;
+  /** @deprecated Use `baseline`, for which this stands in. */
+  readonly defaultBaseline?: string;
   /** The significance level for differences; default: adjusted for multiple comparisons by `errorForAll`. */
   readonly error?: number | undefined;
   /** Those that its runs are judged by. The answer then leads with where they pass. */
@@ -70,7 +72,12 @@ function gridOf(swept: SweptScenario, axes: readonly WordedAxis[], { metric, com
 }
 
 /** The baseline that was asked for, or else round robin among balancers. */
-export function baselineIn({ axes, axis, baseline }: SweptScenario): SweepBaseline | undefined {
+export function baselineIn({
+  axes,
+  axis,
+  defaultBaseline,
+  baseline = defaultBaseline,
+}: SweptScenario): SweepBaseline | undefined {
   return axis === undefined || baseline === undefined ? findBaseline(axes) : { axis, value: baseline };
 }
 
