@@ -155,8 +155,11 @@ describe('replacing results', () => {
 
 test('import keeps a source that --out names', async () => {
   const folder = emptyFolder();
-  const [file, table] = [join(folder, 'rtt.csv'), ',a,b,c\na,0,2,2\nb,2,0,2\nc,2,2,0\n'];
+  const [file, table] = [
+    join(folder, 'members.txt'),
+    '8e9e05c52164694d, started, m1, http://192.0.2.1:2380, http://192.0.2.1:2379, false\n',
+  ];
   writeFileSync(file, table);
   expect(await invoke('import', file, '--out', file, '--no-run')).toMatchObject({ exitCode: 0 });
-  expect(contentOf(join(folder, 'kept-files'))).toEqual({ 'rtt.csv': table });
+  expect(contentOf(join(folder, 'kept-files'))).toEqual({ 'members.txt': table });
 });
