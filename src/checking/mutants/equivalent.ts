@@ -21,14 +21,8 @@ const changes: readonly Mutant[] = [
   {
     name: 'elections-despite-a-lease',
     source: 'Raft thesis §6.4.1: followers ignore campaigns while they hear their leader',
-    property: 'none: leaders change more often',
+    property: 'none: leaders change more often, and only lease-based reads rely on the lease',
     overrides: withRules({ isLeaseHeld: () => false }),
-  },
-  {
-    name: 'commit-not-checked-after-a-change',
-    source: 'etcd-io/raft, switchToConfig: a smaller quorum may have committed more',
-    property: 'none: the next acknowledgement commits it',
-    overrides: withRules({ commitsAfterConfChange: () => false }),
   },
   {
     name: 'applies-before-storing',

@@ -45,6 +45,13 @@ export const membershipMutants: readonly Mutant[] = [
     overrides: withRules({ mayLeaveJoint: () => false }),
   },
   {
+    // No further acknowledgement comes by itself, and MaxUncommittedEntriesSize may refuse every proposal that would bring one.
+    name: 'commit-not-checked-after-a-change',
+    source: 'etcd-io/raft, switchToConfig: a smaller quorum may have committed more',
+    property: 'Every Client Gets Through',
+    overrides: withRules({ commitsAfterConfChange: () => false }),
+  },
+  {
     name: 'learner-campaigns',
     source:
       'etcd-io/raft, promotable: only voters campaign; a learner that leads a single voter would confirm reads alone',
