@@ -22,7 +22,7 @@ import {
 import type { Exploration, ExploreOptions, FailedSchedule } from './explore.js';
 import type { ScheduleConstraints } from './members/random-schedule.js';
 import { runOnce } from './run-once.js';
-import { shrinkSchedule } from './shrink.js';
+import { type ShrunkSchedule, shrinkSchedule } from './shrink.js';
 
 /** A search for violations, as plain data, which can be passed to threads. */
 export interface SearchPlan extends CoreSearch {
@@ -40,7 +40,7 @@ export interface SearchPlan extends CoreSearch {
 }
 
 /** The smallest schedule that violates a property, and its run. */
-export interface Shrunk {
+export interface Shrunk extends Pick<ShrunkSchedule, 'isCutShort'> {
   readonly counterexample: Counterexample;
   readonly replayed: ReplayedRun;
 }
@@ -52,7 +52,7 @@ export async function counterexampleOf(
   found: FailedSchedule,
   options: Omit<ExploreOptions, 'seed'> & CounterexampleOrigin,
 ): Promise<Shrunk> {
-  const schedule = await shrinkSchedule(found, options);
+  const { schedule, isCutShort } = await shrinkSchedule(found, options);
   const replayed = await runOnce(options, (runOptions) => replaySchedule(schedule, runOptions));
   return {
     counterexample: newCounterexample(
@@ -61,5 +61,6 @@ export async function counterexampleOf(
       options,
     ),
     replayed,
+    isCutShort,
   };
 }

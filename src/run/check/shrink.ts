@@ -34,8 +34,14 @@ const MAX_STEPS_TO_POLISH = 12;
 /** The first failing schedule may use this share of the budget, so that a stubborn one leaves some for others. */
 const FIRST_SHARE = 0.4;
 
+export interface ShrunkSchedule {
+  readonly schedule: AnySchedule;
+  /** Whether shrinking ran out of budget, or was stopped, while it still had steps to try without. */
+  readonly isCutShort: boolean;
+}
+
 /** Returns a schedule that violates the same property with fewer steps, on a simpler cluster. Settings that the user has fixed stay. */
-export async function shrinkSchedule(failed: FailedSchedule, options: ShrinkOptions): Promise<AnySchedule> {
+export async function shrinkSchedule(failed: FailedSchedule, options: ShrinkOptions): Promise<ShrunkSchedule> {
   const shrinker = new Shrinker(failed, options);
   const draws = new Stream('shrink');
   const heldBack = MAX_EVENTS * (1 - FIRST_SHARE);
@@ -46,7 +52,7 @@ export async function shrinkSchedule(failed: FailedSchedule, options: ShrinkOpti
 
   await restart(shrinker, draws);
   while (await wander(shrinker, draws)) await descend(shrinker);
-  return shrinker.current;
+  return { schedule: shrinker.current, isCutShort: !shrinker.minima.has(shrinker.current) };
 }
 
 /** The budget at which a move that has not made the current schedule shorter gives up. */
@@ -86,6 +92,7 @@ async function descend(shrinker: Shrinker): Promise<void> {
     if (isCore(before)) await tryEach(shrinker, simplerCores);
     else if (shrinker.current.steps.length <= MAX_STEPS_TO_POLISH) await tryEach(shrinker, simplerMembers);
   } while (!isSame(shrinker.current, before));
+  if (!shrinker.isStopped) shrinker.minima.add(shrinker.current);
 }
 
 /** Tries random edits until the schedule is shorter. If it gives up, the schedule is as it was. @returns whether it is shorter */

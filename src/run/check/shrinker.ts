@@ -29,6 +29,8 @@ export interface ShrinkOptions extends Omit<ExploreOptions, 'seed'> {
 export class Shrinker {
   current: AnySchedule;
   eventsLeft = MAX_EVENTS;
+  /** The schedules from which no single step can be removed. */
+  readonly minima = new Set<AnySchedule>();
   readonly failed: FailedSchedule;
   readonly options: ShrinkOptions;
 
