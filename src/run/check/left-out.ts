@@ -67,12 +67,13 @@ export function whyNoPass(
 export function claimsOf(
   explored: Exploration,
   plugIns: readonly PlugInDescription[],
+  waived: readonly string[] = [],
 ): { readonly properties: Properties; readonly neverJudged: readonly string[] } {
   const userInvariants = plugIns.filter(({ kind }) => kind === 'invariant').map(({ name }) => name);
   const all = Object.entries({
     ...checkedProperties(plugIns.flatMap(({ decisions }) => decisions ?? [])),
     'your invariants': userInvariants,
-  });
+  }).map(([about, names]) => [about, names.filter((name) => !waived.includes(name))] as const);
   const isJudged = (name: string): boolean => occasionsOf(explored, name) > 0;
   return {
     properties: Object.fromEntries(

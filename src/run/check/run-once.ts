@@ -6,7 +6,7 @@ import type { CheckedRun, CheckRunOptions } from './subject.js';
 import { type WithPlugIns, withoutPlugIns } from './with-plug-ins.js';
 
 /** What all runs of a search share. */
-export interface RunSetup extends Pick<CheckRunOptions, 'mutant'>, Pick<CoreSearch, 'safetyOnly'> {
+export interface RunSetup extends Pick<CheckRunOptions, 'mutant' | 'waived' | 'lacks'>, Pick<CoreSearch, 'safetyOnly'> {
   readonly withPlugIns?: WithPlugIns | undefined;
   /** The real etcd-io/raft, on which the run's calls to Raft are repeated, or which drives the run with `safetyOnly`. Only for runs of Raft alone. */
   readonly library?: RaftLibrary | undefined;
@@ -14,13 +14,13 @@ export interface RunSetup extends Pick<CheckRunOptions, 'mutant'>, Pick<CoreSear
 
 /** Makes one run, with fresh plug-ins. A difference from `library` takes precedence over any other violation. */
 export async function runOnce<Result extends Pick<CheckedRun, 'violation'>>(
-  { mutant, library, safetyOnly, withPlugIns = withoutPlugIns }: RunSetup,
+  { mutant, waived, lacks, library, safetyOnly, withPlugIns = withoutPlugIns }: RunSetup,
   run: (options: CheckRunOptions) => Result,
 ): Promise<Result> {
-  if (library === undefined) return withPlugIns((plugIns) => run({ mutant, plugIns }));
-  if (safetyOnly) return withPlugIns((plugIns) => run({ plugIns, startRaft: libraryNodes(library) }));
+  if (library === undefined) return withPlugIns((plugIns) => run({ mutant, waived, plugIns }));
+  if (safetyOnly) return withPlugIns((plugIns) => run({ waived, lacks, plugIns, startRaft: libraryNodes(library) }));
   const callLog = new CallLog();
-  const result = await withPlugIns((plugIns) => run({ plugIns, callLog }));
+  const result = await withPlugIns((plugIns) => run({ waived, lacks, plugIns, callLog }));
   const { difference } = await library.compare(callLog);
   return { ...result, violation: difference ?? result.violation };
 }

@@ -32,6 +32,8 @@ export interface SearchPlan extends CoreSearch {
   readonly seed: string;
   readonly constraints: ScheduleConstraints;
   readonly mutant?: string | undefined;
+  /** The properties that are not checked. */
+  readonly waived?: readonly string[] | undefined;
   /** The files of the invariants, the balancers and the variant to use. */
   readonly plugIns: readonly string[];
   readonly variant?: Counterexample['variant'] | undefined;

@@ -5,6 +5,7 @@
  * machine.
  */
 
+import { featureNeededBy } from './core/features.js';
 import type { CoreStep } from './core/schedule.js';
 import type { ExploreOptions, FailedSchedule } from './explore.js';
 import { type AnySchedule, isCore, runAtItsLevel } from './levels.js';
@@ -51,7 +52,10 @@ export class Shrinker {
   /** Runs a candidate, and makes it the current schedule if it violates the same property. */
   async attempt(candidate: AnySchedule): Promise<void> {
     if (this.isStopped) return;
-    if (this.changesFixedSetting(candidate)) {
+    if (
+      this.changesFixedSetting(candidate) ||
+      (isCore(candidate) && featureNeededBy(candidate, this.options.lacks ?? []))
+    ) {
       this.eventsLeft -= EVENTS_PER_CLUSTER;
       return;
     }

@@ -23,6 +23,11 @@ export const replayCommand = () =>
       '--safety-only',
       'with --raft: the library drives the run, and its own answers are judged; with --fixed, this confirms a fix in the library',
     )
+    .option(
+      '--waive <property>',
+      'does not check this property, as in the search that found the counterexample; can be repeated (example: --waive election-quorum)',
+      (name, earlier: string[] | undefined) => [...(earlier ?? []), name],
+    )
     .option('--out <folder>', 'also writes the counterexample, its diagrams and its ShiViz log to this folder')
     .addOption(reportOption('the violation, explained and replayable'))
     .addHelpText(

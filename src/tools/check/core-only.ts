@@ -9,6 +9,7 @@
 
 import { UsageError } from '../../cli/failure.js';
 import { nearest } from '../../engine/index.js';
+import { featureSetBy } from '../../run/check/core/features.js';
 import { PRECAUTION_NAMES, type PrecautionName } from '../../run/check/core/precautions.js';
 import { COMPARED_ONLY_ONE_IN, type CoreSearch } from '../../run/check/core/random-cluster.js';
 import { whyNotCore } from '../../run/check/left-out.js';
@@ -17,15 +18,15 @@ import { withRaftProgram } from './raft-program.js';
 import type { SearchSpace } from './search-space.js';
 
 /** What the options ask of a search of the core alone. */
-export interface CoreOnlySearch extends Pick<CoreSearch, 'raft' | 'safetyOnly' | 'without'> {
+export interface CoreOnlySearch extends Pick<CoreSearch, 'raft' | 'safetyOnly' | 'without' | 'lacks'> {
   /** The option to name in errors. */
   readonly flag: string;
   /** For the output. */
   readonly notes: readonly string[];
 }
 
-/** The options of `check` and `replay` that name the real library, and say how it is used. */
-export type LibraryOptions = Pick<CoreSearch, 'raft' | 'safetyOnly'>;
+/** The options of `check` and `replay` that name the real library, and say how it is used and judged. */
+export type LibraryOptions = Pick<SearchPlan, 'raft' | 'safetyOnly' | 'waived'>;
 
 export function checkLibraryOptions({ raft, safetyOnly }: LibraryOptions): void {
   if (safetyOnly && raft === undefined) {
@@ -51,13 +52,17 @@ export async function readCoreOnly(
   }
   const precautions = [...new Set(without)].map(precautionNamed);
   const notes = precautions.map((name) => `without the precaution ${name}`);
-  if (raft !== undefined) notes.push(...(await libraryNotes(raft, safetyOnly)));
-  return { flag, raft, safetyOnly, without: precautions, notes };
+  if (raft === undefined) return { flag, without: precautions, notes };
+
+  // This starts the program once, so a bad one is refused before the search.
+  const { title, lacks } = await withRaftProgram(raft, async (program) => program, { safetyOnly });
+  notes.push(...libraryNotes(title, safetyOnly));
+  if (lacks.length > 0) notes.push(`not exercised, since ${title} lacks them: ${lacks.join(', ')}`);
+  return { flag, raft, safetyOnly, without: precautions, lacks, notes };
 }
 
-/** Says how the library is used. This starts the program once, so a bad one is refused before the search. */
-async function libraryNotes(raft: string, safetyOnly: boolean | undefined): Promise<string[]> {
-  const title = await withRaftProgram(raft, async (program) => program.title, { safetyOnly });
+/** Says how the library is used. */
+function libraryNotes(title: string, safetyOnly: boolean | undefined): string[] {
   if (safetyOnly) return [`${title} drove every run, and was not compared with etcdsim's port`];
   return [
     `every call was compared with ${title}`,
@@ -76,7 +81,7 @@ function precautionNamed(name: string): PrecautionName {
 export function coreOnlyPlan(
   plan: SearchPlan,
   space: SearchSpace,
-  { flag, raft, safetyOnly, without }: CoreOnlySearch,
+  { flag, raft, safetyOnly, without, lacks = [] }: CoreOnlySearch,
 ): SearchPlan {
   if (raft !== undefined && space.variant !== undefined) {
     throw new UsageError(
@@ -86,5 +91,8 @@ export function coreOnlyPlan(
   }
   const reason = whyNotCore(space.constraints, space.described);
   if (reason !== undefined) throw new UsageError(`${flag}: needs the Raft core, but ${reason}`);
-  return { ...plan, raft, safetyOnly, without, budget: { ...plan.budget, members: 0 } };
+  const { preVote = false, checkQuorum = false } = space.constraints.settings ?? {};
+  const lacking = featureSetBy({ preVote, checkQuorum }, lacks);
+  if (lacking !== undefined) throw new UsageError(`--raft ${raft}: lacks ${lacking}, which the settings switch on`);
+  return { ...plan, raft, safetyOnly, without, lacks, budget: { ...plan.budget, members: 0 } };
 }

@@ -33,7 +33,7 @@ export async function writeCounterexample(
 export function counterexampleText(
   counterexample: Counterexample,
   path: string,
-  { raft, safetyOnly }: LibraryOptions = {},
+  { raft, safetyOnly, waived = [] }: LibraryOptions = {},
 ): string {
   const lines = counterexampleLines(counterexample);
   if (counterexample.violation.property === SAME_AS_LIBRARY) {
@@ -45,5 +45,6 @@ export function counterexampleText(
   const words = [path];
   if (raft !== undefined) words.push('--raft', raft);
   if (safetyOnly) words.push('--safety-only');
+  for (const property of waived) words.push('--waive', property);
   return `${lines.join('\n')}\nreplay: etcdsim replay ${words.map(shellWord).join(' ')}\n`;
 }

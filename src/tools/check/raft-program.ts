@@ -13,8 +13,10 @@ import type { Readable, Writable } from 'node:stream';
 import type { CallLog } from '../../run/check/core/comparison/call-log.js';
 import { MalformedAnswer } from '../../run/check/core/comparison/codec.js';
 import { compareAnswers, type LibraryComparison, type RaftLibrary } from '../../run/check/core/comparison/compare.js';
-import { COMPARING_PROTOCOL, PROTOCOL } from '../../run/check/core/comparison/protocol.js';
+import { COMPARING_PROTOCOL } from '../../run/check/core/comparison/protocol.js';
+import type { FeatureName } from '../../run/check/core/features.js';
 import { BlockingPipes, PipeClosed } from './blocking-pipes.js';
+import { parseGreeting } from './greeting.js';
 
 /** The timeout of a read. It is generous, since a run takes milliseconds. */
 const PATIENCE_MS = 20_000;
@@ -56,6 +58,7 @@ export async function withRaftProgram<Result>(
 class RaftProgram implements RaftLibrary {
   /** Such as `etcd-io/raft v3.7.0`. */
   title = '';
+  lacks: readonly FeatureName[] = [];
   private readonly file: string;
   private readonly patienceMs: number;
   private readonly safetyOnly: boolean;
@@ -100,14 +103,13 @@ class RaftProgram implements RaftLibrary {
     const bytes: number[] = [];
     while (bytes.at(-1) !== 0x0a && bytes.length < MAX_GREETING_BYTES) bytes.push(...(await this.read(1)));
     const line = Buffer.from(bytes).toString().trimEnd();
-    const [, protocol, version] = /^etcdsim-raft (\d+) (.+)$/.exec(line) ?? [];
-    if (protocol === undefined)
-      throw this.failure(`expected the greeting of etcdsim-raft, found ${JSON.stringify(line.slice(0, 60))}`);
-    if (Number(protocol) !== PROTOCOL && Number(protocol) !== COMPARING_PROTOCOL)
-      throw this.failure(`expected protocol ${COMPARING_PROTOCOL} or ${PROTOCOL}, found ${protocol}`);
-    if (this.safetyOnly && Number(protocol) === COMPARING_PROTOCOL)
+    const greeting = parseGreeting(line);
+    if (typeof greeting === 'string')
+      throw this.failure(greeting, `${BUILD_HINT}, or docs/reference/raft-protocol.md for a program of your own`);
+    if (this.safetyOnly && greeting.protocol === COMPARING_PROTOCOL)
       throw this.failure('--safety-only needs a newer program: this one is from etcdsim 1.1.0, and can only compare');
-    this.title = `etcd-io/raft ${version}`;
+    this.title = greeting.title;
+    this.lacks = greeting.lacks;
   }
 
   async compare(log: CallLog): Promise<LibraryComparison> {
@@ -179,7 +181,7 @@ class RaftProgram implements RaftLibrary {
     return `no answer within ${this.patienceMs / 1000} s`;
   }
 
-  private failure(
+  failure(
     problem: string,
     hint = this.title === ''
       ? BUILD_HINT

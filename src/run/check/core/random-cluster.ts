@@ -1,5 +1,6 @@
 import type { Stream } from '../../../engine/index.js';
 import type { ScheduleConstraints } from '../members/random-schedule.js';
+import { type FeatureName, settingsWithout } from './features.js';
 import { PRECAUTION_NAMES, type PrecautionName } from './precautions.js';
 import type { CoreSchedule, CoreSettings } from './schedule.js';
 
@@ -12,6 +13,8 @@ export interface CoreSearch {
   readonly safetyOnly?: boolean | undefined;
   /** The workarounds for known bugs in etcd-io/raft that are switched off. */
   readonly without?: readonly PrecautionName[] | undefined;
+  /** The features that the program of `raft` lacks. */
+  readonly lacks?: readonly FeatureName[] | undefined;
 }
 
 /** In a comparison, one run in this many draws unsafe settings. Only a difference from the library can fail it. */
@@ -25,7 +28,7 @@ type DrawnSettings = Required<Omit<CoreSettings, keyof UnsafeSettings | 'names' 
 /** Draws a cluster. Its steps are drawn while it runs, since they depend on the messages that it sends. */
 export function drawCluster(
   draws: Stream,
-  { constraints = {}, raft, safetyOnly, without = [] }: CoreSearch,
+  { constraints = {}, raft, safetyOnly, without = [], lacks = [] }: CoreSearch,
   fixed = coreSettingsOf(constraints),
 ): CoreSchedule {
   const spares = fixed.spares ?? draws.pickFrom([0, 0, 0, 1, 2]);
@@ -48,6 +51,7 @@ export function drawCluster(
     stepDownOnRemoval: draws.chance(1 / 2),
     ...(without.length > 0 && { without }),
     ...fixed,
+    ...settingsWithout(lacks),
   };
   const schedule = { level: 'core', seed: draws.below(1e9), settings, steps: [] } as const;
   if (raft !== undefined && !safetyOnly && schedule.seed % COMPARED_ONLY_ONE_IN === 0)

@@ -23,6 +23,8 @@ import { boolean, type Codec, converted, enumOf, integer, listOf, nothing, optio
 export const PROTOCOL = 2;
 /** Programs of etcdsim 1.1.0 speak this one. It lacks the calls with which the library drives a run, and is otherwise the same. */
 export const COMPARING_PROTOCOL = 1;
+/** The same calls as `PROTOCOL`, after a greeting in which another implementation gives its name and the features that it lacks. */
+export const NAMING_PROTOCOL = 3;
 
 // Enumerations are in the order of raftpb's numbers.
 const messageType = enumOf([

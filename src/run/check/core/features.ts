@@ -1,0 +1,69 @@
+/*
+ * The features of etcd-io/raft that another implementation may lack. Its program names them in its greeting
+ * (docs/reference/raft-protocol.md), and no run then uses them.
+ */
+
+import type { CoreSchedule, CoreSettings, CoreStep } from './schedule.js';
+
+type Step = Pick<CoreStep, 'action' | 'change'>;
+
+interface Feature {
+  /** The settings of a cluster without it. */
+  readonly off?: Partial<CoreSettings>;
+  readonly isUsedBy?: (step: Step) => boolean;
+}
+
+const FEATURES = {
+  AsyncStorageWrites: { off: { asyncWrites: false } },
+  CheckQuorum: { off: { checkQuorum: false } },
+  PreVote: { off: { preVote: false } },
+  StepDownOnRemoval: { off: { stepDownOnRemoval: false } },
+  DisableProposalForwarding: { off: { disableProposalForwarding: false } },
+  MaxInflightBytes: { off: { maxInflightBytes: 0 } },
+  MaxCommittedSizePerReady: { off: { maxApplyingBytes: 0 } },
+  MaxUncommittedEntriesSize: { off: { maxUncommittedBytes: 0 } },
+  ForgetLeader: { isUsedBy: ({ action }) => action === 'forget-leader' },
+  TransferLeader: { isUsedBy: ({ action }) => action === 'transfer' },
+  ReadIndex: { isUsedBy: ({ action }) => action === 'read' },
+  Snapshots: { isUsedBy: ({ action }) => action === 'compact' },
+  ConfChange: { isUsedBy: ({ action }) => action === 'change' },
+  JointConsensus: {
+    isUsedBy: ({ change }) => change !== undefined && (change.transition !== 'auto' || change.members.length !== 1),
+  },
+  Learners: {
+    off: { learners: 0 },
+    isUsedBy: ({ change }) => change?.members.some(({ becomes }) => becomes === 'learner') ?? false,
+  },
+} satisfies Record<string, Feature>;
+
+export type FeatureName = keyof typeof FEATURES;
+export const FEATURE_NAMES = Object.keys(FEATURES) as FeatureName[];
+
+const featureNamed = (name: FeatureName): Feature => FEATURES[name];
+
+/** The settings that switch these features off. */
+export function settingsWithout(lacks: readonly FeatureName[]): Partial<CoreSettings> {
+  return Object.assign({}, ...lacks.map((name) => featureNamed(name).off));
+}
+
+export function usesAnyOf(lacks: readonly FeatureName[], step: Step): boolean {
+  return lacks.some((name) => featureNamed(name).isUsedBy?.(step));
+}
+
+/** The first of these features that some settings switch on. */
+export function featureSetBy(settings: Partial<CoreSettings>, lacks: readonly FeatureName[]): FeatureName | undefined {
+  return lacks.find((name) =>
+    Object.keys(featureNamed(name).off ?? {}).some((setting) => settings[setting as keyof CoreSettings]),
+  );
+}
+
+/** The first of these features that a schedule needs. */
+export function featureNeededBy(
+  { settings, steps }: CoreSchedule,
+  lacks: readonly FeatureName[],
+): FeatureName | undefined {
+  return (
+    featureSetBy({ stepDownOnRemoval: true, ...settings }, lacks) ??
+    lacks.find((name) => steps.some((step) => usesAnyOf([name], step)))
+  );
+}
