@@ -116,7 +116,56 @@ const CHANGING_MEMBERS: WalkProfile = {
   ],
 };
 
-export function drawProfile(walk: RandomWalk): WalkProfile {
+/** Requests go through all members, while leaders change and old messages of any type arrive again. */
+const OLD_MESSAGES: WalkProfile = {
+  moves: [
+    ...SHORT_TERMS,
+    [[1, 3], (walk) => walk.cluster.act('read', walk.anyone())],
+    [[0, 1], (walk) => walk.cluster.act('propose', walk.anyone())],
+    [[0, 0, 1], (walk) => walk.cluster.act('transfer', walk.anyone(), walk.anyone())],
+    [[0, 0, 1], (walk) => walk.cluster.act('power-loss', walk.anyone())],
+    [[0, 4], (walk) => walk.deliver(walk.oldMessage())],
+    [[0, 0, 1], (walk) => walk.repeatMessages(walk.anyone())],
+  ],
+  reactions: [
+    ['timing-out', [8], (walk) => walk.expireTimers()],
+    ['progressed', [2, 4], (walk) => walk.repeatMessages(walk.deposedLeader())],
+  ],
+};
+
+/** Leadership transfers overlap membership changes and each other, and their messages may come late. */
+const TRANSFERS: WalkProfile = {
+  begin: (walk) => walk.lagBehind(walk.anyone()),
+  lateTypes: ['MsgTimeoutNow', 'MsgTimeoutNow', 'MsgTransferLeader'],
+  moves: [
+    [[120], (walk) => walk.deliver(walk.inFlight.shift())],
+    [[1, 2], (walk) => walk.deliver(walk.takeFrom(walk.delayed))],
+    [[0, 1], (walk) => walk.partition()],
+    [[8], (walk) => walk.timeOut(walk.anyone())],
+    [[2], (walk) => walk.cluster.act('tick', walk.leader())],
+    [[0, 3], (walk) => walk.cluster.act('propose', walk.leader())],
+    [[0, 0, 2], (walk) => walk.cluster.act('read', walk.anyone())],
+    [[8, 16], (walk) => walk.changeMembers()],
+    [[2, 4], (walk) => walk.cluster.act('transfer', walk.mostlyLeader(), walk.mostlyLagging())],
+    // A transfer to the leader itself aborts the one in progress.
+    [[4, 16], (walk) => walk.cluster.act('transfer', walk.leader(), walk.leader())],
+    [[0, 1], (walk) => walk.lagBehind(walk.anyone())],
+    [[0, 0, 2], (walk) => walk.cluster.act('compact', walk.mostlyLeader())],
+  ],
+  reactions: [['elected', [0, 4], (walk) => walk.partition()]],
+};
+
+/** @param seed of the walk; it decides which of the runs without a special profile get one after all */
+export function drawProfile(walk: RandomWalk, seed: number): WalkProfile {
+  const profile = drawBySettings(walk);
+  const { asyncWrites, voters } = walk.cluster.settings;
+  if (profile !== ANYTHING || voters < 3) return profile;
+  if (seed % 11 === 0) return OLD_MESSAGES;
+  // Only with asynchronous writes does a member go on voting and storing while it lags in applying.
+  return seed % (asyncWrites ? 3 : 17) === 0 ? TRANSFERS : ANYTHING;
+}
+
+function drawBySettings(walk: RandomWalk): WalkProfile {
   const { asyncWrites, voters, learners } = walk.cluster.settings;
   // With one or two voters, the network can do little.
   const changesMembersOneIn = voters < 3 ? 2 : asyncWrites ? 5 : 12;

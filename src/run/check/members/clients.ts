@@ -10,7 +10,7 @@ import type { RecordedOperation, RecordedWatch, WatchObservation } from '../../.
 import type { ReplayedLog } from '../../../checking/replay/replayed-log.js';
 import type { Simulator } from '../../../engine/index.js';
 import type { Outcome, PutRequest, Request } from '../../../model/api/index.js';
-import type { EtcdClient } from '../../../model/client/index.js';
+import type { ClientProgram, EtcdClient } from '../../../model/client/index.js';
 import type { Member } from '../../../model/etcd/index.js';
 import type { Proposal } from '../../../model/etcd/proposals.js';
 import type { Cluster } from '../../cluster.js';
@@ -45,6 +45,7 @@ export class CheckClients {
   private readonly cluster: Cluster;
   private readonly clients: readonly EtcdClient[];
   private readonly directClients = new Map<Member, EtcdClient>();
+  private readonly directPrograms = new Map<Member, ClientProgram>();
   private readonly names = new Map<EtcdClient, string>();
   private readonly log: ReplayedLog;
   /** By key: the last acknowledged put. */
@@ -67,11 +68,22 @@ export class CheckClients {
   directClient(member: Member): EtcdClient {
     let client = this.directClients.get(member);
     if (client === undefined) {
-      client = this.cluster.newDirectProgram(member).newClient('c');
+      client = this.newDirectClient(member, 'c');
       this.directClients.set(member, client);
       this.names.set(client, `${member.name}-client`);
     }
     return client;
+  }
+
+  /** A further client that knows only this member, and has its own streams. Its calls are not recorded. */
+  newDirectClient(member: Member, name: string): EtcdClient {
+    if (!this.directPrograms.has(member)) this.directPrograms.set(member, this.cluster.newDirectProgram(member));
+    return this.directPrograms.get(member)!.newClient(name);
+  }
+
+  /** Makes another attempt after a short pause. */
+  retry(attempt: () => void): void {
+    this.simulator.schedule(RETRY_PAUSE_US, attempt, undefined);
   }
 
   /**
@@ -155,7 +167,7 @@ export class CheckClients {
   repeatUntil(client: EtcdClient, newRequest: () => Request, isDone: (outcome: Outcome) => boolean): void {
     const again = (): void =>
       this.call(client, newRequest(), (outcome) => {
-        if (!isDone(outcome)) this.simulator.schedule(RETRY_PAUSE_US, again, undefined);
+        if (!isDone(outcome)) this.retry(again);
       });
     again();
   }

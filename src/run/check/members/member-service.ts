@@ -6,17 +6,21 @@
  * which knows only one member, sends that member one request of each kind, and repeats the request until it is served. A verdict about
  * the data, such as "lease not found", counts as served: the request has gone all the way to get it.
  *
- * MoveLeader is left out, since it would end the quiet that the other requests need.
+ * MoveLeader names the member itself, since a transfer would end the quiet that the other requests need.
  */
 
 import { STATE_ERRORS } from '../../../checking/history/recorded-operation.js';
-import type { Outcome, PutRequest, Request } from '../../../model/api/index.js';
+import { ETCD_ERRORS, type Outcome, type PutRequest, type Request } from '../../../model/api/index.js';
+import type { EtcdClient } from '../../../model/client/index.js';
 import type { Member } from '../../../model/etcd/index.js';
 import type { CheckClients } from './clients.js';
 import { VALUE_BYTES } from './grammar.js';
 
-/** No step of a schedule uses this key or this lease. */
+/** No step of a schedule uses these keys or this lease. */
 const KEY = 'served';
+/** Nothing writes this key. */
+const QUIET_KEY = 'never-written';
+const VERDICTS = [...STATE_ERRORS, ETCD_ERRORS.notLeader.text];
 const ABSENT_LEASE_ID = 999;
 const PUT: PutRequest = { kind: 'put', key: KEY, value: { text: 'yes', sizeBytes: VALUE_BYTES } };
 
@@ -68,10 +72,12 @@ export function askEveryMember(
   for (const member of members) {
     const client = clients.directClient(member);
     const isLearner = !member.voters.includes(member.id);
-    for (const [kind, request] of Object.entries(isLearner ? LEARNER_REQUESTS : VOTER_REQUESTS)) {
+    const moveLeader: Request = { kind: 'move-leader', target: member.name };
+    const requests = isLearner ? LEARNER_REQUESTS : { ...VOTER_REQUESTS, 'MoveLeader request': moveLeader };
+    for (const [kind, request] of Object.entries(requests)) {
       const expected = expect(member, kind);
       const isServed = (outcome: Outcome): boolean => {
-        if (outcome.kind !== 'error' || STATE_ERRORS.includes(outcome.text)) return unserved.delete(expected);
+        if (outcome.kind !== 'error' || VERDICTS.includes(outcome.text)) return unserved.delete(expected);
         expected.lastError = outcome.text;
         return false;
       };
@@ -82,8 +88,50 @@ export function askEveryMember(
     // The puts above give the watch its event.
     const watch = expect(member, 'watch');
     client.watch({ key: KEY, startRevision: revision + 1 }, { events: () => void unserved.delete(watch) });
+
+    // The schedule's own watches may wait for a future revision, which holds back progress on their whole stream.
+    const streams = { clients, client: clients.newDirectClient(member, 'streams') };
+    const [renewal, progress] = [expect(member, 'renewal on a stream'), expect(member, 'progress request')];
+    askForRenewal(streams, () => unserved.delete(renewal));
+    askForProgress(streams, revision, () => unserved.delete(progress));
   }
   return unserved;
+}
+
+interface StreamClient {
+  readonly clients: CheckClients;
+  readonly client: EtcdClient;
+}
+
+function askForRenewal(streams: StreamClient, served: () => void): void {
+  let isServed = false;
+  streams.client.keepAlive(ABSENT_LEASE_ID, {
+    renewing: () => (outcome) => {
+      isServed ||= outcome.kind === 'lease';
+      if (isServed) served();
+    },
+    lost: () => streams.clients.retry(() => isServed || askForRenewal(streams, served)),
+  });
+}
+
+/** etcd answers only once the watch has caught up. This one starts in the past and gets no event, and the request is repeated. */
+function askForProgress({ clients, client }: StreamClient, startRevision: number, served: () => void): void {
+  let isOver = false;
+  const ask = (): void => {
+    if (isOver) return;
+    client.requestProgress();
+    clients.retry(ask);
+  };
+  const end = (): void => {
+    isOver = true;
+    watch.cancel();
+    served();
+  };
+  // A compaction that was still in flight may cancel the watch, which is then owed nothing.
+  const watch = client.watch(
+    { key: QUIET_KEY, startRevision },
+    { created: ask, events: () => {}, progress: end, canceled: end },
+  );
 }
 
 /** Such as `m2 has served no lease renewal in 30 s, though there is a quorum; the last error is "context deadline exceeded"`. */
