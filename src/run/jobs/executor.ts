@@ -17,7 +17,7 @@ import { supervise } from '../plug-ins/supervise.js';
 import { Watchdog } from '../plug-ins/watchdog.js';
 import { InlineBudget, THREAD_COST_MS } from './inline-budget.js';
 import { type JobContext, type JobKind, type JobReply, unwrap } from './job.js';
-import { checkHeap, isThreadOutOfMemory, OutOfMemory, threadLimits } from './memory.js';
+import { checkHeap, isThreadOutOfMemory, OutOfMemory, shortRunLimits, threadLimits } from './memory.js';
 
 export interface ExecutorOptions {
   /** How many jobs run at a time; default: one per core. */
@@ -32,6 +32,8 @@ export interface ExecutorOptions {
   readonly cache?: Cache | undefined;
   /** How much work is not worth starting threads, as CPU time. */
   readonly inlineMs?: number;
+  /** Whether the jobs make thousands of short runs, and keep little of each. */
+  readonly hasShortRuns?: boolean;
   /** Called when threads have been started. From then on, calls of `runAll` may overlap. */
   readonly onThreads?: () => void;
 }
@@ -138,9 +140,10 @@ export class Executor {
   }
 
   private async startThreads(): Promise<Piscina> {
-    const { plugIns = [], signal, onThreads } = this.options;
+    const { plugIns = [], signal, onThreads, hasShortRuns } = this.options;
     const { Piscina } = await import('piscina');
-    const resourceLimits = threadLimits(plugIns.length > 0);
+    const resourceLimits =
+      hasShortRuns && plugIns.length === 0 ? shortRunLimits(this.threads) : threadLimits(plugIns.length > 0);
     const pool = new Piscina({
       minThreads: this.threads,
       maxThreads: this.threads,

@@ -169,6 +169,18 @@ export function threadLimits(hasPlugIns: boolean): ResourceLimits {
   return { maxYoungGenerationSizeMb: 24 };
 }
 
+/** What the young generations of all threads may take together, unless each would get less than usual. */
+const SHORT_RUNS_YOUNG_MB = 192;
+
+/**
+ * The limits of each of so many threads that make thousands of short runs. Nearly all that a run allocates dies with it, so a young
+ * generation that outlasts several runs has little to copy, and V8's helper threads would cost more than they save.
+ */
+export function shortRunLimits(threads: number): ResourceLimits {
+  setFlagsFromString('--no-parallel-scavenge');
+  return { maxYoungGenerationSizeMb: Math.max(48, Math.floor(SHORT_RUNS_YOUNG_MB / threads)) };
+}
+
 /** Whether Node has ended a thread because its heap was full. */
 export function isThreadOutOfMemory(error: unknown): boolean {
   return Object(error).code === 'ERR_WORKER_OUT_OF_MEMORY';
