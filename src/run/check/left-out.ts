@@ -63,6 +63,9 @@ export function whyNoPass(
   return `the invariant ${unchecked.name} was never checked: ${reason}`;
 }
 
+/** The heading of the properties that come from plug-ins. */
+export const USER_INVARIANTS = 'your invariants';
+
 /** The properties that a search has checked, and the names of those that had no occasion to fail. */
 export function claimsOf(
   explored: Exploration,
@@ -72,7 +75,7 @@ export function claimsOf(
   const userInvariants = plugIns.filter(({ kind }) => kind === 'invariant').map(({ name }) => name);
   const all = Object.entries({
     ...checkedProperties(plugIns.flatMap(({ decisions }) => decisions ?? [])),
-    'your invariants': userInvariants,
+    [USER_INVARIANTS]: userInvariants,
   }).map(([about, names]) => [about, names.filter((name) => !waived.includes(name))] as const);
   const isJudged = (name: string): boolean => occasionsOf(explored, name) > 0;
   return {

@@ -36,7 +36,7 @@ test('a member that serves all but one kind of request is reported, with that ki
   expect(runSchedule(members([])).violation).toBeUndefined();
   const { violation } = runSchedule(members([]), { mutant: mutantNamed('forwarded-renewals-ignored') });
   expect(violation?.property).toBe('Every Member Serves');
-  expect(violation?.text).toMatch(/^m\d has served no lease renewal in 30 s/);
+  expect(violation?.text).toMatch(/^m\d has served no lease renewal, no renewal on a stream in 30 s/);
 });
 
 test('a learner has to serve only what its role allows', () => {

@@ -20,7 +20,7 @@ test('the start of the default search gives every property an occasion to fail, 
 });
 
 test('every property has a mutant', () => {
-  expect(WITNESSES.map(({ property }) => property).sort()).toEqual(PROPERTIES.toSorted());
+  expect(new Set(WITNESSES.map(({ property }) => property))).toEqual(new Set(PROPERTIES));
 });
 
 test.each(WITNESSES)(

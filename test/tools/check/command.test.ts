@@ -23,6 +23,31 @@ test('a pass names what was never reached, and what was left out', async () => {
   expect(stdout).toMatch(/^left out: the Raft core, since/m);
 });
 
+test('a pass is short, names its precautions, and has its tables on request', async () => {
+  const check = 'etcdsim check --runs 4 --seed 1 --jobs 1';
+  const { stdout } = await typed(check, emptyFolder());
+  expect(stdout.split('\n').length).toBeLessThanOrEqual(20);
+  expect(stdout).toMatch(/^precautions .*store-term-first/m);
+  expect((await typed(`${check} --details`, emptyFolder())).stdout).toMatch(/distinct states.*Election Safety/s);
+});
+
+test('a waived property ends no search, is not claimed, and confirms no fix', async () => {
+  const folder = emptyFolder();
+  const check = 'etcdsim check --without keep-one-voter --core-runs 120 --seed 1 --jobs 1 --format json';
+  expect(JSON.parse((await typed(check, folder)).stdout).counterexample.violation.property).toBe('No Panic');
+  const { stdout, exitCode } = await typed(`${check} --waive no-panic`, folder);
+  expect(exitCode).toBe(0);
+  expect(JSON.parse(stdout)).toMatchObject({
+    waived: ['No Panic'],
+    properties: expect.not.arrayContaining(['No Panic']),
+  });
+  const file = readdirSync(join(folder, 'counterexamples')).find((name) => name.endsWith('.json'));
+  expect(await typed(`etcdsim replay counterexamples/${file} --fixed --waive no-panic`, folder)).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining('waived'),
+  });
+});
+
 test('a budget in time ends a search that has no other, after both levels have run', async () => {
   expect(await typed('etcdsim check --time 1s --seed 1 --jobs 1', emptyFolder())).toMatchObject({
     exitCode: 0,
@@ -92,6 +117,8 @@ test.each([
   'leader-crash --runs 0',
   '--core-runs -1',
   '--time 5',
+  '--waive no-such-property',
+  '--waive no-panic --mutant all',
   '--time 1s --history a.log',
 ])('check %s is refused', async (args) => {
   expect(await typed(`etcdsim check ${args}`, emptyFolder())).toMatchObject({ exitCode: 2, stdout: '' });

@@ -7,6 +7,7 @@ import { explore } from '../../../src/run/check/explore.js';
 import { counterexampleOf } from '../../../src/run/check/search.js';
 import { mutantNamed, readCounterexample, replaySchedule } from '../../../src/tools/check/index.js';
 import { mermaidText, shivizLog, spaceTimeSvg } from '../../../src/tools/check/space-time.js';
+import { RUNS_ALL_TESTS } from '../../all-tests.js';
 
 /** Found within a few runs, so that the tests stay short; `etcdsim check --mutant all` looks for all of them. */
 const QUICK = [
@@ -76,12 +77,15 @@ describe('seeded bugs', () => {
     expect(firstScreen.join()).toMatch(/violated: Watch Reliable.*installs a snapshot.*watch w/);
   });
 
-  it('do not include the equivalent changes, which are never reported', async () => {
-    for (const mutant of mutants.filter(({ equivalent }) => equivalent)) {
-      const { found } = await explore({ mutant, seed: '1', runs: 12 });
-      expect(found?.violation, mutant.name).toBeUndefined();
-    }
-  });
+  // A wrong label may show only after thousands of runs, so with ETCDSIM_ALL_TESTS each gets the whole default search.
+  it.each(mutants.filter(({ equivalent }) => equivalent))(
+    'do not include the equivalent change $name',
+    { timeout: 1_800_000 },
+    async (mutant) => {
+      const { found } = await explore({ mutant, seed: '1', runs: RUNS_ALL_TESTS ? undefined : 12 });
+      expect(found?.violation).toBeUndefined();
+    },
+  );
 });
 
 describe('a counterexample file', () => {

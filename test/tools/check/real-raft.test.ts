@@ -108,6 +108,19 @@ describe('the real etcd-io/raft', { tags: 'go', timeout: BUILD_TIMEOUT_MS }, () 
       expect(exitCode).toBe(0);
     });
 
+    it('names a program as it greets, with what it lacks and what is waived', { tags: 'bash' }, async () => {
+      const program = join(emptyFolder(), 'renamed');
+      const greeting = 'etcdsim-raft 3 {"name": "my-raft", "lacks": ["ReadIndex"]}';
+      writeFileSync(program, `#!/usr/bin/env bash\n'${raft}' | { read -r; echo '${greeting}'; cat; }\n`, {
+        mode: 0o755,
+      });
+      const { exitCode, stdout } = await search(program, 3, '--waive', 'Election Quorum');
+      expect(stdout).toMatch(
+        /Linearizability.*my-raft lacks them: ReadIndex\nwaived, and so not checked: Election Quorum/s,
+      );
+      expect(exitCode).toBe(0);
+    });
+
     it('is needed for the optimisation, which differs from the port', async () => {
       const { stdout } = await check(changedBy('optimisation'), emptyFolder());
       expect(JSON.parse(stdout).counterexample.violation.property).toBe(SAME_AS_LIBRARY);
@@ -193,7 +206,18 @@ describe('another program', () => {
 
   it.each([
     ['prints something else', 'console.log("hello")', 'expected the greeting of etcdsim-raft, found "hello"'],
-    ['is of another release', 'console.log("etcdsim-raft 99 v0")', 'expected protocol 1 or 2, found 99'],
+    ['is of another release', 'console.log("etcdsim-raft 99 v0")', 'expected protocol 1 to 3, found 99'],
+    ['has no name', 'console.log("etcdsim-raft 3 {}")', 'greeting.name: missing'],
+    [
+      'lacks an unknown feature',
+      `console.log('etcdsim-raft 3 {"name": "x", "lacks": ["Luck"]}')`,
+      'greeting.lacks[0]: expected one of',
+    ],
+    [
+      'lacks what the schedule needs',
+      `console.log('etcdsim-raft 3 {"name": "x", "lacks": ["ConfChange"]}')`,
+      'lacks ConfChange',
+    ],
     [
       'dies',
       answering('console.error("out of memory"); process.exit(7)'),

@@ -1,0 +1,31 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { Stream } from '../../../../src/engine/index.js';
+import { CALLS } from '../../../../src/run/check/core/comparison/protocol.js';
+import { FEATURE_NAMES, type FeatureName, featureNeededBy } from '../../../../src/run/check/core/features.js';
+import { drawCluster } from '../../../../src/run/check/core/random-cluster.js';
+import { runRandomWalk } from '../../../../src/run/check/core/run.js';
+import type { CoreStep } from '../../../../src/run/check/core/schedule.js';
+
+/** The features that 30 random runs use. Each run has to recover. */
+function featuresUsed(lacks: readonly FeatureName[]): FeatureName[] {
+  const schedules = Array.from({ length: 30 }, (_, run) => {
+    const drawn = { ...drawCluster(new Stream(`features/${run}`), { lacks }), healsWithout: 0 };
+    const steps: CoreStep[] = [];
+    expect(runRandomWalk(drawn, { lacks, onStep: (step) => steps.push(step) }).violation).toBeUndefined();
+    return { ...drawn, steps };
+  });
+  return FEATURE_NAMES.filter((name) => schedules.some((schedule) => featureNeededBy(schedule, [name])));
+}
+
+test('runs use every feature, except those that an implementation lacks', { tags: 'long' }, () => {
+  expect(featuresUsed([])).toEqual(FEATURE_NAMES);
+  expect(featuresUsed(FEATURE_NAMES)).toEqual([]);
+  expect(featuresUsed(FEATURE_NAMES.filter((name) => name !== 'ConfChange'))).toEqual(['ConfChange']);
+});
+
+test('the reference of the protocol has every feature, and every call with its number', () => {
+  const page = readFileSync('docs/reference/raft-protocol.md', 'utf8');
+  for (const name of FEATURE_NAMES) expect(page).toContain(`\`${name}\``);
+  for (const [i, name] of Object.keys(CALLS).entries()) expect(page).toContain(`| ${i} | \`${name}\``);
+});
