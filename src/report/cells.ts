@@ -64,16 +64,25 @@ export function readableLabels(values: readonly string[]): readonly string[] {
   const data = values.map(dataOf);
   const isShared = (key: string, value: unknown): boolean =>
     data.every((other) => isMap(other) && JSON.stringify(other[key]) === JSON.stringify(value));
-  const labels = data.map((each, i) => {
+  const labelOf = (each: unknown, i: number, isShortened: boolean): string => {
     if (!isMap(each) || briefLabel(each) !== '') return names[i]!;
+    if (isShortened && typeof each['kind'] === 'string') return each['kind'];
     const entries = Object.entries(each);
     // The name of a single nested map leaves out more: the inner values that all share.
     if (entries.length === 1 && briefLabel(entries[0]![1]) === '') return names[i]!;
     const own = entries.filter(([key, value]) => !isShared(key, value));
-    return entriesLabel(own.length > 0 ? own : entries);
-  });
-  return [labels, names].find((all) => new Set(all).size === all.length) ?? values;
+    const label = entriesLabel(own.length > 0 ? own : entries);
+    if (!isShortened || label.length <= LONG_LABEL) return label;
+    // After the first nested map, the others go by their key alone.
+    return entriesLabel(
+      (own.length > 0 ? own : entries).map(([key, value], at) => [key, at > 0 && isMap(value) ? true : value]),
+    );
+  };
+  const [short, full] = [true, false].map((isShortened) => data.map((each, i) => labelOf(each, i, isShortened)));
+  return [short!, full!, names].find((all) => new Set(all).size === all.length) ?? values;
 }
+
+const LONG_LABEL = 50;
 
 /** The values of these keys speak for themselves. */
 const CHOICE_KEYS: readonly string[] = ['balancer', 'kind', 'variant'];

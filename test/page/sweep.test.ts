@@ -158,6 +158,17 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     expect(await commandOf(page)).toContain('--metrics after_fault_new_leader');
   });
 
+  test('from a link shows its chart above the form on a phone, and lists all metrics only on request', async () => {
+    const { page } = await open(browser, { hash: await linkWith({}), viewport: { width: 390, height: 844 } });
+    const card = cardOf(page);
+    const [chart, form] = [await card.locator('figure').boundingBox(), await card.locator('form').boundingBox()];
+    expect(chart!.y).toBeLessThan(Math.min(form!.y, 844));
+    const options = card.getByRole('combobox', { name: 'Metric' }).locator('option');
+    expect(await options.count()).toBeLessThan(20);
+    await card.getByRole('button', { name: 'List all' }).click();
+    expect(await options.count()).toBeGreaterThan(30);
+  });
+
   test('from a link says what is wrong with it, as text, and waits if it is large or an exercise', async () => {
     const markup = '<img src=x onerror=alert(1)>';
     const { page, troubles } = await open(browser, { hash: await linkWith({ path: markup }) });

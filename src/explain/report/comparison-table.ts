@@ -64,7 +64,7 @@ export function comparisonTable(comparison: SweepComparison): ComparisonTable {
   };
 }
 
-const MAX_HEAD_LENGTH = 20;
+export const MAX_HEAD_LENGTH = 20;
 
 /** The fullest name of a value that fits above a column of numbers. */
 function headOf(axis: WordedAxis, value: string, otherwise: string): string {

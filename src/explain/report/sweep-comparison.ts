@@ -82,14 +82,32 @@ function compareMetrics(swept: SweptScenario): readonly SweepComparison[] {
   for (const metric of others) {
     if (metric === focus.metric || shown.length > MAX_FURTHER_METRICS) continue;
     const other = compare(metric);
-    // A row is news if no table before it has that winner there. A more serious harm is news even if one has, or if it is only likely.
-    const hiddenRows = other.rows.filter((row, i) => {
-      if (metric === focus.worse) return isNotable(row.outcome) || (row.paired !== undefined && isLarge(row.paired));
-      return winnerOf(row) !== undefined && shown.every(({ rows }) => winnerOf(rows[i]!) !== winnerOf(row));
-    });
+    const hiddenRows = other.rows.filter((row, i) =>
+      metric === focus.worse
+        ? mayDiffer(row)
+        : isNews(
+            row,
+            shown.map(({ rows }) => winnerOf(rows[i]!)),
+          ),
+    );
     if (hiddenRows.length > 0) shown.push({ ...other, hiddenRows, findings: findingsOf(hiddenRows, other.factorKind) });
   }
   return shown;
+}
+
+/** A more serious harm than the main metric's is shown even if its difference is only large, and not significant. */
+function mayDiffer({ outcome, paired }: AxisComparison): boolean {
+  return isNotable(outcome) || (paired !== undefined && paired.n > 1 && isLarge(paired));
+}
+
+/** A smaller difference is only worth another table if it contradicts an earlier one. */
+const NEWS_SHARE = 0.1;
+
+/** @param earlier the winners of the same row in the tables before */
+function isNews(row: AxisComparison, earlier: readonly Different['winner'][]): boolean {
+  const winner = winnerOf(row);
+  if (winner === undefined || earlier.includes(winner)) return false;
+  return earlier.some(Boolean) || sizeOf(row) >= NEWS_SHARE * row.paired!.baselineMean;
 }
 
 /** Harms beyond these are only given with their range (sweep-answer.ts). */

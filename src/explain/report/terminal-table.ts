@@ -18,19 +18,23 @@ import type { AxisComparison } from '../../run/judging/comparison.js';
 import type { Estimate } from '../../run/measuring/bounds.js';
 import { countText } from '../../words/number.js';
 import { captionOf, labelOf, settingOf } from './axis-words.js';
-import { type ComparisonTable, comparisonTable } from './comparison-table.js';
+import { type ComparisonTable, comparisonTable, MAX_HEAD_LENGTH } from './comparison-table.js';
 import { gridTitle, unitText } from './grid.js';
+import { nameBy } from './plotted.js';
 import { meansOf, type ShownMean, type SweepComparison } from './sweep-comparison.js';
 
 /** A grid with more compared cells has its values side by side. */
 const MAX_LISTED_CELLS = 8;
+const MAX_COLUMNS = 4;
 const MAX_LINES = 40;
 const ONLY_NEWS = 'Further tables have only the rows that add to the first.';
 
 export function terminalTable(comparison: SweepComparison): ComparisonTable {
   const { rows, otherAxes, hiddenRows } = comparison;
   const hasSeveralValues = rows.some(({ value }) => value !== rows[0]!.value);
-  if (otherAxes.length === 0 && hasSeveralValues && rows.length <= MAX_LINES) return withReferenceAsRow(comparison);
+  const hasLongLabels = comparison.axis.values.some(({ label }) => label.length > MAX_HEAD_LENGTH);
+  if (otherAxes.length === 0 && (hasSeveralValues || hasLongLabels) && rows.length <= MAX_LINES)
+    return withReferenceAsRow(comparison);
   if (otherAxes.length > 0 && hasSeveralValues && rows.length > MAX_LISTED_CELLS) return sideBySide(comparison);
   if (hiddenRows === undefined || hiddenRows.length === rows.length) return comparisonTable(comparison);
   const table = comparisonTable({ ...comparison, rows: hiddenRows });
@@ -42,8 +46,8 @@ function withReferenceAsRow(comparison: SweepComparison): ComparisonTable {
   const table = comparisonTable(comparison);
   const estimates = new Map([[reference, rows[0]!.reference], ...rows.map(({ value, own }) => [value, own] as const)]);
 
-  // The table has the label, both means, and then the difference, the factor and the result.
-  const results = new Map(rows.map(({ value }, i) => [value, table.rows[i]!.slice(3)]));
+  // The table ends with the difference, the factor and the result.
+  const results = new Map(rows.map(({ value }, i) => [value, table.rows[i]!.slice(-3)]));
   const lines = axis.values
     .filter(({ value }) => estimates.has(value))
     .map(({ value, label }) => {
@@ -51,7 +55,7 @@ function withReferenceAsRow(comparison: SweepComparison): ComparisonTable {
       const mean = estimate && estimateText(estimate, unitText(grid, grid.metric));
       return [label, mean ?? '-', ...(results.get(value) ?? [])];
     });
-  return { ...table, head: table.head.toSpliced(2, 1), rows: lines, right: [1, 2, 3] };
+  return { ...table, head: [axis.name, 'mean', ...table.head.slice(-3)], rows: lines, right: [1, 2, 3] };
 }
 
 /** `43.5 ± 0.32 s` */
@@ -74,11 +78,28 @@ function sideBySide(comparison: SweepComparison): ComparisonTable {
 
   const textOf = (mean: ShownMean | undefined): string =>
     mean ? meanText(mean, unitText(grid, grid.metric)) + starOf(mean) : '-';
-  const values = [...new Set(rows.map(({ value }) => value))];
-  const columns = values.map((value) => {
-    const own = lines.map((line) => line.find((row) => row.value === value));
-    return aligned(own.map((row) => [textOf(row && meansOf(row)[0]), row ? remarkOn(row, comparison) : '']));
-  });
+  const values = [reference, ...new Set(rows.map(({ value }) => value))];
+  const fieldOf = (line: readonly AxisComparison[], value: string): Field => {
+    if (value === reference) return [textOf(line[0]!.reference), ''];
+    const row = line.find((each) => each.value === value);
+    return row?.own ? [textOf(meansOf(row)[0]), remarkOn(row, comparison)] : ['-', ''];
+  };
+
+  // Many values under few conditions fit a terminal only as rows.
+  const isTurned = values.length > MAX_COLUMNS && lines.length < values.length;
+  const { keyNames, keys, heads, columns } = isTurned
+    ? {
+        keyNames: [axis.name],
+        keys: values.map((value) => [labelOf(axis, value)]),
+        heads: lines.map(([first]) => nameBy(otherAxes)(first!)),
+        columns: lines.map((line) => aligned(values.map((value) => fieldOf(line, value)))),
+      }
+    : {
+        keyNames: otherAxes.map(({ name }) => name),
+        keys: lines.map(([first]) => otherAxes.map((each) => labelOf(each, first!.cell[each.path]))),
+        heads: values.map((value) => captionOf(axis, value)),
+        columns: values.map((value) => aligned(lines.map((line) => fieldOf(line, value)))),
+      };
 
   const factor = factorKind === 'ratio' ? 'ratio to' : `${factorKind} as`;
   const isTested = rows.some(({ paired }) => paired !== undefined && paired.n > 1);
@@ -90,16 +111,14 @@ function sideBySide(comparison: SweepComparison): ComparisonTable {
   ];
   return {
     title: `${gridTitle(grid)} (in brackets: ${factor} ${settingOf(axis, reference)})`,
-    head: [...otherAxes.map(({ name }) => name), ...[reference, ...values].map((value) => captionOf(axis, value))],
-    rows: lines.map(([first], i) => [
-      ...otherAxes.map((each) => labelOf(each, first!.cell[each.path])),
-      textOf(first!.reference),
-      ...columns.map((column) => column[i]!),
-    ]),
-    right: [reference, ...values].map((_, i) => otherAxes.length + i),
+    head: [...keyNames, ...heads],
+    rows: keys.map((key, i) => [...key, ...columns.map((column) => column[i]!)]),
+    right: heads.map((_, i) => keyNames.length + i),
     notes: notes.filter((note) => note !== ''),
   };
 }
+
+type Field = readonly [mean: string, remark: string];
 
 /** What follows a mean: ` (1.30) faster`. */
 function remarkOn({ outcome, paired }: AxisComparison, { factorKind, isSpeed }: SweepComparison): string {
@@ -113,7 +132,7 @@ function remarkOn({ outcome, paired }: AxisComparison, { factorKind, isSpeed }: 
 }
 
 /** Pads the remarks, so that the means of a right-aligned column stand below each other. */
-function aligned(fields: readonly (readonly [mean: string, remark: string])[]): readonly string[] {
+function aligned(fields: readonly Field[]): readonly string[] {
   const width = max(fields, ([, remark]) => remark.length) ?? 0;
   return fields.map(([mean, remark]) => mean + remark.padEnd(width));
 }

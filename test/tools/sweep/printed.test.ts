@@ -97,3 +97,20 @@ test.for(['sweep', 'compare'])('%s warns of a member that never connects', { tag
     'in 1 of 2 runs, a client had no connection to m3',
   );
 });
+
+test('one failure more in a single run gets no table', () => {
+  const sweep = madeUpSweep(
+    { [DISK]: ['ssd', 'slow'] },
+    ([disk]) => ({ wait_mean: disk!.length, errors: disk!.length - 2 }),
+    1,
+  );
+  expect(printed(sweep)).toContain('Not in the tables: failed requests (1 to 2).');
+});
+
+test('many balancers under few faults are rows', () => {
+  const balancers = ['round-robin', 'random', 'nearest', 'pick-leader', 'peak-ewma', 'pick-first'];
+  const sweep = madeUpSweep({ faults: FAULTS.slice(0, 2), 'client.balancer': balancers }, ([fault, balancer]) => ({
+    wait_mean: (fault === '[]' ? 10 : 30) * (balancer === 'nearest' ? 1 : 2),
+  }));
+  expect(printed(sweep)).toMatch(/^nearest +10 ms \(2\) faster +30 ms \(2\) faster$/m);
+});
