@@ -143,3 +143,14 @@ test('a change without a safe rollout has no commands', () => {
   expect(text).toContain('In 7 of 10 seeds, there was no leader for up to 25 s');
   expect(text).not.toMatch(/--election-timeout|etcdctl|Nothing to gain/);
 });
+
+test('a terminal gets commands only for a recommended change, and files get those of a trade-off too', () => {
+  const hasCommands = (advice: Advice, isBrief: boolean): boolean =>
+    adviceReport(advice, today, { isBrief }).sections.some(({ commands }) => commands?.length);
+  const tradeOff = { ...ADVICE, changes: [], tradeOffs: [TIMEOUTS] };
+  expect([hasCommands(ADVICE, true), hasCommands(tradeOff, true), hasCommands(tradeOff, false)]).toEqual([
+    true,
+    false,
+    true,
+  ]);
+});

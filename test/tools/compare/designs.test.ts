@@ -75,3 +75,11 @@ describe('compare, for designs', () => {
     expect([exitCode, stderr.replace(/\s+/g, ' ')]).toEqual([2, expect.stringContaining(message)]);
   });
 });
+
+test('designs with faults are not said to be in normal operation, and --out has the files that its help names', async () => {
+  const out = emptyFolder();
+  const flags = ['--set', 'count=5', '--set', 'faults=[{ at: 0s, action: crash, target: m3 }]', '--replications', '1'];
+  await invoke('compare', 'hello', '--vary', 'members=3,5', ...flags, '--jobs', '1', '--out', out);
+  expect(readFileSync(join(out, 'summary.md'), 'utf8')).toContain('| with their own faults | members = 3 |');
+  expect(readFileSync(join(out, 'paper.svg'), 'utf8')).not.toMatch(/normal operation/i);
+});
