@@ -14,9 +14,12 @@ import { sourceLineOf } from './source-line.js';
 import { restoreBuiltIns } from './traps.js';
 import type { Watchdog } from './watchdog.js';
 
+/** These names were free in earlier releases, so a plug-in may have one. It then hides the built-in balancer. */
+const LATER_BALANCERS = ['follow-leader', 'nearest-healthy', 'service'];
+
 /** Names that plug-ins cannot have. */
 const RESERVED_NAMES: Readonly<Record<PlugInKind, readonly string[]>> = {
-  balancer: SHIPPED_CHOICES.balancers.map(({ name }) => name),
+  balancer: SHIPPED_CHOICES.balancers.map(({ name }) => name).filter((name) => !LATER_BALANCERS.includes(name)),
   fault: SHIPPED_CHOICES.faults.map(({ name }) => name),
   workload: SHIPPED_CHOICES.workloads.map(({ name }) => name),
   invariant: invariants.map(({ property }) => property),

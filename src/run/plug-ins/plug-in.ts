@@ -212,8 +212,12 @@ export function description(plugIn: PlugIn): PlugInDescription {
 /** What a scenario may name if it has these plug-ins. */
 export function choicesWith(plugIns: readonly PlugInDescription[]): Choices {
   const of = (kind: PlugInKind) => plugIns.filter((plugIn) => plugIn.kind === kind);
+  // A plug-in may hide a balancer that is younger than it: see load.ts.
+  const builtInBalancers = SHIPPED_CHOICES.balancers.filter(
+    ({ name }) => !of('balancer').some((own) => own.name === name),
+  );
   return {
-    balancers: [...SHIPPED_CHOICES.balancers, ...of('balancer')],
+    balancers: [...builtInBalancers, ...of('balancer')],
     faults: [...SHIPPED_CHOICES.faults, ...of('fault')],
     workloads: [...SHIPPED_CHOICES.workloads, ...of('workload')],
     variants: [...SHIPPED_CHOICES.variants, ...of('variant')],
