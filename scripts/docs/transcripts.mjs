@@ -77,7 +77,7 @@ export const TRANSCRIPTS = {
   breakdown: drawn(
     "thesis-init-time --vary delay=45ms --metrics 'total,breakdown_*,sequential_requests'",
     'breakdown/paper.svg',
-    /^metric /,
+    /^(metric |Start-up time.*, compared)/,
   ),
   sticky: drawn(
     `thesis-init-time --vary delay=30ms --vary leader=m1,m2 ${BOTH},./examples/sticky-balancer.js`,

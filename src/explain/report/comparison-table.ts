@@ -104,9 +104,9 @@ function resultField({ outcome }: AxisComparison, { isSpeed }: SweepComparison):
 function notesOf(shown: readonly AxisComparison[], { rows, factorKind }: SweepComparison): readonly string[] {
   const tested = shown.filter(({ outcome, paired }) => !hidesDifference(outcome) && paired!.n > 1);
   const lacksFactor = tested.some(({ paired }) => factorOf(paired, factorKind) === undefined);
-  const adjustment = rows.length > 1 ? '; those of differences are adjusted to a false discovery rate of 5 %' : '';
   const notes = [
-    tested.length > 0 ? `± and [ ] are 95 % confidence intervals${adjustment}.` : '',
+    tested.length > 0 ? '± and [ ] are 95 % confidence intervals.' : '',
+    tested.length > 0 && rows.length > 1 ? 'Those of differences are adjusted to a false discovery rate of 5 %.' : '',
     lacksFactor ? 'A quotient is left out if the confidence interval of its divisor includes 0.' : '',
     shown.some(({ own, reference }) => own?.notInjected || reference?.notInjected) ? STAR_NOTE : '',
     shown.length < rows.length

@@ -12,7 +12,7 @@ import { terminalTable } from '../../explain/report/terminal-table.js';
 import { answerLines, type Colors, terminalLines } from '../../report/table.js';
 import { harmMetricsOf } from '../../run/judging/harm.js';
 import { parseMetric } from '../../run/measuring/metric-key.js';
-import { headlinesOf } from '../../run/measuring/metrics.js';
+import { headlinesOf, inReadingOrder } from '../../run/measuring/metrics.js';
 import { summaries } from '../../run/sweep/summaries.js';
 import { capital } from '../../words/list.js';
 import { counted, countText } from '../../words/number.js';
@@ -27,7 +27,7 @@ export function printedSweep(swept: SweptScenario, asked: readonly string[] | un
   const comparisons = comparisonsOf(swept);
 
   // The table of means has the metrics that no table of a comparison shows in full.
-  const metrics = (asked?.length ? asked : defaultMetrics(swept)).filter(
+  const metrics = (asked?.length ? inReadingOrder(asked) : defaultMetrics(swept)).filter(
     (name) => name !== comparisons[0]?.grid.metric,
   );
   const means = sweepText([...summaries(cells, { names: metrics })], color, {
