@@ -87,52 +87,47 @@
   cause: At 1000 writes per second, both cores were 98 % busy. Latency then depends on the last few percent of CPU time,
     and two real runs differ by a fifth. The recording does not say when other programs ran.
   expected:
-    put, median, lan-disk-1000, etcd1: 23.4
-    lget, median, lan-disk-1000, etcd1: 24
-    lget, median, lan-disk-1000, etcd3: 23.7
-
-- suite: pairs
-  cause: Linearizable reads through one member are 0.5 ms too fast. The cause has not been found.
-  expected:
-    lget, median, lan-disk-200-extensive, etcd3, the leader: 1.93
+    put, median, lan-disk-1000, etcd1: 23.2
+    lget, median, lan-disk-1000, etcd1: 23.5
 
 - suite: twins
   cause: Serializable reads take too long, above all on a busy machine. They need little CPU time, and a real kernel lets
     such short work preempt other work; here it waits for its turn.
   expected:
-    sget, median, lan-disk-1000, etcd1: 8.36
-    sget, median, lan-disk-1000, etcd2, the leader: 8.09
-    sget, median, lan-disk-1000, etcd3: 7.56
+    sget, median, lan-disk-1000, etcd1: 7.09
+    sget, median, lan-disk-1000, etcd2, the leader: 9.8
+    sget, median, lan-disk-1000, etcd3: 7.71
     sget, median, slowleader-disk-100, etcd3: 1.3
 
 - suite: twins
   cause: Linearizable reads are too fast on a machine that is over 70 % busy, as in the suite pairs.
   expected:
-    lget, median, farmember-disk-200, etcd1, the leader: 1.86
-    lget, median, farmember-disk-200, etcd2: 2.88
+    lget, median, lan-disk-1000, etcd1: 24.9
+    lget, median, farmember-disk-200, etcd1, the leader: 1.92
+    lget, median, farmember-disk-200, etcd2: 2.8
 
 - suite: published
   cause: The disk in etcd's documentation is rated at 24 MB/s, as in the scenario. For the two seconds of the benchmark,
     it took more.
   expected:
-    1000 clients write to the leader, etcd.io: 26200
-    1000 clients write, etcd.io: 29300
+    1000 clients write to the leader, etcd.io: 24100
+    1000 clients write, etcd.io: 29400
 
 - suite: published
   cause: With an RTT of 22.8 ms, a thousand clients in a closed loop can read 44,000 times per second. The real reads took
     9 ms longer on average, while the members were nearly idle. The report says nothing about the clients' machine.
   expected:
-    1000 clients read serializably, with TLS, etcd#13053: 43800
+    1000 clients read serializably, with TLS, etcd#13053: 43900
 
 - suite: published
   cause: A write from the other site takes two RTTs, which are 40 ms. Nothing in the report explains the rest.
   expected:
-    a write, if the leader is at the other site, etcd#11836: 42.8
+    a write, if the leader is at the other site, etcd#11836: 42.9
 
 - suite: published
   cause: The report is of one election, which took 60 s. Simulated ones take 16 to 79 s, and less on average.
   expected:
-    no leader when a follower is back, etcd#12959: 26.9
+    no leader when a follower is back, etcd#12959: 27.2
 
 - suite: published
   cause: The simulated follower sends the watch event as soon as it hears from a leader again. The reported ten minutes
@@ -144,14 +139,14 @@
   cause: The slowest 5 % of the measured writes took at least 11 to 16 ms longer than the median, and the reads only 1 to
     3 ms. The disk probably had slow phases, which this scenario does not simulate.
   expected:
-    "put mean, put, {name: fixed, to: follower}, 50/s": 80.3
+    "put mean, put, {name: fixed, to: follower}, 50/s": 80.1
     "put mean, put, {name: fixed, to: leader}, 5/s": 48.7
     "put mean, put, {name: fixed, to: leader}, 50/s": 49.1
 
 - suite: latency
   cause: Without a network delay, the disk decides. Watch events were measured while it was slower than for the other rows.
   expected:
-    "watch event, follower to leader, {name: fixed, to: follower}, 0ms": 3.54
+    "watch event, follower to leader, {name: fixed, to: follower}, 0ms": 3.52
 
 - suite: throughput
   cause: With 1000 clients, reads through a follower or with round robin are 40 to 46 % too fast. The CPU time of a read was
@@ -169,7 +164,7 @@
 - suite: leader-transfer
   cause: The measured median is that of three transfers, with gaps of 18 to 93 ms.
   expected:
-    longest gap in the others, median, 0ms: 60.6
+    longest gap in the others, median, 0ms: 60.5
 
 - suite: stability
   cause: Only a range of 2 to 12 s was recorded. The simulated median is inside it, but under half of its midpoint.
@@ -180,7 +175,7 @@
   cause: Two puts in three real runs succeeded although they were sent in the second in which the leader was stopped. Here
     hardly any do.
   expected:
-    successful puts, of 20 sent in second 2, leader: 0.0313
+    successful puts, of 20 sent in second 2, leader: 0.0625
 
 - suite: kubernetes
   cause: These requests come from timers of half a minute to three minutes, so each measured window has only a few of them.
