@@ -90,7 +90,7 @@ describe('the output of', () => {
 });
 
 test('check names the properties that it has checked', async () => {
-  const { stdout } = await invokeBuilt(['check', '--runs', '1', '--seed', '1']);
+  const { stdout } = await invokeBuilt(['check', '--runs', '1', '--seed', '1', '--details']);
   const words = stdout.replace(/\s+/g, ' ');
   for (const property of ['Election Safety', 'Linearizability', ...checkedProperties()['watches']!]) {
     expect(words).toContain(property);

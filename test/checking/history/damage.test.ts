@@ -15,7 +15,7 @@ const DAMAGES_PER_KIND = RUNS_ALL_TESTS ? 10 : 3;
 
 /** The fields that are never judged, and why. */
 const UNJUDGED: readonly (readonly [RegExp, string])[] = [
-  [/\.(member|leader|raftTerm|raftIndex|raftAppliedIndex)$/, 'it describes the member, not the store'],
+  [/\.(member|leader|raftTerm)$|^status\.(?!header)/, 'it describes the member, not the store'],
   [/\.sizeBytes$/, 'the text identifies a value'],
   [/\.responses\.header/, 'the outer header has the revision of a transaction'],
   [/^lease-revoke\.(leaseId|ttlSec)/, "etcd's response has no such field"],
