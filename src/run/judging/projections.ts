@@ -64,6 +64,24 @@ export function worstProjectionWarnings(runs: readonly Metrics[]): readonly stri
   return projectionWarnings(worst);
 }
 
+/** The warnings of a command's runs. Each has the value of its own worst run, names that run, and counts the runs that it concerns. */
+export function warningsOfRuns(
+  runs: readonly { readonly name: string; readonly metrics: Metrics }[],
+): readonly string[] {
+  if (runs.length === 1) return projectionWarnings(runs[0]!.metrics);
+  return PROJECTION_METRICS.flatMap((name) => {
+    const affected = runs
+      .filter(({ metrics }) => isProjected(metrics, name))
+      .sort((a, b) => a.metrics[name]!.value - b.metrics[name]!.value);
+    const worst = name.startsWith('time_to_') ? affected[0] : affected.at(-1);
+    if (worst === undefined) return [];
+    const own = Object.entries(worst.metrics).filter(([key]) => key === name || key === 'time_to_compaction');
+    const [warning] = projectionWarnings(Object.fromEntries(own));
+    const which = affected.length === 1 ? `: ${worst.name}` : `; the worst is ${worst.name}`;
+    return `${warning} This concerns ${affected.length} of ${runs.length} runs${which}.`;
+  });
+}
+
 function perMinute(growth: number): string {
   return `${durationText(Number((growth * 60e6).toPrecision(2)))} per minute`;
 }

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { Observations } from '../../../src/model/observations.js';
 import { type RunResult, runScenario } from '../../../src/run/index.js';
-import { projectionWarnings, worstProjectionWarnings } from '../../../src/run/judging/projections.js';
+import { projectionWarnings, warningsOfRuns, worstProjectionWarnings } from '../../../src/run/judging/projections.js';
 import { OPTIONS, resolved } from '../scenarios.js';
 
 type Changes = Readonly<Record<string, string>>;
@@ -172,6 +172,18 @@ describe('the warnings', () => {
     expect(projectionWarnings({ time_to_quota: seconds(16_955), time_to_no_credits: seconds(43) })).toEqual([
       'The database reaches its quota after about 4.5 h, since nothing compacts it.',
       'A volume runs out of burst credits after about 45 s.',
+    ]);
+  });
+
+  it('each count their own runs, and name the worst of them', () => {
+    const runs = [
+      { name: 'a', metrics: { time_to_quota: seconds(600), time_to_compaction: seconds(300) } },
+      { name: 'b', metrics: { time_to_quota: seconds(40), backlog_growth: { value: 0.1, unit: 'ratio' } } },
+      { name: 'c', metrics: { time_to_quota: seconds(90), backlog_growth: { value: 0.2, unit: 'ratio' } } },
+    ];
+    expect(warningsOfRuns(runs)).toEqual([
+      'The database reaches its quota after about 40 s, since nothing compacts it. This concerns 3 of 3 runs; the worst is b.',
+      'A backlog builds up: latency grows by about 12 s per minute. This concerns 2 of 3 runs; the worst is c.',
     ]);
   });
 
