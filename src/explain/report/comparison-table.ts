@@ -101,13 +101,23 @@ function resultField({ outcome }: AxisComparison, { isSpeed }: SweepComparison):
   return resultText(outcome, isSpeed);
 }
 
+/** Whether a row is not significant although the interval of its factor, as printed, excludes 1. */
+function onlyFactorDiffers({ outcome, paired }: AxisComparison, kind: SweepComparison['factorKind']): boolean {
+  const factor = factorOf(paired, kind);
+  if (outcome.kind !== 'no-significant-difference' || factor === undefined || factor.bound !== undefined) return false;
+  return Number(factor.ciLow.toPrecision(3)) > 1 || Number(factor.ciHigh.toPrecision(3)) < 1;
+}
+
 function notesOf(shown: readonly AxisComparison[], { rows, factorKind }: SweepComparison): readonly string[] {
   const tested = shown.filter(({ outcome, paired }) => !hidesDifference(outcome) && paired!.n > 1);
   const lacksFactor = tested.some(({ paired }) => factorOf(paired, factorKind) === undefined);
   const notes = [
     tested.length > 0 ? '± and [ ] are 95 % confidence intervals.' : '',
     tested.length > 0 && rows.length > 1 ? 'Those of differences are adjusted to a false discovery rate of 5 %.' : '',
-    lacksFactor ? 'A quotient is left out if the confidence interval of its divisor includes 0.' : '',
+    lacksFactor ? 'A ratio is shown as "-" if it would divide by a mean that may be 0.' : '',
+    tested.some((row) => onlyFactorDiffers(row, factorKind))
+      ? 'The result tests the difference, not the ratio; if the two disagree, raise --replications.'
+      : '',
     shown.some(({ own, reference }) => own?.notInjected || reference?.notInjected) ? STAR_NOTE : '',
     shown.length < rows.length
       ? `These are ${shown.length} of ${countText(rows.length)} cells; the CSV has all means.`

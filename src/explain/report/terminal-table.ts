@@ -27,7 +27,7 @@ import { meansOf, type ShownMean, type SweepComparison } from './sweep-compariso
 const MAX_LISTED_CELLS = 8;
 const MAX_COLUMNS = 4;
 const MAX_LINES = 40;
-const ONLY_NEWS = 'Further tables have only the rows that add to the first.';
+const ONLY_NEWS = 'Later tables show only differences that the first one hides.';
 
 export function terminalTable(comparison: SweepComparison): ComparisonTable {
   const { rows, otherAxes, hiddenRows } = comparison;

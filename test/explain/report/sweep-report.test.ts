@@ -94,6 +94,20 @@ describe('the answer and the table of a sweep', () => {
     expect(comparison!.table!.rows[0]!.cells.at(-1)).toMatchObject({ text: 'not significant' });
   });
 
+  test('say what is tested if only the ratio shows a difference', () => {
+    const notesWith = (slow: readonly number[]): string => {
+      const sweep = madeUpSweep({ [DISK]: ['gp3', 'ssd'] }, ([disk], run) => ({
+        wait_mean: disk === 'ssd' ? [10, 13, 16][run]! : slow[run]!,
+      }));
+      const comparison = comparisonsOf(sweep)[0]!;
+      // As after the adjustment for many comparisons, which leaves the ratio's interval as it is.
+      const rows = comparison.rows.map((row) => ({ ...row, outcome: { kind: 'no-significant-difference' } as const }));
+      return comparisonTable({ ...comparison, rows }).notes.join(' ');
+    };
+    expect(notesWith([40, 53, 64])).toContain('raise --replications');
+    expect(notesWith([11, 12, 17])).not.toContain('raise --replications');
+  });
+
   test('keep each row on one line of a terminal, with two axes beside the numbers', () => {
     const axes = {
       [DELAY]: ['0ms', '15ms'],
