@@ -53,6 +53,11 @@ function adviceOnKey(
     ];
     return { hint: 'an axis has a list of values, or named cases', examples };
   }
+  if (formatPath(path.slice(0, -1)) === 'network.zones' && nearest(key, known) === undefined) {
+    const value = { rtt: '10ms', of: { m1: 'a', m2: 'b', m3: 'c', client1: 'a' } };
+    const examples = [lineToPaste({ path: ['network', 'zones'], value }, place)];
+    return { hint: 'give the RTT between zones, and the zone of each host', examples };
+  }
   const suggestions = suggestionsFor(path, data, known);
   if (suggestions.length === 0) return { hint: `remove it; ${LIST_SETTINGS}` };
   // A key that is only misspelled is quicker to correct than to paste.

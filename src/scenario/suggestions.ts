@@ -22,6 +22,8 @@ export interface Suggestion {
 }
 
 const MAX_SUGGESTIONS = 3;
+/** A shorter key begins some word of almost every help text. */
+const MIN_SEARCHED_LENGTH = 3;
 
 /**
  * @param path ends in the unknown key
@@ -45,9 +47,16 @@ export function suggestionsFor(path: KeyPath, data: unknown, known: readonly str
     .slice(0, MAX_SUGGESTIONS)
     .map((name) => suggest(name));
   const mayBeOfWorkload = path.length === 1 || formatPath(path) === `workload.${key}`;
-  const fitting = [...elsewhere.filter(takesValue), ...(mayBeOfWorkload ? ofOtherWorkloads(path, data) : [])];
-  const named = [fitting, respelled, elsewhere].find(({ length }) => length > 0);
+  const ofWorkloads = mayBeOfWorkload ? ofOtherWorkloads(path, data) : [];
+  const fitting = [...elsewhere.filter(takesValue), ...ofWorkloads];
+  // The options of a fault or workload come before a setting of that name in another section.
+  const isFoundNearby = ofWorkloads.length > 0 || elsewhere.some(({ name }) => parsePath(name)?.[0] === path[0]);
+  const own = isFoundNearby ? [] : ownOptions(path, data, known).map((name) => suggest(name, path.with(-1, name)));
+  const named = [own.filter(takesValue).slice(0, MAX_SUGGESTIONS), fitting, respelled, elsewhere].find(
+    ({ length }) => length > 0,
+  );
   if (named !== undefined) return named;
+  if (key.length < MIN_SEARCHED_LENGTH) return [];
 
   // 2. By the words of names and help texts.
   const settings = settingsByLikelihood(path, data);
@@ -64,6 +73,19 @@ export function suggestionsFor(path: KeyPath, data: unknown, known: readonly str
   );
   const paths = meant === undefined ? [] : likelyPaths([...path.slice(0, -1), meant], data);
   return paths.slice(0, MAX_SUGGESTIONS).map((name) => suggest(name));
+}
+
+/** For an unknown key in a fault or workload: the keys beside it whose name or help text has its words. */
+function ownOptions(path: KeyPath, data: unknown, known: readonly string[]): readonly string[] {
+  const key = String(path.at(-1));
+  const isInside = path.length > 1 && (path[0] === 'faults' || path[0] === 'workload');
+  if (!isInside || key.length < MIN_SEARCHED_LENGTH) return [];
+  const textsOf = (name: string): SearchTexts => {
+    const option = optionAt(data, path.with(-1, name), SHIPPED_CHOICES);
+    return { name, help: 'missing' in option ? '' : ((option.type as Partial<OptionDeclaration>).help ?? '') };
+  };
+  // Help texts call a disk's delay its latency.
+  return search(key === 'delay' ? 'latency' : key, known, textsOf);
 }
 
 function faultEntries(): readonly (SearchTexts & { suggestion(): Suggestion })[] {

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readValue } from '../../src/engine/index.js';
+import { metricHint } from '../../src/run/measuring/metric-search.js';
 import { exampleAt, yamlLine } from '../../src/scenario/examples.js';
 import { fullPath } from '../../src/scenario/find-path.js';
 import { formatScenarioError, parseScenario, SHIPPED_CHOICES } from '../../src/scenario/index.js';
@@ -44,6 +45,45 @@ test('the line has the form of a file, or of an axis, if the error is in one', (
   );
   const vary = [{ path: 'quota', values: ['1GB', '2GB'] }];
   expect(errorOf(PLAIN, 'a.yaml', { vary })).toContain('\n  --vary cluster.raft.quota-backend-bytes=1GB,2GB');
+});
+
+test.for([
+  ['latency', 'extra'],
+  ['delay', 'extra'],
+  ['duration', 'faults[0].for'],
+])('%s in a fault leads to an option of that fault', ([key, meant]) => {
+  const text = `${PLAIN}faults: [{ at: 1s, action: slow-disk, target: m1, ${key}: 100ms }]`;
+  expect(errorOf(text, 'a.yaml')).toContain(`did you mean ${meant}?`);
+});
+
+test('a key of one letter is not searched for', () => {
+  expect(errorOf(`${PLAIN}a: 1`, 'a.yaml')).toContain('hint: remove it');
+});
+
+test.for(['a', 'east'])('a zone %s that lists its hosts gets zones that can be pasted', (zone) => {
+  const parsed = parseScenario(`${PLAIN}network: { zones: { ${zone}: [m1] } }`, 'a.yaml');
+  const line = parsed.ok ? '' : parsed.errors.find(({ message }) => message.startsWith('unknown key'))?.examples?.[0];
+  expect(line).toContain('of: { m1: a');
+  expect(errorOf(PLAIN + line, 'a.yaml')).toBe('');
+});
+
+test.for([
+  ['fault', 'crash,pause', 'faults[0].action', 'crash,pause'],
+  ['faults', 'crash,pause', 'faults[0].action', 'crash,pause'],
+  ['consistency', 'linearizable,serializable', 'workload.operations', 'lget,sget'],
+  ['verb', 'put,txn', 'workload.operations', 'put,txn'],
+] as const)('--vary %s=%s is understood by its values', ([path, typed, meant, values]) => {
+  for (const text of [PLAIN, `${PLAIN}faults: [{ at: 1s, action: crash, target: m1 }]`]) {
+    const error = errorOf(text, 'a.yaml', { vary: [{ path, values: typed.split(',') }] });
+    expect(error.replaceAll("'", '')).toContain(`--vary ${meant}=${values}`);
+    const set = [...error.matchAll(/--set '(.+?)=(.+)'/g)].map((match) => ({ path: match[1]!, value: match[2]! }));
+    expect(errorOf(text, 'a.yaml', { set, vary: [{ path: meant, values: values.split(',') }] })).toBe('');
+  }
+});
+
+test('a hint names a total without its parts, and quotes a name with a space', () => {
+  expect(metricHint('failed', ['user_calls_failed', 'user_calls_failed: *'])).toBe('did you mean user_calls_failed?');
+  expect(metricHint('failed', ['user_calls_failed: *'])).toBe("did you mean 'user_calls_failed: *'?");
 });
 
 test('a fault is found by its help text', () => {

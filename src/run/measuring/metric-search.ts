@@ -46,6 +46,10 @@ export function metricHint(name: string, known: readonly string[] = RUN_METRICS.
   const distinct = found.filter(
     (each, i) => found.findIndex((other) => declarationOf(other) === declarationOf(each)) === i,
   );
-  const meant = distinct.length > 0 ? distinct.slice(0, MAX_SUGGESTIONS) : [similar ?? []].flat();
-  return meant.length > 0 ? `did you mean ${eitherOf(meant)}?` : 'etcdsim list metrics WORD searches all metrics';
+  // A total stands for its parts.
+  const totals = distinct.filter((each) => !distinct.some((other) => each.startsWith(`${other}: `)));
+  const meant = totals.length > 0 ? totals.slice(0, MAX_SUGGESTIONS) : [similar ?? []].flat();
+  // A name such as `errors: *` would run into the sentence.
+  const quoted = meant.map((each) => (each.includes(' ') ? `'${each}'` : each));
+  return meant.length > 0 ? `did you mean ${eitherOf(quoted)}?` : 'etcdsim list metrics WORD searches all metrics';
 }

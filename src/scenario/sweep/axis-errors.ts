@@ -1,12 +1,15 @@
+import { shellWord } from '../../words/shell.js';
 import { balancerOptionIn, choosesBalancer, withoutForeignOptions } from '../balancer-options.js';
 import { type Checks, checkData } from '../checks.js';
 import { SHIPPED_CHOICES } from '../choices.js';
 import type { ScenarioError } from '../error.js';
+import { lineToPaste } from '../examples.js';
 import { type Problem, toError } from '../issues.js';
 import { formatPath, parsePath, startsWith } from '../path.js';
 import { applySetting } from '../settings.js';
 import { pathsSetBy } from './cases.js';
 import type { AxisCell } from './cells.js';
+import { axisOfFaults, axisOfWords, type MeantAxis } from './meant-axis.js';
 import type { Axis } from './values.js';
 
 /** Axes that make sense by themselves, and what is wrong with the others. */
@@ -38,7 +41,7 @@ export function cellProblems(
       if ((problem.isWarning && !problem.isCorrected) || known.has(problemKey(problem))) continue;
       known.add(problemKey(problem));
       const found = problem.isWarning ? warnings : errors;
-      found.push(axisError(problem, cell, (value) => isCausedBy(problem, value, data, checks)));
+      found.push(axisError(problem, cell, data, (value) => isCausedBy(problem, value, data, checks)));
     }
   }
   return { errors, warnings };
@@ -102,6 +105,7 @@ function isCausedBy(problem: Problem, { axis, value }: AxisCell[number], data: u
 function axisError(
   problem: Problem,
   cell: AxisCell,
+  data: unknown,
   causesItAlone: (value: AxisCell[number]) => boolean,
 ): ScenarioError {
   const related = cell.find(({ axis, value }) => {
@@ -114,14 +118,21 @@ function axisError(
   const place = related && problem.atKey ? blamed.axis.place : blamed.value.place;
   const error = toError(problem, blamed.value.placeOfProblem?.(problem) ?? place);
   if (related && problem.atKey && !related.axis.cases && formatPath(problem.path) === related.axis.path)
-    return withAxisExamples(problem, related.axis);
+    return withAxisExamples(problem, related.axis, data);
+  if (related?.axis.path === 'faults' && !related.axis.cases) {
+    const meant = axisOfFaults(
+      related.axis.values.map(({ text }) => text),
+      data,
+    );
+    if (meant !== undefined) return withMeantAxis(error, meant);
+  }
   if (related && causesItAlone(related)) return error;
   const values = (causesItAlone(blamed) ? [blamed] : cell).map(({ axis, value }) => `${axis.path}=${value.text}`);
   return { ...error, message: `${error.message} (with ${values.join(', ')})` };
 }
 
 /** The error for an axis with an unknown path. Where a suggested setting takes the axis's value, its line is the whole axis. */
-function withAxisExamples(problem: Problem, { place, values }: Axis): ScenarioError {
+function withAxisExamples(problem: Problem, { place, values }: Axis, data: unknown): ScenarioError {
   const error = toError(problem, place);
   const texts = values.map(({ text }) => text);
   const ofFlag = problem.advise?.('flag').examples ?? [];
@@ -130,7 +141,22 @@ function withAxisExamples(problem: Problem, { place, values }: Axis): ScenarioEr
     if (value !== texts[0] || !/^[\w.,%/-]{1,60}$/.test(texts.join())) return line;
     return place.kind === 'flag' ? `--vary ${path}=${texts.join()}` : `${path}: [${texts.join(', ')}]`;
   });
+  const isAxisFound = examples?.some((line, i) => line !== error.examples![i]);
+  const meant = isAxisFound ? undefined : (axisOfFaults(texts, data) ?? axisOfWords(texts, data));
+  if (meant !== undefined) return withMeantAxis(error, meant);
   return examples ? { ...error, examples } : error;
+}
+
+function withMeantAxis(error: ScenarioError, { path, values, needs }: MeantAxis): ScenarioError {
+  const { kind } = error.place;
+  const axis =
+    kind === 'flag' ? `--vary ${shellWord(`${path}=${values.join()}`)}` : `"${path}": [${values.join(', ')}]`;
+  if (needs === undefined) return { ...error, hint: `did you mean ${path}?`, examples: [axis] };
+  return {
+    ...error,
+    hint: `set ${formatPath(needs.path)}, and vary ${path}`,
+    examples: [lineToPaste(needs, kind), axis],
+  };
 }
 
 function problemKey(problem: Problem): string {

@@ -1,0 +1,44 @@
+/*
+ * Finds the axis that a user meant by the values that they typed, if its path is wrong. axis-errors.ts shows it in a hint.
+ *
+ * Example: `crash,pause` are values of `faults[0].action`, and `linearizable,serializable` are `lget,sget` of `workload.operations`.
+ */
+
+import type { OptionDeclaration, OptionType } from '../../engine/index.js';
+import { search } from '../../words/search.js';
+import { SHIPPED_CHOICES } from '../choices.js';
+import type { SettingExample } from '../examples.js';
+import { allOptions } from '../option-at.js';
+import { formatPath, valueAt } from '../path.js';
+
+export interface MeantAxis {
+  readonly path: string;
+  readonly values: readonly string[];
+  /** What the scenario lacks for this axis. */
+  readonly needs?: SettingExample;
+}
+
+/** The axis of the first fault's action, if all values are names of faults. */
+export function axisOfFaults(values: readonly string[], data: unknown): MeantAxis | undefined {
+  if (!values.every((value) => SHIPPED_CHOICES.faults.some(({ name }) => name === value))) return undefined;
+  const axis = { path: 'faults[0].action', values };
+  if (valueAt(data, ['faults', 0]) !== undefined) return axis;
+  return { ...axis, needs: { path: ['faults'], value: [{ at: '1s', action: values[0], target: 'leader' }] } };
+}
+
+/** The axis of the only setting that has a different word for each of the values. */
+export function axisOfWords(typed: readonly string[], data: unknown): MeantAxis | undefined {
+  const axes = allOptions(data, SHIPPED_CHOICES)
+    .map(({ path, type }) => ({ path: formatPath(path), values: typed.flatMap((text) => wordFor(text, type) ?? []) }))
+    .filter(({ values }) => new Set(values).size === typed.length);
+  return axes.length === 1 ? axes[0] : undefined;
+}
+
+/** The text itself if it is a word of the option, or else the word that its help explains so: `serializable reads (sget)`. */
+function wordFor(text: string, type: OptionType): string | undefined {
+  if (!('words' in type) || !/^[a-z-]{3,}$/i.test(text)) return undefined;
+  if (type.words.includes(text)) return text;
+  const { help = '' } = type as Partial<OptionDeclaration>;
+  const explained = [...help.matchAll(/([^()]+)\((\w+)\)/g)].map((match) => ({ name: match[2]!, help: match[1]! }));
+  return search(text, explained, (each) => each).find(({ name }) => type.words.includes(name))?.name;
+}
