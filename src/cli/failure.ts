@@ -93,7 +93,8 @@ function fileProblem(error: NodeJS.ErrnoException): string | undefined {
 /** The stack trace of an error, with positions in the bundle mapped back to the source files. */
 function stackInSource({ stack, message }: Error): string {
   const maps = new Map<string, SourceMap | undefined>();
-  return (stack ?? message).replace(/(\/[^\s():]+\.cjs):(\d+):(\d+)/g, (place, file: string, line, column) => {
+  // The path may have spaces and parentheses.
+  return (stack ?? message).replace(/(\/[^\n:]+\.cjs):(\d+):(\d+)/g, (place, file: string, line, column) => {
     if (!maps.has(file)) maps.set(file, sourceMapOf(file));
     const origin = maps.get(file)?.findOrigin(Number(line), Number(column));
     if (origin === undefined || !('fileName' in origin)) return place;
