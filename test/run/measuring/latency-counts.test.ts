@@ -36,8 +36,8 @@ test('a sweep and a report count the same requests: the failed ones too, but non
   const output = runScenario(scenario, { observations });
   const { metrics } = output.result;
 
-  const { reads, writes } = counted(output);
-  expect(recordedLatencies(recorder.finish(output), output.result)).toEqual({ reads, writes });
+  const { reads, writes, failed } = counted(output);
+  expect(recordedLatencies(recorder.finish(output), output.result)).toEqual({ reads, writes, failed });
   const all = pooled([reads, writes]);
   // The metrics also have the few requests that were in flight when the warm-up ended.
   expect(Math.abs(metrics['wait_count']!.value - sum(all, ([, count]) => count))).toBeLessThan(8);

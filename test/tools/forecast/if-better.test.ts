@@ -201,6 +201,6 @@ test.each([
   ];
   const flags = settings.flatMap((setting) => ['--set', setting]);
   const { stdout } = await invoke('sweep', STEADY, ...flags, '--replications', '2', '--jobs', '1');
-  expect(stdout).toContain('put_latency_mean');
+  expect(stdout).toContain('compared with pick-leader');
   expect(stdout.replace(/\s+/g, ' ')).toMatch(sentence);
 });
