@@ -13,6 +13,7 @@ import { replaySchedule } from '../../../src/run/check/counterexample.js';
 import { explore } from '../../../src/run/check/explore.js';
 import { counterexampleOf } from '../../../src/run/check/search.js';
 import { withRaftProgram } from '../../../src/tools/check/raft-program.js';
+import { shellWord } from '../../../src/words/shell.js';
 import { emptyFolder, invoke } from '../../cli/invoke.js';
 import { buildChangedLibrary, type Change } from './changed-library.js';
 
@@ -135,7 +136,9 @@ describe('the real etcd-io/raft', { tags: 'go', timeout: BUILD_TIMEOUT_MS }, () 
       const { exitCode, stdout } = await search(changed, 1000, '--out', out);
       const file = counterexampleIn(out);
       expect(stdout).toMatch(violation);
-      expect(stdout).toContain(`replay: etcdsim replay ${file} --raft ${changed} --safety-only\n`);
+      expect(stdout).toContain(
+        `replay: etcdsim replay ${shellWord(file)} --raft ${shellWord(changed)} --safety-only\n`,
+      );
       expect(JSON.parse(readFileSync(file, 'utf8')).steps.length).toBeLessThanOrEqual(30);
       expect(exitCode).toBe(1);
 
