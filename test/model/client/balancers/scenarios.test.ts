@@ -137,11 +137,11 @@ describe('after a crash of the leader', () => {
       const leader = result.members.find(({ role }) => role === 'leader')!.name;
       const other = result.members.find(({ name, role }) => role !== 'leader' && name !== 'm1')!.name;
       expect(received(result, 'm1', 0, 5)).toBeGreaterThan(240);
-      // The poll of second 10 ends it.
-      expect(received(result, other, 6, 10)).toBe(100);
-      expect(received(result, leader, 6, 10)).toBe(100);
-      expect(received(result, other, 11, 16)).toBe(0);
-      expect(received(result, leader, 11, 16)).toBe(250);
+      // The poll just before second 10 ends it.
+      expect(received(result, other, 6, 9)).toBe(75);
+      expect(received(result, leader, 6, 9)).toBe(75);
+      expect(received(result, other, 10, 16)).toBe(0);
+      expect(received(result, leader, 10, 16)).toBe(300);
     },
   );
 
