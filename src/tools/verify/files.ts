@@ -1,10 +1,13 @@
 import type { RecordedOperation } from '../../checking/history/index.js';
 import { manifestJson } from '../../cli/manifest.js';
 import { version } from '../../cli/package-info.js';
+import { log } from '../../engine/index.js';
 import { AGREEMENT_COLUMNS } from '../../report/agreement-columns.js';
 import { csvOf } from '../../report/csv.js';
 import { toJson } from '../../report/json.js';
 import { colors } from '../../report/table.js';
+import { quantile } from '../../run/sweep/statistics.js';
+import { changed } from '../../scenario/change.js';
 import type { JudgedTrial, TrialComparison, VerifyRow } from './comparison.js';
 import type { Machine } from './machine.js';
 import type { Feasible } from './plan.js';
@@ -44,9 +47,20 @@ export function verifyFiles(plan: Feasible, comparison: TrialComparison, machine
       kubernetes: machine.kubernetes?.version,
       network: machine.network,
       congestionControl: machine.congestionControl,
-      scenario: plan.document,
+      // Scripts read the disk's median and sigma here. The simulation draws from the samples, as scenario.yaml says.
+      scenario: changed(plan.document, { 'cluster.disk': { fsync: { lognormal: lognormalOf(machine.fsync) } } }),
+      fsyncSamplesUs: machine.fsync.samplesUs,
     }),
   };
+}
+
+/** The p90 of a normal distribution, in standard deviations. */
+const P90 = 1.2816;
+
+/** The lognormal distribution with the median and the p90 of the samples. */
+function lognormalOf({ medianUs, samplesUs }: Machine['fsync']): { readonly median: string; readonly sigma: number } {
+  const sigma = Number((log(quantile(samplesUs, 0.9) / medianUs) / P90).toFixed(2));
+  return { median: `${medianUs}us`, sigma: Math.max(0.01, sigma) };
 }
 
 /** The files of one trial, by name. Its history is among them unless it is linearizable. */
