@@ -22,6 +22,7 @@ workload:
   kind: sequential
   operations: put
   think-time: 200ms
+  cold-start: true
   count: 12
 `;
 
