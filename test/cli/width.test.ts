@@ -7,6 +7,9 @@ import { checkedProperties } from '../../src/checking/properties.js';
 import { measured } from '../measurements.js';
 import { emptyFolder, invokeBuilt } from './invoke.js';
 
+/** In the commands below, a no-break space stands for a space within a word. */
+const measuredWord = (name: string): string => measured(name).replaceAll(' ', '\u00a0');
+
 /* What every command prints for people fits 100 columns. */
 
 beforeAll(() => void vi.stubEnv('ETCDSIM_COLUMNS', ''));
@@ -39,8 +42,8 @@ const COMMANDS = [
   `advise ${SMALL} --goal latency --jobs 1`,
   `compare ${SMALL} --vary cluster.disk=gp3,io2,nvme,pd-ssd,premium-ssd ${FAST}`,
   `limit ${SMALL} --vary network.members.egress.delay=1ms..90ms --expect=wait_mean<99ms ${FAST}`,
-  `import ${measured('pairs/lan-disk-20')} --no-run --out mine.yaml`,
-  `import ${measured('pairs/slowleader-disk-100')} --explain`,
+  `import ${measuredWord('pairs/lan-disk-20')} --no-run --out mine.yaml`,
+  `import ${measuredWord('pairs/slowleader-disk-100')} --explain`,
   'check --runs 2 --seed 1',
   'check --mutant commits-older-terms',
   'replay counterexamples/commits-older-terms.json',
@@ -48,7 +51,7 @@ const COMMANDS = [
   'atlas --members 2 --replications 1',
   'reproduce --list',
   'reproduce leader-transfer --all --jobs 1',
-  `forecast evaluate recorded-xgboost --data ${measured('forecast-windows.csv.gz')} --repeats 2`,
+  `forecast evaluate recorded-xgboost --data ${measuredWord('forecast-windows.csv.gz')} --repeats 2`,
   ...['balancers', 'workloads', 'faults', 'scenarios', 'suites', 'mutants', 'metrics'].map((what) => `list ${what}`),
   // Its results need etcd: see test/tools/verify.
   'verify slow-disk-phases',
@@ -81,7 +84,7 @@ describe('the output of', () => {
   writeFileSync(join(cwd, 'wrong.yaml'), wrong);
 
   test.each(COMMANDS)('%s', async (line) => {
-    const args = line.split(' ').map((word) => word.replace('\u00a0', ' '));
+    const args = line.split(' ').map((word) => word.replaceAll('\u00a0', ' '));
     const { exitCode, stdout, stderr } = await invokeBuilt(args, { cwd });
     expect(exitCode, stderr).toBe(/^(lint|verify)/.test(line) ? 2 : /^replay|^run.*--expect/.test(line) ? 1 : 0);
     // A path cannot be broken, and depends on the machine.

@@ -154,12 +154,12 @@ test('a sweep has variants as an axis, says that they are not etcd, and does not
 
 test.each([
   [
-    `verify hello --set cluster.variant=${EXAMPLES}lease-reads.js --leave-out`,
+    `verify hello --set 'cluster.variant=${EXAMPLES}lease-reads.js' --leave-out`,
     /expected etcd, found the variant lease-reads/,
   ],
   ['verify hello --set cluster.raft.read-only-option=lease-based', /expected etcd, found lease-based reads/],
   ['run hello --variant mine', /no variant "mine"; expected one of etcd/],
-  [`run hello --variant ${EXAMPLES}election-priority.js`, /is "witness" by default, expected one of m1, m2, m3/],
+  [`run hello --variant '${EXAMPLES}election-priority.js'`, /is "witness" by default, expected one of m1, m2, m3/],
   [
     'run hello --set cluster.raft.read-only-option=lease-based --set cluster.raft.check-quorum=false',
     /expected check-quorum: true/,
