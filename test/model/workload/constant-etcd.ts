@@ -17,6 +17,7 @@ import {
   type WatchEvent,
 } from '../../../src/model/api/index.js';
 import type { EtcdClient } from '../../../src/model/client/index.js';
+import { keyAt } from '../../../src/model/etcd/storage/population.js';
 import type { TraceRecord, Workload, WorkloadEnv } from '../../../src/model/workload/index.js';
 
 /** One call as the workload made it. */
@@ -99,6 +100,16 @@ export function runOnConstantEtcd<Declared extends OptionDeclarations>(
     },
   };
   const values = optionValues((workload.options ?? {}) as Declared, written);
+  for (const group of workload.existingKeys?.(values) ?? []) {
+    const version = {
+      value: { text: '', sizeBytes: group.valueBytes },
+      createRevision: 1,
+      modRevision: 1,
+      version: 1,
+      leaseId: 0,
+    };
+    for (let i = 0; i < group.keys; i++) etcd.store.set(keyAt(group, i), { key: keyAt(group, i), ...version });
+  }
   let begin: (() => void) | undefined = () => workload.start(env, values);
   if (workload.prepare !== undefined) {
     begin = undefined;
@@ -129,7 +140,7 @@ class ConstantEtcd {
   readonly watches: string[] = [];
   private readonly simulator: Simulator;
   private readonly options: ConstantEtcdOptions;
-  private readonly store = new Map<string, KeyValue>();
+  readonly store = new Map<string, KeyValue>();
   private readonly listeners: Listener[] = [];
   private revision = 1;
   private leases = 0;

@@ -28,6 +28,7 @@ const OF_OPERATIONS = {
   'value-size': '1kB',
   'key-space': 2,
   'existing-keys': true,
+  'cold-start': true,
   count: 3,
   timeout: '1ms',
   'compaction-interval': '100ms',
@@ -93,7 +94,10 @@ const SITUATIONS: readonly Situation[] = [
   ...drawing({ kind: 'open-loop', rate: '100/s' }, { rate: '50/s', arrivals: 'even' }),
   ...drawing({ kind: 'closed-loop', clients: 2 }, { clients: 3, connections: 1, 'think-time': '5ms' }),
 
-  { workload: { kind: 'mixed', streams: { writer: WRITER } }, changes: { load: 2, 'compaction-interval': '100ms' } },
+  {
+    workload: { kind: 'mixed', streams: { writer: WRITER } },
+    changes: { load: 2, 'cold-start': true, 'compaction-interval': '100ms' },
+  },
   stream(
     { operation: 'put', rate: '200/s', keys: 3 },
     {
