@@ -25,7 +25,9 @@ function describe(value: unknown, path: string, lines: Set<string>): void {
   } else if (typeof value === 'object' && value !== null) {
     for (const [key, inner] of Object.entries(value)) describe(inner, path === '' ? key : `${path}.${key}`, lines);
   } else {
-    lines.add(path.endsWith('unit') ? `${path}: ${value}` : `${path}: ${typeof value}`);
+    // Which member receives a kind of request is a result too.
+    const field = path.replace(/^members\[\w+\]\.requests\./, 'members[].requests.');
+    lines.add(`${field}: ${path.endsWith('unit') ? value : typeof value}`);
   }
 }
 
