@@ -87,8 +87,10 @@ describe('the output of', () => {
     const args = line.split(' ').map((word) => word.replaceAll('\u00a0', ' '));
     const { exitCode, stdout, stderr } = await invokeBuilt(args, { cwd });
     expect(exitCode, stderr).toBe(/^(lint|verify)/.test(line) ? 2 : /^replay|^run.*--expect/.test(line) ? 1 : 0);
-    // A path cannot be broken, and depends on the machine.
-    expect(tooWide((stdout + stderr).replaceAll(measured(), ''))).toEqual([]);
+    // A path depends on the machine, and can be wrapped only at its spaces.
+    const path = measured();
+    const afterLastSpace = path.slice(path.lastIndexOf(' ') + 1);
+    expect(tooWide((stdout + stderr).replaceAll(path, '').replaceAll(afterLastSpace, ''))).toEqual([]);
   });
 });
 
