@@ -1,6 +1,6 @@
 package decision
 
-// This file reads from the members' Status which cluster the endpoints are, and who leads it.
+// This file uses the Status responses to decide which cluster the endpoints belong to, and who leads it.
 
 import "time"
 

@@ -3,7 +3,7 @@ package decision
 // This file judges the members by comparing them with each other.
 //
 // A member serves a linearizable read only once it has reached the leader and applied all that is committed. So one probe finds a
-// member that hangs, knows no leader, falls behind or has a slow link, and it measures the whole way of a call. A far leader is not
+// member that hangs, knows no leader, falls behind or has a slow link, and it measures the whole path of a call. A far leader is not
 // slow by that measure, since its followers have to reach it too.
 //
 // A member is late only if another has responded much sooner. During an election, or if all are slow, none is late.

@@ -22,7 +22,7 @@ const MAX_RECOVERY_US = 10_000_000;
 /** How long a member gets no streams after trouble, and the least time between two rebalancings. */
 export const REST_PERIOD_US = 20_000_000;
 
-/** How good a choice a member is; lower is better. balancer/README.md explains each. From `learner` on, it is ruled out. */
+/** Conditions, best first; balancer/README.md explains each. A member that is a learner or disconnected is ruled out. */
 export const CONDITION = {
   fit: 0,
   recovering: 1,

@@ -19,7 +19,7 @@ import {
   STALL_AFTER_US,
 } from './member.js';
 
-/** How long a call may wait before it calls for a poll, unless the member is far away. */
+/** How long a call may wait before it triggers a poll, unless the member is far away. */
 const SLOW_CALL_US = 250_000;
 /** The least time between two polls, however many events call for one. */
 const POLL_GAP_US = 250_000;
