@@ -22,6 +22,7 @@ const CALLS: Readonly<Record<ClientOperation, string>> = {
   compact: 'compacts old revisions',
   lease: 'keeps a lease on {key}',
   session: 'keeps a lease until after the faults',
+  'streamed-session': 'keeps a lease until after the faults',
   'put-get': 'writes and reads {key} several times',
   'idle-lease': 'takes a lease',
 };

@@ -34,7 +34,7 @@ interface KeptLease<Call> {
 }
 
 /** How often clientv3 sends the renewals that are due, and how long it waits before it replaces a stream. Source: lease.go (retryConnWait). */
-const SEND_INTERVAL_US = 500_000;
+export const SEND_INTERVAL_US = 500_000;
 /** How often it looks for leases to give up. Source: lease.go (deadlineLoop). */
 const DEADLINE_INTERVAL_US = 1_000_000;
 /**

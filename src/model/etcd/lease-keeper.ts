@@ -6,8 +6,6 @@ import type { Lessor } from './storage/index.js';
 /** How often etcd's lessor looks for expired leases, and its server for leases to revoke. Source: lease/lessor.go (runLoop). */
 const CHECK_US = 500_000;
 const COMMAND_BYTES = 10;
-/** Of the leases that one look has found. etcd: maxPendingRevokes. */
-const MAX_PENDING_REVOKES = 16;
 
 /**
  * When a paused leader wakes, its lessor races with the first tick, and its revocations with the messages of its successor.
@@ -26,7 +24,7 @@ const WAKING = {
 } as const;
 
 export interface LeaseKeeperParts
-  extends Pick<ProcessContext, 'simulator' | 'program' | 'metrics' | 'config' | 'publish'> {
+  extends Pick<ProcessContext, 'simulator' | 'program' | 'metrics' | 'config' | 'decisions' | 'publish'> {
   readonly lessor: Lessor;
   readonly leadershipCheck: Pick<LeadershipCheck, 'confirm' | 'trustsTicks' | 'isMisledByTick'>;
   readonly proposals: Pick<Proposals, 'propose'>;
@@ -71,7 +69,7 @@ export class LeaseKeeper {
     const hasTicked = race && race.uniform() < WAKING.tickFirstRatio;
     const isMisled = wasPaused ? hasTicked && leadershipCheck.trustsTicks : leadershipCheck.isMisledByTick;
     const isOvertaken = race !== undefined && race.uniform() < WAKING.overtakenRatio;
-    const first = Math.min(expired.length, MAX_PENDING_REVOKES);
+    const first = Math.min(expired.length, this.parts.decisions.limits.pendingRevokes);
     const prompt = isOvertaken ? race.below(first) : first;
     const askedUs = simulator.nowUs;
     leadershipCheck.confirm((leads) => {
@@ -97,7 +95,7 @@ export class LeaseKeeper {
     const next = (): void => {
       if (begun < expired.length) program.run(0, propose, expired[begun++]!);
     };
-    for (let i = 0; i < Math.min(expired.length, MAX_PENDING_REVOKES); i++) {
+    for (let i = 0; i < Math.min(expired.length, this.parts.decisions.limits.pendingRevokes); i++) {
       if (i < prompt) next();
       else simulator.schedule(WAKING.overtakenUs, next, undefined);
     }

@@ -51,6 +51,7 @@ export class WatchService {
     this.hub = new WatchHub({
       history: store,
       header,
+      limits: decisions.limits,
       push: (streamId, response) => {
         for (const each of decisions.watchResponses(response, streamId)) server.push(streamId, each);
       },

@@ -24,9 +24,10 @@ import { memberNames, memberSettingFacts, scheduleShape } from './members/schedu
 import type { CheckRunOptions, KnownViolation } from './subject.js';
 import { whyUnjudged } from './unjudged.js';
 
-export const FORMAT = 'etcdsim-counterexample-5';
+export const FORMAT = 'etcdsim-counterexample-6';
 /** Later formats have only added to these. */
 const COMPATIBLE_FORMATS = [
+  'etcdsim-counterexample-5',
   'etcdsim-counterexample-4',
   'etcdsim-counterexample-3',
   'etcdsim-counterexample-2',

@@ -3,12 +3,11 @@ import type { Backend } from '../backend.js';
 import type { ProcessContext } from '../context.js';
 import { ETCD_RELEASES, patchOf } from '../release.js';
 
-/** How many versions etcd scans before it releases the backend's lock. Source: storage/mvcc. */
-const BATCH_VERSIONS = 1000;
 /** The pause between two batches. Source: storage/mvcc (defaultCompactionSleepInterval). */
 const PAUSE_US = 10_000;
 
-export interface CompactorParts extends Pick<ProcessContext, 'simulator' | 'program' | 'config' | 'metrics' | 'file'> {
+export interface CompactorParts
+  extends Pick<ProcessContext, 'simulator' | 'program' | 'config' | 'decisions' | 'metrics' | 'file'> {
   readonly backend: Pick<Backend, 'hold' | 'commitHeld' | 'release'>;
 }
 
@@ -53,12 +52,12 @@ export class Compactor {
   }
 
   private *run(): Process {
-    const { simulator, program, config, file, backend } = this.parts;
+    const { simulator, program, config, decisions, file, backend } = this.parts;
     const hasTicker = ETCD_RELEASES[config.version].compactsByTickerIn.includes(patchOf(config));
     let nextBatchUs = simulator.nowUs;
     while (file.isCompacting) {
       yield* wait<void>((done) => backend.hold(done));
-      const step = file.sweep(BATCH_VERSIONS);
+      const step = file.sweep(decisions.limits.compactedVersions);
       yield* wait<void>((done) => program.run(config.cpu.compactUs * step.scanned, done, undefined));
       // The last batch is committed with whatever comes next.
       if (!step.isOver) yield* wait<void>((done) => backend.commitHeld(step.rewrittenPages, done));

@@ -11,6 +11,7 @@ import type { ReplayedLog } from '../../../checking/replay/replayed-log.js';
 import type { Simulator } from '../../../engine/index.js';
 import type { Outcome, PutRequest, Request } from '../../../model/api/index.js';
 import type { ClientProgram, EtcdClient } from '../../../model/client/index.js';
+import { SEND_INTERVAL_US } from '../../../model/client/lease-stream.js';
 import type { Member } from '../../../model/etcd/index.js';
 import type { Proposal } from '../../../model/etcd/proposals.js';
 import type { Cluster } from '../../cluster.js';
@@ -95,6 +96,7 @@ export class CheckClients {
     const client = via === undefined ? this.clients[step.client]! : this.directClient(via);
     if (ask === 'lease') this.lease(client);
     else if (ask === 'session') this.lease(client, leftUs);
+    else if (ask === 'streamed-session') this.streamedSession(client);
     else if (ask === 'put-get') this.putAndGet(client, `k${key}`, PUT_GET_ROUNDS);
     else this.callInTurn(client, step, ask === 'calls' ? calls : [shorthands(`k${key}`)[ask]]);
   }
@@ -249,6 +251,33 @@ export class CheckClients {
     });
   }
 
+  /** Grants a lease, puts a key with it, and renews it on the client's stream until the faults end. */
+  private streamedSession(client: EtcdClient): void {
+    const leaseId = FIRST_LEASE_ID + this.leaseCount++;
+    const key = `lease${this.leaseCount}`;
+    this.call(client, { kind: 'lease-grant', leaseId, ttlSec: 1 }, ({ kind }) => {
+      if (kind !== 'lease') return;
+      this.call(client, { ...this.put(key), leaseId });
+      this.renewOnStream(client, leaseId);
+    });
+  }
+
+  private renewOnStream(client: EtcdClient, leaseId: number): void {
+    const { simulator } = this;
+    // The stream repeats a slow renewal. From then on a response may belong to an earlier request, so it proves nothing.
+    let wasRepeated = false;
+    const renewing = (): ((outcome: Outcome) => void) => {
+      const sentUs = simulator.nowUs;
+      const recordEnd = wasRepeated ? undefined : this.record(client, { kind: 'lease-keep-alive', leaseId });
+      return (outcome) => {
+        recordEnd?.(outcome);
+        wasRepeated ||= simulator.nowUs - sentUs >= SEND_INTERVAL_US;
+        if (this.isOver) simulator.schedule(0, session.cancel, undefined);
+      };
+    };
+    const session = client.keepAlive(leaseId, { renewing, lost: () => {} });
+  }
+
   /** @param renewsUs if given, the lease is renewed for so long and one more TTL, and its end is not awaited */
   private lease(client: EtcdClient, renewsUs?: number): void {
     const leaseId = FIRST_LEASE_ID + this.leaseCount++;
@@ -291,7 +320,7 @@ function pendingLeaseIn({ leader, members }: Cluster): number | undefined {
 /** The operations that stand for one call. */
 function shorthands(
   key: string,
-): Record<Exclude<ClientOperation, 'calls' | 'lease' | 'session' | 'put-get'>, CallTemplate> {
+): Record<Exclude<ClientOperation, 'calls' | 'lease' | 'session' | 'streamed-session' | 'put-get'>, CallTemplate> {
   const put = { kind: 'put', key, value: { text: '$newValue', sizeBytes: VALUE_BYTES } } as const;
   const get = { kind: 'range', key } as const;
   const putIfModified = (operand: 0 | '$written'): CallTemplate => ({

@@ -35,7 +35,7 @@ export function drawCalls(
 function drawLeases(draws: Stream, clients: number): ClientStep[] {
   const steps: ClientStep[] = [];
   for (let left = draws.chance(0.6) ? 1 + draws.below(MAX_SESSIONS) : 0; left > 0; left--) {
-    const ask = draws.pickFrom(['session', 'session', 'idle-lease'] as const);
+    const ask = draws.pickFrom(['session', 'session', 'streamed-session', 'idle-lease'] as const);
     steps.push({ kind: 'client', atMs: draws.below(100), client: draws.below(clients), ask, key: 0 });
   }
   return steps;

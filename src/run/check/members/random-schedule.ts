@@ -93,6 +93,9 @@ export const UNCHECKED_FAULTS: Readonly<Record<Exclude<FaultName, keyof typeof D
 
 export const CHECKED_FAULTS: readonly string[] = Object.keys(ACTIONS);
 
+/** Outlasts etcd's timeouts that are counted in seconds: those of a silent peer, a proposal, a read and a forwarded renewal. */
+const LONG_OUTAGE_MS = 8000;
+
 export function drawSchedule(
   draws: Stream,
   { settings: fixed, actions = CHECKED_FAULTS }: ScheduleConstraints,
@@ -112,8 +115,9 @@ export function drawSchedule(
   const spares = disruptions.includes('change-members') ? draws.below(3) : Number(maintenance.includes('add-learner'));
   const settings = { ...drawSettings(draws, maintenance), spares, ...fixed };
   const timeoutMs = settings.tickMs * settings.electionTicks;
-  const runMs = Math.min(draws.pickFrom([500, 1500, 2500]) + 4 * timeoutMs, MAX_MS);
-  const shape = { ...settings, runMs, timeoutMs };
+  const outageMs = draws.chance(0.05) ? LONG_OUTAGE_MS : 0;
+  const runMs = Math.min(draws.pickFrom([500, 1500, 2500]) + 4 * timeoutMs + outageMs, MAX_MS);
+  const shape = { ...settings, runMs, timeoutMs, outageMs };
 
   // The faults themselves, and calls around them.
   const faults = [
@@ -154,13 +158,19 @@ function weightedActions(faults: Faults, allowed: readonly string[]): string[] {
   return allowed.flatMap((action) => times(faults[action]?.weight ?? 0, () => action));
 }
 
-type RunShape = CheckSettings & { readonly runMs: number; readonly timeoutMs: number };
+type RunShape = CheckSettings & {
+  readonly runMs: number;
+  /** The election timeout. */
+  readonly timeoutMs: number;
+  /** The first disruption lasts at least this long. */
+  readonly outageMs: number;
+};
 
 /** Only the user sets these. Lease-based reads give up linearizability. */
 type UndrawnSetting = 'names' | 'variant' | 'leaseReads';
 type DrawnSettings = Omit<CheckSettings, UndrawnSetting | 'spares' | 'strictReconfigCheck'>;
 
-/** Only what etcd can set: it always has CheckQuorum, fixed limits on messages, and five ticks or more per election timeout. */
+/** Raft is set up as etcd can: always with CheckQuorum, fixed limits on messages, and five ticks or more per election timeout. */
 function drawSettings(draws: Stream, maintenance: readonly string[]): DrawnSettings {
   const sometimes = <const Value>(ratio: number, values: readonly Value[]): Value | undefined =>
     draws.chance(ratio) ? draws.pickFrom(values) : undefined;
@@ -186,6 +196,7 @@ function drawSettings(draws: Stream, maintenance: readonly string[]): DrawnSetti
     leaseCheckpointMs: sometimes(0.2, [1000]),
     quotaBytes: sometimes(maintenance.includes('disarm') ? 1 : 0, [26_000, 60_000]),
     backendBatchLimit: sometimes(0.1, [1, 3]),
+    batchLimits: sometimes(0.25, [1, 2, 4]),
   } satisfies { [Name in keyof Required<DrawnSettings>]: DrawnSettings[Name] };
   return Object.fromEntries(Object.entries(drawn).filter(([, value]) => value !== undefined)) as DrawnSettings;
 }
@@ -223,17 +234,15 @@ function drawCondition(draws: Stream, { runMs }: RunShape, action: string): Faul
 
 /** Most target a member by its part in the protocol. Some wait for an event, and some are injected together with the one before. */
 function drawDisruptions(draws: Stream, shape: RunShape, actionNames: readonly string[]): FaultStep[] {
-  const { runMs, timeoutMs } = shape;
+  const { runMs, timeoutMs, outageMs } = shape;
   const members = times(shape.voters + shape.spares, (i): Target => `m${i + 1}`);
   const steps: FaultStep[] = [];
   for (let atMs = 100 + draws.below(400); atMs < runMs && actionNames.length > 0; ) {
     const action = draws.pickFrom(actionNames);
     const role = draws.chance(0.5) ? 'leader' : draws.pickFrom<Target>([...ROLES, 'all', draws.pickFrom(members)]);
     const target = role === 'all' && (action === 'change-members' || action === 'move-leader') ? 'follower' : role;
-    const forMs = Math.min(
-      draws.pickFrom([0, 5, 50, timeoutMs, 3 * timeoutMs, 1000 + 2 * timeoutMs, 1000 + 3 * timeoutMs]),
-      runMs,
-    );
+    const drawnMs = draws.pickFrom([0, 5, 50, timeoutMs, 3 * timeoutMs, 1000 + 2 * timeoutMs, 1000 + 3 * timeoutMs]);
+    const forMs = Math.min(Math.max(drawnMs, steps.length === 0 ? outageMs : 0), runMs);
     // What follows an event of the protocol happens within a few round trips.
     const when = draws.chance(0.2)
       ? {

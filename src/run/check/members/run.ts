@@ -18,6 +18,7 @@ import { type Violation, ViolationError } from '../../../checking/index.js';
 import { countOccasions } from '../../../checking/occasions.js';
 import { EVERY_MEMBER_SERVES } from '../../../checking/properties.js';
 import { LEADER_STEPS_DOWN } from '../../../checking/step-down.js';
+import { limitsOf } from '../../../model/etcd/batch-limits.js';
 import { etcdDecisions, type Member, type MemberEvent, type MemberOverrides } from '../../../model/etcd/index.js';
 import type { FaultEvent } from '../../../model/faults/index.js';
 import { Observations } from '../../../model/observations.js';
@@ -35,7 +36,7 @@ import { mutatedPolicy } from './mutated-policy.js';
 import { type RaftProbe, withProbe } from './raft-probe.js';
 import { POLL_INTERVAL_US, Recovery } from './recovery.js';
 import { checkScenario } from './scenario.js';
-import { type ClientStep, hasFault, memberNames, type Schedule, withNames } from './schedule.js';
+import { type CheckSettings, type ClientStep, hasFault, memberNames, type Schedule, withNames } from './schedule.js';
 
 /** How long the members have to elect the first leader. */
 const START_US = 20_000_000;
@@ -85,7 +86,7 @@ class CheckRun {
     const client = mutant?.client;
     this.cluster = new Cluster(checkScenario(settings), `check/${seed}`, {
       observations,
-      overrides: withProbe(withCheckpoints(overrides, settings.leaseCheckpointMs), this.probe()),
+      overrides: withProbe(withSettings(overrides, settings), this.probe()),
       policyNamed: client ? mutatedPolicy(client) : (name) => plugIns?.balancer(name) ?? policyNamed(name),
       initialVoters: Array.from({ length: settings.voters }, (_, i) => (i + 1) as MemberId),
     });
@@ -268,13 +269,17 @@ function isSettled({ leader, members }: Cluster, voters: number): boolean {
   return members.slice(0, voters).every((member) => member.leader === leader.name);
 }
 
-function withCheckpoints(
+/** Applies the settings that no scenario can hold. */
+function withSettings(
   overrides: MemberOverrides | undefined,
-  intervalMs: number | undefined,
+  { leaseCheckpointMs, batchLimits }: CheckSettings,
 ): MemberOverrides | undefined {
-  if (intervalMs === undefined) return overrides;
+  if (leaseCheckpointMs === undefined && batchLimits === undefined) return overrides;
   return () => {
     const own = overrides?.();
-    return { ...own, decisions: { ...(own?.decisions ?? etcdDecisions), leaseCheckpointUs: intervalMs * 1000 } };
+    const decisions = { ...(own?.decisions ?? etcdDecisions) };
+    if (leaseCheckpointMs !== undefined) decisions.leaseCheckpointUs = leaseCheckpointMs * 1000;
+    if (batchLimits !== undefined) decisions.limits = limitsOf(batchLimits);
+    return { ...own, decisions };
   };
 }

@@ -50,6 +50,8 @@ export const settingsShape = object({
   'leaseCheckpointMs?': whole(1, 600_000),
   'quotaBytes?': whole(1, 1e12),
   'backendBatchLimit?': whole(1, 1e9),
+  /** Replaces each of etcd's own limits in model/etcd/batch-limits.ts. */
+  'batchLimits?': whole(1, 1e9),
   /** Whether members refuse membership changes that could cost the quorum; default: no, as before this was modelled. */
   'strictReconfigCheck?': flag,
   /** Whether reads are lease-based. */
@@ -98,6 +100,7 @@ const SETTING_TEXTS: Readonly<
   leaseCheckpointMs: 'lease checkpoints every {}ms',
   quotaBytes: 'quota-backend-bytes {}',
   backendBatchLimit: 'backend-batch-limit {}',
+  batchLimits: "etcd's internal batch limits lowered to {}",
   strictReconfigCheck: 'strict-reconfig-check {}',
   delayMs: 'one-way delay {}ms',
   jitterMs: 'jitter {}ms',
@@ -125,7 +128,7 @@ export function memberNames({
   return Array.from({ length: voters + spares }, (_, i) => names[i] ?? `m${i + 1}`);
 }
 
-/** What a client can do. Random schedules use `calls`, `session`, `idle-lease` and `put-get`; the others are for written and stored ones. */
+/** What a client can do. Random schedules use `calls`, both sessions, `idle-lease` and `put-get`; the others are for written and stored ones. */
 const OPERATIONS = [
   /** Makes the step's `calls`, each as soon as the one before has returned. */
   'calls',
@@ -150,6 +153,8 @@ const OPERATIONS = [
   'lease',
   /** The same, but keeps the lease alive until after the faults. */
   'session',
+  /** A session whose renewals share the client's keep-alive stream, as those of clientv3's KeepAlive do. */
+  'streamed-session',
   /** Puts a key and gets it, several times in a row and without a pause. */
   'put-get',
   /** Grants a lease of some seconds and does not use it. */

@@ -26,6 +26,7 @@ const OPTIONAL_SETTINGS = [
   'leaseCheckpointMs',
   'quotaBytes',
   'backendBatchLimit',
+  'batchLimits',
   'strictReconfigCheck',
 ] as const;
 

@@ -1,4 +1,5 @@
 import type { ResponseHeader, WatchCreateRequest, WatchEvent, WatchResponse } from '../../../../src/model/api/index.js';
+import { ETCD_LIMITS } from '../../../../src/model/etcd/batch-limits.js';
 import { checkTxn, MvccStore, WatchHub } from '../../../../src/model/etcd/storage/index.js';
 import { inRange } from './model-store.js';
 import { type Write, withoutRevisions } from './operations.js';
@@ -31,7 +32,7 @@ export class WatchedStore {
     this.syncsAtOnce = sync === 'at-once';
     const header = (revision: number): ResponseHeader => ({ member: 'm1', revision, raftTerm: 1 });
     const push = (streamId: number, response: WatchResponse): void => this.take(streamId, response);
-    this.hub = new WatchHub({ history: this.store, header, push });
+    this.hub = new WatchHub({ history: this.store, header, push, limits: ETCD_LIMITS });
   }
 
   write(request: Write): readonly WatchEvent[] {
