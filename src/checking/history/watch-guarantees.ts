@@ -39,7 +39,7 @@ export interface RecordedWatch {
  * - Reliable: no event is left out.
  * - Atomic: the events of one revision come in one response.
  * - Resumable: after a reconnection, the watch continues after its last event.
- * - Bookmarkable: a progress notification follows all events up to its revision.
+ * - Bookmarkable: a progress notification follows all events up to its revision, and is not behind an earlier event or notification.
  *
  * Source: etcd API guarantees, "Watch APIs".
  *
@@ -125,6 +125,11 @@ class WatchJudge {
     const missed = this.missedUpTo(revision);
     if (missed !== undefined) {
       this.report('Watch Bookmarkable', `progress to revision ${revision} is notified before ${describeEvent(missed)}`);
+    }
+    // clientv3 resumes after the revision of the last notification, so one that goes back can make it repeat events.
+    const reached = Math.max(this.lastRevision, this.progressRevision);
+    if (revision < reached) {
+      this.report('Watch Bookmarkable', `progress goes back from revision ${reached} to ${revision}`);
     }
     this.progressRevision = Math.max(this.progressRevision, revision);
     this.sawAllTo(revision);

@@ -18,6 +18,7 @@ const put = (revision: number, key = 'a', text = `v${revision}`): WatchEvent => 
 const events = (...list: WatchEvent[]): WatchObservation => {
   return { kind: 'events', atUs: 1000, revision: list.at(-1)!.kv.modRevision, events: list };
 };
+const progress = (revision: number): WatchObservation => ({ kind: 'progress', atUs: 1000, revision });
 const created: WatchObservation = { kind: 'created', atUs: 0, revision: 1 };
 const watch = (observations: readonly WatchObservation[], changes: Partial<RecordedWatch> = {}): RecordedWatch => {
   return { client: 'c1', name: 'w', key: 'a', rangeEnd: 'z', observations, ...changes };
@@ -55,10 +56,16 @@ describe('what watchers are promised', () => {
       'Watch Bookmarkable: put a of revision 2 comes after progress to revision 2',
       [{ kind: 'progress', atUs: 1, revision: 2 }, events(put(2))],
     ],
+    ['Watch Bookmarkable: progress goes back from revision 8 to 7', [events(put(2), put(8)), progress(7)]],
+    ['Watch Bookmarkable: progress goes back from revision 9 to 5', [events(put(2)), progress(9), progress(5)]],
     ['Watch Reliable: put zz of revision 3 was not asked for', [events(put(2)), events(put(3, 'zz'))]],
     ['Watch Ordered: put a of revision 1 is from before revision 2, where the watch starts', [events(put(1))]],
   ])('%s', (text, observations) => {
     expect(properties([watch([created, ...observations])], [put(2)])).toContain(text);
+  });
+
+  it('lets progress stay at the revision of the last event or notification', () => {
+    expect(properties([watch([created, events(put(6)), progress(6), progress(6)])])).toEqual([]);
   });
 
   it('holds one watch against what another saw', () => {
