@@ -13,6 +13,8 @@ export interface OperationHistory {
   readonly watches: readonly RecordedWatch[];
   /** The aliases that stand for long lease ids. */
   readonly leaseIds?: LeaseIds;
+  /** Whether the recorder is known to have seen every lease grant. */
+  readonly hasAllGrants?: boolean;
 }
 
 const countIfKnown: typeof count = (value, path) => (value === UNKNOWN ? [] : count(value, path));

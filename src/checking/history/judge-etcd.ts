@@ -33,6 +33,8 @@ export interface HistoryOptions {
   readonly startsEmpty?: boolean;
   /** Whether the store may have been compacted besides the compactions in the history, as by auto-compaction. */
   readonly hasOtherCompactions?: boolean;
+  /** Whether a store that was empty had no leases either. The responses cannot tell, since a grant makes no revision. */
+  readonly hasAllGrants?: boolean;
 }
 
 /**
@@ -78,7 +80,7 @@ class EtcdJudge {
     this.records = records;
     this.watches = watches;
     this.options = options;
-    this.leases = new LeaseLives(records);
+    this.leases = new LeaseLives(records, options);
   }
 
   judge(): HistoryVerdict {

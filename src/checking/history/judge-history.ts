@@ -40,11 +40,12 @@ export function judgeHistory(history: History, options: HistoryOptions = {}): Hi
     const judged = { 'register operations': history.records.length };
     return { ...judgeRegisters(history.records, options.limit), time: 'line', violations: [], judged };
   }
-  const { operations } = history;
+  const { operations, hasAllGrants = false } = history;
   const watches = history.watches.map(withTrueStart);
   const watchViolations = judgeWatches(watches, acknowledgedEvents(operations));
   // Watches that are wrong in themselves say nothing about the order.
-  const verdict = judgeWithWatches(operations, watchViolations.length === 0 ? watches : [], options);
+  const soundWatches = watchViolations.length === 0 ? watches : [];
+  const verdict = judgeWithWatches(operations, soundWatches, { hasAllGrants, ...options });
   return {
     ...verdict,
     time: 'us',

@@ -36,8 +36,10 @@ export class LeaseLives {
   private readonly leases = new Map<number, LeaseCalls>();
   private readonly terms: Terms;
   private readonly earlierAttempts: TimedEtcdOperation[] = [];
+  private readonly hasAllGrants: boolean;
 
-  constructor(records: readonly RecordedOperation[]) {
+  constructor(records: readonly RecordedOperation[], { hasAllGrants = false }: { readonly hasAllGrants?: boolean }) {
+    this.hasAllGrants = hasAllGrants;
     this.terms = new Terms(records);
     for (const record of records) {
       const { request, outcome } = record;
@@ -80,7 +82,11 @@ export class LeaseLives {
       const expiry = { kind: 'unanswered', request: { kind: 'lease-revoke', leaseId } } as const;
       const acknowledged = calls.grants.filter(responseOf);
       const isNamedBeforeGrant = acknowledged.every(({ returnedUs }) => calls.firstNamedUs < returnedUs!);
-      if (acknowledged.length === 0 || (earlierIds !== undefined && (earlierIds.has(leaseId) || isNamedBeforeGrant))) {
+      const mayBeOlder =
+        earlierIds === undefined
+          ? acknowledged.length === 0 && !this.hasAllGrants
+          : earlierIds.has(leaseId) || isNamedBeforeGrant;
+      if (mayBeOlder) {
         const grant = { kind: 'unanswered', request: { kind: 'lease-grant', leaseId, ttlSec: 0 } } as const;
         if (!earlierIds?.has(leaseId)) operations.push(possibleFrom(Number.MIN_SAFE_INTEGER, grant));
         operations.push(possibleFrom(Number.MIN_SAFE_INTEGER, expiry));

@@ -113,7 +113,8 @@ export function readRobustnessReport(files: readonly ReportFile[]): OperationHis
       });
     }
   }
-  return { operations, watches, leaseIds };
+  // The tests start a new cluster, and record every client that grants leases.
+  return { operations, watches, leaseIds, hasAllGrants: true };
 }
 
 const consistentOperation: typeof operation = (element, path) => {
