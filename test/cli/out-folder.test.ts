@@ -72,10 +72,16 @@ describe('a finished sweep', () => {
     expect(contentOf(join(out, 'kept-run'))['paper.svg']).toBe(ofRun);
   });
 
-  test('is kept if a partial merge takes its place', async () => {
+  test('is kept through any number of partial merges, until one is complete', async () => {
     const [whole, shard] = [await finishedSweep(), await finishedSweep('--shard', '1/2')];
-    await invoke('merge', shard.out, '--partial', '--out', whole.out);
-    expect({ ...contentOf(whole.out), ...contentOf(join(whole.out, 'kept-sweep')) }).toMatchObject(whole.before);
+    const kept = () => readdirSync(whole.out).filter((name) => name.startsWith('kept-'));
+    for (const source of [shard, shard, whole]) {
+      expect(await invoke('merge', source.out, '--partial', '--out', whole.out)).toMatchObject({ exitCode: 0 });
+      expect(kept()).toEqual(['kept-sweep']);
+      expect({ ...contentOf(whole.out), ...contentOf(join(whole.out, 'kept-sweep')) }).toMatchObject(whole.before);
+    }
+    await invoke('merge', shard.out, (await finishedSweep('--shard', '2/2')).out, '--out', whole.out);
+    expect(kept()).toEqual([]);
   });
 
   test.each([[[]], [['--shard', '1/2']]])('keeps its journal when it is merged into itself: %j', async (more) => {

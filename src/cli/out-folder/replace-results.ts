@@ -21,6 +21,7 @@ import { Staging } from './staging.js';
 
 /** How the names of the subfolders with kept files begin. */
 export const KEPT = 'kept-';
+const PARTIAL = 'partial-';
 
 /** The content of each file, by its path in the folder. */
 export type ResultFiles = Readonly<Record<string, FileContent>>;
@@ -31,7 +32,7 @@ export interface Replacement {
   readonly inputs?: readonly string[];
   /** Whether the owner's files of other names stay valid, as those of other counterexamples do. */
   readonly accumulates?: boolean;
-  /** Whether the new results lack something that the owner's earlier ones may have. These are then kept too. */
+  /** Partial results replace only partial ones, and get the owner `partial-OWNER`. Complete results replace both. */
   readonly isPartial?: boolean;
   /** Names of files that the command made for its work in progress, and that the results overwrite. */
   readonly drafts?: readonly string[];
@@ -40,7 +41,8 @@ export interface Replacement {
 }
 
 export async function replaceResults(folder: string, files: ResultFiles, replacement: Replacement): Promise<void> {
-  const { owner, drafts = [], retained = [] } = replacement;
+  const { isPartial, drafts = [], retained = [] } = replacement;
+  const owner = (isPartial ? PARTIAL : '') + replacement.owner;
   const staging = await Staging.in(folder);
   try {
     // 1. Write the new files out of sight.
@@ -89,13 +91,13 @@ async function replacedFiles(
     .map((input) => realpathSync(input));
   const replaced: string[] = [];
   for (const [name, entry] of inventory) {
-    const isOwn = entry.owner === owner;
+    const isOwn = entry.owner === PARTIAL + owner || (entry.owner === owner && !isPartial);
     if (!names.includes(name) && (!isOwn || accumulates)) continue;
     const path = join(folder, name);
     const actual = await checksumOf(path);
     const isUnchanged = actual !== undefined && actual === (entry.sha256 ?? actual);
     if (!isUnchanged || (isOwn && inputPaths.includes(realpathSync(path)))) inventory.delete(name);
-    else if (isOwn && !isPartial) replaced.push(name);
+    else if (isOwn) replaced.push(name);
   }
   return replaced;
 }

@@ -114,7 +114,9 @@ export class SweepFolder {
     const { identity } = this.header;
     if (parts.length === 1 && (await realpath(parts[0]!.folder)) === (await realpath(this.path))) {
       const drafts = await draftsIn(this.path, '');
-      await this.out.write(files, { owner: ownerOf(parts[0]!.identity), drafts, retained: [JOURNAL] });
+      const own = parts[0]!.identity;
+      const isPartial = !isWhole && own.shard === undefined;
+      await this.out.write(files, { owner: ownerOf(own), isPartial, drafts, retained: [JOURNAL] });
       return;
     }
     const existing = await readJournal(join(this.path, JOURNAL));
@@ -125,7 +127,7 @@ export class SweepFolder {
     if (hasOtherRuns) checkNothingUnfinished(this.path, existing, identity);
     const journal = journalText(this.header, cells, { isWhole });
     const inputs = parts.map(({ folder }) => folder);
-    await this.out.write({ ...files, [JOURNAL]: journal }, { inputs, isPartial: hasOtherRuns && !isWhole });
+    await this.out.write({ ...files, [JOURNAL]: journal }, { inputs, isPartial: !isWhole });
   }
 
   async discardDrafts(): Promise<void> {
