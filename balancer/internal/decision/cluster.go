@@ -44,10 +44,18 @@ func (s *State) takeStatus(member int, status Status) {
 	previous := m.last
 	m.last = status
 	if status.ClusterID != previous.ClusterID {
+		m.mayBeRestored = previous.ID != 0 && previous.ClusterID == s.clusterID && !s.anyMember(s.knowsLeader)
+	}
+	if status.ClusterID != previous.ClusterID || m.mayBeRestored {
 		s.chooseCluster(status.ClusterID)
 	}
 	if s.isForeign(m) {
 		return
+	}
+	if status.LeaderID != 0 {
+		for i := range s.members {
+			s.members[i].mayBeRestored = false
+		}
 	}
 	if previous.ID != 0 && (status.Term < previous.Term || status.ID != previous.ID) {
 		// A member's term never falls, so the cluster was restored from a snapshot or replaced. Earlier terms mean nothing now.
@@ -65,7 +73,8 @@ func (s *State) takeStatus(member int, status Status) {
 // chooseCluster counts the votes after an endpoint has named a cluster that it did not name before. A tie keeps the current one.
 //
 // An endpoint that is down keeps its vote, so that an outage does not hand the calls to a member that was outvoted. But a cluster
-// that appears while all of the current one is down is taken for its restored successor.
+// that appears while all of the current one is down is taken for its restored successor. If survivors without a quorum still
+// respond, the successor takes over once they have stopped.
 func (s *State) chooseCluster(candidate uint64) {
 	votes, isCurrentUp := map[uint64]int{}, false
 	for i := range s.members {
@@ -83,6 +92,11 @@ func (s *State) chooseCluster(candidate uint64) {
 			m.last = Status{} // It votes again when it is back.
 		}
 	}
+}
+
+func (s *State) knowsLeader(member int) bool {
+	m := &s.members[member]
+	return m.responds && !s.isForeign(m) && m.last.LeaderID != 0
 }
 
 func (s *State) isForeign(m *member) bool { return m.last.ID != 0 && m.last.ClusterID != s.clusterID }

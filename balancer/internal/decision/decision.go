@@ -101,7 +101,7 @@ type State struct {
 
 type member struct {
 	connected bool
-	// Whether the last Status call that has ended on the current connection succeeded or failed. A timeout changes neither.
+	// Whether the last Status call that has ended on the current connection succeeded or failed. A timeout clears only refuses.
 	responds, refuses bool
 	last              Status // the last successful response
 	status, probe     question
@@ -109,6 +109,8 @@ type member struct {
 	lastProbe, usualProbe time.Duration
 	trouble               trouble
 	rtts                  []time.Duration // of its latest Status calls
+	// Whether it left the current cluster for another one while no member knew a leader, and none has known one since.
+	mayBeRestored bool
 }
 
 // New returns the state of a program that has no connection yet.
@@ -202,8 +204,11 @@ func (s *State) Failed(member int) (poll bool) {
 	return s.rules.Eager && ok && leader == member
 }
 
-// Unanswered takes a Status call that timed out, or lost its connection.
-func (s *State) Unanswered(member int) { s.members[member].status.inFlight = false }
+// Unanswered takes a Status call that timed out, or lost its connection. An earlier refusal does not excuse a member that hangs.
+func (s *State) Unanswered(member int) {
+	m := &s.members[member]
+	m.status.inFlight, m.refuses = false, false
+}
 
 // ProbeServed takes the response to a probe.
 func (s *State) ProbeServed(member int) {

@@ -94,7 +94,7 @@ class Question {
 export class JudgedMember {
   readonly endpoint: string;
   isConnected = false;
-  /** Whether the last Status call that has ended on the present connection succeeded or failed. A timeout changes neither. */
+  /** Whether the last Status call that has ended on the present connection succeeded or failed. A timeout clears only `refuses`. */
   responds = false;
   refuses = false;
   last: PolledStatus | undefined = undefined;

@@ -158,9 +158,11 @@ export class FitnessState {
     return wasLeader;
   }
 
-  /** A Status call has timed out, or lost its connection. */
+  /** A Status call has timed out, or lost its connection. An earlier refusal does not excuse a member that hangs. */
   unanswered(endpoint: string): void {
-    this.member(endpoint).status.isInFlight = false;
+    const member = this.member(endpoint);
+    member.status.isInFlight = false;
+    member.refuses = false;
   }
 
   probeServed(endpoint: string): void {
