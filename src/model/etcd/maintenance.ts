@@ -1,5 +1,5 @@
 import { type Process, spawn, wait } from '../../engine/index.js';
-import { prefixRangeEnd } from '../api/index.js';
+import { type Outcome, prefixRangeEnd } from '../api/index.js';
 import type { Applier } from './applier.js';
 import type { Backend } from './backend.js';
 import type { ProcessContext } from './context.js';
@@ -20,6 +20,9 @@ interface MaintenanceParts
 }
 
 const COMMAND_BYTES = 14;
+
+/** Gets etcd's error, if the request has failed. */
+export type Answered = (error?: string) => void;
 
 type TakePart = (bytes: number, next: (isWanted: boolean) => void) => void;
 
@@ -49,18 +52,18 @@ export class Maintenance {
   }
 
   /** `etcdctl del --prefix` */
-  deleteKeys(prefix: string, done: () => void): void {
+  deleteKeys(prefix: string, done: Answered): void {
     this.propose([{ kind: 'delete-range', key: prefix, rangeEnd: prefixRangeEnd(prefix) }], done);
   }
 
   /** `etcdctl compact --physical` at the newest revision: all members compact, and this one says when it is finished. */
-  compact(done: () => void): void {
+  compact(done: Answered): void {
     const { store, compactor } = this.parts;
-    this.propose([{ kind: 'compact', revision: store.revision }], () => compactor.whenDone(done));
+    this.propose([{ kind: 'compact', revision: store.revision }], (error) => compactor.whenDone(() => done(error)));
   }
 
   /** `etcdctl alarm disarm` */
-  disarm(done: () => void): void {
+  disarm(done: Answered): void {
     const { alarms } = this.parts.applier;
     this.propose(
       alarms.map((member) => ({ kind: 'alarm', member, isRaised: false })),
@@ -68,11 +71,12 @@ export class Maintenance {
     );
   }
 
-  /** Proposes one command after the other. */
-  private propose([command, ...others]: readonly Command[], done: () => void): void {
+  /** Proposes one command after the other, up to the first that fails. */
+  private propose([command, ...others]: readonly Command[], done: Answered): void {
     if (command === undefined) done();
     else {
-      const next = (): void => this.propose(others, done);
+      const next = (outcome: Outcome): void =>
+        outcome.kind === 'error' ? done(outcome.text) : this.propose(others, done);
       this.parts.proposals.propose(command, COMMAND_BYTES, Number.POSITIVE_INFINITY, next);
     }
   }

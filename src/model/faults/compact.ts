@@ -1,4 +1,5 @@
 import { fault } from './fault.js';
+import { requestMaintenance } from './maintenance-request.js';
 
 export const compact = fault({
   name: 'compact',
@@ -17,9 +18,8 @@ export const compact = fault({
     mark: 'compaction',
     endMark: 'compacted',
   },
-  inject({ finished = () => {}, refused }, target) {
-    if (target.maintenance === undefined) refused?.('connection refused');
-    else target.maintenance.compact(finished);
+  inject(env, target) {
+    requestMaintenance(env, target, (maintenance, answered) => maintenance.compact(answered));
     return undefined;
   },
 });

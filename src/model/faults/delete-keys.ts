@@ -1,4 +1,5 @@
 import { fault } from './fault.js';
+import { requestMaintenance } from './maintenance-request.js';
 
 export const deleteKeys = fault({
   name: 'delete-keys',
@@ -18,8 +19,8 @@ export const deleteKeys = fault({
     mark: 'keys deleted',
     endMark: 'keys gone',
   },
-  inject({ finished = () => {} }, target, { prefix }) {
-    target.maintenance?.deleteKeys(prefix, finished);
+  inject(env, target, { prefix }) {
+    requestMaintenance(env, target, (maintenance, answered) => maintenance.deleteKeys(prefix, answered));
     return undefined;
   },
 });

@@ -1,4 +1,5 @@
 import { fault } from './fault.js';
+import { requestMaintenance } from './maintenance-request.js';
 
 export const disarm = fault({
   name: 'disarm',
@@ -17,8 +18,8 @@ export const disarm = fault({
     mark: 'alarm cleared',
     endMark: 'writes allowed',
   },
-  inject({ finished = () => {} }, target) {
-    target.maintenance?.disarm(finished);
+  inject(env, target) {
+    requestMaintenance(env, target, (maintenance, answered) => maintenance.disarm(answered));
     return undefined;
   },
 });

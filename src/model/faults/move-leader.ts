@@ -1,3 +1,4 @@
+import { ETCD_ERRORS } from '../api/index.js';
 import { fault, NO_LEADER } from './fault.js';
 
 export const moveLeader = fault({
@@ -21,6 +22,7 @@ export const moveLeader = fault({
   inject(env, target) {
     const leader = env.members.find((member) => member.role === 'leader');
     if (leader === undefined) env.refused?.(NO_LEADER);
+    else if (!leader.voters.includes(target.id)) env.refused?.(ETCD_ERRORS.badLeaderTransferee.text);
     else leader.transferLeadership(target.id);
     return undefined;
   },

@@ -50,6 +50,8 @@ export type Obstacle =
   | 'no-value'
   | 'survivors-only'
   | 'unequal-faults'
+  /** Both sides lack the same part of the experiment. */
+  | 'not-injected'
   | 'lower-bound'
   /** There is only one pair, which allows no test, and its values are close. */
   | 'single-pair';
@@ -67,6 +69,7 @@ export interface CellComparison {
 /** The outcome of the pairs that a row of differences stands for. */
 export function outcomeOf(row: PairedComparison): Outcome {
   if (row.hasUnequalFaults) return notComparable('unequal-faults');
+  if (row.notInjected && row.baselineNotInjected) return notComparable('not-injected');
   if (row.brokenPairs) return notComparable('survivors-only');
   if (isIncomparable(row)) return notComparable('lower-bound');
   if (row.difference === 0 && row.ciLow === row.ciHigh) return { kind: 'identical' };

@@ -78,7 +78,7 @@ function judgeRun(assertion: Assertion, { metrics }: MeasuredValues): Failure | 
   const notChecked = (why: string): Failure => ({ finding: { kind: 'not-checked', why }, distance: -1 });
   const failed = judgeValue(assertion, metrics);
   const isAboutDrill = failureOf(assertion) !== undefined;
-  const allowsRefusals = assertion.isRefusalExpected || assertion.metric === OPERATIONS_REFUSED;
+  const allowsRefusals = assertion.isRefusalExpected || assertsRefusal(assertion);
   const missed = isAboutDrill
     ? []
     : notInjectedIn(metrics).filter(({ reason }) => reason !== 'refused' || !allowsRefusals);

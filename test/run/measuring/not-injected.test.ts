@@ -37,12 +37,31 @@ describe('an operation that etcd refuses', () => {
     [[], 0],
     [['errors = 0'], 1],
     [['operations_refused = 0'], 1],
+    [['operations_refused <= 1'], 1],
     [['errors = 0', 'operations_refused <= 1'], 1],
     [['errors = 0', 'operations_refused = 1'], 0],
   ])('with the assertions %j gives exit code %i', async (assertions, exitCode) => {
     expect(await command('run', '--format', 'json', ...assertions.flatMap((each) => ['--expect', each]))).toMatchObject(
       { exitCode },
     );
+  });
+
+  test.each([
+    ['connection refused', [crash, { at: '2s', action: 'delete-keys', target: 'm3' }]],
+    ['connection refused', [crash, { at: '2s', action: 'disarm', target: 'm3' }]],
+    ['timed out', [crash, { ...crash, target: 'm2' }, { at: '2s', action: 'compact', target: 'm1' }]],
+    ['bad leader transferee', [removal, { at: '10s', action: 'move-leader', target: 'm2' }]],
+  ])('gets the error "%s" in %j', (error, faults) => {
+    expect(notInjected({ faults })).toMatchObject([{ reason: 'refused', error: expect.stringContaining(error) }]);
+  });
+
+  test('lets neither side win, unless the scenario asserts the refusal', async () => {
+    const args = ['--vary', 'delay=1ms,20ms', '--baseline', '1ms', '--replications', '3', '--metrics', 'wait_mean'];
+    const winner = /slower|times as/;
+    const { stdout } = await command('sweep', ...args);
+    expect(stdout.split('\n\n')[0]).not.toMatch(winner);
+    expect(stdout).toContain('not as planned');
+    expect((await command('sweep', ...args, '--set', 'expect=[operations_refused = 1]')).stdout).toMatch(winner);
   });
 
   test('is named by a sweep, and not compared', async () => {
