@@ -129,15 +129,17 @@ function routingOf(
   return { balancer: valueAt(data, BALANCER), proxy: valueAt(data, ['client', 'proxy']) };
 }
 
-/** The value of the balancers' axis that is round robin without a proxy. */
+/** The value of the balancers' axis that is round robin without a proxy, or else the case that keeps the scenario's own routing. */
 function roundRobinIn(axes: readonly SweepAxis[]): SweepBaseline | undefined {
   const direct = matchingValues('round-robin', axes).find(({ axis }) => axis === BALANCER_AXIS);
   const axis = balancerAxisOf(axes);
   if (direct !== undefined || axis === undefined) return direct;
-  const value = axis.values.find((each) => {
-    const { balancer, proxy } = routingOf(axis, each);
-    return !proxy && (valueAt(balancer, ['name']) ?? balancer) === 'round-robin';
-  });
+  const withBalancer = (name: string | undefined): string | undefined =>
+    axis.values.find((each) => {
+      const { balancer, proxy } = routingOf(axis, each);
+      return !proxy && (valueAt(balancer, ['name']) ?? balancer) === name;
+    });
+  const value = withBalancer('round-robin') ?? (axis.cases && withBalancer(undefined));
   return value === undefined ? undefined : { axis: axis.path, value };
 }
 

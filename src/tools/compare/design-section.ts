@@ -131,7 +131,7 @@ function designsAnswer(results: SideBySide): Headline {
   return {
     answer: first === undefined ? 'The designs have no metric in common.' : sentenceFor(first),
     reason: sentences(
-      ...uncertain.map((line) => `${sentenceFor(line)} ${MORE_RUNS_HINT}`),
+      ...uncertain.map((line) => (line === first ? MORE_RUNS_HINT : `${sentenceFor(line)} ${MORE_RUNS_HINT}`)),
       ...contrary.map((line) => `It is a trade-off. ${sentenceFor(line)}`),
       ...new Set([...worstFirst, ...mainLatency].map((line) => unfinishedText(line, results))),
       ...[...new Set([...worstFirst, ...uncertain, ...mainLatency])].map((line) => groupedText(line, results)),

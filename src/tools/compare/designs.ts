@@ -3,7 +3,7 @@ import { jobOf, type ScenarioSource, type ValidScenario } from '../../cli/scenar
 import { labelOf, plainAxes, settingOf, type WordedAxis } from '../../explain/report/axis-words.js';
 import { type Cell, shortNames, valueNames } from '../../report/cells.js';
 import type { SimulationJob } from '../../run/index.js';
-import { DELAY_AXIS } from '../../run/sweep/baseline.js';
+import { balancerAxisOf, DELAY_AXIS } from '../../run/sweep/baseline.js';
 import type { Document } from '../../scenario/change.js';
 import { cellsOf, InvalidScenario, parseScenario, type ResolvedScenario } from '../../scenario/index.js';
 import { optionAt } from '../../scenario/option-at.js';
@@ -39,6 +39,9 @@ export function areDesigns(
   const hasAxis = ({ valid }: Loaded): boolean =>
     valid.scenario.sweep.axes.some(({ path, values }) => path === axis && values.length > 1);
   if (axis !== BALANCER_AXIS || loaded.every(hasAxis)) return false;
+  // Cases that choose the balancer are compared within each value of the other axes.
+  const axes = loaded[0]!.valid.scenario.sweep.axes.filter(({ values }) => values.length > 1);
+  if (loaded.length === 1 && axes.length > 1 && balancerAxisOf(axes)?.cases !== undefined) return false;
   const { length } = loaded.flatMap(({ valid }) => cellsOf(valid.scenario.sweep));
   return length > 1 && (length <= MAX_DESIGNS || loaded.length > 1);
 }

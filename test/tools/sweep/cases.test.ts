@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import type { ReportContent } from '../../../src/explain/report/content.js';
 import { textOfRun } from '../../../src/explain/report/run-list.js';
+import * as library from '../../../src/library.js';
 import type { SweepRow } from '../../../src/run/result.js';
 import { cellsOf, formatScenarioError, type ParseOptions, parseScenario } from '../../../src/scenario/index.js';
 import { emptyFolder, invoke } from '../../cli/invoke.js';
@@ -114,4 +115,22 @@ test.each([
   expect(rows[1]!.mean).toBeLessThan(0.85 * rows[0]!.mean);
   expect(await rowsOf('merge', out)).toEqual(rows);
   expect((await invoke('lint', file)).exitCode).toBe(0);
+});
+
+test('run warns of a --set that the selected case overrides', async () => {
+  const { stderr } = await invoke('run', saved(DESIGNS), '--set', 'delay=1ms', '--set', 'design=far and direct');
+  expect(stderr).toMatch(/has no effect, since .*far and direct/);
+});
+
+test('in the library, a case replaces the one that was selected before', () => {
+  const far = library.parseScenario(DESIGNS, { set: { design: 'far and direct' }, seed: 7 });
+  const today = library.parseScenario(DESIGNS, { set: { design: 'today' }, seed: 7 });
+  expect(library.runScenario(far, { set: { design: 'today' } }).result).toEqual(library.runScenario(today).result);
+});
+
+test.each(['sweep', 'compare'])('%s compares with the case that keeps the balancer, at each delay', async (command) => {
+  const text = withAxes(`design: { cases: { direct: { balancer: pick-leader }, today: {} } }
+    delay: [10ms, 40ms]`);
+  const { stdout } = await invoke(command, saved(text), '--jobs', '1', '--replications', '3', '--metrics', 'wait_mean');
+  expect(stdout.replace(/\s+/g, ' ')).toMatch(/"direct" is 1\.\d+( to 1\.\d+)? times as fast as "today"/);
 });
