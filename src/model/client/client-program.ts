@@ -230,10 +230,7 @@ export class ClientProgram {
     const endpoints = this.endpointNames;
     // A policy that was made for earlier endpoints may still have timers.
     const isCurrent = (): boolean => endpoints === this.endpointNames;
-    return {
-      get nowUs() {
-        return simulator.nowUs;
-      },
+    return withClock(simulator, {
       endpoints,
       options,
       startsUniformly: this.parts.config.release?.startsUniformly,
@@ -249,7 +246,7 @@ export class ClientProgram {
       panic: (text) => {
         if (isCurrent()) this.panic(text);
       },
-    };
+    });
   }
 
   /** Asks an endpoint for its status over a separate connection, which stays open for the next question. */
@@ -286,4 +283,18 @@ export class ClientProgram {
       undefined,
     );
   }
+}
+
+const READ_CLOCK = Symbol('readClock');
+
+/** One getter serves all policies. V8 keeps each getter in its old generation, where a closure would hold on to a run that has ended. */
+const NOW_US: PropertyDescriptor = {
+  enumerable: true,
+  get(this: { [READ_CLOCK](): number }): number {
+    return this[READ_CLOCK]();
+  },
+};
+
+function withClock(simulator: Simulator, env: Omit<PolicyEnv, 'nowUs'>): PolicyEnv {
+  return Object.defineProperties(env, { [READ_CLOCK]: { value: () => simulator.nowUs }, nowUs: NOW_US }) as PolicyEnv;
 }
