@@ -221,7 +221,8 @@ const balancer: Resource = {
   steps({ scenario: { cluster, client } }) {
     if ((client.endpoints?.length ?? (cluster.topology === 'stacked' ? 1 : cluster.members.length)) < 2) return [];
     const name = client.balancer.name === 'round-robin' ? 'pick-leader' : 'round-robin';
-    const caveat = name === 'pick-leader' && 'It needs a patched client: kube-apiserver has no flag for this.';
+    const caveat =
+      name === 'pick-leader' && 'It needs leader-proxy or a patched client: kube-apiserver has no flag for this.';
     return [{ name: `the balancer ${name}`, set: { 'client.balancer': name }, ...(caveat && { caveat }) }];
   },
 };

@@ -16,7 +16,7 @@ const OPTIONS = {
   'max-ejected': {
     type: 'ratio',
     default: 0.1,
-    help: 'fraction of ejected members from which no further one is ejected',
+    help: 'no further member is ejected once this fraction of them has been',
   },
   // A50: 5.
   'minimum-hosts': {
