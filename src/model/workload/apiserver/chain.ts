@@ -226,7 +226,8 @@ export class Chain {
     const { apiserver } = this.program.parts;
     const key = expandKey(apiserver, target);
     const [, resource = '', name = ''] = KEY.exec(key) ?? [];
-    const cached = verb === 'keep' ? apiserver.cache(resource).get(keyOf(resource, name)) : undefined;
+    const trustsCache = verb === 'keep' || verb === 'reconcile';
+    const cached = trustsCache ? apiserver.cache(resource).get(keyOf(resource, name)) : undefined;
     if (cached !== undefined) {
       this.seen.set(key, cached);
       return;
@@ -260,8 +261,9 @@ export class Chain {
       case 'create':
         yield* this.create(resource, object());
         break;
+      case 'reconcile':
       case 'ensure':
-        if ((yield* this.read(verb, resource, name, key)) !== undefined) break;
+        if ((yield* this.read('ensure', resource, name, key)) !== undefined) break;
         yield* this.think();
         if (second === 'in-namespace') {
           yield* this.timed(apiserver.get('namespaces', name.split('/')[0]!));

@@ -26,8 +26,9 @@ export interface ErrorHandling {
   readonly pauseUs?: (pass: { readonly beganUs: number; readonly endedUs: number }) => number | undefined;
 }
 
-/** What remains of a hook's 30 s when its first pass begins, after one tick. */
-const POLL_LIMIT_US = 30_000_000 - TIMERS_US.hookPoll;
+const HOOK_LIMIT_US = 30_000_000;
+/** What remains of a hook's time when its first pass begins, after one tick. */
+const POLL_LIMIT_US = HOOK_LIMIT_US - TIMERS_US.hookPoll;
 
 /**
  * Starts the next pass over the steps at the next tick. The time limit interrupts no pass, and one last pass follows it.
@@ -39,22 +40,39 @@ const poll: ErrorHandling['pauseUs'] = ({ beganUs, endedUs }) => {
   return endedUs >= POLL_LIMIT_US ? 0 : TIMERS_US.hookPoll - (endedUs % TIMERS_US.hookPoll);
 };
 
+/**
+ * From Kubernetes 1.38 on, the first pass begins at once, and no pass begins after the time limit.
+ *
+ * Source: apimachinery/pkg/util/wait (PollUntilContextTimeout).
+ */
+const pollAtOnce: ErrorHandling['pauseUs'] = ({ beganUs, endedUs }) => {
+  const tickUs = beganUs - (beganUs % TIMERS_US.hookPoll) + TIMERS_US.hookPoll;
+  const nextUs = Math.max(tickUs, endedUs);
+  return nextUs >= HOOK_LIMIT_US ? undefined : nextUs - endedUs;
+};
+
+/** Source: pkg/registry/rbac/rest/storage_rbac.go (EnsureRBACPolicy). */
+const ROLES: ErrorHandling = {
+  reactions: { get: 'start-over', list: 'start-over', ensure: 'finish-pass', write: 'finish-pass' },
+  failure: 'it cannot create the roles',
+  pauseUs: poll,
+};
+
+/** Source: pkg/registry/scheduling/rest/storage_scheduling.go (AddSystemPriorityClasses). */
+const PRIORITY_CLASSES: ErrorHandling = {
+  reactions: { ensure: 'start-over', write: 'exit' },
+  failure: 'it cannot create the priority classes',
+  pauseUs: poll,
+};
+
 export const REPAIR_FAILURE = "it cannot check the services' addresses and ports";
 
 /** By the names that the recordings use. */
 export const ERROR_HANDLING = {
-  /** Source: pkg/registry/rbac/rest/storage_rbac.go (EnsureRBACPolicy). */
-  roles: {
-    reactions: { get: 'start-over', list: 'start-over', ensure: 'finish-pass', write: 'finish-pass' },
-    failure: 'it cannot create the roles',
-    pauseUs: poll,
-  },
-  /** Source: pkg/registry/scheduling/rest/storage_scheduling.go (AddSystemPriorityClasses). */
-  'priority-classes': {
-    reactions: { ensure: 'start-over', write: 'exit' },
-    failure: 'it cannot create the priority classes',
-    pauseUs: poll,
-  },
+  roles: ROLES,
+  'roles-at-once': { ...ROLES, pauseUs: pollAtOnce },
+  'priority-classes': PRIORITY_CLASSES,
+  'priority-classes-at-once': { ...PRIORITY_CLASSES, pauseUs: pollAtOnce },
   /** Source: pkg/controlplane/controller.go (Controller.Start), v1.20. */
   'single-repair': { reactions: { list: 'exit', write: 'exit' }, failure: REPAIR_FAILURE },
   /** The next pass comes after the hook's deadline. Source: pkg/registry/core/service/portallocator/controller (Repair.RunUntil). */

@@ -9,7 +9,7 @@ export function objectsOf({ programs }: RecordedStart): ReadonlyMap<string, numb
   const objects = new Map<string, number>();
   const visit = (step: string): void => {
     const [verb, key = '', bytes] = step.split(' ');
-    const isWrite = ['create', 'elect', 'ensure', 'keep', 'update', 'write'].includes(verb!);
+    const isWrite = ['create', 'elect', 'ensure', 'keep', 'reconcile', 'update', 'write'].includes(verb!);
     // `{id}` stands for an apiserver's 26-character identity; this is the first apiserver's.
     if (isWrite && !EPHEMERAL.test(key)) objects.set(key.replace('{id}', '1'.padStart(26, 'a')), Number(bytes));
   };

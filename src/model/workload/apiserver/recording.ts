@@ -116,10 +116,11 @@ export interface Additions {
   readonly clients: readonly string[];
   /** Further steps of chains. */
   readonly steps: Readonly<Partial<Record<ProgramName, Readonly<Record<string, readonly RecordedStep[]>>>>>;
+  /** New chains, and those that replace the chain of their name. */
   readonly chains: Readonly<Partial<Record<ProgramName, ProgramSteps['chains']>>>;
 }
 
-/** The recording of a release that was not measured: an older one, and what has been added since. */
+/** The recording of a later release: an older one, with what has changed since. */
 export function extended(recording: RecordedStart, { clients, steps, chains }: Additions): RecordedStart {
   const programOf = (name: ProgramName): ProgramSteps => {
     const program = recording.programs[name];

@@ -1,6 +1,7 @@
 import { REPAIR_FAILURE } from './error-handling.js';
 import added136 from './recorded/added-1.36.json' with { type: 'json' };
 import added137 from './recorded/added-1.37.json' with { type: 'json' };
+import added138 from './recorded/added-1.38.json' with { type: 'json' };
 import recorded120 from './recorded/kubernetes-1.20.json' with { type: 'json' };
 import recorded134 from './recorded/kubernetes-1.34.json' with { type: 'json' };
 import { type Additions, extended, type RecordedStart } from './recording.js';
@@ -239,10 +240,17 @@ const KUBERNETES_1_37: Release = {
   rereadsNodeLeases: true,
 };
 
-/** Source: v1.38.0-rc.0, which has the same resources and roles as 1.37, and k8s.io/apiserver v0.38.0. */
+/**
+ * The hooks for roles and priority classes begin at once. The first skips the roles that its lists show, and reads no namespaces.
+ * Source: a recorded start and restart of v1.38.0-rc.0 (measurements/kubernetes-1.38), and k8s.io/apiserver v0.38.0.
+ *
+ * Model: in Kubernetes 1.38, the hooks' first writes do not wait for the admission plug-ins, which took 0.1 to 0.3 s in the recording.
+ * A role is also skipped if another API server has created it since the list.
+ */
 const KUBERNETES_1_38: Release = {
   ...KUBERNETES_1_37,
   name: '1.38',
+  recording: extended(KUBERNETES_1_37.recording, added138 as unknown as Additions),
   getsFromCache: true,
   watchesPreviousValues: false,
 };
