@@ -6,7 +6,10 @@ export const FRESH_SEED = SEEDS.at(-1)!;
 
 console.info(`ETCDSIM_TEST_SEED=${FRESH_SEED}`);
 
-/** Counts what happened in a property's runs: an idle property must not pass. */
+/**
+ * Counts what happened in a property's runs: an idle property must not pass. Each case has to come up about ten times per seed, or be
+ * among the property's `examples`; otherwise a fresh seed will miss it now and then.
+ */
 export class Sometimes<Name extends string> {
   private readonly seen = new Set<Name>();
   private readonly names: readonly Name[];

@@ -140,7 +140,7 @@ describe('histories with lost responses and reads of older states', () => {
         expect(verdict).toBe(isRightByForce(history) ? 'linearizable' : 'not-linearizable');
         sometimes.saw((explanation?.property ?? verdict) as never);
       }),
-      { seed, numRuns: 500 },
+      { seed, numRuns: 1200 },
     );
     expect(sometimes.missing()).toEqual([]);
   });

@@ -117,7 +117,7 @@ describe.each(SEEDS)('seed %d', (seed) => {
       sometimes.saw('a course', answer.includes(' with no added delay, and '));
       sometimes.saw('no significant difference', summary.includes('no significant difference'));
     });
-    fc.assert(property, { seed, numRuns: 200 });
+    fc.assert(property, { seed, numRuns: 600 });
     expect(sometimes.missing()).toEqual([]);
   });
 });

@@ -118,7 +118,7 @@ describe('stores that share a history', () => {
       }
       for (const { store, alone } of members) assert.equal(store.hash(), alone.hash());
     });
-    fc.assert(run, { seed, numRuns: 60 });
+    fc.assert(run, { seed, numRuns: 200 });
     expect(sometimes.missing()).toEqual([]);
   });
 
