@@ -18,7 +18,7 @@ export class CleanSender implements Sender {
   private readonly inFlight: InFlight;
   private readonly timeout: SpuriousTimeout;
   private nextSendUs = 0;
-  /** When the last message arrives that went ahead. */
+  /** A message that goes ahead arrives no earlier than this: it overtakes only what waits, and nothing that is on the wire. */
   private lastAheadUs = 0;
 
   constructor(simulator: Simulator, direction: Direction, arrive: Handler<unknown>) {
@@ -52,9 +52,11 @@ export class CleanSender implements Sender {
       // It leaves with the next acknowledgement that makes room. The long message is late by a few bytes, which is left out.
       const arrivalUs = path.groupLater(this.nextAckUs, sizeBytes);
       this.lastAheadUs = Math.max(arrivalUs, this.lastAheadUs);
+      direction.lastArrivalUs = Math.max(direction.lastArrivalUs, this.lastAheadUs);
       simulator.scheduleAt(this.lastAheadUs, this.arrive, message);
       return true;
     }
+    if (!this.isBusy) this.lastAheadUs = direction.lastArrivalUs;
     const arrivalUs = path.loopback ? path.group(simulator.nowUs, sizeBytes) : this.transmit(sizeBytes);
     if (arrivalUs === LOST) return false;
     direction.lastArrivalUs = arrivalUs;
