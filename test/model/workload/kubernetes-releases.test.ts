@@ -1,4 +1,5 @@
 // @module-tag long
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { ApiObject } from '../../../src/model/workload/apiserver/api-call.js';
 import type { PodState } from '../../../src/model/workload/kubernetes/object-state.js';
@@ -164,5 +165,32 @@ describe('a newer Kubernetes', () => {
     const { figure } = run('1.36', { 'workload.starts': 'true', 'workload.pods': '1/s' });
     expect(figure('leases_lost')).toBe(0);
     expect(figure('pod_start_count')).toBeGreaterThan(15);
+  });
+});
+
+describe('the hook for roles in Kubernetes 1.38', () => {
+  const RECORDING = new URL('../../../measurements/kubernetes-1.38/start-requests.csv', import.meta.url);
+  const ROLES = /^(cluster)?role(binding)?s\b/;
+
+  it.each(['first', 'restart'])('sends the requests that the real one sent: %s', (start) => {
+    const rows = readFileSync(RECORDING, 'utf8')
+      .split('\n')
+      .map((line) => line.split(','));
+    const recorded = rows.filter(([name, , , , key]) => name === start && ROLES.test(key!));
+    const workload = `{ kind: kube-apiserver-init, version: "1.38", restart: ${start === 'restart'} }`;
+    const { history, figure, startUs } = run(undefined, { workload });
+    const simulated = history!
+      .filter(({ invokedUs }) => invokedUs < startUs + figure('readyz') * 1e6)
+      .map(({ request }) => ({
+        kind: request.kind,
+        key: /"\/registry\/(.*?)"/.exec(JSON.stringify(request))?.[1] ?? '',
+      }))
+      .filter(({ key }) => ROLES.test(key));
+
+    expect(simulated.filter(({ kind }) => kind === 'txn').map(({ key }) => key)).toEqual(
+      recorded.filter(([, , , verb]) => verb === 'create').map(([, , , , key]) => key),
+    );
+    // The model leaves out the read with which each of the four resources' informers begins.
+    expect(simulated.length).toBe(recorded.length - 4);
   });
 });
