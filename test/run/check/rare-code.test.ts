@@ -60,3 +60,16 @@ test('a livelock names its exchange, and shrinking says whether it has finished'
   expect(isCutShort).toBe(false);
   expect((await counterexampleOf(found!, { ...options, stop: () => true })).isCutShort).toBe(true);
 });
+
+test('a watcher that loses a revision between two batches of its history is found', async () => {
+  const hub = WatchHub.prototype as unknown as { catchUp(watcher: { nextRevision: number }): void };
+  const { catchUp } = hub;
+  const spy = vi.spyOn(hub, 'catchUp').mockImplementation(function (this: unknown, watcher) {
+    const before = watcher.nextRevision;
+    catchUp.call(this, watcher);
+    if (watcher.nextRevision > before) watcher.nextRevision++;
+  });
+  onTestFinished(() => spy.mockRestore());
+  const { found } = await explore({ seed: '1', runs: 200, coreRuns: 0 });
+  expect(found?.violation.property).toBe('Watch Reliable');
+});

@@ -49,7 +49,7 @@ describe('an operation that etcd refuses', () => {
   test.each([
     ['connection refused', [crash, { at: '2s', action: 'delete-keys', target: 'm3' }]],
     ['connection refused', [crash, { at: '2s', action: 'disarm', target: 'm3' }]],
-    ['timed out', [crash, { ...crash, target: 'm2' }, { at: '2s', action: 'compact', target: 'm1' }]],
+    ['timed out', [crash, { ...crash, target: 'm2', for: '12s' }, { at: '2s', action: 'compact', target: 'm1' }]],
     ['bad leader transferee', [removal, { at: '10s', action: 'move-leader', target: 'm2' }]],
   ])('gets the error "%s" in %j', (error, faults) => {
     expect(notInjected({ faults })).toMatchObject([{ reason: 'refused', error: expect.stringContaining(error) }]);

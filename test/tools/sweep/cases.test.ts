@@ -130,7 +130,7 @@ test('in the library, a case replaces the one that was selected before', () => {
 
 test.each(['sweep', 'compare'])('%s compares with the case that keeps the balancer, at each delay', async (command) => {
   const text = withAxes(`design: { cases: { direct: { balancer: pick-leader }, today: {} } }
-    delay: [10ms, 40ms]`);
+    network.members.egress.delay: [10ms, 40ms]`);
   const { stdout } = await invoke(command, saved(text), '--jobs', '1', '--replications', '3', '--metrics', 'wait_mean');
   expect(stdout.replace(/\s+/g, ' ')).toMatch(/"direct" is 1\.\d+( to 1\.\d+)? times as fast as "today"/);
 });
