@@ -30,6 +30,20 @@ export function refusedChange(
   return change === 'add-learner' ? (refusal ?? refusedLearner(asked, id)) : refusal;
 }
 
+/** etcd's error if the leader refuses `move-leader`. */
+export function refusedTransfer(leader: Member, to: MemberId): string | undefined {
+  return leader.voters.includes(to) ? undefined : ETCD_ERRORS.badLeaderTransferee.text;
+}
+
+/**
+ * Whether a member's error means that an operator's request did not take place. While there is a leader, a request that has timed out
+ * is only slow. A repeated compaction finds its work done.
+ */
+export function isRefusal(error: string, asked: Member): boolean {
+  const isSlow = error === ETCD_ERRORS.timeout.text && asked.leader !== undefined;
+  return !isSlow && error !== ETCD_ERRORS.compacted.text;
+}
+
 function refusedAsUnsafe(asked: Member, request: MembershipRequest, members: readonly Member[]): string | undefined {
   if (!asked.up || !asked.config.raft.strictReconfigCheck) return undefined;
   const voters = asked.voters.map(

@@ -1,4 +1,4 @@
-import { ETCD_ERRORS } from '../api/index.js';
+import { refusedTransfer } from '../etcd/index.js';
 import { fault, NO_LEADER } from './fault.js';
 
 export const moveLeader = fault({
@@ -21,9 +21,9 @@ export const moveLeader = fault({
   },
   inject(env, target) {
     const leader = env.members.find((member) => member.role === 'leader');
-    if (leader === undefined) env.refused?.(NO_LEADER);
-    else if (!leader.voters.includes(target.id)) env.refused?.(ETCD_ERRORS.badLeaderTransferee.text);
-    else leader.transferLeadership(target.id);
+    const refusal = leader === undefined ? NO_LEADER : refusedTransfer(leader, target.id);
+    if (refusal !== undefined) env.refused?.(refusal);
+    else leader?.transferLeadership(target.id);
     return undefined;
   },
 });
