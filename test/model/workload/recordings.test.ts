@@ -15,6 +15,7 @@ const KEYS = {
   update: 1,
   write: 1,
   ensure: 1,
+  reconcile: 1,
   elect: 1,
   lease: 2,
   event: 1,
