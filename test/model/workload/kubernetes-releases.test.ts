@@ -180,7 +180,7 @@ describe('the hook for roles in Kubernetes 1.38', () => {
     const workload = `{ kind: kube-apiserver-init, version: "1.38", restart: ${start === 'restart'} }`;
     const { history, figure, startUs } = run(undefined, { workload });
     const simulated = history!
-      .filter(({ invokedUs }) => invokedUs < startUs + figure('readyz') * 1e6)
+      .filter(({ invokedUs }) => invokedUs >= startUs && invokedUs < startUs + figure('readyz') * 1e6)
       .map(({ request }) => ({
         kind: request.kind,
         key: /"\/registry\/(.*?)"/.exec(JSON.stringify(request))?.[1] ?? '',

@@ -105,8 +105,9 @@ test('the diagram of a stale read has the calls, under the names of the steps an
   const { violation, steps } = JSON.parse(read('json'));
   const calls = [...violation.text.matchAll(/(client\d): (\w+)/g)];
   expect(calls).toHaveLength(2);
+  // A violation may also involve the calls that every client makes after the steps.
+  for (const client of steps.join().match(/client\d/g)) expect(read('mmd')).toContain(`Note over ${client}: `);
   for (const [call, client] of calls) {
-    expect(steps.join()).toContain(client);
     expect(read('mmd')).toContain(`Note over ${call}`);
     expect(read('mmd')).toMatch(new RegExp(`m\\d->>${client}: `));
   }
