@@ -12,13 +12,15 @@ export type Elector = Pick<Member, 'id' | 'term' | 'voters' | 'electors' | 'last
  *   shorter logs.
  * - Without PreVote, a member may raise its term again and again, in a configuration without the candidate. Nobody tells the
  *   candidate of that term.
+ * - Complete members only: the member with the longest log was removed, does not know it, and exits whenever it campaigns.
  *
- * Neither happens to an operator who waits until a change has reached all members.
+ * None of these happens to an operator who waits until a change has reached all members.
  *
  * @param members that run and have no lasting fault
+ * @param candidates those of them that can campaign
  */
-export function someoneCanWin(members: readonly Elector[], preVote: boolean): boolean {
-  return members.some((candidate) => {
+export function someoneCanWin(members: readonly Elector[], preVote: boolean, candidates = members): boolean {
+  return candidates.some((candidate) => {
     if (!candidate.electors.includes(candidate.id)) return false;
     const votes = members.filter((voter) => mayVoteFor(voter, candidate, preVote)).map(({ id }) => id);
     const incoming = candidate.voters;
@@ -32,11 +34,20 @@ export function someoneCanWin(members: readonly Elector[], preVote: boolean): bo
 
 function mayVoteFor(voter: Elector, candidate: Elector, preVote: boolean): boolean {
   if (voter === candidate) return true;
-  const voterLast = voter.lastEntry;
-  const candidateLast = candidate.lastEntry;
-  const isUpToDate =
-    candidateLast.term > voterLast.term ||
-    (candidateLast.term === voterLast.term && candidateLast.index >= voterLast.index);
   const hearsOfTerms = preVote || voter.term <= candidate.term || voter.electors.includes(candidate.id);
-  return isUpToDate && hearsOfTerms;
+  return isUpToDate(candidate, voter) && hearsOfTerms;
+}
+
+/** Whether a member that this one asks for a vote has applied its removal, and answers so. Its process then ends: see `Roster.ignores`. */
+export function exitsIfItCampaigns(candidate: Member, members: readonly Member[]): boolean {
+  return members.some((asked) => {
+    const hasRemovedIt =
+      asked.appliedIndex > candidate.appliedIndex && ![...asked.electors, ...asked.learners].includes(candidate.id);
+    return candidate.electors.includes(asked.id) && hasRemovedIt && isUpToDate(asked, candidate);
+  });
+}
+
+/** Whether the log of the first is at least as new as that of the second. */
+function isUpToDate({ lastEntry: own }: Elector, { lastEntry: other }: Elector): boolean {
+  return own.term > other.term || (own.term === other.term && own.index >= other.index);
 }

@@ -10,7 +10,7 @@ import { ViolationError } from '../../../checking/index.js';
 import type { Member } from '../../../model/etcd/index.js';
 import type { MemberId } from '../../../model/raft/types.js';
 import type { Cluster } from '../../cluster.js';
-import { someoneCanWin } from '../electable.js';
+import { exitsIfItCampaigns, someoneCanWin } from '../electable.js';
 import type { CheckClients } from './clients.js';
 import type { FaultSteps } from './fault-steps.js';
 import type { HistoryJudge } from './history-judge.js';
@@ -99,7 +99,8 @@ export class Recovery {
     if (!settings.preVote && !settings.checkQuorum) return false;
     if (this.requiredMembers().some(({ role }) => role === 'leader')) return true;
     const running = this.parts.cluster.members.filter((member) => member.up && !this.parts.faults.holds(member));
-    return someoneCanWin(running, settings.preVote);
+    const candidates = running.filter((member) => !exitsIfItCampaigns(member, running));
+    return someoneCanWin(running, settings.preVote, candidates);
   }
 
   /** Whether all required members follow one leader and have applied its log, and no call is open. */
