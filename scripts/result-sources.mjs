@@ -14,18 +14,20 @@ const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const RECORD = 'results/sources.json';
 
 const SIMULATOR = ['src/engine', 'src/model', 'src/scenario', 'src/run', 'scenarios', 'models'];
+/** It lies in the simulator's folders, but decides only the results that name it. */
+const SEARCH = 'src/run/check';
 const PRESENTATION = ['src/words', 'src/report', 'src/explain'];
 const SWEEPS = [...PRESENTATION, 'src/tools/sweep', 'src/tools/compare'];
 
 /** The sources besides the simulator, for each folder that is not made of sweeps. */
 const FURTHER_SOURCES = {
   atlas: [...PRESENTATION, 'src/tools/atlas'],
-  'check-power': ['src/checking', 'scripts/mutation'],
+  'check-power': [SEARCH, 'src/checking', 'scripts/mutation'],
   detection: ['scripts/forecast-detection.mjs'],
   forecast: [...PRESENTATION, 'src/tools/forecast', 'measurements'],
   reproduce: [...PRESENTATION, 'src/tools/reproduce', 'measurements'],
   sensitivity: ['src/tools/reproduce', 'measurements'],
-  transcripts: [...PRESENTATION, 'src/checking', 'src/cli', 'src/tools', 'examples'],
+  transcripts: [...PRESENTATION, SEARCH, 'src/checking', 'src/cli', 'src/tools', 'examples'],
 };
 
 /** The commands for the folders that `npm run results` does not make. */
@@ -54,10 +56,13 @@ function recordedHashes(root) {
 }
 
 function sourcesHash(name, root) {
-  const sources = [...SIMULATOR, ...(FURTHER_SOURCES[name] ?? SWEEPS)].map((path) => join(root, path));
-  const files = sources
-    .filter(existsSync)
-    .flatMap(filesIn)
-    .filter((file) => !file.endsWith('.md'));
+  const filesOf = (paths) =>
+    paths
+      .map((path) => join(root, path))
+      .filter(existsSync)
+      .flatMap(filesIn);
+  const ofSearch = new Set(filesOf([SEARCH]));
+  const ofSimulator = filesOf(SIMULATOR).filter((file) => !ofSearch.has(file));
+  const files = [...ofSimulator, ...filesOf(FURTHER_SOURCES[name] ?? SWEEPS)].filter((file) => !file.endsWith('.md'));
   return hashOf(files, '', root).slice(0, 16);
 }
