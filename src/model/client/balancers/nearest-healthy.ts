@@ -7,6 +7,9 @@ import { balancer } from '../policy.js';
  * Behind `client.proxy`, it also moves the streams and waiting reads of a member that becomes unfit, and moves the streams back once
  * that member has recovered. ../fitness/ has the rules.
  *
+ * Model: of equally near members, `nearest-healthy` may choose the same one with every seed, where real timing noise would decide.
+ * Its result then depends on whether that member leads, so vary `cluster.leader`.
+ *
  * Source: balancer/, the Go module of this repository.
  */
 export const nearestHealthy = balancer({

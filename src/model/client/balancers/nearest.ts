@@ -15,6 +15,8 @@ interface Sample {
 }
 
 interface RoundTrips {
+  /** A random order of the endpoints, for probes and ties. Otherwise the first of equally near members, often the leader, would win. */
+  readonly order: readonly string[];
   /** By endpoint, for those that have answered lately, µs. */
   readonly estimatesUs: Map<string, number>;
   /** The endpoints whose first samples are still being taken. */
@@ -38,15 +40,16 @@ export const nearest = balancer({
   },
   shared: (env) => measureRoundTrips(env, env.options.probeIntervalUs),
   isStarting: ({ starting }) => starting.size > 0,
-  newPicker(ready, env, { estimatesUs, starting }) {
+  newPicker(ready, env, { order, estimatesUs, starting }) {
+    const ordered = ready.toSorted((a, b) => order.indexOf(a.endpoint) - order.indexOf(b.endpoint));
     const rotate = rotation(ready, env);
     const roundTripUs = (endpoint: string): number => estimatesUs.get(endpoint) ?? Number.POSITIVE_INFINITY;
     return {
       pick({ kind }) {
         // A watch stays where it is opened, so it waits for the first samples.
         if (kind === 'watch' && starting.size > 0) return QUEUE;
-        let subconnection = ready[0]!;
-        for (const each of ready) {
+        let subconnection = ordered[0]!;
+        for (const each of ordered) {
           if (roundTripUs(each.endpoint) < roundTripUs(subconnection.endpoint)) subconnection = each;
         }
         return estimatesUs.has(subconnection.endpoint) ? { kind: 'complete', subconnection } : rotate();
@@ -87,6 +90,7 @@ function measureRoundTrips(env: PolicyEnv, intervalUs: number): RoundTrips {
       env.after(FIRST_PAUSES_US[responses] ?? intervalUs, () => probe(endpoint, responses + 1, samples));
     });
   };
-  for (const endpoint of env.endpoints) probe(endpoint, 0);
-  return { estimatesUs, starting };
+  const order = env.stream('order').shuffled(env.endpoints);
+  for (const endpoint of order) probe(endpoint, 0);
+  return { order, estimatesUs, starting };
 }

@@ -89,6 +89,14 @@ describe('grpc-1.7', () => {
 });
 
 describe('nearest', () => {
+  it('prefers none of three equally near members', () => {
+    const chosen = Array.from({ length: 90 }, (_, replication) => {
+      const puts = received(run('nearest', { 'workload.count': '10' }, replication), 'put');
+      return puts.indexOf(Math.max(...puts));
+    });
+    for (const member of [0, 1, 2]) expect(chosen.filter((each) => each === member).length).toBeGreaterThan(18);
+  });
+
   it('finds the nearest member, and leaves it while it does not answer', () => {
     const calm = run('nearest', M2_NEAR);
     expect(during(calm, 'm2', 1, 10)).toBe(450);
