@@ -17,8 +17,8 @@ const quorums = (election: number, commit: number, read: number) => ({
   'cluster.variant': `{name: ${EXAMPLES}flexible-quorums.js, election: ${election}, commit: ${commit}, read: ${read}}`,
 });
 
-/** The property that a search finds violated. */
-async function violated(settings: Readonly<Record<string, string>>, runs = 100): Promise<string | undefined> {
+/** The property that a search finds violated. Unless `runs` is given, it searches as long as `etcdsim check` does. */
+async function violated(settings: Readonly<Record<string, string>>, runs = 800): Promise<string | undefined> {
   const set = Object.entries(settings).map(([path, value]) => ({ path, value }));
   const { constraints, plugIns, described } = await searchSpace({ scenario: undefined, set, invariants: [] });
   const coreRuns = whyNotCore(constraints, described) === undefined ? 15 * runs : 0;
