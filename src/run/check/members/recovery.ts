@@ -33,9 +33,12 @@ export interface RunParts {
 
 export class Recovery {
   private readonly parts: RunParts;
+  /** True for a variant with quorums of its own, for which a majority may not be enough. */
+  private readonly needsAllVoters: boolean;
 
-  constructor(parts: RunParts) {
+  constructor(parts: RunParts, needsAllVoters: boolean) {
     this.parts = parts;
+    this.needsAllVoters = needsAllVoters;
   }
 
   /** Simulates until `done` holds, or the limit has passed. */
@@ -43,16 +46,24 @@ export class Recovery {
     const { simulator, members } = this.parts.cluster;
     const untilUs = simulator.nowUs + limitUs;
     while (simulator.nowUs < untilUs && !done()) {
-      // An operator restarts every member whose vote is still needed, even one that knows that it was removed.
-      const needed = new Set(
-        this.requiredMembers().flatMap((member) => [member.id, ...(member.up ? member.electors : [])]),
-      );
+      const needed = this.neededMembers();
       for (const member of members) {
         if (!member.up && needed.has(member.id) && !this.parts.faults.holds(member)) member.start();
       }
       if (this.parts.history.log.state.alarms.length > 0) this.parts.cluster.leader?.maintenance?.disarm(() => {});
       this.runUntil(simulator.nowUs + POLL_INTERVAL_US);
     }
+  }
+
+  /** The members that the operator keeps running: the required ones, and removed ones whose votes are still needed. */
+  private neededMembers(): ReadonlySet<MemberId> {
+    const required = this.requiredMembers();
+    // Restarting a removed member for an election that can do without it would be a new fault. It campaigns sooner than the others,
+    // takes the vote of a member that has not heard of the removal, is refused by one that has, and exits: in term after term.
+    const isElectingAlone = !this.needsAllVoters && !this.hasLeader() && this.canElectOneOf(required);
+    return new Set(
+      required.flatMap((member) => [member.id, ...(member.up && !isElectingAlone ? member.electors : [])]),
+    );
   }
 
   /** @throws ViolationError if the run has had too many events */
@@ -97,10 +108,18 @@ export class Recovery {
     if (!hasFault(steps, 'change-members')) return true;
     // With neither PreVote nor CheckQuorum, no leader learns that a removed member has raised the term of one of its followers.
     if (!settings.preVote && !settings.checkQuorum) return false;
-    if (this.requiredMembers().some(({ role }) => role === 'leader')) return true;
+    return this.hasLeader() || this.canElectOneOf(this.parts.cluster.members);
+  }
+
+  private hasLeader(): boolean {
+    return this.requiredMembers().some(({ role }) => role === 'leader');
+  }
+
+  /** Whether one of these members can win an election with the votes of those that are running now. */
+  private canElectOneOf(members: readonly Member[]): boolean {
     const running = this.parts.cluster.members.filter((member) => member.up && !this.parts.faults.holds(member));
-    const candidates = running.filter((member) => !exitsIfItCampaigns(member, running));
-    return someoneCanWin(running, settings.preVote, candidates);
+    const candidates = running.filter((member) => members.includes(member) && !exitsIfItCampaigns(member, running));
+    return someoneCanWin(running, this.parts.schedule.settings.preVote, candidates);
   }
 
   /** Whether all required members follow one leader and have applied its log, and no call is open. */
@@ -114,9 +133,9 @@ export class Recovery {
     );
   }
 
-  /** Whether the required members are enough to make progress. @param needsAllVoters true for a variant with quorums of its own */
-  hasQuorum(needsAllVoters: boolean): boolean {
+  /** Whether the required members are enough to make progress. */
+  hasQuorum(): boolean {
     const [healthy, voters] = [this.requiredMembers().length, this.voters().length];
-    return healthy === voters || (!needsAllVoters && 2 * healthy > voters);
+    return healthy === voters || (!this.needsAllVoters && 2 * healthy > voters);
   }
 }

@@ -107,7 +107,7 @@ class CheckRun {
       faults: this.faults,
       history: this.history,
     };
-    this.recovery = new Recovery(parts);
+    this.recovery = new Recovery(parts, this.subject.needsAllVoters);
     this.liveness = new LivenessJudge(parts, this.recovery, this.coverage.occasions);
   }
 
@@ -234,7 +234,7 @@ class CheckRun {
       violation !== undefined && subject.isChecked(violation.property);
 
     // The clients' last writes belong to the history, so they come first.
-    const hasQuorum = recovery.hasQuorum(subject.needsAllVoters);
+    const hasQuorum = recovery.hasQuorum();
     const unserved = hasQuorum ? liveness.serveEveryClient() : new Set<number>();
     const judgesLiveness = hasQuorum && recovery.canHaveLeader();
     const stuck = judgesLiveness
