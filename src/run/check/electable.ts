@@ -38,7 +38,10 @@ function mayVoteFor(voter: Elector, candidate: Elector, preVote: boolean): boole
   return isUpToDate(candidate, voter) && hearsOfTerms;
 }
 
-/** Whether a member that this one asks for a vote has applied its removal, and answers so. Its process then ends: see `Roster.ignores`. */
+/**
+ * Whether the candidate was removed from the cluster without knowing it, and would learn so by asking for votes. A voter that has
+ * applied the removal rejects the request, and the candidate's process exits: see `Roster.ignores`.
+ */
 export function exitsIfItCampaigns(candidate: Member, members: readonly Member[]): boolean {
   return members.some((asked) => {
     const hasRemovedIt =

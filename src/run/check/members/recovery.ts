@@ -60,10 +60,9 @@ export class Recovery {
     const required = this.requiredMembers();
     // Restarting a removed member for an election that can do without it would be a new fault. It campaigns sooner than the others,
     // takes the vote of a member that has not heard of the removal, is refused by one that has, and exits: in term after term.
-    const isElectingAlone = !this.needsAllVoters && !this.hasLeader() && this.canElectOneOf(required);
-    return new Set(
-      required.flatMap((member) => [member.id, ...(member.up && !isElectingAlone ? member.electors : [])]),
-    );
+    const canElectWithoutRestarts = !this.needsAllVoters && !this.hasLeader() && this.canElectOneOf(required);
+    if (canElectWithoutRestarts) return new Set(required.map((member) => member.id));
+    return new Set(required.flatMap((member) => [member.id, ...(member.up ? member.electors : [])]));
   }
 
   /** @throws ViolationError if the run has had too many events */
