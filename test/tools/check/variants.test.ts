@@ -18,10 +18,10 @@ const quorums = (election: number, commit: number, read: number) => ({
 });
 
 /** The property that a search finds violated. Unless `runs` is given, it searches as long as `etcdsim check` does. */
-async function violated(settings: Readonly<Record<string, string>>, runs = 800): Promise<string | undefined> {
+async function violated(settings: Readonly<Record<string, string>>, runs?: number): Promise<string | undefined> {
   const set = Object.entries(settings).map(([path, value]) => ({ path, value }));
   const { constraints, plugIns, described } = await searchSpace({ scenario: undefined, set, invariants: [] });
-  const coreRuns = whyNotCore(constraints, described) === undefined ? 15 * runs : 0;
+  const coreRuns = whyNotCore(constraints, described) === undefined ? undefined : 0;
   const { found } = await explore({
     runs,
     coreRuns,
