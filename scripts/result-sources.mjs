@@ -14,7 +14,7 @@ const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const RECORD = 'results/sources.json';
 
 const SIMULATOR = ['src/engine', 'src/model', 'src/scenario', 'src/run', 'scenarios', 'models'];
-/** It lies in the simulator's folders, but decides only the results that name it. */
+/** The search of `etcdsim check`. Although it is below src/run, it counts as a source only where `FURTHER_SOURCES` lists it. */
 const SEARCH = 'src/run/check';
 const PRESENTATION = ['src/words', 'src/report', 'src/explain'];
 const SWEEPS = [...PRESENTATION, 'src/tools/sweep', 'src/tools/compare'];
