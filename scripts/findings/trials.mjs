@@ -4,6 +4,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '../../dist/tools/verify/real/clock.js';
 import { call, Lease } from './gateway.mjs';
+import { renewAtLaggingLeader } from './lagging-leader.mjs';
+import { block, delay } from './links.mjs';
 import { commitWithTwoOfFour, writeAfterSnapshot } from './snapshots.mjs';
 
 /** Before 3.6, a leader shortens its log only at a snapshot, by default after 100,000 writes. */
@@ -20,6 +22,7 @@ export const FINDINGS = {
   'two-changes': { cluster: { members: 3 }, run: renewDuringTwoChanges },
   'cut-off-leader': { cluster: { members: 3 }, run: renewAtCutOffLeader },
   'paused-leader': { cluster: { members: 3 }, run: renewWhileLeaderIsPaused },
+  'lagging-leader': { cluster: { members: 3 }, run: renewAtLaggingLeader },
   // A new member of 3.4 does not start while another is paused: it waits for that one's version.
   'overtaken-change': { cluster: { members: 3 }, needs3_6: true, run: commitWithTwoOfFour },
   'write-after-snapshot': { cluster: { members: 3 }, before3_6: SHORT_LOG, run: writeAfterSnapshot },
@@ -107,13 +110,4 @@ async function watchUntilPromised(lease, member) {
     await sleep(25);
   }
   return { text: 'the lease has lived its time' };
-}
-
-/** @returns ends the delay */
-function delay(network, member, oneWayMs) {
-  return network.change({ kind: 'egress', host: member.name, changes: { delayUs: 1000 * oneWayMs } });
-}
-
-function block(network, from, to) {
-  network.change({ kind: 'block', from: from.name, to: to.name });
 }

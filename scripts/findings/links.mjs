@@ -1,0 +1,11 @@
+// Faults of the links between real members, for the trials of scripts/findings.mjs. `network` holds the relays between them.
+
+/** Delays all that a member sends to its peers. @returns a function that ends the delay */
+export function delay(network, member, oneWayMs) {
+  return network.change({ kind: 'egress', host: member.name, changes: { delayUs: 1000 * oneWayMs } });
+}
+
+/** Cuts one direction of a link. What is in flight still arrives. */
+export function block(network, from, to) {
+  network.change({ kind: 'block', from: from.name, to: to.name });
+}
