@@ -1,4 +1,5 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { withMethod } from '../../../src/checking/mutants/mutant.js';
 import type { EarlyEnd } from '../../../src/checking/replay/leases.js';
 import type { MemberEvent } from '../../../src/model/etcd/index.js';
 import { mutantNamed, replaySchedule } from '../../../src/run/check/counterexample.js';
@@ -54,6 +55,53 @@ test('an expired lease that is restarted is excused only in the middle of a term
   expect(causeOf([3, 3])).toBe(KNOWN_CAUSES.droppedChange);
   expect(causeOf([2, 3])).toBeUndefined();
   for (const other of [{ leaseId: 8 }, { member: 2 }, { term: 4 }]) expect(causeOf([3, 3], other)).toBeUndefined();
+});
+
+describe('a new leader that answers a renewal from an old state', () => {
+  // A follower is defragmented during two transfers of leadership, the second of them to itself.
+  const schedule = storedCases<Schedule>('lagging-leader.jsonl')[0]!;
+
+  test("is excused if an earlier term's empty entry has promoted its lessor", () => {
+    const { violation, known } = runSchedule(schedule);
+    expect([violation, known?.cause]).toEqual([undefined, KNOWN_CAUSES.laggingLeader]);
+  });
+
+  test('is not excused if its lessor answers without being promoted', () => {
+    const overrides = withMethod('lessor', 'renew', (renew, { parts }) => (leaseId, nowUs) => {
+      if (parts.leadership.leads) parts.lessor.promote(nowUs, 0, false);
+      return renew(leaseId, nowUs);
+    });
+    const mutant = { ...mutantNamed('followers-renew-leases')!, name: 'promoted-by-a-renewal', overrides };
+    const steps = schedule.steps.filter((step) => !(step.kind === 'fault' && step.action === 'defragment'));
+    const withoutLag = { ...schedule, steps };
+    expect(runSchedule(withoutLag).violation).toBeUndefined();
+    expect(runSchedule(withoutLag, { mutant }).violation?.text).toContain('is gone; expected a renewal');
+  });
+
+  const elected = { kind: 'became-leader', term: 4 };
+  const applied = (entry: object) => ({ kind: 'applied', entry: { type: 'EntryNormal', index: 6, term: 3, ...entry } });
+  const [earlier, unapplied] = [
+    { index: 5, term: 2 },
+    { index: 7, term: 3 },
+  ];
+
+  test.each([
+    { what: 'lacks the grant', isExcused: true },
+    { what: 'lacks the revocation', end: { grant: earlier, revocation: unapplied }, isExcused: true },
+    { what: 'has the grant', end: { grant: earlier } },
+    { what: 'revokes the lease itself', end: { revocation: { index: 9, term: 4 } } },
+    { what: 'was asked about another lease', end: { leaseId: 8 } },
+    { what: 'applied the empty entry as a follower', before: [applied({}), elected] },
+    { what: 'applied no empty entry', before: [elected, applied({ data: {} })] },
+    { what: 'was elected again since', before: [elected, applied({}), { ...elected, term: 5 }] },
+  ])('is excused only by the whole chain: it $what', ({ before = [elected, applied({})], end, isExcused }) => {
+    const causes = new KnownCauses(['m1']);
+    for (const event of [...before, { kind: 'lease-renewed', leaseId: 7 }])
+      causes.observe({ member: 'm1', atUs: 2, ...event } as MemberEvent);
+    const operation = { request: { kind: 'lease-keep-alive' }, invokedUs: 1, returnedUs: 3 };
+    const cause = causes.ofEarlyEnd({ leaseId: 7, operation, grant: unapplied, ...end } as EarlyEnd);
+    expect(cause).toBe(isExcused ? KNOWN_CAUSES.laggingLeader : undefined);
+  });
 });
 
 test.each([

@@ -1,14 +1,23 @@
+/*
+ * Tells the bugs that real etcd is known to have (docs/studies/found-in-etcd.md) from new violations. history-judge.ts passes it the
+ * members' events, and asks for the cause of each lease that ended early and of each wrong response.
+ *
+ * A leader's lessor is *promoted* when the leader applies an empty entry. From then on it answers renewals and lets leases expire.
+ */
+
 import type { RecordedOperation } from '../../../checking/index.js';
 import type { EarlyEnd } from '../../../checking/replay/leases.js';
 import type { WrongResponse } from '../../../checking/replay/responses.js';
 import type { MemberEvent } from '../../../model/etcd/index.js';
 import { EXIT_DELAY_US } from '../../../model/etcd/roster.js';
+import type { Entry } from '../../../model/raft/types.js';
 
 /** The ways in which real etcd was seen to break its guarantees. */
 export const KNOWN_CAUSES = {
   pausedLeader:
     'a deposed leader wakes from a pause, or waits for its disk, and revokes leases that were renewed elsewhere',
   deposedLeader: 'a deposed leader answers renewals until it steps down, and its successor does not know of them',
+  laggingLeader: "a new leader takes an earlier term's empty entry for its own, and answers renewals from an old state",
   droppedChange: 'after Raft drops a second membership change, a leader renews a lease that it is revoking',
   removedLeader: 'a leader that was removed from a cluster of two answers reads alone until it exits',
 } as const;
@@ -19,6 +28,14 @@ interface LeaseAct {
   readonly member: string;
   readonly term: number;
   readonly atUs: number;
+  readonly appliedIndex: number;
+}
+
+/** The last entry that a member has applied. */
+interface AppliedEntry {
+  readonly index: number;
+  readonly term: number;
+  readonly isFirstOfTerm: boolean;
 }
 
 /** Recognises each known cause by its chain of events, for one lease or one read. The same symptom without that chain is a violation. */
@@ -27,10 +44,12 @@ export class KnownCauses {
   /** By member: the term that it believes to lead. */
   private readonly leads = new Map<string, number>();
   private newestTerm = 0;
-  /** By member: the term of the last entry that it applied, and whether that was the first of its term. */
-  private readonly applied = new Map<string, { readonly term: number; readonly isFirst: boolean }>();
+  private readonly applied = new Map<string, AppliedEntry>();
+  /** The leaders whose lessor was promoted by an earlier term's entry, and which have not yet applied one of their own term. */
+  private readonly promotedEarly = new Set<string>();
   private readonly revokedOnWaking: LeaseAct[] = [];
   private readonly renewedWhileDeposed: LeaseAct[] = [];
+  private readonly renewedWhileLagging: LeaseAct[] = [];
   private readonly restartedByChange: LeaseAct[] = [];
   /** The leaders that have applied a configuration whose only voter is another member. */
   private readonly removals: { readonly member: string; readonly fromUs: number; untilUs: number }[] = [];
@@ -45,6 +64,7 @@ export class KnownCauses {
     switch (event.kind) {
       case 'became-leader':
         this.leads.set(member, event.term);
+        this.promotedEarly.delete(member);
         this.newestTerm = Math.max(this.newestTerm, event.term);
         return;
       case 'stepped-down':
@@ -54,10 +74,7 @@ export class KnownCauses {
           if (removal.member === member) removal.untilUs = Math.min(removal.untilUs, atUs);
         return;
       case 'applied':
-        this.applied.set(member, {
-          term: event.entry.term,
-          isFirst: event.entry.term !== this.applied.get(member)?.term,
-        });
+        this.observeApplied(member, event.entry);
         return;
       case 'configured': {
         const { voters, votersOutgoing } = event.config;
@@ -70,14 +87,24 @@ export class KnownCauses {
         this.revokedOnWaking.push(...this.actsOf(event, event.leaseIds));
         return;
       case 'lease-renewed':
-        this.renewedWhileDeposed.push(
-          ...this.actsOf(event, [event.leaseId]).filter(({ term }) => term < this.newestTerm),
-        );
+        for (const act of this.actsOf(event, [event.leaseId])) {
+          if (act.term < this.newestTerm) this.renewedWhileDeposed.push(act);
+          if (this.promotedEarly.has(member)) this.renewedWhileLagging.push(act);
+        }
         return;
       case 'expired-leases-restarted':
         // Only a dropped change is an empty entry in the middle of a term.
-        if (!this.applied.get(member)?.isFirst) this.restartedByChange.push(...this.actsOf(event, event.leaseIds));
+        if (!this.applied.get(member)?.isFirstOfTerm)
+          this.restartedByChange.push(...this.actsOf(event, event.leaseIds));
     }
+  }
+
+  private observeApplied(member: string, { index, term, type, data }: Entry): void {
+    this.applied.set(member, { index, term, isFirstOfTerm: term !== this.applied.get(member)?.term });
+    const ledTerm = this.leads.get(member);
+    if (ledTerm === undefined || type !== 'EntryNormal' || data !== undefined) return;
+    if (term < ledTerm) this.promotedEarly.add(member);
+    else this.promotedEarly.delete(member);
   }
 
   /** The member leads for longer than CheckQuorum allows. What it does to leases from now on has no excuse. */
@@ -86,15 +113,21 @@ export class KnownCauses {
   }
 
   /** The known cause, if any, of a lease that ended before its time. */
-  ofEarlyEnd({ leaseId, operation, revocation }: EarlyEnd): string | undefined {
+  ofEarlyEnd({ leaseId, operation, grant, revocation }: EarlyEnd): string | undefined {
     const isSameLease = (act: LeaseAct): boolean => act.leaseId === leaseId;
     if (operation.request.kind !== 'lease-keep-alive') return undefined;
-    if (
-      this.renewedWhileDeposed.some(
-        (act) => isSameLease(act) && overlaps(operation, { fromUs: act.atUs, untilUs: act.atUs }),
-      )
-    )
-      return KNOWN_CAUSES.deposedLeader;
+
+    // The leader that answered the renewal was out of date.
+    const isThisRenewal = (act: LeaseAct): boolean =>
+      isSameLease(act) && overlaps(operation, { fromUs: act.atUs, untilUs: act.atUs });
+    if (this.renewedWhileDeposed.some(isThisRenewal)) return KNOWN_CAUSES.deposedLeader;
+    const contradicted = revocation ?? grant;
+    const hadNotAppliedIt = (act: LeaseAct): boolean =>
+      contradicted.term < act.term && act.appliedIndex < contradicted.index;
+    if (this.renewedWhileLagging.some((act) => isThisRenewal(act) && hadNotAppliedIt(act)))
+      return KNOWN_CAUSES.laggingLeader;
+
+    // The leader that revoked the lease did not take the renewal into account.
     if (revocation === undefined) return undefined;
     const isByRevoker = (act: LeaseAct): boolean =>
       isSameLease(act) && act.member === this.names[revocation.member - 1] && act.atUs <= revocation.atUs;
@@ -124,7 +157,8 @@ export class KnownCauses {
   /** Empty if the member knows that it does not lead. */
   private actsOf({ member, atUs }: MemberEvent, leaseIds: readonly number[]): LeaseAct[] {
     const term = this.leads.get(member);
-    return term === undefined ? [] : leaseIds.map((leaseId) => ({ leaseId, member, term, atUs }));
+    const appliedIndex = this.applied.get(member)?.index ?? 0;
+    return term === undefined ? [] : leaseIds.map((leaseId) => ({ leaseId, member, term, atUs, appliedIndex }));
   }
 }
 
