@@ -5,7 +5,7 @@ export function delay(network, member, oneWayMs) {
   return network.change({ kind: 'egress', host: member.name, changes: { delayUs: 1000 * oneWayMs } });
 }
 
-/** Cuts one direction of a link. What is in flight still arrives. */
+/** Cuts one direction of a link. What is in flight still arrives. @returns a function that ends the cut */
 export function block(network, from, to) {
-  network.change({ kind: 'block', from: from.name, to: to.name });
+  return network.change({ kind: 'block', from: from.name, to: to.name });
 }

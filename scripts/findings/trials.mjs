@@ -22,6 +22,7 @@ export const FINDINGS = {
   'two-changes': { cluster: { members: 3 }, run: renewDuringTwoChanges },
   'cut-off-leader': { cluster: { members: 3 }, run: renewAtCutOffLeader },
   'paused-leader': { cluster: { members: 3 }, run: renewWhileLeaderIsPaused },
+  'queued-revocations': { cluster: { members: 3 }, run: renewWhileRevocationsAreQueued },
   'lagging-leader': { cluster: { members: 3 }, run: renewAtLaggingLeader },
   // A new member of 3.4 does not start while another is paused: it waits for that one's version.
   'overtaken-change': { cluster: { members: 3 }, needs3_6: true, run: commitWithTwoOfFour },
@@ -87,19 +88,37 @@ async function renewWhileLeaderIsPaused({ cluster, leader, followers }) {
   const wakesMs = performance.now() + 6000;
   await until('a successor', () => followers.includes(cluster.leader), POLLING);
   const successor = cluster.leader;
-  const renewUntil = async (endMs) => {
-    while (performance.now() < endMs)
-      await Promise.all([sleep(1000), ...leases.map((lease) => lease.renew(successor))]);
-  };
-  await renewUntil(wakesMs);
+  while (performance.now() < wakesMs) await renewAndWaitASecond(leases, successor);
   resume();
-  // Its first revocations may be lost with its term. The others wait until those time out, after 7 s.
+  return renewUntilRevoked(leases, successor);
+}
+
+async function renewWhileRevocationsAreQueued({ cluster, leader, followers, network }) {
+  const leases = await Promise.all(Array.from({ length: 40 }, (_, i) => new Lease(i + 1, 5).grant(leader)));
+  await Promise.all(leases.map((lease) => lease.renew(leader)));
+
+  // The leases expire at the leader after the cut, and before it steps down.
+  await sleep(Math.max(0, leases[0].promisedUntilMs - performance.now() - 200));
+  const cuts = followers.flatMap((follower) => [block(network, leader, follower), block(network, follower, leader)]);
+  await until('a successor', () => followers.includes(cluster.leader), POLLING);
+  const successor = cluster.leader;
+  await until('a renewal by the successor', () => leases[0].renew(successor), POLLING);
+  for (const end of cuts) end();
+  return renewUntilRevoked(leases, successor);
+}
+
+/** A deposed leader's first revocations may be lost with its term. The others wait until those time out, after 7 s. */
+async function renewUntilRevoked(leases, successor) {
   for (let second = 0; second < 10; second++) {
-    await renewUntil(performance.now() + 500);
+    await renewAndWaitASecond(leases, successor);
     const lost = (await Promise.all(leases.map((lease) => lease.earlyMs(successor)))).filter(Boolean).length;
     if (lost > 0) return { text: `${lost} of ${leases.length} renewed leases are revoked early`, isBug: true };
   }
   return { text: 'no lease is revoked early' };
+}
+
+function renewAndWaitASecond(leases, member) {
+  return Promise.all([sleep(1000), ...leases.map((lease) => lease.renew(member))]);
 }
 
 async function watchUntilPromised(lease, member) {

@@ -10,7 +10,7 @@ test('the commands of "What etcdsim found in etcd" reproduce their bugs on real 
   tags: 'etcd',
   timeout: 600_000,
 }, async () => {
-  expect(COMMANDS).toHaveLength(7);
+  expect(COMMANDS).toHaveLength(8);
   const { stdout: version } = await execFile('etcd', ['--version']);
   const isOld = /^etcd Version: 3\.[45]\./.test(version);
   const possible = COMMANDS.filter((command) => !(isOld && command.endsWith('overtaken-change')));
