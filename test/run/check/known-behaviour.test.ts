@@ -40,9 +40,25 @@ test.each(CASES)(
   },
 );
 
+const CLUSTER = { names: ['m1', 'm2'], maxPendingRevokes: 2, expiredLeasesAt: () => [] };
+
+test('a revocation by a former leader is excused only if it had more expired leases than it revokes at once', () => {
+  const causeOf = (expired: number[], { member = 1, term = 4 } = {}) => {
+    const causes = new KnownCauses({ ...CLUSTER, expiredLeasesAt: () => expired });
+    for (const kind of ['became-leader', 'stepped-down'])
+      causes.observe({ kind, member: 'm1', term: 3, atUs: 1 } as MemberEvent);
+    const operation = { request: { kind: 'lease-keep-alive' }, invokedUs: 2, returnedUs: 3 };
+    return causes.ofEarlyEnd({ leaseId: 7, operation, revocation: { member, term, atUs: 4 } } as EarlyEnd);
+  };
+  expect(causeOf([5, 6, 7])).toBe(KNOWN_CAUSES.queuedRevocation);
+  expect(causeOf([6, 7])).toBeUndefined();
+  expect(causeOf([4, 5, 6])).toBeUndefined();
+  for (const other of [{ member: 2 }, { term: 3 }]) expect(causeOf([5, 6, 7], other)).toBeUndefined();
+});
+
 test('an expired lease that is restarted is excused only in the middle of a term, and only for that revocation', () => {
   const causeOf = (appliedTerms: number[], { leaseId = 7, member = 1, term = 3 } = {}) => {
-    const causes = new KnownCauses(['m1', 'm2']);
+    const causes = new KnownCauses(CLUSTER);
     const events = [
       { kind: 'became-leader', term: 3 },
       ...appliedTerms.map((each) => ({ kind: 'applied', entry: { term: each } })),
@@ -95,7 +111,7 @@ describe('a new leader that answers a renewal from an old state', () => {
     { what: 'applied no empty entry', before: [elected, applied({ data: {} })] },
     { what: 'was elected again since', before: [elected, applied({}), { ...elected, term: 5 }] },
   ])('is excused only by the whole chain: it $what', ({ before = [elected, applied({})], end, isExcused }) => {
-    const causes = new KnownCauses(['m1']);
+    const causes = new KnownCauses(CLUSTER);
     for (const event of [...before, { kind: 'lease-renewed', leaseId: 7 }])
       causes.observe({ member: 'm1', atUs: 2, ...event } as MemberEvent);
     const operation = { request: { kind: 'lease-keep-alive' }, invokedUs: 1, returnedUs: 3 };

@@ -22,11 +22,12 @@ import { judgeLeaseLives } from '../../../checking/replay/leases.js';
 import { ReplayedLog } from '../../../checking/replay/replayed-log.js';
 import { judgeResponses } from '../../../checking/replay/responses.js';
 import { judgeWatchesByLog } from '../../../checking/replay/watches.js';
-import type { MemberEvent } from '../../../model/etcd/index.js';
-import type { MvccStore } from '../../../model/etcd/storage/index.js';
+import { ETCD_LIMITS } from '../../../model/etcd/batch-limits.js';
+import type { Member, MemberEvent } from '../../../model/etcd/index.js';
 import type { KnownViolation } from '../subject.js';
 import type { CheckClients } from './clients.js';
 import { KnownCauses } from './known-behaviour.js';
+import { type CheckSettings, memberNames } from './schedule.js';
 import { WrongChangeFinder } from './wrong-change.js';
 
 /** How many configurations the linearizability checker may try when it judges the responses without the log. */
@@ -41,9 +42,13 @@ export class HistoryJudge {
   private readonly wrongChange: WrongChangeFinder;
   private readonly restarts: MemberRestart[] = [];
 
-  constructor(members: readonly string[], storeOf: (member: string) => MvccStore | undefined) {
-    this.wrongChange = new WrongChangeFinder(this.log, storeOf);
-    this.causes = new KnownCauses(members);
+  constructor(settings: CheckSettings, memberNamed: (name: string) => Member) {
+    this.wrongChange = new WrongChangeFinder(this.log, (name) => memberNamed(name).store);
+    this.causes = new KnownCauses({
+      names: memberNames(settings),
+      maxPendingRevokes: settings.batchLimits ?? ETCD_LIMITS.pendingRevokes,
+      expiredLeasesAt: ({ member, atUs }) => expiredLeasesOf(memberNamed(member), atUs),
+    });
   }
 
   observe(event: MemberEvent): void {
@@ -115,6 +120,14 @@ export class HistoryJudge {
     const words = blamed.map(({ client, asked, answer }) => `${client}: ${asked} -> ${answer}`).join('; ');
     return [{ property, atUs, member: '', text: `${reason}: ${words}` }];
   }
+}
+
+/** Unlike `Lessor.expiredLeases`, this changes nothing, and includes the leases that are being revoked. */
+function expiredLeasesOf(member: Member, nowUs: number): number[] {
+  const lessor = member.process?.parts.lessor;
+  if (lessor === undefined) return [];
+  const leaseIds = lessor.snapshot().map(({ leaseId }) => leaseId);
+  return leaseIds.filter((leaseId) => lessor.remainingUs(leaseId, nowUs)! <= 0);
 }
 
 function withRemark(violation: Violation, remark: string | undefined): Violation {

@@ -18,6 +18,7 @@ export const KNOWN_CAUSES = {
     'a deposed leader wakes from a pause, or waits for its disk, and revokes leases that were renewed elsewhere',
   deposedLeader: 'a deposed leader answers renewals until it steps down, and its successor does not know of them',
   laggingLeader: "a new leader takes an earlier term's empty entry for its own, and answers renewals from an old state",
+  queuedRevocation: 'a leader steps down with a queue of expired leases, and revokes them in a later term',
   droppedChange: 'after Raft drops a second membership change, a leader renews a lease that it is revoking',
   removedLeader: 'a leader that was removed from a cluster of two answers reads alone until it exits',
 } as const;
@@ -38,9 +39,19 @@ interface AppliedEntry {
   readonly isFirstOfTerm: boolean;
 }
 
+/** What the events do not tell about the cluster. */
+interface ClusterFacts {
+  /** The names of the members, in the order of their ids. */
+  readonly names: readonly string[];
+  /** A leader has so many revocations in flight at most. Further expired leases wait in a queue. */
+  readonly maxPendingRevokes: number;
+  /** The leases that have expired at the member of the current event, and are not yet revoked there. */
+  readonly expiredLeasesAt: (event: MemberEvent) => readonly number[];
+}
+
 /** Recognises each known cause by its chain of events, for one lease or one read. The same symptom without that chain is a violation. */
 export class KnownCauses {
-  private readonly names: readonly string[];
+  private readonly cluster: ClusterFacts;
   /** By member: the term that it believes to lead. */
   private readonly leads = new Map<string, number>();
   private newestTerm = 0;
@@ -50,13 +61,13 @@ export class KnownCauses {
   private readonly revokedOnWaking: LeaseAct[] = [];
   private readonly renewedWhileDeposed: LeaseAct[] = [];
   private readonly renewedWhileLagging: LeaseAct[] = [];
+  private readonly queuedAtStepDown: LeaseAct[] = [];
   private readonly restartedByChange: LeaseAct[] = [];
   /** The leaders that have applied a configuration whose only voter is another member. */
   private readonly removals: { readonly member: string; readonly fromUs: number; untilUs: number }[] = [];
 
-  /** @param names of the members, in the order of their ids */
-  constructor(names: readonly string[]) {
-    this.names = names;
+  constructor(cluster: ClusterFacts) {
+    this.cluster = cluster;
   }
 
   observe(event: MemberEvent): void {
@@ -67,11 +78,14 @@ export class KnownCauses {
         this.promotedEarly.delete(member);
         this.newestTerm = Math.max(this.newestTerm, event.term);
         return;
-      case 'stepped-down':
+      case 'stepped-down': {
+        const expired = this.cluster.expiredLeasesAt(event);
+        if (expired.length > this.cluster.maxPendingRevokes) this.queuedAtStepDown.push(...this.actsOf(event, expired));
+        this.endLeadership(event);
+        return;
+      }
       case 'crashed':
-        this.leads.delete(member);
-        for (const removal of this.removals)
-          if (removal.member === member) removal.untilUs = Math.min(removal.untilUs, atUs);
+        this.endLeadership(event);
         return;
       case 'applied':
         this.observeApplied(member, event.entry);
@@ -97,6 +111,12 @@ export class KnownCauses {
         if (!this.applied.get(member)?.isFirstOfTerm)
           this.restartedByChange.push(...this.actsOf(event, event.leaseIds));
     }
+  }
+
+  private endLeadership({ member, atUs }: MemberEvent): void {
+    this.leads.delete(member);
+    for (const removal of this.removals)
+      if (removal.member === member) removal.untilUs = Math.min(removal.untilUs, atUs);
   }
 
   private observeApplied(member: string, { index, term, type, data }: Entry): void {
@@ -129,16 +149,14 @@ export class KnownCauses {
 
     // The leader that revoked the lease did not take the renewal into account.
     if (revocation === undefined) return undefined;
-    const isByRevoker = (act: LeaseAct): boolean =>
-      isSameLease(act) && act.member === this.names[revocation.member - 1] && act.atUs <= revocation.atUs;
-    if (this.revokedOnWaking.some((act) => isByRevoker(act) && act.term < revocation.term))
-      return KNOWN_CAUSES.pausedLeader;
+    const revoker = this.cluster.names[revocation.member - 1];
+    const isByRevoker = (act: LeaseAct): boolean => isSameLease(act) && act.member === revoker;
+    const isInEarlierTerm = (act: LeaseAct): boolean =>
+      isByRevoker(act) && act.atUs <= revocation.atUs && act.term < revocation.term;
+    if (this.revokedOnWaking.some(isInEarlierTerm)) return KNOWN_CAUSES.pausedLeader;
+    if (this.queuedAtStepDown.some(isInEarlierTerm)) return KNOWN_CAUSES.queuedRevocation;
     const wasRestarted = this.restartedByChange.some(
-      (act) =>
-        isSameLease(act) &&
-        act.member === this.names[revocation.member - 1] &&
-        act.term === revocation.term &&
-        act.atUs <= operation.returnedUs!,
+      (act) => isByRevoker(act) && act.term === revocation.term && act.atUs <= operation.returnedUs!,
     );
     return wasRestarted ? KNOWN_CAUSES.droppedChange : undefined;
   }

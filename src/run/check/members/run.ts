@@ -73,7 +73,7 @@ class CheckRun {
     this.schedule = schedule;
     this.sought = options.sought;
     this.encounters = options.encounters;
-    this.history = new HistoryJudge(memberNames(settings), (name) => this.memberNamed(name).store);
+    this.history = new HistoryJudge(settings, (name) => this.memberNamed(name));
     this.subject = new CheckSubject(settings, 'members', options);
     const { monitor, overrides, plugIns } = this.subject;
 
