@@ -9,6 +9,8 @@ export interface FinalSummary {
   /** When the last fault ended. */
   readonly healedUs: number;
   readonly members: readonly FinalMember[];
+  /** Later entries were committed too recently to be expected on every member. Default: all committed entries are expected. */
+  readonly dueIndex?: number;
   readonly openOperations: readonly { readonly client: string; readonly invokedUs: number; readonly text: string }[];
 }
 
@@ -22,7 +24,7 @@ export interface FinalSummary {
  * @param quietUs how long the recovery may take after the last fault
  */
 export function judgeLiveness(summary: FinalSummary, quietUs: number): Violation[] {
-  const { endUs, healedUs, members, openOperations } = summary;
+  const { endUs, healedUs, members, openOperations, dueIndex = Number.POSITIVE_INFINITY } = summary;
   if (endUs < healedUs + quietUs) return [];
   const found: Violation[] = [];
   const report = (property: string, member: string, text: string): void => {
@@ -35,7 +37,7 @@ export function judgeLiveness(summary: FinalSummary, quietUs: number): Violation
     if (!up) report('Every Member Is Back', name, `${name} is down`);
     if (!up || leader === undefined) continue;
     if (followed !== leader.name) report('A Leader Stands', name, `${name} follows ${followed}, not ${leader.name}`);
-    if (appliedIndex >= leader.commitIndex) continue;
+    if (appliedIndex >= Math.min(dueIndex, leader.commitIndex)) continue;
     const text = `${name} has applied ${appliedIndex} of ${leader.commitIndex} committed entries`;
     report('Every Member Catches Up', name, text);
   }

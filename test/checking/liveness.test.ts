@@ -49,6 +49,13 @@ describe('liveness', () => {
     ]);
   });
 
+  it('expects only the entries that are due', () => {
+    const members = [member('m1'), member('m2', { appliedIndex: 8 }), member('m3', { appliedIndex: 7 })];
+    expect(texts({ members, dueIndex: 8 })).toEqual([
+      'Every Member Catches Up: m3 has applied 7 of 10 committed entries',
+    ]);
+  });
+
   it('wants every operation to end', () => {
     expect(texts({ openOperations: [{ client: 'c1', invokedUs: 1_000_000, text: 'put a' }] })).toEqual([
       'Every Operation Ends: c1 has been waiting for put a for 9000.000 ms',

@@ -30,6 +30,8 @@ export class LivenessJudge {
   private leasesStartedUs = 0;
   /** The newest revision that a client was told of after everything was healed. */
   private lastRevision = 0;
+  /** Each rise of the highest commit index among all members. */
+  private readonly commits: { readonly index: number; readonly atUs: number }[] = [];
 
   constructor(parts: RunParts, recovery: Recovery, occasions: Occasions) {
     this.parts = parts;
@@ -37,7 +39,9 @@ export class LivenessJudge {
     this.occasions = occasions;
   }
 
-  observe({ kind, atUs }: MemberEvent): void {
+  observe(event: MemberEvent): void {
+    const { kind, atUs } = event;
+    if (kind === 'committed' && event.index > (this.commits.at(-1)?.index ?? 0)) this.commits.push(event);
     if (kind === 'lease-started' || kind === 'lease-renewed' || kind === 'stepped-down') this.leasesStartedUs = atUs;
   }
 
@@ -101,7 +105,12 @@ export class LivenessJudge {
     const { cluster, clients } = this.parts;
     const members = this.recovery.requiredMembers();
     const { openOperations } = clients;
-    return judgeLiveness({ endUs: cluster.simulator.nowUs, healedUs, members, openOperations }, RECOVERY_LIMIT_US);
+    const endUs = cluster.simulator.nowUs;
+    // A client at a removed member gets no responses, but its retries may still be committed. So the log need not be at rest, and an
+    // entry is due only after etcd's request timeout.
+    const dueUs = endUs - requestTimeoutUs(cluster.members[0]!.config.raft);
+    const dueIndex = this.commits.findLast(({ atUs }) => atUs <= dueUs)?.index ?? 0;
+    return judgeLiveness({ endUs, healedUs, members, openOperations, dueIndex }, RECOVERY_LIMIT_US);
   }
 
   /** Checks that reads succeed again. Linearizability does not cover this: it holds even if every read fails. */
