@@ -56,7 +56,7 @@ test('a revocation by a former leader is excused only if it had more expired lea
   for (const other of [{ member: 2 }, { term: 3 }]) expect(causeOf([5, 6, 7], other)).toBeUndefined();
 });
 
-test('an expired lease that is restarted is excused only in the middle of a term, and only for that revocation', () => {
+test('an expired lease that is restarted by a leader without lag is excused only in the middle of a term, and only for that revocation', () => {
   const causeOf = (appliedTerms: number[], { leaseId = 7, member = 1, term = 3 } = {}) => {
     const causes = new KnownCauses(CLUSTER);
     const events = [
@@ -73,12 +73,14 @@ test('an expired lease that is restarted is excused only in the middle of a term
   for (const other of [{ leaseId: 8 }, { member: 2 }, { term: 4 }]) expect(causeOf([3, 3], other)).toBeUndefined();
 });
 
-describe('a new leader that answers a renewal from an old state', () => {
-  // A follower is defragmented during two transfers of leadership, the second of them to itself.
-  const schedule = storedCases<Schedule>('lagging-leader.jsonl')[0]!;
+describe('a new leader that takes over the leases too soon', () => {
+  // In the first schedule, a follower is defragmented during two transfers of leadership, the second of them to itself.
+  // In the second, a lease expires before the new leader applies its own empty entry.
+  const schedules = storedCases<Schedule>('lagging-leader.jsonl');
+  const schedule = schedules[0]!;
 
-  test("is excused if an earlier term's empty entry has promoted its lessor", () => {
-    const { violation, known } = runSchedule(schedule);
+  test.each(schedules)("is excused if an earlier term's empty entry has promoted its lessor (seed $seed)", (each) => {
+    const { violation, known } = runSchedule(each);
     expect([violation, known?.cause]).toEqual([undefined, KNOWN_CAUSES.laggingLeader]);
   });
 

@@ -17,7 +17,7 @@ export const KNOWN_CAUSES = {
   pausedLeader:
     'a deposed leader wakes from a pause, or waits for its disk, and revokes leases that were renewed elsewhere',
   deposedLeader: 'a deposed leader answers renewals until it steps down, and its successor does not know of them',
-  laggingLeader: "a new leader takes an earlier term's empty entry for its own, and answers renewals from an old state",
+  laggingLeader: "a new leader takes an earlier term's empty entry for its own, and takes over the leases too soon",
   queuedRevocation: 'a leader steps down with a queue of expired leases, and revokes them in a later term',
   droppedChange: 'after Raft drops a second membership change, a leader renews a lease that it is revoking',
   removedLeader: 'a leader that was removed from a cluster of two answers reads alone until it exits',
@@ -37,6 +37,8 @@ interface AppliedEntry {
   readonly index: number;
   readonly term: number;
   readonly isFirstOfTerm: boolean;
+  /** Whether the member was in `promotedEarly` before it applied this entry. */
+  readonly followsEarlyPromotion: boolean;
 }
 
 /** What the events do not tell about the cluster. */
@@ -63,6 +65,7 @@ export class KnownCauses {
   private readonly renewedWhileLagging: LeaseAct[] = [];
   private readonly queuedAtStepDown: LeaseAct[] = [];
   private readonly restartedByChange: LeaseAct[] = [];
+  private readonly restartedAfterLag: LeaseAct[] = [];
   /** The leaders that have applied a configuration whose only voter is another member. */
   private readonly removals: { readonly member: string; readonly fromUs: number; untilUs: number }[] = [];
 
@@ -106,10 +109,13 @@ export class KnownCauses {
           if (this.promotedEarly.has(member)) this.renewedWhileLagging.push(act);
         }
         return;
-      case 'expired-leases-restarted':
-        // Only a dropped change is an empty entry in the middle of a term.
-        if (!this.applied.get(member)?.isFirstOfTerm)
-          this.restartedByChange.push(...this.actsOf(event, event.leaseIds));
+      case 'expired-leases-restarted': {
+        // The lessor was promoted a second time. Only a dropped change is an empty entry in the middle of a term.
+        const entry = this.applied.get(member);
+        const acts = this.actsOf(event, event.leaseIds);
+        if (!entry?.isFirstOfTerm) this.restartedByChange.push(...acts);
+        else if (entry.followsEarlyPromotion) this.restartedAfterLag.push(...acts);
+      }
     }
   }
 
@@ -120,7 +126,12 @@ export class KnownCauses {
   }
 
   private observeApplied(member: string, { index, term, type, data }: Entry): void {
-    this.applied.set(member, { index, term, isFirstOfTerm: term !== this.applied.get(member)?.term });
+    this.applied.set(member, {
+      index,
+      term,
+      isFirstOfTerm: term !== this.applied.get(member)?.term,
+      followsEarlyPromotion: this.promotedEarly.has(member),
+    });
     const ledTerm = this.leads.get(member);
     if (ledTerm === undefined || type !== 'EntryNormal' || data !== undefined) return;
     if (term < ledTerm) this.promotedEarly.add(member);
@@ -155,10 +166,10 @@ export class KnownCauses {
       isByRevoker(act) && act.atUs <= revocation.atUs && act.term < revocation.term;
     if (this.revokedOnWaking.some(isInEarlierTerm)) return KNOWN_CAUSES.pausedLeader;
     if (this.queuedAtStepDown.some(isInEarlierTerm)) return KNOWN_CAUSES.queuedRevocation;
-    const wasRestarted = this.restartedByChange.some(
-      (act) => isByRevoker(act) && act.term === revocation.term && act.atUs <= operation.returnedUs!,
-    );
-    return wasRestarted ? KNOWN_CAUSES.droppedChange : undefined;
+    const madeRenewalPossible = (restart: LeaseAct): boolean =>
+      isByRevoker(restart) && restart.term === revocation.term && restart.atUs <= operation.returnedUs!;
+    if (this.restartedByChange.some(madeRenewalPossible)) return KNOWN_CAUSES.droppedChange;
+    return this.restartedAfterLag.some(madeRenewalPossible) ? KNOWN_CAUSES.laggingLeader : undefined;
   }
 
   /** The known cause, if any, of a response that contradicts the log. */
