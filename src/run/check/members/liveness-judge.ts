@@ -19,6 +19,8 @@ import { RECOVERY_LIMIT_US, type Recovery, type RunParts } from './recovery.js';
 const WATCH_RECOVERY_LIMIT_US = 60_000_000;
 /** A balancer that draws may pick members outside the cluster many times in a row, but not for so long. */
 const RANDOM_BALANCER_LIMIT_US = 150_000_000;
+/** etcd serves one batch to the watchers that are behind in this time. etcd: watchResyncPeriod. */
+const WATCH_BATCH_US = 100_000;
 /** The lessor looks every half second. The rest is for its revocation to be applied. */
 const LEASE_GRACE_US = 2_000_000;
 
@@ -82,9 +84,23 @@ export class LivenessJudge {
     if (this.recovery.areAllRequired())
       this.recovery.waitUntil(
         () => this.owedEventText() === undefined && (!wasRecovered || this.recovery.hasRecovered()),
-        WATCH_RECOVERY_LIMIT_US,
+        WATCH_RECOVERY_LIMIT_US + this.watchBacklogUs(),
       );
     return waiting;
+  }
+
+  /**
+   * How long the watchers that are behind may need to catch up, which is added to a wait for watches. It matters only with lowered
+   * batch limits: with a limit of 1, a member sends ten revisions per second to all of them together.
+   */
+  private watchBacklogUs(): number {
+    const { batchLimits } = this.parts.schedule.settings;
+    if (batchLimits === undefined) return 0;
+    const batches = this.parts.cluster.members.map(({ process, store }) => {
+      const watchersBehind = process?.parts.watches.hub.unsyncedCount ?? 0;
+      return Math.ceil(watchersBehind / batchLimits) * Math.ceil((store?.revision ?? 0) / batchLimits);
+    });
+    return Math.max(...batches) * WATCH_BATCH_US;
   }
 
   /** Lets each client repeat a call until it succeeds. @returns a live set of those that are still trying */
@@ -127,7 +143,7 @@ export class LivenessJudge {
     // A membership change that was still in flight may remove a member in the meantime.
     const owed = (): UnservedRequest[] =>
       [...unserved].filter(({ member }) => this.recovery.servingMembers().includes(member));
-    this.recovery.waitUntil(() => owed().length === 0);
+    this.recovery.waitUntil(() => owed().length === 0, RECOVERY_LIMIT_US + this.watchBacklogUs());
     const [first] = owed();
     if (first === undefined || !this.recovery.canHaveLeader()) return undefined;
     const text = unservedText(owed(), RECOVERY_LIMIT_US);
