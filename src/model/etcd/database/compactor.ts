@@ -57,6 +57,11 @@ export class Compactor {
     let nextBatchUs = simulator.nowUs;
     while (file.isCompacting) {
       yield* wait<void>((done) => backend.hold(done));
+      // During that wait, a snapshot may have replaced the file with one that has no compaction left.
+      if (!file.isCompacting) {
+        backend.release();
+        continue;
+      }
       const step = file.sweep(decisions.limits.compactedVersions);
       yield* wait<void>((done) => program.run(config.cpu.compactUs * step.scanned, done, undefined));
       // The last batch is committed with whatever comes next.

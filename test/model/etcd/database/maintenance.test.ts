@@ -68,6 +68,41 @@ describe('a defragmentation', () => {
   });
 });
 
+test('a snapshot replaces the file of a compaction that is waiting for the locks, and the member goes on', () => {
+  const cluster = TestCluster.settled({
+    cluster: { prefill: PREFILL, disk: 'ssd' },
+    raft: { 'snapshot-count': 20, 'snapshot-catchup-entries': 5 },
+    // Opening the snapshot takes 3 s, and a defragmentation 15 s.
+    costs: { openUs: 40, copyUs: 200 },
+  });
+  const [leader, laggard] = [cluster.member('m1'), cluster.member('m3')];
+  const client = cluster.client('m1');
+
+  // The others finish a compaction, and drop the entries that the laggard misses. Its slow disk draws the compaction out.
+  cluster.inject('slow-disk', laggard, { extra: '200ms' });
+  cluster.call(client, put('a'));
+  leader.maintenance!.compact(() => {});
+  cluster.runUntil(() => laggard.database.isCompacting);
+  const restart = cluster.inject('crash', laggard);
+  cluster.runUntil(() => !leader.database.isCompacting);
+  for (let i = 0; i < 50; i++) cluster.call(client, put(`key${i}`));
+
+  // A defragmentation takes the locks while the laggard opens the snapshot.
+  restart();
+  expect(cluster.runUntil(() => leader.metrics.snapshotsSent.of('m3').value > 0)).toBe(true);
+  cluster.runFor(2 * SECOND_US);
+  expect(laggard.database.isCompacting).toBe(true);
+  let isDefragmented = false;
+  laggard.maintenance!.defragment(() => {
+    isDefragmented = true;
+  });
+  expect(cluster.runUntil(() => !laggard.database.isCompacting)).toBe(true);
+  expect(isDefragmented).toBe(false);
+
+  expect(cluster.runUntil(() => isDefragmented)).toBe(true);
+  expect(cluster.call(cluster.client('m3'), put('b')).outcome.kind).toBe('put');
+});
+
 test.each([
   ['defragmentation', 'defragment'],
   ['restart', 'restart'],
