@@ -6,7 +6,7 @@
  */
 
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { filesIn, hashOf } from './file-hashes.mjs';
 
@@ -29,6 +29,9 @@ const FURTHER_SOURCES = {
   sensitivity: ['src/tools/reproduce', 'measurements'],
   transcripts: [...PRESENTATION, SEARCH, 'src/checking', 'src/cli', 'src/tools', 'examples'],
 };
+
+/** The labels of the surviving mutations are written after a measurement, and only the docs read them. */
+const LABELS = join('scripts', 'mutation', 'labels.json');
 
 /** The commands for the folders that `npm run results` does not make. */
 const OTHER_COMMANDS = {
@@ -63,6 +66,13 @@ function sourcesHash(name, root) {
       .flatMap(filesIn);
   const ofSearch = new Set(filesOf([SEARCH]));
   const ofSimulator = filesOf(SIMULATOR).filter((file) => !ofSearch.has(file));
-  const files = [...ofSimulator, ...filesOf(FURTHER_SOURCES[name] ?? SWEEPS)].filter((file) => !file.endsWith('.md'));
-  return hashOf(files, '', root).slice(0, 16);
+  const files = [...ofSimulator, ...filesOf(FURTHER_SOURCES[name] ?? SWEEPS)];
+  const sources = files.filter((file) => isSource(relative(root, file)));
+  return hashOf(sources, '', root).slice(0, 16);
+}
+
+/** Installed packages and hidden files, such as .DS_Store, differ between checkouts of one commit. */
+function isSource(path) {
+  const isLocal = path.split(sep).some((name) => name === 'node_modules' || name.startsWith('.'));
+  return !isLocal && !path.endsWith('.md') && path !== LABELS;
 }

@@ -1,5 +1,5 @@
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 // @ts-expect-error: a script without types
 import { recordSources, staleResults } from '../../scripts/result-sources.mjs';
@@ -20,4 +20,19 @@ test('a result is stale once its own sources have changed, wherever the project 
 
   writeFileSync(join(root, 'src/model/costs.ts'), '90');
   expect(staleResults(root)).toHaveLength(2);
+});
+
+test.each([
+  ['scripts/mutation/node_modules/acorn/index.js', 0],
+  ['scripts/mutation/labels.json', 0],
+  ['src/model/.DS_Store', 0],
+  ['scripts/mutation/sample.mjs', 1],
+])('a new file %s makes %i results stale, also in a project below a hidden folder', (file, count) => {
+  const root = join(emptyFolder(), '.projects');
+  mkdirSync(join(root, 'results/check-power'), { recursive: true });
+  recordSources('check-power', root);
+
+  mkdirSync(dirname(join(root, file)), { recursive: true });
+  writeFileSync(join(root, file), '');
+  expect(staleResults(root)).toHaveLength(count);
 });
