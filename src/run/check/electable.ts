@@ -11,7 +11,7 @@ export type Elector = Pick<Member, 'id' | 'term' | 'voters' | 'electors' | 'last
  * - The members that know of the last change may have been removed, while the others still need their votes but have
  *   shorter logs.
  * - Without PreVote, a member may raise its term again and again, in a configuration without the candidate. Nobody tells the
- *   candidate of that term.
+ *   candidate of that term. Its requests also raise the terms of removed members, whose votes the candidate may need.
  * - Complete members only: the member with the longest log was removed, does not know it, and exits whenever it campaigns.
  *
  * None of these happens to an operator who waits until a change has reached all members.
@@ -21,8 +21,10 @@ export type Elector = Pick<Member, 'id' | 'term' | 'voters' | 'electors' | 'last
  */
 export function someoneCanWin(members: readonly Elector[], preVote: boolean, candidates = members): boolean {
   return candidates.some((candidate) => {
-    if (!candidate.electors.includes(candidate.id)) return false;
-    const votes = members.filter((voter) => mayVoteFor(voter, candidate, preVote)).map(({ id }) => id);
+    if (!asksForVote(candidate, candidate)) return false;
+    const mayVote = (voter: Elector): boolean =>
+      isUpToDate(candidate, voter) && (preVote || !staysInLaterTerm(voter, candidate, members));
+    const votes = members.filter(mayVote).map(({ id }) => id);
     const incoming = candidate.voters;
     const outgoing = candidate.electors.slice(incoming.length);
     return [incoming, outgoing].every((half) => {
@@ -32,10 +34,17 @@ export function someoneCanWin(members: readonly Elector[], preVote: boolean, can
   });
 }
 
-function mayVoteFor(voter: Elector, candidate: Elector, preVote: boolean): boolean {
-  if (voter === candidate) return true;
-  const hearsOfTerms = preVote || voter.term <= candidate.term || voter.electors.includes(candidate.id);
-  return isUpToDate(candidate, voter) && hearsOfTerms;
+/** Without PreVote, a voter ignores the requests of earlier terms. The candidate learns of a later term only if it is asked for its vote. */
+function staysInLaterTerm(voter: Elector, candidate: Elector, members: readonly Elector[]): boolean {
+  if (voter.term <= candidate.term || asksForVote(voter, candidate)) return false;
+  if (!voter.electors.includes(candidate.id)) return true;
+  // The voter does not campaign, so the candidate catches up unless a rival keeps raising the voter's term.
+  return members.some((rival) => asksForVote(rival, voter) && !asksForVote(rival, candidate));
+}
+
+/** A member campaigns only if it is an elector of its own configuration, and then asks all of those electors. */
+function asksForVote({ id, electors }: Elector, asked: Elector): boolean {
+  return electors.includes(id) && electors.includes(asked.id);
 }
 
 /**
