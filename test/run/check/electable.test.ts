@@ -1,8 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import type { MemberId } from '../../../src/model/raft/types.js';
 import { someoneCanWin } from '../../../src/run/check/electable.js';
 
 function member(id: number, { term, voters, lastIndex }: { term: number; voters: number[]; lastIndex: number }) {
-  return { id, term, voters, electors: voters, lastEntry: { term: 2, index: lastIndex } };
+  const electors = voters as MemberId[];
+  return { id: id as MemberId, term, voters: electors, electors, lastEntry: { term: 2, index: lastIndex } };
 }
 
 describe('a candidate that needs the vote of a removed member in a later term', () => {
