@@ -172,7 +172,7 @@ function changeTo([today, advice]: readonly TimeoutsRow[], pairs: Paired | undef
 }
 
 /** Timeouts that etcd and vendors recommend. docs/studies/rules.md discusses them. */
-function usualTimeouts({ roundTripMs }: Situation): readonly (Timeouts & { readonly whose: string })[] {
+export function usualTimeouts({ roundTripMs }: Situation): readonly (Timeouts & { readonly whose: string })[] {
   // etcd refuses fractions of a millisecond, and 10 ms are the least that anybody recommends.
   const heartbeatMs = Math.max(10, Math.ceil(roundTripMs));
   return [
