@@ -4,16 +4,18 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { emptyFolder, typed } from '../../cli/invoke.js';
 
-test.each(['--runs 8 --core-runs 1600', '--set cluster.raft.read-only-option=lease-based --set cluster.members=3'])(
-  'check %s gives the same bytes with any number of threads',
-  async (args) => {
-    const check = async (jobs: number) =>
-      (await typed(`etcdsim check ${args} --seed 1 --jobs ${jobs} --format json`, emptyFolder())).stdout;
-    const alone = await check(1);
-    expect(JSON.parse(alone).coverage.runs).toBeGreaterThan(0);
-    expect(await check(3)).toBe(alone);
-  },
-);
+test.each([
+  ['--runs 8 --core-runs 1600', undefined],
+  ['--set cluster.raft.read-only-option=lease-based --set cluster.members=3', 'Linearizability'],
+])('check %s gives the same bytes with any number of threads', async (args, violated) => {
+  const check = async (jobs: number) =>
+    (await typed(`etcdsim check ${args} --seed 1 --jobs ${jobs} --format json`, emptyFolder())).stdout;
+  const alone = await check(1);
+  const { coverage, counterexample } = JSON.parse(alone);
+  expect(coverage.runs).toBeGreaterThan(0);
+  expect(counterexample?.violation.property).toBe(violated);
+  expect(await check(3)).toBe(alone);
+});
 
 test('a pass names what was never reached, and what was left out', async () => {
   const { stdout, exitCode } = await typed('etcdsim check leader-crash --runs 1 --seed 1', emptyFolder());

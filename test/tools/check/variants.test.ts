@@ -37,7 +37,6 @@ describe('the examples', () => {
     ['Election Safety', quorums(2, 4, 4)],
     ['Leader Completeness', quorums(3, 2, 3)],
     ['Linearizability', quorums(3, 3, 2)],
-    ['Linearizability', { 'cluster.members': '3', 'cluster.raft.read-only-option': 'lease-based' }],
     [
       'A Leader Stands',
       {
