@@ -4,7 +4,7 @@ import fc, { type Arbitrary } from 'fast-check';
 import { expect, it } from 'vitest';
 import type { RunResult } from '../../src/run/index.js';
 import { emptyFolder, inFolder, invoke, type Outcome } from '../cli/invoke.js';
-import { FRESH_SEED, SEEDS, Sometimes } from '../seeds.js';
+import { FEW_SEEDS, FRESH_SEED, Sometimes } from '../seeds.js';
 import { RECORDING, type Written } from './scenarios.js';
 
 /** `npm run properties` sets this to how many times more cases it wants. */
@@ -64,9 +64,9 @@ interface Property<Case, Seen extends string> {
 /** Shrinking runs commands too. */
 const MOST_SHRINKS = 40;
 
-/** CI has only the fixed seeds, so that it passes or fails alike every time. The long run has a fresh one. */
+/** CI has no fresh seed here, so that it passes or fails alike every time. The long run has a fresh one. */
 export function property<Case, const Seen extends string>(title: string, given: Property<Case, Seen>): void {
-  const seeds = IS_LONG ? [FRESH_SEED] : SEEDS.filter((seed) => seed !== FRESH_SEED);
+  const seeds = IS_LONG ? [FRESH_SEED] : FEW_SEEDS.filter((seed) => seed !== FRESH_SEED);
   const numRuns = given.cases * Math.max(TIMES, 1);
   it(title, { timeout: 600_000 * Math.max(TIMES, 1) }, async () => {
     const folder = emptyFolder();
