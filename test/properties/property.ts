@@ -64,9 +64,9 @@ interface Property<Case, Seen extends string> {
 /** Shrinking runs commands too. */
 const MOST_SHRINKS = 40;
 
-/** CI has no fresh seed here, so that it passes or fails alike every time. The long run has a fresh one. */
+/** CI leaves out the fresh seed, which is the last, so that its result is repeatable. `npm run properties` uses only that one. */
 export function property<Case, const Seen extends string>(title: string, given: Property<Case, Seen>): void {
-  const seeds = IS_LONG ? [FRESH_SEED] : FEW_SEEDS.filter((seed) => seed !== FRESH_SEED);
+  const seeds = IS_LONG ? [FRESH_SEED] : FEW_SEEDS.slice(0, -1);
   const numRuns = given.cases * Math.max(TIMES, 1);
   it(title, { timeout: 600_000 * Math.max(TIMES, 1) }, async () => {
     const folder = emptyFolder();
