@@ -29,7 +29,7 @@ const FIRST_DAY_SEC = Date.parse('2026-01-01T00:00:00Z') / 1000;
 const SHORTCUTS: Readonly<Record<string, readonly string[]>> = {
   // None of the rules looks further back than this.
   'quiet-day.yaml': ['--set', 'stop.after=4h'],
-  // The slowest rule fires 25 minutes after the crash: 10 until its average is above 5 failures a second, and 15 that it waits.
+  // The rule for failed proposals needs a 15-minute average above 5/s, for 15 minutes. At 8/s, that takes 25 minutes from the crash.
   'majority-down.yaml': RUNS_ALL_TESTS ? [] : ['--set', 'workload.rate=8/s', '--set', 'stop.after=31m'],
 };
 
