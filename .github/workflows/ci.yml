@@ -13,25 +13,35 @@ permissions:
   contents: read
 
 jobs:
-  test:
+  short-tests:
     strategy:
       fail-fast: false
       matrix:
         node: [20, 22, 24, 26]
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: ${{ matrix.node }}
+      - run: npm ci && npm test
+
+  # Lint, types and all tests, with real servers and a browser.
+  long-tests:
     runs-on: ubuntu-latest
     timeout-minutes: ${{ inputs.all-tests && 180 || 60 }}
     # Images of Debian run as root, which .ci/run needs to install what is missing.
     # The tests of real servers make network namespaces, which a container may not by default.
     container: { image: "debian:12", options: --privileged }
     steps:
-      # Before the checkout, which would otherwise download the files without their history. Node 26 needs libatomic, and
-      # Go's race detector a C compiler.
+      # Before the checkout, which would otherwise download the files without their history. Go's race detector needs a C compiler.
       - name: Install git and gcc
-        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates gcc git libatomic1 libc6-dev
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates gcc git libc6-dev
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 24
       - uses: actions/setup-go@v6
         with:
           go-version-file: driver/raft/go.mod
@@ -40,7 +50,6 @@ jobs:
             driver/**/go.sum
       # The checkout belongs to another user than root.
       - run: git config --global --add safe.directory '*'
-      # The image has no micromamba, so this keeps the Node of the matrix.
       - run: ${{ inputs.all-tests && 'ETCDSIM_ALL_TESTS=1' || '' }} .ci/run
 
   # Holds the Raft core and the history checker against other people's code and data.
