@@ -23,7 +23,7 @@ export interface PickerPolicy<
 
 /** A fault of your own. */
 export interface FaultDefinition<Declared extends OptionDeclarations = OptionDeclarations>
-  extends Omit<CurrentFault<Declared>, 'effect' | 'peerOf'> {
+  extends Omit<CurrentFault<Declared>, 'effect' | 'peerOf' | 'cutOffMembers'> {
   /** What it does to its target; default: `unknown`. */
   readonly effect?: FaultEffect;
   /** @deprecated It has no effect. Declare `effect` instead. */

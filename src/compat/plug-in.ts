@@ -70,7 +70,7 @@ function currentBalancer(policy: PickerPolicy): PickerPolicy {
 function currentFault(fault: Fault | EarlierFault): Fault & EarlierFault {
   const texts = Texts.of(fault.options);
   // Before faults declared their effect, these names were free for a plug-in's own use.
-  const { peerOf: _, isClusterWide, inject, ...own } = withInject(fault);
+  const { peerOf: _, cutOffMembers: __, isClusterWide, inject, ...own } = withInject(fault);
   return withStrike<Fault>({
     ...own,
     effect: isFaultEffect(fault.effect) ? fault.effect : 'unknown',

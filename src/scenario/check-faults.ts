@@ -4,6 +4,7 @@ import type { NetemConfig } from '../model/network/types.js';
 import { type CheckContext, checkName } from './check-context.js';
 import { checkOptions } from './check-options.js';
 import { type Choices, namesOf } from './choices.js';
+import { checkTargets, sideOf, targetsOf } from './fault-targets.js';
 import type { KeyPath } from './path.js';
 import { FAULT_KEYS, type FaultFile } from './schema.js';
 
@@ -14,14 +15,12 @@ export function checkFaults(context: CheckContext): void {
 }
 
 function checkFault(context: CheckContext, fault: FaultFile, path: KeyPath): void {
-  const { members, choices, file, add } = context;
-  const { at, everyUs, action, target, forUs, options } = fault;
+  const { choices, file, add } = context;
+  const { at, everyUs, action, forUs, options } = fault;
+  const { target } = targetsOf(fault, file);
   const known = namesOf(choices.faults);
   const isKnown = checkName(context, { path: [...path, 'action'], name: action, what: 'fault', known });
-  if (members) {
-    const targets = ['leader', 'follower', ...members.map((member) => member.name)];
-    checkName(context, { path: [...path, 'target'], name: target, what: 'member', known: targets });
-  }
+  checkTargets(context, fault, [...path, 'target']);
   if (at === undefined && everyUs === undefined) {
     const message = 'missing; expected the time at which it is injected, such as at: 2s';
     add({ path: [...path, 'at'], message, hint: 'at counts from the start of the workload' });
@@ -72,18 +71,28 @@ export function checkQuorum(context: CheckContext): void {
     return;
   }
   for (const { fault, i } of lastingFaults(context)) {
-    if (names.includes(fault.target)) {
-      // This may be the member that an earlier fault targeted as `leader`.
-      if (!lost.has(fault.target) && lostUnnamed > 0) lostUnnamed--;
-      lost.add(fault.target);
-    } else if (fault.target === 'leader' || fault.target === 'follower') {
-      lostUnnamed += fault.everyUs === undefined ? 1 : names.length;
+    for (const target of smallerSide(sideOf(fault, file), names)) {
+      if (names.includes(target)) {
+        // This may be the member that an earlier fault targeted as `leader`.
+        if (!lost.has(target) && lostUnnamed > 0) lostUnnamed--;
+        lost.add(target);
+      } else if (target === 'leader' || target === 'follower') {
+        lostUnnamed += fault.everyUs === undefined ? 1 : names.length;
+      }
     }
     if (largestGroup() < majority) {
       complain(['faults', i], 'from here to the end of the run', QUORUM_LOSS_HINT);
       return;
     }
   }
+}
+
+/** If a partition splits off a majority, the quorum loses the other members. With roles on the side, only their number is known. */
+function smallerSide(side: readonly string[], voters: readonly string[]): readonly string[] {
+  const roles = side.filter((name) => name === 'leader' || name === 'follower');
+  const others = voters.filter((name) => !side.includes(name)).slice(roles.length);
+  if (side.length === 1 || 2 * others.length >= voters.length) return side;
+  return roles.length === 0 ? others : others.map(() => 'follower');
 }
 
 /** Faults that disable a member until the end of the run, in injection order. */

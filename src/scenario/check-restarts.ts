@@ -71,7 +71,7 @@ function restartsOf({ file }: CheckContext): readonly Restart[] {
       if (optionProblems(declared, fault.options).length > 0) return [];
       const { version: _version, pauseUs: _pauseUs, ...flags } = optionValues(declared, fault.options);
       const atUs = fault.at?.minUs ?? fault.everyUs ?? 0;
-      return [{ index, target: fault.target, atUs, isRolling, changes: changesOf(flags) }];
+      return [{ index, target: String(fault.target), atUs, isRolling, changes: changesOf(flags) }];
     })
     .sort((a, b) => a.atUs - b.atUs);
 }

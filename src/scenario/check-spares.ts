@@ -18,6 +18,7 @@ export function checkSpares({ file, members, add }: CheckContext): void {
   }
   const addable = new Set(spares);
   for (const [i, { action, target } = { action: '', target: '' }] of (file.faults ?? []).entries()) {
+    if (typeof target !== 'string') continue;
     if (action === 'change-members') addable.add(target);
     if (action !== 'add-learner' || addable.has(target) || !members.some(({ name }) => name === target)) continue;
     const message = `expected a member that is not in the cluster yet, found ${target}`;

@@ -25,7 +25,7 @@ export function checkUpgrades({ file, members, isInvalid, add }: CheckContext): 
       return;
     }
     if (action === 'rolling-restart') for (const name of versions.keys()) versions.set(name, version);
-    else if (versions.has(target)) versions.set(target, version);
+    else if (typeof target === 'string' && versions.has(target)) versions.set(target, version);
   }
 }
 

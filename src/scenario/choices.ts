@@ -17,7 +17,10 @@ export interface Choices {
   readonly balancers: readonly Choice[];
   readonly variants: readonly (Choice & { readonly decisions?: readonly DecisionName[] })[];
   readonly faults: readonly (Choice &
-    Pick<Fault, 'isMomentary' | 'isOperation' | 'whyNotLeader' | 'effect' | 'example'>)[];
+    Pick<
+      Fault,
+      'isMomentary' | 'isOperation' | 'whyNotLeader' | 'effect' | 'example' | 'isZoneWide' | 'cutOffMembers'
+    >)[];
   readonly workloads: readonly (Choice & Pick<Workload, 'isEndless' | 'beginsSteady' | 'ignoresBalancer'>)[];
 }
 

@@ -12,6 +12,16 @@ export function clientHostNames(cluster: Pick<ClusterConfig, 'topology' | 'apise
   return Array.from({ length: cluster.apiservers }, (_, i) => `client${i + 1}`);
 }
 
+/** @param index among the hosts of its kind; left out: the host is not spread */
+export function zoneOfHost(
+  { hosts, zones }: Partial<NetworkFile>,
+  { name, zone }: { readonly name: string; readonly zone?: string | undefined },
+  index?: number,
+): string | undefined {
+  const spreadZone = index === undefined ? undefined : zones?.spread?.[index % zones.spread.length];
+  return hosts?.[name]?.zone ?? zones?.of?.[name] ?? zone ?? spreadZone;
+}
+
 /** Resolves the settings of every host. A host's own egress replaces that of `members` or `clients`; the two are not merged. */
 export function resolveNetwork(
   file: NetworkFile,
@@ -23,8 +33,7 @@ export function resolveNetwork(
   /** @param index among the hosts of its kind; left out: it is not spread */
   const host = (name: string, kind: HostKind | undefined, index?: number): HostConfig => {
     const own = file.hosts?.[name];
-    const spreadZone = index === undefined ? undefined : spread[index % spread.length];
-    const zone = own?.zone ?? file.zones?.of?.[name] ?? memberZones.get(name) ?? spreadZone;
+    const zone = zoneOfHost(file, { name, zone: memberZones.get(name) }, index);
     const lineRateBitsPerSec = own?.lineRateBitsPerSec ?? kind?.lineRateBitsPerSec;
     return {
       name,

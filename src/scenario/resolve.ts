@@ -23,9 +23,10 @@ import { USUALLY_FREE, usualObjects } from '../model/workload/kubernetes/usual-o
 import { type ClusterFile, CPU, type MemberFile, RAFT, type RaftFile } from './cluster.js';
 import type { ClusterConfig, MemberSetting, ResolvedScenario, SweepConfig } from './config.js';
 import { COSTS_BY_VERSION, RAFT_BY_VERSION } from './etcd-defaults.js';
+import { targetsOf } from './fault-targets.js';
 import { requestedBy } from './on-request.js';
 import { resolveNetwork } from './resolve-network.js';
-import type { FaultFile, ScenarioFile } from './schema.js';
+import type { ScenarioFile } from './schema.js';
 
 /** A run without `stop.after` ends after ten minutes of virtual time at the latest. */
 const DEFAULT_STOP_US = 600_000_000;
@@ -55,7 +56,7 @@ export function resolve(file: ScenarioFile, sweep: Omit<SweepConfig, 'replicatio
     network: resolveNetwork(file.network, cluster, file.cluster.members),
     client: resolveClient(file),
     workload: file.workload,
-    faults: resolveFaults(file.faults),
+    faults: resolveFaults(file),
     stop: { whenDone: file.stop.whenDone, afterUs: file.stop.afterUs ?? DEFAULT_STOP_US },
     warmUp: file.warmUp,
     ...optional('measure', measure),
@@ -186,12 +187,13 @@ function resolveClientRelease({ client, cluster, workload }: ScenarioFile): Clie
   return clientRelease(version, client.patch ?? patch);
 }
 
-function resolveFaults(faults: readonly FaultFile[]): readonly FaultConfig[] {
+function resolveFaults(file: ScenarioFile): readonly FaultConfig[] {
   const resolved: FaultConfig[] = [];
   let randomTimes = 0;
-  for (const { at, everyUs = 0, forUs = 0, ...rest } of faults) {
+  for (const written of file.faults) {
+    const { at, everyUs = 0, forUs = 0, ...rest } = written;
     // A repeated fault without `at` is first injected after one period.
-    const fault = { ...rest, atUs: at?.minUs ?? everyUs, everyUs, forUs };
+    const fault = { ...rest, ...targetsOf(written, file), atUs: at?.minUs ?? everyUs, everyUs, forUs };
     if (at !== undefined && at.maxUs > at.minUs) {
       // Each run draws a time from the range. Only such faults are counted, so adding a fault with a fixed time changes no draw.
       resolved.push({ ...fault, drawnAt: { ...at, stream: `faults/${randomTimes++}/at` } });

@@ -33,7 +33,12 @@ const FAULT = {
   }),
   every: positiveDuration('repeats it at this interval', { optional: 'only once' }),
   action: choiceOf(SHIPPED_CHOICES.faults)('etcdsim list faults says what each does and which options it has'),
-  target: name('leader, follower (at the time of injection), or a member'),
+  target: keyOf({
+    type: 'any-of',
+    of: [{ type: 'name' }, { type: 'list', of: { type: 'name' }, minLength: 1, maxLength: 100 }],
+  })(
+    'leader, follower (at the time of injection), or a member; for partition also a list of them; for partition and power-off also a zone',
+  ),
   for: positiveDuration('how long it lasts', { optional: 'until the end' }),
 } as const;
 

@@ -1,4 +1,5 @@
 import type { FaultConfig } from '../../model/faults/index.js';
+import { listed } from '../../words/list.js';
 import { type Control, type MenuChoice, removal, type SentencePart } from './control.js';
 import { type DescribedScenario, memberNames, roundTimeUs, writtenTime } from './described.js';
 import type { Edit } from './edit.js';
@@ -107,18 +108,22 @@ function contextOf(described: DescribedScenario, { id, options, others, target }
 
 function targetControl(
   described: DescribedScenario,
-  { action, target }: Pick<FaultConfig, 'action' | 'target'>,
+  { action, target, otherTargets = [] }: Pick<FaultConfig, 'action' | 'target' | 'otherTargets'>,
   i: number,
 ): Control {
   const fault = described.choices.faults.find(({ name }) => name === action);
   const roles = fault?.whyNotLeader === undefined ? ['leader', 'follower'] : ['follower'];
   const options = [...roles, ...memberNames(described)].map((name) => ({
     text: memberText(name),
-    isChosen: name === target,
+    isChosen: name === target && otherTargets.length === 0,
     edits: [{ path: `faults[${i}].target`, value: name }],
   }));
   const id = `faults[${i}].target`;
-  return { id, label: 'target of the fault', text: memberText(target), input: { kind: 'choice', options } };
+  const text =
+    otherTargets.length === 0
+      ? memberText(target)
+      : `the group of ${listed([target, ...otherTargets].map(memberText))}`;
+  return { id, label: 'target of the fault', text, input: { kind: 'choice', options } };
 }
 
 /** The menu choice that replaces fault `i` by another kind, at the same time and, if possible, on the same target. */
@@ -133,7 +138,7 @@ function replacementChoice(described: DescribedScenario, fault: FaultConfig, i: 
     ...Object.keys(fault.options).map((option) => ({ path: `${at}.${option}` })),
     ...(fault.forUs > 0 && other.isMomentary ? [{ path: `${at}.for` }] : []),
     { path: `${at}.action`, value: other.name },
-    ...(target === fault.target ? [] : [{ path: `${at}.target`, value: target }]),
+    { path: `${at}.target`, value: target },
     ...Object.entries(options).map(([option, value]) => ({ path: `${at}.${option}`, value })),
   ];
   return { heading: headingOf(other), text, explanation: explanationOf(other), isChosen, edits: isChosen ? [] : edits };

@@ -1,7 +1,9 @@
 import { type FaultEffect, type FaultWords, faults, type Injection } from '../../model/faults/index.js';
+import { listed } from '../../words/list.js';
 
 /** As much of an injection as its words need. */
-export type NamedFault = Pick<Injection, 'fault' | 'member'> & Partial<Pick<Injection, 'effect' | 'peer'>>;
+export type NamedFault = Pick<Injection, 'fault' | 'member'> &
+  Partial<Pick<Injection, 'effect' | 'peer' | 'unreachable'>>;
 
 /** From whom a network fault cuts off its target, where that is not one peer. */
 const OTHERS: Readonly<Partial<Record<FaultEffect, string>>> = {
@@ -11,7 +13,13 @@ const OTHERS: Readonly<Partial<Record<FaultEffect, string>>> = {
 };
 
 /** A fault's text templates, with `{target}` and `{others}` filled in. A plug-in's fault gets generic ones with its name. */
-export function wordsOfFault({ fault, member, effect = 'unknown', peer }: NamedFault): Required<FaultWords> {
+export function wordsOfFault({
+  fault,
+  member,
+  effect = 'unknown',
+  peer,
+  unreachable,
+}: NamedFault): Required<FaultWords> {
   const words: FaultWords = faults.find(({ name }) => name === fault)?.words ?? {
     noun: `"${fault}" on {target}`,
     present: `"${fault}" is injected into {target}`,
@@ -21,7 +29,8 @@ export function wordsOfFault({ fault, member, effect = 'unknown', peer }: NamedF
     mark: fault,
     endMark: 'is back',
   };
-  const others = peer ?? OTHERS[effect] ?? 'others';
+  const otherSide = unreachable && effect !== 'no-clients' ? listed(unreachable) : undefined;
+  const others = peer ?? otherSide ?? OTHERS[effect] ?? 'others';
   const filled = (text: string): string =>
     text.replace(/\{(target|others)\}/g, (_, key) => (key === 'target' ? member : others));
   const entries = Object.entries({ lasted: words.past, ...words }).map(([key, text]) => [key, filled(text)]);

@@ -14,6 +14,8 @@ export interface FaultConfig {
   /** Name in `faults/index.ts`. */
   readonly action: string;
   readonly target: FaultTarget;
+  /** If the scenario lists several targets: those after the first. */
+  readonly otherTargets?: readonly FaultTarget[];
   /** How long each injection lasts; 0 = until the end of the run. */
   readonly forUs: number;
   /** The fault's own options as written in the scenario. */

@@ -11,6 +11,8 @@ export interface Injection {
   readonly isClusterWide?: true;
   /** The member at the other end of a link. */
   readonly peer?: string;
+  /** If the fault splits the cluster: the hosts with which the member loses contact. */
+  readonly unreachable?: readonly string[];
 }
 
 export type FaultEvent = { readonly atUs: number } & (

@@ -1,24 +1,38 @@
+/*
+ * The fault `partition`. It cuts off one member, or *splits* the cluster: several members, or all hosts of a zone, then form a *side*
+ * whose hosts still reach each other.
+ *
+ * Example: `{ action: partition, target: [m4, m5] }` drops the packets between those two and m1, m2 and m3.
+ */
+
 import { blockAll, type Cut, type CutOptions, cutsAround, DIRECTION } from './cut-link.js';
-import { fault } from './fault.js';
+import { type FaultEnv, fault } from './fault.js';
 
 const EFFECTS = { peers: 'no-peers', clients: 'no-clients', all: 'no-network' } as const;
 
 export const partition = fault({
   name: 'partition',
-  summary: 'drops all packets between a member and the others',
-  phrase: '{target} [is partitioned] from {from}',
+  summary: 'drops all packets between the others and a member, a list of members or a zone',
+  phrase: ["{target}'s {zone} [is partitioned] from {from}", '{target} [is partitioned] from {from}'],
   explanation: 'it keeps running, but its packets to and from them are dropped',
   options: {
     from: {
       type: 'one-of',
       words: ['peers', 'clients', 'all'],
       default: 'peers',
-      help: 'who loses contact with the member: the other members; the clients, even on its own machine; or all other machines',
+      help: 'who loses contact with the member: the other members; the clients, even on its own machine; or all other machines, which is the default for a zone',
       inWords: { peers: 'its peers', clients: 'the clients', all: 'everyone' },
     },
     direction: DIRECTION,
+    zone: {
+      type: 'flag',
+      optional: 'false, unless the target is a zone',
+      inWords: { true: 'zone', false: 'machine' },
+      help: "whether the members and clients in the member's zone are on its side, and still reach each other",
+    },
   },
   effect: ({ from }) => EFFECTS[from],
+  isZoneWide: ({ zone }) => zone === true,
   words: {
     noun: "{target}'s partition from {others}",
     present: '{target} is partitioned from {others}',
@@ -27,10 +41,28 @@ export const partition = fault({
     mark: 'cut off',
     endMark: 'is back',
   },
-  inject({ members, clientHosts, network }, target, options) {
-    const memberHosts = members.map(({ address }) => address.host);
-    return blockAll(network, partitionCuts(target.address.host, { memberHosts, clientHosts }, options));
+  cutOffMembers(env, side, options) {
+    const hosts = hostsOf(env);
+    const cuts = partitionCuts(side, hosts, options);
+    const inside = env.members.filter(({ name }) => side.includes(name));
+    const outside = env.members.filter(({ name }) => !side.includes(name));
+
+    // A side with a majority keeps working, so it is the other members that the cluster loses.
+    const voters = env.members.find(({ role }) => role === 'leader')?.voters ?? inside[0]!.voters;
+    const hasMajority = 2 * inside.filter(({ id }) => voters.includes(id)).length > voters.length;
+    const splitsPeers = options.from !== 'clients' && outside.length > 0;
+
+    return (splitsPeers && hasMajority ? outside : inside).map((member) => {
+      const isCut = (host: string): boolean =>
+        cuts.some(({ from, to }) => (from === member.name && to === host) || (from === host && to === member.name));
+      const losesClients = hosts.clientHosts.length > 0 && hosts.clientHosts.every(isCut);
+      const peersEffect = losesClients ? EFFECTS.all : EFFECTS.peers;
+      const unreachable = [...hosts.memberHosts, ...hosts.clientHosts].filter(isCut);
+      return { member, effect: splitsPeers ? peersEffect : EFFECTS.clients, unreachable };
+    });
   },
+  inject: (env, target, options) =>
+    blockAll(env.network, partitionCuts(env.side ?? [target.address.host], hostsOf(env), options)),
 });
 
 interface Hosts {
@@ -39,13 +71,29 @@ interface Hosts {
   readonly clientHosts: readonly string[];
 }
 
-/** What the partition of the member on `host` cuts, in the simulator and in `verify`. */
-export function partitionCuts(host: string, { memberHosts, clientHosts }: Hosts, options: CutOptions): readonly Cut[] {
-  const peers = memberHosts.filter((other) => other !== host);
+function hostsOf({ members, clientHosts }: FaultEnv): Hosts {
+  return { memberHosts: members.map(({ address }) => address.host), clientHosts };
+}
+
+/**
+ * What a partition cuts, in the simulator and in `verify`.
+ *
+ * Model: the partition of a zone cuts only the traffic of etcd. Kubernetes nodes and controllers still reach the API servers of all zones.
+ *
+ * @param side the hosts that are partitioned from the others
+ */
+export function partitionCuts(
+  side: readonly string[],
+  { memberHosts, clientHosts }: Hosts,
+  options: CutOptions & { readonly zone?: boolean | undefined },
+): readonly Cut[] {
+  const outside = (hosts: readonly string[]): readonly string[] => hosts.filter((host) => !side.includes(host));
+  const clients = clientHosts.length > 0 ? clientHosts : memberHosts;
   const others = {
-    peers,
-    clients: clientHosts.length > 0 ? clientHosts : memberHosts,
-    all: [...peers, ...clientHosts],
+    peers: outside(memberHosts),
+    clients: options.zone ? outside(clients) : clients,
+    all: outside([...memberHosts, ...clientHosts]),
   };
-  return cutsAround(host, others[options.from], options);
+  const inside = options.from === 'all' ? side : side.filter((host) => memberHosts.includes(host));
+  return inside.flatMap((host) => cutsAround(host, others[options.from], options));
 }

@@ -1,8 +1,9 @@
-import { invariant, type OptionDeclarations, type OptionValues, optionValues } from '../../engine/index.js';
+import { type OptionDeclarations, type OptionValues, optionValues } from '../../engine/index.js';
 import type { Member } from '../etcd/index.js';
 import type { FaultConfig } from './config.js';
 import type { FaultEvent, Injection } from './events.js';
 import { effectOf, type Fault, type FaultEnv } from './fault.js';
+import { type FaultHit, hitsOf } from './targets.js';
 
 interface FaultSchedule {
   readonly env: FaultEnv;
@@ -35,16 +36,15 @@ export function scheduleFaults(
     const options = optionValues(fault.options ?? {}, written);
     const inject = (): void => {
       if (everyUs > 0) simulator.schedule(everyUs, inject, undefined);
-      const aimedAt = resolveTarget(env, target);
-      if (aimedAt === undefined) {
+      const hits = hitsOf(fault, configs[index]!, { env, options });
+      if (hits.length === 0) {
         publish?.({ atUs: simulator.nowUs, kind: 'fault-missed', fault: action, index, target });
         return;
       }
-      const zone = (fault.isZoneWide?.(options) && env.zoneMembers?.(aimedAt.name)) || [aimedAt.name];
-      for (const member of env.members) if (zone.includes(member.name)) injectInto(member);
+      for (const hit of hits) injectInto(hit);
     };
-    const injectInto = (member: Member): void => {
-      const injection = injectionOf(fault, { index, members: env.members, target: member, options });
+    const injectInto = ({ member, side, ...ofSplit }: FaultHit): void => {
+      const injection = { ...injectionOf(fault, { index, members: env.members, target: member, options }), ...ofSplit };
       const announce = (kind: 'fault-struck' | 'fault-ended'): void =>
         publish?.({ atUs: simulator.nowUs, kind, ...injection });
       announce('fault-struck');
@@ -65,7 +65,7 @@ export function scheduleFaults(
       };
       const upgraded = (version: string): void =>
         publish?.({ atUs: simulator.nowUs, kind: 'cluster-upgraded', version });
-      const end = fault.inject({ ...env, finished, refused, accepted, upgraded }, member, options);
+      const end = fault.inject({ ...env, side, finished, refused, accepted, upgraded }, member, options);
       if (end === undefined || forUs === 0) return;
       const endAndAnnounce = (): void => {
         announce('fault-ended');
@@ -96,16 +96,4 @@ export function injectionOf(fault: Fault, { index, members, target, options }: A
     ...(fault.isClusterWide && { isClusterWide: true }),
     ...(peer !== undefined && { peer }),
   };
-}
-
-/** Finds the target. `leader` is the leader of the highest term, `follower` the first follower by id. */
-function resolveTarget({ members }: FaultEnv, target: string): Member | undefined {
-  if (target === 'leader') {
-    const leaders = members.filter((member) => member.role === 'leader');
-    return leaders.sort((a, b) => b.term - a.term)[0];
-  }
-  if (target === 'follower') return members.find((member) => member.role === 'follower');
-  const member = members.find(({ name }) => name === target);
-  invariant(member !== undefined, 'a fault must name a member', { target });
-  return member;
 }

@@ -22,7 +22,7 @@ export function linksOf(members: readonly MemberScene[], clients: number): reado
   );
   const member = (number: number): WayPoint => ({ kind: 'member', number });
   const parts = (one: number, other: number): boolean =>
-    cuts.some(({ target, peers }) => target === one && (peers === 'all' || peers === other));
+    cuts.some(({ target, peers }) => target === one && includes(peers, other));
   const isCrowd = members.length > 3;
   const links: Link[] = [];
   for (const i of members.keys()) {
@@ -32,12 +32,12 @@ export function linksOf(members: readonly MemberScene[], clients: number): reado
       if (members.length <= MAX_LINKED || leads || state === 'cut')
         links.push({ from: member(i), to: member(j), state, isMinor: isCrowd && !leads });
     }
-    const state = isStopped[i] ? 'idle' : cuts.some((cut) => cut.target === i && cut.clients) ? 'cut' : 'up';
+    const isCut = (client: number): boolean => cuts.some((cut) => cut.target === i && includes(cut.clients, client));
     for (let number = 0; number < clients; number++)
       links.push({
         from: { kind: 'client', number },
         to: member(i),
-        state,
+        state: isStopped[i] ? 'idle' : isCut(number) ? 'cut' : 'up',
         isMinor: isCrowd && members[i]!.role !== 'leader',
       });
   }
@@ -47,14 +47,19 @@ export function linksOf(members: readonly MemberScene[], clients: number): reado
 /** The hosts that a fault makes unreachable from its target. */
 interface Cut {
   readonly target: number;
-  readonly peers: 'all' | 'none' | number;
-  readonly clients: boolean;
+  readonly peers: Hosts;
+  readonly clients: Hosts;
 }
 
-function cutOf({ effect, member: target, peer }: Condition): readonly Cut[] {
-  if (effect === 'no-link') return [{ target, peers: peer, clients: false }];
-  if (effect === 'no-clients') return [{ target, peers: 'none', clients: true }];
+type Hosts = 'all' | readonly number[];
+
+const includes = (hosts: Hosts, host: number): boolean => hosts === 'all' || hosts.includes(host);
+
+function cutOf({ effect, member: target, peer, otherSide }: Condition): readonly Cut[] {
+  if (effect === 'no-link') return [{ target, peers: [peer], clients: [] }];
+  if (effect === 'no-clients') return [{ target, peers: [], clients: otherSide?.clients ?? 'all' }];
+  if (otherSide !== undefined) return [{ target, peers: otherSide.members, clients: otherSide.clients }];
   return effect === 'no-peers' || effect === 'no-network'
-    ? [{ target, peers: 'all', clients: effect === 'no-network' }]
+    ? [{ target, peers: 'all', clients: effect === 'no-network' ? 'all' : [] }]
     : [];
 }

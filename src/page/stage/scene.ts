@@ -137,15 +137,26 @@ export interface Condition {
   readonly effect: FaultEffect;
   /** The place of the member at the other end of a link; -1 if there is none. */
   readonly peer: number;
+  /** If the fault splits the cluster: the places of the members, and the numbers of the clients, on the other side. */
+  readonly otherSide?: { readonly members: readonly number[]; readonly clients: readonly number[] };
   /** What it makes of the member, in words: `writes slowly`. */
   readonly text: string;
   readonly fromUs: number;
   readonly toUs: number;
 }
 
+/** The hosts of clients are called `client1`, `client2` and so on. */
+function placesOf(hosts: readonly string[], members: readonly string[]): NonNullable<Condition['otherSide']> {
+  const clients = hosts.filter((host) => !members.includes(host));
+  return {
+    members: [...members.keys()].filter((i) => hosts.includes(members[i]!)),
+    clients: clients.map((host) => Number(host.slice('client'.length)) - 1),
+  };
+}
+
 /** All faults of a run that last, in injection order. */
 function conditionsOf({ moments, members, endUs }: Recording): readonly Condition[] {
-  return faultSpans(moments).flatMap(({ fault, effect, member, peer = '', fromUs, toUs }) =>
+  return faultSpans(moments).flatMap(({ fault, effect, member, peer = '', unreachable, fromUs, toUs }) =>
     // Faults that happen at one moment leave nothing to show.
     toUs === fromUs
       ? []
@@ -155,6 +166,7 @@ function conditionsOf({ moments, members, endUs }: Recording): readonly Conditio
             fault,
             effect,
             peer: members.indexOf(peer),
+            ...(unreachable && { otherSide: placesOf(unreachable, members) }),
             text: wordsOfFault({ fault, member }).mark,
             fromUs,
             toUs: Math.min(toUs, endUs + 1),

@@ -1,4 +1,4 @@
-import type { FaultEvent } from '../../model/faults/index.js';
+import type { FaultEvent, Injection } from '../../model/faults/index.js';
 import type { Observations } from '../../model/observations.js';
 import { listed } from '../../words/list.js';
 
@@ -46,13 +46,19 @@ export function miscountText({
   return `${member} applies an old membership change after a snapshot, and takes ${listed(voters)} for the voters`;
 }
 
+/** `crash m1`, `cut-link m1 from m2`. */
+function injectionText({ fault, member, peer, unreachable }: Injection): string {
+  const others = unreachable?.join(', ') ?? peer;
+  return others === undefined ? `${fault} ${member}` : `${fault} ${member} from ${others}`;
+}
+
 /** `crash m1`, `end of crash m1`. */
 export function faultText(event: FaultEvent): string {
   switch (event.kind) {
     case 'fault-struck':
-      return `${event.fault} ${event.member}`;
+      return injectionText(event);
     case 'fault-ended':
-      return `end of ${event.fault} ${event.member}`;
+      return `end of ${injectionText(event)}`;
     case 'fault-missed':
       return `${event.fault}: no ${event.target} to inject it into`;
     case 'operation-refused':

@@ -16,6 +16,7 @@ import { powerOff } from '../../../model/faults/power-off.js';
 import { restartMember } from '../../../model/faults/restart.js';
 import { rollingRestart } from '../../../model/faults/rolling-restart.js';
 import { stop } from '../../../model/faults/stop.js';
+import { resolveTargets } from '../../../model/faults/targets.js';
 import { sleepUntil, until } from './clock.js';
 import type { RealCluster, RealMember } from './etcd-cluster.js';
 import type { Topology } from './links.js';
@@ -32,7 +33,11 @@ interface Scene {
 
 type Ending = () => void | Promise<void>;
 /** @returns a function that ends the fault; for a one-off operation such as a restart, the promise of its completion */
-type Injection<Options> = (scene: Scene, target: RealMember, options: Options) => Ending | Promise<void>;
+type Injection<Options> = (
+  scene: Scene & { readonly targets: readonly string[] },
+  target: RealMember,
+  options: Options,
+) => Ending | Promise<void>;
 
 /** Pairs the name of a simulated fault with its real implementation, which gets the same parsed options. */
 function realFault<Declared extends OptionDeclarations>(
@@ -78,10 +83,15 @@ export const REAL_FAULTS: ReadonlyMap<string, Injection<FaultConfig['options']>>
       switchOn();
     };
   }),
-  realFault(partition, (scene, target, options) => {
-    const { members, network } = scene.topology;
+  realFault(partition, (scene, _, options) => {
+    const { members, network, zones, programHosts } = scene.topology;
     const clientHosts = network.hosts.slice(members.length).map(({ name }) => name);
-    return cut(scene, partitionCuts(target.name, { memberHosts: members, clientHosts }, options));
+    const hostsInZone = (name: string) => [
+      ...zones[name]!.members,
+      ...zones[name]!.apiservers.map((i) => programHosts[i]!),
+    ];
+    const side = options.zone ? [...new Set(scene.targets.flatMap(hostsInZone))] : scene.targets;
+    return cut(scene, partitionCuts(side, { memberHosts: members, clientHosts }, options));
   }),
   realFault(cutLink, (scene, target, { peer, direction }) => {
     const { members } = scene.topology;
@@ -141,21 +151,25 @@ async function restart({ cluster, note }: Scene, member: RealMember, { version: 
 
 /** Injects one fault of a scenario on time, until the process ends. @param onInjected is called at each injection */
 export async function inject(scene: Scene, fault: FaultConfig, startUs: number, onInjected: () => void): Promise<void> {
-  const { action, target, atUs, everyUs, forUs, options } = fault;
+  const { action, target, otherTargets = [], atUs, everyUs, forUs, options } = fault;
   const { cluster, note } = scene;
   const injectOnce = async (dueUs: number): Promise<void> => {
-    const member = resolveTarget(cluster, target);
+    const found = resolveTargets([target, ...otherTargets], cluster.members, (members, each) =>
+      resolveTarget({ members, leader: cluster.leader }, each),
+    );
+    const targets = found.map(({ name }) => name);
+    const [member] = found;
     if (member === undefined) return note(`${action}: there is no ${target}`);
     onInjected();
-    note(`${action}: ${member.name}`);
-    const effect = REAL_FAULTS.get(action)!(scene, member, options);
+    note(`${action}: ${targets.join(', ')}`);
+    const effect = REAL_FAULTS.get(action)!({ ...scene, targets }, member, options);
     if (typeof effect !== 'function') {
       await effect.catch(({ message }: Error) => note(`${action} of ${member.name} fails: ${message}`));
     } else if (forUs > 0) {
       await sleepUntil(dueUs + forUs);
       await effect();
     } else return;
-    note(`${action} ends: ${member.name}`);
+    note(`${action} ends: ${targets.join(', ')}`);
   };
   const repeatFrom = async (dueUs: number): Promise<void> => {
     await sleepUntil(dueUs);
@@ -164,7 +178,10 @@ export async function inject(scene: Scene, fault: FaultConfig, startUs: number, 
   await repeatFrom(startUs + atUs);
 }
 
-function resolveTarget({ members, leader }: RealCluster, target: string): RealMember | undefined {
+function resolveTarget(
+  { members, leader }: Pick<RealCluster, 'members' | 'leader'>,
+  target: string,
+): RealMember | undefined {
   if (target === 'leader') return leader;
   return members.find(({ name, role }) => (target === 'follower' ? role?.role === target : name === target));
 }

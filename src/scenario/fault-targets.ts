@@ -1,0 +1,99 @@
+/*
+ * Reads and checks a fault's `target`: a member, a role, a zone, or a list of them.
+ *
+ * Example: if m4 and m5 are in the zone b, `target: b` means `target: m4, zone: true`.
+ */
+
+import type { FaultConfig } from '../model/faults/index.js';
+import { partition } from '../model/faults/partition.js';
+import { type CheckContext, checkName } from './check-context.js';
+import type { KeyPath } from './path.js';
+import { zoneOfHost } from './resolve-network.js';
+import type { FaultFile, ValidSections } from './schema.js';
+
+const ROLES: readonly string[] = ['leader', 'follower'];
+
+/** The zone of each member, by the member's name. */
+function memberZones({ cluster, network = {} }: ValidSections): ReadonlyMap<string, string | undefined> {
+  return new Map(cluster?.members?.map((member, i) => [member.name, zoneOfHost(network, member, i)]));
+}
+
+/** The targets as the model takes them, with the options that a zone implies. A member or a role wins over a zone of the same name. */
+export function targetsOf(
+  fault: FaultFile,
+  file: ValidSections,
+): Pick<FaultConfig, 'target' | 'otherTargets' | 'options'> {
+  const zones = memberZones(file);
+  const firstInZone = (name: string): string | undefined =>
+    ROLES.includes(name) || zones.has(name) ? undefined : [...zones].find(([, zone]) => zone === name)?.[0];
+  const written = [fault.target].flat();
+  const [target, ...otherTargets] = written.map((name) => firstInZone(name) ?? name);
+
+  let { options } = fault;
+  if (written.some(firstInZone)) options = { ...options, zone: true };
+  if (fault.action === partition.name && options['zone'] === true) options = { from: 'all', ...options };
+  return { target: target!, ...(otherTargets.length > 0 && { otherTargets }), options };
+}
+
+/** The members and roles on the side of a fault's targets. Which zone a role stands for is not known before the run. */
+export function sideOf(fault: FaultFile, file: ValidSections): readonly string[] {
+  const { target, otherTargets = [], options } = targetsOf(fault, file);
+  const targets = [target, ...otherTargets];
+  if (fault.action !== partition.name || options['zone'] !== true) return targets;
+  const zones = memberZones(file);
+  const sharesZone = (name: string): boolean =>
+    zones.get(name) !== undefined && targets.some((each) => zones.get(each) === zones.get(name));
+  return [...targets, ...[...zones.keys()].filter((name) => sharesZone(name) && !targets.includes(name))];
+}
+
+/** @param path of the fault's `target` */
+export function checkTargets(context: CheckContext, fault: FaultFile, path: KeyPath): void {
+  const { file, choices, add } = context;
+  const declared = choices.faults.find(({ name }) => name === fault.action);
+  const isList = typeof fault.target !== 'string';
+  if (isList && declared !== undefined && declared.cutOffMembers === undefined) {
+    add({
+      path,
+      message: `expected one target for ${fault.action}, found a list`,
+      hint: 'write one fault for each member',
+    });
+    return;
+  }
+  if (context.members === undefined) return;
+
+  // Each name exists, and occurs once.
+  const zoneOf = memberZones(file);
+  const members = [...ROLES, ...zoneOf.keys()];
+  const zones = declared?.isZoneWide ? [...zoneOf.values()].filter((zone) => zone !== undefined) : [];
+  const names = [fault.target].flat();
+  for (const [i, name] of names.entries()) {
+    const at = isList ? [...path, i] : path;
+    const what = zones.length > 0 ? 'member or zone with members' : 'member';
+    if (!checkName(context, { path: at, name, what, known: [...members, ...zones] })) return;
+    if (name !== 'follower' && names.indexOf(name) < i) {
+      add({ path: at, message: `expected each target once, found "${name}" a second time`, hint: 'remove it' });
+    }
+  }
+
+  // The names together leave no doubt about the side, and somebody is on the other side.
+  const zoneCount = names.filter((name) => !members.includes(name)).length;
+  if (zoneCount > 0 && (zoneCount < names.length || fault.options['zone'] === false)) {
+    const found = zoneCount < names.length ? 'both' : 'a zone with zone: false';
+    add({ path, message: `expected either zones or members, found ${found}`, hint: 'list the members by name' });
+  }
+  const side = sideOf(fault, file);
+  const { from = 'peers', zone } = targetsOf(fault, file).options;
+  const { topology, apiservers = 1 } = file.cluster ?? {};
+  const clientZones = Array.from({ length: apiservers }, (_, i) =>
+    zoneOfHost(file.network ?? {}, { name: `client${i + 1}` }, i),
+  );
+  const hasClientOutside =
+    topology === 'stacked' ? !zone && from === 'clients' : !zone || clientZones.some((each) => !zones.includes(each!));
+  if (side.length > 1 && side.length >= zoneOf.size && (from === 'peers' || !hasClientOutside)) {
+    add({
+      path,
+      message: 'expected somebody on the other side of the partition, found nobody',
+      hint: 'name only one of the two sides',
+    });
+  }
+}
