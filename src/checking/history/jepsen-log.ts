@@ -9,9 +9,15 @@ export interface RegisterRecord extends TimedOperation<RegisterOperation> {
   readonly key: string;
 }
 
+export const USE_HISTORY_TXT = 'use history.txt from the same folder';
+
 const EVENT = /(?:^|\s)(\d+)\s+:(invoke|ok|fail|info)\s+:(read|write|cas)(?:\s+(.*))?$/;
 /** Blank lines, comments and what the nemesis does. */
 const IGNORED = /^\s*$|:nemesis\b|^\s*[#;]/;
+/** A line from any of Jepsen's loggers but those that print events. It marks a whole `jepsen.log`. */
+const OTHER_LOGGER = /^.{0,40}\b(?:INFO|WARN)\b.*\sjepsen\.(?!util\b|print\b)/m;
+/** In a whole `jepsen.log`, the lines that are meant as events of a client, even if they are malformed. */
+const EVENT_START = /(?:^|\sjepsen\.\S+\s+(?:- )?)\d+\s+:|\s\d+\s+:(?:invoke|ok|fail|info)\s/;
 
 /** `key` is empty for a single register. */
 interface Value {
@@ -25,7 +31,8 @@ interface Invocation extends Value {
 }
 
 /**
- * Reads a Jepsen log: one event per line, with process, type, function and value separated by blanks.
+ * Reads a Jepsen log: one event per line, with process, type, function and value separated by blanks. That is Jepsen's
+ * `history.txt`. Its `jepsen.log` has the same events among other messages, which are skipped.
  *
  * An operation that ends with `:fail` did not happen. One that ends with `:info`, or not at all, may have happened at any
  * later time or never; a read of this kind says nothing and is left out. A value `[key value]` (cas: `[key [old new]]`)
@@ -68,12 +75,16 @@ export function readJepsenLog(text: string, file = 'history'): RegisterRecord[] 
     addRecord(client, openCall, line, answer.values);
     return undefined;
   };
+  const hasOtherMessages = OTHER_LOGGER.test(text);
   text.split('\n').forEach((raw, i) => {
     const content = raw.trimEnd();
-    const problem = IGNORED.test(content) ? undefined : readEvent(content, i + 1);
+    if (IGNORED.test(content) || (hasOtherMessages && !EVENT_START.test(content))) return;
+    const problem = readEvent(content, i + 1);
     if (problem !== undefined) problems.push({ line: i + 1, text: problem });
   });
   for (const [client, invocation] of pending) addRecord(client, invocation, Number.POSITIVE_INFINITY);
+  if (hasOtherMessages && (problems.length > 0 || records.length === 0))
+    problems.unshift({ line: 1, text: `expected a log with every event of a register test; ${USE_HISTORY_TXT}` });
   if (problems.length > 0) throw new HistoryError(file, problems);
   return records.sort((a, b) => a.invoked - b.invoked);
 }

@@ -1,7 +1,8 @@
 import type { WatchEvent } from '../../model/api/index.js';
 import type { Violation } from '../invariants/index.js';
 import { partsOf, revisionOf } from './etcd-operation.js';
-import { type RegisterRecord, readJepsenLog } from './jepsen-log.js';
+import { HistoryError } from './history-error.js';
+import { type RegisterRecord, readJepsenLog, USE_HISTORY_TXT } from './jepsen-log.js';
 import { type OperationHistory, readJsonHistory } from './json-format.js';
 import { type HistoryOptions, judgeWithWatches } from './judge-etcd.js';
 import { judgeRegisters } from './judge-registers.js';
@@ -30,6 +31,8 @@ export interface HistoryJudgement extends HistoryVerdict {
  * @throws HistoryError if it does not follow that format
  */
 export function readHistory(content: string, file = 'history'): History {
+  if (/^[\s[(]*(?:#[\w.]+\s*)?\{\s*:/.test(content))
+    throw new HistoryError(file, [{ line: 1, text: `expected a Jepsen log or JSON, found EDN; ${USE_HISTORY_TXT}` }]);
   if (!/^\s*[{[]/.test(content)) return { format: 'jepsen', records: readJepsenLog(content, file) };
   return { format: 'operations', ...readJsonHistory(content, file) };
 }

@@ -43,11 +43,15 @@ function describeTime(time: number, unit: HistoryTime): string {
 
 /** Rows that are wider do not fit a terminal. */
 const MAX_ROW_WIDTH = 98;
+/** Jepsen reuses a few values, so a proof may need every earlier write of one. The operations that ended last show the contradiction. */
+const MAX_OPERATIONS = 10;
 
 /** An explanation as several lines: with aligned columns, or with two lines for each operation if these would be too wide. */
 export function explanationText({ property, reason, operations }: Contradiction, unit: HistoryTime): string {
   const last = operations.reduce((latest, { returned }) => Math.max(latest, returned), 0);
-  const rows = operations.map(({ client, asked, answer, invoked, returned }) => {
+  const latest = new Set(operations.toSorted((a, b) => a.returned - b.returned).slice(-MAX_OPERATIONS));
+  const shown = operations.filter((operation) => latest.has(operation));
+  const rows = shown.map(({ client, asked, answer, invoked, returned }) => {
     const from = describeTime(invoked, unit);
     return [
       `client ${client}`,
@@ -61,5 +65,6 @@ export function explanationText({ property, reason, operations }: Contradiction,
   if (lines.some(({ length }) => length > MAX_ROW_WIDTH)) {
     lines = rows.flatMap(([client, asked, answer, time]) => [`${client}, ${time}: ${asked}`, `  ${answer}`]);
   }
+  if (shown.length < operations.length) lines.unshift(`these are the last ${shown.length}; --format json has all`);
   return [`violated: ${property} at ${describeTime(last, unit)}`, reason, ...lines].join('\n  ');
 }

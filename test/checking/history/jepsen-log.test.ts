@@ -1,7 +1,13 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { HistoryError, judgeRegisters, readHistory, readJepsenLog } from '../../../src/checking/index.js';
+import {
+  explanationText,
+  HistoryError,
+  judgeRegisters,
+  readHistory,
+  readJepsenLog,
+} from '../../../src/checking/index.js';
 
 const folder = join(process.env['ETCDSIM_REFERENCE'] ?? '', 'histories');
 const hasReference = process.env['ETCDSIM_REFERENCE'] !== undefined && existsSync(join(folder, 'verdicts.csv'));
@@ -43,6 +49,36 @@ describe('a Jepsen log', () => {
       { client: '0', key: '', op: { kind: 'write', value: '3' }, invoked: 3, returned: Number.POSITIVE_INFINITY },
       { client: '4', key: '', op: { kind: 'write', value: '"a b"' }, invoked: 9, returned: Number.POSITIVE_INFINITY },
     ]);
+  });
+
+  const logged = (logger: string, text: string) =>
+    `2026-01-01 10:00:00,000{GMT}\tINFO\t[jepsen worker 0] ${logger}: ${text}`;
+  const START = logged('jepsen.core', 'Running test:\n{:concurrency 5\n :nodes ["n1"]}');
+
+  it.each(['jepsen.util', 'jepsen.print'])('is read from a whole jepsen.log, with events by %s', (logger) => {
+    const lines = [
+      START,
+      logged(logger, '0\t:invoke\t:write\t1'),
+      logged('jepsen.generator.interpreter', 'Process 3 crashed\njava.net.SocketTimeoutException\n\tat a.b(c.java:1)'),
+      logged(logger, '0\t:ok\t:write\t1'),
+      'Everything looks good!',
+    ];
+    expect(readJepsenLog(lines.join('\n'))).toMatchObject([{ op: { kind: 'write' }, invoked: 4, returned: 8 }]);
+    const damaged = [...lines, logged(logger, '1\t:invo')];
+    expect(() => readJepsenLog(damaged.join('\n'))).toThrow('history:10: expected "process');
+  });
+
+  it.each([START, '{:type :invoke, :f :read}', '[{:type :invoke}]', '#jepsen.history.Op{:index 0}'])(
+    'names the file to use in place of %j',
+    (content) => expect(() => readHistory(content)).toThrow('use history.txt'),
+  );
+
+  it('that is rejected fits on a screen, and shows the stale read', () => {
+    const writes = Array.from({ length: 300 }, (_, i) => `0 :invoke :write ${i % 5}\n0 :ok :write ${i % 5}\n`);
+    const { explanation } = judgeRegisters(readJepsenLog(`${writes.join('')}1 :invoke :read nil\n1 :ok :read 3`));
+    const lines = explanationText(explanation!, 'line').split('\n');
+    expect(lines).toHaveLength(13);
+    expect(lines.slice(-3).join()).toMatch(/write 3.*write 4.*read +-> 3/);
   });
 
   it('says all that is wrong, by line', () => {
