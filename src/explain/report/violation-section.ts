@@ -1,6 +1,7 @@
 import { invariants } from '../../checking/invariants/index.js';
 import { type Counterexample, departuresOf, describeCluster } from '../../run/check/counterexample.js';
 import { isCore } from '../../run/check/levels.js';
+import { foldSteps } from '../../run/check/step-folding.js';
 import { capital } from '../../words/list.js';
 import { stepTexts } from '../words/step-text.js';
 import type { ReportSection } from './section.js';
@@ -54,7 +55,7 @@ export function violationSection({ violation, schedule, mutant, keyEvents = [] }
         { text: 'when', look: 'text' },
         { text: 'what', look: 'text' },
       ],
-      rows: steps.map(({ when, what }) => ({ cells: [when, { text: what, look: 'text' }] })),
+      rows: foldSteps(steps).map(({ when, what }) => ({ cells: [when, { text: what, look: 'text' }] })),
     },
     notes: [
       `Settings: ${describeCluster(schedule)}.`,

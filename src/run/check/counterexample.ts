@@ -21,6 +21,7 @@ import { type DiagramEvent, type DiagramRow, diagramRows } from './diagram-rows.
 import { callRows, stepRows } from './diagram-steps.js';
 import { type AnySchedule, describeSteps, isCore, runAtItsLevel } from './levels.js';
 import { memberNames, memberSettingFacts, scheduleShape } from './members/schedule.js';
+import { foldStepLines } from './step-folding.js';
 import type { CheckRunOptions, KnownViolation } from './subject.js';
 import { whyUnjudged } from './unjudged.js';
 
@@ -158,7 +159,7 @@ export function counterexampleLines({ violation, mutant, steps, keyEvents = [], 
     `${headline}${changes.length === 0 ? '' : ` (${changes.join(', ')})`}`,
     ...text,
     `${describeCluster(schedule)}; ${steps.length} ${steps.length === 1 ? 'step' : 'steps'}:`,
-    ...steps.map((step) => `  ${step}`),
+    ...foldStepLines(steps).map((step) => `  ${step}`),
     ...(keyEvents.length === 0
       ? []
       : ['key events, from the start of the run:', ...keyEvents.map((event) => `  ${event}`)]),
