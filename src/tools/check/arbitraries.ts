@@ -3,7 +3,7 @@ import { Stream } from '../../engine/index.js';
 import { drawCluster } from '../../run/check/core/random-cluster.js';
 import { runRandomWalk } from '../../run/check/core/run.js';
 import type { CoreSchedule, CoreSettings, CoreStep } from '../../run/check/core/schedule.js';
-import { type AnySchedule, describeSteps } from '../../run/check/levels.js';
+import { type AnySchedule, describeSteps, isCore } from '../../run/check/levels.js';
 import { drawSchedule, type ScheduleConstraints } from '../../run/check/members/random-schedule.js';
 import type { Schedule } from '../../run/check/members/schedule.js';
 
@@ -37,8 +37,10 @@ function arbitraryOf<Of extends AnySchedule>(fc: FastCheck, draw: (draws: Stream
   function* smaller(schedule: Of): Generator<ReturnType<typeof printable>> {
     const { steps } = schedule;
     for (let size = steps.length; size >= 1; size >>= 1) {
-      for (let from = 0; from < steps.length; from += size)
-        yield printable({ ...schedule, steps: steps.toSpliced(from, size) });
+      for (let from = 0; from < steps.length; from += size) {
+        const shorter: Of = { ...schedule, steps: steps.toSpliced(from, size) };
+        yield printable(isCore(shorter) ? { ...shorter, steps: renumbered(shorter.steps) } : shorter);
+      }
     }
   }
   return new (class extends fc.Arbitrary<Of> {
@@ -52,4 +54,14 @@ function arbitraryOf<Of extends AnySchedule>(fc: FastCheck, draw: (draws: Stream
       return fc.stream(smaller(schedule));
     }
   })();
+}
+
+/** Each step of the core takes 1 ms, so the steps after a removed one happen earlier. Violations are reported at those times. */
+function renumbered(steps: readonly CoreStep[]): CoreStep[] {
+  const newMs = new Map(steps.map(({ atMs }, i) => [atMs, i + 1]));
+  return steps.map(({ message, ...step }, i) => ({
+    ...step,
+    atMs: i + 1,
+    ...(message && { message: { ...message, sentMs: newMs.get(message.sentMs) ?? 0 } }),
+  }));
 }

@@ -86,7 +86,7 @@ const stepShape = object({
   action: words(Object.keys(ACTIONS) as CoreAction[]),
   member,
   'peer?': member,
-  /** `nth` counts, from 0, the messages of this type that the peer sent to the member in that step. */
+  /** `nth` counts, from 0, the messages of this type that the peer sent to the member in that step. `sentMs: 0` means the latest one. */
   'message?': object({ type: text, sentMs: whole(0, 1e9), nth: whole(0, 1e9) }),
   'change?': changeShape,
 });
@@ -122,7 +122,7 @@ export function coreStepTexts({ settings, steps, healsWithout }: CoreSchedule): 
 export function actionText({ action, peer = 0, message, change }: CoreStep, names: readonly string[]): string {
   const values = { message: message?.type, peer: names[peer - 1], change: change && changeText(change, names) };
   const what = ACTIONS[action].replace(/\{(\w+)\}/g, (_, name: keyof typeof values) => values[name] ?? 'nothing');
-  return message === undefined ? what : `${what} (sent at ${message.sentMs} ms)`;
+  return message === undefined || message.sentMs === 0 ? what : `${what} (sent at ${message.sentMs} ms)`;
 }
 
 function changeText({ transition, members }: MembershipChange, names: readonly string[]): string {
