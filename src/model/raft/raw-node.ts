@@ -31,6 +31,18 @@ import {
 
 const NO_READ_STATES: readonly ReadState[] = [];
 
+const exceptions = new WeakSet<Error>();
+
+/** Whether an error has come out of a call to a RawNode. `check` tells a bug in Raft from a bug of its own by this. */
+export function isThrownInRaft(error: unknown): error is Error {
+  return exceptions.has(error as Error);
+}
+
+function markedAsThrownInRaft(error: unknown): unknown {
+  if (error instanceof Error) exceptions.add(error);
+  return error;
+}
+
 /**
  * One member's raft. It takes ticks, messages and proposals, and returns what to store, send and apply.
  *
@@ -61,7 +73,11 @@ export class RawNode {
   };
 
   constructor(config: RaftConfig, hooks: RaftHooks = {}) {
-    this.raft = startRaft(config, hooks);
+    try {
+      this.raft = startRaft(config, hooks);
+    } catch (error) {
+      throw markedAsThrownInRaft(error);
+    }
     const { lead, state, term, vote, log } = this.raft;
     this.toldSoft = { lead, raftState: state };
     this.toldHard = { term, vote, commit: log.committed };
@@ -139,7 +155,11 @@ export class RawNode {
     invariant(!v1 || change.changes.length === 1, 'a v1 configuration change has exactly one operation', raft.facts());
     const type = v1 ? 'EntryConfChange' : 'EntryConfChangeV2';
     const entry = { ...normalEntry(0, 0, undefined, confChangeBytes(change, v1)), type, confChange: change } as const;
-    return propose(raft, raft.id, [entry]);
+    try {
+      return propose(raft, raft.id, [entry]);
+    } catch (error) {
+      throw markedAsThrownInRaft(error);
+    }
   }
 
   applyConfChange(change: ConfChangeV2): ConfState {
@@ -169,17 +189,21 @@ export class RawNode {
   hasReady(): boolean {
     const { raft, toldSoft } = this;
     const { log } = raft;
-    return (
-      raft.messages.length > 0 ||
-      raft.messagesAfterAppend.length > 0 ||
-      log.unstable.hasNextEntries ||
-      log.hasNextCommitted(raft.rules.mayApplyUnstable(raft)) ||
-      raft.readStates.length > 0 ||
-      this.hardStateChanged() ||
-      raft.lead !== toldSoft.lead ||
-      raft.state !== toldSoft.raftState ||
-      log.unstable.nextSnapshot !== undefined
-    );
+    try {
+      return (
+        raft.messages.length > 0 ||
+        raft.messagesAfterAppend.length > 0 ||
+        log.unstable.hasNextEntries ||
+        log.hasNextCommitted(raft.rules.mayApplyUnstable(raft)) ||
+        raft.readStates.length > 0 ||
+        this.hardStateChanged() ||
+        raft.lead !== toldSoft.lead ||
+        raft.state !== toldSoft.raftState ||
+        log.unstable.nextSnapshot !== undefined
+      );
+    } catch (error) {
+      throw markedAsThrownInRaft(error);
+    }
   }
 
   ready(): Ready {
@@ -242,30 +266,38 @@ export class RawNode {
   readIndex(context: unknown): void {
     const request = newMessage('MsgReadIndex', this.raft.id, this.raft.id, 0);
     request.context = context;
-    step(this.raft, request);
+    this.stepLocal(request);
   }
 
   transferLeader(to: MemberId): void {
-    step(this.raft, newMessage('MsgTransferLeader', to, this.raft.id, 0));
+    this.stepLocal(newMessage('MsgTransferLeader', to, this.raft.id, 0));
   }
 
   forgetLeader(): void {
-    step(this.raft, newMessage('MsgForgetLeader', this.raft.id, this.raft.id, 0));
+    this.stepLocal(newMessage('MsgForgetLeader', this.raft.id, this.raft.id, 0));
   }
 
   reportUnreachable(id: MemberId): void {
-    step(this.raft, newMessage('MsgUnreachable', id, this.raft.id, 0));
+    this.stepLocal(newMessage('MsgUnreachable', id, this.raft.id, 0));
   }
 
   reportSnapshot(id: MemberId, status: 'finish' | 'failure'): void {
     const report = newMessage('MsgSnapStatus', id, this.raft.id, 0);
     report.reject = status === 'failure';
-    step(this.raft, report);
+    this.stepLocal(report);
+  }
+
+  private stepLocal(message: Message): void {
+    try {
+      step(this.raft, message);
+    } catch (error) {
+      throw markedAsThrownInRaft(error);
+    }
   }
 
   /** Adds this member's id, term and index to an invariant's error, unless it has them. */
   private withFacts(error: unknown): unknown {
-    if (!(error instanceof InvariantError) || error.facts['member'] !== undefined) return error;
+    if (!(error instanceof InvariantError) || error.facts['member'] !== undefined) return markedAsThrownInRaft(error);
     const whole = new InvariantError(error.reason, { ...this.raft.facts(), ...error.facts });
     if (error.stack !== undefined) whole.stack = error.stack.replace(error.message, whole.message);
     return whole;
