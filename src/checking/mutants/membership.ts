@@ -45,6 +45,22 @@ export const membershipMutants: readonly Mutant[] = [
     overrides: withRules({ mayLeaveJoint: () => false }),
   },
   {
+    name: 'joint-configuration-left-late',
+    source: 'etcd-io/raft, appliedTo: the leader leaves as soon as it has applied the change, without a further entry',
+    property: 'A Change Ends',
+    overrides: withRules({
+      mayLeaveJoint: (raft) => etcdRules.mayLeaveJoint(raft) && raft.log.applied > raft.pendingConfIndex,
+    }),
+  },
+  {
+    name: 'lease-blocks-a-transfer',
+    source: 'Raft thesis §4.2.3: voters heed the campaign of a transfer, even if they have just heard from the leader',
+    property: 'A Transfer Succeeds',
+    overrides: withRules({
+      isLeaseHeld: (raft, request) => etcdRules.isLeaseHeld(raft, { ...request, context: undefined }),
+    }),
+  },
+  {
     // No further acknowledgement comes by itself, and MaxUncommittedEntriesSize may refuse every proposal that would bring one.
     name: 'commit-not-checked-after-a-change',
     source: 'etcd-io/raft, switchToConfig: a smaller quorum may have committed more',

@@ -31,6 +31,18 @@ export const serviceMutants: readonly Mutant[] = [
     overrides: withRules({ confirmedReads: () => Number.POSITIVE_INFINITY }),
   },
   {
+    name: 'postponed-reads-forgotten',
+    source:
+      "etcd-io/raft, releasePendingReadIndexMessages: reads that waited for a leader's first commit go on after it",
+    property: 'Every Operation Ends',
+    overrides: withDecisions(() => ({
+      step: (raw, message) => {
+        raw.raft.postponedReads = [];
+        raw.step(message);
+      },
+    })),
+  },
+  {
     name: 'duplicated-read-context',
     source: 'etcd-io/raft ReadIndex: the context must be unique; etcd issue 9563',
     property: 'Linearizability',

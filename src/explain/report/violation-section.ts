@@ -10,6 +10,8 @@ import type { ReportSection } from './section.js';
 const HARMS: Readonly<Record<string, string>> = {
   'Election Safety': 'Two members won the same election, so both may acknowledge writes',
   'Election Quorum': 'A member leads without the votes of a quorum, so another could win the same election',
+  'Read Quorum': 'A leader confirmed a read without a quorum, so the read could have been stale',
+  'One Uncommitted Change': "A member's voters would be two changes out of date after a restart",
   'One Vote per Term': 'A member voted twice in one election, so two members could win it',
   'Leader Completeness': 'A committed write is lost: the new leader does not have it',
   'Leader Append-Only': 'A leader overwrote or deleted an entry of its own log',

@@ -1,9 +1,7 @@
 import type { MemoryStorage } from '../raft/memory-storage.js';
-import type { Ready } from '../raft/types.js';
-import type { MemberDecisions } from './decisions.js';
+import type { MemberDecisions, WalWrite } from './decisions.js';
 
-/** What one write adds to the WAL. */
-export type WalWrite = Pick<Ready, 'snapshot' | 'hardState' | 'entries'>;
+export type { WalWrite };
 
 /**
  * The end of a WAL that is not known to be durable. It decides what a crash leaves.
@@ -75,10 +73,12 @@ export class UnsyncedWrites {
     const records = this.writes.slice(safe).flatMap(recordsOf);
     const torn = records.length === 0 ? [] : records.slice(0, kept?.(records.length) ?? 0);
     const storage = this.durable ?? this.storage;
-    for (const write of [...this.writes.slice(0, safe), ...torn]) {
+    const keep = (write: WalWrite): void => {
       this.store(write, storage);
       this.onDurable?.(write);
-    }
+    };
+    this.writes.slice(0, safe).forEach(keep);
+    if (torn.length > 0) this.decisions.tornRecordsToKeep(torn, storage).forEach(keep);
     return storage;
   }
 
@@ -99,7 +99,7 @@ export class UnsyncedWrites {
 }
 
 /** The parts into which a write can tear. etcd ignores a snapshot whose hard state is missing. */
-function recordsOf(write: WalWrite): readonly WalWrite[] {
+export function recordsOf(write: WalWrite): readonly WalWrite[] {
   const { snapshot, hardState, entries } = write;
   if (snapshot !== undefined) return [write];
   const records = entries.map((entry): WalWrite => ({ snapshot, hardState: undefined, entries: [entry] }));

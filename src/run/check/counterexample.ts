@@ -25,9 +25,10 @@ import { foldStepLines } from './step-folding.js';
 import type { CheckRunOptions, KnownViolation } from './subject.js';
 import { whyUnjudged } from './unjudged.js';
 
-export const FORMAT = 'etcdsim-counterexample-6';
+export const FORMAT = 'etcdsim-counterexample-7';
 /** Later formats have only added to these. */
 const COMPATIBLE_FORMATS = [
+  'etcdsim-counterexample-6',
   'etcdsim-counterexample-5',
   'etcdsim-counterexample-4',
   'etcdsim-counterexample-3',

@@ -1,6 +1,6 @@
 import { CallLog } from './core/comparison/call-log.js';
 import type { RaftLibrary } from './core/comparison/compare.js';
-import { libraryNodes } from './core/library-node.js';
+import { drivenBy } from './core/library-node.js';
 import type { CoreSearch } from './core/random-cluster.js';
 import type { CheckedRun, CheckRunOptions } from './subject.js';
 import { type WithPlugIns, withoutPlugIns } from './with-plug-ins.js';
@@ -18,7 +18,7 @@ export async function runOnce<Result extends Pick<CheckedRun, 'violation'>>(
   run: (options: CheckRunOptions) => Result,
 ): Promise<Result> {
   if (library === undefined) return withPlugIns((plugIns) => run({ mutant, waived, plugIns }));
-  if (safetyOnly) return withPlugIns((plugIns) => run({ waived, lacks, plugIns, startRaft: libraryNodes(library) }));
+  if (safetyOnly) return withPlugIns((plugIns) => run({ waived, lacks, plugIns, ...drivenBy(library) }));
   const callLog = new CallLog();
   const result = await withPlugIns((plugIns) => run({ waived, lacks, plugIns, callLog }));
   const { difference } = await library.compare(callLog);

@@ -6,7 +6,13 @@
  */
 
 import { invariants } from '../../checking/invariants/index.js';
-import { checkedProperties, LIVENESS } from '../../checking/properties.js';
+import {
+  A_TRANSFER_SUCCEEDS,
+  checkedProperties,
+  LIVENESS,
+  ONE_UNCOMMITTED_CHANGE,
+  READ_QUORUM,
+} from '../../checking/properties.js';
 import { LEADER_STEPS_DOWN } from '../../checking/step-down.js';
 import type { AnySchedule } from './levels.js';
 import type { CheckedRun } from './subject.js';
@@ -26,6 +32,10 @@ export function whyUnjudged(property: string, schedule: AnySchedule, { coverage 
     return counts.recoveries > 0 ? undefined : 'the schedule now ends in a cluster that cannot elect a leader';
   }
 
+  if (property === A_TRANSFER_SUCCEEDS) return property in occasions ? undefined : 'the run demanded no transfer';
+  if (property === READ_QUORUM || property === ONE_UNCOMMITTED_CHANGE) {
+    return property in occasions ? undefined : 'it does not apply to this variant or implementation';
+  }
   if (property === LEADER_STEPS_DOWN || invariants.some((each) => each.property === property)) {
     return property in occasions ? undefined : 'it counts majorities, and the variant has quorums of its own';
   }

@@ -7,6 +7,7 @@
  * - `--without` switches off a precaution: a workaround for a bug in that library.
  */
 
+import { ONE_UNCOMMITTED_CHANGE } from '../../checking/properties.js';
 import { UsageError } from '../../cli/failure.js';
 import { nearest } from '../../engine/index.js';
 import { featureSetBy } from '../../run/check/core/features.js';
@@ -21,6 +22,8 @@ import type { SearchSpace } from './search-space.js';
 export interface CoreOnlySearch extends Pick<CoreSearch, 'raft' | 'safetyOnly' | 'without' | 'lacks'> {
   /** The option to name in errors. */
   readonly flag: string;
+  /** The properties that do not apply to the program of `--raft`. */
+  readonly exempt?: readonly string[];
   /** For the output. */
   readonly notes: readonly string[];
 }
@@ -55,10 +58,12 @@ export async function readCoreOnly(
   if (raft === undefined) return { flag, without: precautions, notes };
 
   // This starts the program once, so a bad one is refused before the search.
-  const { title, lacks } = await withRaftProgram(raft, async (program) => program, { safetyOnly });
+  const { title, lacks, isOtherRaft } = await withRaftProgram(raft, async (program) => program, { safetyOnly });
   notes.push(...libraryNotes(title, safetyOnly));
   if (lacks.length > 0) notes.push(`not exercised, since ${title} lacks them: ${lacks.join(', ')}`);
-  return { flag, raft, safetyOnly, without: precautions, lacks, notes };
+  const exempt = safetyOnly && isOtherRaft ? [ONE_UNCOMMITTED_CHANGE] : [];
+  if (exempt.length > 0) notes.push(`not checked, since only etcd-io/raft has to keep it: ${exempt.join(', ')}`);
+  return { flag, raft, safetyOnly, without: precautions, lacks, exempt, notes };
 }
 
 /** Says how the library is used. */

@@ -13,7 +13,7 @@ import type { Readable, Writable } from 'node:stream';
 import type { CallLog } from '../../run/check/core/comparison/call-log.js';
 import { MalformedAnswer } from '../../run/check/core/comparison/codec.js';
 import { compareAnswers, type LibraryComparison, type RaftLibrary } from '../../run/check/core/comparison/compare.js';
-import { COMPARING_PROTOCOL } from '../../run/check/core/comparison/protocol.js';
+import { COMPARING_PROTOCOL, NAMING_PROTOCOL } from '../../run/check/core/comparison/protocol.js';
 import type { FeatureName } from '../../run/check/core/features.js';
 import { BlockingPipes, PipeClosed } from './blocking-pipes.js';
 import { parseGreeting } from './greeting.js';
@@ -58,6 +58,7 @@ export async function withRaftProgram<Result>(
 class RaftProgram implements RaftLibrary {
   /** Such as `etcd-io/raft v3.7.0`. */
   title = '';
+  isOtherRaft = false;
   lacks: readonly FeatureName[] = [];
   private readonly file: string;
   private readonly patienceMs: number;
@@ -109,6 +110,7 @@ class RaftProgram implements RaftLibrary {
     if (this.safetyOnly && greeting.protocol === COMPARING_PROTOCOL)
       throw this.failure('--safety-only needs a newer program: this one is from etcdsim 1.1.0, and can only compare');
     this.title = greeting.title;
+    this.isOtherRaft = greeting.protocol === NAMING_PROTOCOL;
     this.lacks = greeting.lacks;
   }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { withDecisions, withRules } from '../../../src/checking/mutants/mutant.js';
+import { variant } from '../../../src/index.js';
 import type { MemberOverrides } from '../../../src/model/etcd/index.js';
-import { variant } from '../../../src/plug-in-api.js';
 import { explore } from '../../../src/run/check/explore.js';
 import { checkSafety } from '../../../src/tools/check/check-safety.js';
 

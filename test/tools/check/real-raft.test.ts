@@ -4,7 +4,7 @@ import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Stream } from '../../../src/engine/index.js';
 import { Progress } from '../../../src/model/raft/tracker/progress.js';
 import { SAME_AS_LIBRARY } from '../../../src/run/check/core/comparison/compare.js';
-import { libraryNodes } from '../../../src/run/check/core/library-node.js';
+import { drivenBy } from '../../../src/run/check/core/library-node.js';
 import { PRECAUTION_NAMES } from '../../../src/run/check/core/precautions.js';
 import { drawCluster } from '../../../src/run/check/core/random-cluster.js';
 import { runRandomWalk } from '../../../src/run/check/core/run.js';
@@ -97,7 +97,7 @@ describe('the real etcd-io/raft', { tags: 'go', timeout: BUILD_TIMEOUT_MS }, () 
           const steps: CoreStep[] = [];
           runRandomWalk(drawn, { onStep: (step) => steps.push(step) });
           const schedule: CoreSchedule = { ...drawn, steps };
-          const driven = replaySchedule(schedule, { startRaft: libraryNodes(library) });
+          const driven = replaySchedule(schedule, drivenBy(library));
           expect(driven).toEqual({ ...replaySchedule(schedule), violation: undefined });
         }
       }));
@@ -181,11 +181,7 @@ describe('the real etcd-io/raft', { tags: 'go', timeout: BUILD_TIMEOUT_MS }, () 
 
     const ticking: CoreSchedule = { ...drawCluster(new Stream('ticking'), {}), steps: [], healsWithout: 0 };
     const tick = (change: Change, patienceMs?: number) =>
-      drive(
-        changedBy(change),
-        async (library) => replaySchedule(ticking, { startRaft: libraryNodes(library) }).violation,
-        patienceMs,
-      );
+      drive(changedBy(change), async (library) => replaySchedule(ticking, drivenBy(library)).violation, patienceMs);
 
     it('names the function of a runtime error', async () => {
       expect((await tick('nil-pointer'))?.text).toMatch(/nil pointer dereference, in raft\.\(\*raft\)\.tickElection$/);

@@ -16,10 +16,10 @@ import { type ArgumentOf, type CallName, contentOf } from './comparison/protocol
 import { LibraryRun, type LibraryState, type SentMessage } from './library-run.js';
 import type { NodeStart, PeerProgress, RaftNode, ReadContext, StartRaftNode } from './raft-node.js';
 
-/** Begins a run that the library drives. A program serves one run at a time. */
-export function libraryNodes(library: RaftLibrary): StartRaftNode {
+/** Begins a run that the library drives, and returns the options for that run. A program serves one run at a time. */
+export function drivenBy(library: RaftLibrary): { readonly startRaft: StartRaftNode; readonly isOtherRaft: boolean } {
   const run = new LibraryRun(library);
-  return (start) => new LibraryNode(start, run);
+  return { startRaft: (start) => new LibraryNode(start, run), isOtherRaft: library.isOtherRaft };
 }
 
 class LibraryNode implements RaftNode {

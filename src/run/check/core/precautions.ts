@@ -46,6 +46,10 @@ export const PRECAUTIONS = {
     measure: 'sends its current state in place of the stored snapshot, as etcd does',
     fault: 'a member that was added after that snapshot refuses it forever',
   },
+  'store-commit-first': {
+    measure: 'keeps a second membership change of a torn write only with a commit index that covers the first',
+    fault: 'a member is elected by outdated voters, and committed writes are lost',
+  },
 } as const satisfies Record<string, Precaution>;
 
 export type PrecautionName = keyof typeof PRECAUTIONS;

@@ -34,12 +34,16 @@ const ANYTHING: WalkProfile = {
     [[0, 0, 4], (walk) => walk.cluster.act('compact', walk.anyone())],
     [[0, 0, 4], (walk) => walk.stallDisk(walk.anyone())],
     [[0, 0, 0, 2], (walk) => walk.stallApply(walk.anyone())],
-    [[0, 0, 1], (walk) => walk.cluster.act(walk.below(2) === 0 ? 'crash' : 'power-loss', walk.anyone())],
+    [
+      [0, 0, 1],
+      (walk) => (walk.below(2) === 0 ? walk.cluster.act('crash', walk.anyone()) : walk.losePower(walk.anyone())),
+    ],
+    [[0, 0, 0, 1], (walk) => walk.rejoin()],
   ],
   reactions: [
     ['progressed', [0, 0, 4], (walk, node) => walk.isolate(node)],
     ['progressed', [0, 0, 2], (walk) => walk.partition()],
-    ['progressed', [0, 0, 0, 2], (walk, node) => walk.cluster.act('power-loss', node)],
+    ['progressed', [0, 0, 0, 2], (walk, node) => walk.losePower(node)],
     ['progressed', [0, 0, 6], (walk) => walk.cluster.act('read', walk.leader())],
   ],
 };
@@ -108,7 +112,8 @@ const CHANGING_MEMBERS: WalkProfile = {
     [[8], (walk) => walk.catchUp(walk.anyone())],
     [[0, 2], (walk) => walk.stallApply(walk.anyone())],
     [[2], (walk) => walk.lagBehind(walk.anyone())],
-    [[0, 2], (walk) => walk.cluster.act('power-loss', walk.anyone())],
+    [[0, 2], (walk) => walk.losePower(walk.anyone())],
+    [[0, 1], (walk) => walk.rejoin()],
   ],
   reactions: [
     ['timing-out', [0, 3], (walk, node) => walk.cluster.act('stall-disk', node)],
@@ -123,7 +128,7 @@ const OLD_MESSAGES: WalkProfile = {
     [[1, 3], (walk) => walk.cluster.act('read', walk.anyone())],
     [[0, 1], (walk) => walk.cluster.act('propose', walk.anyone())],
     [[0, 0, 1], (walk) => walk.cluster.act('transfer', walk.anyone(), walk.anyone())],
-    [[0, 0, 1], (walk) => walk.cluster.act('power-loss', walk.anyone())],
+    [[0, 0, 1], (walk) => walk.losePower(walk.anyone())],
     [[0, 4], (walk) => walk.deliver(walk.oldMessage())],
     [[0, 0, 1], (walk) => walk.repeatMessages(walk.anyone())],
   ],

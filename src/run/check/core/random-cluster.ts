@@ -1,4 +1,5 @@
 import type { Stream } from '../../../engine/index.js';
+import { EDITION } from '../edition.js';
 import type { ScheduleConstraints } from '../members/random-schedule.js';
 import { type FeatureName, settingsWithout } from './features.js';
 import { PRECAUTION_NAMES, type PrecautionName } from './precautions.js';
@@ -53,7 +54,7 @@ export function drawCluster(
     ...fixed,
     ...settingsWithout(lacks),
   };
-  const schedule = { level: 'core', seed: draws.below(1e9), settings, steps: [] } as const;
+  const schedule = { level: 'core', edition: EDITION, seed: draws.below(1e9), settings, steps: [] } as const;
   if (raft !== undefined && !safetyOnly && schedule.seed % COMPARED_ONLY_ONE_IN === 0)
     return { ...schedule, settings: { ...settings, ...drawUnsafe(draws, settings) }, isOnlyCompared: true };
   // A quarter of the runs end with a check of liveness; with a single voter all do, since it takes only a few steps.

@@ -11,6 +11,7 @@ import {
   words,
 } from '../../../checking/history/shape.js';
 import { listed } from '../../../words/list.js';
+import { editionShape } from '../edition.js';
 import { memberNames } from '../members/schedule.js';
 import { PRECAUTION_NAMES } from './precautions.js';
 
@@ -89,12 +90,15 @@ const stepShape = object({
   /** `nth` counts, from 0, the messages of this type that the peer sent to the member in that step. `sentMs: 0` means the latest one. */
   'message?': object({ type: text, sentMs: whole(0, 1e9), nth: whole(0, 1e9) }),
   'change?': changeShape,
+  /** For a loss of power: how many records of the unsynced writes reach the disk. Each entry is one, and then the hard state. Default: 0. */
+  'keptRecords?': whole(0, 1e9),
 });
 export type CoreStep = Shaped<typeof stepShape>;
 
 /** One run of the Raft core alone. A message that no step receives is lost, and one that two steps receive is duplicated. */
 export const coreScheduleShape = object({
   level: words(['core']),
+  'edition?': editionShape,
   seed: number,
   settings: settingsShape,
   steps: list(stepShape),
@@ -119,7 +123,12 @@ export function coreStepTexts({ settings, steps, healsWithout }: CoreSchedule): 
   return [...texts, { when: 'then', what: `${down}the network heals` }];
 }
 
-export function actionText({ action, peer = 0, message, change }: CoreStep, names: readonly string[]): string {
+export function actionText(
+  { action, peer = 0, message, change, keptRecords }: CoreStep,
+  names: readonly string[],
+): string {
+  if (action === 'power-loss' && keptRecords)
+    return `loses power after ${keptRecords} ${keptRecords === 1 ? 'record' : 'records'} of a write, and restarts`;
   const values = { message: message?.type, peer: names[peer - 1], change: change && changeText(change, names) };
   const what = ACTIONS[action].replace(/\{(\w+)\}/g, (_, name: keyof typeof values) => values[name] ?? 'nothing');
   return message === undefined || message.sentMs === 0 ? what : `${what} (sent at ${message.sentMs} ms)`;

@@ -48,6 +48,13 @@ export function* simplerCores(current: () => CoreSchedule): Generator<CoreSchedu
     }
   }
 
+  // Writes that are lost whole, or are torn sooner.
+  for (let i = 0; i < current().steps.length; i++) {
+    const { steps } = current();
+    for (let keptRecords = 0; keptRecords < (steps[i]!.keptRecords ?? 0) && current().steps === steps; keptRecords++)
+      yield { ...current(), steps: steps.with(i, { ...steps[i]!, keptRecords }) };
+  }
+
   // One timeout may replace many ticks.
   for (let i = 0; i < current().steps.length; i++) {
     const { steps } = current();

@@ -25,8 +25,10 @@ import { Observations } from '../../../model/observations.js';
 import type { MemberId } from '../../../model/raft/types.js';
 import { Cluster, policyNamed } from '../../cluster.js';
 import { CoverageMeter } from '../coverage.js';
+import { isFirstEdition } from '../edition.js';
 import type { EncounterLog } from '../steering/situations.js';
 import { type CheckedRun, type CheckRunOptions, CheckSubject } from '../subject.js';
+import { withoutSecondChange } from '../torn-writes.js';
 import { CheckClients } from './clients.js';
 import { FaultSteps } from './fault-steps.js';
 import { HistoryJudge } from './history-judge.js';
@@ -36,7 +38,7 @@ import { mutatedPolicy } from './mutated-policy.js';
 import { type RaftProbe, withProbe } from './raft-probe.js';
 import { POLL_INTERVAL_US, Recovery } from './recovery.js';
 import { checkScenario } from './scenario.js';
-import { type CheckSettings, type ClientStep, hasFault, memberNames, type Schedule, withNames } from './schedule.js';
+import { type ClientStep, hasFault, memberNames, type Schedule, withNames } from './schedule.js';
 
 /** How long the members have to elect the first leader. */
 const START_US = 20_000_000;
@@ -86,7 +88,7 @@ class CheckRun {
     const client = mutant?.client;
     this.cluster = new Cluster(checkScenario(settings), `check/${seed}`, {
       observations,
-      overrides: withProbe(withSettings(overrides, settings), this.probe()),
+      overrides: withProbe(withSettings(overrides, schedule), this.probe()),
       policyNamed: client ? mutatedPolicy(client) : (name) => plugIns?.balancer(name) ?? policyNamed(name),
       initialVoters: Array.from({ length: settings.voters }, (_, i) => (i + 1) as MemberId),
     });
@@ -269,17 +271,15 @@ function isSettled({ leader, members }: Cluster, voters: number): boolean {
   return members.slice(0, voters).every((member) => member.leader === leader.name);
 }
 
-/** Applies the settings that no scenario can hold. */
-function withSettings(
-  overrides: MemberOverrides | undefined,
-  { leaseCheckpointMs, batchLimits }: CheckSettings,
-): MemberOverrides | undefined {
-  if (leaseCheckpointMs === undefined && batchLimits === undefined) return overrides;
+/** Applies the settings that no scenario can hold, and the precaution `store-commit-first`. */
+function withSettings(overrides: MemberOverrides | undefined, schedule: Schedule): MemberOverrides {
+  const { leaseCheckpointMs, batchLimits } = schedule.settings;
   return () => {
     const own = overrides?.();
     const decisions = { ...(own?.decisions ?? etcdDecisions) };
     if (leaseCheckpointMs !== undefined) decisions.leaseCheckpointUs = leaseCheckpointMs * 1000;
     if (batchLimits !== undefined) decisions.limits = limitsOf(batchLimits);
+    if (!isFirstEdition(schedule)) decisions.tornRecordsToKeep = withoutSecondChange;
     return { ...own, decisions };
   };
 }

@@ -12,6 +12,7 @@ import {
   words,
 } from '../../../checking/history/shape.js';
 import type { FaultName } from '../../../model/faults/index.js';
+import { editionShape } from '../edition.js';
 import { callShape, describeCalls } from './call.js';
 
 /** The longest time that a schedule can state. */
@@ -224,6 +225,7 @@ export type Step = ClientStep | FaultStep;
  * leader is known.
  */
 export const scheduleShape = object({
+  'edition?': editionShape,
   seed: number,
   settings: settingsShape,
   /** How long steps and faults go on before everything is healed. */

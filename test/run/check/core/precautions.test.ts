@@ -22,7 +22,8 @@ describe.each(PRECAUTION_NAMES)('%s', (name) => {
   });
 
   it('hides a fault that the search finds', { tags: 'long' }, async () => {
-    const { found } = await explore({ ...CORE_SEARCH, without: [name] });
+    // Read Quorum would end the run before a read is stale.
+    const { found } = await explore({ ...CORE_SEARCH, without: [name], waived: ['Read Quorum'] });
     expect(found?.violation.property).toBe(stored(name).violation.property);
   });
 });

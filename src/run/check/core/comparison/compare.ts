@@ -15,6 +15,8 @@ export interface LibraryComparison {
 
 /** The real etcd-io/raft. */
 export interface RaftLibrary {
+  /** Whether the program has greeted as another implementation. */
+  readonly isOtherRaft: boolean;
   /** Makes the calls of a run, and compares the answers. */
   compare(log: CallLog): Promise<LibraryComparison>;
   /** Makes some calls, and blocks until their answers have come. The answers are valid until the next exchange. */

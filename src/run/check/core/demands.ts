@@ -1,0 +1,51 @@
+/*
+ * Decides which of the stricter *demands* apply to a run of the Raft core. A demand is a rule that etcd-io/raft keeps, but that
+ * a safe variant or another implementation may not. run.ts hands the result to the cluster.
+ */
+
+import {
+  A_CHANGE_ENDS,
+  A_TRANSFER_SUCCEEDS,
+  EVERY_OPERATION_ENDS,
+  hasOwnQuorums,
+  mustTransfer,
+  ONE_UNCOMMITTED_CHANGE,
+  READ_QUORUM,
+  readsByMajority,
+} from '../../../checking/properties.js';
+import { isFirstEdition } from '../edition.js';
+import type { CheckRunOptions, CheckSubject } from '../subject.js';
+import type { CoreSchedule } from './schedule.js';
+
+export interface Demands {
+  /** A leader confirms a read only if a quorum has answered it since the read began (read-ledger.ts). */
+  readonly readQuorum: boolean;
+  /** A stored log has at most one membership change after its durable commit index (../torn-writes.ts). */
+  readonly oneUncommittedChange: boolean;
+  /** A leader that keeps its term answers the reads that it has accepted. This demand and the following are judged in healing.ts. */
+  readonly answersReads: boolean;
+  /** That includes the reads which arrived before the leader's first commit. Another implementation may drop those. */
+  readonly answersEarlyReads: boolean;
+  /** A leader leaves an automatic joint configuration without a further proposal. */
+  readonly leavesJoint: boolean;
+  /** In an idle cluster, a transfer to a voter that has caught up succeeds. */
+  readonly transfers: boolean;
+}
+
+export function demandsOf(
+  schedule: CoreSchedule,
+  { decisions, isChecked }: CheckSubject,
+  { isOtherRaft = false }: CheckRunOptions,
+): Demands {
+  const { leaseReads, disableConfChangeValidation } = schedule.settings;
+  const applies = (property: string): boolean =>
+    !isFirstEdition(schedule) && !schedule.isOnlyCompared && isChecked(property);
+  return {
+    readQuorum: applies(READ_QUORUM) && readsByMajority(decisions) && !leaseReads,
+    oneUncommittedChange: applies(ONE_UNCOMMITTED_CHANGE) && !isOtherRaft && !disableConfChangeValidation,
+    answersReads: applies(EVERY_OPERATION_ENDS) && readsByMajority(decisions),
+    answersEarlyReads: !isOtherRaft,
+    leavesJoint: applies(A_CHANGE_ENDS) && !hasOwnQuorums(decisions),
+    transfers: applies(A_TRANSFER_SUCCEEDS) && mustTransfer(decisions),
+  };
+}
