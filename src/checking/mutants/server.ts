@@ -178,6 +178,20 @@ export const serverMutants: readonly Mutant[] = [
     ),
   },
   {
+    name: 'lost-revocation-not-retried',
+    source: 'etcd issue 10686: an expired lease whose revocation is dropped must be revoked again',
+    property: 'Lease Ends',
+    overrides: withMethod('lessor', 'expiredLeases', (expiredLeases, { parts: { lessor } }) => {
+      // A lease that a new term or grant has restarted expires at another time.
+      const revokedExpiries = new Map<number, number | undefined>();
+      return (nowUs, limit) => {
+        const fresh = expiredLeases(nowUs, limit).filter((id) => revokedExpiries.get(id) !== lessor.remainingUs(id, 0));
+        for (const id of fresh) revokedExpiries.set(id, lessor.remainingUs(id, 0));
+        return fresh;
+      };
+    }),
+  },
+  {
     name: 'no-restart-from-a-snapshot',
     source: 'Raft paper §7: a member restarts from its snapshot',
     property: 'Every Member Is Back',

@@ -11,6 +11,7 @@
 
 import type { Stream } from '../../../engine/index.js';
 import type { FaultName } from '../../../model/faults/index.js';
+import { EDITION } from '../edition.js';
 import { drawCalls } from './random-calls.js';
 import {
   type CheckSettings,
@@ -128,6 +129,7 @@ export function drawSchedule(
   ];
   const steps = [...faults, ...drawCalls(draws, shape, faults)];
   const schedule = {
+    edition: EDITION,
     seed: 1 + draws.below(1e9),
     settings,
     runMs,
@@ -135,6 +137,13 @@ export function drawSchedule(
     ...(draws.chance(0.1) && { awaitsLeases: true }),
     steps: fitted(steps, settings, runMs),
   };
+
+  // Any later election would redo what the leader has dropped, so the failing transfers replace all other disruptions.
+  if (disruptions.includes('move-leader') && actions.includes('crash') && settings.voters >= 3 && draws.chance(0.2)) {
+    const others = faults.filter(({ action }) => !(action in DISRUPTIONS));
+    const replaced = [...others, ...drawFailingTransfers(draws, shape), ...drawCalls(draws, shape, others)];
+    return { ...schedule, awaitsLeases: true, steps: fitted(replaced, settings, runMs) };
+  }
 
   // The strict check refuses the riskiest changes of membership, so most schedules do without it.
   const isStrict = hasFault(schedule.steps, 'change-members', 'add-learner') && draws.chance(0.25);
@@ -256,6 +265,23 @@ function drawDisruptions(draws: Stream, shape: RunShape, actionNames: readonly s
     else steps.push(mayLast && draws.chance(0.1) ? { ...step, lasting: true } : step);
     if (step.after === undefined) atMs += draws.chance(0.25) ? draws.below(30) : forMs + draws.below(2 * timeoutMs);
   }
+  return steps;
+}
+
+/**
+ * Transfers to a member that is down. The leader keeps its term, but drops all proposals for an election timeout each time. So it needs
+ * a second attempt at its own proposals, such as the revocation of a lease that expires meanwhile.
+ */
+function drawFailingTransfers(draws: Stream, { voters, runMs, timeoutMs, tickMs }: RunShape): Step[] {
+  const fault = { kind: 'fault', target: `m${1 + draws.below(voters)}`, forMs: 0, options: {} } as const;
+  const grant = { kind: 'lease-grant', leaseId: '$newLease', ttlSec: 1 } as const;
+  const downMs = 200 + draws.below(400);
+  const steps: Step[] = [
+    { kind: 'client', atMs: 0, client: 0, ask: 'calls', key: 0, calls: [grant] },
+    { ...fault, atMs: downMs, action: 'crash' },
+  ];
+  for (let atMs = downMs + draws.below(timeoutMs); atMs < runMs; atMs += timeoutMs + draws.below(2 * tickMs))
+    steps.push({ ...fault, atMs, action: 'move-leader' });
   return steps;
 }
 
