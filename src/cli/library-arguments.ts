@@ -29,6 +29,11 @@ export function wrongFirstArgument(
 /** Each warning is given once, since programs call these functions in loops. */
 const givenWarnings = new Set<string>();
 
+export function warnOnce(warning: string): void {
+  if (!givenWarnings.has(warning)) process.emitWarning(warning, 'EtcdsimWarning');
+  givenWarnings.add(warning);
+}
+
 /** @param known has a key for each option */
 export function warnOfUnknownOptions<Options extends object>(
   functionName: string,
@@ -40,8 +45,6 @@ export function warnOfUnknownOptions<Options extends object>(
     if (names.includes(name)) continue;
     const suggestion = nearest(name, names);
     const hint = suggestion === undefined ? `its options are ${names.join(', ')}` : `did you mean ${suggestion}?`;
-    const warning = `${functionName} has no option "${name}"; ${hint}`;
-    if (!givenWarnings.has(warning)) process.emitWarning(warning, 'EtcdsimWarning');
-    givenWarnings.add(warning);
+    warnOnce(`${functionName} has no option "${name}"; ${hint}`);
   }
 }

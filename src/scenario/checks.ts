@@ -13,6 +13,7 @@ import { type Choices, SHIPPED_CHOICES } from './choices.js';
 import { type Problem, problemOf } from './issues.js';
 import { withPatchesApart } from './releases.js';
 import { readSections, type ScenarioFile } from './schema.js';
+import { withStandardSpelling } from './spelling.js';
 
 export interface Checks {
   /** What may be named; default: what ships. */
@@ -25,6 +26,8 @@ interface CheckedData {
   readonly problems: readonly Problem[];
   /** Undefined if something could not be read. */
   readonly file: ScenarioFile | undefined;
+  /** Known even if other keys could not be read. */
+  readonly seed?: string | undefined;
 }
 
 /** Reads every section of a scenario, then checks the meaning of all that could be read. */
@@ -32,7 +35,7 @@ export function checkData(
   written: unknown,
   { choices = SHIPPED_CHOICES, fileProblem, assertionProblem }: Checks,
 ): CheckedData {
-  const data = withPatchesApart(inCurrentForm(written, choices.workloads));
+  const data = withPatchesApart(withStandardSpelling(inCurrentForm(written, choices.workloads), choices));
   const reading = readSections(data);
   const problems = reading.problems.map((problem) => problemOf(problem, data));
   if (reading.valid === undefined) return { problems, file: undefined };
@@ -53,5 +56,5 @@ export function checkData(
     const problem = assertion === undefined ? undefined : assertionProblem?.(assertion);
     if (problem !== undefined) context.add({ path: ['expect', i], ...problem });
   }
-  return { problems, file: reading.file };
+  return { problems, file: reading.file, seed: reading.valid.seed };
 }

@@ -1,10 +1,16 @@
+/*
+ * Finds the full path for a *short name*, which is the end of a path, such as `delay`. Flags, the axes of a file and the keys of named
+ * cases all go through `fullPathIn`. short-names.ts warns where its choice may surprise. This file also suggests paths for misplaced keys.
+ */
+
 import { groupBy, type OptionDeclarations } from '../engine/index.js';
 import { balancerOptionIn, balancersWith, choosesBalancer } from './balancer-options.js';
-import { type Choices, SHIPPED_CHOICES } from './choices.js';
-import { readDocument, readYamlValue } from './document.js';
+import { type Choices, namesOf, SHIPPED_CHOICES } from './choices.js';
+import { readDocument, readYamlValue, type ScenarioDocument } from './document.js';
 import { allOptions } from './option-at.js';
-import { formatPath, type KeyPath, parsePath, startsWith, valueAt } from './path.js';
+import { formatPath, isMap, type KeyPath, parsePath, startsWith, valueAt, withoutValueAt } from './path.js';
 import { SCENARIO } from './schema.js';
+import { withStandardSpelling } from './spelling.js';
 
 /** The path that is meant where several end in the same key. Otherwise the shortest wins. */
 const PREFERRED_PATHS: ReadonlySet<string> = new Set([
@@ -42,10 +48,11 @@ const pathsByKeyCache = new WeakMap<object, ReadonlyMap<string, readonly KeyPath
 const MAX_ALIKE = 200;
 
 /** The options with this key, or with the last key of this path. */
-function pathsOf(key: string, written: unknown): readonly KeyPath[] {
+export function pathsOf(key: string, written: unknown): readonly KeyPath[] {
   const data: object = Object(written);
   if (!pathsByKeyCache.has(data)) {
-    const paths = allOptions(data, SHIPPED_CHOICES).map(({ path }) => path);
+    // A sweep may have a thousand cases, whose names are no options.
+    const paths = allOptions(withoutValueAt(data, ['sweep', 'axes']), SHIPPED_CHOICES).map(({ path }) => path);
     pathsByKeyCache.set(
       data,
       groupBy(paths, (path) => normalizeKey(path.at(-1))),
@@ -76,7 +83,7 @@ export function likelyPaths(unknown: KeyPath, data: unknown): readonly string[] 
  * @param input the scenario's text
  */
 export function fullPath(short: string, input: string | Uint8Array, choices = SHIPPED_CHOICES): string {
-  return isTakenName(short, input) ? short : fullPathIn(short, dataOf(input), choices);
+  return isTakenName(short, input) ? short : fullPathIn(short, dataOf(input, choices), choices);
 }
 
 /** Whether a path begins with a section, or is the name of an axis of named cases. */
@@ -85,9 +92,98 @@ function isTakenName(path: string, input: string | Uint8Array): boolean {
   return Object.hasOwn(SCENARIO.of, section) || valueAt(dataOf(input), ['sweep', 'axes', path, 'cases']) !== undefined;
 }
 
-function dataOf(input: string | Uint8Array): unknown {
+function dataOf(input: string | Uint8Array, choices = SHIPPED_CHOICES): unknown {
   const reading = readDocument(input, '');
-  return reading.ok ? reading.document.data : undefined;
+  return reading.ok ? standardDocument(reading.document, choices).data : undefined;
+}
+
+/** A sweep reads the same document for each of its cells. */
+const standardDocuments = new WeakMap<object, WeakMap<Choices, ScenarioDocument>>();
+
+/** The document in the standard spelling, and with full paths for its axes. Places still refer to what is written. */
+export function standardDocument(document: ScenarioDocument, choices: Choices): ScenarioDocument {
+  const byChoices = standardDocuments.get(document) ?? new WeakMap<Choices, ScenarioDocument>();
+  standardDocuments.set(document, byChoices);
+  if (!byChoices.has(choices)) {
+    const { data, writtenKeys } = withFullAxes(withStandardSpelling(document.data, choices), choices);
+    const asWritten = (path: KeyPath) => path.map((key, i) => writtenKeys.get(formatPath(path.slice(0, i + 1))) ?? key);
+    byChoices.set(choices, {
+      data,
+      place: (path, what) => document.place(asWritten(path), what),
+      has: (path) => document.has(asWritten(path)),
+      textOf: (path) => document.textOf(asWritten(path)),
+    });
+  }
+  return byChoices.get(choices)!;
+}
+
+/**
+ * Gives each axis its full path. In named cases it only does so for the options of plug-ins, which sweep/cases.ts does not know.
+ *
+ * @returns also the keys that were replaced, by their new place in the data
+ */
+export function withFullAxes(
+  data: unknown,
+  choices: Choices,
+): { data: unknown; writtenKeys: ReadonlyMap<string, string> } {
+  const writtenKeys = new Map<string, string>();
+  const axes = valueAt(data, ['sweep', 'axes']);
+  if (!isMap(data) || !isMap(axes)) return { data, writtenKeys };
+  const withKeys = (map: object, at: KeyPath, pathOf: (key: string) => string): Record<string, unknown> => {
+    const taken = new Set(Object.keys(map));
+    const entries = Object.entries(map).map(([key, value]) => {
+      const path = pathOf(key);
+      if (taken.has(path)) return [key, value];
+      taken.add(path);
+      writtenKeys.set(formatPath([...at, path]), key);
+      return [path, value];
+    });
+    return Object.fromEntries(entries);
+  };
+
+  // An axis does not abbreviate another axis.
+  const settings = withoutValueAt(data, ['sweep']);
+  const casesOf = (axis: string): unknown => valueAt(axes, [axis, 'cases']);
+  const full = withKeys(axes, ['sweep', 'axes'], (key) => (casesOf(key) ? key : fullPathIn(key, settings, choices)));
+  const inCase = (key: string): string => (isOfPlugIn(key, data, choices) ? fullPathIn(key, data, choices) : key);
+  for (const axis of Object.keys(full)) {
+    const cases = casesOf(axis);
+    if (!isMap(cases)) continue;
+    const entries = Object.entries(cases).map(([name, content]) => [
+      name,
+      isMap(content) ? withKeys(content, ['sweep', 'axes', axis, 'cases', name], inCase) : content,
+    ]);
+    full[axis] = { ...Object(full[axis]), cases: Object.fromEntries(entries) };
+  }
+  return {
+    data: writtenKeys.size === 0 ? data : { ...data, sweep: { ...Object(data['sweep']), axes: full } },
+    writtenKeys,
+  };
+}
+
+/** The paths of the options of loaded plug-ins that have this name. */
+export function plugInPaths(option: string, data: unknown, choices: Choices): readonly string[] {
+  const owners = (kind: 'balancers' | 'variants' | 'workloads' | 'faults'): readonly unknown[] =>
+    choices[kind]
+      .filter(
+        ({ name, options = {} }) => Object.hasOwn(options, option) && !namesOf(SHIPPED_CHOICES[kind]).includes(name),
+      )
+      .map(({ name }) => name);
+  const sections: string[] = [];
+  if (owners('balancers').length > 0) sections.push('client.balancer');
+  if (owners('variants').length > 0) sections.push('cluster.variant');
+  if (owners('workloads').length > 0) sections.push('workload');
+  for (const [i, fault] of [valueAt(data, ['faults'])].flat().entries()) {
+    if (owners('faults').includes(valueAt(fault, ['action']))) sections.push(`faults[${i}]`);
+  }
+  return sections.map((section) => `${section}.${option}`);
+}
+
+/** Whether only a plug-in gives a short name its meaning. */
+function isOfPlugIn(short: string, data: unknown, choices: Choices): boolean {
+  return (
+    choices !== SHIPPED_CHOICES && plugInPaths(short, data, choices).length > 0 && fullPathIn(short, data) === short
+  );
 }
 
 /** Like `fullPath`, for a scenario as plain data. */
@@ -102,7 +198,9 @@ export function fullPathIn(short: string, data: unknown, choices = SHIPPED_CHOIC
   // Of several, the one that the file sets is meant, unless that is a whole section. Versions of etcd and Kubernetes are too easily mixed up.
   const own = found.filter((path) => !['undefined', 'object'].includes(typeof valueAt(data, parsePath(path) ?? [])));
   if (own.length === 1 && short !== 'version') return own[0]!;
-  return found.length === 1 ? found[0]! : short;
+  if (found.length === 1) return found[0]!;
+  const ofPlugIns = plugInPaths(short, data, choices);
+  return ofPlugIns.length === 1 ? ofPlugIns[0]! : short;
 }
 
 /** The options of the workload that `--set` chooses in place of the file's. */
@@ -110,7 +208,7 @@ function optionsOfChosenWorkload(set: readonly PathFlag[], { workloads }: Choice
   const chosen = set.findLast(({ path }) => ['workload', 'workload.kind', 'kind'].includes(path))?.value;
   const read = chosen === undefined ? undefined : readYamlValue(chosen, []);
   const kind = read && 'value' in read && (valueAt(read.value, ['kind']) ?? read.value);
-  return workloads.find(({ name }) => name === kind)?.options ?? {};
+  return workloads.find(({ name }) => name === kind || name === String(kind).toLowerCase())?.options ?? {};
 }
 
 /** A `--set` with its value, or a `--vary`. */
@@ -120,7 +218,7 @@ interface PathFlag {
 }
 
 /**
- * Settings or axes with their full paths. A balancer's option with a short name comes after the choice of the balancer.
+ * Settings or axes with their full paths. An option with a short name comes after the choice of its balancer or plug-in.
  *
  * @param set the values of `--set`, if the flags are axes
  */
@@ -139,8 +237,10 @@ export function withFullPaths<Flag extends PathFlag>(
   };
   const full = (flags ?? []).map((flag) => ({ ...flag, path: pathOf(flag.path) }));
   const balancerIndex = full.findLastIndex(({ path }) => choosesBalancer(path));
-  const earlyOptions = full.filter(
-    ({ path }, i) => i < balancerIndex && path !== flags![i]!.path && balancerOptionIn(path),
-  );
+  const earlyOptions = full.filter(({ path }, i) => {
+    const short = flags![i]!.path;
+    if (path === short) return false;
+    return balancerOptionIn(path) ? i < balancerIndex : isOfPlugIn(short, dataOf(input, choices), choices);
+  });
   return [...full.filter((flag) => !earlyOptions.includes(flag)), ...earlyOptions];
 }

@@ -92,7 +92,7 @@ interface TypedValue {
 }
 
 /** The type of the value that a map or list has under a key; undefined if nothing declares it. */
-function childType(parent: TypedValue, key: PathSegment): OptionType | undefined {
+export function childType(parent: TypedValue, key: PathSegment): OptionType | undefined {
   const { of } = parent;
   if (of.type === 'list' || of.type === 'names') return of.of;
   if (of.type === 'weights') return { type: 'number' };
@@ -114,7 +114,7 @@ function optionsOf({ of, written, choices }: TypedValue): OptionDeclarations {
 }
 
 /** Unwraps `derived` and `any-of` to the first map type, or list type if the value is a list; undefined if there is none. */
-function containerOf(type: OptionType, written: unknown): OptionType | undefined {
+export function containerOf(type: OptionType, written: unknown): OptionType | undefined {
   if (type.type === 'derived') return containerOf(type.of, written);
   if (type.type === 'any-of')
     return type.of.map((each) => containerOf(each, written)).find((each) => each !== undefined);

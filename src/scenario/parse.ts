@@ -21,11 +21,13 @@ import { SHIPPED_CHOICES } from './choices.js';
 import type { ResolvedScenario } from './config.js';
 import { readDocument } from './document.js';
 import type { ScenarioError } from './error.js';
-import { withFullPaths } from './find-path.js';
+import { standardDocument, withFullAxes, withFullPaths } from './find-path.js';
 import { type Problem, toError } from './issues.js';
 import { valueAt } from './path.js';
 import { resolve } from './resolve.js';
 import { applySettings, type DataWithSettings, placeOf, type Setting } from './settings.js';
+import { shortNameWarnings, type TypedFlags, usesInAxes, usesInFlags, withOtherMeanings } from './short-names.js';
+import { withStandardSpelling } from './spelling.js';
 import { casesAt, pathsSetBy } from './sweep/cases.js';
 import { isPlugInFile, plugInFilesInAxes } from './sweep/plug-in-files.js';
 import { readSweep, type SweepOptions, type SweepReading } from './sweep/read-sweep.js';
@@ -36,6 +38,13 @@ const MAX_PROBLEMS = 100;
 export interface ParseOptions extends SweepOptions {
   /** The values of `--set`, which replace those of the file. */
   readonly set?: readonly Setting[] | undefined;
+  /** The flags before their short names were expanded, if the caller has done that; default: `set` and `vary`. */
+  readonly typed?: TypedFlags | undefined;
+  /**
+   * Whether only the cells of the sweep will run. The scenario without its axes may then be invalid, in which case the first cell
+   * stands for it. Default: whether `vary` has an axis.
+   */
+  readonly runsOnlyCells?: boolean | undefined;
   /** The heap limit, for the warning about runs that will not fit; default: Node's usual one. */
   readonly heapBytes?: number | undefined;
 }
@@ -62,37 +71,51 @@ export function parseScenario(input: string | Uint8Array, fileName: string, opti
   // 1. Read the YAML. If that fails, nothing else can be checked.
   const reading = readDocument(input, fileName);
   if (!reading.ok) return reading;
-  const { document } = reading;
+  const { choices = SHIPPED_CHOICES, runsOnlyCells = Boolean(options.vary?.length) } = options;
+  const document = standardDocument(reading.document, choices);
 
   // 2. Apply `--set`. Flags may abbreviate a path, such as `delay` for `network.members.egress.delay`.
-  const set = withFullPaths(options.set, input, options.choices);
-  const vary = withFullPaths(options.vary, input, options.choices, set);
+  const set = withFullPaths(options.set, input, choices);
+  const vary = withFullPaths(options.vary, input, choices, set);
   const flags = applyFlags(document.data, { ...options, set, vary });
   const { data, settings } = flags;
+  const inAxes = options.sweep === 'ignored' ? [] : usesInAxes(reading.document, choices);
+  const nameUses = [...usesInFlags(options.typed ?? options, input, choices), ...inAxes];
+  const namedIn = { before: document.data, after: data, choices };
 
   // 3. Check the values.
-  const { file, problems: allProblems } = checkData(data, options);
-  const problems = allProblems.slice(0, MAX_PROBLEMS);
+  const own = checkData(data, options);
+  const problems = own.problems.slice(0, MAX_PROBLEMS);
   const withPlace = (problem: Problem) => toError(problem, placeOf(problem, document, settings));
-  const checkErrors = problems.filter(({ isWarning }) => !isWarning).map(withPlace);
-  const checkWarnings = problems.filter(({ isWarning }) => isWarning);
+  const ownErrors = problems.filter(({ isWarning }) => !isWarning);
 
   // 4. Read the sweep and check its cells. This also happens after errors, so that the user sees all errors at once.
   let sweepReading: SweepReading = { axes: [], errors: [] };
   if (options.sweep !== 'ignored') {
-    const seed = file?.seed ?? '1';
-    sweepReading = readSweep({ document, data, settings, problems, seed, set }, { ...options, vary });
+    sweepReading = readSweep({ document, data, settings, problems, seed: own.seed ?? '1', set }, { ...options, vary });
   }
-  const { errors: sweepErrors, warnings: sweepWarnings = [], ...sweep } = sweepReading;
+  const { errors: sweepErrors, warnings: sweepWarnings = [], mended = [], firstCell, ...sweep } = sweepReading;
 
-  const errors = [...flags.errors, ...checkErrors, ...sweepErrors];
-  if (errors.length > 0 || file === undefined) return { ok: false, errors: inFileOrder(errors) };
+  const remaining = runsOnlyCells ? ownErrors.filter((problem) => !mended.includes(problem)) : ownErrors;
+  const errors = [...flags.errors, ...remaining.map(withPlace), ...sweepErrors];
+  const validData = errors.length === 0 && ownErrors.length > 0 ? withStandardSpelling(firstCell, choices) : data;
+  const { file, problems: checkWarnings } = validData === data ? own : checkData(validData, options);
+  if (errors.length > 0 || file === undefined) {
+    return { ok: false, errors: inFileOrder(errors.map((error) => withOtherMeanings(error, nameUses, namedIn))) };
+  }
 
   // 5. Resolve the scenario. Only then can its need for memory be estimated.
   const scenario = resolve(file, sweep);
-  const scenarioWarnings = [...checkWarnings, ...checkMemory(scenario, options.heapBytes)].map(withPlace);
-  const warnings = inFileOrder([...flags.warnings, ...sweepWarnings, ...scenarioWarnings]);
-  return { ok: true, scenario, document: data, warnings };
+  const scenarioWarnings = [...checkWarnings.slice(0, MAX_PROBLEMS), ...checkMemory(scenario, options.heapBytes)].map(
+    withPlace,
+  );
+  const warnings = inFileOrder([
+    ...shortNameWarnings(nameUses, namedIn),
+    ...flags.warnings,
+    ...sweepWarnings,
+    ...scenarioWarnings,
+  ]);
+  return { ok: true, scenario, document: validData, warnings };
 }
 
 /**
@@ -103,11 +126,12 @@ function applyFlags(
   original: unknown,
   { set = [], vary = [], choices = SHIPPED_CHOICES }: ParseOptions,
 ): DataWithSettings {
-  const { data, settings, errors, warnings } = applySettings(original, set);
+  const { data: written, settings, errors, warnings } = applySettings(original, set);
+  const data = set.length === 0 ? written : withFullAxes(withStandardSpelling(written, choices), choices).data;
 
   // With `--vary` over balancers, an option is meant for those balancers that have it, so there is nothing to report here.
   const isBalancerVaried = vary.some(({ path }) => choosesBalancer(path));
-  if (!isBalancerVaried) {
+  if (!isBalancerVaried && settings.some(({ path }) => foreignOption(path, data, choices))) {
     // If `--set` or an axis of the file chooses the balancer, the same command may also be used for a balancer that has the option.
     const fileAxes = Object.keys(valueAt(data, ['sweep', 'axes']) ?? {}).flatMap((path) =>
       pathsSetBy({ path, ...casesAt(data, path) }),

@@ -27,6 +27,8 @@ const FAULT_TIME = derived(
   },
 );
 
+export const TARGET = { type: 'name' } as const;
+
 const FAULT = {
   at: keyOf(FAULT_TIME)('when it is injected, counted from the start of the workload', {
     optional: 'after one interval of `every`',
@@ -35,7 +37,7 @@ const FAULT = {
   action: choiceOf(SHIPPED_CHOICES.faults)('etcdsim list faults says what each does and which options it has'),
   target: keyOf({
     type: 'any-of',
-    of: [{ type: 'name' }, { type: 'list', of: { type: 'name' }, minLength: 1, maxLength: 100 }],
+    of: [TARGET, { type: 'list', of: TARGET, minLength: 1, maxLength: 100 }],
   })(
     'leader, follower (at the time of injection), or a member; for partition also a list of them; for partition and power-off also a zone',
   ),

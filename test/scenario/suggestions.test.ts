@@ -40,7 +40,7 @@ test.for([
 
 test('the line has the form of a file, or of an axis, if the error is in one', () => {
   expect(errorOf(`${PLAIN}quota: 1GB`, 'a.yaml')).toContain('\n  cluster: { raft: { quota-backend-bytes: 1GB } }');
-  expect(errorOf(`${PLAIN}sweep: { axes: { delay: [1ms, 2ms] } }`, 'a.yaml')).toContain(
+  expect(errorOf(`${PLAIN}sweep: { axes: { latency: [1ms, 2ms] } }`, 'a.yaml')).toContain(
     '\n  network.members.egress.delay: [1ms, 2ms]',
   );
   const vary = [{ path: 'quota', values: ['1GB', '2GB'] }];

@@ -77,10 +77,10 @@ const READS: ReadonlyMap<string, string> = new Map([
 const BALANCERS: ReadonlySet<string> = new Set(['pick-leader', 'round-robin']);
 
 /** The release of Kubernetes; undefined if there is none, or if an axis varies it. */
-export function releaseOf({ text, set, axes, choices }: VariedScenario): string | undefined {
+export function releaseOf({ text, set, axes, cells, choices }: VariedScenario): string | undefined {
   const deciding = axes.filter((axis) => pathsSetBy(axis).some((path) => /^workload(?:\.version|\.kind)?$/.test(path)));
   if (deciding.some(({ values }) => values.length > 1)) return undefined;
-  const fixed = deciding.map(({ path, values }) => ({ path, value: values[0]! }));
+  const fixed = axes.map(({ path, values }) => ({ path, value: cells?.[0]?.cell[path] ?? values[0]! }));
   const parsed = parseScenario(text, 'scenario.yaml', { set: [...set, ...fixed], choices, sweep: 'ignored' });
   return parsed.ok ? kubernetesRelease(parsed.scenario) : undefined;
 }

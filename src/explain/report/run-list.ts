@@ -1,7 +1,9 @@
 import type { Counterexample } from '../../run/check/counterexample.js';
 import { readDocument, readYamlValue } from '../../scenario/document.js';
+import { standardDocument } from '../../scenario/find-path.js';
 import { parsePath } from '../../scenario/path.js';
 import { type Setting, withCasesExpanded } from '../../scenario/settings.js';
+import { knownChoices } from '../read-scenario.js';
 import { applyEdits, type Edit } from '../sentence/edit.js';
 import type { ReportContent, ReportedRun, ScenarioRun } from './content.js';
 
@@ -26,7 +28,8 @@ export class RunList implements Pick<ReportContent, 'scenarios' | 'runs'> {
 export function textOfRun({ scenarios, isOneRun }: ReportContent, { scenario, set }: ScenarioRun): string {
   const text = scenarios[scenario]!;
   const reading = readDocument(text, 'scenario.yaml');
-  const edits = withCasesExpanded(reading.ok ? reading.document.data : undefined, set).map(({ path, value }): Edit => {
+  const data = reading.ok ? standardDocument(reading.document, knownChoices()).data : undefined;
+  const edits = withCasesExpanded(data, set).map(({ path, value }): Edit => {
     const read = readYamlValue(value, parsePath(path) ?? []);
     return { path, value: 'value' in read ? read.value : value };
   });

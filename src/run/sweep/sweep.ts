@@ -8,11 +8,13 @@
  */
 
 import {
+  formatScenarioError,
   InvalidScenario,
   parseScenario,
   type Setting,
   type SweepAxis,
   type SweepConfig,
+  withFullPaths,
 } from '../../scenario/index.js';
 import type { Cache } from '../cache/cache.js';
 import type { Input } from '../cache/identity.js';
@@ -57,6 +59,8 @@ export interface SweepOptions {
   readonly onCell?: (result: CellResult, done: number, total: number) => void;
   readonly onProgress?: (done: number, total: number) => void;
   /** Aborts the sweep at once. Results that were finished by then have been passed to `onCell`. */
+  /** Gets the scenario's warnings. */
+  readonly warn?: (warning: string) => void;
   readonly signal?: AbortSignal | undefined;
   /** Absolute paths of the files with the plug-ins that the scenario may name. */
   readonly plugIns?: readonly string[] | undefined;
@@ -86,20 +90,30 @@ export interface SweepOutput {
 export async function runSweep(options: SweepOptions): Promise<SweepOutput> {
   const { text, fileName, set = [], axes: vary, where, plugIns = [] } = options;
   const choices = choicesWith(await describePlugIns(plugIns));
-  const parsed = parseScenario(text, fileName, { set, vary, where, choices });
+  const parsed = parseScenario(text, fileName, { set, vary, where, choices, runsOnlyCells: true });
   if (!parsed.ok) throw new InvalidScenario(parsed.errors);
   const { sweep } = parsed.scenario;
+  for (const warning of parsed.warnings) options.warn?.(formatScenarioError(warning, ''));
   const baseline = findBaseline(sweep.axes, options.baseline, 'baseline');
 
   const cells = await runCells(sweep, options);
 
+  // After `vary: { delay }`, `cell.delay` works too. It is not enumerable, so a cell still has one key for each axis.
+  const paths = (vary ?? []).map((axis) => [axis.path, withFullPaths([axis], text, choices, set)[0]!.path] as const);
+  const withTypedNames = <Row extends Pick<CellResult, 'cell'>>(row: Row): Row => {
+    for (const [typed, full] of paths) {
+      if (!(typed in row.cell)) Object.defineProperty(row.cell, typed, { value: row.cell[full] });
+    }
+    return row;
+  };
+
   let rows: readonly SweepRow[] | undefined;
   return {
     get rows() {
-      rows ??= [...summaries(cells, { baseline })];
+      rows ??= [...summaries(cells, { baseline })].map(withTypedNames);
       return rows;
     },
-    cells,
+    cells: cells.map(withTypedNames),
   };
 }
 

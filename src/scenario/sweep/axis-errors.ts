@@ -24,27 +24,42 @@ export function validAxes(axes: readonly Axis[], data: unknown): { valid: Axis[]
   return { valid, errors };
 }
 
-/** Problems that cells have, but not the scenario without them. @param baseProblems the scenario's own problems */
+export interface CellProblems {
+  /** What cells have, but not the scenario without its axes. */
+  readonly errors: readonly ScenarioError[];
+  readonly warnings: readonly ScenarioError[];
+  /** The scenario's own problems that no cell has. */
+  readonly mended: readonly Problem[];
+  /** The scenario as it is in the first cell; undefined without cells. */
+  readonly firstCell: unknown;
+}
+
+/** Checks cells as scenarios. @param baseProblems the scenario's own problems */
 export function cellProblems(
   cells: readonly AxisCell[],
   data: unknown,
   baseProblems: readonly Problem[],
   checks: Checks,
-): Readonly<Record<'errors' | 'warnings', readonly ScenarioError[]>> {
+): CellProblems {
   const errors: ScenarioError[] = [];
   const warnings: ScenarioError[] = [];
   const known = new Set(baseProblems.map(problemKey));
+  const inCells = new Set<string>();
+  let firstCell: unknown;
   for (const cell of cells) {
     const paths = cell.map(({ axis }) => axis.path);
     const cellData = withoutForeignOptions(withCell(data, cell), paths, checks.choices ?? SHIPPED_CHOICES);
+    firstCell ??= cellData;
     for (const problem of checkData(cellData, checks).problems) {
+      inCells.add(problemKey(problem));
       if ((problem.isWarning && !problem.isCorrected) || known.has(problemKey(problem))) continue;
       known.add(problemKey(problem));
       const found = problem.isWarning ? warnings : errors;
       found.push(axisError(problem, cell, data, (value) => isCausedBy(problem, value, data, checks)));
     }
   }
-  return { errors, warnings };
+  const mended = baseProblems.filter((problem) => cells.length > 0 && !inCells.has(problemKey(problem)));
+  return { errors, warnings, mended, firstCell };
 }
 
 /** The scenario as it is in a cell. */

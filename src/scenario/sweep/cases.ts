@@ -47,9 +47,15 @@ export function unknownCase(name: string, names: readonly string[]): { problem: 
   };
 }
 
+/** A name that is a number also selects a case that spells the number differently, since up to 1.3.0 the case `1.0` was called `1`. */
+export function caseCalled(name: string, cases: unknown): string {
+  if (!isMap(cases) || Object.hasOwn(cases, name) || Number.isNaN(Number(name))) return name;
+  return Object.keys(cases).find((each) => String(Number(each)) === name) ?? name;
+}
+
 /** What a case sets, in the order in which it is written; undefined if there is no such case. */
 export function settingsOfCase(data: unknown, axis: string, name: string): readonly CaseSetting[] | undefined {
-  const writtenAt = [...pathOfCases(axis), name];
+  const writtenAt = [...pathOfCases(axis), caseCalled(name, valueAt(data, pathOfCases(axis)))];
   const content = valueAt(data, writtenAt);
   if (content === undefined) return undefined;
   if (content === null) return [];

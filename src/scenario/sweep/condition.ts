@@ -3,9 +3,9 @@ import { eitherOf } from '../../words/list.js';
 import type { Choices } from '../choices.js';
 import { readYamlValue } from '../document.js';
 import { type FoundOption, optionAt } from '../option-at.js';
-import { parsePath } from '../path.js';
+import { parsePath, valueAt } from '../path.js';
 import { SCENARIO } from '../schema.js';
-import { caseNames, unknownCase, unquoted } from './cases.js';
+import { caseCalled, caseNames, pathOfCases, unknownCase, unquoted } from './cases.js';
 
 /** A condition that cells have to meet, such as `2 * network.members.egress.delay <= client.request-timeout`. */
 export interface Condition {
@@ -76,7 +76,14 @@ function readComparison(text: string, { choices, axes, data: scenario }: KnownPa
   }
   const names = caseNames(scenario, left);
   if (names !== undefined)
-    return { text, paths: [], holds: caseTest({ axis: left, operator, name: unquoted(right) }, names) };
+    return {
+      text,
+      paths: [],
+      holds: caseTest(
+        { axis: left, operator, name: caseCalled(unquoted(right), valueAt(scenario, pathOfCases(left))) },
+        names,
+      ),
+    };
 
   // After `==` or `!=`, a word is a value, even if an axis ends in it: `faults[0].target == leader`.
   const isOrdered = /[<>]/.test(operator);

@@ -22,7 +22,7 @@ import { optionAt } from '../option-at.js';
 import { type KeyPath, parsePath, valueAt } from '../path.js';
 import { type AppliedSetting, placeOf, type Setting } from '../settings.js';
 import { writtenAxes } from './axes.js';
-import { cellProblems, validAxes as checkAxes, withCell } from './axis-errors.js';
+import { type CellProblems, cellProblems, validAxes as checkAxes, withCell } from './axis-errors.js';
 import { arrangeBalancerAxes } from './balancer-axes.js';
 import { caseNames } from './cases.js';
 import { type AxisCell, combinations, freeGroups, type SweepCell } from './cells.js';
@@ -52,9 +52,8 @@ interface ReadScenario {
 }
 
 /** The axes of a sweep. `cells` is only listed if samples or conditions make the sweep less than every combination of the values. */
-export interface SweepReading extends Omit<SweepConfig, 'replications'> {
+export interface SweepReading extends Omit<SweepConfig, 'replications'>, Partial<CellProblems> {
   readonly errors: readonly ScenarioError[];
-  readonly warnings?: readonly ScenarioError[];
 }
 
 /** A sweep with more cells is an error. Cells count before conditions leave any out. */
@@ -78,9 +77,10 @@ export function readSweep(scenario: ReadScenario, options: SweepOptions): SweepR
   const conditions = conditionsOf(scenario, options);
   if (conditions.length === 0 && validAxes.every(({ isSampled }) => !isSampled)) {
     let toCheck: readonly AxisCell[] = [];
-    if (validAxes.length > 0) toCheck = checksEveryCell(cellCount, options) ? combinations(groups) : groups.flat();
+    if (validAxes.length > 0)
+      toCheck = checksEveryCell(cellCount, options) ? combinations(groups) : besideFirstCell(groups);
     const found = cellProblems(toCheck, data, problems, options);
-    return { axes, errors: [...axisErrors, ...found.errors], warnings: found.warnings };
+    return { ...found, axes, errors: [...axisErrors, ...found.errors] };
   }
 
   // 3. Otherwise the cells have to be listed. That needs all axes to be valid, since a condition may refer to any of them.
@@ -94,10 +94,10 @@ export function readSweep(scenario: ReadScenario, options: SweepOptions): SweepR
   const toCheck = checksEveryCell(cells.length, options) ? cells : oneForEachValue(cells);
   const found = cellProblems(toCheck, data, problems, options);
   return {
+    ...found,
     axes,
     errors: [...conditionErrors, ...found.errors],
     cells: cells.map(valuesByPath),
-    warnings: found.warnings,
   };
 }
 
@@ -176,6 +176,12 @@ function conditionsOf(scenario: ReadScenario, { vary = [], where = [] }: SweepOp
 
   for (const text of where) conditions.push({ text, place: { kind: 'flag', flag: '--where' }, mayBeAlwaysTrue: false });
   return conditions;
+}
+
+/** The first cell, and those that differ from it in one group. */
+function besideFirstCell(groups: readonly (readonly AxisCell[])[]): readonly AxisCell[] {
+  const first = groups.map((group) => group[0]!);
+  return [first.flat(), ...groups.flatMap((group, i) => group.slice(1).map((other) => first.with(i, other).flat()))];
 }
 
 /** Picks a few cells in which every value of every axis occurs: for each value, the first cell that has it. */

@@ -4,6 +4,7 @@ import type { SweepAxis } from '../config.js';
 import type { ErrorPlace, ScenarioError } from '../error.js';
 import { optionAt } from '../option-at.js';
 import { parsePath } from '../path.js';
+import { respelled } from '../spelling.js';
 import type { AxisSource, AxisValue, WrittenAxis } from './axes.js';
 import { casesAt } from './cases.js';
 import { latinHypercube } from './latin-hypercube.js';
@@ -62,7 +63,15 @@ export function withValues(
   const axes = expanded.flatMap(({ values, ...axis }): Axis[] => {
     if ('listed' in values) {
       const texts = values.listed.map(({ text }) => text);
-      return [{ ...axis, ...casesAt(data, axis.path, texts), values: values.listed, isSampled: false }];
+      const named = casesAt(data, axis.path, texts);
+      const option = optionAt(data, parsePath(axis.path) ?? [], choices);
+      const listed = values.listed.map((value) => {
+        // Baselines and labels recognise built-in names by their standard spelling.
+        const text =
+          named.cases || 'missing' in option ? undefined : respelled(value.text, option.type, { choices, data });
+        return typeof text === 'string' ? { ...value, text } : value;
+      });
+      return [{ ...axis, ...named, values: listed, isSampled: false }];
     }
     if (!('valueAt' in values) || points.length === 0) return [];
     const dimension = sampledAxes.findIndex(({ path }) => path === axis.path);

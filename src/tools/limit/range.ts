@@ -117,7 +117,11 @@ export class SearchRange {
 const EXAMPLE = 'as in --vary workload.nodes=100..20000 or --vary network.members.egress.delay=0ms..200ms';
 
 /** @throws UsageError unless `--vary` names one setting and two ends */
-export function searchRange(axes: readonly SweepAxis[], valid: ValidScenario): SearchRange {
+export function searchRange(
+  axes: readonly SweepAxis[],
+  valid: ValidScenario,
+  { hasOwnValue = true } = {},
+): SearchRange {
   const [axis, second] = axes;
   if (axis === undefined) throw new UsageError('expected --vary PATH=LOW..HIGH, the setting to search', EXAMPLE);
   if (second !== undefined) {
@@ -133,7 +137,13 @@ export function searchRange(axes: readonly SweepAxis[], valid: ValidScenario): S
   const isWhole = isWholeAt(path, valid.document, valid.choices);
   const read = readRange(written, { isWhole });
   if ('problem' in read) throw new UsageError(`--vary ${path}: ${read.problem}`, read.hint?.replace(/,step=.*\w/, ''));
-  return new SearchRange({ path, from: written.from, to: written.to, isWhole, own: ownValue(path, valid) });
+  return new SearchRange({
+    path,
+    from: written.from,
+    to: written.to,
+    isWhole,
+    own: hasOwnValue ? ownValue(path, valid) : undefined,
+  });
 }
 
 function ownValue(path: string, { document, choices, scenario }: ValidScenario): string | undefined {

@@ -26,7 +26,10 @@ export const lintCommand = (session: Session) =>
       for (const file of files) {
         try {
           const source = readScenario(file);
-          const { plugIns, scenario, warnings } = await loadScenario(source, { own: { runPlugIns } });
+          const { plugIns, scenario, warnings } = await loadScenario(source, {
+            own: { runPlugIns },
+            runsOnlyCells: true,
+          });
           const { sweepSizeWarning } = await import('../../run/sweep/plan.js');
           const { heapLimitBytes } = await import('../../run/jobs/memory.js');
           const warning = sweepSizeWarning(scenario.sweep, scenario.sweep, heapLimitBytes());

@@ -91,14 +91,25 @@ function warnOfOtherVersion(identity: SweepIdentity): void {
   );
 }
 
-/** Up to 1.0.0, a `--set` of a balancer's option did not become an axis. Such an axis is dropped unless the shards have it. */
+/**
+ * Up to 1.0.0, a `--set` of a balancer's option did not become an axis. Such an axis is dropped unless the shards have it.
+ * Up to 1.3.0, the case `3.10` was called `3.1`, so cases keep the names that the shards have.
+ */
 function withAxesOf<Valid extends Pick<ValidScenario, 'scenario'>>(identity: SweepIdentity, parsed: Valid): Valid {
   const { sweep } = parsed.scenario;
   const axes = sweep.axes.filter(
     ({ path, values }) =>
       values.length > 1 || !balancerOptionIn(path) || identity.axes.some((axis) => axis.path === path),
   );
-  return { ...parsed, scenario: { ...parsed.scenario, sweep: { ...sweep, axes } } };
+  const stored = axes.map((axis) => (axis.cases && identity.axes.find(({ path }) => path === axis.path)) || axis);
+  const storedName = (path: string, name: string): string => {
+    const i = axes.findIndex((axis) => axis.cases && axis.path === path);
+    return stored[i]?.values[axes[i]!.values.indexOf(name)] ?? name;
+  };
+  const cells = sweep.cells?.map((cell) =>
+    Object.fromEntries(Object.entries(cell).map(([path, name]) => [path, storedName(path, name)])),
+  );
+  return { ...parsed, scenario: { ...parsed.scenario, sweep: { ...sweep, axes: stored, ...(cells && { cells }) } } };
 }
 
 /** Warns of what the identity does not cover, of folders that are no shards, and of corrupt lines. */

@@ -57,7 +57,14 @@ export async function fromCopy(copy: ScenarioCopy): Promise<{ source: ScenarioSo
   const unloadedPlugIns = (copy.files.missing ?? []).length > described.length;
   const choices = { ...choicesWith(described), unloadedPlugIns };
   // The sweep was validated before it ran, so checking each axis value once is enough.
-  const parsed = parseScenario(text, 'scenario.yaml', { set, vary, where, choices, sweep: 'by-value' });
+  const parsed = parseScenario(text, 'scenario.yaml', {
+    set,
+    vary,
+    where,
+    choices,
+    sweep: 'by-value',
+    runsOnlyCells: true,
+  });
   if (!parsed.ok) throw new InvalidScenario(parsed.errors);
   return {
     source: { path: 'scenario.yaml', shownAs: 'scenario.yaml', text, bytes: new TextEncoder().encode(text) },
