@@ -7,6 +7,7 @@ import type { ScenarioError } from '../scenario/index.js';
 import type { FinishedRun, PlayableScenario } from './known-runs.js';
 import type { ReplayedSchedule } from './simulate.js';
 import { SimulationThread } from './simulation-thread.js';
+import { pinnedSide, type SettingDifference, settingDifferences } from './two-sides.js';
 
 /** A finished run with everything that the page shows of it. */
 export interface PlayedRun extends Omit<FinishedRun, 'kind' | 'recording'> {
@@ -39,6 +40,8 @@ let before: PlayedRun | undefined;
 const past: string[] = [];
 /** A scenario that is to be pinned as soon as its run is there. */
 const toPin = shallowRef<PlayableScenario>();
+/** What a paired comparison is about (two-sides.ts); empty for a run that the user pinned. */
+const comparedSettings = shallowRef<readonly SettingDifference[]>([]);
 /** Counts the jobs, so that each knows whether it is still the newest. */
 let jobs = 0;
 
@@ -70,6 +73,20 @@ async function played(scenario: PlayableScenario): Promise<PlayedRun | undefined
   return ran;
 }
 
+/** In a paired comparison, the pinned side for a scenario. If that side has not changed, it keeps its text. */
+function counterpartOf(scenario: PlayableScenario): PlayableScenario | undefined {
+  const old = toPin.value ?? pinned.value;
+  if (old === undefined || comparedSettings.value.length === 0) return undefined;
+  const counterpart = validScenario(pinnedSide(scenario.text, comparedSettings.value));
+  const unchanged = toPin.value ?? validScenario(old.text);
+  return counterpart && settingDifferences(counterpart.data, unchanged?.data).length > 0 ? counterpart : unchanged;
+}
+
+function pair(presentText: string, other: PlayableScenario | undefined): void {
+  const present = validScenario(presentText);
+  comparedSettings.value = present && other ? settingDifferences(present.data, other.data) : [];
+}
+
 /**
  * The scenario that the page is about, and its newest run.
  *
@@ -91,6 +108,10 @@ export const session = {
   pinned,
   /** Whether a run is pinned, or will be when it has been computed. */
   isComparing: computed(() => pinned.value !== undefined || toPin.value !== undefined),
+  /** Whether an edit of a shared setting changes the pinned run too. */
+  isPaired: computed(() => comparedSettings.value.length > 0),
+  /** The pinned side of a paired comparison. Like `valid`, it follows an edit before its run is there. */
+  counterpart: computed(() => valid.value && counterpartOf(valid.value)),
   /** What the current run is compared with. */
   compared: computed(() => pinned.value ?? previous.value),
   isRunning,
@@ -100,10 +121,15 @@ export const session = {
    *
    * @param beside a scenario to pin
    */
-  async open(newText: string, beside?: string): Promise<void> {
+  async open(
+    newText: string,
+    beside?: string,
+    { isPaired = false }: { readonly isPaired?: boolean } = {},
+  ): Promise<void> {
     session.letGo();
     past.length = 0;
     toPin.value = beside === undefined ? undefined : validScenario(beside);
+    if (isPaired) pair(newText, toPin.value);
     await session.write(newText);
     if (text.value === newText) previous.value = undefined;
   },
@@ -115,11 +141,16 @@ export const session = {
     if (!continues) before = run.value?.schedule === undefined ? run.value : undefined;
     const job = ++jobs;
     isRunning.value = true;
-    if (toPin.value !== undefined) await played(toPin.value);
+    const counterpart: PlayableScenario | undefined = session.counterpart.value;
+    if (toPin.value !== undefined) toPin.value = counterpart ?? toPin.value;
+    const [other, pairing] = [counterpart ?? toPin.value, comparedSettings.value];
+    const otherRun = other === undefined || other.text === pinned.value?.text ? pinned.value : await played(other);
     const ran = job === jobs ? await played(scenario) : undefined;
     if (job === jobs) isRunning.value = false;
     // While a number is dragged, intermediate results are shown too.
     if (ran === undefined) return;
+    // Both sides change at once, unless the user has ended that comparison meanwhile.
+    if (counterpart && otherRun && pairing === comparedSettings.value) pinned.value = otherRun;
     previous.value = before;
     run.value = ran;
   },
@@ -171,14 +202,21 @@ export const session = {
     thread.stop();
   },
 
-  /** Keeps the run of the present scenario beside the next ones, also if it is still being computed. */
-  pin(): void {
+  /**
+   * Keeps the run of the present scenario beside the next ones, also if it is still being computed.
+   *
+   * @param edits make the other side of a paired comparison
+   */
+  pin(edits: readonly Edit[] = []): void {
     const isUnderWay = isRunning.value && valid.value?.text !== run.value?.text;
     pinned.value = isUnderWay ? undefined : run.value;
     toPin.value = isUnderWay ? valid.value : undefined;
+    pair(applyEdits(text.value, edits), valid.value);
+    if (edits.length > 0) void session.edit(edits);
   },
 
   letGo(): void {
+    comparedSettings.value = [];
     pinned.value = undefined;
     toPin.value = undefined;
   },

@@ -2,8 +2,10 @@ import { computed, ref, watch } from 'vue';
 import { verdictOf } from '../explain/verdict/verdict.js';
 import { routesOf } from '../explain/why/routes.js';
 import { storyOf } from '../explain/why/story.js';
-import { session } from './session.js';
+import { sentences } from '../words/list.js';
+import { session, validScenario } from './session.js';
 import { Ways } from './stage/ways.js';
+import { differencesText, settingDifferences } from './two-sides.js';
 import { findings } from './verdict/experiments.js';
 import { headlineOf } from './verdict/headline.js';
 
@@ -29,7 +31,14 @@ export const plainVerdict = computed(() => {
 /** The answer to the scenario's question, or how the run differs from the pinned one, or else the plain verdict. */
 export const presentVerdict = computed(() => {
   const [run, pinned] = [session.run.value, session.pinned.value];
-  return run && headlineOf(run, plainVerdict.value!, pinned?.text === run.text ? undefined : pinned);
+  if (run === undefined) return undefined;
+  if (pinned === undefined || pinned.text === run.text) return headlineOf(run, plainVerdict.value!);
+
+  // A question names the one setting that it is about. Any other result has to say what was compared.
+  const headline = headlineOf(run, plainVerdict.value!, pinned);
+  const [present, other] = [run, pinned].map(({ text }) => validScenario(text)?.data);
+  if (headline.question !== undefined && settingDifferences(present, other).length === 1) return headline;
+  return { ...headline, reason: sentences(headline.reason, differencesText(present, other)) };
 });
 
 /** When the leader was elected whose election is explained; undefined: none. */

@@ -45,7 +45,7 @@ const allowQuorumLoss: Repair = (text) => withWritten(text, ['allow-quorum-loss'
 
 /** Repairs by the path of the error. The first match applies. */
 const REPAIRS: readonly (readonly [where: RegExp, repair: Repair])[] = [
-  [/^faults\[\d+\]\.target$/, (text, path) => withWritten(text, path, 'follower')],
+  [/^faults\[\d+\]\.target\b/, (text, path) => withWritten(text, path.slice(0, 3), 'follower')],
   [/^faults\[\d+\]$/, allowQuorumLoss],
   [/^faults\[\d+\]\./, remove],
   [/\.loss$/, allowQuorumLoss],

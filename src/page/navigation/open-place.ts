@@ -66,7 +66,7 @@ async function openNamed(next: Place): Promise<void> {
   if (text === undefined) throw new BadLink(`This version of etcdsim has no ${next.kind} called "${name}".`);
   takeQuestion({});
   opened = textsOf({ text, pinned });
-  await session.open(text, pinned);
+  await session.open(text, pinned, { isPaired: true });
   const run = session.run.value;
   if (run?.text === text) player.seek(openingUs(run.recording, player.elections.value));
 }
@@ -79,7 +79,7 @@ async function openLink(packed: string): Promise<void> {
     notice.value = `This link was made by version ${version} of etcdsim. This is version ${__VERSION__}, so some results may differ.`;
   }
   // The session has read the text by the time this returns. Only the run is still to come.
-  const played = session.open(text, pinned);
+  const played = session.open(text, pinned, shared);
   const { run, errors } = session;
   const problem = errors.value[0];
   if (problem !== undefined) throw new BadLink(`The scenario in this link has an error: ${problem.message}`);

@@ -1,6 +1,5 @@
 <script setup lang="ts">
 import { computed, onBeforeUpdate, onUpdated, ref, shallowRef } from 'vue';
-import { readScenario } from '../../explain/read-scenario.js';
 import { additionsTo } from '../../explain/sentence/additions.js';
 import { comparisonsOf, differencesOf } from '../../explain/sentence/comparison.js';
 import type { MenuChoice, NumberInput } from '../../explain/sentence/control.js';
@@ -8,7 +7,7 @@ import type { Edit } from '../../explain/sentence/edit.js';
 import { inOrderOfTime } from '../../explain/sentence/fault-clause.js';
 import { plainText, sentenceOf, UNKNOWN_LENGTH_US } from '../../explain/sentence/sentence.js';
 import { SHIPPED_CHOICES } from '../../scenario/index.js';
-import { session } from '../session.js';
+import { session, validScenario } from '../session.js';
 import ChoiceMenu from './choice-menu.vue';
 import NumberWord from './number-word.vue';
 
@@ -49,15 +48,13 @@ const comparisons = computed(() => comparisonsOf(described.value));
 /** The sentence of the run that is kept beside this one. */
 const other = computed(() => {
   if (pinned.value === undefined) return undefined;
-  const { text, settings } = pinned.value;
-  const parsed = readScenario(text);
-  return sentenceOf(settings, { data: parsed.ok ? parsed.document : {} });
+  const scenario = session.counterpart.value ?? validScenario(pinned.value.text);
+  return sentenceOf((scenario ?? pinned.value).settings, { data: scenario?.data ?? {} });
 });
 const differences = computed(() => other.value && differencesOf(sentence.value, other.value));
 
 function compare({ edits }: MenuChoice): void {
-  session.pin();
-  if (edits.length > 0) void session.edit(edits);
+  session.pin(edits);
 }
 
 function setNumber(value: number, input: NumberInput, continues: boolean): void {

@@ -12,6 +12,8 @@ export interface SharedRun {
   readonly atS: number;
   /** The scenario that it is compared with, if one was pinned. */
   readonly pinned?: string | undefined;
+  /** Whether an edit of a shared setting changes the pinned scenario too. */
+  readonly isPaired?: boolean;
   /** The version of etcdsim that made the link. */
   readonly version: string;
   /** The sender's question. */
@@ -38,13 +40,15 @@ const LARGEST_CONTENT = 64_000;
 const FORMAT = '2';
 /** In this format, scenarios without a version meant etcd 3.5. */
 const FIRST_FORMAT = '1';
+/** Begins the pinned scenario of a paired comparison. To earlier pages, it is a comment. */
+const PAIRED = '# etcdsim: paired\n';
 
 /** Packs a run into characters that a URL may contain. */
 export async function packRun(run: SharedRun): Promise<string> {
   const { text, atS, pinned = '', version, question = '', hidesAnswer, sweep } = run;
   // Earlier pages ignore the items that they do not know, and take an empty text for none. So they still open the run.
   const more: unknown[] = [];
-  if (pinned || question || sweep) more.push(pinned);
+  if (pinned || question || sweep) more.push(pinned && run.isPaired ? PAIRED + pinned : pinned);
   if (question || sweep) more.push(question, hidesAnswer ? 1 : 0);
   if (sweep) more.push(sweep);
   const content = JSON.stringify([version, Math.round(atS * 1000) / 1000, text, ...more]);
@@ -105,7 +109,10 @@ function readContent(content: string): SharedRun {
   const sweep = readForm(storedSweep);
   if (storedSweep !== undefined && sweep === undefined) throw new BadLink('The sweep in this link is damaged.');
   const asked = question ? { question, hidesAnswer: hidesAnswer === 1 } : {};
-  return { version, atS: Number(atS), text, pinned: pinned || undefined, ...asked, sweep };
+  const beside = pinned?.startsWith(PAIRED)
+    ? { pinned: pinned.slice(PAIRED.length), isPaired: true }
+    : { pinned: pinned || undefined };
+  return { version, atS: Number(atS), text, ...beside, ...asked, sweep };
 }
 
 /** A file that a scenario names: a plug-in, a recording or a model. Models that ship have names without a dot. */

@@ -51,7 +51,8 @@ export function shownRun(): SharedRun | undefined {
     text: sweep === undefined ? run.text : session.valid.value!.text,
     sweep,
     atS: player.nowS.value,
-    pinned: session.pinned.value?.text,
+    pinned: ((sweep && session.counterpart.value) ?? session.pinned.value)?.text,
+    ...(session.isPaired.value && { isPaired: true }),
     version: __VERSION__,
     ...(question !== '' && { question, hidesAnswer: isExercise.value }),
   };

@@ -64,7 +64,7 @@ export function restoreSaved(): void {
   takeQuestion(shared);
   const restore = async (): Promise<void> => {
     takeSweep(shared.sweep, { isExercise: shared.hidesAnswer });
-    if (shared.pinned !== undefined) await session.open(shared.text, shared.pinned);
+    if (shared.pinned !== undefined) await session.open(shared.text, shared.pinned, shared);
     player.seek(session.run.value!.recording.startUs + shared.atS * 1e6);
   };
   watch(session.run, restore, { once: true, flush: 'post' });

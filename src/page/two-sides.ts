@@ -1,0 +1,72 @@
+/*
+ * The two sides of a comparison in the playground: the *pinned* scenario, and the present one, which the user edits.
+ *
+ * A comparison that the page offers is *paired*: it is about the settings in which its sides differ at first, and all other settings
+ * are shared. A run that the user pinned stays as it is.
+ *
+ * Example: round robin is pinned beside pick leader. If the user changes the delay, both sides get the new delay.
+ */
+
+import { stringify } from 'yaml';
+import { knownChoices } from '../explain/read-scenario.js';
+import { mended } from '../explain/sentence/mend.js';
+import { withoutValue, withWritten } from '../explain/sentence/splice.js';
+import { optionAt } from '../scenario/option-at.js';
+import { formatPath, isMap, type KeyPath, valueAt } from '../scenario/path.js';
+import { listed } from '../words/list.js';
+
+/** A setting in which two scenarios differ. */
+export interface SettingDifference {
+  readonly path: KeyPath;
+  /** Undefined if the pinned scenario leaves the setting out. */
+  readonly pinned: unknown;
+}
+
+/** These do not change a run. */
+const IGNORED = ['name', 'description', 'sweep', 'expect', 'measure', 'allow-quorum-loss'];
+/** The keys inside these only make sense together. */
+const WHOLE = ['client.balancer', 'network.zones'];
+
+/** Compares two scenarios as plain data. A default that only one of them writes out is no difference. */
+export function settingDifferences(
+  presentData: unknown,
+  pinnedData: unknown,
+  path: KeyPath = [],
+): readonly SettingDifference[] {
+  const [present, pinned] = [valueAt(presentData, path), valueAt(pinnedData, path)];
+  const name = formatPath(path);
+  if (IGNORED.includes(name)) return [];
+
+  if (isMap(present ?? {}) && isMap(pinned ?? {})) {
+    const keys = Object.keys({ ...Object(present), ...Object(pinned) });
+    const inner = keys.flatMap((key) => settingDifferences(presentData, pinnedData, [...path, key]));
+    if (inner.length === 0 || !WHOLE.includes(name)) return inner;
+  }
+  return valueText(presentData, path) === valueText(pinnedData, path) ? [] : [{ path, pinned }];
+}
+
+/** The value of a setting, or its default, on one line. */
+function valueText(data: unknown, path: KeyPath): string {
+  const option = optionAt(data, path, knownChoices());
+  const value =
+    valueAt(data, path) ?? ('missing' in option ? 'none' : (option.written ?? option.optional ?? 'the default'));
+  if (Array.isArray(value) && value.length === 0) return 'none';
+  return typeof value === 'object' ? stringify(value, { flow: true, lineWidth: 0 }).trim() : String(value);
+}
+
+/** `The two runs differ in cluster.members (5 instead of 3).` Empty if they differ in nothing. */
+export function differencesText(presentData: unknown, pinnedData: unknown): string {
+  const texts = settingDifferences(presentData, pinnedData).map(
+    ({ path }) => `${formatPath(path)} (${valueText(presentData, path)} instead of ${valueText(pinnedData, path)})`,
+  );
+  return texts.length === 0 ? '' : `The two runs differ in ${listed(texts)}.`;
+}
+
+/** The pinned side of a paired comparison: the present scenario, with the pinned values of the settings that are compared. */
+export function pinnedSide(presentText: string, compared: readonly SettingDifference[]): string {
+  let text = presentText;
+  for (const { path, pinned } of compared) {
+    text = pinned === undefined ? withoutValue(text, path) : withWritten(text, path, pinned);
+  }
+  return mended(text);
+}
