@@ -20,7 +20,7 @@ export interface ComparedWith {
 }
 
 /** Says what the intervals of `errorForAll` mean. */
-export const HOW_CERTAIN = 'The intervals are adjusted for multiple comparisons, to a false discovery rate of 5 %.';
+export const HOW_CERTAIN = 'The intervals are adjusted for multiple comparisons.';
 
 /** A short description of a cell: `balancers, delay 15ms, faults crash leader`. */
 export function cellLabel({ scenario, cell }: Pick<DifferenceRow, 'scenario' | 'cell'>): string {

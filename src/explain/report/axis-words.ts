@@ -247,6 +247,11 @@ export function wordsOf(scenario: VariedScenario): {
 
 function inProse(axis: WordedAxis, { aliases }: VariedScenario): WordedAxis {
   if (axis.hasCases) return axis;
+  // These paths end in the name of a zone or a host, which says nothing by itself.
+  const name = axis.path
+    .replace(/^network\.zones\.rtt\.([^.]+)\.([^.]+)$/, 'RTT from $1 to $2')
+    .replace(/^network\.zones\.of\./, 'zone of ');
+  if (name !== axis.path) return { ...axis, name, quantity: name };
   if (axis.path === 'workload.operations') {
     return { ...axis, values: axis.values.map((each) => ({ ...each, label: READS.get(each.value) ?? each.label })) };
   }

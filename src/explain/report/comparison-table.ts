@@ -113,7 +113,7 @@ function notesOf(shown: readonly AxisComparison[], { rows, factorKind }: SweepCo
   const lacksFactor = tested.some(({ paired }) => factorOf(paired, factorKind) === undefined);
   const notes = [
     tested.length > 0 ? '± and [ ] are 95 % confidence intervals.' : '',
-    tested.length > 0 && rows.length > 1 ? 'Those of differences are adjusted to a false discovery rate of 5 %.' : '',
+    tested.length > 0 && rows.length > 1 ? 'Those of differences are adjusted for multiple comparisons.' : '',
     lacksFactor ? 'A ratio is shown as "-" if it would divide by a mean that may be 0.' : '',
     tested.some((row) => onlyFactorDiffers(row, factorKind))
       ? 'The result tests the difference, not the ratio; if the two disagree, raise --replications.'

@@ -23,6 +23,7 @@ import {
 import { type AxisComparison, compareAlong, type Different, type Outcome } from '../../run/judging/comparison.js';
 import { harmMetricsOf, isLarge } from '../../run/judging/harm.js';
 import { meaningIn } from '../../run/judging/metric-meaning.js';
+import { parseMetric } from '../../run/measuring/metric-key.js';
 import type { Censoring } from '../../run/result.js';
 import type { WordedAxis } from './axis-words.js';
 import { type Grid, unitOf } from './grid.js';
@@ -37,6 +38,8 @@ export interface SweepComparison {
   readonly rows: readonly AxisComparison[];
   /** Only in a further metric: the rows that show what the main metric hides. The findings are about these. */
   readonly hiddenRows?: readonly AxisComparison[];
+  /** Whether the metric is the latency of one stream or kind of request. */
+  readonly isOfPart?: true;
   /** The most important first. */
   readonly findings: readonly Finding[];
   readonly isSpeed: boolean;
@@ -57,7 +60,7 @@ const comparisons = new WeakMap<SweptScenario, readonly SweepComparison[]>();
 
 /**
  * The comparison in the main metric, then those in other metrics that show a harm which the main one hides: first a more
- * serious harm, then the price that the best value pays, then any other.
+ * serious harm, then the price that the best value pays, then any other. The last may be a stream or kind of request that loses.
  *
  * @returns nothing if no two cells differ in one axis alone, as in a sweep of samples
  */
@@ -92,7 +95,50 @@ function compareMetrics(swept: SweptScenario): readonly SweepComparison[] {
     );
     if (hiddenRows.length > 0) shown.push({ ...other, hiddenRows, findings: findingsOf(hiddenRows, other.factorKind) });
   }
-  return shown;
+  if (shown.length > MAX_FURTHER_METRICS || !shown.some(({ isSpeed }) => isSpeed)) return shown;
+  const loser = losingPart(partLatencies(swept).map(compare), shown);
+  return loser === undefined ? shown : [...shown, loser];
+}
+
+/** The mean latencies of the workload's streams, then of its kinds of request. Users of Kubernetes see neither. */
+function partLatencies({ cells }: SweptScenario): readonly string[] {
+  const names = Object.keys(cells[0]!.metrics);
+  if (names.includes('api_calls') || names.includes('total')) return [];
+  const means = names.filter((name) => parseMetric(name).statistic === 'mean');
+  const streams = means.filter((name) => parseMetric(name).family.endsWith('latency_*'));
+  const kinds = means.filter((name) => parseMetric(name).family.endsWith('_latency'));
+  return streams.length + kinds.length > 1 ? [...streams, ...kinds] : [];
+}
+
+/** Of the streams and kinds of request, the one that loses most where no table so far shows a loss. */
+function losingPart(parts: readonly SweepComparison[], shown: readonly SweepComparison[]): SweepComparison | undefined {
+  const lossOf = ({ paired }: AxisComparison): number =>
+    Math.abs(paired!.difference) / Math.min(paired!.mean, paired!.baselineMean);
+  const isHiddenLoss = (row: AxisComparison, i: number): boolean => {
+    const winner = winnerOf(row);
+    const earlier = shown.map(({ rows }) => winnerOf(rows[i]!)).filter(Boolean);
+    if (winner === undefined || earlier.includes(winner)) return false;
+    // A part may have few requests, so without a test, or without a result to contradict, its loss has to be large.
+    if (earlier.length === 0) return winner === 'reference' && isLarge(row.paired!);
+    return row.paired!.n > 1 ? lossOf(row) >= NEWS_SHARE : isLarge(row.paired!);
+  };
+  const candidates = parts.map((part) => ({ ...part, hiddenRows: part.rows.filter(isHiddenLoss) }));
+  const worst = greatest(candidates, ({ hiddenRows }) => max(hiddenRows, lossOf));
+  return worst && { ...worst, isOfPart: true, findings: findingsOf(worst.hiddenRows, worst.factorKind) };
+}
+
+/** If the compared axis makes no clear difference: the largest difference along another axis, among the cells of the reference. */
+export function otherAxisEffect(
+  main: SweepComparison,
+  swept: SweptScenario,
+): { readonly along: SweepComparison; readonly row: AxisComparison } | undefined {
+  if (main.rows.some(({ outcome }) => isNotable(outcome))) return undefined;
+  const effects = main.otherAxes.flatMap((axis) => {
+    const along = compareMetric(main.grid, { axis, reference: axis.values[0]!.value, swept });
+    const rows = along.rows.filter((row) => row.cell[main.axis.path] === main.reference && isNotable(row.outcome));
+    return rows.filter((row) => sizeOf(row) >= NEWS_SHARE * row.paired!.baselineMean).map((row) => ({ along, row }));
+  });
+  return greatest(effects, ({ row }) => sizeOf(row));
 }
 
 /** A more serious harm than the main metric's is shown even if its difference is only large, and not significant. */
