@@ -2,7 +2,7 @@ import { groupBy } from '../../engine/index.js';
 import { spanText } from '../../words/duration.js';
 import { counted, countText } from '../../words/number.js';
 import { uptimeSec } from './elapsed.js';
-import { diskOf, testedMember } from './facts/disk.js';
+import { diskOf, diskTestOf } from './facts/disk.js';
 import type { Cast } from './log/cast.js';
 import type { MeasuredMember } from './members.js';
 import {
@@ -20,7 +20,7 @@ import {
 } from './parsed-input.js';
 import { pingAccount } from './pings.js';
 import { claimsAbout, isPlaceholder, memberOf } from './settings/claims.js';
-import { flagCalled, isSimulated, sameValue, TIMEOUTS, writtenValue } from './settings/flags.js';
+import { flagCalled, isSimulated, missingEffect, sameValue, TIMEOUTS, writtenValue } from './settings/flags.js';
 import { type Setup, setupsOf } from './settings/setups.js';
 
 /** What `import` took from one source (`told`) and what it ignored (`unused`), as phrases for the user. */
@@ -97,7 +97,7 @@ function accountOf(inputs: readonly ParsedInput[], { members, parsedInputs, cast
     case 'ping':
       return joined(inputs.map((ping) => pingAccount(ping as Ping, { members, parsedInputs })));
     case 'disk-test':
-      return joined(inputs.map((test) => diskTestAccount(test as DiskTest, members)));
+      return joined(inputs.map((test) => diskTestAccount(test as DiskTest, { members, parsedInputs })));
     case 'disk-history':
       return told('how its disk did over time');
     case 'settings':
@@ -145,18 +145,46 @@ function linesAccount({ understood, routine, unread, unsigned }: LogLines): Pars
   };
 }
 
-function diskTestAccount(test: DiskTest, members: readonly MeasuredMember[]): ParseResult {
-  const member = testedMember(test, members);
-  const measured = members.filter((each) => diskOf(each) !== undefined);
-  const name = member?.name ?? 'members without metrics';
-  if (members.length === 0) return { told: ['a disk test'], unused: [] };
-  if (member === undefined ? measured.length < members.length : !measured.includes(member)) {
-    return { told: [`the disk of ${name}`], unused: [] };
+function diskTestAccount(test: DiskTest, cluster: Omit<Cluster, 'cast'>): ParseResult {
+  const why = whyUnused(test, cluster);
+  if (why !== undefined) return { told: [], unused: [why] };
+  const name = test.member ?? 'members without metrics';
+  return { told: [cluster.members.length === 0 ? 'a disk test' : `the disk of ${name}`], unused: [] };
+}
+
+/** Undefined if some member gets the disk of this test. */
+function whyUnused(test: DiskTest, { members, parsedInputs }: Omit<Cluster, 'cast'>): string | undefined {
+  if (members.length === 0) return undefined;
+  const member = members.find(({ name }) => name === test.member);
+  const subject = `the disk test of ${member?.name ?? 'any member'}`;
+  if (member?.isLearner) return `${subject}, since learners are left out`;
+  const unmeasured = (member ? [member] : members).filter((each) => !each.isLearner && diskOf(each) === undefined);
+  if (unmeasured.length === 0) return `${subject}, since metrics show how etcd's own fsyncs did`;
+
+  const used = unmeasured.map((each) => diskTestOf(each, parsedInputs)!);
+  if (used.includes(test)) return undefined;
+  const slowest = used.find((other) => other.member === test.member);
+  const why = slowest ? `the slowest counts, in ${slowest.source}` : 'each member has its own';
+  return `${subject}, since ${why}${member ? '' : `; name the file after its member, such as ${members[0]!.name}.txt`}`;
+}
+
+/** Warns of the disk tests and flags that would change the results, but that the scenario lacks. */
+export function omissionsIn(
+  members: readonly MeasuredMember[],
+  parsedInputs: readonly ParsedInput[],
+): readonly string[] {
+  const warnings: string[] = [];
+  for (const test of inputsOfKind(parsedInputs, 'disk-test')) {
+    const why = whyUnused(test, { members, parsedInputs });
+    if (why !== undefined) warnings.push(`${test.source}: left out ${why}`);
   }
-  return {
-    told: [],
-    unused: [`the disk test of ${member?.name ?? 'any member'}, since metrics show how etcd's own fsyncs did`],
-  };
+  for (const { flags } of setupsOf(inputsOfKind(parsedInputs, 'settings'))) {
+    for (const [flag, { value, source }] of flags) {
+      const effect = missingEffect(flagCalled(flag), value);
+      if (effect !== undefined) warnings.push(`${source}: --${flag} is not simulated: ${effect}`);
+    }
+  }
+  return warnings;
 }
 
 function scrapeAccount(scrape: MemberScrape, members: readonly MeasuredMember[]): ParseResult {
@@ -225,10 +253,10 @@ function settingsAccount(settings: Settings, { members, parsedInputs }: FlagFact
     const claim = effectiveClaims.get(flag);
     if (claim?.isDefault && claim.source === source) told.push(`${flag} ${claim.value ?? usual} by default`);
   }
-  const withoutEffect = unsimulated.filter((flag) => !IDENTITY_FLAGS.has(flag));
+  const leftOut = unsimulated.filter((flag) => !IDENTITY_FLAGS.has(flag));
   // A log lists every flag, defaults included, so its unused ones are not worth naming.
-  if (withoutEffect.length > 0 && form !== 'log') {
-    unused.push(`flags without effect on a simulation: ${withoutEffect.join(', ')}`);
+  if (leftOut.length > 0 && form !== 'log') {
+    unused.push(`flags that are not simulated: ${leftOut.join(', ')}`);
   }
   return { told, unused };
 }

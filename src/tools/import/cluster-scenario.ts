@@ -104,7 +104,7 @@ function disksOf(members: readonly MeasuredMember[], parsedInputs: readonly Pars
   const histories = inputsOfKind(parsedInputs, 'disk-history');
   const disks = new Map<string, Annotated>();
   for (const member of members) {
-    const disk = diskWithPhases(member, histories) ?? diskOf(member) ?? testedDisk(member, members, parsedInputs);
+    const disk = diskWithPhases(member, histories) ?? diskOf(member) ?? testedDisk(member, parsedInputs);
     if (disk !== undefined) disks.set(member.name, disk);
   }
   const [firstMeasured] = disks;

@@ -179,6 +179,8 @@ export interface Gap extends From<'gap'> {
 
 /** What `fio` measured on a disk. */
 export interface DiskTest extends From<'disk-test'> {
+  /** The name of the member that it is about, if `withTestedMembers` has found one. Otherwise it may be any member's. */
+  readonly member?: string | undefined;
   /** Of the host and the job, which may be those of a member. */
   readonly names: readonly string[];
   readonly fsyncs: readonly HistogramBucket[];

@@ -3,7 +3,7 @@ import { durationText } from '../../words/duration.js';
 import { percentText } from '../../words/number.js';
 import type { MeasuredMember } from './members.js';
 import { inputsOfKind, type ParsedInput, type ParseResult, type Ping, type RoundTrip } from './parsed-input.js';
-import { memberCalled } from './table-names.js';
+import { memberCalled, membersInFileName } from './table-names.js';
 
 interface Cluster {
   readonly members: readonly MeasuredMember[];
@@ -44,13 +44,10 @@ function endsOf(ping: Ping, { members, parsedInputs }: Cluster): Ends {
     names.map((name) => memberCalled(name, members)).find((each) => each !== undefined);
   const to = called(ping.to);
   if (to === undefined) return { why: `ping to ${ping.to[0]}, since no member has that name` };
-  const asWordInFileName = basename(source)
-    .split(/[^\w-]+|-to-|[-_](?=\w)/)
-    .flatMap((word) => members.find(({ name }) => name === word) ?? []);
   const anywhereInFileName = members.filter(({ name }) => basename(source).includes(name));
   const sender =
     ping.from === undefined
-      ? [...asWordInFileName, ...anywhereInFileName].find((member) => member !== to)
+      ? [...membersInFileName(source, members), ...anywhereInFileName].find((member) => member !== to)
       : called([ping.from]);
   if (sender !== undefined) return sender === to ? { why: `ping from ${to.name} to itself` } : { from: sender, to };
   if (ping.from !== undefined)

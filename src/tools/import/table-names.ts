@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import { UsageError } from '../../cli/failure.js';
 import { groupBy } from '../../engine/index.js';
 import { hostOf } from './address-book.js';
@@ -53,9 +54,26 @@ export function memberCalled(name: string, members: readonly MeasuredMember[]): 
     (own) => own === called || own.split(':')[0] === called || own.startsWith(`[${name.toLowerCase()}]`),
   );
   if (exact.length > 0) return exact[0];
+  // `East US` for `eastus` or `east_us`.
+  const bare = (text: string): string => text.replace(/(?<!\d)[-_]|[-_](?!\d)/g, '');
+  const respelled = matching((own) => own !== '' && bare(own) === bare(called));
+  if (respelled.length === 1) return respelled[0];
   // `m1` for `m1-end`, or `m1.example.org` for `m1`; an IP address is not split.
   const alike = /^\d/.test(called) ? [] : matching((own) => isPrefixOf(called, own) || isPrefixOf(own, called));
   return alike.length === 1 ? alike[0] : undefined;
+}
+
+/** The members that any run of words in a file's name stands for, from left to right: `fio-cp1.txt` names `cp1.example.org`. */
+export function membersInFileName(source: string, members: readonly MeasuredMember[]): readonly MeasuredMember[] {
+  const name = basename(source);
+  const words = [...name.matchAll(/[a-z\d]+/gi)];
+  const runs = words.flatMap(({ index: start }, i) =>
+    words
+      .slice(i)
+      .reverse()
+      .map((last) => name.slice(start, last.index + last[0].length)),
+  );
+  return [...new Set(runs.flatMap((run) => memberCalled(run, members) ?? []))];
 }
 
 function isPrefixOf(short: string, long: string): boolean {

@@ -51,10 +51,7 @@ test('every flag is accounted for', () => {
   expect(accounts).toMatchObject({
     'etcd.yaml': {
       told: ['snapshot-count 5000', 'heartbeat-interval 100ms by default'],
-      unused: [
-        'election-timeout, whose value $(TIMEOUT) stands elsewhere',
-        'flags without effect on a simulation: cert-file',
-      ],
+      unused: ['election-timeout, whose value $(TIMEOUT) stands elsewhere', 'flags that are not simulated: cert-file'],
     },
     'etcd.env': { told: [], unused: ['snapshot-count 777, since etcd.yaml has 5000'] },
     'etcd.service': { unused: [expect.stringMatching(/^heartbeat-interval 300, since /)] },

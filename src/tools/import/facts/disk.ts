@@ -1,5 +1,5 @@
-import { basename } from 'node:path';
-import { sum } from 'd3-array';
+import { dirname } from 'node:path';
+import { greatest, sum } from 'd3-array';
 import type { HistogramBucket } from '../../../engine/index.js';
 import { median } from '../../../run/sweep/statistics.js';
 import { measuredDisk } from '../../../scenario/disks.js';
@@ -8,7 +8,7 @@ import { type Annotated, derived, read } from '../annotated.js';
 import type { MeasuredMember } from '../members.js';
 import { type DiskHistory, type DiskStep, type DiskTest, inputsOfKind, type ParsedInput } from '../parsed-input.js';
 import { Samples } from '../samples.js';
-import { memberCalled } from '../table-names.js';
+import { memberCalled, membersInFileName } from '../table-names.js';
 
 export const FSYNC = 'etcd_disk_wal_fsync_duration_seconds';
 
@@ -105,25 +105,42 @@ function fsyncsIn(steps: readonly DiskStep[]): readonly HistogramBucket[] {
 const inSec = (seconds: number): string => `${Math.max(Math.round(seconds), 1)}s`;
 const inMs = (seconds: number): string => `${Number((seconds * 1000).toPrecision(2))} ms`;
 
-/** The member that a test is about, by the name of its host, job or file; undefined if it may be any. */
-export function testedMember(
-  { names, source }: DiskTest,
+/** Finds the member that each disk test is about, by the name of its host, job, file or folder. */
+export function withTestedMembers(
+  parsedInputs: readonly ParsedInput[],
   members: readonly MeasuredMember[],
-): MeasuredMember | undefined {
-  const byName = names.map((name) => memberCalled(name, members)).find((member) => member !== undefined);
-  return byName ?? members.find(({ name }) => basename(source).includes(name));
+): readonly ParsedInput[] {
+  const tests = inputsOfKind(parsedInputs, 'disk-test');
+  const called = (names: readonly string[]) => names.flatMap((name) => memberCalled(name, members) ?? [])[0];
+  return parsedInputs.map((input) => {
+    if (input.kind !== 'disk-test') return input;
+    const { names, source } = input;
+    // People run the same command, with the same job name, on every machine.
+    const isShared = (name: string): boolean =>
+      tests.some((other) => other.source !== source && other.names.includes(name));
+    const member =
+      called(names.filter((name) => !isShared(name))) ??
+      membersInFileName(source, members)[0] ??
+      membersInFileName(dirname(source), members)[0] ??
+      called(names);
+    return { ...input, member: member?.name };
+  });
 }
 
-/** The disk of a member as a test saw it: its own, or one that may be any member's. */
-export function testedDisk(
-  member: MeasuredMember,
-  members: readonly MeasuredMember[],
-  parsedInputs: readonly ParsedInput[],
-): Annotated | undefined {
+/** The test that stands for a member's disk: its own, or one that may be any member's. Of several, the slowest counts. */
+export function diskTestOf({ name }: MeasuredMember, parsedInputs: readonly ParsedInput[]): DiskTest | undefined {
   const tests = inputsOfKind(parsedInputs, 'disk-test');
-  const test =
-    tests.find((each) => testedMember(each, members) === member) ??
-    tests.find((each) => testedMember(each, members) === undefined);
+  const own = tests.filter(({ member }) => member === name);
+  return greatest(own.length > 0 ? own : tests.filter(({ member }) => member === undefined), ({ meanUs }) => meanUs);
+}
+
+/**
+ * The disk of a member as a test saw it.
+ *
+ * Model: the WAL and the database of a member share one disk, so `--wal-dir` cannot be simulated. A faster WAL disk makes real writes faster.
+ */
+export function testedDisk(member: MeasuredMember, parsedInputs: readonly ParsedInput[]): Annotated | undefined {
+  const test = diskTestOf(member, parsedInputs);
   if (test === undefined) return undefined;
   const mean = `${durationText(test.meanUs)} on average`;
   return derived(measuredDisk(test.fsyncs, 'virtual-disk'), `${test.source}: fdatasync took ${mean}`);

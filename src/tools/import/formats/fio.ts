@@ -22,7 +22,11 @@ export const fioResult: InputFormat = {
     )
       return undefined;
     const tests = text.includes('"fio version"') ? jsonTests(text) : textTests(text);
-    if (tests.length === 0) return [{ kind: 'unused', source, why: WITHOUT_SYNC }];
+    if (tests.length === 0)
+      return [
+        { kind: 'unused', source, why: WITHOUT_SYNC },
+        { kind: 'gap', source, warning: `${source}: left out, since it has no fdatasync times` },
+      ];
     return tests.map((test): ParsedInput => ({ kind: 'disk-test', source, ...test }));
   },
 };

@@ -3,7 +3,7 @@ import { isErrorValue, type Row, tablesIn } from '../../../cli/table.js';
 import { listed } from '../../../words/list.js';
 import type { ParsedInput, RoundTrip } from '../parsed-input.js';
 import type { InputFormat } from './format.js';
-import { isMissing, otherUnitIn, timeUs, unitIn } from './times.js';
+import { isMissing, otherUnitIn, timeUs, ungrouped, unitIn } from './times.js';
 
 /**
  * A table of round-trip times: a matrix with members at both edges, or one line per pair: `m1 m2 10ms`. There may be titles above it
@@ -17,7 +17,8 @@ export const roundTripTable: InputFormat = {
   longest: 2e6,
   read(text, source) {
     let problem: UsageError | undefined;
-    for (const { rows, separator } of tablesIn(text)) {
+    for (const { rows: written, separator } of tablesIn(text)) {
+      const rows = withPlainCells(written);
       try {
         const isProse = separator === ' ';
         const found = timesIn(rows, isProse) ?? (isProse ? undefined : timesIn(withNamesFirst(rows), isProse));
@@ -33,6 +34,43 @@ export const roundTripTable: InputFormat = {
     return undefined;
   },
 };
+
+/** A name of a few words, such as `Washington DC` or `US East (Ohio)`. */
+const PLACE = /^\p{L}[\p{L}\d.-]*(?:,? \(?[\p{L}\d.-]+\)?){0,4}$/u;
+
+/** Takes out Markdown's emphasis and separators of thousands, and makes one word of each name: `**São Paulo**` is `Sao-Paulo`. */
+function withPlainCells(written: readonly Row[]): readonly Row[] {
+  const mapCells = (rows: readonly Row[], change: (cell: string) => string): readonly Row[] =>
+    rows.map(({ line, cells }) => ({ line, cells: cells.map(change) }));
+  const rows = mapCells(written, (cell) => ungrouped(cell.replace(/^(\*{1,3}|_{1,3}|`)(.+)\1$/, '$2')));
+
+  // Unlike a title or a remark, a name stands in a pair before a time, before several times, or at both edges of a matrix.
+  const inColumns = new Set(rows.slice(0, MAX_ABOVE).flatMap(({ cells }) => cells.slice(1)));
+  const names = new Set<string>();
+  for (const {
+    cells: [from = '', to = '', ...times],
+  } of rows) {
+    const isPair =
+      [from, to].every((cell) => isName(cell) || PLACE.test(cell)) && times.some((time) => timeUs(time) !== undefined);
+    if (isPair) names.add(from).add(to);
+    else if (inColumns.has(from) || [to, ...times].filter((time) => timeUs(time) !== undefined).length > 1)
+      names.add(from);
+  }
+  // A matrix may have columns without a row of their own.
+  const heading = rows
+    .slice(0, MAX_ABOVE)
+    .find(({ cells }) => cells.slice(1).some((cell) => cell !== '' && names.has(cell)));
+  for (const cell of heading?.cells.slice(1) ?? []) names.add(cell);
+
+  const oneWord = (name: string): string =>
+    name
+      .normalize('NFD')
+      .replace(/[\p{M}(),.]/gu, '')
+      .replaceAll(' ', '-');
+  return mapCells(rows, (cell) =>
+    names.has(cell) && !isName(cell) && PLACE.test(cell) && !isMissing(cell) ? oneWord(cell) : cell,
+  );
+}
 
 /** One cell of a table, or one line; `us` is undefined if it has no time. */
 interface Pair extends Pick<RoundTrip, 'from' | 'to'> {

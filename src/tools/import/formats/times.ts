@@ -11,6 +11,15 @@ export function timeUs(cell = '', unit = 1000): number | undefined {
   return number === undefined ? undefined : Math.round(Number(number.replace(',', '.')) * (usPerUnit(own) ?? unit));
 }
 
+/** `1,200.25`, `1.200,25` or `1 200`. A single point or comma, as in `1,200`, may be a decimal sign. */
+const GROUPED = /^[1-9]\d{0,2}(?:(?:,\d{3})+(?=\.\d)|(?:\.\d{3})+(?=,\d)|(?:[ '’]\d{3})+|(?:,\d{3}){2,})(?!\d)/;
+
+/** Takes the separators of thousands out of a time. Any other text stays as it is. */
+export function ungrouped(cell: string): string {
+  const plain = cell.replace(GROUPED, (digits) => digits.replace(/\D/g, ''));
+  return TIME.test(plain) ? plain : cell;
+}
+
 /** What people write where they have no time. */
 export function isMissing(cell = ''): boolean {
   return /^(?:[-–—x?]?|n\.?\/?a\.?|nan|[-+]?inf(?:inity)?|none|null)$/i.test(cell);

@@ -43,6 +43,40 @@ const SIMULATED: Readonly<Record<string, SimulatedFlag>> = {
 
 export const isSimulated = (flag: string): boolean => Object.hasOwn(SIMULATED, flag);
 
+const OFF = /^(?:false|f|0)$/i;
+const COMPACTION = 'real compactions run at another pace';
+const PEER_TIMEOUT = 'real members notice a dead peer connection at another time';
+
+/** Flags that change latency or availability, but are not imported. `usual` matches etcd's default. Source: etcd 3.6, `etcd --help`. */
+const NOT_SIMULATED: Readonly<Record<string, readonly [usual: RegExp, effect: string]>> = {
+  'unsafe-no-fsync': [
+    OFF,
+    'real writes do not wait for the disk, and a power loss can lose them; for the latency, set disk: memory',
+  ],
+  'wal-dir': [/^$/, "the WAL and the database share one simulated disk; give it the WAL disk's fsync time"],
+  'initial-election-tick-advance': [/^(?:true|t|1)$/i, 'a real member waits longer for its first election'],
+  'max-concurrent-streams': [/^(?:0|4294967295)$/, 'real clients queue their calls beyond this limit'],
+  'compaction-batch-limit': [/^(?:0|1000)$/, COMPACTION],
+  'compaction-sleep-interval': [/^(?:0s?|10ms)$/, COMPACTION],
+  'raft-read-timeout': [/^5s$/, PEER_TIMEOUT],
+  'raft-write-timeout': [/^5s$/, PEER_TIMEOUT],
+  'corrupt-check-time': [/^0s?$/, 'real members hash their whole database at this interval'],
+  'bootstrap-defrag-threshold-megabytes': [/^0$/, 'a real member may defragment before it starts'],
+  'enable-lease-checkpoint': [OFF, 'real leases keep their remaining TTL when the leader changes'],
+  'feature-gates': [
+    /^(?!.*(?:LeaseCheckpoint|StopGRPCServiceOnDefrag)=true)/i,
+    'LeaseCheckpoint and StopGRPCServiceOnDefrag stay off',
+  ],
+  'stop-grpc-service-on-defrag': [OFF, 'real clients with health checks avoid a member while it defragments'],
+};
+
+/** What the scenario lacks of a flag's effect; undefined if the flag is simulated, is harmless, or has its default. */
+export function missingEffect(flag: string, value: string): string | undefined {
+  if (!Object.hasOwn(NOT_SIMULATED, flag) || value.trim() === '') return undefined;
+  const [usual, effect] = NOT_SIMULATED[flag]!;
+  return usual.test(value.trim()) ? undefined : effect;
+}
+
 const ETCD_ONLY_FLAG =
   /^(?:initial-cluster|initial-advertise-peer-urls|listen-(?:client|peer)-urls|advertise-client-urls)$/;
 

@@ -1,0 +1,72 @@
+/* Each source reaches the scenario, or gets a warning. */
+
+import { expect, test } from 'vitest';
+import { meanUs } from '../../../src/engine/index.js';
+import { readText } from '../../../src/tools/import/sources/files.js';
+import { imported } from './imported.js';
+
+const command = (...names: readonly string[]): string =>
+  `etcd --name ${names[0]} --initial-cluster ${names.map((name, i) => `${name}=http://192.0.2.${i + 1}:2380`)}`;
+const ETCD = command('cp1.example.org', 'cp2.example.org', 'cp10.example.org');
+
+const fio = (ms: number, job = 'test'): string => `${job}: (groupid=0, jobs=1): err= 0: pid=1
+  fsync/fdatasync/sync_file_range:
+    sync (usec): min=${ms * 1000}, max=${ms * 1000 + 200}, avg=${ms * 1000 + 100}.00, stdev=30.00
+    sync percentiles (usec):
+     | 50.00th=[${ms * 1000 + 100}]
+  cpu          : usr=0.10%, sys=1.00%
+`;
+
+function disksFrom(files: Record<string, string>, isAnonymous = false) {
+  const { scenario, warnings } = imported({ 'etcd.txt': ETCD, ...files }, { isAnonymous });
+  const ms = Object.fromEntries(
+    scenario.cluster.members.map(({ name, disk }) => [name.split('.')[0], Math.round(meanUs(disk.fsync) / 1000)]),
+  );
+  return { ms, warnings };
+}
+
+test.each([
+  ['*.txt', 'test'],
+  ['fio_*-after.log', 'test'],
+  ['*.example.org.txt', 'test'],
+  ['*/fio.txt', 'test'],
+  ['*.txt', 'cp1'],
+])('results in %s, of the job %s, go to their members', (pattern, job) => {
+  const ms = { cp1: 2, cp2: 3, cp10: 40 };
+  const files = Object.fromEntries(
+    Object.entries(ms).map(([name, each]) => [pattern.replace('*', name), fio(each, job)]),
+  );
+  expect(disksFrom(files)).toEqual({ ms, warnings: [] });
+  expect(new Set(Object.values(disksFrom(files, true).ms))).toEqual(new Set([2, 3, 40]));
+});
+
+test('of several results the slowest counts, and each other one gets a warning', () => {
+  const { ms, warnings } = disksFrom({ 'a.txt': fio(2), 'b.txt': fio(40), 'cp1-a.txt': fio(3), 'cp1-b.txt': fio(5) });
+  expect(ms).toEqual({ cp1: 5, cp2: 40, cp10: 40 });
+  expect(warnings.map((each) => each.split(':')[0])).toEqual(['a.txt', 'cp1-a.txt']);
+});
+
+test.each([
+  ['--unsafe-no-fsync --wal-dir /wal --experimental-compaction-batch-limit=10', 3],
+  ['--unsafe-no-fsync=false --data-dir /data --compaction-batch-limit=1000', 0],
+])('%s gets %i warnings', (flags, count) => {
+  const { warnings } = imported({ 'etcd.txt': `${ETCD} ${flags}` });
+  expect(warnings.filter((each) => each.includes('is not simulated'))).toHaveLength(count);
+});
+
+test.each([
+  'from,to,rtt ms\nWashington DC,São Paulo,"1,200.25"',
+  'washington-dc;saopaulo;1.200,25',
+  'washington-dc;saopaulo;1 200,25 ms',
+  'RTT in ms,Washington DC,Sao Paulo\nWashington DC,,"1,200.25"\nSao Paulo,"1,200.25",\nMeasured by hand,last week',
+  '| | **Washington DC** | **Sao Paulo** |\n|---|---|---|\n| **Washington DC** | - | 1,200.25 |\n| **Sao Paulo** | **1,200.25** | - |',
+])('the table %j is read', (table) => {
+  const { scenario, warnings } = imported({ 'etcd.txt': command('washington-dc', 'saopaulo'), 'rtt.csv': table });
+  expect(readText(table, 'rtt.csv')![0]).toMatchObject({ us: 1_200_250 });
+  expect(scenario.network.config.links['washington-dc->saopaulo']!.delayUs / 1e6).toBeCloseTo(0.6, 2);
+  expect(warnings).toEqual([]);
+});
+
+test('a comma that may separate thousands or decimals stays an error', () => {
+  expect(() => readText('a;b;1,200\na;c;10.5', 'rtt.csv')).toThrow('expected one decimal sign');
+});
