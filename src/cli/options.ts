@@ -6,7 +6,7 @@ import { collectAxis, collectSetting, FORMATS, positiveCount } from './arguments
 import type { OwnFiles } from './scenario-plug-ins.js';
 
 /** The warning in the help of every option that loads a plug-in. */
-export const PRIVILEGES_WARNING = 'its code runs with your privileges';
+export const PRIVILEGES_WARNING = 'all plug-ins run with your privileges';
 
 export const setOption = () =>
   new Option(
@@ -40,13 +40,13 @@ export const workloadOption = () =>
 export const faultOption = () =>
   new Option(
     '--fault <file>',
-    `a fault plug-in; ${PRIVILEGES_WARNING}; injected into the leader after 1 s unless the scenario's faults name it; repeatable (example: --fault ./flapping.js)`,
+    `a fault plug-in; injected into the leader after 1 s unless the scenario's faults name it; repeatable (example: --fault ./flapping.js)`,
   ).argParser(repeatable);
 
 export const invariantOption = () =>
   new Option(
     '--invariant <file>',
-    `an invariant plug-in, checked at every step; ${PRIVILEGES_WARNING}; exit code 1 if it is violated; repeatable (example: --invariant ./order.js)`,
+    `an invariant plug-in, checked at every step; exit code 1 if it is violated; repeatable (example: --invariant ./order.js)`,
   ).argParser(repeatable);
 
 export function ownFilesOf(options: {

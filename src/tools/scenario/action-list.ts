@@ -26,8 +26,23 @@ interface Listed {
 const FAULT_SYNTAX = `In a scenario, \`target\` is the member that a fault hits, and \`for\` its duration:
   faults: [{ at: 10s, action: crash, target: leader, for: 30s }]`;
 
+/** What `list` shows without arguments. */
+const KINDS: Readonly<Record<Listable, string>> = {
+  scenarios: 'built-in scenarios, to run or to copy',
+  settings: 'the keys of a scenario, for --set and --vary',
+  workloads: 'what the clients send',
+  faults: 'what can fail, and what an operator can do',
+  balancers: 'how a client chooses a member',
+  metrics: 'what a run measures, for --metrics and --expect',
+  mutants: 'seeded bugs, for etcdsim check --mutant',
+  suites: 'measurements of real clusters, for etcdsim reproduce',
+};
+
+const FIRST_SCENARIOS = ['hello', 'leader-crash', 'control-plane-start', 'latency-open-loop', 'kubernetes-restart'];
+
 const NOTES: Readonly<Partial<Record<Listable, string>>> = {
   faults: FAULT_SYNTAX,
+  scenarios: `Start with ${eitherOf(FIRST_SCENARIOS)}:\n  etcdsim run hello`,
   settings: `Use a name with --set NAME=VALUE or --vary NAME=A,B. In a scenario file, each dot opens a map.
 Workloads, faults and balancers have further options: see etcdsim list workloads, and so on.`,
 };
@@ -36,10 +51,18 @@ Workloads, faults and balancers have further options: see etcdsim list workloads
 export function listWith(suites: () => Promise<readonly Listed[]>) {
   return async (
     _session: Session,
-    what: Listable,
+    what: Listable | undefined,
     words: readonly string[],
     { format }: OptionsOf<typeof listCommand>,
   ): Promise<void> => {
+    if (what === undefined) {
+      const kinds = Object.entries(KINDS).map(([name, summary]) => ({ name, summary }));
+      const hint = 'etcdsim list NAME shows one kind. Further words search it: etcdsim list settings quota';
+      return printResults(format, {
+        data: kinds,
+        text: (color) => `${renderTable(tableOf(kinds), color)}\n\n${hint}\n`,
+      });
+    }
     const all = what === 'suites' ? (await suites()).map(({ name, summary }) => ({ name, summary })) : await list(what);
     const query = words.join(' ');
     const listed = query === '' ? all : matching(all, query);
@@ -82,7 +105,8 @@ function settings(): readonly Listed[] {
 
 async function list(what: Exclude<Listable, 'suites'>): Promise<readonly Listed[]> {
   if (what === 'settings') return settings();
-  if (what === 'scenarios') return Promise.all(shippedScenarios().map(describeScenario));
+  if (what === 'scenarios')
+    return Promise.all([...new Set([...FIRST_SCENARIOS, ...shippedScenarios()])].map(describeScenario));
   if (what === 'mutants') {
     return mutants.map(({ name, source, property }) => ({ name, summary: `${property}. ${source}` }));
   }

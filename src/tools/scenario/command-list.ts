@@ -12,7 +12,7 @@ export const listCommand = () =>
     .description(
       'Lists the available settings, balancers, workloads, faults, scenarios, suites, mutants (seeded bugs) or metrics, with a short description.',
     )
-    .addArgument(new Argument('<what>', 'what to list').choices(WHAT))
+    .addArgument(new Argument('[what]', 'what to list; default: these kinds').choices(WHAT))
     .argument('[words...]', 'lists only what has these words in its name or description (example: quota)')
     .addOption(new Option('--format <format>', 'output format').choices(['table', 'json']).default('table' as const))
     .addHelpText(
