@@ -22,6 +22,8 @@ const EFFECTS: Readonly<Record<string, RegExp | readonly [metric: string, least:
   'One distant member': ['wait_mean', 29, 35],
   // Every write takes two RTTs instead of a third of them.
   'Two regions': ['wait_mean', 75, 85],
+  // Writes stop only if the leader is in the minority: for one election timeout of 1 to 2 s.
+  'Two sites lose their link': ['no_writes', 0.9, 2.2],
   'Packet loss and jitter': ['wait_p99', 20, 1000],
   // 20 kB take 8 ms on each of one to three hops.
   'A bandwidth limit': ['wait_mean', 8, 35],

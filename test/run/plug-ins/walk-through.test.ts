@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { parseScenario, runScenario } from '../../../src/library.js';
 import { checkPolicy } from '../../../src/tools/check/contract/suite.js';
 
 /*
@@ -32,6 +33,15 @@ function broken(policy: unknown): readonly string[] {
 describe('the walk-through', () => {
   it('starts with a policy that follows all rules', () => {
     expect(broken(balancerWith('a.inFlight'))).toEqual([]);
+  });
+
+  it('polls, and so follows a new leader', () => {
+    const polling = balancerWith('askStatus');
+    expect(broken(polling)).toEqual([]);
+    const text = `{ name: moved, cluster: { leader: m1 }, client: { balancer: mine }, stop: { after: 10s },
+      workload: { kind: open-loop, operations: put, rate: 20/s }, faults: [{ at: 500ms, action: move-leader, target: m3 }] }`;
+    const { metrics } = runScenario(parseScenario(text, { plugIns: [polling as never] })).result;
+    expect(metrics['request_share_m3']!.value).toBeGreaterThan(4 * metrics['request_share_m1']!.value);
   });
 
   it('draws from a stream', () => {
