@@ -1,6 +1,7 @@
 import axe from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { unpackRun } from '../../../src/page/share/link.js';
 import { open, SMALL_RUN, startChromium } from '../chromium.js';
 
 describe('the sentence and the editor in Chromium', { tags: 'chromium' }, () => {
@@ -81,6 +82,36 @@ describe('the sentence and the editor in Chromium', { tags: 'chromium' }, () => 
     await says(page, /round robin \| pick leader/);
     await page.getByRole('button', { name: 'stop comparing' }).first().click();
     await sentence(page).filter({ hasNotText: '|' }).waitFor();
+    expect(troubles).toEqual([]);
+  });
+
+  test('an edit changes both sides of an offered comparison, also after a reload', async () => {
+    const { page, troubles } = await open(browser, { hash: SMALL_RUN });
+    await page.getByRole('button', { name: 'compare with …' }).click();
+    await page.getByRole('option', { name: 'by pick leader' }).click();
+    await page.waitForURL((url) => url.hash !== SMALL_RUN);
+    for (const ms of [31, 32]) {
+      const address = page.url();
+      await distance(page).press('ArrowUp');
+      await says(page, `${ms}\u00a0ms`);
+      await page.waitForURL((url) => url.href !== address);
+      const { text, pinned } = await unpackRun(page.url().split('#/run/')[1]!);
+      expect(pinned).toBe(text.replace('pick-leader', 'round-robin'));
+      expect(await answer(page)).not.toContain('egress.delay');
+      await page.reload();
+    }
+    expect(troubles).toEqual([]);
+  });
+
+  test('a run that the user pinned stays, and the result names what differs', async () => {
+    const { page, troubles } = await open(browser, { hash: SMALL_RUN });
+    await page.getByRole('button', { name: 'compare with …' }).click();
+    await page.getByRole('option', { name: 'whatever I change next' }).click();
+    await distance(page).press('ArrowUp');
+    await page.getByRole('button', { name: 'without this' }).click();
+    await page
+      .locator('.verdict', { hasText: /egress.delay \(31ms instead of 30ms\) and faults \(none instead/ })
+      .waitFor();
     expect(troubles).toEqual([]);
   });
 

@@ -108,6 +108,18 @@ for (const network of ['namespaces', 'loopback']) {
       expect([processesIn(run.temporary), readdirSync(run.temporary)]).toEqual([[], []]);
     });
 
+    it('are split by zone, and the client stays with its own', async () => {
+      const zones = { rtt: '2ms', of: { m1: 'a', m2: 'a', client1: 'a', m3: 'b' } };
+      const faults = [{ at: '1s', action: 'partition', target: 'a' }];
+      const run = verify({ ...LOAD, network: { zones }, faults, stop: { after: '4s' } }, '--network', network);
+      const { timeOf, requests } = await run.result();
+      const served = requests.filter(
+        (each: never) => each['member'] && each['issued_ms'] > timeOf(/^partition:/) + 100,
+      );
+      expect(new Set(served.map(({ member }: never) => member))).toEqual(new Set(['m1', 'm2']));
+      expect(served.some(({ request }: never) => request === 'put')).toBe(true);
+    });
+
     it.for(['SIGINT', 'SIGKILL'] as const)('are gone after %s', async (signal) => {
       const { child, ended, temporary } = verify({ ...LOAD, stop: { after: '2m' } }, '--network', network);
       const logs = () => readdirSync(temporary, { recursive: true }).filter((name) => /m\d\.log$/.test(`${name}`));
