@@ -1,8 +1,9 @@
 // Reproduces a finding of docs/studies/found-in-etcd.md on real members of etcd, which it starts on 127.0.0.1.
 //
-//   node scripts/findings.mjs NAME [--etcd PROGRAM] [--trials N]
+//   node scripts/findings.mjs NAME [--etcd PROGRAM] [--trials N] [--control]
 //
 // Most are races, so it tries until the bug shows. With --trials, it makes exactly so many. The exit code is 0 if it has shown.
+// --control makes one trial without the bug's cause. The exit code is then 0 if each trial has ended, and without the bug.
 
 import { execFileSync } from 'node:child_process';
 import { resolve } from 'node:path';
@@ -16,7 +17,7 @@ const MAX_TRIALS = 60;
 const MAX_STARTS = 3;
 
 function readArguments() {
-  const options = { etcd: { type: 'string' }, trials: { type: 'string' } };
+  const options = { etcd: { type: 'string' }, trials: { type: 'string' }, control: { type: 'boolean' } };
   const { values, positionals } = parseArgs({ options, allowPositionals: true });
   const name = positionals.join(' ');
   if (!Object.hasOwn(FINDINGS, name))
@@ -27,12 +28,15 @@ function readArguments() {
   if (etcd === undefined || !isExecutable(etcd))
     throw new Error(`${values.etcd ?? 'etcd'}: no such program\nhint: name one with --etcd`);
   const release = releaseOf(etcd);
-  const { cluster, before3_6, needs3_6, run } = FINDINGS[name];
+  const { cluster, before3_6, needs3_6, hasControl, run } = FINDINGS[name];
+  const isControl = values.control === true;
+  if (isControl && !hasControl) throw new Error(`--control: ${name} has no control`);
   const isOld = /^3\.[0-5]\./.test(release);
   if (isOld && needs3_6)
     throw new Error(`${name} needs etcd 3.6 or later, found ${release}\nhint: name one with --etcd`);
-  const finding = { cluster: isOld ? { ...cluster, ...before3_6 } : cluster, run };
-  return { finding, etcd, release, trials: values.trials && Number(values.trials) };
+  const finding = { cluster: isOld ? { ...cluster, ...before3_6 } : cluster, run, isControl };
+  const trials = values.trials ?? (isControl ? '1' : undefined);
+  return { finding, etcd, release, trials: trials && Number(trials) };
 }
 
 /** Such as `3.6.17`. @throws Error if the program is not etcd */
@@ -44,7 +48,7 @@ function releaseOf(etcd) {
 }
 
 /** @throws Error if the members do not start */
-async function runTrial({ cluster: settings, run }, etcd) {
+async function runTrial({ cluster: settings, run, isControl }, etcd) {
   const processes = new Processes(temporaryFolder());
   const interrupt = () => processes.stop().then(() => process.exit(130));
   process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
@@ -53,7 +57,7 @@ async function runTrial({ cluster: settings, run }, etcd) {
     cluster = await loopbackCluster(processes, { cluster: settings }, () => [etcd]);
     const { leader, members, parts } = cluster;
     const followers = members.filter((member) => member !== leader);
-    const outcome = run({ cluster, leader, followers, network: parts.network });
+    const outcome = run({ cluster, leader, followers, network: parts.network, isControl });
     return await outcome.catch(({ message }) => ({ text: `inconclusive: ${message}` }));
   } finally {
     cluster?.parts.network.close();
@@ -75,14 +79,16 @@ async function runTrialOnFreePorts(finding, etcd) {
 
 try {
   const { finding, etcd, release, trials } = readArguments();
-  let [done, shown] = [0, 0];
+  let [done, shown, absent] = [0, 0, 0];
   while (trials === undefined ? shown === 0 && done < MAX_TRIALS : done < trials) {
     const { text, isBug } = await runTrialOnFreePorts(finding, etcd);
     console.log(`trial ${++done}, etcd ${release}: ${text}`);
     if (isBug) shown++;
+    if (isBug === false) absent++;
   }
   console.log(`reproduced in ${shown} of ${done} trials`);
-  process.exit(shown > 0 ? 0 : 1);
+  const isAsExpected = finding.isControl ? absent === done : shown > 0;
+  process.exit(isAsExpected ? 0 : 1);
 } catch ({ message }) {
   console.error(`error: ${message}`);
   process.exit(2);

@@ -1,16 +1,10 @@
 // The trials of scripts/findings.mjs in which a paused follower misses so many writes that it catches up by a snapshot.
 // `trials.mjs` lists them.
 
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '../../dist/tools/verify/real/clock.js';
-import { freePorts, signalAndWait } from '../../dist/tools/verify/real/processes.js';
 import { call } from './gateway.mjs';
-
-/** A busy machine may take this long for a call. */
-const CALL_MS = 20_000;
-/** etcd adds a member only after 5 s of contact with the others. */
-const HEALTHY_MS = 5500;
+import { addLearner, CALL_MS, HEALTHY_MS } from './learners.mjs';
 
 /** "A snapshot overtakes a membership change": the follower loses a voter, and then commits without a quorum. */
 export async function commitWithTwoOfFour({ cluster, leader, followers: [slow, other] }) {
@@ -112,31 +106,4 @@ function keepBusy(member) {
   const sortAll = { key: btoa('k'), range_end: btoa('l'), limit: 1, sort_target: 'VALUE', sort_order: 'ASCEND' };
   const success = [{ request_put: { key: btoa('written') } }, ...Array(127).fill({ request_range: sortAll })];
   call(member, 'kv/txn', { success }, 120_000).catch(() => {});
-}
-
-/** `etcdctl member add --learner`. @returns the new member's id, and functions that start and kill its process */
-async function addLearner(cluster, leader) {
-  const { processes, network, command } = cluster.parts;
-  const name = 'added';
-  const [peerUrl, clientUrl] = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`);
-  const { member } = await call(leader, 'cluster/member/add', { peerURLs: [peerUrl], isLearner: true }, CALL_MS);
-  const others = cluster.members.map((each) => `${each.name}=http://${network.placeOf(each.name).peerAddress}`);
-  const flags = [
-    `--name=${name}`,
-    `--data-dir=${join(processes.folder, name)}`,
-    `--initial-cluster=${[...others, `${name}=${peerUrl}`].join()}`,
-    '--initial-cluster-state=existing',
-    `--listen-peer-urls=${peerUrl}`,
-    `--initial-advertise-peer-urls=${peerUrl}`,
-    `--listen-client-urls=${clientUrl}`,
-    `--advertise-client-urls=${clientUrl}`,
-  ];
-  let child;
-  return {
-    id: member.ID,
-    start() {
-      child = processes.start(name, [...command(name), ...flags]);
-    },
-    kill: () => signalAndWait(child, 'SIGKILL'),
-  };
 }

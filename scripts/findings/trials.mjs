@@ -7,6 +7,7 @@ import { call, Lease } from './gateway.mjs';
 import { renewAtLaggingLeader } from './lagging-leader.mjs';
 import { block, delay } from './links.mjs';
 import { commitWithTwoOfFour, writeAfterSnapshot } from './snapshots.mjs';
+import { electByOutdatedVoters } from './torn-commit.mjs';
 
 /** Before 3.6, a leader shortens its log only at a snapshot, by default after 100,000 writes. */
 const SHORT_LOG = { raft: { 'snapshot-count': 100 } };
@@ -26,6 +27,13 @@ export const FINDINGS = {
   'lagging-leader': { cluster: { members: 3 }, run: renewAtLaggingLeader },
   // A new member of 3.4 does not start while another is paused: it waits for that one's version.
   'overtaken-change': { cluster: { members: 3 }, needs3_6: true, run: commitWithTwoOfFour },
+  // Earlier releases add no member while another is down, unless their check is off.
+  'torn-commit': {
+    cluster: { members: 3 },
+    before3_6: { raft: { 'strict-reconfig-check': false, 'pre-vote': true } },
+    hasControl: true,
+    run: electByOutdatedVoters,
+  },
   'write-after-snapshot': { cluster: { members: 3 }, before3_6: SHORT_LOG, run: writeAfterSnapshot },
 };
 

@@ -10,10 +10,11 @@ test('the commands of "What etcdsim found in etcd" reproduce their bugs on real 
   tags: 'etcd',
   timeout: 600_000,
 }, async () => {
-  expect(COMMANDS).toHaveLength(8);
+  expect(COMMANDS).toHaveLength(10);
   const { stdout: version } = await execFile('etcd', ['--version']);
   const isOld = /^etcd Version: 3\.[45]\./.test(version);
   const possible = COMMANDS.filter((command) => !(isOld && command.endsWith('overtaken-change')));
   const runs = await Promise.all(possible.map((command) => execFile(process.execPath, command.split(' '))));
-  for (const { stdout } of runs) expect(stdout).toMatch(/^reproduced in 1 of /m);
+  for (const [i, { stdout }] of runs.entries())
+    expect(stdout).toContain(`reproduced in ${possible[i]!.endsWith('--control') ? 0 : 1} of `);
 });
