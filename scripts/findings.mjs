@@ -3,7 +3,7 @@
 //   node scripts/findings.mjs NAME [--etcd PROGRAM] [--trials N] [--control]
 //
 // Most are races, so it tries until the bug shows. With --trials, it makes exactly so many. The exit code is 0 if it has shown.
-// --control makes one trial without the bug's cause. The exit code is then 0 if each trial has ended, and without the bug.
+// --control leaves out the bug's cause, and tries until a trial is conclusive. The exit code is then 0 if the bug has not shown.
 
 import { execFileSync } from 'node:child_process';
 import { resolve } from 'node:path';
@@ -35,8 +35,7 @@ function readArguments() {
   if (isOld && needs3_6)
     throw new Error(`${name} needs etcd 3.6 or later, found ${release}\nhint: name one with --etcd`);
   const finding = { cluster: isOld ? { ...cluster, ...before3_6 } : cluster, run, isControl };
-  const trials = values.trials ?? (isControl ? '1' : undefined);
-  return { finding, etcd, release, trials: trials && Number(trials) };
+  return { finding, etcd, release, trials: values.trials && Number(values.trials) };
 }
 
 /** Such as `3.6.17`. @throws Error if the program is not etcd */
@@ -80,14 +79,15 @@ async function runTrialOnFreePorts(finding, etcd) {
 try {
   const { finding, etcd, release, trials } = readArguments();
   let [done, shown, absent] = [0, 0, 0];
-  while (trials === undefined ? shown === 0 && done < MAX_TRIALS : done < trials) {
+  const isDecided = () => shown > 0 || (finding.isControl && absent > 0);
+  while (trials === undefined ? !isDecided() && done < MAX_TRIALS : done < trials) {
     const { text, isBug } = await runTrialOnFreePorts(finding, etcd);
     console.log(`trial ${++done}, etcd ${release}: ${text}`);
     if (isBug) shown++;
     if (isBug === false) absent++;
   }
   console.log(`reproduced in ${shown} of ${done} trials`);
-  const isAsExpected = finding.isControl ? absent === done : shown > 0;
+  const isAsExpected = finding.isControl ? absent > 0 && shown === 0 : shown > 0;
   process.exit(isAsExpected ? 0 : 1);
 } catch ({ message }) {
   console.error(`error: ${message}`);
