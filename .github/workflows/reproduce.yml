@@ -1,6 +1,6 @@
 name: Reproduce
 
-# Compares the simulator with all measurements that ship, and runs a long check.
+# Compares the simulator with all measurements that ship, runs a long check, and audits the bundled libraries.
 on:
   schedule:
     - cron: "17 3 * * 1"
@@ -41,6 +41,17 @@ jobs:
         with:
           name: counterexamples
           path: counterexamples
+
+  audit:
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+      - run: npm ci
+      - run: npm audit --json | node scripts/audit-bundled.mjs
 
   all-tests:
     uses: ./.github/workflows/ci.yml
