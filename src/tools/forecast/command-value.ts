@@ -6,7 +6,7 @@ import { reportOption } from '../../cli/report-file.js';
 /** `etcdsim forecast value`: describes the end-to-end gain of forecasting. */
 export const valueCommand = () =>
   newCommand('value')
-    .description('Sweeps a scenario over client.balancer, faults and workload, and says where forecasting pays.')
+    .description('Compares the balancers of a scenario in each case of its sweep, and says where forecasting pays.')
     .argument('[scenario]', 'a path, or the name of a built-in scenario', 'forecast-value')
     .option(
       '--baseline <policy>',
@@ -22,5 +22,8 @@ export const valueCommand = () =>
     .addOption(setOption())
     .addOption(seedOption())
     .addOption(outOption('answer.md, differences.csv and by-length.svg'))
-    .addOption(reportOption('a summary, a chart and a table whose verdicts open as runs'))
-    .addHelpText('after', '\nExample:\n  etcdsim forecast value --out results/forecast/value\n');
+    .addOption(reportOption('a summary, a chart and tables whose values open as runs'))
+    .addHelpText(
+      'after',
+      '\nExamples:\n  etcdsim forecast value forecast-loop\n  etcdsim forecast value --out results/forecast/value\n',
+    );

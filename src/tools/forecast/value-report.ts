@@ -1,71 +1,174 @@
-import type { ReportOfCommand } from '../../explain/report/document.js';
-import { RunList } from '../../explain/report/run-list.js';
-import type { SectionCell } from '../../explain/report/section.js';
-import type { Setting } from '../../scenario/index.js';
-import type { ValueCase, ValueOutcome } from './value.js';
-import { isForecaster, lengthFigure, type ValueReport } from './value-text.js';
+/*
+ * The answer of `forecast value`, for the terminal, answer.md and the HTML report. value.ts defines the terms.
+ *
+ * The first section counts the results of every policy. Each further section lists the cases of one policy. Only the first two
+ * forecasters are *featured*: the sections of the other policies are folded in the report, and left out of the text.
+ */
 
-interface Swept {
-  readonly text: string;
-  readonly set: readonly Setting[];
+import { greatest } from 'd3-array';
+import { groupBy } from '../../engine/index.js';
+import { labelOf } from '../../explain/report/axis-words.js';
+import type { ReportOfCommand } from '../../explain/report/document.js';
+import { metricPhrase, metricTitle } from '../../explain/report/metric-words.js';
+import { RunList } from '../../explain/report/run-list.js';
+import type { ReportSection, SectionCell, SectionRow } from '../../explain/report/section.js';
+import { meansOf, winnerOf } from '../../explain/report/sweep-comparison.js';
+import type { SweptScenario } from '../../explain/report/swept-scenario.js';
+import { isNotable, MORE_RUNS_HINT, resultText } from '../../report/comparison-words.js';
+import { HOW_CERTAIN } from '../../report/difference-text.js';
+import { censoringText, finishingHint, meanText, unitSuffix } from '../../report/numbers.js';
+import { isLarge } from '../../run/judging/harm.js';
+import { listed, sentences } from '../../words/list.js';
+import { counted } from '../../words/number.js';
+import type { CaseResult, MetricComparison, PolicyComparison, PolicyResult } from './value.js';
+import { durationFigure } from './value-figure.js';
+
+const MAX_FEATURED = 2;
+
+/** The outcomes in latency as a table names them, in the order of the summary's columns, and as a sentence says them of a policy. */
+const PHRASES = {
+  faster: 'is faster',
+  slower: 'is slower',
+  'did not finish': 'cannot be ranked because runs did not finish',
+  'no significant difference': 'shows no significant difference',
+  'no effect': 'has no effect',
+  'not comparable': 'is not comparable',
+} as const;
+type Result = keyof typeof PHRASES;
+const RESULTS = Object.keys(PHRASES) as readonly Result[];
+
+function resultOf({ latency: { outcome } }: CaseResult): Result {
+  if (outcome.kind === 'not-comparable') return outcome.reason === 'lower-bound' ? 'did not finish' : 'not comparable';
+  if (outcome.kind === 'no-significant-difference') return 'no significant difference';
+  if (!isNotable(outcome)) return 'no effect';
+  return winnerOf({ outcome }) === 'cell' ? 'faster' : 'slower';
 }
 
-const WORDS: Readonly<Record<ValueOutcome['verdict'], string>> = {
-  pays: 'pays',
-  harms: 'harms',
-  'pays and harms': 'both',
-  'does nothing': 'no difference',
-};
+const hasMoreHarm = ({ harms }: CaseResult): boolean => harms.some((harm) => winnerOf(harm) === 'reference');
+const hasLessHarm = ({ harms }: CaseResult): boolean => harms.some((harm) => winnerOf(harm) === 'cell');
 
-/** Where forecasting pays, as a report whose cells open as runs. */
-export function valueReport(value: ValueReport, { text, set }: Swept): ReportOfCommand {
-  const { baseline, cells } = value;
+export function valueReport(comparison: PolicyComparison, swept: SweptScenario): ReportOfCommand {
   const content = new RunList();
-  const policies = [...new Set(cells.flatMap(({ outcomes }) => outcomes.map(({ policy }) => policy)))];
-  const forecasters = policies.filter(isForecaster);
-  const count = (policy: string, verdict: ValueOutcome['verdict']): number =>
-    cells.filter(({ outcomes }) => outcomes.some((each) => each.policy === policy && each.verdict === verdict)).length;
-  const [best] = [...forecasters].sort(
-    (a, b) => count(b, 'pays') - count(b, 'harms') - (count(a, 'pays') - count(a, 'harms')),
+  const runOf = ({ cell }: MetricComparison): number =>
+    content.add(swept.text, [...swept.set, ...Object.entries(cell).map(([path, value]) => ({ path, value }))]);
+  const policies = comparison.policies.toSorted((a, b) => Number(b.isForecaster) - Number(a.isForecaster));
+  const replications = new Set(swept.cells.map(({ replication }) => replication)).size;
+  const summary = summarySection({ ...comparison, policies }, replications);
+  const details = policies.map((policy, i) => ({
+    ...policySection(policy, comparison, runOf),
+    isFolded: i >= MAX_FEATURED,
+  }));
+  return { title: `${swept.name}: ${summary.answer}`, sections: [summary, ...details], content };
+}
+
+function summarySection(comparison: PolicyComparison, replications: number): ReportSection {
+  const { policies, baselineLabel } = comparison;
+  const allCases = policies.flatMap(({ cases }) => cases);
+  const occurs = (result: Result): boolean => allCases.some((each) => resultOf(each) === result);
+  const results = RESULTS.filter(occurs);
+  const rows = policies.map(({ label, cases }): SectionRow => {
+    const byResult = results.map((result) => cases.filter((each) => resultOf(each) === result));
+    const columns = [...byResult, cases.filter(hasMoreHarm), cases.filter(hasLessHarm)];
+    return { cells: [label, ...columns.map(({ length }) => String(length))] };
+  });
+
+  const [answer = 'Nothing was compared.', ...others] = policies
+    .slice(0, MAX_FEATURED)
+    .flatMap((policy) => policySentences(policy, baselineLabel));
+  const estimates = allCases.flatMap(({ latency }) => [latency.own ?? [], latency.reference ?? []].flat());
+  const legend = sentences(
+    `The table counts cases, each with ${replications} paired runs.`,
+    HOW_CERTAIN,
+    'Harm, such as failed requests or time without writes, is counted apart from speed, and only if it is significant.',
+    occurs('no effect')
+      ? '"No effect": the values are identical, or differ significantly but too little to notice.'
+      : '',
+    policies.length > MAX_FEATURED ? 'differences.csv (--out) and --report have the cases of every policy.' : '',
   );
-  const answer =
-    best === undefined || count(best, 'pays') === 0
-      ? 'Forecasting does not pay here.'
-      : `Forecasting pays in ${count(best, 'pays')} of ${cells.length} cases.`;
-  const figure = lengthFigure(value);
   return {
-    title: `Does it pay to forecast the leader's status? ${answer}`,
-    sections: [
-      {
-        question: ["Does it pay to forecast faults, and to move etcd's leadership away from them?"],
-        answer,
-        reason: best === undefined ? '' : reasonFor(best),
-        figure,
-        table: { head: ['', ...policies], rows: cells.map((cell) => ({ cells: [cell.label, ...verdicts(cell)] })) },
-        notes: [`Each is compared with ${baseline} in paired runs with common random numbers.`],
-      },
-    ],
-    content,
+    question: ["Does it pay to forecast the leader's state?"],
+    answer,
+    reason: sentences(...others, finishingHint(estimates), occurs('no significant difference') ? MORE_RUNS_HINT : ''),
+    figure: durationFigure(comparison),
+    table: { head: ['policy', ...results, 'more harm', 'less harm'], rows },
+    notes: [legend],
   };
+}
 
-  /** What there is to say about the best forecast. */
-  function reasonFor(policy: string): string {
-    const harms = count(policy, 'harms');
-    const cost = `harms in ${harms} ${harms === 1 ? 'case' : 'cases'}`;
-    if (count(policy, 'pays') === 0) return harms === 0 ? '' : `Even the best forecast, "${policy}", ${cost}.`;
-    const which =
-      forecasters.length === 1 ? `That is "${policy}".` : `That is "${policy}", the best of ${forecasters.length}.`;
-    return harms === 0 ? which : `${which} It ${cost}.`;
-  }
+/** How often a policy had each result, and its most extreme cases. */
+function policySentences({ label, cases }: PolicyResult, baselineLabel: string): readonly string[] {
+  const counts: string[] = [];
+  const extremes: string[] = [];
+  for (const result of RESULTS) {
+    const own = cases.filter((each) => resultOf(each) === result).map(({ latency }) => latency);
+    if (own.length === 0) continue;
+    counts.push(`${PHRASES[result]} in ${counted(own.length, 'case')}`);
 
-  function verdicts({ outcomes }: ValueCase): SectionCell[] {
-    return policies.map((policy) => {
-      const found = outcomes.find((each) => each.policy === policy);
-      const [row] = found?.rows.values() ?? [];
-      if (found === undefined || row === undefined) return '';
-      const settings = Object.entries({ ...row.cell, 'client.balancer': found.value });
-      const run = content.add(text, [...set, ...settings.map(([path, value]) => ({ path, value }))]);
-      return { text: WORDS[found.verdict], run };
-    });
+    // A large difference is quoted even if the runs cannot establish it.
+    const quotable = own.filter(({ outcome, paired }) => isNotable(outcome) || (paired && isLarge(paired)));
+    const extreme = greatest(quotable, ({ paired }) => Math.abs(Math.log(paired!.mean / paired!.baselineMean)));
+    if (extreme !== undefined) extremes.push(`${versusText(extreme)} (${result})`);
   }
+  const harmed = cases.filter(hasMoreHarm).length;
+  return [
+    `Compared with ${baselineLabel}, ${label} ${listed(counts)}.`,
+    harmed === 0 ? '' : `It does more harm in ${counted(harmed, 'case')}.`,
+    extremes.length === 0
+      ? ''
+      : `Largest ${extremes.length === 1 ? 'difference' : 'differences'}: ${extremes.join('; ')}.`,
+  ];
+}
+
+/** One row per case, under a heading for each workload. The policy's mean opens its first run. */
+function policySection(
+  { label, cases }: PolicyResult,
+  { baselineLabel, caseAxes }: PolicyComparison,
+  runOf: (comparison: MetricComparison) => number,
+): ReportSection {
+  const workloads = caseAxes.find(({ path }) => path === 'workload');
+  const axes = caseAxes.filter((axis) => axis !== workloads);
+  const headingOf = ({ latency: { metric, cell } }: CaseResult): string =>
+    metricTitle(metric) + (workloads ? ` (${labelOf(workloads, cell['workload'])})` : '');
+  const leftAligned = (text: string): SectionCell => ({ text, look: 'text' });
+
+  const rows: SectionRow[] = [];
+  for (const [heading, group] of groupBy(cases, headingOf)) {
+    rows.push({ cells: [heading] });
+    for (const each of group) {
+      const [own, baseline] = meanTexts(each.latency);
+      const name = axes.map((axis) => labelOf(axis, each.latency.cell[axis.path])).join('; ');
+      const result = leftAligned(caseText(each, baselineLabel));
+      rows.push({ cells: [name, { text: own!, run: runOf(each.latency) }, baseline!, result] });
+    }
+  }
+  const head = [axes.map(({ name }) => name).join('; '), 'mean', baselineLabel, leftAligned('result')];
+  return { question: [`Cases of ${label}`], answer: '', reason: '', table: { head, rows }, notes: [] };
+}
+
+/** `faster; failed requests 9.60 versus 0 (worse)` */
+function caseText(result: CaseResult, baselineLabel: string): string {
+  const { outcome, own, reference, unit } = result.latency;
+  const kind = resultOf(result);
+  const [ownRuns, baselineRuns] = [own, reference].map((side) => side && censoringText(side, unitSuffix(unit)));
+  const parts = [ownRuns, baselineRuns && `with ${baselineLabel}, ${baselineRuns}`];
+  if (kind !== 'did not finish') parts.unshift(kind === 'not comparable' ? resultText(outcome) : kind);
+
+  for (const harm of result.harms) {
+    const { paired } = harm;
+    if (paired && (isNotable(harm.outcome) || isLarge(paired) || paired.isLowerBound)) {
+      const isUncertain = harm.outcome.kind === 'no-significant-difference';
+      parts.push(`${versusText(harm)} (${isUncertain ? 'not significant' : resultText(harm.outcome)})`);
+    }
+  }
+  return parts.filter(Boolean).join('; ');
+}
+
+/** The policy's mean and the baseline's. */
+function meanTexts(comparison: MetricComparison): readonly string[] {
+  return meansOf(comparison).map((mean) => (mean ? meanText(mean, unitSuffix(comparison.unit)) : '-'));
+}
+
+/** `start-up time over 600 s versus 83.7 s` */
+function versusText(comparison: MetricComparison): string {
+  return `${metricPhrase(comparison.metric)} ${meanTexts(comparison).join(' versus ')}`;
 }

@@ -1,83 +1,101 @@
+/*
+ * The comparisons of `forecast value`: each policy against the baseline, in each case. run/judging/comparison.ts decides their
+ * outcomes, as it does for `compare`. value-report.ts puts them into words.
+ *
+ * Terms:
+ * - A *policy* is a value of the axis `client.balancer`. A *forecaster* is a policy that uses `pick-leader-forecast`.
+ * - A *case* is one combination of the other axes, such as a workload with a fault.
+ * - The *latency* of a case is the metric that suits its workload, such as the start-up time of a control plane.
+ * - A *harm* is a metric that matters more than latency, such as failed requests (run/judging/harm.ts).
+ */
+
+import { parse } from 'yaml';
 import { groupBy } from '../../engine/index.js';
+import { type WordedAxis, wordsOf } from '../../explain/report/axis-words.js';
+import { unitOf } from '../../explain/report/grid.js';
+import type { SweptScenario } from '../../explain/report/swept-scenario.js';
+import { pickLeaderForecast } from '../../model/client/balancers/pick-leader-forecast.js';
+import { type AxisComparison, compareAlong } from '../../run/judging/comparison.js';
+import { harmMetricsOf, LATENCIES } from '../../run/judging/harm.js';
 import type { DifferenceRow } from '../../run/result.js';
-import { isSignificant } from '../../run/sweep/many-comparisons.js';
-import { policyLabel, type Regime, regimeOf, trafficOf } from './labels.js';
+import { BALANCER_AXIS } from '../../run/sweep/baseline.js';
+import type { CellResult } from '../../run/sweep/cell.js';
+import { errorForAll, withError } from '../../run/sweep/many-comparisons.js';
+import { pairedDifferences } from '../../run/sweep/paired-differences.js';
 
-/** Metrics that should be low, with their names in the answer. */
-export const COSTS: Readonly<Record<string, string>> = {
-  total: 'up after',
-  put_latency_mean: 'write mean',
-  put_latency_p99: 'write p99',
-  lget_latency_mean: 'read mean',
-  lget_latency_p99: 'read p99',
-  errors: 'failed',
-};
-/** Metrics that are shown, but do not decide whether a policy pays. */
-export const BESIDE: Readonly<Record<string, string>> = {
-  leader_changes: 'leader changes',
-  forecast_moves: 'moves',
-  forecast_moves_failed: 'moves failed',
-};
+/** The metrics that differences.csv has besides the latencies and harms of the cases. */
+const CSV_METRICS = [
+  'total',
+  'put_latency_mean',
+  'put_latency_p99',
+  'lget_latency_mean',
+  'lget_latency_p99',
+  'errors',
+  'leader_changes',
+  'forecast_moves',
+  'forecast_moves_failed',
+];
 
-/** A difference below this share of the baseline does not matter, however certain it is. */
-const MIN_SHARE = 0.02;
-/** The same for counts, whose baseline may be 0. */
-const MIN_COUNT = 0.5;
+export type MetricComparison = AxisComparison & Pick<DifferenceRow, 'metric' | 'unit'>;
 
-/** Verdicts on a policy, in the order in which they are shown. */
-export const VERDICTS = ['pays', 'harms', 'pays and harms', 'does nothing'] as const;
-type PolicyRating = (typeof VERDICTS)[number];
+/** How one policy did in one case. */
+export interface CaseResult {
+  readonly latency: MetricComparison;
+  readonly harms: readonly MetricComparison[];
+}
 
-/** How one balancer policy did in one cell (a `ValueCase`), compared with the baseline policy. */
-export interface ValueOutcome {
-  /** The policy as the scenario writes it. */
+export interface PolicyResult {
+  /** As the scenario writes it. */
   readonly value: string;
-  readonly policy: string;
-  readonly verdict: PolicyRating;
-  /** Differences to the baseline, by metric. */
-  readonly rows: ReadonlyMap<string, DifferenceRow>;
-  /** A forecaster's accuracy: the share of its predictions that were right. */
-  readonly right: number | undefined;
+  readonly label: string;
+  readonly isForecaster: boolean;
+  readonly cases: readonly CaseResult[];
 }
 
-/** One combination of workload and faults. */
-export interface ValueCase extends Regime {
-  readonly outcomes: readonly ValueOutcome[];
+export interface PolicyComparison {
+  readonly baselineLabel: string;
+  /** Without the baseline. */
+  readonly policies: readonly PolicyResult[];
+  readonly caseAxes: readonly WordedAxis[];
+  /** The rows of differences.csv. */
+  readonly differences: readonly DifferenceRow[];
 }
 
-type Accuracy = Pick<DifferenceRow, 'cell' | 'value' | 'mean'>;
+export function comparePolicies(swept: SweptScenario, baseline: string): PolicyComparison {
+  const runsByCase = [...groupBy(swept.cells, ({ cell }) => JSON.stringify({ ...cell, [BALANCER_AXIS]: '' })).values()];
 
-/** Whether a difference in cost is unlikely to be chance and large enough to matter. */
-export function counts(row: DifferenceRow): boolean {
-  if (!(row.metric in COSTS) || !isSignificant(row)) return false;
-  const least = row.unit === 'count' ? MIN_COUNT : Math.abs(row.baselineMean) * MIN_SHARE;
-  return Math.abs(row.difference) >= least;
-}
+  // All tests share one significance level, which is adjusted for their number.
+  const metrics = [...new Set([...CSV_METRICS, ...runsByCase.flatMap(judgedMetrics)])];
+  const differences = pairedDifferences(swept.name, swept.cells, { axis: BALANCER_AXIS, baseline, metrics });
+  const error = errorForAll(differences);
 
-/** Groups the differences by cell and policy, and judges each policy in each cell. */
-export function cellsOf(rows: readonly DifferenceRow[], accuracies: readonly Accuracy[]): ValueCase[] {
-  return [...groupBy(rows, ({ cell }) => JSON.stringify(cell)).values()].map((inCell) => {
-    const { cell } = inCell[0]!;
-    const traffic = trafficOf(cell['workload']);
-    const regime = regimeOf(cell['faults'] ?? '[]');
-    const outcomes = [...groupBy(inCell, (row) => row.value)].map(([value, own]): ValueOutcome => {
-      const isSame = (each: Accuracy): boolean =>
-        each.value === value && JSON.stringify(each.cell) === JSON.stringify(cell);
-      return {
-        value,
-        policy: policyLabel(value),
-        verdict: verdictOf(own.filter(counts)),
-        rows: new Map(own.map((row) => [row.metric, row])),
-        right: accuracies.find(isSame)?.mean,
-      };
+  const results = runsByCase.flatMap((runs): readonly CaseResult[] => {
+    const [latencies = [], ...harms] = judgedMetrics(runs).map((metric) => {
+      const unit = unitOf({ cells: runs, metric });
+      const rows = compareAlong(runs, { metric, unit, axis: BALANCER_AXIS, reference: baseline, error });
+      return rows.map((row) => ({ ...row, metric, unit }));
     });
-    return { ...regime, label: `${traffic}: ${regime.label}`, family: `${traffic}: ${regime.family}`, outcomes };
+    return latencies.map((latency, i) => ({ latency, harms: harms.map((rows) => rows[i]!) }));
   });
+
+  const { axes } = wordsOf(swept);
+  const policyAxis = axes.find(({ path }) => path === BALANCER_AXIS)!;
+  const policies = policyAxis.values.map(({ value, label }) => ({
+    value,
+    label: label.replace(pickLeaderForecast.name, 'forecast').replace('(model ', '('),
+    isForecaster: (parse(value)?.name ?? value) === pickLeaderForecast.name,
+    cases: results.filter(({ latency }) => latency.value === value),
+  }));
+  return {
+    baselineLabel: policies.find(({ value }) => value === baseline)!.label,
+    policies: policies.filter(({ cases }) => cases.length > 0),
+    caseAxes: axes.filter((axis) => axis !== policyAxis),
+    differences: withError(differences, error),
+  };
 }
 
-function verdictOf(differences: readonly DifferenceRow[]): PolicyRating {
-  const isBetter = differences.some(({ difference }) => difference < 0);
-  const isWorse = differences.some(({ difference }) => difference > 0);
-  if (isBetter) return isWorse ? 'pays and harms' : 'pays';
-  return isWorse ? 'harms' : 'does nothing';
+/** The latency of a case, and then its harms. An idle cluster has no value for its latency, so it is not comparable. */
+function judgedMetrics(runs: readonly CellResult[]): readonly string[] {
+  const latency = LATENCIES.find((metric) => runs.some(({ metrics }) => metric in metrics)) ?? 'wait_mean';
+  return [latency, ...harmMetricsOf(runs)];
 }
