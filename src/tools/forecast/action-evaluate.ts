@@ -1,8 +1,10 @@
-import { basename } from 'node:path';
+import { statSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import type { OptionsOf } from '../../cli/command.js';
 import { UsageError } from '../../cli/failure.js';
 import { manifestJson } from '../../cli/manifest.js';
-import { version } from '../../cli/package-info.js';
+import { printStderr } from '../../cli/output.js';
+import { PACKAGE_ROOT, version } from '../../cli/package-info.js';
 import { Destination } from '../../cli/results.js';
 import type { Session } from '../../cli/session.js';
 import { Streams } from '../../engine/index.js';
@@ -12,6 +14,8 @@ import { readModel } from '../../model/forecast/read-model.js';
 import { thresholdRule } from '../../model/forecast/threshold-rule.js';
 import { EPISODE_SETTINGS } from '../../run/forecast/episode.js';
 import { loadModel } from '../../run/forecast/models.js';
+import { readTextFile, UnreadableFile } from '../../run/text-file.js';
+import { listed } from '../../words/list.js';
 import type { evaluateCommand } from './command-evaluate.js';
 import { MODEL_KINDS } from './command-train.js';
 import { confusionSvg } from './confusion-figure.js';
@@ -55,7 +59,10 @@ export default async function evaluateModels(
   const trainedOn = setting.name === 'regimes' ? 'recorded' : setting.name;
   const names = models.length > 0 ? models : MODEL_KINDS.map((kind) => `${trainedOn}-${kind}`);
   checkNames(names.map((name) => basename(name, '.json')));
-  const classifiers = names.map((name) => ({ ...loadModel(name), name: basename(name, '.json') }));
+  const classifiers = names.map((name) => {
+    const model = loadModel(name);
+    return { ...model, kind: model.name, name: basename(name, '.json') };
+  });
   const baselines = trainingFile === undefined ? [] : trainedBaselines(usableWindows(trainingFile, 'training'));
 
   let samples: readonly LabelledWindow[];
@@ -66,11 +73,13 @@ export default async function evaluateModels(
     samples = usableWindows(data, retrain ? 'training' : 'judging', windows);
   }
 
-  const streams = new Streams(`${seed}/forecast/evaluate`);
+  const newStreams = (): Streams => new Streams(`${seed}/forecast/evaluate`);
+  const streams = newStreams();
+  // Every model gets the same draws, so that its spread does not depend on which other models are scored.
   const evaluated = (name: string, verdicts: readonly Classification[]): Evaluation =>
-    evaluate(name, verdicts, repeats, streams.stream('repeats'));
+    evaluate(name, verdicts, repeats, newStreams().stream('repeats'));
   const results = [
-    ...classifiers.map((each) => evaluated(each.name, verdictsOf(each, samples))),
+    ...classifiers.map((each) => ({ ...evaluated(each.name, verdictsOf(each, samples)), kind: each.kind })),
     evaluated('persistence', persistenceVerdicts(samples)),
     ...baselines.map((each) => evaluated(each.name, verdictsOf(each, samples))),
     ...(retrain ? await retrainAndScore(samples, repeats, streams) : []),
@@ -103,6 +112,30 @@ export default async function evaluateModels(
     csv: () => scoresCsv(results),
     text: () => text,
   });
+  if (data !== undefined) warnOfTrainingData(data, names, trainingFile);
+}
+
+/** Warns of scores that are not held out. The card beside a model has the hash of the data set that the model was trained on. */
+function warnOfTrainingData(data: string, models: readonly string[], trainingFile: string | undefined): void {
+  // A pipe cannot be read a second time.
+  if (![data, trainingFile ?? data].every((file) => statSync(file).isFile())) return;
+  const hash = sha256Of(data);
+  const trained = models.filter((model) => cardOf(model).includes(hash));
+  if (trainingFile !== undefined && sha256Of(trainingFile) === hash) trained.push('the models of --train');
+  if (trained.length === 0) return;
+  printStderr(`warning: ${data} is the training data of ${listed(trained)}, so those scores are not held out`);
+  printStderr('hint: leave out --data to score on new episodes');
+}
+
+/** The text of a model's card; empty if there is none. */
+function cardOf(model: string): string {
+  const file = model.endsWith('.json') ? model.replace(/json$/, 'md') : join(PACKAGE_ROOT, 'models', `${model}.md`);
+  try {
+    return readTextFile(file, { expected: 'a model card' });
+  } catch (error) {
+    if (error instanceof UnreadableFile) return '';
+    throw error;
+  }
 }
 
 /** @throws UsageError if two models would have the same name in the report */
@@ -133,7 +166,7 @@ async function retrainAndScore(
       const { text } = await train(kind, training, '');
       verdicts.push(verdictsOf(readModel(text, name), unseen));
     }
-    evaluations.push(evaluationOf(name, score(verdicts.flat()), verdicts.map(score)));
+    evaluations.push({ ...evaluationOf(name, verdicts.flat(), verdicts.map(score)), kind });
   }
   return evaluations;
 }

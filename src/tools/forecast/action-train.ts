@@ -7,11 +7,12 @@ import type { Session } from '../../cli/session.js';
 import { writeWhole } from '../../cli/whole-file.js';
 import { Streams } from '../../engine/index.js';
 import { readModel } from '../../model/forecast/read-model.js';
+import { counted } from '../../words/number.js';
 import type { trainCommand } from './command-train.js';
 import { evaluate, splitByEpisode, verdictsOf } from './evaluation.js';
 import { modelCard, scoresText } from './evaluation-text.js';
 import { sha256Of } from './file-hash.js';
-import { usableWindows } from './samples.js';
+import { episodesOf, usableWindows } from './samples.js';
 import { predictionsCsv, probes } from './training/predictions.js';
 import { train } from './training/train.js';
 
@@ -40,7 +41,7 @@ export default async function trainModel(
   const { text, settings, predict } = await train(kind, split.training, tensorflow);
   const model = readModel(text, out);
   const verdicts = verdictsOf(model, split.unseen);
-  const evaluation = evaluate(basename(out, '.json'), verdicts, 10, streams.stream('repeats'));
+  const evaluation = { ...evaluate(basename(out, '.json'), verdicts, 10, streams.stream('repeats')), kind };
   const card = modelCard({
     kind,
     data: join(basename(dirname(data)), basename(data)),
@@ -58,5 +59,6 @@ export default async function trainModel(
     await writeWhole(predictions, predictionsCsv(rows, predict));
   }
   printStderr(`written: ${out}`);
-  await printText(scoresText([evaluation]));
+  const heldOut = counted(episodesOf(split.unseen).length, 'held-out episode');
+  await printText(`Scores on ${heldOut}:\n${scoresText([evaluation])}`);
 }

@@ -13,8 +13,8 @@ const THESIS_F1: Readonly<Record<string, readonly number[]>> = {
 const FEATURE_NAMES = ['WAL bytes', 'client bytes', 'peer bytes', 'heartbeat failures', 'slow applies'];
 
 /** One row per model and state, then the mean of its states; the columns of scores.csv. */
-function scoreRows({ name, scores, f1, macroF1 }: Evaluation, digits: number) {
-  const thesis = Object.entries(THESIS_F1).find(([kind]) => name === kind || name.endsWith(`-${kind}`))?.[1];
+function scoreRows({ name, kind = '', scores, f1, macroF1 }: Evaluation, digits: number) {
+  const thesis = THESIS_F1[kind];
   const macro = { precision: undefined, recall: undefined, f1: scores.macroF1 };
   return [...STATES, 'macro'].map((state, i) => {
     const { precision, recall, f1: overallF1 } = scores.classes[i] ?? macro;
@@ -32,15 +32,32 @@ function scoreRows({ name, scores, f1, macroF1 }: Evaluation, digits: number) {
   });
 }
 
-/** Scores per model and state. F1 is the mean of the repeats with their standard deviation. */
+const DEVIATION_NOTE =
+  '± is the standard deviation of F1 over resampled episodes, where there are several and they differ.';
+
+/** Scores per model and state, over all windows. */
 export function scoresText(evaluations: readonly Evaluation[]): string {
-  const rows = evaluations
-    .flatMap((evaluation) => scoreRows(evaluation, 3))
-    .map((row) => {
-      const f1 = `${row.f1_repeats_mean} ± ${row.f1_repeats_deviation}`;
-      return [row.model, row.state, row.precision, row.recall, f1, row.table_6_2];
-    });
-  return table(['model', 'state', 'precision', 'recall', 'F1', 'table 6.2'], rows, 2);
+  const rows = evaluations.flatMap((evaluation) =>
+    scoreRows(evaluation, 3).map((row, i) => {
+      const deviation =
+        canResample(evaluation, i) && Number(row.f1_repeats_deviation) > 0 ? row.f1_repeats_deviation : '';
+      return [row.model, row.state, row.precision, row.recall, row.f1, deviation, row.table_6_2];
+    }),
+  );
+  const absent = STATES.filter((_, i) => evaluations.some(({ scores }) => scores.classes[i]!.support === 0));
+  const absentNote =
+    absent.length === 0 ? '' : `The macro F1 leaves out the states that never occur: ${absent.join(', ')}.\n`;
+  return `${table(['model', 'state', 'precision', 'recall', 'F1', '±', 'table 6.2'], rows, 2)}${DEVIATION_NOTE}\n${absentNote}`;
+}
+
+/**
+ * Whether a row's F1 has a meaningful spread. Resampling a state's only episode always draws that episode.
+ *
+ * @param row a state, or the row after the states: the macro F1, which depends on every state that occurs
+ */
+function canResample({ episodes, scores }: Evaluation, row: number): boolean {
+  if (row < STATES.length) return episodes[row]! > 1;
+  return scores.classes.every(({ state, support }) => support === 0 || episodes[state]! > 1);
 }
 
 /** The same scores as CSV. */
@@ -102,7 +119,7 @@ ${card.kind}: classifies a leader as idle (0), delayed (1), overloaded (2) or bo
 
 ${facts.map((fact) => `- ${fact}`).join('\n')}
 
-Scores on the held-out episodes, with their spread over 10 draws of episodes, beside the thesis's table 6.2:
+Scores on the held-out episodes, beside the thesis's table 6.2:
 
 \`\`\`
 ${scoresText([evaluation])}

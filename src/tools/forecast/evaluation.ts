@@ -20,6 +20,10 @@ type Spread = ReturnType<typeof spread>;
 
 export interface Evaluation {
   readonly name: string;
+  /** The kind of model, such as `xgboost`, whatever its file is called. */
+  readonly kind?: string;
+  /** The number of episodes of each state. */
+  readonly episodes: readonly number[];
   /** Over all windows. */
   readonly scores: Scores;
   /** F1 of each state over the repeats. */
@@ -82,20 +86,31 @@ export function evaluate(
   repeats: number,
   draws: Stream,
 ): Evaluation {
-  const episodes = [...groupBy(verdicts, ({ episode }) => episode).values()];
-  const groups = STATES.map((_, state) => episodes.filter(([first]) => first!.truth === state));
+  const groups = episodesByState(verdicts);
   const resampled = Array.from({ length: repeats }, () =>
     score(groups.flatMap((group) => group.flatMap(() => draws.pickFrom(group)))),
   );
-  return evaluationOf(name, score(verdicts), resampled);
+  return evaluationOf(name, verdicts, resampled);
+}
+
+/** For each state, the windows of each episode that begins in that state. */
+function episodesByState(verdicts: readonly Classification[]): readonly (readonly Classification[])[][] {
+  const episodes = [...groupBy(verdicts, ({ episode }) => episode).values()];
+  return STATES.map((_, state) => episodes.filter(([first]) => first!.truth === state));
 }
 
 /** An evaluation from the scores of repeats that the caller has made. */
-export function evaluationOf(name: string, scores: Scores, repeats: readonly Scores[]): Evaluation {
+export function evaluationOf(
+  name: string,
+  verdicts: readonly Classification[],
+  repeats: readonly Scores[],
+): Evaluation {
+  const scores = score(verdicts);
   const spreadOf = (value: (each: Scores) => number): Spread =>
     spread(repeats.length > 0 ? repeats.map(value) : [value(scores)]);
   return {
     name,
+    episodes: episodesByState(verdicts).map(({ length }) => length),
     scores,
     f1: STATES.map((_, i) => spreadOf(({ classes }) => classes[i]!.f1)),
     macroF1: spreadOf(({ macroF1 }) => macroF1),

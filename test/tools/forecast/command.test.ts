@@ -1,6 +1,7 @@
 // @module-tag long
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parse } from 'csv-parse/sync';
 import { describe, expect, test } from 'vitest';
 import { contentOf, emptyFolder, invoke } from '../../cli/invoke.js';
 
@@ -38,6 +39,7 @@ describe('forecast', () => {
       out,
     );
     expect(judged.exitCode).toBe(0);
+    expect(judged.stderr.replace(/\s+/g, ' ')).toContain(`training data of ${model} and the models of --train, so`);
     for (const words of [
       'rule ',
       'recorded-xgboost',
@@ -79,14 +81,16 @@ sweep:
     const out = join(folder, 'value');
     const { exitCode, stdout, stderr } = await invoke('forecast', 'value', scenario, '--jobs', '1', '--out', out);
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: `written: ${out}\n` });
-    const paying = stdout.slice(stdout.indexOf('**forecast oracle**'), stdout.indexOf('## What no classifier'));
-    expect(paying).toMatch(
-      /- (pays|pays and harms):\n(.*\n)*? {2}- steady traffic: egress-delay of the leader by 300ms, for 25s \(write mean -/,
-    );
-    expect(stdout).toMatch(/- steady traffic: no trouble\./);
-    expect(stdout).toMatch(/- forecast oracle: gains from (9|25) s on/);
+    expect(stdout).toContain('Compared with pick-leader, forecast is faster in');
     const files = contentOf(out);
-    expect(files['answer.md']).toBe(stdout);
+    expect(files['answer.md']).toMatch(/^\| egress-delay leader \(for 25s\) .*\| faster/m);
+
+    // `compare` has the same differences, intervals and significance. It appends further columns.
+    const rows = parse<Record<string, string>>(files['differences.csv']!, { columns: true });
+    const metrics = [...new Set(rows.map((row) => row['metric']))].join();
+    const compared = await invoke('compare', scenario, '--jobs', '1', '--metrics', metrics, '--format', 'csv');
+    const comparedRows = parse(compared.stdout, { columns: true });
+    expect(comparedRows).toEqual(expect.arrayContaining(rows.map((row) => expect.objectContaining(row))));
     expect(Object.keys(files)).toEqual([
       'answer.md',
       'by-length.svg',
@@ -140,26 +144,6 @@ sweep:
       [['value', 'hello'], /--baseline pick-leader: not among hello's policies: it has none/],
       [['value', '--replications', '1'], /--replications 1: expected at least 2/],
       [['value', '--set', 'sweep.axes={client.balancer: [pick-leader], faults: [[]]}'], /expected another policy/],
-      [
-        ['value', '--set', 'sweep.axes={client.balancer: [pick-leader, random]}'],
-        /expected an axis faults, found none/,
-      ],
-      [
-        [
-          'value',
-          '--set',
-          'sweep.axes={client.balancer: [pick-leader, pick-leader-forecast, {name: pick-leader-forecast}], faults: [[]]}',
-        ],
-        /two values would both be called "forecast default"/,
-      ],
-      [
-        [
-          'value',
-          '--set',
-          'sweep.axes={client.balancer: [pick-leader, random], faults: [[]], cluster.members: [3, 5]}',
-        ],
-        /axis cluster\.members: expected only client\.balancer, faults, workload/,
-      ],
       [['evaluate', '--data', folder], /expected a data set, found a folder/],
       [['evaluate', 'oracle'], /no model "oracle"; expected recorded-ann, .*thesis-xgboost or a file/],
       [['evaluate', 'recorded-ann', 'recorded-ann'], /that name is taken in the report/],

@@ -11,6 +11,7 @@ import {
   splitByEpisode,
   verdictsOf,
 } from '../../../src/tools/forecast/evaluation.js';
+import { scoresText } from '../../../src/tools/forecast/evaluation-text.js';
 import { fitThresholds } from '../../../src/tools/forecast/training/thresholds.js';
 import { SEEDS } from '../../seeds.js';
 import { samplesOf } from './samples.js';
@@ -34,6 +35,18 @@ test('scores, worked out by hand', () => {
   expect(accuracy).toBeCloseTo(0.5, 12);
   // Of the three states that occur.
   expect(macroF1).toBeCloseTo((2 / 3 + 1 / 2 + 0) / 3, 12);
+});
+
+test('only a state with several episodes has a spread, and table 6.2 goes by the kind of model', () => {
+  const verdicts = [
+    { episode: 0, truth: 0, said: 0 },
+    { episode: 1, truth: 0, said: 1 },
+    { episode: 2, truth: 1, said: 1 },
+  ] as const;
+  const text = scoresText([{ ...evaluate('mine', verdicts, 10, new Streams('1').stream('test')), kind: 'xgboost' }]);
+  expect(text).toMatch(/^mine +idle +1.000 +0.500 +0.667 +0.\d+ +0.936$/m);
+  expect(text).toMatch(/^mine +delay +0.500 +1.000 +0.667 +0.974$/m);
+  expect(text).toMatch(/^mine +macro +0.667 +0.917$/m);
 });
 
 test('persistence is wrong once a change, and once at the beginning if that is not idle', () => {
