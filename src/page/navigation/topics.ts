@@ -64,7 +64,7 @@ const TOPICS: Groups = {
     'balancers-stacked-init',
     'balancer-peer-bytes',
   ],
-  Forecasting: ['forecast-value', 'forecast-recorded'],
+  Forecasting: ['forecast-loop', 'forecast-value', 'forecast-recorded'],
 };
 
 /**
