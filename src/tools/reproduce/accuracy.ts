@@ -5,7 +5,7 @@ import type { SuiteResult } from '../../run/result.js';
 import { suites } from './index.js';
 import { knownMisses, missesWith } from './known-misses.js';
 import { questionTable } from './predictions.js';
-import { newestFirst, startUpTable } from './start-up.js';
+import { startUpTable } from './start-up.js';
 
 /**
  * The accuracy tables of the docs and the playground. A row compares a measured value with the simulated one. Its role
@@ -27,9 +27,7 @@ export function accuracyIn(folder: string) {
     byQuestion: questionTable(),
     /** Validation first. */
     bySuite: byRole.flatMap(({ role }) => bySuite.filter(({ agreement }) => agreement.role === role)),
-    startUp: stored
-      .flatMap((each) => ('startUp' in each.suite ? [startUpTable(each.suite.startUp!, each.rows)] : []))
-      .sort(newestFirst),
+    startUp: stored.flatMap((each) => ('startUp' in each.suite ? [startUpTable(each.suite.startUp!, each.rows)] : [])),
     knownMisses: knownMisses().map((misses) => ({
       suite: misses.suite,
       cause: misses.cause,

@@ -14,14 +14,13 @@ import {
 import type { ReproduceRow } from '../../run/result.js';
 import type { SuiteOutcome } from './runner.js';
 import { DELAY } from './runs.js';
-import { newestFirst, type StartUpTable, startUpAnswer, startUpTable } from './start-up.js';
+import { ACCURACY_LINK, type StartUpTable, startUpAnswer, startUpTable } from './start-up.js';
 import { verdictOf } from './text.js';
 
 /** The suites' own questions and answers if each has one, or else how well they agree with reality. */
 export function reproduceReport(results: readonly SuiteOutcome[]): ReportOfCommand {
   const ran = results.filter(({ skipped }) => skipped === undefined);
-  if (ran.length > 0 && ran.every(({ swept }) => swept !== undefined))
-    return questionsReport(ran.sort((a, b) => newestFirst(a.startUp, b.startUp)));
+  if (ran.length > 0 && ran.every(({ swept }) => swept !== undefined)) return questionsReport(ran);
   const rows = ran.flatMap((result) => result.rows);
   const [answer = 'Nothing was compared.', ...others] = agreementByRole(rows).map(agreementText);
   const runs = new RunList();
@@ -65,6 +64,7 @@ function withStartUp(swept: SweptScenario, table: StartUpTable | undefined): Swe
   const heldOut = table.times.filter(({ pickLeader }) => pickLeader.role === 'validation');
   return {
     ...swept,
+    notes: [...(swept.notes ?? []), ...(heldOut.length > 0 ? [ACCURACY_LINK] : [])],
     aliases: { [table.pickLeader]: 'pick-leader' },
     isHeldOut: (cell) => heldOut.some(({ pickLeader }) => pickLeader.cell[DELAY] === cell[DELAY]),
   };

@@ -1,12 +1,10 @@
-import { amountText } from '../../explain/report/metric-words.js';
-import type { Headline } from '../../explain/report/section.js';
+import type { ReportSection } from '../../explain/report/section.js';
 import { percentText } from '../../report/accuracy.js';
 import { type Colors, terminalLines } from '../../report/table.js';
 import type { Ratio, ReproduceRow } from '../../run/result.js';
 import type { CellResult } from '../../run/sweep/cell.js';
 import { compareRuns } from '../../run/sweep/paired-runs.js';
 import { capital, listed, sentences } from '../../words/list.js';
-import { countWord } from '../../words/number.js';
 import { BALANCER, DELAY } from './runs.js';
 import type { StartUp } from './suite.js';
 
@@ -49,10 +47,7 @@ function speedupOf({ cell: own }: ReproduceRow, runs: readonly CellResult[]): Ra
   return compareRuns(runsWith(own[BALANCER]), runsWith('round-robin'), { metric: 'total', unit: 's' })?.speedup;
 }
 
-/** Sorts by Kubernetes release, descending. */
-export function newestFirst(a: { readonly release: string } | undefined, b: typeof a): number {
-  return Number((a?.release ?? '') < (b?.release ?? '')) - Number((a?.release ?? '') > (b?.release ?? ''));
-}
+const isHeldOut = ({ pickLeader }: StartUpTimes): boolean => pickLeader.role === 'validation';
 
 const SIDES = ['measured', 'simulated'] as const;
 type Side = (typeof SIDES)[number];
@@ -86,14 +81,14 @@ export function startUpText(tables: readonly StartUpTable[], color: Colors): str
     color.bold('How long does a Kubernetes control plane take to start if each etcd member delays what it sends?'),
     '',
     color.bold(' '.repeat(FIRST_WIDTH) + groups.join('')),
-    color.bold(line('one-way delay', [...SIDES, ...SIDES, ...SIDES], `${'95 % CI'.padEnd(INTERVAL_WIDTH)}role`)),
+    color.bold(line('one-way delay', [...SIDES, ...SIDES, ...SIDES], '95 % CI')),
     ...tables.flatMap(({ release, source, times }) => [
       `${release} (${source})`,
       ...times.map((each) =>
         line(
           `${each.delayMs} ms`,
           startUpCells(each),
-          intervalText(each).padEnd(INTERVAL_WIDTH) + each.pickLeader.role,
+          intervalText(each).padEnd(INTERVAL_WIDTH) + (isHeldOut(each) ? 'held out' : 'fitted'),
         ),
       ),
     ]),
@@ -115,42 +110,60 @@ export function conclusion(tables: readonly StartUpTable[]): string {
   if (!wins.every((win) => win !== undefined)) return NO_WIN;
   const saved = wins.map((win, i) => {
     const [measured, simulated] = SIDES.map((side) => savedPercent(win, side));
-    return `${simulated} % less time for ${tables[i]!.release} (measured: ${measured} %)`;
+    const { release, measuredBy } = tables[i]!;
+    return `${simulated} % less time for ${release} (${measuredBy} measured ${measured} %)`;
   });
   const delays = listed([...new Set(wins.map(({ delayMs }) => `${delayMs} ms`))]);
   return `At ${delays} one-way delay, pick leader takes ${listed(saved)}.`;
 }
 
-/** The headline of one release's report. */
-export function startUpAnswer(table: StartUpTable): Headline {
+/** The heading and the headline of one release's section in a report. */
+export function startUpAnswer(table: StartUpTable): Pick<ReportSection, 'question' | 'answer' | 'reason'> {
+  const question = [
+    'Does ',
+    { setting: table.release },
+    ` start sooner with pick leader than with round robin (${table.source})?`,
+  ];
   const win = largestWin(table);
-  if (win === undefined) return { answer: NO_WIN, reason: '' };
-  const [roundRobin, pickLeader] = [win.roundRobin, win.pickLeader].map(({ simulated }) => amountText(simulated, 's'));
+  if (win === undefined) return { question, answer: NO_WIN, reason: evidenceText(table) };
+  const [roundRobin, pickLeader] = [win.roundRobin, win.pickLeader].map(({ simulated }) => simulated.toFixed(1));
   return {
-    answer: `With pick leader, a start takes up to ${savedPercent(win, 'simulated')} % less time.`,
+    question,
+    answer: `With pick leader, a simulated start takes up to ${savedPercent(win, 'simulated')} % less time.`,
     reason: sentences(
-      `With a one-way delay of ${win.delayMs} ms, it takes ${pickLeader} instead of ${roundRobin}.`,
-      `A real control plane took ${savedPercent(win, 'measured')} % less.`,
-      heldOutText([table]),
+      `With a one-way delay of ${win.delayMs} ms, it takes ${pickLeader} s instead of ${roundRobin} s.`,
+      `${capital(table.measuredBy)} measured ${savedPercent(win, 'measured')} % less.`,
+      evidenceText(table),
     ),
   };
 }
 
-/** How close the held-out times are; empty if there are none. */
-export function heldOutText(tables: readonly StartUpTable[]): string {
-  const rows = tables.flatMap(({ times }) => times.flatMap(({ roundRobin, pickLeader }) => [roundRobin, pickLeader]));
-  const errors = rows.filter(({ role }) => role === 'validation').map(({ error }) => Math.abs(error));
-  if (errors.length === 0) return '';
-  const releases = tables.filter(({ times }) => times.some(({ roundRobin }) => roundRobin.role === 'validation'));
-  const ofReleases =
-    releases.length < tables.length ? ` of ${releases.map(({ release }) => release).join(' and ')}` : '';
-  return `${capital(countWord(errors.length))} of the measured times${ofReleases} were held out while the model was built, and it predicts them within ${percentText(Math.max(...errors))}.`;
+/** Who measured the times and how, and how well the simulation matches those that were held out. */
+export function methodText({ method, times }: StartUpTable): string {
+  const heldOut = times.filter(isHeldOut);
+  if (heldOut.length === 0) return method;
+  const delays = listed(heldOut.map(({ delayMs }) => String(delayMs)));
+  const errors = heldOut.flatMap(({ roundRobin, pickLeader }) => [roundRobin.error, pickLeader.error].map(Math.abs));
+  return `${method} Its times at ${delays} ms were held out, and the model predicts them within ${percentText(Math.max(...errors))}.`;
 }
 
-/** The conclusion, and how far it can be trusted. */
+/** The method, and the delays at which round robin won in reality but not in the simulation. */
+function evidenceText(table: StartUpTable): string {
+  const reversed = table.times
+    .filter((each) => savedPercent(each, 'measured') < 0 && savedPercent(each, 'simulated') >= 0)
+    .map(({ delayMs, roundRobin, pickLeader }) => {
+      const gapS = (pickLeader.measured - roundRobin.measured).toFixed(1);
+      return `At ${delayMs} ms, round robin was ${gapS} s faster in reality, which the simulation does not show.`;
+    });
+  return sentences(methodText(table), ...reversed);
+}
+
+export const ACCURACY_LINK = 'docs/reference/accuracy.md scores all predictions, including the misses.';
+
+/** How far the table can be trusted, and then the conclusion. */
 export function conclusionText(tables: readonly StartUpTable[], color: Colors): string {
-  const heldOut = heldOutText(tables);
-  return color.bold(terminalLines(conclusion(tables))) + (heldOut === '' ? '' : `\n${terminalLines(heldOut)}`);
+  const notes = [...tables.map(evidenceText), ACCURACY_LINK].map((note) => terminalLines(note));
+  return `${notes.join('\n')}\n\n${color.bold(terminalLines(conclusion(tables)))}`;
 }
 
 export const NEXT_STEPS = `Try next:

@@ -33,7 +33,12 @@ export interface Suite extends Named {
 export interface StartUp {
   /** `Kubernetes 1.34` */
   readonly release: string;
+  /** Who measured the times: `the thesis`. */
+  readonly measuredBy: string;
+  /** For a heading, beside the release. */
   readonly source: string;
+  /** How the times were measured, and which of them the model was fitted to. */
+  readonly method: string;
   /** The name of these rows. */
   readonly rows: string;
   /** The balancer that stands for pick leader in their cells. */

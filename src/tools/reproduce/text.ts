@@ -4,9 +4,8 @@ import { signedPercent, significant } from '../../report/numbers.js';
 import { type Colors, renderTable, terminalLines } from '../../report/table.js';
 import type { ReproduceRow } from '../../run/result.js';
 import { missesWith } from './known-misses.js';
-import { questionTable } from './predictions.js';
 import type { SuiteOutcome } from './runner.js';
-import { conclusionText, newestFirst, startUpTable, startUpText } from './start-up.js';
+import { conclusionText, startUpTable, startUpText } from './start-up.js';
 
 /** Whether all suites are about the start of a control plane, so that the output can answer that question. */
 export function isAboutStartUp(suites: readonly SuiteOutcome[]): boolean {
@@ -20,7 +19,7 @@ export function isAboutStartUp(suites: readonly SuiteOutcome[]): boolean {
  */
 export function reproduceText(suites: readonly SuiteOutcome[], color: Colors, { all = false } = {}): string {
   const tables = isAboutStartUp(suites)
-    ? suites.map(({ startUp, rows, swept }) => startUpTable(startUp!, rows, swept?.cells)).sort(newestFirst)
+    ? suites.map(({ startUp, rows, swept }) => startUpTable(startUp!, rows, swept?.cells))
     : [];
   const details = suites.map((suite) => (all ? everyRow(suite, color) : rowsThatAreOff(suite, color)));
   const parts =
@@ -30,21 +29,9 @@ export function reproduceText(suites: readonly SuiteOutcome[], color: Colors, { 
           startUpText(tables, color),
           ...details,
           all ? summaryText(suites, color, all) : '',
-          questionsText(color),
           conclusionText(tables, color),
         ];
   return `${parts.filter((part) => part !== '').join('\n\n')}\n`;
-}
-
-/** How well the simulator has predicted, for other questions too. */
-function questionsText(color: Colors): string {
-  const { head, rows } = questionTable();
-  // The last column lists the releases. It does not fit on a terminal's line, and docs/reference/accuracy.md has it.
-  const counts = rows.map((row) => row.slice(0, -1));
-  return renderTable(
-    { head: ['out-of-sample check', ...head.slice(1, -1)], rows: counts, right: [1, 2, 3, 4, 5] },
-    color,
-  );
 }
 
 function rowsThatAreOff({ suite, skipped, rows }: SuiteOutcome, color: Colors): string {

@@ -86,9 +86,10 @@ describe('the results that ship', () => {
     // npm's own lines, the report's path and the next steps come on top.
     expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(29);
     expect(widest(text)).toBeLessThanOrEqual(100);
-    // The start-up times were held out, not predicted before they were measured.
-    expect(text).toMatch(/^out-of-sample check +trials .*\nstart-up time /m);
-    expect(text).toMatch(/pick leader takes 2\d % less time/);
-    expect(text).toMatch(/^ +45 ms +94\.5 s +9\d\.\d s +67\.9 s +6\d\.\d s +1\.39 +1\.\d\d +- +validation$/m);
+    expect(text.match(/^Kubernetes 1\.\d+(?= \()/gm)).toEqual(['Kubernetes 1.19', 'Kubernetes 1.34']);
+    // 1 - 82.486 / 104.395 in table 6.1, and 1 - 67.9 / 94.5 in measurements/.
+    expect(text.replace(/\s+/g, ' ')).toMatch(/1\.19 \(the thesis measured 21 %\) .* 1\.34 \(we measured 28 %\)/);
+    expect(text).toMatch(/^ +45 ms +104\.4 s .* fitted$/m);
+    expect(text).toMatch(/^ +45 ms +94\.5 s +9\d\.\d s +67\.9 s +6\d\.\d s +1\.39 +1\.\d\d +- +held out$/m);
   });
 });

@@ -36,12 +36,13 @@ const oneSlow = (member: string, delays: readonly string[]) => {
   const runs: Runs = {
     scenario: 'control-plane-start',
     set: { ...TESTBED, 'cluster.version': '3.4' },
-    axes: { [DELAY]: ['0ms'], [BALANCER]: [ALL], [path]: ['0ms', ...delays] },
+    axes: { [DELAY]: ['0ms'], [BALANCER]: [ALL], [path]: delays },
     replications: 3,
   };
   return { path, runs };
 };
-const SLOW_LEADER = oneSlow('m1', ['30ms']);
+/** Its runs without delay are the baseline of the slow follower too. */
+const SLOW_LEADER = oneSlow('m1', ['0ms', '30ms']);
 const SLOW_FOLLOWER = oneSlow('m3', ['30ms', '100ms']);
 const IDLE: Runs = {
   scenario: 'reproduce/kubernetes',
@@ -172,7 +173,7 @@ export const kubernetes134: Suite = {
         unit: 's',
         measured,
         simulated: (results, cell) => {
-          const without = results.mean(runs, 'total', { [path]: '0ms' });
+          const without = results.mean(SLOW_LEADER.runs, 'total', { [SLOW_LEADER.path]: '0ms' });
           return average(runs, (run) => run['total']! - without)(results, cell);
         },
         tolerance: Math.max(0.08, 1 / measured),
@@ -209,7 +210,15 @@ export const kubernetes134: Suite = {
       }),
     ),
   ],
-  startUp: { release: 'Kubernetes 1.34', source: 'medians of four starts', rows: 'total', pickLeader: LEADER },
+  startUp: {
+    release: 'Kubernetes 1.34',
+    measuredBy: 'we',
+    source: 'our own measurement, medians of four starts',
+    method:
+      'We measured Kubernetes 1.34 on one machine with emulated delays, with the leader as the only endpoint in place of pick leader.',
+    rows: 'total',
+    pickLeader: LEADER,
+  },
   question: {
     runs: STARTS,
     metric: 'total',
@@ -218,7 +227,6 @@ export const kubernetes134: Suite = {
     source: 'Kubernetes 1.34.3 on etcd 3.5.30, medians of four starts',
     notes: [
       'Why? The start waits for some 400 requests, one after another. Round robin sends two thirds of them to a follower, which adds an RTT to the leader.',
-      "Pick leader is set up as it can be today: --etcd-servers has only the leader's address.",
     ],
   },
   plots: (results) => ({

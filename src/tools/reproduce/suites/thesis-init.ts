@@ -99,7 +99,10 @@ export const thesisInit: Suite = {
   ],
   startUp: {
     release: 'Kubernetes 1.19',
-    source: 'thesis, table 6.1: measured with 1.19.16, simulated with 1.20',
+    measuredBy: 'the thesis',
+    source: 'table 6.1 of the thesis',
+    method:
+      "Table 6.1 is a fit: it was known when the model was built, and its first row set the machines' speed. The simulation uses Kubernetes 1.20 in place of 1.19.",
     rows: 'initialisation time',
     pickLeader: 'pick-leader',
   },
