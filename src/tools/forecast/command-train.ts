@@ -30,7 +30,8 @@ export const trainCommand = () =>
     )
     .addHelpText(
       'after',
-      '\nxgboost needs its command line (apt-get install xgboost), ann needs TensorFlow.js (npm install --prefix training).\n' +
+      '\nxgboost needs its command line (apt-get install xgboost). ann needs TensorFlow.js\n' +
+        '(npm install @tensorflow/tfjs; in a clone, npm ci --prefix training).\n' +
         '\nExample:\n  etcdsim forecast train --model xgboost --data data/thesis/windows.csv --out mine.json\n',
     );
 

@@ -1,5 +1,7 @@
+import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { PACKAGE_ROOT } from '../../../cli/package-info.js';
 import { Streams } from '../../../engine/index.js';
 import { MODEL_FORMAT } from '../../../model/forecast/classifier.js';
 import { COUNTERS, STATES } from '../../../model/forecast/features.js';
@@ -95,11 +97,17 @@ function float32Digits(value: number): number {
   return Number(value.toPrecision(9));
 }
 
+/** A clone has a lock file for TensorFlow.js in training/. The package has no such folder, and uses its peer dependency. */
+function installCommand(folder: string): string {
+  const isClone = folder === join(PACKAGE_ROOT, 'training') && existsSync(folder);
+  return isClone ? 'npm ci --prefix training' : 'npm install @tensorflow/tfjs';
+}
+
 async function tensorFlow(folder: string): Promise<TensorFlow> {
   const tf = loadFrom(join(folder, 'package.json')) ?? loadFrom(import.meta.url);
   if (tf === undefined) {
     throw new NoTrainer(
-      `TensorFlow.js is not installed, neither in ${folder} nor beside etcdsim: npm install --prefix training, or npm install @tensorflow/tfjs@4.22.0`,
+      `TensorFlow.js is not installed, neither in ${folder} nor beside etcdsim: ${installCommand(folder)}`,
     );
   }
   await tf.setBackend('cpu');
