@@ -15,10 +15,20 @@ export async function accuracyChart() {
   return accuracyFigure((await accuracy()).rows);
 }
 
-/** Whether round robin or pick leader starts a control plane sooner. */
+/** The thesis's table 6.1 beside the simulation. */
+export async function thesisTable() {
+  const [{ startUp }, { startUpCells }] = await Promise.all([accuracy(), startUps()]);
+  const compared = ['round robin', 'pick leader', 'speed-up'].flatMap((name) => [`${name}: thesis`, 'simulated']);
+  const rows = startUp[0].times.map((each) => [`${each.delayMs} ms`, ...startUpCells(each)]);
+  return markdownTable(['one-way delay', ...compared], rows);
+}
+
+/** Which balancer starts a control plane sooner, what was fitted and who measured. */
 export async function startUpConclusion() {
-  const [{ startUp }, { conclusion }] = await Promise.all([accuracy(), startUps()]);
-  return `**${conclusion(startUp.slice(0, 1))}** See [how accurate it is](#accuracy-and-limits).`;
+  const [{ startUp }, { conclusion, methodText }] = await Promise.all([accuracy(), startUps()]);
+  const [thesis, own] = startUp;
+  const paragraphs = [`**${conclusion([thesis])}** ${methodText(thesis)}`, `${methodText(own)} ${conclusion([own])}`];
+  return paragraphs.join('\n\n');
 }
 
 /** The README's summary of the table of predictions. */

@@ -179,28 +179,46 @@ export function forecastByLengthTable() {
   );
 }
 
+/** Start-up times with the thesis's loop and with the default one, by fault and delay. */
+export function forecastLoopTable() {
+  const rows = readCsv('forecast/loop/differences.csv').filter(({ metric }) => metric === 'total');
+  const seconds = (mean, isLowerBound) =>
+    `${isLowerBound === 'true' ? 'over ' : ''}${Number(mean).toFixed(mean < 100 ? 1 : 0)} s`;
+  const result = (row) => {
+    const time = seconds(row.mean, row.lower_bound);
+    return row.lower_bound === 'true' ? time : `${time} (${change(row)})`;
+  };
+  return markdownTable(
+    ['fault', 'one-way delay', 'pick leader', "the thesis's loop", 'the default loop'],
+    rows
+      .filter((row) => row['client.balancer'].includes('always'))
+      .map((row) => [
+        none(row.faults) ? 'none' : 'delayed leader',
+        row[DELAY].replace('ms', ' ms'),
+        seconds(row.baseline_mean, row.baseline_lower_bound),
+        result(row),
+        result(findRow(rows, { faults: row.faults, [DELAY]: row[DELAY], 'client.balancer': has('if-better') })),
+      ]),
+  );
+}
+
 /** F1 by state, on simulated and on recorded data, beside the thesis's table 6.2. */
 export function forecastScoresTable() {
-  const scores = (folder) => readCsv(`forecast/${folder}/scores.csv`);
-  const [simulated, recorded] = [scores('thesis'), scores('recording')];
-  const f1 = (rows, model, state) => Number(findRow(rows, { model, state }).f1).toFixed(2);
-  return markdownTable(
-    ['', 'idle', 'delay', 'overload', 'both'],
-    [
-      ['xgboost', 'XGBoost'],
-      ['ann', 'neural network'],
-    ].flatMap(([model, name]) => {
-      const byState = (cell) => ['idle', 'delay', 'overload', 'both'].map(cell);
-      return [
-        [
-          `${name}, thesis (table 6.2)`,
-          ...byState((state) => Number(findRow(simulated, { model: `thesis-${model}`, state }).table_6_2).toFixed(2)),
-        ],
-        [`${name}, simulated thesis cluster`, ...byState((state) => f1(simulated, `thesis-${model}`, state))],
-        [`${name}, recording of a real cluster`, ...byState((state) => f1(recorded, `recorded-${model}`, state))],
-      ];
-    }),
-  );
+  const states = ['idle', 'delay', 'overload', 'both'];
+  const scores = (folder, model, column = 'f1') => {
+    const rows = readCsv(`forecast/${folder}/scores.csv`);
+    return states.map((state) => Number(findRow(rows, { model, state })[column]).toFixed(2));
+  };
+  const rows = Object.entries({ xgboost: 'XGBoost', ann: 'neural network' }).flatMap(([kind, name]) => {
+    const [thesis, recorded] = [`thesis-${kind}`, `recorded-${kind}`];
+    return [
+      [`the thesis's ${name}`, 'its testbed (table 6.2)', 'same testbed', ...scores('thesis', thesis, 'table_6_2')],
+      [`\`${thesis}\``, 'new simulated episodes', 'same scenario', ...scores('thesis', thesis)],
+      [`\`${thesis}\``, 'our real recording', 'only CPU cost per byte', ...scores('recording-thesis-models', thesis)],
+      [`\`${recorded}\``, 'our real recording', 'yes', ...scores('recording', recorded)],
+    ];
+  });
+  return markdownTable(['model', 'scored on', 'training calibrated on that data?', ...states], rows);
 }
 
 /** One line per policy and hedging delay: what reads gain, and what the members pay. */

@@ -56,13 +56,6 @@ export const TRANSCRIPTS = {
     paragraphs: [0, 2],
   },
   drill: { command: 'drill mine.yaml --failures leader-dies,leader-paused,slow-disk --replications 3' },
-  delays: {
-    command:
-      'sweep control-plane-start --set workload.version=1.34 --vary delay=0ms,15ms,45ms --vary balancer=round-robin,pick-leader --metrics total --out delays',
-    paragraphs: SPEED_UPS,
-    isSlow: true,
-    picture: 'delays/sweep.svg',
-  },
   sizes: drawn(
     'thesis-init-time --vary members=3,5,7 --baseline balancer=round-robin --series members',
     'sizes/ratio-paper.svg',

@@ -8,8 +8,8 @@ const rowsOf = (suites: readonly string[], name: RegExp): readonly ReproduceRow[
     .flatMap((suite): ReproduceRow[] => JSON.parse(read(`results/reproduce/${suite}.json`)).rows)
     .filter((row) => name.test(row.name));
 
-describe("the README's limits", () => {
-  const limits = read('README.md').replace(/\s+/g, ' ');
+describe('the documented limits', () => {
+  const limits = (read('README.md') + read('docs/reference/accuracy.md')).replace(/\s+/g, ' ');
 
   test.each([
     ['Throughput at CPU saturation', rowsOf(['throughput', 'crossover', 'overload'], /^(operations|gets)$/)],
