@@ -215,7 +215,7 @@ export const kubernetes134: Suite = {
     measuredBy: 'we',
     source: 'our own measurement, medians of four starts',
     method:
-      'We measured Kubernetes 1.34 on one machine with emulated delays, with the leader as the only endpoint in place of pick leader.',
+      'We timed a real Kubernetes 1.34 on one machine with emulated delays, with the leader as the only endpoint in place of pick leader.',
     rows: 'total',
     pickLeader: LEADER,
   },

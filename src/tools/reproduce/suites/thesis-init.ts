@@ -102,7 +102,7 @@ export const thesisInit: Suite = {
     measuredBy: 'the thesis',
     source: 'table 6.1 of the thesis',
     method:
-      "Table 6.1 is a fit: it was known when the model was built, and its first row set the machines' speed. The simulation uses Kubernetes 1.20 in place of 1.19.",
+      "The simulation is a fit: table 6.1 was known when the model was built, and its first row set the machines' speed. Kubernetes 1.20 stands in for 1.19.",
     rows: 'initialisation time',
     pickLeader: 'pick-leader',
   },
