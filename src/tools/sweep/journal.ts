@@ -14,6 +14,8 @@ import type { ScenarioCopy } from './scenario-copy.js';
 
 /** The file's name in the folder of a sweep. */
 export const JOURNAL = 'cells.jsonl';
+/** The subfolder for the journal of a running sweep, if its folder holds a finished one. */
+export const UNFINISHED = 'unfinished-sweep';
 
 /** What the first line says. */
 export interface JournalHeader {

@@ -1,10 +1,18 @@
+/*
+ * Finds the *parts* that `merge` puts together: the journals of a sweep's shards, or that of a whole sweep.
+ *
+ * A folder may hold more than one sweep, such as the result of an earlier merge beside new shards. Only the user knows which is meant,
+ * so that is an error which names both.
+ */
+
 import { readdir, readFile, stat } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { UsageError } from '../../cli/failure.js';
 import { KEPT } from '../../cli/out-folder/replace-results.js';
 import type { CellResult } from '../../run/index.js';
+import { shellWord } from '../../words/shell.js';
 import { buildText, differences, isSameBuild, relabelled, sweepId } from './identity.js';
-import { JOURNAL } from './journal.js';
+import { JOURNAL, UNFINISHED } from './journal.js';
 import { type JournalContent, readJournal } from './read-journal.js';
 
 /** The folder of a sweep, or of one shard of it. */
@@ -17,7 +25,8 @@ export interface Part extends JournalContent {
 /**
  * Reads the parts of a sweep.
  *
- * @param folders of the parts; one that contains such folders stands for them, without `except`
+ * @param folders of the parts; one that contains such folders stands for them, without `except`. The path of a journal stands
+ *   for that journal alone.
  * @returns the parts, and a message for each folder without any: a task that was killed early may have left nothing
  * @throws UsageError if none is a part, or if they do not belong together
  */
@@ -28,8 +37,7 @@ export async function readParts(
   const parts: Part[] = [];
   const folderProblems: string[] = [];
   for (const folder of new Set(folders)) {
-    const own = await partIn(folder);
-    const inside = own === undefined ? await partsInside(folder, except) : [own, ...(await keptShards(own))];
+    const inside = await partsAt(folder, except);
     if (inside.length === 0) folderProblems.push(await whyNoPart(folder));
     parts.push(...inside);
   }
@@ -41,6 +49,17 @@ export async function readParts(
   }
   checkSameSweep(parts);
   return { parts, folderProblems };
+}
+
+/** The parts that one argument stands for. */
+async function partsAt(path: string, except: string | undefined): Promise<readonly Part[]> {
+  const isJournal = basename(path) === JOURNAL;
+  const own = await partIn(isJournal ? dirname(path) : path);
+  if (isJournal) return own === undefined ? [] : [own];
+  const outer = own === undefined ? await partsInside(path, except) : [own];
+  const parts: Part[] = [];
+  for (const part of outer) parts.push(part, ...(await furtherParts(part, except)));
+  return parts;
 }
 
 async function partIn(folder: string): Promise<Part | undefined> {
@@ -60,11 +79,44 @@ async function partsInside(folder: string, except: string | undefined): Promise<
   return parts.filter((part) => part !== undefined);
 }
 
-/** Shards that were written into one folder, one after another, have moved each other into subfolders. */
-async function keptShards({ folder, identity }: Part): Promise<readonly Part[]> {
-  const names = (await readdir(folder)).filter((name) => name.startsWith(`${KEPT}shard-`));
-  const parts = await Promise.all(names.map((name) => partIn(join(folder, name))));
-  return parts.filter((part) => part !== undefined).filter((part) => sweepId(part.identity) === sweepId(identity));
+/**
+ * The parts in the subfolders of a part: shards, and a later sweep that has not finished.
+ *
+ * @throws UsageError if one of them belongs to another sweep
+ */
+async function furtherParts(own: Part, except: string | undefined): Promise<readonly Part[]> {
+  const isOfSameSweep = ({ identity }: Part): boolean => sweepId(identity) === sweepId(own.identity);
+  const inside = (await partsInside(own.folder, except)).filter(
+    ({ folder, identity }) => identity.shard !== undefined || basename(folder) === UNFINISHED,
+  );
+
+  // Shards that were written into one folder, one after another, have moved each other into `kept-` folders. Those are never newer.
+  const rivals = inside.filter((part) => !isOfSameSweep(part) && !basename(part.folder).startsWith(KEPT));
+  if (rivals.length > 0) throw twoSweepsError(own, rivals);
+
+  return inside.filter(isOfSameSweep);
+}
+
+function twoSweepsError(own: Part, rivals: readonly Part[]): UsageError {
+  const journal = join(own.folder, JOURNAL);
+  const [rival] = rivals as [Part];
+  const partial = rivals.every(({ finished }) => finished) ? '' : ' --partial';
+  return new UsageError(
+    `${own.folder} holds two sweeps, in ${journal} and in ${rival.folder}. The second has:${differenceLines(rival, own)}`,
+    [
+      'name the one that you mean:',
+      `  etcdsim merge ${shellWord(journal)}`,
+      `  etcdsim merge ${rivals.map(({ folder }) => shellWord(folder)).join(' ')}${partial}`,
+    ].join('\n'),
+  );
+}
+
+/** What differs between the sweeps of two parts, each on a new, indented line. */
+function differenceLines({ identity }: Part, { identity: reference }: Part): string {
+  const lines = differences(identity, reference);
+  if (!isSameBuild(identity, reference))
+    lines.unshift(`version: ${buildText(identity)},\n    not ${buildText(reference)}`);
+  return lines.map((line) => `\n  ${line}`).join('');
 }
 
 async function whyNoPart(folder: string): Promise<string> {
@@ -94,13 +146,10 @@ function checkSameSweep(parts: readonly Part[]): void {
   const reference = parts[ids.indexOf(ids.reduce((most, id) => (count(id) > count(most) ? id : most)))]!;
   const others = parts.filter((_, i) => ids[i] !== sweepId(reference.identity));
   if (others.length === 0) return;
-  const lines = others.map(({ folder, identity }) => {
-    const builds = isSameBuild(identity, reference.identity)
-      ? []
-      : [`version: ${buildText(identity)},\n    not ${buildText(reference.identity)}`];
-    const differing = [...builds, ...differences(identity, reference.identity)].map((line) => `\n  ${line}`);
-    return `${folder} belongs to a different sweep than ${reference.folder}:${differing.join('')}`;
-  });
+  const lines = others.map(
+    (part) =>
+      `${part.folder} belongs to a different sweep than ${reference.folder}:${differenceLines(part, reference)}`,
+  );
   throw new UsageError(
     lines.join('\nerror: '),
     'leave it out, or run it again with the same build, options and files as the others',
