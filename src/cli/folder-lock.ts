@@ -33,7 +33,10 @@ export async function lockFolder(folder: string, { patienceMs = PATIENCE_MS } = 
       await writeFile(path, ownLock, { flag: 'wx' });
       return hold(path);
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
+      const { code, syscall } = error as NodeJS.ErrnoException;
+      // On a full disk, the file can be created but not written. That error has no path, which the message for the user needs.
+      if (syscall === 'write') await rm(path, { force: true });
+      if (code !== 'EEXIST') throw Object.assign(error as Error, { path: folder });
     }
     const existingLock = await readFile(path, 'utf8').catch(() => undefined);
     if (existingLock === undefined) continue;
