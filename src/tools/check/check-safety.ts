@@ -1,5 +1,9 @@
+/* What `etcdsim check` offers to programs: a whole search for a violation, and the run of a single schedule. */
+
 import { count } from '../../checking/history/shape.js';
 import { type Invariant, ViolationError } from '../../checking/index.js';
+import { isCheckedAt } from '../../checking/properties.js';
+import { warnOfUnknownOptions, warnOnce } from '../../cli/library-arguments.js';
 import { version } from '../../cli/package-info.js';
 import { optionProblems } from '../../engine/index.js';
 import type { Variant } from '../../model/etcd/variant.js';
@@ -7,7 +11,7 @@ import { budgetOf } from '../../run/check/batches.js';
 import { type Counterexample, counterexampleLines } from '../../run/check/counterexample.js';
 import { type Exploration, explore } from '../../run/check/explore.js';
 import { claimsOf, omissions, whyNoPass, whyNotCore } from '../../run/check/left-out.js';
-import { type AnySchedule, isCore, runAtItsLevel } from '../../run/check/levels.js';
+import { type AnySchedule, isCore, LEVEL_NAMES, runAtItsLevel } from '../../run/check/levels.js';
 import { type CheckSettings, PLAIN_SETTINGS, settingsShape } from '../../run/check/members/schedule.js';
 import { counterexampleOf } from '../../run/check/search.js';
 import type { WithPlugIns } from '../../run/check/with-plug-ins.js';
@@ -21,6 +25,8 @@ export interface SafetySubject {
   /** Checked in addition to the built-in properties. */
   readonly invariants?: readonly Invariant[];
 }
+
+const SUBJECT_OPTIONS = { variant: true, variantOptions: true, invariants: true } as const;
 
 export interface SafetyOptions extends SafetySubject {
   /** Default: 1. */
@@ -55,6 +61,13 @@ export class CounterexampleError extends ViolationError {
  * @throws CounterexampleError if it finds one; PlugInError; TypeError for bad options, and if nothing ran or an invariant never did
  */
 export async function checkSafety(options: SafetyOptions = {}): Promise<SafetyReport> {
+  warnOfUnknownOptions('checkSafety', options, {
+    ...SUBJECT_OPTIONS,
+    seed: true,
+    runs: true,
+    coreRuns: true,
+    settings: true,
+  });
   const { plugIns, described, variantSetting } = plugInsFor(options);
   const constraints = { settings: { ...options.settings, ...variantSetting } };
   const { core, members: runs } = budgetOf(options);
@@ -79,7 +92,16 @@ export async function checkSafety(options: SafetyOptions = {}): Promise<SafetyRe
  * @throws ViolationError; PlugInError; TypeError if the level of the schedule cannot run the variant
  */
 export function checkSchedule(schedule: AnySchedule, subject: SafetySubject = {}): void {
+  warnOfUnknownOptions('checkSchedule', subject, SUBJECT_OPTIONS);
   const { plugIns, described, variantSetting } = plugInsFor(subject);
+  const level = isCore(schedule) ? 'core' : 'members';
+  for (const { name } of described.filter((each) => each.kind === 'invariant' && !isCheckedAt(level, each))) {
+    warnOnce(
+      `checkSchedule does not check the invariant ${name} on the ${LEVEL_NAMES[level]}; add levels: ['core', 'members'] to it, ` +
+        `or draw from ${level === 'core' ? 'schedules' : 'coreSchedules'}()`,
+    );
+  }
+
   const { variant: _recorded, ...settings } = schedule.settings;
   const { violation, needsClock } = runAtItsLevel(
     { ...schedule, settings: { ...settings, ...variantSetting } } as AnySchedule,
@@ -90,18 +112,13 @@ export function checkSchedule(schedule: AnySchedule, subject: SafetySubject = {}
   if (violation !== undefined) throw new ViolationError(violation);
 }
 
-/** `checkSchedule` is called once per schedule, and should warn only once per invariant. */
-const warnedAbout = new Set<string>();
-
 function plugInsFor({ variant, variantOptions: options = {}, invariants = [] }: SafetySubject) {
   const all = [
     ...(variant ? [recognise('variant', variant)] : []),
     ...invariants.map((each, i) => recognise(`invariants[${i}]`, each)),
   ];
   for (const { name, warning } of all.map(description)) {
-    if (warning === undefined || warnedAbout.has(name)) continue;
-    warnedAbout.add(name);
-    process.emitWarning(`the invariant ${name}: ${warning}`);
+    if (warning !== undefined) warnOnce(`the invariant ${name}: ${warning}`);
   }
   const [problem] = optionProblems(variant?.options ?? {}, options);
   if (problem !== undefined)

@@ -1,10 +1,12 @@
+import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { Invariant } from '../../../src/checking/index.js';
+import { invariant } from '../../../src/index.js';
 import { variant } from '../../../src/model/etcd/variant.js';
 import { Wal } from '../../../src/model/etcd/wal.js';
 import { runScenario } from '../../../src/run/index.js';
-import { coreSchedules } from '../../../src/tools/check/arbitraries.js';
+import { coreSchedules, schedules } from '../../../src/tools/check/arbitraries.js';
 import { checkSafety, checkSchedule } from '../../../src/tools/check/check-safety.js';
 import { OPTIONS, resolved } from '../../run/scenarios.js';
 
@@ -15,6 +17,40 @@ const noMessages: Invariant = {
 };
 const settings = { voters: 3, spares: 0 };
 const anyVote = variant({ name: 'any-vote', summary: 'ignores the logs', decisions: { grantsVote: () => true } });
+
+describe('a check that would not run', () => {
+  afterEach(() => vi.restoreAllMocks());
+  const spyOnWarnings = () => vi.spyOn(process, 'emitWarning').mockImplementation(() => {}).mock.calls;
+  const schedule = fc.sample(coreSchedules(fc, settings), { seed: 1, numRuns: 1 })[0]!;
+
+  test('an invariant without the level of the schedule gets one warning', () => {
+    const warnings = spyOnWarnings();
+    for (const _ of [1, 2]) checkSchedule(schedule, { invariants: [{ ...noMessages, property: 'Members Only' }] });
+    expect(warnings.map(([text]) => text)).toEqual([expect.stringMatching(/Members Only.*levels: \['core'/)]);
+  });
+
+  test('an unknown option gets a warning with the right name', async () => {
+    const warnings = spyOnWarnings();
+    const options: object = { invariant: noMessages };
+    checkSchedule(schedule, options);
+    await checkSafety({ ...options, runs: 0, coreRuns: 1 });
+    expect(warnings.map(([text]) => text)).toEqual(Array(2).fill(expect.stringContaining('did you mean invariants?')));
+  });
+
+  test("the guide's example fails for its false invariant, even without levels", { tags: 'long' }, () => {
+    spyOnWarnings();
+    const guide = readFileSync(new URL('../../../docs/guides/checking.md', import.meta.url), 'utf8');
+    const example = guide
+      .split('```')
+      .find((block) => block.includes('fc.assert'))!
+      .replace(/^(js|import .*)$/gm, '');
+    const imported = { fc, checkSchedule, invariant, coreSchedules, schedules };
+    for (const code of [example, example.replace(/levels:.*/, '')]) {
+      const run = () => new Function(...Object.keys(imported), code)(...Object.values(imported));
+      expect(run).toThrow(expect.objectContaining({ cause: expect.objectContaining({ name: 'ViolationError' }) }));
+    }
+  });
+});
 
 describe('an invariant', () => {
   test('sees messages and the names of the members, at both levels', async () => {
