@@ -57,7 +57,8 @@ export function simulate(job: ScenarioJob): RunReply {
   const names = settings.cluster.members.map(({ name }) => name);
   const recorder = job.record ? new Recorder(observations, names) : undefined;
   const measured = job.record ? withBreakdown(settings) : settings;
-  const output = play(measured, { replication: job.replication, observations, summary: recorder && {} });
+  const keeps = { outcomes: job.record, latencies: job.record };
+  const output = play(measured, { replication: job.replication, observations, keeps, summary: recorder && {} });
   const { result, events, summary = NO_SUMMARY } = output;
   return { kind: 'ran', result, settings, events, summary, recording: recorder?.finish(output) };
 }
@@ -98,7 +99,10 @@ function prepare({ text, set = [], version, files = {}, plugIns = [] }: Omit<Sce
   return {
     kind: 'valid' as const,
     settings: withRecording(parsed.scenario, (file) => traceRecords(files[file] ?? '', file)),
-    play: (settings: ResolvedScenario, options: Pick<RunOptions, 'replication' | 'observations' | 'summary'>) =>
+    play: (
+      settings: ResolvedScenario,
+      options: Pick<RunOptions, 'keeps' | 'replication' | 'observations' | 'summary'>,
+    ) =>
       runScenario(settings, {
         ...options,
         document,

@@ -6,11 +6,14 @@ import {
 } from '../model/workload/apiserver/leader-elector.js';
 import { MAX_EXISTING_KEYS } from '../model/workload/existing-keys.js';
 import type { OPTIONS as KUBERNETES_OPTIONS } from '../model/workload/kubernetes/options.js';
+import { mixed } from '../model/workload/mixed/index.js';
+import type { StreamChoice } from '../model/workload/mixed/stream.js';
 import { OPERATION_OPTIONS } from '../model/workload/operation-source.js';
 import { durationText } from '../words/duration.js';
 import { countText } from '../words/number.js';
 import { type CheckContext, checkName } from './check-context.js';
 import { checkChoice, checkOptions } from './check-options.js';
+import { checkSharedKeys } from './check-shared-keys.js';
 import { namesOf } from './choices.js';
 import { DEFAULT_VERSION } from './cluster.js';
 import { resolveRaft } from './resolve.js';
@@ -30,6 +33,7 @@ export function checkWorkload(context: CheckContext): void {
   checkEnd(context, { isEndless: isEndless?.(values) ?? false, hasCount: 'count' in declared });
   checkValueSize(context, values['valueSizeBytes']);
   if (declared['existing-keys'] === OPERATION_OPTIONS['existing-keys']) checkExistingKeys(context, values);
+  if (declared === mixed.options) checkSharedKeys(context, values['streams'] as Record<string, StreamChoice>);
   if (kind === 'kubernetes') checkApiserverNumbers(context, values);
   if (Object.keys(ELECTION_OPTIONS).every((key) => key in declared))
     checkElection(context, values as LeaderElectionConfig);

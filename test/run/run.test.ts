@@ -90,7 +90,7 @@ const CRASH = '[{at: 300ms, action: crash, target: leader, for: 2s}]';
 
 describe('a crash of the leader', () => {
   it('costs time, changes the leader, and loses no acknowledged write', () => {
-    const set = { 'client.request-timeout': '7s', 'workload.cold-start': 'true' };
+    const set = { 'client.request-timeout': '7s', 'workload.dial-first': 'true' };
     const calm = runScenario(resolved(PUTS, set), OPTIONS).result;
     for (const replication of [0, 1, 2, 3, 4]) {
       const scenario = resolved(PUTS, { ...set, faults: CRASH });

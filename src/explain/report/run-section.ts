@@ -3,7 +3,6 @@ import type { RunFigureSpec } from '../../report/run-figure.js';
 import { leadershipsOf } from '../../run/measuring/leaderships.js';
 import { parseMetric } from '../../run/measuring/metric-key.js';
 import { declarationOf, headlinesOf } from '../../run/measuring/metrics.js';
-import { recordedOutcomes } from '../../run/measuring/outcomes.js';
 import type { RunResult } from '../../run/result.js';
 import { plainText, sentenceOf } from '../sentence/sentence.js';
 import type { JudgedRun, Verdict } from '../verdict/verdict.js';
@@ -61,6 +60,6 @@ function metricRows({ metrics }: RunResult): SectionRow[] {
 }
 
 function runFigureOf({ series }: RunResult, recording: JudgedRun['recording']): RunFigureSpec {
-  const { startUs, endUs, moments } = recording;
-  return { startUs, endUs, series, leaderships: leadershipsOf(moments, endUs), outcomes: recordedOutcomes(recording) };
+  const { startUs, endUs, moments, outcomes } = recording;
+  return { startUs, endUs, series, leaderships: leadershipsOf(moments, endUs), outcomes };
 }

@@ -135,8 +135,8 @@ const MAX_METRICS = 4;
 /** The few metrics that matter beside the answer. */
 export function keyMetricsOf({ metrics }: RunResult, headlineMetric: string | undefined): readonly KeyMetric[] {
   return KINDS.filter(({ metric, matters }) => {
-    const value = metrics[metric]?.value;
-    return value !== undefined && metric !== headlineMetric && (matters?.(value, metrics) ?? true);
+    const { value, isSecondary } = metrics[metric] ?? {};
+    return value !== undefined && !isSecondary && metric !== headlineMetric && (matters?.(value, metrics) ?? true);
   })
     .slice(0, MAX_METRICS)
     .map(({ metric, label, help }) => ({ metric, label, help, text: metricText({ metrics }, metric)! }));

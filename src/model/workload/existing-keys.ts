@@ -15,6 +15,9 @@ export interface ExistingKeys {
   readonly valueBytes: number;
 }
 
+/** Keys of the scenario's prefill. Their numbers are padded to the length of the last one. */
+export type PrefilledKeys = Omit<ExistingKeys, 'digits'>;
+
 /** The limit of `key-space` with `existing-keys: true`. */
 export const MAX_EXISTING_KEYS = 10_000_000;
 

@@ -29,10 +29,10 @@ export function requestKind(name: RequestName, stream?: string): RequestKind {
 }
 
 /**
- * The metrics of a synthetic workload: latency by operation, waiting time of the callers, errors in total and by text, and the
+ * The metrics of a synthetic workload: latency by operation, errors in total and by text, and the
  * longest time without a success.
  *
- * Latencies include successful operations only, so a policy that loses its slowest requests seems fast. `wait` includes failed
+ * Latencies include successful operations only, so a policy that loses its slowest requests seems fast. The run's `wait` includes failed
  * operations, up to the moment when the caller learns of the error. Read it together with `errors`: operations that fail at once
  * make it short.
  */
@@ -71,16 +71,19 @@ export class LatencyRecord {
     { name, request, kind = KINDS.get(name)! }: NamedRequest,
     { done, timeoutUs }: { readonly done: (outcome: Outcome) => void; readonly timeoutUs: number | undefined },
   ): void {
-    client.request(request, this.begin(name, kind, done), timeoutUs);
+    client.request(request, this.begin({ name, kind, request }, done), timeoutUs);
   }
 
   /** A request is being sent. @returns a callback that records its outcome, and then calls `done` */
-  begin(name: RequestName, kind: RequestKind, done: (outcome: Outcome) => void): (outcome: Outcome) => void {
+  begin(
+    { name, kind, request }: { readonly name: RequestName; readonly kind: RequestKind; readonly request?: Request },
+    done: (outcome: Outcome) => void,
+  ): (outcome: Outcome) => void {
     const { simulator, openRequests } = this.env;
     const invokedUs = simulator.nowUs;
     const ticket = openRequests.sent(kind);
     return (outcome) => {
-      openRequests.ended(ticket, outcome.kind !== 'error');
+      openRequests.ended(ticket, outcome.kind !== 'error', request);
       this.recordOutcome(name, invokedUs, outcome);
       done(outcome);
     };
@@ -88,7 +91,6 @@ export class LatencyRecord {
 
   private recordOutcome(name: RequestName, invokedUs: number, outcome: Outcome): void {
     const { nowUs } = this.env.simulator;
-    this.env.observe('wait', 'ms', (nowUs - invokedUs) / 1000);
     if (outcome.kind === 'error') {
       this.env.report('errors', 'count', ++this.errors, SO_FAR);
       this.errorsByText.set(outcome.text, (this.errorsByText.get(outcome.text) ?? 0) + 1);

@@ -1,3 +1,5 @@
+import type { Request } from '../api/index.js';
+
 /** A class of requests with similar latency, and the metrics that count them once they have ended. */
 export interface RequestKind {
   /** Unique in the run. It is not read before the request or the run ends. */
@@ -15,9 +17,8 @@ export interface RequestKind {
 }
 
 /**
- * The requests that a workload has in flight, watches aside.
- *
- * Latencies and errors are recorded when a request ends, so they say nothing about one that never does. This registry lets the run count those.
+ * Where a workload registers each of its requests, watches aside. The run derives the metric `wait`, the series over time and the CDF
+ * from these calls, and counts the requests that never end.
  */
 export interface OpenRequests {
   /**
@@ -25,5 +26,6 @@ export interface OpenRequests {
    * @returns the ticket for `ended`
    */
   sent(kind: RequestKind, sinceUs?: number): number;
-  ended(ticket: number, succeeded: boolean): void;
+  /** @param request what was sent to etcd; needed for a read or a write */
+  ended(ticket: number, succeeded: boolean, request?: Request): void;
 }

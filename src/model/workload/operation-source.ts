@@ -12,7 +12,12 @@ export const COLD_START_OPTION = {
   'cold-start': {
     type: 'flag',
     default: false,
-    help: 'whether clients connect during the run instead of before it, and send as soon as they reach one member',
+    help: 'whether clients connect during the run instead of before it; requests are due from 0 s, and wait for a connection',
+  },
+  'dial-first': {
+    type: 'flag',
+    default: false,
+    help: 'a cold start in which the load and its clocks begin only when each client has one connection, as in a benchmark tool',
   },
 } as const;
 

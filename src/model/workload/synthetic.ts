@@ -1,7 +1,8 @@
 /*
  * What the *synthetic* workloads share: `sequential`, `open-loop`, `closed-loop` and `mixed`. They stand for clients that have been
  * running for long, so the run's time begins only when their clients are connected and their balancers know the cluster.
- * With `cold-start`, the clients connect during the run instead, and send as soon as each has one connection.
+ * With `cold-start`, the clients connect during the run instead. Requests are due from 0 s, so they wait for a connection, or time out.
+ * With `dial-first`, the clients also connect during the run, but the load begins only when each of them has one connection.
  */
 
 import type { OptionDeclarations, OptionValues } from '../../engine/index.js';
@@ -13,7 +14,7 @@ import type { Workload, WorkloadEnv } from './workload.js';
 /** The clients of a workload, and what it does with them. */
 interface ClientLoad {
   readonly clients: readonly EtcdClient[];
-  /** Opens whatever else the load needs once the clients are connected, such as watches. */
+  /** Opens whatever else the load needs, such as watches. */
   readonly open?: (opened: () => void) => void;
   readonly begin: () => void;
 }
@@ -27,15 +28,21 @@ export function syntheticWorkload<const Declared extends OptionDeclarations & ty
   newLoad,
   ...declaration
 }: SyntheticWorkload<Declared>): Workload<Declared> {
+  const startOptions = (options: OptionValues<Declared>) => options as OptionValues<typeof COLD_START_OPTION>;
   const start = (env: WorkloadEnv, options: OptionValues<Declared>): void => {
     const { clients, open = atOnce, begin } = newLoad(env, options);
-    dialAll(clients, () => open(begin));
+    if (startOptions(options).coldStart && !startOptions(options).dialFirst) {
+      dialAll(clients, () => {});
+      open(() => {});
+      begin();
+    } else dialAll(clients, () => open(begin));
   };
   return {
     ...declaration,
     start,
     prepare(env, options, ready) {
-      if ((options as OptionValues<typeof COLD_START_OPTION>).coldStart) {
+      const { coldStart, dialFirst } = startOptions(options);
+      if (coldStart || dialFirst) {
         ready(() => start(env, options));
         return;
       }

@@ -4,14 +4,13 @@ import { computed } from 'vue';
 import { runCdfSections } from '../../explain/report/latency-cdf.js';
 import { figureSvg } from '../../report/figure.js';
 import { NARROW } from '../../report/plot-frame.js';
-import { recordedLatencies } from '../../run/measuring/latency-counts.js';
 import { content } from '../report/content.js';
 import { session } from '../session.js';
 
 const chart = computed(() => {
   if (content === undefined) return undefined;
   const { recording, result } = session.run.value!;
-  const figure = runCdfSections(recordedLatencies(recording, result), result)[0]?.figure;
+  const figure = recording.latencies && runCdfSections(recording.latencies, result)[0]?.figure;
   return figure && figureSvg(figure, innerWidth <= 500 ? NARROW : 520);
 });
 </script>

@@ -23,7 +23,7 @@ workload:
   kind: sequential
   operations: put
   think-time: 2s
-  cold-start: true
+  dial-first: true
 
 faults:
   - { at: 250ms, action: crash, target: m1 }

@@ -22,7 +22,7 @@ workload:
   kind: sequential
   operations: put
   think-time: 200ms
-  cold-start: true
+  dial-first: true
   count: 12
 `;
 

@@ -67,7 +67,7 @@ export type Observer<Result> = (
 ) => ((output: RunOutput) => Result) & Pick<RunOptions, 'isOver'>;
 
 /** What to observe in a run. */
-export interface Collector<Result> {
+export interface Collector<Result> extends Pick<RunOptions, 'keeps'> {
   /** Part of the cache key. It must differ whenever `observe` would give another result: a name, and its inputs besides the run. */
   readonly about: readonly [name: string, ...details: unknown[]];
   readonly observe: Observer<Result>;
@@ -80,7 +80,7 @@ export interface Collector<Result> {
  */
 export async function simulate<Result>(
   job: SimulationJob,
-  { about, observe }: Collector<Result>,
+  { about, observe, keeps }: Collector<Result>,
   { watchdog, cache, executorId }: JobContext = {},
 ): Promise<Result> {
   const memo = memoFor(job, executorId);
@@ -107,7 +107,7 @@ export async function simulate<Result>(
     return withFreshPlugIns((options) => {
       const observations = new Observations();
       const collect = observe(observations, scenario);
-      const output = runScenario(scenario, { ...options, observations, isOver: collect.isOver });
+      const output = runScenario(scenario, { ...options, observations, keeps, isOver: collect.isOver });
       return collect(output);
     });
   });

@@ -1,18 +1,16 @@
 /*
  * The latency distribution of one run, in a form that is small enough to store and that can be pooled with those of other runs.
- * `sweep --cdf` keeps it for every run, and the report of a run takes it from the recording. report/cdf.ts draws it.
+ * `sweep --cdf` keeps it for every run, and the report of a run shows it. report/cdf.ts draws it.
  *
- * A latency is the time from a client's call of a read or a write until it has the response or the error. It is rounded to three
+ * It has the reads and writes among the requests of the metric `wait`, failed ones included. A latency is rounded to three
  * significant digits, which is off by at most 0.5 %.
  *
  * Example: writes of 90.04, 90.01 and 150.4 ms are `[[90, 2], [150, 1]]`.
  */
 
-import type { Observations } from '../../model/observations.js';
-import type { Recording } from '../recording/recording.js';
-import type { RunResult } from '../result.js';
-import type { RunOutput } from '../run.js';
-import { kindOf, latencies } from './probes/latencies.js';
+import type { Request } from '../../model/api/index.js';
+import type { MeasuredRun, Meter } from './meters/meter.js';
+import type { EndListener } from './unanswered.js';
 
 /** How many requests took each time. Ascending. */
 export type Histogram = readonly (readonly [latencyMs: number, count: number])[];
@@ -24,53 +22,51 @@ export interface LatencyCounts {
   readonly failed?: { readonly reads: number; readonly writes: number };
 }
 
-/** Subscribes before a run. @returns a function to call after it */
-export function observeLatencies(
-  observations: Observations,
-): (output: Pick<RunOutput, 'startUs' | 'endUs' | 'result'>) => LatencyCounts {
-  const observed = latencies(observations);
-  const failuresSentUs = { read: [] as number[], write: [] as number[] };
-  observations.subscribe('clients', (event) => {
-    if (event.kind !== 'operation-ended' || event.operation.outcome.kind !== 'error') return;
-    const kind = kindOf(event.operation.request);
-    if (kind !== undefined) failuresSentUs[kind].push(event.operation.invokedUs);
-  });
-  return ({ startUs, endUs, result }) => {
-    const fromUs = startUs + warmUpUs(result);
-    const count = (sentUs: readonly number[]): number => sentUs.filter((each) => each >= fromUs).length;
-    const failed = { reads: count(failuresSentUs.read), writes: count(failuresSentUs.write) };
-    const { read = [], write = [] } = observed({ startUs: fromUs, endUs });
-    const histogramOf = (all: readonly number[]): Histogram => pooled([all.map((ms) => [ms, 1])]);
-    return { reads: histogramOf(read), writes: histogramOf(write), failed };
-  };
+/** Undefined for requests that neither read nor write keys, such as those for leases. */
+export function kindOf({ kind }: Request): 'write' | 'read' | undefined {
+  if (kind === 'range') return 'read';
+  return kind === 'put' || kind === 'txn' || kind === 'delete-range' ? 'write' : undefined;
 }
 
-/** The kinds of request in a recording that count as reads and as writes. */
-const RECORDED_KINDS = { reads: ['read', 'stale read'], writes: ['put', 'txn', 'delete-range'] };
-
-/** The same from a run's recording. */
-export function recordedLatencies({ requests, startUs }: Recording, result: RunResult): LatencyCounts {
-  const { kinds, columns, eachStandsFor = 1 } = requests;
-  const fromUs = startUs + warmUpUs(result);
-  const failed = { reads: 0, writes: 0 };
-  const histogramOf = (group: keyof typeof RECORDED_KINDS): Histogram => {
-    const wanted = RECORDED_KINDS[group];
-    const counts: [number, number][] = [];
-    for (const [row, issuedUs] of columns.issuedUs.entries()) {
-      // The end of a request that was still open is NaN.
-      const tookUs = columns.endedUs[row]! - issuedUs;
-      if (issuedUs < fromUs || Number.isNaN(tookUs) || !wanted.includes(kinds[columns.kind[row]!]!)) continue;
-      if (columns.error[row]! >= 0) failed[group]++;
-      counts.push([tookUs / 1000, columns.error[row]! >= 0 ? 1 : eachStandsFor]);
-    }
-    return pooled([counts]);
-  };
-  return { reads: histogramOf('reads'), writes: histogramOf('writes'), failed };
+/** The reads, or the writes, of a run so far. */
+class Tally {
+  readonly countByLatencyMs = new Map<number, number>();
+  failed = 0;
 }
 
-/** Requests that were sent during the warm-up do not count. */
-function warmUpUs({ metrics }: RunResult): number {
-  return Math.round((metrics['warm_up']?.value ?? 0) * 1e6);
+export class LatencyCounter implements Meter {
+  private readonly run: Pick<MeasuredRun, 'cluster'>;
+  private tallies = { read: new Tally(), write: new Tally() };
+
+  constructor(run: Pick<MeasuredRun, 'cluster'>) {
+    this.run = run;
+  }
+
+  start(): void {
+    this.restart();
+  }
+
+  restart(): void {
+    this.tallies = { read: new Tally(), write: new Tally() };
+  }
+
+  readonly requestEnded: EndListener = (_kind, sinceUs, hasSucceeded, request) => {
+    const access = request && kindOf(request);
+    if (access === undefined) return;
+    const tally = this.tallies[access];
+    const latencyMs = (this.run.cluster.simulator.nowUs - sinceUs) / 1000;
+    tally.countByLatencyMs.set(latencyMs, (tally.countByLatencyMs.get(latencyMs) ?? 0) + 1);
+    if (!hasSucceeded) tally.failed++;
+  };
+
+  counts(): LatencyCounts {
+    const { read, write } = this.tallies;
+    return {
+      reads: pooled([[...read.countByLatencyMs]]),
+      writes: pooled([[...write.countByLatencyMs]]),
+      failed: { reads: read.failed, writes: write.failed },
+    };
+  }
 }
 
 /** The requests of several histograms together. These need not be sorted or rounded. */

@@ -77,11 +77,23 @@ export function isHeadline(metric: string, isZero: boolean): boolean {
   return declared.headlineUnlessZero === true && !isZero;
 }
 
+/** The metrics among which a summary or a default table chooses. */
+export function withoutSecondary(metrics: RunResult['metrics']): RunResult['metrics'] {
+  return Object.fromEntries(Object.entries(metrics).filter(([, { isSecondary }]) => !isSecondary));
+}
+
+/** Whether a metric is only shown on request in one of these runs, as `wait_mean` is beside a start-up time. */
+export function isSecondaryIn(runs: readonly Pick<RunResult, 'metrics'>[], metric: string): boolean {
+  return runs.some(({ metrics }) => metrics[metric]?.isSecondary);
+}
+
 /** The headline metrics of some runs, as the first one has them. */
 export function headlinesOf(runs: readonly Pick<RunResult, 'metrics'>[]): readonly string[] {
   const isZero = (name: string): boolean =>
     runs.every(({ metrics }) => !metrics[name]?.value) && !hasLowerBound(runs, name);
-  return inReadingOrder(Object.keys(runs[0]?.metrics ?? {}).filter((name) => isHeadline(name, isZero(name))));
+  return inReadingOrder(
+    Object.keys(withoutSecondary(runs[0]?.metrics ?? {})).filter((name) => isHeadline(name, isZero(name))),
+  );
 }
 
 /** Whether a duration had not ended in one of these runs. Their mean is then a lower bound too. */

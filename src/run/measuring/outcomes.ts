@@ -3,22 +3,23 @@
  * The figure and series.csv of `run` show them, and so does `sweep --x time`.
  *
  * A request counts in the interval in which it was sent, so that its latency stands where the trouble began. Only throughput
- * counts by the time of the response. The series are named like the metrics of the whole run.
+ * counts by the time of the response. The series are named like the metrics of the whole run, and come from the same
+ * requests: those that the workload registers (model/workload/open-requests.ts). Unlike the metrics, they include the warm-up.
  *
  * Example: a put that is sent at 2.3 s and fails at 9.3 s adds to `errors` and `wait_p99` in the interval from 2 to 3 s.
  */
 
 import { mean, quantile } from 'd3-array';
 import { groupBy } from '../../engine/index.js';
+import type { Request } from '../../model/api/index.js';
 import type { FaultEvent } from '../../model/faults/index.js';
-import type { Observations } from '../../model/observations.js';
-import { isUpkeep } from '../drills/request-log.js';
-import { requestKindOf } from '../judging/experiments/summarizer.js';
+import type { RequestKind } from '../../model/workload/index.js';
 import { faultSpans } from '../recording/fault-spans.js';
-import type { Recording } from '../recording/recording.js';
 import type { Series } from '../result.js';
+import type { MeasuredRun, Meter } from './meters/meter.js';
+import { parseMetric } from './metric-key.js';
 import { declarationOf } from './metrics.js';
-import { isUnanswered } from './unanswered.js';
+import type { EndListener, UnansweredRequest } from './unanswered.js';
 
 export interface Outcomes {
   readonly stepSec: number;
@@ -35,109 +36,112 @@ export interface ShadedFault {
   readonly toSec: number;
 }
 
-/** A request to etcd, or a call of the Kubernetes API. */
+/** A request to etcd, a call of the Kubernetes API, or an operation of a stream, which has ended. */
 interface TimedRequest {
-  readonly kind: string;
+  readonly counter: RequestKind['counter'];
+  /** The latency that includes it if it succeeds, such as `put_latency` or `latency_writes`. */
+  readonly ownLatency: string | undefined;
   readonly sentUs: number;
-  /** NaN while it is open. */
-  endedUs: number;
-  hasFailed: boolean;
+  readonly endedUs: number;
+  readonly hasFailed: boolean;
 }
 
-const API_CALL = 'API call';
-/** The latency metric of each kind of request. It leaves out failed requests, unlike `wait`. */
-const LATENCY_OF_KIND = {
-  put: 'put_latency',
-  read: 'lget_latency',
-  'stale read': 'sget_latency',
-  txn: 'txn_latency',
-} as const;
+/** For requests to etcd and for API calls: the series of their latency, which includes failures, and those of the failures. */
+const TOTALS = [
+  { counter: 'unanswered', latency: 'wait', failed: 'errors' },
+  { counter: 'api_calls_unanswered', latency: 'api_latency', failed: 'api_calls_failed' },
+] as const;
+const REQUEST_LATENCIES = ['put', 'lget', 'sget', 'list', 'txn', 'delete'].map((name) => `${name}_latency`);
 const QUANTILES = { median: 0.5, p95: 0.95, p99: 0.99 } as const;
 
-/** The metrics that have a series. */
-export const METRICS_OVER_TIME: readonly string[] = [
-  ...['wait', 'api_latency', ...Object.values(LATENCY_OF_KIND)].flatMap((name) =>
-    ['mean', ...Object.keys(QUANTILES)].map((statistic) => `${name}_${statistic}`),
-  ),
-  ...['errors', 'unanswered', 'throughput', 'api_calls_failed', 'api_calls_unanswered'],
-];
+/** Whether a quantity is the latency of a stream of `mixed`, which includes the time in the stream's queue. */
+export const isStreamLatency = (quantity: string): boolean => quantity.startsWith('latency_');
+
+/** Whether a run that has this metric can also give it over time. */
+export function hasSeries(metric: string): boolean {
+  const { quantity, statistic = 'mean' } = parseMetric(metric);
+  const quantities = ['throughput', ...TOTALS.flatMap(Object.values), ...REQUEST_LATENCIES];
+  return (
+    (statistic === 'mean' || statistic in QUANTILES) && (quantities.includes(quantity) || isStreamLatency(quantity))
+  );
+}
+
+function ownLatencyOf({ counter, latencies }: RequestKind, request: Request | undefined): string | undefined {
+  if (counter === undefined) return latencies.find(isStreamLatency);
+  switch (request?.kind) {
+    case 'put':
+      return 'put_latency';
+    case 'txn':
+      return 'txn_latency';
+    case 'delete-range':
+      return 'delete_latency';
+    case 'range':
+      if (request.rangeEnd !== undefined) return 'list_latency';
+      return request.serializable ? 'sget_latency' : 'lget_latency';
+    default:
+      return undefined;
+  }
+}
 
 /** Of more successful requests, a random half is dropped, so that a long run needs no more memory. */
 const MAX_KEPT = 400_000;
 
-type RunSpan = Pick<Recording, 'startUs' | 'endUs'>;
+/** Keeps the requests of a run, and divides them into intervals once the run's length is known. */
+export class OutcomeMeter implements Meter {
+  private readonly run: Pick<MeasuredRun, 'cluster'>;
+  private readonly maxKept: number;
+  private readonly moments: FaultEvent[] = [];
+  private readonly failed: TimedRequest[] = [];
+  private succeeded: TimedRequest[] = [];
+  private eachStandsFor = 1;
+  /** Undefined while the workload prepares itself. */
+  private startUs: number | undefined = undefined;
 
-/** Subscribes before a run. @returns a function to call after it */
-export function observeOutcomes(observations: Observations, maxKept = MAX_KEPT): (run: RunSpan) => Outcomes {
-  const [openRequests, openCalls] = [new Map<number, TimedRequest>(), new Map<number, TimedRequest>()];
-  const failed: TimedRequest[] = [];
-  let succeeded: TimedRequest[] = [];
-  let eachStandsFor = 1;
-  // A hash of the time decides, since every second request might always go to the same member.
-  const isKept = ({ sentUs, endedUs }: TimedRequest): boolean =>
-    (Math.imul(sentUs + 31 * endedUs, 0x9e3779b1) >>> 0) * eachStandsFor < 2 ** 32;
+  constructor(run: Pick<MeasuredRun, 'cluster' | 'observations'>, maxKept = MAX_KEPT) {
+    this.run = run;
+    this.maxKept = maxKept;
+    run.observations.subscribe('faults', (event) => this.moments.push(event));
+  }
 
-  const end = (open: typeof openCalls, { id, atUs }: { id: number; atUs: number }, hasFailed: boolean): void => {
-    const request = open.get(id);
-    if (request === undefined) return;
-    open.delete(id);
-    request.endedUs = atUs;
-    request.hasFailed = hasFailed;
-    if (hasFailed) failed.push(request);
-    else if (isKept(request) && succeeded.push(request) > maxKept) {
-      eachStandsFor *= 2;
-      succeeded = succeeded.filter(isKept);
-    }
-  };
-  const opened = (kind: string, sentUs: number): TimedRequest => ({
-    kind,
-    sentUs,
-    endedUs: Number.NaN,
-    hasFailed: false,
-  });
+  start(): void {
+    this.startUs = this.run.cluster.simulator.nowUs;
+  }
 
-  observations.subscribe('requests', (event) => {
-    if (event.kind === 'request-ended') end(openRequests, event, event.outcome.kind === 'error');
-    if (event.kind !== 'request-issued' || event.client.endsWith('/compactor')) return;
-    const kind = requestKindOf(event.request);
-    if (!isUpkeep(kind)) openRequests.set(event.id, opened(kind, event.atUs));
-  });
-  observations.subscribe('api', (event) => {
-    if (event.kind === 'api-call-sent') openCalls.set(event.id, opened(API_CALL, event.atUs));
-    else end(openCalls, event, event.failure !== undefined);
-  });
-  const moments: FaultEvent[] = [];
-  observations.subscribe('faults', (event) => moments.push(event));
-
-  return ({ startUs, endUs }) =>
-    outcomesOf([...succeeded, ...failed, ...openRequests.values(), ...openCalls.values()], {
-      startUs,
-      endUs,
-      moments,
-      eachStandsFor,
-    });
-}
-
-/** The same for the requests to etcd in a run's recording. */
-export function recordedOutcomes({ requests, startUs, endUs, moments }: Recording): Outcomes {
-  const { kinds, columns, eachStandsFor = 1 } = requests;
-  const all = Array.from(
-    columns.issuedUs,
-    (sentUs, row): TimedRequest => ({
-      kind: kinds[columns.kind[row]!]!,
+  readonly requestEnded: EndListener = (kind, sentUs, hasSucceeded, request) => {
+    if (this.startUs === undefined) return;
+    const endedUs = this.run.cluster.simulator.nowUs;
+    const timed = {
+      counter: kind.counter,
+      ownLatency: ownLatencyOf(kind, request),
       sentUs,
-      endedUs: columns.endedUs[row]!,
-      hasFailed: columns.error[row]! >= 0,
-    }),
-  );
-  return outcomesOf(
-    all.filter(({ kind }) => !isUpkeep(kind)),
-    { startUs, endUs, moments, eachStandsFor },
-  );
+      endedUs,
+      hasFailed: !hasSucceeded,
+    };
+    if (timed.hasFailed) this.failed.push(timed);
+    else if (this.isKept(timed)) this.succeeded.push(timed);
+    if (this.succeeded.length <= this.maxKept) return;
+    this.eachStandsFor *= 2;
+    this.succeeded = this.succeeded.filter((each) => this.isKept(each));
+  };
+
+  /** To be called when the run has ended. */
+  outcomes(unanswered: readonly UnansweredRequest[]): Outcomes {
+    const { startUs = 0, moments, eachStandsFor } = this;
+    const endUs = this.run.cluster.simulator.nowUs;
+    return outcomesOf([...this.succeeded, ...this.failed], { startUs, endUs, moments, unanswered, eachStandsFor });
+  }
+
+  /** A hash of the times decides, since every second request might always go to the same member. */
+  private isKept({ sentUs, endedUs }: TimedRequest): boolean {
+    return (Math.imul(sentUs + 31 * endedUs, 0x9e3779b1) >>> 0) * this.eachStandsFor < 2 ** 32;
+  }
 }
 
-interface ObservedRun extends RunSpan {
-  readonly moments: Parameters<typeof faultSpans>[0];
+interface ObservedRun {
+  readonly startUs: number;
+  readonly endUs: number;
+  readonly moments: readonly FaultEvent[];
+  readonly unanswered: readonly UnansweredRequest[];
   /** How many successful requests each one that was kept stands for. */
   readonly eachStandsFor: number;
 }
@@ -152,18 +156,21 @@ function stepFor(durationUs: number): number {
   }
 }
 
-const isEnded = ({ endedUs }: TimedRequest): boolean => !Number.isNaN(endedUs);
-const hasSucceeded = (request: TimedRequest): boolean => isEnded(request) && !request.hasFailed;
 const tookMs = ({ sentUs, endedUs }: TimedRequest): number => (endedUs - sentUs) / 1000;
 const rounded = (value: number | undefined): number | null =>
   value === undefined ? null : Number(value.toPrecision(4));
 
-function outcomesOf(all: readonly TimedRequest[], { startUs, endUs, moments, eachStandsFor }: ObservedRun): Outcomes {
+function outcomesOf(
+  all: readonly TimedRequest[],
+  { startUs, endUs, moments, unanswered, eachStandsFor }: ObservedRun,
+): Outcomes {
   const durationUs = Math.max(1, endUs - startUs);
   const stepUs = stepFor(durationUs);
   const length = Math.ceil(durationUs / stepUs);
-  const byInterval = (requests: readonly TimedRequest[], time: 'sentUs' | 'endedUs' = 'sentUs') => {
-    const groups = groupBy(requests, (each) => Math.min(length - 1, Math.floor((each[time] - startUs) / stepUs)));
+  // A request that was in flight when the run began counts in the first interval.
+  const intervalAt = (us: number): number => Math.max(0, Math.min(length - 1, Math.floor((us - startUs) / stepUs)));
+  const byInterval = <Item>(items: readonly Item[], timeOf: (item: Item) => number): (readonly Item[])[] => {
+    const groups = groupBy(items, (item) => intervalAt(timeOf(item)));
     return Array.from({ length }, (_, i) => groups.get(i) ?? []);
   };
 
@@ -171,46 +178,36 @@ function outcomesOf(all: readonly TimedRequest[], { startUs, endUs, moments, eac
   const addLatency = (name: string, requests: readonly TimedRequest[]): void => {
     // All failures are kept, so among the latencies they are thinned out as the successes were.
     let failures = 0;
-    const sample = requests.filter((each) => isEnded(each) && (!each.hasFailed || failures++ % eachStandsFor === 0));
+    const sample = requests.filter((each) => !each.hasFailed || failures++ % eachStandsFor === 0);
     if (sample.length === 0) return;
-    const intervals = byInterval(sample);
+    const intervals = byInterval(sample, ({ sentUs }) => sentUs);
     series[`${name}_mean`] = intervals.map((own) => rounded(mean(own, tookMs)));
     for (const [statistic, share] of Object.entries(QUANTILES)) {
       series[`${name}_${statistic}`] = intervals.map((own) => rounded(quantile(own, share, tookMs)));
     }
   };
-  const addFailures = (
-    names: Readonly<Record<'failed' | 'unanswered', string>>,
-    requests: readonly TimedRequest[],
-  ): void => {
-    if (requests.length === 0) return;
-    const medianUs = 1000 * (quantile(requests.filter(hasSucceeded), 0.5, tookMs) ?? 0);
-    const unanswered = requests.filter((each) => !isEnded(each) && isUnanswered(endUs - each.sentUs, medianUs));
-    series[names.failed] = byInterval(requests.filter(({ hasFailed }) => hasFailed)).map((own) => own.length);
-    series[names.unanswered] = byInterval(unanswered).map((own) => own.length);
-  };
 
-  // Requests to etcd.
-  const requests = all.filter(({ kind, sentUs }) => kind !== API_CALL && sentUs >= startUs);
-  const successes = requests.filter(hasSucceeded);
-  addLatency('wait', requests);
-  for (const [kind, name] of Object.entries(LATENCY_OF_KIND))
-    addLatency(
-      name,
-      successes.filter((each) => each.kind === kind),
-    );
-  addFailures({ failed: 'errors', unanswered: 'unanswered' }, requests);
-  if (requests.length > 0) {
+  for (const { counter, latency, failed } of TOTALS) {
+    const ended = all.filter((each) => each.counter === counter);
+    const open = unanswered.filter(({ kind }) => kind.counter === counter);
+    if (ended.length + open.length === 0) continue;
+    addLatency(latency, ended);
+    const failures = ended.filter(({ hasFailed }) => hasFailed);
+    series[failed] = byInterval(failures, ({ sentUs }) => sentUs).map((own) => own.length);
+    series[counter] = byInterval(open, ({ sinceUs }) => sinceUs).map((own) => own.length);
+  }
+
+  const successes = all.filter(({ hasFailed }) => !hasFailed);
+  for (const [name, own] of groupBy(successes, ({ ownLatency }) => ownLatency)) {
+    if (name !== undefined) addLatency(name, own);
+  }
+  if ('errors' in series) {
+    const responses = successes.filter(({ counter }) => counter === 'unanswered');
     const secondsOf = (i: number): number => Math.min(stepUs, durationUs - i * stepUs) / 1e6;
-    series['throughput'] = byInterval(successes, 'endedUs').map((own, i) =>
+    series['throughput'] = byInterval(responses, ({ endedUs }) => endedUs).map((own, i) =>
       rounded((own.length * eachStandsFor) / secondsOf(i)),
     );
   }
-
-  // Calls of the Kubernetes API.
-  const calls = all.filter(({ kind, sentUs }) => kind === API_CALL && sentUs >= startUs);
-  addLatency('api_latency', calls);
-  addFailures({ failed: 'api_calls_failed', unanswered: 'api_calls_unanswered' }, calls);
 
   const faults = faultSpans(moments).map(({ fault, member, fromUs, toUs, isRefused }) => ({
     name: `${fault} ${member}${isRefused ? ' (refused)' : ''}`,

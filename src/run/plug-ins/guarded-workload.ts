@@ -115,7 +115,7 @@ function tracked(client: EtcdClient, open: OpenRequests): EtcdClient {
   const request: EtcdClient['request'] = (sent, done, timeoutUs) => {
     const ticket = open.sent({ ...PLUG_IN_REQUEST_KIND, name: kindOf(sent) });
     const ended: typeof done = (outcome) => {
-      open.ended(ticket, outcome.kind !== 'error');
+      open.ended(ticket, outcome.kind !== 'error', sent);
       done(outcome);
     };
     client.request(sent, ended, timeoutUs);

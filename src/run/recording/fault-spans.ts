@@ -1,6 +1,6 @@
 import type { Injection } from '../../model/faults/index.js';
+import type { Observation } from '../../model/observations.js';
 import type { SummaryMoment } from '../judging/experiments/summary.js';
-import type { Moment } from './recording.js';
 
 /** One injection of a fault, and how long it lasted. */
 export interface FaultSpan extends Injection {
@@ -14,7 +14,7 @@ export interface FaultSpan extends Injection {
 type GrowingSpan = Injection & { fromUs: number; toUs: number; isRefused?: true };
 
 /** All injections, in the order in which they began. */
-export function faultSpans(moments: readonly (Moment | SummaryMoment)[]): readonly FaultSpan[] {
+export function faultSpans(moments: readonly (Observation | SummaryMoment)[]): readonly FaultSpan[] {
   const spans: GrowingSpan[] = [];
   const spansOf = ({ index, member }: Injection): GrowingSpan[] =>
     spans.filter((span) => span.index === index && span.member === member);

@@ -74,7 +74,12 @@ export class Recorder {
     });
   }
 
-  finish({ startUs, endUs }: Pick<Recording, 'startUs' | 'endUs'>): Recording {
+  finish({
+    startUs,
+    endUs,
+    outcomes,
+    latencies,
+  }: Pick<Recording, 'startUs' | 'endUs' | 'outcomes' | 'latencies'>): Recording {
     return {
       startUs,
       endUs,
@@ -89,6 +94,8 @@ export class Recorder {
       messages: { columns: this.messages.finished(), types: this.types.list, reasons: this.reasons.list },
       disks: this.disks.finished(),
       moments: this.moments,
+      ...(outcomes && { outcomes }),
+      ...(latencies && { latencies }),
     };
   }
 

@@ -2,6 +2,8 @@ import type { ClientEvent } from '../../model/client/index.js';
 import type { RoleEvent } from '../../model/etcd/index.js';
 import type { FaultEvent } from '../../model/faults/index.js';
 import type { WorkloadEvent } from '../../model/workload/index.js';
+import type { LatencyCounts } from '../measuring/latency-counts.js';
+import type { Outcomes } from '../measuring/outcomes.js';
 import type { Columns } from './table.js';
 
 /**
@@ -20,6 +22,9 @@ export interface Recording {
   readonly disks: Columns<DiskColumn>;
   /** Rare events in the order in which they happened. */
   readonly moments: readonly Moment[];
+  /** The workload's series over time, and its distribution for a CDF. The replay of a counterexample has neither. */
+  readonly outcomes?: Outcomes;
+  readonly latencies?: LatencyCounts;
   /** Whether messages and requests are missing, so that a long run fits into a report. */
   readonly isThinned?: boolean;
 }

@@ -8,7 +8,7 @@ import { harmClassOf, harmMetricsOf, isDecisive, LATENCIES, withHarmTotals } fro
 import { meaningOf } from '../../run/judging/metric-meaning.js';
 import { type Estimate, estimateOf } from '../../run/measuring/bounds.js';
 import { drillMetricName, parseMetric } from '../../run/measuring/metric-key.js';
-import { GOALS, hasLowerBound } from '../../run/measuring/metrics.js';
+import { GOALS, hasLowerBound, isSecondaryIn } from '../../run/measuring/metrics.js';
 import type { CaseRuns } from '../../run/study/study.js';
 import { pairedDifferences } from '../../run/sweep/paired-differences.js';
 import type { Design } from './designs.js';
@@ -78,7 +78,8 @@ export function sideBySide(outcomes: readonly DesignRuns[], { metrics: chosen = 
       runs.map((run, index) => ({ ...run, index, cell: { [DESIGN]: design.name } })),
     ),
   );
-  const sharedLatencies = LATENCIES.filter((metric) => runs.every(({ metrics }) => metric in metrics));
+  const mainLatencies = LATENCIES.filter((metric) => !isSecondaryIn(runs, metric));
+  const sharedLatencies = mainLatencies.filter((metric) => runs.every(({ metrics }) => metric in metrics));
   // If a workload did not finish, its duration (`GOALS`) comes first: its other latencies cover only its beginning.
   const latencies = [
     ...GOALS.filter((goal) => hasLowerBound(runs, goal)),
@@ -88,7 +89,7 @@ export function sideBySide(outcomes: readonly DesignRuns[], { metrics: chosen = 
   const asserted = assertions.filter((each) => failureOf(each) === undefined).map(({ metric }) => metric);
   const [member] = outcomes.map(({ design }) => design.scenario.cluster.members[0]!.name).sort();
   const others =
-    chosen.length > 0 ? [] : [...asserted, ...LATENCIES, ...SECONDARY_METRICS, `database_in_use_${member}`];
+    chosen.length > 0 ? [] : [...asserted, ...mainLatencies, ...SECONDARY_METRICS, `database_in_use_${member}`];
   const harms = harmMetricsOf(runs);
   const metrics = [...new Set([...latencies, ...harms, ...others, ...drillMetrics])];
   const unadjusted = names.flatMap((baseline, i) =>

@@ -33,14 +33,14 @@ export const EMPTY_STORE = { 'workload.existing-keys': 'false' } as const;
 /**
  * Two runs of clients that each send one request after another, on up to 100 connections.
  *
- * The CPU costs were calibrated with the dial inside these short runs, so they keep their cold start. Without it, the client's CPU
+ * The CPU costs were calibrated with the dial inside these short runs, so they keep that start. Without it, the client's CPU
  * time per put through round robin is over 40 % below the measured one from 64 clients on.
  */
 export const closedLoop = (scenario: string, op: string, clients: number, balancer: string): Runs => ({
   scenario,
   set: {
     ...EMPTY_STORE,
-    'workload.cold-start': 'true',
+    'workload.dial-first': 'true',
     [OPERATIONS]: op,
     [CLIENTS]: String(clients),
     'workload.connections': String(Math.min(clients, 100)),

@@ -2,7 +2,6 @@ import { packForReport } from '../../explain/recording/packed.js';
 import { runSection } from '../../explain/report/run-section.js';
 import { verdictOf } from '../../explain/verdict/verdict.js';
 import type { Observations } from '../../model/observations.js';
-import { recordedLatencies } from '../../run/measuring/latency-counts.js';
 import { Recorder } from '../../run/recording/recorder.js';
 import type { RunOutput } from '../../run/run.js';
 import type { ResolvedScenario } from '../../scenario/index.js';
@@ -22,7 +21,7 @@ export function startRecording(settings: ResolvedScenario, observations: Observa
       const tookMs = Date.now() - startedMs;
       const run = { settings, result: output.result, summary: output.summary!, recording: recorder.finish(output) };
       const section = runSection(run, verdictOf(run));
-      const latencies = recordedLatencies(run.recording, run.result);
+      const latencies = output.latencies!;
       if (tookMs < LONG_MS) return { section, latencies, recorded: undefined };
       const packed = await packForReport(run.recording);
       return { section, latencies, recorded: { summary: run.summary, events: output.events, tookMs, packed } };

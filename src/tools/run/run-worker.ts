@@ -3,7 +3,6 @@ import type { RequestRecord } from '../../report/request-table.js';
 import { jobHandler } from '../../run/jobs/job.js';
 import { type Observer, simulate } from '../../run/jobs/simulate.js';
 import { leadershipsOf } from '../../run/measuring/leaderships.js';
-import { observeOutcomes } from '../../run/measuring/outcomes.js';
 import { numbered } from '../../run/tla/trace-line.js';
 import type { CollectedRun, RunJob } from './run-job.js';
 
@@ -13,7 +12,11 @@ export default jobHandler(async (job: RunJob, context): Promise<CollectedRun> =>
   const reportInputs = job.report && [job.text, job.fileName, job.set];
   return await simulate(
     job,
-    { about: ['run', job.requests, job.outcomes, reportInputs], observe: await observer(job) },
+    {
+      about: ['run', job.requests, job.outcomes, reportInputs],
+      keeps: { outcomes: job.outcomes || job.report, latencies: job.report },
+      observe: await observer(job),
+    },
     context,
   );
 });
@@ -24,7 +27,6 @@ async function observer(job: RunJob): Promise<Observer<Promise<CollectedRun>>> {
   const tableModule = job.requests ? await import('../../report/request-table.js') : undefined;
   return (observations, settings) => {
     const recording = reportModule?.startRecording(settings, observations);
-    const outcomesOf = job.outcomes ? observeOutcomes(observations) : undefined;
     const roles: RoleEvent[] = [];
     observations.subscribe('roles', (event) => roles.push(event));
     const requests: RequestRecord[] | undefined = job.requests ? [] : undefined;
@@ -46,7 +48,7 @@ async function observer(job: RunJob): Promise<Observer<Promise<CollectedRun>>> {
           endUs,
           series: result.series,
           leaderships: leadershipsOf(roles, endUs),
-          outcomes: outcomesOf?.(output),
+          outcomes: output.outcomes,
         },
         report: await recording?.finish(output),
       };

@@ -9,7 +9,7 @@ import { unitOf } from '../../explain/report/grid.js';
 import type { SweptScenario } from '../../explain/report/swept-scenario.js';
 import { firstVarying } from '../../report/sweep-focus.js';
 import { LATENCIES } from '../../run/judging/harm.js';
-import { METRICS_OVER_TIME } from '../../run/measuring/outcomes.js';
+import { hasSeries } from '../../run/measuring/outcomes.js';
 import { findBaseline } from '../../run/sweep/baseline.js';
 import type { CellResult } from '../../run/sweep/cell.js';
 
@@ -88,9 +88,9 @@ export function drawnMetrics(
 function metricOverTime(cells: readonly CellResult[], names: readonly string[]): readonly string[] {
   const kept = names.find((name) => cells.some(({ outcomes }) => outcomes?.series[name]));
   if (kept !== undefined) return [kept];
-  const hint = names.some((name) => METRICS_OVER_TIME.includes(name))
+  const hint = names.some(hasSeries)
     ? 'only a sweep with both --x time and --metrics keeps it: run the sweep again with them'
-    : 'choose a latency such as wait_p99 or api_latency_mean, errors, api_calls_failed or throughput';
+    : 'choose a latency such as wait_p99, latency_STREAM_mean or api_latency_mean, errors, api_calls_failed or throughput';
   printStderr(
     `warning: --x time: ${names[0]} is not known over time, so the figure shows the requests of each member\nhint: ${hint}`,
   );

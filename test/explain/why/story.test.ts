@@ -24,7 +24,7 @@ test('an election is told from the crash to the new leader', () => {
 
 test('a slow disk is named as the cause of an election', () => {
   const faults = '[{at: 3s, action: slow-disk, target: leader, extra: 3s, for: 4s}]';
-  expect(told('balancers', { faults, 'workload.cold-start': 'true' })).toContain(
+  expect(told('balancers', { faults, 'workload.dial-first': 'true' })).toContain(
     'm1 has waited for its disk for 1.3 s and sends nothing, so m2 asks who would vote for it.',
   );
 });

@@ -29,6 +29,7 @@ const OF_OPERATIONS = {
   'key-space': 2,
   'existing-keys': true,
   'cold-start': true,
+  'dial-first': true,
   count: 3,
   timeout: '1ms',
   'compaction-interval': '100ms',
@@ -96,7 +97,7 @@ const SITUATIONS: readonly Situation[] = [
 
   {
     workload: { kind: 'mixed', streams: { writer: WRITER } },
-    changes: { load: 2, 'cold-start': true, 'compaction-interval': '100ms' },
+    changes: { load: 2, 'cold-start': true, 'dial-first': true, 'compaction-interval': '100ms' },
   },
   stream(
     { operation: 'put', rate: '200/s', keys: 3 },

@@ -1,9 +1,10 @@
 import { sum } from 'd3-array';
 import { expect, test } from 'vitest';
-import { Observations, parseScenario, runScenario } from '../../../src/index.js';
+import { parseScenario } from '../../../src/index.js';
 import { cdfOf, quantileOf } from '../../../src/report/cdf.js';
-import { observeLatencies, pooled, recordedLatencies } from '../../../src/run/measuring/latency-counts.js';
-import { Recorder } from '../../../src/run/recording/recorder.js';
+import { pooled } from '../../../src/run/measuring/latency-counts.js';
+import { runScenario } from '../../../src/run/run.js';
+import { OPTIONS } from '../scenarios.js';
 
 test('latencies are rounded to three digits, and counted', () => {
   expect(
@@ -20,7 +21,7 @@ test('latencies are rounded to three digits, and counted', () => {
   ]);
 });
 
-test('a sweep and a report count the same requests: the failed ones too, but none of the warm-up', () => {
+test('the CDF and the metrics count the same requests: the failed ones too, but none of the warm-up', () => {
   const scenario = parseScenario(`
     name: crash
     stop: { after: 5s }
@@ -30,17 +31,13 @@ test('a sweep and a report count the same requests: the failed ones too, but non
     workload: { kind: open-loop, operations: { put: 1, lget: 1 }, rate: 50/s }
     faults: [{ at: 2s, action: crash, target: leader }]
     warm-up: 1s`);
-  const observations = new Observations();
-  const recorder = new Recorder(observations, ['m1', 'm2', 'm3']);
-  const counted = observeLatencies(observations);
-  const output = runScenario(scenario, { observations });
-  const { metrics } = output.result;
+  const { result, latencies } = runScenario(scenario.settings, { ...OPTIONS, keeps: { latencies: true } });
+  const { metrics } = result;
 
-  const { reads, writes, failed } = counted(output);
-  expect(recordedLatencies(recorder.finish(output), output.result)).toEqual({ reads, writes, failed });
+  const { reads, writes, failed } = latencies!;
   const all = pooled([reads, writes]);
-  // The metrics also have the few requests that were in flight when the warm-up ended.
-  expect(Math.abs(metrics['wait_count']!.value - sum(all, ([, count]) => count))).toBeLessThan(8);
+  expect(sum(all, ([, count]) => count)).toBe(metrics['wait_count']!.value);
+  expect(failed!.reads + failed!.writes).toBe(metrics['errors']!.value);
   expect(quantileOf(cdfOf([all]), 0.5) / metrics['wait_median']!.value).toBeCloseTo(1, 1);
   expect([metrics['errors']!.value > 0, all.at(-1)![0]]).toEqual([true, 500]);
 });

@@ -76,7 +76,7 @@ describe('replications until a figure is known', () => {
 describe('a sweep with --until', () => {
   const until = [readPrecision('wait: 0.3%')];
   // A cold start makes one cell vary more than the other.
-  const text = PUTS.replace('count: 60', 'count: 60, cold-start: true');
+  const text = PUTS.replace('count: 60', 'count: 60, dial-first: true');
   const options = { text, fileName: 'puts.yaml', jobs: 1, version: 'test', until, replications: 40 };
 
   it('repeats each cell as often as it needs, and gives the same with two workers and when it is resumed', {

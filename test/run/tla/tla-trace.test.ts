@@ -97,7 +97,7 @@ cluster: { raft: { max-size-per-msg: 1B, max-inflight-msgs: 2 } }
   });
 
   it('is refused for a run in which a snapshot is sent', () => {
-    const yaml = `${WRITES.replace('count: 20', 'count: 400, cold-start: true')}
+    const yaml = `${WRITES.replace('count: 20', 'count: 400, dial-first: true')}
 cluster: { raft: { snapshot-count: 10, snapshot-catchup-entries: 1 } }
 faults: [{ at: 10ms, action: crash, target: follower, for: 200ms }]
 `;

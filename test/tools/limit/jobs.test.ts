@@ -11,7 +11,7 @@ test('limit prints the same with any number of threads, also where the first rep
   const search = ['--vary', 'network.members.egress.jitter=0ms..15ms', '--expect', 'put_latency_max < 65ms'];
   const flags = ['--set', 'workload.count=6', '--precision', '5%', '--replications', '5', '--format', 'json'];
   // With a cold start, this seed's first replication misleads.
-  flags.push('--set', 'workload.cold-start=true');
+  flags.push('--set', 'workload.dial-first=true');
   const limit = (jobs: string) => invoke('limit', 'hello', ...search, ...flags, '--jobs', jobs);
   const alone = await limit('1');
   expect(JSON.parse(alone.stdout).tried).toContainEqual(expect.objectContaining({ passes: false, replications: 5 }));

@@ -6,10 +6,12 @@ import { median, sum } from 'd3-array';
 import { expect, test } from 'vitest';
 import { sweepFigure } from '../../../src/explain/report/sweep-report.js';
 import { Observations } from '../../../src/model/observations.js';
+import { requestKind } from '../../../src/model/workload/latency-record.js';
 import { valueAxis } from '../../../src/report/axis.js';
 import { chartOf } from '../../../src/report/figure.js';
 import { pageSheet } from '../../../src/report/plot-frame.js';
-import { observeOutcomes } from '../../../src/run/measuring/outcomes.js';
+import type { Cluster } from '../../../src/run/cluster.js';
+import { OutcomeMeter } from '../../../src/run/measuring/outcomes.js';
 import { runScenario } from '../../../src/run/run.js';
 import { parseScenario } from '../../../src/scenario/index.js';
 import { contentOf, emptyFolder, invoke } from '../../cli/invoke.js';
@@ -51,14 +53,41 @@ test("a run's series and figures have its failures, at the time of the fault", a
 test('a sample of the successful requests gives the same failures, and about the same throughput and latency', () => {
   const parsed = parseScenario(SCENARIO, 'hang.yaml');
   if (!parsed.ok) throw new Error('the scenario has errors');
-  const observations = new Observations();
-  const observers = [observeOutcomes(observations), observeOutcomes(observations, 200)];
-  const output = runScenario(parsed.scenario, { replication: 0, version: '', document: {}, observations });
-  const [all, sample] = observers.map((outcomesOf) => outcomesOf(output).series);
+  const { history, startUs } = runScenario(parsed.scenario, {
+    replication: 0,
+    version: '',
+    document: {},
+    history: true,
+  });
+  const [all, sample] = [undefined, 200].map((maxKept) => {
+    const simulator = { nowUs: startUs };
+    const meter = new OutcomeMeter({ cluster: { simulator } as Cluster, observations: new Observations() }, maxKept);
+    meter.start();
+    for (const { request, outcome, invokedUs, returnedUs } of history) {
+      simulator.nowUs = returnedUs;
+      meter.requestEnded(requestKind('put'), invokedUs, outcome.kind !== 'error', request);
+    }
+    return meter.outcomes([]).series;
+  });
   expect(sample!['errors']).toEqual(all!['errors']);
   expect(sample!['throughput']).not.toEqual(all!['throughput']);
   expect(Math.abs(sum(sample!['throughput']!) / sum(all!['throughput']!) - 1)).toBeLessThan(0.2);
   expect(Math.abs(median(sample!['put_latency_mean']!)! / median(all!['put_latency_mean']!)! - 1)).toBeLessThan(0.2);
+});
+
+test("a stream's series and its panel include the time in its queue", async () => {
+  const out = emptyFolder();
+  const workload = '{ kind: mixed, streams: { writes: { operation: put, rate: 60/s, callers: 1 } } }';
+  await invoke('run', 'hello', '--set', `workload=${workload}`, '--set', 'stop.after=4s', '--out', out);
+  const files = contentOf(out);
+  const peakMs = (series: string) =>
+    Math.max(
+      ...files['series.csv']!.split('\n')
+        .filter((line) => line.startsWith(`${series},`))
+        .map((line) => Number(line.split(',').at(-1))),
+    );
+  expect([peakMs('wait_mean') < 100, peakMs('latency_writes_mean') > 1000]).toEqual([true, true]);
+  expect(files['run.svg']).toContain('the stream writes');
 });
 
 test('--x time draws the chosen metric; --resume adds it to a finished sweep, and merge draws another', async () => {

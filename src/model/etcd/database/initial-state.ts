@@ -23,7 +23,7 @@ export function initialStateOf(
   if (prefill === undefined && existingKeys.length === 0) return undefined;
   const prefilled = groupsOf(prefill);
   const inPopulation = [...prefilled];
-  const oneByOne: KeyGroup[] = [];
+  const oneByOne: AddedKeys[] = [];
   for (const group of keysToAdd(prefill, existingKeys)) {
     const isEquallyLong = keyAt(group, 0).length === keyAt(group, group.keys - 1).length;
     const fits = isEquallyLong && ![...inPopulation, ...oneByOne].some((other) => overlap(group, other));
@@ -34,30 +34,34 @@ export function initialStateOf(
   const store = MvccStore.populated({ groups: inPopulation, firstRevision });
   for (const group of oneByOne) {
     const value = { text: PREFILLED, sizeBytes: group.valueBytes };
-    for (let i = 0; i < group.keys; i++) store.apply({ kind: 'put', key: keyAt(group, i), value });
+    for (let i = group.first ?? 0; i < group.keys; i++) store.apply({ kind: 'put', key: keyAt(group, i), value });
   }
 
   const file = prefill === undefined ? new DatabaseFile() : prefilledFile(prefill);
   let revision = firstRevision + (prefill?.keys ?? 0);
   for (const group of [...inPopulation.slice(prefilled.length), ...oneByOne]) {
-    writeInto(file, group, revision);
-    revision += group.keys;
+    revision = writeInto(file, group, revision);
   }
   const state = { store: store.snapshot(), leases: [], alarms: [], file };
   store.close();
   return state;
 }
 
-/** Leaves out each group whose prefix has as many keys already, so that streams and the prefill can share their keys. */
-export function keysToAdd(prefill: Prefill | undefined, existingKeys: readonly KeyGroup[]): readonly KeyGroup[] {
-  const added: KeyGroup[] = [];
+/** The keys of a group from the number `first` on; default: all. */
+export interface AddedKeys extends KeyGroup {
+  readonly first?: number;
+}
+
+/** Leaves out the keys that the prefill has already, so that they keep their values. */
+export function keysToAdd(prefill: Prefill | undefined, existingKeys: readonly KeyGroup[]): readonly AddedKeys[] {
+  const added: AddedKeys[] = [];
   for (const group of existingKeys) {
     // Groups that begin with the same key have the same keys, as far as the smaller one goes.
-    const counts = new Map<string, number>();
-    for (const other of [...groupsOf(prefill), ...added]) {
-      if (other.prefix.startsWith(group.prefix)) counts.set(keyAt(other, 0), other.keys);
-    }
-    if ([...counts.values()].reduce((sum, count) => sum + count, 0) < group.keys) added.push(group);
+    const shared = groupsOf(prefill).find(
+      (other) => other.prefix === group.prefix && keyAt(other, 0) === keyAt(group, 0),
+    );
+    if (shared === undefined) added.push(group);
+    else if (shared.keys < group.keys) added.push({ ...group, first: shared.keys });
   }
   return added;
 }
@@ -66,14 +70,17 @@ function overlap(one: KeyGroup, other: KeyGroup): boolean {
   return one.prefix.startsWith(other.prefix) || other.prefix.startsWith(one.prefix);
 }
 
-function writeInto(file: DatabaseFile, group: KeyGroup, firstRevision: number): void {
+/** @returns the next revision */
+function writeInto(file: DatabaseFile, group: AddedKeys, firstRevision: number): number {
+  const count = group.keys - (group.first ?? 0);
   // The file keeps only sizes and revisions, so one key stands for all.
   const key = keyAt(group, group.keys - 1);
   const value = { text: PREFILLED, sizeBytes: group.valueBytes };
-  for (let i = 0; i < group.keys; i++) {
+  for (let i = 0; i < count; i++) {
     const revision = firstRevision + i;
     file.write({ key, value, createRevision: revision, modRevision: revision, version: 1, leaseId: 0 });
     if ((i + 1) % KEYS_PER_COMMIT === 0) file.commit();
   }
   file.commit();
+  return firstRevision + count;
 }

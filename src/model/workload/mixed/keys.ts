@@ -1,6 +1,7 @@
-import type { OptionValues, Stream } from '../../../engine/index.js';
+import type { OptionValues } from '../../../engine/index.js';
 import type { Value } from '../../api/index.js';
-import type { ExistingKeys } from '../existing-keys.js';
+import { DEFAULT_VALUE_BYTES } from './key-layout.js';
+import type { StreamEnv } from './operation.js';
 
 /** Options of the operations that choose one of several keys. */
 export const KEY_OPTIONS = {
@@ -12,7 +13,12 @@ export const KEY_OPTIONS = {
     optional: 'the prefix and a number',
     help: 'size of every key, padded with zeros',
   },
-  'value-size': { type: 'size', max: '1GiB', default: '256B', help: 'size of every value' },
+  'value-size': {
+    type: 'size',
+    max: '1GiB',
+    default: `${DEFAULT_VALUE_BYTES}B`,
+    help: 'size of every value; a size that another stream gives the same keys beats the default',
+  },
   order: {
     type: 'one-of',
     words: ['random', 'in-turn'],
@@ -21,40 +27,33 @@ export const KEY_OPTIONS = {
   },
 } as const;
 
-/** Keys that all look alike. */
-export type KeySpace = Omit<OptionValues<typeof KEY_OPTIONS>, 'order'>;
-
-/**
- * The keys `PREFIX000`, `PREFIX001`, ... Streams with the same prefix and number of keys have the same ones, and so has a
- * prefilled database.
- */
-class Keys {
-  private readonly prefix: string;
-  private readonly digits: number;
-  /** By number. Sharing the strings saves memory, and lets stores find a key without comparing characters. */
-  private readonly known = new Map<number, string>();
-
-  constructor(prefix: string, space: KeySpace) {
-    this.prefix = prefix;
-    this.digits = existingKeysOf(prefix, space).digits;
-  }
-
-  at(number: number): string {
-    let key = this.known.get(number);
-    if (key === undefined) {
-      key = this.prefix + String(number).padStart(this.digits, '0');
-      this.known.set(number, key);
-    }
-    return key;
-  }
+interface ChosenKey {
+  readonly key: string;
+  /** The size of the values that the stream writes to it. */
+  readonly valueBytes: number;
 }
 
-/** @returns a function that chooses the key of the next operation */
-export function keyChoice(prefix: string, options: OptionValues<typeof KEY_OPTIONS>, draws: Stream): () => string {
-  const keys = new Keys(prefix, options);
-  let chosen = 0;
-  if (options.order === 'in-turn') return () => keys.at(chosen++ % options.keys);
-  return () => keys.at(draws.below(options.keys));
+/** @returns a function that chooses the key of the next operation, among `PREFIX000`, `PREFIX001`, ... */
+export function keyChoice(
+  { prefix, layout, writtenValueBytes, draws }: StreamEnv,
+  { keys, order }: OptionValues<typeof KEY_OPTIONS>,
+): () => ChosenKey {
+  const digits = layout.digitsAt(prefix);
+  // Sharing the strings saves memory, and lets stores find a key without comparing characters.
+  const byNumber = new Map<number, ChosenKey>();
+  const keyAt = (number: number): ChosenKey => {
+    let chosen = byNumber.get(number);
+    if (chosen === undefined) {
+      const valueBytes = writtenValueBytes ?? layout.valueBytesAt(prefix, number);
+      chosen = { key: prefix + String(number).padStart(digits, '0'), valueBytes };
+      byNumber.set(number, chosen);
+    }
+    return chosen;
+  };
+
+  const random = draws('keys');
+  let turn = 0;
+  return order === 'in-turn' ? () => keyAt(turn++ % keys) : () => keyAt(random.below(keys));
 }
 
 /** A value that tells when it was written. @param name unique in the run, together with the time */
@@ -66,10 +65,4 @@ export function datedValue(name: string, sizeBytes: number, nowUs: number): Valu
 export function dateOf({ text }: Value): number | undefined {
   const at = text.lastIndexOf('@');
   return at < 0 ? undefined : Number(text.slice(at + 1));
-}
-
-/** All keys of a key space. */
-export function existingKeysOf(prefix: string, { keys, keySizeBytes = 0, valueSizeBytes }: KeySpace): ExistingKeys {
-  const digits = Math.max(String(keys - 1).length, keySizeBytes - prefix.length);
-  return { prefix, keys, digits, valueBytes: valueSizeBytes };
 }

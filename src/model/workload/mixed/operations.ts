@@ -10,12 +10,15 @@ const put = operation({
   name: 'put',
   summary: 'writes a key unconditionally',
   options: KEY_OPTIONS,
-  begin({ simulator, name, prefix, draws, call }, options) {
-    const nextKey = keyChoice(prefix, options, draws('keys'));
+  keyUse: 'writes',
+  begin(env, options) {
+    const { simulator, name, call } = env;
+    const nextKey = keyChoice(env, options);
     let written = 0;
     return function* (client) {
-      const value = datedValue(`${name}-${++written}`, options.valueSizeBytes, simulator.nowUs);
-      const { kind } = yield* call(client, 'put', { kind: 'put', key: nextKey(), value });
+      const { key, valueBytes } = nextKey();
+      const value = datedValue(`${name}-${++written}`, valueBytes, simulator.nowUs);
+      const { kind } = yield* call(client, 'put', { kind: 'put', key, value });
       return kind === 'put';
     };
   },
@@ -73,9 +76,10 @@ const update = operation({
       help: "whether the first attempt uses the key's cached revision and skips the read, as an apiserver does",
     },
   },
-  existing: (options) => options,
-  begin({ simulator, name, prefix, record, draws, call }, options) {
-    const nextKey = keyChoice(prefix, options, draws('keys'));
+  keyUse: 'expects',
+  begin(env, options) {
+    const { simulator, name, record, call } = env;
+    const nextKey = keyChoice(env, options);
     const cache = new Map<string, number>();
     let written = 0;
     record.count('conflicts', 0);
@@ -84,12 +88,12 @@ const update = operation({
       return answer.kind === 'range' ? revisionIn(answer) : undefined;
     };
     return function* (client) {
-      const key = nextKey();
+      const { key, valueBytes } = nextKey();
       const number = ++written;
       let revision = options.fromCache ? cache.get(key) : undefined;
       revision ??= yield* read(client, key);
       while (revision !== undefined) {
-        const value = datedValue(`${name}-${number}`, options.valueSizeBytes, simulator.nowUs);
+        const value = datedValue(`${name}-${number}`, valueBytes, simulator.nowUs);
         const answer = yield* call(client, 'txn', {
           kind: 'txn',
           compares: [{ key, target: 'mod', result: '=', operand: revision }],
@@ -116,11 +120,12 @@ const deletion = operation({
   name: 'delete',
   summary: 'deletes a key, if it exists',
   options: KEY_OPTIONS,
-  existing: (options) => options,
-  begin({ prefix, draws, call }, options) {
-    const nextKey = keyChoice(prefix, options, draws('keys'));
+  keyUse: 'expects',
+  begin(env, options) {
+    const { call } = env;
+    const nextKey = keyChoice(env, options);
     return function* (client) {
-      const { kind } = yield* call(client, 'delete', { kind: 'delete-range', key: nextKey() });
+      const { kind } = yield* call(client, 'delete', { kind: 'delete-range', key: nextKey().key });
       return kind === 'delete-range';
     };
   },
@@ -137,13 +142,14 @@ const get = operation({
   name: 'get',
   summary: 'reads one key',
   options: { ...KEY_OPTIONS, consistency: CONSISTENCY },
-  existing: (options) => options,
-  begin({ prefix, draws, call }, options) {
-    const nextKey = keyChoice(prefix, options, draws('keys'));
+  keyUse: 'expects',
+  begin(env, options) {
+    const { call } = env;
+    const nextKey = keyChoice(env, options);
     const serializable = options.consistency === 'serializable';
     const name = serializable ? 'sget' : 'lget';
     return function* (client) {
-      const { kind } = yield* call(client, name, { kind: 'range', key: nextKey(), serializable });
+      const { kind } = yield* call(client, name, { kind: 'range', key: nextKey().key, serializable });
       return kind === 'range';
     };
   },
@@ -166,7 +172,7 @@ const list = operation({
       help: 'what etcd sends: keys with their values, only keys, or only the count',
     },
   },
-  existing: (options) => options,
+  keyUse: 'lists',
   begin({ prefix, record, observe, name, call }, { consistency, limit, returns }) {
     const request = {
       kind: 'range',

@@ -8,6 +8,7 @@ import { type Availability, Quorum } from '../../measuring/availability.js';
 import { exactValues, lowerBounds } from '../../measuring/bounds.js';
 import type { MeasuredRun, MeterResult } from '../../measuring/meters/meter.js';
 import { requestCount } from '../../measuring/meters/traffic.js';
+import { withoutSecondary } from '../../measuring/metrics.js';
 import { Sample } from '../../measuring/sample.js';
 import type { RunResult } from '../../result.js';
 import { Slices } from './slices.js';
@@ -114,7 +115,7 @@ export class Summarizer {
     return {
       events,
       endUs,
-      metrics: exactValues(result.metrics),
+      metrics: exactValues(withoutSecondary(result.metrics)),
       bounds: lowerBounds(result.metrics),
       ...(result.metrics['no_writes']?.isThin && { isThin: true }),
       slices: slices.finished(),

@@ -1,38 +1,82 @@
-import { optionValues } from '../../../engine/index.js';
+/*
+ * Reports `reads_without_key`, the share of reads that found nothing, if that makes the run misleading: such reads are too fast.
+ *
+ * That is the case if reads miss keys that the workload has declared to exist, unless the scenario deletes those keys. It is also the
+ * case if a workload without such keys asks for large values, but most of its reads come before any write.
+ */
+
+import { type OptionDeclarations, optionValues } from '../../../engine/index.js';
+import type { Request } from '../../../model/api/index.js';
+import { deleteKeys } from '../../../model/faults/delete-keys.js';
 import { workloads } from '../../../model/workload/index.js';
 import { KEY_PREFIX } from '../../../model/workload/operation-source.js';
 import type { MeasuredRun, Meter } from './meter.js';
 
-/** The workloads that draw their keys from a key space, and need not have written them. */
-const WORKLOADS = ['sequential', 'open-loop', 'closed-loop'];
-
 /** The default `value-size`. Up to this size, a read takes about as long with its value as without. */
 const SMALL_VALUE_BYTES = 256;
 
-/** Reports the share of reads that found no key, if that is most of them although the scenario asks for larger values. */
-export function emptyReads({ scenario: { workload }, observations }: MeasuredRun): Meter {
-  if (!WORKLOADS.includes(workload.kind)) return {};
-  const declared = workloads.find(({ kind }) => kind === workload.kind)!.options!;
-  if (Number(optionValues(declared, workload.options)['valueSizeBytes']) <= SMALL_VALUE_BYTES) return {};
+/** The share of empty reads that needs no warning. A member that is still catching up may miss a few declared keys. */
+const MAX_EMPTY_SHARE = { declared: 0.01, undeclared: 0.5 } as const;
 
-  let reads = 0;
-  let empty = 0;
+export function emptyReads({ scenario, existingKeys, observations }: MeasuredRun): Meter {
+  const areDeclared = existingKeys.length > 0;
+  if (!areDeclared && !drawsLargeValues(scenario)) return {};
+
+  const prefixes = new Set(areDeclared ? existingKeys.map(({ prefix }) => prefix) : [KEY_PREFIX]);
+  let tallies = [...prefixes].map((prefix) => ({ prefix, reads: 0, empty: 0 }));
+  const excuse = (deleted: string): void => {
+    if (areDeclared)
+      tallies = tallies.filter(({ prefix }) => !deleted.startsWith(prefix) && !prefix.startsWith(deleted));
+  };
+  for (const { action, options } of scenario.faults) {
+    if (action === deleteKeys.name) excuse(optionValues(deleteKeys.options!, options).prefix);
+  }
+
   observations.subscribe('clients', (event) => {
     if (event.kind !== 'operation-ended') return;
     const { request, outcome } = event.operation;
-    if (request.kind !== 'range' || outcome.kind !== 'range' || !request.key.startsWith(KEY_PREFIX)) return;
-    reads++;
-    if (outcome.kvs.length === 0) empty++;
+    for (const key of deletedKeys(request)) excuse(key);
+    if (request.kind !== 'range' || outcome.kind !== 'range') return;
+    const tally = tallies.find(({ prefix }) => request.key.startsWith(prefix));
+    if (tally === undefined) return;
+    tally.reads++;
+    if (outcome.count === 0) tally.empty++;
   });
   const reset = (): void => {
-    reads = 0;
-    empty = 0;
+    tallies = tallies.map(({ prefix }) => ({ prefix, reads: 0, empty: 0 }));
   };
   return {
     start: reset,
     restart: reset,
     report({ record }) {
-      if (empty > reads / 2) record('reads_without_key', 'ratio', empty / reads);
+      const share = Math.max(...tallies.map(({ reads, empty }) => empty / Math.max(reads, 1)));
+      if (share > MAX_EMPTY_SHARE[areDeclared ? 'declared' : 'undeclared']) record('reads_without_key', 'ratio', share);
     },
   };
+}
+
+/** What the user can do about reads that found no key. */
+export function emptyReadsHint(workloadKind: string): string {
+  return 'existing-keys' in optionsOf(workloadKind)
+    ? 'set workload.existing-keys to true, or lower key-space'
+    : 'compare the keys that the workload reads with those that it declares';
+}
+
+function optionsOf(workloadKind: string): OptionDeclarations {
+  return workloads.find(({ kind }) => kind === workloadKind)?.options ?? {};
+}
+
+/** Whether the workload draws its keys from a key space that it need not have written, and has values above the default size. */
+function drawsLargeValues({ workload }: MeasuredRun['scenario']): boolean {
+  const declared = optionsOf(workload.kind);
+  return (
+    'existing-keys' in declared &&
+    Number(optionValues(declared, workload.options)['valueSizeBytes']) > SMALL_VALUE_BYTES
+  );
+}
+
+/** The first key of each range that a request may delete. */
+function deletedKeys(request: Request): readonly string[] {
+  if (request.kind === 'txn') return [...request.success, ...request.failure].flatMap(deletedKeys);
+  return request.kind === 'delete-range' ? [request.key] : [];
 }

@@ -1,9 +1,9 @@
 import type { RoleEvent } from '../../../model/etcd/index.js';
 import type { Collector } from '../../jobs/simulate.js';
 import type { MetricValue } from '../../result.js';
-import { type LatencyCounts, observeLatencies } from '../latency-counts.js';
+import type { LatencyCounts } from '../latency-counts.js';
 import { leadershipsOf, leadersOver } from '../leaderships.js';
-import { type Outcomes, observeOutcomes } from '../outcomes.js';
+import type { Outcomes } from '../outcomes.js';
 import { type RequestRates, requestRatesOf } from '../request-rates.js';
 import { disruptions } from './disruptions.js';
 import { health } from './health.js';
@@ -43,18 +43,17 @@ export function metricsCollector(
   return {
     // Part of the cache key.
     about: ['figures', probe, keepsLatencies, keepsOutcomes],
+    keeps: { latencies: keepsLatencies, outcomes: keepsOutcomes },
     observe(observations) {
       const observed = probe && probes[probe](observations);
-      const counted = keepsLatencies && observeLatencies(observations);
-      const timed = keepsOutcomes && observeOutcomes(observations);
       const roles: RoleEvent[] = [];
       observations.subscribe('roles', (event) => roles.push(event));
       return (output) => ({
         metrics: output.result.metrics,
         requestRates: requestRatesOf(output.result.series, leadersOver(leadershipsOf(roles, output.endUs), output)),
         ...(observed && { samples: observed(output) }),
-        ...(counted && { latencies: counted(output) }),
-        ...(timed && { outcomes: timed(output) }),
+        ...(output.latencies && { latencies: output.latencies }),
+        ...(output.outcomes && { outcomes: output.outcomes }),
       });
     },
   };

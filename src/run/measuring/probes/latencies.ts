@@ -1,4 +1,4 @@
-import type { Request } from '../../../model/api/index.js';
+import { kindOf } from '../latency-counts.js';
 import type { Probe } from './probe.js';
 
 /**
@@ -21,8 +21,3 @@ export const latencies: Probe = (observations) => {
     return { write: of('write'), read: of('read') };
   };
 };
-
-export function kindOf({ kind }: Request): 'write' | 'read' | undefined {
-  if (kind === 'range') return 'read';
-  return kind === 'put' || kind === 'txn' || kind === 'delete-range' ? 'write' : undefined;
-}

@@ -48,7 +48,7 @@ function rowsOf(trial: StoredTrial, role: 'calibration' | 'validation') {
     scenario: 'reproduce/verify',
     set: Object.fromEntries([
       ...Object.entries(scenario).map(([section, value]) => [section, JSON.stringify(value)]),
-      ...(wasCold ? [['workload.cold-start', 'true']] : []),
+      ...(wasCold ? [['workload.dial-first', 'true']] : []),
       ...slowedCallers(scenario, allowance).map(({ path, value }) => [path, value]),
     ]),
     replications: REPLICATIONS,

@@ -66,8 +66,8 @@ export class RealProgram {
     return connections.get(endpoint)!;
   }
 
-  /** Opens a channel, and waits until one of its connections is ready. */
-  async dial(name: string): Promise<Channel> {
+  /** Opens a channel. Its calls wait until one of its connections is ready. */
+  dial(name: string): Channel {
     const { policy } = this;
     const env = this.envOf(name);
     const shared = (): unknown => {
@@ -90,7 +90,6 @@ export class RealProgram {
     });
     this.channels.push(channel);
     channel.connect();
-    await new Promise<void>((up) => channel.whenReady(up));
     return channel;
   }
 

@@ -5,6 +5,7 @@ import type { ClientConfig } from '../../../model/client/config.js';
 import type { ClientProgram, EtcdClient } from '../../../model/client/index.js';
 import { SET_UP_LIMIT_US } from '../../../model/client/set-up-watch.js';
 import { keysToAdd } from '../../../model/etcd/database/initial-state.js';
+import { groupsOf } from '../../../model/etcd/database/prefill.js';
 import type { ExistingKeys } from '../../../model/workload/existing-keys.js';
 import type { WorkloadEnv } from '../../../model/workload/workload.js';
 import { isWrite } from '../../../run/drills/request-log.js';
@@ -60,8 +61,8 @@ export class RealLoad implements RealWorkload {
 
   async prepare(): Promise<void> {
     const { simulator } = this;
-    const { workload, options } = chosenWorkload(this.scenario);
-    await this.fillDatabase(workload.existingKeys?.(options) ?? []);
+    const { workload, options, existingKeys } = chosenWorkload(this.scenario);
+    await this.fillDatabase(existingKeys);
     const env = this.env();
     this.begin = await new Promise((ready) =>
       simulator.resume(() =>
@@ -75,20 +76,20 @@ export class RealLoad implements RealWorkload {
     const { leader, members } = this.cluster;
     const database = this.scenario.cluster.prefill;
     if (database === undefined && existingKeys.length === 0) return;
-    const writer = await this.writerAt(leader ?? members[0]!);
+    const writer = this.writerAt(leader ?? members[0]!);
     if (database !== undefined) await prefill(writer, database);
     for (const group of keysToAdd(database, existingKeys)) await writeKeys(writer, group);
     // A member responds to a linearizable read only when it has applied all earlier writes.
-    for (const member of members) await sendOrFail(await this.writerAt(member), { kind: 'range', key: '~' });
+    for (const member of members) await sendOrFail(this.writerAt(member), { kind: 'range', key: '~' });
   }
 
   /** A client of one member, without the scenario's delays. */
-  private async writerAt({ name, url }: RealMember): Promise<Writer> {
+  private writerAt({ name, url }: RealMember): Writer {
     const program = this.program(`prefill/${name}`, new Map([[name, new URL(url).host]]), {
       name: 'pick-first',
       options: {},
     });
-    const channel = await program.dial('prefill');
+    const channel = program.dial('prefill');
     return {
       send: (request) => this.send('prefill', request, (stored) => call(channel, stored, 60e6)),
       maxRequestBytes: this.scenario.cluster.members[0]!.raft.maxRequestBytes,
@@ -104,7 +105,7 @@ export class RealLoad implements RealWorkload {
     const standIns = Array.from({ length: this.driver ? this.scenario.cluster.apiservers : 0 }, (_, i) =>
       this.program(`stand-in${i + 1}`, this.addressesFor(i), { name: 'pick-leader', options: {} }),
     );
-    for (const standIn of standIns) void standIn.dial('set-up');
+    for (const standIn of standIns) standIn.dial('set-up');
     const names = this.cluster.members.map(({ name }) => name);
     const isDone = (): boolean => [...this.programs.values()].every(({ setUp }) => setUp.isDone(names));
     for (const deadlineUs = nowUs() + SET_UP_LIMIT_US; nowUs() < deadlineUs && !isDone(); ) await sleep(10);
@@ -160,7 +161,7 @@ export class RealLoad implements RealWorkload {
           const program = this.program(owner, addresses, balancer);
           return this.recorded(
             `${owner}/${name}`,
-            nodeClient({ program, dialled: program.dial(name), simulator, isObserver }),
+            nodeClient({ program, channel: program.dial(name), simulator, isObserver }),
           );
         },
       };
@@ -168,6 +169,7 @@ export class RealLoad implements RealWorkload {
     });
     const ignore = (): void => {};
     const reports: Partial<WorkloadEnv> = {
+      prefilled: groupsOf(scenario.cluster.prefill),
       observe: ignore,
       note: ignore,
       report: (metric, _unit, value, about) => {

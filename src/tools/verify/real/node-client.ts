@@ -11,7 +11,7 @@ import type { RealClient } from './go-driver.js';
 
 interface Owner {
   readonly program: RealProgram;
-  readonly dialled: Promise<Channel>;
+  readonly channel: Channel;
   readonly simulator: WallClockSimulator;
   /** Whether it leaves a member that shuts down, so that its watches do not delay that. */
   readonly isObserver: boolean;
@@ -23,11 +23,11 @@ const RETRY_MS = 100;
 
 /** A client that consists of grpc-js and the simulator's own balancer. */
 export function nodeClient(owner: Owner): RealClient {
-  const { dialled } = owner;
+  const { channel } = owner;
   const leases = leaseStream(owner);
   return {
-    dialled,
-    call: async (request, timeoutUs) => call(await dialled, request, timeoutUs),
+    dialled: new Promise<void>((up) => channel.whenReady(up)),
+    call: (request, timeoutUs) => call(channel, request, timeoutUs),
     watch: (options, handlers) => openWatch(owner, options, handlers),
     keepAlive: (leaseId, handlers) => leases.add(leaseId, handlers),
   };
@@ -42,12 +42,12 @@ async function pick(channel: Channel): Promise<string> {
 }
 
 /** The simulator's own code for keep-alives, on a real stream. */
-function leaseStream({ program, dialled, simulator }: Owner): LeaseStream<Renewal> {
+function leaseStream({ program, channel, simulator }: Owner): LeaseStream<Renewal> {
   return new LeaseStream({
     simulator,
     newCall: (request, ended) => ({ request, ended }),
     async open({ message, ended }, opened) {
-      const stream = openStream(program.connectionTo(await pick(await dialled)), 'LeaseKeepAlive', true);
+      const stream = openStream(program.connectionTo(await pick(channel)), 'LeaseKeepAlive', true);
       stream.on('data', (reply: Reply) => {
         const response = outcomeOf({ kind: 'lease-keep-alive', leaseId: 0 }, reply, program.names);
         simulator.resume(() => message(response as LeaseResponse));
@@ -61,7 +61,7 @@ function leaseStream({ program, dialled, simulator }: Owner): LeaseStream<Renewa
 
 /** Watches on a stream of its own, at the member that the balancer picks. If the stream breaks, it resumes after the last event. */
 function openWatch(
-  { program, dialled, simulator, isObserver }: Owner,
+  { program, channel, simulator, isObserver }: Owner,
   options: Parameters<Watch>[0],
   handlers: Parameters<Watch>[1],
 ): ReturnType<Watch> {
@@ -97,7 +97,7 @@ function openWatch(
   };
   const keepOpen = async (): Promise<void> => {
     for (; !isOver; await sleep(RETRY_MS)) {
-      const member = await pick(await dialled);
+      const member = await pick(channel);
       if (!isOver) await follow(member);
     }
   };

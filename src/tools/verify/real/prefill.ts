@@ -1,6 +1,7 @@
 import { type Outcome, prefixRangeEnd, type Request } from '../../../model/api/index.js';
+import type { AddedKeys } from '../../../model/etcd/database/initial-state.js';
 import { groupsOf, type Prefill } from '../../../model/etcd/database/prefill.js';
-import { type KeyGroup, keyAt, PREFILLED } from '../../../model/etcd/storage/population.js';
+import { keyAt, PREFILLED } from '../../../model/etcd/storage/population.js';
 import { TrialFailed } from './clock.js';
 
 /** The most that is written before each trial. Every member stores it in the temporary folder. */
@@ -28,14 +29,14 @@ export async function sendOrFail({ send }: Writer, request: Request): Promise<nu
   return outcome.header.revision;
 }
 
-export async function writeKeys(writer: Writer, group: KeyGroup): Promise<void> {
+export async function writeKeys(writer: Writer, group: AddedKeys): Promise<void> {
   const value = { text: PREFILLED, sizeBytes: group.valueBytes };
   const bytesPerPut = group.valueBytes + keyAt(group, 0).length + 100;
   const perTxn = Math.min(
     Math.max(Math.floor((REQUEST_SHARE * writer.maxRequestBytes) / bytesPerPut), 1),
     PUTS_PER_TXN,
   );
-  for (let from = 0; from < group.keys; from += perTxn) {
+  for (let from = group.first ?? 0; from < group.keys; from += perTxn) {
     const length = Math.min(perTxn, group.keys - from);
     const success = Array.from({ length }, (_, i) => ({ kind: 'put', key: keyAt(group, from + i), value }) as const);
     await sendOrFail(writer, { kind: 'txn', compares: [], success, failure: [] });
