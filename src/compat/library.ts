@@ -62,7 +62,9 @@ export function runResolved(scenario: ResolvedScenario, options: EarlierRunOptio
   return run.runScenario(scenario, options);
 }
 
-export type EarlierSweepOptions = Omit<SweepOptions, 'where' | 'until' | 'cache'> & { readonly version?: string };
+export type EarlierSweepOptions = Omit<SweepOptions, 'where' | 'until' | 'cache' | 'onParsed'> & {
+  readonly version?: string;
+};
 
 /** Thrown by a sweep that its signal ended. */
 export class SweepAborted extends Error {

@@ -1,4 +1,5 @@
 import { optionProblems, optionValues } from '../engine/index.js';
+import { isEndedBy, type Remedy } from '../model/faults/fault.js';
 import { disablesMember, effectOf } from '../model/faults/index.js';
 import type { NetemConfig } from '../model/network/types.js';
 import { type CheckContext, checkName } from './check-context.js';
@@ -95,12 +96,28 @@ function smallerSide(side: readonly string[], voters: readonly string[]): readon
   return roles.length === 0 ? others : others.map(() => 'follower');
 }
 
+/** The operations that end a member's earlier faults. */
+const REMEDIES: ReadonlyMap<string, Remedy> = new Map([
+  ['restart', 'restart'],
+  ['replace-member', 'replacement'],
+  ['add-learner', 'replacement'],
+]);
+
 /** Faults that disable a member until the end of the run, in injection order. */
 function lastingFaults({ file, choices }: CheckContext): readonly { readonly fault: FaultFile; readonly i: number }[] {
   const end = file.stop?.afterUs ?? Number.POSITIVE_INFINITY;
   const start = (fault: FaultFile) => fault.at?.minUs ?? fault.everyUs ?? 0;
+  const mayEnd = (fault: FaultFile, later: FaultFile): boolean => {
+    const remedy = REMEDIES.get(later.action);
+    if (remedy === undefined || (start(later) < start(fault) && later.everyUs === undefined)) return false;
+    // Which member a role stands for is not known before the run.
+    const mayBeSameMember = [later.target, 'leader', 'follower'].includes(fault.target);
+    const declared = choices.faults.find(({ name }) => name === fault.action) ?? {};
+    return mayBeSameMember && isEndedBy(remedy, declared, fault.forUs ?? 0);
+  };
   return (file.faults ?? [])
     .flatMap((fault, i) => (fault === undefined ? [] : [{ fault, i }]))
+    .filter(({ fault }) => !file.faults!.some((later) => later !== undefined && mayEnd(fault, later)))
     .filter(({ fault }) => {
       const forWholeRun = start(fault) === 0 && (fault.forUs ?? 0) >= end;
       return start(fault) < end && (fault.forUs === undefined || forWholeRun) && isDisabling(choices, fault);

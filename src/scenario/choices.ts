@@ -19,7 +19,7 @@ export interface Choices {
   readonly faults: readonly (Choice &
     Pick<
       Fault,
-      'isMomentary' | 'isOperation' | 'whyNotLeader' | 'effect' | 'example' | 'isZoneWide' | 'cutOffMembers'
+      'isMomentary' | 'endedBy' | 'isOperation' | 'whyNotLeader' | 'effect' | 'example' | 'isZoneWide' | 'cutOffMembers'
     >)[];
   readonly workloads: readonly (Choice & Pick<Workload, 'isEndless' | 'beginsSteady' | 'ignoresBalancer'>)[];
 }

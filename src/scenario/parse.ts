@@ -98,7 +98,10 @@ export function parseScenario(input: string | Uint8Array, fileName: string, opti
 
   const remaining = runsOnlyCells ? ownErrors.filter((problem) => !mended.includes(problem)) : ownErrors;
   const errors = [...flags.errors, ...remaining.map(withPlace), ...sweepErrors];
-  const validData = errors.length === 0 && ownErrors.length > 0 ? withStandardSpelling(firstCell, choices) : data;
+  const validData =
+    errors.length === 0 && ownErrors.length > 0
+      ? withStandardSpelling(withAssertionsOf(data, firstCell), choices)
+      : data;
   const { file, problems: checkWarnings } = validData === data ? own : checkData(validData, options);
   if (errors.length > 0 || file === undefined) {
     return { ok: false, errors: inFileOrder(errors.map((error) => withOtherMeanings(error, nameUses, namedIn))) };
@@ -153,6 +156,13 @@ function applyFlags(
 
   const paths = settings.map(({ path }) => path);
   return { data: withoutForeignOptions(data, paths, choices), settings, errors, warnings };
+}
+
+/** A cell that stands for its scenario must not pass its own assertions on to the other cells. */
+function withAssertionsOf(scenario: unknown, cell: unknown): unknown {
+  const { expect: _, ...settings } = Object(cell);
+  const { expect } = Object(scenario);
+  return expect === undefined ? settings : { ...settings, expect };
 }
 
 /** Sorts errors by line and column. Errors in flags come last, in the order in which they were found. */

@@ -138,10 +138,10 @@ describe('what was not checked has not passed', () => {
     expect(readFileSync(`${file}.xml`, 'utf8')).toContain('<skipped message="etcdsim drill checks it"/>');
   });
 
-  test('merge lists the assertions that it leaves to the shards', async () => {
+  test("merge gives the outcomes of the scenario's assertions", async () => {
     const file = written(`${SCENARIO}expect: [leader_changes < 5]`);
     await invoke('sweep', file, '--replications', '1', '--out', `${file}.out`);
-    expect((await invoke('merge', `${file}.out`)).stderr).toContain('skipped: leader_changes < 5');
+    expect((await invoke('merge', `${file}.out`)).stderr).toContain('passed: leader_changes < 5');
   });
 
   test.each([

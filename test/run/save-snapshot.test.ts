@@ -40,10 +40,11 @@ describe('a snapshot that is saved', () => {
     expect(slow.value('database_m2')).toBe(quiet.value('database_m2'));
   });
 
-  it('fails if the member dies', () => {
-    const { timeline } = run({
+  it('stays unfinished if the member dies', () => {
+    const { timeline, value } = run({
       faults: '[{ at: 1s, action: save-snapshot, target: m1 }, { at: 1500ms, action: crash, target: m1, for: 1s }]',
     });
-    expect(timeline).toContain('save-snapshot m1 is refused: transport is closing');
+    expect(timeline).not.toContain('end of save-snapshot m1');
+    expect([value('unfinished: faults[0] (save-snapshot at 1 s)'), value('operations_refused')]).toEqual([1, 0]);
   });
 });

@@ -125,7 +125,9 @@ export function yardstickOf(metric: string, assertions: readonly Assertion[] = [
   if (declared === undefined || !['s', 'ms'].includes(declared.unit) || parseMetric(metric).statistic === 'count')
     return undefined;
   const { limit } =
-    assertions.find((each) => declarationOf(each.metric) === declared && each.comparison.startsWith('<')) ?? {};
+    assertions.find(
+      (each) => !each.onlyIn && declarationOf(each.metric) === declared && each.comparison.startsWith('<'),
+    ) ?? {};
   if (typeof limit === 'number')
     return { value: limit, name: `the asserted limit of ${amountText(limit, declared.unit)}` };
   return YARDSTICKS.find(([families]) => families.includes(declared.name))?.[1];

@@ -1,11 +1,13 @@
 /*
- * The part of a verdict that says which of an operator's requests etcd refused. `verdict.ts` calls it.
+ * The part of a verdict that says which of an operator's requests etcd refused, or never applied.
  *
  * Example: `At 15 s, etcd refused m2's membership change: "etcdserver: unhealthy cluster".`
  */
 
 import { groupBy } from '../../engine/index.js';
 import type { FaultEvent } from '../../model/faults/index.js';
+import { outcomeOfFault } from '../../run/measuring/not-injected.js';
+import { faultSpans } from '../../run/recording/fault-spans.js';
 import { sentences } from '../../words/list.js';
 import { timesText } from '../../words/number.js';
 import { wordsOfFault } from '../words/fault-words.js';
@@ -14,13 +16,29 @@ import { secondsText } from './observed.js';
 
 type Refusal = Extract<FaultEvent, { kind: 'operation-refused' }>;
 
-/** One sentence for each fault and error; empty if nothing was refused. A step that a retry got through is left out. */
-export function refusalsText({ summary: { moments } }: SummarizedRun): string {
-  const isOvercome = ({ step, index, atUs }: Refusal): boolean =>
-    step !== undefined && moments.some((end) => end.kind === 'fault-ended' && end.index === index && end.atUs > atUs);
+/** One sentence for each fault and error; empty if nothing was refused. An error after which the operation succeeded is left out. */
+export function refusalsText({ settings, summary: { moments, metrics } }: SummarizedRun): string {
+  const isOvercome = (refusal: Refusal): boolean => {
+    const { step, index } = refusal;
+    const later = moments.slice(moments.indexOf(refusal));
+    const own = later.filter(
+      (each) => (each.kind === 'fault-struck' || each.kind === 'fault-ended') && each.index === index,
+    );
+    if (outcomeOfFault(metrics, index) !== 'done') return false;
+    // If the whole request has failed, only its own end counts, and not that of the fault's next turn.
+    return own.slice(0, step === undefined ? 1 : undefined).some(({ kind }) => kind === 'fault-ended');
+  };
   const refusals = moments.filter((moment) => moment.kind === 'operation-refused').filter((each) => !isOvercome(each));
   const groups = groupBy(refusals, ({ index, member, error }) => JSON.stringify([index, member, error]));
-  return sentences(...[...groups.values()].map(refusalText));
+
+  // A request can also be lost without any error, as the second of two simultaneous membership changes is.
+  const lost = [...settings.faults.keys()]
+    .filter(
+      (index) => outcomeOfFault(metrics, index) === 'not-injected' && !refusals.some((each) => each.index === index),
+    )
+    .flatMap((index) => faultSpans(moments).find((span) => span.index === index) ?? [])
+    .map((span) => `Due at ${secondsText(span.fromUs)}, ${wordsOfFault(span).noun} never took effect.`);
+  return sentences(...[...groups.values()].map(refusalText), ...lost);
 }
 
 function refusalText(repeated: readonly Refusal[]): string {

@@ -1,6 +1,7 @@
 import { greatest, max, sum } from 'd3-array';
+import { emptyReadsHint } from '../../run/measuring/meters/empty-reads.js';
 import { unconnectedMembers } from '../../run/measuring/metric-key.js';
-import { THE_WORKLOAD } from '../../run/measuring/not-injected.js';
+import { THE_WORKLOAD, unfinishedWarnings } from '../../run/measuring/not-injected.js';
 import { miscountText } from '../../run/measuring/timeline.js';
 import { roundTripUs } from '../../scenario/resolve-network.js';
 import { durationText } from '../../words/duration.js';
@@ -27,8 +28,9 @@ export function caveatText({ settings, summary: { metrics, bounds, members } }: 
       ? ''
       : `Not modelled: ${counted(slowWatchStreams, 'watch stream')} fell behind, which in real etcd can delay writes by a second.`,
     `not_injected: ${THE_WORKLOAD}` in metrics ? 'The workload never began, so this run shows nothing about it.' : '',
+    ...unfinishedWarnings([{ metrics }]).map((warning) => `Warning: ${warning}`),
     unconnected.length === 0 ? '' : `Warning: the load began without a connection to ${listed(unconnected)}.`,
-    emptyReadsWarning(metrics['reads_without_key']),
+    emptyReadsWarning(metrics['reads_without_key'], settings.workload.kind),
     isSaturated ? 'Caveat: under such a load, real throughput can differ by a factor of two.' : '',
     ...[kubeadmNote(settings, metrics['readyz'] ?? bounds?.['readyz']), extrapolationNote(settings)].map(
       (note) => note && `Note: ${note}.`,
@@ -37,9 +39,9 @@ export function caveatText({ settings, summary: { metrics, bounds, members } }: 
 }
 
 /** @param share the metric `reads_without_key`, which a run has only if it warrants this warning */
-function emptyReadsWarning(share: number | undefined): string {
+function emptyReadsWarning(share: number | undefined, workloadKind: string): string {
   if (share === undefined) return '';
-  return `Warning: ${percentText(share)} of the reads found no key, so value-size did not apply to them. Set workload.existing-keys to true, or lower key-space.`;
+  return `Warning: ${percentText(share)} of the reads found no key, so value-size did not apply to them. ${capital(emptyReadsHint(workloadKind))}.`;
 }
 
 /** Which members have met etcd's bug with a snapshot that overtakes a membership change; empty if none has. */

@@ -1,4 +1,11 @@
-import { CLIENT_ERRORS, type ClientFrame, clientFrameBytes, ETCD_ERRORS, type ServerFrame } from '../api/index.js';
+import {
+  CLIENT_ERRORS,
+  type ClientFrame,
+  clientFrameBytes,
+  ETCD_ERRORS,
+  prefixRangeEnd,
+  type ServerFrame,
+} from '../api/index.js';
 import type { NetworkApi } from '../network/index.js';
 import type { MemberId } from '../raft/types.js';
 import type { Member } from './member.js';
@@ -27,21 +34,14 @@ export function refusedChange(
     return refusedPromotion(asked, id) ?? refusedAsUnsafe(asked, request, members) ?? voterRefusal;
   }
   const refusal = refusedAsUnsafe(asked, request, members);
+  // The last voter stays even without --strict-reconfig-check, since Raft cannot remove it.
+  if (change === 'remove' && asked.voters.every((voter) => voter === id)) return refusal ?? 'removed all voters';
   return change === 'add-learner' ? (refusal ?? refusedLearner(asked, id)) : refusal;
 }
 
 /** etcd's error if the leader refuses `move-leader`. */
 export function refusedTransfer(leader: Member, to: MemberId): string | undefined {
   return leader.voters.includes(to) ? undefined : ETCD_ERRORS.badLeaderTransferee.text;
-}
-
-/**
- * Whether a member's error means that an operator's request did not take place. While there is a leader, a request that has timed out
- * is only slow. A repeated compaction finds its work done.
- */
-export function isRefusal(error: string, asked: Member): boolean {
-  const isSlow = error === ETCD_ERRORS.timeout.text && asked.leader !== undefined;
-  return !isSlow && error !== ETCD_ERRORS.compacted.text;
 }
 
 function refusedAsUnsafe(asked: Member, request: MembershipRequest, members: readonly Member[]): string | undefined {
@@ -62,6 +62,20 @@ function refusedLearner(leader: Member, id: MemberId): string | undefined {
 function refusedPromotion(leader: Member, id: MemberId): string | undefined {
   if (!leader.knows(id)) return ETCD_ERRORS.memberNotFound.text;
   return leader.shareOf(id) < READY_SHARE ? ETCD_ERRORS.learnerNotReady.text : undefined;
+}
+
+/** @returns a function that looks in a running member's store for a key under `prefix` that was created by `revision` */
+export function oldKeyFinder(prefix: string, revision: number): (member: Member) => string | undefined {
+  let lastFound: string | undefined;
+  return ({ store }) => {
+    const oldKeyIn = (range: { readonly key: string; readonly rangeEnd?: string }): string | undefined => {
+      const found = store!.range({ kind: 'range', ...range });
+      return found.kind === 'error' ? undefined : found.kvs.find((kv) => kv.createRevision <= revision)?.key;
+    };
+    // Reading the whole prefix is slow, so the key that was found last time is tried first.
+    lastFound = oldKeyIn({ key: lastFound ?? prefix }) ?? oldKeyIn({ key: prefix, rangeEnd: prefixRangeEnd(prefix) });
+    return lastFound;
+  };
 }
 
 /** etcdctl's --dial-timeout. A snapshot itself may take as long as it likes. */

@@ -28,6 +28,8 @@ type TakePart = (bytes: number, next: (isWanted: boolean) => void) => void;
 
 /** A member's maintenance API. Each function calls `done` when the member has answered. */
 export class Maintenance {
+  /** How many backups this process has begun to send. */
+  snapshotsBegun = 0;
   private readonly parts: MaintenanceParts;
 
   constructor(parts: MaintenanceParts) {
@@ -48,6 +50,7 @@ export class Maintenance {
 
   /** `etcdctl snapshot save`. @param take sends a part, and says when the next one may follow; false: nobody wants it any more */
   saveSnapshot(take: TakePart, done: () => void): void {
+    this.snapshotsBegun++;
     spawn(saveSnapshot(this.parts, take), done);
   }
 

@@ -30,7 +30,7 @@ export const changeEndpoints = fault({
     mark: 'new endpoints',
     endMark: 'endpoints changed',
   },
-  inject({ simulator, members, apiservers = [], finished, refused }, target, { endpoints, pauseUs }) {
+  inject({ simulator, members, apiservers = [], finished, refused, track }, target, { endpoints, pauseUs }) {
     const listed =
       endpoints === undefined
         ? members.filter(({ id }) => target.voters.includes(id))
@@ -45,6 +45,8 @@ export const changeEndpoints = fault({
         yield* apiserver.changeEndpoints(listed);
       }
     };
+    // This operation needs nothing from etcd, so it begins at once.
+    track?.({ hasBegun: () => true });
     spawn(changeAll(), finished);
     return undefined;
   },

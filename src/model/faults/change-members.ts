@@ -1,5 +1,6 @@
 import { type Member, refusedChange } from '../etcd/index.js';
-import { type FaultEnv, fault, NO_LEADER } from './fault.js';
+import { leaderOf, mostAdvanced } from './cluster-state.js';
+import { CONNECTION_REFUSED, type FaultEnv, fault, NO_LEADER } from './fault.js';
 
 export const changeMembers = fault({
   name: 'change-members',
@@ -27,39 +28,78 @@ export const changeMembers = fault({
     mark: 'joins or leaves',
     endMark: 'as before',
   },
-  inject(env, target, options) {
-    const asked = receiver(env, options.through);
-    if (asked === undefined) {
-      env.refused?.(NO_LEADER);
-      return undefined;
-    }
-    if (options.change === 'replace') {
-      replace(env, asked, target);
-      return undefined;
-    }
-    const isIn = options.change === 'add';
-    const wasIn = target.condition.order?.wasIn ?? asked.voters.includes(target.id);
-    if (change(env, { asked, target, isAdded: isIn }) === 'refused') return undefined;
-    const withdraw = target.disturb({ order: { isIn, wasIn } });
-    return () => {
-      withdraw();
-      const present = receiver(env, options.through);
-      const isAdded = target.condition.order?.isIn ?? wasIn;
-      if (present !== undefined) change(env, { asked: present, target, isAdded });
-    };
+  inject(env, target, { change, through }) {
+    if (change !== 'replace') return changeOne(env, target, { isIn: change === 'add', through });
+    const refusal = ask(env, through, (asked) => requestReplacement(env, asked, target));
+    if (refusal !== undefined) env.refused?.(refusal);
+    return undefined;
   },
 });
 
+/** etcd's error if it refuses a change; undefined if the change is proposed, or not needed. */
+type Refusal = string | undefined;
+
+/** Adds or removes one member. @returns a function that reverses the change; undefined if etcd refuses it */
+function changeOne(
+  env: FaultEnv,
+  target: Member,
+  { isIn, through }: { readonly isIn: boolean; readonly through: string | undefined },
+): (() => void) | undefined {
+  const request = (isAdded: boolean): Refusal =>
+    ask(env, through, (asked) => requestChange(env, { asked, target, isAdded }));
+  const isApplied = (isAdded: boolean): boolean => showsChange(mostAdvanced(env.members), target, isAdded);
+  const refusal = request(isIn);
+  if (refusal !== undefined) {
+    env.refused?.(refusal);
+    return undefined;
+  }
+
+  let hasChanged = false;
+  const hasEverChanged = (): boolean => (hasChanged ||= isApplied(isIn));
+  env.track?.({ isDone: hasEverChanged });
+
+  // Changes of one member may overlap. When one ends, the latest of the others holds, or else the state before the first.
+  const wasIn = target.condition.order?.wasIn ?? receiver(env, through)!.voters.includes(target.id);
+  const withdraw = target.disturb({ order: { isIn, wasIn } });
+  return () => {
+    withdraw();
+    const isAdded = target.condition.order?.isIn ?? wasIn;
+    const refusedReversal = request(isAdded);
+    if (refusedReversal !== undefined) env.refused?.(refusedReversal, isAdded ? 'member add' : 'member remove');
+    env.track?.({ hasBegun: hasEverChanged, isDone: () => hasEverChanged() && isApplied(isAdded) });
+  };
+}
+
+/** Whether the member list of `observer` has the target as a voter (`isAdded`), or neither as a voter nor as a learner. */
+function showsChange(observer: Member | undefined, { id }: Member, isAdded: boolean): boolean {
+  if (observer === undefined) return false;
+  const isVoter = observer.voters.includes(id);
+  return isAdded ? isVoter : !isVoter && !observer.learners.includes(id);
+}
+
 function receiver({ members }: FaultEnv, through: string | undefined): Member | undefined {
-  return members.find(({ name }) => name === through) ?? members.find(({ role }) => role === 'leader');
+  return members.find(({ name }) => name === through) ?? leaderOf(members);
+}
+
+/** Sends a request to the member `through`, or else to the leader. */
+function ask(env: FaultEnv, through: string | undefined, request: (asked: Member) => Refusal): Refusal {
+  const asked = receiver(env, through);
+  if (asked === undefined) return NO_LEADER;
+  return asked.up ? request(asked) : CONNECTION_REFUSED;
 }
 
 /** Model: `change: replace` is one joint change, which Raft has and etcd does not. --strict-reconfig-check never refuses it. */
-function replace({ members }: FaultEnv, asked: Member, target: Member): void {
+function requestReplacement({ members, track }: FaultEnv, asked: Member, target: Member): Refusal {
   const isIn = ({ id }: Member): boolean => asked.voters.includes(id);
   const spares = members.filter((member) => !isIn(member));
+  if (!isIn(target)) return `${target.name} is not a voter`;
+  if (spares.length === 0) return 'no member can take its place; add one with spare: true';
+
   const leaving = [target, ...members.filter((member) => isIn(member) && member !== target)].slice(0, spares.length);
-  if (spares.length > 0 && isIn(target)) propose(asked, spares, leaving);
+  propose(asked, spares, leaving);
+  const isApplied = (member: Member): boolean => showsChange(mostAdvanced(members), member, spares.includes(member));
+  track?.({ isDone: () => [...spares, ...leaving].every(isApplied) });
+  return undefined;
 }
 
 interface SingleChange {
@@ -69,18 +109,11 @@ interface SingleChange {
   readonly isAdded: boolean;
 }
 
-/** Adds or removes one voter, and reports it if etcd refuses. The last voter stays even without --strict-reconfig-check. */
-function change(env: FaultEnv, { asked, target, isAdded }: SingleChange): 'proposed' | 'skipped' | 'refused' {
-  const isVoter = asked.voters.includes(target.id);
-  if (isVoter === isAdded) return 'skipped';
-  const refusal = refusedChange(asked, { change: isAdded ? 'add-voter' : 'remove', id: target.id }, env.members);
-  if (refusal !== undefined) {
-    env.refused?.(refusal);
-    return 'refused';
-  }
-  if (isVoter && asked.voters.length === 1) return 'skipped';
-  propose(asked, isAdded ? [target] : [], isAdded ? [] : [target]);
-  return 'proposed';
+function requestChange({ members }: FaultEnv, { asked, target, isAdded }: SingleChange): Refusal {
+  if (showsChange(asked, target, isAdded)) return undefined;
+  const refusal = refusedChange(asked, { change: isAdded ? 'add-voter' : 'remove', id: target.id }, members);
+  if (refusal === undefined) propose(asked, isAdded ? [target] : [], isAdded ? [] : [target]);
+  return refusal;
 }
 
 function propose(asked: Member, added: readonly Member[], removed: readonly Member[]): void {

@@ -10,6 +10,7 @@ export const clockDrift = fault({
     rate: { type: 'number', above: 0, max: 1000, default: 1.1, help: 'seconds that the clock counts per true second' },
   },
   effect: 'indirect',
+  endedBy: 'replacement',
   words: {
     noun: "{target}'s clock drift",
     present: "{target}'s clock begins to run at the wrong speed",

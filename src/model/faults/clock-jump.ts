@@ -32,6 +32,7 @@ export const clockJump = fault({
     },
   },
   effect: 'indirect',
+  endedBy: 'replacement',
   words: {
     noun: "{target}'s clock jump",
     present: "{target}'s wall clock jumps",

@@ -19,7 +19,11 @@ export const compact = fault({
     endMark: 'compacted',
   },
   inject(env, target) {
-    requestMaintenance(env, target, (maintenance, answered) => maintenance.compact(answered));
+    const revision = target.store?.revision ?? 0;
+    requestMaintenance(env, target, {
+      send: (maintenance, answered) => maintenance.compact(answered),
+      isAppliedAt: ({ store }) => store!.compactRevision >= revision,
+    });
     return undefined;
   },
 });

@@ -7,6 +7,7 @@ export const crash = fault({
   phrase: '{target} crashes',
   explanation: 'kill -9: it keeps only what is on its disk',
   effect: 'down',
+  endedBy: 'restart',
   words: {
     noun: "{target}'s crash",
     present: '{target} is killed',

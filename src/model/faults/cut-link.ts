@@ -2,6 +2,7 @@ import type { Member } from '../etcd/index.js';
 import type { NetworkApi } from '../network/index.js';
 import type { Traffic } from '../network/types.js';
 import { fault } from './fault.js';
+import { startingWith } from './operator.js';
 
 export const DIRECTION = {
   type: 'one-of',
@@ -30,15 +31,22 @@ export const cutLink = fault({
     mark: 'loses a link',
     endMark: 'has its link',
   },
-  inject({ members, network }, target, options) {
+  inject({ members, network, track }, target, options) {
     const peer = peerOf(members, target, options);
-    if (peer === target) return undefined;
+    if (peer === target) {
+      // A member has no link to itself, so nothing is cut.
+      track?.({ isDone: () => false });
+      return undefined;
+    }
     return blockAll(network, cutsAround(target.address.host, [peer.address.host], { ...options, from: 'peers' }));
   },
 });
 
+/** The named peer, or else the next member by id. A spare member that has never joined has no link to cut. */
 function peerOf(members: readonly Member[], target: Member, { peer }: { readonly peer?: string | undefined }): Member {
-  return members.find(({ name }) => name === peer) ?? members[(members.indexOf(target) + 1) % members.length]!;
+  if (peer !== undefined) return members.find(({ name }) => name === peer) ?? target;
+  const others = startingWith(target, members).slice(1);
+  return others.find(({ config, up, hasJoined }) => !config.spare || up || hasJoined) ?? target;
 }
 
 /** Packets that are dropped on their way from one host to another. */

@@ -1,5 +1,9 @@
 import { type Process, spawn, wait } from '../../engine/index.js';
-import { fault } from './fault.js';
+import type { Member } from '../etcd/index.js';
+import { isListed } from './cluster-state.js';
+import { beginDefragmentation } from './defragment.js';
+import { CONNECTION_REFUSED, type FaultEnv, fault } from './fault.js';
+import { startingWith } from './operator.js';
 
 export const defragmentAll = fault({
   name: 'defragment-all',
@@ -18,14 +22,22 @@ export const defragmentAll = fault({
     mark: 'defragmentation',
     endMark: 'defragmented',
   },
-  inject({ members, finished }, target) {
-    const first = members.indexOf(target);
-    const defragmentEach = function* (): Process {
-      for (const { maintenance } of [...members.slice(first), ...members.slice(0, first)]) {
-        if (maintenance !== undefined) yield* wait<void>((done) => maintenance.defragment(done));
-      }
-    };
-    spawn(defragmentEach(), finished);
+  inject(env, target) {
+    spawn(defragmentEach(env, target));
     return undefined;
   },
 });
+
+/** Like etcdctl, this goes on after a member that is down. The operation then stays unfinished. */
+function* defragmentEach(env: FaultEnv, first: Member): Process {
+  let hasSkipped = false;
+  for (const member of startingWith(first, env.members)) {
+    if (!isListed(member, env.members)) continue;
+    if (member.up) yield* wait<void>((done) => beginDefragmentation(env, member, done));
+    else {
+      hasSkipped = true;
+      env.refused?.(`${member.name}: ${CONNECTION_REFUSED}`, 'defragment');
+    }
+  }
+  if (!hasSkipped) env.finished?.();
+}

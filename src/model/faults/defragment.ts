@@ -1,4 +1,6 @@
-import { fault } from './fault.js';
+import type { Member } from '../etcd/index.js';
+import { isResponsive } from './cluster-state.js';
+import { CONNECTION_REFUSED, type FaultEnv, fault } from './fault.js';
 
 export const defragment = fault({
   name: 'defragment',
@@ -17,9 +19,16 @@ export const defragment = fault({
     mark: 'defragments',
     endMark: 'answers again',
   },
-  inject({ finished = () => {}, refused }, target) {
-    if (target.maintenance === undefined) refused?.('connection refused');
-    else target.maintenance.defragment(finished);
+  inject(env, target) {
+    if (target.up) beginDefragmentation(env, target, () => env.finished?.());
+    else env.refused?.(CONNECTION_REFUSED);
     return undefined;
   },
 });
+
+/** Asks a running member to defragment. A process that hangs begins only when it runs again. */
+export function beginDefragmentation({ track }: FaultEnv, member: Member, done: () => void): void {
+  const { process } = member;
+  track?.({ hasBegun: () => member.process === process && isResponsive(member) });
+  member.maintenance!.defragment(done);
+}

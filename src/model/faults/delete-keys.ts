@@ -1,3 +1,5 @@
+import { oldKeyFinder } from '../etcd/etcdctl.js';
+import { mostAdvanced } from './cluster-state.js';
 import { fault } from './fault.js';
 import { requestMaintenance } from './maintenance-request.js';
 
@@ -20,7 +22,13 @@ export const deleteKeys = fault({
     endMark: 'keys gone',
   },
   inject(env, target, { prefix }) {
-    requestMaintenance(env, target, (maintenance, answered) => maintenance.deleteKeys(prefix, answered));
+    const revision = mostAdvanced(env.members)?.store?.revision ?? 0;
+    // Clients may write under the prefix again, so only the keys that were created before the request count.
+    const oldKeyAt = oldKeyFinder(prefix, revision);
+    requestMaintenance(env, target, {
+      send: (maintenance, answered) => maintenance.deleteKeys(prefix, answered),
+      isAppliedAt: (member) => oldKeyAt(member) === undefined,
+    });
     return undefined;
   },
 });

@@ -19,7 +19,10 @@ export const disarm = fault({
     endMark: 'writes allowed',
   },
   inject(env, target) {
-    requestMaintenance(env, target, (maintenance, answered) => maintenance.disarm(answered));
+    requestMaintenance(env, target, {
+      send: (maintenance, answered) => maintenance.disarm(answered),
+      isAppliedAt: ({ process }) => process!.parts.applier.alarms.length === 0,
+    });
     return undefined;
   },
 });

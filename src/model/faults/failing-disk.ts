@@ -6,6 +6,7 @@ export const failingDisk = fault({
   phrase: "{target}'s [disk fails]",
   explanation: 'writes to its disk fail, so its process exits',
   effect: 'down',
+  endedBy: 'replacement',
   words: {
     noun: "{target}'s disk failure",
     present: "{target}'s disk fails, so {target} stops",

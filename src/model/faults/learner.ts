@@ -1,7 +1,8 @@
 import { type Process, sleep, spawn } from '../../engine/index.js';
 import { type Member, refusedChange } from '../etcd/index.js';
+import { isListed, leaderOf, mostAdvanced } from './cluster-state.js';
 import { type FaultEnv, fault } from './fault.js';
-import { insist, leaderOf, until } from './operator.js';
+import { insist, replaceMachine, until } from './operator.js';
 
 /** How often kubeadm asks for a promotion. Source: kubeadm, constants.go (EtcdAPICallRetryInterval). */
 const RETRY_US = 500_000;
@@ -68,8 +69,12 @@ export const promoteLearner = fault({
   },
   inject(env, target) {
     const refusal = promotion(env, target);
+    const isVoter = (): boolean => mostAdvanced(env.members)?.voters.includes(target.id) ?? false;
     if (refusal !== undefined) env.refused?.(refusal);
-    else env.finished?.();
+    else {
+      env.track?.({ isDone: isVoter });
+      spawn(until(env.simulator, isVoter), env.finished);
+    }
     return undefined;
   },
 });
@@ -77,7 +82,8 @@ export const promoteLearner = fault({
 function* join(env: FaultEnv, member: Member, isPromoted: boolean): Process {
   const { simulator, members } = env;
   const isIn = (): boolean => leaderOf(members)?.learners.includes(member.id) ?? false;
-  member.replaceMachine({ atIndex: leaderOf(members)!.appliedIndex, joinsAsLearner: true });
+  env.track?.({ hasBegun: () => isListed(member, members) });
+  replaceMachine(env, member, true);
   yield* insist(simulator, isIn, () =>
     leaderOf(members)?.proposeConfChange({ type: 'ConfChangeAddLearnerNode', nodeId: member.id }),
   );
@@ -86,7 +92,6 @@ function* join(env: FaultEnv, member: Member, isPromoted: boolean): Process {
     let refusal = promotion(env, member);
     if (refusal !== undefined) env.refused?.(refusal, 'promote-learner');
     for (; refusal !== undefined; refusal = promotion(env, member)) yield* sleep(simulator, RETRY_US);
-    env.accepted?.();
     yield* until(simulator, () => member.voters.includes(member.id));
   }
   const committed = leaderOf(members)?.commitIndex ?? 0;

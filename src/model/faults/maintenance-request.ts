@@ -1,20 +1,40 @@
-/* Sends an operator's request that goes through the log, such as a compaction, and reports whether it took place. */
+/*
+ * Sends an operator's request that goes through the log, such as a compaction.
+ *
+ * The response does not tell whether the request took effect: a proposal that has timed out may be lost, or only slow. So after an
+ * error, and while there is no response, the state of the most advanced member decides.
+ */
 
-import { isRefusal, type Member } from '../etcd/index.js';
+import { spawn } from '../../engine/index.js';
+import type { Member } from '../etcd/index.js';
 import type { Answered, Maintenance } from '../etcd/maintenance.js';
-import type { FaultEnv } from './fault.js';
+import { mostAdvanced } from './cluster-state.js';
+import { CONNECTION_REFUSED, type FaultEnv } from './fault.js';
+import { until } from './operator.js';
 
-export function requestMaintenance(
-  { finished, refused }: Pick<FaultEnv, 'finished' | 'refused'>,
-  target: Member,
-  send: (maintenance: Maintenance, answered: Answered) => void,
-): void {
+interface MaintenanceRequest {
+  readonly send: (maintenance: Maintenance, answered: Answered) => void;
+  /** Whether the state of a running member shows the request's effect. */
+  readonly isAppliedAt: (member: Member) => boolean;
+}
+
+export function requestMaintenance(env: FaultEnv, target: Member, { send, isAppliedAt }: MaintenanceRequest): void {
   if (target.maintenance === undefined) {
-    refused?.('connection refused');
+    env.refused?.(CONNECTION_REFUSED);
     return;
   }
+  const isApplied = (): boolean => {
+    const member = mostAdvanced(env.members);
+    return member !== undefined && isAppliedAt(member);
+  };
+  // Until the target responds, it may still be at work, as it is during a physical compaction.
+  env.track?.({ hasBegun: isApplied });
   send(target.maintenance, (error) => {
-    if (error !== undefined && isRefusal(error, target)) refused?.(error);
-    else finished?.();
+    if (error === undefined || isApplied()) env.finished?.();
+    else {
+      env.refused?.(error);
+      env.track?.({ isDone: isApplied });
+      spawn(until(env.simulator, isApplied), env.finished);
+    }
   });
 }

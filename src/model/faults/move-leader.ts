@@ -1,4 +1,5 @@
-import { refusedTransfer } from '../etcd/index.js';
+import { type Member, refusedTransfer } from '../etcd/index.js';
+import { isResponsive, leaderOf } from './cluster-state.js';
 import { fault, NO_LEADER } from './fault.js';
 
 export const moveLeader = fault({
@@ -20,7 +21,12 @@ export const moveLeader = fault({
     endMark: 'leads',
   },
   inject(env, target) {
-    const leader = env.members.find((member) => member.role === 'leader');
+    const leader = leaderOf(env.members);
+    // A transfer that the leader has begun took place, even if its target never leads: it blocks writes all the same.
+    const isTransferring = (member: Member): boolean =>
+      isResponsive(member) && member.process!.parts.driver.raw.raft.leadTransferee === target.id;
+    env.track?.({ isDone: () => leaderOf(env.members) === target || env.members.some(isTransferring) });
+
     const refusal = leader === undefined ? NO_LEADER : refusedTransfer(leader, target.id);
     if (refusal !== undefined) env.refused?.(refusal);
     else leader?.transferLeadership(target.id);

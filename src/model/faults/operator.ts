@@ -1,10 +1,13 @@
+/* The steps that several operations share: restarting a member, replacing its machine, and waiting or retrying as an operator's script does. */
+
 import { type OptionValues, type Process, type Simulator, sleep } from '../../engine/index.js';
 import type { RaftSettings } from '../etcd/config.js';
 import { refusedTimeouts } from '../etcd/election-timer.js';
 import { clusterVersionOf, ETCD_VERSIONS, type Member, refusedRelease } from '../etcd/index.js';
+import { isListed, leaderOf } from './cluster-state.js';
 import type { FaultEnv } from './fault.js';
 
-type Operated = Pick<FaultEnv, 'simulator' | 'members' | 'refused' | 'upgraded'>;
+type Operated = Pick<FaultEnv, 'simulator' | 'members' | 'refused' | 'upgraded' | 'track'>;
 
 /** Polling interval of an operator's script. */
 const POLL_INTERVAL_US = 20_000;
@@ -26,26 +29,44 @@ export type Flags = OptionValues<typeof FLAGS>;
 
 /**
  * Stops a member as SIGTERM does, and starts it again, with another release or other flags if there are any. Ends when it is
- * back: it knows the leader, and has what was committed when it started.
+ * back: it knows the leader, and has what was committed when it started. It also ends if the member is removed meanwhile.
  *
  * Model: a member that refuses to start with a release or with flags starts with its old ones at once, as if the operator had checked first.
  */
 export function* restart(env: Operated, member: Member, { version, ...flags }: Flags): Process {
   const { simulator, members } = env;
+  const wasListed = isListed(member, members);
+  const untilOrRemoved = (holds: () => boolean): Process =>
+    until(simulator, () => holds() || (wasListed && !isListed(member, members)));
+  env.track?.({ hasBegun: () => canStopOrStart(member) });
+
   const allowStart = member.disturb({ isShutDown: true });
-  yield* until(simulator, () => !member.up);
+  yield* untilOrRemoved(() => !member.up);
+
   const refusal = version && refusedRelease(version, member.clusterVersion);
   if (refusal !== undefined) env.refused?.(REFUSALS[refusal]);
   const changes = changesOf(flags);
   const error = refusedTimeouts({ ...member.config.raft, ...changes });
   if (error !== undefined) env.refused?.(error);
   member.reconfigure(error === undefined ? changes : {}, refusal === undefined ? version : undefined);
+
   allowStart();
   member.start();
-  yield* until(simulator, () => member.leader !== undefined);
+  yield* untilOrRemoved(() => member.leader !== undefined);
   const committed = leaderOf(members)?.commitIndex ?? 0;
-  yield* until(simulator, () => member.appliedIndex >= committed);
+  yield* untilOrRemoved(() => member.appliedIndex >= committed);
   agreeOnVersion(env);
+}
+
+/** Whether a member's process can react to SIGTERM, or, if there is no process, whether one can start. */
+function canStopOrStart({ up, condition: { isPaused, isDown, isShutDown, diskFails } }: Member): boolean {
+  return !isPaused && (up || !(isDown || isShutDown || diskFails));
+}
+
+/** Gives a member that is outside the cluster an empty machine. If the member has run before, the faults of its old machine end. */
+export function replaceMachine(env: FaultEnv, member: Member, joinsAsLearner: boolean): void {
+  member.replaceMachine({ atIndex: leaderOf(env.members)!.appliedIndex, joinsAsLearner });
+  if (member.address.replaced !== undefined) env.endFaults?.(member, 'replacement');
 }
 
 /** The settings that differ after a restart with these flags. */
@@ -70,16 +91,17 @@ const REFUSALS = {
  * Model: the members notice at once that all of them have a newer release. In etcd, the leader checks every four seconds.
  */
 function agreeOnVersion({ members, upgraded }: Operated): void {
-  const running = present(members);
-  const version = clusterVersionOf(running.map(({ config }) => config.version));
-  if (running.every(({ clusterVersion }) => clusterVersion === version)) return;
+  const listed = members.filter((member) => isListed(member, members));
+  const version = clusterVersionOf(listed.map(({ config }) => config.version));
+  if (listed.every(({ clusterVersion }) => clusterVersion === version)) return;
   for (const member of members) member.learnClusterVersion(version);
   upgraded?.(version);
 }
 
-/** All members except spares that have not been added. */
-export function present(members: readonly Member[]): readonly Member[] {
-  return members.filter(({ up, config }) => up || !config.spare);
+/** All members in the order of their ids, but beginning with `first` and wrapping around. */
+export function startingWith(first: Member, members: readonly Member[]): readonly Member[] {
+  const index = members.indexOf(first);
+  return [...members.slice(index), ...members.slice(0, index)];
 }
 
 /** Retries a request until it takes effect, since Raft drops membership changes without a leader. */
@@ -93,8 +115,4 @@ export function* insist(simulator: Simulator, holds: () => boolean, ask: () => v
 
 export function* until(simulator: Simulator, holds: () => boolean): Process {
   while (!holds()) yield* sleep(simulator, POLL_INTERVAL_US);
-}
-
-export function leaderOf(members: readonly Member[]): Member | undefined {
-  return members.filter(({ role }) => role === 'leader').sort((a, b) => b.term - a.term)[0];
 }

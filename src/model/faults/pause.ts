@@ -8,6 +8,7 @@ export const pause = fault({
   phrase: '{target} hangs',
   explanation: 'its process is frozen: connections stay open, but it does not respond',
   effect: 'frozen',
+  endedBy: 'replacement',
   words: {
     noun: "{target}'s hang",
     present: '{target} hangs',

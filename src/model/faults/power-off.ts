@@ -17,6 +17,7 @@ export const powerOff = fault({
   },
   effect: 'powered-off',
   isZoneWide: ({ zone }) => zone,
+  endedBy: 'replacement',
   words: {
     noun: "{target}'s power loss",
     present: "{target}'s machine loses power",

@@ -1,14 +1,16 @@
 import { type Process, spawn } from '../../engine/index.js';
 import { type Member, refusedChange } from '../etcd/index.js';
+import { isListed, isResponsive, leaderOf } from './cluster-state.js';
 import { type FaultEnv, fault } from './fault.js';
-import { insist, leaderOf, until } from './operator.js';
+import { insist, replaceMachine, until } from './operator.js';
 
 /** How long an operator waits for a leader to hand over. */
 const HAND_OVER_US = 7_000_000;
 
 export const replaceMember = fault({
   name: 'replace-member',
-  summary: 'removes a member and adds an empty one in its place, which gets the whole database from the leader',
+  summary:
+    'removes a member and adds an empty one in its place, which gets the whole database from the leader; the faults of the old machine end',
   explanation: 'it loses its data and gets a snapshot from the leader',
   phrase: '[replaces] {target} with an empty member',
   isOperation: true,
@@ -31,6 +33,15 @@ export const replaceMember = fault({
 /** Removes a member, and adds an empty one with the same name in its place. Ends when that has all data, or the removal is refused. */
 function* replace(env: FaultEnv, member: Member): Process {
   const { simulator, members } = env;
+  // The work has begun once the member has handed over its leadership, or has been removed.
+  const { replaced } = member.address;
+  const wasLeader = leaderOf(members) === member && isResponsive(member);
+  env.track?.({
+    hasBegun: () =>
+      (wasLeader && (leaderOf(members) ?? member) !== member) ||
+      !isListed(member, members) ||
+      member.address.replaced !== replaced,
+  });
   yield* handOver(env, member);
   const isLearner = leaderOf(members)?.learners.includes(member.id) ?? false;
   const refusal = yield* remove(env, member);
@@ -39,10 +50,9 @@ function* replace(env: FaultEnv, member: Member): Process {
     return;
   }
 
-  member.replaceMachine({ atIndex: leaderOf(members)!.appliedIndex, joinsAsLearner: isLearner });
+  replaceMachine(env, member, isLearner);
   member.start();
   yield* add(env, member, isLearner);
-  env.accepted?.();
   const committed = leaderOf(members)?.commitIndex ?? 0;
   yield* until(simulator, () => member.appliedIndex >= committed);
   env.finished?.();
@@ -65,8 +75,6 @@ function* remove({ simulator, members }: FaultEnv, { id }: Member): Process<stri
     const leader = leaderOf(members);
     if (leader === undefined) return;
     refusal = refusedChange(leader, { change: 'remove', id }, members);
-    // The last voter stays even without --strict-reconfig-check, since Raft cannot remove it.
-    if (leader.voters.every((voter) => voter === id)) refusal ??= 'removed all voters';
     if (refusal === undefined) leader.proposeConfChange({ type: 'ConfChangeRemoveNode', nodeId: id });
   });
   return refusal;
@@ -75,8 +83,8 @@ function* remove({ simulator, members }: FaultEnv, { id }: Member): Process<stri
 /** Ends when the leader lists the member. The old member is gone, so the operator retries after a refusal. Only the first is reported. */
 function* add({ simulator, members, refused }: FaultEnv, { id }: Member, isLearner: boolean): Process {
   let wasRefused = false;
-  const isListed = (): boolean => leaderOf(members)?.knows(id) === true;
-  yield* insist(simulator, isListed, () => {
+  const isAdded = (): boolean => leaderOf(members)?.knows(id) === true;
+  yield* insist(simulator, isAdded, () => {
     const leader = leaderOf(members);
     if (leader === undefined) return;
     const refusal = refusedChange(leader, { change: isLearner ? 'add-learner' : 'add-voter', id }, members);

@@ -5,7 +5,7 @@ import { FLAGS, restart } from './operator.js';
 export const restartMember = fault({
   name: 'restart',
   summary:
-    'restarts a member gracefully (SIGTERM), optionally with another release or other flags; it stops as with `stop`',
+    'restarts a member gracefully (SIGTERM), optionally with another release or other flags; it stops as with `stop`, and ends an earlier crash or stop that has no `for`',
   explanation: 'it shuts down gracefully, loads its database and rejoins',
   phrase: ['[upgrades] {target} to {version}', '[restarts] {target}'],
   isOperation: true,
@@ -22,6 +22,8 @@ export const restartMember = fault({
   },
   inject(env, target, flags) {
     spawn(restart(env, target, flags), env.finished);
+    // This comes second, so that a member that is down starts with its new flags.
+    env.endFaults?.(target, 'restart');
     return undefined;
   },
 });

@@ -1,6 +1,8 @@
 import { type Process, sleep, spawn } from '../../engine/index.js';
+import type { Member } from '../etcd/index.js';
+import { isListed } from './cluster-state.js';
 import { fault } from './fault.js';
-import { FLAGS, present, restart } from './operator.js';
+import { FLAGS, restart, startingWith } from './operator.js';
 
 export const rollingRestart = fault({
   name: 'rolling-restart',
@@ -28,11 +30,14 @@ export const rollingRestart = fault({
   },
   inject(env, target, { pauseUs, ...flags }) {
     const { members, simulator } = env;
-    const first = members.indexOf(target);
+    // The member list is read again before each restart, since members may join or leave meanwhile.
+    const remaining = new Set(startingWith(target, members));
+    const next = (): Member | undefined => [...remaining].find((member) => isListed(member, members));
     const restartAll = function* (): Process {
-      for (const member of present([...members.slice(first), ...members.slice(0, first)])) {
-        if (member !== target) yield* sleep(simulator, pauseUs);
+      for (let member = next(); member !== undefined; member = next()) {
+        remaining.delete(member);
         yield* restart(env, member, flags);
+        if (next() !== undefined) yield* sleep(simulator, pauseUs);
       }
     };
     spawn(restartAll(), env.finished);

@@ -22,9 +22,17 @@ export const saveSnapshot = fault({
     mark: 'is saved',
     endMark: 'backup done',
   },
-  inject({ network, members, clientHosts, finished, refused }, target) {
+  inject({ network, members, clientHosts, finished, refused, track }, target) {
     const on = clientHosts[0] ?? members.find((member) => member !== target)?.address.host ?? target.address.host;
-    save(network, { member: target, on }, (error) => (error === undefined ? finished?.() : refused?.(error)));
+    const { maintenance } = target;
+    const begunBefore = maintenance?.snapshotsBegun;
+    const hasBegun = (): boolean => maintenance?.snapshotsBegun !== begunBefore;
+    track?.({ hasBegun });
+    save(network, { member: target, on }, (error) => {
+      if (error === undefined) finished?.();
+      // A transfer that breaks off was not refused. It stays unfinished.
+      else if (!hasBegun()) refused?.(error);
+    });
     return undefined;
   },
 });

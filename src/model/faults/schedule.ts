@@ -1,8 +1,17 @@
+/*
+ * Injects a scenario's faults when they are due, and ends them. Each injection is an *attempt*, which knows whether it took place
+ * (attempt.ts).
+ *
+ * Only a fault can undo what an operation has achieved. So it is enough to inspect the open attempts whenever a fault begins or ends,
+ * and when the run does. That takes no events of the simulator.
+ */
+
 import { type OptionDeclarations, type OptionValues, optionValues } from '../../engine/index.js';
 import type { Member } from '../etcd/index.js';
+import { FaultAttempt } from './attempt.js';
 import type { FaultConfig } from './config.js';
 import type { FaultEvent, Injection } from './events.js';
-import { effectOf, type Fault, type FaultEnv } from './fault.js';
+import { effectOf, type Fault, type FaultEnv, isEndedBy, type Remedy } from './fault.js';
 import { type FaultHit, hitsOf } from './targets.js';
 
 interface FaultSchedule {
@@ -11,71 +20,134 @@ interface FaultSchedule {
   readonly publish: ((event: FaultEvent) => void) | undefined;
 }
 
-/** One injection of a fault into one member. */
-export interface FaultAttempt {
-  /** The fault's index in the scenario. */
-  readonly index: number;
-  readonly member: string;
-  /** etcd's error, if it has refused the operation or one of its steps, and no retry of that step has got through. */
-  refusal: string | undefined;
-}
-
 /**
  * Schedules the injections and ends of all faults. Their times count from now.
  *
- * @returns a list that grows with every injection
+ * @returns a function that lists the attempts so far, in the order of time
  */
 export function scheduleFaults(
   configs: readonly FaultConfig[],
-  { env, faultNamed, publish }: FaultSchedule,
-): readonly FaultAttempt[] {
-  const attempts: FaultAttempt[] = [];
-  const { simulator } = env;
-  for (const [index, { action, target, atUs, everyUs, forUs, options: written }] of configs.entries()) {
-    const fault = faultNamed(action);
-    const options = optionValues(fault.options ?? {}, written);
-    const inject = (): void => {
-      if (everyUs > 0) simulator.schedule(everyUs, inject, undefined);
-      const hits = hitsOf(fault, configs[index]!, { env, options });
-      if (hits.length === 0) {
-        publish?.({ atUs: simulator.nowUs, kind: 'fault-missed', fault: action, index, target });
-        return;
-      }
-      for (const hit of hits) injectInto(hit);
-    };
-    const injectInto = ({ member, side, ...ofSplit }: FaultHit): void => {
-      const injection = { ...injectionOf(fault, { index, members: env.members, target: member, options }), ...ofSplit };
-      const announce = (kind: 'fault-struck' | 'fault-ended'): void =>
-        publish?.({ atUs: simulator.nowUs, kind, ...injection });
-      announce('fault-struck');
-      const attempt: FaultAttempt = { index, member: member.name, refusal: undefined };
-      attempts.push(attempt);
-      let isRetrying = false;
-      const refused = (error: string, step?: string): void => {
-        attempt.refusal = error;
-        isRetrying = step !== undefined;
-        publish?.({ atUs: simulator.nowUs, kind: 'operation-refused', ...injection, error, ...(step && { step }) });
-      };
-      const accepted = (): void => {
-        if (isRetrying) attempt.refusal = undefined;
-      };
-      const finished = (): void => {
-        accepted();
-        announce('fault-ended');
-      };
-      const upgraded = (version: string): void =>
-        publish?.({ atUs: simulator.nowUs, kind: 'cluster-upgraded', version });
-      const end = fault.inject({ ...env, side, finished, refused, accepted, upgraded }, member, options);
-      if (end === undefined || forUs === 0) return;
-      const endAndAnnounce = (): void => {
-        announce('fault-ended');
-        end();
-      };
-      simulator.schedule(forUs, endAndAnnounce, undefined);
-    };
-    simulator.schedule(atUs, inject, undefined);
+  schedule: FaultSchedule,
+): () => readonly FaultAttempt[] {
+  const injector = new Injector(schedule);
+  for (const [index, config] of configs.entries()) {
+    const fault = schedule.faultNamed(config.action);
+    const planned = { index, config, fault, options: optionValues(fault.options ?? {}, config.options) };
+    schedule.env.simulator.schedule(config.atUs, injector.inject, planned);
   }
-  return attempts;
+  return () => {
+    injector.inspectAttempts();
+    return injector.attempts;
+  };
+}
+
+/** One entry of the scenario's list of faults. */
+interface PlannedFault {
+  readonly index: number;
+  readonly config: FaultConfig;
+  readonly fault: Fault;
+  readonly options: OptionValues<OptionDeclarations>;
+}
+
+/** An injection that lasts until something ends it. */
+interface ActiveFault extends PlannedFault {
+  readonly injection: Injection;
+  readonly undo: () => void;
+}
+
+class Injector {
+  readonly attempts: FaultAttempt[] = [];
+  private readonly env: FaultEnv;
+  private readonly publish: FaultSchedule['publish'];
+  /** The attempts whose outcome the cluster's state may still change. */
+  private readonly open = new Set<FaultAttempt>();
+  private readonly active = new Set<ActiveFault>();
+
+  constructor({ env, publish }: FaultSchedule) {
+    this.env = env;
+    this.publish = publish;
+  }
+
+  inspectAttempts(): void {
+    for (const attempt of this.open) {
+      if (attempt.isOpen) attempt.inspect();
+      else this.open.delete(attempt);
+    }
+  }
+
+  readonly inject = (planned: PlannedFault): void => {
+    const { env } = this;
+    const { index, config, fault, options } = planned;
+    const { action, target, everyUs } = config;
+    if (everyUs > 0) env.simulator.schedule(everyUs, this.inject, planned);
+    const hits = hitsOf(fault, config, { env, options });
+    if (hits.length === 0)
+      this.publish?.({ atUs: env.simulator.nowUs, kind: 'fault-missed', fault: action, index, target });
+    this.inspectAttempts();
+    for (const hit of hits) this.injectInto(hit, planned);
+    this.inspectAttempts();
+  };
+
+  private injectInto({ member, side, ...ofSplit }: FaultHit, planned: PlannedFault): void {
+    const { simulator, members } = this.env;
+    const { index, config, fault, options } = planned;
+    const injection = { ...injectionOf(fault, { index, members, target: member, options }), ...ofSplit };
+    this.announce('fault-struck', injection);
+    const isOperation = fault.isOperation === true;
+    const attempt = new FaultAttempt({ index, member: member.name, startUs: simulator.nowUs, isOperation });
+    this.attempts.push(attempt);
+
+    const undo = fault.inject({ ...this.envFor(attempt, injection), side }, member, options);
+    if (undo === undefined) return;
+    const active = { ...planned, injection, undo };
+    this.active.add(active);
+    if (config.forUs > 0) simulator.schedule(config.forUs, this.end, active);
+  }
+
+  /** The environment of one injection, with the functions through which it reports its progress. */
+  private envFor(attempt: FaultAttempt, injection: Injection): FaultEnv {
+    const { env, publish } = this;
+    const { simulator } = env;
+    return {
+      ...env,
+      track: (state) => {
+        attempt.track(state);
+        this.open.add(attempt);
+      },
+      refused: (error, step) => {
+        attempt.refuse(error, step);
+        publish?.({ atUs: simulator.nowUs, kind: 'operation-refused', ...injection, error, ...(step && { step }) });
+      },
+      finished: () => {
+        attempt.finish(simulator.nowUs);
+        this.announce('fault-ended', injection);
+      },
+      upgraded: (version) => publish?.({ atUs: simulator.nowUs, kind: 'cluster-upgraded', version }),
+      endFaults: (member, remedy) => this.endFaults(member, remedy),
+    };
+  }
+
+  private endFaults({ name }: Member, remedy: Remedy): void {
+    for (const active of this.active) {
+      const { injection, fault, config, options } = active;
+      // The fault of a whole zone also holds for a new machine in that zone.
+      if (injection.member !== name || fault.isZoneWide?.(options)) continue;
+      if (isEndedBy(remedy, fault, config.forUs)) this.end(active);
+    }
+  }
+
+  /** Does nothing if the fault has ended already. */
+  private readonly end = (active: ActiveFault): void => {
+    if (!this.active.delete(active)) return;
+    this.inspectAttempts();
+    this.announce('fault-ended', active.injection);
+    active.undo();
+    this.inspectAttempts();
+  };
+
+  private announce(kind: 'fault-struck' | 'fault-ended', injection: Injection): void {
+    this.publish?.({ atUs: this.env.simulator.nowUs, kind, ...injection });
+  }
 }
 
 interface Aim {

@@ -11,6 +11,7 @@ export const slowDisk = fault({
     extra: { type: 'duration', default: '0ms', help: 'latency added to every fsync on top of that' },
   },
   effect: 'degraded',
+  endedBy: 'replacement',
   words: {
     noun: "{target}'s slow disk",
     present: "{target}'s disk becomes slow",

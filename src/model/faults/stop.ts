@@ -8,6 +8,7 @@ export const stop = fault({
   explanation: 'it waits up to 7 s for watches, hands over if it leads, and exits',
   isOperation: true,
   effect: 'down',
+  endedBy: 'restart',
   words: {
     noun: "{target}'s shutdown",
     present: '{target} is told to shut down',
@@ -17,5 +18,9 @@ export const stop = fault({
     mark: 'shuts down',
     endMark: 'is back',
   },
-  inject: (_env, target) => target.disturb({ isShutDown: true }),
+  inject({ track }, target) {
+    // Like a crash, a stop is a condition: it is in force whatever state the member is in.
+    track?.({ isDone: () => true });
+    return target.disturb({ isShutDown: true });
+  },
 });

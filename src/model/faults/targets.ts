@@ -6,6 +6,7 @@
 
 import { invariant, type OptionDeclarations, type OptionValues } from '../../engine/index.js';
 import type { Member } from '../etcd/index.js';
+import { leaderOf } from './cluster-state.js';
 import type { FaultConfig } from './config.js';
 import type { Injection } from './events.js';
 import type { Fault, FaultEnv } from './fault.js';
@@ -54,10 +55,7 @@ export function resolveTargets<Candidate>(
 
 /** Finds the target. `leader` is the leader of the highest term, `follower` the first follower by id. */
 function resolveTarget(members: readonly Member[], target: string): Member | undefined {
-  if (target === 'leader') {
-    const leaders = members.filter((member) => member.role === 'leader');
-    return leaders.sort((a, b) => b.term - a.term)[0];
-  }
+  if (target === 'leader') return leaderOf(members);
   if (target === 'follower') return members.find((member) => member.role === 'follower');
   const member = members.find(({ name }) => name === target);
   invariant(member !== undefined, 'a fault must name a member', { target });

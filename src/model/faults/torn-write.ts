@@ -8,6 +8,7 @@ export const tornWrite = fault({
   phrase: '{target} crashes during a write',
   explanation: 'a torn write: only part of it reaches the disk',
   effect: 'down',
+  endedBy: 'restart',
   words: {
     noun: "{target}'s torn write",
     present: '{target} loses power in the middle of a write',

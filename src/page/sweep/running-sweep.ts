@@ -2,6 +2,8 @@
 
 import { LRUCache } from 'lru-cache';
 import { ref, shallowRef } from 'vue';
+import { readableAssertions } from '../../run/judging/cell-assertions.js';
+import { withoutAssertedRefusals } from '../../run/judging/judgement.js';
 import type { CellResult } from '../../run/sweep/cell.js';
 import { SimulationThread } from '../simulation-thread.js';
 import { errorText, type SweepPlan } from './plan.js';
@@ -60,7 +62,8 @@ export class RunningSweep {
   private show(): void {
     clearTimeout(this.timer);
     this.timer = undefined;
-    this.cells.value = [...this.results.values()].sort((a, b) => a.index - b.index);
+    const runs = [...this.results.values()].sort((a, b) => a.index - b.index);
+    this.cells.value = withoutAssertedRefusals(runs, readableAssertions(this.plan));
   }
 }
 

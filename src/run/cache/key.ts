@@ -13,7 +13,6 @@ import { createHash } from 'node:crypto';
 import { type NamedOptions, optionValues, type WrittenOptions } from '../../engine/index.js';
 import { type Choices, type ResolvedScenario, SHIPPED_CHOICES } from '../../scenario/index.js';
 import { modelOf } from '../forecast/models.js';
-import { OPERATIONS_REFUSED } from '../measuring/not-injected.js';
 import { programFingerprint } from './fingerprints.js';
 import type { Input, PlugInIdentity } from './identity.js';
 
@@ -64,8 +63,6 @@ function normalized(scenario: ResolvedScenario, choices: Choices): object {
   const { balancer } = client;
   return {
     ...rest,
-    // These decide whether a refused operation counts as not injected.
-    refusals: (expect ?? []).filter((text) => text.includes(OPERATIONS_REFUSED)),
     cluster: {
       ...cluster,
       variant: variant && [variant.name, canonicalOptions(choices.variants, variant.name, variant.options)],

@@ -21,9 +21,12 @@ export interface Assertion {
   readonly comparison: Comparison;
   /** The limit in the metric's unit. For a plug-in's metric, the unit is unknown until a run reports it, so the limit stays text. */
   readonly limit: number | string;
-  /** Set if another assertion of the same runs says that etcd refuses an operation. */
-  readonly isRefusalExpected?: true;
+  /** Set if only some cells of a sweep have the assertion: those that have all values of one of these entries. */
+  readonly onlyIn?: readonly CellValues[];
 }
+
+/** Values of a sweep's axes, by the paths of the axes. */
+export type CellValues = Readonly<Record<string, string>>;
 
 type Comparison = '<' | '<=' | '=' | '>=' | '>';
 
@@ -78,6 +81,11 @@ export function readAssertion(
   const limit = readAmount(amount, found.unit);
   if (typeof limit !== 'number') return limit;
   return { text: text.trim(), metric, comparison, limit };
+}
+
+/** Whether a run has to pass an assertion. */
+export function appliesTo({ onlyIn }: Assertion, { cell }: { readonly cell?: CellValues }): boolean {
+  return onlyIn?.some((values) => Object.entries(values).every(([path, value]) => cell?.[path] === value)) ?? true;
 }
 
 /** The name of the drill that an assertion is about, such as `leader-dies`; undefined for an assertion on a plain run. */

@@ -11,11 +11,13 @@ import { durationText } from '../../words/duration.js';
 import { declarationOf, GOALS } from '../measuring/metrics.js';
 import { notInjectedIn, notInjectedText, OPERATIONS_REFUSED } from '../measuring/not-injected.js';
 import type { MetricValue } from '../result.js';
-import { type Assertion, failureOf, readAmount } from './assertions.js';
+import { type Assertion, appliesTo, type CellValues, failureOf, readAmount } from './assertions.js';
 
 /** One run, with what was measured. */
 export interface MeasuredValues {
   readonly metrics: Readonly<Record<string, MetricValue>>;
+  /** Only in a sweep. */
+  readonly cell?: CellValues;
 }
 
 /** Why a run does not pass an assertion. */
@@ -42,6 +44,7 @@ export function failedRuns<Run extends MeasuredValues>(
   runs: readonly Run[],
 ): readonly FailedRun<Run>[] {
   return runs
+    .filter((run) => appliesTo(assertion, run))
     .flatMap((run) => {
       const failed = judgeRun(assertion, run);
       return failed === undefined ? [] : [{ run, ...failed }];
@@ -50,9 +53,22 @@ export function failedRuns<Run extends MeasuredValues>(
     .map(({ run, finding }) => ({ run, finding }));
 }
 
-/** Whether an assertion says that etcd refuses an operation, as `operations_refused = 1` does. The refusal is then the experiment. */
-export function assertsRefusal(assertion: Assertion): boolean {
-  return assertion.metric === OPERATIONS_REFUSED && !holds(0, assertion, Number(assertion.limit));
+/**
+ * Every run marks the operations that etcd has refused as not injected. But if an assertion demands a refusal, as
+ * `operations_refused = 1` does, the refusal is the experiment. This removes the marks of such runs, before they are judged or compared.
+ */
+export function withoutAssertedRefusals<Run extends MeasuredValues>(
+  runs: readonly Run[],
+  assertions: readonly Assertion[],
+): readonly Run[] {
+  const demands = assertions.filter(
+    (each) => each.metric === OPERATIONS_REFUSED && !holds(0, each, Number(each.limit)),
+  );
+  return runs.map((run) => {
+    if (!demands.some((assertion) => appliesTo(assertion, run))) return run;
+    const unmarked = Object.entries(run.metrics).filter(([, { refusal }]) => refusal === undefined);
+    return { ...run, metrics: Object.fromEntries(unmarked) };
+  });
 }
 
 /** Whether unanswered requests could decide an assertion, and the run comes from a release that did not count them. */
@@ -78,10 +94,7 @@ function judgeRun(assertion: Assertion, { metrics }: MeasuredValues): Failure | 
   const notChecked = (why: string): Failure => ({ finding: { kind: 'not-checked', why }, distance: -1 });
   const failed = judgeValue(assertion, metrics);
   const isAboutDrill = failureOf(assertion) !== undefined;
-  const allowsRefusals = assertion.isRefusalExpected || assertsRefusal(assertion);
-  const missed = isAboutDrill
-    ? []
-    : notInjectedIn(metrics).filter(({ reason }) => reason !== 'refused' || !allowsRefusals);
+  const missed = isAboutDrill ? [] : notInjectedIn(metrics);
   // An exceeded upper bound fails even if a fault was never injected.
   const isLimitExceeded = failed !== undefined && 'found' in failed.finding && exceeds(failed.finding.found, assertion);
   if (missed.length > 0 && !isLimitExceeded) return notChecked(notInjectedText(missed));

@@ -29,7 +29,8 @@ export class LoadPattern {
     /** By the index of the fault. */
     const endings: (() => void)[][] = scenario.faults.map(() => []);
     observations.subscribe('faults', (event) => {
-      if (event.kind === 'fault-ended') endings[event.index]!.shift()?.();
+      // A restart or a replacement may also end a permanent fault, which then separates two steady parts once more.
+      if (event.kind === 'fault-ended') (endings[event.index]!.shift() ?? this.beginTransient())();
       if (event.kind !== 'fault-struck') return;
       const end = this.beginTransient();
       const isMomentary = faults.find(({ name }) => name === event.fault)?.isMomentary;

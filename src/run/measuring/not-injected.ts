@@ -1,11 +1,17 @@
 /*
- * Says whether the experiment of a run took place. A part of it is *not injected* if a fault never struck, if etcd refused an
- * operation, or if the workload never began. Such a run passes no assertion, and is not ranked against runs that had that part.
+ * Says whether the experiment of a run took place. A part of it is *not injected* if a fault was never in force, if an operation never
+ * began, or if the workload never did. Such a run passes no assertion, and is not ranked against runs that had that part.
+ * An operation that a member has begun but not completed is *unfinished*. That run is judged and compared, with a warning.
  *
  * Each part is stored as a metric `not_injected: WHAT` (meters/missed-faults.ts), so that it travels with the run into the cache
  * and into journals. Results, assertions, comparisons, tables and figures all get their list from `notInjectedIn`.
  */
 
+import { groupBy } from '../../engine/index.js';
+import type { FaultOutcome } from '../../model/faults/attempt.js';
+import type { FaultConfig } from '../../model/faults/index.js';
+import { dueText } from '../../scenario/fault-times.js';
+import { clockText } from '../../words/duration.js';
 import { listed } from '../../words/list.js';
 import type { NotInjected, RunResult } from '../result.js';
 import { parseMetric } from './metric-key.js';
@@ -15,6 +21,31 @@ export const THE_WORKLOAD = 'the workload';
 
 /** The metric with which a scenario asserts that etcd refuses an operation. */
 export const OPERATIONS_REFUSED = 'operations_refused';
+
+/** How metrics and messages name an entry of the scenario's faults: `faults[0] (crash at 3 s)`. */
+export function faultLabel(fault: FaultConfig, index: number): string {
+  return `faults[${index}] (${fault.action} at ${dueText(fault, clockText)})`;
+}
+
+/** What became of the fault with this index, as the names of a run's metrics show it. */
+export function outcomeOfFault(metrics: object, index: number): FaultOutcome {
+  const isMarked = (mark: string): boolean =>
+    Object.keys(metrics).some((name) => name.startsWith(`${mark}: faults[${index}] `));
+  if (isMarked('not_injected')) return 'not-injected';
+  return isMarked('unfinished') ? 'unfinished' : 'done';
+}
+
+/** One sentence for each fault that is unfinished in some of these runs. */
+export function unfinishedWarnings(runs: readonly { readonly metrics: object }[]): readonly string[] {
+  const labels = runs.flatMap(({ metrics }) =>
+    Object.keys(metrics).flatMap((name) => /^unfinished: (.*)/.exec(name)?.[1] ?? []),
+  );
+  // The time of a fault may be an axis, which would give one warning per cell.
+  return [...groupBy(labels, (label) => label.replace(/ at .*/, ')'))].map(([fault, { length }]) => {
+    const where = runs.length === 1 ? '' : ` in ${length} of ${runs.length} runs`;
+    return `${fault} began, but did not finish${where}, so the results show only a part of its effect.`;
+  });
+}
 
 export function notInjectedIn(metrics: RunResult['metrics']): readonly NotInjected[] {
   const parts: NotInjected[] = [];

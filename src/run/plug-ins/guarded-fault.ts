@@ -16,13 +16,21 @@ import {
 import type { Guard } from './guard.js';
 import { simulatorView } from './guarded-workload.js';
 
+/** A fault with one of these effects ends when the member's machine is replaced. */
+const MACHINE_EFFECTS = ['down', 'frozen', 'powered-off'] as const;
+
 /** Runs a fault in a guard, together with the handlers that it schedules and the function that ends it. */
 export function guardedFault(fault: Fault, guard: Guard): Fault {
+  // A plug-in has to confirm nothing: its fault took place, unless it reports a refusal.
+  const { isOperation: _, ...condition } = fault;
+  const stopsMachine = MACHINE_EFFECTS.some((effect) => effect === fault.effect);
   return {
-    ...fault,
-    inject(env, target, options) {
+    ...(stopsMachine && { endedBy: 'replacement' }),
+    ...condition,
+    inject({ track: _track, ...env }, target, options) {
       const guardedEnv = {
         ...env,
+        accepted: () => {},
         simulator: simulatorView(env.simulator, guard),
         network: networkView(env.network, guard),
       };

@@ -8,8 +8,8 @@
  */
 
 import {
-  formatScenarioError,
   InvalidScenario,
+  type Parsed,
   parseScenario,
   type Setting,
   type SweepAxis,
@@ -20,6 +20,8 @@ import type { Cache } from '../cache/cache.js';
 import type { Input } from '../cache/identity.js';
 import { Executor } from '../jobs/executor.js';
 import { SIMULATIONS } from '../jobs/simulations.js';
+import { readableAssertions } from '../judging/cell-assertions.js';
+import { withoutAssertedRefusals } from '../judging/judgement.js';
 import type { ProbedRun } from '../measuring/probes/index.js';
 import { choicesWith, describePlugIns } from '../plug-ins/index.js';
 import type { SweepRow } from '../result.js';
@@ -55,12 +57,12 @@ export interface SweepOptions {
   readonly shard?: { readonly index: number; readonly of: number } | undefined;
   /** Results of an earlier, interrupted sweep of the same scenario. They are not computed again. */
   readonly completed?: readonly CellResult[];
+  /** Called before the first run, with the scenario and its warnings. */
+  readonly onParsed?: (parsed: Extract<Parsed, { ok: true }>) => void;
   /** Called as results come in, in any order. */
   readonly onCell?: (result: CellResult, done: number, total: number) => void;
   readonly onProgress?: (done: number, total: number) => void;
   /** Aborts the sweep at once. Results that were finished by then have been passed to `onCell`. */
-  /** Gets the scenario's warnings. */
-  readonly warn?: (warning: string) => void;
   readonly signal?: AbortSignal | undefined;
   /** Absolute paths of the files with the plug-ins that the scenario may name. */
   readonly plugIns?: readonly string[] | undefined;
@@ -93,7 +95,7 @@ export async function runSweep(options: SweepOptions): Promise<SweepOutput> {
   const parsed = parseScenario(text, fileName, { set, vary, where, choices, runsOnlyCells: true });
   if (!parsed.ok) throw new InvalidScenario(parsed.errors);
   const { sweep } = parsed.scenario;
-  for (const warning of parsed.warnings) options.warn?.(formatScenarioError(warning, ''));
+  options.onParsed?.(parsed);
   const baseline = findBaseline(sweep.axes, options.baseline, 'baseline');
 
   const cells = await runCells(sweep, options);
@@ -110,7 +112,9 @@ export async function runSweep(options: SweepOptions): Promise<SweepOutput> {
   let rows: readonly SweepRow[] | undefined;
   return {
     get rows() {
-      rows ??= [...summaries(cells, { baseline })].map(withTypedNames);
+      rows ??= [...summaries(withoutAssertedRefusals(cells, readableAssertions(parsed)), { baseline })].map(
+        withTypedNames,
+      );
       return rows;
     },
     cells: cells.map(withTypedNames),

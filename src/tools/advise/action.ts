@@ -9,7 +9,6 @@
 
 import { dirname } from 'node:path';
 import { stringify } from 'yaml';
-import { skipAssertions } from '../../cli/assertions.js';
 import type { OptionsOf } from '../../cli/command.js';
 import { manifestJson } from '../../cli/manifest.js';
 import { settingsOf } from '../../cli/options.js';
@@ -42,7 +41,6 @@ export default async function giveAdvice(
   const { goal, jobs } = options;
   if (scenario.faults.length > 0)
     printStderr("The scenario's faults are left out. Stalls among them count as stalls that the cluster has.");
-  skipAssertions(valid, 'advise checks no assertions');
   const document = valid.document as Document;
   const origin = { plugIns, fileName: source.shownAs, folder: dirname(source.path) };
   const advice = await withStudy(

@@ -44,7 +44,7 @@ export default async function drill(
   const job = jobOf(source, valid);
   const variant = { ...job, choices: valid.choices };
   await checkRates(options.failureRate ?? [], valid, failures);
-  const assertions = await assertionsOf(valid, options, drillScope(failures, prepareForDrills(variant)));
+  const assertions = await assertionsOf(valid, options, { scope: drillScope(failures, prepareForDrills(variant)) });
   const [runs] = await withStudy(
     { jobs, plugIns: job.plugIns, signal: interruption(session), counting: 'runs' },
     (study) =>

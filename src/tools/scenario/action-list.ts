@@ -124,7 +124,7 @@ async function list(what: Exclude<Listable, 'suites'>): Promise<readonly Listed[
 }
 
 async function describeScenario(name: string): Promise<Listed> {
-  const { scenario } = await loadScenario(readScenario(name), { sweep: 'ignored' });
+  const { scenario } = await loadScenario(readScenario(name), { sweep: 'ignored', isOnlyRead: true });
   // The first sentence is the question.
   const summary = /^.*?[.?!](?=\s|$)/s.exec(scenario.description)?.[0] ?? scenario.description;
   return { name, summary: summary.replace(/\s+/g, ' ') };

@@ -29,6 +29,7 @@ export const lintCommand = (session: Session) =>
           const { plugIns, scenario, warnings } = await loadScenario(source, {
             own: { runPlugIns },
             runsOnlyCells: true,
+            isOnlyRead: true,
           });
           const { sweepSizeWarning } = await import('../../run/sweep/plan.js');
           const { heapLimitBytes } = await import('../../run/jobs/memory.js');

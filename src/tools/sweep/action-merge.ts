@@ -7,9 +7,8 @@
  * Example: `merge parts` with only shard 1/2 in `parts` prints the command that runs shard 2/2, and exits with 1.
  */
 
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { skipAssertions } from '../../cli/assertions.js';
+import { assertionsOf, checkAssertions, printOutcomes } from '../../cli/assertions.js';
 import type { OptionsOf } from '../../cli/command.js';
 import { EXIT } from '../../cli/failure.js';
 import { checkMetricNames } from '../../cli/metric-choice.js';
@@ -19,6 +18,7 @@ import { ReportFile } from '../../cli/report-file.js';
 import { OutFolder } from '../../cli/results.js';
 import type { ValidScenario } from '../../cli/scenario-file.js';
 import type { Session } from '../../cli/session.js';
+import { repeatableRuns } from '../../cli/whole-sweep.js';
 import { programFingerprint } from '../../run/cache/fingerprints.js';
 import { readPrecision } from '../../run/index.js';
 import { plannedRuns } from '../../run/sweep/planned-runs.js';
@@ -30,7 +30,7 @@ import { type MissingRuns, missingRuns, missingText } from './missing-runs.js';
 import { joined, type Part, readParts } from './parts.js';
 import { publish } from './publish.js';
 import { fromCopy } from './scenario-copy.js';
-import { SweepFolder, UNFINISHED } from './sweep-folder.js';
+import { SweepFolder } from './sweep-folder.js';
 import { checkDrawable, resolveView } from './view.js';
 
 export default async function merge(
@@ -68,6 +68,10 @@ export default async function merge(
 
   const cells = runsOf().flatMap(({ index }) => results.get(index) ?? []);
   checkDrawable(cells, view);
+  // A verdict would take new runs, and `merge` simulates nothing.
+  const runs = repeatableRuns(source, valid, cells);
+  const assertions = await assertionsOf(valid, {});
+  const judged = [await checkAssertions(valid.scenario.name, assertions, runs, { ...options, hasVerdicts: false })];
   const folder = out.folder === undefined ? undefined : await SweepFolder.lock(out, { identity, source: copy });
   try {
     const merged = { cells, parts, isWhole: gaps.missing === 0 };
@@ -77,8 +81,10 @@ export default async function merge(
       store: folder && ((files) => folder.finishMerge(files, merged)),
       report,
       options,
+      judged,
     });
-    skipAssertions(valid, 'etcdsim sweep checks the runs of each shard');
+    // Scripts take exit code 1 of `merge` for missing runs. A failed assertion has already failed the shard that made the run.
+    printOutcomes(judged, { hasVerdicts: false, failureNote: 'no effect on the exit code of merge' });
   } finally {
     await folder?.close();
   }
@@ -118,9 +124,6 @@ function warnOfParts(parts: readonly Part[], folderProblems: readonly string[]):
   if (unchecked !== undefined) printStderr(`warning: ${unchecked}`);
   for (const line of folderProblems) printStderr(`warning: ${line}`);
   for (const { folder, damaged } of parts) {
-    if (existsSync(join(folder, UNFINISHED, JOURNAL))) {
-      printStderr(`warning: ${join(folder, UNFINISHED)} holds a later sweep that has not finished; it is left out`);
-    }
     for (const number of damaged) {
       const place = `${join(folder, JOURNAL)}:${number}`;
       printStderr(

@@ -17,12 +17,11 @@ import type { OutFolder } from '../../cli/results.js';
 import { writeWhole } from '../../cli/whole-file.js';
 import type { CellResult } from '../../run/index.js';
 import { isSameBuild, type SweepIdentity, sweepId } from './identity.js';
-import { JOURNAL, type JournalHeader, journalText, SweepJournal } from './journal.js';
+import { JOURNAL, type JournalHeader, journalText, SweepJournal, UNFINISHED } from './journal.js';
 import type { Part } from './parts.js';
 import { readJournal } from './read-journal.js';
 import { checkNothingUnfinished, type ResumedSweep, resumableRuns } from './resuming.js';
 
-export const UNFINISHED = 'unfinished-sweep';
 const MACHINE = 'machine.json';
 
 export class SweepFolder {
@@ -50,12 +49,15 @@ export class SweepFolder {
     const folder = out.folder!;
     const isNew = !existsSync(folder);
     await makeFolder(folder);
-    const unlock = await lockFolder(folder);
-    return new SweepFolder(out, header, async () => {
-      await unlock();
-      // This removes only an empty folder, which a sweep leaves if it cannot run.
+    // This removes only an empty folder, which a sweep leaves if it cannot run.
+    const removeIfNew = async (): Promise<void> => {
       if (isNew) await rmdir(folder).catch(() => {});
+    };
+    const unlock = await lockFolder(folder).catch(async (error: unknown) => {
+      await removeIfNew();
+      throw error;
     });
+    return new SweepFolder(out, header, () => unlock().then(removeIfNew));
   }
 
   /**

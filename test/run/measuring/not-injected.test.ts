@@ -49,7 +49,7 @@ describe('an operation that etcd refuses', () => {
   test.each([
     ['connection refused', [crash, { at: '2s', action: 'delete-keys', target: 'm3' }]],
     ['connection refused', [crash, { at: '2s', action: 'disarm', target: 'm3' }]],
-    ['timed out', [crash, { ...crash, target: 'm2', for: '12s' }, { at: '2s', action: 'compact', target: 'm1' }]],
+    ['timed out', [crash, { ...crash, target: 'm2', for: '20s' }, { at: '2s', action: 'compact', target: 'm1' }]],
     ['bad leader transferee', [removal, { at: '10s', action: 'move-leader', target: 'm2' }]],
   ])('gets the error "%s" in %j', (error, faults) => {
     expect(notInjected({ faults })).toMatchObject([{ reason: 'refused', error: expect.stringContaining(error) }]);
@@ -104,7 +104,7 @@ test.each([
   expect(notInjected({ faults })).toBeUndefined();
 });
 
-test.each([BASE.workload, { ...BASE.workload, 'cold-start': true }, { kind: 'benchmark-put', total: 5 }])(
+test.each([BASE.workload, { ...BASE.workload, 'dial-first': true }, { kind: 'benchmark-put', total: 5 }])(
   '%j never begins without a connection',
   (workload) => {
     expect(notInjected({ workload, network: { clients: { egress: { loss: '100%' } } } })).toEqual([

@@ -1,29 +1,21 @@
 import { faults } from '../../../model/faults/index.js';
-import type { Stopwatch } from '../../../model/workload/stopwatch.js';
 import type { MeasuredRun, Meter } from './meter.js';
 
-/** Times the maintenance operations that end by themselves, such as a defragmentation: the last one of each kind on each member. */
+/**
+ * Times the maintenance operations that end by themselves, such as a defragmentation: the last one of each kind on each member. The time
+ * of an unfinished operation is a lower bound, and one that never began has none.
+ */
 export function operationTimes(run: MeasuredRun): Meter {
-  const operations = new Map<string, { readonly stopwatch: Stopwatch; index: number; begunUs: number }>();
-  run.observations.subscribe('faults', (event) => {
-    // No event marks the end of a leadership transfer.
-    if (!('member' in event) || event.effect === 'leader-transfer') return;
-    const { kind, fault, member, index, atUs } = event;
-    if (!faults.some(({ name, isMomentary }) => name === fault && isMomentary)) return;
-    const metric = `operation_time_${fault}_${member}`;
-    const last = operations.get(metric);
-    if (kind === 'fault-struck') {
-      operations.set(metric, {
-        stopwatch: (last?.stopwatch.reset() ?? run.stopwatch(metric)).start(),
-        index,
-        begunUs: atUs,
-      });
-    } else if (last?.index === index) {
-      // An operation that was refused has no duration, unless it is retried with success.
-      last.stopwatch.reset();
-      if (kind === 'fault-ended') last.stopwatch.start(last.begunUs).stop();
-    }
-  });
-  // Each stopwatch reports its metric by itself when the run ends, unless it was reset.
-  return {};
+  return {
+    report({ record, faultAttempts }) {
+      const { nowUs } = run.cluster.simulator;
+      for (const { index, member, startUs, finishedUs, outcome } of faultAttempts) {
+        const { action } = run.scenario.faults[index]!;
+        const isMomentary = faults.some(({ name, isMomentary }) => name === action && isMomentary);
+        if (!isMomentary || (finishedUs === undefined && outcome !== 'unfinished')) continue;
+        const tookSec = ((finishedUs ?? nowUs) - startUs) / 1e6;
+        record(`operation_time_${action}_${member}`, 's', tookSec, { isLowerBound: finishedUs === undefined });
+      }
+    },
+  };
 }

@@ -39,6 +39,8 @@ export class RealMember {
   private lastLine = '';
   private isMeantToEnd = false;
   /** How many overlapping faults keep it down, and how many paused. */
+  /** The functions that end those crashes and stops that last until the fault `restart`. */
+  readonly endedByRestart: (() => void | Promise<void>)[] = [];
   private readonly faults = { down: 0, paused: 0 };
 
   constructor(cluster: RealCluster, name: string, raft: RaftSettings) {

@@ -6,7 +6,8 @@ import { crash } from '../../../model/faults/crash.js';
 import { type Cut, cutLink, cutsAround } from '../../../model/faults/cut-link.js';
 import { defragment } from '../../../model/faults/defragment.js';
 import { egressDelay } from '../../../model/faults/egress-delay.js';
-import type { Fault } from '../../../model/faults/fault.js';
+import { type Fault, NO_LEADER } from '../../../model/faults/fault.js';
+import { faults } from '../../../model/faults/index.js';
 import { moveLeader } from '../../../model/faults/move-leader.js';
 import type { Flags } from '../../../model/faults/operator.js';
 import { packetLoss } from '../../../model/faults/packet-loss.js';
@@ -104,7 +105,10 @@ export const REAL_FAULTS: ReadonlyMap<string, Injection<FaultConfig['options']>>
   realFault(egressDelay, ({ cluster }, { name }, changes) =>
     cluster.parts.network.change({ kind: 'egress', host: name, changes }),
   ),
-  realFault(restartMember, restart),
+  realFault(restartMember, async (scene, target, flags) => {
+    const restarted = restart(scene, target, flags);
+    await Promise.all([restarted, ...target.endedByRestart.splice(0).map((end) => end())]);
+  }),
   realFault(rollingRestart, async (scene, target, { pauseUs, ...flags }) => {
     const { members } = scene.cluster;
     const first = members.indexOf(target);
@@ -114,7 +118,8 @@ export const REAL_FAULTS: ReadonlyMap<string, Injection<FaultConfig['options']>>
     }
   }),
   realFault(moveLeader, async ({ cluster }, target) => {
-    await cluster.leader?.ask('MoveLeader', { targetID: target.id }, OPERATION_TIMEOUT_US);
+    if (cluster.leader === undefined) throw new Error(NO_LEADER);
+    await cluster.leader.ask('MoveLeader', { targetID: target.id }, OPERATION_TIMEOUT_US);
   }),
   realFault(defragment, async (_, target) => {
     await target.ask('Defragment', {}, OPERATION_TIMEOUT_US);
@@ -137,20 +142,31 @@ function combined(endings: readonly (() => void)[]): () => void {
 
 /** Sends SIGTERM, starts the member again, and waits until it has what was committed by then. */
 async function restart({ cluster, note }: Scene, member: RealMember, { version: _, ...flags }: Flags): Promise<void> {
-  await member.end('SIGTERM');
-  note(`${member.name} has stopped`);
   member.raft = {
     ...member.raft,
     ...Object.fromEntries(Object.entries(flags).filter(([, value]) => value !== undefined)),
   };
+  await member.end('SIGTERM');
+  note(`${member.name} has stopped`);
   member.start();
   await until('a leader', async () => (await member.ask('Status')).leader !== '0', WAIT_FOREVER);
   const committed = Number((await cluster.leader?.ask('Status').catch(() => undefined))?.raftIndex ?? 0);
   await until('the log', async () => Number((await member.ask('Status')).raftAppliedIndex) >= committed, WAIT_FOREVER);
 }
 
+/** One injection of a fault. */
+export interface RealAttempt {
+  /** etcd's error, if the operation has failed. */
+  error?: string;
+}
+
 /** Injects one fault of a scenario on time, until the process ends. @param onInjected is called at each injection */
-export async function inject(scene: Scene, fault: FaultConfig, startUs: number, onInjected: () => void): Promise<void> {
+export async function inject(
+  scene: Scene,
+  fault: FaultConfig,
+  startUs: number,
+  onInjected: (attempt: RealAttempt) => void,
+): Promise<void> {
   const { action, target, otherTargets = [], atUs, everyUs, forUs, options } = fault;
   const { cluster, note } = scene;
   const injectOnce = async (dueUs: number): Promise<void> => {
@@ -160,15 +176,22 @@ export async function inject(scene: Scene, fault: FaultConfig, startUs: number, 
     const targets = found.map(({ name }) => name);
     const [member] = found;
     if (member === undefined) return note(`${action}: there is no ${target}`);
-    onInjected();
+    const attempt: RealAttempt = {};
+    onInjected(attempt);
     note(`${action}: ${targets.join(', ')}`);
     const effect = REAL_FAULTS.get(action)!({ ...scene, targets }, member, options);
     if (typeof effect !== 'function') {
-      await effect.catch(({ message }: Error) => note(`${action} of ${member.name} fails: ${message}`));
+      await effect.catch(({ message }: Error) => {
+        attempt.error = message;
+        note(`${action} of ${member.name} fails: ${message}`);
+      });
     } else if (forUs > 0) {
       await sleepUntil(dueUs + forUs);
       await effect();
-    } else return;
+    } else {
+      if (faults.find(({ name }) => name === action)!.endedBy === 'restart') member.endedByRestart.push(effect);
+      return;
+    }
     note(`${action} ends: ${targets.join(', ')}`);
   };
   const repeatFrom = async (dueUs: number): Promise<void> => {

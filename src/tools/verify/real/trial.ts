@@ -1,9 +1,10 @@
 import { fetchText } from '../../../cli/fetch-text.js';
+import { faultLabel } from '../../../run/measuring/not-injected.js';
 import type { ResolvedScenario } from '../../../scenario/index.js';
 import { nowUs, sleepUntil } from './clock.js';
 import type { KubernetesPrograms } from './control-plane.js';
 import { RealCluster, type RealMember } from './etcd-cluster.js';
-import { inject } from './faults.js';
+import { inject, type RealAttempt } from './faults.js';
 import { type RealNetwork, topologyOf } from './links.js';
 import { RealLoad } from './load.js';
 import { type Conditions, watchMachine } from './machine-watch.js';
@@ -39,6 +40,8 @@ export interface Trial extends WorkloadRecord {
   readonly electedUs: readonly number[];
   /** When faults were injected, in order. */
   readonly injectionsUs: readonly number[];
+  /** The faults that were never injected, or that failed each time, with etcd's last error. */
+  readonly missedFaults?: readonly ({ readonly label: string } & RealAttempt)[];
   readonly endUs: number;
   readonly timeline: readonly { readonly timeMs: number; readonly text: string }[];
   readonly conditions: Conditions;
@@ -79,13 +82,19 @@ export async function runTrial(options: TrialOptions, processes: Processes, begi
   const notes = [{ atUs: startUs, text: `start: ${cluster.leader?.name ?? 'nobody'} leads` }];
   const scene = { cluster, topology, workload, note: (text: string) => void notes.push({ atUs: nowUs(), text }) };
   const injectionsUs: number[] = [];
-  const onInjected = (): void => void injectionsUs.push(nowUs() - startUs);
+  const attempts = scenario.faults.map((): RealAttempt[] => []);
+  const onInjected = (index: number, attempt: RealAttempt): void => {
+    injectionsUs.push(nowUs() - startUs);
+    attempts[index]!.push(attempt);
+  };
   const never = (): Promise<never> => new Promise(() => {});
   // A fault ends the trial only by throwing.
   await Promise.race([
     sleepUntil(startUs + scenario.stop.afterUs),
     workload.run(startUs).then(() => scenario.stop.whenDone || never()),
-    ...scenario.faults.map((fault) => inject(scene, fault, startUs, onInjected).then(never)),
+    ...scenario.faults.map((fault, i) =>
+      inject(scene, fault, startUs, (attempt) => onInjected(i, attempt)).then(never),
+    ),
   ]);
   const endUs = nowUs() - startUs;
   const record = workload.end();
@@ -98,6 +107,9 @@ export async function runTrial(options: TrialOptions, processes: Processes, begi
     ...record,
     electedUs: elections.map(({ atUs }) => atUs - startUs),
     injectionsUs: injectionsUs.filter((atUs) => atUs <= endUs),
+    missedFaults: attempts.flatMap((own, i) =>
+      own.some(({ error }) => error === undefined) ? [] : { label: faultLabel(scenario.faults[i]!, i), ...own.at(-1) },
+    ),
     overhead: meter.overheadOf(record.requests, startUs),
     endUs,
     timeline: events

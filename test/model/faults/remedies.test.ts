@@ -1,0 +1,109 @@
+/* Which earlier faults a restart or a replacement ends, and what becomes of operations that take several steps. */
+import { expect, test } from 'vitest';
+import { explainRun, parseScenario, runScenario } from '../../../src/index.js';
+import { outcomeOfFault } from '../../../src/run/measuring/not-injected.js';
+
+const at = (seconds: number, action: string, more = {}) => ({ at: `${seconds}s`, action, target: 'm3', ...more });
+
+function scenarioWith(faults: readonly object[], cluster = {}) {
+  const workload = { kind: 'open-loop', operations: 'put', rate: '2/s' };
+  return parseScenario(
+    JSON.stringify({
+      name: 'remedies',
+      cluster: { leader: 'm1', ...cluster },
+      workload,
+      faults,
+      stop: { after: '30s' },
+    }),
+  );
+}
+
+function run(faults: readonly object[], cluster = {}) {
+  const { metrics, members, timeline } = runScenario(scenarioWith(faults, cluster)).result;
+  return {
+    outcomes: faults.map((_, i) => outcomeOfFault(metrics, i)),
+    roles: members.map(({ role }) => role),
+    endsMs: (action: string) =>
+      timeline.filter(({ text }) => text.startsWith(`end of ${action} `)).map(({ timeMs }) => timeMs),
+  };
+}
+
+test.each(['crash', 'stop', 'torn-write'])(
+  'a restart ends a %s without a duration, and waits for one with a duration',
+  (action) => {
+    const lasting = run([at(1, action), at(5, 'restart')]);
+    expect([lasting.endsMs(action), lasting.roles[2]]).toEqual([[5000], 'follower']);
+    const timed = run([at(1, action, { for: '9s' }), at(5, 'restart')]);
+    expect([timed.endsMs(action), timed.outcomes]).toEqual([[10_000], ['done', 'done']]);
+  },
+);
+
+test.each([
+  ['power-off', 'restart'],
+  ['crash', 'rolling-restart'],
+])('a %s outlasts a %s', (fault, operation) => {
+  expect(run([at(1, fault), at(5, operation)])).toMatchObject({
+    outcomes: ['done', 'not-injected'],
+    roles: ['leader', 'follower', 'down'],
+  });
+});
+
+test('a member that was restarted counts towards the quorum again', () => {
+  const second = at(9, 'crash', { target: 'm2' });
+  expect(run([at(1, 'crash'), at(5, 'restart'), second]).roles).toEqual(['leader', 'down', 'follower']);
+  expect(() => run([at(1, 'restart'), at(5, 'crash'), second])).toThrow('unreachable quorum');
+});
+
+test.each(['crash', 'stop', 'pause', 'power-off', 'failing-disk', 'slow-disk', 'clock-drift'])(
+  'a replacement ends a %s, once',
+  (action) => {
+    const { outcomes, endsMs } = run([at(1, action, { for: '25s' }), at(10, 'replace-member')]);
+    expect([outcomes, endsMs(action).map((ms) => Math.floor(ms / 1000))]).toEqual([['done', 'done'], [10]]);
+  },
+);
+
+test('a replacement does not end a partition', () => {
+  const { outcomes, endsMs } = run([at(1, 'partition'), at(10, 'replace-member')]);
+  expect([outcomes, endsMs('partition')]).toEqual([['done', 'unfinished'], []]);
+});
+
+test('a rolling restart goes on if the crashed member that it waits for is removed', () => {
+  const faults = [at(1, 'crash'), at(2, 'rolling-restart', { pause: '1s' }), at(10, 'change-members')];
+  expect(run(faults, { members: 4 }).outcomes).toEqual(['done', 'done', 'done']);
+});
+
+test('of two simultaneous removals, the lost one is marked, and not called harmless', () => {
+  const faults = [at(8, 'change-members', { target: 'm4' }), at(8, 'change-members', { target: 'm5' })];
+  expect(run(faults, { members: 5 }).outcomes).toEqual(['done', 'not-injected']);
+  expect(explainRun(scenarioWith(faults, { members: 5 })).verdict.reason).toContain(
+    "m5's membership change never took effect",
+  );
+});
+
+test('a removal took place although a later fault adds the member again', () => {
+  expect(run([at(8, 'change-members'), at(20, 'change-members', { change: 'add' })]).outcomes).toEqual([
+    'done',
+    'done',
+  ]);
+});
+
+test('a removal whose reversal is refused is unfinished', () => {
+  const faults = [at(8, 'change-members', { for: '10s', through: 'm2' }), at(12, 'crash', { target: 'm2' })];
+  expect(run(faults, { members: 5 }).outcomes).toEqual(['unfinished', 'done']);
+});
+
+test('a learner can be removed', () => {
+  const members = ['m1', 'm2', { name: 'm3', spare: true }];
+  expect(run([at(6, 'add-learner'), at(15, 'change-members')], { members })).toMatchObject({
+    outcomes: ['done', 'done'],
+    roles: ['leader', 'follower', 'down'],
+  });
+});
+
+test('a delete that times out took place if it is applied later', () => {
+  const stalls = ['m2', 'm3'].map((target) => at(1, 'slow-disk', { target, extra: '9s', for: '5s' }));
+  const cluster = { prefill: { size: '1MB', keys: 100 }, raft: { 'check-quorum': false } };
+  const { outcomes, endsMs } = run([...stalls, at(2, 'delete-keys', { target: 'm1', prefix: 'prefilled/' })], cluster);
+  expect(outcomes[2]).toBe('done');
+  expect(endsMs('delete-keys')[0]).toBeGreaterThan(9500);
+});
