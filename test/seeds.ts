@@ -1,13 +1,8 @@
-import { RUNS_ALL_TESTS } from './all-tests.js';
-
 /** The seeds of property tests, from vitest.config.ts: fixed ones in `npm test`, and a fresh one too in `npm run test:long`. */
 export const SEEDS: readonly number[] = process.env['ETCDSIM_TEST_SEEDS']!.split(',').map(Number);
 
 /** In long tests, this one is drawn for each run. To repeat a run, set ETCDSIM_TEST_SEED to the printed value. */
 export const FRESH_SEED = SEEDS.at(-1)!;
-
-/** For long tests that take many seconds per seed: the first fixed seed and the fresh one, or all with ETCDSIM_ALL_TESTS. */
-export const FEW_SEEDS: readonly number[] = RUNS_ALL_TESTS ? SEEDS : [SEEDS[0]!, FRESH_SEED];
 
 console.info(`ETCDSIM_TEST_SEED=${FRESH_SEED}`);
 

@@ -7,7 +7,7 @@ import { type Stream, Streams } from '../../src/engine/index.js';
 import { CONTENT_ID } from '../../src/explain/report/content.js';
 import { drills } from '../../src/run/drills/drills.js';
 import { GOALS } from '../../src/tools/advise/advice.js';
-import { FEW_SEEDS } from '../seeds.js';
+import { SEEDS } from '../seeds.js';
 import { contentOf, emptyFolder, invoke } from './invoke.js';
 import { oddScenario, RECORDING } from './odd-scenario.js';
 
@@ -162,7 +162,7 @@ it.each(Object.keys(COMMANDS))(
   '%s prints no NaN, Infinity or undefined for odd scenarios',
   async (command) => {
     const outcomes = [];
-    for (const seed of FEW_SEEDS) {
+    for (const seed of SEEDS) {
       const draws = new Streams(`${seed}`).stream(command);
       for (let i = 0; i < COMMANDS[command]!.cases * TIMES; i++) outcomes.push(await tryOut(command, draws));
     }

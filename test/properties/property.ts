@@ -4,7 +4,7 @@ import fc, { type Arbitrary } from 'fast-check';
 import { expect, it } from 'vitest';
 import type { RunResult } from '../../src/run/index.js';
 import { emptyFolder, inFolder, invoke, type Outcome } from '../cli/invoke.js';
-import { FEW_SEEDS, FRESH_SEED, Sometimes } from '../seeds.js';
+import { FRESH_SEED, SEEDS, Sometimes } from '../seeds.js';
 import { RECORDING, type Written } from './scenarios.js';
 
 /** `npm run properties` sets this to how many times more cases it wants. */
@@ -66,7 +66,7 @@ const MOST_SHRINKS = 40;
 
 /** CI leaves out the fresh seed, which is the last, so that its result is repeatable. `npm run properties` uses only that one. */
 export function property<Case, const Seen extends string>(title: string, given: Property<Case, Seen>): void {
-  const seeds = IS_LONG ? [FRESH_SEED] : FEW_SEEDS.slice(0, -1);
+  const seeds = IS_LONG ? [FRESH_SEED] : SEEDS.slice(0, -1);
   const numRuns = given.cases * Math.max(TIMES, 1);
   it(title, { timeout: 600_000 * Math.max(TIMES, 1) }, async () => {
     const folder = emptyFolder();

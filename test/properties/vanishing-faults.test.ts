@@ -42,7 +42,7 @@ const cases = fc.record({
 
 property('a vanishing loss, delay or slowdown changes nothing beyond chance', {
   of: cases,
-  cases: 10,
+  cases: 5,
   sometimes: ['large values were sent packet by packet'],
   async holds({ fault, egress, offload, load }, bench, saw) {
     const latencyWith = async (changes: ReturnType<(typeof VANISHING)[string]>): Promise<number> => {

@@ -11,7 +11,7 @@ import type { SweptScenario } from '../../../src/explain/report/swept-scenario.j
 import type { CellResult, MetricValue } from '../../../src/run/index.js';
 import { compareAlong, type Outcome } from '../../../src/run/judging/comparison.js';
 import { declarationOf } from '../../../src/run/measuring/metrics.js';
-import { FEW_SEEDS, Sometimes } from '../../seeds.js';
+import { SEEDS, Sometimes } from '../../seeds.js';
 import { DELAY, DISK, madeUpSweep } from './made-up-sweep.js';
 
 const METRICS = ['wait_mean', 'throughput', 'errors', 'acknowledged_writes', 'time_to_quota', 'request_share_m1'];
@@ -57,7 +57,7 @@ function outcomesOf({ cells, metric = '', planned }: SweptScenario, value: strin
 
 const OPPOSITE = { cell: 'reference', reference: 'cell', lower: 'higher', higher: 'lower' } as const;
 
-describe.each(FEW_SEEDS)('seed %d', (seed) => {
+describe.each(SEEDS)('seed %d', (seed) => {
   test('swapping two cells swaps the winner, and changes nothing else', () => {
     const sometimes = new Sometimes('different', 'no-significant-difference', 'identical', 'not-comparable');
     const property = fc.property(sweepsOfDisks, (sweep) => {

@@ -9,7 +9,7 @@ import { type CellResult, loadPlugIns } from '../../../src/run/index.js';
 import { runSweep as sweep } from '../../../src/run/sweep/sweep.js';
 import { emptyFolder } from '../../empty-folder.js';
 import { writeFiles } from '../../files.js';
-import { FEW_SEEDS, Sometimes } from '../../seeds.js';
+import { SEEDS, Sometimes } from '../../seeds.js';
 
 afterEach(() => vi.unstubAllEnvs());
 
@@ -105,7 +105,7 @@ test('results are the same bytes with and without the cache, in any order of run
     }
     sometimes.saw('edited', new Set(history.sweeps.map(({ n }) => n)).size > 1);
   };
-  for (const seed of FEW_SEEDS)
+  for (const seed of SEEDS)
     await fc.assert(fc.asyncProperty(histories, check), { seed, numRuns: 4, endOnFailure: true });
   expect(sometimes.missing()).toEqual([]);
 }, 600_000);

@@ -160,7 +160,7 @@ describe('advise', { timeout: 900_000 }, () => {
     },
   );
 
-  it.runIf(RUNS_ALL_TESTS)('gives advice for an RTT of 6 s (only with ETCDSIM_ALL_TESTS)', async () => {
+  it('gives advice for an RTT of 6 s', async () => {
     const options = ['--set', `${DELAY}=3s`, '--set', 'workload={kind: idle}', '--set', 'stop.after=9s', '--jobs', '1'];
     const { exitCode, stdout } = await invoke('advise', 'hello', ...options, '--goal', 'stability');
     expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: expect.stringContaining('--election-timeout=') });

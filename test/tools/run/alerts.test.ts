@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { RUNS_ALL_TESTS } from '../../all-tests.js';
 import { invoke } from '../../cli/invoke.js';
 import { Prometheus } from './prometheus.js';
 
@@ -25,14 +24,6 @@ const DAY_SEC = 86_400;
 const MAX_SEC = 5 * 3600;
 const FIRST_DAY_SEC = Date.parse('2026-01-01T00:00:00Z') / 1000;
 
-/** Options that make the slowest scenarios cheaper. */
-const SHORTCUTS: Readonly<Record<string, readonly string[]>> = {
-  // None of the rules looks further back than this.
-  'quiet-day.yaml': ['--set', 'stop.after=4h'],
-  // The rule for failed proposals needs a 15-minute average above 5/s, for 15 minutes. At 8/s, that takes 25 minutes from the crash.
-  'majority-down.yaml': RUNS_ALL_TESTS ? [] : ['--set', 'workload.rate=8/s', '--set', 'stop.after=31m'],
-};
-
 /** What a scenario's file says about itself: `# Fires: etcdNoLeader, ...`. */
 function announced(file: string): readonly string[] {
   const [comment = ''] = /^# Fires(?:.*\n#)*.*/m.exec(readFileSync(`scenarios/alerts/${file}`, 'utf8')) ?? [];
@@ -50,7 +41,8 @@ describe("etcd's published alerts, in a real Prometheus", { tags: 'prometheus' }
       const start = new Date((FIRST_DAY_SEC + 2 * day * DAY_SEC) * 1000).toISOString();
       // With JSON, no experiments are run for a verdict.
       const options = ['--format', 'json', '--openmetrics', out, '--scrape-interval', '30s', '--start-time', start];
-      const short = SHORTCUTS[file] ?? [];
+      // The whole day takes a while. None of the rules looks further back than this.
+      const short = file === 'quiet-day.yaml' ? ['--set', 'stop.after=4h'] : [];
       const { exitCode, stderr } = await invoke('run', `scenarios/alerts/${file}`, ...options, ...short);
       expect({ exitCode, stderr }).toMatchObject({ exitCode: 0 });
       files.push(out);
