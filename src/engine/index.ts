@@ -17,6 +17,7 @@ export { nearest } from './options/nearest.js';
 export { type Quantity, quantityOf } from './options/quantity.js';
 export { NAME_PATTERN } from './options/read.js';
 export {
+  isMap,
   OptionError,
   type OptionProblem,
   optionProblems,

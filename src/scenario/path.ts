@@ -1,3 +1,5 @@
+import { isMap } from '../engine/index.js';
+
 /** Paths into a scenario: `network.links[2].loss` in text, `['network', 'links', 2, 'loss']` in pieces. */
 
 export type PathSegment = string | number;
@@ -33,9 +35,7 @@ export function startsWith(path: KeyPath, start: KeyPath): boolean {
   return start.length <= path.length && start.every((segment, i) => String(segment) === String(path[i]));
 }
 
-export function isMap(data: unknown): data is Readonly<Record<string, unknown>> {
-  return typeof data === 'object' && data !== null && !Array.isArray(data);
-}
+export { isMap };
 
 export function valueAt(data: unknown, path: KeyPath): unknown {
   let here = data;

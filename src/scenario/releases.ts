@@ -1,3 +1,4 @@
+import { isMap } from '../engine/index.js';
 import { ETCD_VERSIONS } from '../model/etcd/release.js';
 import { keyOf, wholeNumber } from './declare.js';
 
@@ -11,10 +12,6 @@ export const patch = wholeNumber('the patch release, 23 for 3.4.23; docs/referen
   max: 1000,
   optional: 'the newest',
 });
-
-type Data = Readonly<Record<string, unknown>>;
-
-const isMap = (data: unknown): data is Data => typeof data === 'object' && data !== null && !Array.isArray(data);
 
 /** Writes `version: 3.7.1` of the cluster, a member or the client as `version: 3.7` and `patch: 1`, which replaces any other patch. */
 export function withPatchesApart(scenario: unknown): unknown {

@@ -27,14 +27,6 @@ export function percentText(share: number): string {
   return `${Number((share * 100).toPrecision(2))} %`;
 }
 
-/** From this ratio on, a factor is easier to read than a percentage. */
-export const MIN_FACTOR = 2.05;
-
-/** `2.4`, `11`, `1,200`. */
-export function factorText(factor: number): string {
-  return factor < 9.95 ? trimmed(factor) : countText(factor);
-}
-
 /** `12 KiB`, `500 MB`; rounded up. */
 export function sizeText(bytes: number): string {
   return bytes < 1e6 ? `${Math.ceil(bytes / 1024)} KiB` : `${Math.ceil(bytes / 1e6)} MB`;

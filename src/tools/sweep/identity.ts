@@ -1,3 +1,4 @@
+import { isMap } from '../../engine/index.js';
 import { fingerprint } from '../../run/cache/fingerprints.js';
 import { contentsOf, type Input, withoutPaths } from '../../run/cache/identity.js';
 import type { CellResult } from '../../run/index.js';
@@ -115,10 +116,6 @@ function deepDifferences(own: unknown, other: unknown, path: string): string[] {
   const keys = new Set([...Object.keys(own), ...Object.keys(other)]);
   const found = [...keys].flatMap((key) => deepDifferences(own[key], other[key], path === '' ? key : `${path}.${key}`));
   return found.length > 0 ? found : [`${path}: the order of its keys`];
-}
-
-function isMap(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 const MAX_LENGTH = 60;

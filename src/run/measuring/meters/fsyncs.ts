@@ -1,5 +1,6 @@
-import { sum } from 'd3-array';
+import { cumsum, sum } from 'd3-array';
 import type { Member } from '../../../model/etcd/index.js';
+import { histogramQuantile } from '../../../model/metrics/histogram-quantile.js';
 import { sinceStart } from './meter.js';
 
 /** The histograms that etcd's documentation judges a disk by, and the names of their metrics. */
@@ -45,17 +46,12 @@ function countsOf(incarnations: Member['incarnations'], histogram: Histogram): r
   return (all[0] ?? []).map((_, bucket) => sum(all, (counts) => counts[bucket]!));
 }
 
-/** As Prometheus's histogram_quantile: linear within a bucket, and the highest bound for all that is above it. */
+/** @param counts by bucket; the last is for all fsyncs above the highest of `upperBounds`, which are in seconds */
 function quantileMs(quantile: number, counts: readonly number[], upperBounds: readonly number[]): number | undefined {
-  const rank = quantile * sum(counts);
-  if (rank === 0) return undefined;
-  let below = 0;
-  let lowSec = 0;
-  for (const [i, upToSec] of upperBounds.entries()) {
-    const count = counts[i]!;
-    if (below + count >= rank) return (lowSec + ((upToSec - lowSec) * (rank - below)) / count) * 1000;
-    below += count;
-    lowSec = upToSec;
-  }
-  return lowSec * 1000;
+  const buckets = [...cumsum(counts)].map((cumulativeCount, i) => ({
+    upperBound: upperBounds[i] ?? Number.POSITIVE_INFINITY,
+    cumulativeCount,
+  }));
+  const seconds = histogramQuantile(quantile, buckets);
+  return seconds && seconds * 1000;
 }

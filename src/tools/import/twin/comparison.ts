@@ -1,3 +1,4 @@
+import { histogramQuantile } from '../../../model/metrics/histogram-quantile.js';
 import { readExposition } from '../exposition.js';
 import { SIZE } from '../facts/database.js';
 import { FSYNC } from '../facts/disk.js';
@@ -141,16 +142,13 @@ function meanMs(gained: Samples, histogram: string, labels: Labels = {}): number
   return count < MIN_OBSERVATIONS || sumSec === undefined ? undefined : (sumSec / count) * 1000;
 }
 
-/** As Prometheus's histogram_quantile: linear within a bucket. */
+/** Undefined if too few observations lie below the quantile. */
 function quantileMs(gained: Samples, histogram: string, quantile: number): number | undefined {
   const buckets = gained.histogram(histogram);
   const rank = quantile * (buckets.at(-1)?.cumulativeCount ?? 0);
   if (rank < MIN_OBSERVATIONS) return undefined;
-  const place = buckets.findIndex(({ cumulativeCount }) => cumulativeCount >= rank);
-  const { upToUs: lowUs, cumulativeCount: below } = buckets[place - 1] ?? { upToUs: 0, cumulativeCount: 0 };
-  const { upToUs, cumulativeCount } = buckets[place]!;
-  if (upToUs === Number.POSITIVE_INFINITY) return lowUs / 1000;
-  return (lowUs + ((upToUs - lowUs) * (rank - below)) / (cumulativeCount - below)) / 1000;
+  const bucketsUs = buckets.map(({ upToUs, cumulativeCount }) => ({ upperBound: upToUs, cumulativeCount }));
+  return histogramQuantile(quantile, bucketsUs)! / 1000;
 }
 
 const inMegabytes = (bytes: number | undefined): number | undefined => (bytes === undefined ? undefined : bytes / 1e6);
