@@ -9,13 +9,23 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { mutants } from '../dist/checking/mutants/index.js';
-import { describeDifference, record, replay, shrinkSequence } from '../dist/tools/verify/differential/comparison.js';
-import { THEMES } from '../dist/tools/verify/differential/random-sequence.js';
-import { RealSide, releaseIn } from '../dist/tools/verify/differential/real-side.js';
-import { search, unreachedParts } from '../dist/tools/verify/differential/search.js';
-import { isExecutable, Processes } from '../dist/tools/verify/real/processes.js';
-import { temporaryFolder } from '../dist/tools/verify/real/start-trial.js';
+import { importTypeScript } from './import-typescript.mjs';
+
+const {
+  mutants,
+  describeDifference,
+  record,
+  replay,
+  shrinkSequence,
+  THEMES,
+  RealSide,
+  releaseIn,
+  search,
+  unreachedParts,
+  isExecutable,
+  Processes,
+  temporaryFolder,
+} = await importTypeScript('differential/index.ts');
 
 const PROGRESS_EVERY_STEPS = 1000;
 

@@ -2,16 +2,16 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { mutants } from '../../../src/checking/mutants/index.js';
 import {
   describeDifference,
   differingFields,
   type Recording,
   replay,
-} from '../../../src/tools/verify/differential/comparison.js';
-import { INTENDED_DIFFERENCES } from '../../../src/tools/verify/differential/intended.js';
-import { shifted } from '../../../src/tools/verify/differential/offsets.js';
-import { unreachedParts } from '../../../src/tools/verify/differential/search.js';
+} from '../../../scripts/differential/comparison.js';
+import { INTENDED_DIFFERENCES } from '../../../scripts/differential/intended.js';
+import { shifted } from '../../../scripts/differential/offsets.js';
+import { unreachedParts } from '../../../scripts/differential/search.js';
+import { mutants } from '../../../src/checking/mutants/index.js';
 import { emptyFolder } from '../../empty-folder.js';
 import { buildGoProgram } from '../../go-programs.js';
 import { execFile } from '../../processes.js';

@@ -5,7 +5,7 @@
  * A *recording* is a sequence with what real members answered. It is compared like real members, but needs no server.
  */
 
-import type { MemberOverrides } from '../../../model/etcd/index.js';
+import type { MemberOverrides } from '../../src/model/etcd/index.js';
 import { type ComparedStep, type FieldDifference, INTENDED_DIFFERENCES } from './intended.js';
 import { shifted } from './offsets.js';
 import { Placeholders } from './placeholders.js';

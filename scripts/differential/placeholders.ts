@@ -3,8 +3,8 @@
  * A sequence keeps its placeholders, so it still makes sense when the shrinker has taken steps out of it.
  */
 
-import { type CallTemplate, fillIn, type PlaceholderName } from '../../../run/check/members/call.js';
-import { VALUE_BYTES } from '../../../run/check/members/grammar.js';
+import { type CallTemplate, fillIn, type PlaceholderName } from '../../src/run/check/members/call.js';
+import { VALUE_BYTES } from '../../src/run/check/members/grammar.js';
 import { FIRST_MEMBERS, type FilledStep, type Observation, type Step } from './step.js';
 
 /** Far from the ids that a simulated member chooses. */

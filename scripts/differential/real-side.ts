@@ -8,10 +8,17 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ServiceError } from '@grpc/grpc-js';
-import { ALL_KEYS_END, type ErrorResponse, isMutation, type Outcome, type Request } from '../../../model/api/index.js';
-import { nowUs, TrialFailed, until } from '../real/clock.js';
-import { callOf, errorOf, openStream, outcomeOf, type Reply, streamRange } from '../real/etcd-grpc.js';
-import type { Processes } from '../real/processes.js';
+import { ALL_KEYS_END, type ErrorResponse, isMutation, type Outcome, type Request } from '../../src/model/api/index.js';
+import { nowUs, TrialFailed, until } from '../../src/tools/verify/real/clock.js';
+import {
+  callOf,
+  errorOf,
+  openStream,
+  outcomeOf,
+  type Reply,
+  streamRange,
+} from '../../src/tools/verify/real/etcd-grpc.js';
+import type { Processes } from '../../src/tools/verify/real/processes.js';
 import { shifted } from './offsets.js';
 import { CALL_TIMEOUT_US, RealMembers } from './real-members.js';
 import { MARKER_KEY, RealWatches } from './real-watches.js';

@@ -5,10 +5,10 @@
  * that is drawn here has an outcome that depends on the speed of the machine.
  */
 
-import { type Stream, Streams } from '../../../engine/index.js';
-import { ALL_KEYS_END } from '../../../model/api/index.js';
-import type { CallTemplate } from '../../../run/check/members/call.js';
-import { Grammar, VALUE_BYTES } from '../../../run/check/members/grammar.js';
+import { type Stream, Streams } from '../../src/engine/index.js';
+import { ALL_KEYS_END } from '../../src/model/api/index.js';
+import type { CallTemplate } from '../../src/run/check/members/call.js';
+import { Grammar, VALUE_BYTES } from '../../src/run/check/members/grammar.js';
 import { FIRST_MEMBERS, type Sequence, SPARE_MEMBERS, type Step } from './step.js';
 
 export const THEMES = ['calls', 'limits', 'expiry', 'membership', 'quota'] as const;

@@ -5,7 +5,7 @@
  * counts only if new members show it again. One that they do not show is reported as a *disturbance*.
  */
 
-import { TrialFailed } from '../real/clock.js';
+import { TrialFailed } from '../../src/tools/verify/real/clock.js';
 import {
   type ComparisonOptions,
   compareSequence,

@@ -3,7 +3,7 @@
  * and the table in docs/internals/differential-test.md is generated from this list.
  */
 
-import { ALL_KEYS_END, ETCD_ERRORS, type TxnOperation } from '../../../model/api/index.js';
+import { ALL_KEYS_END, ETCD_ERRORS, type TxnOperation } from '../../src/model/api/index.js';
 import { type FilledStep, isAtLeast37, type Observation } from './step.js';
 
 /** One field in which the two observations of a step differ. A side that lacks the field has `undefined`. */

@@ -4,7 +4,7 @@
  * It sends gRPC's frames itself. The simulated client would retry calls and resume watches, and so hide what the server has said.
  */
 
-import { invariant } from '../../../engine/index.js';
+import { invariant } from '../../src/engine/index.js';
 import {
   type ClientFrame,
   clientFrameBytes,
@@ -13,12 +13,12 @@ import {
   type Request,
   type ServerFrame,
   type WatchRequest,
-} from '../../../model/api/index.js';
-import { type Member, type MemberOverrides, type MembershipChange, refusedChange } from '../../../model/etcd/index.js';
-import type { ConnectionEnd } from '../../../model/network/types.js';
-import { Cluster } from '../../../run/cluster.js';
-import { resolve } from '../../../scenario/resolve.js';
-import { readSections } from '../../../scenario/schema.js';
+} from '../../src/model/api/index.js';
+import { type Member, type MemberOverrides, type MembershipChange, refusedChange } from '../../src/model/etcd/index.js';
+import type { ConnectionEnd } from '../../src/model/network/types.js';
+import { Cluster } from '../../src/run/cluster.js';
+import { resolve } from '../../src/scenario/resolve.js';
+import { readSections } from '../../src/scenario/schema.js';
 import {
   FIRST_MEMBERS,
   type FilledStep,

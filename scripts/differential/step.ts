@@ -6,9 +6,9 @@
  * cluster settle, and returns an *observation*: the response, and what the watches have received meanwhile.
  */
 
-import type { ErrorResponse, Outcome, Request, WatchRequest, WatchResponse } from '../../../model/api/index.js';
-import type { MembershipChange } from '../../../model/etcd/index.js';
-import type { CallTemplate } from '../../../run/check/members/call.js';
+import type { ErrorResponse, Outcome, Request, WatchRequest, WatchResponse } from '../../src/model/api/index.js';
+import type { MembershipChange } from '../../src/model/etcd/index.js';
+import type { CallTemplate } from '../../src/run/check/members/call.js';
 
 /** The cluster begins with these members, and the first of them leads. */
 export const FIRST_MEMBERS = ['m1', 'm2', 'm3'] as const;

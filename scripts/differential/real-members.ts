@@ -5,16 +5,16 @@
  */
 
 import type { Client } from '@grpc/grpc-js';
-import { fetchText } from '../../../cli/fetch-text.js';
-import type { ErrorResponse } from '../../../model/api/index.js';
-import type { MembershipChange } from '../../../model/etcd/index.js';
-import { resolve } from '../../../scenario/resolve.js';
-import { readSections } from '../../../scenario/schema.js';
-import { nowUs, sleepUntil, TrialFailed, until } from '../real/clock.js';
-import { RealCluster, RealMember } from '../real/etcd-cluster.js';
-import { type Method, openConnection, type Reply, send } from '../real/etcd-grpc.js';
-import type { RealNetwork } from '../real/links.js';
-import { freePorts, type Processes } from '../real/processes.js';
+import { fetchText } from '../../src/cli/fetch-text.js';
+import type { ErrorResponse } from '../../src/model/api/index.js';
+import type { MembershipChange } from '../../src/model/etcd/index.js';
+import { resolve } from '../../src/scenario/resolve.js';
+import { readSections } from '../../src/scenario/schema.js';
+import { nowUs, sleepUntil, TrialFailed, until } from '../../src/tools/verify/real/clock.js';
+import { RealCluster, RealMember } from '../../src/tools/verify/real/etcd-cluster.js';
+import { type Method, openConnection, type Reply, send } from '../../src/tools/verify/real/etcd-grpc.js';
+import type { RealNetwork } from '../../src/tools/verify/real/links.js';
+import { freePorts, type Processes } from '../../src/tools/verify/real/processes.js';
 import { FIRST_MEMBERS, type MemberList, raftSettingsOf, type Sequence, SPARE_MEMBERS } from './step.js';
 
 export const CALL_TIMEOUT_US = 20_000_000;

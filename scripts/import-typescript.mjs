@@ -1,0 +1,9 @@
+import { fileURLToPath } from 'node:url';
+import { runnerImport } from 'vite';
+
+/** Imports a TypeScript file that the build does not compile, by its path below scripts/. Node 20 cannot do that by itself. */
+export async function importTypeScript(path) {
+  const root = fileURLToPath(new URL('..', import.meta.url));
+  const { module } = await runnerImport(`/scripts/${path}`, { root });
+  return module;
+}
