@@ -23,6 +23,8 @@ export interface Assertion {
   readonly limit: number | string;
   /** Set if only some cells of a sweep have the assertion: those that have all values of one of these entries. */
   readonly onlyIn?: readonly CellValues[];
+  /** @deprecated It has no effect: an assertion that demands a refusal now applies to the runs themselves. */
+  readonly isRefusalExpected?: true;
 }
 
 /** Values of a sweep's axes, by the paths of the axes. */
