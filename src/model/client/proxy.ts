@@ -11,6 +11,9 @@
  * Model: behind the proxy, streams share the connection of the calls, so a large response delays watch events too. The real proxy has
  * separate connections for streams.
  *
+ * Model: the proxy does not check its connections. The real proxy replaces a connection that is stuck while its member responds on
+ * another, and then avoids that member. No simulated fault targets a single connection or only large packets.
+ *
  * Model: only `follow-leader` and `nearest-healthy` keep calls from learners. In the Go module and its proxy, every policy does.
  *
  * Model: the proxy starts with a program's first client and ends with its last, and never fails by itself. A real one outlives a
