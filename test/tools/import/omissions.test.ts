@@ -70,3 +70,9 @@ test.each([
 test('a comma that may separate thousands or decimals stays an error', () => {
   expect(() => readText('a;b;1,200\na;c;10.5', 'rtt.csv')).toThrow('expected one decimal sign');
 });
+
+test('a first line with an unreadable name does not pass for a title', () => {
+  expect(() => readText('from,to,rtt\n<b>a</b>,b,20\na,c,10\nb,c,10', 'rtt.csv')).toThrow(
+    'rtt.csv:2: expected two members',
+  );
+});

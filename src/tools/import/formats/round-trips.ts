@@ -176,7 +176,10 @@ function readPairList(rows: readonly Row[], isProse: boolean): readonly Pair[] |
   // A line with two members but no time is not a heading.
   const hasMember = ({ cells: [from, to] }: Row): boolean =>
     isName(from) && isName(to) && (known.has(from) || known.has(to));
-  const first = rows.findIndex((row) => isPair(row) || hasMember(row));
+  // Nor is a line with a member and a time, even if its other name cannot be read.
+  const isDamaged = ({ cells: [from, to, ...times] }: Row): boolean =>
+    !isProse && (known.has(from) || known.has(to)) && times.some((time) => timeUs(time) !== undefined);
+  const first = rows.findIndex((row) => isPair(row) || hasMember(row) || isDamaged(row));
   if (found.length === 0 || (isProse && found.length < rows.length - 1)) return undefined;
   // In a matrix, each row has one name and then times.
   const hasTime = ({ cells: [from, ...times] }: Row): boolean =>
