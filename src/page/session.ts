@@ -7,7 +7,7 @@ import type { ScenarioError } from '../scenario/index.js';
 import type { FinishedRun, PlayableScenario } from './known-runs.js';
 import type { ReplayedSchedule } from './simulate.js';
 import { SimulationThread } from './simulation-thread.js';
-import { pinnedSide, type SettingDifference, settingDifferences } from './two-sides.js';
+import { comparedSettingsOf, pinnedSide, type SettingDifference, settingDifferences } from './two-sides.js';
 
 /** A finished run with everything that the page shows of it. */
 export interface PlayedRun extends Omit<FinishedRun, 'kind' | 'recording'> {
@@ -84,7 +84,7 @@ function counterpartOf(scenario: PlayableScenario): PlayableScenario | undefined
 
 function pair(presentText: string, other: PlayableScenario | undefined): void {
   const present = validScenario(presentText);
-  comparedSettings.value = present && other ? settingDifferences(present.data, other.data) : [];
+  comparedSettings.value = present && other ? comparedSettingsOf(present.data, other.data) : [];
 }
 
 /**

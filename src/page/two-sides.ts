@@ -12,7 +12,7 @@ import { knownChoices } from '../explain/read-scenario.js';
 import { mended } from '../explain/sentence/mend.js';
 import { withoutValue, withWritten } from '../explain/sentence/splice.js';
 import { optionAt } from '../scenario/option-at.js';
-import { formatPath, isMap, type KeyPath, valueAt } from '../scenario/path.js';
+import { formatPath, isMap, type KeyPath, startsWith, valueAt } from '../scenario/path.js';
 import { listed } from '../words/list.js';
 
 /** A setting in which two scenarios differ. */
@@ -54,12 +54,30 @@ function valueText(data: unknown, path: KeyPath): string {
   return typeof value === 'object' ? stringify(value, { flow: true, lineWidth: 0 }).trim() : String(value);
 }
 
+/** A setting with longer values, such as a matrix of RTTs, is only named. */
+const MAX_VALUES_LENGTH = 70;
+
 /** `The two runs differ in cluster.members (5 instead of 3).` Empty if they differ in nothing. */
 export function differencesText(presentData: unknown, pinnedData: unknown): string {
-  const texts = settingDifferences(presentData, pinnedData).map(
-    ({ path }) => `${formatPath(path)} (${valueText(presentData, path)} instead of ${valueText(pinnedData, path)})`,
-  );
+  const texts = settingDifferences(presentData, pinnedData).map(({ path }) => {
+    const values = `${valueText(presentData, path)} instead of ${valueText(pinnedData, path)}`;
+    return values.length > MAX_VALUES_LENGTH ? formatPath(path) : `${formatPath(path)} (${values})`;
+  });
   return texts.length === 0 ? '' : `The two runs differ in ${listed(texts)}.`;
+}
+
+/** The page has one control for both of these, so a comparison of either is about both. */
+const DISTANCE: readonly KeyPath[] = [
+  ['network', 'members', 'egress', 'delay'],
+  ['network', 'zones'],
+];
+
+/** The settings that a paired comparison of these two scenarios is about. */
+export function comparedSettingsOf(presentData: unknown, pinnedData: unknown): readonly SettingDifference[] {
+  const differences = settingDifferences(presentData, pinnedData);
+  const others = differences.filter(({ path }) => !DISTANCE.some((each) => startsWith(path, each)));
+  if (others.length === differences.length) return differences;
+  return [...others, ...DISTANCE.map((path) => ({ path, pinned: valueAt(pinnedData, path) }))];
 }
 
 /** The pinned side of a paired comparison: the present scenario, with the pinned values of the settings that are compared. */

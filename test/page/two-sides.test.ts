@@ -1,0 +1,34 @@
+import { expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { applyEdits, type Edit } from '../../src/explain/sentence/edit.js';
+import { QUESTIONS } from '../../src/page/lessons/questions.js';
+import { comparedSettingsOf, differencesText, pinnedSide } from '../../src/page/two-sides.js';
+
+/** What the sides of a question differ in after an edit. */
+function after(question: string, edit: Edit): string {
+  const { scenario, pinned } = QUESTIONS.find(({ name }) => name === question)!;
+  const text = applyEdits(scenario, [edit]);
+  return differencesText(parse(text), parse(pinnedSide(text, comparedSettingsOf(parse(scenario), parse(pinned!)))));
+}
+
+test.each([
+  { path: 'network.members.egress.delay', value: '45ms' },
+  { path: 'workload', value: { kind: 'sequential', operations: 'put', count: 5 } },
+  { path: 'faults', value: [{ at: '1s', action: 'crash', target: 'leader' }] },
+])('both balancers get a new $path', (edit) => {
+  expect(after('leader-only', edit)).toBe(
+    'The two runs differ in client.balancer (pick-leader instead of round-robin).',
+  );
+});
+
+test('the side without delay gets no zones either', () => {
+  expect(after('distance', { path: 'network', value: { zones: { rtt: '2ms', spread: ['a', 'b'] } } })).toMatch(
+    /^The two runs differ in network.zones \(.* instead of none\).$/,
+  );
+});
+
+test('a setting that the sentence does not show is named, but not a default that is written out', () => {
+  expect(differencesText({ seed: 2, cluster: { members: 3 } }, {})).toBe(
+    'The two runs differ in seed (2 instead of 1).',
+  );
+});
