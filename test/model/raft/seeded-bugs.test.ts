@@ -39,6 +39,8 @@ const BROKEN_CLAIMS: Readonly<Record<string, string>> = {
   'second-change-while-one-is-pending': 'bars the next until it is applied',
   'joint-commit-by-one-half': 'commits what a majority of each half holds',
   'joint-configuration-never-left': 'a joint change is left by itself',
+  'joint-configuration-left-late': 'the entry that leaves a joint configuration by itself',
+  'lease-blocks-a-transfer': 'a transfer to an up-to-date member succeeds',
   'commit-not-checked-after-a-change': 'commits what the smaller quorum holds',
   'transfer-to-a-member-that-lags': 'a member that lags is caught up first',
   'read-index-before-the-first-commit': 'answers no read before it has committed in its own term',
