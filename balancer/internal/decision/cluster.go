@@ -44,18 +44,14 @@ func (s *State) takeStatus(member int, status Status) {
 	previous := m.last
 	m.last = status
 	if status.ClusterID != previous.ClusterID {
-		m.mayBeRestored = previous.ID != 0 && previous.ClusterID == s.clusterID && !s.anyMember(s.knowsLeader)
+		m.isOutvoted = false
 	}
-	if status.ClusterID != previous.ClusterID || m.mayBeRestored {
+	if !m.isOutvoted {
 		s.chooseCluster(status.ClusterID)
 	}
+	s.markOutvoted()
 	if s.isForeign(m) {
 		return
-	}
-	if status.LeaderID != 0 {
-		for i := range s.members {
-			s.members[i].mayBeRestored = false
-		}
 	}
 	if previous.ID != 0 && (status.Term < previous.Term || status.ID != previous.ID) {
 		// A member's term never falls, so the cluster was restored from a snapshot or replaced. Earlier terms mean nothing now.
@@ -70,19 +66,22 @@ func (s *State) takeStatus(member int, status Status) {
 	}
 }
 
-// chooseCluster counts the votes after an endpoint has named a cluster that it did not name before. A tie keeps the current one.
+// chooseCluster decides whether the cluster that an endpoint has named replaces the current cluster. A tie keeps the current one.
 //
 // An endpoint that is down keeps its vote, so that an outage does not hand the calls to a member that was outvoted. But a cluster
 // that appears while all of the current one is down is taken for its restored successor. If survivors without a quorum still
 // respond, the successor takes over once they have stopped.
 func (s *State) chooseCluster(candidate uint64) {
+	if candidate == s.clusterID {
+		return
+	}
 	votes, isCurrentUp := map[uint64]int{}, false
 	for i := range s.members {
 		m := &s.members[i]
 		votes[m.last.ClusterID]++
 		isCurrentUp = isCurrentUp || m.responds && m.last.ClusterID == s.clusterID
 	}
-	if candidate == s.clusterID || isCurrentUp && votes[candidate] <= votes[s.clusterID] {
+	if isCurrentUp && votes[candidate] <= votes[s.clusterID] {
 		return
 	}
 	s.clusterID = candidate
@@ -94,9 +93,19 @@ func (s *State) chooseCluster(candidate uint64) {
 	}
 }
 
+// markOutvoted marks the foreign members if the current cluster has a leader. A cluster without a leader marks nobody, since it may
+// consist of the survivors of a disaster, and the foreign member may have been restored to replace it.
+func (s *State) markOutvoted() {
+	hasLeader := s.anyMember(s.knowsLeader)
+	for i := range s.members {
+		m := &s.members[i]
+		m.isOutvoted = s.isForeign(m) && (m.isOutvoted || hasLeader)
+	}
+}
+
 func (s *State) knowsLeader(member int) bool {
 	m := &s.members[member]
-	return m.responds && !s.isForeign(m) && m.last.LeaderID != 0
+	return m.responds && !m.missedStatus && !s.isForeign(m) && m.last.LeaderID != 0
 }
 
 func (s *State) isForeign(m *member) bool { return m.last.ID != 0 && m.last.ClusterID != s.clusterID }

@@ -109,8 +109,10 @@ type member struct {
 	lastProbe, usualProbe time.Duration
 	trouble               trouble
 	rtts                  []time.Duration // of its latest Status calls
-	// Whether it left the current cluster for another one while no member knew a leader, and none has known one since.
-	mayBeRestored bool
+	// missedStatus is whether the member's last Status call ended with neither a response nor a refusal.
+	missedStatus bool
+	// isOutvoted is whether the member was foreign while the current cluster had a leader. If so, it is not taken for a restored one.
+	isOutvoted bool
 }
 
 // New returns the state of a program that has no connection yet.
@@ -180,7 +182,7 @@ func (s *State) AskProbe(member int) bool {
 // Responded takes a member's Status.
 func (s *State) Responded(member int, status Status) (poll bool) {
 	m := &s.members[member]
-	m.responds, m.refuses = m.connected, false
+	m.responds, m.refuses, m.missedStatus = m.connected, false, false
 	s.takeStatus(member, status)
 	if s.isJudged(member) {
 		for i := range s.members {
@@ -199,7 +201,7 @@ func (s *State) Responded(member int, status Status) (poll bool) {
 func (s *State) Failed(member int) (poll bool) {
 	leader, ok := s.Leader()
 	m := &s.members[member]
-	m.status, m.responds, m.refuses = question{}, false, m.connected
+	m.status, m.responds, m.refuses, m.missedStatus = question{}, false, m.connected, false
 	m.probe.excuse()
 	return s.rules.Eager && ok && leader == member
 }
@@ -207,7 +209,7 @@ func (s *State) Failed(member int) (poll bool) {
 // Unanswered takes a Status call that timed out, or lost its connection. An earlier refusal does not excuse a member that hangs.
 func (s *State) Unanswered(member int) {
 	m := &s.members[member]
-	m.status.inFlight, m.refuses = false, false
+	m.status.inFlight, m.refuses, m.missedStatus = false, false, true
 }
 
 // ProbeServed takes the response to a probe.
