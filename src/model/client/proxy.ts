@@ -11,8 +11,8 @@
  * Model: behind the proxy, streams share the connection of the calls, so a large response delays watch events too. The real proxy has
  * separate connections for streams.
  *
- * Model: the proxy does not check its connections. The real proxy replaces a connection that is stuck while its member responds on
- * another, and then avoids that member. No simulated fault targets a single connection or only large packets.
+ * Model: the proxy does not check its connections. The real proxy sends new calls to another member while a connection is stuck, or
+ * is held up for seconds by a transfer, and it replaces a stuck connection. No simulated fault targets a single connection.
  *
  * Model: only `follow-leader` and `nearest-healthy` keep calls from learners. In the Go module and its proxy, every policy does.
  *
