@@ -62,6 +62,9 @@ func serveFake(t *testing.T, handle func(method string, stream grpc.ServerStream
 	must(t, err)
 	handler := grpc.UnknownServiceHandler(func(_ any, stream grpc.ServerStream) error {
 		method, _ := grpc.MethodFromServerStream(stream)
+		if method == routing.HealthMethod {
+			return stream.SendMsg(&wrapperspb.BytesValue{})
+		}
 		return handle(method, stream)
 	})
 	server := grpc.NewServer(append(options, handler, grpc.MaxRecvMsgSize(2*hugeBytes))...)

@@ -7,6 +7,9 @@
 // its leader (cluster.go). An eager policy's poll also sends each member a probe: a linearizable read, whose duration shows whether
 // the member is fit (fitness.go). Calls and streams go to the members in the best condition (route.go).
 //
+// The proxy also judges each connection (connection.go), and avoids a member whose connection was stuck (penalty.go). The simulator
+// does neither.
+//
 // Each event returns whether it calls for a poll ahead of the regular one.
 package decision
 
@@ -113,6 +116,7 @@ type member struct {
 	missedStatus bool
 	// isOutvoted is whether the member was foreign while the current cluster had a leader. If so, it is not taken for a restored one.
 	isOutvoted bool
+	penalty    penalty
 }
 
 // New returns the state of a program that has no connection yet.
@@ -276,5 +280,5 @@ func (s *State) CallFailed(member int, code string) (poll bool) {
 }
 
 func (s *State) isUnsuspected(member int) bool {
-	return s.isJudged(member) && s.Condition(member) < Slow
+	return s.isJudged(member) && s.polledCondition(member) < Slow
 }

@@ -38,6 +38,8 @@ const (
 	Unverified
 	// Slow members were late with their last probe.
 	Slow
+	// Stuck members had a stuck connection a short while ago, and another member can take their calls.
+	Stuck
 	// Stalled members are late, and have left a probe or a Status call without response for stallAfter.
 	Stalled
 	// Learner and the conditions after it rule a member out, even if there is no other.
@@ -51,11 +53,20 @@ const (
 )
 
 func (c Condition) String() string {
-	return [Conditions]string{"fit", "recovering", "unverified", "slow", "stalled", "learner", "foreign", "disconnected"}[c]
+	return [Conditions]string{"fit", "recovering", "unverified", "slow", "stuck", "stalled", "learner", "foreign", "disconnected"}[c]
 }
 
-// Condition returns a member's condition. Only eager policies know those from Recovering to Stalled.
+// Condition returns a member's condition.
 func (s *State) Condition(member int) Condition {
+	condition := s.polledCondition(member)
+	if condition < Stuck && s.hasPenalty(member) && s.anyMember(s.canStandIn) {
+		return Stuck
+	}
+	return condition
+}
+
+// polledCondition is a member's condition without its penalty. Only eager policies know Recovering, Unverified, Slow and Stalled.
+func (s *State) polledCondition(member int) Condition {
 	switch m := &s.members[member]; {
 	case !m.connected:
 		return Disconnected

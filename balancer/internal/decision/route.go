@@ -64,11 +64,11 @@ type Eviction struct{ Ranges, ActiveStreams, QuietStreams bool }
 // Eviction returns what to end at a member, so that the clients try again at another.
 func (s *State) Eviction(member int) Eviction {
 	length := s.members[member].trouble.length()
-	switch s.Condition(member) {
+	switch s.polledCondition(member) { // A penalty leaves alone what runs on the member's other connections.
 	case Foreign, Learner:
 		return Eviction{Ranges: true, ActiveStreams: true, QuietStreams: true}
 	case Stalled:
-		if s.anyMember(func(i int) bool { return s.Condition(i) <= Recovering }) {
+		if s.anyMember(func(i int) bool { return s.polledCondition(i) <= Recovering }) {
 			return Eviction{Ranges: true, ActiveStreams: true, QuietStreams: length >= quietPatience}
 		}
 	case Slow:

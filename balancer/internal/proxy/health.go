@@ -13,14 +13,12 @@ import (
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/metadata"
+
+	"etcdsim-balancer/internal/routing"
 )
 
-const (
-	// pingMethod is the only call that the proxy answers itself.
-	pingMethod = "/leaderproxy.Proxy/Ping"
-	// etcdHealthMethod is gRPC's standard health check. etcd serves it even to a client that has not authenticated.
-	etcdHealthMethod = "/grpc.health.v1.Health/Check"
-)
+// pingMethod is the only call that the proxy answers itself.
+const pingMethod = "/leaderproxy.Proxy/Ping"
 
 // CheckLive waits until the proxy at a socket responds, whatever the state of etcd. It gives up when ctx ends.
 func CheckLive(ctx context.Context, socket string) error {
@@ -36,7 +34,7 @@ func CheckReady(ctx context.Context, socket string) error {
 		return err
 	}
 	ctx = metadata.AppendToOutgoingContext(ctx, rpctypes.MetadataRequireLeaderKey, rpctypes.MetadataHasLeader)
-	if err := callEmpty(ctx, socket, etcdHealthMethod); err != nil {
+	if err := callEmpty(ctx, socket, routing.HealthMethod); err != nil {
 		return fmt.Errorf("the proxy runs, but reaches no member that has a leader: %w", err)
 	}
 	return nil

@@ -119,6 +119,12 @@ func writeMembers(w io.Writer, members []routing.MemberReport) {
 			fmt.Fprintf(w, "%s{member=%q,condition=%q} %d\n", name, member.Address, condition, oneIf(condition == member.Condition))
 		}
 	}
+	name = declare(w, "member_stuck_connections_total", "counter", "Connections that were closed as stuck, by what they carried.")
+	for _, member := range members {
+		for _, purpose := range routing.Purposes {
+			fmt.Fprintf(w, "%s{member=%q,purpose=%q} %d\n", name, member.Address, purpose, member.StuckConnections[purpose])
+		}
+	}
 	name = declare(w, "member_calls_total", "counter", "Calls that were sent to the member, by kind.")
 	for _, member := range members {
 		for kind := range decision.Kinds {

@@ -19,8 +19,8 @@ import (
 )
 
 const (
-	// pollStreams are kept free on each connection, for a Status call and a probe while the polls' own connection is down.
-	pollStreams = 2
+	// reservedStreams are kept free on each connection: for its check, and for a Status call and a probe while the polls' own connection is down.
+	reservedStreams = 3
 	// maxChannels keeps a flood of calls from using up the file descriptors. Further calls queue.
 	maxChannels = 128
 	// maxSettingsBytes is the largest frame that HTTP/2 allows at first.
@@ -45,7 +45,7 @@ type pooledChannel struct {
 func (p *pool) acquire() (*pooledChannel, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	capacity := max(1, p.limit.lowest.Load()-pollStreams)
+	capacity := max(1, p.limit.lowest.Load()-reservedStreams)
 	chosen := p.channels[0]
 	for _, c := range p.channels[1:] {
 		if open := chosen.open.Load(); open >= capacity && c.open.Load() < open {

@@ -80,7 +80,7 @@ func New(config Config) (*Proxy, error) {
 }
 
 func (p *Proxy) poolsByScheme() map[string]*pool {
-	return map[string]*pool{"calls": &p.forCalls, "streams": &p.forStreams, routing.PollScheme: &p.forPolls}
+	return map[string]*pool{routing.ForCalls: &p.forCalls, routing.ForStreams: &p.forStreams, routing.ForPolls: &p.forPolls}
 }
 
 func (p *Proxy) close() {
@@ -116,7 +116,7 @@ func (p *Proxy) dial(scheme string) (*grpc.ClientConn, error) {
 		routing.MoveStreams(),
 		routing.MoveRanges(),
 		grpc.WithResolvers(addresses),
-		grpc.WithTransportCredentials(p.limit),
+		routing.WithCheckedConnections(p.limit),
 		grpc.WithNoProxy(),
 		grpc.WithIdleTimeout(0),
 		grpc.WithConnectParams(grpc.ConnectParams{Backoff: reconnect, MinConnectTimeout: 20 * time.Second}),

@@ -31,6 +31,17 @@ var Logf = grpclog.Component("pickleader").Infof
 // namePrefix keeps the policies' names apart from those of other balancers in gRPC's registry.
 const namePrefix = "etcdsim-"
 
+// The scheme of a channel's target can name what the channel carries.
+const (
+	ForCalls   = "calls"
+	ForStreams = "streams"
+	// ForPolls carries nothing but polls, so that they wait behind no large response.
+	ForPolls = "polls"
+)
+
+// Purposes lists the schemes of the proxy's channels.
+var Purposes = []string{ForCalls, ForStreams, ForPolls}
+
 func init() {
 	for policy := range decision.Policies {
 		balancer.Register(builder{policy: policy})
@@ -74,7 +85,8 @@ func (b builder) Name() string { return namePrefix + b.policy }
 
 // Build leaves connecting and reconnecting to the same parts of gRPC that its round robin uses.
 func (b builder) Build(cc balancer.ClientConn, options balancer.BuildOptions) balancer.Balancer {
-	c := &channel{ClientConn: cc, policy: b.policy, isForPolls: options.Target.URL.Scheme == PollScheme}
+	c := &channel{ClientConn: cc, policy: b.policy, purpose: options.Target.URL.Scheme}
+	c.recorder, _ = options.DialCreds.(*socketRecorder)
 	connections := endpointsharding.NewBalancer(c, options, balancer.Get(pickfirst.Name).Build, endpointsharding.Options{})
 	return &channelBalancer{Balancer: connections, channel: c}
 }
@@ -92,8 +104,9 @@ func (b *channelBalancer) Close() {
 // channel stands between gRPC and the balancer that manages the connections, and replaces that balancer's pickers.
 type channel struct {
 	balancer.ClientConn
-	policy     string
-	isForPolls bool
+	policy   string
+	purpose  string          // in the proxy, one of Purposes
+	recorder *socketRecorder // nil unless the connections are checked
 
 	mu      sync.Mutex
 	tracker *tracker

@@ -52,7 +52,7 @@ func (s termReadingStream) RecvMsg(message any) error {
 // errMoved has the code Unavailable, after which clientv3 repeats a Range, and resumes the watches of a stream on a new one.
 var errMoved = status.Error(codes.Unavailable, "this call has to move to another member")
 
-// MoveRanges lets an eager policy end the Range calls that wait at a stalled member. It needs a channel with PollScheme beside it:
+// MoveRanges lets an eager policy end the Range calls that wait at a stalled member. It needs a channel ForPolls beside it:
 // a probe that waited behind a large response would end that very call.
 func MoveRanges() grpc.DialOption { return grpc.WithChainUnaryInterceptor(makeRangeMovable) }
 

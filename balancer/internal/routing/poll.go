@@ -1,6 +1,6 @@
 package routing
 
-// This file polls the members. A tracker has no connections of its own: it borrows those of its channels, and with them their TLS
+// This file polls the members. Polls have no connections of their own: they borrow those of the channels, and with them their TLS
 // settings, dialer and token.
 
 import (
@@ -26,8 +26,6 @@ const (
 
 	// probeKey is the key that a probe counts. `etcdctl endpoint health` reads it too.
 	probeKey = "health"
-	// PollScheme marks the target of a channel that carries nothing but polls, so that they wait behind no large response.
-	PollScheme = "etcdsim-polls"
 )
 
 func (t *tracker) keepPolling() {
@@ -46,11 +44,7 @@ func (t *tracker) keepPolling() {
 			isRegular = len(t.pollNow) == 0
 		case <-t.pollNow:
 		}
-		gap := t.poll(isRegular)
-		select {
-		case <-t.ctx.Done():
-		case <-time.After(gap):
-		}
+		pause(t.ctx, t.poll(isRegular))
 	}
 }
 
@@ -90,7 +84,7 @@ func (t *tracker) askStatus(member int) {
 // pollConn returns the connection that is meant for polls, or else any.
 func (m *member) pollConn() (chosen balancer.SubConn) {
 	for c, subConn := range m.subConns {
-		if chosen == nil || c.isForPolls {
+		if chosen == nil || c.purpose == ForPolls {
 			chosen = subConn
 		}
 	}

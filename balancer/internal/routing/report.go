@@ -4,6 +4,7 @@ package routing
 
 import (
 	"fmt"
+	"maps"
 	"regexp"
 
 	"etcdsim-balancer/internal/decision"
@@ -13,6 +14,7 @@ import (
 var conditionTexts = map[decision.Condition]string{
 	decision.Fit:     "is fit again",
 	decision.Slow:    "is avoided: it serves reads much later than another member",
+	decision.Stuck:   "is avoided: a connection to it was stuck",
 	decision.Stalled: "is avoided: it has stalled, or has no leader",
 	decision.Learner: "is excluded: it is a learner",
 	decision.Foreign: "is excluded: it belongs to another cluster than the other endpoints",
@@ -88,6 +90,8 @@ type MemberReport struct {
 	// Calls counts the calls that were sent to the member, by decision.Kind.
 	Calls                                  [decision.Kinds]uint64
 	OpenStreams, MovedStreams, MovedRanges uint64
+	// StuckConnections counts the connections that were closed as stuck, for each of Purposes.
+	StuckConnections map[string]uint64
 }
 
 // Report describes the tracker of a policy and its addresses. It returns nothing if no channel uses them.
@@ -103,16 +107,17 @@ func Report(policy string, addresses []string) (members []MemberReport, polls ui
 	leader, hasLeader := t.state.Leader()
 	for i, m := range t.members {
 		members = append(members, MemberReport{
-			Address:      t.addresses[i],
-			Connected:    len(m.subConns) > 0,
-			InRotation:   t.state.InRotation(i),
-			IsLeader:     hasLeader && i == leader,
-			IsKnown:      m.isKnown,
-			Condition:    t.state.Condition(i),
-			Calls:        m.calls,
-			OpenStreams:  uint64(len(m.streams)),
-			MovedStreams: m.movedStreams,
-			MovedRanges:  m.movedRanges,
+			Address:          t.addresses[i],
+			Connected:        len(m.subConns) > 0,
+			InRotation:       t.state.InRotation(i),
+			IsLeader:         hasLeader && i == leader,
+			IsKnown:          m.isKnown,
+			Condition:        t.state.Condition(i),
+			Calls:            m.calls,
+			OpenStreams:      uint64(len(m.streams)),
+			MovedStreams:     m.movedStreams,
+			MovedRanges:      m.movedRanges,
+			StuckConnections: maps.Clone(m.checks.stuckCounts),
 		})
 	}
 	return members, t.polls

@@ -24,10 +24,11 @@ type tracker struct {
 	started   time.Time
 	users     int // guarded by trackersMu
 
-	ctx       context.Context // ends when the last channel leaves
-	stop      context.CancelFunc
-	pollNow   chan struct{}
-	clusterID atomic.Uint64
+	ctx         context.Context // ends when the last channel leaves
+	stop        context.CancelFunc
+	pollNow     chan struct{}
+	clusterID   atomic.Uint64
+	startChecks sync.Once
 
 	mu         sync.Mutex
 	state      *decision.State
@@ -35,7 +36,8 @@ type tracker struct {
 	leaderLine string                // what was last logged about the leader
 	hasTimer   bool                  // whether the members will be judged again without an event
 	blocked    map[*channel]struct{} // channels with a call that found no member
-	ready      []int                 // reused by choose
+	ready      []int                 // reused by route
+	tick       decision.Tick         // the clock of the checks
 	polls      uint64
 	notes      []string // lines to log once mu is released
 }
@@ -43,6 +45,7 @@ type tracker struct {
 type member struct {
 	subConns            map[*channel]balancer.SubConn // the ready ones
 	streams, slowRanges map[*handle]struct{}
+	checks              memberChecks
 
 	// The rest is for the log and the metrics.
 	isKnown                   bool
@@ -92,6 +95,7 @@ func newTracker(key string, rules decision.Rules, addresses []string) *tracker {
 			subConns:   map[*channel]balancer.SubConn{},
 			streams:    map[*handle]struct{}{},
 			slowRanges: map[*handle]struct{}{},
+			checks:     memberChecks{connections: map[*channel]*checkedConnection{}, stuckCounts: map[string]uint64{}},
 		})
 	}
 	if t.hasChoice() {
@@ -126,6 +130,9 @@ func (t *tracker) setLinks(c *channel, links []link) {
 		} else {
 			delete(m.subConns, c)
 		}
+		if c.recorder != nil {
+			t.setCheckedLink(i, c, link.subConn)
+		}
 
 		switch isConnected := len(m.subConns) > 0; {
 		case isConnected && !wasConnected:
@@ -147,13 +154,11 @@ func (t *tracker) setLinks(c *channel, links []link) {
 func (t *tracker) choose(kind decision.Kind, p *picker) (member int, ok bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.ready = t.ready[:0]
-	for i, link := range p.links {
-		if link.subConn != nil {
-			t.ready = append(t.ready, i)
-		}
+	route := t.route(kind, p, func(i int) bool { return !t.members[i].checks.isSuspect(p.channel) })
+	if len(route) == 0 || t.state.Condition(route[0]) == decision.Stalled {
+		// A suspect connection may yet recover, so it is better than no member or a stalled one.
+		route = t.route(kind, p, func(int) bool { return true })
 	}
-	route := t.state.Route(kind, t.ready)
 	if len(route) == 0 {
 		t.blocked[p.channel] = struct{}{}
 		return 0, false
@@ -163,7 +168,21 @@ func (t *tracker) choose(kind decision.Kind, p *picker) (member int, ok bool) {
 	}
 	member = route[p.turn%uint32(len(route))]
 	t.members[member].calls[kind]++
+	if conn := t.members[member].checks.connections[p.channel]; conn != nil {
+		conn.CallSent()
+	}
 	return member, true
+}
+
+// route applies the policy to the allowed members to which a picker has a ready link. It needs t.mu, and overwrites its last result.
+func (t *tracker) route(kind decision.Kind, p *picker, isAllowed func(member int) bool) []int {
+	t.ready = t.ready[:0]
+	for i, link := range p.links {
+		if link.subConn != nil && isAllowed(i) {
+			t.ready = append(t.ready, i)
+		}
+	}
+	return t.state.Route(kind, t.ready)
 }
 
 // SawTerm takes the header of a response. A new term makes the eager policies ask at once who leads that cluster.
