@@ -46,7 +46,13 @@ func TestMain(m *testing.M) {
 // launch starts the program. After the test it checks that the program has printed no key or value, and has had no data race.
 func launch(t *testing.T, args ...string) *etcdtest.Process {
 	t.Helper()
-	cmd := exec.Command(os.Args[0], args...)
+	return launchBuild(t, os.Args[0], args...)
+}
+
+// launchBuild is like launch, for any build of the program.
+func launchBuild(t *testing.T, program string, args ...string) *etcdtest.Process {
+	t.Helper()
+	cmd := exec.Command(program, args...)
 	cmd.Env = append(os.Environ(), "RUN_AS_LEADER_PROXY=1", "GORACE=atexit_sleep_ms=0")
 	process, err := etcdtest.StartProcess(cmd)
 	must(t, err)

@@ -82,15 +82,13 @@ func Start(options Options) (*Cluster, error) {
 }
 
 func (c *Cluster) start(ctx context.Context, options Options) error {
-	var peers []string
 	for _, m := range c.Members {
 		if err := c.assignURLs(ctx, m, options); err != nil {
 			return err
 		}
-		peers = append(peers, m.Name+"="+m.peerURL)
 	}
 	for _, m := range c.Members {
-		m.flags = append(m.flags, "--name", m.Name, "--initial-cluster", strings.Join(peers, ","),
+		m.flags = append(m.flags, "--name", m.Name, "--initial-cluster", initialCluster(c.Members),
 			"--advertise-client-urls", m.URL, "--initial-advertise-peer-urls", m.peerURL,
 			// A killed process loses nothing that it has written, so even crashes need no fsync.
 			"--unsafe-no-fsync", "--enable-grpc-gateway=false")
@@ -163,6 +161,28 @@ func (m *Member) Start() error {
 	}
 	return err
 }
+
+// Recreate kills a member, deletes its data, and starts it with further flags as a member of a new cluster of the given members.
+// As after a restore from a snapshot, the terms start again, and the IDs depend only on which members the cluster has.
+func (m *Member) Recreate(members []*Member, flags ...string) error {
+	m.Kill()
+	if err := os.RemoveAll(filepath.Join(m.folder, m.Name+".etcd")); err != nil {
+		return fmt.Errorf("deleting the data of %s: %w", m.Name, err)
+	}
+	m.flags = slices.Concat(m.flags, []string{"--initial-cluster", initialCluster(members)}, flags)
+	return m.Start()
+}
+
+func initialCluster(members []*Member) string {
+	var peers []string
+	for _, m := range members {
+		peers = append(peers, m.Name+"="+m.peerURL)
+	}
+	return strings.Join(peers, ",")
+}
+
+// PeerURL returns where the other members reach the member.
+func (m *Member) PeerURL() string { return m.peerURL }
 
 // Address returns the host:port of the member's URL.
 func (m *Member) Address() string {
