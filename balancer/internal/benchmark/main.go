@@ -39,8 +39,9 @@ const (
 )
 
 var (
-	rounds = flag.Int("rounds", 7, "number of rounds")
-	window = flag.Duration("window", 2*time.Second, "duration of each measurement in a round")
+	rounds   = flag.Int("rounds", 7, "number of rounds")
+	window   = flag.Duration("window", 2*time.Second, "duration of each measurement in a round")
+	baseline = flag.String("baseline", "", "path of another build of leader-proxy, to measure as a further route")
 )
 
 // A route is one way to the leader, with a sample from each round.
@@ -121,14 +122,24 @@ func startRoutes(program string, cluster *etcdtest.Cluster, leader *etcdtest.Mem
 	if err != nil {
 		return nil, err
 	}
-	ours, ourErr := etcdtest.StartProcess(exec.Command(program, "--listen", socket, "--endpoints", strings.Join(cluster.URLs(), ",")))
+	ours, ourErr := startProxy(program, socket, cluster)
 	theirs, theirErr := etcdtest.StartProcess(exec.Command(etcd, "grpc-proxy", "start",
 		"--listen-addr", address, "--advertise-client-url", address, "--endpoints", leader.Address(), "--data-dir", folder))
-	return []*route{
+	routes := []*route{
 		{name: "direct", endpoint: leader.URL},
 		{name: "leader-proxy", endpoint: "unix://" + socket, proxy: ours},
 		{name: "etcd grpc-proxy", endpoint: "http://" + address, proxy: theirs},
-	}, errors.Join(ourErr, theirErr)
+	}
+	if *baseline == "" {
+		return routes, errors.Join(ourErr, theirErr)
+	}
+	socket = filepath.Join(folder, "baseline.sock")
+	other, otherErr := startProxy(*baseline, socket, cluster)
+	return append(routes, &route{name: "baseline", endpoint: "unix://" + socket, proxy: other}), errors.Join(ourErr, theirErr, otherErr)
+}
+
+func startProxy(program, socket string, cluster *etcdtest.Cluster) (*etcdtest.Process, error) {
+	return etcdtest.StartProcess(exec.Command(program, "--listen", socket, "--endpoints", strings.Join(cluster.URLs(), ",")))
 }
 
 // connect opens the clients and their watches, and warms up.
