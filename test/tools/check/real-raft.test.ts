@@ -117,7 +117,7 @@ describe('the real etcd-io/raft', { tags: 'go', timeout: BUILD_TIMEOUT_MS }, () 
       });
       const { exitCode, stdout } = await search(program, 3, '--waive', 'Election Quorum');
       expect(stdout).toMatch(
-        /Linearizability.*my-raft lacks them: ReadIndex\nwaived, and so not checked: Election Quorum/s,
+        /Linearizability.*my-raft lacks them: ReadIndex\n.*keep it: One Uncommitted Change\nwaived, and so not checked: Election Quorum/s,
       );
       expect(exitCode).toBe(0);
     });
