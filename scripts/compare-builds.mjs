@@ -53,7 +53,8 @@ async function loadBuild(folder) {
 /** The metrics of all replications, and the exit code that `etcdsim sweep` has for them. */
 function outcomeOf(build, scenario) {
   try {
-    const parsed = build.parseScenario(stringify(scenario));
+    // The library would warn that it does not judge the assertions, which this function does.
+    const parsed = build.parseScenario(stringify({ ...scenario, expect: undefined }));
     const runs = Array.from(
       { length: Number(options.replications) },
       (_, replication) => build.runScenario(parsed, { replication }).result,

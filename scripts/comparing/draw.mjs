@@ -27,6 +27,15 @@ const WORKLOADS = {
   counted: (common) => ({ kind: 'sequential', count: 150, ...common }),
   'open-loop': (common) => ({ kind: 'open-loop', rate: '12/s', ...common }),
   'closed-loop': (common) => ({ kind: 'closed-loop', clients: 3, 'think-time': '200ms', ...common }),
+  cold: (common) => ({ kind: 'open-loop', rate: '12/s', 'cold-start': true, ...common }),
+  'shared-keys': ({ operations, ...size }) => {
+    const stream = { prefix: '/app/', rate: '4/s' };
+    const streams = {
+      all: { operation: 'put' in operations ? 'put' : 'get', keys: 200, ...stream },
+      hot: { operation: 'list', keys: 10, ...stream, ...size },
+    };
+    return { kind: 'mixed', streams };
+  },
   mixed: ({ operations, ...size }) => {
     const names = Object.keys(operations).map((name) => (name === 'lget' ? 'get' : name));
     return {
@@ -46,6 +55,9 @@ const FAULTS = {
   restart: () => ({}),
   'move-leader': () => ({ target: 'follower' }),
   'replace-member': () => ({}),
+  'change-members': () => ({}),
+  compact: () => ({}),
+  'rolling-restart': () => ({ pause: '1s' }),
 };
 
 /** @param name decides all draws @returns `{ scenario, traits }` */
