@@ -9,7 +9,7 @@ interface BatchWriterSettings<Frame> {
   readonly outUsPerByte?: number;
   /**
    * Whether the writer runs ahead of other waiting work (`Program.runNext`). If not, it lets that work go first, and its batch
-   * includes the frames that come of it.
+   * includes the frames which that work produces.
    */
   readonly next?: boolean;
 }
@@ -31,35 +31,36 @@ const TURN_BYTES = 1024 * 1024;
  */
 export class BatchWriter<Frame> {
   /** The frame that found the writer idle. Usually no other comes, and the queues are not needed. */
-  private alone: Frame | undefined = undefined;
-  private aloneBytes = 0;
+  private firstFrame: Frame | undefined = undefined;
+  private firstFrameBytes = 0;
   private readonly waiting = new Fifo<Frame>();
-  /** Of the frames in `waiting`. */
+  /** The size of each frame in `waiting`, bytes. */
   private readonly sizes = new Fifo<number>();
   private busy = false;
-  /** Written, but their CPU time after writing is still to be spent. */
+  /** Bytes that have been written, but whose CPU time (`outUsPerByte`) has not been spent yet. */
   private unpaidBytes = 0;
-  /** How many of `waiting` are being written. */
-  private batch = 0;
+  /** How many frames of `waiting` belong to the current round. */
+  private batchLength = 0;
   /** CPU time of the next round, µs: to wake up, and to encode the frames that are not in the current one. */
   private nextCostUs: number;
   private readonly program: Program;
   private readonly wakeUs: number;
   private readonly write: BatchWriterSettings<Frame>['write'];
   private readonly outUsPerByte: number;
-  private readonly place: 'line' | 'next';
+  /** Where the writer's work enters the run queue: at its end (`line`) or ahead of it (`next`). */
+  private readonly priority: 'line' | 'next';
 
   constructor(program: Program, { wakeUs, write, outUsPerByte = 0, next = false }: BatchWriterSettings<Frame>) {
     this.program = program;
     this.wakeUs = wakeUs;
     this.write = write;
     this.outUsPerByte = outUsPerByte;
-    this.place = next ? 'next' : 'line';
+    this.priority = next ? 'next' : 'line';
     this.nextCostUs = wakeUs;
   }
 
   get length(): number {
-    return this.waiting.length + (this.alone === undefined ? 0 : 1);
+    return this.waiting.length + (this.firstFrame === undefined ? 0 : 1);
   }
 
   /** @param costUs CPU time to encode the frame, µs */
@@ -70,59 +71,60 @@ export class BatchWriter<Frame> {
       this.sizes.push(bytes);
       return;
     }
-    this.alone = frame;
-    this.aloneBytes = bytes;
-    this.begin();
+    this.firstFrame = frame;
+    this.firstFrameBytes = bytes;
+    this.beginRound();
   }
 
   /** Discards all waiting frames, because the connection is gone. */
   clear(): void {
-    this.alone = undefined;
+    this.firstFrame = undefined;
     this.waiting.drain();
     this.sizes.drain();
-    this.batch = 0;
+    this.batchLength = 0;
     this.unpaidBytes = 0;
     this.nextCostUs = this.wakeUs;
   }
 
-  private begin(): void {
+  private beginRound(): void {
     this.busy = true;
-    this.batch = this.waiting.length;
+    this.batchLength = this.waiting.length;
     const costUs = this.nextCostUs;
     this.nextCostUs = this.wakeUs;
-    if (this.place === 'next') this.program.runNext(costUs, this.written, undefined);
-    else this.program.run(costUs, this.written, undefined);
+    if (this.priority === 'next') this.program.runNext(costUs, this.writeBatch, undefined);
+    else this.program.run(costUs, this.writeBatch, undefined);
   }
 
-  private readonly written = (): void => {
-    const { write, alone } = this;
+  private readonly writeBatch = (): void => {
+    const { write, firstFrame } = this;
     let outBytes = 0;
-    // The time to encode them is paid in the next round, so long frames wait for that.
-    if (this.place === 'line' && this.nextCostUs <= 2 * this.wakeUs) this.batch = this.waiting.length;
-    if (alone !== undefined) {
-      this.alone = undefined;
-      outBytes = this.aloneBytes;
-      write(alone, outBytes);
+    // Frames that arrived during this round join the batch, but only if they are cheap to encode: their CPU time is not spent
+    // until the next round.
+    if (this.priority === 'line' && this.nextCostUs <= 2 * this.wakeUs) this.batchLength = this.waiting.length;
+    if (firstFrame !== undefined) {
+      this.firstFrame = undefined;
+      outBytes = this.firstFrameBytes;
+      write(firstFrame, outBytes);
     }
-    for (; this.batch > 0; this.batch--) {
+    for (; this.batchLength > 0; this.batchLength--) {
       const bytes = this.sizes.shift()!;
       write(this.waiting.shift()!, bytes);
       outBytes += bytes;
     }
-    if (this.outUsPerByte === 0) this.goOn();
-    else this.finish(outBytes);
+    if (this.outUsPerByte === 0) this.continueOrIdle();
+    else this.payForBytes(outBytes);
   };
 
-  /** Pays for the bytes that have been written; after each turn, frames that wait meanwhile are written first. */
-  private finish(bytes: number): void {
+  /** Spends the CPU time for written bytes, at most `TURN_BYTES` at once, so that new frames can be written in between. */
+  private payForBytes(bytes: number): void {
     const turnBytes = Math.min(this.unpaidBytes + bytes, TURN_BYTES);
     this.unpaidBytes += bytes - turnBytes;
-    this.program.run(this.outUsPerByte * turnBytes, this.goOn, undefined);
+    this.program.run(this.outUsPerByte * turnBytes, this.continueOrIdle, undefined);
   }
 
-  private readonly goOn = (): void => {
-    if (this.waiting.length > 0) this.begin();
-    else if (this.unpaidBytes > 0) this.finish(0);
+  private readonly continueOrIdle = (): void => {
+    if (this.waiting.length > 0) this.beginRound();
+    else if (this.unpaidBytes > 0) this.payForBytes(0);
     else this.busy = false;
   };
 }

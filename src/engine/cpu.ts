@@ -1,3 +1,11 @@
+/*
+ * Simulates how programs (processes, such as an etcd member) compete for CPU cores.
+ * Each program has a `RunQueue` of *tasks*: pieces of work that take CPU time and then call a handler. A task runs in one or
+ * more *slices*, each of which ends with an event. A *stint* is the time for which one program keeps a core, over consecutive
+ * slices. A queue's `accountUs` is Linux's vruntime, and `open` counts its unfinished tasks. A Go thread without work *spins*
+ * for up to `spinUs` before it sleeps, which uses up quota but delays no task.
+ */
+
 import { invariant, violated } from './invariant.js';
 import { GOROUTINE_SLICE_US, type RunQueue, type Task } from './run-queue.js';
 import { type Handler, SimEvent, type Simulator } from './simulator.js';
@@ -36,16 +44,17 @@ export class Cpu {
   private usedUs = 0;
   /** When the quota was found used up, µs; undefined while work may run. */
   private throttledSinceUs: number | undefined = undefined;
-  private running = 0;
-  private fullUs = 0;
-  private fullSinceUs = 0;
+  private busyCores = 0;
+  /** Total time for which all cores were busy, µs, without the current stretch since `saturatedSinceUs`. */
+  private saturatedUs = 0;
+  private saturatedSinceUs = 0;
   private queues: readonly RunQueue[] = [];
   /** How long a program may keep a core without a break, µs. */
-  private mostStintUs = UNLIMITED_US;
+  private maxStintUs = UNLIMITED_US;
   /** The lowest `accountUs` of any program with work, µs; never decreases. */
-  private leastUs = 0;
+  private minAccountUs = 0;
   /** False if no work waits for a core. */
-  private mayBeWanted = false;
+  private mayHaveWaitingWork = false;
 
   /**
    * @param cores > 0; a value below 1 is a quota on two cores, which stop for the rest of each period once the period's
@@ -60,6 +69,7 @@ export class Cpu {
     this.quotaPeriodUs = quotaPeriodUs;
     this.quotaUs = cores < 1 ? Math.max(Math.round(cores * quotaPeriodUs), 1) : Number.POSITIVE_INFINITY;
     this.hasQuotaLimit = cores < 1;
+    // A fraction of a core becomes speed: 2.5 cores are 2 cores that run 1.25 times as fast.
     this.speed = (cores < 1 ? 1 : cores / Math.floor(cores)) * speed;
   }
 
@@ -69,13 +79,13 @@ export class Cpu {
 
   /** True if a core is free, so that work without CPU cost can run at once. */
   get idleCore(): boolean {
-    return this.running < this.cores && this.hasQuota();
+    return this.busyCores < this.cores && this.hasQuota();
   }
 
   /** How long at least one core has been free so far, µs. */
   get idleUs(): number {
-    const fullUs = this.running === this.cores ? this.nowUs - this.fullSinceUs : 0;
-    return this.nowUs - this.fullUs - fullUs;
+    const saturatedUs = this.busyCores === this.cores ? this.nowUs - this.saturatedSinceUs : 0;
+    return this.nowUs - this.saturatedUs - saturatedUs;
   }
 
   /** How long new work would roughly wait, µs: all programs' work, shared among the cores. */
@@ -93,38 +103,39 @@ export class Cpu {
 
   private setQueues(queues: readonly RunQueue[]): void {
     this.queues = queues;
-    this.mostStintUs = queues.length > 1 ? STINT_US : UNLIMITED_US;
+    this.maxStintUs = queues.length > 1 ? STINT_US : UNLIMITED_US;
   }
 
   /**
    * Takes a new piece of work of a program, and runs it at once if a core is free and nothing else of the program waits.
    *
    * @param costUs on a core of speed 1
-   * @returns the work if it has to wait: for `enqueue`
+   * @returns the task if it has to wait; the caller must then pass it to `enqueue`
    */
   start(queue: RunQueue, costUs: number, handler: Handler<never>, payload: unknown): Task | undefined {
     if (queue.state === 'killed') return undefined;
     const timeUs = Math.round((costUs + queue.wakeUpCostUs(this.nowUs)) / this.speed);
     if (!(timeUs >= 0)) refuseCost(costUs);
-    const wakerUs = this.leastUs - SLEEPER_CREDIT_US;
-    if (queue.open === 0 && queue.accountUs < wakerUs && !queue.goesFirst) queue.accountUs = wakerUs;
+    // A program that wakes up is credited at most SLEEPER_CREDIT_US, however long it has slept.
+    const sleeperAccountUs = this.minAccountUs - SLEEPER_CREDIT_US;
+    if (queue.open === 0 && queue.accountUs < sleeperAccountUs && !queue.goesFirst) queue.accountUs = sleeperAccountUs;
     const task = queue.task(timeUs, handler, payload);
-    if (this.running >= this.cores || queue.waiting > 0 || queue.state !== 'running' || !this.hasQuota()) return task;
+    if (this.busyCores >= this.cores || queue.waiting > 0 || queue.state !== 'running' || !this.hasQuota()) return task;
     this.occupy(task);
     return undefined;
   }
 
-  /** @param place at the end of its program's line, or ahead of that */
+  /** @param place `line`: at the end of its program's queue; `next`: ahead of the queue */
   enqueue(task: Task, place: 'line' | 'next'): void {
     if (place === 'next') task.queue.pushNext(this.cores, task);
     else task.queue.push(task);
     this.offer(task.queue);
   }
 
-  /** Some work waits in this queue. Runs the first piece if a core is free. */
+  /** Notes that tasks wait in this queue, and runs the first one if a core is free. */
   offer(queue: RunQueue): void {
-    this.mayBeWanted = true;
-    if (this.running >= this.cores || !this.hasQuota()) return;
+    this.mayHaveWaitingWork = true;
+    if (this.busyCores >= this.cores || !this.hasQuota()) return;
     const task = queue.take();
     if (task !== undefined) this.occupy(task);
   }
@@ -132,11 +143,12 @@ export class Cpu {
   /** Gives a free core to a piece of work. */
   private occupy(task: Task): void {
     const { nowUs } = this.simulator;
-    this.beginThread(task.queue, nowUs - this.fullUs);
-    if (++this.running === this.cores) this.fullSinceUs = nowUs;
+    this.beginThread(task.queue, nowUs - this.saturatedUs);
+    if (++this.busyCores === this.cores) this.saturatedSinceUs = nowUs;
     this.startSlice(task, 0);
   }
 
+  /** Tells the queue that one more of its threads has a core, and charges the time that the thread has spun to the quota. */
   private beginThread(queue: RunQueue, idleUs: number): void {
     if (queue.spinUs === 0) return;
     const spunUs = queue.beginThread(idleUs);
@@ -145,12 +157,12 @@ export class Cpu {
 
   private release(queue: RunQueue): void {
     const { nowUs } = this.simulator;
-    if (this.running-- === this.cores) this.fullUs += nowUs - this.fullSinceUs;
-    if (queue.spinUs > 0) queue.endThread(nowUs - this.fullUs);
+    if (this.busyCores-- === this.cores) this.saturatedUs += nowUs - this.saturatedSinceUs;
+    if (queue.spinUs > 0) queue.endThread(nowUs - this.saturatedUs);
   }
 
   private startSlice(task: Task, stintUs: number): void {
-    let sliceUs = Math.min(task.leftUs, GOROUTINE_SLICE_US - task.ranUs, this.mostStintUs - stintUs);
+    let sliceUs = Math.min(task.leftUs, GOROUTINE_SLICE_US - task.ranUs, this.maxStintUs - stintUs);
     if (this.hasQuotaLimit) sliceUs = this.takeFromQuota(sliceUs);
     task.leftUs -= sliceUs;
     task.ranUs += sliceUs;
@@ -169,8 +181,8 @@ export class Cpu {
 
   private readonly endSlice = (task: Task): void => {
     const { queue } = task;
-    if (this.mayBeWanted || this.hasQuotaLimit || task.leftUs > 0 || queue.state !== 'running') {
-      this.passOn(task);
+    if (this.mayHaveWaitingWork || this.hasQuotaLimit || task.leftUs > 0 || queue.state !== 'running') {
+      this.reassignCore(task);
       return;
     }
     // The usual case: the work is done, and nothing else wants the core.
@@ -179,11 +191,11 @@ export class Cpu {
   };
 
   /** A slice has ended. Its core goes to the next runnable task. */
-  private passOn(task: Task): void {
+  private reassignCore(task: Task): void {
     const { queue, stintUs } = task;
     const done = queue.putBack(task);
     const next = this.hasQuota() ? this.takeNext(queue, stintUs) : undefined;
-    this.mayBeWanted = this.isWanted();
+    this.mayHaveWaitingWork = this.hasWaitingWork();
     if (next === undefined) this.release(queue);
     else {
       if (next.queue !== queue) {
@@ -197,7 +209,7 @@ export class Cpu {
   }
 
   /** Whether any work waits for a core. */
-  private isWanted(): boolean {
+  private hasWaitingWork(): boolean {
     const { queues } = this;
     for (let i = 0; i < queues.length; i++) if (queues[i]!.waiting > 0) return true;
     return false;
@@ -217,15 +229,15 @@ export class Cpu {
     if (this.usedUs < this.quotaUs) return true;
     if (this.throttledSinceUs === undefined) {
       this.throttledSinceUs = this.nowUs;
-      this.simulator.scheduleAt((period + 1) * this.quotaPeriodUs, this.startWaiting, undefined);
+      this.simulator.scheduleAt((period + 1) * this.quotaPeriodUs, this.endThrottling, undefined);
     }
     return false;
   }
 
-  private readonly startWaiting = (): void => {
+  private readonly endThrottling = (): void => {
     const pauseUs = this.nowUs - this.throttledSinceUs!;
     this.throttledSinceUs = undefined;
-    while (this.running < this.cores && this.hasQuota()) {
+    while (this.busyCores < this.cores && this.hasQuota()) {
       const next = this.takeNext(undefined, 0);
       if (next === undefined) return;
       // After the pause, each core has to get going as if its program had slept.
@@ -248,7 +260,8 @@ export class Cpu {
       if (queue.ready && (next === undefined || queue.accountUs < next.accountUs)) next = queue;
     }
     if (next === undefined) return undefined;
-    this.leastUs = Math.max(this.leastUs, next.accountUs);
+    this.minAccountUs = Math.max(this.minAccountUs, next.accountUs);
+    // The holder keeps the core for the rest of its stint, unless it has had much more CPU time than the other program.
     if (holder?.ready && stintUs < STINT_US && holder.accountUs - next.accountUs <= WAKE_UP_GRANULARITY_US) {
       return holder.take();
     }

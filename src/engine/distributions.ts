@@ -59,12 +59,12 @@ function rawSampler(of: DurationDistribution, stream: Stream): Sampler {
     case 'empirical': {
       const sorted = Float64Array.from(of.samplesUs).sort();
       invariant(sorted.length > 0, 'empirical: needs a sample');
-      const top = sorted.length - 1;
+      const lastIndex = sorted.length - 1;
       return () => {
-        const place = stream.uniform() * top;
-        const below = Math.floor(place);
+        const position = stream.uniform() * lastIndex;
+        const below = Math.floor(position);
         const low = sorted[below]!;
-        return low + (place - below) * (sorted[below < top ? below + 1 : top]! - low);
+        return low + (position - below) * (sorted[below < lastIndex ? below + 1 : lastIndex]! - low);
       };
     }
     case 'histogram': {
@@ -76,10 +76,10 @@ function rawSampler(of: DurationDistribution, stream: Stream): Sampler {
       invariant(total > 0, 'mixture: weights must add up to more than 0');
       const samplers = of.parts.map((part) => rawSampler(part.of, stream));
       return () => {
-        let place = stream.uniform() * total;
+        let position = stream.uniform() * total;
         for (let i = 0; i < samplers.length - 1; i++) {
-          place -= of.parts[i]!.weight;
-          if (place < 0) return samplers[i]!();
+          position -= of.parts[i]!.weight;
+          if (position < 0) return samplers[i]!();
         }
         return samplers[samplers.length - 1]!();
       };
@@ -104,11 +104,11 @@ export function meanUs(of: DurationDistribution): number {
     case 'empirical': {
       // The mean of the piecewise linear inverse: trapezoids between neighbouring samples.
       const sorted = Float64Array.from(of.samplesUs).sort();
-      const top = sorted.length - 1;
-      if (top === 0) return sorted[0]!;
+      const lastIndex = sorted.length - 1;
+      if (lastIndex === 0) return sorted[0]!;
       let sum = 0;
-      for (let i = 0; i < top; i++) sum += (sorted[i]! + sorted[i + 1]!) / 2;
-      return sum / top;
+      for (let i = 0; i < lastIndex; i++) sum += (sorted[i]! + sorted[i + 1]!) / 2;
+      return sum / lastIndex;
     }
     case 'histogram':
       return new HistogramCurve(of.buckets).meanUs;

@@ -11,6 +11,7 @@ export type DisturbedSettings<Settings> = { readonly [Name in keyof Settings]?: 
 /**
  * The disturbances that act on one thing (a host's interface, a link, a member), and the settings that result from them.
  *
+ * A *disturbance* is a temporary change of settings, such as the delay that a fault adds.
  * A setting has the worst value that any active disturbance gives it, or its undisturbed value if none does. Ending a
  * disturbance removes only that one, so they may overlap in any order and leave no trace once all have ended.
  */

@@ -83,7 +83,7 @@ function scaleByPowerOfTwo(value: number, k: number): number {
 }
 
 /** Beyond this many standard deviations, a double cannot tell the share from 0 or 1. */
-const FARTHEST = 8;
+const MAX_Z = 8;
 const SQRT_2_PI = 2.5066282746310002;
 
 /**
@@ -92,8 +92,8 @@ const SQRT_2_PI = 2.5066282746310002;
  * Source: G. Marsaglia, Evaluating the Normal Distribution, Journal of Statistical Software 11(4), 2004.
  */
 export function shareBelow(z: number): number {
-  if (z < -FARTHEST) return 0;
-  if (z > FARTHEST) return 1;
+  if (z < -MAX_Z) return 0;
+  if (z > MAX_Z) return 1;
   let term = z;
   let sum = z;
   for (let n = 3; Math.abs(term) > 1e-17; n += 2) {
@@ -103,10 +103,10 @@ export function shareBelow(z: number): number {
   return 0.5 + (sum * exp((-z * z) / 2)) / SQRT_2_PI;
 }
 
-/** The inverse of `shareBelow`. */
+/** The z below which this share of a standard normal distribution lies, found by bisection. */
 export function normalQuantile(share: number): number {
-  let low = -FARTHEST;
-  let high = FARTHEST;
+  let low = -MAX_Z;
+  let high = MAX_Z;
   for (let i = 0; i < 55; i++) {
     const middle = (low + high) / 2;
     if (shareBelow(middle) < share) low = middle;

@@ -11,7 +11,7 @@ const SEQUENCE_LIMIT = 2 ** 53 / EVENT_ID_LIMIT;
  * came. The queue is several times faster than a heap of objects (`npm run bench -- engine`), because:
  * - keys are contiguous in memory, with siblings next to each other (the root has index 1);
  * - the earlier child is found by arithmetic instead of a branch that the CPU could not predict;
- * - `pop` leaves the root open, and a `push` right after it starts there: one walk through the heap instead of two.
+ * - `pop` leaves the root open (vacant), and a `push` right after it starts there: one walk through the heap instead of two.
  */
 export class EventQueue {
   /** Event times by heap index. The entry after the last one is Infinity, so that every parent has two children to compare. */
@@ -57,20 +57,20 @@ export class EventQueue {
       this.sink(1, timeUs, ticket);
       return;
     }
-    let place = ++this.count;
-    if (place + 2 > this.times.length) this.grow();
+    let index = ++this.count;
+    if (index + 2 > this.times.length) this.grow();
     const { times, tickets } = this;
     // A new event has the highest sequence, so it only rises past strictly later times.
-    while (place > 1) {
-      const parent = place >> 1;
+    while (index > 1) {
+      const parent = index >> 1;
       const parentUs = times[parent]!;
       if (parentUs <= timeUs) break;
-      times[place] = parentUs;
-      tickets[place] = tickets[parent]!;
-      place = parent;
+      times[index] = parentUs;
+      tickets[index] = tickets[parent]!;
+      index = parent;
     }
-    times[place] = timeUs;
-    tickets[place] = ticket;
+    times[index] = timeUs;
+    tickets[index] = ticket;
   }
 
   /** Removes the earliest event and returns its id; -1 if there is none. */
@@ -86,15 +86,15 @@ export class EventQueue {
     if (this.rootIsOpen) this.closeRoot();
     const { times, tickets, count } = this;
     let kept = 0;
-    for (let place = 1; place <= count; place++) {
-      if (isDead(idOf(tickets[place]!))) continue;
+    for (let index = 1; index <= count; index++) {
+      if (isDead(idOf(tickets[index]!))) continue;
       kept++;
-      times[kept] = times[place]!;
-      tickets[kept] = tickets[place]!;
+      times[kept] = times[index]!;
+      tickets[kept] = tickets[index]!;
     }
     times.fill(Number.POSITIVE_INFINITY, kept + 1, count + 1);
     this.count = kept;
-    for (let place = kept >> 1; place >= 1; place--) this.sink(place, times[place]!, tickets[place]!);
+    for (let index = kept >> 1; index >= 1; index--) this.sink(index, times[index]!, tickets[index]!);
   }
 
   /** Fills the open root with the last event and lets it sink. */
@@ -106,11 +106,12 @@ export class EventQueue {
     if (last > 1) this.sink(1, timeUs, this.tickets[last]!);
   }
 
-  private sink(open: number, timeUs: number, ticket: number): void {
+  /** Puts an event into the vacant entry at `startIndex`, and sifts it down. */
+  private sink(startIndex: number, timeUs: number, ticket: number): void {
     const { times, tickets, count } = this;
-    let place = open;
+    let index = startIndex;
     for (;;) {
-      const left = place << 1;
+      const left = index << 1;
       if (left > count) break;
       const leftUs = times[left]!;
       const rightUs = times[left + 1]!;
@@ -119,12 +120,12 @@ export class EventQueue {
         left + (Number(rightUs < leftUs) | (Number(rightUs === leftUs) & Number(tickets[left + 1]! < tickets[left]!)));
       const earlierUs = times[earlier]!;
       if (earlierUs > timeUs || (earlierUs === timeUs && tickets[earlier]! > ticket)) break;
-      times[place] = earlierUs;
-      tickets[place] = tickets[earlier]!;
-      place = earlier;
+      times[index] = earlierUs;
+      tickets[index] = tickets[earlier]!;
+      index = earlier;
     }
-    times[place] = timeUs;
-    tickets[place] = ticket;
+    times[index] = timeUs;
+    tickets[index] = ticket;
   }
 
   private grow(): void {
@@ -142,15 +143,15 @@ export class EventQueue {
     if (this.rootIsOpen) this.closeRoot();
     const { tickets, count } = this;
     invariant(count < SEQUENCE_LIMIT, 'too many pending events', { count });
-    const places = Array.from({ length: count }, (_, i) => i + 1).sort((a, b) => tickets[a]! - tickets[b]!);
-    places.forEach((place, sequence) => {
-      tickets[place] = sequence * EVENT_ID_LIMIT + idOf(tickets[place]!);
+    const indexes = Array.from({ length: count }, (_, i) => i + 1).sort((a, b) => tickets[a]! - tickets[b]!);
+    indexes.forEach((index, sequence) => {
+      tickets[index] = sequence * EVENT_ID_LIMIT + idOf(tickets[index]!);
     });
     this.nextSequence = count;
   }
 }
 
-/** The remainder, calculated by hand because % on doubles calls into the C library. */
+/** `ticket % EVENT_ID_LIMIT`, calculated by hand because % on doubles calls into the C library. */
 function idOf(ticket: number): number {
   // `| 0` tells V8 that it is a small integer.
   return (ticket - Math.floor(ticket / EVENT_ID_LIMIT) * EVENT_ID_LIMIT) | 0;

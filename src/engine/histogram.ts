@@ -1,3 +1,9 @@
+/*
+ * Turns a Prometheus histogram of durations into a distribution that can be sampled.
+ * Each bucket bound gives a point (z, log(bound)), where z is the standard normal quantile of the share of values up to the
+ * bound. Straight *pieces* join these points. A sample is exp(curve(z)) for a standard normal draw z.
+ */
+
 import { exp, log, normalQuantile, shareBelow } from './elementary.js';
 import { invariant } from './invariant.js';
 import type { Stream } from './streams.js';
@@ -19,7 +25,7 @@ interface Piece {
  * A smooth distribution with exactly as many values in each bucket as were counted.
  *
  * Within a bucket, values are lognormal, with the parameters that both of its bounds give. The first and the last bucket
- * have only one bound, and continue their neighbours. So a lognormal distribution comes back as it was. The mean of 18
+ * have only one bound, and continue their neighbours. So a lognormal distribution is recovered from its histogram. The mean of 18
  * measured fsync histograms comes out within 4 %; with values spread evenly in each bucket, it would be up to 12 % off.
  *
  * Model: a histogram does not say how long the values in its last, open bucket were. They are assumed to continue the
@@ -52,6 +58,7 @@ export class HistogramCurve {
   }
 
   get meanUs(): number {
+    // Each piece adds exp(logUs - slope * atZ + slope^2 / 2) * (Φ(toZ - slope) - Φ(fromZ - slope)), with the normal CDF Φ.
     let sum = 0;
     let fromZ = Number.NEGATIVE_INFINITY;
     for (const { toZ, atZ, logUs, slope } of this.pieces) {
@@ -78,6 +85,7 @@ function piecesThrough(bounds: readonly HistogramBucket[], total: number): reado
     // Without values between two bounds, the piece has no width, and no draw falls into it.
     return { toZ: z, atZ: z, logUs, slope: z > before.z ? (logUs - before.logUs) / (z - before.z) : 0 };
   });
+  // A tail with values continues the nearest positive slope, or else doubles per unit of z. An empty tail is flat.
   const slopes = between.map(({ slope }) => slope).filter((slope) => slope > 0);
   const first = points[0]!;
   const last = points.at(-1)!;

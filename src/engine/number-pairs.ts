@@ -2,7 +2,7 @@
 export class NumberPairs {
   /** The pairs, one after another, in a ring whose length is a power of two. */
   private ring = new Float64Array(8);
-  /** The end of the ring, to wrap places with `&`. */
+  /** The last index of the ring, to wrap indexes with `&`. */
   private mask = 7;
   /** Index of the first pair. */
   private head = 0;
@@ -14,9 +14,9 @@ export class NumberPairs {
 
   push(first: number, second: number): void {
     if (this.count * 2 > this.mask) this.grow();
-    const place = (this.head + 2 * this.count) & this.mask;
-    this.ring[place] = first;
-    this.ring[place + 1] = second;
+    const index = (this.head + 2 * this.count) & this.mask;
+    this.ring[index] = first;
+    this.ring[index + 1] = second;
     this.count++;
   }
 
@@ -36,9 +36,9 @@ export class NumberPairs {
   }
 
   set(position: number, first: number, second: number): void {
-    const place = (this.head + 2 * position) & this.mask;
-    this.ring[place] = first;
-    this.ring[place + 1] = second;
+    const index = (this.head + 2 * position) & this.mask;
+    this.ring[index] = first;
+    this.ring[index + 1] = second;
   }
 
   clear(): void {

@@ -1,10 +1,10 @@
 /** How many items of a sorted list come first, namely those for which `isBefore` holds: a binary search. */
 export function partitionPoint<T>(items: readonly T[], isBefore: (item: T) => boolean): number {
-  return partitionPointOf(items.length, (place) => isBefore(items[place]!));
+  return partitionPointOf(items.length, (index) => isBefore(items[index]!));
 }
 
-/** The same for the numbers from 0 to `length` - 1. */
-export function partitionPointOf(length: number, isBefore: (place: number) => boolean): number {
+/** The first index in 0 .. `length` - 1 for which `isBefore` is false, or `length` if there is none. */
+export function partitionPointOf(length: number, isBefore: (index: number) => boolean): number {
   let low = 0;
   let high = length;
   while (low < high) {

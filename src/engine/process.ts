@@ -8,11 +8,12 @@ import type { Simulator } from './simulator.js';
  *       yield* sleep(simulator, 600);
  *     });
  *
- * The generator yields functions that start something and call `done` once, immediately or later.
+ * The generator yields *starts*: functions that begin an operation and call `done` once with its *answer*,
+ * immediately or later.
  *
- * What runs often has to be a method or a function of its own, not a `function*` expression within other code. V8 gives every
- * evaluation of such an expression a hidden class. These live where garbage is rarely collected, and until then they keep
- * everything alive that the function can see.
+ * A generator that runs often must be a method or a top-level function, not a `function*` expression inside other code. V8 gives
+ * every evaluation of such an expression a hidden class. These live in the old generation, and keep the whole closure alive
+ * until the next major garbage collection.
  */
 export type Start<T> = (done: (value: T) => void) => void;
 
@@ -25,7 +26,8 @@ export interface Process<R = void> {
 /**
  * A process that starts one thing and returns its answer.
  *
- * There are millions of them, so this is not a generator: it takes a fraction of the memory, as its own result of `next`.
+ * There are millions of them, so this is not a generator: the object is both the iterator and the result of its
+ * `next`, which takes a fraction of the memory.
  */
 class Waiting<T> {
   done = false;
@@ -65,9 +67,9 @@ export function all<R>(processes: readonly Process<R>[]): Process<R[]> {
     const results = new Array<R>(processes.length);
     let left = processes.length;
     if (left === 0) done(results);
-    processes.forEach((process, place) => {
+    processes.forEach((process, index) => {
       spawn(process, (result) => {
-        results[place] = result;
+        results[index] = result;
         if (--left === 0) done(results);
       });
     });
@@ -76,14 +78,15 @@ export function all<R>(processes: readonly Process<R>[]): Process<R[]> {
 
 /** Starts a process. `finished` receives its return value. */
 export function spawn<R>(process: Process<R>, finished?: (result: R) => void): void {
-  (context === undefined ? new Run(process, finished) : new RunInContext(process, finished)).goOn(undefined);
+  (context === undefined ? new Runner(process, finished) : new ContextRunner(process, finished)).resume(undefined);
 }
 
 let context: object | undefined;
 
 /**
- * The context of the running process, which follows causality. A process inherits it from the one that spawns or wakes it, and keeps
- * its own while it waits for anything else, such as a timer. Undefined unless `inContext` has begun one.
+ * The context of the running process: an opaque object that follows cause and effect, like a tracing context. A process
+ * inherits the context of the process that spawns or wakes it, and keeps its own while it waits for anything else, such as a
+ * timer. Undefined unless `inContext` has set a context.
  */
 export const currentContext = (): object | undefined => context;
 
@@ -102,8 +105,8 @@ export function inContext(own: object | undefined, run: () => void): void {
   }
 }
 
-/** A process that has been started. */
-class Run<R> {
+/** Drives a process that has been spawned. */
+class Runner<R> {
   private readonly process: Process<R>;
   private readonly finished: ((result: R) => void) | undefined;
   /** Whether a start is being called, so that its answer has to wait until it returns. */
@@ -117,7 +120,7 @@ class Run<R> {
   }
 
   /** Continues with an answer, until the process waits for one that is not there yet. */
-  goOn(answer: unknown): void {
+  resume(answer: unknown): void {
     // Answers that come immediately are handled in this loop; with recursion, a long chain would overflow the stack.
     for (;;) {
       const step = this.process.next(answer);
@@ -127,7 +130,7 @@ class Run<R> {
       }
       this.isStarting = true;
       this.isAnswered = false;
-      (step.value as Start<unknown>)(this.take);
+      (step.value as Start<unknown>)(this.onAnswer);
       this.isStarting = false;
       if (!this.isAnswered) return;
       answer = this.answer;
@@ -135,20 +138,20 @@ class Run<R> {
     }
   }
 
-  private readonly take = (answer: unknown): void => {
+  private readonly onAnswer = (answer: unknown): void => {
     if (this.isStarting) {
       this.isAnswered = true;
       this.answer = answer;
-    } else this.goOn(answer);
+    } else this.resume(answer);
   };
 }
 
-class RunInContext<R> extends Run<R> {
+class ContextRunner<R> extends Runner<R> {
   private context: object | undefined = undefined;
 
-  override goOn(answer: unknown): void {
+  override resume(answer: unknown): void {
     inContext(context ?? this.context, () => {
-      super.goOn(answer);
+      super.resume(answer);
       this.context = context;
     });
   }

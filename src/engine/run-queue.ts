@@ -1,3 +1,10 @@
+/*
+ * The CPU work of one simulated Go program. A *task* stands for a runnable goroutine: it takes CPU time, in one or more
+ * *slices*, and then calls its handler.
+ * The queue also counts *spinning*: the CPU time that a thread spends looking for work before it sleeps. A thread spins only
+ * while a core is free, so spinning is measured on the *idle clock* (`Cpu.idleUs`), which stops while all cores are busy.
+ */
+
 import { Fifo } from './fifo.js';
 import type { Handler, SimEvent } from './simulator.js';
 
@@ -54,9 +61,10 @@ export class RunQueue {
   private readonly interrupted = new Fifo<Task>();
   /** Go's runnext, one per core: tasks that run before those in `line`, the newest first. */
   private readonly next: Task[] = [];
+  /** The ordinary queue of runnable tasks. */
   private readonly line = new Fifo<Task>();
   /** Tasks that have used up their slice; they continue after all others. */
-  private readonly continued = new Fifo<Task>();
+  private readonly preempted = new Fifo<Task>();
   private spare: Task | undefined = undefined;
   /** When the last piece of work ended, µs. */
   idleSinceUs = 0;
@@ -66,12 +74,12 @@ export class RunQueue {
   /** How many threads of the program have a core. */
   private threads = 0;
   /**
-   * At place n: how long a core had been free (`Cpu.idleUs`) when the program last went down to n threads for want of
-   * work; Infinity if it had work, -Infinity if it never had more threads.
+   * At index n: the idle clock when the program last went from n + 1 threads to n, µs, which is when that thread began to spin.
+   * Infinity if work was still waiting, so that it did not spin; -Infinity if the program never had more than n threads.
    */
   private readonly idleUsAtEnd: Float64Array;
-  /** When the last search for work that has been counted ended, as `idleUsAtEnd` counts time. */
-  private spunToUs = Number.NEGATIVE_INFINITY;
+  /** Spinning has been counted up to this time on the idle clock, µs, so that overlapping spins count once. */
+  private spinCountedToUs = Number.NEGATIVE_INFINITY;
 
   /** Whether the program gets a core before all others, however much CPU time it has had. */
   readonly goesFirst: boolean;
@@ -93,7 +101,7 @@ export class RunQueue {
   get waitingUs(): number {
     let us = 0;
     for (const { leftUs } of this.next) us += leftUs;
-    for (const tasks of [this.interrupted, this.line, this.continued]) {
+    for (const tasks of [this.interrupted, this.line, this.preempted]) {
       for (let i = 0; i < tasks.length; i++) us += tasks.at(i).leftUs;
     }
     return us;
@@ -112,11 +120,11 @@ export class RunQueue {
   /**
    * Adds work that runs before the work in `line`.
    *
-   * @param places how many tasks can do so; if there are more, the oldest one moves to the end of `line`
+   * @param maxNextTasks how many tasks can do so; if there are more, the oldest one moves to the end of `line`
    */
-  pushNext(places: number, task: Task): void {
+  pushNext(maxNextTasks: number, task: Task): void {
     this.waiting++;
-    if (this.next.length === places) this.line.push(this.next.shift()!);
+    if (this.next.length === maxNextTasks) this.line.push(this.next.shift()!);
     this.next.push(task);
   }
 
@@ -125,7 +133,7 @@ export class RunQueue {
     this.waiting--;
     if (this.interrupted.length > 0) return this.interrupted.shift();
     if (this.next.length > 0) return this.next.pop();
-    return this.line.shift() ?? this.continued.shift();
+    return this.line.shift() ?? this.preempted.shift();
   }
 
   /**
@@ -140,11 +148,11 @@ export class RunQueue {
     const spinEndUs = sinceUs + this.spinUs;
     // biome-ignore lint/complexity/useMathMinMax: Math.min checks for NaN and -0, and this runs for most events.
     const endUs = spinEndUs < idleUs ? spinEndUs : idleUs;
-    const { spunToUs } = this;
-    if (endUs <= spunToUs) return 0;
-    this.spunToUs = endUs;
+    const { spinCountedToUs } = this;
+    if (endUs <= spinCountedToUs) return 0;
+    this.spinCountedToUs = endUs;
     // biome-ignore lint/complexity/useMathMinMax: as above.
-    const spunUs = endUs - (sinceUs > spunToUs ? sinceUs : spunToUs);
+    const spunUs = endUs - (sinceUs > spinCountedToUs ? sinceUs : spinCountedToUs);
     if (spunUs <= 0) return 0;
     this.busyUs += spunUs;
     return spunUs;
@@ -169,7 +177,7 @@ export class RunQueue {
     if (this.state === 'running') {
       if (task.ranUs >= GOROUTINE_SLICE_US) {
         task.ranUs = 0;
-        this.continued.push(task);
+        this.preempted.push(task);
         return false;
       }
     }
@@ -187,12 +195,12 @@ export class RunQueue {
 
   kill(): void {
     this.state = 'killed';
-    for (const queue of [this.interrupted, this.line, this.continued]) queue.drain();
+    for (const queue of [this.interrupted, this.line, this.preempted]) queue.drain();
     this.next.length = 0;
     this.waiting = 0;
   }
 
-  /** A new piece of work, which then has to start or to enter the queue. */
+  /** Creates a task, or reuses a finished one. The caller must start or enqueue it. */
   task(leftUs: number, handler: Handler<never>, payload: unknown): Task {
     this.open++;
     const task = this.spare ?? this.newTask();

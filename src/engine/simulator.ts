@@ -1,3 +1,10 @@
+/*
+ * The discrete-event simulator. For speed, pending events are kept in two places:
+ * - the *list*: a short sorted linked list of the earliest events, as `SimEvent` objects;
+ * - the *queue*: a heap of all later events and of all timers (events that can be cancelled). The heap stores only a time and a
+ * *slot*: an index into the arrays `handlers`, `payloads` and `timers`.
+ */
+
 import { EVENT_ID_LIMIT, EventQueue } from './event-queue.js';
 import { invariant, violated } from './invariant.js';
 import { Streams } from './streams.js';
@@ -12,16 +19,17 @@ export type Handler<T> = (payload: T) => void;
 const NO_SLOT = 0;
 /** A timer is `serial * EVENT_ID_LIMIT + slot`, exact in a double. */
 const SERIAL_LIMIT = 2 ** 53 / EVENT_ID_LIMIT;
+/** Cancelled timers are purged from the queue only if there are more than this many. */
 const PURGE_FLOOR = 1024;
-/** The list of the next events is searched one by one, and is shortened when a new event has passed more than this many. */
-const MAX_PASSED = 16;
-/** How many events are in it, at most, after it was shortened or refilled. */
-const KEPT_LISTED = 8;
+/** The list is shortened when an insertion has to walk past more than this many events. */
+const MAX_INSERT_STEPS = 16;
+/** The maximum length of the list after it was shortened or refilled. */
+const SHORT_LIST_LENGTH = 8;
 
 /** Looks at a run from outside, and may end it with an error. @returns the number of events until it is called again, >= 1 */
 export type PeriodicCheck = (nowUs: number) => number;
 
-const FIRST_WATCH_EVENTS = 256;
+const EVENTS_BEFORE_FIRST_CHECK = 256;
 let periodicCheck: PeriodicCheck = () => 2 ** 29;
 
 /** Sets the periodic check of all simulators in this thread. It cannot change what they do. */
@@ -35,8 +43,9 @@ export class SimEvent {
   timeUs = Number.POSITIVE_INFINITY;
   handler: Handler<never>;
   payload: unknown;
+  /** The next event in the list. */
   after: SimEvent | undefined = undefined;
-  /** Whether it goes back to the simulator's spare ones when it has left the list. */
+  /** Whether the object is from the simulator's pool, to which it returns when it leaves the list. */
   isLent = false;
 
   constructor(handler: Handler<never> = () => {}, payload?: unknown) {
@@ -54,20 +63,20 @@ export class SimEvent {
 export class Simulator {
   readonly streams: Streams;
   private now = 0;
-  private ran = 0;
-  /** What `ran` would be if no event had gone straight to the list since the last `refill`. */
-  private ranFromQueue = 0;
+  private eventsRun = 0;
+  /** What `eventsRun` would be if no event had gone straight to the list since the last `refill`. */
+  private eventsRunFromQueue = 0;
   private stopping = false;
-  private untilCheck = FIRST_WATCH_EVENTS;
+  private eventsUntilCheck = EVENTS_BEFORE_FIRST_CHECK;
   /** Sentinel before the first event of the list. */
   private readonly start = new SimEvent();
   /** Sentinel after the last one. */
   private readonly end = new SimEvent();
-  /** The first object that can be used again. */
+  /** The pool of unused event objects, linked by `after`. */
   private spare: SimEvent | undefined = undefined;
   private readonly queue = new EventQueue();
   /** Time of the first event in the queue. It lies after those of all events in the list. */
-  private queuedUs = Number.POSITIVE_INFINITY;
+  private firstQueuedUs = Number.POSITIVE_INFINITY;
   // What is in the queue, by slot. A free slot has no handler.
   private readonly handlers: (Handler<never> | undefined)[] = [undefined];
   private readonly payloads: unknown[] = [undefined];
@@ -89,7 +98,7 @@ export class Simulator {
   }
 
   get eventCount(): number {
-    return this.ran;
+    return this.eventsRun;
   }
 
   get pendingCount(): number {
@@ -105,8 +114,8 @@ export class Simulator {
 
   /** As `schedule`, at an absolute virtual time >= now. */
   scheduleAt<T>(timeUs: number, handler: Handler<T>, payload: T): void {
-    this.check(timeUs);
-    if (timeUs < this.queuedUs) this.list(timeUs, this.lend(handler as Handler<never>, payload));
+    this.checkTime(timeUs);
+    if (timeUs < this.firstQueuedUs) this.insertIntoList(timeUs, this.lend(handler as Handler<never>, payload));
     else this.enqueue(timeUs, handler as Handler<never>, payload);
   }
 
@@ -116,17 +125,17 @@ export class Simulator {
    */
   scheduleOwn(delayUs: number, event: SimEvent): void {
     const timeUs = this.now + delayUs;
-    if (timeUs < this.queuedUs) this.list(timeUs, event);
+    if (timeUs < this.firstQueuedUs) this.insertIntoList(timeUs, event);
     else this.enqueue(timeUs, event.handler, event.payload);
   }
 
   /** As `schedule`, but returns a handle for `cancel`. */
   startTimer<T>(delayUs: number, handler: Handler<T>, payload: T): Timer {
     const timeUs = this.now + delayUs;
-    this.check(timeUs);
-    if (timeUs < this.queuedUs) {
+    this.checkTime(timeUs);
+    if (timeUs < this.firstQueuedUs) {
       this.moveToQueue(timeUs);
-      this.queuedUs = timeUs;
+      this.firstQueuedUs = timeUs;
     }
     const slot = this.enqueue(timeUs, handler as Handler<never>, payload);
     this.timerSerial = this.timerSerial + 1 === SERIAL_LIMIT ? 1 : this.timerSerial + 1;
@@ -162,18 +171,18 @@ export class Simulator {
     const lastUs = Math.min(untilUs, Number.MAX_VALUE);
     this.stopping = false;
     while (!this.stopping) {
-      if (--this.untilCheck <= 0) this.untilCheck = periodicCheck(this.now);
+      if (--this.eventsUntilCheck <= 0) this.eventsUntilCheck = periodicCheck(this.now);
       const event = start.after!;
       const { timeUs } = event;
       // The end of the list lies at Infinity.
       if (timeUs > lastUs) {
-        if (this.queuedUs > lastUs) break;
+        if (this.firstQueuedUs > lastUs) break;
         this.runQueued();
         continue;
       }
       start.after = event.after;
       this.now = timeUs;
-      this.ran++;
+      this.eventsRun++;
       if (event.isLent) this.runLent(event);
       else (event.handler as Handler<unknown>)(event.payload);
     }
@@ -187,9 +196,9 @@ export class Simulator {
   }
 
   private runQueued(): void {
-    const { queue, handlers, payloads, queuedUs } = this;
+    const { queue, handlers, payloads, firstQueuedUs } = this;
     const slot = queue.pop();
-    this.queuedUs = queue.nextTimeUs;
+    this.firstQueuedUs = queue.nextTimeUs;
     const handler = handlers[slot];
     this.free(slot);
     if (handler === undefined) {
@@ -199,8 +208,9 @@ export class Simulator {
     const payload = payloads[slot];
     handlers[slot] = undefined;
     payloads[slot] = undefined;
-    this.now = queuedUs;
-    if (++this.ran > ++this.ranFromQueue) this.refill();
+    this.now = firstQueuedUs;
+    // Refill only if the list is in use: some event has bypassed the queue since the last refill.
+    if (++this.eventsRun > ++this.eventsRunFromQueue) this.refill();
     (handler as Handler<unknown>)(payload);
   }
 
@@ -212,29 +222,29 @@ export class Simulator {
    */
   private refill(): void {
     const { queue, handlers, payloads } = this;
-    this.ranFromQueue = this.ran;
-    for (let moved = 0; moved < KEPT_LISTED; moved++) {
+    this.eventsRunFromQueue = this.eventsRun;
+    for (let moved = 0; moved < SHORT_LIST_LENGTH; moved++) {
       const slot = queue.soleFirstId;
       if (slot === -1 || this.timers[slot] !== NO_TIMER) return;
-      this.list(this.queuedUs, this.lend(handlers[slot]!, payloads[slot]));
+      this.insertIntoList(this.firstQueuedUs, this.lend(handlers[slot]!, payloads[slot]));
       handlers[slot] = undefined;
       payloads[slot] = undefined;
       this.free(queue.pop());
-      this.ranFromQueue++;
-      this.queuedUs = queue.nextTimeUs;
+      this.eventsRunFromQueue++;
+      this.firstQueuedUs = queue.nextTimeUs;
     }
   }
 
-  private check(timeUs: number): void {
+  private checkTime(timeUs: number): void {
     // Math.floor, because % calls into the C library. NaN and Infinity fail the second check.
-    if (timeUs < this.now || timeUs - Math.floor(timeUs) !== 0) this.refuse(timeUs);
+    if (timeUs < this.now || timeUs - Math.floor(timeUs) !== 0) this.refuseTime(timeUs);
   }
 
-  private refuse(timeUs: number): never {
+  private refuseTime(timeUs: number): never {
     violated('an event must lie in the future, on a whole µs', { timeUs, nowUs: this.now });
   }
 
-  private list(timeUs: number, event: SimEvent): void {
+  private insertIntoList(timeUs: number, event: SimEvent): void {
     event.timeUs = timeUs;
     let before = this.start;
     let after = before.after!;
@@ -246,12 +256,12 @@ export class Simulator {
     }
     event.after = after;
     before.after = event;
-    if (passed > MAX_PASSED) this.shorten();
+    if (passed > MAX_INSERT_STEPS) this.shortenList();
   }
 
-  private shorten(): void {
+  private shortenList(): void {
     let event = this.start.after!;
-    for (let kept = 0; kept < KEPT_LISTED; kept++) event = event.after!;
+    for (let kept = 0; kept < SHORT_LIST_LENGTH; kept++) event = event.after!;
     this.moveToQueue(event.timeUs);
   }
 
@@ -262,7 +272,7 @@ export class Simulator {
     let event = before.after!;
     if (event === this.end) return;
     before.after = this.end;
-    this.queuedUs = event.timeUs;
+    this.firstQueuedUs = event.timeUs;
     while (event !== this.end) {
       this.enqueue(event.timeUs, event.handler, event.payload);
       const after = event.after!;
@@ -271,6 +281,7 @@ export class Simulator {
     }
   }
 
+  /** Takes an event object from the pool; `takeBack` returns it. */
   private lend(handler: Handler<never>, payload: unknown): SimEvent {
     const event = this.spare ?? new SimEvent();
     this.spare = event.after;
@@ -318,7 +329,7 @@ export class Simulator {
       this.free(slot);
       return true;
     });
-    this.queuedUs = this.queue.nextTimeUs;
+    this.firstQueuedUs = this.queue.nextTimeUs;
     this.cancelled = 0;
   }
 }

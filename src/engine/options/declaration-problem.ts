@@ -47,29 +47,32 @@ function problemOf(name: string, option: unknown): string | undefined {
   if (!isMap(option)) return `expected a declaration such as ${EXAMPLE}`;
   const { type, help, words, of } = option;
   if (typeof type !== 'string' || !Object.hasOwn(KEYS, type)) {
-    return `expected a type, one of ${Object.keys(KEYS).join(', ')}${meant(type, Object.keys(KEYS))}`;
+    return `expected a type, one of ${Object.keys(KEYS).join(', ')}${didYouMean(type, Object.keys(KEYS))}`;
   }
   const known = [...COMMON, ...KEYS[type as OptionDeclaration['type']]!];
   const unknown = Object.keys(option).find((key) => !known.includes(key));
-  if (unknown !== undefined) return `expected one of ${known.join(', ')}, found ${unknown}${meant(unknown, known)}`;
+  if (unknown !== undefined)
+    return `expected one of ${known.join(', ')}, found ${unknown}${didYouMean(unknown, known)}`;
   if (typeof help !== 'string' || help.trim() === '') return 'expected a help text, found none';
   if (known.includes('words') && !(Array.isArray(words) && words.length > 0 && words.every(isText))) {
     return 'expected a list of words';
   }
-  const inner = type === 'map' ? declarationProblem(of) : undefined;
-  const element = type === 'list' ? problemOf(name, isMap(of) ? { help, ...of } : of) : undefined;
-  if (inner !== undefined || element !== undefined) return inner ?? element;
+  // Maps and lists declare their contents in `of`.
+  const mapProblem = type === 'map' ? declarationProblem(of) : undefined;
+  const elementProblem = type === 'list' ? problemOf(name, isMap(of) ? { help, ...of } : of) : undefined;
+  if (mapProblem !== undefined || elementProblem !== undefined) return mapProblem ?? elementProblem;
+  // The default must satisfy the whole declaration; a bound only has to be a value of the type.
   for (const key of ['default', ...RANGE]) {
     const value = option[key];
     if (value === undefined) continue;
-    const plain = key === 'default' ? option : { type, help };
-    const [problem] = optionProblems({ [name]: plain as unknown as OptionDeclaration }, { [name]: value });
+    const checkedAs = key === 'default' ? option : { type, help };
+    const [problem] = optionProblems({ [name]: checkedAs as unknown as OptionDeclaration }, { [name]: value });
     if (problem !== undefined) return `${key}: expected ${problem.expected}, found ${JSON.stringify(value)}`;
   }
   return undefined;
 }
 
-function meant(word: unknown, known: readonly string[]): string {
+function didYouMean(word: unknown, known: readonly string[]): string {
   const close = typeof word === 'string' ? nearest(word, known) : undefined;
   return close === undefined ? '' : `; did you mean ${close}?`;
 }

@@ -16,7 +16,7 @@ export type OptionDeclaration = OptionType & {
   readonly optional?: string;
   /** Name of another option in the same declaration. A value above that option's is pointless and is reported to the user. */
   readonly atMost?: string;
-  /** What each of its words is called in a sentence about the scenario: `{ put: 'writes' }`. */
+  /** How the prose description of a scenario names each allowed value: `{ put: 'writes' }`. */
   readonly inWords?: Readonly<Record<string, string>>;
 };
 // An option with neither `default` nor `optional` is required.
@@ -66,7 +66,7 @@ export type OptionType =
   | MapType
   /** A map whose keys are any names. */
   | { readonly type: 'names'; readonly of: OptionType }
-  /** The first type that takes the value. */
+  /** The first type that accepts the value. */
   | { readonly type: 'any-of'; readonly of: readonly OptionType[] }
   | { readonly type: 'anything' }
   | DerivedType;
@@ -76,16 +76,21 @@ export interface MapType {
   readonly of: OptionDeclarations;
   /** Keeps only the options that were written. Whoever merges several such maps fills in the defaults. */
   readonly isLayer?: true;
-  /** All other keys are options of whatever the key `by` names. They are kept as written, under `options`. */
+  /**
+   * Allows undeclared keys. The value of the key `by` names one of the `choices`, and the undeclared keys are the options of
+   * that choice. They are kept as written, under `options`.
+   */
   readonly others?: { readonly by: string; readonly choices: readonly NamedOptions[] };
 }
 
 /**
- * How a sentence about a scenario says something, such as `{target} [moves] {delay} away`.
+ * A template for the prose description of a scenario, such as `{target} [moves] {delay} away`.
  *
- * Names of options in braces become their values. Brackets hold the words that people click to choose something else; without
- * brackets, all words are. In `{pods} new (pod|pods)`, the first word follows a 1, and the second one any other number. Of several
- * phrases, the first counts whose options are all set, and otherwise the last.
+ * - `{delay}` is replaced by the value of that option.
+ * - `[moves]` marks the words that users click to choose something else. Without brackets, all words are clickable.
+ * - In `{pods} new (pod|pods)`, the singular is used after a 1, and the plural after any other number.
+ *
+ * From a list of templates, the first whose options are all set is used, or else the last.
  */
 export type Phrase = string | readonly string[];
 
@@ -123,6 +128,7 @@ export interface BalancerChoice {
   readonly options: WrittenOptions;
 }
 
+/** Options as a scenario writes them, before they are parsed: `{ 'poll-interval': '5s' }`. */
 export type WrittenOptions = Readonly<Record<string, unknown>>;
 
 /**
@@ -140,6 +146,7 @@ type CamelCase<Name extends string> = Name extends `${infer Head}-${infer Tail}`
   ? `${Head}${Capitalize<CamelCase<Tail>>}`
   : Name;
 
+/** The unit suffix for an option's name; empty if its type has no unit, or the name already ends with it. */
 type UnitOf<Of, Name extends string> = Of extends { type: infer Type extends keyof typeof UNIT_SUFFIX }
   ? CamelCase<Name> extends `${string}${(typeof UNIT_SUFFIX)[Type]}`
     ? ''
@@ -172,6 +179,7 @@ interface ValuesByType {
   anything: unknown;
 }
 
+/** The TypeScript type that an option type resolves to; `unknown` if it could be any option type. */
 export type OptionValue<Of> = [OptionType] extends [Of] ? unknown : KnownValue<Of>;
 
 type KnownValue<Of> = Of extends { type: infer Type extends keyof ValuesByType }

@@ -10,6 +10,7 @@ export interface OptionDescription {
   readonly default: string;
 }
 
+/** Turns option declarations into the texts of help and reference pages, one entry per option. */
 export function describeOptions(declared: OptionDeclarations): readonly OptionDescription[] {
   return Object.entries(declared).flatMap(([name, option]) => [
     { name, help: option.help, type: typeText(option), default: defaultText(option) },
@@ -17,8 +18,13 @@ export function describeOptions(declared: OptionDeclarations): readonly OptionDe
   ]);
 }
 
-/** The options of each named element, such as `streams.NAME.rate`. Those that depend on a choice say for which values they exist. */
-function describeNamed(above: string, { of: declared, others }: MapType): readonly OptionDescription[] {
+/**
+ * Describes the options inside a map of user-named elements, such as `streams.NAME.rate`.
+ *
+ * An element may select one of `others.choices`, each with further options. An option that several choices share is listed
+ * once, with the names of these choices before its help text.
+ */
+function describeNamed(parentName: string, { of: declared, others }: MapType): readonly OptionDescription[] {
   const byText = new Map<string, { readonly described: OptionDescription; readonly choices: string[] }>();
   for (const { name, options = {} } of others?.choices ?? []) {
     for (const described of describeOptions(options)) {
@@ -28,11 +34,14 @@ function describeNamed(above: string, { of: declared, others }: MapType): readon
       byText.set(text, known);
     }
   }
-  const ofChoices = [...byText.values()].map(({ described, choices }) => ({
+  const choiceOptions = [...byText.values()].map(({ described, choices }) => ({
     ...described,
     help: `${choices.join(', ')}: ${described.help}`,
   }));
-  return [...describeOptions(declared), ...ofChoices].map((each) => ({ ...each, name: `${above}.NAME.${each.name}` }));
+  return [...describeOptions(declared), ...choiceOptions].map((each) => ({
+    ...each,
+    name: `${parentName}.NAME.${each.name}`,
+  }));
 }
 
 function defaultText({ default: value, optional }: OptionDeclaration): string {

@@ -1,24 +1,24 @@
 import type { OptionType } from './declaration.js';
 import { readScalar, type ScalarType } from './read.js';
 
-/** A number without its unit, or a flag. */
+/** An option's value as a plain number in a fixed unit, or as a boolean. */
 export interface Quantity {
   readonly value: number | boolean;
-  /** What the number counts, as the end of a name: `ms`, `per_sec`; '' if it has no unit. */
+  /** The unit as a suffix for names: `ms`, `per_sec`; '' if it has no unit. */
   readonly unit: string;
 }
 
 interface BaseUnit {
   readonly unit: string;
-  /** How many of what the type resolves to make one. */
-  readonly size?: number;
+  /** Converts the parsed value to `unit`: 1000 from µs to ms. 1 by default. */
+  readonly divisor?: number;
   /** The type resolves `unlimited` to 0. */
   readonly isUnlimitedAt0?: true;
 }
 
 /** Types whose values are numbers or flags. Each has one unit, whatever a scenario writes. */
 const BASE_UNITS: Readonly<Partial<Record<OptionType['type'], BaseUnit>>> = {
-  duration: { unit: 'ms', size: 1000 },
+  duration: { unit: 'ms', divisor: 1000 },
   'cpu-time': { unit: 'us' },
   size: { unit: 'bytes' },
   rate: { unit: 'per_sec' },
@@ -30,7 +30,7 @@ const BASE_UNITS: Readonly<Partial<Record<OptionType['type'], BaseUnit>>> = {
   flag: { unit: '' },
 };
 
-/** `1.5s` of type duration is 1500 ms. Undefined for text, and for what the type does not take. */
+/** `1.5s` of type duration is 1500 ms. Undefined for text, and for an invalid value. */
 export function quantityOf(type: OptionType, written: unknown): Quantity | undefined {
   const base = BASE_UNITS[type.type];
   if (base === undefined) return undefined;
@@ -39,5 +39,5 @@ export function quantityOf(type: OptionType, written: unknown): Quantity | undef
   const value = reading.value as number | boolean;
   if (typeof value === 'boolean') return { value, unit: base.unit };
   const isUnlimited = base.isUnlimitedAt0 === true && value === 0;
-  return { value: isUnlimited ? Number.POSITIVE_INFINITY : value / (base.size ?? 1), unit: base.unit };
+  return { value: isUnlimited ? Number.POSITIVE_INFINITY : value / (base.divisor ?? 1), unit: base.unit };
 }

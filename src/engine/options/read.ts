@@ -1,3 +1,8 @@
+/*
+ * Parses one scalar value of a scenario file, such as `15ms` or `true`, according to the option's declared type and bounds. An
+ * invalid value gives a description of what was expected, and perhaps a hint.
+ */
+
 import type { OptionBounds, OptionType, OptionValue } from './declaration.js';
 import { nearest } from './nearest.js';
 import {
@@ -75,17 +80,17 @@ export function rangeText({ min, max, above }: OptionBounds<string | number>): s
 function withinRange(
   what: string,
   range: OptionBounds<string | number>,
-  quantity: (value: unknown) => ParsedValue,
+  parse: (value: unknown) => ParsedValue,
   value: unknown,
 ): ParsedValue {
-  const reading = quantity(value);
+  const reading = parse(value);
   const text = rangeText(range);
   if (text === undefined) return reading;
   const expected = `${what} ${text.startsWith('at ') ? 'of ' : ''}${text}`;
   // A duration or size that could not be read gets the message with examples of units instead of the range.
-  if (!reading.ok) return quantity === readDuration || quantity === readSize ? reading : { ...reading, expected };
+  if (!reading.ok) return parse === readDuration || parse === readSize ? reading : { ...reading, expected };
   const isValid = ([bound, fits]: readonly [unknown, (bound: number) => boolean]): boolean => {
-    const limit = bound === undefined ? undefined : quantity(bound);
+    const limit = bound === undefined ? undefined : parse(bound);
     return limit === undefined || !limit.ok || fits(limit.value);
   };
   const bounds = [
@@ -114,14 +119,14 @@ function readFlag(value: unknown): ParsedValue<boolean> {
 
 /** Also accepts a number, because YAML reads `version: 3.5` as one, and `1.20` as 1.2. */
 function readWord(value: unknown, words: readonly string[]): ParsedValue<string> {
-  const said = typeof value === 'number' ? (words.find((word) => Number(word) === value) ?? String(value)) : value;
-  if (typeof said === 'string' && words.includes(said)) return { ok: true, value: said };
-  // Of releases that are spelled equally alike, the closest in number is the best guess.
-  const gapTo = (word: string): number => Math.abs(Number(word) - Number.parseFloat(String(said).replace(/^v/, '')));
+  const given = typeof value === 'number' ? (words.find((word) => Number(word) === value) ?? String(value)) : value;
+  if (typeof given === 'string' && words.includes(given)) return { ok: true, value: given };
+  // Among version numbers with the same edit distance, suggest the numerically closest.
+  const gapTo = (word: string): number => Math.abs(Number(word) - Number.parseFloat(String(given).replace(/^v/, '')));
   const close =
-    typeof said === 'string'
+    typeof given === 'string'
       ? nearest(
-          said,
+          given,
           words.toSorted((a, b) => gapTo(a) - gapTo(b) || 0),
         )
       : undefined;

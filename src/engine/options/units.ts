@@ -40,28 +40,28 @@ export function readDuration(value: unknown): ParsedValue {
   return { ok: true, value: whole };
 }
 
-interface Quantity {
+interface QuantitySyntax {
   readonly expected: string;
   readonly units: Readonly<Record<string, number>>;
   /** The unit to suggest if none is given. */
-  readonly usual: string;
+  readonly suggestedUnit: string;
   /** What follows every unit. */
   readonly suffix?: string;
 }
 
-function readQuantity(value: unknown, { expected, units, usual, suffix = '' }: Quantity): ParsedValue {
+function readQuantity(value: unknown, { expected, units, suggestedUnit, suffix = '' }: QuantitySyntax): ParsedValue {
   const text = asText(value);
   if (text === undefined) return { ok: false, expected };
   const match = new RegExp(`^${NUMBER}(${Object.keys(units).join('|')})${suffix}$`).exec(text);
   if (match) return { ok: true, value: Number(match[1]) * units[match[2]!]! };
   const stem = suffix !== '' && text.endsWith(suffix) ? text.slice(0, -suffix.length) : text;
-  return { ok: false, expected, hint: unitHint(stem, units, usual, suffix) };
+  return { ok: false, expected, hint: unitHint(stem, units, suggestedUnit, suffix) };
 }
 
-const CPU_TIME: Quantity = {
+const CPU_TIME: QuantitySyntax = {
   expected: 'a CPU time with its unit (0.5ns, 90us, 1ms)',
   units: { ns: 1e-3, us: 1, µs: 1, μs: 1, ms: 1e3 },
-  usual: 'us',
+  suggestedUnit: 'us',
 };
 
 /** CPU time of one small step in µs, fractions allowed: `0.5ns`, `90us`. */
@@ -71,10 +71,10 @@ export function readCpuTime(value: unknown): ParsedValue {
   return reading;
 }
 
-const SIZE: Quantity = {
+const SIZE: QuantitySyntax = {
   expected: 'a size with its unit (256B, 64KiB, 1MB)',
   units: { B: 1, kB: 1e3, KB: 1e3, MB: 1e6, GB: 1e9, KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30 },
-  usual: 'B',
+  suggestedUnit: 'B',
 };
 
 /** A size in whole bytes: `256B`, `64KiB`, `1MB`. */
@@ -85,10 +85,10 @@ export function readSize(value: unknown): ParsedValue {
   return bytes <= 2 ** 40 ? { ok: true, value: bytes } : { ok: false, expected: 'a size of at most 1024GiB' };
 }
 
-const RATE: Quantity = {
+const RATE: QuantitySyntax = {
   expected: 'a rate above 0 with its unit (50/s, 3000/min)',
   units: { '/s': 1, '/min': 1 / 60, '/h': 1 / 3600 },
-  usual: '/s',
+  suggestedUnit: '/s',
 };
 
 /** Events per second, above 0: `50/s`, `3000/min`. */
@@ -100,10 +100,10 @@ export function readRate(value: unknown): ParsedValue {
   return reading;
 }
 
-const BYTE_RATE: Quantity = {
+const BYTE_RATE: QuantitySyntax = {
   expected: 'a byte rate above 0 with its unit (200MB/s), or unlimited',
   units: SIZE.units,
-  usual: 'MB',
+  suggestedUnit: 'MB',
   suffix: '/s',
 };
 
@@ -114,10 +114,10 @@ export function readByteRate(value: unknown): ParsedValue {
   return reading.ok && reading.value <= 0 ? { ok: false, expected: BYTE_RATE.expected } : reading;
 }
 
-const BIT_RATE: Quantity = {
+const BIT_RATE: QuantitySyntax = {
   expected: "a bit rate above 0 in tc's words (512kbit, 100Mbit, 1Gbit), or unlimited",
   units: { bit: 1, kbit: 1e3, mbit: 1e6, gbit: 1e9 },
-  usual: 'mbit',
+  suggestedUnit: 'mbit',
 };
 
 /** Bits per second in tc's notation, upper or lower case: `1Gbit`, `512kbit`; or `unlimited`, which reads as 0. */
@@ -165,7 +165,7 @@ function asText(value: unknown): string | undefined {
 function unitHint(
   text: string,
   units: Readonly<Record<string, number>>,
-  usual: string,
+  suggestedUnit: string,
   suffix = '',
 ): string | undefined {
   if (/^-/.test(text)) return 'it cannot be negative';
@@ -179,7 +179,9 @@ function unitHint(
   const [, number, unit] = match;
   if (unit === '') {
     // Without a unit, milliseconds and seconds are equally likely.
-    return usual === 'ms' ? `did you mean ${number}ms, or ${number}s?` : `did you mean ${number}${usual}${suffix}?`;
+    return suggestedUnit === 'ms'
+      ? `did you mean ${number}ms, or ${number}s?`
+      : `did you mean ${number}${suggestedUnit}${suffix}?`;
   }
   const names = Object.keys(units);
   const known = LONG_UNITS[unit!.toLowerCase()] ?? names.find((name) => name.toLowerCase() === unit!.toLowerCase());

@@ -1,3 +1,9 @@
+/*
+ * Checks options as a scenario writes them against their declarations, and converts them to the values that code uses.
+ * Example: `{ 'poll-interval': '5s' }`, declared as a duration, becomes `{ pollIntervalUs: 5000000 }`.
+ * This file handles the composite types, whose `of` declares their contents; read.ts parses scalars.
+ */
+
 import {
   type BalancerChoice,
   type MapType,
@@ -43,7 +49,7 @@ export function optionValues<const Declared extends OptionDeclarations>(
   return value as OptionValues<Declared>;
 }
 
-/** There are only as many names as options were declared, and every scenario asks for hundreds. */
+/** A cache, since every scenario converts hundreds of names. The number of declared options bounds its size. */
 const camelCases = new Map<string, string>();
 
 /** `poll-interval` of type duration -> `pollIntervalUs`; `max-request-bytes` of type size stays `maxRequestBytes`. */
@@ -62,7 +68,12 @@ interface OptionReading<Value = unknown> {
   readonly problems: readonly OptionProblem[];
 }
 
-/** Reads a map. Keys with problems are missing from the value. */
+/**
+ * Reads a map. Keys with problems are missing from the value.
+ *
+ * With `isLayer`, the map will be merged with others, so it gets no defaults and no option is required. With `others`,
+ * undeclared keys are allowed, and are kept unparsed under `options`.
+ */
 function readMap(
   { of: declared, isLayer, others }: MapType,
   written: WrittenOptions,
@@ -80,7 +91,7 @@ function readMap(
     if (given === undefined && (isLayer || option.optional !== undefined)) continue;
     const reading = readValue(option, given);
     if (reading.problems.length === 0) values[valueName(name, option)] = reading.value;
-    else problems.push(...below(name, reading.problems));
+    else problems.push(...prefixPaths(name, reading.problems));
   }
   return { value: values, problems };
 }
@@ -93,29 +104,30 @@ export function readValue(of: OptionType, given: unknown): OptionReading {
     case 'weights':
       return readWeights(of.words, given);
     case 'map':
-      return isMap(given) ? readMap(of, given) : unfit('a map');
+      return isMap(given) ? readMap(of, given) : invalid('a map');
     case 'names': {
-      if (!isMap(given)) return unfit('a map');
+      if (!isMap(given)) return invalid('a map');
       const readings = Object.entries(given).map(([name, value]) => [name, readValue(of.of, value)] as const);
       return {
         value: Object.fromEntries(readings.map(([name, { value }]) => [name, value])),
-        problems: readings.flatMap(([name, { problems }]) => below(name, problems)),
+        problems: readings.flatMap(([name, { problems }]) => prefixPaths(name, problems)),
       };
     }
     case 'list': {
-      if (!Array.isArray(given)) return unfit('a list');
-      if (given.length < (of.minLength ?? 0)) return unfit(`a list of at least ${of.minLength}`);
-      if (given.length > (of.maxLength ?? Number.POSITIVE_INFINITY)) return unfit(`a list of at most ${of.maxLength}`);
+      if (!Array.isArray(given)) return invalid('a list');
+      if (given.length < (of.minLength ?? 0)) return invalid(`a list of at least ${of.minLength}`);
+      if (given.length > (of.maxLength ?? Number.POSITIVE_INFINITY))
+        return invalid(`a list of at most ${of.maxLength}`);
       const readings = given.map((element) => readValue(of.of, element));
       return {
         value: readings.map(({ value, problems }) => (problems.length === 0 ? value : undefined)),
-        problems: readings.flatMap(({ problems }, i) => below(i, problems)),
+        problems: readings.flatMap(({ problems }, i) => prefixPaths(i, problems)),
       };
     }
     case 'any-of':
       return readAnyOf(of.of, given);
     case 'anything':
-      return given === undefined || given === null ? unfit('a value') : { value: given, problems: [] };
+      return given === undefined || given === null ? invalid('a value') : { value: given, problems: [] };
     case 'derived': {
       const { value, problems } = readValue(of.of, given);
       if (problems.length > 0) return { problems };
@@ -125,7 +137,7 @@ export function readValue(of: OptionType, given: unknown): OptionReading {
     }
     default: {
       const reading = readScalar(of, given);
-      return reading.ok ? { value: reading.value, problems: [] } : unfit(reading.expected, reading.hint);
+      return reading.ok ? { value: reading.value, problems: [] } : invalid(reading.expected, reading.hint);
     }
   }
 }
@@ -142,7 +154,7 @@ function readAnyOf(types: readonly OptionType[], given: unknown): OptionReading 
   if (valid !== undefined) return valid;
   const problems = readings.map((reading) => reading.problems[0]!);
   const expected = [...new Set(problems.map((problem) => problem.expected))].join(', or ');
-  return unfit(expected, isCollection ? undefined : problems.find(({ hint }) => hint !== undefined)?.hint);
+  return invalid(expected, isCollection ? undefined : problems.find(({ hint }) => hint !== undefined)?.hint);
 }
 
 function collectionOf(type: OptionType): 'map' | 'list' | undefined {
@@ -155,27 +167,27 @@ function readBalancer(given: unknown): OptionReading<BalancerChoice> {
   const { name, ...options } = isMap(given) ? given : { name: given };
   const reading = readScalar({ type: 'name' }, name);
   if (reading.ok) return { value: { name: String(name), options }, problems: [] };
-  return unfit('the name of a balancer, or a map of its name and options', reading.hint);
+  return invalid('the name of a balancer, or a map of its name and options', reading.hint);
 }
 
 function readWeights(words: readonly string[], given: unknown): OptionReading<Readonly<Record<string, number>>> {
   if (!isMap(given)) {
     const reading = readScalar({ type: 'one-of', words }, given);
     if (reading.ok) return { value: { [String(reading.value)]: 1 }, problems: [] };
-    return unfit(`${reading.expected}, or a map of their weights`, reading.hint);
+    return invalid(`${reading.expected}, or a map of their weights`, reading.hint);
   }
   const weight = { type: 'number', min: 0, max: 1e9, optional: '0', help: '' } as const;
   const problems = optionProblems(Object.fromEntries(words.map((word) => [word, weight])), given);
   const hasWeight = Object.values(given).some((value) => typeof value === 'number' && value > 0);
-  if (problems.length === 0 && !hasWeight) return unfit('at least one weight above 0');
+  if (problems.length === 0 && !hasWeight) return invalid('at least one weight above 0');
   return { value: given as Readonly<Record<string, number>>, problems };
 }
 
-function below(key: string | number, problems: readonly OptionProblem[]): readonly OptionProblem[] {
+function prefixPaths(key: string | number, problems: readonly OptionProblem[]): readonly OptionProblem[] {
   return problems.map((problem) => ({ ...problem, path: [key, ...problem.path] }));
 }
 
-function unfit(expected: string, hint?: string) {
+function invalid(expected: string, hint?: string) {
   return { problems: [{ path: [], expected, hint }] };
 }
 
