@@ -1,4 +1,4 @@
-/* URLs may hold secrets: a user name and a password, a query, a fragment. */
+/* Splits URLs that users type, and hides the parts that may hold secrets: user name and password, query and fragment. */
 
 /** A URL as it was typed, in parts. Nothing is decoded. */
 export interface AddressParts {
@@ -33,23 +33,31 @@ export function addressParts(text: string): AddressParts | undefined {
 /** @returns the index of the `@` before the host; -1 if there is no login; undefined if that is unclear */
 function endOfLogin(text: string): number | undefined {
   const hostAfter = (at: number): string => /^[^/?#]*/.exec(text.slice(at + 1))![0];
+  // By the URL standard, the login ends at the last `@` before the first `/`, `?` or `#`.
   const authority = hostAfter(-1);
-  const standard = authority.lastIndexOf('@');
-  const host = hostAfter(standard);
-  const later = [...text.matchAll(/@/g)].map(({ index }) => index).filter((at) => at > authority.length);
-  if (later.length === 0 || NUMERIC_HOST.test(host)) return standard;
+  const standardAt = authority.lastIndexOf('@');
+  const host = hostAfter(standardAt);
+  // A later `@` may mean that the password contains one of these characters, as in `user:pa/ss@host`.
+  const laterAts = [...text.matchAll(/@/g)].map(({ index }) => index).filter((at) => at > authority.length);
+  if (laterAts.length === 0 || NUMERIC_HOST.test(host)) return standardAt;
   // An `@` in the value of a parameter, as in `?user=me@example.com`, ends no password.
   const isInQuery = (from: number, at: number): boolean => /[?#][\w.-]+=/.test(text.slice(from, at));
-  const hosts = later.filter((at) => HOST.test(hostAfter(at)));
-  const possible = hosts.filter((at) => !isInQuery(hosts[0]!, at));
-  const only = possible.length === 1 ? possible[0] : undefined;
-  if (!HOST.test(host)) return only;
-  if (only !== undefined && (NUMERIC_HOST.test(hostAfter(only)) || /:\d+$/.test(hostAfter(only)))) return only;
-  const isDomain = standard < 0 && host.includes('.');
-  return isDomain || isInQuery(0, later[0]!) ? standard : undefined;
+  const atsBeforeHost = laterAts.filter((at) => HOST.test(hostAfter(at)));
+  const candidates = atsBeforeHost.filter((at) => !isInQuery(atsBeforeHost[0]!, at));
+  const soleCandidate = candidates.length === 1 ? candidates[0] : undefined;
+  // The later `@` wins if the standard reading gives no valid host, or if an IP address, localhost or host:port follows it.
+  if (!HOST.test(host)) return soleCandidate;
+  if (
+    soleCandidate !== undefined &&
+    (NUMERIC_HOST.test(hostAfter(soleCandidate)) || /:\d+$/.test(hostAfter(soleCandidate)))
+  )
+    return soleCandidate;
+  // The standard reading wins for `example.com/a@b`, and if the later `@` is in a query. Anything else is ambiguous.
+  const isDomain = standardAt < 0 && host.includes('.');
+  return isDomain || isInQuery(0, laterAts[0]!) ? standardAt : undefined;
 }
 
-/** What stands for a secret. */
+/** The placeholder for a secret. */
 export const HIDDEN = '***';
 
 /** `https://***@10.0.0.1:2379/metrics?***`; a URL without secrets stays as it is. */
@@ -63,11 +71,12 @@ export function hiddenAddress(text: string): string {
 }
 
 /** A URL inside a text ends at a blank, a double quote or the next URL of a list, without the punctuation before that. */
-const IN_TEXT = /(?:\b[a-z][a-z\d+]{0,19}:\/\/|\bhttps?:\/)(?:(?!,(?:[\w.-]{1,63}=)?\w{1,20}:\/\/)[^\s"]){0,8000}/gi;
+const URL_IN_TEXT =
+  /(?:\b[a-z][a-z\d+]{0,19}:\/\/|\bhttps?:\/)(?:(?!,(?:[\w.-]{1,63}=)?\w{1,20}:\/\/)[^\s"]){0,8000}/gi;
 
 /** Hides the secrets of all URLs in a text. */
 export function withoutSecrets(text: string): string {
-  return text.replace(IN_TEXT, (found) => {
+  return text.replace(URL_IN_TEXT, (found) => {
     const address = found.replace(/(?:[,.:;')}>]|(?<!\[[\da-f:.]*)\]){1,8}$/i, '');
     return hiddenAddress(address) + found.slice(address.length);
   });

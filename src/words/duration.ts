@@ -30,10 +30,10 @@ export function durationRange(lowUs: number, highUs: number): string {
   const [lowUnit, highUnit] = [unitOf(low), unitOf(high)];
   if (lowUnit !== highUnit) return `${low} to ${high}`;
   // Beside `1.1 s`, two seconds are `2.0 s`.
-  const isFine = low.includes('.') || high.includes('.');
+  const hasDecimal = low.includes('.') || high.includes('.');
   const number = (text: string): string => {
     const value = Number.parseFloat(text);
-    return isFine && value < 10 ? value.toFixed(1) : String(value);
+    return hasDecimal && value < 10 ? value.toFixed(1) : String(value);
   };
   return `${number(low)} to ${number(high)} ${highUnit}`;
 }

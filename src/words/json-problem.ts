@@ -2,7 +2,7 @@ import { visit } from 'jsonc-parser';
 
 /** Where a text stops being JSON, and why. */
 export interface JsonProblem {
-  /** From 1, as `column` is. */
+  /** Lines and columns count from 1. */
   readonly line: number;
   readonly column: number;
   /** Such as `expected a value, found "NaN,"`. */
@@ -38,6 +38,7 @@ export function jsonProblem(text: string): JsonProblem {
   try {
     visit(text, { onError }, { disallowComments: true });
   } catch (error) {
+    // `onError` throws to stop at the first problem. A RangeError is a stack overflow from too deep nesting.
     if (error !== first && !(error instanceof RangeError)) throw error;
   }
   return first ?? { line: 1, column: 1, text: 'expected fewer brackets inside each other' };

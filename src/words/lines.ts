@@ -28,7 +28,7 @@ export function linesOf(text: string, columns: number): readonly string[] {
 
 /** A line that is a command to paste, perhaps after a label such as `replay:`. */
 const COMMAND = /^\s*(?:\w+: )?(?:etcdsim|etcdctl|npx) (?:.* )?--?\w/;
-/** With the spaces before it. */
+/** A word, or a number and its unit, with the spaces before it. */
 const WORD = new RegExp(` *(?:(?!${BREAK.source}).)+`, 'gs');
 const SHELL_WORD = / *(?:'[^']*'|"[^"]*"|[^ ])+/g;
 const INDENT = '  ';
@@ -37,11 +37,11 @@ const INDENT = '  ';
 export function fitted(text: string, columns = COLUMNS): string {
   return text
     .split('\n')
-    .map((line) => (widthOf(line) <= columns ? line : continued(line, columns)))
+    .map((line) => (widthOf(line) <= columns ? line : wrapLine(line, columns)))
     .join('\n');
 }
 
-function continued(line: string, columns: number): string {
+function wrapLine(line: string, columns: number): string {
   const isCommand = COMMAND.test(line.replace(COLOR_CODE, ''));
   const end = isCommand ? ' \\' : '';
   const room = columns - end.length;
@@ -50,7 +50,7 @@ function continued(line: string, columns: number): string {
   const lines = [first];
   for (const word of words) {
     const next = indent + word.trimStart();
-    // Scripts look for a path on the line of its label.
+    // A second word that fits no line, such as a long path, stays beside its label, where scripts look for it.
     const isPathOfLabel = lines.at(-1) === first && widthOf(next) > room;
     if (isPathOfLabel || widthOf(lines.at(-1) + word) <= room) lines[lines.length - 1] += word;
     else lines.push(next);

@@ -47,7 +47,11 @@ export function roughSize(bytes: number): string {
   return bytes < 999_500_000 ? `${Math.max(1, Math.round(bytes / 1e6))} MB` : `${trimmed(bytes / 1e9)} GB`;
 }
 
-/** The unit in which people read values up to `largest`: `MB/s` for millions of `bytes/s`. Other units stay as they are. */
+/**
+ * The unit in which to show values up to `largest`: `MB/s` for millions of `bytes/s`. Units other than bytes stay as they are.
+ *
+ * @returns the unit, and the `size` by which to divide the values
+ */
 export function readableUnit(unit: string, largest: number): { readonly unit: string; readonly size: number } {
   const prefixes = ['k', 'M', 'G', 'T'].filter((_, i) => unit.startsWith('bytes') && largest >= 1000 ** (i + 1));
   return {

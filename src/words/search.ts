@@ -1,5 +1,5 @@
 /*
- * Finds settings, faults or metrics by the words that a user guesses. The hints of errors, `etcdsim list` and the playground share it.
+ * Finds settings, faults or metrics by the words that a user guesses.
  *
  * Example: `quota` finds `cluster.raft.quota-backend-bytes` by its name, and `bandwidth` the settings whose help text says "bit rate".
  */
@@ -45,7 +45,7 @@ function wordsOf(text: string): readonly string[] {
   );
 }
 
-/** The entries that have all words of the query, each at the start of a word. Those that need their help text for it come last. */
+/** The entries that have all words of the query, each at the start of a word. Matches by name alone come first. */
 export function search<Entry>(
   query: string,
   entries: readonly Entry[],
