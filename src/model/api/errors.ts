@@ -37,7 +37,7 @@ export const ETCD_ERRORS = {
   leaseExists: error('FailedPrecondition', 'etcdserver: lease already exists'),
   leaseTtlTooLarge: error('OutOfRange', 'etcdserver: too large lease TTL'),
   notPrimary: error('Unknown', 'not a primary lessor'),
-  /** What a learner does not answer. Whether a client repeats the call depends on its release and on this code. */
+  /** A learner rejects the call. Whether a client retries the call depends on its release and on this code. */
   notForLearner: error('FailedPrecondition', 'etcdserver: rpc not supported for learner'),
   notForLearnerBefore3_6: error('Unavailable', 'etcdserver: rpc not supported for learner'),
   peerExists: error('FailedPrecondition', 'etcdserver: Peer URLs already exists'),
@@ -48,7 +48,7 @@ export const ETCD_ERRORS = {
     'etcdserver: can only promote a learner member which is in sync with leader',
   ),
   tooManyLearners: error('FailedPrecondition', 'etcdserver: too many learner members in cluster'),
-  /** The two refusals of --strict-reconfig-check. etcd sends the second without the status code that it declares for it. */
+  /** The two refusals of --strict-reconfig-check. etcd sends `notEnoughStarted` without its declared status code. */
   unhealthy: error('Unavailable', 'etcdserver: unhealthy cluster'),
   notEnoughStarted: error('Unknown', 'etcdserver: re-configuration failed due to not enough started members'),
   duplicateKey: error('InvalidArgument', 'etcdserver: duplicate key given in txn request'),
@@ -62,7 +62,7 @@ export const CLIENT_ERRORS = {
   deadlineExceeded: error('DeadlineExceeded', 'context deadline exceeded'),
   canceled: error('Canceled', 'context canceled'),
   transportClosing: error('Unavailable', 'transport is closing'),
-  /** leader-proxy ends the streams and the waiting reads of an unfit member. */
+  /** leader-proxy, this project's gRPC proxy, ends the streams and the waiting reads of an unhealthy member. */
   streamMoved: error('Unavailable', 'this call has to move to another member'),
   /** The channel could not send the call. clientv3 (retry.go) recognises these by their texts. */
   noAddress: error('Unavailable', 'there is no address available'),

@@ -100,8 +100,8 @@ export type ServerStage =
 /**
  * The stages of a unary call, from its client to the member and back. `id` is the same for all of them.
  *
- * A retried call is sent several times. The steps of the members tell what happens to its proposal in between: the
- * entry has the same `member` and `sequence`.
+ * A retried call is sent several times. To follow its proposal through Raft, look for the log entry with the `member` and
+ * `sequence` of `request-proposed`.
  */
 export type RequestEvent = { readonly atUs: number; readonly id: number } & (
   | { readonly kind: 'request-issued'; readonly client: string; readonly request: Request }

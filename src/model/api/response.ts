@@ -14,41 +14,41 @@ export interface ResponseHeader {
   readonly leader?: string | undefined;
 }
 
-interface Answer<Kind> {
+interface ResponseBase<Kind> {
   readonly kind: Kind;
   readonly header: ResponseHeader;
 }
 
-export interface RangeResponse extends Answer<'range'> {
+export interface RangeResponse extends ResponseBase<'range'> {
   readonly kvs: readonly KeyValue[];
   /** All keys in the range, whatever the limit. */
   readonly count: number;
   readonly more: boolean;
 }
 
-export interface PutResponse extends Answer<'put'> {
+export interface PutResponse extends ResponseBase<'put'> {
   readonly previous?: KeyValue | undefined;
 }
 
-export interface DeleteRangeResponse extends Answer<'delete-range'> {
+export interface DeleteRangeResponse extends ResponseBase<'delete-range'> {
   readonly deleted: number;
   readonly previous: readonly KeyValue[];
 }
 
 export type TxnOperationResponse = RangeResponse | PutResponse | DeleteRangeResponse;
 
-export interface TxnResponse extends Answer<'txn'> {
+export interface TxnResponse extends ResponseBase<'txn'> {
   readonly succeeded: boolean;
   readonly responses: readonly TxnOperationResponse[];
 }
 
 /** LeaseGrant, LeaseRevoke, LeaseKeepAlive and LeaseTimeToLive. `ttlSec` <= 0: the lease is gone. */
-export interface LeaseResponse extends Answer<'lease'> {
+export interface LeaseResponse extends ResponseBase<'lease'> {
   readonly leaseId: number;
   readonly ttlSec: number;
 }
 
-export interface StatusResponse extends Answer<'status'> {
+export interface StatusResponse extends ResponseBase<'status'> {
   /** The leader that this member knows. */
   readonly leader: string | undefined;
   readonly raftIndex: number;
@@ -62,9 +62,9 @@ export type Response =
   | TxnResponse
   | LeaseResponse
   | StatusResponse
-  | Answer<'compact'>
-  | Answer<'move-leader'>
-  | Answer<'alarm'>;
+  | ResponseBase<'compact'>
+  | ResponseBase<'move-leader'>
+  | ResponseBase<'alarm'>;
 
 /** The gRPC status codes that etcd and its client use. */
 export type StatusCode =

@@ -6,10 +6,11 @@ import type { WatchRequest, WatchResponse } from './watch.js';
 // Sizes of the protobuf messages, bytes. Model: message sizes assume a fixed overhead for each protobuf field. They are
 // right to within a few bytes.
 
-const FIELD = 2;
-const VARINT_FIELD = 3;
+/** A field's tag, and one byte for its length or a small value. */
+const FIELD_BYTES = 2;
+const VARINT_FIELD_BYTES = 3;
 /** Cluster id, member id, revision and raft term. Measured: a Range answer without keys has 26-28 bytes in total. */
-const HEADER = 26;
+const HEADER_BYTES = 26;
 
 export function requestBytes(request: Request): number {
   switch (request.kind) {
@@ -20,11 +21,11 @@ export function requestBytes(request: Request): number {
     case 'txn': {
       let bytes = 0;
       for (const compare of request.compares) {
-        bytes += 3 * FIELD + compare.key.length + FIELD;
-        bytes += typeof compare.operand === 'string' ? compare.operand.length + FIELD : VARINT_FIELD;
+        bytes += 3 * FIELD_BYTES + compare.key.length + FIELD_BYTES;
+        bytes += typeof compare.operand === 'string' ? compare.operand.length + FIELD_BYTES : VARINT_FIELD_BYTES;
       }
-      for (const operation of request.success) bytes += 2 * FIELD + operationBytes(operation);
-      for (const operation of request.failure) bytes += 2 * FIELD + operationBytes(operation);
+      for (const operation of request.success) bytes += 2 * FIELD_BYTES + operationBytes(operation);
+      for (const operation of request.failure) bytes += 2 * FIELD_BYTES + operationBytes(operation);
       return bytes;
     }
     case 'lease-grant':
@@ -37,25 +38,25 @@ export function requestBytes(request: Request): number {
 }
 
 function operationBytes(operation: TxnOperation): number {
-  let bytes = FIELD + operation.key.length;
+  let bytes = FIELD_BYTES + operation.key.length;
   if (operation.kind === 'put') {
-    bytes += FIELD + 1 + operation.value.sizeBytes;
+    bytes += FIELD_BYTES + 1 + operation.value.sizeBytes;
     if (operation.leaseId) bytes += 10;
     return bytes;
   }
-  if (operation.rangeEnd !== undefined) bytes += FIELD + operation.rangeEnd.length;
+  if (operation.rangeEnd !== undefined) bytes += FIELD_BYTES + operation.rangeEnd.length;
   if (operation.kind === 'range') {
-    if (operation.limit) bytes += VARINT_FIELD;
-    if (operation.revision) bytes += VARINT_FIELD;
-    if (operation.countOnly) bytes += FIELD;
-    if (operation.keysOnly) bytes += FIELD;
-    if (operation.serializable) bytes += FIELD;
+    if (operation.limit) bytes += VARINT_FIELD_BYTES;
+    if (operation.revision) bytes += VARINT_FIELD_BYTES;
+    if (operation.countOnly) bytes += FIELD_BYTES;
+    if (operation.keysOnly) bytes += FIELD_BYTES;
+    if (operation.serializable) bytes += FIELD_BYTES;
   }
   return bytes;
 }
 
 export function keyValueBytes(kv: KeyValue): number {
-  return 2 * FIELD + kv.key.length + kv.value.sizeBytes + 3 * VARINT_FIELD + (kv.leaseId ? 10 : 0);
+  return 2 * FIELD_BYTES + kv.key.length + kv.value.sizeBytes + 3 * VARINT_FIELD_BYTES + (kv.leaseId ? 10 : 0);
 }
 
 export function outcomeBytes(outcome: Outcome): number {
@@ -66,35 +67,35 @@ export function outcomeBytes(outcome: Outcome): number {
     case 'range':
     case 'put':
     case 'delete-range':
-      return HEADER + operationResponseBytes(outcome);
+      return HEADER_BYTES + operationResponseBytes(outcome);
     case 'txn': {
-      let bytes = HEADER + FIELD;
-      for (const response of outcome.responses) bytes += 2 * FIELD + 4 + operationResponseBytes(response);
+      let bytes = HEADER_BYTES + FIELD_BYTES;
+      for (const response of outcome.responses) bytes += 2 * FIELD_BYTES + 4 + operationResponseBytes(response);
       return bytes;
     }
     case 'compact':
     case 'move-leader':
     case 'alarm':
-      return HEADER;
+      return HEADER_BYTES;
     case 'lease':
-      return HEADER + 12;
+      return HEADER_BYTES + 12;
     case 'status':
-      return HEADER + 32;
+      return HEADER_BYTES + 32;
   }
 }
 
 function operationResponseBytes(response: TxnOperationResponse): number {
   switch (response.kind) {
     case 'range': {
-      let bytes = response.count === 0 ? 0 : FIELD + 1;
-      for (const kv of response.kvs) bytes += FIELD + 1 + keyValueBytes(kv);
+      let bytes = response.count === 0 ? 0 : FIELD_BYTES + 1;
+      for (const kv of response.kvs) bytes += FIELD_BYTES + 1 + keyValueBytes(kv);
       return bytes;
     }
     case 'put':
-      return response.previous === undefined ? 0 : FIELD + keyValueBytes(response.previous);
+      return response.previous === undefined ? 0 : FIELD_BYTES + keyValueBytes(response.previous);
     case 'delete-range': {
-      let bytes = VARINT_FIELD;
-      for (const kv of response.previous) bytes += FIELD + keyValueBytes(kv);
+      let bytes = VARINT_FIELD_BYTES;
+      for (const kv of response.previous) bytes += FIELD_BYTES + keyValueBytes(kv);
       return bytes;
     }
   }
@@ -103,14 +104,15 @@ function operationResponseBytes(response: TxnOperationResponse): number {
 export function watchRequestBytes(request: WatchRequest): number {
   if (request.kind !== 'watch-create') return 4;
   const { create } = request;
-  return 2 * FIELD + create.key.length + (create.rangeEnd?.length ?? 0) + FIELD + VARINT_FIELD;
+  return 2 * FIELD_BYTES + create.key.length + (create.rangeEnd?.length ?? 0) + FIELD_BYTES + VARINT_FIELD_BYTES;
 }
 
 export function watchResponseBytes(response: WatchResponse): number {
-  let bytes = HEADER + VARINT_FIELD;
+  let bytes = HEADER_BYTES + VARINT_FIELD_BYTES;
   if (response.kind !== 'watch-events') return bytes;
   for (const event of response.events) {
-    bytes += 2 * FIELD + keyValueBytes(event.kv) + (event.previous ? FIELD + keyValueBytes(event.previous) : 0);
+    bytes +=
+      2 * FIELD_BYTES + keyValueBytes(event.kv) + (event.previous ? FIELD_BYTES + keyValueBytes(event.previous) : 0);
   }
   return bytes;
 }

@@ -14,7 +14,7 @@ export type ClientFrame =
       readonly id: number;
       readonly request: Request;
       readonly deadlineUs: number;
-      /** The id of the call in `RequestEvent`s, if somebody follows them. */
+      /** The id of the call in `RequestEvent`s, if these events have a subscriber. */
       readonly trace?: number | undefined;
     }
   | { readonly kind: 'cancel'; readonly id: number }
