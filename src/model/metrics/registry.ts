@@ -101,7 +101,7 @@ export class MetricRegistry {
 /** One metric for each value of a label. Each exists from its first use on. */
 export class Labelled<Metric> {
   protected readonly byValue = new Map<string, Metric>();
-  /** The value that was asked for last, since the same one tends to follow. */
+  /** Caches the last lookup, since consecutive calls tend to use the same label value. */
   private lastValue = '';
   private last: Metric | undefined = undefined;
   private readonly create: (value: string) => Metric;
@@ -134,7 +134,7 @@ export class LabelledCounter extends Labelled<Counter> {
     return Object.fromEntries(labels.map((label) => [label, this.of(label).value]));
   }
 
-  /** @param options.without a label that does not count */
+  /** @param options.without a label value to leave out of the sum */
   total({ without }: { readonly without?: string } = {}): number {
     let sum = 0;
     for (const [label, counter] of this.byValue) if (label !== without) sum += counter.value;

@@ -11,5 +11,5 @@ export interface ScrapeAnswer {
 
 /** A GET with Prometheus's headers. */
 export const SCRAPE_REQUEST_BYTES = 250;
-/** etcd's page, compressed as Prometheus asks for it; one initial TCP window. */
+/** etcd's /metrics response, compressed as Prometheus asks for it; one initial TCP window. */
 export const SCRAPE_ANSWER_BYTES = 14_000;
