@@ -1,3 +1,11 @@
+/*
+ * The fast model of a TCP sender, for a *clean* path: one that loses, duplicates and reorders nothing. On other paths,
+ * packet-sender.ts simulates every packet.
+ * `path` carries the data and `back` the acknowledgements. `path.group` sends bytes as one group of packets and returns their
+ * arrival time, or LOST if a queue has no room; `groupLater` does so for a future time. A message *goes ahead* if it is short
+ * and may overtake the unsent part of a long message on another HTTP/2 stream.
+ */
+
 import { type Handler, NumberPairs, type Simulator } from '../../engine/index.js';
 import { LOST } from './netem.js';
 import type { Direction, RttEstimate, Sender, Window } from './sender.js';
@@ -43,13 +51,13 @@ export class CleanSender implements Sender {
     return this.inFlight.nextAckAfter(this.simulator.nowUs);
   }
 
-  /** False if packets could be lost, have to wait for the interface, or find a queue full. */
+  /** Returns false, and sends nothing, if packets could be lost, have to wait for the interface, or find a queue full. */
   send(message: unknown, sizeBytes: number, goesAhead: boolean): boolean {
     const { direction, simulator } = this;
     const { path, back } = direction;
     if (!path.clean || !back.passable || (path.packetwise && this.mustQueue(sizeBytes))) return false;
     if (goesAhead && this.isBusy && !path.hasRate) {
-      // It leaves with the next acknowledgement that makes room. The long message is late by a few bytes, which is left out.
+      // The message leaves with the next acknowledgement. The few bytes by which it delays the long message are ignored.
       const arrivalUs = path.groupLater(this.nextAckUs, sizeBytes);
       this.lastAheadUs = Math.max(arrivalUs, this.lastAheadUs);
       direction.lastArrivalUs = Math.max(direction.lastArrivalUs, this.lastAheadUs);
@@ -79,11 +87,13 @@ export class CleanSender implements Sender {
     const { nowUs } = this.simulator;
     const silentUntilUs = timeout.silentUntil(nowUs);
     if (silentUntilUs > this.nextSendUs) this.nextSendUs = silentUntilUs;
+    // Earlier messages, or a spurious timeout, hold this message back.
     if (this.nextSendUs > nowUs) return this.transmitInRounds(this.nextSendUs, sizeBytes);
-    inFlight.settle(nowUs);
+    inFlight.processAcks(nowUs);
     if (nowUs - window.lastSendUs > MIN_RTO_US) window.restartAfterIdle(nowUs, direction.rtt.timeoutUs);
     else if (nowUs > window.lastSendUs) window.lastSendUs = nowUs;
     if (inFlight.bytes + sizeBytes > window.cwndBytes) return this.transmitInRounds(nowUs, sizeBytes);
+    // The whole message fits into the window, and leaves now.
     let arrivalUs = path.group(nowUs, sizeBytes, flow);
     if (arrivalUs === LOST) return LOST;
     if (arrivalUs < direction.lastArrivalUs) arrivalUs = direction.lastArrivalUs;
@@ -109,28 +119,28 @@ export class CleanSender implements Sender {
     const { nowUs } = this.simulator;
     if (path.hasRate) return LOST;
     let atUs = startUs;
-    let left = sizeBytes;
+    let leftBytes = sizeBytes;
     let arrivalUs = direction.lastArrivalUs;
     for (;;) {
       const inFlightBytes = inFlight.bytes;
       const { cwndBytes } = window;
-      inFlight.settle(atUs);
-      const room = window.cwndBytes - inFlight.bytes;
+      inFlight.processAcks(atUs);
+      const roomBytes = window.cwndBytes - inFlight.bytes;
       // To avoid silly window syndrome, TCP waits until there is room for a whole segment.
-      if (inFlight.bytes > 0 && room < left && room < window.segmentBytes) {
+      if (inFlight.bytes > 0 && roomBytes < leftBytes && roomBytes < window.segmentBytes) {
         atUs = inFlight.nextAckUs;
         continue;
       }
-      const part = Math.min(room, left);
-      const partArrivalUs = atUs === nowUs ? path.group(atUs, part) : path.groupLater(atUs, part);
+      const partBytes = Math.min(roomBytes, leftBytes);
+      const partArrivalUs = atUs === nowUs ? path.group(atUs, partBytes) : path.groupLater(atUs, partBytes);
       // Only the first part can find the queue full, and then nothing has been sent.
       if (partArrivalUs === LOST) return LOST;
       if (partArrivalUs > arrivalUs) arrivalUs = partArrivalUs;
-      inFlight.push(arrivalUs + back.typicalUs, part, nowUs);
+      inFlight.push(arrivalUs + back.typicalUs, partBytes, nowUs);
       // While the window grows, each acknowledgement releases more bytes than it covers, so more are in flight.
-      if (room > 0) window.sent(0, inFlightBytes + ((window.cwndBytes - cwndBytes) * part) / room);
-      left -= part;
-      if (left === 0) break;
+      if (roomBytes > 0) window.sent(0, inFlightBytes + ((window.cwndBytes - cwndBytes) * partBytes) / roomBytes);
+      leftBytes -= partBytes;
+      if (leftBytes === 0) break;
     }
     this.nextSendUs = atUs;
     window.lastSendUs = atUs;
@@ -144,12 +154,12 @@ export class CleanSender implements Sender {
  * Acknowledgements need no events there: their arrival is known when the data is sent, and is looked up here later.
  */
 class InFlight {
-  /** Sent and not yet acknowledged at the time of the last `settle`. */
+  /** Sent and not yet acknowledged at the time of the last `processAcks`. */
   bytes = 0;
   private readonly window: Window;
   /** When the acknowledgement arrives, and the size of what it covers. */
   private readonly sent = new NumberPairs();
-  /** Place of the first entry that counts in the window. Earlier ones are kept, as `settle` may run ahead of the clock. */
+  /** Index of the first entry that counts in the window. Earlier ones are kept, as `processAcks` may run ahead of the clock. */
   private head = 0;
   /** When the last acknowledgement arrives. */
   private lastAckUs = 0;
@@ -164,7 +174,7 @@ class InFlight {
     return this.sent.firstAt(this.head);
   }
 
-  /** The same as seen from `nowUs`, which `settle` may have run ahead of. */
+  /** When the first acknowledgement after `nowUs` arrives, even if `processAcks` has run past it; `nowUs` if there is none. */
   nextAckAfter(nowUs: number): number {
     const { sent } = this;
     let i = 0;
@@ -173,7 +183,7 @@ class InFlight {
   }
 
   /** Processes all acknowledgements up to `atUs`, which may lie in the future. An earlier time than before changes nothing. */
-  settle(atUs: number): void {
+  processAcks(atUs: number): void {
     const { sent, window } = this;
     while (this.head < sent.length && sent.firstAt(this.head) <= atUs) {
       const size = sent.secondAt(this.head);
@@ -201,7 +211,7 @@ class InFlight {
 
   /** Sent and not yet acknowledged, bytes. */
   unacknowledgedBytes(nowUs: number): number {
-    this.settle(nowUs);
+    this.processAcks(nowUs);
     const { sent } = this;
     let bytes = 0;
     for (let i = sent.length - 1; i >= 0 && sent.firstAt(i) > nowUs; i--) bytes += sent.secondAt(i);
@@ -209,7 +219,7 @@ class InFlight {
   }
 }
 
-/** Linux's TCP_TIMEOUT_MIN, two timer ticks of 4 ms: the least that a tail loss probe waits in addition to two round trips. */
+/** Linux's TCP_TIMEOUT_MIN, two timer ticks of 4 ms: the minimum that a tail loss probe waits in addition to two round trips. */
 const PROBE_FLOOR_US = 8_000;
 
 /**
@@ -226,12 +236,14 @@ const PROBE_FLOOR_US = 8_000;
  */
 class SpuriousTimeout {
   private readonly rtt: RttEstimate;
-  // These fields describe the current episode, or the last one if there is none.
+  // These fields describe the latest *episode*: the time from sending a segment that will time out until its acknowledgement.
+  /** When the tail loss probe is sent. The silence begins `rtoUs` later, and ends at `firstAckUs`. */
   private probeUs = 0;
-  private headTimeoutUs = 0;
-  private waitUs = 0;
-  private probeFloorUs = 0;
-  private untilUs = 0;
+  /** When the oldest segment would time out; the probe is sent no later. */
+  private oldestTimeoutUs = 0;
+  private rtoUs = 0;
+  private probeDelayUs = 0;
+  private firstAckUs = 0;
 
   constructor(rtt: RttEstimate) {
     this.rtt = rtt;
@@ -239,35 +251,35 @@ class SpuriousTimeout {
 
   /** The earliest time at which data that is ready at `nowUs` may leave. */
   silentUntil(nowUs: number): number {
-    return nowUs < this.untilUs && nowUs >= this.probeUs + this.waitUs ? this.untilUs : nowUs;
+    return nowUs < this.firstAckUs && nowUs >= this.probeUs + this.rtoUs ? this.firstAckUs : nowUs;
   }
 
   /** Records data that leaves at `nowUs` and is acknowledged at `ackUs`. */
   sent(nowUs: number, ackUs: number): void {
-    if (nowUs < this.untilUs) {
-      this.postpone(nowUs);
+    if (nowUs < this.firstAckUs) {
+      this.postponeProbe(nowUs);
       return;
     }
     const rttUs = ackUs - nowUs;
     // No timeout is shorter than the minimum.
-    if (rttUs > MIN_RTO_US) this.expire(nowUs, ackUs);
+    if (rttUs > MIN_RTO_US) this.beginEpisodeIfLate(nowUs, ackUs);
     this.rtt.sample(rttUs);
   }
 
   /** More data postpones the probe. But with a second segment in flight, the probe also waits for less time. */
-  private postpone(nowUs: number): void {
-    if (nowUs < this.probeUs) this.probeUs = Math.min(nowUs + this.probeFloorUs, this.headTimeoutUs);
+  private postponeProbe(nowUs: number): void {
+    if (nowUs < this.probeUs) this.probeUs = Math.min(nowUs + this.probeDelayUs, this.oldestTimeoutUs);
   }
 
   /** Begins an episode if the acknowledgement comes after the timeout. */
-  private expire(nowUs: number, ackUs: number): void {
+  private beginEpisodeIfLate(nowUs: number, ackUs: number): void {
     const { timeoutUs, smoothedUs } = this.rtt;
     if (ackUs - nowUs <= timeoutUs) return;
-    this.waitUs = timeoutUs;
-    this.headTimeoutUs = nowUs + timeoutUs;
-    this.probeFloorUs = Math.round(2 * smoothedUs) + PROBE_FLOOR_US;
+    this.rtoUs = timeoutUs;
+    this.oldestTimeoutUs = nowUs + timeoutUs;
+    this.probeDelayUs = Math.round(2 * smoothedUs) + PROBE_FLOOR_US;
     // The acknowledgement of a single segment may be delayed on purpose, so the probe waits longer.
-    this.probeUs = Math.min(nowUs + Math.round(2 * smoothedUs) + MIN_RTO_US, this.headTimeoutUs);
-    this.untilUs = ackUs;
+    this.probeUs = Math.min(nowUs + Math.round(2 * smoothedUs) + MIN_RTO_US, this.oldestTimeoutUs);
+    this.firstAckUs = ackUs;
   }
 }

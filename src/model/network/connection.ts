@@ -1,3 +1,10 @@
+/*
+ * A simulated TCP connection: two `End`s that deliver whole messages in order. `ConnectionEnd` and `Socket` document the
+ * methods.
+ * `path` leads to the other end, and `back` from it. A path is *passable* unless it is blocked or a host has no power, and
+ * *clean* if it also loses, duplicates and reorders nothing.
+ */
+
 import type { Simulator } from '../../engine/index.js';
 import { CleanSender } from './clean-sender.js';
 import type { Host, Socket } from './host.js';
@@ -13,7 +20,7 @@ import type { CloseReason, ConnectionEnd, Owner, Port } from './types.js';
 const FIN = { kind: 'FIN' };
 const PING = { kind: 'ping' };
 const PONG = { kind: 'pong' };
-/** With the window update that gRPC sends along. */
+/** An HTTP/2 PING, and the window update that gRPC sends with it. */
 const PING_BYTES = 30;
 
 function ignore(): void {}
@@ -32,21 +39,22 @@ export class End implements ConnectionEnd<unknown, unknown>, Socket, Receiver {
   open = true;
   onMessage: (message: unknown) => void = ignore;
   onClose: (reason: CloseReason) => void = ignore;
-  /** See `DialOptions`. */
+  /** TCP_USER_TIMEOUT: the connection breaks if data stays unacknowledged for this long, µs. */
   unacknowledgedUs: number | undefined = undefined;
   private readonly simulator: Simulator;
   readonly host: Host;
   private readonly direction: Direction;
   private readonly sent: ByteCount;
-  private readonly clean: CleanSender;
+  private readonly cleanSender: CleanSender;
   packetSender: PacketSender | undefined = undefined;
+  /** Decides whether a short message overtakes the long messages of other HTTP/2 streams. */
   private readonly turns = new Turns();
   /** The other end; `pair` sets it before anything can be sent. */
   private peer!: End;
   /** The kernel no longer knows this end and answers packets for it with a reset. */
   private forgotten = false;
   /** Messages that arrived before the dial was complete; undefined once the owner knows of the connection. */
-  private early: unknown[] | undefined = undefined;
+  private earlyMessages: unknown[] | undefined = undefined;
   private awaitsPong = false;
 
   private constructor(simulator: Simulator, direction: Direction, { owner, port }: { owner: Owner; port: Port }) {
@@ -59,14 +67,14 @@ export class End implements ConnectionEnd<unknown, unknown>, Socket, Receiver {
     this.outlivesMember = path.loopback && owner === 'client';
     this.localHost = path.from.name;
     this.remoteHost = path.to.name;
-    this.clean = new CleanSender(simulator, direction, (message) => this.peer.receive(message));
+    this.cleanSender = new CleanSender(simulator, direction, (message) => this.peer.receive(message));
     this.host.sockets.add(this);
   }
 
   /**
    * Creates both ends of a new connection. The dialling end delivers no messages before `begin`.
    *
-   * @param way.acceptedUs when the last response to the dial arrives, µs; messages of the accepting end arrive later
+   * @param options.acceptedUs when the last response to the dial arrives, µs; messages of the accepting end arrive later
    */
   static pair(
     simulator: Simulator,
@@ -82,13 +90,13 @@ export class End implements ConnectionEnd<unknown, unknown>, Socket, Receiver {
     const accepting = new End(simulator, new Direction(back, path), { owner: 'member', port });
     dialling.peer = accepting;
     accepting.peer = dialling;
-    dialling.early = [];
+    dialling.earlyMessages = [];
     accepting.direction.lastArrivalUs = acceptedUs;
     return { dialling, accepting };
   }
 
   get unsentBytes(): number {
-    return this.clean.unacknowledgedBytes + (this.packetSender?.unacknowledgedBytes ?? 0);
+    return this.cleanSender.unacknowledgedBytes + (this.packetSender?.unacknowledgedBytes ?? 0);
   }
 
   get sendBufferBytes(): number {
@@ -106,6 +114,7 @@ export class End implements ConnectionEnd<unknown, unknown>, Socket, Receiver {
     return true;
   }
 
+  /** Sends a heartbeat of an idle stream. While nothing can be lost, it is delivered at once, which saves an event. */
   pulse(message: unknown, sizeBytes: number): void {
     const { path, back } = this.direction;
     if (this.open && this.peer.open && path.clean && back.passable && !this.packetSender?.busy) {
@@ -114,12 +123,14 @@ export class End implements ConnectionEnd<unknown, unknown>, Socket, Receiver {
     } else this.send(message, sizeBytes);
   }
 
+  /** Sends gRPC's flow-control ping, but only where packets can be lost. */
   ping(): void {
     const { path, back } = this.direction;
     if ((path.clean && back.clean) || this.awaitsPong || !path.passable) return;
     this.awaitsPong = this.send(PING, PING_BYTES);
   }
 
+  /** Sends a TCP keepalive probe. */
   probe(answered: () => void): void {
     const { simulator, direction } = this;
     const answer = (): void => {
@@ -131,7 +142,7 @@ export class End implements ConnectionEnd<unknown, unknown>, Socket, Receiver {
   }
 
   get isBusy(): boolean {
-    return this.clean.isBusy || (this.packetSender?.hasUnsent ?? false);
+    return this.cleanSender.isBusy || (this.packetSender?.hasUnsent ?? false);
   }
 
   close(): void {
@@ -145,6 +156,7 @@ export class End implements ConnectionEnd<unknown, unknown>, Socket, Receiver {
     if (!this.peer.forgotten) this.sendReset(this.direction.lastArrivalUs);
   }
 
+  /** Closes this end without telling its owner or the other end. */
   vanish(): void {
     this.open = false;
     this.forget();
@@ -156,15 +168,15 @@ export class End implements ConnectionEnd<unknown, unknown>, Socket, Receiver {
 
   /** Completes the dial: tells the owner, then delivers the messages that arrived early. */
   begin(opened: (end: End) => void): void {
-    const early = this.early ?? [];
-    this.early = undefined;
+    const earlyMessages = this.earlyMessages ?? [];
+    this.earlyMessages = undefined;
     opened(this);
-    for (const message of early) this.receive(message);
+    for (const message of earlyMessages) this.receive(message);
   }
 
   /** Receives the next message, or the FIN after the last one. */
   receive(message: unknown): void {
-    if (this.early !== undefined && !this.forgotten) this.early.push(message);
+    if (this.earlyMessages !== undefined && !this.forgotten) this.earlyMessages.push(message);
     else if (!this.open) this.receiveClosed(message);
     else if (message === PING) this.send(PONG, PING_BYTES);
     else if (message === PONG) this.awaitsPong = false;
@@ -198,10 +210,11 @@ export class End implements ConnectionEnd<unknown, unknown>, Socket, Receiver {
     if (arrivalUs !== LOST) simulator.scheduleAt(Math.max(arrivalUs, notBeforeUs), resetArrives, peer);
   }
 
+  /** Aborts this end and tells its owner, but not the other end. */
   breakOff(reason: CloseReason): void {
-    const told = this.open;
+    const wasOpen = this.open;
     this.vanish();
-    if (told) this.onClose(reason);
+    if (wasOpen) this.onClose(reason);
   }
 
   private forget(): void {
@@ -211,14 +224,14 @@ export class End implements ConnectionEnd<unknown, unknown>, Socket, Receiver {
   }
 
   private transmit(message: unknown, sizeBytes: number, goesAhead = false): void {
-    if (this.packetSender?.busy || !this.clean.send(message, sizeBytes, goesAhead))
+    if (this.packetSender?.busy || !this.cleanSender.send(message, sizeBytes, goesAhead))
       this.sendPackets(message, sizeBytes, goesAhead);
   }
 
   private sendPackets(message: unknown, sizeBytes: number, goesAhead: boolean): void {
     this.packetSender ??= new PacketSender(this.simulator, this.direction, {
       receiver: this.peer,
-      clean: this.clean,
+      cleanSender: this.cleanSender,
       gaveUp: () => this.breakOff('timed-out'),
       breakAfterUs: this.unacknowledgedUs,
     });

@@ -21,16 +21,18 @@ export class Dial<Outgoing, Incoming> implements Socket {
   private readonly simulator: Simulator;
   private readonly options: DialOptions<Outgoing, Incoming>;
   private readonly path: Path;
+  /** The path from the server; `path` leads to it. */
   private readonly back: Path;
   private readonly rounds: number;
   private round = 0;
   private attempts = 0;
   private roundStartUs = 0;
   private rttUs = 0;
+  /** The server's incarnation when the first packet reached it; -1 before. A change means that the server has restarted. */
   private incarnation = -1;
-  private over = false;
-  private retry: Timer = NO_TIMER;
-  private readonly giveUp: Timer;
+  private isOver = false;
+  private retryTimer: Timer = NO_TIMER;
+  private readonly deadlineTimer: Timer;
   private dialling: End | undefined = undefined;
 
   constructor(
@@ -46,7 +48,7 @@ export class Dial<Outgoing, Incoming> implements Socket {
     this.outlivesMember = path.loopback && this.owner === 'client';
     this.rounds = Math.max(1, options.roundTrips);
     path.from.sockets.add(this);
-    this.giveUp = simulator.startTimer(options.timeoutUs, this.fail, 'timed-out' as CloseReason);
+    this.deadlineTimer = simulator.startTimer(options.timeoutUs, this.fail, 'timed-out' as CloseReason);
     this.startRound();
   }
 
@@ -54,14 +56,15 @@ export class Dial<Outgoing, Incoming> implements Socket {
     this.vanish();
   }
 
+  /** Ends the dial and its timers without calling back. */
   vanish(): void {
-    this.over = true;
+    this.isOver = true;
     this.path.from.sockets.delete(this);
-    this.simulator.cancel(this.giveUp);
-    this.simulator.cancel(this.retry);
+    this.simulator.cancel(this.deadlineTimer);
+    this.simulator.cancel(this.retryTimer);
   }
 
-  /** Its packets were lost, and it sends them again. */
+  /** Nothing to do when the host has power again: the retry timer resends what was lost. */
   restarted(): void {}
 
   private startRound(): void {
@@ -75,7 +78,7 @@ export class Dial<Outgoing, Incoming> implements Socket {
     const firstRtoUs = round === 0 ? SYN_RTO_US : rtoUs(this.rttUs, 0);
     const waitUs = Math.min(firstRtoUs * 2 ** this.attempts, MAX_RTO_US);
     this.attempts++;
-    this.retry = simulator.startTimer(waitUs, this.requestOrGiveUp, undefined);
+    this.retryTimer = simulator.startTimer(waitUs, this.requestOrGiveUp, undefined);
     const arrivalUs = path.packet(simulator.nowUs, 0);
     if (arrivalUs !== LOST) simulator.scheduleAt(arrivalUs, this.requestArrives, round);
   }
@@ -88,17 +91,18 @@ export class Dial<Outgoing, Incoming> implements Socket {
   private readonly requestArrives = (round: number): void => {
     const { back, simulator } = this;
     const server = this.path.to;
-    if (this.over || !server.powered) return;
+    if (this.isOver || !server.powered) return;
     const accept = server.ports.get(this.options.port);
     if (this.incarnation < 0) this.incarnation = server.incarnation;
-    const known = accept !== undefined && this.incarnation === server.incarnation;
+    const isListening = accept !== undefined && this.incarnation === server.incarnation;
     const replyUs = back.packet(simulator.nowUs, 0);
-    if (!known) {
+    if (!isListening) {
       const reason: CloseReason = round === 0 ? 'refused' : 'reset';
       if (replyUs !== LOST) simulator.scheduleAt(replyUs, this.fail, reason);
       return;
     }
     if (replyUs !== LOST) simulator.scheduleAt(replyUs, this.replyArrives, round);
+    // The request of the last round creates the connection, unless an earlier copy of the request has done so.
     if (round !== this.rounds - 1 || this.dialling !== undefined) return;
     const { path, owner } = this;
     const { dialling, accepting } = End.pair(simulator, {
@@ -115,9 +119,9 @@ export class Dial<Outgoing, Incoming> implements Socket {
   };
 
   private readonly replyArrives = (round: number): void => {
-    if (this.over || round !== this.round) return;
+    if (this.isOver || round !== this.round) return;
     this.rttUs = this.simulator.nowUs - this.roundStartUs;
-    this.simulator.cancel(this.retry);
+    this.simulator.cancel(this.retryTimer);
     if (round < this.rounds - 1) {
       this.round++;
       this.startRound();
@@ -129,7 +133,7 @@ export class Dial<Outgoing, Incoming> implements Socket {
   };
 
   private readonly fail = (reason: CloseReason): void => {
-    if (this.over) return;
+    if (this.isOver) return;
     this.vanish();
     this.dialling?.reset();
     this.options.failed(reason);

@@ -3,7 +3,7 @@ import { Line } from './line.js';
 import { Netem } from './netem.js';
 import type { ConnectionEnd, HostConfig, Owner, Port } from './types.js';
 
-/** @param purpose see `DialOptions` */
+/** @param purpose what the dialling side says about the connection, such as the path of an HTTP request */
 export type Accept = (end: ConnectionEnd<never, never>, purpose?: string) => void;
 
 /** Something that ends with its host or its process: one end of a connection, or a dial in progress. */
@@ -23,13 +23,14 @@ export interface Socket {
 export class Host {
   readonly name: string;
   readonly zone: string | undefined;
+  /** The interface's wire; undefined if its rate is unlimited. */
   readonly line: Line | undefined;
   readonly egress: Netem;
   readonly ports = new Map<Port, Accept>();
   /** In order of creation, which is also the order in which they are reset. */
   readonly sockets = new Set<Socket>();
   powered = true;
-  /** How many power cuts last. */
+  /** The number of active power cuts. */
   outages = 0;
   /** Called when the host sends to another host, but only once for everything that is sent at the same time. */
   tap: ((from: string) => void) | undefined = undefined;

@@ -7,18 +7,18 @@ import type { NetemConfig } from './types.js';
  * Built on first use. Source: iproute2 netem/normal.c, pareto.c, paretonormal.c.
  */
 export const TABLE_SIZE = 4096;
-const HIGHEST = 32767 / 8192;
-const LOWEST = -4;
+const MAX_ENTRY = 32767 / 8192;
+const MIN_ENTRY = -4;
 
-const built = new Map<string, Float64Array>();
+const cachedTables = new Map<string, Float64Array>();
 
 /** The table of a distribution; undefined for `uniform`, which needs none. */
 export function jitterTable(distribution: NetemConfig['distribution']): Float64Array | undefined {
   if (distribution === 'uniform') return undefined;
-  let table = built.get(distribution);
+  let table = cachedTables.get(distribution);
   if (table === undefined) {
     table = distribution === 'normal' ? normalTable() : distribution === 'pareto' ? paretoTable() : paretoNormalTable();
-    built.set(distribution, table);
+    cachedTables.set(distribution, table);
   }
   return table;
 }
@@ -29,11 +29,11 @@ function paretoTable(): Float64Array {
 }
 
 function paretoValue(step: number): number {
-  return cut((pow(1 - step / TABLE_SIZE, -1 / 3) - 1.5) * (4 / 3));
+  return clamp((pow(1 - step / TABLE_SIZE, -1 / 3) - 1.5) * (4 / 3));
 }
 
 function paretoNormalTable(): Float64Array {
-  return normalTable().map((normal, step) => cut((normal + 3 * paretoValue(step)) / 4));
+  return normalTable().map((normal, step) => clamp((normal + 3 * paretoValue(step)) / 4));
 }
 
 function normalTable(): Float64Array {
@@ -42,12 +42,12 @@ function normalTable(): Float64Array {
   let x = 0;
   for (let step = TABLE_SIZE / 2; step < TABLE_SIZE; step++) {
     x = normalQuantile(probability(step), x);
-    table[step] = cut(x);
+    table[step] = clamp(x);
   }
   x = 0;
   for (let step = TABLE_SIZE / 2 - 1; step >= 0; step--) {
     x = normalQuantile(1 - probability(step), x);
-    table[step] = cut(-x);
+    table[step] = clamp(-x);
   }
   return table;
 }
@@ -75,6 +75,6 @@ function normalQuantile(p: number, from: number): number {
   return x;
 }
 
-function cut(value: number): number {
-  return value > HIGHEST ? HIGHEST : Math.max(value, LOWEST);
+function clamp(value: number): number {
+  return value > MAX_ENTRY ? MAX_ENTRY : Math.max(value, MIN_ENTRY);
 }

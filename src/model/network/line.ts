@@ -4,7 +4,10 @@ import { packetsOf, WIRE_OVERHEAD_BYTES } from './tcp.js';
 export class Flow {
   lastLeavesUs = 0;
   secondLastLeavesUs = 0;
-  /** When its latest packet had passed the last queue, and when that arrives. Only kept if the base latency is random. */
+  /**
+   * When the connection's latest packet left the last queue (`pathEnteredUs`), and when it reaches the other host
+   * (`pathLeftUs`). They keep a random base latency from reordering packets, and are not updated otherwise.
+   */
   pathEnteredUs = -1;
   pathLeftUs = 0;
 
@@ -32,7 +35,9 @@ export class Flow {
  */
 export class Line {
   private readonly bitsPerUs: number;
+  /** When all packets so far will have left. */
   private freeUs = 0;
+  /** When the packets that went ahead of the queue will have left. */
   private aheadFreeUs = 0;
 
   constructor(rateBitsPerSec: number) {
@@ -53,6 +58,7 @@ export class Line {
     return this.aheadFreeUs;
   }
 
+  /** The transmission time of a payload and its headers, µs. */
   takesUs(payloadBytes: number): number {
     return ((payloadBytes + WIRE_OVERHEAD_BYTES * packetsOf(payloadBytes)) * 8) / this.bitsPerUs;
   }

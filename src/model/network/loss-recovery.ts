@@ -1,16 +1,22 @@
+/*
+ * TCP's congestion control after a loss. The *scoreboard* knows which segments are in flight, acknowledged or lost; segments
+ * are numbered 0, 1, 2, ... From the first loss on, the window counts packets: a small packet is *charged*, or *padded*, as a
+ * full one. A retransmission or timeout is *spurious* if the original packet was only late.
+ */
+
 import type { Scoreboard } from './scoreboard.js';
 import type { Window } from './sender.js';
 import { SEGMENT_BYTES } from './tcp.js';
 
 /** What one acknowledgement has told the sender. */
 export interface Feedback {
-  /** What the newly acknowledged segments took of the window. */
+  /** The bytes that the newly acknowledged segments occupied in the window. */
   readonly deliveredBytes: number;
-  /** Whether the oldest segment is among them. */
+  /** Whether the cumulative acknowledgement has advanced. */
   readonly hasAdvanced: boolean;
-  /** The oldest of them that was sent only once; Infinity if there is none. */
+  /** The number of the first newly acknowledged segment that was sent only once; Infinity if there is none. */
   readonly oldestOriginal: number;
-  /** When the packet was sent whose timestamp it echoes. */
+  /** The echoed TCP timestamp: when the echoed packet was sent. */
   readonly echoUs: number;
   /** The size of a new packet. */
   readonly packetBytes: number;
@@ -26,10 +32,10 @@ export interface Feedback {
  */
 export class LossRecovery {
   state: 'open' | 'fast-recovery' | 'timed-out' = 'open';
-  /** F-RTO: new data goes before retransmissions, to find out whether the timeout was needless. */
+  /** F-RTO: new data goes before retransmissions, to find out whether the timeout was spurious. */
   sendsNewDataFirst = false;
   private readonly window: Window;
-  private readonly board: Scoreboard;
+  private readonly scoreboard: Scoreboard;
   /** The state lasts until all segments before this number are acknowledged. */
   private recoveryPoint = 0;
   /** The window before the reduction. */
@@ -44,14 +50,14 @@ export class LossRecovery {
   private deliveredBytes = 0;
   private sentBytes = 0;
 
-  constructor(window: Window, board: Scoreboard) {
+  constructor(window: Window, scoreboard: Scoreboard) {
     this.window = window;
-    this.board = board;
+    this.scoreboard = scoreboard;
   }
 
   /** What is in flight, as the window counts it. */
-  get flyingBytes(): number {
-    return this.window.countsPackets ? this.board.flyingWholeBytes : this.board.flyingBytes;
+  get inFlightBytes(): number {
+    return this.window.countsPackets ? this.scoreboard.inFlightPaddedBytes : this.scoreboard.inFlightBytes;
   }
 
   /** True until the first retransmission of a fast recovery, which needs no room in the window. */
@@ -82,52 +88,57 @@ export class LossRecovery {
     this.window.cwndBytes = this.window.ssthreshBytes;
   }
 
-  /** Call it when the scoreboard knows of the acknowledgement. */
+  /** Adjusts the state and the window to an acknowledgement, which the scoreboard must have recorded already. */
   acknowledged(feedback: Feedback, nowUs: number): void {
-    const { board, window } = this;
+    const { scoreboard, window } = this;
     const { deliveredBytes, hasAdvanced, packetBytes } = feedback;
+    // An echo from before the first retransmission shows that the original has arrived (RFC 3522).
     const wasOnlyLate = hasAdvanced && feedback.echoUs < (this.firstRetransmissionUs ?? 0);
     // With retransmissions in flight, it is too early to undo. But nothing more counts as lost.
-    const waits = wasOnlyLate && this.state === 'fast-recovery' && !this.hasRecovered && board.retransmittedCount > 0;
-    if (waits) board.expectLatePackets();
-    else if (this.mayUndo) this.undoIfNeedless(feedback, wasOnlyLate);
+    const defersUndo =
+      wasOnlyLate && this.state === 'fast-recovery' && !this.hasRecovered && scoreboard.retransmittedCount > 0;
+    if (defersUndo) scoreboard.expectLatePackets();
+    else if (this.mayUndo) this.undoIfSpurious(feedback, wasOnlyLate);
+    // F-RTO: the first acknowledgement after a timeout releases new data, and the second ends the test.
     this.sendsNewDataFirst = this.frto === 'first-ack' && hasAdvanced && !this.hasRecovered;
     if (this.sendsNewDataFirst) this.frto = 'second-ack';
     else if (this.frto === 'second-ack') this.frto = 'off';
+    // End a finished recovery, look for new losses, and resize the window.
     if (this.state !== 'open' && this.hasRecovered) this.end();
-    const hasLost = !waits && this.findsLosses(nowUs);
-    if (this.state === 'fast-recovery') this.reduceRate(deliveredBytes, hasAdvanced && !hasLost);
-    else if (hasAdvanced || (board.hasSeenReordering && deliveredBytes > 0)) window.grow(deliveredBytes, packetBytes);
+    const hasNewLosses = !defersUndo && this.detectLosses(nowUs);
+    if (this.state === 'fast-recovery') this.reduceRate(deliveredBytes, hasAdvanced && !hasNewLosses);
+    else if (hasAdvanced || (scoreboard.hasSeenReordering && deliveredBytes > 0))
+      window.grow(deliveredBytes, packetBytes);
   }
 
   /** The reordering window of a segment has passed. */
   reorderingTimedOut(nowUs: number): void {
     const { state } = this;
-    if (this.findsLosses(nowUs) && state !== this.state) this.reduceRate(this.window.segmentBytes, false);
+    if (this.detectLosses(nowUs) && state !== this.state) this.reduceRate(this.window.segmentBytes, false);
   }
 
   /** @param isFirst false if the same segment has timed out before */
   timedOut(isFirst: boolean, nowUs: number): void {
-    const { board, window } = this;
+    const { scoreboard, window } = this;
     if (this.state === 'open' || (this.state === 'timed-out' && isFirst)) this.reduceThreshold();
     this.frto = this.state === 'open' || !isFirst ? 'first-ack' : 'off';
     this.sendsNewDataFirst = false;
     this.state = 'timed-out';
-    this.recoveryPoint = board.nextNumber;
-    board.markTimedOut(nowUs);
-    window.cwndBytes = this.flyingBytes + window.chargeOf(Math.min(board.oldest!.bytes, window.segmentBytes));
+    this.recoveryPoint = scoreboard.nextNumber;
+    scoreboard.markTimedOut(nowUs);
+    window.cwndBytes = this.inFlightBytes + window.chargeOf(Math.min(scoreboard.oldest!.bytes, window.segmentBytes));
   }
 
   private get hasRecovered(): boolean {
-    return this.board.ackedUpTo >= this.recoveryPoint;
+    return this.scoreboard.ackedUpTo >= this.recoveryPoint;
   }
 
-  private undoIfNeedless({ oldestOriginal }: Feedback, wasOnlyLate: boolean): void {
-    const { board, window, state } = this;
+  private undoIfSpurious({ oldestOriginal }: Feedback, wasOnlyLate: boolean): void {
+    const { scoreboard, window, state } = this;
     const allWereDuplicates = this.firstRetransmissionUs !== undefined && this.neededRetransmissions === 0;
     const originalArrived = this.frto !== 'off' && oldestOriginal < this.recoveryPoint;
     if (!allWereDuplicates && !originalArrived && !(wasOnlyLate && state !== 'open')) return;
-    if (!allWereDuplicates || state === 'timed-out') board.unmarkLost();
+    if (!allWereDuplicates || state === 'timed-out') scoreboard.unmarkLost();
     window.cwndBytes = Math.max(window.cwndBytes, this.priorCwndBytes);
     window.ssthreshBytes = Math.max(window.ssthreshBytes, this.priorSsthreshBytes);
     this.mayUndo = false;
@@ -139,18 +150,22 @@ export class LossRecovery {
     if (this.state === 'fast-recovery') this.window.cwndBytes = this.window.ssthreshBytes;
     this.frto = 'off';
     this.state = 'open';
-    this.board.recovered();
+    this.scoreboard.recovered();
   }
 
-  /** Begins a fast recovery if there are losses that none deals with yet. @returns whether there are new ones */
-  private findsLosses(nowUs: number): boolean {
-    const { board, state } = this;
-    const lost = board.markLost(nowUs, state !== 'open');
-    if (state === 'open' ? board.lostCount > 0 : state === 'timed-out' && lost === 'retransmission') {
+  /**
+   * Marks lost segments, and begins a fast recovery unless the current recovery covers them.
+   *
+   * @returns whether there are new losses
+   */
+  private detectLosses(nowUs: number): boolean {
+    const { scoreboard, state } = this;
+    const lost = scoreboard.markLost(nowUs, state !== 'open');
+    if (state === 'open' ? scoreboard.lostCount > 0 : state === 'timed-out' && lost === 'retransmission') {
       this.reduceThreshold();
       this.state = 'fast-recovery';
       this.frto = 'off';
-      this.recoveryPoint = board.nextNumber;
+      this.recoveryPoint = scoreboard.nextNumber;
       this.deliveredBytes = 0;
       this.sentBytes = 0;
     }
@@ -158,9 +173,10 @@ export class LossRecovery {
   }
 
   private reduceThreshold(): void {
-    const { window, board } = this;
+    const { window, scoreboard } = this;
     // Linux's window has grown with the number of packets, however small they were.
-    if (!window.countsPackets) window.cwndBytes = Math.max(window.cwndBytes, board.flyingWholeBytes + SEGMENT_BYTES);
+    if (!window.countsPackets)
+      window.cwndBytes = Math.max(window.cwndBytes, scoreboard.inFlightPaddedBytes + SEGMENT_BYTES);
     this.priorCwndBytes = window.cwndBytes;
     this.priorSsthreshBytes = window.ssthreshBytes;
     this.mayUndo = true;
@@ -169,19 +185,24 @@ export class LossRecovery {
     window.halveThreshold();
   }
 
-  /** Above the threshold, less is sent than is delivered. Below it, as much, and one packet more if things are going well. */
-  private reduceRate(deliveredBytes: number, isGoingWell: boolean): void {
+  /**
+   * Proportional rate reduction. With more than ssthresh in flight, the recovery may send delivered * ssthresh / prior cwnd
+   * bytes in total. Otherwise it may send as much as was delivered, up to ssthresh in flight.
+   *
+   * @param isSafeAck the acknowledgement has advanced and shown no new loss, which allows one more packet
+   */
+  private reduceRate(deliveredBytes: number, isSafeAck: boolean): void {
     if (deliveredBytes === 0) return;
-    const { window, flyingBytes } = this;
+    const { window, inFlightBytes } = this;
     const { ssthreshBytes, segmentBytes } = window;
     this.deliveredBytes += deliveredBytes;
-    const shareBytes =
+    const proportionalBytes =
       Math.ceil((this.deliveredBytes * ssthreshBytes) / this.priorCwndBytes / segmentBytes) * segmentBytes;
     const conservedBytes =
-      Math.max(this.deliveredBytes - this.sentBytes, deliveredBytes) + (isGoingWell ? segmentBytes : 0);
+      Math.max(this.deliveredBytes - this.sentBytes, deliveredBytes) + (isSafeAck ? segmentBytes : 0);
     window.cwndBytes =
-      flyingBytes > ssthreshBytes
-        ? flyingBytes + Math.max(shareBytes - this.sentBytes, 0)
-        : Math.min(flyingBytes + conservedBytes, ssthreshBytes);
+      inFlightBytes > ssthreshBytes
+        ? inFlightBytes + Math.max(proportionalBytes - this.sentBytes, 0)
+        : Math.min(inFlightBytes + conservedBytes, ssthreshBytes);
   }
 }

@@ -1,3 +1,10 @@
+/*
+ * Simulates `tc netem`: delay, jitter, loss, duplication, reordering and a rate limit. There are no events: the departure time
+ * of a packet is computed when it enters.
+ * A *group* is all packets of one message, handled in one step. The *line* is the interface's wire behind the queue, with a
+ * rate of its own. A *flow* records when the latest packets of one connection leave that wire.
+ */
+
 import { NumberPairs, type Stream, type Streams } from '../../engine/index.js';
 import { jitterTable, TABLE_SIZE } from './jitter-tables.js';
 import type { Flow, Line } from './line.js';
@@ -9,7 +16,7 @@ export const LOST = -1;
 
 /** Source: tc-netem(8). */
 const DEFAULT_LIMIT_PACKETS = 1000;
-/** More than the full windows of forty connections. */
+/** A queue of this size is assumed never to fill: it holds more than the full TCP windows of forty connections. */
 const AMPLE_PACKETS = 100_000;
 
 interface NetemParts {
@@ -36,9 +43,9 @@ export class Netem {
   /** True if packets pass without delay. */
   idle = true;
   hasRate = false;
-  /** True if packets in the queue still count towards their connection's small queue. Netem ends that if it delays packets. */
+  /** True if queued packets count towards their socket's limit (TCP small queues). Netem orphans the packets that it delays. */
   keepsOwners = true;
-  /** When the copy of the packet last passed to `enter` leaves; LOST if there is none. */
+  /** When the duplicate of the packet last passed to `enter` leaves; LOST if there is none. */
   copyUs = LOST;
   private readonly name: string;
   private readonly streams: Streams;
@@ -111,12 +118,12 @@ export class Netem {
    */
   enterGroup(nowUs: number, sizeBytes: number, flow?: Flow): number {
     const { backlog, packetBytes, line } = this;
-    if (this.idle && line !== undefined) return this.leaves(line, nowUs, nowUs, sizeBytes, flow);
+    if (this.idle && line !== undefined) return this.putOnWire(line, nowUs, nowUs, sizeBytes, flow);
     const packets = packetsOf(sizeBytes, packetBytes);
     if (backlog.sizeAt(nowUs) + packets > this.limitPackets) return LOST;
     let leavesUs = nowUs + this.drawLongestDelayUs(packets);
     if (!this.hasRate) {
-      if (line !== undefined) leavesUs = this.leaves(line, nowUs, leavesUs, sizeBytes, flow);
+      if (line !== undefined) leavesUs = this.putOnWire(line, nowUs, leavesUs, sizeBytes, flow);
       backlog.add(leavesUs, packets);
       return leavesUs;
     }
@@ -124,13 +131,16 @@ export class Netem {
     for (let left = sizeBytes, i = 0; i < packets; i++, left -= packetBytes) {
       const bytes = Math.min(left, packetBytes);
       serialUs = this.serialise(serialUs, bytes);
-      leavesUs = line === undefined ? serialUs : this.leaves(line, nowUs, serialUs, bytes, flow);
+      leavesUs = line === undefined ? serialUs : this.putOnWire(line, nowUs, serialUs, bytes, flow);
       backlog.add(leavesUs, 1);
     }
     return leavesUs;
   }
 
-  /** When packets leave that will enter later. Only for a queue that has no rate and is not short, since they take no room in it. */
+  /**
+   * The departure time of a group that will enter at the future `timeUs`. The group takes no room in the queue, so this is
+   * valid only if neither `hasRate` nor `isShort`.
+   */
   enterLater(timeUs: number, sizeBytes: number): number {
     return timeUs + this.drawLongestDelayUs(packetsOf(sizeBytes, this.packetBytes));
   }
@@ -144,23 +154,23 @@ export class Netem {
   enter(nowUs: number, payloadBytes: number, flow?: Flow): number {
     this.copyUs = LOST;
     const { duplicateRatio } = this.config;
-    const doubled = duplicateRatio > 0 && this.streams.stream(`${this.name}/duplicate`).chance(duplicateRatio);
+    const isDuplicated = duplicateRatio > 0 && this.streams.stream(`${this.name}/duplicate`).chance(duplicateRatio);
     const lost = this.drawsLoss();
     // sch_netem: a packet that is both duplicated and lost passes once; the copy may get lost itself.
-    if (doubled && !lost && !this.drawsLoss()) this.copyUs = this.queue(nowUs, payloadBytes, flow);
-    return lost && !doubled ? LOST : this.queue(nowUs, payloadBytes, flow);
+    if (isDuplicated && !lost && !this.drawsLoss()) this.copyUs = this.enqueue(nowUs, payloadBytes, flow);
+    return lost && !isDuplicated ? LOST : this.enqueue(nowUs, payloadBytes, flow);
   }
 
-  private queue(nowUs: number, payloadBytes: number, flow: Flow | undefined): number {
+  private enqueue(nowUs: number, payloadBytes: number, flow: Flow | undefined): number {
     const { line } = this;
-    if (this.idle && line !== undefined) return this.leaves(line, nowUs, nowUs, payloadBytes, flow);
+    if (this.idle && line !== undefined) return this.putOnWire(line, nowUs, nowUs, payloadBytes, flow);
     if (this.backlog.sizeAt(nowUs) >= this.limitPackets) return LOST;
     let leavesUs = nowUs;
     if (!this.skipsQueue()) {
       leavesUs += this.drawDelayUs();
       if (this.hasRate) leavesUs = this.serialise(leavesUs, payloadBytes);
     }
-    if (line !== undefined) leavesUs = this.leaves(line, nowUs, leavesUs, payloadBytes, flow);
+    if (line !== undefined) leavesUs = this.putOnWire(line, nowUs, leavesUs, payloadBytes, flow);
     if (leavesUs > nowUs) this.backlog.add(leavesUs, 1);
     return leavesUs;
   }
@@ -169,7 +179,7 @@ export class Netem {
    * Model: with jitter or reordering, packets do not share the wire, so that a late packet delays no other. The rate
    * limit then has no effect.
    */
-  private leaves(line: Line, nowUs: number, readyUs: number, bytes: number, flow: Flow | undefined): number {
+  private putOnWire(line: Line, nowUs: number, readyUs: number, bytes: number, flow: Flow | undefined): number {
     if (this.reorders) return readyUs + line.takesUs(bytes);
     // Where netem delays packets, it has a single queue. The default discipline prefers connections that have nothing waiting.
     const ahead = this.keepsOwners && (flow === undefined || flow.lastLeavesUs <= nowUs);
@@ -260,11 +270,11 @@ class Backlog {
     const { departures } = this;
     this.total += packets;
     departures.push(departureUs, packets);
-    let place = departures.length - 1;
-    if (place === 0 || departures.firstAt(place - 1) <= departureUs) return;
-    for (; place > 0 && departures.firstAt(place - 1) > departureUs; place--) {
-      departures.set(place, departures.firstAt(place - 1), departures.secondAt(place - 1));
+    let index = departures.length - 1;
+    if (index === 0 || departures.firstAt(index - 1) <= departureUs) return;
+    for (; index > 0 && departures.firstAt(index - 1) > departureUs; index--) {
+      departures.set(index, departures.firstAt(index - 1), departures.secondAt(index - 1));
     }
-    departures.set(place, departureUs, packets);
+    departures.set(index, departureUs, packets);
   }
 }

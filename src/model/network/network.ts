@@ -18,13 +18,16 @@ const WORSE_EGRESS: Worse<EgressDisturbance> = {
   limitPackets: lowerLimit,
 };
 
-/** 0 means that none is set. */
+/** The stricter of two limits, where 0 means that no limit is set. */
 function lowerLimit(one: number, other: number): number {
   return one === 0 || other === 0 ? Math.max(one, other) : Math.min(one, other);
 }
 
 /**
  * The network of one run: hosts, and the paths between them.
+ *
+ * A *path* carries one kind of traffic in one direction. A host's *egress* is the netem queueing discipline of its interface.
+ * A *disturbance* is a temporary change of that discipline, such as a fault's delay.
  *
  * Random streams: `network/<host>/egress/<purpose>`, `network/<from>-><to>/link/<purpose>`,
  * `network/<from>-><to>/base-latency`; each is drawn from only if its feature is switched on.
@@ -194,9 +197,10 @@ export class Network {
   }
 
   private configure(host: Host, egress: NetemConfig): void {
-    const heldBack = !host.egress.keepsOwners;
+    const wasDelaying = !host.egress.keepsOwners;
     host.egress.configure(egress);
-    if (heldBack) host.line?.letGo(this.simulator.nowUs);
+    // New packets do not wait for those that the old discipline still delays.
+    if (wasDelaying) host.line?.letGo(this.simulator.nowUs);
     this.refreshPaths();
   }
 

@@ -1,3 +1,12 @@
+/*
+ * One direction of a TCP connection, packet by packet. Despite its name, `PacketSender` holds both sides of that direction: the
+ * sender, and the receiver's reassembly and acknowledgements. It takes over from `CleanSender`, the faster model for *clean*
+ * (loss-free) paths.
+ * Messages are cut into *segments*, numbered 0, 1, 2, ... The *scoreboard* tracks which are in flight, acknowledged or lost.
+ * Instead of SACK blocks, an acknowledgement carries a count: `arrivals: 5` covers the first five segments that arrived,
+ * whatever their numbers. `path` carries the data and `back` the acknowledgements.
+ */
+
 import { Fifo, NO_TIMER, type Simulator, type Timer } from '../../engine/index.js';
 import type { CleanSender } from './clean-sender.js';
 import { LossRecovery } from './loss-recovery.js';
@@ -9,7 +18,7 @@ import type { Direction, Sender } from './sender.js';
 import { autosizedBytes, kernelExpiryUs, SEGMENT_BYTES, TIMER_SLACK_US } from './tcp.js';
 
 interface Packet {
-  /** One, or several small ones that are retransmitted together. */
+  /** One segment, or several small segments that are retransmitted together. */
   readonly segments: readonly Segment[];
   readonly sentUs: number;
   /** The latest acknowledgement of the other direction. */
@@ -19,9 +28,9 @@ interface Packet {
 interface Acknowledgement {
   /** How many segments have arrived, in or out of order. */
   readonly arrivals: number;
-  /** When the packet was sent whose timestamp it echoes. */
+  /** The echoed TCP timestamp: when the echoed packet was sent. */
   readonly echoUs: number;
-  /** What has just arrived for the second time (D-SACK). */
+  /** The segment that has just arrived for the second time (D-SACK). */
   readonly duplicate: Segment | undefined;
 }
 
@@ -36,8 +45,8 @@ export interface Receiver {
 
 interface PacketSenderParts {
   readonly receiver: Receiver;
-  /** Has sent what came before. */
-  readonly clean: Pick<CleanSender, 'unacknowledgedBytes' | 'isBusy' | 'nextAckUs'>;
+  /** The loss-free sender that carried this direction until now; its bytes may still be in flight. */
+  readonly cleanSender: Pick<CleanSender, 'unacknowledgedBytes' | 'isBusy' | 'nextAckUs'>;
   /** Called when the last retransmission has timed out. */
   readonly gaveUp: () => void;
   /** How long something may stay unacknowledged; default: TCP's own limit. */
@@ -58,7 +67,7 @@ export class PacketSender implements Sender {
   private readonly direction: Direction;
   private readonly parts: PacketSenderParts;
   private readonly unsent = new SendQueue();
-  private readonly board: Scoreboard;
+  private readonly scoreboard: Scoreboard;
   private readonly recovery: LossRecovery;
   private readonly timer: RetransmissionTimer;
   private reorderingTimer: Timer = NO_TIMER;
@@ -70,7 +79,7 @@ export class PacketSender implements Sender {
   private isStopped = false;
 
   // The receiving side.
-  private expected = 0;
+  private nextExpected = 0;
   private readonly outOfOrder = new Map<number, Segment>();
   /** Segments that have arrived, of which the sender knows nothing yet. It knows of `knownArrivals` earlier ones. */
   private readonly arrivals = new Fifo<Segment>();
@@ -81,8 +90,8 @@ export class PacketSender implements Sender {
     this.simulator = simulator;
     this.direction = direction;
     this.parts = parts;
-    this.board = new Scoreboard(direction.rtt);
-    this.recovery = new LossRecovery(direction.window, this.board);
+    this.scoreboard = new Scoreboard(direction.rtt);
+    this.recovery = new LossRecovery(direction.window, this.scoreboard);
     this.timer = new RetransmissionTimer(simulator, {
       rtt: direction.rtt,
       breakAfterUs: parts.breakAfterUs,
@@ -90,7 +99,7 @@ export class PacketSender implements Sender {
       timedOut: (isFirst) => {
         this.probed = undefined;
         this.recovery.timedOut(isFirst, simulator.nowUs);
-        this.retransmit(this.board.oldest!);
+        this.retransmit(this.scoreboard.oldest!);
       },
       gaveUp: parts.gaveUp,
     });
@@ -104,7 +113,7 @@ export class PacketSender implements Sender {
   }
 
   get busy(): boolean {
-    return !this.isStopped && (this.board.oldest !== undefined || this.hasUnsent);
+    return !this.isStopped && (this.scoreboard.oldest !== undefined || this.hasUnsent);
   }
 
   get isStalled(): boolean {
@@ -118,16 +127,16 @@ export class PacketSender implements Sender {
   send(message: unknown, sizeBytes: number, goesAhead: boolean): true {
     const { window, rtt } = this.direction;
     // Reading `unacknowledgedBytes` also applies pending acknowledgements to the window.
-    if (!this.busy && this.parts.clean.unacknowledgedBytes === 0)
+    if (!this.busy && this.parts.cleanSender.unacknowledgedBytes === 0)
       window.restartAfterIdle(this.simulator.nowUs, rtt.timeoutUs);
     this.unacknowledgedBytes += sizeBytes;
-    if (this.joinsLastPacket(message, sizeBytes)) return true;
+    if (this.tryJoinLastPacket(message, sizeBytes)) return true;
     this.unsent.push(message, sizeBytes, goesAhead);
     this.pump();
     return true;
   }
 
-  /** What is in flight may still arrive. */
+  /** Stops sending for good. Packets in flight may still arrive. */
   stop(): void {
     this.isStopped = true;
     this.unsent.clear();
@@ -137,26 +146,26 @@ export class PacketSender implements Sender {
   }
 
   /** Messages that are sent at the same instant are one write, and share a packet if they fit. */
-  private joinsLastPacket(message: unknown, sizeBytes: number): boolean {
-    const { board } = this;
-    const last = board.at(board.nextNumber - 1);
+  private tryJoinLastPacket(message: unknown, sizeBytes: number): boolean {
+    const { scoreboard } = this;
+    const last = scoreboard.at(scoreboard.nextNumber - 1);
     if (last?.sentUs !== this.simulator.nowUs || last.retransmitted || last.arrived || this.hasUnsent) return false;
     // A rate limit has already been charged with the packet's size.
     if (last.bytes + sizeBytes > SEGMENT_BYTES || this.direction.path.hasRate) return false;
     last.messages.push(message);
     last.bytes += sizeBytes;
-    board.flyingBytes += sizeBytes;
-    this.direction.window.sent(sizeBytes, this.recovery.flyingBytes);
+    scoreboard.inFlightBytes += sizeBytes;
+    this.direction.window.sent(sizeBytes, this.recovery.inFlightBytes);
     return true;
   }
 
   /** Sends what the window has room for: lost segments first, then new data. */
   private readonly pump = (): void => {
-    const { board, recovery } = this;
+    const { scoreboard, recovery } = this;
     const { window, path } = this.direction;
     if (this.isStopped || !path.from.powered) return;
-    let lost = recovery.sendsNewDataFirst && this.hasUnsent ? undefined : board.nextLost(board.ackedUpTo);
-    for (; lost !== undefined; lost = board.nextLost(lost.number)) {
+    let lost = recovery.sendsNewDataFirst && this.hasUnsent ? undefined : scoreboard.nextLost(scoreboard.ackedUpTo);
+    for (; lost !== undefined; lost = scoreboard.nextLost(lost.number)) {
       if (!recovery.mustRetransmit && !this.hasRoomFor(lost.bytes)) return;
       this.retransmit(lost);
     }
@@ -164,20 +173,23 @@ export class PacketSender implements Sender {
       const bytes = this.unsent.nextBytes(this.packetBytes);
       if (!this.hasRoomFor(bytes) || this.isHeld()) return;
       this.sendNew(bytes);
-      window.sent(bytes, recovery.flyingBytes);
+      window.sent(bytes, recovery.inFlightBytes);
       this.planProbe();
     }
   };
 
+  /**
+   * Whether the window, which both senders share, has room. If not, retries at the clean sender's next acknowledgement, if any.
+   */
   private hasRoomFor(bytes: number): boolean {
     const { window } = this.direction;
-    const { clean } = this.parts;
-    const { flyingBytes } = this.recovery;
-    const earlierBytes = clean.unacknowledgedBytes;
-    const roomBytes = clean.isBusy ? 0 : window.cwndBytes - earlierBytes - flyingBytes;
-    if (roomBytes >= window.chargeOf(bytes) || (flyingBytes === 0 && (roomBytes > 0 || earlierBytes === 0)))
+    const { cleanSender } = this.parts;
+    const { inFlightBytes } = this.recovery;
+    const cleanSenderBytes = cleanSender.unacknowledgedBytes;
+    const roomBytes = cleanSender.isBusy ? 0 : window.cwndBytes - cleanSenderBytes - inFlightBytes;
+    if (roomBytes >= window.chargeOf(bytes) || (inFlightBytes === 0 && (roomBytes > 0 || cleanSenderBytes === 0)))
       return true;
-    if (earlierBytes > 0) this.waitUntil(clean.nextAckUs);
+    if (cleanSenderBytes > 0) this.waitUntil(cleanSender.nextAckUs);
     return false;
   }
 
@@ -196,48 +208,54 @@ export class PacketSender implements Sender {
     this.simulator.scheduleAt(atUs, this.pump, undefined);
   }
 
-  /** No later packet will show that the last ones are lost. That needs a probe, unless a loss is suspected already. */
+  /**
+   * Plans a tail loss probe, since no later packet would reveal the loss of the last packets. No probe is needed if nothing can
+   * be lost, or if a loss is suspected already.
+   */
   private planProbe(): void {
-    const { board, direction } = this;
+    const { scoreboard, direction } = this;
     if (direction.path.clean && direction.back.clean && !this.hasDropped) return;
-    if (this.recovery.state !== 'open' || board.sackedPackets > 0) return;
-    this.timer.planProbe(board.nextNumber - board.ackedUpTo === 1 && board.flyingBytes <= SEGMENT_BYTES);
+    if (this.recovery.state !== 'open' || scoreboard.sackedPackets > 0) return;
+    this.timer.planProbe(
+      scoreboard.nextNumber - scoreboard.ackedUpTo === 1 && scoreboard.inFlightBytes <= SEGMENT_BYTES,
+    );
   }
 
+  /** Sends the tail loss probe: new data if there is any, otherwise the last segment again. */
   private probe(): void {
-    const last = this.board.at(this.board.nextNumber - 1)!;
+    const last = this.scoreboard.at(this.scoreboard.nextNumber - 1)!;
     if (this.hasUnsent) {
       const bytes = this.unsent.nextBytes(SEGMENT_BYTES);
       this.sendNew(bytes);
-      this.direction.window.sent(bytes, this.recovery.flyingBytes);
+      this.direction.window.sent(bytes, this.recovery.inFlightBytes);
     } else if (last.state === 'flying') {
       this.probed = last;
-      this.board.resend(last, this.simulator.nowUs, false);
+      this.scoreboard.resend(last, this.simulator.nowUs, false);
       this.transmit([last], last.bytes);
     }
   }
 
   private sendNew(bytes: number): void {
-    const segment = this.board.add(this.unsent.take(bytes), bytes, this.simulator.nowUs);
-    this.recovery.sent(segment.wholeBytes);
+    const segment = this.scoreboard.add(this.unsent.take(bytes), bytes, this.simulator.nowUs);
+    this.recovery.sent(segment.paddedBytes);
     this.transmit([segment], bytes);
   }
 
-  /** Small segments that follow go into the same packet. Linux: tcp_retrans_try_collapse. */
+  /** Retransmits a segment, together with the following segments that fit into the packet. Linux: tcp_retrans_try_collapse. */
   private retransmit(first: Segment): void {
-    const { board } = this;
+    const { scoreboard } = this;
     const { nowUs } = this.simulator;
     const segments = [first];
     let { bytes } = first;
-    for (let next = board.at(first.number + 1); next !== undefined; next = board.at(next.number + 1)) {
+    for (let next = scoreboard.at(first.number + 1); next !== undefined; next = scoreboard.at(next.number + 1)) {
       if (next.state === 'acked' || bytes + next.bytes > SEGMENT_BYTES) break;
       segments.push(next);
       bytes += next.bytes;
     }
-    for (const segment of segments) board.resend(segment, nowUs, segment !== first);
+    for (const segment of segments) scoreboard.resend(segment, nowUs, segment !== first);
     this.probed = undefined;
-    this.recovery.retransmitted(first.wholeBytes, nowUs);
-    if (first === board.oldest || this.timer.willProbe) this.timer.restart();
+    this.recovery.retransmitted(first.paddedBytes, nowUs);
+    if (first === scoreboard.oldest || this.timer.willProbe) this.timer.restart();
     this.transmit(segments, bytes);
   }
 
@@ -255,89 +273,95 @@ export class PacketSender implements Sender {
     if (path.copyUs !== LOST) simulator.scheduleAt(Math.max(path.copyUs, lastArrivalUs), this.packetArrives, packet);
   }
 
+  /** The receiving side: reassembles segments, acknowledges them, and delivers the messages that are complete. */
   private readonly packetArrives = ({ segments, sentUs, ack }: Packet): void => {
     const { simulator, outOfOrder, arrivals } = this;
     const { receiver } = this.parts;
     if (receiver.refuses()) return;
     // The echo is that of the last packet that has reached the first gap. Source: RFC 7323, 4.3.
-    const isAtGap = segments[0]!.number <= this.expected && segments.at(-1)!.number >= this.expected - 1;
+    const isAtGap = segments[0]!.number <= this.nextExpected && segments.at(-1)!.number >= this.nextExpected - 1;
     const echoUs = isAtGap ? Math.max(sentUs, this.lastAck.echoUs) : this.lastAck.echoUs;
     const duplicate = segments[0]!.arrived ? segments[0] : undefined;
-    const complete: unknown[] = [];
+    const completeMessages: unknown[] = [];
     for (const segment of segments) {
       if (segment.arrived) continue;
       segment.arrived = true;
       arrivals.push(segment);
-      if (segment.number > this.expected) outOfOrder.set(segment.number, segment);
-      else this.takeInOrder(segment, complete);
+      if (segment.number > this.nextExpected) outOfOrder.set(segment.number, segment);
+      else this.takeInOrder(segment, completeMessages);
     }
     this.lastAck = { arrivals: this.knownArrivals + arrivals.length, echoUs, duplicate };
     const ackUs = this.isStopped ? LOST : this.direction.back.packet(simulator.nowUs, 0);
     if (ackUs !== LOST) simulator.scheduleAt(ackUs, this.acknowledgementArrives, this.lastAck);
+    // The packet also carries an acknowledgement for the opposite direction.
     const opposite = receiver.packetSender;
     if (opposite && ack && ack.arrivals > opposite.knownArrivals)
       opposite.acknowledgementArrives({ ...ack, duplicate: undefined });
-    for (const message of complete) receiver.receive(message);
+    for (const message of completeMessages) receiver.receive(message);
   };
 
   private takeInOrder(first: Segment, messages: unknown[]): void {
     const { outOfOrder } = this;
     for (let next: Segment | undefined = first; next !== undefined; ) {
       messages.push(...next.messages);
-      this.expected++;
-      next = outOfOrder.size === 0 ? undefined : outOfOrder.get(this.expected);
+      this.nextExpected++;
+      next = outOfOrder.size === 0 ? undefined : outOfOrder.get(this.nextExpected);
       if (next !== undefined) outOfOrder.delete(next.number);
     }
   }
 
   private readonly acknowledgementArrives = ({ arrivals, echoUs, duplicate }: Acknowledgement): void => {
-    const { board, recovery, timer, simulator } = this;
+    const { scoreboard, recovery, timer, simulator } = this;
     const { path, window, rtt } = this.direction;
     if (this.isStopped || !path.from.powered || (arrivals <= this.knownArrivals && !duplicate?.retransmitted)) return;
     const { nowUs } = simulator;
-    const { ackedUpTo } = board;
+    const { ackedUpTo } = scoreboard;
     if (duplicate?.retransmitted) {
-      board.widenReorderingWindow(duplicate, nowUs);
+      scoreboard.widenReorderingWindow(duplicate, nowUs);
       recovery.duplicateReported();
     }
+    // Record the segments that this acknowledgement is the first to report.
     let deliveredBytes = 0;
     let original: Segment | undefined;
     let isAmbiguous = false;
     for (; this.knownArrivals < arrivals; this.knownArrivals++) {
       const segment = this.arrivals.shift()!;
-      deliveredBytes += window.countsPackets ? segment.wholeBytes : segment.bytes;
+      deliveredBytes += window.countsPackets ? segment.paddedBytes : segment.bytes;
       if (segment.retransmitted) isAmbiguous = true;
       else original ??= segment;
       this.unacknowledgedBytes -= segment.bytes;
       window.acknowledged(segment.bytes);
-      board.acknowledge(segment, nowUs, echoUs);
+      scoreboard.acknowledge(segment, nowUs, echoUs);
       if (segment === this.probed && duplicate === undefined && echoUs >= segment.sentUs) recovery.probeWasNeeded();
     }
-    const hasAdvanced = board.ackedUpTo > ackedUpTo;
+    const hasAdvanced = scoreboard.ackedUpTo > ackedUpTo;
+    // Sample the RTT. The send time of a retransmitted segment is ambiguous (Karn's rule), so the echoed timestamp is used
+    // instead.
     if (original !== undefined && !isAmbiguous) rtt.sample(nowUs - original.sentUs);
     else if (hasAdvanced) rtt.sample(nowUs - echoUs);
+    // Update the window and the timers, then send what fits.
     if (hasAdvanced) timer.reset();
     const oldestOriginal = original?.number ?? Number.POSITIVE_INFINITY;
     recovery.acknowledged(
       { deliveredBytes, hasAdvanced, oldestOriginal, echoUs, packetBytes: this.packetBytes },
       nowUs,
     );
-    if (board.oldest === undefined) this.hasDropped = false;
+    if (scoreboard.oldest === undefined) this.hasDropped = false;
     else if (hasAdvanced) {
       timer.start();
       this.planProbe();
     }
-    this.watchReordering();
+    this.restartReorderingTimer();
     this.pump();
   };
 
-  /** Looks again when a segment that was overtaken will count as lost. */
-  private watchReordering(): void {
+  /** Sets RACK's timer to the time at which an overtaken segment will count as lost. */
+  private restartReorderingTimer(): void {
     const { simulator } = this;
     const { nowUs } = simulator;
     simulator.cancel(this.reorderingTimer);
     this.reorderingTimer = NO_TIMER;
-    const waitUs = this.board.nextLossUs - nowUs;
+    const waitUs = this.scoreboard.nextLossUs - nowUs;
     if (waitUs === Number.POSITIVE_INFINITY) return;
     const expiresUs = kernelExpiryUs(nowUs, { timeoutUs: waitUs + TIMER_SLACK_US });
     this.reorderingTimer = simulator.startTimer(expiresUs - nowUs, this.reorderingTimesOut, undefined);
@@ -346,7 +370,7 @@ export class PacketSender implements Sender {
 
   private readonly reorderingTimesOut = (): void => {
     this.recovery.reorderingTimedOut(this.simulator.nowUs);
-    this.watchReordering();
+    this.restartReorderingTimer();
     this.pump();
   };
 }

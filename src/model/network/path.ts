@@ -1,3 +1,10 @@
+/*
+ * Computes when packets from one host arrive at another.
+ * A *discipline* is a netem queue: each host has one (its *egress*), and a directed *link* between two hosts may have another.
+ * A host's *line* is its rate-limited interface, and its *tap* is a callback that observes when it sends. A *group* is all
+ * packets of one message, handled in one step. A packet's *copy* is a duplicate made by netem.
+ */
+
 import {
   Disturbances,
   type DurationDistribution,
@@ -61,7 +68,7 @@ export class Path {
   typicalUs = 0;
   /** When the copy of the packet last passed to `packet` arrives; LOST if there is none. */
   copyUs = LOST;
-  /** What connections have sent on it, by their port: messages, without TCP's headers, TLS and retransmissions. */
+  /** What connections have sent on this path, by their port: messages, without TCP's headers, TLS and retransmissions. */
   readonly sent: Readonly<Record<Port, ByteCount>> = {
     client: { bytes: 0 },
     peer: { bytes: 0 },
@@ -75,7 +82,7 @@ export class Path {
   private readonly zoneUs: number;
   private readonly baseUs: number;
   private readonly baseMeanUs: number;
-  private readonly drawBase: Sampler | undefined;
+  private readonly drawBaseUs: Sampler | undefined;
 
   constructor(simulator: Simulator, { from, to, sibling }: PathEnds, config: NetworkConfig) {
     const { baseLatency, zoneLatencyUs, links, segmentsPerPacket = 1 } = config;
@@ -91,7 +98,7 @@ export class Path {
     this.zoneUs = this.loopback ? 0 : (betweenZonesUs ?? 0);
     this.baseUs = base.kind === 'constant' ? Math.round(base.valueUs) : 0;
     this.baseMeanUs = Math.min(meanUs(base), 1e9);
-    this.drawBase =
+    this.drawBaseUs =
       base.kind === 'constant' ? undefined : sampler(base, simulator.streams.stream(`network/${name}/base-latency`));
     this.wire = sibling?.wire ?? { link: undefined, tappedUs: -1 };
     if (sibling === undefined) this.setLink(links[name]);
@@ -147,8 +154,8 @@ export class Path {
       if (leavesUs !== LOST && this.wire.link !== undefined) leavesUs = this.wire.link.enterGroup(leavesUs, sizeBytes);
       if (leavesUs === LOST) return LOST;
     }
-    this.tellTap();
-    return this.arrive(leavesUs);
+    this.notifyTap();
+    return this.addLatency(leavesUs);
   }
 
   /** As `group`, for a part of a message that will be sent at some later time. */
@@ -158,8 +165,8 @@ export class Path {
       leavesUs = this.from.egress.enterLater(leavesUs, sizeBytes);
       if (this.wire.link !== undefined) leavesUs = this.wire.link.enterLater(leavesUs, sizeBytes);
     }
-    this.tellTap();
-    return this.arrive(leavesUs);
+    this.notifyTap();
+    return this.addLatency(leavesUs);
   }
 
   /**
@@ -170,21 +177,21 @@ export class Path {
   packet(nowUs: number, payloadBytes: number, flow?: Flow): number {
     const { egress } = this.from;
     this.copyUs = LOST;
-    this.tellTap();
+    this.notifyTap();
     if (!this.passable) return LOST;
-    if (this.loopback) return this.arrive(nowUs);
-    const firstUs = egress.enter(nowUs, payloadBytes, flow);
-    const secondUs = egress.copyUs;
-    if (secondUs !== LOST) this.copyUs = this.beyondEgress(secondUs, payloadBytes);
-    if (firstUs === LOST) return LOST;
-    const arrivalUs = this.beyondEgress(firstUs, payloadBytes, flow);
+    if (this.loopback) return this.addLatency(nowUs);
+    const originalLeavesUs = egress.enter(nowUs, payloadBytes, flow);
+    const copyLeavesUs = egress.copyUs;
+    if (copyLeavesUs !== LOST) this.copyUs = this.arrivalAfterEgressUs(copyLeavesUs, payloadBytes);
+    if (originalLeavesUs === LOST) return LOST;
+    const arrivalUs = this.arrivalAfterEgressUs(originalLeavesUs, payloadBytes, flow);
     if (this.wire.link !== undefined && this.copyUs === LOST && this.wire.link.copyUs !== LOST) {
-      this.copyUs = this.arrive(this.wire.link.copyUs);
+      this.copyUs = this.addLatency(this.wire.link.copyUs);
     }
     return arrivalUs;
   }
 
-  private tellTap(): void {
+  private notifyTap(): void {
     const { tap } = this.from;
     if (tap === undefined || this.loopback) return;
     const { nowUs } = this.simulator;
@@ -193,19 +200,19 @@ export class Path {
     this.wire.tappedUs = nowUs;
   }
 
-  private beyondEgress(timeUs: number, payloadBytes: number, flow?: Flow): number {
+  private arrivalAfterEgressUs(timeUs: number, payloadBytes: number, flow?: Flow): number {
     const leavesUs = this.wire.link === undefined ? timeUs : this.wire.link.enter(timeUs, payloadBytes);
     if (leavesUs === LOST) return LOST;
-    if (flow === undefined || this.drawBase === undefined || leavesUs < flow.pathEnteredUs)
-      return this.arrive(leavesUs);
+    if (flow === undefined || this.drawBaseUs === undefined || leavesUs < flow.pathEnteredUs)
+      return this.addLatency(leavesUs);
     // The base latency reorders nothing, and packets that leave together arrive together, as in a group.
-    if (leavesUs > flow.pathEnteredUs) flow.pathLeftUs = Math.max(this.arrive(leavesUs), flow.pathLeftUs);
+    if (leavesUs > flow.pathEnteredUs) flow.pathLeftUs = Math.max(this.addLatency(leavesUs), flow.pathLeftUs);
     flow.pathEnteredUs = leavesUs;
     return flow.pathLeftUs;
   }
 
-  private arrive(timeUs: number): number {
+  private addLatency(timeUs: number): number {
     const arrivalUs = Math.round(timeUs) + this.baseUs + this.zoneUs;
-    return this.drawBase === undefined ? arrivalUs : arrivalUs + this.drawBase();
+    return this.drawBaseUs === undefined ? arrivalUs : arrivalUs + this.drawBaseUs();
   }
 }

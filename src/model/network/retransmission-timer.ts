@@ -6,9 +6,9 @@ interface TimerParts {
   readonly rtt: RttEstimate;
   /** How long something may stay unacknowledged; default: TCP's own limit. */
   readonly breakAfterUs: number | undefined;
-  /** One more packet is to be sent, whatever the window. */
+  /** Sends a tail loss probe: one more packet, even if the window is full. */
   readonly probe: () => void;
-  /** What is in flight counts as lost. */
+  /** Called on a retransmission timeout. `isFirst` is false if the same segment has timed out before. */
   readonly timedOut: (isFirst: boolean) => void;
   readonly gaveUp: () => void;
 }
@@ -39,7 +39,7 @@ export class RetransmissionTimer {
     return this.backoff > 1;
   }
 
-  /** Something is in flight. Does nothing if the timer is running. */
+  /** Starts the timer, unless it is running. */
   start(): void {
     if (this.timer === NO_TIMER) this.restart();
   }
@@ -50,12 +50,15 @@ export class RetransmissionTimer {
     const { rtt, breakAfterUs = Number.POSITIVE_INFINITY } = this.parts;
     this.waitsSinceUs ??= nowUs;
     const expiresUs = kernelExpiryUs(nowUs, { timeoutUs: rtt.timeoutUs, backoff: this.backoff });
-    // With a limit of its own, a connection breaks on time. Source: Linux, tcp_clamp_rto_to_user_timeout.
+    // The timer never runs past `breakAfterUs`. Source: Linux, tcp_clamp_rto_to_user_timeout.
     this.expiresUs = Math.max(nowUs, Math.min(expiresUs, this.waitsSinceUs + breakAfterUs));
     this.set(this.expiresUs, false);
   }
 
-  /** Puts a probe in the place of the running timeout. A single packet may wait for a delayed acknowledgement, so it gets longer. */
+  /**
+   * Replaces the running timeout by a tail loss probe after two RTTs. With a single packet in flight, the probe waits for the
+   * whole timeout, because the receiver may be delaying its acknowledgement.
+   */
   planProbe(isSinglePacket: boolean): void {
     if (this.hasProbed || this.isStalled || this.timer === NO_TIMER) return;
     const timeoutUs = 2 * this.parts.rtt.smoothedUs + TIMER_SLACK_US;
@@ -67,7 +70,7 @@ export class RetransmissionTimer {
     if (this.willProbe) this.set(this.expiresUs, false);
   }
 
-  /** The oldest packet is acknowledged, or the connection has ended. */
+  /** Stops the timer and clears the backoff, when the oldest packet is acknowledged or the connection has ended. */
   reset(): void {
     this.backoff = 1;
     this.hasProbed = false;
@@ -81,16 +84,20 @@ export class RetransmissionTimer {
     const { simulator } = this;
     simulator.cancel(this.timer);
     this.willProbe = willProbe;
-    this.timer = simulator.startTimer(atUs - simulator.nowUs, willProbe ? this.probes : this.expires, undefined);
+    this.timer = simulator.startTimer(
+      atUs - simulator.nowUs,
+      willProbe ? this.onProbeTimer : this.onTimeout,
+      undefined,
+    );
   }
 
-  private readonly probes = (): void => {
+  private readonly onProbeTimer = (): void => {
     this.hasProbed = true;
     this.restart();
     this.parts.probe();
   };
 
-  private readonly expires = (): void => {
+  private readonly onTimeout = (): void => {
     const { breakAfterUs = BREAK_AFTER_US, gaveUp, timedOut } = this.parts;
     this.timer = NO_TIMER;
     if (this.simulator.nowUs - this.waitsSinceUs! >= breakAfterUs) {

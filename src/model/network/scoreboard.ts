@@ -8,18 +8,20 @@ export interface Segment {
   /** Messages that end in this segment. */
   readonly messages: unknown[];
   state: 'flying' | 'lost' | 'acked';
-  /** Of its last transmission: the time, the place among all transmissions, and the number of the newest segment by then. */
+  /** When the segment was last transmitted. */
   sentUs: number;
+  /** The index of that transmission among all transmissions of the sender. */
   order: number;
+  /** The highest segment number at the time of that transmission. */
   sentAfter: number;
-  /** What it takes of a window that counts packets; 0 if it shares the packet of the segment before. */
-  wholeBytes: number;
+  /** The size in a window that counts packets: at least a full segment, or 0 if it shares the previous segment's packet. */
+  paddedBytes: number;
   retransmitted: boolean;
   /** True once the receiver has it. */
   arrived: boolean;
 }
 
-/** The reordering window shrinks again after this many recoveries that were needed. Linux: TCP_RACK_RECOVERY_THRESH. */
+/** The reordering window shrinks again after this many recoveries that were not spurious. Linux: TCP_RACK_RECOVERY_THRESH. */
 const RECOVERIES_TO_SHRINK = 16;
 const MAX_REORDERING_STEPS = 255;
 
@@ -27,12 +29,13 @@ const MAX_REORDERING_STEPS = 255;
  * What a TCP sender knows about its segments: which are in flight, acknowledged or lost.
  *
  * A segment is lost if one that was sent later is acknowledged, and an RTT and the reordering window have passed (RACK). The window
- * grows with each round trip in which a retransmission turns out to be needless. Source: RFC 8985; Linux, tcp_recovery.c.
+ * grows with each round trip in which a retransmission turns out to be spurious. Source: RFC 8985; Linux, tcp_recovery.c.
  */
 export class Scoreboard {
-  /** Payload in flight, and the same with small packets counted as full ones. */
-  flyingBytes = 0;
-  flyingWholeBytes = 0;
+  /** Payload in flight. */
+  inFlightBytes = 0;
+  /** Payload in flight, with small packets counted as full packets. */
+  inFlightPaddedBytes = 0;
   lostCount = 0;
   /** Retransmitted segments in flight. */
   retransmittedCount = 0;
@@ -47,13 +50,13 @@ export class Scoreboard {
   private readonly segments: Segment[] = [];
   private oldestIndex = 0;
   private transmissions = 0;
-  /** The last transmission that is acknowledged, and the latest RTT. */
+  /** The highest `order` that is acknowledged. A segment in flight with a lower `order` has been *overtaken*. */
   private rackOrder = -1;
   private rackRttUs = 0;
   /** All segments after this number were sent once, and have not been overtaken. */
   private lastSuspect = -1;
   private highestAcked = -1;
-  /** The reordering window, in quarters of the least RTT. */
+  /** The reordering window, in quarters of the minimum RTT. */
   private reorderingSteps = 1;
   private widenedUs = -1;
   private recoveriesToShrink = 0;
@@ -87,25 +90,25 @@ export class Scoreboard {
       sentUs: nowUs,
       order: this.transmissions++,
       sentAfter: number,
-      wholeBytes: Math.max(bytes, SEGMENT_BYTES),
+      paddedBytes: Math.max(bytes, SEGMENT_BYTES),
       retransmitted: false,
       arrived: false,
     };
     this.segments.push(segment);
-    this.count(segment, 1);
+    this.updateCounters(segment, 1);
     return segment;
   }
 
   /** Records a retransmission. */
   resend(segment: Segment, nowUs: number, sharesPacket: boolean): void {
-    this.count(segment, -1);
+    this.updateCounters(segment, -1);
     segment.state = 'flying';
     segment.retransmitted = true;
     segment.sentUs = nowUs;
     segment.order = this.transmissions++;
     segment.sentAfter = this.nextNumber - 1;
-    segment.wholeBytes = sharesPacket ? 0 : Math.max(segment.bytes, SEGMENT_BYTES);
-    this.count(segment, 1);
+    segment.paddedBytes = sharesPacket ? 0 : Math.max(segment.bytes, SEGMENT_BYTES);
+    this.updateCounters(segment, 1);
   }
 
   /** @param echoUs when the packet was sent whose timestamp the acknowledgement echoes */
@@ -114,15 +117,17 @@ export class Scoreboard {
     const rttUs = nowUs - sentUs;
     if (number < this.highestAcked && !retransmitted) this.hasSeenReordering = true;
     this.highestAcked = Math.max(this.highestAcked, number);
-    const isOfEarlierCopy = retransmitted && (rttUs < this.rtt.leastUs || (segment === this.oldest && echoUs < sentUs));
+    // The acknowledgement may be for an earlier transmission of the segment, and then gives no RTT.
+    const isOfEarlierCopy = retransmitted && (rttUs < this.rtt.minUs || (segment === this.oldest && echoUs < sentUs));
     if (!isOfEarlierCopy) {
       this.rackRttUs = rttUs;
       this.rackOrder = Math.max(this.rackOrder, segment.order);
       this.lastSuspect = Math.max(this.lastSuspect, segment.sentAfter);
     }
-    this.change(segment, 'acked');
+    this.setState(segment, 'acked');
+    // Advance past the acknowledged prefix, and remove it once it is long or nothing else is left.
     for (let next = this.oldest; next?.state === 'acked'; next = this.oldest) {
-      this.count(next, -1);
+      this.updateCounters(next, -1);
       this.oldestIndex++;
     }
     if (this.oldestIndex < this.segments.length && this.oldestIndex < 1024) return;
@@ -139,7 +144,11 @@ export class Scoreboard {
     return undefined;
   }
 
-  /** @returns the worst that was lost */
+  /**
+   * Marks the segments that RACK considers lost by now.
+   *
+   * @returns `retransmission` if a retransmitted segment is among them, `data` if only others are
+   */
   markLost(nowUs: number, isRecovering: boolean): 'nothing' | 'data' | 'retransmission' {
     this.nextLossUs = Number.POSITIVE_INFINITY;
     const { lostCount, retransmittedCount } = this;
@@ -147,7 +156,7 @@ export class Scoreboard {
       const segment = this.at(number)!;
       if (segment.state !== 'flying' || segment.order > this.rackOrder) continue;
       const dueUs = segment.sentUs + this.rackRttUs + this.reorderingWindowUs(isRecovering);
-      if (dueUs <= nowUs) this.change(segment, 'lost');
+      if (dueUs <= nowUs) this.setState(segment, 'lost');
       else this.nextLossUs = Math.min(this.nextLossUs, dueUs);
     }
     if (this.retransmittedCount < retransmittedCount) return 'retransmission';
@@ -156,17 +165,17 @@ export class Scoreboard {
 
   /** After a timeout, everything is lost but what has only just been sent. Linux: tcp_timeout_mark_lost. */
   markTimedOut(nowUs: number): void {
-    const sinceUs = nowUs - Math.max(this.rackRttUs, this.rtt.leastUs);
+    const sinceUs = nowUs - Math.max(this.rackRttUs, this.rtt.minUs);
     for (const segment of this.segments) {
       if (segment.state !== 'flying') continue;
-      if (segment === this.oldest || segment.sentUs <= sinceUs) this.change(segment, 'lost');
+      if (segment === this.oldest || segment.sentUs <= sinceUs) this.setState(segment, 'lost');
     }
   }
 
-  /** What was counted as lost is only late. */
+  /** Counts all lost segments as in flight again, because they were only late. */
   unmarkLost(): void {
     for (let lost = this.nextLost(this.ackedUpTo); lost !== undefined; lost = this.nextLost(lost.number)) {
-      this.change(lost, 'flying');
+      this.setState(lost, 'flying');
     }
   }
 
@@ -176,10 +185,10 @@ export class Scoreboard {
     this.nextLossUs = Number.POSITIVE_INFINITY;
   }
 
-  /** The receiver has got a retransmitted segment twice. */
+  /** Called on a D-SACK: the receiver has got a retransmitted segment twice. */
   widenReorderingWindow(duplicate: Segment, nowUs: number): void {
     this.hasSeenReordering = true;
-    // What was sent before the last step says nothing about the window as it is now.
+    // What was sent before the last widening says nothing about the window as it is now.
     if (duplicate.sentUs <= this.widenedUs) return;
     this.widenedUs = nowUs;
     this.reorderingSteps = Math.min(this.reorderingSteps + 1, MAX_REORDERING_STEPS);
@@ -193,21 +202,22 @@ export class Scoreboard {
 
   private reorderingWindowUs(isRecovering: boolean): number {
     if (!this.hasSeenReordering && (isRecovering || this.sackedPackets >= DUPLICATE_THRESHOLD)) return 0;
-    return Math.ceil(Math.min((this.rtt.leastUs / 4) * this.reorderingSteps, this.rtt.smoothedUs));
+    return Math.ceil(Math.min((this.rtt.minUs / 4) * this.reorderingSteps, this.rtt.smoothedUs));
   }
 
-  private change(segment: Segment, state: Segment['state']): void {
-    this.count(segment, -1);
+  private setState(segment: Segment, state: Segment['state']): void {
+    this.updateCounters(segment, -1);
     segment.state = state;
-    this.count(segment, 1);
+    this.updateCounters(segment, 1);
   }
 
-  private count(segment: Segment, sign: 1 | -1): void {
+  /** Adds a segment to the counters of its state, or subtracts it. */
+  private updateCounters(segment: Segment, sign: 1 | -1): void {
     if (segment.state === 'lost') this.lostCount += sign;
     else if (segment.state === 'acked') this.sackedPackets += sign * packetsOf(segment.bytes);
     else {
-      this.flyingBytes += sign * segment.bytes;
-      this.flyingWholeBytes += sign * segment.wholeBytes;
+      this.inFlightBytes += sign * segment.bytes;
+      this.inFlightPaddedBytes += sign * segment.paddedBytes;
       if (segment.retransmitted) this.retransmittedCount += sign;
     }
   }

@@ -9,7 +9,7 @@ interface Unsent {
 /** Messages that wait to be cut into packets. */
 export class SendQueue {
   private readonly unsent = new Fifo<Unsent>();
-  /** Go before those in `unsent`. */
+  /** Messages with priority, which are sent before those in `unsent`. */
   private readonly ahead = new Fifo<Unsent>();
   private bytes = 0;
 

@@ -1,3 +1,8 @@
+/*
+ * The state of one direction of a TCP connection: congestion window and RTT estimate. Two senders take turns using it:
+ * `CleanSender` while the path is *clean* (loses nothing), and `PacketSender`, which simulates each packet, otherwise.
+ */
+
 import { Flow } from './line.js';
 import type { Path } from './path.js';
 import { INITIAL_WINDOW_BYTES, MAX_WINDOW_BYTES, rtoUs, SEGMENT_BYTES } from './tcp.js';
@@ -9,7 +14,7 @@ export interface Sender {
   /**
    * False if this sender cannot take the message; then nothing was sent.
    *
-   * @param goesAhead of what waits for the window or the interface
+   * @param goesAhead whether the message overtakes those that wait for the window or the interface
    */
   send(message: unknown, sizeBytes: number, goesAhead: boolean): boolean;
 }
@@ -36,13 +41,13 @@ export class Direction {
 /** What a connection has measured of its RTT, µs. Source: RFC 6298. */
 export class RttEstimate {
   smoothedUs: number;
-  leastUs: number;
+  minUs: number;
   private deviationUs = 0;
 
   /** @param rttUs of the handshake */
   constructor(rttUs: number) {
     this.smoothedUs = rttUs;
-    this.leastUs = rttUs;
+    this.minUs = rttUs;
   }
 
   get timeoutUs(): number {
@@ -50,7 +55,7 @@ export class RttEstimate {
   }
 
   sample(rttUs: number): void {
-    if (rttUs < this.leastUs) this.leastUs = rttUs;
+    if (rttUs < this.minUs) this.minUs = rttUs;
     const errorUs = rttUs - this.smoothedUs;
     this.smoothedUs += errorUs / 8;
     this.deviationUs += (Math.abs(errorUs) - this.deviationUs) / 4;
@@ -69,22 +74,22 @@ export class Window {
   ssthreshBytes = Number.POSITIVE_INFINITY;
   /** True from the first loss on. Once losses have made the window narrow, it matters that a small packet counts as a whole one. */
   countsPackets = false;
-  /** Growth of the window per round trip after a loss. Also the size of a full packet, unless connections size their own. */
+  /** Growth of the window per round trip after a loss. Also the size of a full packet, unless TSO autosizing is on. */
   readonly segmentBytes: number;
   /** When something was last sent, µs; may lie in the future. */
   lastSendUs = 0;
   // Total bytes sent and acknowledged, and the most that was in flight during the current window of data. That window
-  // ends when the first `usageMark` bytes are acknowledged.
+  // ends when the first `usageMarkBytes` bytes are acknowledged.
   private sentBytes = 0;
   private ackedBytes = 0;
-  private usageMark = 0;
-  private mostInFlightBytes = 0;
+  private usageMarkBytes = 0;
+  private maxInFlightBytes = 0;
 
   constructor(segmentBytes = SEGMENT_BYTES) {
     this.segmentBytes = segmentBytes;
   }
 
-  /** What a packet takes of the window. */
+  /** The bytes that a packet occupies in the window. */
   chargeOf(sizeBytes: number): number {
     return this.countsPackets ? Math.max(sizeBytes, SEGMENT_BYTES) : sizeBytes;
   }
@@ -92,9 +97,9 @@ export class Window {
   /** Records new data (no retransmission). `inFlightBytes` includes it. Linux: tcp_cwnd_validate. */
   sent(sizeBytes: number, inFlightBytes: number): void {
     this.sentBytes += sizeBytes;
-    if (inFlightBytes <= this.mostInFlightBytes && this.ackedBytes < this.usageMark) return;
-    this.mostInFlightBytes = inFlightBytes;
-    this.usageMark = this.sentBytes;
+    if (inFlightBytes <= this.maxInFlightBytes && this.ackedBytes < this.usageMarkBytes) return;
+    this.maxInFlightBytes = inFlightBytes;
+    this.usageMarkBytes = this.sentBytes;
   }
 
   acknowledged(sizeBytes: number): void {
@@ -103,7 +108,7 @@ export class Window {
 
   /** False while the window is in slow start and hardly used. Most connections never leave that state. */
   get mayGrow(): boolean {
-    return this.cwndBytes >= this.ssthreshBytes || this.cwndBytes < 2 * this.mostInFlightBytes;
+    return this.cwndBytes >= this.ssthreshBytes || this.cwndBytes < 2 * this.maxInFlightBytes;
   }
 
   /**
@@ -114,7 +119,7 @@ export class Window {
     if (this.cwndBytes < this.ssthreshBytes) {
       if (!this.mayGrow) return;
       this.cwndBytes = Math.min(this.cwndBytes + this.wholePackets(ackedBytes), this.ssthreshBytes);
-    } else if (this.mostInFlightBytes + packetBytes > this.cwndBytes) {
+    } else if (this.maxInFlightBytes + packetBytes > this.cwndBytes) {
       this.cwndBytes += Math.ceil(ackedBytes / Math.max(Math.floor(this.cwndBytes / this.segmentBytes), 1));
     }
     if (this.cwndBytes > MAX_WINDOW_BYTES) this.cwndBytes = MAX_WINDOW_BYTES;
@@ -123,7 +128,7 @@ export class Window {
   /** After a loss, the window grows slowly beyond half of its present size. */
   halveThreshold(): void {
     this.countsPackets = true;
-    this.mostInFlightBytes = this.chargeOf(this.mostInFlightBytes);
+    this.maxInFlightBytes = this.chargeOf(this.maxInFlightBytes);
     this.ssthreshBytes = Math.max(Math.floor(this.cwndBytes / this.segmentBytes / 2), 2) * this.segmentBytes;
   }
 

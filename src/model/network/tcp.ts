@@ -33,7 +33,7 @@ export const MAX_RTO_US = 120_000_000;
 export const BREAK_AFTER_US = 924_600_000;
 export const SYN_RTO_US = 1_000_000;
 export const SYN_RETRIES = 6;
-/** What probes and RACK's timer wait in addition. Linux: TCP_TIMEOUT_MIN_US. */
+/** Added to the timeouts of tail loss probes and of RACK. Linux: TCP_TIMEOUT_MIN_US. */
 export const TIMER_SLACK_US = 2000;
 /** Unless there has been reordering, a segment counts as lost once this many later ones are acknowledged. */
 export const DUPLICATE_THRESHOLD = 3;

@@ -1,4 +1,7 @@
-/** A stream's turn in gRPC. Source: grpc-go, internal/transport/controlbuf.go (loopyWriter, http2MaxFrameLen). */
+/**
+ * The bytes that gRPC writes for one stream before the next stream's turn.
+ * Source: grpc-go, internal/transport/controlbuf.go (loopyWriter, http2MaxFrameLen).
+ */
 const TURN_BYTES = 16 * 1024;
 
 /**
@@ -14,23 +17,27 @@ const TURN_BYTES = 16 * 1024;
 export class Turns {
   // The *queue* is what has been sent, without going ahead, since the connection last had nothing waiting.
   private hasLongMessage = false;
-  /** The stream of the queue's first message. Usually no other comes, and the set is not needed. */
-  private first = 0;
-  private others: Set<number> | undefined = undefined;
+  /** The stream of the queue's first message. Usually no other message follows, and the set is not needed. */
+  private firstStream = 0;
+  private otherStreams: Set<number> | undefined = undefined;
 
-  /** @param isBusy whether earlier messages still wait to be sent */
+  /**
+   * Records a new message, and returns whether it overtakes the messages that wait.
+   *
+   * @param isBusy whether earlier messages still wait to be sent
+   */
   goesAhead(stream: number, sizeBytes: number, isBusy: boolean): boolean {
     const isLong = sizeBytes > TURN_BYTES;
     if (!isBusy) {
       this.hasLongMessage = isLong;
-      this.first = stream;
-      this.others = undefined;
+      this.firstStream = stream;
+      this.otherStreams = undefined;
       return false;
     }
-    if (!isLong && this.hasLongMessage && stream !== this.first && !this.others?.has(stream)) return true;
+    if (!isLong && this.hasLongMessage && stream !== this.firstStream && !this.otherStreams?.has(stream)) return true;
     this.hasLongMessage ||= isLong;
-    this.others ??= new Set();
-    this.others.add(stream);
+    this.otherStreams ??= new Set();
+    this.otherStreams.add(stream);
     return false;
   }
 }

@@ -102,7 +102,7 @@ export interface ConnectionEnd<Outgoing, Incoming> {
   /**
    * False (and nothing is sent) once the connection is closed.
    *
-   * @param stream of HTTP/2. A short message may overtake long ones of other streams
+   * @param stream the id of the HTTP/2 stream. A short message may overtake long ones of other streams
    */
   send(message: Outgoing, sizeBytes: number, stream?: number): boolean;
   /**
