@@ -1,3 +1,8 @@
+/*
+ * Raft's ticks, role changes, campaigns and votes, as in etcd-io/raft's raft.go. `raft.rules` holds the decisions that a test
+ * or plug-in can replace. `raft.publish` reports to observers, and `raft.cause` tells them why a role has changed.
+ */
+
 import { violated } from '../../engine/index.js';
 import type { RoleCause } from './events.js';
 import { newMessage } from './message.js';
@@ -50,7 +55,7 @@ function checkQuorum(raft: Raft): void {
 /** A pre-vote, an election after a timeout, or one that the leader asked for. */
 type Campaign = 'pre-election' | 'election' | 'transfer';
 
-/** @param cause why, if that is of interest */
+/** @param cause the reason for the change, for observers */
 export function becomeFollower(raft: Raft, term: number, lead: MemberId, cause?: RoleCause): void {
   raft.cause = cause;
   raft.reset(term);

@@ -101,7 +101,7 @@ export class RaftLog {
     const rest = maxBytes - encodedBytesOf(stable);
     if (rest <= 0) return stable;
     const unstable = entries.slice(entries.offset, hi, rest);
-    // A window returns at least one entry, even if it does not fit. Here it must fit.
+    // `entries.slice` returns at least one entry, even if it does not fit. Here it must fit.
     if (unstable.length === 1 && encodedBytesOf(unstable) > rest) return stable;
     return stable.concat(unstable);
   }

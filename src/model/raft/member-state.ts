@@ -14,7 +14,7 @@ import {
   type RaftState,
 } from './types.js';
 
-/** What one member knows: its log, term, vote, role and peers. The rules decide on this basis. */
+/** What one member knows: its log, term, vote, role and peers. Raft's decisions (rules.ts) read this state. */
 export class MemberState {
   readonly id: MemberId;
   readonly config: RaftConfig;
@@ -50,10 +50,10 @@ export class MemberState {
     this.id = config.id;
     this.config = config;
     const { id, logger } = config;
-    const at = (level: LogLevel) => logger && ((line: string) => logger(level, `${hex(id)} ${line}`));
-    this.debug = at('DEBUG');
-    this.info = at('INFO');
-    this.warn = at('WARN');
+    const loggerAt = (level: LogLevel) => logger && ((line: string) => logger(level, `${hex(id)} ${line}`));
+    this.debug = loggerAt('DEBUG');
+    this.info = loggerAt('INFO');
+    this.warn = loggerAt('WARN');
     this.log = new RaftLog(config.storage, {
       maxApplyingBytes: config.maxCommittedSizePerReady || config.maxSizePerMsg,
       info: logger && ((line) => logger('INFO', line)),

@@ -1,3 +1,8 @@
+/*
+ * Applies configuration changes to a Raft node. A `Membership` is a configuration together with the Progress of its members.
+ * `raft.rules` holds the decisions that a test or plug-in can replace.
+ */
+
 import { violated } from '../../engine/index.js';
 import { type ChangeContext, enterJoint, leaveJoint, type Membership, simple } from './confchange/changer.js';
 import { kindOf, leavesAutomatically } from './confchange/conf-change.js';
@@ -24,27 +29,28 @@ export function changeContext(raft: Raft): ChangeContext {
  */
 export function applyConfChange(raft: Raft, change: ConfChangeV2): ConfState {
   const from = { configuration: raft.tracker.configuration, progress: raft.tracker.byId };
-  return installMembership(raft, changedOrThrow(raft, from, change));
+  return installMembership(raft, membershipAfterOrThrow(raft, from, change));
 }
 
 /** Whether a change can follow the configuration in force. */
 export function canApplyConfChange(raft: Raft, change: ConfChangeV2): boolean {
   const from = { configuration: raft.tracker.configuration, progress: raft.tracker.byId };
-  return typeof changed(from, changeContext(raft), change) !== 'string';
+  return typeof membershipAfter(from, changeContext(raft), change) !== 'string';
 }
 
-/** What a change makes of a configuration other than the one in force. The node stays as it is. */
+/** The result of applying a change to `before`, without changing the node. */
 export function confStateAfter(raft: Raft, before: ConfState, change: ConfChangeV2): ConfState {
-  return toConfState(changedOrThrow(raft, restore(before, changeContext(raft)), change).configuration);
+  return toConfState(membershipAfterOrThrow(raft, restore(before, changeContext(raft)), change).configuration);
 }
 
-function changedOrThrow(raft: Raft, from: Membership, change: ConfChangeV2): Membership {
-  const to = changed(from, changeContext(raft), change);
+function membershipAfterOrThrow(raft: Raft, from: Membership, change: ConfChangeV2): Membership {
+  const to = membershipAfter(from, changeContext(raft), change);
   if (typeof to === 'string') violated(`a configuration change cannot be applied: ${to}`, raft.facts());
   return to;
 }
 
-function changed(from: Membership, context: ChangeContext, change: ConfChangeV2): Membership | string {
+/** The membership after a change, or etcd's error text if the change is impossible. */
+function membershipAfter(from: Membership, context: ChangeContext, change: ConfChangeV2): Membership | string {
   const kind = kindOf(change);
   if (kind === 'leave-joint') return leaveJoint(from, context);
   if (kind === 'enter-joint') return enterJoint(from, context, change.changes, leavesAutomatically(change));

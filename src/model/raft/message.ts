@@ -3,7 +3,7 @@ import { type Entry, type MemberId, type Message, type MessageType, NONE } from 
 export const NO_ENTRIES = emptyList<Entry>();
 export const NO_MESSAGES = emptyList<Message>();
 
-/** V8 takes `[]` for a list of small integers. Code that meets both it and lists of objects has to tell them apart each time. */
+/** An empty array that V8 types as an array of objects. `[]` starts as one of small integers, which makes callers polymorphic. */
 function emptyList<T>(): readonly T[] {
   return [{} as T].slice(1);
 }

@@ -7,9 +7,9 @@ import { ReadOnly } from './read-only.js';
 import { etcdRules, type RaftRules } from './rules.js';
 import { type Message, NONE, type RaftConfig, type ReadState } from './types.js';
 
-/** The rules that a member follows, and the function that hears of its steps. */
+/** The rules that a member follows, and the observer of its steps. */
 export interface RaftHooks {
-  /** The decisions of Raft, by default etcd's. Only variants and seeded bugs replace them (see README.md here). */
+  /** The decisions of Raft, by default etcd's. Only plug-ins and deliberately seeded bugs replace them (see README.md here). */
   readonly rules?: RaftRules | undefined;
   readonly publish?: ((step: RaftFacts & RaftStep) => void) | undefined;
 }
@@ -24,7 +24,7 @@ export class Raft extends MemberState {
   readonly rules: RaftRules;
   /** Publishes a step, if anybody listens. Set after the start, so that steps of the start itself are not published. */
   publish: ((step: RaftStep) => void) | undefined = undefined;
-  /** Why it last campaigned, or last became a follower. */
+  /** Why the member last campaigned, or last became a follower. */
   cause: RoleCause | undefined = undefined;
 
   /** Messages to send at once. Never addressed to this member. */
@@ -41,9 +41,9 @@ export class Raft extends MemberState {
     this.maxUncommittedBytes = zeroIsUnlimited(config.maxUncommittedEntriesSize);
   }
 
-  /** Passes each step from now on to `hear`, with the member's state at that moment. */
-  publishTo(hear: RaftHooks['publish']): void {
-    this.publish = hear && ((step) => hear({ ...factsOf(this), ...step }));
+  /** Passes each step from now on to `listener`, with the member's state at that moment. */
+  publishTo(listener: RaftHooks['publish']): void {
+    this.publish = listener && ((step) => listener({ ...factsOf(this), ...step }));
   }
 
   /** Queues a message that goes out at once. */

@@ -31,15 +31,15 @@ import {
 
 const NO_READ_STATES: readonly ReadState[] = [];
 
-const exceptions = new WeakSet<Error>();
+const errorsThrownInRaft = new WeakSet<Error>();
 
-/** Whether an error has come out of a call to a RawNode. `check` tells a bug in Raft from a bug of its own by this. */
+/** Whether an error has come out of a call to a RawNode. This lets the checker tell a bug in Raft from its own bugs. */
 export function isThrownInRaft(error: unknown): error is Error {
-  return exceptions.has(error as Error);
+  return errorsThrownInRaft.has(error as Error);
 }
 
 function markedAsThrownInRaft(error: unknown): unknown {
-  if (error instanceof Error) exceptions.add(error);
+  if (error instanceof Error) errorsThrownInRaft.add(error);
   return error;
 }
 
@@ -57,11 +57,11 @@ export class RawNode {
   readonly raft: Raft;
 
   // What the last Ready reported.
-  private toldSoft: SoftState;
-  private toldHard: HardState;
+  private previousSoftState: SoftState;
+  private previousHardState: HardState;
 
   /** Whether a Ready waits for advance() (synchronous storage writes only). */
-  private isAwaiting = false;
+  private isAwaitingAdvance = false;
   /** What advance() then acknowledges. */
   private readonly awaited: Acknowledgement = {
     term: 0,
@@ -79,8 +79,8 @@ export class RawNode {
       throw markedAsThrownInRaft(error);
     }
     const { lead, state, term, vote, log } = this.raft;
-    this.toldSoft = { lead, raftState: state };
-    this.toldHard = { term, vote, commit: log.committed };
+    this.previousSoftState = { lead, raftState: state };
+    this.previousHardState = { term, vote, commit: log.committed };
     config.storage.attach?.(this);
   }
 
@@ -187,7 +187,7 @@ export class RawNode {
   }
 
   hasReady(): boolean {
-    const { raft, toldSoft } = this;
+    const { raft, previousSoftState } = this;
     const { log } = raft;
     try {
       return (
@@ -197,8 +197,8 @@ export class RawNode {
         log.hasNextCommitted(raft.rules.mayApplyUnstable(raft)) ||
         raft.readStates.length > 0 ||
         this.hardStateChanged() ||
-        raft.lead !== toldSoft.lead ||
-        raft.state !== toldSoft.raftState ||
+        raft.lead !== previousSoftState.lead ||
+        raft.state !== previousSoftState.raftState ||
         log.unstable.nextSnapshot !== undefined
       );
     } catch (error) {
@@ -218,14 +218,15 @@ export class RawNode {
     const { raft } = this;
     const { log } = raft;
     const { unstable } = log;
-    if (this.isAwaiting) violated('ready() came twice without advance()', raft.facts());
+    if (this.isAwaitingAdvance) violated('ready() came twice without advance()', raft.facts());
 
     const allowUnstable = raft.rules.mayApplyUnstable(raft);
     const entries = unstable.hasNextEntries ? unstable.nextEntries() : NO_ENTRIES;
     const committedEntries = log.nextCommitted(allowUnstable);
     const snapshot = unstable.nextSnapshot;
     const softState = this.takeSoftState();
-    const mustSync = entries.length > 0 || raft.vote !== this.toldHard.vote || raft.term !== this.toldHard.term;
+    const mustSync =
+      entries.length > 0 || raft.vote !== this.previousHardState.vote || raft.term !== this.previousHardState.term;
     const hardState = this.takeHardState();
     const readStates = raft.readStates.length > 0 ? raft.readStates : NO_READ_STATES;
     if (readStates.length > 0) raft.readStates = [];
@@ -233,7 +234,7 @@ export class RawNode {
     if (raft.config.asyncStorageWrites) {
       addStorageMessages(raft, { entries, hardState, snapshot, committedEntries });
     } else {
-      this.isAwaiting = true;
+      this.isAwaitingAdvance = true;
       this.awaited.snapshot = snapshot;
       this.awaited.applied = committedEntries;
       takeAcknowledgement(raft, this.awaited);
@@ -251,8 +252,8 @@ export class RawNode {
     const { raft, awaited } = this;
     try {
       if (raft.config.asyncStorageWrites) violated('advance() belongs to synchronous storage writes', raft.facts());
-      if (!this.isAwaiting) violated('advance() came without ready()', raft.facts());
-      this.isAwaiting = false;
+      if (!this.isAwaitingAdvance) violated('advance() came without ready()', raft.facts());
+      this.isAwaitingAdvance = false;
       // In this order: own votes and acknowledgements, what is stored, what is applied.
       const { ownResponses } = awaited;
       for (let i = 0; i < ownResponses.length; i++) step(raft, ownResponses[i]!);
@@ -298,28 +299,32 @@ export class RawNode {
   /** Adds this member's id, term and index to an invariant's error, unless it has them. */
   private withFacts(error: unknown): unknown {
     if (!(error instanceof InvariantError) || error.facts['member'] !== undefined) return markedAsThrownInRaft(error);
-    const whole = new InvariantError(error.reason, { ...this.raft.facts(), ...error.facts });
-    if (error.stack !== undefined) whole.stack = error.stack.replace(error.message, whole.message);
-    return whole;
+    const enriched = new InvariantError(error.reason, { ...this.raft.facts(), ...error.facts });
+    if (error.stack !== undefined) enriched.stack = error.stack.replace(error.message, enriched.message);
+    return enriched;
   }
 
   private hardStateChanged(): boolean {
-    const { raft, toldHard } = this;
-    return raft.log.committed !== toldHard.commit || raft.term !== toldHard.term || raft.vote !== toldHard.vote;
+    const { raft, previousHardState } = this;
+    return (
+      raft.log.committed !== previousHardState.commit ||
+      raft.term !== previousHardState.term ||
+      raft.vote !== previousHardState.vote
+    );
   }
 
   private takeSoftState(): SoftState | undefined {
     const { lead, state } = this.raft;
-    if (lead === this.toldSoft.lead && state === this.toldSoft.raftState) return undefined;
-    this.toldSoft = { lead, raftState: state };
-    return this.toldSoft;
+    if (lead === this.previousSoftState.lead && state === this.previousSoftState.raftState) return undefined;
+    this.previousSoftState = { lead, raftState: state };
+    return this.previousSoftState;
   }
 
   private takeHardState(): HardState | undefined {
     if (!this.hardStateChanged()) return undefined;
     const { term, vote, log } = this.raft;
-    this.toldHard = { term, vote, commit: log.committed };
-    return this.toldHard;
+    this.previousHardState = { term, vote, commit: log.committed };
+    return this.previousHardState;
   }
 }
 
@@ -332,7 +337,7 @@ interface Acknowledgement extends Mutable<StoredWrite> {
 
 type Mutable<T> = { -readonly [Field in keyof T]: T[Field] };
 
-/** Moves the responses that wait for storage to the messages, except this node's own. The rest goes into `awaited`. */
+/** Releases the responses that wait for storage, and notes in `awaited` the node's own responses and its last unstable entry. */
 function takeAcknowledgement(raft: Raft, awaited: Acknowledgement): void {
   const { entries } = raft.log.unstable;
   awaited.ownResponses = raft.messagesAfterAppend.length === 0 ? NO_MESSAGES : releaseResponses(raft);
@@ -341,7 +346,7 @@ function takeAcknowledgement(raft: Raft, awaited: Acknowledgement): void {
   awaited.logTerm = entries.length === 0 ? 0 : entries.at(entries.end - 1).term;
 }
 
-/** @returns those of the node to itself */
+/** Moves the responses that wait for storage to the outgoing messages, except those to the node itself, which it returns. */
 function releaseResponses(raft: Raft): readonly Message[] {
   const responses = raft.messagesAfterAppend;
   raft.messagesAfterAppend = NO_MESSAGES;

@@ -10,6 +10,7 @@ export interface PendingRead {
  * Reads waiting for confirmation, in order of arrival.
  *
  * A heartbeat carries the count of all reads so far as its context, and a response confirms every read up to that count.
+ * Such a count is called a *position*.
  * Reads are confirmed once a quorum has responded, just as entries are committed by match indexes. etcd: raft.readOnly.
  */
 export class ReadOnly {

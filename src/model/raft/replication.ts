@@ -1,3 +1,9 @@
+/*
+ * Log replication, as in etcd-io/raft's raft.go. The file follows an entry: proposed, appended by the leader, sent, appended by
+ * the followers, acknowledged, committed. `raft.rules` holds the decisions that a test or plug-in can replace.
+ * The arguments of `newMessage` are: type, from, to, term, logTerm, index, entries, commit.
+ */
+
 import { violated } from '../../engine/index.js';
 import { describeConfChange } from './confchange/conf-change.js';
 import { payloadBytesOf } from './entry-size.js';
@@ -8,8 +14,6 @@ import { answerPostponedReads } from './reads.js';
 import { describeConfiguration } from './tracker/configuration.js';
 import type { Progress } from './tracker/progress.js';
 import { type Entry, hex, type MemberId, type Message, NONE, type StepError } from './types.js';
-
-// The way of an entry, in this order: proposed, appended by the leader, sent, taken by the followers, acknowledged, committed.
 
 /**
  * Takes proposals in any role: the leader appends and sends them at once, a follower forwards them to the leader.
@@ -235,7 +239,7 @@ function handleRejection(raft: Raft, response: Message, peer: Progress): void {
   raft.debug?.(
     `received MsgAppResp(rejected, hint: (index ${rejectHint}, term ${logTerm})) from ${hex(from)} for index ${index}`,
   );
-  // In the same way, none of our entries with a higher term than the follower's at the hint can match.
+  // None of our entries with a higher term than the follower's at the hint can match.
   const hint = logTerm > 0 ? raft.log.findConflictByTerm(rejectHint, logTerm) : rejectHint;
   if (!peer.reject(index, hint)) return;
   raft.debug?.(`decreased progress of ${hex(from)} to [${peer.describe()}]`);

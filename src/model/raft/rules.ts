@@ -12,9 +12,10 @@ export type RaftRules = typeof etcdRules;
 
 /**
  * Raft's decisions as etcd makes them, one small function each. The safety argument rests on these, not on the bookkeeping
- * around them. Variants and seeded bugs ("mutants") replace single functions.
+ * around them. Plug-ins ("variants") and seeded bugs ("mutants") replace single functions, which is why some
+ * functions are constant or ignore their parameters.
  *
- * § refers to the Raft paper, unless the thesis is named.
+ * § refers to the Raft paper, unless Ongaro's thesis is named.
  */
 export const etcdRules = Object.freeze({
   // Elections.

@@ -1,3 +1,8 @@
+/*
+ * Dispatches an incoming Raft message by its term and the member's role, like etcd-io/raft's Step. `raft.rules` holds the
+ * decisions that a test or plug-in can replace. `raft.publish` reports to observers, if there are any.
+ */
+
 import { becomeFollower, describeOwnLog, describeRequest, handleVoteRequest, handleVoteResponse } from './elections.js';
 import { newMessage } from './message.js';
 import type { Raft } from './raft.js';
@@ -11,20 +16,20 @@ import { hex, type Message, NONE, type StepError } from './types.js';
 
 export function step(raft: Raft, message: Message): StepError {
   const { publish } = raft;
-  if (publish === undefined) return take(raft, message);
+  if (publish === undefined) return dispatch(raft, message);
   const asksForVote = message.type === 'MsgVote' && message.term > raft.term;
   publish({ kind: 'raft-stepping', message, leaseHeld: asksForVote && raft.rules.isLeaseHeld(raft, message) });
-  const error = take(raft, message);
+  const error = dispatch(raft, message);
   publish({ kind: 'raft-stepped' });
   return error;
 }
 
 /** Compares the terms first. After that, the role decides. */
-function take(raft: Raft, message: Message): StepError {
+function dispatch(raft: Raft, message: Message): StepError {
   // Term 0 marks messages without a term: proposals, reads and local messages.
   if (message.term !== 0 && message.term !== raft.term) {
     if (message.term > raft.term) {
-      if (!takeHigherTerm(raft, message)) return undefined;
+      if (!handleHigherTerm(raft, message)) return undefined;
     } else if (raft.rules.ignoresLowerTerm(raft, message)) {
       answerLowerTerm(raft, message);
       return undefined;
@@ -52,7 +57,7 @@ function take(raft: Raft, message: Message): StepError {
 }
 
 /** False if the message is ignored: a vote request during a leader's lease. */
-function takeHigherTerm(raft: Raft, message: Message): boolean {
+function handleHigherTerm(raft: Raft, message: Message): boolean {
   const { type, from, term } = message;
   if ((type === 'MsgVote' || type === 'MsgPreVote') && raft.rules.isLeaseHeld(raft, message)) {
     raft.info?.(

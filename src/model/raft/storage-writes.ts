@@ -1,3 +1,9 @@
+/*
+ * Raft's exchange with storage: builds MsgStorageAppend and MsgStorageApply for asynchronous storage writes, and handles the
+ * reports that entries are stored or applied.
+ * The arguments of `newMessage` are: type, from, to, term, logTerm, index, entries, commit.
+ */
+
 import { LEAVE_JOINT } from './confchange/conf-change.js';
 import { encodedBytesOf, payloadBytesOf } from './entry-size.js';
 import { NO_MESSAGES, newMessage, withMessage } from './message.js';
@@ -43,7 +49,7 @@ export function addStorageMessages(raft: Raft, work: StorageWork): void {
 /** What storage has written: entries up to (index, logTerm), 0 for none, and perhaps a snapshot. */
 export type StoredWrite = Pick<Message, 'term' | 'index' | 'logTerm' | 'snapshot'>;
 
-/** Entries stored in an earlier term may be overwritten by a write still under way, so they do not count. */
+/** Marks a finished write as stable, except entries from a write of an earlier term, which a write in flight may overwrite. */
 export function handleStored(raft: Raft, { term, index, logTerm, snapshot }: StoredWrite): void {
   const { unstable } = raft.log;
   if (index !== 0 && raft.rules.trustsStoredWrite(raft, term)) unstable.stableTo(index, logTerm);

@@ -111,11 +111,11 @@ type LocalMessageType =
   | 'MsgStorageAppendResp'
   | 'MsgStorageApply'
   | 'MsgStorageApplyResp';
-const ANSWERS = ['MsgAppResp', 'MsgVoteResp', 'MsgPreVoteResp', 'MsgHeartbeatResp', 'MsgReadIndexResp'] as const;
+const RESPONSE_TYPES = ['MsgAppResp', 'MsgVoteResp', 'MsgPreVoteResp', 'MsgHeartbeatResp', 'MsgReadIndexResp'] as const;
 
 export type MessageType =
   | LocalMessageType
-  | (typeof ANSWERS)[number]
+  | (typeof RESPONSE_TYPES)[number]
   | 'MsgApp'
   | 'MsgVote'
   | 'MsgPreVote'
@@ -150,7 +150,7 @@ export function isLocal(type: MessageType): type is LocalMessageType {
 }
 
 /** Answers to our own messages, so they must come from a member that we track. */
-export const RESPONSES: ReadonlySet<MessageType> = new Set(ANSWERS);
+export const RESPONSES: ReadonlySet<MessageType> = new Set(RESPONSE_TYPES);
 
 /** One raft message, raftpb.Message. All fields are always present, so that messages share one (fast) hidden class. */
 export interface Message {

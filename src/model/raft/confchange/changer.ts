@@ -1,3 +1,8 @@
+/*
+ * Computes the result of a Raft configuration change, like etcd-io/raft's confchange.Changer. In a joint configuration,
+ * `incoming` holds the new voters and `outgoing` the old ones; otherwise `outgoing` is empty.
+ */
+
 import { invariant } from '../../../engine/index.js';
 import { type Configuration, isJoint } from '../tracker/configuration.js';
 import type { Inflights } from '../tracker/inflights.js';
@@ -162,7 +167,7 @@ class Draft {
       isLearner,
       inflights: this.context.newInflights(),
     });
-    // A new member counts as active, or the next quorum check could end the leader that added it.
+    // A new member counts as active, or the next quorum check could depose the leader that added it.
     progress.recentActive = true;
     this.progress.set(id, progress);
   }

@@ -27,7 +27,7 @@ export class ProgressTracker {
   }
 
   progress(id: MemberId): Progress | undefined {
-    // There are so few that this is faster than the map.
+    // There are so few members that a scan is faster than the map.
     const { ids } = this;
     for (let i = 0; i < ids.length; i++) if (ids[i] === id) return this.peers[i];
     return undefined;
@@ -37,7 +37,7 @@ export class ProgressTracker {
     return this.incoming.length === 1 && this.outgoing.length === 0;
   }
 
-  /** Highest index that a majority of each half has acknowledged; Infinity without voters. */
+  /** Highest index that a majority of both incoming and outgoing voters has acknowledged; Infinity without voters. */
   committed(): number {
     const incoming = this.matchQuorum(this.incoming);
     if (this.outgoing.length === 0) return incoming;
