@@ -1,3 +1,9 @@
+/*
+ * What all classifiers of an etcd leader's *state* (0 idle, 1 delayed, 2 overloaded, 3 both) share. Their *features* are the
+ * rates of five Prometheus counters (`COUNTERS`). Trained models are read from JSON files; a `ModelNode` is a value in such a
+ * file, with its path for error messages.
+ */
+
 import { exp } from '../../engine/index.js';
 import { COUNTERS, type Features, type LeaderCondition, STATES } from './features.js';
 import { BadModel, type ModelNode } from './model-node.js';
@@ -9,7 +15,7 @@ export interface Classifier {
    * One probability per state; they add up to 1.
    *
    * @param features in the order of `COUNTERS`
-   * @throws BadModel if one is missing or not a finite number
+   * @throws BadModel if a feature is missing or not a finite number
    */
   probabilities(features: Features): readonly number[];
   /** The weight of each feature, adding up to 1, for models that have such weights. */
@@ -28,16 +34,16 @@ export function classify(classifier: Classifier, features: Features): LeaderCond
  * @throws BadModel unless the file names exactly our features
  */
 export function featurePlaces(names: ModelNode): number[] {
-  const places = names.items().map((node) => {
+  const indexes = names.items().map((node) => {
     const name = node.text();
-    const place = (COUNTERS as readonly string[]).indexOf(name);
-    if (place < 0) throw new BadModel(`${node.path}: no feature "${name}"; there are ${COUNTERS.join(', ')}`);
-    return place;
+    const index = (COUNTERS as readonly string[]).indexOf(name);
+    if (index < 0) throw new BadModel(`${node.path}: no feature "${name}"; there are ${COUNTERS.join(', ')}`);
+    return index;
   });
-  const missing = COUNTERS.find((_, i) => !places.includes(i));
+  const missing = COUNTERS.find((_, i) => !indexes.includes(i));
   if (missing !== undefined) throw new BadModel(`${names.path}: missing feature ${missing}`);
-  if (places.length !== COUNTERS.length) throw new BadModel(`${names.path}: a feature is listed twice`);
-  return places;
+  if (indexes.length !== COUNTERS.length) throw new BadModel(`${names.path}: a feature is listed twice`);
+  return indexes;
 }
 
 /** @throws BadModel if a feature is missing or not a finite number */
@@ -64,5 +70,5 @@ export function softmax(scores: readonly number[]): number[] {
   return powers.map((power) => Math.fround(power / sum));
 }
 
-/** The format of the models that are not XGBoost's own. The releases before 0.2.0 wrote the same without a name. */
+/** The format of the models that are not XGBoost's own. The releases before 0.2.0 wrote it without a `format` field. */
 export const MODEL_FORMAT = 'etcdsim-model-2';

@@ -1,3 +1,8 @@
+/*
+ * A neural network that classifies an etcd leader's state (0 idle, 1 delayed, 2 overloaded, 3 both) from the rates of its
+ * counters.
+ */
+
 import { type Classifier, checkClasses, checkFeatures, featurePlaces, softmax } from './classifier.js';
 import { BadModel, type ModelNode } from './model-node.js';
 import { standardise } from './standardisation.js';
@@ -15,11 +20,11 @@ interface Layer {
  * logarithms over the training set. Single precision, as in TensorFlow.js.
  */
 export function readDenseNetwork(root: ModelNode): Classifier {
-  const places = featurePlaces(root.field('features'));
-  const mean = root.field('mean').numbers(places.length);
-  const deviation = root.field('deviation').numbers(places.length);
+  const counterIndexes = featurePlaces(root.field('features'));
+  const mean = root.field('mean').numbers(counterIndexes.length);
+  const deviation = root.field('deviation').numbers(counterIndexes.length);
   if (deviation.some((each) => each <= 0)) throw new BadModel(`${root.path}.deviation: expected numbers above 0`);
-  let width = places.length;
+  let width = counterIndexes.length;
   const layers = root
     .field('layers')
     .items()
@@ -38,7 +43,7 @@ export function readDenseNetwork(root: ModelNode): Classifier {
     name: 'ann',
     probabilities(features) {
       checkFeatures(features);
-      const inputs = places.map((place) => features[place]!);
+      const inputs = counterIndexes.map((index) => features[index]!);
       let values = standardise(inputs, { mean, deviation });
       layers.forEach((layer, i) => {
         values = forward(layer, values);

@@ -1,3 +1,8 @@
+/*
+ * The inputs and outputs of the classifiers that detect a delayed or overloaded etcd leader from its Prometheus metrics. They
+ * follow the thesis that this project reproduces (docs/studies/thesis.md).
+ */
+
 /** A classifier sees the rates of these five counters of the leader, always in this order. */
 export const COUNTERS = [
   'etcd_disk_wal_write_bytes_total',

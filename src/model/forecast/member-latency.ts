@@ -4,7 +4,8 @@
  * A *round* is one scrape interval. A member's *latency* in a round is the RTT of its scrape plus its mean fsync duration
  * since the previous scrape. The RTT includes the wait for the member's CPU and network interface, so it shows overload too.
  *
- * Source: the thesis's future work (§7.2), which is to choose the member with the lowest predicted network and disk latency.
+ * Source: §7.2 of the thesis (docs/studies/thesis.md), which proposes to choose the member with the lowest
+ * predicted network and disk latency.
  */
 
 const FSYNC_SECONDS = 'etcd_disk_wal_fsync_duration_seconds_sum';

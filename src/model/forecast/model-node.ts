@@ -3,7 +3,7 @@ export class BadModel extends Error {
   override readonly name = 'BadModel';
 }
 
-/** A value inside a model file. Each check fails with the value's path. */
+/** A value inside the JSON file of a trained classifier. Each check fails with the value's path. */
 export class ModelNode {
   readonly path: string;
   private readonly value: unknown;

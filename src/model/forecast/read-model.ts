@@ -7,7 +7,8 @@ import { readThresholdRule } from './threshold-rule.js';
 import { readXgboostModel } from './xgboost-model.js';
 
 /**
- * Reads a model file: XGBoost's own JSON, a dense network, a threshold rule, or windows for the nearest neighbour.
+ * Reads a trained classifier of the leader's state: XGBoost's own JSON, a dense network, a threshold rule, or the training
+ * samples ("windows") of a nearest-neighbour classifier.
  *
  * @param name the file's name, for error messages
  * @throws BadModel

@@ -17,7 +17,7 @@ type End = ConnectionEnd<ScrapeRequest, ScrapeAnswer>;
  */
 type Done = (values: ScrapeAnswer['values'] | undefined, rttUs: number) => void;
 
-interface OpenScrape {
+interface InFlightScrape {
   readonly done: Done;
   sentUs: number;
 }
@@ -32,7 +32,7 @@ export class Scraper {
   private readonly parts: ScraperParts;
   private end: End | undefined = undefined;
   private dialling = false;
-  private readonly open = new Map<number, OpenScrape>();
+  private readonly inFlight = new Map<number, InFlightScrape>();
   private nextId = 1;
 
   constructor(parts: ScraperParts) {
@@ -41,14 +41,14 @@ export class Scraper {
 
   scrape(done: Done): void {
     const id = this.nextId++;
-    this.open.set(id, { done, sentUs: this.parts.simulator.nowUs });
+    this.inFlight.set(id, { done, sentUs: this.parts.simulator.nowUs });
     if (this.end !== undefined) this.end.send({ id }, SCRAPE_REQUEST_BYTES);
     else this.dial();
     this.parts.simulator.schedule(this.parts.timeoutUs, this.onTimeout, id);
   }
 
   private readonly onTimeout = (id: number): void => {
-    if (!this.open.has(id)) return;
+    if (!this.inFlight.has(id)) return;
     this.end?.close();
     this.end = undefined;
     this.finish(id, undefined);
@@ -73,7 +73,7 @@ export class Scraper {
           this.end = undefined;
           this.failAll();
         };
-        for (const [id, scrape] of this.open) {
+        for (const [id, scrape] of this.inFlight) {
           scrape.sentUs = this.parts.simulator.nowUs;
           end.send({ id }, SCRAPE_REQUEST_BYTES);
         }
@@ -86,13 +86,13 @@ export class Scraper {
   }
 
   private failAll(): void {
-    for (const id of [...this.open.keys()]) this.finish(id, undefined);
+    for (const id of [...this.inFlight.keys()]) this.finish(id, undefined);
   }
 
   private finish(id: number, values: ScrapeAnswer['values'] | undefined): void {
-    const scrape = this.open.get(id);
+    const scrape = this.inFlight.get(id);
     if (scrape === undefined) return;
-    this.open.delete(id);
+    this.inFlight.delete(id);
     scrape.done(values, values === undefined ? Number.POSITIVE_INFINITY : this.parts.simulator.nowUs - scrape.sentUs);
   }
 }

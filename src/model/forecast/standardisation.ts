@@ -1,3 +1,7 @@
+/*
+ * Scales a classifier's features, which are rates of Prometheus counters: (log(1 + rate) - mean) / deviation.
+ */
+
 import { log } from '../../engine/index.js';
 import { COUNTERS, type Features } from './features.js';
 

@@ -1,3 +1,8 @@
+/*
+ * Classifies an etcd leader's state (0 idle, 1 delayed, 2 overloaded, 3 both) by thresholds on the rates of two counters: bytes
+ * sent to clients, and slow applies.
+ */
+
 import { type Classifier, checkFeatures } from './classifier.js';
 import type { Features, LeaderCondition } from './features.js';
 import { BadModel, type ModelNode } from './model-node.js';

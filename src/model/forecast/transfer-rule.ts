@@ -2,7 +2,8 @@
  * Decides whether a leadership transfer is worth its cost, which is the requests in flight. The forecaster asks after its
  * classifier has raised an alarm, since the classifier cannot tell a delayed leader from a cluster whose members are all far apart.
  *
- * Rounds and latencies are those of member-latency.ts. One latency is *measurably lower* than another if it is at most half
+ * A *round* is one scrape interval. A member's *latency* is the RTT of its scrape plus its mean fsync duration.
+ * One latency is *measurably lower* than another if it is at most half
  * of the other, and lower by at least `minGainUs`. That one comparison answers three questions:
  * - Is a member a better leader? Its latency is measurably lower than the leader's.
  * - Did a transfer help? For three rounds in a row, the leader's latency is measurably lower than it was at the transfer.

@@ -1,7 +1,13 @@
+/*
+ * Evaluates a trained XGBoost model that classifies an etcd leader's state (0 idle, 1 delayed, 2 overloaded, 3 both) from the
+ * rates of its counters. `counterIndexes` maps the model's order of features to that of `COUNTERS`.
+ */
+
 import { type Classifier, checkClasses, checkFeatures, featurePlaces, softmax } from './classifier.js';
 import { COUNTERS, type Features } from './features.js';
 import { BadModel, type ModelNode } from './model-node.js';
 
+/** A decision tree as arrays indexed by node. Node 0 is the root; the children of a leaf are -1. */
 interface Tree {
   readonly left: readonly number[];
   readonly right: readonly number[];
@@ -28,23 +34,23 @@ export function readXgboostModel(root: ModelNode): Classifier {
   const classes = params.field('num_class');
   checkClasses(classes.number(), classes.path);
   const baseScore = Math.fround(params.field('base_score').number());
-  const places = featurePlaces(learner.field('feature_names'));
+  const counterIndexes = featurePlaces(learner.field('feature_names'));
   const model = learner.field('gradient_booster').field('model');
   const treeInfo = model.field('tree_info').numbers();
   const trees = model.field('trees').items();
   if (trees.length === 0 || trees.length !== treeInfo.length) {
     throw new BadModel(`${model.path}.trees: expected ${treeInfo.length} and at least one, found ${trees.length}`);
   }
-  const read = trees.map((tree, i) => readTree(tree, treeInfo[i]!, classes.number(), places.length));
+  const parsedTrees = trees.map((tree, i) => readTree(tree, treeInfo[i]!, classes.number(), counterIndexes.length));
   return {
     name: 'xgboost',
-    importance: importanceOf(read, places),
+    importance: importanceOf(parsedTrees, counterIndexes),
     probabilities(features) {
       checkFeatures(features);
-      const inputs = places.map((place) => Math.fround(features[place]!));
+      const inputs = counterIndexes.map((index) => Math.fround(features[index]!));
       const margins = new Array<number>(classes.number()).fill(baseScore);
-      for (const tree of read) {
-        margins[tree.classIndex] = Math.fround(margins[tree.classIndex]! + leafOf(tree, inputs));
+      for (const tree of parsedTrees) {
+        margins[tree.classIndex] = Math.fround(margins[tree.classIndex]! + leafValue(tree, inputs));
       }
       return softmax(margins);
     },
@@ -80,18 +86,18 @@ function readTree(node: ModelNode, classIndex: number, classes: number, features
   };
 }
 
-function leafOf({ left, right, feature, condition }: Tree, inputs: Features): number {
+function leafValue({ left, right, feature, condition }: Tree, inputs: Features): number {
   let at = 0;
   while (left[at] !== -1) at = inputs[feature[at]!]! < condition[at]! ? left[at]! : right[at]!;
   return condition[at]!;
 }
 
 /** Each feature's share of the total gain of all splits. XGBoost: importance_type "total_gain". */
-function importanceOf(trees: readonly Tree[], places: readonly number[]): number[] {
+function importanceOf(trees: readonly Tree[], counterIndexes: readonly number[]): number[] {
   const gains = COUNTERS.map(() => 0);
   for (const { left, feature, gain } of trees) {
     left.forEach((child, i) => {
-      if (child !== -1) gains[places[feature[i]!]!]! += gain[i]!;
+      if (child !== -1) gains[counterIndexes[feature[i]!]!]! += gain[i]!;
     });
   }
   const total = gains.reduce((sum, gain) => sum + gain, 0);
