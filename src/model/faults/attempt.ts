@@ -71,6 +71,7 @@ export class FaultAttempt {
     this.isDone ||= this.state.isDone?.() ?? false;
   }
 
+  /** Records etcd's error. Without a `step`, the whole operation counts as refused. */
   refuse(error: string, step: string | undefined): void {
     this.lastError = error;
     if (step === undefined) this.isRefused = true;

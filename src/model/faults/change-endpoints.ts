@@ -7,6 +7,7 @@ export const changeEndpoints = fault({
   summary:
     "gives the API servers a new `--etcd-servers`, one at a time: the voters in the target's member list, or `endpoints`; with the Kubernetes workload, this restarts each",
   explanation: 'clients know only the members on their list, until an operator gives them a new one',
+  // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
   phrase: "[changes] the clients' endpoints",
   isOperation: true,
   isMomentary: true,

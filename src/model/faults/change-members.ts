@@ -1,3 +1,10 @@
+/*
+ * The fault `change-members`: an operator adds or removes a voter, or swaps voters for *spares* (members outside the cluster).
+ * `track` registers how to tell from the cluster's state whether the operation has begun or is done. `target.disturb({ order
+ * })` records the requested membership (`isIn`) and the original one (`wasIn`) in `target.condition`, until the returned
+ * function withdraws the record.
+ */
+
 import { type Member, refusedChange } from '../etcd/index.js';
 import { leaderOf, mostAdvanced } from './cluster-state.js';
 import { CONNECTION_REFUSED, type FaultEnv, fault, NO_LEADER } from './fault.js';
@@ -5,6 +12,7 @@ import { CONNECTION_REFUSED, type FaultEnv, fault, NO_LEADER } from './fault.js'
 export const changeMembers = fault({
   name: 'change-members',
   summary: 'removes a member from the cluster or adds it; with `for`, the change is reversed afterwards',
+  // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
   phrase: '[changes the membership]: {target} {change} the cluster',
   isOperation: true,
   explanation: 'one member is removed from the cluster, or a new one joins it',
@@ -30,7 +38,7 @@ export const changeMembers = fault({
   },
   inject(env, target, { change, through }) {
     if (change !== 'replace') return changeOne(env, target, { isIn: change === 'add', through });
-    const refusal = ask(env, through, (asked) => requestReplacement(env, asked, target));
+    const refusal = sendRequest(env, through, (recipient) => requestReplacement(env, recipient, target));
     if (refusal !== undefined) env.refused?.(refusal);
     return undefined;
   },
@@ -46,7 +54,7 @@ function changeOne(
   { isIn, through }: { readonly isIn: boolean; readonly through: string | undefined },
 ): (() => void) | undefined {
   const request = (isAdded: boolean): Refusal =>
-    ask(env, through, (asked) => requestChange(env, { asked, target, isAdded }));
+    sendRequest(env, through, (recipient) => requestChange(env, { recipient, target, isAdded }));
   const isApplied = (isAdded: boolean): boolean => showsChange(mostAdvanced(env.members), target, isAdded);
   const refusal = request(isIn);
   if (refusal !== undefined) {
@@ -59,7 +67,7 @@ function changeOne(
   env.track?.({ isDone: hasEverChanged });
 
   // Changes of one member may overlap. When one ends, the latest of the others holds, or else the state before the first.
-  const wasIn = target.condition.order?.wasIn ?? receiver(env, through)!.voters.includes(target.id);
+  const wasIn = target.condition.order?.wasIn ?? findRecipient(env, through)!.voters.includes(target.id);
   const withdraw = target.disturb({ order: { isIn, wasIn } });
   return () => {
     withdraw();
@@ -77,26 +85,26 @@ function showsChange(observer: Member | undefined, { id }: Member, isAdded: bool
   return isAdded ? isVoter : !isVoter && !observer.learners.includes(id);
 }
 
-function receiver({ members }: FaultEnv, through: string | undefined): Member | undefined {
+function findRecipient({ members }: FaultEnv, through: string | undefined): Member | undefined {
   return members.find(({ name }) => name === through) ?? leaderOf(members);
 }
 
 /** Sends a request to the member `through`, or else to the leader. */
-function ask(env: FaultEnv, through: string | undefined, request: (asked: Member) => Refusal): Refusal {
-  const asked = receiver(env, through);
-  if (asked === undefined) return NO_LEADER;
-  return asked.up ? request(asked) : CONNECTION_REFUSED;
+function sendRequest(env: FaultEnv, through: string | undefined, request: (recipient: Member) => Refusal): Refusal {
+  const recipient = findRecipient(env, through);
+  if (recipient === undefined) return NO_LEADER;
+  return recipient.up ? request(recipient) : CONNECTION_REFUSED;
 }
 
 /** Model: `change: replace` is one joint change, which Raft has and etcd does not. --strict-reconfig-check never refuses it. */
-function requestReplacement({ members, track }: FaultEnv, asked: Member, target: Member): Refusal {
-  const isIn = ({ id }: Member): boolean => asked.voters.includes(id);
+function requestReplacement({ members, track }: FaultEnv, recipient: Member, target: Member): Refusal {
+  const isIn = ({ id }: Member): boolean => recipient.voters.includes(id);
   const spares = members.filter((member) => !isIn(member));
   if (!isIn(target)) return `${target.name} is not a voter`;
   if (spares.length === 0) return 'no member can take its place; add one with spare: true';
 
   const leaving = [target, ...members.filter((member) => isIn(member) && member !== target)].slice(0, spares.length);
-  propose(asked, spares, leaving);
+  propose(recipient, spares, leaving);
   const isApplied = (member: Member): boolean => showsChange(mostAdvanced(members), member, spares.includes(member));
   track?.({ isDone: () => [...spares, ...leaving].every(isApplied) });
   return undefined;
@@ -104,21 +112,21 @@ function requestReplacement({ members, track }: FaultEnv, asked: Member, target:
 
 interface SingleChange {
   /** The member that receives the request. */
-  readonly asked: Member;
+  readonly recipient: Member;
   readonly target: Member;
   readonly isAdded: boolean;
 }
 
-function requestChange({ members }: FaultEnv, { asked, target, isAdded }: SingleChange): Refusal {
-  if (showsChange(asked, target, isAdded)) return undefined;
-  const refusal = refusedChange(asked, { change: isAdded ? 'add-voter' : 'remove', id: target.id }, members);
-  if (refusal === undefined) propose(asked, isAdded ? [target] : [], isAdded ? [] : [target]);
+function requestChange({ members }: FaultEnv, { recipient, target, isAdded }: SingleChange): Refusal {
+  if (showsChange(recipient, target, isAdded)) return undefined;
+  const refusal = refusedChange(recipient, { change: isAdded ? 'add-voter' : 'remove', id: target.id }, members);
+  if (refusal === undefined) propose(recipient, isAdded ? [target] : [], isAdded ? [] : [target]);
   return refusal;
 }
 
-function propose(asked: Member, added: readonly Member[], removed: readonly Member[]): void {
+function propose(recipient: Member, added: readonly Member[], removed: readonly Member[]): void {
   for (const member of added) if (!member.up) member.start();
-  asked.proposeConfChange(
+  recipient.proposeConfChange(
     ...added.map(({ id }) => ({ type: 'ConfChangeAddNode', nodeId: id }) as const),
     ...removed.map(({ id }) => ({ type: 'ConfChangeRemoveNode', nodeId: id }) as const),
   );

@@ -4,6 +4,7 @@ import { fault } from './fault.js';
 export const clockDrift = fault({
   name: 'clock-drift',
   summary: "a member's clock runs at `rate` times the true speed",
+  // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
   phrase: "{target}'s [clock runs] {rate} times as fast",
   explanation: 'clock drift: its timers fire too early or too late',
   options: {

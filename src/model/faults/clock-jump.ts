@@ -5,6 +5,8 @@ const DAY_US = 24 * 3600e6;
 const YEAR_US = 365 * DAY_US;
 
 /**
+ * Steps a member's wall clock. The only effect is that certificates may seem invalid.
+ *
  * Raft and leases count on the monotonic clock, which goes on as before. Source: etcd, lease/lessor.go (time.Now with its monotonic
  * reading); Go's package time.
  *
@@ -15,6 +17,8 @@ export const clockJump = fault({
   name: 'clock-jump',
   summary:
     "steps a member's wall clock, but not its monotonic clock: elections and leases are unaffected, but new TLS connections fail if certificates seem invalid",
+  // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
+  // The first phrase whose options are all set is used.
   phrase: ["{target}'s clock [jumps] {direction} by {by}", "{target}'s clock [jumps]"],
   explanation: 'its wall clock is wrong, which only affects certificates',
   options: {

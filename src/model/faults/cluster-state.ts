@@ -1,4 +1,7 @@
-/* Reads the state of the whole cluster, which no single member may know. Operations use it to choose whom to ask, and to confirm their effect. */
+/*
+ * Reads the state of the whole simulated cluster, which no single member may know. An operator's actions, such as a membership
+ * change, use it to choose whom to ask, and to confirm their effect.
+ */
 
 import type { Member } from '../etcd/index.js';
 

@@ -5,6 +5,7 @@ export const compact = fault({
   name: 'compact',
   summary: 'compacts the keyspace of all members to the current revision (`etcdctl compact --physical`)',
   explanation: 'old revisions of all keys are removed, in batches in the background',
+  // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
   phrase: '[compacts] all databases',
   isOperation: true,
   isMomentary: true,

@@ -7,7 +7,7 @@ export type FaultTarget = 'leader' | 'follower' | (string & {});
 export interface FaultConfig {
   /** Time of the first injection, µs from the start of the workload. */
   readonly atUs: number;
-  /** Set if each replication draws that time. Until it has, `atUs` is the earliest. */
+  /** Set if each run draws the time at random from this range, with the named random stream. Until then, `atUs` is `minUs`. */
   readonly drawnAt?: { readonly minUs: number; readonly maxUs: number; readonly stream: string };
   /** Interval between injections; 0 = only once. */
   readonly everyUs: number;

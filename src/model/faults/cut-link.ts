@@ -14,6 +14,8 @@ export const DIRECTION = {
 export const cutLink = fault({
   name: 'cut-link',
   summary: 'drops packets between two members; both still reach the rest',
+  // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
+  // The first phrase whose options are all set is used.
   phrase: ['{target} and {peer} [lose their link]', '{target} [loses its link] to one peer'],
   explanation: 'a partial partition: both still reach the other members',
   options: {
@@ -34,7 +36,7 @@ export const cutLink = fault({
   inject({ members, network, track }, target, options) {
     const peer = peerOf(members, target, options);
     if (peer === target) {
-      // A member has no link to itself, so nothing is cut.
+      // A member has no link to itself, so nothing is cut, and the fault is reported as not injected.
       track?.({ isDone: () => false });
       return undefined;
     }

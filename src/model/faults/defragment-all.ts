@@ -9,6 +9,7 @@ export const defragmentAll = fault({
   name: 'defragment-all',
   summary: 'defragments all members one at a time (`etcdctl defrag --cluster`), starting with the target',
   explanation: 'one member at a time rewrites its database file, and blocks requests meanwhile',
+  // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
   phrase: "[defragments all databases] one by one, {target}'s first",
   isOperation: true,
   isMomentary: true,

@@ -7,6 +7,7 @@ export const defragment = fault({
   summary:
     'rewrites the database of a member without its free pages (`etcdctl defrag`); the member serves no requests until it is done',
   explanation: 'it rewrites its database file to free space, and blocks requests meanwhile',
+  // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
   phrase: "[defragments] {target}'s database",
   isOperation: true,
   isMomentary: true,
@@ -29,6 +30,7 @@ export const defragment = fault({
 /** Asks a running member to defragment. A process that hangs begins only when it runs again. */
 export function beginDefragmentation({ track }: FaultEnv, member: Member, done: () => void): void {
   const { process } = member;
+  // The defragmentation counts as begun once the process that was asked is running; a restart loses the request.
   track?.({ hasBegun: () => member.process === process && isResponsive(member) });
   member.maintenance!.defragment(done);
 }

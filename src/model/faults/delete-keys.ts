@@ -7,6 +7,7 @@ export const deleteKeys = fault({
   name: 'delete-keys',
   summary: 'deletes all keys that start with `prefix`, in one request (`etcdctl del --prefix`)',
   explanation: 'a range delete; the database files do not shrink',
+  // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
   phrase: '[deletes the keys] under {prefix}',
   isOperation: true,
   isMomentary: true,

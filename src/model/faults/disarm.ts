@@ -5,6 +5,7 @@ export const disarm = fault({
   name: 'disarm',
   summary: 'clears the NOSPACE alarm (`etcdctl alarm disarm`), so that writes are accepted again',
   explanation: 'writes are accepted again, if the databases are below their quota',
+  // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
   phrase: '[disarms] the NOSPACE alarm',
   isOperation: true,
   isMomentary: true,

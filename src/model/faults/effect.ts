@@ -1,4 +1,4 @@
-/** What a fault can do to its target while it lasts, and whether the quorum loses the member meanwhile. */
+/** What a fault can do to its target member while it lasts, and whether the quorum loses the member meanwhile. */
 const EFFECTS = {
   /** Its process does not run. */
   down: { disablesMember: true },
@@ -6,11 +6,11 @@ const EFFECTS = {
   'powered-off': { disablesMember: true },
   /** Its process exists, but does nothing. */
   frozen: { disablesMember: true },
-  /** It has no contact with its peers, but with the clients. */
+  /** It is cut off from its peers, but clients still reach it. */
   'no-peers': { disablesMember: true },
   /** The member is unreachable. */
   'no-network': { disablesMember: true },
-  /** It has no contact with the clients, but with its peers. */
+  /** It is cut off from the clients, but still reaches its peers. */
   'no-clients': { disablesMember: false },
   /** It has no contact with one peer. */
   'no-link': { disablesMember: false },
@@ -22,9 +22,9 @@ const EFFECTS = {
   interrupted: { disablesMember: false },
   /** It is asked to become the leader. */
   'leader-transfer': { disablesMember: false },
-  /** It holds up no request by itself, although its consequences may. */
+  /** The fault holds up no request by itself, although its consequences may. */
   indirect: { disablesMember: false },
-  /** The fault does not say. */
+  /** The fault declares no effect. */
   unknown: { disablesMember: false },
 } as const;
 

@@ -4,6 +4,8 @@ import { fault } from './fault.js';
 export const egressDelay = fault({
   name: 'egress-delay',
   summary: "sets the one-way egress delay of a member's host to `delay`",
+  // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
+  // The first phrase whose options are all set is used.
   phrase: ['{target} [gets a one-way delay] of {delay}', '{target} [gets another one-way delay]'],
   explanation: 'an egress delay on everything that it sends',
   example: { delay: '300ms' },

@@ -22,7 +22,7 @@ export type FaultEvent = { readonly atUs: number } & (
   | { readonly kind: 'fault-missed'; readonly fault: string; readonly index: number; readonly target: string }
   /** A member, or the whole cluster, refuses what an operator wants. `error` is etcd's own. */
   | ({ readonly kind: 'operation-refused'; readonly error: string; readonly step?: string } & Injection)
-  /** All members have a newer release, so the cluster has it too. */
+  /** The cluster version has risen, because all members run a newer release. */
   | { readonly kind: 'cluster-upgraded'; readonly version: string }
   /** All reversible faults have ended. */
   | { readonly kind: 'all-healed' }

@@ -3,6 +3,7 @@ import { fault } from './fault.js';
 export const failingDisk = fault({
   name: 'failing-disk',
   summary: "writes to a member's disk fail, which terminates its process; with `for`, it restarts from its disk",
+  // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
   phrase: "{target}'s [disk fails]",
   explanation: 'writes to its disk fail, so its process exits',
   effect: 'down',

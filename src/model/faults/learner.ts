@@ -1,3 +1,9 @@
+/*
+ * The faults `add-learner` and `promote-learner`: an operator's actions, simulated as generators that `spawn` runs in virtual
+ * time. A *spare* member is one that starts outside the cluster. `track` registers how to tell from the cluster's state whether
+ * the operation has begun or is done.
+ */
+
 import { type Process, sleep, spawn } from '../../engine/index.js';
 import { type Member, refusedChange } from '../etcd/index.js';
 import { isListed, leaderOf, mostAdvanced } from './cluster-state.js';
@@ -13,6 +19,7 @@ export const addLearner = fault({
   summary:
     'adds a spare member as a learner (`etcdctl member add --learner`), which replicates all data but does not vote; with `promote`, it is promoted once it has caught up',
   explanation: 'a new member joins without a vote, so that it can catch up first',
+  // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
   phrase: '[adds] {target} as a learner',
   isOperation: true,
   isMomentary: true,
@@ -60,7 +67,7 @@ export const promoteLearner = fault({
   whyNotLeader: 'it has a vote already',
   effect: 'indirect',
   words: {
-    noun: "{target}'s promotion",
+    noun: "{target}'s proposePromotion",
     present: 'an operator wants to promote {target}',
     past: 'an operator asked to promote {target}',
     ends: '{target} is promoted',
@@ -68,7 +75,7 @@ export const promoteLearner = fault({
     endMark: 'is promoted',
   },
   inject(env, target) {
-    const refusal = promotion(env, target);
+    const refusal = proposePromotion(env, target);
     const isVoter = (): boolean => mostAdvanced(env.members)?.voters.includes(target.id) ?? false;
     if (refusal !== undefined) env.refused?.(refusal);
     else {
@@ -79,19 +86,20 @@ export const promoteLearner = fault({
   },
 });
 
-function* join(env: FaultEnv, member: Member, isPromoted: boolean): Process {
+/** Adds an empty member as a learner, starts it, promotes it if asked to, and ends when it has caught up. */
+function* join(env: FaultEnv, member: Member, shouldPromote: boolean): Process {
   const { simulator, members } = env;
-  const isIn = (): boolean => leaderOf(members)?.learners.includes(member.id) ?? false;
+  const isLearner = (): boolean => leaderOf(members)?.learners.includes(member.id) ?? false;
   env.track?.({ hasBegun: () => isListed(member, members) });
   replaceMachine(env, member, true);
-  yield* insist(simulator, isIn, () =>
+  yield* insist(simulator, isLearner, () =>
     leaderOf(members)?.proposeConfChange({ type: 'ConfChangeAddLearnerNode', nodeId: member.id }),
   );
   member.start();
-  if (isPromoted) {
-    let refusal = promotion(env, member);
+  if (shouldPromote) {
+    let refusal = proposePromotion(env, member);
     if (refusal !== undefined) env.refused?.(refusal, 'promote-learner');
-    for (; refusal !== undefined; refusal = promotion(env, member)) yield* sleep(simulator, RETRY_US);
+    for (; refusal !== undefined; refusal = proposePromotion(env, member)) yield* sleep(simulator, RETRY_US);
     yield* until(simulator, () => member.voters.includes(member.id));
   }
   const committed = leaderOf(members)?.commitIndex ?? 0;
@@ -99,7 +107,7 @@ function* join(env: FaultEnv, member: Member, isPromoted: boolean): Process {
 }
 
 /** Proposes a learner's promotion. @returns the error if etcd refuses */
-function promotion({ members }: FaultEnv, { id }: Member): string | undefined {
+function proposePromotion({ members }: FaultEnv, { id }: Member): string | undefined {
   const leader = leaderOf(members);
   if (leader === undefined) return 'there is no leader';
   const refusal = refusedChange(leader, { change: 'promote', id }, members);

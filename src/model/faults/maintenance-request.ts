@@ -3,6 +3,7 @@
  *
  * The response does not tell whether the request took effect: a proposal that has timed out may be lost, or only slow. So after an
  * error, and while there is no response, the state of the most advanced member decides.
+ * `track` registers how to tell from the cluster's state whether the operation has begun or is done.
  */
 
 import { spawn } from '../../engine/index.js';

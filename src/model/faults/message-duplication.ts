@@ -3,6 +3,7 @@ import { fault } from './fault.js';
 export const messageDuplication = fault({
   name: 'message-duplication',
   summary: 'duplicates a fraction of the Raft messages that a member sends',
+  // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
   phrase: '{ratio} of the messages from {target} [are duplicated]',
   explanation: 'its peers receive some messages twice',
   options: {

@@ -4,6 +4,7 @@ import { fault } from './fault.js';
 export const messageLoss = fault({
   name: 'message-loss',
   summary: 'drops a fraction of the Raft messages that a member sends, while its connections stay up',
+  // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
   phrase: '{ratio} of the messages from {target} [are dropped]',
   explanation: 'its connections stay up, but some messages never arrive',
   options: { ratio: { type: 'ratio', default: 0.2, help: 'fraction of messages that are dropped' } },

@@ -3,6 +3,7 @@ import { fault } from './fault.js';
 export const messageReordering = fault({
   name: 'message-reordering',
   summary: 'delays a fraction of the Raft messages that a member sends, so that later ones overtake them',
+  // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
   phrase: '{ratio} of the messages from {target} [are reordered]',
   explanation: 'its peers receive some messages out of order',
   options: {

@@ -5,6 +5,7 @@ import { fault, NO_LEADER } from './fault.js';
 export const moveLeader = fault({
   name: 'move-leader',
   summary: 'transfers leadership to the target, as `etcdctl move-leader` does; no effect if the target is the leader',
+  // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
   phrase: '[makes] {target} the leader',
   isOperation: true,
   explanation: 'a leadership transfer, as with etcdctl move-leader',
@@ -22,7 +23,7 @@ export const moveLeader = fault({
   },
   inject(env, target) {
     const leader = leaderOf(env.members);
-    // A transfer that the leader has begun took place, even if its target never leads: it blocks writes all the same.
+    // The fault counts as done once the leader has begun the transfer, which blocks writes even if the target never leads.
     const isTransferring = (member: Member): boolean =>
       isResponsive(member) && member.process!.parts.driver.raw.raft.leadTransferee === target.id;
     env.track?.({ isDone: () => leaderOf(env.members) === target || env.members.some(isTransferring) });

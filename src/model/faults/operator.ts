@@ -1,4 +1,8 @@
-/* The steps that several operations share: restarting a member, replacing its machine, and waiting or retrying as an operator's script does. */
+/*
+ * Steps that an operator's actions share: restarting a member, replacing its machine, waiting and retrying. A `Process` is a
+ * generator that waits in virtual time. `member.disturb` imposes a condition until the function that it returns is called.
+ * `track` registers how to tell from the cluster's state whether the operation has begun or is done.
+ */
 
 import { type OptionValues, type Process, type Simulator, sleep } from '../../engine/index.js';
 import type { RaftSettings } from '../etcd/config.js';
@@ -7,7 +11,7 @@ import { clusterVersionOf, ETCD_VERSIONS, type Member, refusedRelease } from '..
 import { isListed, leaderOf } from './cluster-state.js';
 import type { FaultEnv } from './fault.js';
 
-type Operated = Pick<FaultEnv, 'simulator' | 'members' | 'refused' | 'upgraded' | 'track'>;
+type OperatorEnv = Pick<FaultEnv, 'simulator' | 'members' | 'refused' | 'upgraded' | 'track'>;
 
 /** Polling interval of an operator's script. */
 const POLL_INTERVAL_US = 20_000;
@@ -24,7 +28,7 @@ export const FLAGS = {
   'quota-backend-bytes': { type: 'size', min: '1B', optional: 'as before', help: 'new --quota-backend-bytes' },
 } as const;
 
-/** Those that are undefined stay as they are. */
+/** Flags that are undefined stay as they are. */
 export type Flags = OptionValues<typeof FLAGS>;
 
 /**
@@ -33,7 +37,7 @@ export type Flags = OptionValues<typeof FLAGS>;
  *
  * Model: a member that refuses to start with a release or with flags starts with its old ones at once, as if the operator had checked first.
  */
-export function* restart(env: Operated, member: Member, { version, ...flags }: Flags): Process {
+export function* restart(env: OperatorEnv, member: Member, { version, ...flags }: Flags): Process {
   const { simulator, members } = env;
   const wasListed = isListed(member, members);
   const untilOrRemoved = (holds: () => boolean): Process =>
@@ -43,6 +47,7 @@ export function* restart(env: Operated, member: Member, { version, ...flags }: F
   const allowStart = member.disturb({ isShutDown: true });
   yield* untilOrRemoved(() => !member.up);
 
+  // Apply the new release and the new flags, each unless etcd would refuse to start with it.
   const refusal = version && refusedRelease(version, member.clusterVersion);
   if (refusal !== undefined) env.refused?.(REFUSALS[refusal]);
   const changes = changesOf(flags);
@@ -90,7 +95,7 @@ const REFUSALS = {
  *
  * Model: the members notice at once that all of them have a newer release. In etcd, the leader checks every four seconds.
  */
-function agreeOnVersion({ members, upgraded }: Operated): void {
+function agreeOnVersion({ members, upgraded }: OperatorEnv): void {
   const listed = members.filter((member) => isListed(member, members));
   const version = clusterVersionOf(listed.map(({ config }) => config.version));
   if (listed.every(({ clusterVersion }) => clusterVersion === version)) return;

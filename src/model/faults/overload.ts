@@ -1,6 +1,6 @@
 import { fault } from './fault.js';
 
-/** The tool that runs the load also reads these, since it has to write the value before the run. */
+/** The load generator also reads these options, since it has to write the value before the run. */
 export const OVERLOAD_OPTIONS = {
   clients: { type: 'whole-number', min: 1, max: 100_000, default: 100, help: 'number of readers' },
   connections: {
@@ -25,6 +25,8 @@ export const OVERLOAD_OPTIONS = {
 export const overload = fault({
   name: 'overload',
   summary: "etcd's benchmark tool: many clients read one large value linearizably at the member",
+  // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
+  // (a|b) is singular or plural, depending on the number before it.
   phrase: '{clients} (client|clients) [(overloads|overload)] {target}',
   explanation: 'they read a large value from it continuously',
   options: OVERLOAD_OPTIONS,

@@ -4,6 +4,7 @@ import { fault } from './fault.js';
 export const packetLoss = fault({
   name: 'packet-loss',
   summary: "drops a fraction of the packets that leave a member's host; TCP retransmits them, UDP does not",
+  // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
   phrase: '{ratio} of the packets from {target} [are lost]',
   explanation: 'they are retransmitted, so the data arrives late',
   options: { ratio: { type: 'ratio', default: 0.05, help: 'fraction of packets that are dropped' } },

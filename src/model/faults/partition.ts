@@ -13,6 +13,8 @@ const EFFECTS = { peers: 'no-peers', clients: 'no-clients', all: 'no-network' } 
 export const partition = fault({
   name: 'partition',
   summary: 'drops all packets between the others and a member, a list of members or a zone',
+  // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
+  // The first phrase whose options are all set is used.
   phrase: ["{target}'s {zone} [is partitioned] from {from}", '{target} [is partitioned] from {from}'],
   explanation: 'it keeps running, but its packets to and from them are dropped',
   options: {
@@ -41,6 +43,7 @@ export const partition = fault({
     mark: 'cut off',
     endMark: 'is back',
   },
+  // For reports: which members a split cuts off, and from which hosts.
   cutOffMembers(env, side, options) {
     const hosts = hostsOf(env);
     const cuts = partitionCuts(side, hosts, options);
@@ -67,7 +70,7 @@ export const partition = fault({
 
 interface Hosts {
   readonly memberHosts: readonly string[];
-  /** Those without a member. A stacked cluster has none: its clients run beside the members. */
+  /** Hosts with clients and no member. A stacked cluster has none: its clients run beside the members. */
   readonly clientHosts: readonly string[];
 }
 
@@ -76,7 +79,7 @@ function hostsOf({ members, clientHosts }: FaultEnv): Hosts {
 }
 
 /**
- * What a partition cuts, in the simulator and in `verify`.
+ * The *cuts* of a partition: the directed pairs of hosts between which packets are dropped.
  *
  * Model: the partition of a zone cuts only the traffic of etcd. Kubernetes nodes and controllers still reach the API servers of all zones.
  *

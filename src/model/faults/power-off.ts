@@ -5,6 +5,7 @@ export const powerOff = fault({
   name: 'power-off',
   summary:
     "powers off a member's machine, with the API server and the controllers that share it; with `zone`, everything in its zone",
+  // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
   phrase: "{target}'s {zone} [loses power]",
   explanation: 'everything on the machine stops, and starts again when the power is back',
   options: {
@@ -29,6 +30,7 @@ export const powerOff = fault({
   },
   inject({ network, switchOff, keptRecords = () => 0 }, target, { zone }) {
     const switchNetworkOn = network.cutPower(target.address.host);
+    // This kills the member. `keptRecords` decides how many of its unsynced WAL records survive.
     const switchMemberOn = target.tearWrite(keptRecords);
     const switchOthersOn = switchOff?.(target, zone ? 'zone' : 'machine');
     return () => {

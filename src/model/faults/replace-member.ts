@@ -1,3 +1,9 @@
+/*
+ * The fault `replace-member`: an operator removes a member and adds an empty one under the same name. The steps are generators
+ * that `spawn` runs in virtual time. `track` registers how to tell from the cluster's state whether the operation has begun or
+ * is done.
+ */
+
 import { type Process, spawn } from '../../engine/index.js';
 import { type Member, refusedChange } from '../etcd/index.js';
 import { isListed, isResponsive, leaderOf } from './cluster-state.js';
@@ -12,6 +18,7 @@ export const replaceMember = fault({
   summary:
     'removes a member and adds an empty one in its place, which gets the whole database from the leader; the faults of the old machine end',
   explanation: 'it loses its data and gets a snapshot from the leader',
+  // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
   phrase: '[replaces] {target} with an empty member',
   isOperation: true,
   isMomentary: true,
@@ -30,10 +37,11 @@ export const replaceMember = fault({
   },
 });
 
-/** Removes a member, and adds an empty one with the same name in its place. Ends when that has all data, or the removal is refused. */
+/** Ends when the new member has caught up, or when the removal is refused. */
 function* replace(env: FaultEnv, member: Member): Process {
   const { simulator, members } = env;
   // The work has begun once the member has handed over its leadership, or has been removed.
+  // `address.replaced` changes when the member gets a new machine.
   const { replaced } = member.address;
   const wasLeader = leaderOf(members) === member && isResponsive(member);
   env.track?.({
@@ -80,7 +88,7 @@ function* remove({ simulator, members }: FaultEnv, { id }: Member): Process<stri
   return refusal;
 }
 
-/** Ends when the leader lists the member. The old member is gone, so the operator retries after a refusal. Only the first is reported. */
+/** Ends when the leader lists the member. The old member is gone, so refusals are retried; only the first is reported. */
 function* add({ simulator, members, refused }: FaultEnv, { id }: Member, isLearner: boolean): Process {
   let wasRefused = false;
   const isAdded = (): boolean => leaderOf(members)?.knows(id) === true;

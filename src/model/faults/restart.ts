@@ -7,6 +7,8 @@ export const restartMember = fault({
   summary:
     'restarts a member gracefully (SIGTERM), optionally with another release or other flags; it stops as with `stop`, and ends an earlier crash or stop that has no `for`',
   explanation: 'it shuts down gracefully, loads its database and rejoins',
+  // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
+  // The first phrase whose options are all set is used.
   phrase: ['[upgrades] {target} to {version}', '[restarts] {target}'],
   isOperation: true,
   isMomentary: true,
@@ -22,7 +24,7 @@ export const restartMember = fault({
   },
   inject(env, target, flags) {
     spawn(restart(env, target, flags), env.finished);
-    // This comes second, so that a member that is down starts with its new flags.
+    // Ending an earlier crash or stop starts the member. That comes after `spawn`, so that it starts with its new flags.
     env.endFaults?.(target, 'restart');
     return undefined;
   },

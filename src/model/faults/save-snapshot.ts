@@ -10,6 +10,7 @@ export const saveSnapshot = fault({
   summary:
     "saves a backup of a member's database on another machine (`etcdctl snapshot save`); the member streams the whole file while it serves requests",
   explanation: 'a backup: the whole database is streamed to another machine',
+  // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
   phrase: "[saves a snapshot] of {target}'s database",
   isOperation: true,
   isMomentary: true,
@@ -23,6 +24,7 @@ export const saveSnapshot = fault({
     endMark: 'backup done',
   },
   inject({ network, members, clientHosts, finished, refused, track }, target) {
+    // The host on which etcdctl runs: a client's if possible, or else another member's.
     const on = clientHosts[0] ?? members.find((member) => member !== target)?.address.host ?? target.address.host;
     const { maintenance } = target;
     const begunBefore = maintenance?.snapshotsBegun;

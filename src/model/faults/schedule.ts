@@ -1,9 +1,10 @@
 /*
  * Injects a scenario's faults when they are due, and ends them. Each injection is an *attempt*, which knows whether it took place
- * (attempt.ts).
+ * (attempt.ts). An *operation* is a fault that an operator requests, such as a compaction, and that the cluster may refuse.
+ * A *hit* is a member that a fault is injected into. A *remedy* is a restart or replacement that ends a member's faults.
  *
  * Only a fault can undo what an operation has achieved. So it is enough to inspect the open attempts whenever a fault begins or ends,
- * and when the run does. That takes no events of the simulator.
+ * and when the run ends. That takes no events of the simulator.
  */
 
 import { type OptionDeclarations, type OptionValues, optionValues } from '../../engine/index.js';
@@ -88,10 +89,10 @@ class Injector {
     this.inspectAttempts();
   };
 
-  private injectInto({ member, side, ...ofSplit }: FaultHit, planned: PlannedFault): void {
+  private injectInto({ member, side, ...partitionDetails }: FaultHit, planned: PlannedFault): void {
     const { simulator, members } = this.env;
     const { index, config, fault, options } = planned;
-    const injection = { ...injectionOf(fault, { index, members, target: member, options }), ...ofSplit };
+    const injection = { ...injectionOf(fault, { index, members, target: member, options }), ...partitionDetails };
     this.announce('fault-struck', injection);
     const isOperation = fault.isOperation === true;
     const attempt = new FaultAttempt({ index, member: member.name, startUs: simulator.nowUs, isOperation });
@@ -150,7 +151,7 @@ class Injector {
   }
 }
 
-interface Aim {
+interface InjectionParameters {
   readonly index: number;
   readonly members: readonly Member[];
   readonly target: Member;
@@ -158,7 +159,7 @@ interface Aim {
 }
 
 /** What the events of a fault say about it. */
-export function injectionOf(fault: Fault, { index, members, target, options }: Aim): Injection {
+export function injectionOf(fault: Fault, { index, members, target, options }: InjectionParameters): Injection {
   const peer = fault.peerOf?.(members, target, options).name;
   return {
     fault: fault.name,

@@ -3,6 +3,8 @@ import { fault } from './fault.js';
 export const slowDisk = fault({
   name: 'slow-disk',
   summary: "each of a member's fsyncs takes `factor` times as long, plus `extra`",
+  // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
+  // The first phrase whose options are all set is used.
   phrase: ["{target}'s [disk takes] {extra} longer", "{target}'s [disk takes] {factor} times as long"],
   explanation: 'every write to its disk has a higher latency',
   example: { extra: '100ms' },

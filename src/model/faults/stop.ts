@@ -4,6 +4,7 @@ export const stop = fault({
   name: 'stop',
   summary:
     'stops a member gracefully (SIGTERM); with `for`, it starts again that long after the signal, or as soon as it has exited',
+  // `phrase` and `words` are templates for reports: {x} is a placeholder, and [x] is clickable in the browser.
   phrase: '[stops] {target} gracefully',
   explanation: 'it waits up to 7 s for watches, hands over if it leads, and exits',
   isOperation: true,
@@ -19,7 +20,7 @@ export const stop = fault({
     endMark: 'is back',
   },
   inject({ track }, target) {
-    // Like a crash, a stop is a condition: it is in force whatever state the member is in.
+    // Unlike other operations, a stop cannot be refused: it counts as done at once, whatever state the member is in.
     track?.({ isDone: () => true });
     return target.disturb({ isShutDown: true });
   },

@@ -1,7 +1,8 @@
 /*
- * Decides which members a fault is injected into, each time it is due. schedule.ts calls `hitsOf`.
+ * Decides which members a fault is injected into, each time it is due.
  *
  * A *hit* is one such member. A fault has several hits if it acts on a zone, or splits the cluster (partition.ts).
+ * The *side* is the targets, or all hosts in their zones; a split cuts these hosts off from the rest.
  */
 
 import { invariant, type OptionDeclarations, type OptionValues } from '../../engine/index.js';
@@ -35,7 +36,7 @@ export function hitsOf(
 }
 
 /**
- * Finds the members for a fault's targets, in the simulator and in `verify`. Each `follower` is one that the list does not have yet.
+ * Finds the members for a fault's targets. `follower` targets are resolved last, each to a member that is not chosen yet.
  *
  * @returns no members if one of the targets is not found
  */

@@ -21,6 +21,7 @@ export const tornWrite = fault({
   inject(env, target) {
     const draws = env.simulator.streams.stream(`faults/torn-write/${target.name}`);
     // etcd removes an incomplete record when it opens its WAL, and keeps those before it.
+    // So the callback draws how many of the unsynced records survive: from none to all.
     return target.tearWrite((records) => draws.below(records + 1));
   },
 });
