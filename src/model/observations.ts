@@ -43,21 +43,21 @@ type Listener<T extends Topic> = (event: Topics[T]) => void;
 /**
  * The stream of events that a run publishes.
  *
- * Subscribe before the run begins. Events of other topics are never created, so they cost nothing.
+ * Subscribe before the run begins. Events of topics without subscribers are never created, so they cost nothing.
  */
 export class Observations {
   private readonly listeners: { [T in Topic]?: Listener<T>[] } = {};
-  private readonly given = new Set<Topic>();
+  private readonly topicsWithPublisher = new Set<Topic>();
 
   subscribe<T extends Topic>(topic: T, listener: Listener<T>): void {
-    invariant(!this.given.has(topic), 'subscribe to a topic before the run begins', { topic });
+    invariant(!this.topicsWithPublisher.has(topic), 'subscribe to a topic before the run begins', { topic });
     const listeners = (this.listeners[topic] ?? []) as Listener<T>[];
     (this.listeners as Record<Topic, unknown>)[topic] = [...listeners, listener];
   }
 
   /** The function that the model calls with each event of a topic; undefined if nobody subscribed. */
   publisher<T extends Topic>(topic: T): Listener<T> | undefined {
-    this.given.add(topic);
+    this.topicsWithPublisher.add(topic);
     const listeners = (this.listeners[topic] ?? []) as readonly Listener<T>[];
     if (listeners.length < 2) return listeners[0];
     return (event) => {
