@@ -1,3 +1,11 @@
+/*
+ * etcd's apply loop. Each batch of committed entries waits for the backend's lock, spends its simulated CPU time
+ * (`program.run`), and is then applied in one instant.
+ *
+ * The data is modelled twice: `store` has the keys and values, and is rebuilt from the log after a restart. `file` tracks only
+ * the size of the bbolt file, and survives a restart. `hub` has the watchers.
+ */
+
 import { Fifo } from '../../engine/index.js';
 import {
   type ErrorResponse,
@@ -83,7 +91,7 @@ const CACHED_KEYS = 1024;
  */
 export class Applier {
   appliedIndex = 0;
-  /** Members whose database is full. While there are any, no member takes writes that make it larger. */
+  /** Members with a NOSPACE alarm. While there are any, all members refuse writes that would enlarge the database. */
   alarms: readonly MemberId[] = [];
   private readonly queue = new Fifo<CommittedBatch>();
   private current: CommittedBatch | undefined = undefined;
@@ -95,10 +103,11 @@ export class Applier {
   /** How long the entry that is being applied has taken. */
   private entryUs = 0;
   /** Keys that the current batch changes beyond one for each entry. */
-  private furtherKeys = 0;
-  /** The size of the entries that it stores, and the mean CPU time of an entry. */
-  private bytes = 0;
-  private eachUs = 0;
+  private extraKeys = 0;
+  /** The payload of the current batch, without entries that the database has already. */
+  private batchBytes = 0;
+  /** The mean CPU time per entry of the current batch. */
+  private meanEntryUs = 0;
   private readonly onWorked = (batch: CommittedBatch): void => this.apply(batch);
 
   constructor(parts: ApplierParts) {
@@ -113,13 +122,13 @@ export class Applier {
 
   add(batch: CommittedBatch): void {
     this.queue.push(batch);
-    this.next();
+    this.startNextBatch();
   }
 
   /** The Ready of some batch is on disk. */
   written(): void {
     if (this.current?.applied && this.current.onDisk) this.current = undefined;
-    this.next();
+    this.startNextBatch();
   }
 
   restore(state: StateSnapshot | undefined): void {
@@ -137,7 +146,7 @@ export class Applier {
     this.parts.compactor.start();
   }
 
-  private next(): void {
+  private startNextBatch(): void {
     if (this.current !== undefined) return;
     const batch = this.queue.peek();
     // A snapshot replaces the store only when it is on disk itself.
@@ -153,26 +162,29 @@ export class Applier {
     this.parts.backend.whenFree(() => this.work(batch));
   }
 
+  /** Spends the CPU time of a batch, and then applies the batch. */
   private work(batch: CommittedBatch): void {
     const { program, config, store, file } = this.parts;
     const { entries } = batch;
     const state = batch.snapshot?.data as StateSnapshot | undefined;
     const openingUs = state === undefined ? 0 : openingTimeUs(state.file, config.cpu);
-    this.furtherKeys = this.countFurtherKeys(entries);
+    this.extraKeys = this.countExtraKeys(entries);
     // A member that replays its log only decodes the entries that its database has already. etcd: consistent index.
     const isReplay = entries.length > 0 && entries[0]!.index <= file.appliedIndex;
     const stored = isReplay ? entries.filter(({ index }) => index > file.appliedIndex) : entries;
-    this.bytes = payloadBytesOf(stored);
+    this.batchBytes = payloadBytesOf(stored);
+    // An entry costs more with its size, and with each doubling of the number of keys beyond `CACHED_KEYS`.
     const { applyUs, indexUs, entryByteUs, changeUs } = config.cpu;
     const doublings = Math.max(Math.clz32(CACHED_KEYS) - Math.clz32(store.keys), 0);
     const count = Math.max(entries.length, 1);
-    this.eachUs = applyUs + indexUs * doublings * (stored.length / count) + (entryByteUs * this.bytes) / count;
-    const ownUs = this.eachUs * entries.length + changeUs * this.furtherKeys;
+    this.meanEntryUs =
+      applyUs + indexUs * doublings * (stored.length / count) + (entryByteUs * this.batchBytes) / count;
+    const ownUs = this.meanEntryUs * entries.length + changeUs * this.extraKeys;
     program.run(ownUs + openingUs, this.onWorked, batch);
   }
 
   /** How many keys these entries change beyond one each. */
-  private countFurtherKeys(entries: readonly Entry[]): number {
+  private countExtraKeys(entries: readonly Entry[]): number {
     const { store } = this.parts;
     let keys = 0;
     for (let i = 0; i < entries.length; i++) {
@@ -190,16 +202,16 @@ export class Applier {
       this.appliedIndex = batch.snapshot.index;
       this.owner.installed(batch.snapshot);
     }
-    const ownUs = this.eachUs * batch.entries.length;
+    const ownUs = this.meanEntryUs * batch.entries.length;
     const stalledUs = Math.max(simulator.nowUs - this.startedUs - ownUs, 0);
-    // etcd times each entry. A stall in a batch belongs to one of them.
-    this.entryUs = this.eachUs + stalledUs;
+    // etcd times each entry. Whatever else the batch has taken, such as a wait for the lock, counts for its first entry.
+    this.entryUs = this.meanEntryUs + stalledUs;
     const { entries } = batch;
     for (let i = 0; i < entries.length; i++) {
       this.applyEntry(entries[i]!);
-      this.entryUs = this.eachUs;
+      this.entryUs = this.meanEntryUs;
     }
-    backend.add(entries.length + this.furtherKeys, this.bytes);
+    backend.add(entries.length + this.extraKeys, this.batchBytes);
     metrics.proposalsApplied.value = this.appliedIndex;
     if (stalledUs > SLOW_APPLY_US) metrics.slowApply.add();
     batch.applied = true;
@@ -207,6 +219,7 @@ export class Applier {
     this.written();
   }
 
+  /** Whether this member has a NOSPACE alarm. */
   private get isFull(): boolean {
     return this.alarms.length > 0 && this.alarms.includes(this.parts.self.id);
   }
@@ -228,15 +241,15 @@ export class Applier {
     const isNew = entry.index > file.appliedIndex;
     const wasFull = this.isFull;
     const isRefused = this.alarms.length > 0 && growthOf(proposal.command) > 0;
-    // etcd executes a write for which there is no space, but tells its client that it failed.
-    const isTooMuch = isNew && !isRefused && !quota.hasRoomFor(proposal.command);
+    // Until the alarm is raised, etcd executes a write that exceeds the quota, but tells the client that it failed.
+    const exceedsQuota = isNew && !isRefused && !quota.hasRoomFor(proposal.command);
     const executed = isRefused ? ETCD_ERRORS.noSpace : this.execute(proposal);
-    const times = executed?.kind === 'error' ? metrics.notApplied : metrics.applied;
-    times.of(APPLIED_AS[proposal.command.kind]).observe(this.entryUs / 1e6);
+    const durations = executed?.kind === 'error' ? metrics.notApplied : metrics.applied;
+    durations.of(APPLIED_AS[proposal.command.kind]).observe(this.entryUs / 1e6);
     if (isNew) file.appliedIndex = entry.index;
     if (isNew && !wasFull && this.isFull) publish.roles?.({ kind: 'database-full' });
     reporter?.publish({ kind: 'hashed', revision: store.revision, hash: store.hash() });
-    if (isTooMuch) this.refuse(entry, proposal, executed?.kind === 'error' ? executed : ETCD_ERRORS.noSpace);
+    if (exceedsQuota) this.refuse(entry, proposal, executed?.kind === 'error' ? executed : ETCD_ERRORS.noSpace);
     else this.answer(entry, proposal, executed);
   }
 
@@ -252,7 +265,7 @@ export class Applier {
     proposals.applied(sequence, outcome);
   }
 
-  /** @returns undefined if a write succeeded that another member answers */
+  /** @returns undefined for a successful put, delete or txn that another member has proposed: only that member responds */
   private execute({ command, member }: Proposal): Outcome | undefined {
     const { store, lessor, metrics, simulator, header, self } = this.parts;
     switch (command.kind) {
@@ -315,6 +328,6 @@ export class Applier {
     const { store, hub, file } = this.parts;
     hub.notify(store.revision, events);
     if (this.appliedIndex <= file.appliedIndex) return;
-    for (let place = 0; place < events.length; place++) file.write(events[place]!.kv, place);
+    for (let i = 0; i < events.length; i++) file.write(events[i]!.kv, i);
   }
 }

@@ -1,3 +1,8 @@
+/*
+ * etcd's --auto-compaction-mode, `periodic` or `revision`. Each mode is a loop in a `Process`: a generator that waits in
+ * simulated time with `yield*`, as a goroutine would.
+ */
+
 import { type Process, sleep, spawn, wait } from '../../engine/index.js';
 import { ETCD_ERRORS, type Outcome } from '../api/index.js';
 import type { AutoCompaction } from './config.js';
@@ -13,10 +18,10 @@ export interface AutoCompactionParts extends Pick<ProcessContext, 'simulator' | 
 
 const HOUR_US = 3_600_000_000;
 /**
- * etcd records the revision ten times per compaction. After a failed compaction it waits as long before the next try.
+ * etcd samples the revision ten times per compaction interval. A failed compaction is retried at the next sample.
  * Source: v3compactor (retryDivisor).
  */
-const LOOKS_PER_COMPACTION = 10;
+const SAMPLES_PER_COMPACTION = 10;
 /** Source: v3compactor (revInterval). */
 const REVISION_INTERVAL_US = 300_000_000;
 const COMMAND_BYTES = 10;
@@ -25,7 +30,7 @@ const COMMAND_BYTES = 10;
 export interface CompactionSchedule {
   readonly firstUs: number;
   readonly everyUs: number;
-  /** How old the oldest revision is that each of them keeps. */
+  /** The age of the oldest revision that a compaction keeps. */
   readonly keptUs: number;
 }
 
@@ -35,7 +40,7 @@ export function autoCompactionSchedule(config: AutoCompaction, revisionsPerUs: n
     return { firstUs: REVISION_INTERVAL_US, everyUs: REVISION_INTERVAL_US, keptUs: config.revisions / revisionsPerUs };
   }
   const everyUs = Math.min(config.periodUs, HOUR_US);
-  return { firstUs: config.periodUs, everyUs, keptUs: config.periodUs + everyUs / LOOKS_PER_COMPACTION };
+  return { firstUs: config.periodUs, everyUs, keptUs: config.periodUs + everyUs / SAMPLES_PER_COMPACTION };
 }
 
 /**
@@ -46,11 +51,12 @@ export function autoCompactionSchedule(config: AutoCompaction, revisionsPerUs: n
 export function startAutoCompaction(config: AutoCompaction | undefined, parts: AutoCompactionParts): void {
   if (config === undefined) return;
   const { simulator, program, store, proposals, leadership } = parts;
-  /** Resumes when the process next gets a core; never, if it is dead. */
+  /** Sleeps, and then waits for a CPU core. Never resumes if the member's process has died. */
   const pause = function* (delayUs: number): Process {
     yield* sleep(simulator, delayUs);
     yield* wait<void>((done) => program.run(0, done, undefined));
   };
+  /** Proposes a compaction. Returns whether the revision is compacted now. */
   const compact = function* (revision: number): Process<boolean> {
     const command = { kind: 'compact', revision } as const;
     const outcome = yield* wait<Outcome>((done) =>
@@ -60,17 +66,17 @@ export function startAutoCompaction(config: AutoCompaction | undefined, parts: A
   };
   const keepPeriod = function* (periodUs: number): Process {
     const intervalUs = Math.min(periodUs, HOUR_US);
-    const lookUs = Math.floor(intervalUs / LOOKS_PER_COMPACTION);
-    const looks = Math.floor(periodUs / lookUs) + 1;
-    /** The newest revision at each of the last looks, oldest first; the first one is a whole period old. */
+    const sampleIntervalUs = Math.floor(intervalUs / SAMPLES_PER_COMPACTION);
+    const maxSamples = Math.floor(periodUs / sampleIntervalUs) + 1;
+    /** The latest samples of the store's revision, oldest first. Once the list is full, the first is a whole period old. */
     const revisions: number[] = [];
     let compactedUs = simulator.nowUs;
     let waitUs = periodUs;
     let compacted = 0;
     for (;;) {
       revisions.push(store.revision);
-      if (revisions.length > looks) revisions.shift();
-      yield* pause(lookUs);
+      if (revisions.length > maxSamples) revisions.shift();
+      yield* pause(sampleIntervalUs);
       if (!leadership.leads || simulator.nowUs - compactedUs < waitUs) continue;
       const revision = revisions[0]!;
       if (revision === compacted && ETCD_RELEASES[parts.config.version].skipsIdleCompactions) continue;

@@ -1,3 +1,11 @@
+/*
+ * The timing and locking of etcd's backend commits. No data passes through here.
+ *
+ * A commit is a chain of callbacks: `commit` spends CPU time on the pages, `onWritten` flushes them, `onDataSynced` flushes the
+ * meta page, and `committed` ends the commit. `program` is the member's simulated OS process: its `run`, `runNext` and `wake`
+ * call back once they have had a core. *Maintenance* is a compaction, a defragmentation or the start of a backup.
+ */
+
 import type { ProcessContext } from './context.js';
 import { NEGLIGIBLE_US, type Wal } from './wal.js';
 
@@ -9,7 +17,7 @@ const nothing = (): void => {};
 
 export interface BackendParts
   extends Pick<ProcessContext, 'simulator' | 'program' | 'metrics' | 'config' | 'disk' | 'publish' | 'file'> {
-  /** A slow disk is as slow for the backend. */
+  /** A slow-disk fault sets the WAL's slowdown, which applies to the backend's flushes too. */
   readonly wal: Pick<Wal, 'slowdown'>;
 }
 
@@ -23,41 +31,44 @@ export interface BackendParts
  * not.
  */
 export class Backend {
-  private pending = 0;
+  /** How many entries have been applied since the last commit. */
+  private pendingEntries = 0;
   private pendingBytes = 0;
   /** A commit or maintenance holds the locks. */
   locked = false;
-  private scheduled = false;
+  private isTimerScheduled = false;
+  /** Callers of `whenFree` that wait for the locks. */
   private waiting: (() => void)[] = [];
   /** Maintenance that wants the locks for itself. It comes before everything else that waits. */
   private readonly holders: (() => void)[] = [];
-  /** The work that is queued behind the current commit. */
-  private next: () => void = () => {};
-  /** Of the current commit. */
+  /** Called when the current commit has ended. */
+  private afterCommit: () => void = () => {};
+  /** The size and the start of the current commit. */
   private bytes = 0;
   private startedUs = 0;
   private readonly parts: BackendParts;
   /**
    * When the timer was last set. It fires an interval later, and again at whole intervals as long as there is nothing to
    * commit. A commit sets it only when it is over. Source: etcd mvcc/backend (backend.run). Real members with 43 ms per
-   * commit make 418 in a minute (pairs/).
+   * commit make 418 commits in a minute (measurements/pairs/).
    */
-  private setUs: number;
+  private timerSetUs: number;
   private readonly onTimer = (): void => {
-    this.scheduled = false;
+    this.isTimerScheduled = false;
     this.parts.program.run(0, this.onInterval, undefined);
   };
   private readonly onInterval = (): void => {
     if (!this.locked) this.commit(this.onTimedCommit);
   };
   private readonly onTimedCommit = (): void => {
-    this.setUs = this.parts.simulator.nowUs;
+    this.timerSetUs = this.parts.simulator.nowUs;
     this.release();
   };
   private readonly onRelease = (): void => this.release();
   private readonly onWritten = (): void => {
     const { program, config } = this.parts;
-    // Beside the flushes, not before them: with 20 writes per second, a real commit takes 1.7 ms in all (pairs/).
+    // The fixed CPU cost runs in parallel with the flushes: with 20 writes per second, a real commit takes only 1.7 ms in all
+    // (measurements/pairs/).
     program.runNext(config.cpu.commitUs, nothing, undefined);
     this.flush(this.bytes, this.onData);
   };
@@ -72,10 +83,10 @@ export class Backend {
 
   constructor(parts: BackendParts) {
     this.parts = parts;
-    this.setUs = parts.simulator.nowUs;
+    this.timerSetUs = parts.simulator.nowUs;
   }
 
-  /** Calls `then` as soon as no commit is in flight. */
+  /** Calls `then` as soon as neither a commit nor maintenance holds the locks. */
   whenFree(then: () => void): void {
     if (this.locked) this.waiting.push(then);
     else then();
@@ -90,7 +101,7 @@ export class Backend {
     }
   }
 
-  /** Commits while the locks are held, then calls `then`. @param rewrittenPages besides what has been applied */
+  /** Commits during a `hold`, then calls `then`. @param rewrittenPages pages to write in addition to the applied entries */
   commitHeld(rewrittenPages: number, then: () => void): void {
     this.commit(then, rewrittenPages);
   }
@@ -103,7 +114,7 @@ export class Backend {
       return;
     }
     this.locked = false;
-    this.commitInTime();
+    this.commitWhenDue();
     const { waiting } = this;
     this.waiting = [];
     for (const then of waiting) then();
@@ -111,27 +122,28 @@ export class Backend {
 
   /** Entries of `bytes` in total have been applied. */
   add(entries: number, bytes: number): void {
-    this.pending += entries;
+    this.pendingEntries += entries;
     this.pendingBytes += bytes;
-    if (!this.locked) this.commitInTime();
+    if (!this.locked) this.commitWhenDue();
   }
 
-  private commitInTime(): void {
+  /** Commits at once if the batch limit is reached, and otherwise at the end of the batch interval. */
+  private commitWhenDue(): void {
     const { simulator, config } = this.parts;
     const { backendBatchLimit, backendBatchIntervalUs: intervalUs } = config.raft;
-    if (this.pending >= backendBatchLimit) this.commit();
-    else if (this.pending > 0 && !this.scheduled) {
-      this.scheduled = true;
-      simulator.schedule(intervalUs - ((simulator.nowUs - this.setUs) % intervalUs), this.onTimer, undefined);
+    if (this.pendingEntries >= backendBatchLimit) this.commit();
+    else if (this.pendingEntries > 0 && !this.isTimerScheduled) {
+      this.isTimerScheduled = true;
+      simulator.schedule(intervalUs - ((simulator.nowUs - this.timerSetUs) % intervalUs), this.onTimer, undefined);
     }
   }
 
   private commit(then = this.onRelease, rewrittenPages = 0): void {
-    this.next = then;
+    this.afterCommit = then;
     this.parts.file.commit(PAGES_PER_COMMIT);
     this.bytes = this.pendingBytes + (PAGES_PER_COMMIT + rewrittenPages) * PAGE_BYTES;
     const writingUs = this.parts.config.cpu.commitByteUs * this.pendingBytes;
-    this.pending = 0;
+    this.pendingEntries = 0;
     this.pendingBytes = 0;
     this.locked = true;
     this.startedUs = this.parts.simulator.nowUs;
@@ -146,6 +158,6 @@ export class Backend {
   private committed(): void {
     const { metrics, simulator } = this.parts;
     metrics.backendCommit.observe((simulator.nowUs - this.startedUs) / 1e6);
-    this.next();
+    this.afterCommit();
   }
 }

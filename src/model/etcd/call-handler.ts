@@ -1,3 +1,10 @@
+/*
+ * etcd's handlers of unary gRPC calls (v3_server.go). A call ends with an *outcome*: a response or an error.
+ *
+ * The handler uses other parts of the member's process: `driver` runs Raft's RawNode (`raw`), `reads` is the ReadIndex loop,
+ * and `roster` is the member list. `program.run(costUs, then)` calls `then` after that much simulated CPU time.
+ */
+
 import {
   type ClientFrame,
   type ErrorResponse,
@@ -29,11 +36,11 @@ import { checkRequest, type Lessor, type MvccStore, withHeader } from './storage
 /** A call, as it arrived. */
 export type ServerCall = Pick<ClientFrame & { kind: 'call' }, 'request' | 'deadlineUs' | 'trace'>;
 
-/** Sends a part of an outcome before it is complete. */
+/** Sends one chunk of a streamed range. Only its size is simulated; the data comes with the outcome. */
 type SendPart = (bytes: number) => void;
 
-/** Counting fewer keys takes no noticeable time. */
-const FREE_COUNT = 1000;
+/** A range that matches at most this many keys is not charged CPU time for counting them. */
+const MAX_KEYS_COUNTED_FREE = 1000;
 /** A larger response is read and encoded, and then refused. Source: etcd, v3rpc/grpc.go (maxSendBytes). */
 const MAX_RESPONSE_BYTES = 2 ** 31 - 1;
 
@@ -155,22 +162,23 @@ export class CallHandler {
       request.kind === 'range'
         ? request.serializable
         : request.success.concat(request.failure).every((each) => each.kind === 'range' && each.serializable);
+    // The store is read in one instant. The CPU time for that is spent afterwards, chunk by chunk.
     const begin = (): void => {
       const outcome = this.execute(request);
       const { rangeUs, linearizableUs } = config.cpu;
-      const waitUs = serializable ? 0 : linearizableUs;
-      const costUs = this.readingUs(request, outcome, rangeUs + waitUs);
+      const readLoopUs = serializable ? 0 : linearizableUs;
+      const costUs = this.readCostUs(request, outcome, rangeUs + readLoopUs);
       const finish = (): void => {
         // etcd's clock for a slow read includes the wait for ReadIndex.
         if (simulator.nowUs - startUs > SLOW_APPLY_US) metrics.slowApply.add();
-        encoded?.();
+        releaseMemory?.();
         done(bytes > MAX_RESPONSE_BYTES && !isStreamed ? ETCD_ERRORS.responseTooLarge : outcome);
       };
       const bytes = outcomeBytes(outcome);
       // Model: the chunks of a streamed range are as large as the largest request. etcd begins with ten keys, so the
       // first ones arrive a little earlier in reality.
       const parts = isStreamed ? Math.max(Math.ceil(bytes / config.raft.maxRequestBytes), 1) : 1;
-      const encoded = bytes < LARGE_RESPONSE_BYTES ? undefined : memory.read(outcome, { bytes, chunks: parts });
+      const releaseMemory = bytes < LARGE_RESPONSE_BYTES ? undefined : memory.read(outcome, { bytes, chunks: parts });
       const readPart = (left: number): void => {
         const then = (): void => {
           sendPart(Math.floor(bytes / parts));
@@ -180,6 +188,7 @@ export class CallHandler {
       };
       readPart(parts);
     };
+    // A linearizable read first waits for ReadIndex. Every read waits for the backend's lock.
     if (serializable || !decisions.confirmsReads()) {
       backend.whenFree(begin);
       return;
@@ -190,20 +199,20 @@ export class CallHandler {
     });
   }
 
-  /** CPU time for the keys and bytes that are read, and for everything else. */
-  private readingUs(request: RangeRequest | TxnRequest, outcome: Outcome, otherUs: number): number {
+  /** The CPU time of a read: `baseUs`, plus the time for the keys and bytes that it returns or counts. */
+  private readCostUs(request: RangeRequest | TxnRequest, outcome: Outcome, baseUs: number): number {
     const { byteUs, keyUs, countUs } = this.parts.config.cpu;
-    if (outcome.kind !== 'range') return otherUs + keyUs + byteUs * outcomeBytes(outcome);
+    if (outcome.kind !== 'range') return baseUs + keyUs + byteUs * outcomeBytes(outcome);
     const keys = outcome.kvs.length;
-    const counted = outcome.count > FREE_COUNT ? outcome.count - keys : 0;
+    const counted = outcome.count > MAX_KEYS_COUNTED_FREE ? outcome.count - keys : 0;
     const isKeysOnly = request.kind === 'range' && request.keysOnly === true;
     if (isKeysOnly && this.release.readsKeysFromIndex) {
-      return otherUs + countUs * (counted + keys) + byteUs * outcomeBytes(outcome);
+      return baseUs + countUs * (counted + keys) + byteUs * outcomeBytes(outcome);
     }
     // Earlier releases read the values too, and drop them.
     const read = isKeysOnly ? this.parts.store.range({ ...request, keysOnly: false }) : outcome;
     const bytes = read.kind === 'range' ? outcomeBytes({ ...outcome, kvs: read.kvs }) : 0;
-    return otherUs + keyUs * keys + countUs * counted + byteUs * bytes;
+    return baseUs + keyUs * keys + countUs * counted + byteUs * bytes;
   }
 
   private execute(request: RangeRequest | TxnRequest): Outcome {
@@ -241,6 +250,7 @@ function isForLearners(request: Request): boolean {
   return request.kind === 'status' || (request.kind === 'range' && request.serializable === true && !request.streamed);
 }
 
+/** The error with which a learner refuses a call. It changed in 3.6, the first release with `storesMembers`. */
 export function refusalOfLearner({ storesMembers }: EtcdRelease): ErrorResponse {
   return storesMembers ? ETCD_ERRORS.notForLearner : ETCD_ERRORS.notForLearnerBefore3_6;
 }

@@ -1,12 +1,17 @@
+/*
+ * A member's *condition* is the combined effect of all faults that are injected into it at present. Each fault sets some
+ * fields, and the others keep their values from `UNDISTURBED`.
+ */
+
 import { either, type Worse } from '../../engine/index.js';
 
 /** What happens to the raft messages that a member sends. Each ratio (0..1) applies to every message separately. */
 export interface MessageCondition {
   readonly messageLossRatio: number;
-  /** How many arrive twice, and the longest delay of the copies. */
+  /** The share of messages that arrive twice, and the maximum delay of a copy. */
   readonly messageCopyRatio: number;
   readonly messageCopyDelayUs: number;
-  /** How many are delayed, and for how long at most. Later messages overtake them. */
+  /** The share of messages that are delayed, and their maximum delay. Later messages overtake them. */
   readonly messageLateRatio: number;
   readonly messageLateDelayUs: number;
 }
@@ -29,20 +34,20 @@ export interface MemberCondition extends MessageCondition {
   /** Every fsync takes this many times as long, plus `fsyncExtraUs`. */
   readonly fsyncFactor: number;
   readonly fsyncExtraUs: number;
-  /** It takes writes beyond its quota. This is how data gets there that has existed since before a run. */
+  /** The member accepts writes beyond its quota. This serves to load data that is meant to predate the run. */
   readonly ignoresQuota: boolean;
   /** Seconds that its clock counts per true second. */
   readonly clockRate: number;
   /** Its wall clock is so wrong that the certificates of others seem invalid. Open connections stay. */
   readonly distrustsCertificates: boolean;
-  /** The latest order to add or remove the member, among those that still hold. */
+  /** The latest instruction to add or remove the member, among the faults that are still active. */
   readonly order: MembershipOrder | undefined;
 }
 
 export interface MembershipOrder {
-  /** Whether it is to be a member of the cluster. */
+  /** Whether the member should belong to the cluster. */
   readonly isIn: boolean;
-  /** Whether it was one before the first order. */
+  /** Whether the member belonged to the cluster before the first such instruction. */
   readonly wasIn: boolean;
 }
 
@@ -64,6 +69,7 @@ export const UNDISTURBED: MemberCondition = {
   messageLateDelayUs: 0,
 };
 
+/** For each field, the function that picks the value that holds if two faults set it: the worse one. */
 export const WORSE_FOR_MEMBERS: Worse<MemberCondition> = {
   isDown: either,
   isShutDown: either,

@@ -1,10 +1,15 @@
+/*
+ * The settings of one simulated etcd member: its release, etcd's flags, its disk, and the CPU time of each kind of work. A few
+ * settings imitate LogCabin, the Raft paper's implementation, instead of etcd.
+ */
+
 import type { DurationDistribution } from '../../engine/index.js';
 import type { MemberId } from '../raft/types.js';
 
 /** Everything that decides how one member behaves, with all defaults filled in. */
 export interface MemberConfig {
   readonly name: string;
-  /** It is not part of the cluster until it is added. */
+  /** A spare member is not part of the cluster until it is added. */
   readonly spare?: boolean | undefined;
   readonly version: EtcdVersion;
   /** 23 for 3.4.23; undefined: the newest. */
@@ -33,8 +38,8 @@ export interface PeerAddress {
   readonly name: string;
   readonly host: string;
   /**
-   * Set once the member has got an empty machine: how often that has happened, and how far the leader had applied the log
-   * the last time. All members share this object. See `machine-identity.ts`.
+   * Set once the member's machine has been replaced by an empty one: the number of replacements, and the leader's applied index
+   * at the last one. All members share this object. See `machine-identity.ts`.
    */
   replaced?: { readonly times: number; readonly atIndex: number };
 }
@@ -70,7 +75,7 @@ export interface RaftSettings {
   readonly checkQuorum: boolean;
   /** --strict-reconfig-check (on): see `reconfig-check.ts`. */
   readonly strictReconfigCheck: boolean;
-  /** Whether the member avoids a bug that etcd has: see `MemberProcess.applyConfChange`. */
+  /** Whether a membership change is kept from Raft once Raft has accepted a later snapshot. etcd passes it on, which is a bug. */
   readonly skipOvertakenEntries: boolean;
   /** etcd-io/raft's ReadOnlyOption; undefined: `safe`, the only one that etcd uses. */
   readonly readOnlyOption?: 'safe' | 'lease-based' | undefined;
@@ -109,7 +114,7 @@ export interface DiskConfig {
   readonly fsync: DurationDistribution;
   /** CPU time that the process spends on a flush, µs. */
   readonly syncUs: number;
-  /** CPU time that the machine's kernel spends on it, outside all processes, µs. */
+  /** CPU time that the kernel spends on a flush, outside all processes, µs. */
   readonly kernelUs: number;
   /** Sequential write rate, bytes/s. A flush takes that much longer for its bytes; 0 = unlimited. */
   readonly writeBytesPerSec: number;
@@ -119,7 +124,7 @@ export interface DiskConfig {
   readonly neighbours?: { readonly writesPerSec: number; readonly lasting: DurationDistribution } | undefined;
   /** Limit of a cloud volume on operations per second; undefined: there is none. */
   readonly operations?: OperationLimit | undefined;
-  /** The same in bytes, for a volume whose `writeBytesPerSec` is only a burst. */
+  /** Limit on bytes per second, for a volume that reaches `writeBytesPerSec` only in bursts. */
   readonly throughput?: OperationLimit | undefined;
 }
 
@@ -131,12 +136,14 @@ export interface SlowPhases {
   readonly lasting: DurationDistribution;
 }
 
+/** A token bucket that limits a cloud volume's operations or bytes. */
 export interface OperationLimit {
   readonly baselinePerSec: number;
   /** The limit as long as there are credits. */
   readonly burstPerSec: number;
-  /** At the start. Each operation or byte takes one, and they come back at the baseline rate. */
+  /** The initial burst credits. Each operation or byte takes one credit, and credits refill at the baseline rate. */
   readonly credits: number;
+  /** The maximum balance of credits. */
   readonly mostCredits: number;
 }
 
@@ -172,7 +179,7 @@ export interface CpuCosts {
   readonly indexUs: number;
   /** Each byte of an entry, when it is written to the WAL and again when it is applied. */
   readonly entryByteUs: number;
-  /** Each further key that an entry deletes. */
+  /** Each key after the first that an entry deletes. */
   readonly changeUs: number;
   /** Each key that a Range counts but does not return. */
   readonly countUs: number;
@@ -199,6 +206,6 @@ export interface CpuCosts {
   /** Added to the first work after the process has slept, which it does after `wakeAfterUs` without work. */
   readonly wakeUs: number;
   readonly wakeAfterUs: number;
-  /** How long idle threads look for work before they sleep: CPU time that each pause costs, and that delays nothing. */
+  /** How long idle threads spin before they sleep. This uses CPU time in each idle period, but delays nothing. */
   readonly spinUs: number;
 }

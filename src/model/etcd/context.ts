@@ -10,13 +10,17 @@ import type { OwnPublishers } from './events.js';
 import type { MessageLog } from './message-log.js';
 import type { MemberMetrics } from './metrics.js';
 
-/** What a member's process is built on. Each of its parts picks what it needs. */
+/**
+ * The dependencies that all parts of a member's process share, such as its WAL and its applier. Each part picks what it needs.
+ */
 export interface ProcessContext {
   readonly simulator: Simulator;
   readonly network: NetworkApi;
+  /** The simulated OS process. All work runs through it, and so takes CPU time and can be paused or killed. */
   readonly program: Program;
   readonly metrics: MemberMetrics;
   readonly config: MemberConfig;
+  /** The points at which a plug-in or a seeded bug can make the member behave differently from etcd. */
   readonly decisions: MemberDecisions;
   readonly disk: Disk;
   /** The part of the raft log and state that is written to the WAL. */
@@ -27,12 +31,13 @@ export interface ProcessContext {
   /** All members of the cluster, including this one, in the order of their ids: 1, 2, ... */
   readonly addresses: readonly PeerAddress[];
   /**
-   * The process numbers its proposals, leases and questions to the leader from here on. Earlier processes of the member
-   * used lower numbers, which may still turn up in the log or on the network. etcd: idutil.
+   * The process numbers its proposals and leases from here on. Earlier processes of the member used lower numbers, which may
+   * still turn up in the log or on the network. etcd: idutil.
    */
   readonly firstNumber: number;
   /** What faults do to the member at present. */
   readonly disturbances: { readonly current: MemberCondition };
+  /** Publishes this member's events to the run's observers. */
   readonly publish: OwnPublishers;
   /** Defined only if Raft messages have a subscriber. */
   readonly messageLog: MessageLog | undefined;
@@ -41,7 +46,7 @@ export interface ProcessContext {
 type Writable<T> = { -readonly [Name in keyof T]: T[Name] };
 
 /**
- * Adds the context to what a part of the process needs besides.
+ * Copies the context into `own`, the dependencies that are specific to one part of the process, and returns `own`.
  *
  * It sets the properties one by one, because V8 gives objects that are made with `...` or `Object.assign` a shape of their
  * own each, and then looks up their properties by name whenever they are read.

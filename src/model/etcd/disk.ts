@@ -1,7 +1,13 @@
+/*
+ * How long a flush (fdatasync) takes on a simulated disk:
+ *
+ *   wait for other programs' writes + wait for a cloud volume's rate limit + bytes / write rate + a random fsync time
+ */
+
 import { type Cpu, Program, type Sampler, type Simulator, type Stream, sampler } from '../../engine/index.js';
 import type { DiskConfig } from './config.js';
 
-/** What a slow-disk fault does to the flushes that a member asks for. */
+/** The effect of a slow-disk fault: the fsync time is multiplied by `factor`, and `extraUs` is added. */
 export interface DiskSlowdown {
   readonly factor: number;
   readonly extraUs: number;
@@ -9,21 +15,21 @@ export interface DiskSlowdown {
 
 interface DiskParts {
   readonly simulator: Simulator;
-  /** Of the machine that the disk is in. */
+  /** The CPU of the machine that the disk is in. */
   readonly cpu: Cpu;
   readonly config: DiskConfig;
   /** Names the disk's random streams. */
   readonly owner: string;
 }
 
-interface Request {
+interface FlushRequest {
   readonly bytes: number;
   readonly slowdown: DiskSlowdown;
   readonly done: (begunUs: number) => void;
 }
 
 interface Flush {
-  readonly requests: readonly Request[];
+  readonly requests: readonly FlushRequest[];
   readonly begunUs: number;
 }
 
@@ -40,8 +46,8 @@ const nothing = (): void => {};
  * gradually.
  */
 export class Disk {
-  /** Empty while a queue is free. */
-  private readonly waiting: Request[] = [];
+  /** The requests that will share the next flush. Empty while a queue is free. */
+  private readonly waiting: FlushRequest[] = [];
   private freeQueues: number;
   private readonly parts: DiskParts;
   private readonly flushUs: Sampler;
@@ -63,7 +69,7 @@ export class Disk {
     this.kernel = config.kernelUs > 0 && !cpu.hasQuotaLimit ? new Program(cpu) : undefined;
   }
 
-  /** Undefined unless it is a volume that can burst. */
+  /** The remaining credits for operations; undefined unless the disk is a cloud volume that can burst. */
   get burstCredits(): number | undefined {
     const { operations } = this.parts.config;
     return operations && operations.burstPerSec > operations.baselinePerSec ? this.credits!.balance : undefined;
@@ -76,7 +82,7 @@ export class Disk {
     else this.waiting.push(request);
   }
 
-  private begin(requests: readonly Request[]): void {
+  private begin(requests: readonly FlushRequest[]): void {
     this.freeQueues--;
     const { simulator, config } = this.parts;
     const drawnUs = this.flushUs();
@@ -90,8 +96,8 @@ export class Disk {
     const writeUs = config.writeBytesPerSec > 0 ? Math.round((bytes * 1e6) / config.writeBytesPerSec) : 0;
     this.kernel?.run(config.kernelUs, nothing, undefined);
     const operations = Math.max(Math.ceil(bytes / OPERATION_BYTES), 1);
-    const heldUs = Math.max(this.credits?.spend(operations) ?? 0, this.byteCredits?.spend(bytes) ?? 0);
-    const waitUs = (this.neighbours?.waitUs() ?? 0) + heldUs;
+    const throttledUs = Math.max(this.credits?.spend(operations) ?? 0, this.byteCredits?.spend(bytes) ?? 0);
+    const waitUs = (this.neighbours?.waitUs() ?? 0) + throttledUs;
     simulator.schedule(waitUs + writeUs + flushUs, this.onFlushed, { requests, begunUs: simulator.nowUs });
   }
 
@@ -103,7 +109,8 @@ export class Disk {
 }
 
 /**
- * Draws how long a flush takes, from one distribution as long as the disk is well and from another in its slow phases.
+ * Returns a function that draws fsync times. The disk alternates between normal and slow phases, each with its own
+ * distribution.
  *
  * Phases change with the clock, whether the disk is used or not. A flush takes its whole time from the phase in which it begins.
  */
@@ -129,8 +136,8 @@ function flushSampler({ fsync, slowPhases }: DiskConfig, simulator: Simulator, o
 /**
  * Other programs that write to the same disk: a database, log files, images that are unpacked.
  *
- * A flush waits until the disk has done what they had asked for before. They ask at random times, and the disk does their writes
- * one after another. They are caught up with only when a flush begins, so that an idle member costs no events.
+ * Their writes arrive at random times, and the disk does them one after another. A flush waits for the writes that arrived
+ * before it. The writes are drawn lazily, when a flush begins, so that an idle member costs no simulation events.
  *
  * Model: other programs write to the disk however busy etcd keeps it. In reality they slow down too, so etcd waits a
  * little less under high load.
@@ -151,7 +158,7 @@ class DiskNeighbours {
     this.nextUs = simulator.nowUs + this.gapUs();
   }
 
-  /** How long the disk is still busy with their writes, µs. */
+  /** How long the disk is still busy with the other programs' writes, µs. */
   waitUs(): number {
     const { nowUs } = this.simulator;
     while (this.nextUs <= nowUs) {
@@ -182,9 +189,9 @@ const OPERATION_BYTES = 256 * 1024;
 class DiskCredits {
   private readonly simulator: Simulator;
   private readonly config: NonNullable<DiskConfig['operations']>;
-  /** Below 0 while operations wait for theirs. */
+  /** The balance at `updatedUs`. It is negative while operations wait for their credits. */
   private credits: number;
-  private countedUs: number;
+  private updatedUs: number;
   /** When the volume accepts the next operation at its burst rate. */
   private freeUs = 0;
 
@@ -192,12 +199,12 @@ class DiskCredits {
     this.config = config;
     this.simulator = simulator;
     this.credits = config.credits;
-    this.countedUs = simulator.nowUs;
+    this.updatedUs = simulator.nowUs;
   }
 
   get balance(): number {
     const { baselinePerSec, mostCredits } = this.config;
-    const earned = ((this.simulator.nowUs - this.countedUs) * baselinePerSec) / 1e6;
+    const earned = ((this.simulator.nowUs - this.updatedUs) * baselinePerSec) / 1e6;
     return Math.min(this.credits + earned, mostCredits);
   }
 
@@ -206,7 +213,7 @@ class DiskCredits {
     const { nowUs } = this.simulator;
     const { baselinePerSec, burstPerSec } = this.config;
     this.credits = this.balance - operations;
-    this.countedUs = nowUs;
+    this.updatedUs = nowUs;
     const paidUs = nowUs + (Math.max(-this.credits, 0) * 1e6) / baselinePerSec;
     const startUs = Math.max(paidUs, this.freeUs);
     this.freeUs = startUs + (operations * 1e6) / burstPerSec;

@@ -1,3 +1,10 @@
+/*
+ * Election timeouts outside the Raft library: the validation of the flags, a timer without ticks as in LogCabin (the Raft
+ * paper's implementation), the events that tell observers when a timeout is due, and etcd's shortened first timeout.
+ *
+ * The setting `electionTimer` is `ticks` for etcd's behaviour. With any other value, `ElectionTimer` starts the campaigns.
+ */
+
 import { NO_TIMER, type Simulator, type Stream, type Timer } from '../../engine/index.js';
 import type { RawNode } from '../raft/raw-node.js';
 import type { Message } from '../raft/types.js';
@@ -9,6 +16,7 @@ import type { TimerChange } from './events.js';
 export interface ElectionTimerParts {
   readonly simulator: Simulator;
   readonly settings: Pick<RaftSettings, 'electionTimer' | 'electionTimeoutUs' | 'electionTimeoutMaxUs'>;
+  /** The random stream from which timeouts are drawn. */
   readonly draws: Stream;
   readonly decisions: Pick<MemberDecisions, 'electionTimeoutUs'>;
   /** Called when the timer ends. If the member then campaigns, it has to call `restart`. */
@@ -28,13 +36,13 @@ export function leastHeartbeats({ electionTimer }: Pick<RaftSettings, 'electionT
   return electionTimer === 'ticks' ? 5 : 2;
 }
 
-/** Why a member does not start with these timeouts; undefined if it does. */
+/** The error with which a member refuses to start with these timeouts; undefined if they are valid. */
 export function refusedTimeouts(settings: RaftSettings): string | undefined {
   const { electionTimeoutUs, heartbeatIntervalUs } = settings;
-  const [flag, least] = [`--election-timeout[${electionTimeoutUs / 1000}ms]`, leastHeartbeats(settings)];
+  const [flag, minIntervals] = [`--election-timeout[${electionTimeoutUs / 1000}ms]`, leastHeartbeats(settings)];
   if (electionTimeoutUs > MAX_ELECTION_TIMEOUT_US) return `${flag} is too long, and should be set less than 50000ms`;
-  if (electionTimeoutUs >= least * heartbeatIntervalUs) return undefined;
-  return `${flag} should be at least as ${least} times as --heartbeat-interval[${heartbeatIntervalUs / 1000}ms]`;
+  if (electionTimeoutUs >= minIntervals * heartbeatIntervalUs) return undefined;
+  return `${flag} should be at least as ${minIntervals} times as --heartbeat-interval[${heartbeatIntervalUs / 1000}ms]`;
 }
 
 /**
@@ -48,8 +56,8 @@ export function refusedTimeouts(settings: RaftSettings): string | undefined {
 export class ElectionTimer {
   private readonly parts: ElectionTimerParts;
   private timer: Timer = NO_TIMER;
-  private led = false;
-  /** It has ended and has not been restarted since. */
+  private wasLeader = false;
+  /** Whether the timer has expired, and has not been restarted since. */
   due = false;
   endsUs = 0;
   private readonly onEnd = (): void => {
@@ -82,8 +90,8 @@ export class ElectionTimer {
   /** Whether the message (or, without one, the tick) that `raw` has just processed restarts the timer. */
   restartsAfter(message: Message | undefined, { raft }: RawNode): boolean {
     const leads = raft.state === 'StateLeader';
-    const deposed = this.led && !leads;
-    this.led = leads;
+    const deposed = this.wasLeader && !leads;
+    this.wasLeader = leads;
     if (deposed) return true;
     if (message === undefined || message.term !== raft.term) return false;
     switch (message.type) {
@@ -99,21 +107,21 @@ export class ElectionTimer {
   }
 }
 
-/** A member's raft with its ticks: `RaftDriver`. */
-interface Ticked {
+/** The fields of `RaftDriver` that predict a timeout: Raft's state, the time of the last tick, and the clock's speed. */
+interface TickState {
   readonly raw: RawNode;
   readonly tickedUs: number;
   readonly clockRate: number;
 }
 
-/** A tick waits for a core, now a little longer and now a little shorter. Jitter below this share of a tick is not published. */
-const TICK_JITTER = 0.02;
+/** Ticks wait for a core, so the predicted timeout jitters. A change by less than this share of a tick is not published. */
+const TICK_JITTER_RATIO = 0.02;
 
 /** Publishes when a member's election timer will end, whenever that changes. */
 export class TimerReporter {
   private readonly publish: (change: TimerChange) => void;
   private readonly tickUs: number;
-  /** As last published; 0: never. */
+  /** The expiry time that was published last; 0 if the timer is not running. */
   private endsUs = 0;
 
   constructor(publish: (change: TimerChange) => void, settings: Pick<RaftSettings, 'heartbeatIntervalUs'>) {
@@ -121,14 +129,14 @@ export class TimerReporter {
     this.tickUs = settings.heartbeatIntervalUs;
   }
 
-  /** @param timer undefined if the member counts ticks */
-  turned({ raw: { raft }, tickedUs, clockRate }: Ticked, timer: ElectionTimer | undefined): void {
-    const runs = raft.state !== 'StateLeader' && raft.rules.isPromotable(raft);
+  /** Call it whenever Raft has processed something. @param timer undefined if the member counts ticks */
+  turned({ raw: { raft }, tickedUs, clockRate }: TickState, timer: ElectionTimer | undefined): void {
+    const isRunning = raft.state !== 'StateLeader' && raft.rules.isPromotable(raft);
     const ticksLeft = Math.max(1, raft.electionTimeout - raft.electionElapsed);
-    const endsUs = runs ? (timer?.endsUs ?? tickedUs + ticksLeft * Math.round(this.tickUs / clockRate)) : 0;
-    if (Math.abs(endsUs - this.endsUs) < TICK_JITTER * this.tickUs) return;
+    const endsUs = isRunning ? (timer?.endsUs ?? tickedUs + ticksLeft * Math.round(this.tickUs / clockRate)) : 0;
+    if (Math.abs(endsUs - this.endsUs) < TICK_JITTER_RATIO * this.tickUs) return;
     this.endsUs = endsUs;
-    this.publish({ kind: 'timer-set', endsUs: runs ? endsUs : undefined });
+    this.publish({ kind: 'timer-set', endsUs: isRunning ? endsUs : undefined });
   }
 }
 
@@ -137,13 +145,13 @@ export interface FirstTicksParts extends Pick<ProcessContext, 'simulator' | 'pro
   readonly peers: { readonly connectedCount: number };
 }
 
-/** How often a member looks whether it has peers by now, and for how long. etcd: rafthttp.ConnReadTimeout. */
+/** How often, and for how long, a starting member checks whether it is connected to peers. etcd: rafthttp.ConnReadTimeout. */
 const POLL_INTERVAL_US = 50_000;
 const TIMEOUT_US = 5_000_000;
 
 /**
- * A member that has started does not wait for a whole election timeout. One that is alone has only one tick left. The others
- * keep two, which is enough to hear from a leader, as soon as they are connected to two peers.
+ * Fast-forwards the election timer of a member that has just started. The only member of a cluster has one tick left. Any other
+ * member, once it is connected to two peers, has two ticks left, which is enough to hear from a leader.
  *
  * Source: etcd etcdserver/server.go (adjustTicks).
  *
@@ -153,19 +161,20 @@ export function skipFirstTicks(parts: FirstTicksParts, members: number, isRestar
   const { simulator, program, config, driver, peers } = parts;
   const { electionTimer, electionTimeoutUs, heartbeatIntervalUs } = config.raft;
   if (electionTimer !== 'ticks') return;
-  // A new process ticks for the first time after a whole interval. The driver's first tick comes sooner, and only gives the member
-  // its phase, so it is one of those that are skipped.
+  // A real process first ticks after a whole interval. The driver's first tick comes sooner, at a random phase, so after a
+  // restart it counts as one of the skipped ticks.
   const ticks = Math.round(electionTimeoutUs / heartbeatIntervalUs) - (isRestart ? 1 : 0);
-  const skip = (kept: number): void => program.run(0, () => driver.skipTicks(Math.max(ticks - kept, 0)), undefined);
+  const skip = (ticksLeft: number): void =>
+    program.run(0, () => driver.skipTicks(Math.max(ticks - ticksLeft, 0)), undefined);
   if (members === 1) {
     skip(1);
     return;
   }
   const untilUs = simulator.nowUs + TIMEOUT_US;
-  const look = (): void => {
+  const poll = (): void => {
     if (!program.alive) return;
     if (peers.connectedCount > 1) skip(2);
-    else if (simulator.nowUs < untilUs) simulator.schedule(POLL_INTERVAL_US, look, undefined);
+    else if (simulator.nowUs < untilUs) simulator.schedule(POLL_INTERVAL_US, poll, undefined);
   };
-  simulator.schedule(POLL_INTERVAL_US, look, undefined);
+  simulator.schedule(POLL_INTERVAL_US, poll, undefined);
 }

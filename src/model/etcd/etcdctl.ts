@@ -1,3 +1,8 @@
+/*
+ * What a simulated operator gets from etcdctl: the errors with which etcd refuses membership changes and leadership transfers,
+ * a search for old keys, and `snapshot save`. Each `refused...` function returns an error's text, or undefined if etcd accepts.
+ */
+
 import {
   CLIENT_ERRORS,
   type ClientFrame,
@@ -12,7 +17,7 @@ import type { Member } from './member.js';
 import { type MembershipRequest, type SeenVoter, strictCheckError } from './reconfig-check.js';
 
 /** A learner may be promoted if it has this share of the leader's log. Source: etcd, server.go (readyPercentThreshold). */
-const READY_SHARE = 0.9;
+const READY_RATIO = 0.9;
 /** Source: etcd, server.go (--max-learners). */
 const MAX_LEARNERS = 1;
 
@@ -20,7 +25,7 @@ const MAX_LEARNERS = 1;
  * etcd's error if it refuses `member add`, `member promote` or `member remove`; undefined if the change is proposed.
  *
  * @param asked the member that receives the request; for a promotion, the leader
- * @param members all of them, in the order of their ids
+ * @param members all members, in the order of their ids
  */
 export function refusedChange(
   asked: Member,
@@ -52,19 +57,19 @@ function refusedAsUnsafe(asked: Member, request: MembershipRequest, members: rea
   return strictCheckError(request, voters, asked.config)?.text;
 }
 
-/** Etcd's error if it refuses to add a learner. Source: etcd, membership/cluster.go (ValidateConfigurationChange). */
+/** etcd's error if it refuses to add a learner. Source: etcd, membership/cluster.go (ValidateConfigurationChange). */
 function refusedLearner(leader: Member, id: MemberId): string | undefined {
   if ([...leader.voters, ...leader.learners].includes(id)) return ETCD_ERRORS.peerExists.text;
   return leader.learners.length >= MAX_LEARNERS ? ETCD_ERRORS.tooManyLearners.text : undefined;
 }
 
-/** Etcd's error if it refuses to promote a learner. Source: etcd, server.go (mayPromoteMember, isLearnerReady). */
+/** etcd's error if it refuses to promote a learner. Source: etcd, server.go (mayPromoteMember, isLearnerReady). */
 function refusedPromotion(leader: Member, id: MemberId): string | undefined {
   if (!leader.knows(id)) return ETCD_ERRORS.memberNotFound.text;
-  return leader.shareOf(id) < READY_SHARE ? ETCD_ERRORS.learnerNotReady.text : undefined;
+  return leader.shareOf(id) < READY_RATIO ? ETCD_ERRORS.learnerNotReady.text : undefined;
 }
 
-/** @returns a function that looks in a running member's store for a key under `prefix` that was created by `revision` */
+/** Returns a function that finds, in a running member's store, a key under `prefix` that was created at or before `revision`. */
 export function oldKeyFinder(prefix: string, revision: number): (member: Member) => string | undefined {
   let lastFound: string | undefined;
   return ({ store }) => {
@@ -78,10 +83,10 @@ export function oldKeyFinder(prefix: string, revision: number): (member: Member)
   };
 }
 
-/** etcdctl's --dial-timeout. A snapshot itself may take as long as it likes. */
+/** etcdctl's --dial-timeout. The transfer of a snapshot has no timeout. */
 const DIAL_TIMEOUT_US = 2_000_000;
 
-/** `etcdctl snapshot save` on another host. @param done gets the error, if there is one */
+/** `etcdctl snapshot save`, run on the host `on`. @param done gets the error, if there is one */
 export function saveSnapshot(
   network: NetworkApi,
   { member, on }: { readonly member: Member; readonly on: string },

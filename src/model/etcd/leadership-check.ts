@@ -14,7 +14,7 @@ export interface LeadershipCheckParts extends Pick<ProcessContext, 'simulator' |
 const ACTIVE_INTERVALS = 3;
 
 /**
- * Finds out whether a member that believes to lead still does.
+ * Checks, before a member revokes or renews leases, that it is still the leader.
  *
  * A leader that was paused, or whose disk stalled, may have been replaced without knowing it. Its leases have then expired
  * on this member only.
@@ -39,9 +39,9 @@ export class LeadershipCheck {
     return this.trustsTicks && this.hasTicked() && this.parts.raft.state !== 'StateLeader';
   }
 
-  /** Calls `done` with whether the member leads, at once unless there is a reason to ask the others. */
+  /** Calls `done` with whether the member still leads: after a ReadIndex round, or at once with true if etcd skips the check. */
   confirm(done: (leads: boolean) => void, hasTicked = this.hasTicked()): void {
-    if (!this.isDoubtful(hasTicked)) {
+    if (!this.mustAskQuorum(hasTicked)) {
       done(true);
       return;
     }
@@ -58,7 +58,8 @@ export class LeadershipCheck {
     return simulator.nowUs - driver.tickedUs < ACTIVE_INTERVALS * config.raft.heartbeatIntervalUs;
   }
 
-  private isDoubtful(hasTicked: boolean): boolean {
+  /** Whether to ask a quorum. Old patch releases never ask, later ones always, and the newest only without a recent tick. */
+  private mustAskQuorum(hasTicked: boolean): boolean {
     const { config, decisions } = this.parts;
     if (patchOf(config) < ETCD_RELEASES[config.version].confirmsSince || !decisions.confirmsLeadership()) return false;
     return !(hasTicked && this.trustsTicks);

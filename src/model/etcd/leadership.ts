@@ -1,3 +1,8 @@
+/*
+ * Follows Raft's SoftState: updates etcd's leadership metrics, and publishes each change of role with its cause.
+ * `publish.roles` is undefined if no observer of the run subscribes to those events.
+ */
+
 import type { RoleCause } from '../raft/events.js';
 import { type MemberId, NONE, type RaftState, type SoftState } from '../raft/types.js';
 import type { ProcessContext } from './context.js';
@@ -5,6 +10,7 @@ import type { ChangeCause, RoleChange } from './events.js';
 
 export interface LeadershipParts extends Pick<ProcessContext, 'simulator' | 'metrics' | 'config' | 'publish'> {
   readonly raft: { readonly term: number; readonly state: RaftState; readonly cause: RoleCause | undefined };
+  /** `leaderHeardUs` is when the last message from a leader was processed. */
   readonly driver: { readonly leaderHeardUs: number };
   readonly nameOf: (id: MemberId) => string;
 }
@@ -14,8 +20,9 @@ export class Leadership {
   /** NONE while no leader is known. */
   lead: MemberId = NONE;
   private state: RaftState = 'StateFollower';
+  /** The last leader that this member followed, to be named as the cause of an election timeout. */
   private lastLeader: string | undefined = undefined;
-  /** The cause of the last campaign that was published. */
+  /** The cause of the last published campaign. It is compared by identity, so that each campaign is published once. */
   private campaignCause: RoleCause | undefined = undefined;
   /** The last term in which this member led; 0 if it never did. */
   private ledTerm = 0;
@@ -32,10 +39,10 @@ export class Leadership {
     return this.state === 'StateLeader';
   }
 
-  /** @returns whether another leader than before is known now */
+  /** @returns whether a new leader is known now */
   update(soft: SoftState): boolean {
     const { metrics, publish } = this.parts;
-    if (publish.roles !== undefined) this.tell(soft, publish.roles);
+    if (publish.roles !== undefined) this.publishChanges(soft, publish.roles);
     const isNew = soft.lead !== NONE && soft.lead !== this.lead;
     this.lead = soft.lead;
     this.state = soft.raftState;
@@ -46,11 +53,11 @@ export class Leadership {
     return isNew;
   }
 
-  /** Raft has done something. A candidate may have begun another campaign, which changes neither its role nor its leader. */
+  /** Call it whenever Raft has processed something: a candidate's next campaign does not show in the SoftState. */
   turned(): void {
     const { raft, publish } = this.parts;
     if (publish.roles === undefined || !isCampaigning(this.state) || raft.state !== this.state) return;
-    this.tellCampaign(publish.roles);
+    this.publishCampaign(publish.roles);
   }
 
   /** Counts a heartbeat as failed if it leaves more than two intervals after the one before, as etcd does. */
@@ -61,7 +68,7 @@ export class Leadership {
     if (sinceUs > 2 * config.raft.heartbeatIntervalUs) metrics.heartbeatSendFailures.add();
   }
 
-  private tell({ lead, raftState }: SoftState, publish: (change: RoleChange) => void): void {
+  private publishChanges({ lead, raftState }: SoftState, publish: (change: RoleChange) => void): void {
     const { raft, nameOf } = this.parts;
     const { term } = raft;
     if (raftState === 'StateLeader') {
@@ -70,7 +77,7 @@ export class Leadership {
     } else if (this.leads) {
       publish({ kind: 'stepped-down', term, cause: this.cause() });
     }
-    if (isCampaigning(raftState)) this.tellCampaign(publish);
+    if (isCampaigning(raftState)) this.publishCampaign(publish);
     if (lead === this.lead) return;
     const leader = lead === NONE ? undefined : nameOf(lead);
     // A member that led before has not followed anybody since.
@@ -78,7 +85,7 @@ export class Leadership {
     publish({ kind: 'leader-changed', term, leader });
   }
 
-  private tellCampaign(publish: (change: RoleChange) => void): void {
+  private publishCampaign(publish: (change: RoleChange) => void): void {
     const { term, state, cause } = this.parts.raft;
     if (cause === this.campaignCause) return;
     this.campaignCause = cause;

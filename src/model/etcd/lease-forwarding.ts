@@ -2,15 +2,15 @@ import { NO_TIMER } from '../../engine/index.js';
 import type { ConnectionEnd } from '../network/types.js';
 import { dialPeer, IO_TIMEOUT_US, type PeerFrame, type PeerLink } from './peer-link.js';
 
-/** It carries the id of a lease to the leader, and its TTL in seconds back. */
+/** One end of a connection that carries a lease's id to the leader, and the lease's TTL in seconds back. */
 export type RenewalEnd = ConnectionEnd<number, number>;
 
-/** With HTTP's headers. */
+/** The size of a request or a response, including HTTP's headers. */
 const MESSAGE_BYTES = 150;
 
 /**
- * The renewals that a member forwards to one peer, and those that it gets from there. Each is an HTTP request that has a connection to
- * itself: an idle one, or else a new one.
+ * Forwards lease renewals to one peer, the leader, and serves the renewals that this peer forwards. Each renewal is an HTTP
+ * request that has a connection to itself: an idle connection, or else a new one.
  *
  * So a renewal fails at once if the leader's process is dead. If the leader is cut off, it fails after the dial timeout on a new
  * connection, and waits on an old one. If the leader hangs, it waits on both.
@@ -24,7 +24,12 @@ export class LeaseForwarding {
     this.link = link;
   }
 
-  /** @param done gets the peer's answer; undefined if the connection failed @returns abandons the request */
+  /**
+   * Asks the peer to renew a lease.
+   *
+   * @param done gets the TTL in the peer's response, or undefined if the connection failed
+   * @returns a function that abandons the request
+   */
   forward(leaseId: number, done: (ttlSec: number | undefined) => void): () => void {
     let used: RenewalEnd | undefined;
     let isOver = false;

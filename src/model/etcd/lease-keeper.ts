@@ -1,10 +1,16 @@
+/*
+ * Lease expiry on the leader, including how etcd comes to revoke healthy leases: a leader that wakes from a pause (SIGSTOP)
+ * finds its leases expired, although its successor has renewed them. etcd first asks a quorum whether the member still leads,
+ * but skips that check if Raft has ticked recently. What happens therefore depends on two races (`WAKING`).
+ */
+
 import type { ProcessContext } from './context.js';
 import type { LeadershipCheck } from './leadership-check.js';
 import type { Command, Proposals } from './proposals.js';
 import type { Lessor } from './storage/index.js';
 
 /** How often etcd's lessor looks for expired leases, and its server for leases to revoke. Source: lease/lessor.go (runLoop). */
-const CHECK_US = 500_000;
+const CHECK_INTERVAL_US = 500_000;
 const COMMAND_BYTES = 10;
 
 /**
@@ -17,9 +23,9 @@ const COMMAND_BYTES = 10;
 const WAKING = {
   /** How often the tick comes first, so that the member does not check whether it still leads. */
   tickFirstRatio: 0.6,
-  /** How often raft reads its messages before all of the first revocations are proposed. */
+  /** How often Raft processes its waiting messages before the whole first batch of revocations is proposed. */
   overtakenRatio: 0.4,
-  /** How much later the overtaken ones are proposed. */
+  /** How much later the rest of that batch is then proposed. */
   overtakenUs: 20_000,
 } as const;
 
@@ -45,10 +51,10 @@ export class LeaseKeeper {
   }
 
   start(): void {
-    this.parts.simulator.schedule(CHECK_US, this.onTimer, undefined);
+    this.parts.simulator.schedule(CHECK_INTERVAL_US, this.onTimer, undefined);
   }
 
-  /** Takes back the checkpoint of a lease that is being renewed, and calls `done` once that is applied. */
+  /** Clears the checkpoint of a lease that is being renewed, and calls `done` when that proposal has ended. */
   clearCheckpoint(leaseId: number, done: () => void): void {
     this.propose({ kind: 'lease-checkpoint', leaseId, remainingTtlSec: 0 }, done);
   }
@@ -60,32 +66,34 @@ export class LeaseKeeper {
     for (const due of lessor.dueCheckpoints(simulator.nowUs)) {
       this.propose({ kind: 'lease-checkpoint', ...due }, () => {});
     }
-    simulator.schedule(CHECK_US, this.onTimer, undefined);
+    simulator.schedule(CHECK_INTERVAL_US, this.onTimer, undefined);
   }
 
   private revokeIfLeading(expired: readonly number[], wasPaused: boolean): void {
     const { simulator, config, leadershipCheck, publish } = this.parts;
-    const race = wasPaused ? simulator.streams.stream(`etcd/${config.name}/waking`) : undefined;
-    const hasTicked = race && race.uniform() < WAKING.tickFirstRatio;
+    // After a pause, draw the outcome of both races. The member is *misled* if a tick makes it skip the leadership check.
+    const raceDraws = wasPaused ? simulator.streams.stream(`etcd/${config.name}/waking`) : undefined;
+    const hasTicked = raceDraws && raceDraws.uniform() < WAKING.tickFirstRatio;
     const isMisled = wasPaused ? hasTicked && leadershipCheck.trustsTicks : leadershipCheck.isMisledByTick;
-    const isOvertaken = race !== undefined && race.uniform() < WAKING.overtakenRatio;
-    const first = Math.min(expired.length, this.parts.decisions.limits.pendingRevokes);
-    const prompt = isOvertaken ? race.below(first) : first;
+    const isOvertaken = raceDraws !== undefined && raceDraws.uniform() < WAKING.overtakenRatio;
+    const firstBatchSize = Math.min(expired.length, this.parts.decisions.limits.pendingRevokes);
+    const immediateCount = isOvertaken ? raceDraws.below(firstBatchSize) : firstBatchSize;
     const askedUs = simulator.nowUs;
     leadershipCheck.confirm((leads) => {
       if (!leads) return;
       if (isMisled) publish.steps?.({ kind: 'leases-expired-in-pause', leaseIds: expired });
-      // A member that has waited for a quorum has read its messages.
-      this.revoke(expired, simulator.nowUs > askedUs ? first : prompt);
+      // A member that has waited for a quorum has processed its messages, so they cannot overtake any revocation.
+      this.revoke(expired, simulator.nowUs > askedUs ? firstBatchSize : immediateCount);
     }, hasTicked);
   }
 
   /**
-   * When a revocation gets its turn, the member may no longer lead. It then goes to the new leader, which does not check it.
+   * Proposes the revocations, with at most `pendingRevokes` in flight. If the member no longer leads when it proposes one, Raft
+   * forwards the revocation to the new leader, which does not check it.
    *
-   * @param prompt how many are proposed at once
+   * @param immediateCount how many of the first batch are proposed without delay
    */
-  private revoke(expired: readonly number[], prompt: number): void {
+  private revoke(expired: readonly number[], immediateCount: number): void {
     const { simulator, program, metrics } = this.parts;
     const propose = (leaseId: number): void => {
       metrics.leasesExpired.add();
@@ -96,7 +104,7 @@ export class LeaseKeeper {
       if (begun < expired.length) program.run(0, propose, expired[begun++]!);
     };
     for (let i = 0; i < Math.min(expired.length, this.parts.decisions.limits.pendingRevokes); i++) {
-      if (i < prompt) next();
+      if (i < immediateCount) next();
       else simulator.schedule(WAKING.overtakenUs, next, undefined);
     }
   }

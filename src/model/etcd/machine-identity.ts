@@ -1,5 +1,5 @@
 /*
- * Keeps a member on a new, empty machine apart from its predecessor. `MemberProcess` asks here for each Raft message.
+ * Keeps a member on a new, empty machine apart from its predecessor.
  *
  * In etcd, a member that replaces another gets a new id. Raft depends on that: the empty member has forgotten its predecessor's
  * votes and entries. The model reuses the id, because a scenario goes on calling the member by the same name. The rules in this
@@ -14,7 +14,7 @@ import { etcdRules, type RaftRules } from '../raft/rules.js';
 import type { Message, MessageType } from '../raft/types.js';
 import type { PeerAddress } from './config.js';
 
-/** A message that says between which machines it was sent. Messages between original machines have no stamp. */
+/** A message with a *stamp*: how often its sender's and its receiver's machines had been replaced in total; absent if never. */
 interface StampedMessage extends Message {
   readonly replacements?: number;
 }
@@ -35,8 +35,8 @@ export function predecessorsUntil({ replaced }: PeerAddress): number {
 }
 
 /**
- * Marks a message with the machines that it travels between. If the sender has not applied the receiver's replacement, it means
- * the predecessor, and the message gets a stamp that no longer holds.
+ * Returns the message with its stamp. A sender that has not applied the receiver's replacement yet is addressing the
+ * predecessor, so its message gets an outdated stamp.
  */
 export function stamped(
   message: StampedMessage,

@@ -1,3 +1,10 @@
+/*
+ * What a member does for etcdctl's maintenance commands, and how long that takes.
+ *
+ * `file` tracks the size of the bbolt file. A `Process` is a generator that waits in simulated time with `yield*`, for example
+ * for CPU time (`program.run`) or for the backend's locks (`backend.hold`).
+ */
+
 import { type Process, spawn, wait } from '../../engine/index.js';
 import { type Outcome, prefixRangeEnd } from '../api/index.js';
 import type { Applier } from './applier.js';
@@ -24,7 +31,8 @@ const COMMAND_BYTES = 14;
 /** Gets etcd's error, if the request has failed. */
 export type Answered = (error?: string) => void;
 
-type TakePart = (bytes: number, next: (isWanted: boolean) => void) => void;
+/** Sends one chunk of a snapshot, and calls `next` when the next chunk may follow, with false if the client has gone. */
+type SendChunk = (bytes: number, next: (isWanted: boolean) => void) => void;
 
 /** A member's maintenance API. Each function calls `done` when the member has answered. */
 export class Maintenance {
@@ -48,10 +56,10 @@ export class Maintenance {
     });
   }
 
-  /** `etcdctl snapshot save`. @param take sends a part, and says when the next one may follow; false: nobody wants it any more */
-  saveSnapshot(take: TakePart, done: () => void): void {
+  /** `etcdctl snapshot save` */
+  saveSnapshot(sendChunk: SendChunk, done: () => void): void {
     this.snapshotsBegun++;
-    spawn(saveSnapshot(this.parts, take), done);
+    spawn(saveSnapshot(this.parts, sendChunk), done);
   }
 
   /** `etcdctl del --prefix` */
@@ -111,7 +119,7 @@ function* defragment({ program, config, disk, file, backend, wal }: MaintenanceP
 }
 
 /** How much is read at a time. etcd takes 32 KiB, which would need eight times as many events. */
-const PART_BYTES = 256 * 1024;
+const CHUNK_BYTES = 256 * 1024;
 
 /**
  * Sends the database file, free pages included, as it is at the beginning.
@@ -121,15 +129,15 @@ const PART_BYTES = 256 * 1024;
  *
  * Model: the file is in the page cache, so reading it does not keep the disk busy.
  */
-function* saveSnapshot({ program, config, file, backend }: MaintenanceParts, take: TakePart): Process {
+function* saveSnapshot({ program, config, file, backend }: MaintenanceParts, sendChunk: SendChunk): Process {
   yield* wait<void>((done) => backend.hold(done));
   yield* wait<void>((done) => backend.commitHeld(0, done));
   backend.release();
   const endRead = file.beginRead();
-  for (let left = file.sizeBytes; left > 0; left -= PART_BYTES) {
-    const bytes = Math.min(left, PART_BYTES);
+  for (let left = file.sizeBytes; left > 0; left -= CHUNK_BYTES) {
+    const bytes = Math.min(left, CHUNK_BYTES);
     yield* wait<void>((done) => program.run(config.cpu.snapshotByteUs * bytes, done, undefined));
-    if (!(yield* wait<boolean>((next) => take(bytes, next)))) break;
+    if (!(yield* wait<boolean>((next) => sendChunk(bytes, next)))) break;
   }
   endRead();
 }

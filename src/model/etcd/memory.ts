@@ -1,3 +1,9 @@
+/*
+ * Estimates a member's memory, and simulates OOM kills with the restarts that follow.
+ *
+ *   resident = program + 2 * (key index + Raft log + recent peak of responses in flight) + database file
+ */
+
 import type { Outcome } from '../api/index.js';
 import type { ProcessContext } from './context.js';
 
@@ -10,7 +16,7 @@ const READ_KEY_BYTES = 140;
 /** Go lets the heap grow to twice what is in use before it collects garbage. Source: GOGC=100. */
 const GARBAGE_FACTOR = 2;
 /** Go collects garbage at least this often. Source: runtime/proc.go (forcegcperiod). */
-const COLLECTION_US = 120_000_000;
+const GC_INTERVAL_US = 120_000_000;
 /** Smaller responses are not counted. */
 export const LARGE_RESPONSE_BYTES = 16 * 1024;
 
@@ -18,7 +24,7 @@ export const LARGE_RESPONSE_BYTES = 16 * 1024;
  * A kubelet's wait before each restart: none at first, then doubling. It starts over after ten minutes without an exit.
  * Source: pkg/kubelet/kubelet.go (initialCrashLoopBackOff, MaxCrashLoopBackOff).
  */
-const RESTART = { atOnceUs: 1_000_000, firstUs: 10_000_000, mostUs: 300_000_000, forgetsAfterUs: 600_000_000 };
+const RESTART = { atOnceUs: 1_000_000, firstUs: 10_000_000, maxUs: 300_000_000, resetsAfterUs: 600_000_000 };
 
 interface MemoryParts extends Pick<ProcessContext, 'simulator' | 'config' | 'metrics' | 'file' | 'storage'> {
   readonly store: { readonly keys: number };
@@ -49,9 +55,9 @@ export class Memory {
   private readonly parts: MemoryParts;
   private readingBytes = 0;
   private readonly senders = new Set<Sender>();
-  /** The most that responses have taken lately, and when. */
-  private keptBytes = 0;
-  private keptUs = 0;
+  /** The recent peak of the memory for responses, and its time. */
+  private responsePeakBytes = 0;
+  private responsePeakUs = 0;
   private isExhausted = false;
 
   constructor(parts: MemoryParts) {
@@ -62,7 +68,7 @@ export class Memory {
     return this.look();
   }
 
-  /** A read has begun. @returns a function to call when its response has been encoded */
+  /** A read has begun, of which one chunk is in memory at a time. @returns a function to call when the response is encoded */
   read(outcome: Outcome, { bytes, chunks }: { readonly bytes: number; readonly chunks: number }): () => void {
     const keys = outcome.kind === 'range' ? outcome.kvs.length : 0;
     const heldBytes = Math.round((bytes + READ_KEY_BYTES * keys) / chunks);
@@ -74,31 +80,32 @@ export class Memory {
     };
   }
 
-  /** A connection has got a large response to send. */
+  /** Counts a connection's unsent bytes from now on, because it has a large response to send. */
   sends(sender: Sender): void {
     this.senders.add(sender);
   }
 
   /**
-   * Notes the peak, and ends the process if it is over its limit. Call it whenever more may be in use.
+   * Samples the memory: records the peak, and ends the process if it is over its limit. Call it whenever usage may have grown.
    *
-   * @param passingBytes in use for this moment only
+   * @param transientBytes additional memory that is in use for this moment only
    * @returns the resident memory, bytes
    */
-  look(passingBytes = 0): number {
+  look(transientBytes = 0): number {
     const { simulator, config, metrics, file, storage, store, exhausted } = this.parts;
-    const responseBytes = this.readingBytes + passingBytes + this.unsentBytes();
-    if (responseBytes >= this.keptBytes || simulator.nowUs > this.keptUs + COLLECTION_US) {
-      this.keptBytes = responseBytes;
-      this.keptUs = simulator.nowUs;
+    const responseBytes = this.readingBytes + transientBytes + this.unsentBytes();
+    if (responseBytes >= this.responsePeakBytes || simulator.nowUs > this.responsePeakUs + GC_INTERVAL_US) {
+      this.responsePeakBytes = responseBytes;
+      this.responsePeakUs = simulator.nowUs;
     }
-    const ownBytes = PROGRAM_BYTES + GARBAGE_FACTOR * (store.keys * KEY_BYTES + storage.dataBytes + this.keptBytes);
+    const unevictableBytes =
+      PROGRAM_BYTES + GARBAGE_FACTOR * (store.keys * KEY_BYTES + storage.dataBytes + this.responsePeakBytes);
     const { memoryLimitBytes = Number.POSITIVE_INFINITY } = config;
-    if (ownBytes > memoryLimitBytes && !this.isExhausted) {
+    if (unevictableBytes > memoryLimitBytes && !this.isExhausted) {
       this.isExhausted = true;
       simulator.schedule(0, exhausted, memoryLimitBytes);
     }
-    const residentBytes = Math.min(ownBytes + file.sizeBytes, memoryLimitBytes);
+    const residentBytes = Math.min(unevictableBytes + file.sizeBytes, memoryLimitBytes);
     if (residentBytes > metrics.peakMemoryBytes) metrics.peakMemoryBytes = residentBytes;
     return residentBytes;
   }
@@ -128,9 +135,9 @@ export class MemoryKills {
 
   /** Counts a kill. @returns how long the member stays down, µs */
   add(nowUs: number): number {
-    const waitUs = nowUs - this.restartedUs > RESTART.forgetsAfterUs ? RESTART.atOnceUs : this.nextWaitUs;
+    const waitUs = nowUs - this.restartedUs > RESTART.resetsAfterUs ? RESTART.atOnceUs : this.nextWaitUs;
     this.count++;
-    this.nextWaitUs = Math.min(Math.max(2 * waitUs, RESTART.firstUs), RESTART.mostUs);
+    this.nextWaitUs = Math.min(Math.max(2 * waitUs, RESTART.firstUs), RESTART.maxUs);
     this.restartedUs = nowUs + waitUs;
     return waitUs;
   }

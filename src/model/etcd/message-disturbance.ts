@@ -17,7 +17,7 @@ export interface DisturbanceParts extends Pick<ProcessContext, 'simulator' | 'co
  */
 export class MessageDisturbance {
   private current: MessageCondition = UNDISTURBED;
-  /** Whether there is anything to do. If not, messages need not come here. */
+  /** Whether any message fault is active. If not, the caller can bypass `send`. */
   isActive = false;
   private readonly parts: DisturbanceParts;
   private draws: Stream | undefined = undefined;
@@ -48,8 +48,9 @@ export class MessageDisturbance {
     const copies = message.type !== 'MsgProp' && this.draws.chance(messageCopyRatio) ? 2 : 1;
     for (let i = 0; i < copies; i++) {
       const isLate = i === 0 && this.draws.chance(messageLateRatio);
-      const mostUs = i > 0 ? messageCopyDelayUs : isLate ? messageLateDelayUs : 0;
-      if (mostUs > 0) simulator.schedule(this.draws.below(mostUs), this.deliver, message);
+      const originalMaxDelayUs = isLate ? messageLateDelayUs : 0;
+      const maxDelayUs = i > 0 ? messageCopyDelayUs : originalMaxDelayUs;
+      if (maxDelayUs > 0) simulator.schedule(this.draws.below(maxDelayUs), this.deliver, message);
       else this.deliver(message);
     }
   }

@@ -1,10 +1,15 @@
+/*
+ * Traces Raft messages for the observers of a run. A delivered message passes through `sent`, `carried`, `written`, `arrived`
+ * and `received`, in this order; `carried` and `written` may be skipped. Messages are told apart by object identity.
+ */
+
 import type { MemberId, Message } from '../raft/types.js';
 import type { DropReason, MessageEvent } from './events.js';
 
 export interface MessageLogParts {
   readonly publish: (event: MessageEvent) => void;
   readonly clock: { readonly nowUs: number };
-  /** Of all members, in the order of their ids. */
+  /** The names of all members, in the order of their ids. */
   readonly names: readonly string[];
 }
 
@@ -26,11 +31,11 @@ interface Journey {
  */
 export class MessageLog {
   private readonly parts: MessageLogParts;
-  /** Every further table of messages would take a tenth of the time of a run. */
+  /** All facts about a message are in this one map, since each additional map would cost a tenth of a run's time. */
   private readonly journeys = new WeakMap<Message, Journey>();
   private nextId = 1;
-  /** The messages on each connection. */
-  private readonly underWay = new Map<object, Set<Message>>();
+  /** The messages in flight on each connection. */
+  private readonly inFlight = new Map<object, Set<Message>>();
 
   constructor(parts: MessageLogParts) {
     this.parts = parts;
@@ -59,10 +64,10 @@ export class MessageLog {
 
   /** A connection accepted the message. */
   carried(message: Message, connection: object): void {
-    let carrier = this.underWay.get(connection);
+    let carrier = this.inFlight.get(connection);
     if (carrier === undefined) {
       carrier = new Set();
-      this.underWay.set(connection, carrier);
+      this.inFlight.set(connection, carrier);
     }
     carrier.add(message);
     this.journeys.get(message)!.carrier = carrier;
@@ -91,8 +96,8 @@ export class MessageLog {
 
   /** A connection broke, and lost what it had not delivered. After an orderly close, the rest may still arrive. */
   broken(connection: object): void {
-    const lost = this.underWay.get(connection) ?? [];
-    this.underWay.delete(connection);
+    const lost = this.inFlight.get(connection) ?? [];
+    this.inFlight.delete(connection);
     for (const message of lost) {
       this.journeys.get(message)!.carrier = undefined;
       this.dropped(message, 'connection-lost');

@@ -7,15 +7,15 @@ import type { MvccStore } from './storage/index.js';
 import type { WatchService } from './watch-service.js';
 
 /**
- * Gathering, formatting and compressing the page, µs. Model: a scrape of a member always costs the same CPU time,
+ * The CPU time to gather, format and compress the metrics. Model: a scrape of a member always costs the same CPU time,
  * and the request and the response have fixed sizes.
  */
 const SCRAPE_US = 2000;
 
 /**
- * A member's /metrics. It answers with the counters as they are when the process gets to it.
+ * Serves a member's /metrics. A response has the values at the time at which the process handles the scrape.
  *
- * @param measure brings those up to date that are not kept all the time
+ * @param measure updates the gauges that are computed only on demand
  */
 export function serveMetrics({ network, self, program, metrics }: ProcessContext, measure: () => void): void {
   network.listen(self.host, 'metrics', (raw) => {
@@ -28,6 +28,7 @@ export function serveMetrics({ network, self, program, metrics }: ProcessContext
   });
 }
 
+/** The value of each metric, summed over its labels. A histogram gives its `_sum` and its `_count`. */
 function totals(registry: MetricRegistry): ReadonlyMap<string, number> {
   const values = new Map<string, number>();
   const add = (name: string, value: number): void => void values.set(name, (values.get(name) ?? 0) + value);

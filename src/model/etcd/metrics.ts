@@ -1,3 +1,8 @@
+/*
+ * The Prometheus metrics of one simulated etcd process. A `Labelled` is a family of series, like a Prometheus vector:
+ * `of(value)` returns the series for a label value, and creates it on first use.
+ */
+
 import type { Outcome, RequestKind, StatusCode } from '../api/index.js';
 import { type Counter, type Gauge, Histogram, Labelled, LabelledCounter, MetricRegistry } from '../metrics/index.js';
 import type { MemberId } from '../raft/types.js';
@@ -32,8 +37,8 @@ export class MemberMetrics {
   readonly registry = new MetricRegistry();
   private readonly self: Named | undefined;
   private readonly members: readonly Named[];
-  /** From 3.5 on. */
-  private readonly timesApplies: boolean;
+  /** Whether the release exports `etcd_server_apply_duration_seconds`: from 3.5 on. */
+  private readonly exportsApplyDuration: boolean;
   readonly walFsync = this.histogram('etcd_disk_wal_fsync_duration_seconds', DISK_SEC);
   readonly backendCommit = this.histogram('etcd_disk_backend_commit_duration_seconds', DISK_SEC);
   readonly defragmentation = this.histogram('etcd_disk_backend_defrag_duration_seconds', DEFRAGMENTATION_SEC);
@@ -88,11 +93,11 @@ export class MemberMetrics {
   readonly startSeconds = this.gauge('process_start_time_seconds');
   readonly threads = this.gauge('go_sched_gomaxprocs_threads');
   // By the name of the other member.
-  readonly peerSentBytes = this.ofPeers('etcd_network_peer_sent_bytes_total', 'To');
-  readonly peerReceivedBytes = this.ofPeers('etcd_network_peer_received_bytes_total', 'From');
-  readonly peerSentFailures = this.ofPeers('etcd_network_peer_sent_failures_total', 'To');
-  readonly snapshotsSent = this.ofPeers('etcd_network_snapshot_send_success', 'To');
-  readonly snapshotsNotSent = this.ofPeers('etcd_network_snapshot_send_failures', 'To');
+  readonly peerSentBytes = this.counterPerPeer('etcd_network_peer_sent_bytes_total', 'To');
+  readonly peerReceivedBytes = this.counterPerPeer('etcd_network_peer_received_bytes_total', 'From');
+  readonly peerSentFailures = this.counterPerPeer('etcd_network_peer_sent_failures_total', 'To');
+  readonly snapshotsSent = this.counterPerPeer('etcd_network_snapshot_send_success', 'To');
+  readonly snapshotsNotSent = this.counterPerPeer('etcd_network_snapshot_send_failures', 'To');
   readonly snapshotSending = new Labelled((name) =>
     this.histogram('etcd_network_snapshot_send_total_duration_seconds', SNAPSHOT_SEC, { To: this.idOf(name) }),
   );
@@ -103,20 +108,23 @@ export class MemberMetrics {
     const local = this.self === undefined ? '' : this.self.id.toString(16);
     return this.gauge('etcd_network_active_peers', { Local: local, Remote: this.idOf(name) });
   });
-  /** By etcd's name of what was applied, such as `Put`. */
-  readonly applied = new Labelled((op) => this.applyTimes(op, true));
-  readonly notApplied = new Labelled((op) => this.applyTimes(op, false));
+  /** The durations of successful and of failed applies, by etcd's name for the operation, such as `Put`. */
+  readonly applied = new Labelled((op) => this.applyHistogram(op, true));
+  readonly notApplied = new Labelled((op) => this.applyHistogram(op, false));
   readonly calls = new CallMetrics(this.registry);
 
   private clusterVersion: Gauge | undefined = undefined;
 
-  /** @param of whose metrics they are. Labels name the members by their ids, as far as they are given here. */
+  /**
+   * `self` is the member that exports the metrics. Labels name a peer by its id if it is in `members`, and otherwise by its
+   * name.
+   */
   constructor({
     self,
     members = [],
     version,
   }: { readonly self?: Named; readonly members?: readonly Named[]; readonly version?: string } = {}) {
-    this.timesApplies = version !== '3.4';
+    this.exportsApplyDuration = version !== '3.4';
     this.self = self;
     this.members = members;
   }
@@ -131,7 +139,7 @@ export class MemberMetrics {
     this.registry.gauge(name, HELP[name], labels).value = 1;
   }
 
-  /** The present version has the value 1, and earlier ones keep 0. */
+  /** Sets the series of this cluster version to 1, and the series of the previous version to 0. */
   tellClusterVersion(version: string): void {
     if (this.clusterVersion !== undefined) this.clusterVersion.value = 0;
     const name = 'etcd_cluster_version';
@@ -144,8 +152,8 @@ export class MemberMetrics {
     return this.members.find((member) => member.name === name)?.id.toString(16) ?? name;
   }
 
-  private applyTimes(op: string, success: boolean): Histogram {
-    if (!this.timesApplies) return new Histogram(APPLY_SEC);
+  private applyHistogram(op: string, success: boolean): Histogram {
+    if (!this.exportsApplyDuration) return new Histogram(APPLY_SEC);
     return this.histogram('etcd_server_apply_duration_seconds', APPLY_SEC, {
       op,
       success: `${success}`,
@@ -165,7 +173,7 @@ export class MemberMetrics {
     return this.registry.histogram(name, HELP[name], upperBounds, labels);
   }
 
-  private ofPeers(name: Name, label: 'To' | 'From'): LabelledCounter {
+  private counterPerPeer(name: Name, label: 'To' | 'From'): LabelledCounter {
     return new LabelledCounter((member) => this.registry.counter(name, HELP[name], { [label]: this.idOf(member) }));
   }
 }

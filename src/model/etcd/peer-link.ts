@@ -1,3 +1,8 @@
+/*
+ * What the parts of the transport between members (etcd's rafthttp) share: the frames that they carry, the sizes of those
+ * frames, and how a connection is dialled. Nothing is really encoded: a frame is an object with a size.
+ */
+
 import type { ConnectionEnd } from '../network/types.js';
 import type { MemberId, Message } from '../raft/types.js';
 import type { PeerAddress } from './config.js';
@@ -13,7 +18,7 @@ export interface RaftFrame {
 /** What members send each other. */
 export type PeerFrame =
   | RaftFrame
-  /** A follower has forwarded a lease's keep-alive. In the answer, a negative `ttlSec` means: I do not lead. */
+  /** A follower has forwarded a lease's keep-alive. The receiver answers with a negative `ttlSec` if it is not the leader. */
   | { readonly kind: 'renew'; readonly leaseId: number; readonly answer: (ttlSec: number) => void }
   /** Tells a removed member that still campaigns to stop. etcd: 410 Gone, errMemberRemoved. */
   | { readonly kind: 'removed'; readonly from: MemberId };
@@ -66,6 +71,7 @@ export function frameBytes(frame: PeerFrame): number {
   return frame.kind === 'raft' ? frame.bytes : MESSAGE_BYTES;
 }
 
+/** Opens a connection to the peer, and calls either `done.opened` with this member's end of it, or `done.failed`. */
 export function dialPeer<Outgoing, Incoming>(
   { parts, address }: Pick<PeerLink, 'parts' | 'address'>,
   purpose: Purpose,
@@ -78,10 +84,11 @@ export function dialPeer<Outgoing, Incoming>(
       done.opened(end);
       return;
     }
-    const early: Incoming[] = [];
-    end.onMessage = (message) => early.push(message);
+    // With TLS, the handshake takes CPU time, and may reject the certificate. Messages that arrive meanwhile are buffered.
+    const buffered: Incoming[] = [];
+    end.onMessage = (message) => buffered.push(message);
     end.onClose = done.failed;
-    const use = (): void => {
+    const finishHandshake = (): void => {
       if (!end.open) return;
       if (distrusts(parts, 'members')) {
         end.close();
@@ -89,9 +96,9 @@ export function dialPeer<Outgoing, Incoming>(
         return;
       }
       done.opened(end);
-      for (const message of early) end.onMessage(message);
+      for (const message of buffered) end.onMessage(message);
     };
-    program.run(handshakeUs, use, undefined);
+    program.run(handshakeUs, finishHandshake, undefined);
   };
   network.dial<Outgoing, Incoming>({
     from: self.host,

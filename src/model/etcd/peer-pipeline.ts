@@ -2,19 +2,19 @@ import { Fifo } from '../../engine/index.js';
 import type { ConnectionEnd } from '../network/types.js';
 import { dialPeer, frameBytes, IO_TIMEOUT_US, type PeerFrame, type PeerLink } from './peer-link.js';
 
-/** The response to a post. */
+/** The HTTP response to a POST: the peer has accepted the message. */
 export const TAKEN = { kind: 'taken' } as const;
 export const TAKEN_BYTES = 100;
 /** HTTP's headers, with the ids and versions of member and cluster. */
 const HEADER_BYTES = 300;
 /** rafthttp: connPerPipeline, pipelineBufSize. */
 const WORKERS = 4;
-const BUFFER = 64;
+const MAX_WAITING = 64;
 
 type PostingEnd = ConnectionEnd<PeerFrame, typeof TAKEN>;
 
 /**
- * How a member reaches a peer while the stream to it has no connection: with one HTTP request for each message, four at a time.
+ * The fallback for Raft messages while the stream to a peer has no connection: one HTTP POST per message, four at a time.
  * So messages can overtake each other, and at most four get through per round trip.
  *
  * Source: etcd, rafthttp/pipeline.go, peer.go (pick).
@@ -22,31 +22,33 @@ type PostingEnd = ConnectionEnd<PeerFrame, typeof TAKEN>;
 export class Pipeline {
   private readonly link: PeerLink;
   private readonly waiting = new Fifo<PeerFrame>();
-  private readonly posted = new Set<PeerFrame>();
+  private readonly inFlight = new Set<PeerFrame>();
+  /** Connections that can be reused, the most recently used last. */
   private readonly idle: { readonly end: PostingEnd; readonly sinceUs: number }[] = [];
 
   constructor(link: PeerLink) {
     this.link = link;
   }
 
-  /** @returns false if too much is waiting */
+  /** @returns false if the frame is dropped, because the queue is full */
   send(frame: PeerFrame): boolean {
-    if (this.waiting.length >= BUFFER) return false;
-    if (this.posted.size < WORKERS) this.begin(frame);
+    if (this.waiting.length >= MAX_WAITING) return false;
+    if (this.inFlight.size < WORKERS) this.begin(frame);
     else this.waiting.push(frame);
     return true;
   }
 
-  /** The process is dead. */
+  /** Reports all unfinished messages as lost. Call it when the member's process has died. */
   stop(): void {
-    for (const frame of [...this.posted, ...this.waiting.drain()]) {
+    for (const frame of [...this.inFlight, ...this.waiting.drain()]) {
       if (frame.kind === 'raft') this.link.parts.messageLog?.lost(frame.message, 'not-connected');
     }
   }
 
+  /** Occupies a worker, which spends the CPU time of sending and then posts the frame. */
   private begin(frame: PeerFrame): void {
     const { program, config } = this.link.parts;
-    this.posted.add(frame);
+    this.inFlight.add(frame);
     program.run(config.cpu.loopUs + config.cpu.sendUs, this.connect, frame);
   }
 
@@ -86,7 +88,7 @@ export class Pipeline {
   }
 
   private finish(frame: PeerFrame): void {
-    this.posted.delete(frame);
+    this.inFlight.delete(frame);
     const next = this.waiting.shift();
     if (next !== undefined) this.begin(next);
   }

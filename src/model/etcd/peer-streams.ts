@@ -1,3 +1,11 @@
+/*
+ * rafthttp's long-lived streams between two members, and how each side notices that a connection is dead. A stream goes one
+ * way: the reader dials, and the writer sends.
+ *
+ * An `end` is one side of a simulated TCP connection. It is *stalled* if a retransmission timeout has passed, and nothing has
+ * been acknowledged since.
+ */
+
 import { BatchWriter, Fifo, NO_TIMER, type Timer } from '../../engine/index.js';
 import type { ConnectionEnd } from '../network/types.js';
 import { dialPeer, IO_TIMEOUT_US, MESSAGE_BYTES, type PeerFrame, type PeerLink, type StreamKind } from './peer-link.js';
@@ -13,14 +21,14 @@ type ReadingEnd = ConnectionEnd<never, StreamFrame>;
 
 /** A message is dropped if this many are waiting for a stream's socket, however large they are. rafthttp: streamBufSize. */
 const STREAM_BUFFER = 4096;
-/** The most that the socket of a working connection holds. Source: Linux, the maximum of net.ipv4.tcp_wmem. */
-const LARGEST_SOCKET_BYTES = 4096 * 1024;
+/** The maximum send buffer of a working connection. Source: Linux, the maximum of net.ipv4.tcp_wmem. */
+const MAX_SOCKET_BYTES = 4096 * 1024;
 /**
  * What a message takes in the socket besides its own bytes. The stream of messages has a length, HTTP's chunk header and fields
  * that the stream of appends leaves out. Source: rafthttp/msg_codec.go, msgappv2_codec.go.
  */
 const FRAMING_BYTES: Readonly<Record<StreamKind, number>> = { appends: 0, messages: 36 };
-/** How often a writer that is blocked looks whether its socket has room again. */
+/** How often a blocked writer checks whether its socket has room again. */
 const POLL_INTERVAL_US = 20_000;
 /** A reader dials at most this often. rafthttp: DialRetryFrequency. */
 const REDIAL_US = 100_000;
@@ -46,12 +54,13 @@ export class StreamWriter {
   private readonly framingBytes: number;
   private readonly writer: BatchWriter<PeerFrame>;
   private end: WritingEnd | undefined = undefined;
-  /** All bytes written so far, and the same sum after each frame that may not fit into the socket yet. */
+  /** The total of all bytes written so far. */
   private writtenBytes = 0;
+  /** The value of `writtenBytes` after each frame that a real socket might not have accepted yet. */
   private readonly frameEnds = new Fifo<number>();
   /** Frames written since the connection has stalled. */
   private stalledFrames = 0;
-  /** What waits for room in the socket. */
+  /** The frames that wait for room in the socket. */
   private blocked: { readonly frame: StreamFrame; readonly bytes: number }[] = [];
   private timer: Timer = NO_TIMER;
 
@@ -95,18 +104,18 @@ export class StreamWriter {
     const room = STREAM_BUFFER - this.writer.length - this.blocked.length;
     if (frameEnds.length < room) return true;
     // Counting the unsent bytes takes time, so it is done only when the queue seems full.
-    const takenBytes = this.writtenBytes - end.unsentBytes + LARGEST_SOCKET_BYTES;
+    const takenBytes = this.writtenBytes - end.unsentBytes + MAX_SOCKET_BYTES;
     while (frameEnds.length > 0 && frameEnds.peek()! <= takenBytes) frameEnds.shift();
     return frameEnds.length < room;
   }
 
-  /** Call it every `LINK_HEARTBEAT_US`. */
+  /** Sends a link heartbeat. Call it every `LINK_HEARTBEAT_US`. */
   beat(): void {
     if (this.isStalled) this.write(LINK_HEARTBEAT, MESSAGE_BYTES);
     else this.end?.pulse(LINK_HEARTBEAT, MESSAGE_BYTES);
   }
 
-  /** What is in the socket may still arrive. What waits for it is lost. */
+  /** Closes the connection. Frames that are in the socket may still arrive; queued frames are lost. */
   close(): void {
     const { end } = this;
     if (end === undefined) return;
@@ -207,6 +216,7 @@ export class StreamReader {
     this.unansweredProbes = 0;
   };
 
+  /** Closes a connection that has been silent for too long, or sends a keepalive probe if one is due, and checks again later. */
   private readonly checkSilence = (): void => {
     const { simulator, program } = this.link.parts;
     if (!program.alive) return;

@@ -2,16 +2,17 @@ import type { PutRequest, TxnRequest } from '../api/index.js';
 import type { ProcessContext } from './context.js';
 import type { Command } from './proposals.js';
 
-/** What etcd adds to the size of a key and its value, and what it takes a lease for. Source: storage/quota.go. */
+/** What etcd charges for a put in addition to its key and value, and what it charges for a lease. Source: storage/quota.go. */
 const KEY_OVERHEAD_BYTES = 256;
 const LEASE_BYTES = 64;
 
 /**
  * --quota-backend-bytes: whether the database may grow.
  *
- * Each member compares the size of its own file, with its free pages. Source: etcd, server/storage/quota.go.
+ * Each member checks the size of its own file, including free pages. Source: etcd, server/storage/quota.go.
  */
 export class Quota {
+  /** Switches the quota off, for example while a workload loads its initial data. */
   isIgnored = false;
   private readonly parts: Pick<ProcessContext, 'config' | 'file'>;
 

@@ -1,6 +1,5 @@
 /*
- * etcd's --strict-reconfig-check: a member refuses a membership change that could cost the cluster its quorum. The faults
- * that change the membership ask here, through `etcdctl.ts`, before they propose anything.
+ * etcd's --strict-reconfig-check: a member refuses a membership change that could cost the cluster its quorum.
  *
  * The member that receives the request decides alone, by two counts of the voters in its member list:
  * - A voter is *started* if it has ever run as a part of the cluster. It may be down now.

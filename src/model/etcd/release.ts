@@ -1,3 +1,10 @@
+/*
+ * The differences in behaviour between etcd 3.4, 3.5, 3.6 and 3.7.
+ *
+ * A field whose name ends in `Since` is the first patch release that has a behaviour: `confirmsSince: 13` in 3.5 means from
+ * 3.5.13 on. 0 means all patch releases, and Infinity means none.
+ */
+
 import type { EtcdVersion, MemberConfig } from './config.js';
 
 /**
@@ -12,7 +19,7 @@ export interface EtcdRelease {
   readonly countsWalBytesTwice: boolean;
   /** Since when a leader first applies what is committed when a client renews a lease. Source: commits 07d2b1d62, bc5307de9. */
   readonly appliesBeforeRenewingSince: number;
-  /** With FastLeaseKeepAlive, it does so only if it does not know the lease. Source: pull request 20589. */
+  /** Whether the leader skips that wait for a lease that it knows (FastLeaseKeepAlive). Source: pull request 20589. */
   readonly renewsKnownLeasesAtOnce: boolean;
   /** Whether a periodic compaction waits until it has a new revision. Source: v3compactor/periodic.go (lastRevision). */
   readonly skipsIdleCompactions: boolean;
@@ -22,7 +29,10 @@ export interface EtcdRelease {
    */
   readonly confirmsSince: number;
   readonly confirmsIfStalledSince: number;
-  /** Since when the members are in the database, so that a member of one knows at its start that it is alone. */
+  /**
+   * Whether the member list is read from the database, so that the only member of a cluster knows at its start that it is
+   * alone.
+   */
   readonly storesMembers: boolean;
   /**
    * How many entries are applied until the Raft log in memory is shortened; undefined: this happens with each snapshot.
@@ -125,7 +135,7 @@ export const ETCD_RELEASES: Readonly<Record<EtcdVersion, EtcdRelease>> = {
   },
 };
 
-/** In their order. */
+/** Oldest first. */
 export const ETCD_VERSIONS = ['3.4', '3.5', '3.6', '3.7'] as const satisfies readonly EtcdVersion[];
 
 /** The release of the whole cluster: the lowest of its members. */
@@ -147,7 +157,7 @@ export function patchOf({ version, patch }: Pick<MemberConfig, 'version' | 'patc
   return patch ?? ETCD_RELEASES[version].patch;
 }
 
-/** `3.4.23`. */
+/** The version with its patch number, such as `3.4.23`. */
 export function fullVersionOf(config: Pick<MemberConfig, 'version' | 'patch'>): string {
   return `${config.version}.${patchOf(config)}`;
 }

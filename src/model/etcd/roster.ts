@@ -1,3 +1,8 @@
+/*
+ * A process's member list (etcd: RaftCluster), and what follows from a removal: the removed member exits, and the others refuse
+ * its messages. Unlike in etcd, a member on a replaced machine keeps the id of its *predecessor* on the old machine.
+ */
+
 import type { RawNode } from '../raft/raw-node.js';
 import type { ConfState, Entry, MemberId, Message } from '../raft/types.js';
 import type { ProcessContext } from './context.js';
@@ -8,9 +13,9 @@ export const EXIT_DELAY_US = 1_000_000;
 
 export interface RosterParts extends Pick<ProcessContext, 'simulator' | 'program' | 'decisions' | 'self' | 'publish'> {
   readonly confState: ConfState;
-  /** Whether it has been added as a learner, and does not have that entry yet. */
+  /** Whether this member was added as a learner. It counts as one even before it has applied the entry that adds it. */
   readonly joinsAsLearner: boolean;
-  /** After a restart, entries up to this index are applied a second time, and a removal among them is old news. */
+  /** After a restart, entries up to this index are applied a second time. A removal among them does not end the process. */
   readonly replaysTo: number;
   /** Ends the process. */
   readonly exit: () => void;
@@ -42,7 +47,7 @@ export class Roster {
     return this.additionTimesUs.get(id) ?? Number.NEGATIVE_INFINITY;
   }
 
-  /** A snapshot has brought another configuration. */
+  /** Sets the configuration, and records when members were added. */
   replace(confState: ConfState): void {
     this.confState = confState;
     // A joint configuration still includes the members that it is about to lose.
@@ -58,13 +63,14 @@ export class Roster {
   /** This entry changed the configuration. If it removed this member, the process ends soon. */
   change({ index, term }: Pick<Entry, 'index' | 'term'>, confState: ConfState): void {
     const { simulator, decisions, replaysTo, self } = this.parts;
-    const isNews = index > replaysTo && index > predecessorsUntil(self);
+    // An entry that is replayed, or that dates from a predecessor's time, is not published and does not end the process.
+    const isNewEntry = index > replaysTo && index > predecessorsUntil(self);
     const wasMember = this.includesSelf;
     const { standing, members } = this;
     this.replace(confState);
     for (const id of members) if (!this.members.has(id)) this.removalTerms.set(id, term);
-    if (isNews) this.tellIfChanged(standing);
-    const isRemoved = wasMember && !this.includesSelf && isNews;
+    if (isNewEntry) this.publishIfChanged(standing);
+    const isRemoved = wasMember && !this.includesSelf && isNewEntry;
     if (isRemoved && decisions.heedsRemoval()) simulator.schedule(EXIT_DELAY_US, this.onExitDelay, undefined);
   }
 
@@ -87,10 +93,10 @@ export class Roster {
   install(confState: ConfState): void {
     const { standing } = this;
     this.replace(confState);
-    this.tellIfChanged(standing);
+    this.publishIfChanged(standing);
   }
 
-  /** Whether this member receives data without having a vote. A new one asks the others before it starts. */
+  /** Whether this member is a learner. A joining member knows that from its peers before its own log says so. */
   get isLearner(): boolean {
     return this.standing === 'learner' || (this.standing === 'outside' && this.parts.joinsAsLearner);
   }
@@ -100,7 +106,7 @@ export class Roster {
     return this.confState.learners.includes(this.parts.self.id) ? 'learner' : 'voter';
   }
 
-  private tellIfChanged(before: Roster['standing']): void {
+  private publishIfChanged(before: Roster['standing']): void {
     const { standing } = this;
     if (standing === before) return;
     if (standing === 'learner') this.parts.publish.roles?.({ kind: 'became-learner' });

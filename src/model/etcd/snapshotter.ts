@@ -14,13 +14,14 @@ export interface SnapshotterParts extends Pick<ProcessContext, 'config' | 'stora
   readonly roster: { readonly confState: ConfState };
 }
 
-/** Makes snapshots of the applied state: one every so many entries, and a fresh one for each member that needs one. */
+/** Makes snapshots of the applied state: every --snapshot-count entries, and whenever the leader sends a MsgSnap. */
 export class Snapshotter {
   private readonly parts: SnapshotterParts;
-  /** Of the last snapshot, whoever made it. */
+  /** The index of the last snapshot, whether it was made here or received from a leader. */
   snapshotIndex: number;
   /** How far the log had been applied when it was last shortened. */
   private shortenedAt = 0;
+  /** The log in memory is shortened after this many entries. Infinity before 3.6, where only a snapshot shortens it. */
   private readonly logCompactionCount: number;
   private readonly snapshotCount: number;
 
@@ -31,7 +32,7 @@ export class Snapshotter {
     this.logCompactionCount = ETCD_RELEASES[parts.config.version].logCompactionCount ?? Number.POSITIVE_INFINITY;
   }
 
-  /** Makes a snapshot if enough entries have been applied since the last one, and raft knows that they are. */
+  /** Makes a snapshot if enough entries have been applied since the last one, and Raft's own applied index has caught up. */
   makeIfDue(): void {
     const { appliedIndex } = this.parts.applier;
     // Called after every turn of the node loop, so this has to be cheap.
@@ -56,7 +57,7 @@ export class Snapshotter {
 
   /**
    * Gives a MsgSnap the state that is applied now, which may be newer than the stored snapshot: a member that was added
-   * in between would not find itself in that one. etcd: createMergedSnapshotMessage.
+   * since then would be missing from the stored configuration. etcd: createMergedSnapshotMessage.
    */
   withCurrentState(message: Message): Message {
     const { applier, raw } = this.parts;

@@ -11,10 +11,15 @@ export interface StepReporterParts {
   readonly publish: (step: MemberStep) => void;
 }
 
-/** Publishes the steps of a member's process. It exists only if there is a subscriber. */
+/**
+ * Publishes a member's *steps*: the events that the safety invariants check, such as a stored vote or an applied entry.
+ *
+ * The process calls each method when the event that it names happens. A reporter exists only if the steps have a subscriber.
+ */
 export class StepReporter {
   readonly publish: (step: MemberStep) => void;
   private readonly parts: StepReporterParts;
+  /** The term and the commit index as last seen, to detect changes. */
   private term: number;
   private commitIndex: number;
 
@@ -25,7 +30,7 @@ export class StepReporter {
     this.commitIndex = parts.raw.appliedIndex;
   }
 
-  /** The log of a new cluster begins with bootstrap entries. */
+  /** The member has started for the first time. Publishes the bootstrap entries with which its log begins. */
   began(storage: MemoryStorage): void {
     const entries = storage.entries(storage.firstIndex(), storage.lastIndex() + 1, Number.POSITIVE_INFINITY);
     if (typeof entries !== 'string' && entries.length > 0) this.publish({ kind: 'entries-stored', entries });
@@ -44,6 +49,7 @@ export class StepReporter {
     publish({ kind: 'committed', index: raw.commitIndex, entryTerm });
   }
 
+  /** A WAL write has become durable. */
   saved({ snapshot, hardState, entries }: WalWrite): void {
     const { publish, nameOf } = this.parts;
     if (snapshot !== undefined) publish({ kind: 'snapshot-stored', index: snapshot.index, term: snapshot.term });
@@ -67,13 +73,14 @@ export class StepReporter {
     this.publish({ kind: 'applied', entry });
   }
 
+  /** The leader is about to restart the TTLs of all leases (lessor.Promote). Publishes those that have already expired. */
   leasesAboutToStart(lessor: Lessor, nowUs: number): void {
     const all = lessor.snapshot().map(({ leaseId }) => leaseId);
     const leaseIds = all.filter((leaseId) => lessor.remainingUs(leaseId, nowUs)! <= 0);
     if (leaseIds.length > 0) this.publish({ kind: 'expired-leases-restarted', leaseIds });
   }
 
-  /** @param fromUs when the leases' time starts */
+  /** The leader has restarted the TTLs. Publishes how much time each lease has, counted from `fromUs`. */
   leasesStarted(lessor: Lessor, fromUs: number): void {
     for (const { leaseId, ttlSec } of lessor.snapshot()) {
       const givenSec = (lessor.remainingUs(leaseId, fromUs) ?? 0) / 1e6;

@@ -1,13 +1,18 @@
+/*
+ * The effects of TLS on a simulated member: CPU time, and certificates that it rejects. Nothing is really encrypted.
+ */
+
 import type { Program, Simulator } from '../../engine/index.js';
 import type { MemberConfig } from './config.js';
 import type { ProcessContext } from './context.js';
 
 /** CPU time that TLS costs a member on one kind of connections, µs. */
 export interface TlsCosts {
-  /** A new connection. */
+  /** Per new connection. */
   readonly handshakeUs: number;
-  /** A call, at least; `wakeUs` is shared by calls that are answered together. */
+  /** Per call. */
   readonly callUs: number;
+  /** Per wake-up of the connection's writer. Responses that are written together share this cost. */
   readonly wakeUs: number;
   /** Each byte that is sent. */
   readonly byteUs: number;
@@ -29,7 +34,7 @@ export function tlsCosts({ tls, cpu }: MemberConfig, peer: 'clients' | 'members'
   return { handshakeUs, callUs: tlsCallUs, wakeUs: 2 * loopUs, byteUs: tlsByteUs };
 }
 
-/** Whether a new connection fails, because the certificate of the other side seems invalid. */
+/** Whether the member rejects new TLS connections, because a fault has set its clock so that certificates seem invalid. */
 export function distrusts(
   { config, disturbances }: Pick<ProcessContext, 'config' | 'disturbances'>,
   peer: 'clients' | 'members',
@@ -41,8 +46,9 @@ export function distrusts(
 const PROBE_EVERY_US = 4_000_000;
 
 /**
- * Members measure the round trip to each other, half of the time with a new connection. With TLS, each one costs both sides a
- * handshake, which is most of what an idle member does. Source: etcd, rafthttp/probing_status.go.
+ * Starts to charge the CPU time of the probes with which members measure their RTT. Half of the probes use a new connection.
+ * With TLS, that costs both sides a handshake, which is most of what an idle member does. Source: etcd,
+ * rafthttp/probing_status.go.
  */
 export function startHandshakesOfProbes(
   { simulator, program }: { readonly simulator: Simulator; readonly program: Program },
@@ -51,7 +57,7 @@ export function startHandshakesOfProbes(
   if (handshakeUs === 0 || peers === 0) return;
   const probe = (): void => {
     if (!program.alive) return;
-    // It dials each of the others, and each of them dials it.
+    // The member dials each peer, and each peer dials the member.
     for (let i = 0; i < 2 * peers; i++) program.run(handshakeUs, () => {}, undefined);
     simulator.schedule(PROBE_EVERY_US, probe, undefined);
   };

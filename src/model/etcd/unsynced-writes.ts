@@ -1,10 +1,18 @@
+/*
+ * Which WAL writes survive a crash. A write moves from the process's buffer (`add`) to the kernel (`flushed`) to the disk
+ * (`synced`). A killed process loses its buffer. A power loss also loses the kernel's writes, or *tears* them: only their first
+ * records survive.
+ *
+ * Raft's MemoryStorage stands for the WAL's contents. `decisions` are hooks at which seeded bugs store something else.
+ */
+
 import type { MemoryStorage } from '../raft/memory-storage.js';
 import type { MemberDecisions, WalWrite } from './decisions.js';
 
 export type { WalWrite };
 
 /**
- * The end of a WAL that is not known to be durable. It decides what a crash leaves.
+ * The tail of a WAL: the writes that are not known to be durable.
  *
  * etcd encodes a write into a buffer of its process, entries first. Only a sync hands that buffer to the kernel, and waits for the disk.
  * Source: etcd server/storage/wal/wal.go (Save, sync, SaveSnapshot).
@@ -13,7 +21,7 @@ export type { WalWrite };
  * snapshot is durable as soon as it is written.
  */
 export class UnsyncedWrites {
-  /** Hears of each write that has become durable. */
+  /** Called for each write that has become durable. */
   onDurable: ((write: WalWrite) => void) | undefined = undefined;
   private readonly writes: WalWrite[] = [];
   /** How many of the writes the kernel has, and how many the disk has. */
@@ -21,7 +29,7 @@ export class UnsyncedWrites {
   private onDisk = 0;
   /** What raft reads. */
   private readonly storage: MemoryStorage;
-  /** The storage without the writes, if raft already sees some of them. */
+  /** A copy of `storage` from before the unsynced writes; undefined while `storage` contains none of them. */
   private durable: MemoryStorage | undefined = undefined;
   private readonly decisions: MemberDecisions;
 
@@ -46,7 +54,7 @@ export class UnsyncedWrites {
     this.onDisk = this.inKernel;
   }
 
-  /** The process continues after a write, synced or not. Raft sees it from now on. */
+  /** A write has returned, with or without a sync. Adds it to the storage that Raft reads. */
   complete(write: WalWrite): void {
     const { writes, storage } = this;
     const isDurable = this.onDisk === writes.length || write.snapshot !== undefined || this.isOnlyCommit(write);
@@ -61,23 +69,23 @@ export class UnsyncedWrites {
   }
 
   /**
-   * Ends the process.
+   * Works out what is left when the process dies.
    *
    * Model: a sync that has begun when its process dies ends at once. In reality, a loss of power right afterwards could still undo it.
    *
-   * @param kept for a loss of power: how many of the records that the disk has not confirmed it keeps all the same
+   * @param kept only for a power loss: gets the number of unsynced records, and returns how many of them survive
    * @returns what the next process finds
    */
   crash(kept?: (records: number) => number): MemoryStorage {
-    const safe = kept === undefined ? this.inKernel : this.onDisk;
-    const records = this.writes.slice(safe).flatMap(recordsOf);
+    const intactWrites = kept === undefined ? this.inKernel : this.onDisk;
+    const records = this.writes.slice(intactWrites).flatMap(recordsOf);
     const torn = records.length === 0 ? [] : records.slice(0, kept?.(records.length) ?? 0);
     const storage = this.durable ?? this.storage;
     const keep = (write: WalWrite): void => {
       this.store(write, storage);
       this.onDurable?.(write);
     };
-    this.writes.slice(0, safe).forEach(keep);
+    this.writes.slice(0, intactWrites).forEach(keep);
     if (torn.length > 0) this.decisions.tornRecordsToKeep(torn, storage).forEach(keep);
     return storage;
   }

@@ -1,3 +1,8 @@
+/*
+ * The read-only view of a member that a *variant* gets: a user's plug-in that replaces some of etcd's decisions. Besides Raft's
+ * state, the view has times that etcd does not track, such as when each follower last acknowledged a heartbeat.
+ */
+
 import type { Stream } from '../../engine/index.js';
 import type { Raft } from '../raft/raft.js';
 import type { MemberId, Message } from '../raft/types.js';
@@ -5,7 +10,7 @@ import { type DecidingProcess, ROLE_OF_STATE } from './decisions.js';
 import type { FollowerView, VariantMember } from './variant.js';
 
 /**
- * When a heartbeat was sent, on its sender's clock; for a response, when its heartbeat was.
+ * When each heartbeat was sent, on the leader's clock. A response maps to the time of the heartbeat that it answers.
  *
  * Model: a variant learns which heartbeat a response belongs to at no cost. A real implementation would add a timestamp of 8 bytes to both.
  */
@@ -16,6 +21,7 @@ export class VariantView {
   readonly member: VariantMember;
   private readonly process: DecidingProcess;
   private readonly raft: Raft;
+  /** By follower, the newest heartbeat that it has acknowledged. `ackedUs` is when that heartbeat was sent. */
   private readonly acks = new Map<MemberId, { term: number; ackedUs: number; rttUs: number }>();
   private leaderHeardUs = 0;
   private handedOverInTerm = -1;
@@ -40,6 +46,7 @@ export class VariantView {
     if (this.raft.state === 'StateLeader') this.leaderHeardUs = this.process.clockUs();
   }
 
+  /** This leader has told another member to take over. */
   handedOver(): void {
     this.handedOverInTerm = this.raft.term;
   }
@@ -53,6 +60,7 @@ export class VariantView {
     if (type === 'MsgApp' || type === 'MsgHeartbeat' || type === 'MsgSnap') this.leaderHeardUs = nowUs;
     const sentUs = SENT_US.get(message);
     if (sentUs === undefined) return;
+    // A follower passes the heartbeat's time on to its response. The leader gets the RTT from that response.
     if (type === 'MsgHeartbeat') {
       const response = raft.messages.at(-1);
       if (response?.type === 'MsgHeartbeatResp') SENT_US.set(response, sentUs);
@@ -73,7 +81,10 @@ export class VariantView {
     });
   }
 
-  /** Only getters and values, so that a variant cannot reach the process through it. */
+  /**
+   * Builds the view from getters and values only, so that a variant cannot reach the process through it. `timeRead` reports
+   * that the variant's decisions may depend on timing.
+   */
   private newMember({ options, memory }: Pick<VariantMember, 'options' | 'memory'>): VariantMember {
     const view = this;
     const { process, raft, nameOf } = this;

@@ -1,3 +1,9 @@
+/*
+ * The plug-in interface for trying out a change to Raft or etcd in the simulator. For example, a variant whose decisions are
+ * `{ isCommitQuorum: (_member, { members, voters }) => members.length === voters.length }` commits only what all voters have
+ * stored.
+ */
+
 import type { OptionDeclarations, OptionValues, Stream } from '../../engine/index.js';
 
 /**
@@ -12,7 +18,7 @@ export interface Variant<Declared extends OptionDeclarations = OptionDeclaration
   readonly options?: Declared;
   /** Creates `member.memory` whenever a member's process starts. A crash loses it. */
   remember?(): Memory;
-  /** Those that are left out stay as in etcd. */
+  /** Decisions that are left out stay as in etcd. */
   readonly decisions: VariantDecisions<VariantMember<OptionValues<Declared>, Memory>>;
 }
 

@@ -1,3 +1,8 @@
+/*
+ * The timing of WAL writes. A synced write is a chain of callbacks: CPU time to encode it (then `onEncoded`), CPU time for the
+ * system calls (`onWritten`), the disk's flush (`onDisk`), and the wait for a core (`onSaved`). `program` spends the CPU time.
+ */
+
 import type { ProcessContext } from './context.js';
 import type { DiskSlowdown } from './disk.js';
 import { ETCD_RELEASES } from './release.js';
@@ -5,7 +10,7 @@ import { UnsyncedWrites } from './unsynced-writes.js';
 
 /** Record framing of one entry in the WAL: length, CRC, type, raft entry header. */
 export const WAL_RECORD_OVERHEAD_BYTES = 40;
-/** Less CPU time for the bytes of a write is part of its fixed cost, and needs no event of its own. */
+/** If the bytes of a write need less CPU time than this, it counts as part of the fixed cost, which saves a simulation event. */
 export const NEGLIGIBLE_US = 50;
 
 type WalParts = Pick<
@@ -19,14 +24,16 @@ type WalParts = Pick<
  * Model: writing without a sync takes no time.
  */
 export class Wal {
+  /** The contents of the writes that a crash could still lose. */
   readonly unsynced: UnsyncedWrites;
-  /** Of a slow-disk fault. */
+  /** Set by a slow-disk fault. */
   slowdown: DiskSlowdown = { factor: 1, extraUs: 0 };
   /** Set by a failing-disk fault, and called when a write would have ended. */
   failed: (() => void) | undefined = undefined;
   private readonly parts: WalParts;
+  /** Whether this release of etcd counts each byte twice in its metric. */
   private readonly countsTwice: boolean;
-  /** Of the current batch. */
+  /** The size, start and callback of the current batch. */
   private bytes = 0;
   private startedUs = 0;
   private saved: () => void = () => {};
@@ -57,7 +64,7 @@ export class Wal {
     this.countsTwice = ETCD_RELEASES[parts.config.version].countsWalBytesTwice;
   }
 
-  /** Writes a batch, then calls `saved`; with `sync` the batch is durable by then. Until then, call it with no other. */
+  /** Writes a batch, then calls `saved`; with `sync` the batch is durable by then. Do not call `save` again before that. */
   save(bytes: number, sync: boolean, saved: () => void): void {
     const { metrics, program, config } = this.parts;
     metrics.walWriteBytes.value += this.countsTwice ? 2 * bytes : bytes;

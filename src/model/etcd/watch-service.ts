@@ -1,3 +1,8 @@
+/*
+ * The timers of etcd's watch server: the loop that lets unsynced watchers catch up, and progress notifications. The watchers
+ * themselves are in `WatchHub`, which has no clock.
+ */
+
 import type { Stream } from '../../engine/index.js';
 import type { ResponseHeader, WatchRequest, WatchResponse } from '../api/index.js';
 import type { ProcessContext } from './context.js';
@@ -19,8 +24,8 @@ export interface WatchServiceParts
 /**
  * Takes the requests of a member's watchers and sends them their events.
  *
- * Idle watches that ask for it are told every ten minutes or so that they have seen everything. Each stream has its own
- * interval, up to a tenth longer than the setting, so that clients that all came back at once are not all told at once.
+ * Idle watches with `progressNotify` get a progress notification, by default every ten minutes. Each stream's interval is
+ * randomly up to a tenth longer than the setting, so that clients that reconnected together are not all notified at once.
  * Source: etcd server/etcdserver/api/v3rpc/watch.go (GetProgressReportInterval, sendLoop).
  *
  * Model: the interval between progress notifications starts with the first watch that asks for them. In etcd it starts
@@ -30,17 +35,17 @@ export class WatchService {
   readonly hub: WatchHub;
   private readonly parts: WatchServiceParts;
   private readonly progressDraws: Stream;
-  /** By stream, µs. */
-  private readonly progressIntervals = new Map<number, number>();
-  /** From then on, watchers that are behind are served every `SYNC_US`. */
+  /** The interval between progress notifications, by stream id. */
+  private readonly progressIntervalsUs = new Map<number, number>();
+  /** Unsynced watchers are served at whole multiples of `SYNC_US` after this time. */
   private readonly startedUs: number;
-  private syncIsDue = false;
+  private isSyncScheduled = false;
   private readonly onSyncTimer = (): void => this.syncTimer();
   private readonly onSync = (): void => this.sync();
   private readonly onProgressTimer = (streamId: number): void => this.parts.program.run(0, this.onProgress, streamId);
   private readonly onProgress = (streamId: number): void => {
     if (this.hub.progressTick(streamId)) this.scheduleProgress(streamId);
-    else this.progressIntervals.delete(streamId);
+    else this.progressIntervalsUs.delete(streamId);
   };
 
   constructor(parts: WatchServiceParts) {
@@ -63,7 +68,7 @@ export class WatchService {
     const { hub } = this;
     if (message.kind === 'watch-create') {
       hub.create(streamId, message.create);
-      if (message.create.progressNotify) this.notifyProgress(streamId);
+      if (message.create.progressNotify) this.startProgressTimer(streamId);
     } else if (message.kind === 'watch-cancel') hub.cancel(streamId, message.watchId);
     else hub.progress(streamId);
     this.parts.metrics.watchers.value = hub.watcherCount;
@@ -71,14 +76,14 @@ export class WatchService {
 
   /** etcd looks for watchers that are behind every 100 ms. There are none most of the time, so the timer only runs when there are. */
   private syncSoon(): void {
-    if (this.syncIsDue) return;
-    this.syncIsDue = true;
+    if (this.isSyncScheduled) return;
+    this.isSyncScheduled = true;
     const { simulator } = this.parts;
     simulator.schedule(SYNC_US - ((simulator.nowUs - this.startedUs) % SYNC_US), this.onSyncTimer, undefined);
   }
 
   private syncTimer(): void {
-    this.syncIsDue = false;
+    this.isSyncScheduled = false;
     const { program } = this.parts;
     if (!program.alive || this.hub.unsyncedCount === 0) return;
     program.run(0, this.onSync, undefined);
@@ -92,14 +97,14 @@ export class WatchService {
     if (left > 0 && left < before) this.parts.program.run(0, this.onSync, undefined);
   }
 
-  private notifyProgress(streamId: number): void {
-    if (this.progressIntervals.has(streamId)) return;
+  private startProgressTimer(streamId: number): void {
+    if (this.progressIntervalsUs.has(streamId)) return;
     const minUs = Math.max(this.parts.config.raft.watchProgressNotifyIntervalUs, MIN_PROGRESS_INTERVAL_US);
-    this.progressIntervals.set(streamId, minUs + this.progressDraws.below(Math.ceil(minUs / 10)));
+    this.progressIntervalsUs.set(streamId, minUs + this.progressDraws.below(Math.ceil(minUs / 10)));
     this.scheduleProgress(streamId);
   }
 
   private scheduleProgress(streamId: number): void {
-    this.parts.simulator.schedule(this.progressIntervals.get(streamId)!, this.onProgressTimer, streamId);
+    this.parts.simulator.schedule(this.progressIntervalsUs.get(streamId)!, this.onProgressTimer, streamId);
   }
 }

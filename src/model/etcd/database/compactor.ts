@@ -12,10 +12,11 @@ export interface CompactorParts
 }
 
 /**
- * Deletes from the database what compactions have made unnecessary.
+ * The background half of a compaction: deletes outdated versions of keys from the database file, in batches that each hold the
+ * backend's lock. `run` is a generator that waits in simulated time with `yield*`.
  *
- * It looks at every version in the file up to the compaction's revision, also where there is nothing to delete. So a
- * compaction takes as long as the file has versions, and every member does it at the same time.
+ * It scans every version up to the compaction's revision, even if there is nothing to delete. So the duration grows with the
+ * number of versions in the file. All members compact at the same time.
  *
  * Model: a compaction has etcd's default batch size and pause, 1000 versions and 10 ms. The flags that change them are no options.
  *

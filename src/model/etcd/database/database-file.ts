@@ -1,3 +1,10 @@
+/*
+ * Models the size of etcd's bbolt file, without its contents.
+ *
+ * A *version* is one write of one key, and takes one entry in a leaf of the B+tree. A *sweep* is a compaction's pass over the
+ * leaves, which deletes the *outdated* versions. A *prefilled* database already has data when the simulation starts.
+ */
+
 import { type KeyValue, keyValueBytes } from '../../api/index.js';
 import type { CpuCosts } from '../config.js';
 import { type Leaf, LeafPages, PAGE_BYTES, type Sweep, type SweepStep } from './leaf-pages.js';
@@ -27,11 +34,11 @@ interface OutdatedRange {
 /** What a member has written to its file so far, whatever compactions have removed since. */
 export interface DatabaseWrites {
   readonly versions: number;
-  /** Of the versions' entries. */
+  /** The total size of the versions' entries. */
   readonly bytes: number;
   /** The part of `bytes` that is first versions of keys without a lease. No compaction removes those. */
   readonly createdBytes: number;
-  /** Their size in the file, including unused space in their pages. */
+  /** The space that the versions take in the file, including unused space in their pages. */
   readonly fileBytes: number;
 }
 
@@ -47,7 +54,7 @@ export interface DatabaseWrites {
 export class DatabaseFile {
   /** The last log entry whose changes are in the file. etcd: consistent index. */
   appliedIndex = 0;
-  /** `fileBytes` is without the last leaf. */
+  /** The totals for `written`. Here, `fileBytes` excludes the last leaf, which is still being filled. */
   private readonly writes = { versions: 0, bytes: 0, createdBytes: 0, fileBytes: 0 };
   private leaves = new LeafPages();
   private filePages = FIXED_PAGES;
@@ -82,7 +89,7 @@ export class DatabaseFile {
     return this.sweeps.length > 0;
   }
 
-  /** @param subRevision its position among the changes of its revision, from 0 */
+  /** Appends a version. @param subRevision its index among the changes of its revision */
   write(kv: KeyValue, subRevision = 0): void {
     const { writes } = this;
     const bytes = ENTRY_OVERHEAD_BYTES + keyValueBytes(kv);
@@ -92,7 +99,9 @@ export class DatabaseFile {
     if (kv.version === 1 && kv.leaseId === 0) writes.createdBytes += bytes;
   }
 
-  /** Opens a read transaction. Pages that commits replace cannot be reused until all reads have ended. */
+  /**
+   * Opens a read transaction, and returns a function that ends it. Replaced pages cannot be reused until all reads have ended.
+   */
   beginRead(): () => void {
     this.readers++;
     return () => {
@@ -117,11 +126,12 @@ export class DatabaseFile {
     this.filePages = Math.max(this.filePages, this.usedPages + this.heldPages);
   }
 
-  /** Remembers what a compaction up to this revision has to delete. `sweep` does it. */
+  /** Queues a compaction up to the revision `upTo`, which `sweep` then carries out. */
   compact(upTo: number, outdated: readonly KeyValue[]): void {
     const { from, to, bytes } = this.prefilledHistory;
     const prefilledCount = Math.max(Math.min(to, upTo) - from + 1, 0);
     this.prefilledHistory = { from: from + prefilledCount, to, bytes };
+    // List the revision and size of each version to delete, in order. The prefilled versions are the oldest.
     const sorted = [...outdated].sort((a, b) => a.modRevision - b.modRevision);
     const revisions = new Float64Array(prefilledCount + sorted.length);
     const sizes = new Uint32Array(prefilledCount + sorted.length).fill(bytes, 0, prefilledCount);
@@ -146,7 +156,7 @@ export class DatabaseFile {
     this.commit();
   }
 
-  /** For a database that is there from the start: adds a leaf as it is. */
+  /** Appends a complete leaf to a file that is being prefilled. */
   addLeaf(leaf: Leaf): void {
     this.leaves.close(leaf);
   }
@@ -175,7 +185,7 @@ export class DatabaseFile {
   }
 }
 
-/** Starting the program and reading its log, which takes 64 MB even when it is empty (operations/restart.csv). */
+/** The time to start etcd and to read its WAL, which has 64 MB even when it is empty (operations/restart.csv). */
 export const PROGRAM_START_US = 100_000;
 
 /**

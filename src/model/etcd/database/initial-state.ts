@@ -1,6 +1,7 @@
 /*
- * The database with which every member starts. It has the scenario's *prefill* (prefill.ts), and then the *existing keys* that the
- * workload expects, as if a client had written them afterwards. So they use the prefill's free pages first.
+ * Builds the database with which every member starts. It has the *prefill*, synthetic data of a size that the scenario sets,
+ * and then the *existing keys* that the workload expects, as if a client had written them afterwards. So those use the
+ * prefill's free pages first. Keys come in *groups*: a prefix followed by a running number.
  *
  * Most keys take one bit of memory each, as a *population* (storage/population.ts). That needs groups of equally long keys that do
  * not interleave. The keys of any other group are written into the store one by one.
@@ -21,6 +22,7 @@ export function initialStateOf(
   existingKeys: readonly KeyGroup[] = [],
 ): StateSnapshot | undefined {
   if (prefill === undefined && existingKeys.length === 0) return undefined;
+  // Decide which groups can be part of the population.
   const prefilled = groupsOf(prefill);
   const inPopulation = [...prefilled];
   const oneByOne: AddedKeys[] = [];
@@ -30,6 +32,7 @@ export function initialStateOf(
     (fits ? inPopulation : oneByOne).push(group);
   }
 
+  // The store has the keys and values.
   const firstRevision = FIRST_WRITE + (prefill?.history ?? 0);
   const store = MvccStore.populated({ groups: inPopulation, firstRevision });
   for (const group of oneByOne) {
@@ -37,6 +40,7 @@ export function initialStateOf(
     for (let i = group.first ?? 0; i < group.keys; i++) store.apply({ kind: 'put', key: keyAt(group, i), value });
   }
 
+  // The file has their sizes, in the same order of revisions.
   const file = prefill === undefined ? new DatabaseFile() : prefilledFile(prefill);
   let revision = firstRevision + (prefill?.keys ?? 0);
   for (const group of [...inPopulation.slice(prefilled.length), ...oneByOne]) {
@@ -70,7 +74,7 @@ function overlap(one: KeyGroup, other: KeyGroup): boolean {
   return one.prefix.startsWith(other.prefix) || other.prefix.startsWith(one.prefix);
 }
 
-/** @returns the next revision */
+/** Writes a group's keys to the file, one per revision. @returns the next unused revision */
 function writeInto(file: DatabaseFile, group: AddedKeys, firstRevision: number): number {
   const count = group.keys - (group.first ?? 0);
   // The file keeps only sizes and revisions, so one key stands for all.

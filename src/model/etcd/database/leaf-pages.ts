@@ -1,3 +1,10 @@
+/*
+ * Counts the pages that the leaves of bbolt's B+tree take. Only sizes are kept, no data.
+ *
+ * A *version* is one write of one key. New versions are appended to the last leaf, which is *open*; a commit splits *closed*
+ * leaves off it. A *sweep* is a compaction's pass over the closed leaves, which deletes versions and merges small leaves.
+ */
+
 export const PAGE_BYTES = 4096;
 const PAGE_HEADER_BYTES = 16;
 /** bbolt splits a node only if it has more entries than this. Source: node.go, splitTwo. */
@@ -15,7 +22,7 @@ interface Outdated {
 }
 
 export interface Leaf {
-  /** Of its first version. */
+  /** The revision of the leaf's first version. */
   readonly revision: number;
   /** How many versions it has, and their size together. */
   readonly count: number;
@@ -26,17 +33,18 @@ export interface Leaf {
 /** How far a compaction has come. */
 export interface Sweep {
   readonly outdated: Outdated;
-  /** The last revision that it looks at. */
+  /** The last revision to scan. */
   readonly upTo: number;
-  /** The first revision that it has not looked at. */
+  /** The first revision that has not been scanned. */
   readonly revision: number;
-  /** The index in `outdated` of the first version that it has not deleted. */
+  /** The index in `outdated` of the next version to delete. */
   readonly next: number;
 }
 
+/** The result of one batch of a sweep. */
 export interface SweepStep {
   readonly sweep: Sweep;
-  /** Versions that it looked at. */
+  /** How many versions the batch has scanned. */
   readonly scanned: number;
   /** Pages that the next commit has to write. */
   readonly rewrittenPages: number;
@@ -60,7 +68,7 @@ export class LeafPages {
   private isLent = false;
   /** Whether this is such a copy, which cannot even add leaves. */
   private isBorrowed = false;
-  /** The last leaf, and what has been written since the last commit. */
+  /** The revision and size of each version in the open leaf, which can exceed a page until the next commit. */
   private openRevisions: number[] = [];
   private openBytes: number[] = [];
   openTotalBytes = 0;
@@ -114,7 +122,7 @@ export class LeafPages {
     return this.closedPages - pagesBefore;
   }
 
-  /** Adds a leaf as it is. */
+  /** Appends a closed leaf. */
   close(leaf: Leaf): void {
     if (this.length === this.counts.length || this.isBorrowed) this.reallocate(2 * this.length + 64);
     const i = this.length++;
@@ -141,9 +149,11 @@ export class LeafPages {
   sweep(sweep: Sweep, limit: number): SweepStep {
     const { outdated, upTo } = sweep;
     if (this.isLent || this.isBorrowed) this.reallocate(this.counts.length);
+    // Revisions have fractions here (see `append`), so `< upTo + 1` includes all changes of the revision `upTo`.
     if (this.openRevisions.length > 0 && this.openRevisions[0]! < upTo + 1) this.closeAll();
     let { next } = sweep;
     let leaf = this.leafAt(sweep.revision);
+    // The previous leaf that is not empty, into which a small leaf is merged; -1 if there is none.
     let neighbour = leaf > 0 && this.counts[leaf - 1]! > 0 ? leaf - 1 : -1;
     let scanned = 0;
     let rewrittenPages = 0;
@@ -151,7 +161,7 @@ export class LeafPages {
       const nextLeafRevision = leaf + 1 < this.length ? this.firstRevisions[leaf + 1]! : Number.POSITIVE_INFINITY;
       scanned += this.counts[leaf]!;
       const from = next;
-      // Of a revision that changed more keys than one leaf has, each leaf takes its share.
+      // One revision can span several leaves, so delete no more versions than this leaf has.
       const maxNext = Math.min(from + this.counts[leaf]!, outdated.revisions.length);
       let bytes = 0;
       while (next < maxNext && outdated.revisions[next]! < nextLeafRevision) bytes += outdated.bytes[next++]!;
@@ -164,7 +174,7 @@ export class LeafPages {
     return { scanned, rewrittenPages, isOver, sweep: { ...sweep, revision, next } };
   }
 
-  /** All versions written again, in order, as a defragmentation does. */
+  /** Returns new leaves with all versions rewritten in order, as a defragmentation does, in commits of about `batch` versions. */
   defragmented(batch: number): LeafPages {
     const copy = new LeafPages();
     this.closeAll();
@@ -197,7 +207,7 @@ export class LeafPages {
     return copy;
   }
 
-  /** @returns how many pages are written again */
+  /** Deletes versions from a leaf, and merges a small remainder into the neighbour. @returns how many pages are rewritten */
   private shrink(
     leaf: number,
     deleted: { readonly count: number; readonly bytes: number; readonly neighbour: number },
@@ -215,6 +225,7 @@ export class LeafPages {
     );
   }
 
+  /** @returns how many pages the leaf has now */
   private resize(leaf: number, count: number, bytes: number): number {
     const pages = count === 0 ? 0 : pagesFor(bytes);
     this.closedPages += pages - this.pageCounts[leaf]!;
@@ -249,7 +260,7 @@ export class LeafPages {
     this.length = kept;
   }
 
-  /** Gives this its own arrays, with room for this many leaves. */
+  /** Moves the closed leaves to new, unshared arrays with room for `capacity` leaves. */
   private reallocate(capacity: number): void {
     const { length } = this;
     this.firstRevisions = filled(new Float64Array(capacity), this.firstRevisions.subarray(0, length));

@@ -1,3 +1,10 @@
+/*
+ * A *prefill* is synthetic data that the database has when a simulation starts. It is given as a file size and a number of
+ * keys. This file derives the size of the values and of bbolt's leaves from that. A *version* is one write of one key:
+ *
+ *   file bytes per version = sizeBytes * (1 - freeRatio) * (1 - share of branch pages) / (keys + history)
+ */
+
 import { keyValueBytes, NO_VALUE } from '../../api/index.js';
 import { type KeyGroup, keyLength } from '../storage/population.js';
 import { BRANCH_SHARE, DatabaseFile, ENTRY_OVERHEAD_BYTES } from './database-file.js';
@@ -5,10 +12,10 @@ import { PAGE_BYTES } from './leaf-pages.js';
 
 /** A database that is there when the cluster starts. */
 export interface Prefill {
-  /** Of the file. */
+  /** The size of the database file, including free pages. */
   readonly sizeBytes: number;
   readonly keys: number;
-  /** Older versions of keys, which the next compaction removes. */
+  /** The number of older versions of keys, which the next compaction removes. */
   readonly history: number;
   /** Share of the file that compactions have freed. */
   readonly freeRatio: number;
@@ -19,9 +26,9 @@ export interface Prefill {
 }
 
 /** How much of its last page a leaf leaves empty, on average. */
-const EMPTY_SHARE = 0.2;
+const EMPTY_PAGE_RATIO = 0.2;
 
-/** An empty store has revision 1. */
+/** The revision of the first write, since an empty store has revision 1. */
 export const FIRST_WRITE = 2;
 
 /** The keys of a prefilled database. The values are as large as the file has room for. */
@@ -34,11 +41,12 @@ export function groupsOf(prefill: Prefill | undefined): readonly KeyGroup[] {
   }));
 }
 
-/** A database with these keys, in a file with a share of free pages. @param groups in the order of their prefixes */
+/** The inverse of `groupsOf`: a prefill whose file fits these keys and values. @param groups in the order of their prefixes */
 export function prefillOf(prefix: string, groups: readonly KeyGroup[], freeRatio: number): Prefill {
   const parts = groups.map((group): Prefill => {
     const entryBytes = entryBytesOf(group, group.valueBytes);
-    const perVersion = Math.min(entryBytes / (1 - EMPTY_SHARE), entryBytes + (EMPTY_SHARE / 2) * PAGE_BYTES);
+    // Add each version's share of its leaf's empty space. Small versions share one page; large ones are two to a leaf.
+    const perVersion = Math.min(entryBytes / (1 - EMPTY_PAGE_RATIO), entryBytes + (EMPTY_PAGE_RATIO / 2) * PAGE_BYTES);
     const sizeBytes = (perVersion * group.keys) / (1 - BRANCH_SHARE) / (1 - freeRatio);
     return { sizeBytes, keys: group.keys, history: 0, freeRatio, prefix: group.prefix };
   });
@@ -59,6 +67,8 @@ function entryBytesOf(keys: Pick<KeyGroup, 'prefix' | 'keys'>, valueBytes: numbe
 }
 
 /**
+ * Builds the file of a prefilled database, leaf by leaf.
+ *
  * Model: in a prefilled database, all keys are equally large, and outdated versions are the oldest in the file. In a
  * real one they lie between those that are still needed, so that a compaction frees fewer pages, and a defragmentation
  * more.
@@ -70,6 +80,7 @@ export function prefilledFile({ parts, ...whole }: Prefill): DatabaseFile {
   for (const part of parts ?? [whole]) {
     const { entryBytes, pages, versions } = leafShape(part);
     const total = part.keys + part.history;
+    // The averages are fractions, so round their running totals: 2.5 versions per leaf give leaves of 2, 3, 2, 3, ...
     for (let i = 0, written = 0; written < total; i++) {
       const end = Math.min(Math.max(Math.floor((i + 1) * versions), written + 1), total);
       const leafPages = Math.max(Math.floor((i + 1) * pages) - Math.floor(i * pages), 1);
@@ -87,10 +98,10 @@ export function prefilledFile({ parts, ...whole }: Prefill): DatabaseFile {
   return file;
 }
 
-/** The average leaf, in fractions that `prefilledFile` rounds cumulatively. bbolt puts at least two versions into a leaf. */
+/** The average leaf: its versions, its pages, and the size of one entry. bbolt puts at least two versions into a leaf. */
 function leafShape({ sizeBytes, keys, history, freeRatio }: Prefill) {
   const bytesPerVersion = (sizeBytes * (1 - freeRatio) * (1 - BRANCH_SHARE)) / (keys + history);
   const versions = Math.max(PAGE_BYTES / bytesPerVersion, 2);
   const pages = Math.max((versions * bytesPerVersion) / PAGE_BYTES, 1);
-  return { versions, pages, entryBytes: ((pages - EMPTY_SHARE) * PAGE_BYTES) / versions };
+  return { versions, pages, entryBytes: ((pages - EMPTY_PAGE_RATIO) * PAGE_BYTES) / versions };
 }

@@ -1,3 +1,12 @@
+/*
+ * All members apply the same writes, so their MVCC stores share one copy of the data, the *history*, to save the simulator's
+ * memory.
+ *
+ * A *version* is one write of one key. The *log* lists the versions in order (it is not Raft's log), and a *position* is an
+ * index into it. A store that diverges or falls far behind *branches off*: it continues with a private copy. *Untouched* keys
+ * have existed since the start of the simulation and were never written; they are stored in a compact form.
+ */
+
 import { violated } from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
 import { KeyIndex } from './key-index.js';
@@ -5,11 +14,11 @@ import { isTombstone, KeyRecord } from './key-record.js';
 import type { Untouched } from './population.js';
 import { RevisionLog } from './revision-log.js';
 
-/** A store's position in a history. */
+/** A store that uses a history. */
 export interface Reader {
-  /** It needs nothing that a compaction at this revision drops. */
+  /** The revision at which the store has last compacted. */
   readonly compactRevision: number;
-  /** Has it go on with a copy of its own. */
+  /** Makes the store continue with a private copy of the history. */
   branchOff(): void;
 }
 
@@ -37,10 +46,10 @@ export class History {
   private readonly untouched: Untouched | undefined;
   private readonly byLease = new Map<number, Set<KeyValue>>();
   private readonly readers = new Set<Reader>();
-  /** Known from the first snapshot after a compaction until the next compaction. */
+  /** Caches `beforeLog()` until the next compaction. */
   private base: Omit<HistoryContents, 'log'> | undefined = undefined;
 
-  /** @param end the position in the log up to which the contents are taken over */
+  /** Builds a history from a copy of the contents. @param end the log is copied up to this position, exclusive */
   constructor({ compactRevision, base, untouched, log }: HistoryContents, end = log.end) {
     this.compactRevision = compactRevision;
     this.untouched = untouched?.copy();
@@ -63,7 +72,7 @@ export class History {
     return new History({ compactRevision: 0, base: [], untouched, log: new RevisionLog() });
   }
 
-  /** Whether it has everything since a store was empty. */
+  /** Whether the history reaches back to an empty store: it has no compaction and no initial keys. */
   get isWhole(): boolean {
     return this.compactRevision === 0 && this.untouched === undefined;
   }
@@ -79,7 +88,7 @@ export class History {
   /**
    * Makes a write at a position of the log.
    *
-   * @returns the version as it is kept, perhaps since another store wrote it; undefined if the history goes on differently
+   * @returns the stored version, which another store may have added first; undefined if the write conflicts with this history
    */
   write(position: number, kv: KeyValue): KeyValue | undefined {
     if (position < this.log.end) {
@@ -91,7 +100,9 @@ export class History {
     return kv;
   }
 
-  /** Ends a revision before a position of the log. @returns false if the revision has more writes in this history */
+  /**
+   * A store has completed `revision`, and is now at `position`. @returns false if the revision has more writes in this history
+   */
   finish(position: number, revision: number): boolean {
     if (position < this.log.end) return this.log.at(position).modRevision > revision;
     this.revision = revision;
@@ -120,12 +131,12 @@ export class History {
   /**
    * Drops what all readers have compacted. Call it when one of them has.
    *
-   * @param earlier the compaction before. Readers that have missed it too are cut off or stuck, and must not keep everything alive:
-   * once that takes more memory than the keys do, they get a copy.
+   * @param previousRevision the revision of the caller's previous compaction. Readers that have missed that one too are cut off
+   * or stuck, and must not keep old versions alive: once those outnumber the keys, such readers branch off.
    */
-  compact(earlier: number): void {
-    if (this.log.positionOf(earlier) - this.log.start > this.index.size) {
-      for (const reader of [...this.readers]) if (reader.compactRevision < earlier) reader.branchOff();
+  compact(previousRevision: number): void {
+    if (this.log.positionOf(previousRevision) - this.log.start > this.index.size) {
+      for (const reader of [...this.readers]) if (reader.compactRevision < previousRevision) reader.branchOff();
     }
     const revision = Math.min(...[...this.readers].map(({ compactRevision }) => compactRevision));
     if (revision <= this.compactRevision) return;
@@ -138,11 +149,11 @@ export class History {
     this.compactRevision = revision;
   }
 
-  /** Copies nothing that does not change. Only the first call after a compaction is O(keys). */
+  /** The contents for a snapshot, which share the log with this history. Only the first call after a compaction is O(keys). */
   contents(): HistoryContents {
     const { log } = this;
     this.base ??= this.beforeLog();
-    // Not the log itself while it is empty: what a cluster starts with is kept for the whole run.
+    // An empty log is not shared: a cluster's initial snapshot lives for the whole run, and would keep later writes alive.
     return { ...this.base, log: log.start === log.end ? new RevisionLog(log.start) : log };
   }
 
@@ -174,7 +185,7 @@ export class History {
   }
 }
 
-/** Its revision of creation follows from the writes before it. */
+/** `createRevision` need not be compared, since it follows from the earlier writes. */
 function isSameWrite(one: KeyValue, other: KeyValue): boolean {
   return (
     one.value === other.value &&
@@ -190,7 +201,7 @@ interface Fingerprint {
   readonly compactRevision: number;
   readonly revision: number;
   readonly sizeBytes: number;
-  /** Of all writes ever. */
+  /** The hash of all writes that the store has ever made. */
   readonly hash: number;
 }
 
@@ -201,7 +212,7 @@ interface Fingerprint {
  */
 export class SharedHistory {
   private history = History.begin();
-  /** Of the first store that made the newest compaction. It went on in `history`. */
+  /** The fingerprint of the first store that made the newest compaction. `history` is that store's history. */
   private newest: Fingerprint | undefined = undefined;
 
   /** The history for an empty store. */

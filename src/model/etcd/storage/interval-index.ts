@@ -7,7 +7,7 @@ export interface KeyInterval {
   readonly sequence: number;
 }
 
-const NOBODY: readonly never[] = [];
+const NO_INTERVALS: readonly never[] = [];
 
 /**
  * Finds all intervals that contain a key, with one binary search.
@@ -38,11 +38,11 @@ export class IntervalIndex<T extends KeyInterval> {
 
   /** The intervals that contain `key`, in order. The result is valid until the next change. */
   containing(key: string): readonly T[] {
-    if (this.stale) this.cut();
-    return this.segments[partitionPoint(this.boundaries, (boundary) => boundary <= key) - 1] ?? NOBODY;
+    if (this.stale) this.rebuildSegments();
+    return this.segments[partitionPoint(this.boundaries, (boundary) => boundary <= key) - 1] ?? NO_INTERVALS;
   }
 
-  private cut(): void {
+  private rebuildSegments(): void {
     this.stale = false;
     const intervals = [...this.intervals].sort((a, b) => a.sequence - b.sequence);
     const boundaries = new Set<string>();

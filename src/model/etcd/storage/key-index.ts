@@ -1,3 +1,10 @@
+/*
+ * The MVCC store's index from each key to its *record*, which lists the key's versions (etcd: treeIndex).
+ *
+ * A simulation can start with millions of generated keys. Until such a key is written, it is *untouched*: it has no record in
+ * the index, and reads get a temporary record.
+ */
+
 import { partitionPoint } from '../../../engine/index.js';
 import type { KeyRange } from './key-range.js';
 import { KeyRecord } from './key-record.js';

@@ -41,10 +41,10 @@ export class KeyRecord {
     const { latest, older } = this;
     if (latest === undefined || latest.modRevision <= revision) return latest;
     if (older === undefined) return undefined;
-    // Most members are only a little behind the first one.
-    let place = older.length - 1;
-    if (older[place]!.modRevision > revision) place = countUpTo(older, revision) - 1;
-    return place < 0 ? undefined : older[place];
+    // All members share this record, and most lag only a little behind the newest write. So try the previous version first.
+    let index = older.length - 1;
+    if (older[index]!.modRevision > revision) index = countUpTo(older, revision) - 1;
+    return index < 0 ? undefined : older[index];
   }
 
   /** The version that was current at `revision`; undefined if the key did not exist. */
@@ -52,7 +52,7 @@ export class KeyRecord {
     return unlessDeleted(this.lastAt(revision));
   }
 
-  /** The versions that a compaction at `revision` drops, after an earlier one at `earlier`. */
+  /** The versions that a compaction at `revision` drops, if the previous compaction was at the revision `earlier`. */
   outdated({ earlier, revision }: { readonly earlier: number; readonly revision: number }): readonly KeyValue[] {
     const { versions } = this;
     return versions.slice(countOutdated(versions, earlier), countOutdated(versions, revision));

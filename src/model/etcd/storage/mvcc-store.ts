@@ -1,3 +1,10 @@
+/*
+ * Range, Put, DeleteRange, Txn and Compact on one member's data.
+ *
+ * A *version* is one write of one key. To save the simulator's memory, all members keep their versions in one shared `History`,
+ * whose *log* lists them in order (it is not Raft's log). A store *branches off* when it continues with a private copy.
+ */
+
 import { invariant } from '../../../engine/index.js';
 import {
   type DeleteRangeRequest,
@@ -22,9 +29,9 @@ import { type HashState, RevisionHash } from './revision-hash.js';
 import { compareHolds } from './txn.js';
 
 /** Knows which leases exist. */
-type LeaseBook = Pick<Lessor, 'has'>;
+type LeaseLookup = Pick<Lessor, 'has'>;
 
-/** A store at one revision. */
+/** A store at one revision. The fields are explained in `MvccStore`. */
 export interface StoreSnapshot {
   readonly revision: number;
   readonly compactRevision: number;
@@ -34,7 +41,7 @@ export interface StoreSnapshot {
   readonly hash: HashState;
   readonly hashed: number;
   readonly history: History;
-  /** For when the history has compacted more than the store had. */
+  /** The history as it was then. `restore` needs it if `history` has since compacted versions that the snapshot contains. */
   readonly contents: HistoryContents;
 }
 
@@ -46,8 +53,8 @@ const PUT_RESULT: PutResult = Object.freeze({ kind: 'put' });
  *
  * Every revision since the last compaction can be read. Source: etcd server mvcc, txn.
  *
- * The versions are in a `History`, which the members of a cluster share: a store is only a position in it. Each store still
- * executes every write itself. If it makes another write than the history has, as with a seeded bug, it branches off.
+ * A store is only a position in the history, but still executes every write itself. If its write differs from the one in the
+ * history, as with a seeded bug, the store branches off.
  *
  * Model: changes within one transaction have no revisions of their own. They are not needed, because a transaction
  * cannot write a key twice.
@@ -65,9 +72,9 @@ export class MvccStore implements Reader {
   readsKeysFromIndex = false;
   private readonly shared: SharedHistory;
   private history: History;
-  /** How many writes it has made: where its next one is in the history's log. */
+  /** How many versions this store has written, which is the position of its next write in the history's log. */
   private position = 0;
-  private running = new RevisionHash();
+  private runningHash = new RevisionHash();
   /** How many writes are in the hash. The others are added lazily, so that puts stay cheap. */
   private hashed = 0;
 
@@ -79,7 +86,7 @@ export class MvccStore implements Reader {
   }
 
   /**
-   * A store that has these keys from the start.
+   * A store that starts with the generated keys that `population` describes.
    *
    * Model: watchers that start in the past do not see how the keys of a prefilled database were written.
    */
@@ -111,11 +118,11 @@ export class MvccStore implements Reader {
    * @param leases without it, any lease id is accepted
    * @returns an error, without any change, if the write names a lease or a revision that does not exist
    */
-  apply(request: PutRequest, leases?: LeaseBook): Applied<PutResult>;
-  apply(request: DeleteRangeRequest, leases?: LeaseBook): Applied<DeleteRangeResult>;
-  apply(request: TxnRequest, leases?: LeaseBook): Applied<TxnResult>;
-  apply(request: PutRequest | DeleteRangeRequest | TxnRequest, leases?: LeaseBook): Applied;
-  apply(request: PutRequest | DeleteRangeRequest | TxnRequest, leases?: LeaseBook): Applied {
+  apply(request: PutRequest, leases?: LeaseLookup): Applied<PutResult>;
+  apply(request: DeleteRangeRequest, leases?: LeaseLookup): Applied<DeleteRangeResult>;
+  apply(request: TxnRequest, leases?: LeaseLookup): Applied<TxnResult>;
+  apply(request: PutRequest | DeleteRangeRequest | TxnRequest, leases?: LeaseLookup): Applied;
+  apply(request: PutRequest | DeleteRangeRequest | TxnRequest, leases?: LeaseLookup): Applied {
     if (request.kind === 'txn') return this.applyTxn(request, leases);
     const error = this.checkLease(request, leases);
     if (error !== undefined) return { response: error, events: NO_EVENTS };
@@ -142,7 +149,7 @@ export class MvccStore implements Reader {
   /**
    * Drops the versions that no read at `revision` or later can see. The database file follows later, in batches.
    *
-   * @param dropped called for each of them
+   * @param dropped called for each dropped version
    */
   compact(revision: number, dropped?: (kv: KeyValue) => void): ErrorResponse | undefined {
     const earlier = this.compactRevision;
@@ -157,6 +164,7 @@ export class MvccStore implements Reader {
       }
     }
     this.compactRevision = revision;
+    // A store that has branched off rejoins the shared history here, if their contents are equal.
     const fingerprint = {
       compactRevision: revision,
       revision: this.revision,
@@ -193,13 +201,13 @@ export class MvccStore implements Reader {
 
   /** Hash of all writes ever, including compacted ones. Members that applied the same log have the same hash. */
   hash(): number {
-    for (; this.hashed < this.position; this.hashed++) this.running.fold(this.history.log.at(this.hashed));
-    return this.running.value;
+    for (; this.hashed < this.position; this.hashed++) this.runningHash.fold(this.history.log.at(this.hashed));
+    return this.runningHash.value;
   }
 
   snapshot(): StoreSnapshot {
     const { revision, compactRevision, sizeBytes, keys, position, hashed, history } = this;
-    const hash = this.running.state;
+    const hash = this.runningHash.state;
     return {
       revision,
       compactRevision,
@@ -219,7 +227,7 @@ export class MvccStore implements Reader {
     this.sizeBytes = snapshot.sizeBytes;
     this.keys = snapshot.keys;
     this.position = snapshot.position;
-    this.running = new RevisionHash(snapshot.hash);
+    this.runningHash = new RevisionHash(snapshot.hash);
     this.hashed = snapshot.hashed;
     if (snapshot.history.compactRevision <= snapshot.compactRevision) this.moveTo(snapshot.history);
     else this.branchOff(snapshot.contents);
@@ -230,7 +238,7 @@ export class MvccStore implements Reader {
     this.history.revision = this.revision;
   }
 
-  /** It is no longer used, so the history need not keep anything for it. */
+  /** Call it when the store is no longer used, so that the history stops keeping versions for it. */
   close(): void {
     this.history.leave(this);
   }
@@ -241,7 +249,7 @@ export class MvccStore implements Reader {
     history.join(this);
   }
 
-  private applyTxn(txn: TxnRequest, leases: LeaseBook | undefined): Applied<TxnResult> {
+  private applyTxn(txn: TxnRequest, leases: LeaseLookup | undefined): Applied<TxnResult> {
     const succeeded = txn.compares.every((compare) => compareHolds(compare, this.current(compare.key)));
     const operations = succeeded ? txn.success : txn.failure;
     // All checks come before the first write: a transaction takes effect as a whole or not at all.
@@ -276,7 +284,7 @@ export class MvccStore implements Reader {
     return { response, events };
   }
 
-  private checkLease(operation: TxnOperation, leases: LeaseBook | undefined): ErrorResponse | undefined {
+  private checkLease(operation: TxnOperation, leases: LeaseLookup | undefined): ErrorResponse | undefined {
     if (operation.kind !== 'put' || !operation.leaseId || leases === undefined) return undefined;
     return leases.has(operation.leaseId) ? undefined : ETCD_ERRORS.leaseNotFound;
   }
@@ -291,7 +299,10 @@ export class MvccStore implements Reader {
     return this.history.index.get(key)?.at(this.revision);
   }
 
-  /** @param changes what the transaction has written so far. The history may have the rest of it already. */
+  /**
+   * @param changes the current transaction's writes so far. They are not read from the history, which may already have the
+   * transaction's later writes from another member.
+   */
   private read(request: RangeRequest, changes = NO_EVENTS): RangeResult {
     const revision = request.revision || this.revision;
     const changed =
@@ -308,9 +319,10 @@ export class MvccStore implements Reader {
       const record = index.get(request.key);
       if (record !== undefined) visit(record);
     } else {
-      const countsAt = (): number | undefined => (count >= limit ? revision : undefined);
-      const leftOut = index.scan(keyRange(request.key, request.rangeEnd), visit, countsAt);
-      count += leftOut;
+      // Beyond the limit only the count matters, so the index may count keys without visiting them.
+      const countOnlyRevision = (): number | undefined => (count >= limit ? revision : undefined);
+      const unvisited = index.scan(keyRange(request.key, request.rangeEnd), visit, countOnlyRevision);
+      count += unvisited;
     }
     return { kind: 'range', kvs, count, more: !request.countOnly && count > limit };
   }
@@ -322,11 +334,12 @@ export class MvccStore implements Reader {
   private put({ key, value, leaseId = 0 }: PutRequest): WatchEvent {
     const last = this.history.index.get(key)?.lastAt(this.revision);
     const previous = unlessDeleted(last);
+    // A deleted key still counts until its tombstone is compacted.
     if (previous === undefined && (last?.modRevision ?? 0) <= this.compactRevision) this.keys++;
     const modRevision = this.revision + 1;
     const createRevision = previous?.createRevision ?? modRevision;
     const version = (previous?.version ?? 0) + 1;
-    // All versions have the same string as their key, however many equal ones clients have made.
+    // Reuse the key's string from the previous version, so that equal strings do not pile up in memory.
     const kv = this.write({ key: last?.key ?? key, value, createRevision, modRevision, version, leaseId });
     return { type: 'put', kv, previous };
   }

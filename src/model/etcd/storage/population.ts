@@ -1,3 +1,11 @@
+/*
+ * A *population* is the keys that a database has when a simulation starts. There can be millions, so they are not stored, but
+ * computed from their *number*: their index among all keys of the population, in key order.
+ *
+ * Example: the groups `/a/` with 100 keys and `/b/` with 10 give `/a/00` to `/a/99` (numbers 0 to 99) and `/b/0` to `/b/9` (100
+ * to 109).
+ */
+
 import { partitionPointOf } from '../../../engine/index.js';
 import type { KeyValue, Value } from '../../api/index.js';
 
@@ -18,56 +26,58 @@ export interface Population {
   readonly firstRevision: number;
 }
 
-/** A group and what follows from its place. */
-interface Placed {
+/** A group with its first key number and its first revision. */
+interface NumberedGroup {
   readonly group: KeyGroup;
-  /** How many keys the groups before it have, in the order of their prefixes. */
+  /** The number of the group's first key. */
   readonly from: number;
   /** The revision that wrote its first key. */
   readonly firstRevision: number;
   readonly digits: number;
   readonly value: Value;
-  /** The versions that have been read, by their place in the group; undefined if it is too large for that. */
-  readonly known: KeyValue[] | undefined;
+  /** Caches the key-values that have been read, by their index in the group; undefined if the group is too large to cache. */
+  readonly cache: KeyValue[] | undefined;
 }
 
-/** Every API server lists the same keys. Up to this many in a group, they share the same objects, which saves memory. */
-const MAX_KNOWN = 2 ** 20;
+/** The largest group that is cached. Every API server lists the same keys, and sharing the objects saves memory. */
+const MAX_CACHED_KEYS = 2 ** 20;
 
 /**
  * The unmodified keys of a population.
  *
- * They take one bit of memory each. A key that is written or deleted is *taken*: it becomes a record like any other.
+ * They take one bit of memory each. A key that is written or deleted is *taken*: from then on, the store's own index has it.
  */
 export class Untouched {
   /** How many keys the population has, taken or not. */
   readonly keys: number;
-  private readonly of: Population;
-  private readonly placed: readonly Placed[];
+  private readonly population: Population;
+  private readonly groups: readonly NumberedGroup[];
+  /** A bit set, indexed by key number. */
   private readonly taken: Uint8Array;
 
-  constructor(of: Population, taken?: Uint8Array) {
-    this.of = of;
-    let revision = of.firstRevision;
-    const written = of.groups.map((group) => {
+  constructor(population: Population, taken?: Uint8Array) {
+    this.population = population;
+    // Revisions follow the order in which the groups were written; key numbers follow the order of their prefixes.
+    let revision = population.firstRevision;
+    const written = population.groups.map((group) => {
       revision += group.keys;
       return { group, firstRevision: revision - group.keys };
     });
     written.sort((a, b) => (a.group.prefix < b.group.prefix ? -1 : 1));
     let from = 0;
-    this.placed = written.map(({ group, firstRevision }) => {
+    this.groups = written.map(({ group, firstRevision }) => {
       const value = { text: PREFILLED, sizeBytes: group.valueBytes };
-      const known = group.keys <= MAX_KNOWN ? [] : undefined;
-      const placed = { group, from, firstRevision, digits: keyLength(group) - group.prefix.length, value, known };
+      const cache = group.keys <= MAX_CACHED_KEYS ? [] : undefined;
+      const numbered = { group, from, firstRevision, digits: keyLength(group) - group.prefix.length, value, cache };
       from += group.keys;
-      return placed;
+      return numbered;
     });
     this.keys = from;
     this.taken = taken ?? new Uint8Array(Math.ceil(from / 8));
   }
 
   copy(): Untouched {
-    return new Untouched(this.of, this.taken.slice());
+    return new Untouched(this.population, this.taken.slice());
   }
 
   /** The version of a key; undefined if the key is taken or does not belong here. */
@@ -76,7 +86,7 @@ export class Untouched {
     return number === undefined ? undefined : this.at(number);
   }
 
-  /** The same, and the key is taken from now on. */
+  /** Like `get`, but also marks the key as taken. */
   take(key: string): KeyValue | undefined {
     const number = this.numberOf(key);
     const found = number === undefined ? undefined : this.at(number);
@@ -85,22 +95,23 @@ export class Untouched {
     return found;
   }
 
+  /** The key-value with this number; undefined if the key is taken. */
   at(number: number): KeyValue | undefined {
     if (this.isTaken(number)) return undefined;
-    const { value, from, firstRevision, known } = this.placeOf(number);
-    let kv = known?.[number - from];
+    const { value, from, firstRevision, cache } = this.groupContaining(number);
+    let kv = cache?.[number - from];
     if (kv !== undefined) return kv;
     const revision = firstRevision + number - from;
     kv = { key: this.key(number), value, createRevision: revision, modRevision: revision, version: 1, leaseId: 0 };
-    // Only lists fill it, which go in order. Gaps would make the array a dictionary.
-    if (known?.length === number - from) known.push(kv);
+    // The cache grows only at its end, as a range read fills it. Gaps would make V8 turn the array into a dictionary.
+    if (cache?.length === number - from) cache.push(kv);
     return kv;
   }
 
   /** How many of the keys with `from` <= number < `to` are not taken, and exist at a revision. */
   count({ from, to, revision }: { readonly from: number; readonly to: number; readonly revision: number }): number {
     let count = 0;
-    for (const { group, from: first, firstRevision } of this.placed) {
+    for (const { group, from: first, firstRevision } of this.groups) {
       const start = Math.max(from, first);
       const end = Math.min(to, first + group.keys, first + revision - firstRevision + 1);
       count += Math.max(end - start, 0);
@@ -115,7 +126,7 @@ export class Untouched {
 
   /** How many of the population's keys, taken or not, come before `key`. */
   countBefore(key: string): number {
-    for (const { group, from } of this.placed) {
+    for (const { group, from } of this.groups) {
       if (key <= group.prefix) return from;
       if (key.startsWith(group.prefix))
         return this.numberOf(key) ?? from + partitionPointOf(group.keys, (i) => this.key(from + i) < key);
@@ -128,18 +139,18 @@ export class Untouched {
   }
 
   private key(number: number): string {
-    const { group, from, digits } = this.placeOf(number);
+    const { group, from, digits } = this.groupContaining(number);
     return group.prefix + String(number - from).padStart(digits, '0');
   }
 
-  private placeOf(number: number): Placed {
-    let at = this.placed.length - 1;
-    while (this.placed[at]!.from > number) at--;
-    return this.placed[at]!;
+  private groupContaining(number: number): NumberedGroup {
+    let at = this.groups.length - 1;
+    while (this.groups[at]!.from > number) at--;
+    return this.groups[at]!;
   }
 
   private numberOf(key: string): number | undefined {
-    for (const { group, from, digits: length } of this.placed) {
+    for (const { group, from, digits: length } of this.groups) {
       const { prefix, keys } = group;
       if (key.length !== prefix.length + length || !key.startsWith(prefix)) continue;
       const digits = key.slice(prefix.length);
@@ -157,6 +168,7 @@ export function keyLength(group: Omit<KeyGroup, 'valueBytes'>): number {
   return keyAt(group, 0).length;
 }
 
+/** A group's key. Here, `number` counts from 0 within the group. */
 export function keyAt({ prefix, keys, digits }: Omit<KeyGroup, 'valueBytes'>, number: number): string {
   return prefix + String(number).padStart(digits ?? String(Math.max(keys - 1, 0)).length, '0');
 }

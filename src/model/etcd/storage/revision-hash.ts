@@ -21,12 +21,13 @@ export class RevisionHash {
     this.low = state.low;
   }
 
+  /** Adds one write to the hash. */
   fold(kv: KeyValue): void {
-    this.number(kv.modRevision);
-    this.number(kv.version);
-    this.number(kv.leaseId);
-    this.text(kv.key);
-    this.text(kv.value.text);
+    this.mixNumber(kv.modRevision);
+    this.mixNumber(kv.version);
+    this.mixNumber(kv.leaseId);
+    this.mixText(kv.key);
+    this.mixText(kv.value.text);
   }
 
   get state(): HashState {
@@ -38,21 +39,21 @@ export class RevisionHash {
     return (this.high >>> 0) * 0x200000 + (this.low >>> 11);
   }
 
-  /** In two steps, because lease ids have more than 32 bits. */
-  private number(value: number): void {
-    this.unit(value | 0);
-    this.unit(Math.floor(value / 0x100000000) | 0);
+  /** Mixes a number in as two 32-bit words, because lease ids have more than 32 bits. */
+  private mixNumber(value: number): void {
+    this.mixWord(value | 0);
+    this.mixWord(Math.floor(value / 0x100000000) | 0);
   }
 
-  private text(text: string): void {
+  private mixText(text: string): void {
     // The length first, so that 'ab' + 'c' and 'a' + 'bc' differ.
-    this.unit(text.length);
-    for (let i = 0; i < text.length; i++) this.unit(text.charCodeAt(i));
+    this.mixWord(text.length);
+    for (let i = 0; i < text.length; i++) this.mixWord(text.charCodeAt(i));
   }
 
-  private unit(unit: number): void {
-    this.high = Math.imul(this.high ^ unit, HIGH_PRIME);
-    const low = Math.imul(this.low ^ unit, LOW_PRIME);
+  private mixWord(word: number): void {
+    this.high = Math.imul(this.high ^ word, HIGH_PRIME);
+    const low = Math.imul(this.low ^ word, LOW_PRIME);
     // A multiplication carries bits upwards only; the shift brings them back down.
     this.low = low ^ (low >>> 15);
   }
