@@ -1,3 +1,11 @@
+/*
+ * Routes a client's calls and streams to etcd members, as gRPC's ClientConn does.
+ *
+ * A *policy* is a load balancer. Its *picker* chooses a subconnection (gRPC: SubConn) for each call, which is then *placed*.
+ * The policy's *memory* is its state for this channel, which outlives pickers. A *poll* is a status or health request of the
+ * policy itself. A channel belongs to one client, or to a local *proxy* that several clients share.
+ */
+
 import { CLIENT_ERRORS, isMutation, type Outcome, type Request } from '../api/index.js';
 import type { RequestTrace } from './events.js';
 import type { ChannelControl, ChannelMemory, Picker, PickInfo } from './policy.js';
@@ -23,7 +31,7 @@ export interface Attempt {
 
 /** A call in flight on a subconnection. */
 interface Placed {
-  /** Its HTTP/2 stream. */
+  /** The id of the call's HTTP/2 stream. */
   readonly id: number;
   readonly info: PickInfo;
   readonly subconnection: Subconnection;
@@ -35,9 +43,11 @@ interface Placed {
 export interface ChannelCall {
   readonly request: Request;
   readonly deadlineUs: number;
-  /** Number of the call in the stream of observations, if anybody subscribes. */
+  /** The call's id in trace events; undefined if requests are not traced. */
   readonly trace?: number | undefined;
-  /** For a copy of a hedged call: the endpoints of the earlier copies, which it avoids. Its own is added. */
+  /**
+   * For a copy of a hedged call: the endpoints of the earlier copies, to be avoided. The channel appends this copy's endpoint.
+   */
   readonly used?: string[];
   /** The channel notes here where it has sent the call. */
   readonly route?: { sentTo: string | undefined } | undefined;
@@ -75,12 +85,13 @@ export class Channel {
   private parts: ChannelParts;
   private subconnections: readonly Subconnection[];
   private picker: Picker | undefined = undefined;
+  /** The ready endpoints for which `picker` was made, joined into a string to detect changes. */
   private readyKey = '';
   private queue: Queued[] = [];
   private waitingForReady: (() => void)[] = [];
   private memory: ChannelMemory | undefined = undefined;
-  /** A proxy's connections for polls, by endpoint. The first poll dials each. */
-  private forPolls = new Map<string, Subconnection>();
+  /** A proxy's separate connections for polls, by endpoint. Each is dialled at its endpoint's first poll. */
+  private pollConnections = new Map<string, Subconnection>();
   /** A proxy's Range calls in flight, each with the function that ends it. */
   private readonly ranges = new Map<Attempt, (outcome: Outcome) => void>();
   private nextId = 1;
@@ -104,8 +115,8 @@ export class Channel {
   reopen(parts: ChannelParts): () => void {
     if (this.closed) return () => {};
     const { connecting } = this;
-    const old = [...this.subconnections, ...this.forPolls.values()];
-    this.forPolls = new Map();
+    const old = [...this.subconnections, ...this.pollConnections.values()];
+    this.pollConnections = new Map();
     this.parts = parts;
     this.subconnections = this.newSubconnections();
     this.picker = undefined;
@@ -126,9 +137,9 @@ export class Channel {
     else for (const subconnection of this.subconnections) subconnection.connect();
   }
 
-  whenReady(up: () => void): void {
-    if (this.picker !== undefined) up();
-    else this.waitingForReady.push(up);
+  whenReady(onReady: () => void): void {
+    if (this.picker !== undefined) onReady();
+    else this.waitingForReady.push(onReady);
   }
 
   /** Sends a unary call over the subconnection that the picker chooses. */
@@ -144,18 +155,18 @@ export class Channel {
       start: (picked, picker) => {
         const id = this.nextId++;
         let placed: Placed = { id, info, subconnection: picked, picker, placedUs: this.parts.clock.nowUs };
-        if (used !== undefined) placed = this.avoiding(used, placed);
+        if (used !== undefined) placed = this.avoidUsedEndpoints(used, placed);
         const { subconnection } = placed;
         attempt.placed = placed;
         if (route !== undefined) route.sentTo = subconnection.endpoint;
         if (trace !== undefined) this.parts.requests?.sent(trace, subconnection.endpoint);
-        // clientv3 does not repeat a streamed range.
+        // A proxy moves a read by failing it, so that the client retries. clientv3 does not retry a streamed range.
         const isMovable = this.parts.isProxy && request.kind === 'range' && !request.streamed;
         if (isMovable) this.ranges.set(attempt, done);
         subconnection.call({ kind: 'call', id, request, deadlineUs, trace }, (outcome) => {
           if (isMovable) this.ranges.delete(attempt);
           attempt.placed = undefined;
-          tell(placed, outcome);
+          reportToPicker(placed, outcome);
           done(outcome);
         });
       },
@@ -174,7 +185,7 @@ export class Channel {
     this.ranges.delete(attempt);
     placed.subconnection.cancel(placed.id);
     attempt.placed = undefined;
-    tell(placed, outcome);
+    reportToPicker(placed, outcome);
   }
 
   /** Opens a stream over the subconnection that the picker chooses, as soon as there is one. */
@@ -205,7 +216,7 @@ export class Channel {
 
   close(): void {
     this.closed = true;
-    for (const subconnection of [...this.subconnections, ...this.forPolls.values()]) subconnection.shutdown();
+    for (const subconnection of [...this.subconnections, ...this.pollConnections.values()]) subconnection.shutdown();
     this.picker = undefined;
     this.repick();
   }
@@ -234,50 +245,52 @@ export class Channel {
   }
 
   /**
-   * Moves a copy of a hedged call to the next ready endpoint without one, if the picker chose one that has. For the picker, its choice
-   * was cancelled. gRPC leaves this to each balancer; here it works with all of them.
+   * If the picked endpoint already has a copy of this hedged call, moves the new copy to the next ready endpoint that has none.
+   * The picker is told that its call was cancelled. gRPC leaves this to each balancer; here it works with all of them.
    */
-  private avoiding(used: string[], placed: Placed): Placed {
+  private avoidUsedEndpoints(used: string[], placed: Placed): Placed {
     const ready = this.ready();
     const from = ready.indexOf(placed.subconnection);
-    const inTurn = [...ready.slice(from), ...ready.slice(0, from)];
-    const subconnection = inTurn.find(({ endpoint }) => !used.includes(endpoint)) ?? placed.subconnection;
+    const candidates = [...ready.slice(from), ...ready.slice(0, from)];
+    const subconnection = candidates.find(({ endpoint }) => !used.includes(endpoint)) ?? placed.subconnection;
     used.push(subconnection.endpoint);
     if (subconnection === placed.subconnection) return placed;
-    tell(placed, CLIENT_ERRORS.canceled);
+    reportToPicker(placed, CLIENT_ERRORS.canceled);
     return { ...placed, subconnection, picker: undefined };
   }
 
+  /** The interface through which the policy manages this channel's connections. */
   private control(): ChannelControl {
     const { subconnections } = this;
-    const named = (endpoint: string): Subconnection => {
+    const subconnectionTo = (endpoint: string): Subconnection => {
       const found = subconnections.find((subconnection) => subconnection.endpoint === endpoint);
       if (found === undefined) throw new RangeError(`no endpoint ${endpoint}`);
       return found;
     };
     const control: ChannelControl = {
       subconnections,
-      connect: (endpoint) => named(endpoint).connect(),
-      disconnect: (endpoint) => named(endpoint).disconnect(),
+      connect: (endpoint) => subconnectionTo(endpoint).connect(),
+      disconnect: (endpoint) => subconnectionTo(endpoint).disconnect(),
       renewPicker: () => {
         if (this.closed || this.picker === undefined) return;
         this.picker = this.parts.newPicker(this.ready(), this.memory);
         this.repick();
       },
-      askStatus: (endpoint, timeoutUs, done) => this.ask(named(endpoint), { request: STATUS, timeoutUs }, done),
+      askStatus: (endpoint, timeoutUs, done) =>
+        this.ask(subconnectionTo(endpoint), { request: STATUS, timeoutUs }, done),
       pollStatus: (endpoint, timeoutUs, done) =>
-        this.ask(this.pollConnection(named(endpoint)), { request: STATUS, timeoutUs }, done),
+        this.ask(this.pollConnection(subconnectionTo(endpoint)), { request: STATUS, timeoutUs }, done),
       probe: (endpoint, timeoutUs, done) =>
-        this.ask(this.pollConnection(named(endpoint)), { request: PROBE, timeoutUs }, done),
+        this.ask(this.pollConnection(subconnectionTo(endpoint)), { request: PROBE, timeoutUs }, done),
     };
     if (!this.parts.isProxy) return control;
     return {
       ...control,
-      endStreams: (endpoint) => named(endpoint).endStreams(CLIENT_ERRORS.streamMoved),
+      endStreams: (endpoint) => subconnectionTo(endpoint).endStreams(CLIENT_ERRORS.streamMoved),
       proxy: {
-        streamsAt: (endpoint) => named(endpoint).streamCount,
-        endStreams: (endpoint, selection) => named(endpoint).endStreams(CLIENT_ERRORS.streamMoved, selection),
-        endRanges: (endpoint) => this.endRanges(named(endpoint)),
+        streamsAt: (endpoint) => subconnectionTo(endpoint).streamCount,
+        endStreams: (endpoint, selection) => subconnectionTo(endpoint).endStreams(CLIENT_ERRORS.streamMoved, selection),
+        endRanges: (endpoint) => this.endRanges(subconnectionTo(endpoint)),
       },
     };
   }
@@ -294,15 +307,15 @@ export class Channel {
   }
 
   /** A proxy's connection for polls to the same member, if that is ready. Otherwise the poll shares the connection of the calls. */
-  private pollConnection(ofCalls: Subconnection): Subconnection {
-    if (!this.parts.isProxy || this.closed || !this.subconnections.includes(ofCalls)) return ofCalls;
-    let own = this.forPolls.get(ofCalls.endpoint);
+  private pollConnection(callConnection: Subconnection): Subconnection {
+    if (!this.parts.isProxy || this.closed || !this.subconnections.includes(callConnection)) return callConnection;
+    let own = this.pollConnections.get(callConnection.endpoint);
     if (own === undefined) {
-      own = this.parts.newSubconnection(ofCalls.endpoint, () => {});
-      this.forPolls.set(ofCalls.endpoint, own);
+      own = this.parts.newSubconnection(callConnection.endpoint, () => {});
+      this.pollConnections.set(callConnection.endpoint, own);
       own.connect();
     }
-    return own.state === 'READY' ? own : ofCalls;
+    return own.state === 'READY' ? own : callConnection;
   }
 
   private endRanges(subconnection: Subconnection): void {
@@ -330,10 +343,10 @@ export class Channel {
     if (this.picker === undefined || this.waitingForReady.length === 0) return;
     const waiting = this.waitingForReady;
     this.waitingForReady = [];
-    for (const up of waiting) up();
+    for (const onReady of waiting) onReady();
   }
 }
 
-function tell({ info, subconnection, picker, placedUs }: Placed, outcome: Outcome): void {
+function reportToPicker({ info, subconnection, picker, placedUs }: Placed, outcome: Outcome): void {
   picker?.ended?.({ call: info, endpoint: subconnection.endpoint, placedUs, outcome });
 }

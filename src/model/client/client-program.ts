@@ -1,3 +1,11 @@
+/*
+ * Creates the etcd clients of one simulated application, and connects each client's gRPC channel to its load balancer.
+ *
+ * A *policy* is the implementation of a balancer, and a `BalancerConfig` names a policy and its options. A policy gets its
+ * clock, timers and random numbers from a `PolicyEnv`. `program` is the application's simulated OS process, which spends CPU
+ * time. With a local *proxy*, the clients share one channel.
+ */
+
 import { optionValues, type Program, type Sampler, type Simulator, sampler } from '../../engine/index.js';
 import { type ClientFrame, clientFrameBytes, type Outcome, type ServerFrame } from '../api/index.js';
 import type { NetworkApi } from '../network/index.js';
@@ -22,6 +30,7 @@ export type ClientChanges = Partial<
 >;
 
 interface SubconnectionUse {
+  /** Names the subconnection's random stream. */
   readonly owner: string;
   readonly changed: (subconnection: Subconnection) => void;
   readonly config: ClientConfig;
@@ -46,18 +55,21 @@ interface ClientProgramParts {
 export class ClientProgram {
   readonly name: string;
   readonly program: Program;
+  /** Tracks whether the clients have connected and finished their first status polls. */
   readonly setUp = new SetUpWatch();
   private parts: ClientProgramParts;
   private endpointNames: readonly string[];
   private readonly connectCpuUs: Sampler;
   private dead = false;
+  /** The state that all channels with the same balancer share, by the balancer's name and options. */
   private readonly shared = new Map<string, unknown>();
-  private readonly optionsOf = new Map<BalancerConfig, PolicyEnv['options']>();
-  /** Each with what it is made of, for the present endpoints. */
+  private readonly optionsByBalancer = new Map<BalancerConfig, PolicyEnv['options']>();
+  /** Each channel, with a function that builds its dependencies for the current endpoints. */
   private readonly channels = new Map<Channel, () => ChannelParts>();
-  private readonly probes = new Map<string, Channel>();
+  /** The channels that carry only the policies' status requests, by endpoint. */
+  private readonly statusChannels = new Map<string, Channel>();
   private proxy: LocalProxy | undefined = undefined;
-  private listening: ((endpoint: string) => void)[] = [];
+  private noticeListeners: ((endpoint: string) => void)[] = [];
 
   constructor(parts: ClientProgramParts) {
     const { name, program, simulator, endpoints, config } = parts;
@@ -112,8 +124,8 @@ export class ClientProgram {
     const policy = policyNamed(balancer.name);
     const channelParts = (): ChannelParts => {
       const env = this.policyEnv(`client/${owner}`, policy, balancer);
-      const shared = (): unknown => this.sharedBy(policy, balancer);
-      const dialsInVain = !isProxy && config.tlsRoundTrips > 0 && this.endpointNames.length > 1;
+      const shared = (): unknown => this.sharedStateOf(policy, balancer);
+      const discardsFirstConnection = !isProxy && config.tlsRoundTrips > 0 && this.endpointNames.length > 1;
       return {
         clock: simulator,
         endpoints: this.endpointNames,
@@ -132,7 +144,7 @@ export class ClientProgram {
           return policy.remember?.(watched, env, shared());
         },
         requests: publish.requests,
-        connects: dialsInVain ? () => this.dialInVain(config) : undefined,
+        connects: discardsFirstConnection ? () => this.dialAndDiscard(config) : undefined,
         isProxy,
       };
     };
@@ -143,7 +155,7 @@ export class ClientProgram {
   }
 
   /**
-   * All its clients go on with other endpoints, and their policies start afresh.
+   * Switches all clients of the program to other endpoints. Their policies start afresh.
    *
    * @returns a function that closes the old connections
    */
@@ -151,12 +163,12 @@ export class ClientProgram {
     this.parts = { ...this.parts, endpoints };
     this.endpointNames = endpoints.map((endpoint) => endpoint.name);
     this.shared.clear();
-    this.listening = [];
-    const probes = [...this.probes.values()];
-    this.probes.clear();
+    this.noticeListeners = [];
+    const statusChannels = [...this.statusChannels.values()];
+    this.statusChannels.clear();
     const closings = [...this.channels].map(([channel, parts]) => channel.reopen(parts()));
     return () => {
-      for (const probe of probes) probe.close();
+      for (const statusChannel of statusChannels) statusChannel.close();
       for (const close of closings) close();
     };
   }
@@ -167,7 +179,7 @@ export class ClientProgram {
    *
    * Model: a new client's discarded first connection is simulated only with TLS, where both sides spend CPU time on a handshake for nothing.
    */
-  private dialInVain({ tlsRoundTrips, handshakeCpuUs = 0, dialTimeoutUs }: ClientConfig): void {
+  private dialAndDiscard({ tlsRoundTrips, handshakeCpuUs = 0, dialTimeoutUs }: ClientConfig): void {
     const { network, host, program, endpoints } = this.parts;
     network.dial<ClientFrame, ServerFrame>({
       from: host,
@@ -184,17 +196,17 @@ export class ClientProgram {
     });
   }
 
-  /** Tells the policies that listen which endpoint a datagram has named. */
+  /** Delivers a *notice* to the policies that listen: a datagram that tells the program which endpoint to prefer. */
   notify(endpoint: string): void {
-    this.program.run(this.parts.config.loopCpuUs, this.heard, endpoint);
+    this.program.run(this.parts.config.loopCpuUs, this.deliverNotice, endpoint);
   }
 
-  private readonly heard = (endpoint: string): void => {
+  private readonly deliverNotice = (endpoint: string): void => {
     if (this.dead) return;
-    for (const hear of this.listening) hear(endpoint);
+    for (const hear of this.noticeListeners) hear(endpoint);
   };
 
-  private sharedBy(policy: PickerPolicy, balancer: BalancerConfig): unknown {
+  private sharedStateOf(policy: PickerPolicy, balancer: BalancerConfig): unknown {
     const key = JSON.stringify([balancer.name, balancer.options]);
     if (!this.shared.has(key)) {
       this.shared.set(key, policy.shared?.(this.policyEnv(`client/${this.name}/${balancer.name}`, policy, balancer)));
@@ -206,7 +218,7 @@ export class ClientProgram {
   private panic(text: string): void {
     if (this.dead) return;
     this.dead = true;
-    for (const channel of [...this.channels.keys(), ...this.probes.values()]) channel.close();
+    for (const channel of [...this.channels.keys(), ...this.statusChannels.values()]) channel.close();
     const { simulator, publish } = this.parts;
     publish?.clients?.({ atUs: simulator.nowUs, kind: 'program-panicked', program: this.name, text });
   }
@@ -222,10 +234,10 @@ export class ClientProgram {
 
   private policyEnv(prefix: string, { options: declared = {} }: PickerPolicy, balancer: BalancerConfig): PolicyEnv {
     const { simulator } = this.parts;
-    let options = this.optionsOf.get(balancer);
+    let options = this.optionsByBalancer.get(balancer);
     if (options === undefined) {
       options = optionValues(declared, balancer.options);
-      this.optionsOf.set(balancer, options);
+      this.optionsByBalancer.set(balancer, options);
     }
     const endpoints = this.endpointNames;
     // A policy that was made for earlier endpoints may still have timers.
@@ -239,7 +251,7 @@ export class ClientProgram {
       askStatus: this.setUp.watchPolls((endpoint, timeoutUs, done) => {
         if (isCurrent()) this.askStatus(endpoint, timeoutUs, done);
       }),
-      onNotice: (hear) => this.listening.push(hear),
+      onNotice: (hear) => this.noticeListeners.push(hear),
       repick: () => {
         for (const channel of this.channels.keys()) channel.repick();
       },
@@ -249,11 +261,11 @@ export class ClientProgram {
     });
   }
 
-  /** Asks an endpoint for its status over a separate connection, which stays open for the next question. */
+  /** Asks an endpoint for its status over a separate connection, which stays open. After a timeout, `done` is never called. */
   private askStatus(endpoint: string, timeoutUs: number, done: (outcome: Outcome) => void): void {
     if (this.dead) return;
     const { simulator, config } = this.parts;
-    let channel = this.probes.get(endpoint);
+    let channel = this.statusChannels.get(endpoint);
     if (channel === undefined) {
       channel = new Channel({
         clock: simulator,
@@ -262,22 +274,22 @@ export class ClientProgram {
           this.subconnection(name, { owner: `${this.name}/status`, changed, config }),
         newPicker: (ready) => ({ pick: () => ({ kind: 'complete', subconnection: ready[0]! }) }),
       });
-      this.probes.set(endpoint, channel);
+      this.statusChannels.set(endpoint, channel);
       channel.connect();
     }
     const asked = channel;
-    let over = false;
+    let isOver = false;
     const call = { request: { kind: 'status' }, deadlineUs: simulator.nowUs + timeoutUs } as const;
     const attempt = asked.call(call, (outcome) => {
-      if (over) return;
-      over = true;
+      if (isOver) return;
+      isOver = true;
       done(outcome);
     });
     simulator.schedule(
       timeoutUs,
       () => {
-        if (over) return;
-        over = true;
+        if (isOver) return;
+        isOver = true;
         asked.cancel(attempt);
       },
       undefined,
@@ -287,7 +299,10 @@ export class ClientProgram {
 
 const READ_CLOCK = Symbol('readClock');
 
-/** One getter serves all policies. V8 keeps each getter in its old generation, where a closure would hold on to a run that has ended. */
+/**
+ * The getter of `PolicyEnv.nowUs`, shared by all policies. V8 keeps getters in its old generation, where a closure over the
+ * simulator would keep a finished run in memory.
+ */
 const NOW_US: PropertyDescriptor = {
   enumerable: true,
   get(this: { [READ_CLOCK](): number }): number {

@@ -1,3 +1,10 @@
+/*
+ * The simulated clientv3, through which workloads use etcd. A *call* is one request of the user, and each retry is another
+ * *attempt*. A call ends with an *outcome*: a response or an error.
+ *
+ * `program.run(costUs, handler, payload)` spends simulated CPU time, and `publish` reports calls to the observers of the run.
+ */
+
 import { NO_TIMER, type Program, type Simulator, type Stream, type Timer } from '../../engine/index.js';
 import {
   CLIENT_ERRORS,
@@ -23,10 +30,10 @@ interface Call {
   readonly done: (outcome: Outcome) => void;
   timer: Timer;
   attempts: number;
-  over: boolean;
-  /** The last one. */
+  isOver: boolean;
+  /** The latest attempt. */
   attempt: Attempt | HedgedCall | undefined;
-  /** Number of the call in the stream of observations, if anybody subscribes. */
+  /** The call's id in trace events; undefined if requests are not traced. */
   readonly trace: number | undefined;
   /** Result of the last attempt. */
   outcome: Outcome | undefined;
@@ -56,8 +63,8 @@ export class EtcdClient {
   private readonly parts: EtcdClientParts;
   private readonly backoff: Stream;
   private readonly watches: WatchStream;
-  /** Those that require a leader share a stream of their own. */
-  private readonly strictWatches: WatchStream;
+  /** Watches that require a leader share a separate stream. */
+  private readonly requireLeaderWatches: WatchStream;
   private leases: LeaseStream<Call & Renewal> | undefined = undefined;
 
   constructor(parts: EtcdClientParts) {
@@ -67,10 +74,10 @@ export class EtcdClient {
     this.backoff = simulator.streams.stream(`client/${name}/backoff`);
     const stream = { simulator, program, channel, eventCpuUs: config.callCpuUs };
     this.watches = new WatchStream({ ...stream, requiresLeader: false });
-    this.strictWatches = new WatchStream({ ...stream, requiresLeader: true });
+    this.requireLeaderWatches = new WatchStream({ ...stream, requiresLeader: true });
   }
 
-  /** The deadline of calls that name none, µs; 0 = none. */
+  /** The default timeout of a call, µs; 0 = none. */
   get timeoutUs(): number {
     return this.parts.config.requestTimeoutUs;
   }
@@ -108,13 +115,13 @@ export class EtcdClient {
     handlers: WatchHandlers,
   ): { cancel(): void } {
     this.parts.channel.connect();
-    return (requiresLeader ? this.strictWatches : this.watches).add(options, handlers);
+    return (requiresLeader ? this.requireLeaderWatches : this.watches).add(options, handlers);
   }
 
   /** Asks for the progress of the watches. Their `progress` handlers run once every watch has seen all events so far. */
   requestProgress(): void {
     this.watches.requestProgress();
-    this.strictWatches.requestProgress();
+    this.requireLeaderWatches.requestProgress();
   }
 
   /** Renews a lease until that is cancelled or the lease is lost. */
@@ -137,7 +144,7 @@ export class EtcdClient {
       done,
       timer: NO_TIMER,
       attempts: 0,
-      over: false,
+      isOver: false,
       attempt: undefined,
       outcome: undefined,
       route: { sentTo: undefined },
@@ -145,6 +152,7 @@ export class EtcdClient {
     };
   }
 
+  /** Creates the keep-alive stream. Each renewal is a `Call`, so that observers see it like any other request. */
   private newLeaseStream(): LeaseStream<Call & Renewal> {
     const { simulator, program, channel, config, publish } = this.parts;
     return new LeaseStream({
@@ -156,7 +164,7 @@ export class EtcdClient {
       open({ message, ended }, opened) {
         const receive = (response: LeaseResponse): void => program.run(config.callCpuUs, message, response);
         channel.openStream({ kind: 'lease-open' }, { message: receive, ended }, (subconnection, id) => {
-          // Repetitions wait behind the first copy on a stream, so only that one has stages.
+          // An unanswered renewal is sent repeatedly. The repeats queue behind the first copy, so only that copy is traced.
           const traced = new WeakSet<Call>();
           opened((call) => {
             const trace = traced.has(call) ? undefined : call.trace;
@@ -173,7 +181,7 @@ export class EtcdClient {
   }
 
   private readonly attempt = (call: Call): void => {
-    if (call.over) return;
+    if (call.isOver) return;
     call.attempts++;
     const { simulator, channel, config, publish } = this.parts;
     const done = (outcome: Outcome): void => {
@@ -189,7 +197,7 @@ export class EtcdClient {
   };
 
   private readonly onAnswer = (call: Call): void => {
-    if (call.over) return;
+    if (call.isOver) return;
     const outcome = call.outcome!;
     const { simulator, channel, config } = this.parts;
     const { attempts, backoffUs, jitterRatio } = config.retry;
@@ -214,14 +222,14 @@ export class EtcdClient {
   }
 
   private readonly onDeadline = (call: Call): void => {
-    if (call.over) return;
+    if (call.isOver) return;
     if (call.attempt instanceof HedgedCall) call.attempt.cancel(CLIENT_ERRORS.deadlineExceeded);
     else this.parts.channel.cancel(call.attempt!, CLIENT_ERRORS.deadlineExceeded);
     this.end(call, CLIENT_ERRORS.deadlineExceeded);
   };
 
   private end(call: Call, outcome: Outcome): void {
-    call.over = true;
+    call.isOver = true;
     const { simulator, publish } = this.parts;
     if (call.timer !== NO_TIMER) simulator.cancel(call.timer);
     const { nowUs } = simulator;

@@ -1,6 +1,10 @@
+/*
+ * The events that simulated clients publish to the observers of a run, such as its metrics and the linearizability checker.
+ */
+
 import type { Outcome, Request, RequestEvent } from '../api/index.js';
 
-/** A finished call, as a history records it. */
+/** A finished call, from its invocation to its response or error, including all retries. */
 export interface Operation {
   readonly client: string;
   readonly request: Request;
@@ -9,11 +13,14 @@ export interface Operation {
   readonly outcome: Outcome;
 }
 
-export type ClientEvent = { readonly atUs: number } /** `sentTo` is the member of the last attempt that was sent. */ & (
+/**
+ * `sentTo` is the member that a call was last sent to. A *hedge* is an extra copy of a slow read; it wins if it succeeds first.
+ */
+export type ClientEvent = { readonly atUs: number } & (
   | { readonly kind: 'operation-ended'; readonly operation: Operation; readonly sentTo?: string | undefined }
   | { readonly kind: 'hedge-sent' }
   | { readonly kind: 'hedge-won' }
-  /** The balancer ended its program. */
+  /** A load balancer has panicked, which ends the client application named `program`. */
   | { readonly kind: 'program-panicked'; readonly program: string; readonly text: string }
 );
 

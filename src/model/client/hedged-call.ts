@@ -19,7 +19,8 @@ export interface HedgedCallParts {
 /**
  * A read that is sent again while it has no response. The first response wins, and the other copies are cancelled.
  *
- * It lies below clientv3's retries, for which it is one attempt. Unavailable is the only non-fatal status.
+ * For clientv3's retries, all copies together are one attempt. Unavailable is the only status that does not end the other
+ * copies.
  * Source: gRPC proposal A6, "Hedging Policy". clientv3 does not hedge.
  *
  * Model: hedged reads have no throttling and no server pushback, so they add their full load to an overloaded cluster. The stages that
@@ -31,8 +32,8 @@ export class HedgedCall {
   private readonly done: (outcome: Outcome) => void;
   /** The endpoints that have got a copy. */
   private readonly used: string[] = [];
-  private readonly open = new Set<Attempt>();
-  private sent = 0;
+  private readonly inFlight = new Set<Attempt>();
+  private copiesSent = 0;
   private timer: Timer = NO_TIMER;
 
   constructor(parts: HedgedCallParts, call: ChannelCall, done: (outcome: Outcome) => void) {
@@ -45,31 +46,31 @@ export class HedgedCall {
   /** Abandons all copies. @param outcome what the balancer is told of them */
   cancel(outcome?: Outcome): void {
     this.parts.simulator.cancel(this.timer);
-    for (const attempt of this.open) this.parts.channel.cancel(attempt, outcome);
-    this.open.clear();
+    for (const attempt of this.inFlight) this.parts.channel.cancel(attempt, outcome);
+    this.inFlight.clear();
   }
 
   private readonly send = (): void => {
     const { simulator, channel, policy, publish } = this.parts;
     const { request, deadlineUs, trace, route } = this.call;
-    const isHedge = this.sent++ > 0;
+    const isHedge = this.copiesSent++ > 0;
     simulator.cancel(this.timer);
-    if (this.sent < policy.attempts) this.timer = simulator.startTimer(policy.delayUs, this.send, undefined);
+    if (this.copiesSent < policy.attempts) this.timer = simulator.startTimer(policy.delayUs, this.send, undefined);
     if (isHedge) publish?.({ kind: 'hedge-sent', atUs: simulator.nowUs });
     const attempt: Attempt = { placed: undefined };
     // The channel may refuse the copy before `call` returns.
-    this.open.add(attempt);
+    this.inFlight.add(attempt);
     const copy = { request, deadlineUs, trace: isHedge ? undefined : trace, used: this.used, route };
     channel.call(copy, (outcome) => this.ended(attempt, outcome, isHedge), attempt);
   };
 
   private ended(attempt: Attempt, outcome: Outcome, isHedge: boolean): void {
     // A connection that breaks fails its calls one by one, also those that were cancelled meanwhile.
-    if (!this.open.delete(attempt)) return;
+    if (!this.inFlight.delete(attempt)) return;
     const { simulator, policy, publish } = this.parts;
     const isNonFatal = outcome.kind === 'error' && outcome.code === 'Unavailable';
-    if (isNonFatal && this.sent < policy.attempts) this.send();
-    else if (!isNonFatal || this.open.size === 0) {
+    if (isNonFatal && this.copiesSent < policy.attempts) this.send();
+    else if (!isNonFatal || this.inFlight.size === 0) {
       if (isHedge && outcome.kind !== 'error') publish?.({ kind: 'hedge-won', atUs: simulator.nowUs });
       this.cancel();
       this.done(outcome);

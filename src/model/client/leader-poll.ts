@@ -3,6 +3,7 @@ import type { PolicyEnv } from './policy.js';
 /** As etcdctl's --command-timeout. */
 const STATUS_TIMEOUT_US = 5_000_000;
 
+/** Declares the poll interval as an option of a load balancer. */
 export const POLL_INTERVAL = {
   type: 'duration',
   above: '0s',

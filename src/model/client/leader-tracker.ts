@@ -1,9 +1,14 @@
+/*
+ * Tracks the leader for a client-side load balancer that sends writes there. The *hint* is the endpoint that the client
+ * believes to be the leader. In the simulator, unlike in released etcd, the header of every response names the leader.
+ */
+
 import type { StatusCode } from '../api/index.js';
 import type { CallEnd, PolicyEnv } from './policy.js';
 
-/** Assumed: no released client tracks the leader. */
+/** This value is an assumption, since no released client tracks the leader. */
 const STATUS_TIMEOUT_US = 2_000_000;
-/** Members are not asked more often than this, however many responses invalidate the hint. */
+/** The minimum time from one poll to an extra poll after the hint was dropped. */
 export const MIN_INTERVAL_US = 1_000_000;
 
 /** Errors of the leader which suggest that it no longer leads. */
@@ -22,14 +27,15 @@ export interface LeaderHint {
 export interface TrackerSettings {
   /** Time between two rounds of status polls while no leader is known, µs. */
   readonly rediscoveryUs: number;
-  /** The same while a leader is known, µs. */
+  /** Time between two rounds of status polls while a leader is known, µs. */
   readonly refreshUs: number;
 }
 
 /**
- * Finds the leader from status answers and from the headers of all answers.
+ * Finds the leader from status polls and from the headers of all responses.
  *
- * A new generation begins whenever the hint changes or is dropped. Answers to questions of an earlier generation are ignored.
+ * A new *generation* begins whenever the hint changes or is dropped. Responses to requests of an earlier one cannot change the
+ * hint.
  * Within a generation the higher term wins, since a deposed leader may not know yet.
  */
 export class LeaderTracker implements LeaderHint {
@@ -39,47 +45,50 @@ export class LeaderTracker implements LeaderHint {
   private term = 0;
   private generation = 0;
   private generationBeganUs = 0;
-  private askedUs = 0;
-  private willAsk = false;
-  /** False once the hint is suspect, until a newer term or a successful mutation settles it. Meanwhile, all endpoints are asked. */
-  private sure = false;
-  private doubtedTerm = 0;
+  private lastPollUs = 0;
+  private isPollScheduled = false;
+  /**
+   * False from when the hint is dropped until a newer term or a successful write confirms a leader. Polling goes on meanwhile.
+   */
+  private isConfirmed = false;
+  /** The term in which the hint was last dropped. */
+  private droppedInTerm = 0;
 
   constructor(env: PolicyEnv, settings: TrackerSettings) {
     this.env = env;
     this.settings = settings;
-    this.ask();
+    this.poll();
     this.tick();
   }
 
   disconnected(endpoint: string): void {
-    if (endpoint === this.leader) this.doubt();
+    if (endpoint === this.leader) this.dropHint();
   }
 
   heard({ call, endpoint, placedUs, outcome }: CallEnd): void {
-    const late = placedUs < this.generationBeganUs;
+    const isStale = placedUs < this.generationBeganUs;
     if (outcome.kind === 'error') {
-      if (!late && call.mutation && endpoint === this.leader && DOUBTFUL.has(outcome.code)) this.doubt();
+      if (!isStale && call.mutation && endpoint === this.leader && DOUBTFUL.has(outcome.code)) this.dropHint();
       return;
     }
-    if (call.mutation && endpoint === this.leader) this.sure = true;
+    if (call.mutation && endpoint === this.leader) this.isConfirmed = true;
     const { leader, raftTerm } = outcome.header;
-    if (leader === undefined || leader === this.leader || late || raftTerm < this.term) return;
+    if (leader === undefined || leader === this.leader || isStale || raftTerm < this.term) return;
     this.adopt(leader, raftTerm);
   }
 
-  private doubt(): void {
+  private dropHint(): void {
     this.leader = undefined;
-    this.sure = false;
-    this.doubtedTerm = this.term;
+    this.isConfirmed = false;
+    this.droppedInTerm = this.term;
     this.beginGeneration();
-    this.askSoon();
+    this.pollSoon();
   }
 
   private adopt(leader: string, term: number): void {
     this.leader = leader;
     this.term = term;
-    if (term > this.doubtedTerm) this.sure = true;
+    if (term > this.droppedInTerm) this.isConfirmed = true;
     this.beginGeneration();
   }
 
@@ -89,23 +98,23 @@ export class LeaderTracker implements LeaderHint {
   }
 
   /** Asks now, or as soon as `MIN_INTERVAL_US` allows. */
-  private askSoon(): void {
-    if (this.willAsk) return;
-    const waitUs = this.askedUs + MIN_INTERVAL_US - this.env.nowUs;
+  private pollSoon(): void {
+    if (this.isPollScheduled) return;
+    const waitUs = this.lastPollUs + MIN_INTERVAL_US - this.env.nowUs;
     if (waitUs <= 0) {
-      this.ask();
+      this.poll();
       return;
     }
-    this.willAsk = true;
+    this.isPollScheduled = true;
     this.env.after(waitUs, () => {
-      this.willAsk = false;
-      this.ask();
+      this.isPollScheduled = false;
+      this.poll();
     });
   }
 
-  private ask(): void {
+  private poll(): void {
     let { generation } = this;
-    this.askedUs = this.env.nowUs;
+    this.lastPollUs = this.env.nowUs;
     for (const endpoint of this.env.endpoints) {
       this.env.askStatus(endpoint, STATUS_TIMEOUT_US, (outcome) => {
         if (outcome.kind !== 'status') return;
@@ -113,7 +122,7 @@ export class LeaderTracker implements LeaderHint {
         if (leader === undefined || leader === this.leader) return;
         if (generation !== this.generation || header.raftTerm < this.term) return;
         this.adopt(leader, header.raftTerm);
-        // The other answers to these questions are as new as this one.
+        // The other responses of this round are as recent as this one, so they still count.
         generation = this.generation;
       });
     }
@@ -122,7 +131,7 @@ export class LeaderTracker implements LeaderHint {
   private tick(): void {
     const { rediscoveryUs, refreshUs } = this.settings;
     this.env.after(rediscoveryUs, () => {
-      if (this.leader === undefined || !this.sure || this.env.nowUs - this.askedUs >= refreshUs) this.ask();
+      if (this.leader === undefined || !this.isConfirmed || this.env.nowUs - this.lastPollUs >= refreshUs) this.poll();
       this.tick();
     });
   }

@@ -1,9 +1,18 @@
+/*
+ * clientv3's KeepAlive. The real client has two periodic loops: one sends the renewals that are due, and one gives up leases
+ * that were not confirmed in time. Here each lease has two timers instead, which fire when those loops would next run.
+ */
+
 import { NO_TIMER, type Simulator, type Timer } from '../../engine/index.js';
 import { CLIENT_ERRORS, type ErrorResponse, type LeaseResponse, type Outcome, type Request } from '../api/index.js';
 import type { StreamHandlers } from './transport.js';
 
 export interface KeepAliveHandlers {
-  /** A renewal is sent for the first time. @returns gets the first response, or an error if the lease is given up before */
+  /**
+   * Called when a renewal is sent for the first time.
+   *
+   * @returns a callback that gets the first response, or an error if the client gives the lease up before that
+   */
   readonly renewing: () => (outcome: Outcome) => void;
   /** etcd does not know the lease any more, or has not confirmed it for a whole TTL. */
   readonly lost: () => void;
@@ -25,17 +34,18 @@ interface LeaseStreamParts<Call extends Renewal> {
 interface KeptLease<Call> {
   readonly leaseId: number;
   readonly handlers: KeepAliveHandlers;
+  /** When the next renewal is due. */
   dueUs: number;
   sendTimer: Timer;
   deadlineTimer: Timer;
   unanswered: Call | undefined;
-  /** Its holder has let go, and it only waits for a response. */
+  /** Whether the user has cancelled the keep-alive. The lease then stays only until its last renewal has ended. */
   isReleased: boolean;
 }
 
 /** How often clientv3 sends the renewals that are due, and how long it waits before it replaces a stream. Source: lease.go (retryConnWait). */
 export const SEND_INTERVAL_US = 500_000;
-/** How often it looks for leases to give up. Source: lease.go (deadlineLoop). */
+/** How often clientv3 checks for leases to give up. Source: lease.go (deadlineLoop). */
 const DEADLINE_INTERVAL_US = 1_000_000;
 /**
  * Model: a client gives a lease up if its first renewal is not answered in 5 s, as clientv3 does without a `DialTimeout`. With one, it
@@ -56,6 +66,7 @@ export class LeaseStream<Call extends Renewal> {
   private readonly parts: LeaseStreamParts<Call>;
   private readonly leases = new Map<number, KeptLease<Call>>();
   private stream: { readonly openedUs: number; readonly send: (call: Call) => void } | undefined = undefined;
+  /** When the first lease was added, which starts the deadline loop. */
   private startUs: number | undefined = undefined;
 
   constructor(parts: LeaseStreamParts<Call>) {
@@ -104,6 +115,7 @@ export class LeaseStream<Call extends Renewal> {
     this.stream.send(this.renewalOf(lease));
   };
 
+  /** The lease's unanswered renewal, which is created if there is none. */
   private renewalOf(lease: KeptLease<Call>): Call {
     const { leaseId, handlers } = lease;
     lease.unanswered ??= this.parts.newCall({ kind: 'lease-keep-alive', leaseId }, handlers.renewing());
@@ -134,7 +146,7 @@ export class LeaseStream<Call extends Renewal> {
   }
 
   private readonly giveUp = (lease: KeptLease<Call>): void => {
-    // A renewal that never got a stream has failed too.
+    // Observers must see a failed renewal even if there was never a stream to send it on.
     this.renewalOf(lease);
     this.end(lease, CLIENT_ERRORS.deadlineExceeded);
   };
@@ -154,7 +166,7 @@ export class LeaseStream<Call extends Renewal> {
   }
 }
 
-/** The first turn of a loop that is not before `fromUs`. */
+/** The first time at or after `fromUs` at which a periodic loop runs. */
 function nextTurnUs(
   { startUs, intervalUs }: Readonly<Record<'startUs' | 'intervalUs', number>>,
   fromUs: number,

@@ -1,3 +1,11 @@
+/*
+ * The interface for client-side load balancers, modelled on gRPC's. Start with `PickerPolicy`, at the end.
+ *
+ * A *policy* is a balancer; it makes *pickers*, which choose a subconnection for each call. A *program* is a simulated
+ * application, such as an API server, with one channel per etcd client. If its clients use a local *proxy*, they share the
+ * proxy's channel.
+ */
+
 import type { OptionDeclarations, OptionValues, Phrase, Stream } from '../../engine/index.js';
 import type { ErrorResponse, Outcome, Request } from '../api/index.js';
 
@@ -12,7 +20,7 @@ export interface PickableSubconnection {
   readonly inFlight: number;
 }
 
-/** There is always one. */
+/** The subconnections that are READY; never empty. */
 export type ReadySubconnections = readonly [PickableSubconnection, ...PickableSubconnection[]];
 
 /** What a picker knows of a call. A stream stays on the subconnection on which it was opened. */
@@ -56,7 +64,7 @@ export interface ChannelControl {
   /** Makes a new picker although no state has changed, and picks again for the calls that wait. */
   renewPicker(): void;
   /**
-   * Asks an endpoint for its status over this channel's own connection, where the question waits behind the channel's calls.
+   * Asks an endpoint for its status over this channel's own connection, where the request waits behind the channel's calls.
    * It fails at once unless that connection is READY. `done` is not called when the time is up, but may be called later.
    */
   askStatus?(endpoint: string, timeoutUs: number, done: (outcome: Outcome) => void): void;
@@ -74,12 +82,13 @@ export interface ChannelControl {
 export interface StreamSelection {
   /** Only those that have had a message within this time. */
   readonly activeWithinUs?: number;
-  /** At most this many, the most recently active first. */
+  /** The maximum number of streams to end, the most recently active first. */
   readonly most?: number;
 }
 
-/** How a proxy moves what is open at an endpoint: it ends that with Unavailable, and the client tries again. */
+/** A proxy moves streams and Range calls away from an endpoint by ending them with Unavailable, so that the client retries. */
 export interface ProxyControl {
+  /** The number of open streams. */
   streamsAt(endpoint: string): number;
   endStreams(endpoint: string, selection: StreamSelection): void;
   endRanges(endpoint: string): void;
@@ -101,7 +110,7 @@ export interface PolicyEnv<Declared extends OptionDeclarations = OptionDeclarati
   readonly endpoints: readonly string[];
   /** Values of the declared options, as numbers without units and with defaults filled in. */
   readonly options: OptionValues<Declared>;
-  /** Of the client's release, for the balancers that ship. Undefined: false. */
+  /** Whether round robin in the client's release of clientv3 starts at each endpoint with equal odds. Undefined: false. */
   readonly startsUniformly?: boolean | undefined;
   /** The policy's own random stream for that purpose. */
   stream(purpose: string): Stream;
@@ -129,9 +138,9 @@ export interface PickerPolicy<
 > {
   readonly name: string;
   readonly summary: string;
-  /** Where requests go: `to each in turn`. */
+  /** Says where requests go, for generated descriptions of a scenario, such as `to each in turn`. */
   readonly phrase?: Phrase;
-  /** Explains the phrase in plain words. Without it, the page shows the summary. */
+  /** Explains the phrase in plain words. Without it, the browser app shows the summary. */
   readonly explanation?: string;
   readonly options?: Declared;
   /** Contract rules that the policy breaks on purpose, by id, and why. `etcdsim check` shows them. */

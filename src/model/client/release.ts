@@ -2,7 +2,7 @@ import type { StatusCode } from '../api/index.js';
 
 /** What differs from one release of clientv3 to another. docs/reference/versions.md has a table. */
 export interface ClientRelease {
-  /** The code that it expects with a learner's refusal. Source: api/v3rpc/rpctypes/error.go. */
+  /** The status code by which the client recognises a learner's refusal. Source: api/v3rpc/rpctypes/error.go. */
   readonly learnerCode: StatusCode;
   /** Whether it repeats any call that is refused with this code, given several endpoints. Source: pull requests 17641, 17692. */
   readonly retriesAtLearners: boolean;
@@ -10,7 +10,12 @@ export interface ClientRelease {
   readonly startsUniformly: boolean;
 }
 
-/** @param version `3.6` @param patch default: the newest */
+/**
+ * The behaviour of one release of clientv3.
+ *
+ * @param version the minor release, such as `3.6`
+ * @param patch the patch number; by default the newest
+ */
 export function clientRelease(version: string, patch = Number.POSITIVE_INFINITY): ClientRelease {
   const minor = Number(version.split('.')[1]);
   return {
@@ -20,7 +25,7 @@ export function clientRelease(version: string, patch = Number.POSITIVE_INFINITY)
   };
 }
 
-/** That of a client whose settings name none. */
+/** The release of a client whose settings do not name one. */
 export const CLIENT_3_4_23 = clientRelease('3.4', 23);
 
 /** grpc-go raises a shorter keepalive time to this. Source: dialoptions.go (WithKeepaliveParams). */

@@ -1,6 +1,6 @@
 /*
- * Tells whether the clients of one program are *set up*: they have all connections that their balancers want, and each balancer's
- * first status poll has returned. A synthetic workload waits for that, in the simulator and in `verify`.
+ * Tells whether the etcd clients of one application are *set up*: they have all connections that their load balancers want, and
+ * each balancer's first status poll has returned. A synthetic workload waits for that before it sends requests.
  *
  * clientv3's dial returns with the first connection. A short run that began then would never reach a far member.
  */
@@ -13,14 +13,15 @@ export const SET_UP_LIMIT_US = 20_000_000;
 
 type AskStatus = (endpoint: string, timeoutUs: number, done: (outcome: Outcome) => void) => void;
 
+/** Observes channels and balancers by wrapping their functions. It has nothing to do with etcd's watches. */
 export class SetUpWatch {
   private readonly channels: ChannelControl[] = [];
-  /** For each balancer that has polled: by endpoint, whether any of its questions has ended. */
+  /** For each poll function that has been used: by endpoint, whether any of its requests has ended. */
   private readonly polls: Map<string, boolean>[] = [];
   private readonly startingChecks: (() => boolean)[] = [];
   private hasConnected = false;
 
-  /** @returns the control to hand to the channel's balancer */
+  /** Observes a channel's connections and polls. @returns the control to hand to the channel's balancer */
   watchChannel(control: ChannelControl): ChannelControl {
     this.channels.push(control);
     const watched = { ...control };
@@ -47,7 +48,9 @@ export class SetUpWatch {
     };
   }
 
-  /** @param shared what `policy.shared` has returned */
+  /**
+   * Also waits for a balancer that reports that it is still starting. @param shared the balancer's state, from `policy.shared`
+   */
   watchPolicy(policy: PickerPolicy, shared: unknown): void {
     if (policy.isStarting) this.startingChecks.push(() => policy.isStarting!(shared));
   }
@@ -71,7 +74,7 @@ export class SetUpWatch {
     );
   }
 
-  /** @param endpoints those to wait for; a spare member that is not running is not among them */
+  /** Whether the clients are set up. @param endpoints the members to wait for, without spare members that are not running */
   isDone(endpoints: readonly string[]): boolean {
     const isAwaited = (endpoint: string): boolean =>
       this.isConnectingTo(endpoint) || this.polls.some((hasEnded) => hasEnded.get(endpoint) === false);

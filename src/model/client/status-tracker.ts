@@ -1,3 +1,8 @@
+/*
+ * Tracks the leader for a client-side load balancer that sends writes there. The *hint* (`leader`) is the endpoint that the
+ * client believes to be the leader. The balancer reports lost connections (`disconnected`) and finished calls (`heard`).
+ */
+
 import type { Stream } from '../../engine/index.js';
 import { DOUBTFUL, type LeaderHint, MIN_INTERVAL_US, type TrackerSettings } from './leader-tracker.js';
 import type { CallEnd, PolicyEnv } from './policy.js';
@@ -5,7 +10,7 @@ import type { CallEnd, PolicyEnv } from './policy.js';
 /** As etcdctl's --command-timeout. */
 const STATUS_TIMEOUT_US = 5_000_000;
 /** The refresh time is randomly longer by up to this share, so that clients do not all ask at the same time. */
-const REFRESH_JITTER = 0.1;
+const REFRESH_JITTER_RATIO = 0.1;
 
 /** The leader that one endpoint named. */
 interface Answer {
@@ -14,7 +19,8 @@ interface Answer {
 }
 
 /**
- * Finds the leader from status answers alone, as the balancer proposed to etcd does while headers do not name the leader.
+ * Finds the leader from Status responses alone, as a balancer proposed for etcd does, since response headers do not name the
+ * leader.
  *
  * A round asks all endpoints and ends when each has answered or 5 s have passed, so an endpoint that hangs delays the
  * rest. A leader is believed if all answers name it, and if it has answered itself. When the leader fails, the hint is
@@ -30,21 +36,22 @@ export class StatusTracker implements LeaderHint {
   private hintSinceUs = 0;
   /** The responses to the current round so far. */
   private round: readonly Answer[] | undefined = undefined;
-  private askedUs = Number.NEGATIVE_INFINITY;
-  /** Number of the newest timer, which replaces all earlier ones. */
-  private timer = 0;
+  private lastRoundUs = Number.NEGATIVE_INFINITY;
+  /** The id of the newest timer. Timers cannot be cancelled, so an older timer does nothing when it fires. */
+  private newestTimerId = 0;
+  /** When the next round begins. */
   private dueUs = 0;
-  private promptly = false;
+  private isRediscoveryScheduled = false;
 
   constructor(env: PolicyEnv, settings: TrackerSettings) {
     this.env = env;
     this.settings = settings;
     this.draws = env.stream('rounds');
-    this.schedulePromptly();
+    this.scheduleRediscovery();
   }
 
   get hasPolled(): boolean {
-    return Number.isFinite(this.askedUs);
+    return Number.isFinite(this.lastRoundUs);
   }
 
   disconnected(endpoint: string): void {
@@ -59,35 +66,35 @@ export class StatusTracker implements LeaderHint {
   private invalidate(): void {
     this.leader = undefined;
     this.round = undefined;
-    if (!this.promptly) this.schedulePromptly();
+    if (!this.isRediscoveryScheduled) this.scheduleRediscovery();
   }
 
-  private schedulePromptly(): void {
+  private scheduleRediscovery(): void {
     const waitUs = Math.max(
       this.draws.uniform() * this.settings.rediscoveryUs,
-      this.askedUs + MIN_INTERVAL_US - this.env.nowUs,
+      this.lastRoundUs + MIN_INTERVAL_US - this.env.nowUs,
     );
     // If a round is due sooner, no other one is needed.
     if (this.dueUs <= this.env.nowUs || this.env.nowUs + waitUs < this.dueUs) this.schedule(waitUs);
-    this.promptly = true;
+    this.isRediscoveryScheduled = true;
   }
 
   private schedule(waitUs: number): void {
     const delayUs = Math.round(waitUs);
     this.dueUs = this.env.nowUs + delayUs;
-    const timer = ++this.timer;
+    const timer = ++this.newestTimerId;
     this.env.after(delayUs, () => {
-      if (timer === this.timer) this.ask();
+      if (timer === this.newestTimerId) this.beginRound();
     });
   }
 
-  private ask(): void {
-    this.promptly = false;
-    this.askedUs = this.env.nowUs;
+  private beginRound(): void {
+    this.isRediscoveryScheduled = false;
+    this.lastRoundUs = this.env.nowUs;
     const { endpoints } = this.env;
     const answers: Answer[] = [];
     this.round = answers;
-    let open = endpoints.length;
+    let unanswered = endpoints.length;
     const end = (): void => {
       if (this.round !== answers) return;
       this.round = undefined;
@@ -97,11 +104,11 @@ export class StatusTracker implements LeaderHint {
     for (const endpoint of endpoints) {
       this.env.askStatus(endpoint, STATUS_TIMEOUT_US, (outcome) => {
         if (outcome.kind === 'status') answers.push({ endpoint, leader: outcome.leader });
-        if (--open === 0) end();
+        if (--unanswered === 0) end();
       });
     }
     this.env.after(STATUS_TIMEOUT_US, end);
-    this.schedule(this.settings.refreshUs * (1 + REFRESH_JITTER * this.draws.uniform()));
+    this.schedule(this.settings.refreshUs * (1 + REFRESH_JITTER_RATIO * this.draws.uniform()));
   }
 }
 

@@ -1,3 +1,8 @@
+/*
+ * The client's side of an established gRPC connection. Frames are objects, whose `id` names their call or stream, and `end` is
+ * this side of the simulated TCP connection. Reading and writing take simulated CPU time in the client's process (`program`).
+ */
+
 import { BatchWriter, ByNumber, Fifo, NO_TIMER, type Program, type Simulator, type Timer } from '../../engine/index.js';
 import {
   CLIENT_ERRORS,
@@ -37,7 +42,7 @@ export interface TransportEnv {
 
 /** The subconnection that has opened a transport. */
 interface TransportOwner {
-  /** The member shuts down, and wants no new calls. */
+  /** The member has sent GOAWAY: it is shutting down, and accepts no new calls. */
   sentAway(transport: Transport): void;
   /** The connection has ended. Calls that are still open fail afterwards. */
   ended(transport: Transport): void;
@@ -54,13 +59,14 @@ export class Transport {
   private readonly arrived = new Fifo<ServerFrame>();
   /** CPU time still needed for the bytes of the frames in `arrived`, µs. */
   private unreadUs = 0;
+  /** The callbacks of the unary calls in flight, by id. */
   private readonly calls = new ByNumber<(outcome: Outcome) => void>();
   private readonly streams = new Map<number, OpenStream>();
   private keepalive: Timer = NO_TIMER;
   private lastHeardUs = 0;
   private pingedUs = 0;
   /** True while no pings are sent, because there are no calls and no streams. */
-  private dormant = false;
+  private isKeepaliveDormant = false;
 
   constructor(end: ConnectionEnd<ClientFrame, ServerFrame>, env: TransportEnv, owner: TransportOwner) {
     this.end = end;
@@ -89,7 +95,7 @@ export class Transport {
   call(frame: ClientFrame & { kind: 'call' }, done: (outcome: Outcome) => void): void {
     this.calls.add(frame.id, done);
     this.send(frame);
-    this.awaken();
+    this.resumeKeepalive();
   }
 
   cancel(id: number): void {
@@ -101,7 +107,7 @@ export class Transport {
   openStream(frame: OpeningFrame, handlers: StreamHandlers): void {
     this.streams.set(frame.id, { handlers, activeUs: this.env.simulator.nowUs });
     this.send(frame);
-    this.awaken();
+    this.resumeKeepalive();
   }
 
   /** Ends a stream from this side. The member is told, and the stream's owner gets the error. */
@@ -118,6 +124,7 @@ export class Transport {
     return this.streams.size;
   }
 
+  /** Ends the streams that had a message within `activeWithinUs`. `most` limits their number, the most recently active first. */
   endStreams(error: ErrorResponse, { activeWithinUs = Number.POSITIVE_INFINITY, most }: StreamSelection): void {
     const selected = [...this.streams].filter(
       ([, { activeUs }]) => this.env.simulator.nowUs - activeUs < activeWithinUs,
@@ -166,6 +173,7 @@ export class Transport {
   /** Wakes the reader, which processes everything that has arrived by the time it gets a core. */
   private arrive(frame: ServerFrame): void {
     this.arrived.push(frame);
+    // gRPC pings when data arrives, to estimate the bandwidth-delay product. This is not the keepalive ping.
     if (frame.kind !== 'pong') this.end.ping();
     const { program, config } = this.env;
     const { loopCpuUs, byteCpuUs = 0 } = config;
@@ -211,6 +219,7 @@ export class Transport {
       }
       case 'go-away':
         if (!this.end.open) return;
+        // A client that only measures must not delay the member's shutdown.
         if (this.env.config.isObserver) this.close();
         else this.owner.sentAway(this);
         return;
@@ -229,13 +238,13 @@ export class Transport {
   private readonly checkIfQuiet = (): void => {
     const { simulator, config } = this.env;
     if (simulator.nowUs - this.lastHeardUs < config.keepaliveTimeUs) this.armKeepalive();
-    else if (this.inFlight === 0) this.dormant = true;
+    else if (this.inFlight === 0) this.isKeepaliveDormant = true;
     else this.ping();
   };
 
-  private awaken(): void {
-    if (!this.dormant) return;
-    this.dormant = false;
+  private resumeKeepalive(): void {
+    if (!this.isKeepaliveDormant) return;
+    this.isKeepaliveDormant = false;
     this.ping();
   }
 
