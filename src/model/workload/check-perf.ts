@@ -5,7 +5,7 @@ import { LatencyRecord } from './latency-record.js';
 import { dialAll } from './load.js';
 import { workload } from './workload.js';
 
-/** Writes per second, and clients. */
+/** The write rate and the number of clients for each value of `--load`. */
 const LOADS = {
   s: { perSec: 150, clients: 50 },
   m: { perSec: 1000, clients: 200 },
@@ -21,8 +21,8 @@ const VALUE_BYTES = 1024;
 /**
  * `etcdctl check perf`: new keys at a fixed rate for a minute, and a verdict.
  *
- * One loop makes the writes and hands them to clients with one request in flight each. It waits when as many writes as there are
- * clients have not been taken yet. Source: etcd etcdctl/ctlv3/command/check.go.
+ * One loop makes the writes and hands them to clients with one request in flight each. Its queue holds one write per client,
+ * and the loop blocks while that queue is full. Source: etcd etcdctl/ctlv3/command/check.go.
  *
  * Model: `check-perf` keeps its rate exactly if the cluster is fast enough. The real tool can fail on a good cluster: in etcd's issue
  * 13455, `--load=l` reached 6643 of 8000 writes per second where `xl` reached 14,230. The cause is not known.
@@ -44,6 +44,8 @@ export const checkPerf = workload({
     const { simulator } = env;
     const { perSec, clients: clientCount } = LOADS[load];
     const clients = Array.from({ length: clientCount }, (_, i) => env.programs[0]!.newClient(`check-perf/${i + 1}`));
+
+    // The producer, and the queue through which it passes write numbers to the clients, like a buffered Go channel.
     const queuedWrites = new Fifo<number>();
     const idleClients = new Fifo<(write: number | undefined) => void>();
     let isProducerDone = false;
@@ -81,6 +83,7 @@ export const checkPerf = workload({
       for (const done of idleClients.drain()) done(undefined);
     };
 
+    // The consumers: once connected, each client sends one write at a time.
     dialAll(clients, () => {
       const record = new LatencyRecord(env);
       const report = new ToolReport(env);
@@ -100,6 +103,7 @@ export const checkPerf = workload({
         };
         spawn(work(), () => {
           if (--activeClients > 0) return;
+          // The last client to finish reports the verdict, and deletes the keys.
           const { passed, lines } = verdictOf(report.finish(), perSec);
           env.report('check_passed', 'ratio', passed ? 1 : 0);
           for (const line of lines) env.note(line);
@@ -112,7 +116,7 @@ export const checkPerf = workload({
   },
 });
 
-/** The verdict with the tool's limits and in its words. */
+/** PASS or FAIL by etcdctl's thresholds, and the lines to print. @param perSec the target write rate */
 function verdictOf({ requestsPerSec, slowestMs, stddevMs, errors }: ToolStatistics, perSec: number) {
   const checks = [
     { passed: errors === 0, text: errors === 0 ? 'no errors' : `too many errors: ${errors}` },

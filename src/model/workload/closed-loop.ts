@@ -36,9 +36,9 @@ export const closedLoop = syntheticWorkload({
     const begin = (): void => {
       compactFromAll(env, config.compactionIntervalUs);
       const load = new Load(env, 'closed-loop', config);
-      let working = callers;
+      let activeCallers = callers;
       const stopped = (): void => {
-        if (--working === 0) env.done();
+        if (--activeCallers === 0) env.done();
       };
       for (let i = 0; i < callers; i++) load.sendInTurn(clients[i % clients.length]!, thinkTimeUs, stopped);
     };

@@ -7,7 +7,7 @@ import type { WorkloadEnv } from './workload.js';
 /** The key's version counts the compactions. Its value is the revision of the last one. */
 const KEY = 'compact_rev_key';
 
-/** Makes every program compact as an apiserver does, with a client of its own. @param intervalUs 0 = never */
+/** Starts an apiserver's compaction loop in every client program, each with its own etcd client. @param intervalUs 0 = never */
 export function compactFromAll({ simulator, programs, willCompact }: WorkloadEnv, intervalUs: number): void {
   if (intervalUs === 0) return;
   willCompact?.({ fromUs: simulator.nowUs, intervalUs });
@@ -33,22 +33,22 @@ export function startCompaction(simulator: Simulator, client: EtcdClient, interv
     for (;;) {
       yield* sleep(simulator, intervalUs);
       const text = String(revision);
-      const answer = yield* call({
+      const outcome = yield* call({
         kind: 'txn',
         compares: [{ key: KEY, target: 'version', result: '=', operand: version }],
         success: [{ kind: 'put', key: KEY, value: { text, sizeBytes: text.length } }],
         failure: [{ kind: 'range', key: KEY }],
       });
-      if (answer.kind !== 'txn') continue;
-      const before = revision;
-      revision = answer.header.revision;
-      if (!answer.succeeded) {
-        version = (answer.responses[0] as RangeResponse).kvs[0]?.version ?? 0;
+      if (outcome.kind !== 'txn') continue;
+      const previousRevision = revision;
+      revision = outcome.header.revision;
+      if (!outcome.succeeded) {
+        version = (outcome.responses[0] as RangeResponse).kvs[0]?.version ?? 0;
         continue;
       }
       version++;
       // A failure does not matter, since the next compaction includes this one.
-      if (before > 0) yield* call({ kind: 'compact', revision: before });
+      if (previousRevision > 0) yield* call({ kind: 'compact', revision: previousRevision });
     }
   };
   spawn(compact());
@@ -59,11 +59,11 @@ const WATCH_DELAY_US = 1_000_000;
 
 /** Reads the revision of the last compaction, and watches it from then on. */
 export function* watchCompactions(simulator: Simulator, client: EtcdClient): Process {
-  let answer: Outcome;
+  let outcome: Outcome;
   do {
     yield* sleep(simulator, WATCH_DELAY_US);
-    answer = yield* wait<Outcome>((done) => client.request({ kind: 'range', key: KEY }, done));
-    if (answer === CLIENT_ERRORS.canceled) return;
-  } while (answer.kind !== 'range');
-  client.watch({ key: KEY, startRevision: answer.header.revision }, { events: () => {} });
+    outcome = yield* wait<Outcome>((done) => client.request({ kind: 'range', key: KEY }, done));
+    if (outcome === CLIENT_ERRORS.canceled) return;
+  } while (outcome.kind !== 'range');
+  client.watch({ key: KEY, startRevision: outcome.header.revision }, { events: () => {} });
 }

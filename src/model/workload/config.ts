@@ -11,7 +11,10 @@ export interface WorkloadConfig {
   readonly recording?: readonly TraceRecord[];
 }
 
-/** One line of a recording, with the recording's names; times in seconds from its first dial. */
+/**
+ * One line of a recording of a real apiserver's etcd requests, with the file's field names. Times are seconds since the first
+ * dial.
+ */
 export interface TraceRecord {
   /** When the request began (`t0`) and ended (`t1`). */
   readonly t0: number;
@@ -26,15 +29,18 @@ export interface TraceRecord {
   readonly lim?: number;
   readonly cnt?: boolean;
   readonly ser?: boolean;
-  /** A Txn as `TARGETS:success|failure`, with one letter per operation: `MOD:P|R`. */
+  /** A Txn as `TARGETS:success|failure`, with one letter per operation (P put, R range, D delete): `MOD:P|R`. */
   readonly ops?: string;
   /** Whether a Txn's comparison was true. */
   readonly ok?: boolean | 'T' | 'F';
+  /** The number of keys or events in the response. */
   readonly n?: number;
   /** The size of the request, bytes. */
   readonly rb?: number;
+  /** The size of the response, bytes. */
   readonly pb?: number;
   readonly rev?: number;
+  /** The user, verb and path of the Kubernetes API call that caused the request. */
   readonly user?: string;
   readonly verb?: string;
   readonly path?: string;

@@ -1,3 +1,11 @@
+/*
+ * Traces the critical path of a simulated process (a generator): the sequence of waits that decided when it ended.
+ *
+ * Each process carries the path that led to it in its *context*, a value that it inherits from whichever process spawns or
+ * wakes it. So a process that waits for several others continues the path of the last one to finish. Outside `tracePath`,
+ * nothing is recorded. A *frozen* watch is open but delivers nothing.
+ */
+
 import {
   currentContext,
   inContext,
@@ -8,11 +16,6 @@ import {
   wait,
 } from '../../engine/index.js';
 import type { Request, WatchEvent } from '../api/index.js';
-
-/*
- * The critical path of a process: the chain of waits that decided when it ended. Each process carries the path that led to it as its
- * context, so one that waits for several others continues the path of the last. Outside `tracePath`, these functions do nothing.
- */
 
 /** A request to etcd, a new connection, or a back-off: the pause after an error, or the wait for a frozen watch. */
 export type Awaited = Request | 'connection' | 'back-off';
@@ -30,18 +33,19 @@ export interface CriticalPath {
   readonly waits: readonly Wait[];
 }
 
+/** The state that all paths of one `tracePath` call share. */
 interface Trace {
   readonly simulator: Simulator;
-  /** By the text of the value that was written: the writer's path up to the present. */
+  /** For each written value, by its text: a function that returns the writer's path up to now. */
   readonly writers: Map<string, () => Path>;
   isOver: boolean;
 }
 
-/** A list from the latest wait backwards. Paths share their common beginning. */
+/** A linked list of waits, newest first. Paths share their common beginning. */
 interface Path {
   readonly trace: Trace;
   readonly last?: Wait;
-  readonly before?: Path;
+  readonly previous?: Path;
 }
 
 function currentPath(): Path | undefined {
@@ -49,18 +53,18 @@ function currentPath(): Path | undefined {
   return path?.trace.isOver ? undefined : path;
 }
 
-function extended(before: Path, awaited: Awaited, fromUs: number): Path {
-  return { trace: before.trace, last: { awaited, fromUs, toUs: before.trace.simulator.nowUs }, before };
+function appendWait(previous: Path, awaited: Awaited, fromUs: number): Path {
+  return { trace: previous.trace, last: { awaited, fromUs, toUs: previous.trace.simulator.nowUs }, previous };
 }
 
-/** Runs a process to its end. */
+/** Runs a process to its end, and returns its critical path. */
 export function tracePath(simulator: Simulator, process: Process): Process<CriticalPath> {
   return wait((done) => {
     const fromUs = simulator.nowUs;
     const trace: Trace = { simulator, writers: new Map(), isOver: false };
     const finish = (): void => {
       const waits: Wait[] = [];
-      for (let path = currentPath(); path?.last !== undefined; path = path.before) waits.push(path.last);
+      for (let path = currentPath(); path?.last !== undefined; path = path.previous) waits.push(path.last);
       trace.isOver = true;
       inContext(undefined, () => done({ fromUs, toUs: simulator.nowUs, waits: waits.reverse() }));
     };
@@ -68,15 +72,15 @@ export function tracePath(simulator: Simulator, process: Process): Process<Criti
   });
 }
 
-/** Adds a wait to the path of its process. */
+/** Wraps `waiting` so that its duration is added to the running process's path, as a wait for `awaited`. */
 export function onPath<Result>(awaited: Awaited, waiting: Process<Result>): Process<Result> {
   const path = currentPath();
-  return path === undefined ? waiting : record(path, awaited, waiting);
+  return path === undefined ? waiting : recordWait(path, awaited, waiting);
 }
 
-function* record<Result>(path: Path, awaited: Awaited, waiting: Process<Result>): Process<Result> {
+function* recordWait<Result>(path: Path, awaited: Awaited, waiting: Process<Result>): Process<Result> {
   const fromUs = path.trace.simulator.nowUs;
-  const untilNow = (): Path => extended(path, awaited, fromUs);
+  const untilNow = (): Path => appendWait(path, awaited, fromUs);
   const write = typeof awaited === 'object' && awaited.kind === 'txn' ? awaited.success[0] : undefined;
   if (write?.kind === 'put') path.trace.writers.set(write.value.text, untilNow);
   const result = yield* waiting;
@@ -84,7 +88,7 @@ function* record<Result>(path: Path, awaited: Awaited, waiting: Process<Result>)
   return result;
 }
 
-/** A wait for a watch cache takes a progress interval and an RTT. One that takes this long has met a frozen watch. */
+/** A wait for a watch cache normally takes a progress interval and an RTT. A longer wait than this indicates a frozen watch. */
 const FROZEN_US = 1_000_000;
 
 /** Adds a wait for a watch cache to the path, if etcd is to blame for its length. */
@@ -94,12 +98,12 @@ export function* onPathIfFrozen<Result>(waiting: Process<Result>): Process<Resul
   const { simulator } = path.trace;
   const fromUs = simulator.nowUs;
   const result = yield* waiting;
-  if (simulator.nowUs - fromUs > FROZEN_US) replaceContext(extended(path, 'back-off', fromUs));
+  if (simulator.nowUs - fromUs > FROZEN_US) replaceContext(appendWait(path, 'back-off', fromUs));
   return result;
 }
 
 /** Lets the listener of a watch continue the path of whoever wrote the object. */
-export function followingWriters(listener: (event: WatchEvent) => void): (event: WatchEvent) => void {
+export function withWriterPath(listener: (event: WatchEvent) => void): (event: WatchEvent) => void {
   const path = currentPath();
   if (path === undefined) return listener;
   return (event) => inContext(path.trace.writers.get(event.kv.value.text)?.() ?? path, () => listener(event));

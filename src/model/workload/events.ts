@@ -1,4 +1,4 @@
-/** What a workload tells about its progress. */
+/** The events that a workload publishes about its progress. */
 export type WorkloadEvent = MilestoneEvent | ComponentEvent;
 
 export type ApiVerb = 'get' | 'list' | 'create' | 'update' | 'delete';
@@ -55,7 +55,7 @@ export interface ApiCallEnd {
   /** As in HTTP, such as `PUT`. */
   readonly verb: string;
   readonly resource: string;
-  /** HTTP's status. */
+  /** The HTTP status code. */
   readonly code: number;
   readonly tookUs: number;
 }
@@ -76,7 +76,7 @@ export type ComponentEvent =
 interface ComponentChange<Kind> {
   readonly atUs: number;
   readonly kind: Kind;
-  /** `controller manager`, `scheduler` */
+  /** Either `controller manager` or `scheduler`. */
   readonly component: string;
   /** Number of the machine that it runs on, from 0. */
   readonly machine: number;

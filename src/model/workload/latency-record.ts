@@ -1,3 +1,9 @@
+/*
+ * Records the requests of the *synthetic* workloads: load generators that call etcd directly, without Kubernetes.
+ * Each request is also registered in `env.openRequests`, the run's list of requests in flight, under a `RequestKind` that names
+ * the metrics to which it contributes.
+ */
+
 import type { Outcome, Request } from '../api/index.js';
 import type { EtcdClient } from '../client/index.js';
 import { LongestGap } from './longest-gap.js';
@@ -6,25 +12,28 @@ import { OPERATION_NAMES } from './operation-source.js';
 import { SO_FAR, type WorkloadEnv } from './workload.js';
 
 const REQUEST_NAMES = [...OPERATION_NAMES, 'list', 'lease_grant', 'lease_keep_alive', 'compact'] as const;
-/** What the latencies of requests are called: `put` has `put_latency`. */
+/** The name of a request in metrics: the latency of `put` is reported as `put_latency`. */
 export type RequestName = (typeof REQUEST_NAMES)[number];
 
 /** A request of a synthetic workload. */
 export interface NamedRequest {
   readonly name: RequestName;
   readonly request: Request;
-  /** Default: the one that all requests of its name have. */
+  /** Default: `requestKind(name)`. */
   readonly kind?: RequestKind;
 }
 
-/** @param stream the stream of a `mixed` workload that sends it, which has metrics of its own */
+/**
+ * The metrics to which requests of this name contribute.
+ * @param stream the sending stream of a `mixed` workload, which has metrics of its own
+ */
 export function requestKind(name: RequestName, stream?: string): RequestKind {
-  const ofStream = (metric: string): readonly string[] => (stream === undefined ? [] : [`${metric}_${stream}`]);
+  const streamMetrics = (metric: string): readonly string[] => (stream === undefined ? [] : [`${metric}_${stream}`]);
   return {
     name: stream === undefined ? name : `${stream}/${name}`,
     counter: 'unanswered',
-    latencies: [`${name}_latency`, 'wait', ...ofStream('latency')],
-    errors: ['errors', ...ofStream('errors')],
+    latencies: [`${name}_latency`, 'wait', ...streamMetrics('latency')],
+    errors: ['errors', ...streamMetrics('errors')],
   };
 }
 
@@ -74,7 +83,7 @@ export class LatencyRecord {
     client.request(request, this.begin({ name, kind, request }, done), timeoutUs);
   }
 
-  /** A request is being sent. @returns a callback that records its outcome, and then calls `done` */
+  /** Records the start of a request. @returns a callback that records its outcome, and then calls `done` */
   begin(
     { name, kind, request }: { readonly name: RequestName; readonly kind: RequestKind; readonly request?: Request },
     done: (outcome: Outcome) => void,

@@ -1,4 +1,4 @@
-/* Notes in the timeline that verdicts and the playground recognise. */
+/* Lines of a run's timeline that are defined once, because the run's summary and the browser UI recognise them by their text. */
 
 export const ALL_NODES_READY = 'all nodes are Ready again';
 

@@ -4,7 +4,10 @@ import { Load } from './load.js';
 import { OPERATION_OPTIONS } from './operation-source.js';
 import { syntheticWorkload } from './synthetic.js';
 
-/** Requests at a given rate, however many are in flight. Each program has one client, and the clients take turns. */
+/**
+ * Sends requests at a given rate, however many are in flight. Each client program has one etcd client; they are used round
+ * robin.
+ */
 export const openLoop = syntheticWorkload({
   kind: 'open-loop',
   summary: 'requests at a given rate, Poisson or evenly spaced, however many are in flight',

@@ -1,24 +1,30 @@
+/*
+ * The interface through which a workload registers its *open* (in-flight) requests. Latency and error metrics only count
+ * requests that have ended, so each request names the metrics from which it is missing if it is still unanswered when the run
+ * ends.
+ */
+
 import type { Request } from '../api/index.js';
 
 /** A class of requests with similar latency, and the metrics that count them once they have ended. */
 export interface RequestKind {
-  /** Unique in the run. It is not read before the request or the run ends. */
+  /** Unique in the run. The name is not read before the request or the run ends. */
   readonly name: string;
-  /** The metric that counts the unanswered ones; undefined for work that consists of other requests, such as a pod's start. */
+  /** The metric that counts unanswered requests of this kind; undefined for work made of other requests, such as a pod's start. */
   readonly counter: 'unanswered' | 'api_calls_unanswered' | undefined;
-  /** Whether it is a call of a user of Kubernetes, which `user_calls_unanswered` counts too. */
+  /** Whether these are a user's calls of the Kubernetes API, which `user_calls_unanswered` counts too. */
   readonly isUsers?: boolean;
-  /** The sampled metrics that get its duration. `*` stands for any text. */
+  /** The names of the latency metrics that include the request's duration. `*` is a wildcard. */
   readonly latencies: readonly string[];
-  /** The counts that include it if it fails or is slow. `*` stands for any text. */
+  /** The names of the counters that include the request if it fails or is slow. `*` is a wildcard. */
   readonly errors: readonly string[];
-  /** Nobody waits for the requests of a program that has stopped. Default: a caller that never stops. */
+  /** The sending program. Once it has stopped, nobody waits for its requests. Default: a caller that never stops. */
   readonly caller?: { readonly isUp: boolean };
 }
 
 /**
- * Where a workload registers each of its requests, watches aside. The run derives the metric `wait`, the series over time and the CDF
- * from these calls, and counts the requests that never end.
+ * Where a workload registers each of its requests, watches aside. The run derives the time series, the latency CDF and the
+ * metric `wait` (latency including failed requests) from these calls, and counts the requests that never end.
  */
 export interface OpenRequests {
   /**

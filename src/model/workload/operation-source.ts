@@ -1,3 +1,9 @@
+/*
+ * Generates the requests of the simple load generators, by drawing from a weighted *mix* of operations such as
+ * `{ put: 1, lget: 9 }`, and declares the scenario options for that. A simulated value has no real content: only a short
+ * identifying `text` and a size.
+ */
+
 import { invariant, type OptionValues, type Stream, type Streams } from '../../engine/index.js';
 import type { Request } from '../api/index.js';
 
@@ -44,7 +50,7 @@ export const OPERATION_OPTIONS = {
   ...COLD_START_OPTION,
 } as const;
 
-/** Relative weights, at least one above 0, and the sizes and number of keys. */
+/** The operations' relative weights (at least one above 0), the key and value sizes, and the number of keys. */
 export type OperationMix = Pick<
   OptionValues<typeof OPERATION_OPTIONS>,
   'operations' | 'keySizeBytes' | 'valueSizeBytes' | 'keySpace'

@@ -15,23 +15,24 @@ export const CONTROLLER_LIMIT: RateLimit = { intervalUs: 50_000, burst: 30 };
 export class RateLimitClock {
   /** When a request last found the whole burst available. */
   lastFullUs = 0;
-  /** The critical path that led to that request. Callers that trace one set and read it. */
+  /** The tracing context (critical-path.ts) of the request at `lastFullUs`. Only callers set and read it. */
   lastFullContext: object | undefined = undefined;
   private readonly limit: RateLimit;
+  /** When the next unused token becomes available; in the past while the bucket holds tokens. */
   private nextTokenUs = Number.NEGATIVE_INFINITY;
 
   constructor(limit: RateLimit) {
     this.limit = limit;
   }
 
-  /** Takes a request that was recorded at `sentUs`. @returns when the limit would have let it pass, <= sentUs */
+  /** Takes a token for a request that a recording shows at `sentUs`. @returns when that token became available, <= sentUs */
   observe(sentUs: number): number {
     const freeUs = Math.min(Math.max(this.nextTokenUs, this.oldestTokenUs(sentUs)), sentUs);
     this.take(sentUs);
     return freeUs;
   }
 
-  /** @returns when a request made at `askedUs` may pass, >= askedUs */
+  /** Takes a token for a request made at `askedUs`. @returns when the request may pass, >= askedUs */
   take(askedUs: number): number {
     if (this.nextTokenUs <= this.oldestTokenUs(askedUs)) {
       this.nextTokenUs = this.oldestTokenUs(askedUs);

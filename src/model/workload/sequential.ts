@@ -6,9 +6,9 @@ import { OPERATION_OPTIONS } from './operation-source.js';
 import { syntheticWorkload } from './synthetic.js';
 
 /** How long the end of the run waits for the last writes' events, µs. */
-const LAST_EVENT_PATIENCE_US = 10_000_000;
+const LAST_EVENT_TIMEOUT_US = 10_000_000;
 
-/** One request in flight, from one client of the first program, and optional watchers. */
+/** A single client sends one request at a time. Optional watchers measure the latency of the resulting events. */
 export const sequential = syntheticWorkload({
   kind: 'sequential',
   summary: 'one request in flight; optional watchers measure event latency',
@@ -37,7 +37,7 @@ export const sequential = syntheticWorkload({
     const begin = (): void => {
       compactFromAll(env, config.compactionIntervalUs);
       new Load(env, 'sequential', config, events).sendInTurn(client, config.thinkTimeUs, () =>
-        events.whenAllSeen(LAST_EVENT_PATIENCE_US, () => env.done()),
+        events.whenAllSeen(LAST_EVENT_TIMEOUT_US, () => env.done()),
       );
     };
     return { clients: [client, ...events.clients], open: (opened) => events.open(opened), begin };

@@ -3,7 +3,7 @@ import { currentContext, type Process, type Simulator, wait } from '../../engine
 /** An event that happens once. Whoever waits for it continues at that moment, or at once if it has happened already. */
 export class Signal {
   fired = false;
-  /** The context of the process that fired it. A process that polls `fired` adopts it, to continue the critical path. */
+  /** The tracing context (critical-path.ts) of the process that fired the signal, for processes that poll `fired` to adopt. */
   context: object | undefined = undefined;
   private waiting: (() => void)[] = [];
 
@@ -24,7 +24,7 @@ export class Signal {
     return wait<void>((done) => this.whenFired(done));
   }
 
-  /** @returns whether it has fired within that time */
+  /** Waits with a timeout. @returns whether the signal fired in time */
   waitAtMost(simulator: Simulator, timeoutUs: number): Process<boolean> {
     return wait<boolean>((done) => {
       let isOver = false;

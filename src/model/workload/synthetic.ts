@@ -24,6 +24,10 @@ interface SyntheticWorkload<Declared extends OptionDeclarations> extends Omit<Wo
   newLoad(env: WorkloadEnv, options: OptionValues<Declared>): ClientLoad;
 }
 
+/**
+ * Builds a workload from `newLoad`, by adding `start` and `prepare`. `prepare` runs before the measured time, and passes to
+ * `ready` the function to call at 0 s.
+ */
 export function syntheticWorkload<const Declared extends OptionDeclarations & typeof COLD_START_OPTION>({
   newLoad,
   ...declaration

@@ -19,7 +19,7 @@ interface AdmissionParts {
   readonly readNamespace: (namespace: string) => Process<boolean>;
 }
 
-/** What an apiserver looks up before it creates an object in a namespace. */
+/** Admission control as etcd sees it: the reads that an apiserver makes before it creates an object in a namespace. */
 export class Admission {
   private readonly parts: AdmissionParts;
   private readonly lookUps = new Map<string, LookUp>();
@@ -40,7 +40,7 @@ export class Admission {
   }
 
   /**
-   * A namespace that was just created may be missing in the cache. Then its watch gets a moment, and after that, etcd is asked.
+   * A namespace that was just created may be missing in the cache. The apiserver then waits briefly, and falls back to etcd.
    *
    * Source: apiserver/pkg/admission/plugin/namespace/lifecycle. Callers try again if there is no such namespace.
    */
@@ -52,7 +52,7 @@ export class Admission {
     }
   }
 
-  /** Lists what restricts a namespace, unless that was done recently. Creates at the same time share one list. */
+  /** Lists a namespace's quotas or limit ranges, unless that was done recently. Concurrent creates share one list. */
   private *lookUp(resource: 'resourcequotas' | 'limitranges', namespace: string): Process {
     const { simulator, list } = this.parts;
     const name = `${resource}/${namespace}`;

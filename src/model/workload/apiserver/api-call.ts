@@ -1,3 +1,9 @@
+/*
+ * The apiserver's handlers for the Kubernetes API verbs, reduced to their use of etcd and of the watch cache.
+ * An object has no real content: only a size, and a `state` with the few fields that simulated controllers read.
+ * `apiserver.release` holds the behaviour that differs between Kubernetes versions.
+ */
+
 import { type Process, spawn } from '../../../engine/index.js';
 import {
   CLIENT_ERRORS,
@@ -46,7 +52,7 @@ export interface ObjectChange<State> {
 /** The update that begins a graceful deletion. A pod's kubelet completes it when the containers have stopped. */
 interface DeletionMark<State> extends ObjectChange<State> {
   /** Whether the object is removed at once, without finalizers or a grace period. */
-  readonly isLast: (state: State) => boolean;
+  readonly removesAtOnce: (state: State) => boolean;
 }
 
 type Read = KeyValue | 'missing' | 'failed';
@@ -55,8 +61,11 @@ const DONE: ApiCallResult = { kind: 'done' };
 const NOT_FOUND: ApiCallResult = { kind: 'not-found' };
 const CONFLICT: ApiCallResult = { kind: 'conflict' };
 
-/** A list takes a seat for this many bytes, and one from the cache is streamed. Source: flowcontrol/request/list_work_estimator.go. */
-const LIST_BYTES = { perSeat: 100_000, mostAtOnce: 1_000_000 } as const;
+/**
+ * In API Priority and Fairness, a list takes one seat per `perSeat` bytes. A list from the cache is streamed, so at most
+ * `maxInMemory` bytes count. Source: flowcontrol/request/list_work_estimator.go.
+ */
+const LIST_BYTES = { perSeat: 100_000, maxInMemory: 1_000_000 } as const;
 
 /**
  * One API call, as the apiserver turns it into requests to etcd.
@@ -84,18 +93,18 @@ export class ApiCall {
   }
 
   /** How much longer the caller waits, µs. */
-  get patienceUs(): number {
+  get callerTimeLeftUs(): number {
     return Math.max(this.callerDeadlineUs - this.apiserver.nowUs, 0);
   }
 
-  /** The call reaches the apiserver, whose own deadline begins. */
+  /** Starts the apiserver's own timeout, when the call reaches the apiserver. */
   arrive(): void {
     const timeoutUs = this.verb === 'get' || this.verb === 'list' ? API_TIMEOUT_US : WRITE_TIMEOUT_US;
     this.deadlineUs = Math.min(this.callerDeadlineUs, this.apiserver.nowUs + timeoutUs);
   }
 
   get(resource: string, name: string): Process<ApiCallResult> {
-    return this.declare('get', resource, this.getting(resource, name));
+    return this.declare('get', resource, this.handleGet(resource, name));
   }
 
   /** A consistent list of all objects. @param limit objects per page; 0: all at once */
@@ -103,25 +112,25 @@ export class ApiCall {
     const cache = this.apiserver.cache(resource);
     const [sample] = cache.all();
     const bytes = Math.min(cache.size, limit || cache.size) * (sample?.value.sizeBytes ?? 0);
-    this.seats = Math.max(1, Math.ceil(Math.min(bytes, LIST_BYTES.mostAtOnce) / LIST_BYTES.perSeat));
-    return this.declare('list', resource, this.listing(resource, limit));
+    this.seats = Math.max(1, Math.ceil(Math.min(bytes, LIST_BYTES.maxInMemory) / LIST_BYTES.perSeat));
+    return this.declare('list', resource, this.handleList(resource, limit));
   }
 
-  /** @param admission what the apiserver looks up first */
+  /** @param admission the admission checks to run before the write */
   create<State>(resource: string, object: NewObject<State>, admission?: Process): Process<ApiCallResult> {
-    return this.declare('create', resource, this.creating(resource, object, admission));
+    return this.declare('create', resource, this.handleCreate(resource, object, admission));
   }
 
   update<State>(resource: string, name: string, change: ObjectChange<State>): Process<ApiCallResult> {
-    return this.declare('update', resource, this.updating(resource, name, change));
+    return this.declare('update', resource, this.handleUpdate(resource, name, change));
   }
 
-  /** Deletes an object at once, or only marks it. @param mark if given, this is written first */
+  /** Deletes an object. @param mark an update to write first; the object is then only removed if `mark.removesAtOnce` says so */
   delete<State>(resource: string, name: string, mark?: DeletionMark<State>): Process<ApiCallResult> {
-    return this.declare('delete', resource, this.deleting(resource, name, mark));
+    return this.declare('delete', resource, this.handleDelete(resource, name, mark));
   }
 
-  /** Creates an event, or changes one that is repeated. @param client the version of the events' API */
+  /** Creates an Event, or updates a repeated Event. @param client the name of the etcd client: `events` or `events.v1` */
   recordEvent(client: string, event: WrittenObject, isRepeated: boolean): Process<ApiCallResult> {
     const work = this.apiserver.recordEvent(event, client, isRepeated);
     return this.declare(isRepeated ? 'update' : 'create', resourceOf(client), this.withinDeadline(work));
@@ -133,7 +142,7 @@ export class ApiCall {
     return work;
   }
 
-  private *getting(resource: string, name: string): Process<ApiCallResult> {
+  private *handleGet(resource: string, name: string): Process<ApiCallResult> {
     return this.resultOf(yield* this.read(resource, keyOf(resource, name)));
   }
 
@@ -141,7 +150,7 @@ export class ApiCall {
    * A cache that is not ready rejects a list without a limit. A list with a limit goes to etcd, as does one for which the cache
    * does not catch up in time. Source: apiserver/pkg/storage/cacher/delegator.go.
    */
-  private *listing(resource: string, limit: number): Process<ApiCallResult> {
+  private *handleList(resource: string, limit: number): Process<ApiCallResult> {
     const { apiserver } = this;
     const cache = apiserver.cache(resource);
     if (apiserver.release.listsFromCache && cache.isReady) {
@@ -157,7 +166,11 @@ export class ApiCall {
   }
 
   /** If the object exists already, the apiserver reads it, to see whether it is being deleted. */
-  private *creating<State>(resource: string, object: NewObject<State>, admission?: Process): Process<ApiCallResult> {
+  private *handleCreate<State>(
+    resource: string,
+    object: NewObject<State>,
+    admission?: Process,
+  ): Process<ApiCallResult> {
     const admitted = admission === undefined ? DONE : yield* this.withinDeadline(admission);
     if (admitted.kind === 'failed') return admitted;
     const { name, state, sizeBytes } = object;
@@ -171,22 +184,22 @@ export class ApiCall {
     });
     if (outcome.kind !== 'txn') return this.lastFailure;
     if (outcome.succeeded) return resultOfWrite(key, value, { revision: outcome.header.revision });
-    const present = yield* this.read(resource, key);
-    return present === 'failed' ? this.lastFailure : { kind: 'exists' };
+    const existing = yield* this.read(resource, key);
+    return existing === 'failed' ? this.lastFailure : { kind: 'exists' };
   }
 
   /**
-   * Changes an object, starting from the version in the apiserver's cache. Only if that leads to a refusal or to no change, the
-   * apiserver asks etcd whether there is a newer one. Source: store.GuaranteedUpdate.
+   * Changes an object, starting from the version in the apiserver's cache. If that version is missing, conflicts or needs no
+   * change, it may be stale, so the apiserver reads the object again. Source: store.GuaranteedUpdate.
    */
-  private *updating<State>(
+  private *handleUpdate<State>(
     resource: string,
     name: string,
     { seen, change, sizeOf }: ObjectChange<State>,
   ): Process<ApiCallResult> {
     let key = keyOf(resource, name);
     let current: Read = this.apiserver.cache(resource).get(key) ?? 'missing';
-    // One string for all versions takes less memory, and maps find it sooner than an equal one.
+    // Reuse the cached key string: that saves memory, and makes map lookups faster.
     if (typeof current !== 'string') key = current.key;
     let isFromCache = true;
     for (;;) {
@@ -218,13 +231,13 @@ export class ApiCall {
     }
   }
 
-  private *deleting<State>(resource: string, name: string, mark?: DeletionMark<State>): Process<ApiCallResult> {
+  private *handleDelete<State>(resource: string, name: string, mark?: DeletionMark<State>): Process<ApiCallResult> {
     const key = keyOf(resource, name);
     const first = yield* this.read(resource, key);
     if (typeof first === 'string') return this.resultOf(first);
     if (mark !== undefined) {
-      const marked = yield* this.updating(resource, name, mark);
-      if (marked.kind !== 'ok' || !mark.isLast((first.value as ApiObject<State>).state)) return marked;
+      const marked = yield* this.handleUpdate(resource, name, mark);
+      if (marked.kind !== 'ok' || !mark.removesAtOnce((first.value as ApiObject<State>).state)) return marked;
     }
     const cached = this.apiserver.release.deletesFromCache ? this.apiserver.cache(resource).get(key) : undefined;
     let current: Read = cached ?? (yield* this.read(resource, key));
@@ -263,10 +276,10 @@ export class ApiCall {
 
   private *send(resource: string, kind: ApiVerb | 'revision', request: Request): Process<Outcome> {
     const { apiserver } = this;
-    const leftUs = this.deadlineUs - apiserver.nowUs;
-    if (leftUs > 0 && kind !== 'delete') apiserver.tally[kind] = (apiserver.tally[kind] ?? 0) + 1;
+    const remainingUs = this.deadlineUs - apiserver.nowUs;
+    if (remainingUs > 0 && kind !== 'delete') apiserver.tally[kind] = (apiserver.tally[kind] ?? 0) + 1;
     const outcome =
-      leftUs > 0 ? yield* apiserver.send(resource, kind, request, leftUs) : CLIENT_ERRORS.deadlineExceeded;
+      remainingUs > 0 ? yield* apiserver.send(resource, kind, request, remainingUs) : CLIENT_ERRORS.deadlineExceeded;
     if (outcome.kind === 'error') this.lastFailure = { kind: 'failed', cause: causeOf(outcome) };
     return outcome;
   }

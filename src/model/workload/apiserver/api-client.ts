@@ -1,3 +1,11 @@
+/*
+ * Simulates a Kubernetes API call from end to end: client-go's rate limit and retries, the connection, API Priority and
+ * Fairness (in which a call occupies *seats* of its priority level), and the apiserver's handler.
+ *
+ * The *probe* is a synthetic user that calls at fixed rates and never retries. A *silent* apiserver has lost power, so
+ * connections to it hang instead of being refused.
+ */
+
 import { type Process, type Simulator, sleep, wait } from '../../../engine/index.js';
 import type { ApiCaller, ApiVerb } from '../events.js';
 import type { RequestKind } from '../open-requests.js';
@@ -14,7 +22,7 @@ import { API_TIMEOUT_US } from './timing.js';
 export interface CallObserver {
   /** @returns the call's number for `ended` */
   sent(call: ApiCall, caller: ApiCaller): number;
-  /** Reports how long a client's token bucket has not been full. */
+  /** Reports the time since a client's token bucket was last full. */
   limited?(forUs: number): void;
   /** API Priority and Fairness has rejected an attempt. */
   throttled?(): void;
@@ -70,7 +78,7 @@ export function isUser(caller: ApiCaller): boolean {
 
 /** How long it takes to learn that nobody listens at an address, µs. */
 const REFUSED_US = 1_000;
-/** A person's pause after a failed call, µs. */
+/** A user's pause before retrying a failed call, µs. */
 const RETRY_US = 2_000_000;
 /**
  * How long a call waits for a machine without power, µs. Users open a new connection; client-go pings the one that it has.
@@ -86,6 +94,7 @@ const UNREACHABLE: ApiCallResult = { kind: 'failed', cause: 'unreachable' };
 const TIMED_OUT: ApiCallResult = { kind: 'failed', cause: 'timeout' };
 const THROTTLED: ApiCallResult = { kind: 'failed', cause: 'throttled', retryAfterUs: 1_000_000 };
 
+/** The metrics to which every call contributes. */
 const METRICS = { latencies: ['api_latency'], errors: ['api_calls_failed', 'api_calls_over_1s'] };
 const USER_METRICS = {
   latencies: [...METRICS.latencies, 'user_latency'],
@@ -138,6 +147,8 @@ export class ApiClient {
       yield* sleep(simulator, REFUSED_US);
       return UNREACHABLE;
     }
+
+    // Send the call, and retry while the response has a Retry-After that ends before the deadline.
     const startUs = simulator.nowUs;
     const { apiserver } = this;
     const call = new ApiCall(apiserver, startUs + timeoutUs);
@@ -150,7 +161,7 @@ export class ApiClient {
       retriesLeft > 0 && answer.kind === 'failed';
       retriesLeft--
     ) {
-      if (answer.retryAfterUs === undefined || answer.retryAfterUs >= call.patienceUs) break;
+      if (answer.retryAfterUs === undefined || answer.retryAfterUs >= call.callerTimeLeftUs) break;
       yield* sleep(simulator, answer.retryAfterUs);
       answer = yield* this.attempt(call, request(call));
     }
@@ -163,7 +174,7 @@ export class ApiClient {
   }
 
   /** Retries a call until it succeeds or fails permanently. */
-  *insist(request: (call: ApiCall) => Process<ApiCallResult>): Process<ApiCallResult> {
+  *callWithRetries(request: (call: ApiCall) => Process<ApiCallResult>): Process<ApiCallResult> {
     for (;;) {
       const answer = yield* this.call(request);
       if (answer.kind !== 'failed') return answer;
@@ -171,16 +182,17 @@ export class ApiClient {
     }
   }
 
+  /** Sends the call once, as soon as the connection has room for it. */
   private *attempt(call: ApiCall, handler: Process<ApiCallResult>): Process<ApiCallResult> {
     const { apiserver } = call;
     const connection = this.connectionTo(apiserver);
-    if (connection?.tryTake(1) === false && !(yield* connection.await(1, call.patienceUs))) return TIMED_OUT;
+    if (connection?.tryTake(1) === false && !(yield* connection.await(1, call.callerTimeLeftUs))) return TIMED_OUT;
     const answer = yield* wait<ApiCallResult | undefined>((done) =>
       apiserver.accept(this.serveAttempt(call, handler), done),
     );
     if (answer === undefined && apiserver.isSilent) {
       const silenceUs = isUser(this.parts.caller) ? SILENCE_US.connecting : SILENCE_US.connected;
-      yield* apiserver.hungUp.waitAtMost(this.simulator, Math.min(silenceUs, call.patienceUs));
+      yield* apiserver.hungUp.waitAtMost(this.simulator, Math.min(silenceUs, call.callerTimeLeftUs));
     }
     connection?.give(1);
     return answer ?? UNREACHABLE;
@@ -194,7 +206,7 @@ export class ApiClient {
     const width = level === undefined ? 0 : flowControl.width(level, call.seats);
     call.arrive();
     if (seats?.tryTake(width) === false) {
-      if (!(yield* seats.await(width, Math.ceil(Math.min(call.patienceUs, API_TIMEOUT_US) / 4)))) {
+      if (!(yield* seats.await(width, Math.ceil(Math.min(call.callerTimeLeftUs, API_TIMEOUT_US) / 4)))) {
         this.parts.record.throttled?.();
         return THROTTLED;
       }

@@ -13,18 +13,24 @@ interface ApiWatchParts {
   readonly record: WatchObserver;
   /** Whether its client still runs. */
   readonly isOn: () => boolean;
-  /** The watch is open, and its client has to catch up with the apiserver's cache. */
+  /** Called whenever the watch has opened, so that the client can catch up with the apiserver's cache. */
   readonly opened?: (apiserver: Apiserver) => void;
   /** The pause before every new attempt; default: client-go's back-off. */
   readonly pauseUs?: number;
 }
 
-/** Each pause is up to twice as long, at random. Source: client-go/tools/cache/reflector.go (backoffManager). */
+/**
+ * Exponential back-off; jitter makes each pause up to twice as long. Source: client-go/tools/cache/reflector.go
+ * (backoffManager).
+ */
 const BACKOFF = { firstUs: 800_000, maxUs: 30_000_000, resetUs: 120_000_000 } as const;
 /** How often client-go repeats a request whose response has Retry-After. Source: client-go/rest/request.go. */
 export const MAX_RETRIES = 10;
 
-/** Retry-After grows with the time that a cache has been unready. Source: apiserver/pkg/storage/cacher/util.go. */
+/**
+ * The Retry-After of a cache that has been unready for t seconds: floor(min(30, e^(0.06 t))) seconds. Source:
+ * apiserver/pkg/storage/cacher/util.go.
+ */
 export function retryAfterUs(unreadyUs: number): number {
   return 1e6 * Math.floor(Math.min(30, exp((0.06 * Math.min(unreadyUs, 60e6)) / 1e6)));
 }
@@ -39,7 +45,7 @@ export function retryAfterUs(unreadyUs: number): number {
  * large cluster, these lists load the apiservers and delay recovery.
  */
 export class ApiWatch {
-  /** Where the watch is open; undefined: nowhere. */
+  /** The apiserver at which the watch is open; undefined while it is closed. */
   at: Apiserver | undefined = undefined;
   private readonly parts: ApiWatchParts;
   /** The last revision that the client has seen; undefined: it has to list first. */
@@ -54,7 +60,7 @@ export class ApiWatch {
     this.parts = parts;
   }
 
-  /** Watches from now on, also if the watch was open elsewhere. */
+  /** Opens the watch, after closing it if it is already open. */
   open(): void {
     this.stop();
     this.attempt(this.generation);
@@ -82,6 +88,7 @@ export class ApiWatch {
     if (generation !== this.generation || !isOn()) return;
     const apiserver = this.parts.apiserver();
     const cache = this.cacheAt(apiserver);
+    // The watch succeeds if the client lists first, or resumes from a revision that is not older than the cache's last list.
     if (apiserver.accepts && cache.isReady && (this.revision ?? cache.listedRevision) >= cache.listedRevision) {
       this.at = apiserver;
       this.retries = 0;

@@ -14,7 +14,7 @@ export const UNHEALTHY_APISERVER = 'the API server is not healthy 10 s after it 
  *
  * Source: cmd/kube-controller-manager/app/controllermanager.go (CreateControllerContext), controller-manager/app/helper.go.
  *
- * @param apiserver returns the present process of the API server on the same machine
+ * @param apiserver returns the current process of the API server on the same machine
  * @returns false if it never succeeds in that time
  */
 export function* awaitHealthy(apiserver: () => Apiserver): Process<boolean> {

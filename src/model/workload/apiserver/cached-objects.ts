@@ -7,11 +7,12 @@ import type { KeyValue } from '../../api/index.js';
  * Most objects of a large cluster are listed once and never touched again. They stay in the sorted list, which saves hashing them.
  */
 export class CachedObjects {
-  /** In ascending order of their keys. */
+  /** The objects from the initial list, sorted by key. Deleted objects stay here, and are marked in `deletedIndexes`. */
   private readonly listed: KeyValue[] = [];
-  /** The indexes in `listed` that have been looked up. */
+  /** Memoizes `search`: a key's index in `listed`. */
   private readonly indexes = new Map<string, number>();
   private readonly deletedIndexes = new Set<number>();
+  /** The objects that were inserted later. */
   private readonly added = new Map<string, KeyValue>();
 
   get size(): number {

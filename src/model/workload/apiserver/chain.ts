@@ -1,3 +1,13 @@
+/*
+ * Interprets a *chain*: a sequence of steps recorded from a control plane's *program* (apiserver, controller manager or
+ * scheduler).
+ *
+ *     ["sleep hookPoll", "get namespaces/default", "create configmaps/default/a 300", "reach done"]
+ *
+ * waits for a named timer, reads one object, creates another of 300 bytes, and fires a *milestone* that other chains can await.
+ * Between two requests a chain *thinks*: it does the kind of CPU work that `thinks` names. recorded/README.md lists all steps.
+ */
+
 import {
   all,
   currentContext,
@@ -56,32 +66,32 @@ export interface ChainOwner {
 export interface ProgramParts {
   readonly steps: ProgramSteps;
   readonly apiserver: Apiserver;
+  /** The program's OS process, which does its CPU work. */
   readonly machine: ProcessCpu;
   readonly conditions: Readonly<Record<Condition, boolean>>;
   /** Limits the program's calls of the API. */
   readonly limit?: RateLimitClock;
-  /** Ends when the program holds this lease. Only components have one. */
+  /** Ends when the program holds this lease. The apiserver has no election. */
   readonly elect?: (lease: Lease) => Process;
   readonly observe?: (metric: string, latencyUs: number) => void;
   /** Ends the process. Without it, every failed request is retried. */
   readonly exit?: (reason: string) => void;
 }
 
-/**
- * Interprets one chain: a recorded sequence of steps of a control plane's program, such as `get KEY` or `create KEY BYTES`.
- * Each request waits for the one before, with think time (CPU work) in between. recorded/README.md lists the steps.
- */
+/** One execution of a chain. Each step waits for the previous one. */
 export class Chain {
   private readonly program: ChainOwner;
   /** Names the random streams. */
   private readonly name: string;
   private readonly chain: ChainSteps;
   private readonly workers = new Map<string, () => Process>();
+  /** One signal per chain that a `start` step began, which fires at that chain's end. */
   private readonly started: Signal[] = [];
-  /** The objects as they were read; undefined: they did not exist. */
+  /** The last read of each key; undefined if the object did not exist. */
   private readonly seen: Map<string, KeyValue | undefined>;
-  /** The next request follows a pause, so there is no work before it. */
+  /** Whether the next request needs no think time, because it is the first or follows a pause. */
   private skipsNextThink = true;
+  /** If the chain has `onError`: decides whether a failed request repeats the chain or ends the program. */
   private passes: Passes | undefined = undefined;
 
   constructor(program: ChainOwner, name: string, chain: ChainSteps, seen = new Map<string, KeyValue | undefined>()) {
@@ -107,14 +117,18 @@ export class Chain {
     for (const step of steps) yield* typeof step === 'string' ? this.runCommand(step) : this.runGroup(step);
   }
 
+  /**
+   * Runs a group of steps if its conditions hold: the flag `where` is set, the object `given` was found, and the object
+   * `unless` was not. With `as`, the group runs as a chain of that name.
+   */
   private *runGroup(group: Group): Process {
     const { as, thinks, onError, given, unless, where, repeat, order, workers, steps } = group;
     if (where !== undefined && !this.program.parts.conditions[where]) return;
     if (given !== undefined && this.seen.get(given) === undefined) return;
     if (unless !== undefined && this.seen.get(unless) !== undefined) return;
     if (as !== undefined) {
-      const { as: _, ...same } = group;
-      const chain = { ...this.chain, ...(thinks && { thinks }), ...(onError && { onError }), steps: [same] };
+      const { as: _, ...unnamedGroup } = group;
+      const chain = { ...this.chain, ...(thinks && { thinks }), ...(onError && { onError }), steps: [unnamedGroup] };
       yield* new Chain(this.program, as, chain, this.seen).run();
     } else if (workers !== undefined) yield* this.inParallel(this.ordered(group), workers);
     else if (repeat !== undefined) yield* this.repeated(group, repeat);
@@ -139,6 +153,7 @@ export class Chain {
     yield* all(Array.from({ length: workers }, worker, this));
   }
 
+  /** Repeats steps with the period of a named timer, either for ever or until the milestone `until` is reached. */
   private *repeated({ until, steps }: Group, timer: string): Process {
     const { simulator } = this.program.parts.machine;
     const periodUs = timer === 'forever' ? 0 : timerUs(timer);
@@ -164,7 +179,7 @@ export class Chain {
   }
 
   private *runCommand(text: string): Process {
-    const [verb, target = '', ...more] = text.split(' ');
+    const [verb, target = '', ...args] = text.split(' ');
     const { program } = this;
     const { apiserver, machine } = program.parts;
     switch (verb) {
@@ -210,7 +225,7 @@ export class Chain {
         yield* program.milestone(target).wait();
         break;
       default: {
-        const requests = this.request(verb!, target, more);
+        const requests = this.request(verb!, target, args);
         yield* this.passes?.step(requests) ?? requests;
       }
     }
@@ -222,10 +237,15 @@ export class Chain {
     spawn(this.program.run(chain), done.fire);
   }
 
+  /**
+   * Runs a step `VERB KEY [ARGUMENTS]` that talks to etcd. The first argument is the size in bytes for a write, and the page
+   * limit for a list. The second is the TTL in seconds for `lease`, or `in-namespace` for `ensure` and `reconcile`.
+   */
   private *request(verb: string, target: string, [first, second]: readonly string[]): Process {
     const { apiserver } = this.program.parts;
     const key = expandKey(apiserver, target);
     const [, resource = '', name = ''] = KEY.exec(key) ?? [];
+    // `keep` is `create`, and `reconcile` is `ensure` (read, and create if missing), but both skip objects in the watch cache.
     const trustsCache = verb === 'keep' || verb === 'reconcile';
     const cached = trustsCache ? apiserver.cache(resource).get(keyOf(resource, name)) : undefined;
     if (cached !== undefined) {
@@ -297,9 +317,9 @@ export class Chain {
   }
 
   private *read(verb: 'get' | 'ensure', resource: string, name: string, key: string): Process<KeyValue | undefined> {
-    const present = yield* this.timed(this.program.parts.apiserver.get(resource, name, this.passes?.begin(verb)));
-    this.seen.set(key, present);
-    return present;
+    const found = yield* this.timed(this.program.parts.apiserver.get(resource, name, this.passes?.begin(verb)));
+    this.seen.set(key, found);
+    return found;
   }
 
   /** The object that an update starts from: what was just read, what the cache has, or else what etcd has. */
@@ -318,6 +338,7 @@ export class Chain {
     yield* this.program.parts.apiserver.create(resource, object, this.passes?.begin('write'));
   }
 
+  /** Runs a read, and records its latency if the chain names a metric in `observes`. */
   private *timed<T>(read: Process<T>): Process<T> {
     const { apiserver, observe } = this.program.parts;
     const { observes: name } = this.chain;
@@ -343,6 +364,7 @@ export class Chain {
     this.skipsNextThink = true;
   }
 
+  /** Spends the time before a request. `thinks: 'call'` is a controller's API call: client CPU, rate limit, then apiserver CPU. */
   private *think(): Process {
     const { thinks } = this.chain;
     if (thinks === undefined) return;
@@ -355,7 +377,7 @@ export class Chain {
     if (limit !== undefined) {
       const { nowUs } = machine.simulator;
       const delayUs = limit.take(nowUs) - nowUs;
-      // The time of a token depends only on when the bucket was last full, however fast the calls since then were.
+      // A token's time depends only on when the bucket was last full, so a delayed call continues the critical path from there.
       if (limit.lastFullUs === nowUs) limit.lastFullContext = currentContext();
       if (delayUs > 0) {
         replaceContext(limit.lastFullContext);

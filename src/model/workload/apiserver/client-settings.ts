@@ -5,10 +5,10 @@ import type { Release } from './release.js';
 export const ETCD_KEEPALIVE = { keepaliveTimeUs: 30_000_000, keepaliveTimeoutUs: 10_000_000 } as const;
 
 /** An etcd client with the settings of an apiserver. A keepalive that the scenario sets wins, as in a patched apiserver. */
-export function newClientOf({ repeatsReads }: Release, program: ClientProgram, name: string): EtcdClient {
+export function newEtcdClient({ retriesReads }: Release, program: ClientProgram, name: string): EtcdClient {
   const { keepaliveTimeUs, retry } = program.config;
   return program.newClient(`kube-apiserver-init/${name}`, undefined, {
     ...(keepaliveTimeUs === 0 && ETCD_KEEPALIVE),
-    ...(!repeatsReads && { retry: { ...retry, attempts: 1 } }),
+    ...(!retriesReads && { retry: { ...retry, attempts: 1 } }),
   });
 }

@@ -12,7 +12,7 @@ export interface WrittenObject {
 
 type Txn = Extract<Request, { kind: 'txn' }>;
 
-/** The transactions with which one apiserver writes objects. No two have the same value. */
+/** Builds the compare-and-swap transactions with which one apiserver writes objects. Every written value is unique. */
 export class ConditionalWrites {
   private readonly writer: string;
   private written = 0;

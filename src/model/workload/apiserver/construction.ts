@@ -1,3 +1,12 @@
+/*
+ * Sets up an apiserver's storage layer: one etcd client per resource and API version (named like `pods` or `events.v1`), and
+ * each client's *duties*: filling its watch cache, and periodic tasks such as counting objects or compacting.
+ *
+ * `release.recording` has the clients and CPU times measured on a real apiserver of that Kubernetes version. `machine` is the
+ * apiserver's OS process: `machine.worker(kind, owner)` returns a function that spends a random CPU time of that kind, and
+ * `machine.sampler` a function that draws a duration.
+ */
+
 import { all, type Process, replaceContext, sleep, spawn } from '../../../engine/index.js';
 import { Signal } from '../signal.js';
 import type { Apiserver } from './apiserver.js';
@@ -18,7 +27,7 @@ const ONLY_COUNTED = 'events';
 
 const hasCache = (client: string): boolean => !WITHOUT_CACHE.has(client) && resourceOf(client) !== ONLY_COUNTED;
 
-export interface Construction {
+export interface StorageOptions {
   /** How many members are asked for the size of their database. */
   readonly members: number;
   readonly compactionIntervalUs: number;
@@ -29,7 +38,7 @@ export interface Construction {
  *
  * Each client fills its cache with a list, followed by a watch. Counts begin at the same time and are repeated for ever.
  */
-export function* construct(apiserver: Apiserver, construction: Construction): Process {
+export function* construct(apiserver: Apiserver, construction: StorageOptions): Process {
   const { machine, release } = apiserver;
   const { clients, builds } = release.recording;
   yield* machine.worker('apiserverStart', 'main')();
@@ -53,8 +62,8 @@ export function* construct(apiserver: Apiserver, construction: Construction): Pr
   yield* healthClientsOpen.wait();
 }
 
-/** An apiserver that has been up for long: its clients are connected, its caches are full, and its timers have random phases. */
-export function* resume(apiserver: Apiserver, construction: Construction): Process {
+/** Sets up an apiserver as if it had long been running: clients connected, caches full, and timers at random phases. */
+export function* resume(apiserver: Apiserver, construction: StorageOptions): Process {
   const { machine } = apiserver;
   const phases = machine.simulator.streams.stream(`workload/kube-apiserver-init/${machine.name}/phases`);
   const duties = dutiesOf(apiserver, construction);
@@ -83,10 +92,11 @@ interface Timer {
   /** Only bounds the random delay before `start` in `resume`. `start` is called once, and does any repetition itself. */
   readonly periodUs: number;
   readonly start: () => void;
-  /** Is told beforehand how long it is until `start`. */
+  /** Called in advance, with the delay until `start`. */
   readonly announce?: (delayUs: number) => void;
 }
 
+/** A watch cache in which objects are counted, and when it was last brought up to date for that. */
 interface CountedCache {
   readonly client: string;
   refreshedUs: number;
@@ -95,16 +105,18 @@ interface CountedCache {
 const meanUs = ({ minUs, maxUs }: { minUs: number; maxUs: number }): number => (minUs + maxUs) / 2;
 
 /** Returns a function that says what an apiserver does with a client once it is connected. */
-function dutiesOf(apiserver: Apiserver, { members, compactionIntervalUs }: Construction): (client: string) => Duties {
+function dutiesOf(apiserver: Apiserver, { members, compactionIntervalUs }: StorageOptions): (client: string) => Duties {
   const { machine, release } = apiserver;
   const { simulator } = machine;
-  /** The first client with a storage also asks the members for the size of their database. */
+  /** The first client after the compactor's also asks the members for the size of their database. */
   const sizeMonitorClient = release.recording.clients[1]!;
   const beforeList = machine.worker('cacheList', 'caches');
   const beforeWatch = machine.worker('cacheWatch', 'caches');
   const countPeriod = machine.sampler(TIMER_RANGES.count, 'counts');
   const cleanupPeriod = machine.sampler(TIMER_RANGES.keyCleanup, 'key-cleanups');
   const checkPeriod = machine.sampler(TIMER_RANGES.cacheCheck, 'cache-checks');
+
+  // The tasks that a client can have.
   const fillCache = function* (client: string): Process {
     yield* beforeList();
     const revision = yield* apiserver.list(client, CACHE_LIST_LIMIT);
@@ -129,7 +141,7 @@ function dutiesOf(apiserver: Apiserver, { members, compactionIntervalUs }: Const
       if (simulator.nowUs - cache.refreshedUs >= TIMER_RANGES.keyCleanup.minUs) yield* refresh(cache);
     }
   };
-  /** Counts in the cache, and forgets the sizes of deleted objects each minute. Both need a cache that is up to date. */
+  /** The timers that count objects in the cache, and drop the sizes of deleted objects. etcd sees only their cache refreshes. */
   const countInCache = (client: string): Timer[] => {
     const cache = { client, refreshedUs: Number.NEGATIVE_INFINITY };
     return [
@@ -143,6 +155,8 @@ function dutiesOf(apiserver: Apiserver, { members, compactionIntervalUs }: Const
       yield* apiserver.listOnce(client, undefined, apiserver.cache(client).revision);
     }
   };
+
+  // Which tasks a client gets depends on its resource and on the release.
   return (client) => {
     const timers: Timer[] = [];
     if (hasCache(client) && release.countsInCache) timers.push(...countInCache(client));
@@ -177,8 +191,8 @@ function dutiesOf(apiserver: Apiserver, { members, compactionIntervalUs }: Const
 }
 
 function* openHealthClients(apiserver: Apiserver): Process {
-  const { healthClients, healthDialUs } = apiserver.release;
-  yield* sleep(apiserver.machine.simulator, healthDialUs);
+  const { healthClients, healthDialDelayUs } = apiserver.release;
+  yield* sleep(apiserver.machine.simulator, healthDialDelayUs);
   yield* all(healthClients.map((client) => apiserver.dial(client)));
 }
 
@@ -190,7 +204,7 @@ function* watchDatabaseSize(apiserver: Apiserver, client: string): Process {
   }
 }
 
-/** What the apiserver does by itself once it is constructed. */
+/** Creates the interpreter for the apiserver's recorded post-start hooks and background loops. */
 export function recordedApiserver(
   apiserver: Apiserver,
   start: Pick<ProgramParts, 'observe' | 'exit'> = {},

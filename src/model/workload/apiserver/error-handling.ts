@@ -1,21 +1,26 @@
+/*
+ * What the start-up code of a Kubernetes control plane does when an etcd request fails. A *chain* is a recorded sequence of
+ * steps, such as the apiserver's post-start hook that creates the RBAC roles. A *pass* is one attempt to run all its steps.
+ */
+
 import { type Process, type Simulator, sleep, wait } from '../../../engine/index.js';
 import { onPath } from '../critical-path.js';
 import { API_TIMEOUT_US, TIMERS_US, WRITE_TIMEOUT_US } from './timing.js';
 
-/** Ends a step of a chain whose request is not retried. */
+/** Thrown when a request fails and is not retried, to abort the current step. */
 export class RequestFailed extends Error {}
 
 /**
  * - `finish-pass`: the chain goes on with its next step, and starts over when it has done the last.
- * - `start-over`: it leaves out the remaining steps.
+ * - `start-over`: the chain skips its remaining steps, and starts over.
  * - `exit`: the process ends.
  */
 type ErrorReaction = 'finish-pass' | 'start-over' | 'exit';
 
-/** `ensure` is the read with which a step of that name begins, and `write` any create or update. */
+/** `ensure` is the read of a create-if-missing step, and `write` is any create or update. */
 export type FallibleRequest = 'get' | 'list' | 'ensure' | 'write';
 
-/** What a chain (a recorded sequence of start-up steps) does when a request fails. Unlisted requests are retried. */
+/** What a chain does when a request fails. Unlisted requests are retried. */
 export interface ErrorHandling {
   readonly reactions: Readonly<Partial<Record<FallibleRequest, ErrorReaction>>>;
   /** Why the process exits. */
@@ -67,7 +72,7 @@ const PRIORITY_CLASSES: ErrorHandling = {
 
 export const REPAIR_FAILURE = "it cannot check the services' addresses and ports";
 
-/** By the names that the recordings use. */
+/** The policies, by the name that a chain gives in its `onError`. */
 export const ERROR_HANDLING = {
   roles: ROLES,
   'roles-at-once': { ...ROLES, pauseUs: pollAtOnce },
@@ -93,7 +98,7 @@ export class Passes {
   private readonly handling: ErrorHandling;
   private readonly simulator: Simulator;
   private readonly exit: (reason: string) => void;
-  /** A chain has one request in flight at a time. */
+  /** The kind of the request in flight. A chain has only one at a time. */
   private request: FallibleRequest = 'get';
   private hasFailed = false;
 
@@ -141,7 +146,7 @@ export class Passes {
     return request === 'write' ? WRITE_TIMEOUT_US : API_TIMEOUT_US;
   }
 
-  /** Never returns. */
+  /** Exits the program. The returned process never completes. */
   private giveUp(): Process {
     return wait<void>(() => this.exit(this.handling.failure));
   }

@@ -8,7 +8,7 @@ interface EventLease {
   readonly granted: Signal;
   readonly startUs: number;
   id: number;
-  /** How many events have it. */
+  /** How many events are attached to the lease. */
   events: number;
 }
 

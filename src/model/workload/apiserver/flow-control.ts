@@ -1,3 +1,8 @@
+/*
+ * The apiserver's concurrency limits. A *seat* is Kubernetes' unit of concurrency. Each priority level has *nominal* seats in
+ * proportion to its shares, and in newer releases lends some of them to busier levels.
+ */
+
 import type { ProcessCpu } from './process-cpu.js';
 import { Seats } from './seats.js';
 
@@ -25,12 +30,13 @@ const MAX_WIDTH_RATIO = 0.15;
 interface Level {
   readonly seats: Seats;
   readonly nominal: number;
-  /** What it never lends. */
+  /** The number of seats that the level never lends. */
   readonly unlendable: number;
   smoothedDemand: number;
 }
 
 interface FlowControlParts {
+  /** The apiserver's OS process. */
   readonly machine: ProcessCpu;
   readonly seats: number;
   /** Whether levels borrow each other's seats, heartbeats have a level of their own, and lists take several seats. */
@@ -80,7 +86,7 @@ export class FlowControl {
     return this.levels.get(name) ?? this.levels.get('system')!;
   }
 
-  /** Divides the seats in proportion to demand. A level gets at least those of its own that it needs or cannot lend. */
+  /** Periodically divides the seats in proportion to demand. A level keeps the nominal seats that it needs or may not lend. */
   private readonly adjust = (): void => {
     const { machine, seats } = this.parts;
     if (!machine.isUp) return;
@@ -103,7 +109,7 @@ interface Claim {
   readonly target: number;
 }
 
-/** The share of its target that every claim gets, apart from those that would then have less than their minimum. */
+/** Solves sum(max(minSeats, ratio * target)) = seats for `ratio`, by fixing claims at their minimum one at a time. */
 function fairRatio(claims: readonly Claim[], seats: number): number {
   if (claims.length === 0) return 0;
   const ratio = seats / claims.reduce((sum, { target }) => sum + target, 0);

@@ -6,15 +6,21 @@ import type { CPU } from './timing.js';
 import { WorkQueue } from './work-queue.js';
 
 /**
- * Starts a controller that writes objects again when others have changed: a flow schema's status says whether its priority level
- * exists, and an aggregated role has the rules of other roles.
+ * Starts a Kubernetes controller that rewrites objects of `resource` when the objects of the resource that it `follows` change.
+ * (This has nothing to do with Raft followers.)
+ *
+ * Example: a flow schema's status says whether its priority level exists.
+ * `'system-nodes': { other: 'system', bytes: [1017, 1001] }` in `objects` writes that schema with 1017 bytes while the level
+ * `system` is missing, and with 1001 bytes once it exists.
+ *
+ * @param machine the OS process that does the controller's CPU work
  */
 export function follow(apiserver: Apiserver, machine: ProcessCpu, name: string, controller: ReactingController): void {
   const { resource, follows, objects, workers } = controller;
-  const think = machine.worker(controller.thinks as keyof typeof CPU, name);
+  const cpuWork = machine.worker(controller.thinks as keyof typeof CPU, name);
   const writtenBytes = new Map<string, number>();
   const queue = new WorkQueue(workers, function* (object) {
-    yield* think();
+    yield* cpuWork();
     const { other, bytes } = objects[object]!;
     const otherVersion = other === undefined ? 0 : (apiserver.cache(follows).get(keyOf(follows, other))?.version ?? 0);
     // Content is not modelled: the object's size follows the other's version, and an equal size means no change.
@@ -28,6 +34,8 @@ export function follow(apiserver: Apiserver, machine: ProcessCpu, name: string, 
     );
   });
   queue.start();
+
+  // Queue an object when it is created (or at once, with `includesOld`), and whenever the object that it depends on changes.
   const known = new Set<string>(controller.includesOld ? Object.keys(objects) : []);
   for (const object of known) queue.add(object);
   apiserver.listen(resource, ({ kv }) => {

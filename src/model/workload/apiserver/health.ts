@@ -19,7 +19,8 @@ interface HealthParts {
 }
 
 /**
- * An apiserver's checks of etcd. Each is a linearizable read through a client of its own; /livez runs the first, /readyz all.
+ * An apiserver's checks of etcd. Each is a linearizable read through a client of its own; /livez runs only the
+ * first check, and /readyz runs all. Checks are named after their clients (`release.healthClients`).
  *
  * Source: apiserver/pkg/server/options/etcd.go, apiserver/pkg/storage/storagebackend/factory/etcd3.go (newETCD3Check).
  */
@@ -61,6 +62,7 @@ export class Health {
     for (const client of this.parts.release.healthClients) yield* this.awaitLive(client);
   }
 
+  /** Reads from etcd, or repeats the previous result if the check's last read was too recent. */
   private *check(client: string, tally?: Tally): Process<boolean> {
     if (!this.tryPassRateLimit(client)) return !this.failing.has(client);
     if (tally) tally.health++;
@@ -72,7 +74,8 @@ export class Health {
 
   private tryPassRateLimit(client: string): boolean {
     const { simulator, release } = this.parts;
-    if (simulator.nowUs - (this.askedUs.get(client) ?? Number.NEGATIVE_INFINITY) < release.healthCheckUs) return false;
+    if (simulator.nowUs - (this.askedUs.get(client) ?? Number.NEGATIVE_INFINITY) < release.minHealthCheckIntervalUs)
+      return false;
     this.askedUs.set(client, simulator.nowUs);
     return true;
   }

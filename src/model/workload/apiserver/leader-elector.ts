@@ -1,3 +1,8 @@
+/*
+ * Kubernetes' leader election through a Lease object, as the *components* (the controller manager and the scheduler) use it.
+ * `apiserver.release` holds the behaviour that differs between Kubernetes versions.
+ */
+
 import { type OptionValues, type Process, type Stream, sleep } from '../../../engine/index.js';
 import type { ApiCallResult, ApiObject } from './api-call.js';
 import { ApiClient, type CallObserver } from './api-client.js';
@@ -30,10 +35,10 @@ export const ELECTION_OPTIONS = {
 
 export type LeaderElectionConfig = OptionValues<typeof ELECTION_OPTIONS>;
 
-/** A component that waits for the lease waits up to this much longer between two tries. Source: leaderelection (JitterFactor). */
+/** A standby's pause between two tries is retry period * (1 + this * random(0, 1)). Source: leaderelection (JitterFactor). */
 export const RETRY_JITTER_RATIO = 1.2;
 /** Source: resourcelock/interface.go (NewFromKubeconfig). */
-const MIN_CALL_US = 1_000_000;
+const MIN_CALL_TIMEOUT_US = 1_000_000;
 
 interface LeaseState {
   /** Empty if the lease was given back. */
@@ -79,7 +84,7 @@ export class LeaderElector {
   }
 
   /** Assumes that this process has held the lease since before the run, though the stored lease names no holder. */
-  holdsAlready(): void {
+  assumeLeadership(): void {
     const { machine, apiserver, name } = this.parts;
     const revision = apiserver().cache('leases').get(keyOf('leases', name))?.modRevision ?? 0;
     this.observed = { revision, holder: machine.name, atUs: machine.simulator.nowUs };
@@ -100,20 +105,23 @@ export class LeaderElector {
     while (yield* this.renew()) yield* sleep(simulator, this.retryUs);
   }
 
-  /** What a process does between losing the lease and its exit: it may try to empty it, so that the next one need not wait. */
+  /** Tries to clear the lease's holder before the process exits, if `releases` is set, so that a successor need not wait. */
   *release(): Process {
     if (!this.parts.releases) return;
     const { client } = this;
     const { machine, name, sizeBytes } = this.parts;
     const { callTimeoutUs } = this;
-    const present = yield* client.call((call) => call.get('leases', name), callTimeoutUs);
-    if (present.kind !== 'ok' || this.observed.holder !== machine.name) return;
-    const change = { seen: present.object.modRevision, change: () => ({ holder: '' }), sizeOf: () => sizeBytes };
+    const current = yield* client.call((call) => call.get('leases', name), callTimeoutUs);
+    if (current.kind !== 'ok' || this.observed.holder !== machine.name) return;
+    const change = { seen: current.object.modRevision, change: () => ({ holder: '' }), sizeOf: () => sizeBytes };
     yield* client.call((call) => call.update<LeaseState>('leases', name, change), callTimeoutUs);
   }
 
   private get callTimeoutUs(): number {
-    return Math.max(MIN_CALL_US, Math.round(this.client.apiserver.release.leaseCallRatio * this.renewDeadlineUs));
+    return Math.max(
+      MIN_CALL_TIMEOUT_US,
+      Math.round(this.client.apiserver.release.leaseCallRatio * this.renewDeadlineUs),
+    );
   }
 
   private newClient(caller: 'standby' | 'lease-holder'): ApiClient {
@@ -121,7 +129,7 @@ export class LeaderElector {
     return new ApiClient({ simulator: machine.simulator, caller, record, machine, apiserver });
   }
 
-  /** Tries again at the ticks of the retry period. Source: LeaderElector.renew. */
+  /** Tries to renew at each tick of the retry period. Source: LeaderElector.renew. @returns false at the renew deadline */
   private *renew(): Process<boolean> {
     const { simulator } = this.client;
     const deadlineUs = simulator.nowUs + this.renewDeadlineUs;
@@ -142,28 +150,33 @@ export class LeaderElector {
     const { simulator } = client;
     const { machine, name, sizeBytes } = this.parts;
     const identity = machine.name;
-    // Each call has a limit, even while the process only waits for the lease.
+    // Each call has a timeout, even while the process only waits for the lease.
     const timeoutUs = (): number => Math.min(deadlineUs - simulator.nowUs, this.callTimeoutUs);
     const state: LeaseState = { holder: identity };
     const write = (seen: number): Process<ApiCallResult> => {
       const change = { seen, change: () => state, sizeOf: () => sizeBytes };
       return client.call((call) => call.update<LeaseState>('leases', name, change), timeoutUs());
     };
+
+    // Fast path of newer releases: the holder renews without reading the lease first.
     const known = this.observed;
     const holdsLease = known.holder === identity && simulator.nowUs - known.atUs < this.leaseUs;
     if (client.apiserver.release.renewsWithoutGet && holdsLease && known.revision > 0) {
       if (this.observeWrite(yield* write(known.revision))) return true;
     }
-    const present = yield* client.call((call) => call.get('leases', name), timeoutUs());
-    if (present.kind === 'not-found') {
+
+    // Read the lease, and create it if it is missing. Otherwise write it, unless another process holds it and it has not
+    // expired.
+    const current = yield* client.call((call) => call.get('leases', name), timeoutUs());
+    if (current.kind === 'not-found') {
       return this.observeWrite(
         yield* client.call((call) => call.create('leases', { name, state, sizeBytes }), timeoutUs()),
       );
     }
-    if (present.kind !== 'ok') return false;
-    const { modRevision } = present.object;
+    if (current.kind !== 'ok') return false;
+    const { modRevision } = current.object;
     if (modRevision !== this.observed.revision) {
-      const holder = (present.object.value as Partial<ApiObject<LeaseState>>).state?.holder ?? this.observed.holder;
+      const holder = (current.object.value as Partial<ApiObject<LeaseState>>).state?.holder ?? this.observed.holder;
       this.observed = { revision: modRevision, holder, atUs: simulator.nowUs };
     }
     const { holder, atUs } = this.observed;
@@ -172,10 +185,10 @@ export class LeaderElector {
   }
 
   /** Records this process as the holder if its write of the lease succeeded. @returns whether it did */
-  private observeWrite(answer: ApiCallResult): boolean {
-    if (answer.kind !== 'ok') return false;
+  private observeWrite(result: ApiCallResult): boolean {
+    if (result.kind !== 'ok') return false;
     const { name: holder, simulator } = this.parts.machine;
-    this.observed = { revision: answer.object.modRevision, holder, atUs: simulator.nowUs };
+    this.observed = { revision: result.object.modRevision, holder, atUs: simulator.nowUs };
     return true;
   }
 }

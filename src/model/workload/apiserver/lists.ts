@@ -20,6 +20,7 @@ const RECHECK_US = 600_000_000;
 /** How an apiserver lists in etcd: page by page, or with RangeStream. Source: apiserver/pkg/storage/etcd3 (store.go, watcher.go). */
 export class Lists {
   private readonly simulator: Simulator;
+  /** The time from which RangeStream may be tried; infinite if the Kubernetes release never uses it. */
   private streamsFromUs: number;
 
   /** @param streams whether the release tries RangeStream */

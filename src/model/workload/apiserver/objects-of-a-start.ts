@@ -1,11 +1,18 @@
+/*
+ * Derives the objects that a control plane's start-up leaves in etcd from a recording of that start-up (recording.ts), so that
+ * a simulation can begin with an existing cluster. A recorded write is a string `VERB KEY BYTES`. Writes come from *chains*
+ * (sequences of steps), *reactions* (steps run for each new object) and *followers* (controllers that rewrite dependent
+ * objects).
+ */
+
 import { commandsOf, type ReactingController, type RecordedStart, stepsFor } from './recording.js';
 import type { StoredObject } from './store-objects.js';
 
 /** Ephemeral objects, which expire with the process that wrote them. */
 const EPHEMERAL = /^(?:events|masterleases|peerserverleases)\//;
 
-/** The objects that a control plane's start-up leaves in etcd: their keys, and their sizes after the last write, bytes. */
-export function objectsOf({ programs }: RecordedStart): ReadonlyMap<string, number> {
+/** The size in bytes of each object after its last write, by its key without `/registry/`. */
+export function objectSizesOf({ programs }: RecordedStart): ReadonlyMap<string, number> {
   const objects = new Map<string, number>();
   const visit = (step: string): void => {
     const [verb, key = '', bytes] = step.split(' ');
@@ -26,9 +33,9 @@ export function objectsOf({ programs }: RecordedStart): ReadonlyMap<string, numb
   return objects;
 }
 
-/** The same objects as keys and values to store. @param except matches the names to leave out */
-export function leftObjects(recording: RecordedStart, except?: RegExp): readonly StoredObject[] {
-  return [...objectsOf(recording)]
+/** The start-up's objects as etcd keys and values. @param except matches the names to leave out */
+export function objectsAfterStartup(recording: RecordedStart, except?: RegExp): readonly StoredObject[] {
+  return [...objectSizesOf(recording)]
     .filter(([name]) => except?.test(name) !== true)
     .map(([name, sizeBytes]) => ({ key: `/registry/${name}`, value: { text: `/registry/${name}`, sizeBytes } }));
 }

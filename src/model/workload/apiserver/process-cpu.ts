@@ -15,12 +15,15 @@ const STREAM_PREFIX = 'workload/kube-apiserver-init';
 interface ProcessCpuParts {
   /** Unique in the run; names the random streams. */
   readonly name: string;
+  /** The engine's handle for running work on the host's cores. */
   readonly program: Program;
+  /** Multiplies all CPU times. */
   readonly cpuScale: number;
+  /** The Kubernetes version, which has the measured CPU time of each kind of work. */
   readonly release: Release;
 }
 
-/** One program of the control plane: its CPU work and its random numbers. */
+/** One OS process of the control plane, such as an apiserver: spends its simulated CPU time, and draws its random numbers. */
 export class ProcessCpu {
   readonly name: string;
   readonly simulator: Simulator;
@@ -54,7 +57,7 @@ export class ProcessCpu {
     this.program.run(costUs * this.cpuScale, run, undefined);
   }
 
-  /** Parallel work that nothing waits for. */
+  /** Starts `pieces` parallel background tasks of `pieceUs` CPU time each. Nothing waits for them. */
   burst({ pieces, pieceUs }: { readonly pieces: number; readonly pieceUs: number }): void {
     for (let i = 0; i < pieces; i++) this.workThen(pieceUs, () => {});
   }

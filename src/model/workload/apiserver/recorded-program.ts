@@ -4,7 +4,12 @@ import { Chain, type ChainOwner, type ProgramParts } from './chain.js';
 import { type Reaction, stepsFor } from './recording.js';
 import { WorkQueue } from './work-queue.js';
 
-/** A program of the control plane that replays its recorded chains (sequences of steps; see recorded/README.md). */
+/**
+ * Replays what a real apiserver, controller manager or scheduler was recorded doing (see recorded/README.md).
+ *
+ * A *chain* is a named sequence of steps, such as `get KEY`. A *milestone* is a named point that one chain reaches and others
+ * await. A *reaction* is a controller that runs the same steps for every new object of the resource `on`.
+ */
 export class RecordedProgram implements ChainOwner {
   readonly parts: ProgramParts;
   private readonly milestones = new Map<string, Signal>();

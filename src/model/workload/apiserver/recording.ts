@@ -1,9 +1,15 @@
-import type { ERROR_HANDLING } from './error-handling.js';
-
 /*
- * What the programs of a control plane do by themselves, as it was recorded: which request follows which, and what is done in
- * between. `recorded/` has one file per release that was measured, and its README explains the steps. `Chain` carries them out.
+ * The format of the JSON files in recorded/, which describe the requests that a real control plane's programs make on their
+ * own.
+ *
+ * A program consists of named *chains*: sequences of steps, which chain.ts executes. A *milestone* is a named point that one
+ * chain reaches and others await. Timers and kinds of CPU work are names from timing.ts. For example, this chain waits for a
+ * timer, reads one object, does CPU work, and creates another object of 300 bytes:
+ *
+ *     { "waits": "hookPoll", "thinks": "hook", "steps": ["get namespaces/default", "create configmaps/default/a 300"] }
  */
+
+import type { ERROR_HANDLING } from './error-handling.js';
 
 /** A command, such as `get clusterroles/admin`, or steps that belong together. */
 export type RecordedStep = string | Group;
@@ -17,7 +23,7 @@ export interface Group {
   /** The steps run only if the chain has found the object `given`, and has not found the object `unless`. */
   readonly given?: string;
   readonly unless?: string;
-  /** Only where this holds. */
+  /** The steps run only if this condition holds. */
   readonly where?: Condition;
   /** `forever`: the steps begin again when they have ended; otherwise a timer, which counts from one start to the next. */
   readonly repeat?: string;
@@ -29,7 +35,7 @@ export interface Group {
   readonly workers?: number;
 }
 
-/** `elected`: components take a lease first. `published`: others can reach the apiserver. */
+/** `elected`: leader election is enabled. `published`: the apiserver listens on more than the loopback address. */
 export type Condition = 'elected' | 'published';
 
 /** What one part of a program does, one step after another. */
@@ -40,21 +46,21 @@ export interface ChainSteps {
   readonly creates?: string;
   /** The metric for the latency of each read. */
   readonly observes?: string;
-  /** The timer that it waits for first. */
+  /** The timer that the chain waits for before its first step. */
   readonly waits?: string;
-  /** Without it, every failed request is retried. */
+  /** How the chain handles a failed request. Default: it retries the request. */
   readonly onError?: keyof typeof ERROR_HANDLING;
   readonly steps: readonly RecordedStep[];
 }
 
-/** What a component holds while it leads. */
+/** The leader election lease of the controller manager or the scheduler. */
 export interface Lease {
-  /** `kube-system/kube-scheduler` */
+  /** Namespace and name, such as `kube-system/kube-scheduler`. */
   readonly name: string;
   readonly sizeBytes: number;
 }
 
-/** The lease that a step `elect` names. */
+/** Parses a step `elect leases/NAME BYTES`. */
 export function leaseOf(step: string): Lease {
   const [, key = '', bytes] = step.split(' ');
   return { name: key.slice('leases/'.length), sizeBytes: Number(bytes) };
@@ -67,10 +73,12 @@ export function commandsOf(steps: readonly RecordedStep[]): readonly string[] {
 
 /** A controller that does the same for every new object of a resource. */
 export interface Reaction {
+  /** The resource to watch. */
   readonly on: string;
   readonly workers: number;
   /** `{object}` stands for the object's name, and another word in braces for one of its sizes. */
   readonly steps: readonly RecordedStep[];
+  /** By object name: the size in bytes for each placeholder. */
   readonly sizes: Readonly<Record<string, Readonly<Record<string, number>>>>;
 }
 
@@ -81,16 +89,16 @@ export function stepsFor({ steps, sizes }: Reaction, object: string): readonly R
   return JSON.parse(filled) as readonly RecordedStep[];
 }
 
-/** A controller that writes objects again when others have changed. */
+/** A controller that rewrites objects of `resource` when the objects on which they depend change. */
 export interface ReactingController {
   readonly thinks: string;
   readonly workers: number;
   /** Whether it begins with the objects that exist already. */
   readonly includesOld?: boolean;
   readonly resource: string;
-  /** The resource of the others. */
+  /** The resource of the objects depended on. */
   readonly follows: string;
-  /** By name: the other object, and the size for each of its versions. Version 0: the other does not exist. */
+  /** By object name: the object that it depends on (`other`), and its own size for each version of `other` (0: missing). */
   readonly objects: Readonly<Record<string, { readonly other?: string; readonly bytes: readonly number[] }>>;
 }
 
@@ -106,35 +114,38 @@ export type ProgramName = 'apiserver' | 'controller-manager' | 'scheduler';
 export interface RecordedStart {
   /** The apiserver's etcd clients, one per resource and API version, in the order in which they are opened. */
   readonly clients: readonly string[];
-  /** CPU time before some of them, in which the apiserver builds an API group, µs. */
+  /** By client: the CPU time that the apiserver spends on building an API group before it opens that client, µs. */
   readonly builds: Readonly<Record<string, number>>;
   readonly programs: Readonly<Record<ProgramName, ProgramSteps>>;
 }
 
-/** What a release has that the recorded one before it had not. */
+/** What a Kubernetes release adds to the recording of the previous release. */
 export interface Additions {
   readonly clients: readonly string[];
-  /** Further steps of chains. */
+  /** Steps to append, by program and chain. */
   readonly steps: Readonly<Partial<Record<ProgramName, Readonly<Record<string, readonly RecordedStep[]>>>>>;
   /** New chains, and those that replace the chain of their name. */
   readonly chains: Readonly<Partial<Record<ProgramName, ProgramSteps['chains']>>>;
 }
 
 /** The recording of a later release: an older one, with what has changed since. */
-export function extended(recording: RecordedStart, { clients, steps, chains }: Additions): RecordedStart {
+export function extendRecording(recording: RecordedStart, { clients, steps, chains }: Additions): RecordedStart {
   const programOf = (name: ProgramName): ProgramSteps => {
     const program = recording.programs[name];
-    const longer = Object.entries(steps[name] ?? {}).map(([chain, more]): [string, ChainSteps] => {
+    const extendedChains = Object.entries(steps[name] ?? {}).map(([chain, addedSteps]): [string, ChainSteps] => {
       const known = program.chains[chain]!;
       const [first, ...rest] = known.steps;
-      // A chain that is one group gets them within the group.
+      // If the chain consists of a single group, the new steps go inside that group.
       const isGroup = typeof first === 'object' && rest.length === 0;
       return [
         chain,
-        { ...known, steps: isGroup ? [{ ...first, steps: [...first.steps, ...more] }] : [...known.steps, ...more] },
+        {
+          ...known,
+          steps: isGroup ? [{ ...first, steps: [...first.steps, ...addedSteps] }] : [...known.steps, ...addedSteps],
+        },
       ];
     });
-    return { ...program, chains: { ...program.chains, ...Object.fromEntries(longer), ...chains[name] } };
+    return { ...program, chains: { ...program.chains, ...Object.fromEntries(extendedChains), ...chains[name] } };
   };
   return {
     ...recording,

@@ -1,10 +1,16 @@
+/*
+ * The Kubernetes releases that can be simulated, each as a table of behaviours. A *recording* (recorded/*.json) holds the
+ * requests of a real control plane's start-up, as named sequences of steps called *chains*. Releases after 1.34 extend its
+ * recording.
+ */
+
 import { REPAIR_FAILURE } from './error-handling.js';
 import added136 from './recorded/added-1.36.json' with { type: 'json' };
 import added137 from './recorded/added-1.37.json' with { type: 'json' };
 import added138 from './recorded/added-1.38.json' with { type: 'json' };
 import recorded120 from './recorded/kubernetes-1.20.json' with { type: 'json' };
 import recorded134 from './recorded/kubernetes-1.34.json' with { type: 'json' };
-import { type Additions, extended, type RecordedStart } from './recording.js';
+import { type Additions, extendRecording, type RecordedStart } from './recording.js';
 import { CPU, CPU_1_34 } from './timing.js';
 
 /**
@@ -17,54 +23,70 @@ import { CPU, CPU_1_34 } from './timing.js';
  */
 export interface Release {
   readonly name: string;
-  /** The release of clientv3 that it is built with. Source: go.mod. */
+  /** The release of clientv3 that the apiserver is built with. Source: go.mod. */
   readonly client: { readonly version: string; readonly patch?: number };
   /** What the programs do when they start, and the apiserver's etcd clients. */
   readonly recording: RecordedStart;
+  /** The CPU time of each kind of work. */
   readonly cpu: typeof CPU;
   /** The post-start hooks that end the process if they take too long, each with its chain in the recording. */
   readonly hookDeadlines: readonly { readonly chain: string; readonly limitUs: number; readonly failure: string }[];
-  /** Whether it polls the members for the size of their database. Source: storagebackend/factory/etcd3.go (startDBSizeMonitorPerEndpoint). */
+  /**
+   * Whether the apiserver polls the members for the size of their database.
+   * Source: storagebackend/factory/etcd3.go (startDBSizeMonitorPerEndpoint).
+   */
   readonly pollsDatabaseSize: boolean;
   /**
-   * The etcd clients of the health checks, which are opened beside the others. Source: storagebackend/factory/etcd3.go
+   * The etcd clients of the health checks, which are opened beside the storage clients. Source: storagebackend/factory/etcd3.go
    * (newETCD3Check).
    */
   readonly healthClients: readonly string[];
-  /** When they are opened, counted from the first of the others. */
-  readonly healthDialUs: number;
-  /** The minimum interval between a check's reads; within it, the check repeats its last response. Source: as above, half of the timeout of 2 s. */
-  readonly healthCheckUs: number;
-  /** Whether the apiserver lists a namespace's quotas before each create. Newer ones know them. Source: resourcequota/resource_access.go. */
+  /** The delay until the health clients are opened, from when the apiserver begins to open its storage clients. */
+  readonly healthDialDelayUs: number;
+  /**
+   * The minimum interval between a check's reads; within it, the check repeats its last response.
+   * Source: as above, half of the timeout of 2 s.
+   */
+  readonly minHealthCheckIntervalUs: number;
+  /**
+   * Whether the apiserver lists a namespace's quotas before each create. Newer releases cache them.
+   * Source: resourcequota/resource_access.go.
+   */
   readonly listsQuotas: boolean;
   /** Whether a create waits for its namespace. It did in 1.20 too, but the recordings have no such case. */
   readonly awaitsNamespaces: boolean;
   /** Whether the apiserver learns of compactions by others from a watch. Source: apiserver/pkg/storage/etcd3/compact.go. */
   readonly watchesCompactions: boolean;
-  /** Whether it first asks each member which features it has. Source: apiserver/pkg/storage/feature/feature_support_checker.go. */
+  /**
+   * Whether the apiserver asks each member which features it has.
+   * Source: apiserver/pkg/storage/feature/feature_support_checker.go.
+   */
   readonly asksForFeatures: boolean;
   /**
    * Whether the apiserver's etcd client repeats failed reads. Up to 1.22.0, the interceptor that counts requests replaced the one
    * that repeats them. Source: apiserver/pkg/storage/storagebackend/factory/etcd3.go.
    */
-  readonly repeatsReads: boolean;
+  readonly retriesReads: boolean;
   /**
    * Whether the apiserver answers consistent lists from its cache (ConsistentListFromCache). It asks etcd only for the current
    * revision, and for a progress notification if its watch has not seen that yet. Source: apiserver/pkg/storage/cacher.
    */
   readonly listsFromCache: boolean;
   /**
-   * Whether it answers a consistent GET in the same way (ConsistentGetFromCache), so that the GET waits for the member that serves
+   * Whether a consistent GET is served from the cache too (ConsistentGetFromCache), so that the GET waits for the member that serves
    * the watch. Source: apiserver/pkg/storage/cacher/delegator.go.
    *
    * Model: in Kubernetes 1.38, every GET comes from the watch cache, as if nothing were encrypted at rest. An update that meets a
    * conflict gets the newer object from etcd's response, where the real one may wait for its cache.
    */
   readonly getsFromCache: boolean;
-  /** Whether its watches ask for the previous value of each key (without WatchFromStorageWithoutPrevKV). Source: cacher/lister_watcher.go. */
+  /**
+   * Whether etcd watches ask for the previous value of each key (without WatchFromStorageWithoutPrevKV).
+   * Source: cacher/lister_watcher.go.
+   */
   readonly watchesPreviousValues: boolean;
   /**
-   * Whether it counts its objects in its cache, once that is up to date (SizeBasedListCostEstimate). Source:
+   * Whether the apiserver counts objects in its cache, once that is up to date (SizeBasedListCostEstimate). Source:
    * apiserver/pkg/storage/etcd3/stats.go.
    */
   readonly countsInCache: boolean;
@@ -73,13 +95,22 @@ export interface Release {
    * everything again at once. Source: apiserver/pkg/storage/cacher/cacher.go (MaxInternalErrorRetryDuration).
    */
   readonly resumesWatches: boolean;
-  /** Whether it reads everything again every five minutes, to check its cache (DetectCacheInconsistency). Source: cacher/delegator.go. */
+  /**
+   * Whether the apiserver relists every five minutes, to check its cache (DetectCacheInconsistency).
+   * Source: cacher/delegator.go.
+   */
   readonly checksCache: boolean;
-  /** Whether a cache that is not ready answers 429 (ResilientWatchCacheInitialization). Before, requests waited. Source: cacher/cacher.go. */
+  /**
+   * Whether a cache that is not ready answers 429 (ResilientWatchCacheInitialization). Before, requests waited.
+   * Source: cacher/cacher.go.
+   */
   readonly rejectsWhileUnready: boolean;
   /** Whether /readyz waits until all caches are filled (WatchCacheInitializationPostStartHook). Source: apiserver/pkg/features. */
   readonly awaitsCaches: boolean;
-  /** Whether lists use etcd's RangeStream, where the members have it (EtcdRangeStream). Source: apiserver/pkg/storage/etcd3/store.go. */
+  /**
+   * Whether lists use etcd's RangeStream, where the members have it (EtcdRangeStream).
+   * Source: apiserver/pkg/storage/etcd3/store.go.
+   */
   readonly streamsLists: boolean;
   /** Whether the priority levels of API Priority and Fairness borrow seats. Source: apiserver/pkg/apis/flowcontrol/bootstrap. */
   readonly borrowsSeats: boolean;
@@ -87,7 +118,7 @@ export interface Release {
   readonly schedulerReleasesLease: boolean;
   /** Whether a deletion starts from the object in the cache, as updates do. Source: apiserver/pkg/storage/etcd3/store.go. */
   readonly deletesFromCache: boolean;
-  /** How much longer than 10 s a kubelet may wait between two renewals. Source: component-helpers/apimachinery/lease/controller.go. */
+  /** The jitter of a kubelet's 10 s lease interval, as a share of it. Source: component-helpers/apimachinery/lease/controller.go. */
   readonly leaseJitterRatio: number;
   /** Whether leaders renew their lease without reading it first. Source: client-go/tools/leaderelection/leaderelection.go. */
   readonly renewsWithoutGet: boolean;
@@ -102,21 +133,24 @@ export interface Release {
    * before, cmd/kube-controller-manager/app/options/options.go.
    */
   readonly leaseCallRatio: number;
-  /** Whether a kubelet deletes an ended pod with its last status, not in its next sweep. Source: pkg/kubelet/status/status_manager.go. */
+  /**
+   * Whether a kubelet deletes an ended pod with its last status, not in its next sweep.
+   * Source: pkg/kubelet/status/status_manager.go.
+   */
   readonly deletesPodsAtOnce: boolean;
   /** A kubelet's rate limit: QPS and burst. Source: pkg/kubelet/apis/config/v1beta1/defaults.go. */
   readonly kubeletLimit: { readonly perSec: number; readonly burst: number };
   /** A node counts as lost when its lease has not changed for this long. Source: pkg/controller/nodelifecycle/config/v1alpha1. */
   readonly nodeGraceUs: number;
-  /** How many nodes the controller manager judges at the same time. Source: pkg/controller/nodelifecycle (nodeUpdateWorkerSize). */
+  /** How many nodes the controller manager checks at the same time. Source: pkg/controller/nodelifecycle (nodeUpdateWorkerSize). */
   readonly nodeWorkers: number;
-  /** Whether it reads a lease through the API before it gives up the node (NodeControllerLeaseCircuitBreaker). Source: as above. */
+  /** Whether a node's lease is reread before the node is marked NotReady (NodeControllerLeaseCircuitBreaker). Source: as above. */
   readonly rereadsNodeLeases: boolean;
   /** Whether the cron job controller lists its objects every 10 s, instead of watching them. Source: pkg/controller/cronjob. */
   readonly pollsCronJobs: boolean;
   /** Whether the garbage collector watches events. Source: pkg/controller/garbagecollector/graph_builder.go. */
   readonly collectsEvents: boolean;
-  /** Whether the end of a job's pod is noted in the job before it counts. Source: pkg/controller/job/job_controller.go. */
+  /** Whether the job controller tracks its pods with finalizers. Source: pkg/controller/job/job_controller.go. */
   readonly tracksPodsOfJobs: boolean;
 }
 
@@ -134,13 +168,13 @@ export const KUBERNETES_1_20: Release = {
   hookDeadlines: [],
   pollsDatabaseSize: true,
   healthClients: ['health'],
-  healthDialUs: 1_000_000,
-  healthCheckUs: 0,
+  healthDialDelayUs: 1_000_000,
+  minHealthCheckIntervalUs: 0,
   listsQuotas: true,
   awaitsNamespaces: false,
   watchesCompactions: false,
   asksForFeatures: false,
-  repeatsReads: false,
+  retriesReads: false,
   listsFromCache: false,
   getsFromCache: false,
   watchesPreviousValues: true,
@@ -180,13 +214,13 @@ const KUBERNETES_1_34: Release = {
   ],
   pollsDatabaseSize: true,
   healthClients: ['health', 'health.ready'],
-  healthDialUs: 0,
-  healthCheckUs: 1_000_000,
+  healthDialDelayUs: 0,
+  minHealthCheckIntervalUs: 1_000_000,
   listsQuotas: false,
   awaitsNamespaces: true,
   watchesCompactions: true,
   asksForFeatures: true,
-  repeatsReads: true,
+  retriesReads: true,
   listsFromCache: true,
   getsFromCache: false,
   watchesPreviousValues: true,
@@ -214,13 +248,13 @@ const KUBERNETES_1_34: Release = {
 };
 
 /**
- * Policies that change objects, apiservers that know each other's addresses, and taints of devices are on by default.
+ * Mutating admission policies, apiservers that know each other's addresses, and taints of devices are on by default.
  * Source: pkg/features/kube_features.go, apiserver/pkg/features/kube_features.go, bootstrappolicy/controller_policy.go.
  */
 const KUBERNETES_1_36: Release = {
   ...KUBERNETES_1_34,
   name: '1.36',
-  recording: extended(KUBERNETES_1_34.recording, added136 as unknown as Additions),
+  recording: extendRecording(KUBERNETES_1_34.recording, added136 as unknown as Additions),
   awaitsCaches: true,
 };
 
@@ -234,14 +268,15 @@ const KUBERNETES_1_37: Release = {
   ...KUBERNETES_1_36,
   name: '1.37',
   client: { version: '3.7' },
-  recording: extended(KUBERNETES_1_36.recording, added137 as unknown as Additions),
+  recording: extendRecording(KUBERNETES_1_36.recording, added137 as unknown as Additions),
   streamsLists: true,
   pollsDatabaseSize: false,
   rereadsNodeLeases: true,
 };
 
 /**
- * The hooks for roles and priority classes begin at once. The first skips the roles that its lists show, and reads no namespaces.
+ * The hooks for roles and priority classes begin at once. The roles hook skips the roles that its lists show, and
+ * reads no namespaces.
  * Source: a recorded start and restart of v1.38.0-rc.0 (measurements/kubernetes-1.38), and k8s.io/apiserver v0.38.0.
  *
  * Model: in Kubernetes 1.38, the hooks' first writes do not wait for the admission plug-ins, which took 0.1 to 0.3 s in the recording.
@@ -250,7 +285,7 @@ const KUBERNETES_1_37: Release = {
 const KUBERNETES_1_38: Release = {
   ...KUBERNETES_1_37,
   name: '1.38',
-  recording: extended(KUBERNETES_1_37.recording, added138 as unknown as Additions),
+  recording: extendRecording(KUBERNETES_1_37.recording, added138 as unknown as Additions),
   getsFromCache: true,
   watchesPreviousValues: false,
 };
@@ -266,5 +301,5 @@ export const KUBERNETES_RELEASES = {
   '1.38': KUBERNETES_1_38,
 } satisfies Readonly<Record<string, Release>>;
 
-/** Their names, oldest first. */
+/** The keys of `KUBERNETES_RELEASES`, oldest first. */
 export const KUBERNETES_VERSIONS = ['1.20', '1.34', '1.35', '1.36', '1.37', '1.38'] as const;

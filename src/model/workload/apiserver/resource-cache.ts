@@ -1,3 +1,8 @@
+/*
+ * An apiserver's watch cache, and the progress requests with which a consistent read waits for that cache to catch up with
+ * etcd.
+ */
+
 import { currentContext, type Process, type Simulator, sleep, spawn, wait } from '../../../engine/index.js';
 import type { KeyValue, WatchEvent } from '../../api/index.js';
 import type { EtcdClient } from '../../client/index.js';
@@ -11,7 +16,7 @@ export class ResourceCache {
   listedRevision = 0;
   /** Whether it has been filled, and follows etcd. */
   isReady = false;
-  /** The context of the process that filled it, from which a poller continues the critical path. */
+  /** The tracing context (critical-path.ts) of the process that filled the cache, for processes that poll `isReady` to adopt. */
   readyContext: object | undefined = undefined;
   unreadySinceUs: number;
   /** For each watch of a client, the function that closes it. */
@@ -53,7 +58,7 @@ export class ResourceCache {
     for (const kv of before.values()) this.notify({ type: 'delete', kv, previous: kv });
   }
 
-  /** The cache has everything up to `revision`, and a watch brings the rest. */
+  /** Marks the cache as filled by a list at `revision`. A watch delivers the later changes. */
   becomeReady(revision: number): void {
     this.isReady = true;
     this.readyContext = currentContext();
@@ -83,7 +88,7 @@ export class ResourceCache {
     for (const listener of this.listeners) listener(event);
   }
 
-  /** The watch has brought everything up to `revision`. */
+  /** Advances the cache's revision, and wakes the reads that waited for it. */
   moveTo(revision: number): void {
     if (revision <= this.revision) return;
     this.revision = revision;
@@ -93,10 +98,10 @@ export class ResourceCache {
     for (const { done } of ready) done(true);
   }
 
-  /** Waits until the cache has seen `revision`. @returns false if that takes longer than `patienceUs` */
-  reach(revision: number, simulator: Simulator, patienceUs: number): Process<boolean> {
+  /** Waits until the cache has seen `revision`. @returns false if that takes longer than `timeoutUs` */
+  awaitRevision(revision: number, simulator: Simulator, timeoutUs: number): Process<boolean> {
     return wait<boolean>((done) => {
-      const timer = simulator.startTimer(patienceUs, () => end(false), undefined);
+      const timer = simulator.startTimer(timeoutUs, () => end(false), undefined);
       const end = (isFresh: boolean): void => {
         simulator.cancel(timer);
         this.waiting = this.waiting.filter((each) => each.done !== end);
@@ -115,7 +120,7 @@ export class ResourceCache {
  * Time between two requests for progress, and how long a list waits for the cache.
  * Source: cacher/progress (progressRequestPeriod), watch_cache.go (blockTimeout).
  */
-const PROGRESS_US = 100_000;
+const PROGRESS_PERIOD_US = 100_000;
 const BLOCK_TIMEOUT_US = 3_000_000;
 /**
  * Go's timers fire up to a millisecond late. So the requests for progress drift against lists that come every 100 ms, and these
@@ -123,7 +128,7 @@ const BLOCK_TIMEOUT_US = 3_000_000;
  */
 const TIMER_LATE_US = 500;
 
-/** Asks etcd how far the watch of one cache has come, but only while a list waits for the cache. */
+/** Requests progress notifications for one cache's watch, but only while a read waits for the cache. */
 export class ProgressRequester {
   private readonly simulator: Simulator;
   private readonly client: EtcdClient;
@@ -143,7 +148,7 @@ export class ProgressRequester {
     if (this.cache.revision >= revision) return true;
     this.waitingLists++;
     if (!this.isAsking) spawn(this.keepAsking());
-    const isFresh = yield* this.cache.reach(revision, this.simulator, BLOCK_TIMEOUT_US);
+    const isFresh = yield* this.cache.awaitRevision(revision, this.simulator, BLOCK_TIMEOUT_US);
     this.waitingLists--;
     return isFresh;
   }
@@ -154,8 +159,8 @@ export class ProgressRequester {
     if (this.nextRequestUs > simulator.nowUs) yield* sleep(simulator, this.nextRequestUs - simulator.nowUs);
     while (this.waitingLists > 0) {
       this.client.requestProgress();
-      this.nextRequestUs = simulator.nowUs + PROGRESS_US + TIMER_LATE_US;
-      yield* sleep(simulator, PROGRESS_US + TIMER_LATE_US);
+      this.nextRequestUs = simulator.nowUs + PROGRESS_PERIOD_US + TIMER_LATE_US;
+      yield* sleep(simulator, PROGRESS_PERIOD_US + TIMER_LATE_US);
     }
     this.isAsking = false;
   }

@@ -1,3 +1,9 @@
+/*
+ * Where an apiserver stores a resource: under which keys, and in which etcd cluster. The apiserver has one etcd client per
+ * resource, named after it. If Kubernetes Events have their own cluster (--etcd-servers-overrides), only one of the two
+ * clusters is simulated in full; the *other etcd* is fast and never fails.
+ */
+
 /** An object's key in etcd. @param client the name of an etcd client: its resource, maybe with an API version (`events.v1`) */
 export function keyOf(client: string, name: string): string {
   return name === '' ? `/registry/${resourceOf(client)}` : prefixOf(client) + name;
@@ -24,7 +30,7 @@ export function prefixOf(client: string): string {
 export type EventStorage = 'shared' | 'elsewhere' | 'only';
 
 /**
- * The first client, which only asks for compactions. Random streams are named after it, so renaming it would change results.
+ * The name of the client that only compacts. Random streams are named after it, so renaming it would change results.
  *
  * Source: Kubernetes, apiserver/pkg/storage/storagebackend/factory/etcd3.go (startCompactorOnce).
  */

@@ -4,13 +4,13 @@ export const RESTART_US = 1_000_000;
 /** Source: pkg/kubelet/kubelet.go (initialCrashLoopBackOff, MaxCrashLoopBackOff). */
 const CRASH_LOOP = { firstUs: 10_000_000, maxUs: 300_000_000, resetUs: 600_000_000 } as const;
 
-/** When a process of the control plane that has exited is started again. */
+/** Computes the delay before a control plane process that has exited is restarted. */
 export class Restarts {
   private readonly backsOff: boolean;
   private exitedUs = Number.NEGATIVE_INFINITY;
   private backoffUs = 0;
 
-  /** @param backsOff whether a kubelet runs the process: it restarts the first one at once, and further ones ever later */
+  /** @param backsOff whether a kubelet runs the process, which applies CrashLoopBackOff from the second exit on */
   constructor(backsOff: boolean) {
     this.backsOff = backsOff;
   }
@@ -25,7 +25,7 @@ export class Restarts {
     return Math.max(RESTART_US, this.backoffUs);
   }
 
-  /** The machine has lost power, and its kubelet remembers nothing. */
+  /** Resets the back-off, as a power loss or a new pod does. */
   forget(): void {
     this.exitedUs = Number.NEGATIVE_INFINITY;
   }

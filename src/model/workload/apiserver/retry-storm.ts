@@ -1,3 +1,10 @@
+/*
+ * Makes a *retry storm* cheap to simulate. While an etcd member refuses watches, as it does without a leader, an apiserver
+ * retries them without back-off. Those retries are simulated in batches of
+ *
+ *     max(1, floor(min(5 % of the storm's age, 100 ms) / mean duration of a retry))
+ */
+
 /**
  * A batch of retries that is simulated as one spans at most this share of the storm's age, and at most `maxUs`. So batching
  * begins after 40 retries, when 5 % of the age first holds two.
@@ -13,7 +20,7 @@ const BATCH_SPAN = { shareOfAge: 0.05, maxUs: 100_000 } as const;
  */
 export class RetryStorm {
   private startUs = 0;
-  /** When the next refusal would come if a retry took no time. */
+  /** When the last retry of the current batch is due to be sent. */
   private dueUs = Number.NEGATIVE_INFINITY;
   /** The retries that were simulated one by one, and how long each took on average. */
   private unbatchedRetries = 0;
@@ -22,7 +29,7 @@ export class RetryStorm {
 
   /** Records a refusal. @returns how many retries the next one stands for, and when the last of them is sent */
   refused(nowUs: number): { readonly retries: number; readonly notBeforeUs: number } {
-    // A watch that has waited for a connection begins a new storm.
+    // After a long gap, such as a wait for a connection, a new storm begins.
     if (nowUs - this.dueUs > BATCH_SPAN.maxUs) {
       this.startUs = nowUs;
       this.unbatchedRetries = 0;
@@ -37,7 +44,7 @@ export class RetryStorm {
     return { retries, notBeforeUs: this.dueUs };
   }
 
-  /** A member has accepted the watch. */
+  /** Ends the storm, because a member has accepted the watch. */
   end(): void {
     this.dueUs = Number.NEGATIVE_INFINITY;
   }

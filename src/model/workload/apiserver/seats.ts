@@ -2,7 +2,7 @@ import { Fifo, type Process, type Simulator, wait } from '../../../engine/index.
 
 interface Waiter {
   readonly seats: number;
-  /** Undefined once it has given up. */
+  /** Wakes the waiter; undefined once it has timed out. */
   admit: (() => void) | undefined;
 }
 
@@ -41,7 +41,7 @@ export class Seats {
       const timer = Number.isFinite(timeoutUs) ? simulator.startTimer(timeoutUs, giveUp, undefined) : undefined;
       const admit = (): void => {
         if (timer !== undefined) simulator.cancel(timer);
-        // An event of its own, or calls that end at once would empty the queue recursively.
+        // Resume in a separate event. Otherwise calls that end at once would drain the queue recursively.
         simulator.schedule(0, done, true);
       };
       const waiter: Waiter = { seats, admit };
@@ -50,6 +50,7 @@ export class Seats {
     });
   }
 
+  /** Releases seats. */
   give(seats: number): void {
     this.used -= seats;
     this.dispatch();
@@ -60,7 +61,7 @@ export class Seats {
     this.dispatch();
   }
 
-  /** The most seats that were used or waited for at once since this was last asked. */
+  /** Returns the peak number of seats in use or waited for since the previous call, and resets it. */
   takeHighWatermark(): number {
     const { highWatermark } = this;
     this.highWatermark = this.used + this.queued;

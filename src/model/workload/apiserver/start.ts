@@ -1,8 +1,8 @@
 import { type Process, spawn } from '../../../engine/index.js';
 import type { Apiserver } from './apiserver.js';
-import { type Construction, construct, recordedApiserver } from './construction.js';
+import { construct, recordedApiserver, type StorageOptions } from './construction.js';
 
-interface ApiserverStart extends Construction {
+interface ApiserverStart extends StorageOptions {
   /** Receives the latencies of the hooks' reads, µs. */
   readonly observe?: (metric: string, latencyUs: number) => void;
   /** Ends the process, unless it has ended already. */
@@ -10,9 +10,12 @@ interface ApiserverStart extends Construction {
 }
 
 /**
- * Starts an apiserver's process, in every workload. It gives up if one of its etcd clients does not connect in time (`Apiserver.dial`),
- * if one of the `hookDeadlines` of its release passes, or if a hook's `ERROR_HANDLING` says so. As long as no request fails, the longest
- * hook, which creates the roles, may take as long as it needs.
+ * Starts an apiserver: opens its etcd clients, begins to listen, and runs its post-start hooks, each of which is a *chain* of
+ * steps recorded from a real apiserver.
+ *
+ * The process exits if a client does not connect in time (`Apiserver.dial`), if a hook misses its deadline, or if a hook gives
+ * up after a failed request (`ERROR_HANDLING`). The longest hook, which creates the RBAC roles, has no deadline as long as no
+ * request fails.
  */
 export function* startApiserver(apiserver: Apiserver, { observe, onFatal, ...construction }: ApiserverStart): Process {
   yield* construct(apiserver, construction);

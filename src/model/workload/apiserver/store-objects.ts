@@ -5,8 +5,9 @@ import { API_TIMEOUT_US, TIMERS_US } from './timing.js';
 
 export type StoredObject = Pick<PutRequest, 'key' | 'value'>;
 
-/** Transactions in flight, and the size of one. etcd's default of --max-txn-ops is 128. */
+/** The number of transactions in flight. */
 const WRITERS = 4;
+/** The limits of one transaction. etcd's default of --max-txn-ops is 128. */
 const BATCH = { objects: 128, bytes: 256 * 1024 } as const;
 
 /**
@@ -23,6 +24,7 @@ export function* storeObjects(simulator: Simulator, program: ClientProgram, obje
       const request = { kind: 'txn', compares: [], success: puts, failure: [] } as const;
       const outcome = yield* wait<Outcome>((done) => client.request(request, done, API_TIMEOUT_US));
       if (outcome.kind !== 'error') continue;
+      // Split a batch that is too large. After any other error, retry the batch.
       const half = outcome.text === ETCD_ERRORS.requestTooLarge.text ? Math.floor(puts.length / 2) : 0;
       if (half > 0) batches.push(puts.slice(half), puts.slice(0, half));
       else {

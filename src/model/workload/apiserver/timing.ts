@@ -1,12 +1,14 @@
-import type { DurationDistribution } from '../../../engine/index.js';
-
 /*
- * How long the control plane works or waits between its requests, µs. CPU work was measured on one core of the machine on which the
- * recordings were made; timers are those of Kubernetes. Nothing here depends on network delays, members or the balancer.
+ * How long the control plane works or waits between its requests, µs. CPU work comes from *recordings* of real start-ups, and
+ * was measured on one core; timers are those of Kubernetes. Nothing here depends on network delays, members or the balancer. A
+ * *hook* is one of the apiserver's post-start hooks, a *dial* opens an etcd client, and a *component* is the controller manager
+ * or the scheduler.
  *
- * Model: the pauses between requests are drawn independently, and are treated as CPU time. Without network delay, runs
- * vary less than real ones.
+ * Model: the pauses between requests are drawn independently, and are treated as CPU time. Without network delay, runs vary
+ * less than real ones.
  */
+
+import type { DurationDistribution } from '../../../engine/index.js';
 
 const lognormal = (medianUs: number, sigma: number): DurationDistribution => ({ kind: 'lognormal', medianUs, sigma });
 /** Work between two requests. One pause in seventy is long: garbage collection, or other programs on the machine. */
@@ -33,7 +35,7 @@ export const CPU = {
   apiserverServe: lognormal(3_150_000, 0.11),
   /** Between a response and the hook's next request. */
   hook: think(1_700, 0.4),
-  /** The same for the RBAC hook, which sends a quarter of all requests. A create costs more than a get. */
+  /** Between two requests of the RBAC hook, which sends a quarter of all requests. A create costs more than a get. */
   rbac: think(1_700, 0.35),
   rbacCreate: lognormal(600, 0.3),
   /** One of the start script's polls over HTTPS. */
@@ -44,12 +46,12 @@ export const CPU = {
   /** The controllers' requests: in their own process, then in the apiserver's. */
   controllerClient: think(1_200, 0.4),
   controllerServer: lognormal(1_300, 0.4),
-  /** The same for a running cluster, half before the request to etcd and half after its response. */
+  /** An API call in a running cluster, in the caller and in the apiserver. Each is spent before the call and again after it. */
   apiCaller: think(600, 0.4),
   apiServer: lognormal(650, 0.4),
   /** Building the next controller and its client. */
   controllerBuild: lognormal(1_700, 0.35),
-  /** From an account's watch event to its get; from that to its secret; from that to its update. */
+  /** The token controller's work before it reads a service account, creates its secret, and updates the account. */
   tokenGet: lognormal(2_400, 0.3),
   tokenSecret: lognormal(5_000, 0.25),
   tokenUpdate: lognormal(2_400, 0.3),
@@ -78,7 +80,7 @@ export const CPU = {
   informer: lognormal(700, 0.4),
 } satisfies Readonly<Record<string, DurationDistribution>>;
 
-/** The same for Kubernetes 1.34, on a machine that did nothing else. */
+/** CPU work of Kubernetes 1.34, measured on an otherwise idle machine. */
 export const CPU_1_34: typeof CPU = {
   ...CPU,
   apiserverStart: lognormal(245_000, 0.27),
@@ -113,7 +115,7 @@ export const TIMERS_US = {
   hookPoll: 1_000_000,
   /** Source: pkg/controlplane/controller.go (RunKubernetesService). */
   readinessPoll: 100_000,
-  /** This and the next are those of the script that started the measured control planes. */
+  /** The poll intervals of the script that started the measured control planes: for the apiserver, and for service accounts. */
   starterPoll: 100_000,
   accountPoll: 200_000,
   /** Between two checks of the kubernetes service's endpoints. Source: pkg/controlplane (DefaultEndpointReconcilerInterval). */
@@ -134,13 +136,14 @@ export const TIMERS_US = {
   discovery: 455_000,
   quotaDiscovery: 400_000,
   tokenControllerStart: 100_000,
-  /** From the last controller's start, or from the collector's token, until every cache has filled. */
+  /** From the last controller's start, or from the garbage collector's token, until every cache has filled. */
   cachesAfterControllers: 750_000,
   cachesAfterCollector: 950_000,
   /** A caller's pause after an error. */
   errorPause: 1_000_000,
 } as const;
 
+/** Timers with jitter, drawn for each use. */
 export const TIMER_RANGES = {
   /** storage.StartCountMonitor: one minute, jitter factor 1.2. */
   count: between(60_000_000, 132_000_000),
@@ -160,11 +163,12 @@ export const TIMER_RANGES = {
 
 /** The deadline of an API call in the apiserver. Source: apiserver/pkg/server/config.go (RequestTimeout). */
 export const API_TIMEOUT_US = 60_000_000;
-/** The same for create, update and delete. Source: apiserver/pkg/endpoints/handlers/rest.go (requestTimeoutUpperBound). */
+/** The deadline of create, update and delete. Source: apiserver/pkg/endpoints/handlers/rest.go (requestTimeoutUpperBound). */
 export const WRITE_TIMEOUT_US = 34_000_000;
 /** An apiserver exits if a new client does not connect in this time. Source: storagebackend/factory/etcd3.go (dialTimeout). */
 export const DIAL_TIMEOUT_US = 20_000_000;
 
+/** Objects per page when a watch cache lists, and when an API client does. */
 export const CACHE_LIST_LIMIT = 10_000;
 export const CLIENT_LIST_LIMIT = 500;
 export const EVENT_TTL_SEC = 3_660;

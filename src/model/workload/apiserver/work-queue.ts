@@ -47,19 +47,19 @@ export class WorkQueue {
 }
 
 /**
- * An object that could not be synchronised comes back after 5 ms, and after twice as long each further time.
+ * The default back-off after a failed synchronisation: 5 ms, doubled with each further failure.
  * Source: client-go/util/workqueue (DefaultTypedControllerRateLimiter).
  */
 const REQUEUE = { firstUs: 5_000, maxUs: 1_000_000_000 } as const;
 
 /**
- * A controller's work queue. An object whose synchronisation fails comes back later, each time after twice as long.
+ * Creates and starts a work queue that requeues a key with exponential back-off when its synchronisation fails.
  *
  * Source: client-go/util/workqueue (ItemExponentialFailureRateLimiter).
  *
  * @param synchronise returns whether it succeeded
  */
-export function requeueing(
+export function startRetryQueue(
   simulator: Simulator,
   { workers, firstUs = REQUEUE.firstUs, maxUs = REQUEUE.maxUs }: { workers: number; firstUs?: number; maxUs?: number },
   synchronise: (key: string) => Process<boolean>,

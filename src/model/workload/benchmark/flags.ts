@@ -1,3 +1,7 @@
+/*
+ * The flags of etcd's `benchmark` tool, declared as scenario options for the workloads that simulate its commands.
+ */
+
 /** A number of bytes as etcd's `benchmark` tool takes it, or a size with its unit. */
 const BYTES = {
   type: 'any-of',

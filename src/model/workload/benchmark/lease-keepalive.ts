@@ -15,9 +15,9 @@ export const benchmarkLeaseKeepalive = workload({
   start(env, flags) {
     const tool = new BenchmarkTool(env, flags);
     const grant = function* (client: EtcdClient): Process<number> {
-      const answer = yield* tool.call(client, 'lease_grant', { kind: 'lease-grant', ttlSec: TTL_SEC });
+      const outcome = yield* tool.call(client, 'lease_grant', { kind: 'lease-grant', ttlSec: TTL_SEC });
       // A keep-alive of lease 0 fails, as it does without a lease.
-      return answer.kind === 'lease' ? answer.leaseId : 0;
+      return outcome.kind === 'lease' ? outcome.leaseId : 0;
     };
     spawn(all(tool.callers.map(grant)), (leases) =>
       tool.run({

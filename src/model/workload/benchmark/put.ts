@@ -48,6 +48,7 @@ export const benchmarkPut = workload({
   },
 });
 
+/** Once per interval, reads the current revision, and compacts all but the last `delta` revisions. */
 function* compact({ simulator }: WorkloadEnv, tool: BenchmarkTool, intervalUs: number, delta: number): Process {
   for (;;) {
     yield* sleep(simulator, intervalUs);

@@ -19,6 +19,7 @@ export const benchmarkRange = workload({
     const { key, endRange, consistency } = flags;
     const serializable = consistency === 's';
     const request = { kind: 'range', key, serializable, ...(endRange && { rangeEnd: endRange }) } as const;
+    // The request's name in metrics: a serializable or linearizable get of one key, or a list.
     const single = serializable ? 'sget' : 'lget';
     const name = endRange === undefined ? single : 'list';
     new BenchmarkTool(env, flags).run({ ...flags, next: () => ({ name, request }) });

@@ -15,13 +15,14 @@ export interface ToolRequest {
   readonly part?: string;
 }
 
+/** The requests that one benchmark command sends. */
 interface Load {
   readonly total: number;
-  /** 0 = no limit. */
+  /** Requests per second; 0 = no limit. */
   readonly rate: number;
-  /** Reports that the tool prints, if it prints several. */
+  /** The names of the tool's reports, such as `reads` and `writes`, if it prints several. */
   readonly parts?: readonly string[];
-  /** @param number of the request, from 0 @param caller from 0 */
+  /** Builds a request, given its sequence number and the index of its caller, both from 0. */
   readonly next: (number: number, caller: number) => ToolRequest;
 }
 
@@ -31,7 +32,9 @@ interface Load {
  * Source: etcd tools/benchmark/cmd (util.go, put.go, range.go), 3.5.
  */
 export class BenchmarkTool {
+  /** The connection of each caller. A caller (one of `--clients`) has one request in flight at a time. */
   readonly callers: readonly EtcdClient[];
+  /** Random numbers for choosing keys and operations. */
   readonly draws: Stream;
   private readonly env: WorkloadEnv;
   private readonly record: LatencyRecord;
@@ -91,7 +94,7 @@ export class BenchmarkTool {
     if (delayUs > 0) yield* sleep(simulator, delayUs);
   }
 
-  /** The tool's requests have no deadline. */
+  /** Sends a request without a deadline, as the tool does, and records its latency. */
   call(client: EtcdClient, name: RequestName, request: Request): Process<Outcome> {
     return wait<Outcome>((done) => this.record.send(client, { name, request }, { done, timeoutUs: 0 }));
   }

@@ -31,6 +31,7 @@ export const benchmarkWatchLatency = workload({
     /** How many events each watcher has seen. */
     const eventCounts = tool.callers.map(() => 0);
     let onEvents: ((watcher: number) => void) | undefined;
+    /** Opens one watch per client, and calls `created` when all are established. */
     const watchAll = (created: () => void): void => {
       let left = tool.callers.length;
       tool.callers.forEach((client, watcher) => {
@@ -62,6 +63,7 @@ export const benchmarkWatchLatency = workload({
           env.note('benchmark watch-latency: a write failed, which ends the tool');
           break;
         }
+        // Wait until every watcher has this write's event, and add one latency sample per watcher.
         const startUs = simulator.nowUs;
         yield* wait<void>((done) => {
           let left = tool.callers.length;

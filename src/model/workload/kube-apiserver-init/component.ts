@@ -1,3 +1,10 @@
+/*
+ * A *component* (kube-controller-manager or kube-scheduler) during a control plane's start-up. It replays steps that were
+ * recorded from the real program, beginning with the sequence named `main`; the step `elect` acquires the leader election
+ * lease.
+ * A `machine` is one OS process of the component, so every restart creates a new one.
+ */
+
 import { type Process, sleep, spawn } from '../../../engine/index.js';
 import type { CallObserver } from '../apiserver/api-client.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
@@ -15,14 +22,14 @@ export type ComponentName = Exclude<ProgramName, 'apiserver'>;
 
 /** A process that holds the lease of its component. */
 export interface Leader {
-  /** `kube-scheduler` */
+  /** The component's name, such as `kube-scheduler`. */
   readonly component: string;
   readonly machine: ProcessCpu;
   /** Fires when it could not renew the lease. */
   readonly lost: Signal;
 }
 
-/** A start has no metrics of API calls. The API server counts the requests to etcd that they cause. */
+/** API calls are not measured during start-up. The API server counts the etcd requests that they cause. */
 const NO_RECORD: CallObserver = { sent: () => 0, ended() {} };
 
 interface ComponentParts {
@@ -37,15 +44,15 @@ interface ComponentParts {
 /**
  * The controller manager or the scheduler of a control plane that starts.
  *
- * A process ends if it loses its lease, or if a request fails that it cannot do without. The next one has to wait until that lease has
- * expired, and then begins from the beginning.
+ * A process ends if it loses its lease, or if an essential request fails. The next process has to wait until that lease has
+ * expired, and then starts over.
  */
 export class StartingComponent {
   /** Start-up milestones. Each fires as soon as any process of the component reaches it. */
   readonly reached = { lease: new Signal(), controllers: new Signal(), caches: new Signal() };
   private readonly parts: ComponentParts;
   private readonly steps: ProgramSteps;
-  /** The present process. */
+  /** The current OS process. */
   private machine: ProcessCpu;
   private leader: Leader | undefined;
   private starts = 0;
@@ -58,7 +65,7 @@ export class StartingComponent {
     this.machine = this.newProcess();
   }
 
-  /** Lets the present process begin. */
+  /** Starts the recorded steps in the current process. */
   start(): void {
     const { name, apiserver, leaderElection } = this.parts;
     const { machine } = this;
@@ -76,15 +83,15 @@ export class StartingComponent {
   }
 
   /** Continues a process that has long been the leader, and only renews its lease. */
-  goOn(): void {
+  resumeAsLeader(): void {
     const { machine } = this;
     const step = commandsOf(this.steps.chains['main']!.steps).find((each) => each.startsWith('elect '))!;
     const elector = this.newElector(machine, leaseOf(step));
-    elector.holdsAlready();
+    elector.assumeLeadership();
     spawn(this.lead(machine, elector));
   }
 
-  /** Leaves restarts to the caller from now on. @returns the present process if it leads; otherwise that is stopped */
+  /** Leaves restarts to the caller from now on. @returns the current process if it holds the lease; otherwise it is stopped */
   handOver(): Leader | undefined {
     this.isHandedOver = true;
     if (this.leader === undefined) this.machine.stop();
@@ -97,6 +104,7 @@ export class StartingComponent {
     spawn(this.lead(machine, elector));
   }
 
+  /** Renews the lease until it is lost. Then restarts the process or, after `handOver`, only signals the loss. */
   private *lead(machine: ProcessCpu, elector: LeaderElector): Process {
     const { env, name } = this.parts;
     const lost = new Signal();

@@ -1,13 +1,13 @@
 import { spawn } from '../../../engine/index.js';
 import { ELECTION_OPTIONS } from '../apiserver/leader-elector.js';
-import { leftObjects } from '../apiserver/objects-of-a-start.js';
+import { objectsAfterStartup } from '../apiserver/objects-of-a-start.js';
 import { KUBERNETES_RELEASES, KUBERNETES_VERSIONS } from '../apiserver/release.js';
 import { storeObjects } from '../apiserver/store-objects.js';
 import { workload } from '../workload.js';
 import { ControlPlane } from './control-plane.js';
 
 const OPTIONS = {
-  // Scenarios that name no release were written when there was only this one.
+  // The default is 1.20 because scenarios without a `version` date from when it was the only release.
   version: { type: 'one-of', words: KUBERNETES_VERSIONS, default: '1.20', help: 'release of Kubernetes' },
   restart: {
     type: 'flag',
@@ -22,7 +22,7 @@ const OPTIONS = {
     default: 1,
     help: "how many times longer the control plane's CPU work takes than on the recording's machine",
   },
-  // The thesis's local-up-cluster.sh turns it off.
+  // local-up-cluster.sh, which started the control planes in the thesis that etcdsim reproduces, turns leader election off.
   'leader-election': {
     type: 'flag',
     default: true,
@@ -42,7 +42,7 @@ const OPTIONS = {
  * The start of a control plane: kube-apiserver, then kube-controller-manager and kube-scheduler.
  *
  * The model is causal, and taken from recordings: chains of requests, each waiting for the one before; CPU work between them
- * on the machine's cores; rate limits, polls and watches. No number depends on the network. The run is done when everything
+ * on the machine's cores; rate limits, polls and watches. No parameter depends on the network. The run is done when everything
  * that the start script waits for is up (`total`).
  */
 export const kubeApiserverInit = workload({
@@ -54,7 +54,7 @@ export const kubeApiserverInit = workload({
   prepare(env, options, ready) {
     const begin = (): void => this.start(env, options);
     if (options.restart) {
-      const existing = leftObjects(KUBERNETES_RELEASES[options.version].recording);
+      const existing = objectsAfterStartup(KUBERNETES_RELEASES[options.version].recording);
       spawn(storeObjects(env.simulator, env.programs[0], existing), () => ready(begin));
     } else ready(begin);
   },

@@ -1,3 +1,9 @@
+/*
+ * The metrics of Kubernetes API calls: `api_*` covers all callers, and `user_*` only the cluster's users, without Kubernetes'
+ * own components. Counts are also reported while they grow, marked `SO_FAR`. `env.openRequests` is the run's list of work in
+ * flight, from which it learns what never finished.
+ */
+
 import type { ApiCall, ApiCallResult } from '../apiserver/api-call.js';
 import { type CallEnd, type CallObserver, isUser } from '../apiserver/api-client.js';
 import type { ApiCaller, ApiFailure, ApiVerb } from '../events.js';
@@ -6,7 +12,7 @@ import { SO_FAR, type WorkloadEnv } from '../workload.js';
 import type { Waits } from './lead-in.js';
 import { SLOW_CALL_US } from './timing.js';
 
-/** HTTP's status codes. */
+/** The HTTP status code of each result; undefined if there is no response. */
 const CODES: Readonly<Record<Exclude<ApiCallResult['kind'], 'failed'> | ApiFailure, number | undefined>> = {
   ok: 200,
   done: 200,
@@ -36,6 +42,7 @@ const POD_START: RequestKind = { name: 'pod start', counter: undefined, latencie
 /** Records the latencies and failures of Kubernetes API calls, and how long pods take to start. Counts from `begin` on. */
 export class ApiRecord implements CallObserver, Waits {
   slowestCallUs = 0;
+  /** The longest time for which a client's token bucket was not full. This and `slowestCallUs` also count before `begin`. */
   longestLimitedUs = 0;
   private readonly env: WorkloadEnv;
   private isCounting = false;
@@ -100,7 +107,7 @@ export class ApiRecord implements CallObserver, Waits {
     env.observe('user_latency', 'ms', tookUs / 1000);
   }
 
-  /** The status of a pod says from now on that it runs. */
+  /** Records the start-up time of a pod whose status has just become Running. */
   podStarted(createdUs: number): void {
     if (!this.isCounting) return;
     const { simulator, openRequests } = this.env;
@@ -108,7 +115,7 @@ export class ApiRecord implements CallObserver, Waits {
     this.env.observe('pod_start', 's', (simulator.nowUs - createdUs) / 1e6);
   }
 
-  /** A pod does not run yet when the run ends. */
+  /** Registers a pod that is still not running when the run ends, as a start that never finished. */
   podWaits(createdUs: number): void {
     this.env.openRequests.sent(POD_START, createdUs);
   }

@@ -5,7 +5,7 @@ import { isUntouchedPod, type PodState, stateOf } from './object-state.js';
 /** Pods by the number of their node, and by their key. */
 type PodsByNode = Map<number | undefined, Map<string, KeyValue>>;
 
-/** The present process of each apiserver. */
+/** The current apiserver process of each control plane machine. A restart replaces the `Apiserver` object. */
 export class ApiserverPool {
   /** In the order of their machines. */
   readonly apiservers: Apiserver[] = [];
@@ -19,7 +19,7 @@ export class ApiserverPool {
     for (const listener of this.listeners) listener(apiserver);
   }
 
-  /** Calls `listener` with every present process, and with every later one before that has done anything. */
+  /** Calls `listener` with every current process, and with each future process before it starts. */
   forEvery(listener: (apiserver: Apiserver) => void): void {
     this.listeners.push(listener);
     for (const apiserver of this.apiservers) listener(apiserver);
@@ -30,6 +30,7 @@ export class ApiserverPool {
     return [...((this.pods.get(apiserver) ?? this.indexPods(apiserver)).get(node)?.values() ?? [])];
   }
 
+  /** Builds the index, and keeps it up to date. It omits *untouched* pods: filler in the initial database, without a node. */
   private indexPods(apiserver: Apiserver): PodsByNode {
     const byNode: PodsByNode = new Map();
     const nodeOf = new Map<string, number | undefined>();

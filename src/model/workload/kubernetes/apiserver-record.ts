@@ -4,7 +4,7 @@ import type { WorkloadEnv } from '../workload.js';
 
 /** Number of watch retries at one API server, within an episode, that counts as a storm. */
 const STORM_RETRIES = 1000;
-/** What happens to an apiserver's watches after so long a pause is a new episode, µs. */
+/** An *episode* is a series of watch failures at one apiserver. A longer gap than this starts a new episode. */
 const EPISODE_PAUSE_US = 10_000_000;
 
 const NOTES = {
@@ -14,7 +14,7 @@ const NOTES = {
 
 export const apiserverName = (index: number): string => `apiserver${index + 1}`;
 
-/** What became of the apiservers, their watch caches and their clients' watches. Counts from `begin` on. */
+/** Metrics and timeline notes about apiserver restarts, readiness and broken watches. Counting starts at `begin`. */
 export class ApiserverRecord {
   private readonly env: WorkloadEnv;
   private isCounting = false;
@@ -36,7 +36,7 @@ export class ApiserverRecord {
     if (this.isCounting && what === 'closed') this.counts.watches_closed++;
   };
 
-  /** etcd has ended the watch of a cache. */
+  /** Records that etcd has ended a watch cache's watch `times` times at apiserver `index`. @param next how the cache reacted */
   cacheWatchEnded(index: number, next: keyof typeof NOTES, times: number): void {
     if (!this.isCounting) return;
     const { nowUs } = this.env.simulator;
@@ -54,14 +54,14 @@ export class ApiserverRecord {
     if (untilThreshold > 0 && untilThreshold <= times) this.note(index, NOTES[next]);
   }
 
-  /** A process ends although its machine has power. @param how as a clause, after the apiserver's name */
+  /** Records an exit that is not due to a power loss. @param how the timeline's text, which follows the apiserver's name */
   exits(index: number, how: string): void {
     if (this.isCounting) this.counts.apiserver_restarts++;
     this.note(index, how);
   }
 
   /** The load balancer has taken an apiserver out of rotation, or put it back. */
-  balanced(index: number, isReady: boolean): void {
+  readinessChanged(index: number, isReady: boolean): void {
     if (isReady) this.unready.delete(index);
     else this.unready.add(index);
     this.unreadyTime?.runWhile(this.unready.size > 0);

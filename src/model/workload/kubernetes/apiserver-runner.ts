@@ -1,6 +1,11 @@
+/*
+ * Supervises the apiserver of one control plane machine: restarts it after an exit or a power loss and, if it is a static pod,
+ * runs the kubelet's start-up and liveness probes. Each `Apiserver` object is one OS process; `pool` holds the current one.
+ */
+
 import { type Process, sleep, spawn, wait } from '../../../engine/index.js';
 import { Apiserver, type ApiserverParts } from '../apiserver/apiserver.js';
-import type { Construction } from '../apiserver/construction.js';
+import type { StorageOptions } from '../apiserver/construction.js';
 import { Restarts } from '../apiserver/restarts.js';
 import { startApiserver } from '../apiserver/start.js';
 import type { ApiserverPool } from './apiserver-pool.js';
@@ -24,18 +29,17 @@ const POLL_US = 500_000;
 
 interface ApiserverRunnerParts {
   readonly settings: Omit<ApiserverParts, 'program' | 'onFatal'>;
-  readonly construction: Construction;
+  readonly construction: StorageOptions;
   readonly pool: ApiserverPool;
   readonly record: ApiserverRecord;
-  /** Whether a kubelet runs it. */
+  /** Whether a kubelet runs the apiserver. */
   readonly isStaticPod: boolean;
 }
 
-/** Keeps an apiserver running on one machine: starts it again when it has exited and, as a kubelet, stops one that is not live. */
 export class ApiserverRunner {
   private readonly parts: ApiserverRunnerParts;
   private readonly restarts: Restarts;
-  /** Rises with every loss of power, after which a restart that was planned does not happen. */
+  /** Counts power losses. A scheduled restart is dropped if the count has changed since. */
   private powerCycles = 0;
 
   constructor(parts: ApiserverRunnerParts) {
@@ -45,36 +49,36 @@ export class ApiserverRunner {
 
   /** Begins to supervise the process that already runs on this machine. */
   adopt(): void {
-    spawn(this.probeLiveness(this.present));
+    spawn(this.probeLiveness(this.current));
   }
 
-  /** @returns a function that switches the machine on again */
+  /** Cuts the machine's power. @returns a function that switches the machine on again */
   switchOff(): () => void {
-    const { present } = this;
+    const { current } = this;
     this.powerCycles++;
     this.restarts.forget();
-    present.stop();
+    current.stop();
     return () => {
-      present.hangUp();
+      current.hangUp();
       this.start(this.powerCycles);
     };
   }
 
   /** Replaces the process, as a kubelet does when the pod's manifest has changed. Ends when the new one is ready. */
   *restart(): Process {
-    const { present: old } = this;
+    const { current: old } = this;
     const { simulator } = old.machine;
     if (old.isUp) {
       // A new pod has no back-off.
       this.restarts.forget();
       yield* this.terminate(old, 'shuts down, to restart with new flags');
     }
-    while (this.present === old || !this.present.accepts || !this.present.hooksDone.fired) {
+    while (this.current === old || !this.current.accepts || !this.current.hooksDone.fired) {
       yield* sleep(simulator, POLL_US);
     }
   }
 
-  private get present(): Apiserver {
+  private get current(): Apiserver {
     return this.parts.pool.apiservers[this.parts.settings.index]!;
   }
 
@@ -126,7 +130,7 @@ export class ApiserverRunner {
   private exit(apiserver: Apiserver, how?: string): void {
     if (!apiserver.isUp) return;
     if (how !== undefined) this.parts.record.exits(apiserver.index, how);
-    // First, so that its callers do not take it for a machine without power.
+    // Close the connections before stopping, or callers would hang as they do after a power loss.
     apiserver.isDraining = true;
     apiserver.hangUp();
     apiserver.stop();

@@ -1,10 +1,23 @@
+/*
+ * Assembles the simulated Kubernetes cluster. It either starts on an empty etcd (`start`), or is *resumed*: constructed in its
+ * steady state (`resume`, then `run`), with a *lead-in* of unmeasured time that fills its queues.
+ *
+ * *Standing* Deployments exist for the whole run, unlike those that users create and delete. The *probe* is a synthetic user
+ * that calls the API at fixed rates. `records` collects the metrics.
+ */
+
 import { type OptionValues, type Process, sleep } from '../../../engine/index.js';
 import { ApiClient } from '../apiserver/api-client.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
 import { KUBERNETES_RELEASES } from '../apiserver/release.js';
 import type { PowerLoss, WorkloadEnv } from '../workload.js';
 import { ControlPlaneMachines } from './control-plane.js';
-import { type CustomResourceOptions, customResourceObjects, openCustomResources, operate } from './custom-resources.js';
+import {
+  type CustomResourceOptions,
+  customResourceObjects,
+  openCustomResources,
+  startOperator,
+} from './custom-resources.js';
 import { Nodes } from './kubelet.js';
 import { leadIn } from './lead-in.js';
 import { type PodState, stateOf } from './object-state.js';
@@ -12,9 +25,9 @@ import {
   asStored,
   namespaceObjects,
   nodeObjects,
+  type ObjectToCreate,
   RunningObjects,
   standingName,
-  type Written,
   writeObjects,
 } from './objects-at-start.js';
 import type { OPTIONS } from './options.js';
@@ -65,17 +78,20 @@ export class KubernetesCluster {
       yield* openCustomResources(machines.pool);
       yield* machines.store(asStored(customResourceObjects(customResources)));
     }
-    yield* records.allLed.wait();
-    // The run begins anywhere between two renewals of the API servers' own leases. These share a round robin with the
-    // controllers' leases, and so decide which of those meets a silent member.
+    yield* records.allElected.wait();
+
+    // Begin at a random phase of the API servers' own lease renewals. They share a round-robin etcd client with the controllers'
+    // renewals, so the phase decides which controller's renewal goes to an unresponsive member.
     yield* sleep(env.simulator, env.simulator.streams.stream('workload/kubernetes/phase').below(APISERVER_RENEWAL_US));
+
+    // The lead-in runs first without node heartbeats, while no node may time out, and then with them.
     const nodes = this.connectNodes();
-    machines.nodeMonitor?.assumeHeard(() => Number.POSITIVE_INFINITY);
+    machines.nodeMonitor?.setLastHeartbeats(() => Number.POSITIVE_INFINITY);
     this.startUsers();
-    yield* leadIn.ofPods(env.simulator, options, records.api);
+    yield* leadIn.settlePods(env.simulator, options, records.api);
     const renewalsUs = nodes.startHeartbeats();
-    machines.nodeMonitor?.assumeHeard((node) => renewalsUs[node]!);
-    yield* leadIn.ofCalls(env.simulator, records.api);
+    machines.nodeMonitor?.setLastHeartbeats((node) => renewalsUs[node]!);
+    yield* leadIn.settleCalls(env.simulator, records.api);
   }
 
   /** Begins the run of a cluster that was resumed. */
@@ -91,7 +107,7 @@ export class KubernetesCluster {
     const endTransient = this.env.beginTransient?.();
     yield* this.machines.start();
     yield* this.populate();
-    yield* this.records.allLed.wait();
+    yield* this.records.allElected.wait();
     yield* sleep(this.env.simulator, CONTROLLERS_START_US);
     this.startUsers();
     endTransient?.();
@@ -100,7 +116,7 @@ export class KubernetesCluster {
     this.planRollOut();
   }
 
-  /** Tells the record of the pods that do not run yet, as the apiserver with the newest cache knows them. */
+  /** Records the pods that are not running yet, according to the apiserver with the newest cache. */
   private countWaitingPods(): void {
     const caches = this.machines.pool.apiservers.map((apiserver) => apiserver.cache('pods'));
     const [newest] = caches.sort((a, b) => b.revision - a.revision);
@@ -126,9 +142,9 @@ export class KubernetesCluster {
     const { pool, balancer } = this.machines;
     const { probe: options, users } = this.options;
     if (options === undefined) return;
-    // Users who call every apiserver in turn also watch at each.
-    const isAtEach = users.apiserver === undefined && !balancer.exists;
-    const watched = isAtEach
+    // Users who call all apiservers round robin, without a load balancer, also open watches at each.
+    const watchesEveryApiserver = users.apiserver === undefined && !balancer.exists;
+    const watched = watchesEveryApiserver
       ? pool.apiservers.map(
           ({ index }) =>
             () =>
@@ -156,17 +172,17 @@ export class KubernetesCluster {
     yield* writeObjects(first, [...customResourceObjects(this.customResources), ...this.probeObjects()]);
   }
 
-  private *clusterObjects(): Iterable<Written> {
+  private *clusterObjects(): Iterable<ObjectToCreate> {
     if (KUBERNETES_RELEASES[this.options.version].awaitsNamespaces) yield* namespaceObjects();
     yield* nodeObjects(this.options.nodes);
   }
 
-  private *standingObjects(running: RunningObjects): Iterable<Written> {
+  private *standingObjects(running: RunningObjects): Iterable<ObjectToCreate> {
     const { deployments, starts } = this.options;
     for (let i = 0; i < deployments; i++) yield* running.deployment(standingName(i), !starts);
   }
 
-  private probeObjects(): readonly Written[] {
+  private probeObjects(): readonly ObjectToCreate[] {
     return this.options.probe === undefined ? [] : probeObjects(this.options.probe);
   }
 
@@ -183,7 +199,7 @@ export class KubernetesCluster {
   private startUsers(): void {
     const { env, options, records } = this;
     const parts = { simulator: env.simulator, record: records.api, timeoutUs: options.users.timeoutUs };
-    operate(new ApiClient({ ...parts, caller: 'operator', apiserver: this.rotation() }), this.customResources);
+    startOperator(new ApiClient({ ...parts, caller: 'operator', apiserver: this.rotation() }), this.customResources);
     this.client = new ApiClient({ ...parts, caller: 'user', apiserver: this.rotation() });
     this.users.start(this.client);
   }
@@ -195,21 +211,21 @@ export class KubernetesCluster {
   }
 }
 
-/** Outages of the same thing may overlap: it stops with the first one, and starts again when the last one has ended. */
+/** Outages of one machine or zone may overlap: it stops with the first outage, and starts again when the last one has ended. */
 class Outages {
   private readonly open = new Map<string, { count: number; readonly start: () => void }>();
 
   /**
-   * @param stop stops the thing, and returns a function that starts it again
+   * @param stop stops the target, and returns a function that starts it again
    * @returns a function that ends this outage
    */
-  begin(thing: string, stop: () => () => void): () => void {
-    const outage = this.open.get(thing) ?? { count: 0, start: stop() };
+  begin(target: string, stop: () => () => void): () => void {
+    const outage = this.open.get(target) ?? { count: 0, start: stop() };
     outage.count++;
-    this.open.set(thing, outage);
+    this.open.set(target, outage);
     return () => {
       if (--outage.count > 0) return;
-      this.open.delete(thing);
+      this.open.delete(target);
       outage.start();
     };
   }

@@ -1,3 +1,10 @@
+/*
+ * The life cycle of a *component* (kube-controller-manager or kube-scheduler) on one control plane machine: start, wait as a
+ * standby for the leader election lease, lead, exit, restart.
+ * In the code, `machine` (a `ProcessCpu`) is one OS process of the component, and a `Process` is a generator that waits in
+ * virtual time.
+ */
+
 import { type Process, sleep, spawn } from '../../../engine/index.js';
 import { ApiClient } from '../apiserver/api-client.js';
 import { ApiWatch, type WatchObserver } from '../apiserver/api-watch.js';
@@ -11,9 +18,9 @@ import { Signal } from '../signal.js';
 import type { WorkloadEnv } from '../workload.js';
 import type { Records } from './records.js';
 
-/** What is special about one component. */
+/** What differs between the controller manager and the scheduler. */
 export interface ComponentKind {
-  /** `kube-scheduler` */
+  /** The component's name, such as `kube-scheduler`. */
   readonly name: string;
   readonly leaseBytes: number;
   /** CPU work from the start of its process to its first request. */
@@ -24,16 +31,16 @@ export interface ComponentKind {
   readonly releasesLease?: boolean;
   /** A resource that a process watches before it asks for the lease, and without which it cannot work. */
   readonly watches?: string;
-  /** What a process does between its lease and its work. @param isSuccessor it takes over from a leader that has ended */
+  /** Runs after the lease is acquired, before `lead`. @param isSuccessor whether the process takes over from an earlier leader */
   readonly prepare?: (process: ComponentProcess, isSuccessor: boolean) => Process;
-  /** Starts what only the leader does. It ends with the process. */
+  /** Starts the leader's work, which continues until the process exits. */
   readonly lead: (process: ComponentProcess) => Process;
 }
 
 /** A running process of a component. */
 export interface ComponentProcess {
   readonly machine: ProcessCpu;
-  /** The present process of the apiserver on its machine. It never calls another one. */
+  /** Returns the current apiserver process on the same machine. A component never calls another machine's apiserver. */
   readonly apiserver: () => Apiserver;
   readonly recordWatch: WatchObserver;
   /** Makes a client with a rate limit of its own. */
@@ -44,9 +51,11 @@ export interface ComponentProcess {
 
 /** What a process that has got the lease waits for. */
 interface LeadershipWaits {
-  /** Ends when it knows the present state of the cluster. */
+  /** Ends when the process has an open watch, and so knows the current state of the cluster. */
   readonly untilInformed?: Process;
+  /** Ends when the lease is lost. */
   readonly untilLost: Process;
+  /** Runs between the loss of the lease and the exit. */
   readonly untilExit?: Process;
 }
 
@@ -63,7 +72,7 @@ interface ComponentParts {
 }
 
 /**
- * The controller manager or the scheduler beside one apiserver. Of all its processes, one holds a lease and works.
+ * One machine's replica of a component. Only the replica that holds the lease works.
  *
  * A process ends if it loses its lease, or cannot begin to work. A new process starts, and waits for the lease like all others.
  */
@@ -103,7 +112,7 @@ export class Component {
     spawn(run.call(this));
   }
 
-  /** Its machine stops. */
+  /** Stops the component without a restart, because its machine has lost power. */
   stop(): void {
     const { machine } = this;
     this.machine = undefined;
@@ -146,7 +155,7 @@ export class Component {
     const { leaders } = this.parts.records;
     const { name } = this.kind;
     if (!machine.isUp) return false;
-    const isSuccessor = leaders.wasLed(name);
+    const isSuccessor = leaders.hasHadLeader(name);
     leaders.took(name, machine.name);
 
     // The leadership is over when the lease is lost, or when the process exits by itself.
@@ -218,7 +227,7 @@ class StandbyWatch {
     yield* this.opened.wait();
   }
 
-  /** Waits until it is open, and leaves the rest to an informer. */
+  /** Waits until the watch is open, and then closes it, because the leader's informer takes over. */
   *handOver(): Process {
     yield* this.awaitOpen();
     this.watch?.stop();

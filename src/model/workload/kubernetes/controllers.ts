@@ -1,3 +1,9 @@
+/*
+ * What kube-controller-manager does once it holds the leader election lease. Its initialization replays *chains*: named
+ * sequences of requests that were recorded from the real program. `machine` is its OS process, and `release` its Kubernetes
+ * version.
+ */
+
 import { all, type Process, sleep, spawn } from '../../../engine/index.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
 import { awaitHealthy, UNHEALTHY_APISERVER } from '../apiserver/await-healthy.js';
@@ -17,10 +23,12 @@ import { CONTROLLERS_START_US } from './timing.js';
 const NEEDED_FIRST = ['deployments', 'replicasets', 'pods'];
 
 /**
- * What a controller manager that takes over does first, as in a start: it waits for a healthy API server, reads the accounts of its controllers one after another,
- * and then fills its caches. That takes long if etcd is far away or a member hangs.
+ * Initializes a new leader: it waits for a healthy API server, reads its controllers' service accounts one after another, and
+ * fills its caches. That takes long if etcd is far away or a member hangs.
  *
  * Model: in 1.20, a controller manager that takes over always needs 3 s until its controllers work.
+ *
+ * @param isSuccessor whether it takes over from an earlier leader; the first leader only waits for a fixed time
  */
 export function* buildControllers(process: ComponentProcess, isSuccessor: boolean): Process {
   const { machine, exit } = process;

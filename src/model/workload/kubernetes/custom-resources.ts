@@ -3,7 +3,7 @@ import type { ApiClient } from '../apiserver/api-client.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
 import { Signal } from '../signal.js';
 import type { ApiserverPool } from './apiserver-pool.js';
-import { NAMESPACES, type Written } from './objects-at-start.js';
+import { NAMESPACES, type ObjectToCreate } from './objects-at-start.js';
 
 /** An operator's resource. Like every resource, it has an etcd client of its own. */
 const RESOURCE = 'example.com/widgets';
@@ -16,11 +16,11 @@ export interface CustomResourceOptions {
 
 const nameOf = (number: number): string => `${NAMESPACES.operator}/widget-${String(number + 1).padStart(4, '0')}`;
 
-export function customResourceObjects({ objects, sizeBytes }: CustomResourceOptions): readonly Written[] {
+export function customResourceObjects({ objects, sizeBytes }: CustomResourceOptions): readonly ObjectToCreate[] {
   return Array.from({ length: objects }, (_, i) => ({ resource: RESOURCE, name: nameOf(i), state: {}, sizeBytes }));
 }
 
-/** Every apiserver begins to watch the resource. */
+/** Makes every current and future apiserver watch the resource, and waits until the current apiservers do. */
 export function* openCustomResources(pool: ApiserverPool): Process {
   const opened: Signal[] = [];
   pool.forEvery((apiserver) => {
@@ -37,8 +37,8 @@ function* open(apiserver: Apiserver): Process {
   apiserver.watch(RESOURCE, yield* apiserver.list(RESOURCE));
 }
 
-/** An operator that writes one object after another. */
-export function operate(client: ApiClient, { objects, sizeBytes, updatesPerSec }: CustomResourceOptions): void {
+/** Starts an operator that updates the objects round robin, at a fixed rate. */
+export function startOperator(client: ApiClient, { objects, sizeBytes, updatesPerSec }: CustomResourceOptions): void {
   if (updatesPerSec === undefined || objects === 0) return;
   const run = function* (): Process {
     for (let i = 0; ; i = (i + 1) % objects) {

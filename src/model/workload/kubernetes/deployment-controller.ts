@@ -1,8 +1,14 @@
+/*
+ * Kubernetes' Deployment controller, with rolling updates. Objects have only a few fields, which `stateOf` returns. `template`
+ * is the version number of the pod template, and a Deployment's `revision` is the template that its revision annotation names.
+ * A method that returns false has failed, and the Deployment is requeued. In an update, `seen` is the expected resourceVersion.
+ */
+
 import type { Process } from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
 import type { ApiCallResult } from '../apiserver/api-call.js';
 import type { ApiClient } from '../apiserver/api-client.js';
-import { requeueing } from '../apiserver/work-queue.js';
+import { startRetryQueue } from '../apiserver/work-queue.js';
 import { EventRecorder } from './event-recorder.js';
 import type { Informer } from './informer.js';
 import { type DeploymentState, type ReplicaSetState, SIZE_BYTES, stateOf } from './object-state.js';
@@ -30,7 +36,7 @@ export class DeploymentController {
     this.replicaSets = replicaSets;
     this.events = new EventRecorder(client);
     const { simulator } = client;
-    const queue = requeueing(simulator, { workers: WORKERS.deployments }, (key) => this.synchronise(key));
+    const queue = startRetryQueue(simulator, { workers: WORKERS.deployments }, (key) => this.synchronise(key));
     deployments.onEvent(({ kv }) => queue.add(kv.key));
     replicaSets.onEvent((_, last) => queue.add(stateOf<ReplicaSetState>(last).owner));
     for (const { key } of deployments.all()) queue.add(key);
@@ -47,9 +53,11 @@ export class DeploymentController {
     if (newest === undefined) return false;
     if (deployment.revision !== deployment.template) {
       // The response's new version is not used, so the status below conflicts and is requeued. Source: sync.go, getNewReplicaSet.
-      const answer = yield* this.write(cached, (state) => ({ ...state, revision: state.template }));
-      if (answer.kind !== 'ok') return false;
+      const result = yield* this.write(cached, (state) => ({ ...state, revision: state.template }));
+      if (result.kind !== 'ok') return false;
     }
+
+    // One step of the rolling update: scale the new ReplicaSet up if there is room, and otherwise the old ones down.
     const wanted = newSetSize(deployment, stateOf<ReplicaSetState>(newest).replicas, old.map(stateOf<ReplicaSetState>));
     if (wanted > stateOf<ReplicaSetState>(newest).replicas) {
       if (!(yield* this.scale(newest, wanted))) return false;
@@ -57,7 +65,7 @@ export class DeploymentController {
     return yield* this.writeStatus(cached, newest, old);
   }
 
-  /** @returns undefined if there is none yet, or none that the informer knows */
+  /** Creates the ReplicaSet of the current template. @returns undefined on failure, or if it exists but the informer lacks it */
   private *create(key: string, deployment: DeploymentState, old: readonly KeyValue[]): Process<KeyValue | undefined> {
     const state: ReplicaSetState = {
       owner: key,
@@ -68,14 +76,14 @@ export class DeploymentController {
     };
     // A template's hash has ten characters.
     const name = `${key.slice(DEPLOYMENTS.length)}-${String(deployment.template).padStart(10, '0')}`;
-    const answer = yield* this.client.call((call) =>
+    const result = yield* this.client.call((call) =>
       call.create('replicasets', { name, state, sizeBytes: SIZE_BYTES.replicaSet(state) }),
     );
-    if (answer.kind === 'ok') {
+    if (result.kind === 'ok') {
       this.events.record(key, 'scalingReplicaSet');
-      return answer.object;
+      return result.object;
     }
-    return answer.kind === 'exists' ? this.replicaSets.get(REPLICA_SETS + name) : undefined;
+    return result.kind === 'exists' ? this.replicaSets.get(REPLICA_SETS + name) : undefined;
   }
 
   private *scaleDown(deployment: DeploymentState, newest: KeyValue, old: readonly KeyValue[]): Process<boolean> {
@@ -92,14 +100,14 @@ export class DeploymentController {
 
   private *scale(set: KeyValue, replicas: number): Process<boolean> {
     const name = set.key.slice(REPLICA_SETS.length);
-    const answer = yield* this.client.call((call) =>
+    const result = yield* this.client.call((call) =>
       call.update<ReplicaSetState>('replicasets', name, {
         seen: set.modRevision,
         change: (state) => ({ ...state, replicas, generation: state.generation + 1 }),
         sizeOf: SIZE_BYTES.replicaSet,
       }),
     );
-    if (answer.kind !== 'ok') return false;
+    if (result.kind !== 'ok') return false;
     this.events.record(stateOf<ReplicaSetState>(set).owner, 'scalingReplicaSet');
     return true;
   }
@@ -120,8 +128,8 @@ export class DeploymentController {
       stored.updated === status.updated &&
       stored.ready === status.ready;
     if (isSame) return true;
-    const answer = yield* this.write(cached, (state) => ({ ...state, revision: state.template, status }));
-    return answer.kind === 'ok' || answer.kind === 'not-found';
+    const result = yield* this.write(cached, (state) => ({ ...state, revision: state.template, status }));
+    return result.kind === 'ok' || result.kind === 'not-found';
   }
 
   private write(cached: KeyValue, change: (state: DeploymentState) => DeploymentState): Process<ApiCallResult> {
@@ -135,13 +143,13 @@ export class DeploymentController {
 /** A ReplicaSet as the rules of a rolling update see it. */
 type SetCounts = Pick<ReplicaSetState, 'replicas' | 'status'>;
 
-/** How many pods a Deployment may have above its number while it is updated: 25 %, rounded up. */
+/** maxSurge: how many extra pods a Deployment may have during an update: 25 %, rounded up. */
 export function surgeOf(replicas: number): number {
   return Math.ceil(replicas / 4);
 }
 
-/** How many of its pods may be missing meanwhile: 25 %, rounded down. */
-function unavailableOf(replicas: number): number {
+/** maxUnavailable: how many pods may be unavailable during an update: 25 %, rounded down. */
+function maxUnavailable(replicas: number): number {
   return Math.floor(replicas / 4);
 }
 
@@ -150,27 +158,27 @@ function unavailableOf(replicas: number): number {
  *
  * Source: controller/deployment/util (NewRSNewReplicas).
  *
- * @param present its size; 0 if it does not exist yet
+ * @param currentSize that ReplicaSet's size; 0 if it does not exist yet
  */
-export function newSetSize({ replicas }: DeploymentState, present: number, old: readonly SetCounts[]): number {
-  const all = present + total(old);
+export function newSetSize({ replicas }: DeploymentState, currentSize: number, old: readonly SetCounts[]): number {
+  const all = currentSize + totalReplicas(old);
   const room = replicas + surgeOf(replicas) - all;
-  return room <= 0 ? present : Math.min(present + room, replicas);
+  return room <= 0 ? currentSize : Math.min(currentSize + room, replicas);
 }
 
 /**
- * How many pods of the old ReplicaSets may go now.
+ * How many pods of the old ReplicaSets may be deleted now.
  *
  * Source: controller/deployment/rolling.go (reconcileOldReplicaSets).
  */
 export function removable({ replicas }: DeploymentState, newest: SetCounts, old: readonly SetCounts[]): number {
-  const minAvailable = replicas - unavailableOf(replicas);
+  const minAvailable = replicas - maxUnavailable(replicas);
   const notReady = newest.replicas - newest.status.ready;
-  if (newest.replicas + total(old) - minAvailable - notReady <= 0) return 0;
+  if (newest.replicas + totalReplicas(old) - minAvailable - notReady <= 0) return 0;
   const ready = [newest, ...old].reduce((sum, { status }) => sum + status.ready, 0);
   return Math.max(ready - minAvailable, 0);
 }
 
-function total(sets: readonly SetCounts[]): number {
+function totalReplicas(sets: readonly SetCounts[]): number {
   return sets.reduce((sum, { replicas }) => sum + replicas, 0);
 }

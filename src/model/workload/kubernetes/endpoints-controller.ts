@@ -1,7 +1,7 @@
 import type { Process } from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
 import type { ApiClient } from '../apiserver/api-client.js';
-import { requeueing, type WorkQueue } from '../apiserver/work-queue.js';
+import { startRetryQueue, type WorkQueue } from '../apiserver/work-queue.js';
 import type { Informer } from './informer.js';
 import {
   type EndpointsState,
@@ -23,7 +23,8 @@ interface EndpointsControllerParts {
 }
 
 /**
- * Writes which pods stand behind each Service: all into one object, and again in slices of 100.
+ * Lists each Service's ready pods in its Endpoints object, and in EndpointSlices of up to 100 pods. A method that returns false
+ * has failed, and the Service is requeued.
  *
  * Every change of one pod writes the whole object, whose size grows with the Service. Source: pkg/controller/endpoint and
  * endpointslice, Kubernetes 1.20.
@@ -37,8 +38,8 @@ export class EndpointsController {
     this.parts = parts;
     const { client, services, replicaSets, pods } = parts;
     const queues = [
-      requeueing(client.simulator, { workers: WORKERS.endpoints }, (key) => this.writeEndpoints(key, endpoints)),
-      requeueing(client.simulator, { workers: WORKERS.endpoints }, (key) => this.writeSlices(key, slices)),
+      startRetryQueue(client.simulator, { workers: WORKERS.endpoints }, (key) => this.writeEndpoints(key, endpoints)),
+      startRetryQueue(client.simulator, { workers: WORKERS.endpoints }, (key) => this.writeSlices(key, slices)),
     ];
     const add = (key: string): void => queues.forEach((queue: WorkQueue) => void queue.add(key));
     services.onEvent(({ kv }) => add(kv.key));
@@ -52,22 +53,22 @@ export class EndpointsController {
 
   private *writeEndpoints(service: string, endpoints: Informer): Process<boolean> {
     const name = service.slice(SERVICES.length);
-    const [present] = endpoints.ownedBy(service);
+    const [existing] = endpoints.ownedBy(service);
     if (this.parts.services.get(service) === undefined) {
-      if (present === undefined) return true;
+      if (existing === undefined) return true;
       return (yield* this.parts.client.call((call) => call.delete('services/endpoints', name))).kind !== 'failed';
     }
-    return yield* this.write('services/endpoints', name, { owner: service, pods: this.readyPods(service) }, present);
+    return yield* this.write('services/endpoints', name, { owner: service, pods: this.readyPods(service) }, existing);
   }
 
-  /** Pods keep their slice, so that a change writes only one. */
+  /** Pods stay in their slice, so that a change of one pod rewrites only one slice. */
   private *writeSlices(service: string, slices: Informer): Process<boolean> {
     const name = service.slice(SERVICES.length);
     if (this.parts.services.get(service) === undefined) return true;
-    const present = slices.ownedBy(service);
+    const existing = slices.ownedBy(service);
     const unplaced = new Set(this.readyPods(service));
     // Each slice keeps its pods that are still ready, which removes them from `unplaced`.
-    const wanted = present.map((slice) => stateOf<EndpointsState>(slice).pods.filter((pod) => unplaced.delete(pod)));
+    const wanted = existing.map((slice) => stateOf<EndpointsState>(slice).pods.filter((pod) => unplaced.delete(pod)));
     for (const pod of unplaced) {
       const withRoom = wanted.find((pods) => pods.length < ENDPOINTS_PER_SLICE);
       if (withRoom === undefined) wanted.push([pod]);
@@ -75,7 +76,7 @@ export class EndpointsController {
     }
     if (wanted.length === 0) wanted.push([]);
     for (const [i, pods] of wanted.entries()) {
-      const slice = present[i];
+      const slice = existing[i];
       const sliceName = slice?.key.slice('/registry/endpointslices/'.length) ?? `${name}-${i + 1}`;
       if (!(yield* this.write('endpointslices', sliceName, { owner: service, pods }, slice))) return false;
     }
@@ -86,19 +87,19 @@ export class EndpointsController {
     resource: string,
     name: string,
     state: EndpointsState,
-    present: KeyValue | undefined,
+    existing: KeyValue | undefined,
   ): Process<boolean> {
     const sizeOf = resource === 'endpointslices' ? SIZE_BYTES.endpointSlice : SIZE_BYTES.endpoints;
     const { client } = this.parts;
-    if (present === undefined) {
+    if (existing === undefined) {
       const created = yield* client.call((call) => call.create(resource, { name, state, sizeBytes: sizeOf(state) }));
       return created.kind === 'ok';
     }
-    if (stateOf<EndpointsState>(present).pods.join() === state.pods.join()) return true;
-    const answer = yield* client.call((call) =>
-      call.update<EndpointsState>(resource, name, { seen: present.modRevision, change: () => state, sizeOf }),
+    if (stateOf<EndpointsState>(existing).pods.join() === state.pods.join()) return true;
+    const result = yield* client.call((call) =>
+      call.update<EndpointsState>(resource, name, { seen: existing.modRevision, change: () => state, sizeOf }),
     );
-    return answer.kind === 'ok';
+    return result.kind === 'ok';
   }
 
   private readyPods(service: string): string[] {

@@ -1,3 +1,8 @@
+/*
+ * client-go's recorder of Kubernetes Events, which controllers, the scheduler and kubelets use. It queues Events, combines
+ * similar ones, drops spam, and writes the rest through the API.
+ */
+
 import { Fifo, type Process, spawn } from '../../../engine/index.js';
 import type { ApiClient } from '../apiserver/api-client.js';
 import { EVENT_BYTES, type EventReason } from './object-state.js';
@@ -41,7 +46,7 @@ export class EventRecorder {
       const { about, reason } = event;
       // The key is /registry/RESOURCE/NAMESPACE/NAME.
       const [, , , namespace = '', object = ''] = about.split('/');
-      // An event's name ends with the time in hexadecimal digits.
+      // An event's name ends with 16 hexadecimal digits: really a timestamp, here a counter.
       const number = (++this.recorded).toString(16).padStart(16, '0');
       const name = `${namespace}/${object}.${number}`;
       const correlated = this.correlator.correlate({ about, reason, name }, this.client.simulator.nowUs);
@@ -77,6 +82,7 @@ interface SimilarEvents {
 }
 
 interface ObjectHistory {
+  /** The spam filter's token bucket, as of `refilledUs`. */
   tokens: number;
   refilledUs: number;
   /** One per reason, and there are only a few. */
@@ -94,7 +100,7 @@ const DROP: Correlated = { kind: 'drop' };
  *
  * Source: client-go/tools/record/events_cache.go (EventCorrelator).
  *
- * Two events about an object never have the same text here, which would make the second one a repetition as well.
+ * client-go also merges events with identical messages. That is not needed here, where no two have the same message.
  */
 export class EventCorrelator {
   private readonly objects = new Map<string, ObjectHistory>();
@@ -106,6 +112,8 @@ export class EventCorrelator {
   ): Correlated {
     const { about, reason, name } = event;
     const object = this.touch(about, nowUs);
+
+    // Aggregation: once there are enough similar events, one is created as the combined event, and later ones update it.
     let similar = object.similar.find((each) => each.reason === reason);
     if (similar === undefined) {
       similar = { reason, count: 0, lastUs: nowUs, combined: undefined };
@@ -116,6 +124,8 @@ export class EventCorrelator {
     const isCombined = ++similar.count >= SIMILAR.events;
     const combined = isCombined ? similar.combined : undefined;
     if (isCombined) similar.combined ??= name;
+
+    // The spam filter.
     object.tokens = Math.min(object.tokens + (nowUs - object.refilledUs) / SPAM_LIMIT.refillUs, SPAM_LIMIT.burst);
     object.refilledUs = nowUs;
     if (object.tokens < 1) return DROP;
@@ -138,6 +148,7 @@ export class EventCorrelator {
   }
 }
 
+/** Whether an object's history has decayed so far that it is equivalent to a new one. */
 function canBeForgotten({ tokens, refilledUs, similar }: ObjectHistory, nowUs: number): boolean {
   const quietUs = nowUs - refilledUs;
   if (quietUs <= SIMILAR.quietUs || tokens + quietUs / SPAM_LIMIT.refillUs < SPAM_LIMIT.burst) return false;

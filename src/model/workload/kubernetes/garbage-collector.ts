@@ -1,6 +1,6 @@
 import type { Process } from '../../../engine/index.js';
 import type { ApiClient } from '../apiserver/api-client.js';
-import { requeueing } from '../apiserver/work-queue.js';
+import { startRetryQueue } from '../apiserver/work-queue.js';
 import type { Informer } from './informer.js';
 import { type PodState, stateOf } from './object-state.js';
 import { deletePod, PODS } from './pods.js';
@@ -20,7 +20,7 @@ export class GarbageCollector {
   constructor(client: ApiClient, informers: readonly Informer[]) {
     this.client = client;
     this.informers = informers;
-    const queue = requeueing(client.simulator, { workers: WORKERS.garbageCollector }, (key) => this.collect(key));
+    const queue = startRetryQueue(client.simulator, { workers: WORKERS.garbageCollector }, (key) => this.collect(key));
     for (const owners of informers) {
       owners.onEvent(({ type, kv }) => {
         if (type !== 'delete') return;
@@ -35,9 +35,9 @@ export class GarbageCollector {
     const [, , resource = '', ...name] = key.split('/');
     const live = yield* this.client.call((call) => call.get(resource, name.join('/')));
     if (live.kind !== 'ok') return live.kind === 'not-found';
-    const answer = key.startsWith(PODS)
+    const result = key.startsWith(PODS)
       ? yield* deletePod(this.client, key)
       : yield* this.client.call((call) => call.delete(resource, name.join('/')));
-    return answer.kind === 'ok' || answer.kind === 'not-found';
+    return result.kind === 'ok' || result.kind === 'not-found';
   }
 }

@@ -11,6 +11,7 @@ interface Owned {
 }
 
 interface InformerParts {
+  /** The OS process that owns the informer, and spends CPU time on each event. */
   readonly machine: ProcessCpu;
   readonly apiserver: () => Apiserver;
   readonly recordWatch: WatchObserver;
@@ -20,7 +21,7 @@ interface InformerParts {
 type Handler = (event: WatchEvent, last: KeyValue) => void;
 
 /**
- * A component's copy of a resource, which a watch at the apiserver keeps up to date.
+ * client-go's informer: a controller's local copy of a resource, which a watch at the apiserver keeps up to date.
  *
  * It lags behind etcd, and so controllers sometimes act on old versions: that is where conflicts come from.
  */
@@ -63,7 +64,10 @@ export class Informer {
     this.handlers.push(handler);
   }
 
-  /** Its watch is open: it learns of everything that it has missed. */
+  /**
+   * Called whenever the watch opens. Copies the apiserver's cache the first time, and later turns the differences into events.
+   * *Untouched* pods, which only fill the initial database, are skipped.
+   */
   private catchUp(apiserver: Apiserver): void {
     const cache = apiserver.cache(this.resource);
     if (this.source !== apiserver) cache.listen((event) => this.watch.at === apiserver && this.receive(event));

@@ -1,7 +1,7 @@
 import type { Process } from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
 import type { ApiClient } from '../apiserver/api-client.js';
-import { requeueing } from '../apiserver/work-queue.js';
+import { startRetryQueue } from '../apiserver/work-queue.js';
 import { EventRecorder } from './event-recorder.js';
 import type { Informer } from './informer.js';
 import { type JobState, type PodState, SIZE_BYTES, stateOf } from './object-state.js';
@@ -25,7 +25,7 @@ export class JobController {
   private readonly pods: Informer;
   private readonly events: EventRecorder;
   /** Jobs whose pod has been created, even if the informer does not know it yet. */
-  private readonly begun = new Set<string>();
+  private readonly jobsWithPod = new Set<string>();
 
   private readonly tracksPods: boolean;
 
@@ -35,9 +35,9 @@ export class JobController {
     this.jobs = jobs;
     this.pods = pods;
     this.events = new EventRecorder(client);
-    const queue = requeueing(client.simulator, { workers: WORKERS.jobs }, (key) => this.synchronise(key));
+    const queue = startRetryQueue(client.simulator, { workers: WORKERS.jobs }, (key) => this.synchronise(key));
     jobs.onEvent(({ type, kv }) => {
-      if (type === 'delete') this.begun.delete(kv.key);
+      if (type === 'delete') this.jobsWithPod.delete(kv.key);
       else queue.add(kv.key);
     });
     pods.onEvent((_, last) => {
@@ -47,6 +47,7 @@ export class JobController {
     for (const { key } of jobs.all()) queue.add(key);
   }
 
+  /** Creates the job's pod if it has none, and updates the job's status. @returns false if the job has to be requeued */
   private *synchronise(key: string): Process<boolean> {
     const seen = this.jobs.get(key);
     if (seen === undefined) return true;
@@ -54,10 +55,10 @@ export class JobController {
     const name = key.slice(JOBS.length);
     const [pod] = this.pods.ownedBy(key);
     if (job.isComplete) return true;
-    if (pod === undefined && !this.begun.has(key)) {
-      const answer = yield* createPod(this.client, `${name}-00001`, { owner: key, runsForUs: job.runsForUs });
-      if (answer.kind !== 'ok' && answer.kind !== 'exists') return false;
-      this.begun.add(key);
+    if (pod === undefined && !this.jobsWithPod.has(key)) {
+      const result = yield* createPod(this.client, `${name}-00001`, { owner: key, runsForUs: job.runsForUs });
+      if (result.kind !== 'ok' && result.kind !== 'exists') return false;
+      this.jobsWithPod.add(key);
       this.events.record(key, 'successfulCreate');
     }
     const isComplete = pod !== undefined && stateOf<PodState>(pod).phase === 'succeeded';
@@ -69,15 +70,15 @@ export class JobController {
       if (noted === undefined) return false;
       modRevision = noted;
     }
-    const answer = yield* this.client.call((call) =>
+    const result = yield* this.client.call((call) =>
       call.update<JobState>('jobs', name, {
         seen: modRevision,
         change: (state) => ({ ...state, active, isComplete }),
         sizeOf: SIZE_BYTES.job,
       }),
     );
-    if (answer.kind === 'ok' && isComplete) this.events.record(key, 'completed');
-    return answer.kind === 'ok';
+    if (result.kind === 'ok' && isComplete) this.events.record(key, 'completed');
+    return result.kind === 'ok';
   }
 
   /** Notes the end of a pod in its job, then removes the pod's finalizer. Only the writes are modelled. @returns the job's revision */

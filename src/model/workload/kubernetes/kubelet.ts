@@ -1,3 +1,8 @@
+/*
+ * The cluster's nodes, as the API traffic of their kubelets: lease renewals and status reports (together, *heartbeats*), and a
+ * watch of each node's pods. A `PodWorker` runs each pod. `minions` is the name under which Kubernetes stores nodes.
+ */
+
 import { type Process, type Simulator, type Stream, sleep, spawn } from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
 import type { ApiCall, ApiCallResult } from '../apiserver/api-call.js';
@@ -20,7 +25,7 @@ interface NodeState {
 }
 
 export interface NodeStatus extends NodeState {
-  /** The controller manager has heard nothing of the node for too long. */
+  /** Whether the controller manager has set the Ready condition to Unknown, after missing the node's heartbeats. */
   readonly isUnknown: boolean;
 }
 
@@ -28,11 +33,12 @@ interface KubeletParts {
   readonly simulator: Simulator;
   readonly pool: ApiserverPool;
   readonly records: Records;
-  /** The apiserver for a new connection of a kubelet that had this one. */
+  /** Chooses the apiserver for a kubelet's new connection, given its previous apiserver. */
   readonly connect: (last: Apiserver) => Apiserver;
   readonly release: Release;
   /** Draws the phases of the timers of all kubelets. */
   readonly phases: Stream;
+  /** Time that the container runtime needs to start or stop a pod. */
   readonly runtimeUs: number;
 }
 
@@ -92,7 +98,7 @@ class Kubelet {
     this.watch.open();
   }
 
-  /** @returns when it would have renewed its lease last if it had always run, µs */
+  /** Starts the timers at random phases. @returns the time of the previous renewal, had the kubelet always been running */
   startHeartbeats(): number {
     const { simulator, phases } = this.parts;
     const untilRenewalUs = phases.below(KUBELET.leaseIntervalUs);
@@ -121,7 +127,7 @@ class Kubelet {
     return this.watch.at === apiserver;
   }
 
-  /** The node's watch has brought a new version of one of its pods; undefined: the pod is gone. */
+  /** Handles a watch event for one of the node's pods. @param pod undefined if the pod was deleted */
   podChanged(key: string, pod: KeyValue | undefined): void {
     if (!this.isUp) return;
     let worker = this.pods.get(key);
@@ -160,12 +166,12 @@ class Kubelet {
 
   private *tryToRenew(): Process<boolean> {
     for (let attempt = 0; attempt < KUBELET.renewAttempts; attempt++) {
-      const answer = yield* this.callAsHeartbeat(this.renewal);
-      if (answer.kind === 'ok') {
-        this.leaseRevision = answer.object.modRevision;
+      const result = yield* this.callAsHeartbeat(this.renewal);
+      if (result.kind === 'ok') {
+        this.leaseRevision = result.object.modRevision;
         return true;
       }
-      if (answer.kind === 'conflict') yield* this.readLease();
+      if (result.kind === 'conflict') yield* this.readLease();
       // Source: pkg/kubelet (onRepeatedHeartbeatFailure closes all connections).
       else if (attempt > 0 && this.isUp) this.reconnect();
     }
@@ -175,9 +181,9 @@ class Kubelet {
   private *readLease(): Process {
     const { firstUs, maxUs } = KUBELET.backoff;
     for (let pauseUs: number = firstUs; ; pauseUs = Math.min(2 * pauseUs, maxUs)) {
-      const answer = yield* this.callAsHeartbeat((call) => call.get('leases', this.lease));
-      if (answer.kind === 'ok') {
-        this.leaseRevision = answer.object.modRevision;
+      const result = yield* this.callAsHeartbeat((call) => call.get('leases', this.lease));
+      if (result.kind === 'ok') {
+        this.leaseRevision = result.object.modRevision;
         return;
       }
       yield* sleep(this.parts.simulator, pauseUs);
@@ -197,13 +203,13 @@ class Kubelet {
   };
 
   private *writeStatus(): Process {
-    const answer = yield* this.callAsHeartbeat((call) =>
+    const result = yield* this.callAsHeartbeat((call) =>
       call.update<NodeStatus>('minions', nodeName(this.number), {
         change: ({ node }) => ({ node, isUnknown: false }),
         sizeOf: () => SIZE_BYTES.node,
       }),
     );
-    if (answer.kind === 'ok') this.reportedUs = this.parts.simulator.nowUs;
+    if (result.kind === 'ok') this.reportedUs = this.parts.simulator.nowUs;
   }
 
   private isMarkedUnknown(): boolean {
@@ -228,7 +234,7 @@ class Kubelet {
     this.watch.open();
   }
 
-  /** Its watch is open again: it learns what has become of its pods. */
+  /** After the watch has reopened, applies the pod changes that the kubelet missed. */
   private catchUp(apiserver: Apiserver): void {
     if (this.isNew) {
       this.isNew = false;
@@ -298,12 +304,12 @@ export class Nodes {
     });
   }
 
-  /** @returns a function that switches the same nodes on again */
+  /** Cuts the power of the nodes in zone `site`, of `sites` zones. @returns a function that switches them on again */
   switchOff({ site, sites }: PowerLoss): () => void {
-    const here = this.kubelets.filter(({ number }) => number % sites === site);
-    for (const kubelet of here) kubelet.switchOff();
+    const inZone = this.kubelets.filter(({ number }) => number % sites === site);
+    for (const kubelet of inZone) kubelet.switchOff();
     return () => {
-      for (const kubelet of here) kubelet.switchOn();
+      for (const kubelet of inZone) kubelet.switchOn();
     };
   }
 }

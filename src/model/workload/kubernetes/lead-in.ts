@@ -1,3 +1,9 @@
+/*
+ * The *lead-in*: unmeasured time before a run, in which a newly constructed Kubernetes cluster fills its queues as in the
+ * steady state. It has two phases, each about as long as its slowest sequence of dependent steps. If a queue keeps growing, so
+ * does that estimate, up to `MAX_US`.
+ */
+
 import { type OptionValues, type Process, type Simulator, sleep } from '../../../engine/index.js';
 import { KUBERNETES_RELEASES } from '../apiserver/release.js';
 import type { OPTIONS } from './options.js';
@@ -12,25 +18,24 @@ export interface Waits {
 
 /** About this many API calls wait for each other between the creation of a Deployment and its last status. */
 const CALLS_IN_A_CHAIN = 15;
-/** Maximum length of each part of the lead-in, µs. An overloaded cluster has no steady state, so it starts with this much backlog. */
+/** Maximum length of each phase. An overloaded cluster has no steady state, so it starts with this much backlog. */
 const MAX_US = 30_000_000;
 const STEP_US = 1_000_000;
 
-/**
- * Unmeasured time before a run, which fills the cluster's queues as in the steady state. Each part lasts as long as its
- * slowest chain of steps. If a queue keeps growing, so does that estimate, up to `MAX_US`.
- */
 export const leadIn = {
-  /** For pods that start or stop, and for the controllers' queues. These do not depend on the nodes' heartbeats. */
-  *ofPods(simulator: Simulator, options: OptionValues<typeof OPTIONS>, waits: Waits): Process {
+  /**
+   * Phase 1 lets pods start and stop, and the controllers' queues fill. It lasts for the kubelet's timers plus twice the
+   * longest rate limiting, and needs no node heartbeats.
+   */
+  *settlePods(simulator: Simulator, options: OptionValues<typeof OPTIONS>, waits: Waits): Process {
     if (options.podsPerSec === undefined && options.jobsPerSec === undefined) return;
     const timersUs = longestTimersUs(options);
     yield* sleepUntilElapsed(simulator, () =>
       Math.max(timersUs, Math.min(timersUs + 2 * waits.longestLimitedUs, MAX_US)),
     );
   },
-  /** For the calls that wait in API servers and in etcd under the whole load. */
-  ofCalls(simulator: Simulator, waits: Waits): Process {
+  /** Phase 2 lets the queues in the API servers and in etcd fill under the full load. */
+  settleCalls(simulator: Simulator, waits: Waits): Process {
     return sleepUntilElapsed(simulator, () => Math.min(CALLS_IN_A_CHAIN * waits.slowestCallUs, MAX_US));
   },
 };

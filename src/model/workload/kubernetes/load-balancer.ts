@@ -3,7 +3,7 @@ import type { Apiserver } from '../apiserver/apiserver.js';
 import type { ApiserverPool } from './apiserver-pool.js';
 import type { ApiserverRecord } from './apiserver-record.js';
 
-/** So many checks in a row take an apiserver out, and bring it back. Source: HAProxy's defaults. */
+/** Consecutive failed checks that take an apiserver out (`fall`), and passed ones that restore it. Source: HAProxy's defaults. */
 const CHECKS = { fall: 3, rise: 2 } as const;
 
 interface LoadBalancerParts {
@@ -30,7 +30,7 @@ export class LoadBalancer {
     this.parts = parts;
   }
 
-  /** With a single apiserver, there is nothing to choose. */
+  /** Whether a load balancer is configured, and has more than one apiserver to choose from. */
   get exists(): boolean {
     return this.parts.checkIntervalUs !== undefined && this.parts.pool.apiservers.length > 1;
   }
@@ -49,7 +49,7 @@ export class LoadBalancer {
     };
   }
 
-  /** If an apiserver refuses the connection, the next one is tried at once. */
+  /** Apiservers that refuse connections are skipped at once. A *silent* apiserver, which has lost power, does not refuse them. */
   private candidates(): readonly Apiserver[] {
     const { apiservers } = this.parts.pool;
     const listening = apiservers.filter(({ accepts, isSilent }) => accepts || isSilent);
@@ -71,7 +71,7 @@ export class LoadBalancer {
         streak = 0;
         if (isReady) this.outOfRotation.delete(index);
         else this.outOfRotation.add(index);
-        record.balanced(index, isReady);
+        record.readinessChanged(index, isReady);
       }
       yield* sleep(simulator, intervalUs);
     }

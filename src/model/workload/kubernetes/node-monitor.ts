@@ -1,3 +1,9 @@
+/*
+ * The controller manager's node lifecycle controller. `machine` is the controller manager's OS process, and `record.marked`
+ * holds the lease keys of the nodes that are NotReady. A *prefilled* pod is filler in the initial database: only a key and a
+ * size until it is first written. `minions` is the name under which Kubernetes stores nodes.
+ */
+
 import { all, groupBy, type Process, sleep, spawn } from '../../../engine/index.js';
 import type { KeyValue, WatchEvent } from '../../api/index.js';
 import type { ApiClient } from '../apiserver/api-client.js';
@@ -7,7 +13,7 @@ import { leaseName, type NodeStatus, nodeName } from './kubelet.js';
 import { isReady, type PodState, PREFILLED, SIZE_BYTES, stateOf } from './object-state.js';
 import { PODS } from './pods.js';
 import type { NodeRecord } from './records.js';
-import { NODE_MONITOR_US } from './timing.js';
+import { NODE_MONITOR_PERIOD_US } from './timing.js';
 
 const LEASES = '/registry/leases/kube-node-lease/';
 
@@ -37,7 +43,7 @@ export class NodeMonitor {
   private readonly client: ApiClient;
   /** By the key of the node's lease. */
   private readonly lastHeartbeats = new Map<string, Heartbeat>();
-  /** No node is judged until the watch of leases has reached this revision, which a read has shown to exist. */
+  /** No node is checked until the watch of leases has reached this revision, which a read has shown to exist. */
   private awaitedRevision = 0;
   /** The pods of a prefilled database, which name no node, assigned round robin. Built when the first node is lost. */
   private prefilled: ReadonlyMap<number, readonly KeyValue[]> | undefined = undefined;
@@ -55,32 +61,32 @@ export class NodeMonitor {
         atUs: parts.record.marked.has(lease) ? Number.NEGATIVE_INFINITY : simulator.nowUs,
       });
     }
-    const hear = ({ kv }: WatchEvent): void => {
-      const heard = this.lastHeartbeats.get(kv.key);
-      if (heard !== undefined) heard.atUs = simulator.nowUs;
+    const onLeaseEvent = ({ kv }: WatchEvent): void => {
+      const heartbeat = this.lastHeartbeats.get(kv.key);
+      if (heartbeat !== undefined) heartbeat.atUs = simulator.nowUs;
     };
-    parts.pool.forEvery((each) => machine.isUp && each === apiserver() && each.listen('leases', hear));
+    parts.pool.forEvery((each) => machine.isUp && each === apiserver() && each.listen('leases', onLeaseEvent));
     spawn(this.run());
   }
 
-  /** Sets each node's last heartbeat, for a constructed steady state. */
-  assumeHeard(atUs: (node: number) => number): void {
-    for (const heard of this.lastHeartbeats.values()) heard.atUs = atUs(heard.node);
+  /** Overrides the time of each node's last heartbeat, to set up a cluster as if it had long been running. */
+  setLastHeartbeats(atUs: (node: number) => number): void {
+    for (const heartbeat of this.lastHeartbeats.values()) heartbeat.atUs = atUs(heartbeat.node);
   }
 
   private *run(): Process {
     const { machine, apiserver } = this.parts.process;
     while (machine.isUp) {
-      yield* sleep(machine.simulator, NODE_MONITOR_US);
+      yield* sleep(machine.simulator, NODE_MONITOR_PERIOD_US);
       if (!machine.isUp) return;
       // The workers share one iterator, so each takes the next node when it is free.
       const nodes = this.lastHeartbeats.entries();
-      yield* all(Array.from({ length: apiserver().release.nodeWorkers }, () => this.judgeEach(nodes)));
+      yield* all(Array.from({ length: apiserver().release.nodeWorkers }, () => this.checkNodes(nodes)));
     }
   }
 
-  /** Each node is judged when its turn comes. That may be much later than the first one's, because calls are rate-limited. */
-  private *judgeEach(nodes: Iterable<[lease: string, Heartbeat]>): Process {
+  /** Checks nodes one after another. API calls are rate-limited, so a node's turn may come long after the round began. */
+  private *checkNodes(nodes: Iterable<[lease: string, Heartbeat]>): Process {
     const { process, record } = this.parts;
     const { machine, apiserver } = process;
     const { nodeGraceUs, rereadsNodeLeases } = apiserver().release;
@@ -91,11 +97,11 @@ export class NodeMonitor {
       if (isSilent) {
         // The lease is read in every round, even if the node is NotReady already.
         const isConfirmed = !rereadsNodeLeases || (yield* this.confirmSilence(node));
-        if (isConfirmed && !notReady.has(lease)) yield* this.giveUp(lease, node);
+        if (isConfirmed && !notReady.has(lease)) yield* this.markNotReady(lease, node);
       } else if (notReady.size > 0 && notReady.delete(lease)) {
         const isLast = notReady.size === 0;
         yield* this.markNode(node, false);
-        if (isLast && notReady.size === 0) record.allBack();
+        if (isLast && notReady.size === 0) record.allReadyAgain();
       }
     }
   }
@@ -106,18 +112,18 @@ export class NodeMonitor {
       .apiserver()
       .cache('leases')
       .get(LEASES + nodeName(node));
-    const answer = yield* this.client.call((call) => call.get('leases', leaseName(node)));
-    if (answer.kind !== 'ok') return answer.kind === 'not-found';
-    if (answer.object.modRevision === known?.modRevision) return true;
-    this.awaitedRevision = Math.max(this.awaitedRevision, answer.object.modRevision);
+    const result = yield* this.client.call((call) => call.get('leases', leaseName(node)));
+    if (result.kind !== 'ok') return result.kind === 'not-found';
+    if (result.object.modRevision === known?.modRevision) return true;
+    this.awaitedRevision = Math.max(this.awaitedRevision, result.object.modRevision);
     return false;
   }
 
-  /** The status first, then the pods, and the taint that keeps new pods away. When the node is back, the taint goes. */
-  private *giveUp(lease: string, node: number): Process {
+  /** Writes the node's status, marks its pods, and writes the node again for the taint that keeps new pods away. */
+  private *markNotReady(lease: string, node: number): Process {
     const { record } = this.parts;
     record.marked.add(lease);
-    record.gaveUp(lease);
+    record.markedNode(lease);
     yield* this.markNode(node, true);
     for (const pod of this.podsOn(node)) yield* this.markPod(pod, node);
     yield* this.markNode(node, true);
@@ -135,8 +141,8 @@ export class NodeMonitor {
     const initialFields = known.node === PREFILLED ? { ...known, node, prefilledBytes: pod.value.sizeBytes } : {};
     const change = (state: PodState): PodState => ({ ...state, ...initialFields, isNotReady: true });
     const name = pod.key.slice(PODS.length);
-    const answer = yield* this.client.call((call) => call.update('pods', name, { change, sizeOf: SIZE_BYTES.pod }));
-    if (answer.kind === 'ok') this.parts.record.markedPod();
+    const result = yield* this.client.call((call) => call.update('pods', name, { change, sizeOf: SIZE_BYTES.pod }));
+    if (result.kind === 'ok') this.parts.record.markedPod();
   }
 
   private podsOn(node: number): readonly KeyValue[] {
@@ -153,12 +159,12 @@ export class NodeMonitor {
   }
 }
 
-/** Every process finds the same node for a prefilled pod, also if an earlier one has marked some of them. */
+/** Assigns prefilled pods to nodes round robin. Pods that were already marked count too, so every leader gets the same result. */
 function prefilledPodsByNode(pods: readonly KeyValue[], nodes: number): ReadonlyMap<number, readonly KeyValue[]> {
   const prefilled = pods.filter((pod) => {
     const { node, prefilledBytes } = stateOf<PodState>(pod);
     return node === PREFILLED || prefilledBytes !== undefined;
   });
-  let place = 0;
-  return groupBy(prefilled, () => place++ % nodes);
+  let index = 0;
+  return groupBy(prefilled, () => index++ % nodes);
 }

@@ -1,11 +1,13 @@
+/*
+ * Kubernetes objects as values in etcd. A value has no real content: only a size, and a *state* with the few fields that the
+ * simulated controllers read. A `template` is the version number of a Deployment's pod template. A *prefilled* pod is filler in
+ * the initial database, and has no stored state until it is first written.
+ */
+
 import type { KeyValue } from '../../api/index.js';
 import type { ApiObject } from '../apiserver/api-call.js';
 
-/*
- * Kubernetes' objects as values in etcd. The simulation needs their sizes, and their controllers need a few of their fields.
- */
-
-/** The fields of an object that a caller of this workload has written. */
+/** The state stored in a value. A prefilled pod gets a default; for other objects without a state, the result is undefined. */
 export function stateOf<State>(kv: KeyValue): State {
   const { state } = kv.value as Partial<ApiObject<State>>;
   return (state === undefined && kv.key.startsWith('/registry/pods/') ? LONG_RUNNING : state) as State;
@@ -17,7 +19,7 @@ export interface PodState {
   /** Number of the node that the pod is bound to. */
   readonly node?: number;
   readonly phase: 'pending' | 'starting' | 'running' | 'succeeded';
-  /** Its deletion has been asked for. The object stays until the kubelet has stopped the containers. */
+  /** Whether deletion was requested. The object stays until the kubelet has stopped the containers (`isStopped`). */
   readonly isDeleting?: boolean;
   readonly isStopped?: boolean;
   /** The controller manager has marked its node NotReady. It gets no traffic from Services until its kubelet reports again. */
@@ -29,7 +31,7 @@ export interface PodState {
   readonly runsForUs?: number;
 }
 
-/** The `node` of a prefilled pod: one that is in the database from the start, as a key and a size only. */
+/** The `node` of a prefilled pod. */
 export const PREFILLED = -1;
 
 /** A pod that exists from the start. Model: a prefilled pod belongs to no Deployment, and is only written if its node is lost. */
@@ -96,7 +98,7 @@ export interface EndpointsState {
 }
 
 /**
- * Sizes as stored, bytes. Each field of a status adds its own.
+ * The size of each kind of object in etcd: a base size, plus the bytes that each field adds once it is set.
  *
  * Source: a running control plane of Kubernetes 1.20 (reproduce/measured/kubernetes-requests.csv); pods with one container,
  * Deployments with the usual annotations.

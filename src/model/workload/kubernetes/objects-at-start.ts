@@ -1,3 +1,8 @@
+/*
+ * Builds the objects with which a simulated Kubernetes cluster begins: namespaces, nodes (stored as `minions`), and running
+ * Deployments. An object has no real content: only a size, and a `state` with the few fields that controllers read.
+ */
+
 import { all, type Process, sleep } from '../../../engine/index.js';
 import { ApiCall, type ApiObject, type NewObject } from '../apiserver/api-call.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
@@ -17,14 +22,14 @@ import { PODS } from './pods.js';
 import { ENDPOINTS_PER_SLICE } from './timing.js';
 
 /** An object to be written, with its resource. */
-export type Written = NewObject<unknown> & { readonly resource: string };
+export type ObjectToCreate = NewObject<unknown> & { readonly resource: string };
 
-/** Writers at once, and a writer's pause after an error, µs. */
+/** The number of concurrent writers, and a writer's pause after an error. */
 const WRITERS = 100;
 const ERROR_PAUSE_US = 1_000_000;
 
 /** Creates objects through an API server, as quickly as etcd takes them. */
-export function* writeObjects(apiserver: Apiserver, objects: Iterable<Written>): Process {
+export function* writeObjects(apiserver: Apiserver, objects: Iterable<ObjectToCreate>): Process {
   const sharedIterator = objects[Symbol.iterator]();
   const writer = function* (): Process {
     for (let next = sharedIterator.next(); !next.done; next = sharedIterator.next()) {
@@ -40,7 +45,7 @@ export function* writeObjects(apiserver: Apiserver, objects: Iterable<Written>):
 }
 
 /** The objects as an API server would store them. */
-export function* asStored(objects: Iterable<Written>): Iterable<StoredObject> {
+export function* asStored(objects: Iterable<ObjectToCreate>): Iterable<StoredObject> {
   for (const { resource, name, state, sizeBytes } of objects) {
     const key = keyOf(resource, name);
     const value: ApiObject<unknown> = { text: key, sizeBytes, state };
@@ -48,16 +53,16 @@ export function* asStored(objects: Iterable<Written>): Iterable<StoredObject> {
   }
 }
 
-/** Where the objects of this workload live. */
+/** The namespaces for permanent Deployments, for what users keep creating and deleting, and for custom resources. */
 export const NAMESPACES = { standing: 'apps', churn: 'churn', operator: 'operator' } as const;
 
-export function* namespaceObjects(): Iterable<Written> {
+export function* namespaceObjects(): Iterable<ObjectToCreate> {
   for (const name of Object.values(NAMESPACES)) {
     yield { resource: 'namespaces', name, state: {}, sizeBytes: SIZE_BYTES.namespace };
   }
 }
 
-export function* nodeObjects(nodes: number): Iterable<Written> {
+export function* nodeObjects(nodes: number): Iterable<ObjectToCreate> {
   for (let node = 0; node < nodes; node++) {
     const state: NodeStatus = { node, isUnknown: false };
     yield { resource: 'minions', name: nodeName(node), state, sizeBytes: SIZE_BYTES.node };
@@ -69,6 +74,7 @@ export function* nodeObjects(nodes: number): Iterable<Written> {
 export const standingName = (number: number): string =>
   `${NAMESPACES.standing}/app-${String(number + 1).padStart(4, '0')}`;
 
+/** The pods per Deployment, whether each Deployment has a Service, and the number of nodes. */
 interface Shape {
   readonly replicas: number;
   readonly services: boolean;
@@ -84,8 +90,8 @@ export class RunningObjects {
     this.shape = shape;
   }
 
-  /** @param hasEndpoints false: the endpoints controller is going to write them */
-  *deployment(name: string, hasEndpoints = true): Iterable<Written> {
+  /** A Deployment with its ReplicaSet, pods and any Service. @param hasEndpoints false leaves endpoints to their controller */
+  *deployment(name: string, hasEndpoints = true): Iterable<ObjectToCreate> {
     const { replicas, services } = this.shape;
     if (services) yield { resource: 'services/specs', name, state: {}, sizeBytes: SIZE_BYTES.service };
     const set: ReplicaSetState = {
@@ -109,19 +115,19 @@ export class RunningObjects {
     if (services && hasEndpoints) yield* endpointsOf(name, pods.map((pod) => PODS + pod).sort());
   }
 
-  *completedJob(name: string, runsForUs: number): Iterable<Written> {
+  *completedJob(name: string, runsForUs: number): Iterable<ObjectToCreate> {
     yield this.pod(`${name}-00001`, `/registry/jobs/${name}`, 'succeeded');
     const state: JobState = { active: 0, isComplete: true, runsForUs };
     yield { resource: 'jobs', name, state, sizeBytes: SIZE_BYTES.job(state) };
   }
 
-  pod(name: string, owner?: string, phase: PodState['phase'] = 'running'): Written {
+  pod(name: string, owner?: string, phase: PodState['phase'] = 'running'): ObjectToCreate {
     const state: PodState = { owner, node: this.pods++ % Math.max(this.shape.nodes, 1), phase, createdUs: 0 };
     return { resource: 'pods', name, state, sizeBytes: SIZE_BYTES.pod(state) };
   }
 }
 
-function* endpointsOf(name: string, pods: readonly string[]): Iterable<Written> {
+function* endpointsOf(name: string, pods: readonly string[]): Iterable<ObjectToCreate> {
   const state: EndpointsState = { owner: `/registry/services/specs/${name}`, pods };
   yield { resource: 'services/endpoints', name, state, sizeBytes: SIZE_BYTES.endpoints(state) };
   for (let i = 0; i === 0 || i * ENDPOINTS_PER_SLICE < pods.length; i++) {

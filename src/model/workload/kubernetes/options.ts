@@ -2,7 +2,10 @@ import { DEFAULT_SEATS } from '../apiserver/flow-control.js';
 import { ELECTION_OPTIONS } from '../apiserver/leader-elector.js';
 import { KUBERNETES_VERSIONS } from '../apiserver/release.js';
 
-/** Options of the workload `kubernetes`. Everything but the control plane is off unless it is asked for. */
+/**
+ * The scenario options of the workload `kubernetes`. By default, only the control plane and idle nodes make traffic. `optional`
+ * describes what applies if an option is omitted.
+ */
 export const OPTIONS = {
   // Source: each of these comes with etcd 3.6, except for 1.20 (3.4) and those from 1.37 on (3.7).
   version: {

@@ -14,6 +14,7 @@ export interface PodHost {
   readonly events: EventRecorder;
   readonly simulator: Simulator;
   readonly record: ApiRecord;
+  /** Time that the container runtime needs to start or stop a pod. */
   readonly runtimeUs: number;
   /** The time until the next tick of one of the kubelet's timers, µs. */
   readonly untilTickUs: (periodUs: number) => number;
@@ -46,7 +47,7 @@ export class PodWorker {
     this.host = host;
   }
 
-  /** The first change starts the worker. */
+  /** Handles a new version of the pod from the kubelet's watch. The first call starts the worker. */
   changed(pod: KeyValue): void {
     const state = stateOf<PodState>(pod);
     if (this.state === undefined) spawn(this.run(state));
@@ -56,6 +57,7 @@ export class PodWorker {
     if (state.isDeleting && !this.deleting.fired) this.deleting.fire();
   }
 
+  /** Handles the removal of the pod's object. */
   gone(): void {
     this.isGone = true;
     if (!this.deleting.fired) this.deleting.fire();
@@ -83,6 +85,7 @@ export class PodWorker {
     yield* this.updateStatus({ phase: 'succeeded' });
   }
 
+  /** Stops the containers, reports that, and deletes the pod. Reads whose result is unused reproduce the kubelet's traffic. */
   private *terminatePod(): Process {
     if (this.isGone) return;
     this.host.events.record(this.key, 'killing');
@@ -90,6 +93,8 @@ export class PodWorker {
     yield* sleep(this.host.simulator, this.host.runtimeUs);
     yield* this.nextTick(KUBELET.relistUs);
     yield* this.updateStatus({ isStopped: true });
+
+    // The *sweep* is the status manager's periodic sync. Old releases delete only then; all releases retry then.
     let waitsForSweep = !this.host.client.apiserver.release.deletesPodsAtOnce;
     if (waitsForSweep) yield* this.readPod();
     for (; !this.isGone; waitsForSweep = true) {
@@ -97,18 +102,18 @@ export class PodWorker {
         yield* this.nextTick(KUBELET.statusSweepUs);
         if (!(yield* this.readPod())) return;
       }
-      const answer = yield* this.host.client.call((call) =>
+      const result = yield* this.host.client.call((call) =>
         call.delete<PodState>('pods', this.name, {
           change: (state) => state,
           sizeOf: SIZE_BYTES.pod,
-          isLast: () => true,
+          removesAtOnce: () => true,
         }),
       );
-      if (answer.kind === 'ok') yield* this.readPod();
+      if (result.kind === 'ok') yield* this.readPod();
     }
   }
 
-  /** Ends when the pod's status is written, or the pod is gone. */
+  /** Changes the status, and starts to write it at once. The returned process ends when it is written, or the pod is gone. */
   private updateStatus(change: Partial<PodState>): Process {
     this.status = { ...this.status, ...change };
     this.tryAgain?.();
@@ -123,8 +128,8 @@ export class PodWorker {
   }
 
   /**
-   * The status manager reads the pod, and writes the newest status. What has failed is tried again with the next change or the next
-   * sweep: at once, if one of them came meanwhile.
+   * The status manager reads the pod, and writes the newest status. A failed write is retried at the next status change or
+   * periodic sweep, or at once if either happened during the write.
    *
    * Model: each pod's status is written on its own. A real kubelet writes one after another, so a call that hangs also holds up
    * the other pods of its node.
@@ -134,14 +139,14 @@ export class PodWorker {
     while (!this.isGone) {
       const { status } = this;
       const sweepUs = simulator.nowUs + untilTickUs(KUBELET.statusSweepUs);
-      let answer = yield* client.call((call) => call.get('pods', this.name));
-      if (answer.kind === 'ok') {
+      let result = yield* client.call((call) => call.get('pods', this.name));
+      if (result.kind === 'ok') {
         const change = (state: PodState): PodState => ({ ...state, ...status });
-        answer = yield* client.call((call) => call.update('pods', this.name, { change, sizeOf: SIZE_BYTES.pod }));
+        result = yield* client.call((call) => call.update('pods', this.name, { change, sizeOf: SIZE_BYTES.pod }));
       }
-      if (answer.kind === 'not-found') this.gone();
+      if (result.kind === 'not-found') this.gone();
       else if (this.status !== status) continue;
-      else if (answer.kind === 'ok') return;
+      else if (result.kind === 'ok') return;
       else if (simulator.nowUs < sweepUs) yield* this.pauseUntil(sweepUs);
     }
   }

@@ -21,13 +21,13 @@ export function createPod(
   return client.call((call) => call.create('pods', object, call.apiserver.admission.checkLimits(name.split('/')[0]!)));
 }
 
-/** Asks for a pod's deletion. Its kubelet does the rest, unless it has none. */
+/** Marks a pod for deletion, which its kubelet completes. A pod without a node is removed at once. */
 export function deletePod(client: ApiClient, key: string): Process<ApiCallResult> {
   return client.call((call) =>
     call.delete<PodState>('pods', key.slice(PODS.length), {
       change: (state) => ({ ...state, isDeleting: true }),
       sizeOf: SIZE_BYTES.pod,
-      isLast: ({ node }) => node === undefined,
+      removesAtOnce: ({ node }) => node === undefined,
     }),
   );
 }

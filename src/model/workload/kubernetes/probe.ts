@@ -1,3 +1,9 @@
+/*
+ * The *probe*: a synthetic user that measures the availability of the Kubernetes API (not a kubelet's health probe). It calls
+ * at fixed rates without retries, and holds watches. Its *gap* metrics are the longest times without a successful write, and
+ * without a watch event.
+ */
+
 import { type OptionValue, type Process, sleep, spawn } from '../../../engine/index.js';
 import type { ApiCall, ApiCallResult } from '../apiserver/api-call.js';
 import { ApiClient } from '../apiserver/api-client.js';
@@ -6,7 +12,7 @@ import type { Apiserver } from '../apiserver/apiserver.js';
 import { LongestGap } from '../longest-gap.js';
 import type { WorkloadEnv } from '../workload.js';
 import type { ApiserverPool } from './apiserver-pool.js';
-import type { Written } from './objects-at-start.js';
+import type { ObjectToCreate } from './objects-at-start.js';
 import type { OPTIONS } from './options.js';
 import type { Records } from './records.js';
 import { atRate } from './user.js';
@@ -31,13 +37,13 @@ const PREFIX = '/registry/configmaps/default/probe-';
 
 const nameOf = (number: number): string => `default/probe-${number + 1}`;
 
-/** A probe's reads fall between its updates. That decides how long a consistent list waits for the watch cache. */
+/** The delay of the probe's reads: half an update period. It decides how long a consistent list waits for the watch cache. */
 export function readOffsetUs(updatesPerSec: number | undefined): number {
   return updatesPerSec === undefined ? 0 : Math.round(0.5e6 / updatesPerSec);
 }
 
 /** The ConfigMaps that a probe updates. */
-export function probeObjects({ objects, sizeBytes }: ProbeOptions): readonly Written[] {
+export function probeObjects({ objects, sizeBytes }: ProbeOptions): readonly ObjectToCreate[] {
   return Array.from({ length: objects }, (_, i) => ({
     resource: 'configmaps',
     name: nameOf(i),
@@ -46,7 +52,6 @@ export function probeObjects({ objects, sizeBytes }: ProbeOptions): readonly Wri
   }));
 }
 
-/** Measures what users see: calls at fixed rates that are never repeated, and watches. It begins with the run. */
 export class Probe {
   private readonly parts: ProbeParts;
   private readonly watches = { closed: 0, refused: 0 };
@@ -120,7 +125,7 @@ export class Probe {
     });
   }
 
-  /** Each verb has a connection of its own. */
+  /** Creates the client for one verb, so that each verb has its own connection. */
   private newClient(): ApiClient {
     const { env, records, rotation, timeoutUs, options } = this.parts;
     const { maxInFlight } = options;

@@ -1,3 +1,9 @@
+/*
+ * Collects the metrics and timeline notes of a simulated Kubernetes cluster, with one *record* per subject. A *component* is
+ * the controller manager or the scheduler; its *leader* is the process that holds its leader election lease. Counts are also
+ * reported while they grow, marked `SO_FAR`. A `Stopwatch` reports its total time when the run ends.
+ */
+
 import type { ComponentEvent } from '../events.js';
 import { ALL_NODES_READY, leaseLostNote } from '../notes.js';
 import { Signal } from '../signal.js';
@@ -14,8 +20,8 @@ export class Records {
   readonly apiservers: ApiserverRecord;
   readonly leaders: LeaderRecord;
   readonly nodes: NodeRecord;
-  /** Fires when there are a controller manager and a scheduler for the first time. */
-  readonly allLed = new Signal();
+  /** Fires the first time that both components have a leader. */
+  readonly allElected = new Signal();
   private readonly env: WorkloadEnv;
 
   constructor(env: WorkloadEnv) {
@@ -24,12 +30,12 @@ export class Records {
     this.traffic = new TrafficRecord(env, this.apiservers);
     this.api = new ApiRecord(env);
     this.leaders = new LeaderRecord(env, () => {
-      if (this.leaders.areAllLed && !this.allLed.fired) this.allLed.fire();
+      if (this.leaders.allHaveLeaders && !this.allElected.fired) this.allElected.fire();
     });
     this.nodes = new NodeRecord(env);
   }
 
-  /** From now on, everything counts. */
+  /** Starts measuring, and reports all metrics when the run ends. */
   begin(): void {
     const all = [this.traffic, this.api, this.apiservers, this.leaders, this.nodes];
     for (const record of all) record.begin();
@@ -70,7 +76,7 @@ export class LeaderRecord {
     }
   }
 
-  get areAllLed(): boolean {
+  get allHaveLeaders(): boolean {
     return [...this.components.values()].every(({ leader }) => leader !== undefined);
   }
 
@@ -83,11 +89,12 @@ export class LeaderRecord {
   }
 
   /** Whether some process of the component has held the lease. */
-  wasLed(component: string): boolean {
+  hasHadLeader(component: string): boolean {
     const { leader, isMissing } = this.components.get(component)!;
     return leader !== undefined || isMissing;
   }
 
+  /** Records that the process `identity` has acquired the component's lease. */
   took(component: string, identity: string): void {
     const leadership = this.components.get(component)!;
     leadership.leader = identity;
@@ -100,6 +107,7 @@ export class LeaderRecord {
     this.changed();
   }
 
+  /** Records that the process `identity` has failed to renew the lease. */
   lost(component: string, identity: string): void {
     if (this.isCounting) this.env.report('leases_lost', 'count', ++this.lostLeases, SO_FAR);
     this.note(leaseLostNote(TITLES[component]!));
@@ -113,7 +121,7 @@ export class LeaderRecord {
     this.ended(component, identity);
   }
 
-  /** The machine of a process has stopped. */
+  /** Records that a process has stopped, whether or not it was the leader. */
   ended(component: string, identity: string): void {
     if (this.components.get(component)!.leader === identity) this.publish('component-stopped', component, identity);
     this.clearLeader(component, identity);
@@ -131,7 +139,7 @@ export class LeaderRecord {
     this.env.report('leases_lost', 'count', this.lostLeases);
   }
 
-  /** @param identity such as `kube-scheduler/2/1`, the first process of the second machine; the very first has no numbers */
+  /** @param identity such as `kube-scheduler/2/1`, the first process of the second machine; without numbers: machine 0 */
   private publish(kind: ComponentEvent['kind'], component: string, identity: string): void {
     const machine = Number(identity.split('/')[1] ?? 1) - 1;
     this.env.tell?.({ kind, component: TITLES[component]!, machine });
@@ -164,7 +172,7 @@ export class NodeRecord {
     this.notReady.runWhile(false);
   }
 
-  gaveUp(node: string): void {
+  markedNode(node: string): void {
     if (!this.isCounting) return;
     this.env.report('nodes_not_ready', 'count', this.everMarked.add(node).size, SO_FAR);
     if (this.notReady.isRunning) return;
@@ -177,7 +185,7 @@ export class NodeRecord {
   }
 
   /** No node is marked any more. */
-  allBack(): void {
+  allReadyAgain(): void {
     if (!this.notReady.isRunning) return;
     this.notReady.stop();
     this.env.note(ALL_NODES_READY);

@@ -1,7 +1,7 @@
 import { all, type Process } from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
 import type { ApiClient } from '../apiserver/api-client.js';
-import { requeueing } from '../apiserver/work-queue.js';
+import { startRetryQueue } from '../apiserver/work-queue.js';
 import { EventRecorder } from './event-recorder.js';
 import type { Informer } from './informer.js';
 import {
@@ -29,7 +29,7 @@ export class ReplicaSetController {
   private readonly replicaSets: Informer;
   private readonly pods: Informer;
   private readonly events: EventRecorder;
-  /** Pods that were created or deleted and that the informer has not announced, by ReplicaSet. Source: controller_utils.go. */
+  /** Expectations, by ReplicaSet: pods whose creation or deletion the informer has not shown yet. Source: controller_utils.go. */
   private readonly expected = new Map<string, Set<string>>();
   private created = 0;
 
@@ -39,7 +39,7 @@ export class ReplicaSetController {
     this.pods = pods;
     this.events = new EventRecorder(client);
     const { simulator } = client;
-    const queue = requeueing(simulator, { workers: WORKERS.replicaSets }, (key) => this.synchronise(key));
+    const queue = startRetryQueue(simulator, { workers: WORKERS.replicaSets }, (key) => this.synchronise(key));
     replicaSets.onEvent(({ type, kv }) => {
       if (type === 'delete') this.expected.delete(kv.key);
       queue.add(kv.key);
@@ -53,6 +53,7 @@ export class ReplicaSetController {
     for (const { key } of replicaSets.all()) queue.add(key);
   }
 
+  /** Creates or deletes pods, and updates the ReplicaSet's status. @returns false if the ReplicaSet has to be requeued */
   private *synchronise(key: string): Process<boolean> {
     const seen = this.replicaSets.get(key);
     if (seen === undefined) return true;
@@ -86,10 +87,10 @@ export class ReplicaSetController {
     const name = `${owner.slice(REPLICA_SETS.length)}-${String(++this.created).padStart(5, '0')}`;
     const key = `/registry/pods/${name}`;
     expected.add(key);
-    const answer = yield* createPod(this.client, name, { owner });
-    if (answer.kind === 'ok') this.events.record(owner, 'successfulCreate');
+    const result = yield* createPod(this.client, name, { owner });
+    if (result.kind === 'ok') this.events.record(owner, 'successfulCreate');
     else expected.delete(key);
-    return answer.kind === 'ok';
+    return result.kind === 'ok';
   }
 
   private *deletePods(owner: string, pods: readonly KeyValue[]): Process<boolean> {
@@ -99,10 +100,10 @@ export class ReplicaSetController {
 
   private *deleteOne(owner: string, pod: string, expected: Set<string>): Process<boolean> {
     expected.add(pod);
-    const answer = yield* deletePod(this.client, pod);
-    if (answer.kind === 'ok') this.events.record(owner, 'successfulDelete');
+    const result = yield* deletePod(this.client, pod);
+    if (result.kind === 'ok') this.events.record(owner, 'successfulDelete');
     else expected.delete(pod);
-    return answer.kind === 'ok' || answer.kind === 'not-found';
+    return result.kind === 'ok' || result.kind === 'not-found';
   }
 
   private expectationsOf(owner: string): Set<string> {

@@ -2,7 +2,7 @@ import type { Process } from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
 import type { ApiClient } from '../apiserver/api-client.js';
 import type { ProcessCpu } from '../apiserver/process-cpu.js';
-import { requeueing, WorkQueue } from '../apiserver/work-queue.js';
+import { startRetryQueue, WorkQueue } from '../apiserver/work-queue.js';
 import { EventRecorder } from './event-recorder.js';
 import type { Informer } from './informer.js';
 import { type PodState, SIZE_BYTES, stateOf } from './object-state.js';
@@ -11,13 +11,14 @@ import { BINDING_BACKOFF } from './timing.js';
 
 interface SchedulerParts {
   readonly client: ApiClient;
+  /** The scheduler's OS process, which does its CPU work. */
   readonly machine: ProcessCpu;
   readonly pods: Informer;
   readonly nodes: number;
 }
 
 /**
- * Binds pods to nodes: it chooses for one pod at a time, and does not wait for the binding.
+ * kube-scheduler: schedules one pod at a time, and binds pods asynchronously, with back-off after a failure.
  *
  * Model: pods go to the nodes round robin, and no node is ever full.
  */
@@ -35,8 +36,10 @@ export class Scheduler {
     this.parts = parts;
     this.events = new EventRecorder(client, 'events.v1');
     this.schedulingWork = machine.worker('controllerClient', 'scheduling');
-    const bindings = requeueing(machine.simulator, { workers: Number.POSITIVE_INFINITY, ...BINDING_BACKOFF }, (key) =>
-      this.bind(key),
+    const bindings = startRetryQueue(
+      machine.simulator,
+      { workers: Number.POSITIVE_INFINITY, ...BINDING_BACKOFF },
+      (key) => this.bind(key),
     );
     this.queue = new WorkQueue(
       1,
@@ -67,13 +70,13 @@ export class Scheduler {
   private *bind(key: string): Process<boolean> {
     const { client, nodes } = this.parts;
     const node = this.nextNode++ % nodes;
-    const answer = yield* client.call((call) =>
+    const result = yield* client.call((call) =>
       call.update<PodState>('pods', key.slice(PODS.length), {
         change: (state) => ({ ...state, node }),
         sizeOf: SIZE_BYTES.pod,
       }),
     );
-    if (answer.kind === 'ok') this.events.record(key, 'scheduled');
-    return answer.kind === 'ok' || answer.kind === 'not-found';
+    if (result.kind === 'ok') this.events.record(key, 'scheduled');
+    return result.kind === 'ok' || result.kind === 'not-found';
   }
 }

@@ -10,7 +10,7 @@ import type { TrafficObserver } from '../apiserver/apiserver.js';
 import type { WorkloadEnv } from '../workload.js';
 import type { ApiserverRecord } from './apiserver-record.js';
 
-interface Sum {
+interface WatchTotals {
   count: number;
   bytes: number;
 }
@@ -35,12 +35,15 @@ const PERIODIC: readonly string[] = [
 const RESOURCE_OFFSET = '/registry/'.length;
 const EMPTY_HEADER = { member: '', revision: 0, raftTerm: 0 };
 
-/** What the apiservers exchange with etcd, by kind of request and key prefix. Counts from `begin` on. */
+/**
+ * Measures the traffic between the apiservers and etcd from `begin` on, by kind of request and key prefix. For example, the
+ * metric `etcd_requests: update leases/kube-node-lease` is the rate of node lease renewals.
+ */
 export class TrafficRecord implements TrafficObserver {
   private readonly env: WorkloadEnv;
   private readonly apiservers: ApiserverRecord;
   private requests = new Map<string, number>();
-  private events = new Map<string, Sum>();
+  private events = new Map<string, WatchTotals>();
   private sentBytes = 0;
   private receivedBytes = 0;
   private startUs = 0;
@@ -104,7 +107,7 @@ export class TrafficRecord implements TrafficObserver {
   }
 }
 
-/** `/registry/leases/kube-node-lease/node-1` is one of `leases/kube-node-lease`. */
+/** The prefix under which a key is counted: `leases/kube-node-lease` for `/registry/leases/kube-node-lease/node-1`. */
 function prefixOf(key: string): string {
   // Plain searches, since this runs for every request.
   const end = key.indexOf('/', RESOURCE_OFFSET);

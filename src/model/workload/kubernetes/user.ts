@@ -1,3 +1,9 @@
+/*
+ * The load from a Kubernetes cluster's users: *churn* (pods, Deployments or jobs that are created at a steady rate, and deleted
+ * after their lifetime), lists of all pods, and a rollout of the *standing* Deployments, which exist for the whole run. A
+ * Deployment's `template` is the version number of its pod template.
+ */
+
 import { type Process, type Simulator, sleep, spawn } from '../../../engine/index.js';
 import type { WatchEvent } from '../../api/index.js';
 import type { ApiClient } from '../apiserver/api-client.js';
@@ -6,7 +12,7 @@ import { Stopwatch } from '../stopwatch.js';
 import type { WorkloadEnv } from '../workload.js';
 import type { ApiserverPool } from './apiserver-pool.js';
 import { type DeploymentState, type JobState, SIZE_BYTES, stateOf } from './object-state.js';
-import { NAMESPACES, type RunningObjects, standingName, type Written } from './objects-at-start.js';
+import { NAMESPACES, type ObjectToCreate, type RunningObjects, standingName } from './objects-at-start.js';
 import { createPod, deletePod, PODS } from './pods.js';
 
 interface ChurnOptions {
@@ -21,25 +27,24 @@ interface ChurnOptions {
   readonly jobDurationUs: number;
 }
 
-/** One kind of thing that users create at a steady rate, and delete after a while. */
+/** The churn of one kind of object: pods, Deployments or jobs. */
 interface Churn {
-  /** What the names begin with. */
+  /** The prefix of the objects' names. */
   readonly kind: string;
   readonly perSec: number;
   readonly lifetimeUs: number;
   /** @returns whether there is anything to delete */
   create(client: ApiClient, name: string): Process<boolean>;
   delete(client: ApiClient, name: string): Process<unknown>;
-  /** The objects that one such thing consists of once its controllers have finished their work. */
-  settled(objects: RunningObjects, name: string): Iterable<Written>;
+  /** The objects that one pod, Deployment or job consists of once its controllers have finished their work. */
+  settled(objects: RunningObjects, name: string): Iterable<ObjectToCreate>;
 }
 
-/** Users who create things at a steady rate, and delete each after a while. */
 export class Users {
   private readonly simulator: Simulator;
   private readonly options: ChurnOptions;
   private readonly churns: readonly Churn[];
-  /** What was created before `start`, and how long each has left from then on. */
+  /** The objects from `createdEarlier`, each with its remaining lifetime at `start`. */
   private readonly earlier: { readonly churn: Churn; readonly name: string; readonly leftUs: number }[] = [];
   private created = 0;
 
@@ -49,8 +54,8 @@ export class Users {
     this.churns = churnsOf(options);
   }
 
-  /** What would exist at the time of `start` if these users had always been there. They are going to delete it. */
-  *createdEarlier(objects: RunningObjects): Iterable<Written> {
+  /** Yields the objects that would exist if the churn had always been running. `start` schedules their deletion. */
+  *createdEarlier(objects: RunningObjects): Iterable<ObjectToCreate> {
     for (const churn of this.churns) {
       const { kind, perSec, lifetimeUs } = churn;
       for (let periodsAgo = Math.floor((lifetimeUs * perSec) / 1e6); periodsAgo > 0; periodsAgo--) {
@@ -88,12 +93,12 @@ export class Users {
 function churnsOf(options: ChurnOptions): readonly Churn[] {
   const { podsPerSec, replicas, jobsPerSec } = options;
   return [
-    ...(podsPerSec === undefined ? [] : [(replicas === 0 ? pods : deployments)(podsPerSec, options)]),
-    ...(jobsPerSec === undefined ? [] : [jobs(jobsPerSec, options)]),
+    ...(podsPerSec === undefined ? [] : [(replicas === 0 ? podChurn : deploymentChurn)(podsPerSec, options)]),
+    ...(jobsPerSec === undefined ? [] : [jobChurn(jobsPerSec, options)]),
   ];
 }
 
-function pods(perSec: number, { podLifetimeUs }: ChurnOptions): Churn {
+function podChurn(perSec: number, { podLifetimeUs }: ChurnOptions): Churn {
   return {
     kind: 'pod',
     perSec,
@@ -107,7 +112,7 @@ function pods(perSec: number, { podLifetimeUs }: ChurnOptions): Churn {
 }
 
 /** A Service is created before its Deployment, and deleted after it. */
-function deployments(podsPerSec: number, { replicas, services, podLifetimeUs }: ChurnOptions): Churn {
+function deploymentChurn(podsPerSec: number, { replicas, services, podLifetimeUs }: ChurnOptions): Churn {
   const status = { observed: 0, replicas: 0, updated: 0, ready: 0 };
   const state: DeploymentState = { template: 1, replicas, revision: 0, status };
   const sizeBytes = SIZE_BYTES.deployment(state);
@@ -117,30 +122,30 @@ function deployments(podsPerSec: number, { replicas, services, podLifetimeUs }: 
     lifetimeUs: podLifetimeUs,
     *create(client, name) {
       const service = { name, state: {}, sizeBytes: SIZE_BYTES.service };
-      if (services) yield* client.insist((call) => call.create('services/specs', service));
-      yield* client.insist((call) => call.create('deployments', { name, state, sizeBytes }));
+      if (services) yield* client.callWithRetries((call) => call.create('services/specs', service));
+      yield* client.callWithRetries((call) => call.create('deployments', { name, state, sizeBytes }));
       return true;
     },
     *delete(client, name) {
-      yield* client.insist((call) => call.delete('deployments', name));
-      if (services) yield* client.insist((call) => call.delete('services/specs', name));
+      yield* client.callWithRetries((call) => call.delete('deployments', name));
+      if (services) yield* client.callWithRetries((call) => call.delete('services/specs', name));
     },
     settled: (objects, name) => objects.deployment(name),
   };
 }
 
 /** A job is deleted after its duration plus one pod lifetime. */
-function jobs(perSec: number, { jobDurationUs, podLifetimeUs }: ChurnOptions): Churn {
+function jobChurn(perSec: number, { jobDurationUs, podLifetimeUs }: ChurnOptions): Churn {
   const state: JobState = { active: 0, isComplete: false, runsForUs: jobDurationUs };
   return {
     kind: 'job',
     perSec,
     lifetimeUs: jobDurationUs + podLifetimeUs,
     *create(client, name) {
-      yield* client.insist((call) => call.create('jobs', { name, state, sizeBytes: SIZE_BYTES.job(state) }));
+      yield* client.callWithRetries((call) => call.create('jobs', { name, state, sizeBytes: SIZE_BYTES.job(state) }));
       return true;
     },
-    delete: (client, name) => client.insist((call) => call.delete('jobs', name)),
+    delete: (client, name) => client.callWithRetries((call) => call.delete('jobs', name)),
     settled: (objects, name) => objects.completedJob(name, jobDurationUs),
   };
 }
@@ -184,7 +189,7 @@ export function rollOut(
   };
   pool.forEvery((apiserver) => apiserver.listen('deployments', changed));
   const update = (number: number): Process<unknown> =>
-    client.insist((call) =>
+    client.callWithRetries((call) =>
       call.update<DeploymentState>('deployments', standingName(number), {
         change: (state) => ({ ...state, template: state.template + 1 }),
         sizeOf: SIZE_BYTES.deployment,

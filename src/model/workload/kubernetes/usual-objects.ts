@@ -1,8 +1,9 @@
-import type { EventStorage } from '../apiserver/resource-keys.js';
-
 /*
- * The typical content of a long-running cluster's database. Only pods and events count, since they take most of it.
+ * The typical content of a long-running Kubernetes cluster's etcd. Only pods and Events count, since they take most of the
+ * space.
  */
+
+import type { EventStorage } from '../apiserver/resource-keys.js';
 
 // Source: 55,000 pods on 5000 nodes (etcd-io/etcd#10711). Kubernetes supports 30 per node in a cluster of that size.
 const PODS_PER_NODE = 11;
@@ -12,10 +13,16 @@ const POD_BYTES = 10_000;
 const EVENTS_PER_POD = 4;
 const EVENT_BYTES = 660;
 
-/** Share of the file that is free. Source: 37 and 45 % before defragmentations (gardener/etcd-backup-restore#1052, #1061). */
+/**
+ * Share of the database file that is free.
+ * Source: 37 and 45 % before defragmentations (gardener/etcd-backup-restore#1052, #1061).
+ */
 export const USUALLY_FREE = 0.4;
 
-/** The pods and events of a cluster with this many nodes, by the prefixes of their keys. */
+/**
+ * The pods and Events of a cluster with this many nodes, by key prefix.
+ * @param events whether this etcd stores Events with everything else (`shared`), not at all (`elsewhere`), or alone (`only`)
+ */
 export function usualObjects(nodes: number, events: EventStorage = 'shared') {
   const pods = PODS_PER_NODE * nodes;
   return [

@@ -1,13 +1,13 @@
 /*
- * Decides the names and value sizes of the keys that the streams of `mixed` use. The order of the streams plays no part.
+ * Decides the key names and value sizes for the *streams* (concurrent loads) of the `mixed` workload, whatever their order.
  *
- * A stream with `keys: N` uses the numbers 0 to N - 1 under its prefix. All streams with one prefix pad these numbers to one width,
- * so the keys of a smaller stream are among those of a larger one, and among those of a prefill with that prefix.
+ * A stream with `keys: N` uses the numbers 0 to N - 1 under its prefix. All streams with one prefix pad these numbers to one
+ * width, so a smaller stream's keys are a subset of a larger stream's, and of a *prefill* (keys that the scenario stores in
+ * advance).
+ * An explicit value size overrides the default. If two streams give one key different sizes, it starts with the larger.
  *
- * A size that the scenario has *written* beats a default. Of two written sizes for one key, the larger one holds at the start.
- *
- * Example: `hot` reads 10 keys of 500 kB under /app/, and `all` lists 1,000 keys there without a size. Then /app/000 to /app/009 have
- * 500 kB, and /app/010 to /app/999 have the default of 256 B.
+ * Example: `hot` reads 10 keys of 500 kB under /app/, and `all` lists 1,000 keys there without a size. Then /app/000 to
+ * /app/009 have 500 kB, and /app/010 to /app/999 have the default of 256 B.
  */
 
 import type { ExistingKeys, PrefilledKeys } from '../existing-keys.js';
@@ -21,7 +21,7 @@ export interface DeclaredKeys {
   readonly use: KeyUse;
   readonly prefix: string;
   readonly keys: number;
-  /** The written sizes; undefined where the scenario leaves them out. */
+  /** The explicit sizes; undefined where the scenario leaves them out. */
   readonly keyBytes: number | undefined;
   readonly valueBytes: number | undefined;
 }
@@ -44,7 +44,7 @@ export class KeyLayout {
     this.prefilled = prefilled;
   }
 
-  /** The width to which the numbers under a prefix are padded. A prefill has fixed it already. */
+  /** The width to which the numbers under a prefix are padded. A prefill with that prefix decides it. */
   digitsAt(prefix: string): number {
     const prefill = this.prefilled.find((group) => group.prefix === prefix);
     if (prefill !== undefined) return digitsFor(prefill.keys);
@@ -57,13 +57,16 @@ export class KeyLayout {
     const sized = this.streams.filter(
       (each) => each.valueBytes !== undefined && number < each.keys && covers(each, prefix),
     );
-    // The size of a stream that only writes takes effect anyway, with its writes.
+    // Streams that need existing keys take precedence: a write-only stream's size takes effect anyway when it writes.
     const expecting = sized.filter(({ use }) => use !== 'writes');
     const deciding = expecting.length > 0 ? expecting : sized;
     return deciding.length === 0 ? DEFAULT_VALUE_BYTES : Math.max(...deciding.map(({ valueBytes }) => valueBytes!));
   }
 
-  /** The keys that must exist at the start. Each prefix has one group with all its keys, and then smaller groups with other sizes. */
+  /**
+   * The keys that must exist at the start. Each prefix has one group with all its keys, followed by smaller groups that
+   * overwrite the lowest-numbered keys with other sizes.
+   */
   existingKeys(): readonly ExistingKeys[] {
     const groups: ExistingKeys[] = [];
     for (const [prefix, total] of this.keyCounts()) {

@@ -1,3 +1,8 @@
+/*
+ * Chooses keys and builds values for a *stream*: one of the concurrent loads of the `mixed` workload. A simulated value has no
+ * real content, only a short identifying `text` and a size.
+ */
+
 import type { OptionValues } from '../../../engine/index.js';
 import type { Value } from '../../api/index.js';
 import { DEFAULT_VALUE_BYTES } from './key-layout.js';
@@ -34,8 +39,8 @@ interface ChosenKey {
 }
 
 /** @returns a function that chooses the key of the next operation, among `PREFIX000`, `PREFIX001`, ... */
-export function keyChoice(
-  { prefix, layout, writtenValueBytes, draws }: StreamEnv,
+export function newKeyChooser(
+  { prefix, layout, explicitValueBytes, draws }: StreamEnv,
   { keys, order }: OptionValues<typeof KEY_OPTIONS>,
 ): () => ChosenKey {
   const digits = layout.digitsAt(prefix);
@@ -44,7 +49,7 @@ export function keyChoice(
   const keyAt = (number: number): ChosenKey => {
     let chosen = byNumber.get(number);
     if (chosen === undefined) {
-      const valueBytes = writtenValueBytes ?? layout.valueBytesAt(prefix, number);
+      const valueBytes = explicitValueBytes ?? layout.valueBytesAt(prefix, number);
       chosen = { key: prefix + String(number).padStart(digits, '0'), valueBytes };
       byNumber.set(number, chosen);
     }
@@ -56,13 +61,13 @@ export function keyChoice(
   return order === 'in-turn' ? () => keyAt(turn++ % keys) : () => keyAt(random.below(keys));
 }
 
-/** A value that tells when it was written. @param name unique in the run, together with the time */
-export function datedValue(name: string, sizeBytes: number, nowUs: number): Value {
+/** A value whose text ends with the time of its write. @param name unique in the run, together with the time */
+export function timestampedValue(name: string, sizeBytes: number, nowUs: number): Value {
   return { text: `${name}@${nowUs}`, sizeBytes };
 }
 
-/** @returns when a dated value was written, µs; undefined for any other */
-export function dateOf({ text }: Value): number | undefined {
+/** When a `timestampedValue` was written; undefined for any other value. */
+export function writeTimeUs({ text }: Value): number | undefined {
   const at = text.lastIndexOf('@');
   return at < 0 ? undefined : Number(text.slice(at + 1));
 }

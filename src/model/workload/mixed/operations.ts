@@ -1,7 +1,16 @@
+/*
+ * The operations of the `mixed` workload. Each of its *streams* repeats one operation on the keys under a prefix.
+ *
+ * `begin` runs once per stream, and returns a generator function that performs one operation and returns whether it succeeded.
+ * `call(client, NAME, request)` sends a request and records its latency under NAME; `lget` and `sget` are linearizable and
+ * serializable gets. `keyUse` says which keys must exist at the start: none (`writes`), the stream's own (`expects`), or enough
+ * under the prefix (`lists`).
+ */
+
 import { type Process, sleep, spawn } from '../../../engine/index.js';
 import { prefixRangeEnd, type RangeResponse } from '../../api/index.js';
 import type { EtcdClient } from '../../client/index.js';
-import { datedValue, KEY_OPTIONS, keyChoice } from './keys.js';
+import { KEY_OPTIONS, newKeyChooser, timestampedValue } from './keys.js';
 import { lease } from './lease.js';
 import { operation, type StreamOperation } from './operation.js';
 import { watch } from './watch.js';
@@ -13,11 +22,11 @@ const put = operation({
   keyUse: 'writes',
   begin(env, options) {
     const { simulator, name, call } = env;
-    const nextKey = keyChoice(env, options);
+    const nextKey = newKeyChooser(env, options);
     let written = 0;
     return function* (client) {
       const { key, valueBytes } = nextKey();
-      const value = datedValue(`${name}-${++written}`, valueBytes, simulator.nowUs);
+      const value = timestampedValue(`${name}-${++written}`, valueBytes, simulator.nowUs);
       const { kind } = yield* call(client, 'put', { kind: 'put', key, value });
       return kind === 'put';
     };
@@ -35,25 +44,25 @@ const create = operation({
     let created = 0;
     const deleteLater = function* (client: EtcdClient, key: string, modRevision: number): Process {
       yield* sleep(simulator, lifetimeUs!);
-      const answer = yield* call(client, 'txn', {
+      const outcome = yield* call(client, 'txn', {
         kind: 'txn',
         compares: [{ key, target: 'mod', result: '=', operand: modRevision }],
         success: [{ kind: 'delete-range', key }],
         failure: [{ kind: 'range', key }],
       });
-      if (answer.kind === 'error') record.failed();
+      if (outcome.kind === 'error') record.failed();
     };
     return function* (client) {
       const number = ++created;
       const key = `${prefix}${name}-${number}`;
-      const answer = yield* call(client, 'txn', {
+      const outcome = yield* call(client, 'txn', {
         kind: 'txn',
         compares: [{ key, target: 'mod', result: '=', operand: 0 }],
-        success: [{ kind: 'put', key, value: datedValue(`${name}-${number}`, valueSizeBytes, simulator.nowUs) }],
+        success: [{ kind: 'put', key, value: timestampedValue(`${name}-${number}`, valueSizeBytes, simulator.nowUs) }],
         failure: [],
       });
-      if (answer.kind !== 'txn') return false;
-      if (lifetimeUs !== undefined) spawn(deleteLater(client, key, answer.header.revision));
+      if (outcome.kind !== 'txn') return false;
+      if (lifetimeUs !== undefined) spawn(deleteLater(client, key, outcome.header.revision));
       return true;
     };
   },
@@ -79,13 +88,13 @@ const update = operation({
   keyUse: 'expects',
   begin(env, options) {
     const { simulator, name, record, call } = env;
-    const nextKey = keyChoice(env, options);
+    const nextKey = newKeyChooser(env, options);
     const cache = new Map<string, number>();
     let written = 0;
     record.count('conflicts', 0);
     const read = function* (client: EtcdClient, key: string): Process<number | undefined> {
-      const answer = yield* call(client, 'lget', { kind: 'range', key });
-      return answer.kind === 'range' ? revisionIn(answer) : undefined;
+      const outcome = yield* call(client, 'lget', { kind: 'range', key });
+      return outcome.kind === 'range' ? revisionIn(outcome) : undefined;
     };
     return function* (client) {
       const { key, valueBytes } = nextKey();
@@ -93,17 +102,17 @@ const update = operation({
       let revision = options.fromCache ? cache.get(key) : undefined;
       revision ??= yield* read(client, key);
       while (revision !== undefined) {
-        const value = datedValue(`${name}-${number}`, valueBytes, simulator.nowUs);
-        const answer = yield* call(client, 'txn', {
+        const value = timestampedValue(`${name}-${number}`, valueBytes, simulator.nowUs);
+        const outcome = yield* call(client, 'txn', {
           kind: 'txn',
           compares: [{ key, target: 'mod', result: '=', operand: revision }],
           success: [{ kind: 'put', key, value }],
           failure: [{ kind: 'range', key }],
         });
-        if (answer.kind !== 'txn') return false;
-        revision = answer.succeeded ? answer.header.revision : revisionIn(answer.responses[0] as RangeResponse);
+        if (outcome.kind !== 'txn') return false;
+        revision = outcome.succeeded ? outcome.header.revision : revisionIn(outcome.responses[0] as RangeResponse);
         if (options.fromCache) cache.set(key, revision);
-        if (answer.succeeded) return true;
+        if (outcome.succeeded) return true;
         record.count('conflicts');
       }
       return false;
@@ -111,7 +120,7 @@ const update = operation({
   },
 });
 
-/** The revision that a guard compares: 0 for a key that does not exist. */
+/** The key's mod revision, for a transaction's compare: 0 if the key does not exist. */
 function revisionIn({ kvs }: RangeResponse): number {
   return kvs[0]?.modRevision ?? 0;
 }
@@ -123,7 +132,7 @@ const deletion = operation({
   keyUse: 'expects',
   begin(env, options) {
     const { call } = env;
-    const nextKey = keyChoice(env, options);
+    const nextKey = newKeyChooser(env, options);
     return function* (client) {
       const { kind } = yield* call(client, 'delete', { kind: 'delete-range', key: nextKey().key });
       return kind === 'delete-range';
@@ -145,7 +154,7 @@ const get = operation({
   keyUse: 'expects',
   begin(env, options) {
     const { call } = env;
-    const nextKey = keyChoice(env, options);
+    const nextKey = newKeyChooser(env, options);
     const serializable = options.consistency === 'serializable';
     const name = serializable ? 'sget' : 'lget';
     return function* (client) {
@@ -155,6 +164,7 @@ const get = operation({
   },
 });
 
+/** A list chooses no key, so it has all key options but `order`. */
 const { order, ...LISTED_KEYS } = KEY_OPTIONS;
 
 /** Source of the pages: Kubernetes, apiserver/pkg/storage/etcd3/store.go (GetList). */

@@ -1,3 +1,9 @@
+/*
+ * Decides when the operations of a *stream* (one of the concurrent loads of the `mixed` workload) start. With a `rate`, the
+ * stream is an open loop: operations arrive on schedule, and queue if `callers` of them are in flight. Without a rate, it is a
+ * closed loop: each caller starts its next operation when its previous one has ended.
+ */
+
 import { Fifo, type OptionValues, type Simulator, type Stream } from '../../../engine/index.js';
 import { ERROR_PAUSE_US } from '../load.js';
 
@@ -47,6 +53,7 @@ export class Pace {
   private readonly waiting = new Fifo<Arrival>();
   private begun = 0;
   private inFlight = 0;
+  /** Whether the stream's count or time is used up, so that no new operation will arrive. */
   private isExhausted = false;
 
   /** @param finished called once, when the last operation has ended and no other will begin */

@@ -1,3 +1,13 @@
+/*
+ * Infers from a recording of a Kubernetes control plane's etcd requests which request waited for which, so that a replay slows
+ * down or speeds up with the simulated etcd.
+ *
+ * A *sender* is the API user or watch cache behind a request. A *chain* is a sequence of one sender's requests, each sent a
+ * short *think time* after the previous one ended. A *poll* is a read repeated at every *tick* of a period, such as a readiness
+ * check. A *series* is a request that a slow timer repeats, such as a lease renewal. A *dial* opens the etcd client numbered
+ * `record.c`.
+ */
+
 import { groupBy } from '../../../engine/index.js';
 import { CONTROLLER_LIMIT, RateLimitClock } from '../rate-limit.js';
 import { APISERVER_USER, type RecordedRequest } from './recorded-request.js';
@@ -7,11 +17,12 @@ import { findPolls, findSeries, type Poll } from './repetition.js';
 export interface Dependency {
   /** Requests that must have ended. */
   readonly ends: readonly RecordedRequest[];
-  /** The milestone that must have been reached: its place in `ReplayPlan.milestones`. */
+  /** The milestone that must have been reached: its index in `ReplayPlan.milestones`. */
   readonly milestone?: number;
   /** The request whose start begins the `thinkUs`, if a timer sent this request. */
   readonly timerFrom: RecordedRequest | undefined;
   readonly thinkUs: number;
+  /** Whether the request passes through the controller manager's client-side rate limit. */
   readonly limited: boolean;
 }
 
@@ -26,8 +37,8 @@ export interface ReplayPlan {
   readonly dependencies: readonly (Dependency | undefined)[];
   readonly polls: readonly ReplayedPoll[];
   /**
-   * Some requests wait for everything before them. A milestone is reached when the one before it is, and these requests have ended.
-   * A list of all of them for each such request would grow with the square of the recording.
+   * Barriers for requests that wait for everything before them. Milestone i is reached when milestone i - 1 is, and the
+   * requests in `milestones[i]` have ended. Listing all predecessors of each such request instead would take quadratic space.
    */
   readonly milestones: readonly (readonly RecordedRequest[])[];
 }
@@ -42,23 +53,24 @@ const MAX_TIMER_US = Math.max(...TIMERS_US) + TIMER_TOLERANCE_US;
 /**
  * Infers what each request waited for.
  *
- * A request follows the sender's latest end before its start, together with the latest end in the same part of the API, so that
- * two parallel chains of one sender remain two. A request without an end shortly before it comes from a timer if it starts 1, 10
- * or 60 s after an earlier such request; otherwise it waits for everything that had ended. A new program starts when the readiness
- * poll has ended, and a controller's own client after its token.
+ * - Normally a request waits for its sender's most recently ended request, and for the most recent one in the same API group,
+ * so that two parallel chains of one sender remain two.
+ * - If neither ended shortly before, and the request starts 1, 10 or 60 s after the start of an earlier chain, a timer sent it.
+ * - Otherwise `afterLongPause` decides.
  *
- * @param busyUntilUs when the recorded system had done its work. A poll waits for that work, so later requests are never part of one.
+ * @param busyUntilUs when the recorded system had done its work. A poll waits for that work, so later requests are never part
+ * of one.
  */
 export function planReplay(requests: readonly RecordedRequest[], busyUntilUs = Number.POSITIVE_INFINITY): ReplayPlan {
   const polls = findPolls(requests.filter(({ startUs }) => startUs < busyUntilUs));
   const inPoll = new Set(polls.flatMap(({ members }) => members.map(({ index }) => index)));
   const laterTicks = new Set(polls.flatMap(({ members }) => members.slice(1).map(({ index }) => index)));
   const limited = new Set(limitedRequests(requests).map(({ index }) => index));
-  const past = new Past(requests, { inPoll, series: findSeries(requests), limited });
+  const finder = new PredecessorFinder(requests, { inPoll, series: findSeries(requests), limited });
   const limitClock = new RateLimitClock(CONTROLLER_LIMIT);
   const dependencies = requests.map((request): Dependency | undefined => {
     if (laterTicks.has(request.index)) return undefined;
-    const dependency = past.dependencyOf(request);
+    const dependency = finder.dependencyOf(request);
     if (!limited.has(request.index)) return { ...dependency, limited: false };
     // The replay adds the rate limit's delay again, so the think time is the recorded pause without it.
     const freeUs = limitClock.observe(request.startUs);
@@ -67,8 +79,11 @@ export function planReplay(requests: readonly RecordedRequest[], busyUntilUs = N
   return {
     requests,
     dependencies,
-    polls: polls.map((poll) => ({ ...poll, until: past.before(poll.members[poll.members.length - 1]!) })),
-    milestones: past.milestones,
+    polls: polls.map((poll) => ({
+      ...poll,
+      until: finder.lastApiserverRequestBefore(poll.members[poll.members.length - 1]!),
+    })),
+    milestones: finder.milestones,
   };
 }
 
@@ -81,34 +96,35 @@ interface SpecialRequests {
 
 type Predecessors = Omit<Dependency, 'limited'>;
 
-/** The requests that had ended at each time of the recording. */
-class Past {
+/** Finds a request's predecessors among the requests that had ended when it started. */
+class PredecessorFinder {
   readonly milestones: RecordedRequest[][] = [];
-  /** Without polls; in the order of their ends, as all lists here. */
+  /** Each sender's requests, without polls. These lists and the next three are sorted by end time. */
   private readonly bySender: ReadonlyMap<string, readonly RecordedRequest[]>;
+  /** Requests for service account tokens. */
   private readonly tokens: readonly RecordedRequest[];
   /** Requests for a polled key that are not part of the poll. */
   private readonly readinessChecks: readonly RecordedRequest[];
-  /** All requests but polls and series (those that a timer repeats, such as renewals), for which nothing waits. */
+  /** All requests except polls and series; nothing waits for those two kinds. */
   private readonly oneOffs: readonly RecordedRequest[];
-  /** How many of `oneOffs` the milestones have together. */
+  /** How many of `oneOffs` have been assigned to milestones so far. */
   private inMilestones = 0;
   private readonly dials: ReadonlyMap<number, RecordedRequest>;
-  private readonly kinds: SpecialRequests;
+  private readonly special: SpecialRequests;
   /** The requests so far that began a chain. A timer may count from one of them. */
   private readonly chainStarts: RecordedRequest[] = [];
   private readonly seenGroups = new Set<string>();
 
-  constructor(requests: readonly RecordedRequest[], kinds: SpecialRequests) {
+  constructor(requests: readonly RecordedRequest[], special: SpecialRequests) {
     const byEnd = requests.slice().sort((a, b) => a.endUs - b.endUs || a.index - b.index);
-    const others = byEnd.filter(({ index }) => !kinds.inPoll.has(index));
-    const polled = new Set(byEnd.filter(({ index }) => kinds.inPoll.has(index)).map(({ record }) => record.key));
+    const others = byEnd.filter(({ index }) => !special.inPoll.has(index));
+    const polled = new Set(byEnd.filter(({ index }) => special.inPoll.has(index)).map(({ record }) => record.key));
     this.bySender = groupBy(others, ({ sender }) => sender);
     this.tokens = others.filter(({ record }) => record.path?.endsWith('/token'));
     this.readinessChecks = others.filter(({ record }) => polled.has(record.key));
-    this.oneOffs = others.filter(({ index }) => !kinds.series.has(index));
+    this.oneOffs = others.filter(({ index }) => !special.series.has(index));
     this.dials = new Map(requests.filter(({ kind }) => kind === 'dial').map((dial) => [dial.record.c, dial]));
-    this.kinds = kinds;
+    this.special = special;
   }
 
   /** Must be called in the order of the requests' starts: it adds to `chainStarts` and `milestones`. */
@@ -124,21 +140,31 @@ class Past {
     ]);
     const thinkUs = request.startUs - latestEndUs(ends);
     const isThinkTime = ends.length > 0 && thinkUs >= 0 && thinkUs <= MAX_THINK_US;
+    // A short pause continues a chain. But the apiserver's first request to an API group always starts a new chain.
     if (isThinkTime && !(isNewGroup && request.sender === APISERVER_USER))
       return { ends, timerFrom: undefined, thinkUs };
     const timer = this.timerOf(request);
     this.chainStarts.push(request);
     if (timer !== undefined) return { ...timer, ends: dial === undefined ? [] : [dial] };
     if (isThinkTime) return { ends, timerFrom: undefined, thinkUs };
-    return this.longWait(request, ends, dial);
+    return this.afterLongPause(request, ends, dial);
   }
 
-  /** The apiserver's latest end before a request. */
-  before(request: RecordedRequest): RecordedRequest | undefined {
-    return latestOf(this.bySender.get(APISERVER_USER) ?? [], request);
+  /** The last of the apiserver's own requests that had ended when `request` started. */
+  lastApiserverRequestBefore(request: RecordedRequest): RecordedRequest | undefined {
+    return lastEndedBefore(this.bySender.get(APISERVER_USER) ?? [], request);
   }
 
-  private longWait(request: RecordedRequest, own: RecordedRequest[], dial: RecordedRequest | undefined): Predecessors {
+  /**
+   * The predecessors of a request that neither think time nor a timer explains. The apiserver's own requests and dials wait for
+   * everything that had ended. Other senders wait for the first of these that exists: their previous requests, their service
+   * account's token, the last readiness check, or everything.
+   */
+  private afterLongPause(
+    request: RecordedRequest,
+    own: RecordedRequest[],
+    dial: RecordedRequest | undefined,
+  ): Predecessors {
     const { sender } = request;
     const dials = dial === undefined ? [] : [dial];
     const since = (ends: RecordedRequest[]): Predecessors => ({
@@ -147,35 +173,35 @@ class Past {
       thinkUs: Math.max(request.startUs - latestEndUs(ends), 0),
     });
     if (sender === APISERVER_USER || sender === 'dial') return this.afterAll(request, dials);
-    const lastOfSender = this.latest(request, (other) => !this.kinds.series.has(other.index));
+    const lastOfSender = this.latest(request, (other) => !this.special.series.has(other.index));
     const before = distinct([...own.filter((other) => other.kind !== 'dial'), lastOfSender]);
     if (before.length > 0) return since(before);
     const account = /^system:serviceaccount:[^:]*:(.*)$/.exec(sender)?.[1];
     if (account !== undefined) {
       const path = `/serviceaccounts/${account}/token`;
-      const token = latestOf(this.tokens, request, ({ record }) => record.path!.endsWith(path));
+      const token = lastEndedBefore(this.tokens, request, ({ record }) => record.path!.endsWith(path));
       if (token !== undefined) return since([token]);
     }
-    const ready = latestOf(this.readinessChecks, request);
+    const ready = lastEndedBefore(this.readinessChecks, request);
     return ready === undefined ? this.afterAll(request, dials) : since([ready]);
   }
 
   private sameChain(request: RecordedRequest, other: RecordedRequest): boolean {
     // Rate-limited requests form one chain; other requests may follow from it.
-    if (this.kinds.limited.has(request.index) && !this.kinds.limited.has(other.index)) return false;
+    if (this.special.limited.has(request.index) && !this.special.limited.has(other.index)) return false;
     // A renewal follows the one before it, and no other request follows a renewal.
-    if (this.kinds.series.has(request.index)) return other.record.key === request.record.key;
-    return !this.kinds.series.has(other.index);
+    if (this.special.series.has(request.index)) return other.record.key === request.record.key;
+    return !this.special.series.has(other.index);
   }
 
-  /** The last of its sender's requests that had ended, among those that fit. */
+  /** The last request of the same sender that had ended when `request` started, and that satisfies `fits`. */
   private latest(request: RecordedRequest, fits: (other: RecordedRequest) => boolean): RecordedRequest | undefined {
-    return latestOf(this.bySender.get(request.sender) ?? [], request, fits);
+    return lastEndedBefore(this.bySender.get(request.sender) ?? [], request, fits);
   }
 
-  /** After everything that had ended before a request, and after its dial. */
+  /** Makes a request wait for its dial and, through a milestone, for everything that had ended before it. */
   private afterAll(request: RecordedRequest, dials: readonly RecordedRequest[]): Predecessors {
-    const before = this.oneOffs.slice(this.inMilestones, endedBy(this.oneOffs, request.startUs, request.index));
+    const before = this.oneOffs.slice(this.inMilestones, countEndedBy(this.oneOffs, request.startUs, request.index));
     if (before.length > 0) this.milestones.push(before);
     this.inMilestones += before.length;
     const last = this.oneOffs[this.inMilestones - 1];
@@ -187,6 +213,7 @@ class Past {
     };
   }
 
+  /** Finds a chain of the same sender that started one of `TIMERS_US` before the request. */
   private timerOf(request: RecordedRequest): Pick<Predecessors, 'timerFrom' | 'thinkUs'> | undefined {
     for (let i = this.chainStarts.length - 1; i >= 0; i--) {
       const root = this.chainStarts[i]!;
@@ -202,11 +229,10 @@ class Past {
 }
 
 /**
- * How many requests, which are in the order of their ends, had ended by a time.
- *
- * @param index leaves out those that ended at that very time and have no lower index
+ * How many of the requests, sorted by end time, had ended by `timeUs`.
+ * @param index breaks ties: a request that ended exactly at `timeUs` counts only if its index is lower
  */
-function endedBy(byEnd: readonly RecordedRequest[], timeUs: number, index = Number.POSITIVE_INFINITY): number {
+function countEndedBy(byEnd: readonly RecordedRequest[], timeUs: number, index = Number.POSITIVE_INFINITY): number {
   let low = 0;
   let high = byEnd.length;
   while (low < high) {
@@ -218,13 +244,13 @@ function endedBy(byEnd: readonly RecordedRequest[], timeUs: number, index = Numb
   return low;
 }
 
-/** @param byEnd in the order of their ends */
-function latestOf(
+/** The last request in `byEnd` (sorted by end time) that had ended when the given request started, and that satisfies `fits`. */
+function lastEndedBefore(
   byEnd: readonly RecordedRequest[],
   { index, startUs }: RecordedRequest,
   fits: (other: RecordedRequest) => boolean = () => true,
 ): RecordedRequest | undefined {
-  for (let i = endedBy(byEnd, startUs) - 1; i >= 0; i--) {
+  for (let i = countEndedBy(byEnd, startUs) - 1; i >= 0; i--) {
     const other = byEnd[i]!;
     if (other.index !== index && fits(other)) return other;
   }
@@ -255,7 +281,7 @@ function limitedRequests(requests: readonly RecordedRequest[]): RecordedRequest[
   });
 }
 
-/** For each secret with a token, the last get of its account that had ended before. */
+/** The indexes of the token controller's reads: for each token secret created, the last preceding get of its service account. */
 function tokenControllerReads(requests: readonly RecordedRequest[]): ReadonlySet<number> {
   const reads = new Set<number>();
   const gets = requests.filter(({ kind, record }) => kind === 'get' && record.n === 1);

@@ -1,3 +1,11 @@
+/*
+ * The workload `trace-replay`, which replays a recording of a real apiserver's etcd requests.
+ *
+ * The *plan* (dependencies.ts) says what each request waits for: the ends of other requests, the start of a request (for a
+ * timer), or a *milestone*, a barrier that stands for all earlier requests. A *poll* is a periodic read, which is repeated for
+ * as long as the replay needs. In a recorded line, `c` is the number of the etcd client, and `pfx` marks a prefix range.
+ */
+
 import { all, type Process, sleep, spawn, wait } from '../../../engine/index.js';
 import { type Outcome, prefixRangeEnd } from '../../api/index.js';
 import type { EtcdClient } from '../../client/index.js';
@@ -40,6 +48,8 @@ export const traceReplay = workload({
     const unfinished = new Set(recorded.filter(({ index }) => plan.dependencies[index] !== undefined));
     const essentialLeft = new Set(essential);
     env.report('recorded_total', 's', latestEndUs(essential) / 1e6);
+
+    // Count what the replay sends, and end the run after the last request.
     let requests = 0;
     let errors = 0;
     env.atEnd(() => {
@@ -59,7 +69,7 @@ export const traceReplay = workload({
     const replay = new Replay(env, plan, (request, sentUs, outcome) => {
       requests++;
       if (outcome?.kind === 'error') errors++;
-      else if (request.kind !== 'watch') env.observe(latencyOf(request), 'ms', (simulator.nowUs - sentUs) / 1000);
+      else if (request.kind !== 'watch') env.observe(latencyMetricOf(request), 'ms', (simulator.nowUs - sentUs) / 1000);
       if (essentialLeft.delete(request) && essentialLeft.size === 0) total.stop();
       if (unfinished.delete(request) && unfinished.size === 0) finish();
     });
@@ -67,7 +77,7 @@ export const traceReplay = workload({
   },
 });
 
-function latencyOf({ kind }: RecordedRequest): string {
+function latencyMetricOf({ kind }: RecordedRequest): string {
   return `${kind.replaceAll('-', '_')}_latency`;
 }
 
@@ -118,15 +128,15 @@ class Replay {
     if (poll !== undefined) yield* this.keepPolling(poll);
   }
 
-  /** The signal of a milestone, which follows the one before it. */
-  private milestone(place: number): Signal {
-    while (this.milestones.length <= place) {
+  /** Returns the signal of a milestone, which fires once the previous milestone is reached and its own requests have ended. */
+  private milestone(milestoneIndex: number): Signal {
+    while (this.milestones.length <= milestoneIndex) {
       const before = this.plan.milestones[this.milestones.length]!.map(({ index }) => this.ended[index]!);
       const reached = new Signal();
       spawn(all([...this.milestones.slice(-1), ...before].map((signal) => signal.wait())), reached.fire);
       this.milestones.push(reached);
     }
-    return this.milestones[place]!;
+    return this.milestones[milestoneIndex]!;
   }
 
   /** Repeats a poll at regular ticks from its first response on. Ticks during a request are skipped. */
@@ -163,7 +173,7 @@ class Replay {
   }
 
   private kindOf(request: RecordedRequest): RequestKind {
-    return { name: request.kind, counter: 'unanswered', latencies: [latencyOf(request)], errors: ['errors'] };
+    return { name: request.kind, counter: 'unanswered', latencies: [latencyMetricOf(request)], errors: ['errors'] };
   }
 
   private client(number: number): EtcdClient {

@@ -1,3 +1,11 @@
+/*
+ * Turns the lines of a recording of a real apiserver's etcd traffic into requests that can be replayed.
+ *
+ * A line has short field names: `t0` and `t1` start and end in seconds, `c` client number, `m` method, `pfx` prefix range,
+ * `lim` limit, `cnt` count only, `ser` serializable, `rb` request bytes. `ops` describes a Txn: `MOD:P|R` compares the mod
+ * revision, puts (P) on success, and reads (R) on failure; D is a delete.
+ */
+
 import { type Compare, prefixRangeEnd, type Request, type TxnOperation } from '../../api/index.js';
 import type { TraceRecord } from '../config.js';
 
@@ -6,23 +14,23 @@ export const APISERVER_USER = 'system:apiserver';
 
 /** A recorded request, and what is known of its sender. */
 export interface RecordedRequest {
-  /** Place in the list of all requests, sorted by start. */
+  /** Index in the list of all requests, sorted by start. */
   readonly index: number;
   readonly record: TraceRecord;
   readonly kind: RecordedKind;
   readonly startUs: number;
   readonly endUs: number;
-  /** The user of the API, or the client of a cache, which lists and counts on its own. */
+  /** The Kubernetes API user, `client N` for a watch cache's own requests, or `dial`. */
   readonly sender: string;
   /** Part of the API that was called; empty if the apiserver acted on its own. */
   readonly apiGroup: string;
-  /** The same for requests that repeat each other. */
+  /** A signature that is equal for all repetitions of a request. */
   readonly identity: string;
 }
 
 type RecordedKind = NonNullable<ReturnType<typeof kindOf>>;
 
-/** The requests among the lines of a recording, by start. Answers, such as WatchEvents, and unknown methods are left out. */
+/** The requests among the lines of a recording, by start. Responses, such as WatchEvents, and unknown methods are left out. */
 export function recordedRequests(records: readonly TraceRecord[]): RecordedRequest[] {
   const sorted = records
     .map((record, line) => ({ record, line, kind: kindOf(record) }))
@@ -43,8 +51,8 @@ export function recordedRequests(records: readonly TraceRecord[]): RecordedReque
 
 /** Whether a replay leaves out this line, although it is not a response: its method is unknown, or its key is missing. */
 export function isUnknownRequest(record: TraceRecord): boolean {
-  const isAnswer = record.m.startsWith('Watch') && record.m !== 'WatchCreate';
-  return !isAnswer && kindOf(record) === undefined;
+  const isResponse = record.m.startsWith('Watch') && record.m !== 'WatchCreate';
+  return !isResponse && kindOf(record) === undefined;
 }
 
 function kindOf({ m, key, pfx, cnt, ops }: TraceRecord) {
@@ -83,7 +91,7 @@ function apiGroupOf(path: string): string {
   return parts[1] === 'apis' || parts[1] === 'api' ? `/${parts[1]}/${parts[2] ?? ''}` : '';
 }
 
-/** The request to send; undefined for a dial or a watch. */
+/** The request to send; undefined for a dial or a watch. @param text identifies the value that a put writes */
 export function requestOf(
   { record, kind }: RecordedRequest,
   modRevisionOf: (key: string) => number,
@@ -129,7 +137,7 @@ export function requestOf(
 /** Model: every recorded lease is assumed to belong to a Kubernetes event. */
 const LEASE_TTL_SEC = 3_660;
 
-/** A Txn's message contains the key once for the comparison and once per operation, each with some 13 other bytes. */
+/** Estimates a put's value size: the Txn's size, minus the key for the compare, and the key and 13 bytes per operation. */
 function valueBytesOf({ key = '', rb: requestBytes = 0 }: TraceRecord, success: string, failure: string): number {
   const puts = [...success, ...failure].filter((letter) => letter === 'P').length;
   if (puts === 0) return 0;

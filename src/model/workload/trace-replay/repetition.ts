@@ -1,9 +1,16 @@
+/*
+ * Detects periodic requests in a recording of a real apiserver's etcd traffic: *polls*, which wait for a condition, and
+ * *series*, which a slow timer repeats. Requests with the same `identity` (client, method, key and options) are repetitions of
+ * each other. A *spacing* is the time between the starts of two consecutive repetitions.
+ */
+
 import type { RecordedRequest } from './recorded-request.js';
 
 /** The same request at every tick of a clock, except while the previous one is in flight. */
 export interface Poll {
   readonly first: RecordedRequest;
   readonly periodUs: number;
+  /** All requests of the poll, in order. */
   readonly members: readonly RecordedRequest[];
 }
 
@@ -29,14 +36,14 @@ export function findPolls(requests: readonly RecordedRequest[]): Poll[] {
   return polls;
 }
 
-/** The period of which most spacings are whole multiples, as the median over these. */
+/** Estimates the period: picks the spacing of which most others are whole multiples, and refines it with their median. */
 function likeliestPeriodUs(spacings: readonly number[]): number {
   let likeliestUs = 1;
-  let mostRegular = 0;
+  let maxRegular = 0;
   for (const candidateUs of new Set(spacings)) {
     const regular = spacings.filter((spacingUs) => ticksIn(spacingUs, candidateUs) > 0).length;
-    if (candidateUs > 0 && regular > mostRegular) {
-      mostRegular = regular;
+    if (candidateUs > 0 && regular > maxRegular) {
+      maxRegular = regular;
       likeliestUs = candidateUs;
     }
   }
@@ -90,7 +97,7 @@ export function findSeries(requests: readonly RecordedRequest[]): ReadonlySet<nu
 }
 
 /**
- * Every write that does not repeat one from a second or more before.
+ * The writes that are not periodic: all but those that repeat an identical write after a second or more.
  *
  * When the last of these has ended, the recorded system has finished its work, and only repetitions follow.
  */
