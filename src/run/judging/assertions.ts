@@ -21,7 +21,7 @@ export interface Assertion {
   readonly comparison: Comparison;
   /** The limit in the metric's unit. For a plug-in's metric, the unit is unknown until a run reports it, so the limit stays text. */
   readonly limit: number | string;
-  /** Set if only some cells of a sweep have the assertion: those that have all values of one of these entries. */
+  /** Set if the assertion applies only to some cells of a sweep. A cell must then match all axis values of one entry. */
   readonly onlyIn?: readonly CellValues[];
   /** @deprecated It has no effect: an assertion that demands a refusal now applies to the runs themselves. */
   readonly isRefusalExpected?: true;

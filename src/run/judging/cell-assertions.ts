@@ -1,6 +1,7 @@
 /*
- * Finds the assertions of each cell of a sweep. A named case or an axis may set `expect` like any other setting, and then replaces
- * the scenario's top-level assertions in its cells.
+ * Finds the assertions of each cell of a sweep. An *axis* is a setting that the sweep varies, a *cell* is one combination of the
+ * axes' values, and a *named case* is an axis value that changes several settings. A case or an axis may set `expect` like any
+ * other setting, and then replaces the scenario's top-level assertions in its cells.
  *
  * Example: the scenario asserts `errors = 0`, and its case `far` has `expect: [wait_mean < 1s]`. Then `wait_mean < 1s` applies only
  * with `design=far`, and `errors = 0` only with the other cases.
@@ -24,10 +25,14 @@ export interface WrittenAssertion extends Pick<Assertion, 'text' | 'onlyIn'> {
   readonly isReplaced?: true;
 }
 
-/** Matches the path `expect`, and that of one of its items. */
+/** Matches the path `expect`, and the paths of its items, such as `expect[0]`. */
 const EXPECT_PATH = /^expect($|[[.])/;
 
-/** @param cells those that run; default: all cells of the sweep. A single run without axes is the cell `{}`. */
+/**
+ * Lists each assertion's text with the cells in which it applies, or in which it is replaced.
+ *
+ * @param cells the cells that run; default: all cells of the sweep. A single run without axes is the cell `{}`.
+ */
 export function writtenAssertions(
   { scenario, document }: ParsedScenario,
   cells?: readonly CellValues[],
@@ -36,7 +41,7 @@ export function writtenAssertions(
   const axes = scenario.sweep.axes.filter((axis) => pathsSetBy(axis).some((path) => EXPECT_PATH.test(path)));
   if (axes.length === 0) return topLevel.map((text) => ({ text }));
 
-  // Cells that agree in those axes have the same assertions, and form one group.
+  // Cells that agree in all axes that set `expect` have the same assertions, and form one group.
   const groups = new Map<string, { readonly values: CellValues; readonly texts: readonly string[] }>();
   for (const cell of cells ?? cellsOf(scenario.sweep)) {
     const entries = Object.entries(cell).filter(([path]) => axes.some((axis) => axis.path === path));
@@ -49,6 +54,7 @@ export function writtenAssertions(
     groups.set(key, { values: Object.fromEntries(entries), texts: textsIn(valueAt(data, ['expect'])) });
   }
 
+  // An entry needs `onlyIn` unless it covers all groups.
   const all = [...groups.values()];
   const where = (some: typeof all) => (some.length === all.length ? {} : { onlyIn: some.map(({ values }) => values) });
   const written: WrittenAssertion[] = [];
@@ -61,7 +67,10 @@ export function writtenAssertions(
   return written;
 }
 
-/** The assertions on the plain runs of a sweep, for callers that report no errors in them. */
+/**
+ * The parsed assertions of a sweep. Assertions that are invalid, or are about a drill or a plug-in's metric, are silently
+ * skipped.
+ */
 export function readableAssertions(parsed: ParsedScenario): readonly Assertion[] {
   const assertions: Assertion[] = [];
   for (const { text, isReplaced, ...where } of writtenAssertions(parsed)) {

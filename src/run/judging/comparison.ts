@@ -31,13 +31,13 @@ export type Outcome =
 
 export interface Different {
   readonly kind: 'different';
-  /** Of the cell, seen from the reference. */
+  /** Whether the cell's mean is lower or higher than the reference's. */
   readonly direction: 'lower' | 'higher';
   /** Undefined if neither direction is better in this metric. */
   readonly winner: 'cell' | 'reference' | undefined;
   /** False for a single pair: the difference was observed, but is not known to be significant. */
   readonly isTested: boolean;
-  /** Whether it is large enough for users to notice; see harm.ts. */
+  /** Whether the difference is large enough for users to notice; see harm.ts. */
   readonly isMaterial: boolean;
 }
 
@@ -49,9 +49,11 @@ export type Obstacle =
   /** In no pair do both runs have a value. */
   | 'no-value'
   | 'survivors-only'
+  /** A fault was injected in only one run of a pair. */
   | 'unequal-faults'
-  /** Both sides lack the same part of the experiment. */
+  /** The same fault was never injected in either cell, or the workload never began. */
   | 'not-injected'
+  /** A duration had not ended when a run did, which leaves the order of the means unknown. */
   | 'lower-bound'
   /** There is only one pair, which allows no test, and its values are close. */
   | 'single-pair';
@@ -61,12 +63,12 @@ export interface CellComparison {
   /** The means and the difference of the pairs that have both values; undefined if there is no such pair. */
   readonly paired: PairedComparison | undefined;
   readonly missingPairs: number;
-  /** All runs of each side, with their lower bounds, missing values and separate groups; undefined if none has a value. */
+  /** The mean over all runs of the cell (`own`) and of the reference, paired or not; undefined if no run has a value. */
   readonly own: Estimate | undefined;
   readonly reference: Estimate | undefined;
 }
 
-/** The outcome of the pairs that a row of differences stands for. */
+/** Classifies the paired difference between a cell (`mean`) and its reference (`baselineMean`). */
 export function outcomeOf(row: PairedComparison): Outcome {
   if (row.hasUnequalFaults) return notComparable('unequal-faults');
   if (row.notInjected && row.baselineNotInjected) return notComparable('not-injected');
@@ -90,7 +92,7 @@ const notComparable = (reason: Obstacle): Outcome => ({ kind: 'not-comparable', 
 
 interface ComparisonOptions extends ComparedMetric {
   /**
-   * How many replications each cell is to have; default: as many as both have. While one is missing, nothing is concluded from the
+   * How many replications each cell is to have; default: as many as both have. While a run is missing, nothing is concluded from the
    * others: the jobs that a batch system kills are the slow ones, so the runs that are there are no random sample.
    */
   readonly replications?: number | undefined;
@@ -146,7 +148,8 @@ interface AxisOptions extends ComparedMetric {
 }
 
 /**
- * Compares every cell of a sweep with its reference. Unless `error` is given, the tests together have a false discovery rate of 5 %.
+ * Compares every cell of a sweep with its reference. Unless `options.error` gives a significance level, the tests together have a
+ * false discovery rate of 5 %.
  *
  * @returns in the order of the sweep, without the references themselves
  */

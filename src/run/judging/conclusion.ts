@@ -1,6 +1,10 @@
 /*
- * Picks the best of several designs from their differences, by the rules of harm.ts, which also defines the terms. `compare` takes
- * its winner from here, and `sweep` the metric of its headline. A metric in which neither direction is better decides nothing.
+ * Picks the best of several *designs*, such as balancers or cluster sizes, from their pairwise differences.
+ *
+ * Metrics are sorted into *harm classes*, ranked from lost writes down to latency (harm.ts). The worst class that differs decides
+ * first. A difference is *decisive* if it is significant, and large enough for users to notice (*material*). A metric is measured
+ * either in normal operation or in a *drill*, a run with a standard failure such as a leader crash. A metric in which neither
+ * direction is better decides nothing.
  */
 
 import { greatest } from 'd3-array';
@@ -9,20 +13,22 @@ import type { DifferenceRow } from '../result.js';
 import { HARM_ORDER, harmClassOf, isDecisive, isIncomparable, isLarge } from './harm.js';
 import { meaningOf } from './metric-meaning.js';
 
-/** The difference in one metric between two designs: `value` against `baseline`. */
+/** The difference in one metric between two designs, whose names are `value` and `baseline`. */
 export interface Pair extends DifferenceRow {
   readonly baseline: string;
 }
 
-/** Which design is better, and in what. Metrics are named as in the table. */
+/** The name of the best design, and the names of the metrics behind that choice. */
 export interface Conclusion {
-  /** Undefined if several are equal, if each is worse than another in the same harm, or if runs did not finish. */
+  /** Undefined if several designs tie, if each loses to another in the same harm class, or if runs did not finish. */
   readonly best: string | undefined;
-  /** The metrics that rule designs out, the headline's first. Empty if no difference is significant and material. */
+  /** One metric per harm class that ruled a design out, the worst class first. Empty if no difference is decisive. */
   readonly deciding: readonly string[];
-  /** A metric of the same harm as the last of these that favours another design. */
+  /**
+   * If all designs were ruled out: a metric of the same class as the last deciding metric that favours the loser of that metric.
+   */
   readonly contrary: string | undefined;
-  /** A worse harm than the headline's, which differs much but not significantly. */
+  /** A metric with a large but not significant difference, from a worse harm class than any deciding metric. */
   readonly uncertain: string | undefined;
   /** A metric in which designs that are not ruled out cannot be compared, since runs did not finish. */
   readonly incomparable?: string;
@@ -32,10 +38,9 @@ export interface Conclusion {
 const OUTAGE_WEIGHT = 3;
 
 /**
- * Goes through the kinds of harm, from lost writes down to latency, and
- * rules out each design that is significantly and materially worse than another.
+ * Goes through the harm classes, the worst first, and rules out each design that is decisively worse than another.
  *
- * @param pairs of all designs; of the latencies, the first that differs counts
+ * @param pairs the differences between all designs. Among the latency metrics, only the first that differs counts.
  */
 export function conclusionOf(designs: readonly string[], pairs: readonly Pair[]): Conclusion {
   let contenders = designs;
@@ -43,6 +48,7 @@ export function conclusionOf(designs: readonly string[], pairs: readonly Pair[])
   let uncertain: string | undefined;
   let incomparable: string | undefined;
   for (const harm of HARM_ORDER) {
+    // Select the differences of this class between the remaining designs.
     const ofHarm = pairs
       .filter(hasDirection)
       .filter(
@@ -51,20 +57,24 @@ export function conclusionOf(designs: readonly string[], pairs: readonly Pair[])
       );
     const first = ofHarm.find((pair) => isDecisive(pair) || isIncomparable(pair));
     const relevant = harm === 'latency' ? ofHarm.filter(({ metric }) => metric === first?.metric) : ofHarm;
+
+    // The loser of any decisive difference is ruled out.
     const decisive = relevant.filter(isDecisive);
     const losers = decisive.map(worseOf);
     const survivors = contenders.filter((design) => !losers.includes(design));
     incomparable ??= relevant.find(
       (pair) => preventsConclusion(pair) && survivors.includes(pair.value) && survivors.includes(pair.baseline),
     )?.metric;
-    const main = harm === 'latency' ? decisive[0] : weightiest(decisive);
+
+    // Choose the metric that represents this class in the conclusion.
+    const main = harm === 'latency' ? decisive[0] : largestDifference(decisive);
     if (main === undefined) {
-      if (deciding.length === 0 && harm !== 'latency') uncertain ??= weightiest(ofHarm.filter(isLarge))?.metric;
+      if (deciding.length === 0 && harm !== 'latency') uncertain ??= largestDifference(ofHarm.filter(isLarge))?.metric;
       continue;
     }
-    deciding.push(failuresInstead(main, pairs) ?? main.metric);
+    deciding.push(failureMetricForOpenOutage(main, pairs) ?? main.metric);
     if (survivors.length === 0) {
-      const contrary = weightiest(decisive.filter((pair) => betterOf(pair) === worseOf(main)))?.metric;
+      const contrary = largestDifference(decisive.filter((pair) => betterOf(pair) === worseOf(main)))?.metric;
       return { best: undefined, deciding, contrary, uncertain };
     }
     contenders = survivors;
@@ -97,7 +107,7 @@ export function costsOf(winner: string, pairs: readonly Pair[]): readonly Pair[]
       harm === 'latency'
         ? ofHarm.filter((pair) => pair.metric === ofHarm[0]!.metric && !failing.includes(betterOf(pair)))
         : ofHarm;
-    return weightiest(relevant) ?? [];
+    return largestDifference(relevant) ?? [];
   });
 }
 
@@ -113,7 +123,7 @@ function betterOf(pair: Pair): string {
 }
 
 /** The largest difference. Those in normal operation take precedence over those in drills. */
-function weightiest(pairs: readonly Pair[]): Pair | undefined {
+function largestDifference(pairs: readonly Pair[]): Pair | undefined {
   const normal = pairs.filter(({ metric }) => !isOfDrill(metric));
   return greatest(
     normal.length > 0 ? normal : pairs,
@@ -121,8 +131,11 @@ function weightiest(pairs: readonly Pair[]): Pair | undefined {
   );
 }
 
-/** In normal operation, the length of an outage that never ends is that of the run. Its failed requests say more. */
-function failuresInstead(outage: Pair, pairs: readonly Pair[]): string | undefined {
+/**
+ * The metric of failed requests to quote in place of `no_writes`, if it favours the same design. An outage in normal operation
+ * that never ends only measures the length of the run, so the failed requests say more.
+ */
+function failureMetricForOpenOutage(outage: Pair, pairs: readonly Pair[]): string | undefined {
   if (outage.metric !== 'no_writes' || !(outage.isLowerBound || outage.isBaselineLowerBound)) return undefined;
   const isSame = (pair: Pair): boolean => worseOf(pair) === worseOf(outage) && betterOf(pair) === betterOf(outage);
   return pairs.find(

@@ -1,3 +1,12 @@
+/*
+ * Saves time by stopping a run as soon as it can no longer pass an assertion with an upper limit, such as `put_latency_mean <
+ * 10ms`. After each simulated second, it computes a lower bound of the metric's final value. A count or a maximum can only grow.
+ * For a mean or a quantile, all future samples are assumed to be 0. That requires a limit on their number, which only a fixed
+ * request rate gives:
+ *
+ *     maxSamples = SAFETY_FACTOR * (samples in the busiest second so far) * (length of the run in seconds)
+ */
+
 import { optionValues } from '../../engine/index.js';
 import { workloads } from '../../model/workload/index.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
@@ -7,15 +16,12 @@ import type { MetricValue } from '../result.js';
 import type { RunOutput, RunSoFar } from '../run.js';
 import { type Assertion, readAmount } from './assertions.js';
 
-/** A run at a fixed rate has at most this multiple of the samples that it would have if every second were like its busiest so far. */
-const MARGIN = 2;
+/** Allows for later seconds with more samples than the busiest second so far. */
+const SAFETY_FACTOR = 2;
 
 /**
- * The metrics of a run that ends as soon as it has failed one of some assertions. It then has only the metrics that failed, as
- * lower bounds.
- *
- * A count or a maximum can only grow. A mean or a quantile is bounded by letting all later samples be 0. That takes a limit on
- * their number, which only a fixed request rate gives.
+ * Makes a collector, which observes a run and returns its metrics. If it stops the run early, `metrics` has only the lower bounds
+ * that failed an assertion, and `untilStopped` has all metrics of the part that ran.
  */
 export function untilFailedCollector(assertions: readonly Assertion[]): Collector<ProbedRun> {
   const upperLimits = assertions.filter(({ comparison }) => !comparison.startsWith('>'));
@@ -24,7 +30,7 @@ export function untilFailedCollector(assertions: readonly Assertion[]): Collecto
     // Part of the cache key.
     about: ['until failed', upperLimits.map(({ metric, comparison, limit }) => [metric, comparison, limit])],
     observe(_, scenario) {
-      const sampleRates = upperLimits.map(() => ({ count: 0, perSec: 0 }));
+      const sampleRates = upperLimits.map(() => ({ count: 0, maxPerSec: 0 }));
       const failedMetrics: Record<string, MetricValue> = {};
       let isRateKnown: boolean | undefined;
       // Called after every simulated second.
@@ -32,11 +38,11 @@ export function untilFailedCollector(assertions: readonly Assertion[]): Collecto
         // The first second shows the rate, unless a fault disturbs it.
         isRateKnown ??= hasFixedRate(scenario) && scenario.faults.every(({ atUs }) => atUs >= endUs - startUs);
         for (const [i, assertion] of upperLimits.entries()) {
-          const seen = sampleRates[i]!;
+          const rate = sampleRates[i]!;
           const count = measurements.samplesOf(assertion.metric);
-          seen.perSec = Math.max(seen.perSec, count - seen.count);
-          seen.count = count;
-          const maxSamples = Math.ceil((MARGIN * seen.perSec * scenario.stop.afterUs) / 1e6);
+          rate.maxPerSec = Math.max(rate.maxPerSec, count - rate.count);
+          rate.count = count;
+          const maxSamples = Math.ceil((SAFETY_FACTOR * rate.maxPerSec * scenario.stop.afterUs) / 1e6);
           const bound = measurements.lowerBound(assertion.metric, isRateKnown ? maxSamples - count : undefined);
           if (bound !== undefined && isExceeded(assertion, bound)) failedMetrics[assertion.metric] = bound;
         }
@@ -55,6 +61,6 @@ function hasFixedRate({ workload: { kind, options } }: ResolvedScenario): boolea
 }
 
 function isExceeded({ comparison, limit }: Assertion, { value, unit }: MetricValue): boolean {
-  const most = typeof limit === 'number' ? limit : readAmount(limit, unit);
-  return typeof most === 'number' && (comparison === '<' ? value >= most : value > most);
+  const max = typeof limit === 'number' ? limit : readAmount(limit, unit);
+  return typeof max === 'number' && (comparison === '<' ? value >= max : value > max);
 }

@@ -24,9 +24,9 @@ import { isOpen, isSignificant } from '../sweep/many-comparisons.js';
 /** How large a difference has to be to be material. It has to reach both numbers. */
 interface Threshold {
   /** In the unit of the metric: seconds, or a count. */
-  readonly least: number;
+  readonly minDifference: number;
   /** As a fraction of the higher of the two values. */
-  readonly share: number;
+  readonly minRatio: number;
 }
 
 /**
@@ -44,16 +44,16 @@ const STREAM_HARMS = {
  * A drill's metric, such as `drill.leader-dies.no_writes`, belongs to the class of its last part.
  */
 const HARMS = {
-  'lost writes': { metrics: ['acknowledged_writes_lost'], least: 0, share: 0 },
+  'lost writes': { metrics: ['acknowledged_writes_lost'], minDifference: 0, minRatio: 0 },
   unavailability: {
     metrics: ['no_writes', 'recovery', 'no_controllers', 'without_controller_manager', 'without_scheduler'],
-    least: 0.5,
-    share: 0.2,
+    minDifference: 0.5,
+    minRatio: 0.2,
   },
-  leases: { metrics: ['lost_leases', 'overdue_leases'], least: 0.5, share: 0.2 },
-  'failed requests': { metrics: ['failed_requests', 'api_calls_failed', 'errors'], least: 1, share: 0.2 },
-  watches: { metrics: ['late_events', 'user_watch_gap'], least: 1, share: 0.2 },
-  latency: { metrics: [], least: 0, share: 0.01 },
+  leases: { metrics: ['lost_leases', 'overdue_leases'], minDifference: 0.5, minRatio: 0.2 },
+  'failed requests': { metrics: ['failed_requests', 'api_calls_failed', 'errors'], minDifference: 1, minRatio: 0.2 },
+  watches: { metrics: ['late_events', 'user_watch_gap'], minDifference: 1, minRatio: 0.2 },
+  latency: { metrics: [], minDifference: 0, minRatio: 0.01 },
 } as const satisfies Readonly<Record<string, Threshold & { readonly metrics: readonly string[] }>>;
 
 export type HarmClass = keyof typeof HARMS;
@@ -86,9 +86,9 @@ export const LATENCIES: readonly string[] = [
 
 /** Whether the difference between two values of a metric is material. */
 export function isMaterial(metric: string, one: number, other: number): boolean {
-  const { least, share } = HARMS[harmClassOf(metric)];
+  const { minDifference, minRatio } = HARMS[harmClassOf(metric)];
   const gap = Math.abs(one - other);
-  return gap > 0 && gap >= least && gap >= share * Math.max(Math.abs(one), Math.abs(other));
+  return gap > 0 && gap >= minDifference && gap >= minRatio * Math.max(Math.abs(one), Math.abs(other));
 }
 
 /** In a single pair of runs, a count may differ by this much by chance. */

@@ -5,6 +5,10 @@
  * - Do two cells differ? comparison.ts gives the outcome.
  * - Which design is best? conclusion.ts decides by the worst class of harm that differs (harm.ts).
  * - Which fault caused a run's damage? experiments/ finds out by running the scenario again with fewer faults.
+ *
+ * An *assertion* is a condition on a metric, such as `put_latency_p99 < 100ms`. A run passes it, fails it, or cannot check it: a fault
+ * may never have been injected, or the value may be a *lower bound*, a duration that had not ended when the run did. A request is
+ * *unanswered* if it had waited unusually long by then. A *cell* is one combination of the settings that a sweep varies.
  */
 
 import { durationText } from '../../words/duration.js';
@@ -23,7 +27,7 @@ export interface MeasuredValues {
 /** Why a run does not pass an assertion. */
 export type AssertionFailure =
   | { readonly kind: 'value'; readonly found: MetricValue }
-  /** The value with the unanswered requests is out of bounds. */
+  /** The limit is exceeded if unanswered requests count: as errors, or with the time that they have waited. */
   | { readonly kind: 'unanswered'; readonly found: MetricValue & { readonly withUnanswered: number } }
   | { readonly kind: 'not-measured'; readonly why: string }
   /** Inconclusive: a longer run might pass, or fail. */
@@ -54,8 +58,8 @@ export function failedRuns<Run extends MeasuredValues>(
 }
 
 /**
- * Every run marks the operations that etcd has refused as not injected. But if an assertion demands a refusal, as
- * `operations_refused = 1` does, the refusal is the experiment. This removes the marks of such runs, before they are judged or compared.
+ * Removes the `not_injected` metrics of operations that etcd has refused, from runs with an assertion that demands a refusal,
+ * such as `operations_refused = 1`. The refusal is then the point of the run, and must not keep it from being judged or compared.
  */
 export function withoutAssertedRefusals<Run extends MeasuredValues>(
   runs: readonly Run[],
@@ -71,7 +75,7 @@ export function withoutAssertedRefusals<Run extends MeasuredValues>(
   });
 }
 
-/** Whether unanswered requests could decide an assertion, and the run comes from a release that did not count them. */
+/** Whether unanswered requests could decide an assertion, and the run comes from an etcdsim release that did not count them. */
 export function missesUnanswered(assertion: Assertion, { metrics }: MeasuredValues): boolean {
   const declared = declarationOf(assertion.metric);
   const isOfRequests = declared?.about !== undefined || declared?.sampled === true;
@@ -93,11 +97,17 @@ interface Failure {
 function judgeRun(assertion: Assertion, { metrics }: MeasuredValues): Failure | undefined {
   const notChecked = (why: string): Failure => ({ finding: { kind: 'not-checked', why }, distance: -1 });
   const failed = judgeValue(assertion, metrics);
+
+  // A run that missed a fault cannot pass. A drill's metric is exempt, since it comes from a separate run with a standard
+  // failure.
   const isAboutDrill = failureOf(assertion) !== undefined;
   const missed = isAboutDrill ? [] : notInjectedIn(metrics);
   // An exceeded upper bound fails even if a fault was never injected.
-  const isLimitExceeded = failed !== undefined && 'found' in failed.finding && exceeds(failed.finding.found, assertion);
+  const isLimitExceeded =
+    failed !== undefined && 'found' in failed.finding && failsByBeingTooHigh(failed.finding.found, assertion);
   if (missed.length > 0 && !isLimitExceeded) return notChecked(notInjectedText(missed));
+
+  // A metric may be missing only because the run was too short. `GOALS` are the durations of workloads that end by themselves.
   const found = metrics[assertion.metric];
   if (found === undefined) {
     if (declarationOf(assertion.metric)?.interval) return notChecked(notReached(assertion.metric));
@@ -114,7 +124,7 @@ function judgeRun(assertion: Assertion, { metrics }: MeasuredValues): Failure | 
 const usOf = ({ value, unit }: MetricValue): number => value * (unit === 's' ? 1e6 : 1e3);
 
 /** Whether a value that fails an assertion would also fail if it were higher. */
-function exceeds({ value, withUnanswered = value }: MetricValue, assertion: Assertion): boolean {
+function failsByBeingTooHigh({ value, withUnanswered = value }: MetricValue, assertion: Assertion): boolean {
   const { comparison, limit } = assertion;
   return comparison.startsWith('<') || (comparison === '=' && (typeof limit !== 'number' || withUnanswered > limit));
 }
@@ -125,7 +135,7 @@ function judgeValue(assertion: Assertion, metrics: MeasuredValues['metrics']): F
   const notMeasured = (why: string): Failure => ({ finding: { kind: 'not-measured', why }, distance: Infinity });
   const found = metrics[metric];
   const about = declarationOf(metric)?.about;
-  if (about !== undefined && hasNone(about, metrics))
+  if (about !== undefined && hasNoRequests(about, metrics))
     return notMeasured(`nothing to check, since no ${about} has ended`);
   if (found === undefined) return notMeasured(NOT_MEASURED);
   const { value, withUnanswered, unit } = found;
@@ -147,7 +157,8 @@ const COUNTED_BY: Readonly<Record<string, readonly string[]>> = {
   'API call': ['api_calls', 'api_calls_unanswered'],
 };
 
-function hasNone(about: string, metrics: MeasuredValues['metrics']): boolean {
+/** @param about what a metric is about: `request` or `API call` */
+function hasNoRequests(about: string, metrics: MeasuredValues['metrics']): boolean {
   return COUNTED_BY[about]!.every((count) => metrics[count]?.value === 0);
 }
 

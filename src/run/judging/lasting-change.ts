@@ -25,8 +25,8 @@ export interface RequestGroup {
   readonly hasFailure: boolean;
 }
 
-/** The new level is read from this last part of a run at most, and at least from this. */
-const WINDOW_US = { most: 30_000_000, least: 4_000_000 } as const;
+/** Limits on the length of the *window*: the last part of a run, in which the new level is measured. */
+const WINDOW_US = { max: 30_000_000, min: 4_000_000 } as const;
 /** Each half of that window needs this many requests. */
 const MIN_REQUESTS = 10;
 /** The means of the two halves may differ by this share. Otherwise the latency is still changing. */
@@ -49,9 +49,9 @@ interface CalmTime {
   readonly endUs: number;
 }
 
-/** The new level is read from this time on. */
+/** The start of the window, which is the second half of the calm time, or the last 30 s if that is shorter. */
 export function windowStartUs({ fromUs, endUs }: CalmTime): number {
-  return endUs - Math.min(WINDOW_US.most, (endUs - fromUs) / 2);
+  return endUs - Math.min(WINDOW_US.max, (endUs - fromUs) / 2);
 }
 
 /** The lasting change against the same window of the run without faults. */
@@ -74,7 +74,7 @@ export function lastingChangeOf(
   calm: CalmTime,
 ): LastingChange | undefined {
   const windowUs = calm.endUs - windowStartUs(calm);
-  if (beforeMs === undefined || windowUs < WINDOW_US.least) return undefined;
+  if (beforeMs === undefined || windowUs < WINDOW_US.min) return undefined;
   const recent = groups.filter(({ sentUs }) => sentUs >= calm.endUs - windowUs);
   if (recent.some(({ hasFailure }) => hasFailure)) return undefined;
 
@@ -89,7 +89,7 @@ export function lastingChangeOf(
   return isHigher || isLower ? { beforeMs, afterMs: meanLatencyMs(recent)! } : undefined;
 }
 
-/** The medians of the levels, if the latency has settled at a new level in most runs. */
+/** The median latencies before and after, if more than half of the runs have a lasting change. */
 export function usualLastingChange(ofRuns: readonly (LastingChange | undefined)[]): LastingChange | undefined {
   const changes = ofRuns.filter((change) => change !== undefined);
   if (2 * changes.length <= ofRuns.length) return undefined;

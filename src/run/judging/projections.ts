@@ -1,3 +1,9 @@
+/*
+ * Turns projections into warnings for the user. A *projection* is a metric that extends a trend beyond the end of a run, such as
+ * `time_to_quota`, the time until the database is full. `time_to_compaction` accompanies that metric if anything compacts
+ * regularly. The growth of a backlog is in seconds of latency per second.
+ */
+
 import { durationText } from '../../words/duration.js';
 import { trimmed } from '../../words/number.js';
 import type { RunResult } from '../result.js';
@@ -12,13 +18,13 @@ export const PROJECTION_METRICS = [
 
 type Metrics = RunResult['metrics'];
 
-/** Only those metrics of a run that its warnings are made of. */
+/** The metrics of a run that `projectionWarnings` needs. */
 export function projectionsOf(metrics: Metrics): Metrics {
   const names = [...PROJECTION_METRICS, 'time_to_compaction'].filter((name) => isProjected(metrics, name));
   return Object.fromEntries(names.map((name) => [name, metrics[name]!]));
 }
 
-/** The time of a quota that the run has reached was observed. The refused writes tell of it, so it needs no warning. */
+/** Whether a run has this projection. If the run reached its quota, `time_to_quota` was observed, and needs no warning. */
 function isProjected(metrics: object, name: string): boolean {
   return name in metrics && !(name === 'time_to_quota' && 'quota_reached' in metrics);
 }
@@ -64,7 +70,7 @@ export function worstProjectionWarnings(runs: readonly Metrics[]): readonly stri
   return projectionWarnings(worst);
 }
 
-/** The warnings of a command's runs. Each has the value of its own worst run, names that run, and counts the runs that it concerns. */
+/** One warning per projection. It quotes and names the worst run, and says how many runs are affected. */
 export function warningsOfRuns(
   runs: readonly { readonly name: string; readonly metrics: Metrics }[],
 ): readonly string[] {

@@ -42,9 +42,9 @@ interface Kind {
   /** A count, or a time in µs. */
   amount(run: RunSummary, measure: DamageWindow): number;
   /** A difference between two amounts is negligible if it is below this. Default: 1. */
-  readonly least?: number;
-  /** It is also negligible if it is below this fraction of the lower amount. Default: 0.1. */
-  readonly share?: number;
+  readonly minDifference?: number;
+  /** A difference is also negligible if it is below this fraction of the lower amount. Default: 0.1. */
+  readonly minRatio?: number;
   /** Set if every run has some amount, as of latency. Only what exceeds the run without faults is then damage. */
   readonly isRelative?: true;
 }
@@ -71,7 +71,7 @@ const KINDS = {
     // A component that loses its lease and is replaced at once counts as absent for 1 µs, so that the loss is not overlooked.
     amount: (run, { window }) =>
       Math.max(longestIn(absencesIn(run), window), Math.min(1, momentsIn(run, 'component-lost-lease', window).length)),
-    least: SECOND_US,
+    minDifference: SECOND_US,
   },
   // Kubernetes marked nodes as NotReady.
   'not-ready': { amount: (run) => metric(run, 'nodes_not_ready') },
@@ -82,41 +82,45 @@ const KINDS = {
       ),
   },
   'overdue-leases': { amount: (run) => streamHarmsOf(run.metrics).overdue_leases },
-  outage: { amount: (run, { window }) => longestIn(run.stalls, window), least: MIN_OUTAGE_US },
+  outage: { amount: (run, { window }) => longestIn(run.stalls, window), minDifference: MIN_OUTAGE_US },
   failed: { amount: (run, { window }) => sum(slicesIn(run, window), ({ failed }) => failed) },
   unanswered: { amount: (run, { window }) => sum(slicesIn(run, window), ({ unanswered }) => unanswered) },
   'late-events': { amount: (run) => streamHarmsOf(run.metrics).late_events },
   // A watch delivered nothing. The time without writes is subtracted, since there was nothing to deliver then.
   'silent-watch': {
     amount: (run) => SECOND_US * Math.max(0, sum(atLeast(run, 'user_watch_gap')) - sum(atLeast(run, 'user_write_gap'))),
-    least: SECOND_US,
+    minDifference: SECOND_US,
   },
   slow: {
     amount: (run, { window, limitUs }) => sum(slicesIn(run, window), (each) => slowIn(each, limitUs!)),
-    least: 3,
+    minDifference: 3,
   },
-  'late-pods': { amount: (run) => metric(run, 'pod_start_max') * SECOND_US, least: 2 * SECOND_US, isRelative: true },
-  leaderless: { amount: (run) => run.endUs - Math.max(0, lastLedUs(run)), least: MIN_OUTAGE_US },
+  'late-pods': {
+    amount: (run) => metric(run, 'pod_start_max') * SECOND_US,
+    minDifference: 2 * SECOND_US,
+    isRelative: true,
+  },
+  leaderless: { amount: (run) => run.endUs - Math.max(0, lastLedUs(run)), minDifference: MIN_OUTAGE_US },
   election: counted('elected'),
   'start-up': {
     amount: (run) => (run.metrics['total'] ?? run.endUs / SECOND_US) * SECOND_US,
-    least: 100_000,
-    share: 0.02,
+    minDifference: 100_000,
+    minRatio: 0.02,
     isRelative: true,
   },
   rollout: {
     amount: (run) => (atLeast(run, 'rollout')[0] ?? run.endUs / SECOND_US) * SECOND_US,
-    least: SECOND_US,
+    minDifference: SECOND_US,
     isRelative: true,
   },
   latency: {
     amount: ({ slices }) => sum(slices, ({ waitUs }) => waitUs) / Math.max(1, sum(slices, requestsIn)),
-    least: 1000,
+    minDifference: 1000,
     isRelative: true,
   },
   'max-latency': {
     amount: ({ slices }) => max(slices, ({ longestUs }) => longestUs) ?? 0,
-    least: SECOND_US / 2,
+    minDifference: SECOND_US / 2,
     isRelative: true,
   },
 } satisfies Readonly<Record<string, Kind>>;
@@ -140,8 +144,8 @@ export function isRelative(kind: DamageKind): boolean {
 
 /** Whether an amount exceeds another by enough to matter. */
 export function exceeds(kind: DamageKind, amount: number, other: number): boolean {
-  const { least = 1, share = 0.1 } = kindOf(kind);
-  return amount - other >= Math.max(least, share * other);
+  const { minDifference = 1, minRatio = 0.1 } = kindOf(kind);
+  return amount - other >= Math.max(minDifference, minRatio * other);
 }
 
 /** The slices whose middle lies in the span. */

@@ -1,3 +1,11 @@
+/*
+ * Keeps track of the extra runs that find out which of a scenario's faults caused an outage or other damage.
+ *
+ * An *experiment* repeats the original run with a subset of its faults. An *investigation* is a generator that yields the
+ * experiments that it needs, so that its caller can run them on any thread. A *seed* is an offset from the original run's
+ * replication number, so seed 0 has that run's random numbers. The *budget* limits the work, in simulator events.
+ */
+
 import type { ResolvedScenario } from '../../../scenario/config.js';
 import type { RunSummary } from './summary.js';
 
@@ -9,14 +17,14 @@ export interface Experiment {
   /** The faults to keep, in the order of the scenario. */
   readonly faults: Subset;
   readonly replication: number;
-  /** A run with more events need not be finished. */
+  /** The run may be abandoned once it has had more simulator events than this. */
   readonly mostEvents: number;
 }
 
-/** Yields the runs that it needs, and gets their summaries in the same order: undefined for one with too many events. */
+/** Yields experiments, and receives their summaries in the same order: undefined for a run with too many events. */
 export type Investigation<Result> = Generator<readonly Experiment[], Result, readonly (RunSummary | undefined)[]>;
 
-/** Offsets from the replication under investigation. Comparisons begin with the first seeds, and use all if those are inconclusive. */
+/** Comparisons begin with the first seeds, and use all seeds only if the result is inconclusive. */
 export const FIRST_SEEDS = [0, 1] as const;
 export const ALL_SEEDS = [0, 1, 2, 3, 4] as const;
 
@@ -24,17 +32,19 @@ export class OverBudget extends Error {
   override readonly name = 'OverBudget';
 }
 
+/** The original run that is being investigated. */
 interface Subject {
   /** All faults, in chronological order. */
   readonly faults: Subset;
   readonly run: RunSummary;
   readonly replication: number;
-  /** Events of all experiments together. */
+  /** The maximum number of events in all experiments together. */
   readonly budget: number;
 }
 
 /** The experiments of one investigation. Each is asked for once, and counts against the budget whether or not it is cached. */
 export class ExperimentRunner {
+  /** All faults, in chronological order. */
   readonly all: Subset;
   private readonly subject: Subject;
   private readonly finished = new Map<
@@ -74,7 +84,7 @@ export class ExperimentRunner {
     if (missing.length === 0) return;
     this.afford(missing.length);
     const { replication, budget } = this.subject;
-    // Without a fault that stopped the clients, a run can be far longer than the first one.
+    // Without a fault that stopped the clients, a run can be far longer than the original run.
     const mostEvents = (2 * (budget - this.spentEvents)) / Math.max(2, missing.length);
     const runs = yield missing.map(([, { subset, seed }]) => ({
       faults: inWrittenOrder(subset),
@@ -95,7 +105,7 @@ export class ExperimentRunner {
   }
 }
 
-/** The scenario with the other faults' lines deleted. It computes no metric that takes another run. */
+/** The scenario with only the given faults. Optional metrics (`measure`) are switched off, since they can take another run. */
 export function withFaults(scenario: ResolvedScenario, faults: Subset): ResolvedScenario {
   return { ...scenario, faults: faults.map((fault) => scenario.faults[fault]!), measure: undefined };
 }

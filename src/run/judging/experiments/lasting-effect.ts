@@ -1,6 +1,6 @@
 /*
  * Finds out whether the faults of a run have changed its latency for good. It compares the end of the run with the same window of
- * the run without faults, so a load that changes by itself is not put down to a fault. findings.ts calls it.
+ * the run without faults, so a load that changes by itself is not put down to a fault.
  */
 
 import { max } from 'd3-array';
@@ -21,13 +21,15 @@ export function lastingEffectOf(
   run: RunSummary,
   withoutFaults: RunSummary,
 ): LastingEffect | undefined {
-  // Nothing is permanent while a fault has yet to end, or will come again. A start-up changes its requests by itself.
+  // No change is permanent while a fault has yet to end, or will repeat. A control plane's start-up has no steady load to
+  // compare.
   const { moments, endUs } = run;
   const willChange = scenario.faults.some(({ atUs, forUs, everyUs }) => everyUs > 0 || atUs + forUs > endUs);
   if (willChange || scenario.workload.kind === 'kube-apiserver-init') return undefined;
   const fromUs = moments.findLast(({ kind }) => kind === 'fault-struck' || kind === 'fault-ended')?.atUs;
   if (fromUs === undefined) return undefined;
 
+  // The calm period lasts from the last fault event to the end of the run.
   const calm = { fromUs, endUs };
   const change = lastingChangeAgainst(groupsOf(withoutFaults), groupsOf(run), calm);
   return change && { ...change, isPollPending: fromUs + longestIntervalUs(scenario) > windowStartUs(calm) };
@@ -42,7 +44,7 @@ function groupsOf({ slices }: RunSummary): readonly RequestGroup[] {
   }));
 }
 
-/** The longest duration among the options of a built-in balancer: it has looked at the members again by then. */
+/** An upper bound of a built-in balancer's poll interval: the longest duration among its options, or 0 without any. */
 function longestIntervalUs({ client: { balancer } }: ResolvedScenario): number {
   const declared = balancers.find(({ name }) => name === balancer.name)?.options;
   const values = Object.entries(declared ? optionValues(declared, balancer.options) : {});

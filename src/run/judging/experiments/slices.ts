@@ -1,3 +1,9 @@
+/*
+ * Condenses the requests of a run into *slices*. A slice covers the requests that were sent in one short interval: it counts the
+ * failed and the unanswered requests, and has a latency histogram of the successful ones. The histogram's bins have the upper
+ * bounds `LATENCY_LIMITS_US`: 1 ms, 2 ms, 5 ms, 10 ms and so on.
+ */
+
 import { sum } from 'd3-array';
 import { LATENCY_LIMITS_US, type Slice } from './summary.js';
 
@@ -15,6 +21,8 @@ export class Slices {
   add(sentUs: number, waitUs: number, outcome: 'succeeded' | 'failed' | 'unanswered'): void {
     const slice = this.sliceAt(sentUs);
     slice.waitUs += waitUs;
+
+    // `longestUs` covers all outcomes, and `slowestUs` only the successes.
     if (waitUs > slice.longestUs) slice.longestUs = waitUs;
     if (outcome !== 'succeeded') slice[outcome]++;
     else {
@@ -42,6 +50,7 @@ export class Slices {
     return slice;
   }
 
+  /** Doubles the width of the slices by merging neighbours. */
   private widen(): void {
     const narrow = this.slices;
     this.slices = new Map();
@@ -66,21 +75,23 @@ export function requestsIn({ succeeded, failed, unanswered }: Slice): number {
   return sum(succeeded) + failed + unanswered;
 }
 
-/** The successful requests that took longer than one of `LATENCY_LIMITS_US`. */
+/** The number of successful requests that took longer than `limitUs`, which must be one of `LATENCY_LIMITS_US`. */
 export function slowIn({ succeeded }: Slice, limitUs: number): number {
   return sum(succeeded.slice(LATENCY_LIMITS_US.indexOf(limitUs) + 1));
 }
 
-/** A stretch of a run has this many successful requests, or a fifth of all. */
+/** A *stretch* is a series of slices with at least this many successful requests, or a fifth of the run's if that is fewer. */
 const REQUESTS_PER_STRETCH = 40;
 
 /**
- * The latency bucket (an index into `LATENCY_LIMITS_US`) that holds the quantile `share` while the cluster is healthy.
+ * The latency bin (an index into `LATENCY_LIMITS_US`) that holds the quantile `share` while the cluster is healthy.
  *
  * The run is cut into stretches, and the fastest 5 % of them count as healthy, whether or not a fault is active then.
  */
 export function usualBin(slices: readonly Slice[], share: number): number {
   const size = Math.min(REQUESTS_PER_STRETCH, sum(slices, ({ succeeded }) => sum(succeeded)) / 5);
+
+  // Find the bin of the quantile in each stretch.
   const bins: number[] = [];
   let counts: number[] = [];
   for (const { succeeded } of slices) {

@@ -1,3 +1,11 @@
+/*
+ * Builds the `RunSummary` of a run from its events. The summary is the compact record from which the run's outcome is explained,
+ * and by which the run is compared with runs that have fewer faults. It contains:
+ * - *slices*: request counts and latencies per short interval; *stalls*: the times in which no write succeeded;
+ * - *moments*: notable events, such as faults and elections; *minorities*: the times in which too few voters worked for a quorum;
+ * - *routes*: the latencies of each kind of request, separately for requests sent to the leader and to a follower.
+ */
+
 import { ByNumber } from '../../../engine/index.js';
 import type { Request, RequestEvent } from '../../../model/api/index.js';
 import type { Member, RoleEvent } from '../../../model/etcd/index.js';
@@ -18,36 +26,42 @@ import type { Minority, RunSummary, SummaryMoment } from './summary.js';
 interface OpenRequest {
   readonly kind: string;
   readonly sentUs: number;
-  to: Strain | undefined;
+  to: MemberLoad | undefined;
   isThroughLeader: boolean;
 }
 
-interface Strain {
+/** Signs of overload at one member. */
+interface MemberLoad {
   readonly member: Member;
   readonly cores: number;
+  /** The number of failed requests that were sent to the member. */
   failed: number;
+  /** The member's total CPU time at the previous sample. */
   busyUs: number;
   saturatedUs: number;
   longestFsyncUs: number;
 }
 
-/** A CPU is saturated from this share of its cores on, over this time. */
+/** A CPU is saturated if its utilization exceeds `share` over an interval of at least `us`. */
 const SATURATED = { share: 0.85, us: 1_000_000 };
 
-/** Makes the summary of a run. It schedules no event, and its memory hardly grows with the run's length. */
+/** Schedules no simulator event, and its memory hardly grows with the run's length. */
 export class Summarizer {
   private readonly run: MeasuredRun;
   private readonly availability: Availability | undefined;
-  private readonly mostEvents: number;
+  private readonly maxEvents: number;
   private startUs = Number.POSITIVE_INFINITY;
-  /** Requests to etcd, and Kubernetes API calls. Each holds all outcomes; the keys are the values of `RequestKind.counter`. */
+  /**
+   * The slices of requests to etcd (`unanswered`) and of Kubernetes API calls (`api_calls_unanswered`). The keys are the values
+   * of `RequestKind.counter`; despite their names, both hold requests of all outcomes.
+   */
   private readonly slices = { unanswered: new Slices(), api_calls_unanswered: new Slices() };
   private readonly open = new ByNumber<OpenRequest>();
   /** Latencies by kind: through a follower, and through the leader. */
   private readonly routes = new Map<string, readonly [Sample, Sample]>();
   private readonly errors = new Map<string, number>();
-  private readonly strains = new Map<string, Strain>();
-  private sampledUs = 0;
+  private readonly memberLoads = new Map<string, MemberLoad>();
+  private cpuSampledUs = 0;
   private readonly moments: SummaryMoment[] = [];
   /** Members whose last campaign began with a leadership transfer. */
   private readonly transferees = new Set<string>();
@@ -55,13 +69,14 @@ export class Summarizer {
   private readonly down = new Set<string>();
   private readonly quorum: Quorum;
   private readonly minorities: Minority[] = [];
+  /** The loss of quorum that is still going on, if any. */
   private minority: Omit<Minority, 'toUs'> | undefined = undefined;
 
-  /** @param mostEvents the run is stopped soon after it has had more */
-  constructor(run: MeasuredRun, availability: Availability | undefined, mostEvents = Number.POSITIVE_INFINITY) {
+  /** @param maxEvents the run is stopped soon after it exceeds this number of simulator events */
+  constructor(run: MeasuredRun, availability: Availability | undefined, maxEvents = Number.POSITIVE_INFINITY) {
     this.run = run;
     this.availability = availability;
-    this.mostEvents = mostEvents;
+    this.maxEvents = maxEvents;
     const { observations } = run;
     this.quorum = new Quorum(observations);
     observations.subscribe('requests', this.onRequest);
@@ -73,8 +88,8 @@ export class Summarizer {
     });
     observations.subscribe('disks', ({ atUs, member, purpose, begunUs }) => {
       this.stopIfOverBudget();
-      const strain = purpose === 'backend' ? undefined : this.strains.get(member);
-      if (strain !== undefined && atUs - begunUs > strain.longestFsyncUs) strain.longestFsyncUs = atUs - begunUs;
+      const load = purpose === 'backend' ? undefined : this.memberLoads.get(member);
+      if (load !== undefined && atUs - begunUs > load.longestFsyncUs) load.longestFsyncUs = atUs - begunUs;
     });
   }
 
@@ -82,11 +97,11 @@ export class Summarizer {
   start(): void {
     const { cluster, scenario } = this.run;
     this.startUs = cluster.simulator.nowUs;
-    this.sampledUs = this.startUs;
+    this.cpuSampledUs = this.startUs;
     for (const [i, member] of cluster.members.entries()) {
       const cores = scenario.cluster.sharedCores ?? scenario.cluster.members[i]!.cores;
-      const strain = { member, cores, failed: 0, busyUs: member.cpuBusyUs, saturatedUs: 0, longestFsyncUs: 0 };
-      this.strains.set(member.name, strain);
+      const load = { member, cores, failed: 0, busyUs: member.cpuBusyUs, saturatedUs: 0, longestFsyncUs: 0 };
+      this.memberLoads.set(member.name, load);
     }
   }
 
@@ -134,7 +149,7 @@ export class Summarizer {
       moments: this.moments.map((moment) => ({ ...moment, atUs: moment.atUs - startUs })),
       routes: routes.sort((a, b) => b.count - a.count),
       errors: Object.fromEntries(this.errors),
-      members: [...this.strains].map(([name, { failed, saturatedUs, longestFsyncUs }], i) => {
+      members: [...this.memberLoads].map(([name, { failed, saturatedUs, longestFsyncUs }], i) => {
         const received = requestCount(result.members[i]?.requests ?? {});
         return { name, received, failed, saturatedUs, longestFsyncUs };
       }),
@@ -146,14 +161,15 @@ export class Summarizer {
     if (atUs < 0) return;
     if (event.kind === 'request-issued') {
       this.stopIfOverBudget();
-      if (event.atUs - this.sampledUs >= SATURATED.us) this.sampleCpus(event.atUs);
+      if (event.atUs - this.cpuSampledUs >= SATURATED.us) this.sampleCpus(event.atUs);
       const kind = requestKindOf(event.request);
+      // No user waits for housekeeping requests, such as status polls and compactions.
       if (isUpkeep(kind) || event.client.endsWith('/compactor')) return;
       this.open.add(event.id, { kind, sentUs: atUs, to: undefined, isThroughLeader: false });
     } else if (event.kind === 'request-sent') {
       const open = this.open.get(event.id);
       if (open === undefined) return;
-      open.to = this.strains.get(event.to);
+      open.to = this.memberLoads.get(event.to);
       open.isThroughLeader = open.to?.member.role === 'leader';
     } else if (event.kind === 'request-ended') {
       const open = this.open.take(event.id);
@@ -176,16 +192,18 @@ export class Summarizer {
   private stopIfOverBudget(): void {
     if (this.startUs === Number.POSITIVE_INFINITY) return;
     const { simulator } = this.run.cluster;
-    if (simulator.eventCount - (this.availability?.samples ?? 0) > this.mostEvents) simulator.stop();
+
+    // The events that only sample availability do not count.
+    if (simulator.eventCount - (this.availability?.samples ?? 0) > this.maxEvents) simulator.stop();
   }
 
   private sampleCpus(nowUs: number): void {
-    const us = nowUs - this.sampledUs;
-    this.sampledUs = nowUs;
-    for (const strain of this.strains.values()) {
-      const { cpuBusyUs } = strain.member;
-      if (cpuBusyUs - strain.busyUs > SATURATED.share * strain.cores * us) strain.saturatedUs += us;
-      strain.busyUs = cpuBusyUs;
+    const us = nowUs - this.cpuSampledUs;
+    this.cpuSampledUs = nowUs;
+    for (const load of this.memberLoads.values()) {
+      const { cpuBusyUs } = load.member;
+      if (cpuBusyUs - load.busyUs > SATURATED.share * load.cores * us) load.saturatedUs += us;
+      load.busyUs = cpuBusyUs;
     }
   }
 
@@ -211,6 +229,7 @@ export class Summarizer {
     this.trackQuorumLoss(event.atUs);
   };
 
+  /** Begins or ends a minority. The running member with the highest commit index determines who the voters are. */
   private trackQuorumLoss(nowUs: number): void {
     const atUs = nowUs - this.startUs;
     if (atUs < 0) return;

@@ -1,3 +1,9 @@
+/*
+ * The compact record of one run, from which its outcome is explained, and by which it is compared with runs that have fewer
+ * faults. A request is *unanswered* if it had waited unusually long when the run ended. A metric is a *lower bound* if it is a
+ * duration that had not ended by then.
+ */
+
 import type { RoleEvent } from '../../../model/etcd/index.js';
 import type { FaultEvent } from '../../../model/faults/index.js';
 import type { WorkloadEvent } from '../../../model/workload/index.js';
@@ -9,38 +15,43 @@ export interface RunSummary {
   /** The number of simulator events, without those that only serve observers. */
   readonly events: number;
   readonly endUs: number;
-  /** The values of the run's metrics, and apart from them those that are only lower bounds. */
+  /** The exact values of the run's metrics, by name. */
   readonly metrics: Readonly<Record<string, number>>;
+  /** The metrics that are only lower bounds. */
   readonly bounds?: Readonly<Record<string, number>>;
   /** Set if too few writes were sent around a fault to measure the outage. */
   readonly isThin?: true;
-  /** What callers got: from the Kubernetes API if `isApi`, otherwise from etcd. In chronological order; none is empty. */
+  /** The Kubernetes API calls if `isApi`, otherwise the requests to etcd. In chronological order, without empty slices. */
   readonly slices: readonly Slice[];
   readonly sliceUs: number;
   readonly isApi: boolean;
-  /** The write outages, whose sum is the metric `no_writes`. */
+  /**
+   * The write outages, whose sum is the metric `no_writes`. `stuck` is set if the outage was mostly caused by a waiting client,
+   * not by the cluster, and `isOpen` if no write succeeded after it.
+   */
   readonly stalls: readonly (Span & { readonly stuck?: StuckClient; readonly isOpen?: true })[];
   /** The times in which too few members took part for a quorum. */
   readonly minorities: readonly Minority[];
+  /** Notable events, such as faults and elections. */
   readonly moments: readonly SummaryMoment[];
   /** Successful requests to etcd, the most used route first. */
   readonly routes: readonly RouteSummary[];
   /** Failed requests to etcd by their error. */
   readonly errors: Readonly<Record<string, number>>;
-  readonly members: readonly MemberStrain[];
+  readonly members: readonly MemberLoad[];
 }
 
 /** The requests that were sent in one slice of time. */
 export interface Slice {
   readonly atUs: number;
-  /** The successful ones by latency: the count at `i` is of those above `LATENCY_LIMITS_US[i - 1]`, up to the next limit. */
+  /** A latency histogram of the successful requests. Bin `i` has the upper bound `LATENCY_LIMITS_US[i]`, and is not cumulative. */
   readonly succeeded: readonly number[];
   readonly failed: number;
   readonly unanswered: number;
-  /** How long all of them waited together, and the longest wait. */
+  /** The sum (`waitUs`) and the maximum (`longestUs`) of the latencies of all requests, whatever their outcome. */
   readonly waitUs: number;
   readonly longestUs: number;
-  /** The highest latency of a successful one. */
+  /** The highest latency of a successful request. */
   readonly slowestUs: number;
 }
 
@@ -51,6 +62,7 @@ export interface Span {
   readonly toUs: number;
 }
 
+/** A time in which `missing` of the `voters` were down or unable to work, so that the rest was no quorum. */
 export interface Minority extends Span {
   readonly missing: number;
   readonly voters: number;
@@ -64,6 +76,7 @@ export type SummaryMoment =
   | { readonly kind: 'elected'; readonly atUs: number; readonly member: string }
   | { readonly kind: 'program-panicked'; readonly atUs: number; readonly text: string };
 
+/** The successful requests of one kind that were sent to the leader, or those that were sent to a follower. */
 export interface RouteSummary {
   /** `read`, `stale read`, or the kind of request. */
   readonly kind: string;
@@ -73,7 +86,7 @@ export interface RouteSummary {
 }
 
 /** The load on a member. */
-export interface MemberStrain {
+export interface MemberLoad {
   readonly name: string;
   /** Requests and watches that it received, and requests that were sent to it and failed. */
   readonly received: number;
@@ -108,7 +121,7 @@ export function lengthOf({ fromUs, toUs }: Span): number {
   return toUs - fromUs;
 }
 
-/** Negative if there is a gap between the two. */
+/** For how long two spans overlap, µs. Negative if there is a gap between them. */
 export function overlapOf(one: Span, other: Span): number {
   return Math.min(one.toUs, other.toUs) - Math.max(one.fromUs, other.fromUs);
 }
