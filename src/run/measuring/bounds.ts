@@ -5,7 +5,7 @@
  * A run's value can be incomplete in three ways:
  * - It is a *lower bound*: a duration that had not ended when the run did.
  * - It is *missing*: the run has no such metric, for example because no election ever began.
- * - The run *missed a fault*: a part of its experiment did not take place (not-injected.ts).
+ * - The run *missed a fault*: a fault of its scenario was never injected, or its workload never began (not-injected.ts).
  *
  * Example: an outage lasts 2 s and 4 s in two runs, and over 30 s in a third. The estimate is "over 12 s", with `unfinished: 1` and
  * no confidence interval. Dropping the third run would have given 3 s.
@@ -53,9 +53,12 @@ export function valueIn({ metrics }: Runs[number], named: NamedMetric): number |
   return metrics[named.metric]?.value ?? (isTally(named) ? 0 : undefined);
 }
 
-/** The counts of plug-ins have no declaration, and are tallies. So is the number of samples of any quantity. */
+/**
+ * Whether a metric is a *tally*: a count that is 0 if a run does not report it, such as errors. Undeclared counts, which come
+ * from plug-ins, are tallies, and so is the number of samples of any quantity.
+ */
 function isTally({ metric, unit }: NamedMetric): boolean {
-  // A drill reports each count that it could measure.
+  // A drill (a run with a standard failure) reports zeros too, so a missing count means that it could not be measured.
   if (unit !== 'count' || isOfDrill(metric)) return false;
   return declarationOf(metric)?.ifAbsent !== 'no-value' || parseMetric(metric).statistic === 'count';
 }

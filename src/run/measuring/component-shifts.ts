@@ -1,3 +1,8 @@
+/*
+ * Finds out when Kubernetes had a working controller manager and scheduler. Each of these *components* runs on several machines,
+ * but only the process that holds the leader election lease is active. A *shift* is one process's time as the lease holder.
+ */
+
 import type { ComponentEvent } from '../../model/workload/events.js';
 
 /** The events of a run in chronological order, with all `ComponentEvent`s; others do not matter. */
@@ -15,13 +20,13 @@ export interface Shift {
   readonly machine: number;
   readonly fromUs: number;
   readonly toUs: number;
-  /** Undefined if it worked until the end of the run. */
+  /** Why the shift ended; undefined if it lasted until the end of the run. */
   readonly end: 'lost-lease' | 'stopped' | undefined;
 }
 
 /** An interval in which no instance of a component was active. */
 export interface Absence extends Pick<Shift, 'component' | 'fromUs' | 'toUs'> {
-  /** How it began. */
+  /** Why the previous shift ended. */
   readonly cause: 'lost-lease' | 'stopped';
   /** Whether another process took over before the end of the run. */
   readonly isOver: boolean;
@@ -51,7 +56,7 @@ export function absencesOf(history: RunHistory): readonly Absence[] {
   const shifts = shiftsOf(history);
   return shifts.flatMap(({ component, toUs, end }, i): readonly Absence[] => {
     if (end === undefined) return [];
-    const next = shifts.find((other, place) => place > i && other.component === component);
+    const next = shifts.find((other, index) => index > i && other.component === component);
     // A process that cannot renew its lease may work on until after its successor has begun.
     if (next !== undefined && next.fromUs <= toUs) return [];
     return [{ component, fromUs: toUs, toUs: next?.fromUs ?? history.endUs, cause: end, isOver: next !== undefined }];

@@ -2,7 +2,7 @@
  * The latency distribution of one run, in a form that is small enough to store and that can be pooled with those of other runs.
  * `sweep --cdf` keeps it for every run, and the report of a run shows it. report/cdf.ts draws it.
  *
- * It has the reads and writes among the requests of the metric `wait`, failed ones included. A latency is rounded to three
+ * It has the reads and writes among the workload's requests to etcd, failed ones included. A latency is rounded to three
  * significant digits, which is off by at most 0.5 %.
  *
  * Example: writes of 90.04, 90.01 and 150.4 ms are `[[90, 2], [150, 1]]`.
@@ -18,7 +18,7 @@ export type Histogram = readonly (readonly [latencyMs: number, count: number])[]
 export interface LatencyCounts {
   readonly reads: Histogram;
   readonly writes: Histogram;
-  /** How many of them failed. Undefined in the runs that etcdsim 1.2.0 has stored. */
+  /** How many of the reads and writes failed. Undefined in the runs that etcdsim 1.2.0 has stored. */
   readonly failed?: { readonly reads: number; readonly writes: number };
 }
 
@@ -69,7 +69,7 @@ export class LatencyCounter implements Meter {
   }
 }
 
-/** The requests of several histograms together. These need not be sorted or rounded. */
+/** Merges histograms, whose latencies need not be sorted or rounded. */
 export function pooled(histograms: readonly Histogram[]): Histogram {
   const counts = new Map<number, number>();
   for (const histogram of histograms) {

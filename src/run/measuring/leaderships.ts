@@ -20,16 +20,16 @@ interface SomeEvent {
  */
 export function leadershipsOf(events: readonly SomeEvent[], endUs: number): readonly Leadership[] {
   const all: Leadership[] = [];
-  let present: { readonly member: string; readonly fromUs: number } | undefined;
+  let current: { readonly member: string; readonly fromUs: number } | undefined;
   const end = (toUs: number): void => {
-    if (present !== undefined && toUs > present.fromUs) all.push({ ...present, toUs });
-    present = undefined;
+    if (current !== undefined && toUs > current.fromUs) all.push({ ...current, toUs });
+    current = undefined;
   };
   for (const { kind, member, atUs } of events) {
     if (kind === 'became-leader' && member !== undefined) {
       end(atUs);
-      present = { member, fromUs: atUs };
-    } else if ((kind === 'crashed' || kind === 'stepped-down') && present?.member === member) end(atUs);
+      current = { member, fromUs: atUs };
+    } else if ((kind === 'crashed' || kind === 'stepped-down') && current?.member === member) end(atUs);
   }
   end(endUs);
   return all;
@@ -42,6 +42,7 @@ export interface Leaders {
   readonly endSec: number;
 }
 
+/** Converts leaderships to seconds since `startUs`, and drops those that had ended by then. */
 export function leadersOver(
   leaderships: readonly Leadership[],
   { startUs, endUs }: { readonly startUs: number; readonly endUs: number },

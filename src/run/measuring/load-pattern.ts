@@ -1,3 +1,9 @@
+/*
+ * Records when the load of a run is steady, so that trends such as database growth are only extrapolated from those times. A
+ * *transient* is a period that is not steady, such as a temporary fault. An event that only separates two steady parts is
+ * recorded as a transient of length 0.
+ */
+
 import { optionValues } from '../../engine/index.js';
 import type { CompactionSchedule } from '../../model/etcd/auto-compaction.js';
 import { faults } from '../../model/faults/index.js';
@@ -10,7 +16,7 @@ export interface Period {
   readonly toUs: number;
 }
 
-/** Whether the workload would go on like this if the run did not end. Nothing is known of a plug-in's. */
+/** Whether the workload would go on like this if the run did not end. False for a plug-in's workload. */
 export function isOpenEnded({ workload: { kind, options } }: ResolvedScenario): boolean {
   const workload = workloads.find((each) => each.kind === kind);
   return workload?.isEndless?.(optionValues(workload.options ?? {}, options)) ?? false;
@@ -18,23 +24,27 @@ export function isOpenEnded({ workload: { kind, options } }: ResolvedScenario): 
 
 /** Finds the steady parts of a run: those without a temporary fault, maintenance or a burst of the workload. */
 export class LoadPattern {
-  /** The regular compaction by clients; of several, the one that begins first, since it wins every time. */
+  /** When the API servers compact. Of several compactors, the one that starts first counts, since it wins every round. */
   compactions: CompactionSchedule | undefined = undefined;
   private readonly nowUs: () => number;
-  /** In the order of their beginnings. One that is not over ends at infinity. */
+  /** Sorted by start. `toUs` is infinite until the transient ends. */
   private readonly transients: { readonly fromUs: number; toUs: number }[] = [];
 
   constructor(scenario: ResolvedScenario, observations: Observations, nowUs: () => number) {
     this.nowUs = nowUs;
-    /** By the index of the fault. */
+    /** For each of the scenario's faults, the functions that end its ongoing transients, the oldest first. */
     const endings: (() => void)[][] = scenario.faults.map(() => []);
     observations.subscribe('faults', (event) => {
       // A restart or a replacement may also end a permanent fault, which then separates two steady parts once more.
-      if (event.kind === 'fault-ended') (endings[event.index]!.shift() ?? this.beginTransient())();
+      if (event.kind === 'fault-ended') {
+        const endTransient = endings[event.index]!.shift() ?? this.beginTransient();
+        endTransient();
+      }
       if (event.kind !== 'fault-struck') return;
       const end = this.beginTransient();
       const isMomentary = faults.find(({ name }) => name === event.fault)?.isMomentary;
-      // A permanent fault is a transient of no length: it only separates two steady parts.
+      // A fault is temporary if it has a duration, or ends by itself (`isMomentary`). A permanent fault gets a transient of
+      // length 0.
       if (isMomentary || scenario.faults[event.index]!.forUs > 0) endings[event.index]!.push(end);
       else end();
     });
@@ -49,7 +59,7 @@ export class LoadPattern {
     };
   }
 
-  /** An apiserver compacts for the first time after two intervals, and keeps one interval of history. */
+  /** Registers an API server's compactor, which first compacts after two intervals, and keeps one interval of history. */
   willCompact({ fromUs, intervalUs }: { readonly fromUs: number; readonly intervalUs: number }): void {
     const firstUs = Math.min(fromUs + 2 * intervalUs, this.compactions?.firstUs ?? Number.POSITIVE_INFINITY);
     this.compactions = { firstUs, everyUs: intervalUs, keptUs: intervalUs };

@@ -8,7 +8,7 @@ export interface MetricDescription {
   readonly help: string;
 }
 
-/** The metrics of a member under etcd's own names, each name once, sorted. */
+/** Describes the Prometheus metrics that a simulated member exports, under etcd's own names. Each name appears once, sorted. */
 export function memberMetrics(): readonly MetricDescription[] {
   const metrics = new MemberMetrics();
   // A labelled metric is registered on first use, so each is used once with an arbitrary label.

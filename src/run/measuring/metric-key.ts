@@ -1,18 +1,20 @@
 import { declarationOf, type LabelName, STATISTICS } from './metrics.js';
 
 /**
- * A metric's identity as data. Users type names, and results and journals store them; `parseMetric` alone reads them.
+ * The parts of a metric's name. Only names are typed and stored, and `parseMetric` is the one place that takes them apart.
  *
- * `latency_reads_p99` has the family `latency_*`, the subject `reads`, the quantity `latency_reads` and the statistic `p99`.
+ * `latency_reads_p99` has the family `latency_*`, the labels `{ subject: 'reads' }`, the quantity `latency_reads` and the
+ * statistic `p99`. `drill.leader-dies.no_writes` has the drill `leader-dies` and the quantity `no_writes`.
  */
 export interface MetricKey {
-  /** The name of its declaration; without one, the quantity. */
+  /** The name or pattern under which metrics.json declares the metric; the quantity if it is not declared. */
   readonly family: string;
+  /** What the `*` of the family stands for in this name. */
   readonly labels: Readonly<Partial<Record<LabelName, string>>>;
   /** The name without statistic and drill. */
   readonly quantity: string;
   readonly statistic: (typeof STATISTICS)[number] | undefined;
-  /** The failure under which `etcdsim drill` measured it. */
+  /** The standard failure under which `etcdsim drill` measured the metric; undefined for a metric of a plain run. */
   readonly drill: string | undefined;
 }
 
@@ -22,6 +24,8 @@ export function parseMetric(name: string): MetricKey {
   const [, drill, drillQuantity = ''] = /^drill\.([^.]*)\.?(.*)/s.exec(name) ?? [];
   if (drill !== undefined)
     return { family: drillQuantity, labels: {}, quantity: drillQuantity, statistic: undefined, drill };
+
+  // Split off a statistic such as `_p99`, unless the metric is declared to have a single value per run.
   const declared = declarationOf(name);
   const statistic = declared && !declared.sampled ? undefined : STATISTICS.find((each) => name.endsWith(`_${each}`));
   const quantity = statistic === undefined ? name : name.slice(0, -statistic.length - 1);

@@ -5,14 +5,14 @@ import { eitherOf } from '../../words/list.js';
 import { search } from '../../words/search.js';
 import { declarationOf, namesOf, RUN_METRICS } from './metrics.js';
 
-/** `wait_p50` is `wait_median`. A metric that only a plug-in has keeps its name. */
+/** Resolves the alias `_p50`, so that `wait_p50` becomes `wait_median`. A metric that only a plug-in has keeps its name. */
 export function withMedian(name: string): string {
   const median = name.replace(/_p50$/, '_median');
   return name.includes('*') || declarationOf(median) ? median : name;
 }
 
-/** The metrics that most questions are about, with the words that their names lack. */
-const USUAL: ReadonlyMap<string | undefined, string> = new Map([
+/** The metrics that users ask for most often, each with extra search words that are not in its name. */
+const COMMON_METRICS: ReadonlyMap<string | undefined, string> = new Map([
   ['wait', 'request latency'],
   ['put_latency', 'write'],
   ['lget_latency', 'read'],
@@ -22,16 +22,20 @@ const USUAL: ReadonlyMap<string | undefined, string> = new Map([
   ['api_latency', ''],
 ]);
 
-/** The usual metrics come first, then the others that are printed by default. */
+/** A metric's position among suggestions: the common metrics first, then the others that are printed by default, then the rest. */
 function rankOf(metric: string): number {
   const declared = declarationOf(metric);
-  if (USUAL.has(declared?.name)) return [...USUAL.keys()].indexOf(declared?.name);
-  return USUAL.size + (declared?.headline ? 0 : 1);
+  if (COMMON_METRICS.has(declared?.name)) return [...COMMON_METRICS.keys()].indexOf(declared?.name);
+  return COMMON_METRICS.size + (declared?.headline ? 0 : 1);
 }
 
 const MAX_SUGGESTIONS = 4;
 
-/** @param known the metrics to choose from; default: all that are declared */
+/**
+ * A "did you mean" hint for an unknown metric. It searches names and help texts, and falls back on the closest spelling.
+ *
+ * @param known the metrics to choose from; default: all that are declared
+ */
 export function metricHint(name: string, known: readonly string[] = RUN_METRICS.flatMap(namesOf)): string {
   const similar = nearest(name, [...known, ...known.map((each) => each.replace(/_mean$/, ''))]);
   const found = search(
@@ -39,14 +43,14 @@ export function metricHint(name: string, known: readonly string[] = RUN_METRICS.
     known.toSorted((a, b) => rankOf(a) - rankOf(b)),
     (each) => {
       const declared = declarationOf(each);
-      return { name: `${each} ${USUAL.get(declared?.name) ?? ''}`, help: declared?.help ?? '' };
+      return { name: `${each} ${COMMON_METRICS.get(declared?.name) ?? ''}`, help: declared?.help ?? '' };
     },
   );
   // One statistic of each quantity is enough.
   const distinct = found.filter(
     (each, i) => found.findIndex((other) => declarationOf(other) === declarationOf(each)) === i,
   );
-  // A total stands for its parts.
+  // If a total such as `errors` is suggested, leave out its parts, such as `errors: *`.
   const totals = distinct.filter((each) => !distinct.some((other) => each.startsWith(`${other}: `)));
   const meant = totals.length > 0 ? totals.slice(0, MAX_SUGGESTIONS) : [similar ?? []].flat();
   // A name such as `errors: *` would run into the sentence.

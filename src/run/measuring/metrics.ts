@@ -1,3 +1,8 @@
+/*
+ * The catalogue of the metrics that a run can report, read from metrics.json, and look-ups in it. A *headline* metric is printed
+ * by default. A *secondary* metric is shown only on request, because the run's workload has more important ones.
+ */
+
 import type { MetricMeaning, RunResult } from '../result.js';
 import METRICS from './metrics.json' with { type: 'json' };
 
@@ -7,7 +12,7 @@ export type LabelName = 'subject' | 'error' | 'fault' | 'verb' | 'cause';
 export interface MetricDeclaration extends MetricMeaning {
   /** `*` stands for what varies, such as the name of a member. */
   readonly name: string;
-  /** What `*` stands for, separated by spaces; default: a `subject`. */
+  /** The labels that `*` stands for; in a name, their values are separated by spaces. Default: one `subject`. */
   readonly labels?: readonly LabelName[];
   readonly unit: string;
   readonly help: string;
@@ -22,7 +27,7 @@ export interface MetricDeclaration extends MetricMeaning {
   readonly interval?: boolean;
   /** Whether it is printed by default. */
   readonly headline?: boolean;
-  /** The same, wherever it is not 0. */
+  /** Whether it is printed by default if it is not 0. */
   readonly headlineUnlessZero?: boolean;
   /** `request` or `API call`, for a metric that is meaningless in a run without any. */
   readonly about?: string;
@@ -39,7 +44,7 @@ type WrittenMeaning = { readonly [Key in keyof MetricMeaning]: Key extends 'bett
 /** In the order in which people read them: start-up, requests, the time after the last fault, the cluster, forecasts. */
 export const RUN_METRICS = METRICS satisfies readonly WrittenMeaning[] as readonly MetricDeclaration[];
 
-/** The durations of workloads that end by themselves. */
+/** The metrics that say how long a finite task took: a control plane's start-up, a rollout, a benchmark. */
 export const GOALS: readonly string[] = ['total', 'rollout', 'benchmark_total'];
 
 const declarationCache = new Map<string, MetricDeclaration | undefined>();
@@ -58,12 +63,12 @@ export function declarationOf(metric: string): MetricDeclaration | undefined {
 
 /** Metrics in the order in which they are declared; those of plug-ins come last. */
 export function inReadingOrder(metrics: readonly string[]): readonly string[] {
-  const place = (metric: string): number => {
+  const indexOf = (metric: string): number => {
     const declared = declarationOf(metric);
     return declared === undefined ? RUN_METRICS.length : RUN_METRICS.indexOf(declared);
   };
-  const places = new Map(metrics.map((metric) => [metric, place(metric)]));
-  return [...metrics].sort((a, b) => places.get(a)! - places.get(b)!);
+  const indexes = new Map(metrics.map((metric) => [metric, indexOf(metric)]));
+  return [...metrics].sort((a, b) => indexes.get(a)! - indexes.get(b)!);
 }
 
 /**
@@ -87,7 +92,7 @@ export function isSecondaryIn(runs: readonly Pick<RunResult, 'metrics'>[], metri
   return runs.some(({ metrics }) => metrics[metric]?.isSecondary);
 }
 
-/** The headline metrics of some runs, as the first one has them. */
+/** The names of the first run's headline metrics. `headlineUnlessZero` is judged over all runs. */
 export function headlinesOf(runs: readonly Pick<RunResult, 'metrics'>[]): readonly string[] {
   const isZero = (name: string): boolean =>
     runs.every(({ metrics }) => !metrics[name]?.value) && !hasLowerBound(runs, name);

@@ -1,10 +1,10 @@
 /*
- * Says whether the experiment of a run took place. A part of it is *not injected* if a fault was never in force, if an operation never
- * began, or if the workload never did. Such a run passes no assertion, and is not ranked against runs that had that part.
- * An operation that a member has begun but not completed is *unfinished*. That run is judged and compared, with a warning.
+ * Says whether everything that a scenario planned took place in a run. A fault, a maintenance operation or the workload is *not
+ * injected* if it never began. Such a run passes no assertion, and is not ranked against runs in which it did begin. An operation
+ * that began but did not complete is *unfinished*. That run is judged and compared, with a warning.
  *
- * Each part is stored as a metric `not_injected: WHAT` (meters/missed-faults.ts), so that it travels with the run into the cache
- * and into journals. Results, assertions, comparisons, tables and figures all get their list from `notInjectedIn`.
+ * Both are stored as metrics, such as `not_injected: faults[0] (crash at 3 s)` or `unfinished: ...`, so that they travel with the
+ * run into the cache and into result files.
  */
 
 import { groupBy } from '../../engine/index.js';
@@ -40,7 +40,7 @@ export function unfinishedWarnings(runs: readonly { readonly metrics: object }[]
   const labels = runs.flatMap(({ metrics }) =>
     Object.keys(metrics).flatMap((name) => /^unfinished: (.*)/.exec(name)?.[1] ?? []),
   );
-  // The time of a fault may be an axis, which would give one warning per cell.
+  // Group without the fault's time. A sweep may vary that time, which would give one warning per value.
   return [...groupBy(labels, (label) => label.replace(/ at .*/, ')'))].map(([fault, { length }]) => {
     const where = runs.length === 1 ? '' : ` in ${length} of ${runs.length} runs`;
     return `${fault} began, but did not finish${where}, so the results show only a part of its effect.`;

@@ -29,6 +29,7 @@ export interface Outcomes {
   readonly faults: readonly ShadedFault[];
 }
 
+/** The time in which a fault was active, which a chart shades. */
 export interface ShadedFault {
   /** `crash m1` */
   readonly name: string;
@@ -38,6 +39,7 @@ export interface ShadedFault {
 
 /** A request to etcd, a call of the Kubernetes API, or an operation of a stream, which has ended. */
 interface TimedRequest {
+  /** `unanswered` for any request to etcd, `api_calls_unanswered` for any API call, and undefined for an operation of a stream. */
   readonly counter: RequestKind['counter'];
   /** The latency that includes it if it succeeds, such as `put_latency` or `latency_writes`. */
   readonly ownLatency: string | undefined;
@@ -46,7 +48,7 @@ interface TimedRequest {
   readonly hasFailed: boolean;
 }
 
-/** For requests to etcd and for API calls: the series of their latency, which includes failures, and those of the failures. */
+/** The names of the series for requests to etcd and for API calls: those without a response, the latency of all, the failures. */
 const TOTALS = [
   { counter: 'unanswered', latency: 'wait', failed: 'errors' },
   { counter: 'api_calls_unanswered', latency: 'api_latency', failed: 'api_calls_failed' },
@@ -54,7 +56,10 @@ const TOTALS = [
 const REQUEST_LATENCIES = ['put', 'lget', 'sget', 'list', 'txn', 'delete'].map((name) => `${name}_latency`);
 const QUANTILES = { median: 0.5, p95: 0.95, p99: 0.99 } as const;
 
-/** Whether a quantity is the latency of a stream of `mixed`, which includes the time in the stream's queue. */
+/**
+ * Whether a quantity is the latency of a *stream*, a named part of the `mixed` workload. It includes the time in the stream's
+ * queue.
+ */
 export const isStreamLatency = (quantity: string): boolean => quantity.startsWith('latency_');
 
 /** Whether a run that has this metric can also give it over time. */
@@ -83,7 +88,9 @@ function ownLatencyOf({ counter, latencies }: RequestKind, request: Request | un
   }
 }
 
-/** Of more successful requests, a random half is dropped, so that a long run needs no more memory. */
+/**
+ * Whenever more successful requests than this are stored, a pseudo-random half is dropped, which bounds the memory of a long run.
+ */
 const MAX_KEPT = 400_000;
 
 /** Keeps the requests of a run, and divides them into intervals once the run's length is known. */
@@ -93,7 +100,8 @@ export class OutcomeMeter implements Meter {
   private readonly moments: FaultEvent[] = [];
   private readonly failed: TimedRequest[] = [];
   private succeeded: TimedRequest[] = [];
-  private eachStandsFor = 1;
+  /** How many successful requests each stored one represents. */
+  private sampleWeight = 1;
   /** Undefined while the workload prepares itself. */
   private startUs: number | undefined = undefined;
 
@@ -120,20 +128,22 @@ export class OutcomeMeter implements Meter {
     if (timed.hasFailed) this.failed.push(timed);
     else if (this.isKept(timed)) this.succeeded.push(timed);
     if (this.succeeded.length <= this.maxKept) return;
-    this.eachStandsFor *= 2;
+    this.sampleWeight *= 2;
     this.succeeded = this.succeeded.filter((each) => this.isKept(each));
   };
 
   /** To be called when the run has ended. */
   outcomes(unanswered: readonly UnansweredRequest[]): Outcomes {
-    const { startUs = 0, moments, eachStandsFor } = this;
+    const { startUs = 0, moments, sampleWeight } = this;
     const endUs = this.run.cluster.simulator.nowUs;
-    return outcomesOf([...this.succeeded, ...this.failed], { startUs, endUs, moments, unanswered, eachStandsFor });
+    return outcomesOf([...this.succeeded, ...this.failed], { startUs, endUs, moments, unanswered, sampleWeight });
   }
 
-  /** A hash of the times decides, since every second request might always go to the same member. */
+  /**
+   * Keeps one request in `sampleWeight`, by a hash of its times. Keeping every n-th might always pick the same member's requests.
+   */
   private isKept({ sentUs, endedUs }: TimedRequest): boolean {
-    return (Math.imul(sentUs + 31 * endedUs, 0x9e3779b1) >>> 0) * this.eachStandsFor < 2 ** 32;
+    return (Math.imul(sentUs + 31 * endedUs, 0x9e3779b1) >>> 0) * this.sampleWeight < 2 ** 32;
   }
 }
 
@@ -143,12 +153,12 @@ interface ObservedRun {
   readonly moments: readonly FaultEvent[];
   readonly unanswered: readonly UnansweredRequest[];
   /** How many successful requests each one that was kept stands for. */
-  readonly eachStandsFor: number;
+  readonly sampleWeight: number;
 }
 
 const MAX_INTERVALS = 80;
 
-/** 1, 2, 5, 10, 20 ms and so on: the shortest that needs no more than `MAX_INTERVALS`. */
+/** The length of an interval, µs: the shortest of 1, 2, 5, 10, 20 ms and so on that gives at most `MAX_INTERVALS`. */
 function stepFor(durationUs: number): number {
   for (let decadeUs = 1000; ; decadeUs *= 10) {
     const digit = [1, 2, 5].find((each) => each * decadeUs * MAX_INTERVALS >= durationUs);
@@ -162,7 +172,7 @@ const rounded = (value: number | undefined): number | null =>
 
 function outcomesOf(
   all: readonly TimedRequest[],
-  { startUs, endUs, moments, unanswered, eachStandsFor }: ObservedRun,
+  { startUs, endUs, moments, unanswered, sampleWeight }: ObservedRun,
 ): Outcomes {
   const durationUs = Math.max(1, endUs - startUs);
   const stepUs = stepFor(durationUs);
@@ -178,7 +188,7 @@ function outcomesOf(
   const addLatency = (name: string, requests: readonly TimedRequest[]): void => {
     // All failures are kept, so among the latencies they are thinned out as the successes were.
     let failures = 0;
-    const sample = requests.filter((each) => !each.hasFailed || failures++ % eachStandsFor === 0);
+    const sample = requests.filter((each) => !each.hasFailed || failures++ % sampleWeight === 0);
     if (sample.length === 0) return;
     const intervals = byInterval(sample, ({ sentUs }) => sentUs);
     series[`${name}_mean`] = intervals.map((own) => rounded(mean(own, tookMs)));
@@ -187,6 +197,7 @@ function outcomesOf(
     }
   };
 
+  // The totals over all requests to etcd, and over all API calls.
   for (const { counter, latency, failed } of TOTALS) {
     const ended = all.filter((each) => each.counter === counter);
     const open = unanswered.filter(({ kind }) => kind.counter === counter);
@@ -197,6 +208,7 @@ function outcomesOf(
     series[counter] = byInterval(open, ({ sinceUs }) => sinceUs).map((own) => own.length);
   }
 
+  // The latency of each kind of request, and etcd's throughput.
   const successes = all.filter(({ hasFailed }) => !hasFailed);
   for (const [name, own] of groupBy(successes, ({ ownLatency }) => ownLatency)) {
     if (name !== undefined) addLatency(name, own);
@@ -205,7 +217,7 @@ function outcomesOf(
     const responses = successes.filter(({ counter }) => counter === 'unanswered');
     const secondsOf = (i: number): number => Math.min(stepUs, durationUs - i * stepUs) / 1e6;
     series['throughput'] = byInterval(responses, ({ endedUs }) => endedUs).map((own, i) =>
-      rounded((own.length * eachStandsFor) / secondsOf(i)),
+      rounded((own.length * sampleWeight) / secondsOf(i)),
     );
   }
 

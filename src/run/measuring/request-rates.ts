@@ -11,10 +11,14 @@ export interface RequestRates {
   readonly leaders?: Leaders;
 }
 
-/** More points than these blur a line of a column's width. */
+/** The maximum number of values per member. More would blur a chart that is as wide as a column of text. */
 const MAX_POINTS = 120;
 
-/** @param series of a run, with a point for each whole second */
+/**
+ * Downsamples the request rates of a run.
+ *
+ * @param series one per member, named like `requests m1`, with a point for each whole second
+ */
 export function requestRatesOf(series: readonly Series[], leaders: Leaders): RequestRates {
   const stepSec = Math.max(1, Math.ceil((series[0]?.points.length ?? 0) / MAX_POINTS));
   const members = series.map(({ name, points }) => [

@@ -11,9 +11,9 @@ export class Sample {
   sum = 0;
   /** The observations since the last `merge`. */
   private buffered: number[] = [];
-  /** Ascending, each once. */
+  /** The distinct values, in ascending order. */
   private values = new Float64Array(0);
-  /** How many observations are up to `values[i]`. */
+  /** How many observations are less than or equal to `values[i]`. */
   private cumulativeCounts = new Float64Array(0);
 
   add(value: number): void {
@@ -23,7 +23,7 @@ export class Sample {
     this.sum += value;
   }
 
-  /** Another sample, which has these values too. */
+  /** A copy of this sample with further observations. */
   plus(values: readonly number[]): Sample {
     this.merge();
     const both = new Sample();

@@ -35,7 +35,7 @@ export class Timeline {
   };
 }
 
-/** What a member does if a snapshot has overtaken a membership change. */
+/** Describes a member that has the wrong set of voters, because it applied a membership change that is older than its snapshot. */
 export function miscountText({
   member,
   voters,

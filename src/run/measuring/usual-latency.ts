@@ -1,3 +1,8 @@
+/*
+ * Estimates the *usual latency* of a run: the longest that a request takes while the cluster works. Outage detection uses it to
+ * tell a cluster that has stalled from one that is always slow.
+ */
+
 import { Sample } from './sample.js';
 
 /** A request as its caller saw it. */
@@ -14,7 +19,7 @@ export interface SeenRequest {
 /** The longest that writes, and requests of any kind, take while a cluster works, µs. */
 export type UsualLatency = Readonly<Record<'writes' | 'requests', number>>;
 
-/** Routes and batching spread the latencies of a working cluster by less than this. */
+/** In a working cluster, forwarding and batching keep the latencies below this multiple of their median. */
 const TIMES_THE_MEDIAN = 3;
 /** All kinds of writes share one sample. */
 const WRITES_KEY = '';

@@ -1,3 +1,8 @@
+/*
+ * Determines the *warm-up*: the first part of a run, which is not measured because latency has not reached its steady state. A
+ * scenario gives its length, or `auto`. With `auto`, the length is estimated from the latencies of an extra *pilot* run.
+ */
+
 import { Observations } from '../../model/observations.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import { confidenceInterval, mean, studentT95 } from '../sweep/statistics.js';
@@ -13,12 +18,12 @@ export interface WarmUp {
 const warmUpCache = new WeakMap<ResolvedScenario, WarmUp>();
 
 /**
- * How long the warm-up of a scenario takes. With `auto`, a run is made to find out.
+ * The warm-up of a scenario.
  *
- * That run must have random numbers of its own. Truncating the unusual start of the same run also removes real variance, and the
- * mean of what is left is too close to the usual: for a queue with half load, intervals would miss in 20 % of cases.
+ * The pilot must have random numbers of its own. Choosing the cut from the measured run itself would remove real variance too:
+ * for a queue at half load, the confidence intervals would then miss the true mean in 20 % of cases.
  *
- * @param pilot runs the scenario without a warm-up, and publishes what happens
+ * @param pilot runs the scenario without a warm-up, and publishes its events
  */
 export function warmUpOf(
   scenario: ResolvedScenario,
@@ -43,9 +48,9 @@ export function warmUpOf(
   return found;
 }
 
-/** Initial batch size. */
-const BATCH = 5;
-/** Beyond this, neighbouring batches are merged. Larger batches hide less of a start that differs, as they even out the noise of single requests. */
+/** Observations are averaged in batches, at first of this size. */
+const FIRST_BATCH_SIZE = 5;
+/** At this many batches, neighbours are merged. Larger batches average out noise, which makes an unusual start easier to see. */
 const MAX_BATCHES = 100;
 
 /**
@@ -58,38 +63,38 @@ const MAX_BATCHES = 100;
 export class SteadyState {
   private means: number[] = [];
   private endsUs: number[] = [];
-  private size = BATCH;
+  private batchSize = FIRST_BATCH_SIZE;
   private sum = 0;
   private count = 0;
 
   /** @param atUs when the value was observed, never earlier than the one before */
   observe(value: number, atUs: number): void {
     this.sum += value;
-    if (++this.count < this.size) return;
+    if (++this.count < this.batchSize) return;
     this.means.push(this.sum / this.count);
     this.endsUs.push(atUs);
     this.sum = 0;
     this.count = 0;
-    if (this.means.length === MAX_BATCHES) this.halve();
+    if (this.means.length === MAX_BATCHES) this.mergeBatches();
   }
 
-  private halve(): void {
+  private mergeBatches(): void {
     const { means, endsUs } = this;
     this.means = Array.from({ length: means.length / 2 }, (_, i) => (means[2 * i]! + means[2 * i + 1]!) / 2);
     this.endsUs = this.means.map((_, i) => endsUs[2 * i + 1]!);
-    this.size *= 2;
+    this.batchSize *= 2;
   }
 
   /**
-   * The end of the part to cut.
+   * Finds the initial part to discard. If the rest is not steady, that is the first half.
    *
-   * @returns `cut`, the number of observations in it; half of all if the rest is not steady
+   * @returns `cut`, the number of observations to discard, and `endUs`, the time of the last of them
    */
   find(): { readonly cut: number; readonly endUs: number | undefined; readonly isSteady: boolean } {
-    const { means, endsUs, size } = this;
+    const { means, endsUs, batchSize } = this;
     const half = Math.floor(means.length / 2);
     let best = half;
-    let leastError = Number.POSITIVE_INFINITY;
+    let minError = Number.POSITIVE_INFINITY;
     let mean = 0;
     let squares = 0;
     // Welford's algorithm, backwards: the mean and the squared deviations of the batches from `first` on.
@@ -99,17 +104,17 @@ export class SteadyState {
       mean += distance / keptBatches;
       squares += distance * (means[first]! - mean);
       const error = squares / (keptBatches * keptBatches);
-      if (first > half || error > leastError) continue;
-      leastError = error;
+      if (first > half || error > minError) continue;
+      minError = error;
       best = first;
     }
     const isSteady = best < half && !drifts(means.slice(best));
     if (!isSteady) best = half;
-    return { cut: best * size, endUs: endsUs[best - 1], isSteady };
+    return { cut: best * batchSize, endUs: endsUs[best - 1], isSteady };
   }
 }
 
-/** Parts of each half that are compared; so long that what happens in one hardly depends on the one before. */
+/** Each half is averaged in this many parts for the t-test. Few, long parts are nearly independent of each other. */
 const PARTS = 5;
 const SIGNIFICANCE_LEVEL = 0.01;
 

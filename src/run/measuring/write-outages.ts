@@ -1,19 +1,23 @@
+/*
+ * Finds *write outages*, whose total length is the metric `no_writes`, in simulated and real clusters
+ * (docs/reference/conclusions.md).
+ *
+ * A *gap* is the time between two successful writes. A request is *held up* if it fails or takes at least 0.2 s. An outage is the
+ * part of a gap in which requests were held up. It must last 0.2 s if a leader was elected, a member came back or ten requests
+ * failed in the gap, and otherwise 1 s more than the *usual latency*, the longest that requests take while the cluster works. A
+ * request is *overtaken* if one that was sent later succeeds first. A *blind spot* is a pause between writes that could hide an
+ * outage.
+ */
+
 import { min, pairs } from 'd3-array';
 import { LatencySampler, type SeenRequest, type UsualLatency } from './usual-latency.js';
-
-/*
- * The definition of `no_writes`, for runs, drills and real clusters: see docs/reference/conclusions.md.
- *
- * Time without writes is the part of a gap between two successful writes in which requests were waiting or failing. It counts from 0.2 s on
- * if a leader was elected, a member came back or ten requests failed in the gap, and otherwise from 1 s more than the usual latency.
- */
 
 export interface Span {
   readonly fromUs: number;
   readonly endUs: number;
 }
 
-/** What has disturbed a cluster. It may grow during a run. */
+/** The faults and elections of a run. The lists may grow while it runs. */
 export interface Disturbances {
   /** When the first fault was injected; undefined until then. */
   readonly injectionUs: number | undefined;
@@ -24,15 +28,15 @@ export interface Disturbances {
   readonly resumedUs: readonly number[];
 }
 
-interface Ending {
+interface RunEnd {
   readonly endUs: number;
   /** Whether the run is known to end without a working leader. */
   readonly isLeaderless?: boolean | undefined;
-  /** From a run without the faults. It is asked only if too few requests precede the first fault. */
+  /** The usual latency in a run without the faults. It is called only if too few requests precede the first fault. */
   readonly usualWithoutFaults: () => UsualLatency;
 }
 
-type Circumstances = Disturbances & Ending;
+type Circumstances = Disturbances & RunEnd;
 
 export interface Outage extends Span {
   /** Set if no write has succeeded since. */
@@ -42,7 +46,7 @@ export interface Outage extends Span {
 export interface Outages {
   /** In chronological order. */
   readonly spans: readonly Outage[];
-  /** Whether one had begun and not ended when the run did. It may be too young to be among the spans. */
+  /** Whether an outage was still going on when the run ended. It may be too short so far to be among the spans. */
   readonly isOpen: boolean;
   /** Whether nobody tried to write around a fault, so that an outage may have gone unseen. */
   readonly isThin: boolean;
@@ -50,31 +54,31 @@ export interface Outages {
 
 /** Minimum duration of an outage, µs. */
 export const MIN_OUTAGE_US = 200_000;
-/** A wait is an outage from `moreUs` above the usual latency, and in any case from `mostUs`, which is etcd's own timeout. */
-const SLOWNESS_LIMITS = { moreUs: 1_000_000, mostUs: 5_000_000 };
+/** A wait is an outage from `marginUs` above the usual latency, and in any case from `maxUs`, which is etcd's own timeout. */
+const SLOWNESS_LIMITS = { marginUs: 1_000_000, maxUs: 5_000_000 };
 /** An outage can hide in a pause between requests that is longer than this, or than half of this right after a fault. */
 const BLIND_SPOT_US = 5_000_000;
-/** So many requests in a row are no accident of the balancer. */
+/** This many requests are evidence about the whole cluster, and not just about the members that the balancer happened to pick. */
 const MANY_REQUESTS = 10;
 
 interface Gap extends Span {
-  /** The latest sending of a request that has succeeded before it. Earlier ones have been overtaken. */
+  /** The latest send time among the requests that succeeded before the gap. Requests that were sent earlier have been overtaken. */
   readonly overtakenUs: number;
 }
 
 /** The gaps between the successes of some requests. It keeps only long gaps and requests that were held up, so it needs little memory. */
 class Gaps {
-  /** Of the requests that succeeded before the first fault. */
+  /** The number and the maximum latency of the requests that ended without an error before the first fault. */
   readonly before = { count: 0, slowestUs: 0 };
   /** How long the last successful request took. */
   lastTookUs = 0;
   private readonly closed: Gap[] = [];
   private readonly held: SeenRequest[] = [];
-  private successUs: number;
+  private lastSuccessUs: number;
   private overtakenUs = Number.NEGATIVE_INFINITY;
 
   constructor(fromUs: number) {
-    this.successUs = fromUs;
+    this.lastSuccessUs = fromUs;
   }
 
   add(request: SeenRequest, isBeforeFaults: boolean): void {
@@ -85,8 +89,8 @@ class Gaps {
       this.before.slowestUs = Math.max(this.before.slowestUs, endedUs - sentUs);
     }
     if (outcome !== 'succeeded') return;
-    if (endedUs - this.successUs >= MIN_OUTAGE_US) this.closed.push(this.gapUntil(endedUs));
-    this.successUs = endedUs;
+    if (endedUs - this.lastSuccessUs >= MIN_OUTAGE_US) this.closed.push(this.gapUntil(endedUs));
+    this.lastSuccessUs = endedUs;
     this.lastTookUs = endedUs - sentUs;
     this.overtakenUs = Math.max(this.overtakenUs, sentUs);
   }
@@ -96,7 +100,7 @@ class Gaps {
     const all = this.held.toSorted((a, b) => a.sentUs - b.sentUs);
     let first = 0;
     return [...this.closed, this.gapUntil(endUs)].map((gap) => {
-      // What was already overdue at the last success is no sign of this gap.
+      // Skip the requests that were already overtaken or overdue when the gap began: something else held them up.
       const sinceUs = Math.max(gap.overtakenUs, gap.fromUs - usualUs - MIN_OUTAGE_US);
       while (first < all.length && all[first]!.sentUs < sinceUs) first++;
       const held: SeenRequest[] = [];
@@ -108,7 +112,7 @@ class Gaps {
   }
 
   private gapUntil(endUs: number): Gap {
-    return { fromUs: this.successUs, endUs, overtakenUs: this.overtakenUs };
+    return { fromUs: this.lastSuccessUs, endUs, overtakenUs: this.overtakenUs };
   }
 }
 
@@ -140,21 +144,26 @@ export class WriteOutages {
     this.requests.add(request, isBeforeFaults);
   }
 
-  found(ending: Ending): Outages {
+  /** The outages among all requests that have been added. */
+  found(ending: RunEnd): Outages {
     const run = { ...this.disturbances, ...ending };
     const { endUs, injectionUs = Number.POSITIVE_INFINITY, isLeaderless = false } = run;
     const hasFaults = injectionUs <= endUs;
     const usual = this.beforeFaults.usual();
+
+    // Search the gaps between successful writes, and the gaps between successful requests of any kind.
     const [writes, requests] = (['writes', 'requests'] as const).map((scope) => {
       const [own, usualUs] = [this[scope], usual[scope]];
       const { count, slowestUs } = own.before;
-      const isTooLong = (us: number): boolean =>
-        us >= SLOWNESS_LIMITS.mostUs ||
-        (us >= usualUs + SLOWNESS_LIMITS.moreUs &&
-          (count >= MANY_REQUESTS || !hasFaults || us >= run.usualWithoutFaults()[scope] + SLOWNESS_LIMITS.moreUs));
+      const isTooLong = (us: number): boolean => {
+        if (us >= SLOWNESS_LIMITS.maxUs) return true;
+        const exceeds = (latencyUs: number): boolean => us >= latencyUs + SLOWNESS_LIMITS.marginUs;
+        const isUsualReliable = count >= MANY_REQUESTS || !hasFaults;
+        return exceeds(usualUs) && (isUsualReliable || exceeds(run.usualWithoutFaults()[scope]));
+      };
       const gaps = own.until({ endUs, usualUs });
       const outages = gaps.map((gap) => outagesIn(gap, run, isTooLong));
-      // A slow cluster ends every run with requests that wait. Those are no beginning of an outage.
+      // A slow cluster always has requests in flight at the end. Only a failure or an unusually long wait shows a new outage.
       const stalledUs = Math.max(slowestUs, 2 * own.lastTookUs) + MIN_OUTAGE_US;
       const isStalled = ({ outcome, sentUs }: SeenRequest): boolean =>
         outcome === 'failed' || endUs - sentUs >= stalledUs;
@@ -164,8 +173,9 @@ export class WriteOutages {
         isOpen: outages.at(-1)!.length > 0 || (hasFaults && gaps.at(-1)!.held.some(isStalled)),
       };
     });
-    // What was in flight when the fault came had not been held up until then.
-    const spans = joined([...writes!.spans, ...requests!.spans], 0).map((span) =>
+    // Merge both results. An outage that seems to begin just before the first fault begins with it: until then, its requests were
+    // merely in flight.
+    const spans = joinSpans([...writes!.spans, ...requests!.spans], 0).map((span) =>
       injectionUs > span.fromUs && injectionUs < span.fromUs + MIN_OUTAGE_US ? { ...span, fromUs: injectionUs } : span,
     );
     const isOpen = writes!.isOpen || requests!.isOpen || (hasFaults && isLeaderless);
@@ -181,12 +191,13 @@ export class WriteOutages {
 /** The parts of a gap between successes that count as outages, by the definition at the top of this file. */
 function outagesIn(gap: HeldGap, run: Circumstances, isTooLong: (us: number) => boolean): readonly Span[] {
   const { held, endUs } = gap;
-  // Requests that have waited for the same thing are not all answered at once.
+  // The requests that an outage held up are not all answered at once, so they may end a little after the gap.
   const latestUs = endUs + MIN_OUTAGE_US;
   const sinceUs = Math.max(gap.fromUs, held[0]?.sentUs ?? endUs);
   const elections = run.electedUs.filter((atUs) => atUs > sinceUs && atUs <= endUs);
   const recoveryEventsUs = [...elections, ...run.resumedUs.filter((atUs) => atUs > sinceUs && atUs <= latestUs)];
-  // A request that a later one overtakes shows only that its own member hangs, unless there was no leader or many had that fate.
+  // Find when each request waited. A request that ends well after the gap shows only that its own member hangs, so it counts only
+  // until the last election. Without an election, it marks just its send time, and only if many requests were held up.
   const waits = held.flatMap(({ sentUs, endedUs }) => {
     if (endedUs <= latestUs) return { fromUs: sentUs, endUs: endedUs };
     const untilUs = Math.max(sentUs, ...elections);
@@ -194,7 +205,9 @@ function outagesIn(gap: HeldGap, run: Circumstances, isTooLong: (us: number) => 
   });
   const failures = held.filter(({ outcome, endedUs }) => outcome === 'failed' && endedUs <= latestUs).length;
   if (endUs === run.endUs && run.isLeaderless) recoveryEventsUs.push(endUs);
-  return joined(waits, BLIND_SPOT_US).flatMap((wait) => {
+
+  // Join nearby waits, extend each to the recovery events that follow it, and keep the spans that qualify as outages.
+  return joinSpans(waits, BLIND_SPOT_US).flatMap((wait) => {
     const own = recoveryEventsUs.filter((atUs) => atUs > wait.fromUs && atUs <= wait.endUs + BLIND_SPOT_US);
     const lastUs = Math.max(wait.endUs, ...own);
     const span = { fromUs: Math.max(wait.fromUs, gap.fromUs), endUs: lastUs > endUs - MIN_OUTAGE_US ? endUs : lastUs };
@@ -208,7 +221,7 @@ function hasBlindSpot(gap: HeldGap, outages: readonly Span[], { stoppedUs }: Cir
   const firstUs = min(stoppedUs, (atUs) => (atUs >= gap.fromUs && atUs < gap.endUs ? atUs : undefined));
   if (firstUs === undefined) return false;
   const waits = gap.held.map(({ sentUs, endedUs }) => ({ fromUs: sentUs, endUs: endedUs }));
-  const busy = joined(
+  const busy = joinSpans(
     [{ fromUs: 0, endUs: gap.fromUs }, ...waits, ...outages, { fromUs: gap.endUs, endUs: Number.POSITIVE_INFINITY }],
     0,
   );
@@ -220,7 +233,7 @@ function hasBlindSpot(gap: HeldGap, outages: readonly Span[], { stoppedUs }: Cir
 }
 
 /** Joins the spans that are less than `apartUs` apart. @returns in chronological order */
-function joined(spans: readonly Span[], apartUs: number): readonly Span[] {
+function joinSpans(spans: readonly Span[], apartUs: number): readonly Span[] {
   const all: { fromUs: number; endUs: number }[] = [];
   for (const { fromUs, endUs } of spans.toSorted((a, b) => a.fromUs - b.fromUs)) {
     const last = all.at(-1);

@@ -27,7 +27,7 @@ export class AcknowledgedWrites {
     this.members = members;
   }
 
-  /** How many keys it remembers. */
+  /** The number of keys whose last write is remembered. */
   get keys(): number {
     return this.revisionByKey.size;
   }

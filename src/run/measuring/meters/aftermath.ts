@@ -1,3 +1,8 @@
+/*
+ * Measures the `after_fault_*` metrics, which describe the time after the last fault of a run: how long the election took, when
+ * the first request succeeded again, and how many requests failed. Each new fault starts the measurement again.
+ */
+
 import type { Operation } from '../../../model/client/index.js';
 import type { RoleEvent } from '../../../model/etcd/index.js';
 import type { Stopwatch } from '../../../model/workload/stopwatch.js';
@@ -5,22 +10,23 @@ import { Quorum } from '../availability.js';
 import type { EndListener } from '../unanswered.js';
 import type { MeasuredRun, Meter, MeterResult } from './meter.js';
 
+/** When the last fault was injected, and the highest term at that time. */
 interface Injected {
   readonly timeUs: number;
   readonly term: number;
 }
 
-/**
- * Measures what follows the last fault: the election, and the operations that begin after the fault.
- *
- * See `metrics.json` for the metrics. `terms_to_leader` exceeds 1 after a split vote, or if a voter still trusts the old leader.
- */
 class Aftermath implements Meter {
   private readonly run: MeasuredRun;
   private injection: Injected | undefined = undefined;
   private readonly quorum: Quorum;
-  /** Each reports itself when the run ends: as a lower bound if it is still running, and not at all after `reset`. */
+  /**
+   * The times from the fault until the first campaign, until a new leader, until all running members know that leader, and until
+   * the first successful request. A stopwatch reports its metric when the run ends: as a lower bound if it is still running, and
+   * not at all after `reset`.
+   */
   private readonly times: Readonly<Record<'candidate' | 'leader' | 'known' | 'success', Stopwatch>>;
+  /** Terms from the fault to the new leader. It exceeds 1 after a split vote, or if a voter still trusts the old leader. */
   private termsToLeader: number | undefined = undefined;
   private readonly operations = { succeeded: 0, failed: 0 };
   private stepDowns = 0;
@@ -71,7 +77,7 @@ class Aftermath implements Meter {
     if (isAfterFault && outcome.kind !== 'error') this.times.success.stop();
   }
 
-  /** Counts the same requests as the workload's `operations` and `errors`, of which these counts are a part. */
+  /** Counts the workload's requests to etcd that began after the fault. The counter `unanswered` marks every request to etcd. */
   readonly requestEnded: EndListener = ({ counter }, sinceUs, hasSucceeded) => {
     if (this.injection === undefined || sinceUs < this.injection.timeUs || counter !== 'unanswered') return;
     if (hasSucceeded) this.operations.succeeded++;
@@ -85,6 +91,7 @@ class Aftermath implements Meter {
     const { success, ...election } = this.times;
     if (this.termsToLeader !== undefined) record('after_fault_terms_to_leader', 'count', this.termsToLeader);
     else if (!this.quorum.isLost(this.run)) {
+      // The old leader still has its quorum, so no election is pending.
       for (const time of Object.values(election)) if (time.isRunning) time.reset();
     }
     record('after_fault_step_downs', 'count', this.stepDowns);
@@ -92,6 +99,8 @@ class Aftermath implements Meter {
     const { failed } = this.operations;
     const open = unanswered.filter(({ kind, sinceUs }) => kind.counter === 'unanswered' && sinceUs >= injection.timeUs);
     record('after_fault_errors', 'count', failed, { withUnanswered: failed + open.length });
+
+    // If no request failed or is waiting, nobody has tried, so there is no time to report.
     if (success.isRunning && failed + inFlight.length === 0) success.reset();
   }
 
@@ -102,5 +111,4 @@ class Aftermath implements Meter {
   }
 }
 
-/** What follows the last fault. */
 export const aftermath = (run: MeasuredRun): Meter => new Aftermath(run);

@@ -2,7 +2,7 @@ import { sum } from 'd3-array';
 import type { Cluster } from '../../cluster.js';
 import { sinceStart } from './meter.js';
 
-/** The CPU time of members and clients. */
+/** Reports the CPU time that each member, and all clients together, have used from the start of the measurement to its end. */
 export const cpuUse = sinceStart(busyUs, ({ record }, before, now) => {
   for (const [name, us] of now) record(`cpu_${name}`, 's', (us - before.get(name)!) / 1e6);
 });

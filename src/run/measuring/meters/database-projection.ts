@@ -1,3 +1,11 @@
+/*
+ * Extrapolates the size of an etcd database beyond the end of a run, to find when it reaches its quota:
+ *
+ *     in use(t) = live data at the start + new keys(t) + history(t) - history freed by the latest compaction before t
+ *
+ * *History* is the outdated versions of keys. Live keys stay, so with regular compactions the size is a sawtooth.
+ */
+
 import { exp } from '../../../engine/index.js';
 import type { CompactionSchedule } from '../../../model/etcd/auto-compaction.js';
 
@@ -5,35 +13,32 @@ import type { CompactionSchedule } from '../../../model/etcd/auto-compaction.js'
 export interface DatabaseTrend {
   readonly atUs: number;
   readonly inUseBytes: number;
-  /** The part of it that a compaction would free. */
+  /** The part of `inUseBytes` that a compaction would free. */
   readonly outdatedBytes: number;
-  /** All writes. */
+  /** The rate at which writes add bytes. */
   readonly bytesPerUs: number;
-  /** The part of them that creates keys. */
-  readonly createdPerUs: number;
+  /** The part of `bytesPerUs` that creates new keys. */
+  readonly createdBytesPerUs: number;
   /** The total size of the permanent keys that the workload has yet to create. May be infinite. */
   readonly missingKeysBytes: number;
-  /** Share of the creating writes that cease when their keys exist; the others become updates. */
+  /** The share of the key-creating writes that write nothing if their key exists. The other writes then become updates. */
   readonly ceasingRatio: number;
   readonly compactions: readonly CompactionSchedule[];
 }
 
-/** The steps of the search are at least this share of the time so far, so that a size just below the quota does not hold it up. */
+/**
+ * Each step of the search is at least this share of the time so far. Otherwise a size just below the target would stall the
+ * search.
+ */
 const MIN_STEP_RATIO = 0.001;
 
-/**
- * When a database reaches a size.
- *
- * Keys stay, and all else that is written is history, which compactions free. With them, the size is a sawtooth.
- *
- * @returns undefined if not before `untilUs`
- */
+/** The time at which the size in use reaches `bytes`, µs; undefined if that is not before `untilUs`. */
 export function timeOfSize(
   trend: DatabaseTrend,
   { bytes, untilUs }: { readonly bytes: number; readonly untilUs: number },
 ): number | undefined {
   for (let us = trend.atUs; us < untilUs; ) {
-    // It cannot grow faster than it is written.
+    // The database cannot grow faster than it is written, so the search can skip ahead by this time.
     const soonestUs = (bytes - inUseAt(trend, us)) / trend.bytesPerUs;
     const stepUs = MIN_STEP_RATIO * us;
     if (soonestUs <= 0) return us;
@@ -53,17 +58,20 @@ function inUseAt(trend: DatabaseTrend, us: number): number {
   return keptBytes + historyBytesAt(trend, us) - freedBytes;
 }
 
-/** Keys are drawn at random, so new ones become ever rarer. */
-function newKeyBytesAt({ atUs, createdPerUs, missingKeysBytes }: DatabaseTrend, us: number): number {
-  const bytes = createdPerUs * (us - atUs);
+/**
+ * The size of the keys that are created from `atUs` to `us`. Writes draw their keys at random, so new keys become ever rarer:
+ * writing b bytes while m bytes of keys are missing creates m * (1 - e^(-b / m)) bytes.
+ */
+function newKeyBytesAt({ atUs, createdBytesPerUs, missingKeysBytes }: DatabaseTrend, us: number): number {
+  const bytes = createdBytesPerUs * (us - atUs);
   if (bytes <= 0 || missingKeysBytes <= 0) return 0;
   return Number.isFinite(missingKeysBytes) ? missingKeysBytes * (1 - exp(-bytes / missingKeysBytes)) : bytes;
 }
 
-/** The outdated versions that were written up to a time, which may lie before the trend's own. */
+/** The size of the history at the time `us`, without further compactions. `us` may be earlier than `trend.atUs`. */
 function historyBytesAt(trend: DatabaseTrend, us: number): number {
-  const { atUs, outdatedBytes, bytesPerUs, createdPerUs, ceasingRatio } = trend;
-  const updatedBytes = (bytesPerUs - createdPerUs) * (us - atUs);
-  const rewrittenBytes = (1 - ceasingRatio) * (createdPerUs * (us - atUs) - newKeyBytesAt(trend, us));
+  const { atUs, outdatedBytes, bytesPerUs, createdBytesPerUs, ceasingRatio } = trend;
+  const updatedBytes = (bytesPerUs - createdBytesPerUs) * (us - atUs);
+  const rewrittenBytes = (1 - ceasingRatio) * (createdBytesPerUs * (us - atUs) - newKeyBytesAt(trend, us));
   return Math.max(outdatedBytes + updatedBytes + rewrittenBytes, 0);
 }

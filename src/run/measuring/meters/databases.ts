@@ -3,11 +3,15 @@ import { sinceStart } from './meter.js';
 
 /** bbolt lets a file grow by this much at once. Smaller databases are not reported. */
 const SMALL_BYTES = 16 * 2 ** 20;
-/** What an idle member with such a database needs. */
+/** The memory that an idle member with a database of `SMALL_BYTES` needs. */
 const SMALL_MEMORY_BYTES = 50e6 + SMALL_BYTES;
 const HOUR_US = 3600e6;
 
-/** The size and growth of the members' databases, and their memory, unless all are small. */
+/**
+ * Reports the size and growth of the members' databases, and their memory, unless all are small. The first function takes a
+ * reading at the start and at the end of the measurement. A member's `incarnations` has the metrics of each process that it has
+ * run.
+ */
 export const databases = sinceStart(
   ({ simulator, members }) => {
     for (const member of members) member.measure();

@@ -22,20 +22,21 @@ export function emptyReads({ scenario, existingKeys, observations }: MeasuredRun
   const areDeclared = existingKeys.length > 0;
   if (!areDeclared && !drawsLargeValues(scenario)) return {};
 
+  // Count reads per key prefix. A declared prefix is dropped if a fault or a request deletes keys in it.
   const prefixes = new Set(areDeclared ? existingKeys.map(({ prefix }) => prefix) : [KEY_PREFIX]);
   let tallies = [...prefixes].map((prefix) => ({ prefix, reads: 0, empty: 0 }));
-  const excuse = (deleted: string): void => {
+  const ignoreDeletedPrefix = (deleted: string): void => {
     if (areDeclared)
       tallies = tallies.filter(({ prefix }) => !deleted.startsWith(prefix) && !prefix.startsWith(deleted));
   };
   for (const { action, options } of scenario.faults) {
-    if (action === deleteKeys.name) excuse(optionValues(deleteKeys.options!, options).prefix);
+    if (action === deleteKeys.name) ignoreDeletedPrefix(optionValues(deleteKeys.options!, options).prefix);
   }
 
   observations.subscribe('clients', (event) => {
     if (event.kind !== 'operation-ended') return;
     const { request, outcome } = event.operation;
-    for (const key of deletedKeys(request)) excuse(key);
+    for (const key of deletedKeys(request)) ignoreDeletedPrefix(key);
     if (request.kind !== 'range' || outcome.kind !== 'range') return;
     const tally = tallies.find(({ prefix }) => request.key.startsWith(prefix));
     if (tally === undefined) return;

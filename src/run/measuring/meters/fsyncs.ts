@@ -40,7 +40,7 @@ function readingOf({ name, metrics, incarnations }: Member) {
   };
 }
 
-/** By bucket, not cumulative. */
+/** A histogram's count per bucket, not cumulative, summed over all processes of a member. */
 function countsOf(incarnations: Member['incarnations'], histogram: Histogram): readonly number[] {
   const all = incarnations.map((metrics) => metrics[histogram].counts);
   return (all[0] ?? []).map((_, bucket) => sum(all, (counts) => counts[bucket]!));

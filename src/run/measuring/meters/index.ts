@@ -22,7 +22,7 @@ import { traffic } from './traffic.js';
 
 export type { MeasuredRun, Meter, MeterResult } from './meter.js';
 
-/** Everything that is measured in every run. Each makes a meter for one run. */
+/** The meters of every run. A *meter* observes one run and reports a group of metrics; each function here makes one. */
 export const meters: readonly ((run: MeasuredRun) => Meter)[] = [
   times,
   leaderChanges,

@@ -1,3 +1,13 @@
+/*
+ * Answers "can the cluster go on like this?" for an endless workload, by extending three trends beyond the end of the run:
+ * - `time_to_quota`: when the database reaches its quota, if that is within a day;
+ * - `time_to_no_credits`: when a cloud volume runs out of burst credits, if that is within a day;
+ * - `backlog_growth` and `pod_backlog_growth`: how fast latency grows because a queue builds up.
+ *
+ * The meter takes *readings* of the cluster at regular intervals. Trends come from a *steady* part of the run: one without a
+ * temporary fault, maintenance or a burst of load.
+ */
+
 import { greatest, max, min, pairs, range, sum } from 'd3-array';
 import { autoCompactionSchedule, type CompactionSchedule } from '../../../model/etcd/auto-compaction.js';
 import type { DatabaseWrites } from '../../../model/etcd/database/database-file.js';
@@ -11,37 +21,41 @@ import type { MeasuredRun, Meter, MeterResult } from './meter.js';
 
 const DAY_US = 86_400e6;
 /** When there are too many readings, every other one is dropped, and the interval doubles. */
-const READINGS = { firstIntervalUs: 200_000, most: 128 };
+const READINGS = { firstIntervalUs: 200_000, maxCount: 128 };
 /** A shorter part of a run shows no trend. */
 const MIN_TREND_US = 1_500_000;
 
 interface MemberReading {
+  /**
+   * Totals so far: key `versions`, their `bytes`, the `createdBytes` of new keys among them, and their `fileBytes` in bbolt's
+   * pages.
+   */
   readonly written: DatabaseWrites;
   readonly inUseBytes: number;
   readonly isCompacting: boolean;
   /** Revisions since the last compaction; undefined before the first. */
   readonly revisionsKept: number | undefined;
   readonly revision: number;
+  /** The burst credits of the member's volume; undefined for a disk without credits. */
   readonly credits: number | undefined;
 }
 
 interface Reading {
   readonly atUs: number;
   readonly members: readonly MemberReading[];
+  /** The count and the sum of the samples of each latency so far, by metric. */
   readonly durations: ReadonlyMap<string, DurationTotal>;
 }
 
-/** What a run has shown. */
 interface RunReadings {
   /** When the workload began. */
   readonly start: Reading;
   /** From the end of the warm-up to the end of the run. */
   readonly all: readonly Reading[];
-  /** Those of them that the trends are taken from. */
+  /** The readings of the steady part that the trends are taken from. */
   readonly steady: readonly Reading[];
 }
 
-/** Whether the cluster can go on like this: projects the trends of an open-ended workload beyond the end of the run. */
 export function projections(run: MeasuredRun): Meter {
   if (!isOpenEnded(run.scenario)) return {};
   let wasFull = false;
@@ -52,7 +66,7 @@ export function projections(run: MeasuredRun): Meter {
   let readings: Reading[] = [];
   let intervalUs = READINGS.firstIntervalUs;
   const sample = (): void => {
-    if (readings.push(read(run)) > READINGS.most) {
+    if (readings.push(read(run)) > READINGS.maxCount) {
       readings = readings.filter((_, i) => i % 2 === 0);
       intervalUs *= 2;
     }
@@ -90,26 +104,26 @@ function read({ cluster, measurements }: MeasuredRun): Reading {
   return { atUs: cluster.simulator.nowUs, members, durations: measurements.durations() };
 }
 
-/** The readings of the last steady part of the run, unless that is much shorter than another. Empty if all are too short. */
+/** The readings of the last steady part that is at least half as long as the longest. Empty if all parts are too short. */
 function steadyReadings({ load }: MeasuredRun, all: readonly Reading[]): readonly Reading[] {
   const parts = load
     .steadyParts({ fromUs: all[0]!.atUs, toUs: all.at(-1)!.atUs })
     .map(({ fromUs, toUs }) => all.filter(({ atUs }) => atUs >= fromUs && atUs <= toUs));
-  const leastUs = Math.max((max(parts, lengthOf) ?? 0) / 2, MIN_TREND_US);
-  return parts.findLast((part) => lengthOf(part) >= leastUs) ?? [];
+  const minUs = Math.max((max(parts, lengthOf) ?? 0) / 2, MIN_TREND_US);
+  return parts.findLast((part) => lengthOf(part) >= minUs) ?? [];
 }
 
 function lengthOf(readings: readonly Reading[]): number {
   return readings.length === 0 ? 0 : readings.at(-1)!.atUs - readings[0]!.atUs;
 }
 
-/** Fewer versions give no rate. */
+/** The minimum number of key versions that a member must have written for its write rate to be estimated. */
 const MIN_VERSIONS = 5;
 
 function reportQuota(run: MeasuredRun, runReadings: RunReadings, { record }: MeterResult): void {
   const { members } = run.cluster;
   const [first, last] = [runReadings.steady[0]!, runReadings.steady.at(-1)!];
-  // The member that was furthest ahead writes what the clients send, and has nothing to catch up with.
+  // Use the member with the highest revisions. A member that is catching up would write faster than the clients do.
   const running = range(members.length).filter((i) => members[i]!.up && last.members[i]!.revision > 0);
   const index = greatest(running, (i) => first.members[i]!.revision + last.members[i]!.revision);
   const trend = index === undefined ? undefined : trendOf(run, runReadings, index);
@@ -127,7 +141,7 @@ function reportQuota(run: MeasuredRun, runReadings: RunReadings, { record }: Met
 /** What a key takes in the database besides its value, roughly. */
 const KEY_BYTES = 80;
 
-/** @returns undefined if the member has written next to nothing */
+/** The size and growth rates of the database of member `index`; undefined if that member has written next to nothing. */
 function trendOf(run: MeasuredRun, { start, all, steady }: RunReadings, index: number): DatabaseTrend | undefined {
   const memberIn = ({ members }: Reading): MemberReading => members[index]!;
   const [first, last] = [memberIn(steady[0]!), memberIn(steady.at(-1)!)];
@@ -137,9 +151,11 @@ function trendOf(run: MeasuredRun, { start, all, steady }: RunReadings, index: n
   const revisions = last.revision - first.revision;
   const fileBytesPerByte = added('fileBytes') / added('bytes');
 
-  // During a compaction, the size in use is on its way down.
+  // Extrapolate from the last reading outside a compaction, during which the size in use is still falling.
   const base = all.findLast((reading) => !memberIn(reading).isCompacting) ?? all.at(-1)!;
   const { inUseBytes, revisionsKept, written } = memberIn(base);
+
+  // Estimate the size of all keys that the workload's request streams can create, and how much of that exists already.
   const writers = demandOf(run.scenario).streams.filter(({ writes = 0 }) => writes > 0);
   const keysBytes = sum(writers, ({ keys = 0, valueBytes = 0 }) => keys * (valueBytes + KEY_BYTES));
   const createdBytes = Math.min(written.createdBytes - memberIn(start).written.createdBytes, keysBytes);
@@ -155,8 +171,9 @@ function trendOf(run: MeasuredRun, { start, all, steady }: RunReadings, index: n
     inUseBytes,
     outdatedBytes: Math.min(outdatedBytes, inUseBytes),
     bytesPerUs: added('fileBytes') / steadyUs,
-    createdPerUs: (fileBytesPerByte * added('createdBytes')) / steadyUs,
+    createdBytesPerUs: (fileBytesPerByte * added('createdBytes')) / steadyUs,
     missingKeysBytes: fileBytesPerByte * (keysBytes - createdBytes),
+    // `creatingRatio` is the share of a stream's writes that only create keys. Those writes cease once all keys exist.
     ceasingRatio: max(writers, ({ creatingRatio }) => creatingRatio) ?? 0,
     compactions: [
       ...(run.load.compactions ? [run.load.compactions] : []),
@@ -166,11 +183,13 @@ function trendOf(run: MeasuredRun, { start, all, steady }: RunReadings, index: n
   };
 }
 
+/** The size of the outdated versions that the database contains before the run begins. */
 function prefilledHistoryBytes({ cluster: { prefill } }: ResolvedScenario): number {
   if (!prefill?.history) return 0;
   return (prefill.sizeBytes * (1 - prefill.freeRatio) * prefill.history) / (prefill.keys + prefill.history);
 }
 
+/** The schedules of the scenario's repeating `compact` faults, which keep no history. */
 function operatorCompactions({ faults }: ResolvedScenario, startUs: number): readonly CompactionSchedule[] {
   return faults
     .filter(({ action, everyUs }) => action === compact.name && everyUs > 0)
@@ -182,6 +201,8 @@ const CREDIT_NOISE = 20;
 
 function reportCredits({ start, all, steady }: RunReadings, { record }: MeterResult): void {
   const end = all.at(-1)!;
+
+  // For each member: when its credits ran out, or when they will at the steady rate of spending.
   const timesUs = start.members.map(({ credits: initial = 0 }, i) => {
     const creditsAt = ({ members }: Reading): number => members[i]!.credits!;
     if (initial <= CREDIT_NOISE) return undefined;
@@ -194,12 +215,14 @@ function reportCredits({ start, all, steady }: RunReadings, { record }: MeterRes
 }
 
 /**
- * In a queue that grows, latency grows in a straight line. After a stall it falls, and requests that hang do not change it.
+ * When latency shows a backlog. In a growing queue, latency rises linearly. After a stall it falls, and requests that hang do not
+ * change it.
  *
- * So the mean latency has to rise from each window to the next by a share of the average step, to at least `leastUs`, and by `leastFactor`
- * altogether.
+ * The steady part is cut into `windows`, each of which needs `minSamples`. The mean latency has to rise from each window to the
+ * next by `minStepRatio` of the average step. It has to reach `minUs`, and `minFactor` times its first value, with a slope of
+ * `minGrowth`.
  */
-const BACKLOG = { windows: 5, fewest: 5, leastStepRatio: 0.25, leastUs: 100_000, leastFactor: 1.5, leastGrowth: 0.01 };
+const BACKLOG = { windows: 5, minSamples: 5, minStepRatio: 0.25, minUs: 100_000, minFactor: 1.5, minGrowth: 0.01 };
 
 function reportBacklogs({ steady }: RunReadings, { record }: MeterResult): void {
   if (steady.length <= BACKLOG.windows) return;
@@ -211,19 +234,23 @@ function reportBacklogs({ steady }: RunReadings, { record }: MeterResult): void 
   if (podGrowth !== undefined) record('pod_backlog_growth', 'ratio', podGrowth);
 }
 
-/** @returns seconds of latency per second; undefined unless it grows steadily */
+/**
+ * The slope of a latency, in seconds per second; undefined unless it shows a backlog.
+ *
+ * @param edges the readings at the boundaries of the windows
+ */
 function growthOf(metric: string, edges: readonly Reading[]): number | undefined {
   const windows = pairs(edges).map(([from, to]) => {
     const added = (what: keyof DurationTotal): number =>
       (to.durations.get(metric)?.[what] ?? 0) - (from.durations.get(metric)?.[what] ?? 0);
     return { atUs: (from.atUs + to.atUs) / 2, count: added('count'), meanUs: added('sumUs') / added('count') };
   });
-  if (windows.some(({ count }) => count < BACKLOG.fewest)) return undefined;
+  if (windows.some(({ count }) => count < BACKLOG.minSamples)) return undefined;
   const [first, last] = [windows[0]!, windows.at(-1)!];
   const growth = (last.meanUs - first.meanUs) / (last.atUs - first.atUs);
   const isSteady = pairs(windows).every(
-    ([a, b]) => b.meanUs - a.meanUs >= BACKLOG.leastStepRatio * growth * (b.atUs - a.atUs),
+    ([a, b]) => b.meanUs - a.meanUs >= BACKLOG.minStepRatio * growth * (b.atUs - a.atUs),
   );
-  const isLarge = last.meanUs >= Math.max(BACKLOG.leastUs, BACKLOG.leastFactor * first.meanUs);
-  return isSteady && isLarge && growth >= BACKLOG.leastGrowth ? growth : undefined;
+  const isLarge = last.meanUs >= Math.max(BACKLOG.minUs, BACKLOG.minFactor * first.meanUs);
+  return isSteady && isLarge && growth >= BACKLOG.minGrowth ? growth : undefined;
 }

@@ -4,7 +4,10 @@ import type { MeasuredRun, Meter } from './meter.js';
 
 const INTERVAL_US = 1_000_000;
 
-/** The requests that each member receives per second, over the whole run (figure 6.2 of the thesis). */
+/**
+ * Reports a time series of the requests that each member receives per second, over the whole run. It corresponds to figure 6.2 of
+ * the thesis whose experiment etcdsim reproduces.
+ */
 export function requestRates(run: MeasuredRun): Meter {
   let points: readonly [timeMs: number, count: number][][] = [];
   return {
@@ -29,7 +32,7 @@ export function requestRates(run: MeasuredRun): Meter {
   };
 }
 
-/** Calls that users have sent to a member so far: all except the polls for status, which balancers send. */
+/** The requests that all processes (`incarnations`) of a member have received so far, except the balancers' status polls. */
 function requestsTo({ incarnations }: Member): number {
   return sum(incarnations, ({ received }) => received.total({ without: 'status' }));
 }

@@ -3,10 +3,13 @@ import { leadershipsOf } from '../leaderships.js';
 import type { Probe } from './probe.js';
 
 /**
- * What each disruption does to the leadership. One begins when a fault is injected or a member's process ends, and lasts until the next.
+ * Measures what each *disruption* does to the leadership. A disruption begins when a fault is injected or a member's process
+ * ends, and lasts until the next disruption. The probe subscribes before the run, and returns these lists after it:
  *
- * One value per disruption: `leaderless`, the time without a leader in ms, and `ended`, the leaderships that ended. `unfinished` counts
- * the faults that had not ended with the run, and `steady` is for how long its last leader had led, in ms.
+ * - `leaderless`: for each disruption, the time without a leader, in ms.
+ * - `ended`: for each disruption, how often a leader lost its leadership.
+ * - `unfinished`: one value, the number of faults that had not ended when the run did, or had found no target.
+ * - `steady`: one value, for how long the final leader had led, in ms; 0 if the run ended without a leader.
  */
 export const disruptions: Probe = (observations) => {
   const events: { readonly kind: string; readonly atUs: number }[] = [];

@@ -3,17 +3,22 @@ import type { Probe } from './probe.js';
 
 const LONG_WAIT_US = 1_000_000;
 
-/** A median of fewer requests may be chance. */
+/** The minimum number of successful requests in each quarter of the run for the medians to be reported. */
 const MIN_PER_QUARTER = 20;
 
 /**
- * Whether a cluster keeps its leader and serves its clients while the workload runs. Leadership transfers do not count.
+ * Measures whether a cluster keeps its leader and serves its clients while the workload runs. Leadership transfers do not count.
+ * The probe subscribes before the run, and returns these lists after it. All but `quarters` have one value.
  *
- * One value each: `watched` and `leaderless` in s; `lost`: leaders that stepped down, `noQuorum` of them for lack of a quorum. Of the
- * requests to etcd: `succeeded`, and `errors: *` as in a run; `sentLate` and `endedLate` in the second half of the run; `waiting` at its
- * end, for a second or more. `quarters` is the median latency in each quarter of the run, in ms, or empty if there are too few requests.
+ * - `watched`, `leaderless`: the length of the run, and the time without a leader, in s.
+ * - `lost`, `noQuorum`: how many leaders stepped down or were replaced, and how many of them had lost their quorum.
+ * - `succeeded`, `errors: TEXT`: how many requests to etcd succeeded, and how many failed with each error.
+ * - `sentLate`, `endedLate`: how many requests were sent, and how many ended, in the second half of the run.
+ * - `waiting`: how many requests had been in flight for a second or more at the end.
+ * - `quarters`: the median latency in each quarter of the run, in ms; empty if there are too few requests.
  */
 export const health: Probe = (observations) => {
+  // Track the leadership.
   const losses: { readonly atUs: number; readonly hadQuorum: boolean }[] = [];
   const leaderlessSpans = [{ fromUs: 0, toUs: Number.POSITIVE_INFINITY }];
   let leader: string | undefined;
@@ -22,7 +27,7 @@ export const health: Probe = (observations) => {
     const { atUs, member } = event;
     if (event.kind === 'campaigned') isTransfer = event.cause.kind === 'leader-transfer';
     if (event.kind === 'became-leader') {
-      // A leader that is replaced may hear of it much later.
+      // Count the loss now, since the old leader may step down much later.
       if (leader !== undefined && !isTransfer) losses.push({ atUs, hadQuorum: true });
       leaderlessSpans.at(-1)!.toUs = Math.min(leaderlessSpans.at(-1)!.toUs, atUs);
       leader = member;
@@ -34,6 +39,8 @@ export const health: Probe = (observations) => {
       leaderlessSpans.push({ fromUs: atUs, toUs: Number.POSITIVE_INFINITY });
     }
   });
+
+  // Track the requests, except status polls.
   const ended: { readonly sentUs: number; readonly atUs: number; readonly error: string | undefined }[] = [];
   /** When the open requests were sent, by their ids. */
   const open = new Map<number, number>();
@@ -45,6 +52,8 @@ export const health: Probe = (observations) => {
     open.delete(id);
     ended.push({ sentUs, atUs, error: event.outcome.kind === 'error' ? event.outcome.text : undefined });
   });
+
+  // Summarize, once the run has ended.
   return ({ startUs, endUs }) => {
     const lost = losses.filter(({ atUs }) => atUs >= startUs);
     const clampToRun = (us: number): number => Math.min(Math.max(us, startUs), endUs);

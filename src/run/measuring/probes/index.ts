@@ -1,3 +1,8 @@
+/*
+ * A *probe* collects raw samples from a run that only some commands need, such as the latency of every request. A *job* is one
+ * run as plain data for a worker thread, and its *collector* observes the run and builds the job's result.
+ */
+
 import type { RoleEvent } from '../../../model/etcd/index.js';
 import type { Collector } from '../../jobs/simulate.js';
 import type { MetricValue } from '../../result.js';
@@ -32,10 +37,13 @@ export interface ProbedRun {
   readonly requestRates?: RequestRates;
   readonly latencies?: LatencyCounts;
   readonly outcomes?: Outcomes;
-  /** Set if the run was stopped because it had failed: the metrics of the part that ran. `metrics` has only those that failed. */
+  /** Set if the run was stopped early for failing an assertion: all metrics up to then. `metrics` then has only the failed ones. */
   readonly untilStopped?: ProbedRun['metrics'];
 }
 
+/**
+ * Collects a run's metrics and request rates, and optionally a probe's samples, a latency histogram and time series (`outcomes`).
+ */
 export function metricsCollector(
   probe: ProbeName | undefined,
   { keepsLatencies = false, keepsOutcomes = false } = {},

@@ -4,7 +4,7 @@ import type { Probe } from './probe.js';
 /**
  * How long the callers of reads and writes wait, whatever the workload is: `write` and `read`, in ms.
  *
- * A failed request counts with the time after which its caller knows. Otherwise a cluster that loses its slowest requests would
+ * A failed request counts with the time until its caller got the error. Otherwise a cluster that loses its slowest requests would
  * seem fast.
  */
 export const latencies: Probe = (observations) => {

@@ -4,5 +4,8 @@ import type { RunOutput } from '../../run.js';
 /** Values by name, in the order in which they were observed. Plain data, which is sent between threads. */
 export type ProbeSamples = Readonly<Record<string, readonly number[]>>;
 
-/** Measures something in a run that its result does not have. Subscribes before the run. @returns what was observed, once it is over */
+/**
+ * Collects samples that a run's metrics do not contain, such as the latency of every request. A probe is called before the run,
+ * and subscribes to its events. The function that it returns is called after the run, and gives the samples.
+ */
 export type Probe = (observations: Observations) => (run: Pick<RunOutput, 'startUs' | 'endUs'>) => ProbeSamples;

@@ -7,28 +7,32 @@ const SIGNS_OF_LIFE: ReadonlySet<MessageType> = new Set(['MsgHeartbeat', 'MsgApp
 /** Messages that mark a follower as active for CheckQuorum. */
 const RESPONSES: ReadonlySet<MessageType> = new Set(['MsgHeartbeatResp', 'MsgAppResp']);
 
-/** Only the longest matter. */
+/** How many of the longest silences of each kind are reported. */
 const MAX_SILENCES = 200;
 
 /**
- * How long followers hear nothing from their leader. All in descending order, in ms.
+ * Measures the *silences* between a leader and its followers, which an election timeout has to outlast. After the run, it returns
+ * the longest silences of three kinds, in ms and in descending order:
  *
- * `single`: one follower, which then starts an election unless it has to ask the others first (pre-vote). `majority`: so many at
- * the same time that they can elect somebody else. `quorum`: how long the leader hears from no quorum, and may step down.
- * `watched` is the time in which these occurred, in s.
+ * - `single`: one follower hears nothing from the leader. Without pre-vote, that is enough to start an election.
+ * - `majority`: so many followers hear nothing at the same time that they could elect another leader.
+ * - `quorum`: the leader hears from no quorum, and may step down.
+ *
+ * `watched` is the length of the run, in s.
  */
 export const silences: Probe = (observations) => {
+  /** When each follower last heard from the leader. */
   const heardUs = new Map<string, number>();
   const single: Silence[] = [];
   const majority: Silence[] = [];
   const quorum: Silence[] = [];
-  /** By the member that responded. */
+  /** When the leader last got a response from each follower. */
   const respondedUs = new Map<string, number>();
   observations.subscribe('messages', (event) => {
     if (event.kind !== 'message-received' || !RESPONSES.has(event.message.type)) return;
     const beforeUs = quorumHeardUs([...respondedUs.values()]);
     respondedUs.set(String(event.message.from), event.atUs);
-    if (quorumHeardUs([...respondedUs.values()]) !== beforeUs) add(quorum, beforeUs, event.atUs);
+    if (quorumHeardUs([...respondedUs.values()]) !== beforeUs) addSilence(quorum, beforeUs, event.atUs);
   });
   observations.subscribe('roles', ({ kind }) => {
     if (kind === 'became-leader') respondedUs.clear();
@@ -36,15 +40,15 @@ export const silences: Probe = (observations) => {
   observations.subscribe('messages', (event) => {
     if (event.kind !== 'message-received' || !SIGNS_OF_LIFE.has(event.message.type)) return;
     const { member, atUs } = event;
-    add(single, heardUs.get(member), atUs);
+    addSilence(single, heardUs.get(member), atUs);
     const beforeUs = majorityHeardUs([...heardUs.values()]);
     heardUs.set(member, atUs);
-    if (majorityHeardUs([...heardUs.values()]) !== beforeUs) add(majority, beforeUs, atUs);
+    if (majorityHeardUs([...heardUs.values()]) !== beforeUs) addSilence(majority, beforeUs, atUs);
   });
   return ({ startUs, endUs }) => {
-    for (const beforeUs of heardUs.values()) add(single, beforeUs, endUs);
-    add(majority, majorityHeardUs([...heardUs.values()]), endUs);
-    add(quorum, quorumHeardUs([...respondedUs.values()]), endUs);
+    for (const beforeUs of heardUs.values()) addSilence(single, beforeUs, endUs);
+    addSilence(majority, majorityHeardUs([...heardUs.values()]), endUs);
+    addSilence(quorum, quorumHeardUs([...respondedUs.values()]), endUs);
     const longest = (of: readonly Silence[]): readonly number[] =>
       of
         .filter(({ fromUs }) => fromUs >= startUs)
@@ -65,12 +69,12 @@ interface Silence {
   readonly ms: number;
 }
 
-function add(to: Silence[], fromUs: number | undefined, untilUs: number): void {
+function addSilence(to: Silence[], fromUs: number | undefined, untilUs: number): void {
   if (fromUs !== undefined) to.push({ fromUs, ms: (untilUs - fromUs) / 1000 });
 }
 
 /**
- * Since when so many followers have heard nothing that they are a majority of all members without their leader.
+ * The time since which enough followers to form a majority of the cluster have heard nothing from the leader.
  *
  * @param followersUs when each follower last heard from the leader
  */
