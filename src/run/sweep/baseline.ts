@@ -4,6 +4,7 @@
  *
  * An *axis* is a setting that a sweep varies, and a *cell* is one combination of the axes' values. The *baseline* is one value of one
  * axis, with which the other values of that axis are compared. Only an axis with at least two values counts as *varied*.
+ * A *named case* is an axis value that has a name and changes any number of settings.
  *
  * Example: a sweep has `cluster.members=3,5` and two delays. `--baseline members=3` and `--baseline 3` both give
  * `{ axis: 'cluster.members', value: '3' }`. Each cell with five members is then compared with the cell that has three members and the same delay.
@@ -123,7 +124,10 @@ function routingOf(
   { path, cases }: SweepAxis,
   value: string,
 ): { readonly balancer?: unknown; readonly proxy?: unknown } {
+  // Without cases, only the axes `client`, `client.balancer` and `client.balancer.name` are considered.
   if (cases === undefined && !`${BALANCER_AXIS}.name.`.startsWith(`${path}.`)) return {};
+
+  // Apply the value to an empty scenario, and read back what it has set.
   const ofCase = Object.entries(cases?.[value] ?? {}).map(([at, each]) => ({ path: at, value: JSON.stringify(each) }));
   const { data } = applySettings({}, cases ? ofCase.filter((each) => !balancerOptionIn(each.path)) : [{ path, value }]);
   return { balancer: valueAt(data, BALANCER), proxy: valueAt(data, ['client', 'proxy']) };

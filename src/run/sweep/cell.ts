@@ -14,12 +14,12 @@ export interface CellResult {
   readonly cell: Readonly<Record<string, string>>;
   readonly replication: number;
   readonly metrics: Readonly<Record<string, MetricValue>>;
-  /** What the job's probe observed. */
+  /** Raw samples, such as the latency of every request; only if the run had a probe to collect them. */
   readonly samples?: ProbeSamples;
-  /** For a figure over time. */
+  /** The requests per second at each member over time. */
   readonly requestRates?: RequestRates;
-  /** For a figure of a metric over time; only on request. */
+  /** Latency, failures and throughput over time; only on request. */
   readonly outcomes?: Outcomes;
-  /** For a CDF; only on request. */
+  /** Latency histograms for a CDF; only on request. */
   readonly latencies?: LatencyCounts;
 }

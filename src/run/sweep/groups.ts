@@ -1,6 +1,6 @@
 /*
- * Finds out whether the runs of a cell fall into separate groups, so that their mean describes few of them or none. `estimateOf` calls
- * it for every mean, and so summaries, tables and JSON have the groups.
+ * Finds out whether a metric is multimodal: whether repeated runs with the same settings fall into separate groups, so that their
+ * mean describes few of them or none.
  *
  * The sorted values are split at the widest gap that leaves enough runs on both sides. The split counts if the gap is twice as wide as both
  * groups together, and if evenly spread values would rarely have such a gap. An even spread is the shape with one peak that looks
@@ -20,7 +20,7 @@ const MIN_RUN_SHARE = 0.15;
 const MIN_GAP_SHARE = 0.05;
 /** Two groups together cover at most this share of the range of their values. */
 const MAX_COVERED_SHARE = 1 / 3;
-/** How often evenly spread values may be split. */
+/** The accepted probability of splitting values that are in fact uniformly distributed. */
 const FALSE_ALARM_RATE = 0.005;
 
 /**
@@ -44,8 +44,8 @@ export function separateGroups(values: readonly number[]): readonly RunGroup[] |
 }
 
 function split(sorted: readonly number[], minRuns: number): readonly (readonly number[])[] {
-  const places = sorted.length - 2 * minRuns + 1;
-  if (places < 1) return [sorted];
+  const possibleSplits = sorted.length - 2 * minRuns + 1;
+  if (possibleSplits < 1) return [sorted];
   const gapBelow = (index: number): number => sorted[index]! - sorted[index - 1]!;
   let at = minRuns;
   for (let index = minRuns + 1; index <= sorted.length - minRuns; index++) {
@@ -58,8 +58,9 @@ function split(sorted: readonly number[], minRuns: number): readonly (readonly n
   const covered = coveredShare([sorted[0]!, sorted[at - 1]!, sorted[at]!, sorted.at(-1)!]);
   if (distinct < 3 || covered > MAX_COVERED_SHARE) return [sorted];
 
-  // Of m evenly spread values, the gap at one place leaves only the share c of the range with probability c^(m - 2).
-  const chance = covered === 0 ? 0 : places * pow(covered, distinct - 2);
+  // Among m uniformly distributed values, the groups on both sides of a given gap cover at most the share c of the range with
+  // probability c^(m - 2).
+  const chance = covered === 0 ? 0 : possibleSplits * pow(covered, distinct - 2);
   if (chance > FALSE_ALARM_RATE) return [sorted];
   return [...split(sorted.slice(0, at), minRuns), ...split(sorted.slice(at), minRuns)];
 }

@@ -1,3 +1,11 @@
+/*
+ * Compares one metric between two *cells* of a sweep, which are two combinations of settings. Replication r of both cells has the
+ * same random numbers, so these runs form a *pair*, and the confidence interval comes from the differences within pairs.
+ *
+ * The result flags what makes it unreliable: a pair in which only one run has a value (*broken*), a fault that was never
+ * injected, and a *lower bound*, which is a duration that had not ended when the run did.
+ */
+
 import { meaningOf } from '../judging/metric-meaning.js';
 import { missedFaultsOf, valueIn } from '../measuring/bounds.js';
 import type { DifferenceRow, PairedComparison, Ratio } from '../result.js';
@@ -14,10 +22,10 @@ export interface ComparedMetric extends Pick<DifferenceRow, 'metric' | 'unit'> {
 }
 
 /**
- * Compares the runs of two cells. Replication r of both had the same random numbers, so they are taken pair by pair. A tally that a run
- * does not report is 0; other metrics count where both runs have them.
+ * The difference and the ratio between a cell's runs and the baseline's. A count of events, such as errors, is 0 in a run that
+ * does not report it. Other metrics are compared only where both runs have them.
  *
- * @returns undefined if there is no pair
+ * @returns undefined if no pair has both values
  */
 export function compareRuns(
   runs: readonly PairableRun[],
@@ -44,6 +52,8 @@ export function compareRuns(
     error,
   );
   const ratio = hasUnequalFaults || brokenPairs > 0 ? undefined : withBound(ratioOfMeans(pairs), own, base);
+
+  // The speed-up is the ratio itself for a rate, and its inverse for a duration.
   const inverse = () => withBound(ratioOfMeans(pairs.map(([x, y]) => [y, x])), base, own);
   const meaning = runs.find((run) => metric in run.metrics)?.metrics[metric]?.meaning;
   const { better, isSpeed } = meaningOf({ metric, meaning });
@@ -67,6 +77,7 @@ export function compareRuns(
   };
 }
 
+/** Whether any run of one cell has a lower bound, and how many of its runs missed a fault. */
 interface Side {
   readonly isLowerBound: boolean;
   readonly notInjected: number;

@@ -28,31 +28,31 @@ export function partialRankCorrelation(
   setting: Column,
   others: readonly Column[],
 ): PartialCorrelation | undefined {
-  // Gram-Schmidt: each direction is what the earlier ones leave unexplained of another setting.
-  const directions: Column[] = [];
+  // Build an orthonormal basis of the other settings' ranks (Gram-Schmidt).
+  const basis: Column[] = [];
   for (const other of others) {
-    const direction = unexplained(other, directions);
-    if (direction !== undefined) directions.push(direction);
+    const direction = unitResidual(other, basis);
+    if (direction !== undefined) basis.push(direction);
   }
 
-  const [a, b] = [unexplained(result, directions), unexplained(setting, directions)];
-  const degrees = result.length - 2 - directions.length;
+  const [a, b] = [unitResidual(result, basis), unitResidual(setting, basis)];
+  const degrees = result.length - 2 - basis.length;
   if (a === undefined || b === undefined || degrees < 1) return undefined;
   const value = Math.max(-1, Math.min(1, dot(a, b)));
   return { value, pValue: studentTTail(value * Math.sqrt(degrees / (1 - value * value)), degrees) };
 }
 
 /**
- * What a linear regression leaves of a column's ranks, scaled to a length of 1.
+ * The residual of a linear regression of a column's ranks on `basis`, scaled to a length of 1.
  *
- * @param directions of length 1, and at right angles to each other
- * @returns undefined if it leaves only rounding errors
+ * @param basis orthonormal vectors
+ * @returns undefined if the residual is only rounding error
  */
-function unexplained(column: Column, directions: readonly Column[]): Column | undefined {
+function unitResidual(column: Column, basis: readonly Column[]): Column | undefined {
   const ranks = ranksOf(column);
   const centre = mean(ranks)!;
   let rest = ranks.map((rank) => rank - centre);
-  for (const direction of directions) {
+  for (const direction of basis) {
     const along = dot(rest, direction);
     rest = rest.map((value, i) => value - along * direction[i]!);
   }
@@ -64,7 +64,7 @@ function dot(a: Column, b: Column): number {
   return sum(a, (value, i) => value * b[i]!);
 }
 
-/** The place of each value among all; equal values share theirs. */
+/** The rank of each value. Ties get their average rank. */
 function ranksOf(values: Column): Column {
   const sorted = values.toSorted((a, b) => a - b);
   return values.map(

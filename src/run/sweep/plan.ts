@@ -1,3 +1,8 @@
+/*
+ * Checks the size of a sweep before it runs. A sweep runs a scenario for each *cell*, one combination of the settings that it
+ * varies, and repeats each cell for several *replications*. A *shard* is the part of the sweep that one process runs.
+ */
+
 import { InvalidScenario, type SweepConfig } from '../../scenario/index.js';
 import { countText, roughSize } from '../../words/number.js';
 import type { Precision } from './precision.js';
@@ -5,7 +10,7 @@ import { FIRST_REPLICATIONS } from './replicate-until.js';
 
 /** How often the cells of a sweep run, and which of these runs are this process's. */
 export interface SweepPlan {
-  /** Replications of each cell; with `until`, at most. */
+  /** The number of replications of each cell; with `until`, the maximum. */
   readonly replications: number;
   /** Replicates each cell until its metrics have this precision. */
   readonly until?: readonly Precision[] | undefined;
@@ -13,7 +18,7 @@ export interface SweepPlan {
   readonly shard?: { readonly index: number; readonly of: number } | undefined;
 }
 
-/** The most runs of a sweep, or of one of its shards. Their results alone need over 30 GB of memory. */
+/** The maximum number of runs of a sweep, or of one of its shards. Their results alone need over 30 GB of memory. */
 export const MAX_RUNS = 10_000_000;
 
 /** Heap that the result of one run takes, measured with Node 20 and a run of two puts. */
@@ -23,7 +28,7 @@ const HINT = 'use fewer replications or larger steps, or draw samples (sweep.sam
 
 type Cells = Pick<SweepConfig, 'axes' | 'cells'>;
 
-/** The runs that this process makes at least, and the same in words. */
+/** The minimum number of runs of this process, and how it comes about: `6 cells x 10 replications / 2 shards`. */
 function sizeOf({ axes, cells }: Cells, { replications, until, shard }: SweepPlan): { runs: number; text: string } {
   const cellCount = cells?.length ?? axes.reduce((product, { values }) => product * values.length, 1);
   const runsPerCell = until === undefined ? replications : Math.min(replications, FIRST_REPLICATIONS);

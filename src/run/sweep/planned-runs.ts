@@ -1,8 +1,8 @@
 /*
  * Lists the runs that a sweep consists of. sweep.ts makes them, and `merge` uses the same list to find the runs that are missing.
  *
- * Every run has an *index*, which is the same on every machine: the number of its cell times the most replications that a cell can have,
- * plus its replication. A *shard* is the part of a sweep that one machine runs.
+ * A *cell* is one combination of the varied settings, and a *replication* is one run of it. Every run has an *index*, which is the same
+ * on every machine: cell number * maximum replications + replication. A *shard* is the part of a sweep that one machine runs.
  *
  * Example: with two cells and three replications, the indexes are 0 to 5. Shard 1/2 has 0, 2 and 4, and shard 2/2 has 1, 3 and 5.
  */
@@ -19,11 +19,11 @@ export type PlannedRun = Pick<CellResult, 'index' | 'cell' | 'replication'>;
 /**
  * The runs that a sweep, or one of its shards, consists of, in order.
  *
- * With `until`, the results so far decide how often a cell runs. Once all planned runs have results, there may be further ones;
- * where there are none, the sweep is complete.
+ * With `until`, a cell is replicated until its means are precise enough, so the list depends on the results so far. Call this
+ * again once all listed runs have results. The sweep is complete when the list no longer grows.
  *
  * @param results by index
- * @throws InvalidScenario if there are too many
+ * @throws InvalidScenario if there are too many runs
  */
 export function plannedRuns(
   sweep: Pick<SweepConfig, 'axes' | 'cells'>,

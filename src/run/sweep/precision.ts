@@ -1,3 +1,7 @@
+/*
+ * Parses the argument of `sweep --until`, which repeats runs until the confidence interval of a metric's mean is narrow enough.
+ */
+
 import { type OptionType, readValue } from '../../engine/index.js';
 import { withMedian } from '../measuring/metric-search.js';
 import { declarationOf, RUN_METRICS } from '../measuring/metrics.js';
@@ -24,8 +28,12 @@ export function readPrecision(text: string): Precision {
     throw new BadPrecision(`"${text}": expected a metric and its precision, as in total: 1%`);
   }
   const name = match[1]!.trim();
+
+  // A sampled quantity such as `put_latency` has several metrics. Its bare name means the mean.
   const isSampled = RUN_METRICS.some((declared) => declared.sampled && declared.name === name);
   const precision = { metric: isSampled ? `${name}_mean` : withMedian(name), within: match[2]!.trim() };
+
+  // If the metric's unit is known, reject a bad amount now, before any run.
   const unit = declarationOf(precision.metric)?.unit;
   if (unit !== undefined) halfWidth(precision, { mean: 1, unit });
   return precision;
@@ -33,33 +41,33 @@ export function readPrecision(text: string): Precision {
 
 interface Unit {
   readonly type: OptionType;
-  /** Size of the metric's unit in what `readValue` returns. */
-  readonly size: number;
+  /** What the parsed value is divided by. Durations are parsed to µs, so this is 1,000 for a metric in ms. */
+  readonly divisor: number;
 }
 
 const UNITS: Readonly<Record<string, Unit>> = {
-  s: { type: { type: 'duration' }, size: 1e6 },
-  ms: { type: { type: 'duration' }, size: 1e3 },
-  '1/s': { type: { type: 'rate' }, size: 1 },
-  bytes: { type: { type: 'size' }, size: 1 },
-  'bytes/s': { type: { type: 'byte-rate' }, size: 1 },
+  s: { type: { type: 'duration' }, divisor: 1e6 },
+  ms: { type: { type: 'duration' }, divisor: 1e3 },
+  '1/s': { type: { type: 'rate' }, divisor: 1 },
+  bytes: { type: { type: 'size' }, divisor: 1 },
+  'bytes/s': { type: { type: 'byte-rate' }, divisor: 1 },
 };
-const PLAIN: Unit = { type: { type: 'number', above: 0 }, size: 1 };
+const PLAIN: Unit = { type: { type: 'number', above: 0 }, divisor: 1 };
 
-/** The largest distance from the mean to an end of its interval, in the metric's unit. @throws BadPrecision */
+/** The largest allowed distance from the mean to an end of its interval, in the metric's unit. @throws BadPrecision */
 export function halfWidth({ metric, within }: Precision, { mean, unit }: { mean: number; unit: string }): number {
   const percent = PERCENT.exec(within);
-  if (percent !== null) return positive((Number(percent[1]) / 100) * Math.abs(mean), Number(percent[1]), metric);
-  const { type, size } = UNITS[unit] ?? PLAIN;
+  if (percent !== null) return checkedWidth((Number(percent[1]) / 100) * Math.abs(mean), Number(percent[1]), metric);
+  const { type, divisor } = UNITS[unit] ?? PLAIN;
   const { value, problems } = readValue(type, type === PLAIN.type ? Number(within) : within);
-  if (problems.length === 0) return positive((value as number) / size, value as number, metric);
+  if (problems.length === 0) return checkedWidth((value as number) / divisor, value as number, metric);
   const hint = problems[0]!.hint;
   throw new BadPrecision(
     `${metric}: ${within}: expected a percentage, or ${problems[0]!.expected}${hint === undefined ? '' : `\nhint: ${hint}`}`,
   );
 }
 
-function positive(width: number, written: number, metric: string): number {
+function checkedWidth(width: number, written: number, metric: string): number {
   if (written > 0) return width;
   throw new BadPrecision(`${metric}: expected more than 0: a confidence interval never shrinks to 0`);
 }

@@ -1,3 +1,9 @@
+/*
+ * Ranking and selection: finds the best of several *alternatives*, such as election timeouts, with as few simulation runs as
+ * possible. Alternatives are numbered from 0. An *observation* is the result of one run (*replication*) of one alternative; lower
+ * is better.
+ */
+
 import { sum } from 'd3-array';
 import { invariant, pow } from '../../engine/index.js';
 import { mean } from './statistics.js';
@@ -12,7 +18,7 @@ export interface Wanted {
 export interface SelectionOptions {
   /** Number of alternatives, at least one. */
   readonly alternatives: number;
-  /** Observes all of them, in any order and with any number of workers. @returns their values in the order of `wanted` */
+  /** Makes the wanted runs, in any order and with any number of workers. @returns their values in the order of `wanted` */
   readonly observe: (wanted: readonly Wanted[]) => Promise<readonly number[]>;
   /** Differences below this do not matter; above 0, in the unit of the observations. */
   readonly indifference: number;
@@ -22,18 +28,18 @@ export interface SelectionOptions {
   readonly first?: number;
   /** Replications between two later comparisons. */
   readonly step?: number;
-  /** Replications of one alternative at most. */
+  /** The maximum number of replications of one alternative. */
   readonly most?: number;
 }
 
 export interface Selection {
   /** The alternative with the lowest mean among those that are left. */
   readonly best: number;
-  /** Those that are not shown to be worse, `best` among them. */
+  /** The alternatives that have not been eliminated, including `best`. */
   readonly left: readonly number[];
-  /** Whether the confidence was reached. If not, `most` replications were too few. */
+  /** Whether the confidence was reached. If not, the maximum number of replications was too low. */
   readonly isDecided: boolean;
-  /** All observations by alternative, in the order of the replications. Those of the worse ones end early. */
+  /** All observations by alternative, in the order of the replications. Eliminated alternatives have fewer. */
   readonly values: readonly (readonly number[])[];
 }
 
@@ -66,16 +72,18 @@ export async function selectLowest(options: SelectionOptions): Promise<Selection
     for (const [i, { alternative }] of wanted.entries()) values[alternative]!.push(observed[i]!);
   };
   const result = (isDecided: boolean): Selection => {
-    const best = left.reduce((least, each) => (mean(values[each]!) < mean(values[least]!) ? each : least));
+    const best = left.reduce((lowest, each) => (mean(values[each]!) < mean(values[lowest]!) ? each : lowest));
     return { best, left, isDecided, values };
   };
   await observeMore(alternatives === 1 ? 1 : first);
   if (alternatives === 1) return result(true);
 
   const scale = varianceScale(alternatives, 1 - confidence, first);
-  // By pair: the variance of the first differences, times the scale.
+  // h² S² for each pair of alternatives, where S² is the variance of their differences in the first replications.
   const scaledVariances = values.map((own) => values.map((other) => scale * differenceVariance(own, other, first)));
   for (;;) {
+    // After r replications, an alternative stays if its sum exceeds no other's by more than max(0, h² S² / 2d - d r / 2), where d
+    // is `indifference`.
     const replications = values[left[0]!]!.length;
     const compared = left;
     left = compared.filter((own) =>
@@ -92,7 +100,7 @@ export async function selectLowest(options: SelectionOptions): Promise<Selection
   }
 }
 
-/** h² of the source: with it, all comparisons together err with probability `error` at most. */
+/** Kim and Nelson's h²: with it, all comparisons together err with probability `error` at most. */
 function varianceScale(alternatives: number, error: number, first: number): number {
   const eta = (pow((2 * error) / (alternatives - 1), -2 / (first - 1)) - 1) / 2;
   return 2 * eta * (first - 1);

@@ -1,3 +1,7 @@
+/*
+ * Basic statistics over repeated runs: quartiles, confidence intervals and the two-sample Kolmogorov-Smirnov test.
+ */
+
 import * as d3 from 'd3-array';
 import type { DifferenceRow } from '../result.js';
 import { studentTQuantile } from './student-t.js';
@@ -36,14 +40,14 @@ export const ERROR = 0.05;
 /**
  * Mean with its confidence interval (Student's t); for one value the interval is that value.
  *
- * @param error how often the interval may miss the mean
+ * @param error the significance level: the probability that the interval misses the true mean
  */
 export function confidenceInterval(values: readonly number[], error = ERROR): Interval {
   const n = values.length;
   const centre = mean(values);
   if (n < 2) return { mean: centre, ciLow: centre, ciHigh: centre, n };
   let squares = 0;
-  // No pow: engines differ in its last digit, and intervals are compared to the byte.
+  // Math.pow is avoided: JavaScript engines differ in its last digit, and results must be identical in all of them.
   for (const value of values) squares += (value - centre) * (value - centre);
   const t = error === ERROR ? studentT95(n - 1) : studentTQuantile(error, n - 1);
   const half = t * Math.sqrt(squares / (n - 1) / n);
@@ -51,8 +55,8 @@ export function confidenceInterval(values: readonly number[], error = ERROR): In
 }
 
 /**
- * The interval for readers of the results. A single value has none, nor has a lower bound, or a difference under unequal faults or
- * between survivors.
+ * Replaces a confidence interval by NaN where it would mislead: for a single value, for a mean that is only a lower bound, and
+ * for a difference whose paired runs did not get the same faults or do not all have a value.
  */
 export function published<
   Of extends Omit<Interval, 'mean'> &
@@ -97,7 +101,7 @@ export function kolmogorovSmirnov(first: readonly number[], second: readonly num
   let distance = 0;
   while (i < a.length && j < b.length) {
     const at = Math.min(a[i]!, b[j]!);
-    // Past all values equal to `at` in both: between equal values there is no distance to speak of.
+    // Skip all values equal to `at` in both samples, so that ties add no distance.
     while (i < a.length && a[i]! <= at) i++;
     while (j < b.length && b[j]! <= at) j++;
     distance = Math.max(distance, Math.abs(i / a.length - j / b.length));

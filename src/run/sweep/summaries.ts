@@ -1,6 +1,6 @@
 /*
  * Reduces the runs of a sweep to the rows of `sweep.csv` and `sweep.json`: the mean of each metric in each cell, with its confidence
- * interval and its quartiles.
+ * interval and its quartiles. A *cell* is one combination of the settings that the sweep varies.
  *
  * If the sweep has a *baseline*, such as `balancer=round-robin`, a row also has its ratio to the cell that differs only in that value. So
  * the cell (15 ms, pick leader) is compared with (15 ms, round robin).
@@ -15,7 +15,7 @@ import { compareRuns } from './paired-runs.js';
 import { published, quartiles } from './statistics.js';
 
 interface SummaryOptions {
-  /** Of the metrics; default: all. */
+  /** The metrics to include; default: all. */
   readonly names?: readonly string[] | undefined;
   readonly baseline?: SweepBaseline | undefined;
 }

@@ -33,10 +33,11 @@ import { MAX_REPLICATIONS } from './replicate-until.js';
 import { summaries } from './summaries.js';
 
 export interface SweepOptions {
+  /** The scenario's YAML. */
   readonly text: string;
   readonly fileName: string;
   readonly set?: readonly Setting[];
-  /** In addition to the file's axes. */
+  /** The settings to vary, in addition to the file's axes. */
   readonly axes?: readonly SweepAxis[];
   /** Conditions that cells have to meet, in addition to the file's. */
   readonly where?: readonly string[] | undefined;
@@ -51,7 +52,7 @@ export interface SweepOptions {
   readonly keepsOutcomes?: boolean;
   /** Whether every run keeps its `latencies`. */
   readonly keepsLatencies?: boolean;
-  /** Worker threads; with 1, the default, and no signal, everything runs in the calling one. */
+  /** The number of worker threads; default: 1. With 1 and no `signal`, everything runs on the calling thread. */
   readonly jobs?: number;
   /** Runs only every `of`-th run, starting with the `index`-th (1-based). With `until`, every `of`-th cell. */
   readonly shard?: { readonly index: number; readonly of: number } | undefined;
@@ -77,8 +78,9 @@ export interface SweepOptions {
 }
 
 export interface SweepOutput {
-  /** Computed when they are asked for. */
+  /** The statistics of each cell and metric, computed on first access. */
   readonly rows: readonly SweepRow[];
+  /** The result of every run. */
   readonly cells: readonly CellResult[];
 }
 
@@ -100,7 +102,8 @@ export async function runSweep(options: SweepOptions): Promise<SweepOutput> {
 
   const cells = await runCells(sweep, options);
 
-  // After `vary: { delay }`, `cell.delay` works too. It is not enumerable, so a cell still has one key for each axis.
+  // A cell's keys are full paths. If the caller typed a short name, such as `delay`, add it as an alias. The alias is not
+  // enumerable, so a cell still has one key for each axis.
   const paths = (vary ?? []).map((axis) => [axis.path, withFullPaths([axis], text, choices, set)[0]!.path] as const);
   const withTypedNames = <Row extends Pick<CellResult, 'cell'>>(row: Row): Row => {
     for (const [typed, full] of paths) {
