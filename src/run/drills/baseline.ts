@@ -1,3 +1,9 @@
+/*
+ * The *baseline* of a drill: the latencies and the failure ratio of a run without faults. A *drill* injects a standard failure,
+ * such as a leader crash, and its requests are judged against the baseline to tell which were slow and when the cluster had
+ * recovered.
+ */
+
 import { groupBy } from '../../engine/index.js';
 import { meanLatencyMs, type RequestGroup } from '../judging/lasting-change.js';
 import { Sample } from '../measuring/sample.js';
@@ -10,7 +16,7 @@ export const QUIET_RUN_US = 20_000_000;
 
 /** What is usual in a cluster where nothing fails, in one replication. Plain data. */
 export interface DrillBaseline {
-  /** Undefined if there were no requests. */
+  /** The median and p99 latency; undefined if there were no requests. */
   readonly waiting: Waiting | undefined;
   /** The mean latency; undefined if there were too few requests. */
   readonly meanMs?: number | undefined;
@@ -21,7 +27,7 @@ export interface DrillBaseline {
   readonly failedRatio: number;
   /** Size of the leader's database file at the end of the run; undefined if it is almost empty. */
   readonly databaseBytes?: number | undefined;
-  /** The metrics that say whether the cluster can go on like this. */
+  /** Trends that are extended beyond the run, such as the time until the database is full. */
   readonly projections?: RunResult['metrics'];
 }
 
@@ -30,6 +36,7 @@ export function slowness({ kind, sentUs, endedUs }: SeenRequest, { limitsUs }: D
   return (endedUs - sentUs) / (limitsUs[kind] ?? Number.POSITIVE_INFINITY);
 }
 
+/** Whether a request failed, got no response, or was slow. */
 export function isBad(request: SeenRequest, baseline: DrillBaseline): boolean {
   return request.outcome !== 'succeeded' || slowness(request, baseline) > 1;
 }
@@ -56,11 +63,12 @@ export function baselineOf(requests: readonly SeenRequest[]): DrillBaseline {
   };
 }
 
+/** A request as a group of one, for functions that take aggregated requests. */
 export function asGroup({ sentUs, endedUs, outcome }: SeenRequest): RequestGroup {
   return { sentUs, count: 1, waitUs: endedUs - sentUs, hasFailure: outcome !== 'succeeded' };
 }
 
-/** 1.5 times p99, plus 1 ms. */
+/** The latency above which a request of this kind is slow: 1.5 times p99, plus 1 ms. */
 function limitUs(requests: readonly SeenRequest[]): number {
   return 1.5 * sampleOf(requests).quantile(0.99) + 1000;
 }

@@ -1,3 +1,13 @@
+/*
+ * Estimates the minutes without writes per year, from the user's failure rates and from the outages that *drills* (simulated
+ * failures) have measured. A *component* is a member's machine or a zone. It is down with the probability repair time / (repair
+ * time + time between failures), and it is *fatal* if its loss alone stops writes. The total is the sum of:
+ *
+ *     untilRepair = year * P(a fatal component is down)
+ *     failover    = failures per year * mean outage in the drill, for each kind of failure that the cluster survives
+ *     overlapping = year * P(no fatal component is down) * P(the other components that are down stop writes together)
+ */
+
 import { sum } from 'd3-array';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import { machineOf, type Site, siteOfZone, zonesOf } from '../../scenario/placement.js';
@@ -14,7 +24,7 @@ export interface FailureRate {
 export interface Downtime {
   /** Failures that the cluster survives, until it has recovered, by kind. */
   readonly failover: Readonly<Partial<Record<FailureRate['kind'], number>>>;
-  /** Single failures that stop it until they are repaired, by kind. */
+  /** Single failures that stop writes until they are repaired, by kind. */
   readonly untilRepair: Readonly<Partial<Record<FailureRate['kind'], number>>>;
   /** A second failure during a repair. */
   readonly overlapping: number;
@@ -23,7 +33,7 @@ export interface Downtime {
 
 const YEAR_SEC = 365.25 * 86_400;
 
-/** Something that fails by itself, and the share of the time for which it is down. */
+/** A machine or a zone. `site` lists its members and API servers, and `downRatio` is the share of the time for which it is down. */
 interface Component {
   readonly kind: FailureRate['kind'];
   readonly site: Site;
@@ -57,7 +67,7 @@ function takesWrites({ cluster, client, workload }: ResolvedScenario, down: read
  * Model: in the downtime per year, members and zones fail independently. Only the failure of the leader, or of its zone, costs a failover,
  * and writes resume as soon as a repair restores the quorum. Correlated failures and a slow return add to it.
  *
- * @param impacts of the drill for each kind, by replication
+ * @param impacts returns the results of the drill for a kind of failure, one per run
  */
 export function downtimeOf(
   scenario: ResolvedScenario,
@@ -69,19 +79,24 @@ export function downtimeOf(
   const fatal = all.filter((each) => !takesWrites(scenario, [each]));
   const allUpRatio = (some: readonly Component[]): number =>
     some.reduce((ratio, each) => ratio * (1 - each.downRatio), 1);
-  /** The probability of no writes, over all states of the remaining components, given those that are `down`. */
+  /**
+   * The probability that writes are stopped, given that the components in `down` are down. It branches on each further component.
+   */
   const stoppedRatio = ([next, ...rest]: readonly Component[], down: readonly Component[]): number => {
     if (!takesWrites(scenario, down)) return 1;
     if (next === undefined) return 0;
     return next.downRatio * stoppedRatio(rest, [...down, next]) + (1 - next.downRatio) * stoppedRatio(rest, down);
   };
-  // Time in which fatal components of several kinds are down counts only for the first kind.
+
+  // Fatal failures. Time in which fatal components of several kinds are down counts only for the first kind.
   const untilRepair = rates.map(({ kind }, i) => {
-    const [ownUpRatio, earlierUpRatio] = [[kind], rates.slice(0, i).map((each) => each.kind)].map((kinds) =>
-      allUpRatio(fatal.filter((each) => kinds.includes(each.kind))),
-    );
-    return [kind, minutes(earlierUpRatio! * (1 - ownUpRatio!))] as const;
+    const earlierKinds = rates.slice(0, i).map((each) => each.kind);
+    const ownUpRatio = allUpRatio(fatal.filter((each) => each.kind === kind));
+    const earlierUpRatio = allUpRatio(fatal.filter((each) => earlierKinds.includes(each.kind)));
+    return [kind, minutes(earlierUpRatio * (1 - ownUpRatio))] as const;
   });
+
+  // Failovers. Only one component of each kind has the leader, so `perYear` is not multiplied by the number of components.
   const failover = rates.map(({ kind, perYear, repairSec }) => {
     // A client that is still without writes at the end of a drill waits for the repair.
     const seconds = impacts(kind).map(({ isStillWithoutWrites, withoutWritesSec = 0 }) =>
@@ -90,6 +105,8 @@ export function downtimeOf(
     const isSurvived = !fatal.some((each) => each.kind === kind && each.site.members.length > 0);
     return [kind, isSurvived ? (perYear * sum(seconds)) / seconds.length / 60 : 0] as const;
   });
+
+  // Failures that stop writes only in combination.
   const survivable = all.filter((each) => !fatal.includes(each));
   const overlapping = minutes(allUpRatio(fatal) * stoppedRatio(survivable, []));
   return {

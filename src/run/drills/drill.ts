@@ -5,16 +5,17 @@ import type { ResolvedScenario } from '../../scenario/index.js';
 export interface Drill {
   /** As `--failures` names it: `leader-dies`. */
   readonly name: string;
-  /** Names its row: `leader crash`. */
+  /** The heading of the drill's row in the results: `leader crash`. */
   readonly title: string;
-  /** The same within a sentence: `a leader crash`. `{database}` stands for the leader's database, with its size. */
+  /** The title within a sentence: `a leader crash`. `{database}` stands for the leader's database, with its size. */
   readonly noun: string;
   /** For the command's help. */
   readonly summary: string;
-  /** @param scenario without faults; `cluster.leader` names the member that leads when the failure is injected */
+  /** Turns the failure into faults or changed settings for one scenario. */
   plan(scenario: SteadyScenario): Injection | NotApplicable;
 }
 
+/** A scenario that is ready for drills: it has no faults, its workload never ends, and `cluster.leader` names its first leader. */
 export interface SteadyScenario extends ResolvedScenario {
   readonly cluster: ResolvedScenario['cluster'] & { readonly leader: string };
   /** The settings that double the load; undefined if the workload cannot be scaled. */
@@ -23,22 +24,22 @@ export interface SteadyScenario extends ResolvedScenario {
 
 /** How a failure is injected into one scenario. */
 export interface Injection {
-  /** What happens, where that depends on the scenario; default: the failure's own title. */
+  /** `title` and `noun` replace the drill's own if they depend on the scenario: `loss of zone a`. */
   readonly title?: string;
   readonly noun?: string;
-  /** Its target: `m1`, or the name of a zone. */
+  /** The failure's target: `m1`, or the name of a zone. */
   readonly whom?: string;
   /** All are injected at the same time. */
   readonly faults?: readonly WrittenFault[];
-  /** What differs from the start of the run on, where a failure cannot begin in the middle. */
+  /** Settings to change for the whole run, for a failure that cannot begin in the middle, such as a doubled load. */
   readonly changes?: Changes;
   /** Whether the faults are there from the start of the run on, as if it had always been so. */
   readonly fromStart?: boolean;
-  /** Whether it is a lasting change, such as a slower disk. A short run of fixed length then shows the new steady state. */
+  /** Whether the failure is a lasting change, such as a slower disk. A short run of fixed length then shows the new steady state. */
   readonly stays?: boolean;
-  /** Whether its faults never end. Otherwise the run goes on until they have. */
+  /** Whether the faults never end. Otherwise the run goes on until they have. */
   readonly isPermanent?: boolean;
-  /** How long after its end trouble may still begin, beyond an election and the requests that wait for it, µs. */
+  /** Extra time to keep the run going for late effects, such as a client's back-off, beyond an election and request timeouts. */
   readonly patienceUs?: number;
   /** Whether an API server loses its machine or its only member. */
   readonly takesApiserver?: boolean;

@@ -1,3 +1,10 @@
+/*
+ * The table of *drills*: the standard failures that `etcdsim drill` can inject into any scenario. A drill's `plan` returns the
+ * faults for one scenario, or `whyNot` if it does not apply. In a plan, `whom` names the target. `isPermanent` marks faults that
+ * never end, `stays` a new steady state from which no recovery is expected, and `patienceUs` is extra time to wait for late
+ * effects.
+ */
+
 import { clusterVersionOf, ETCD_VERSIONS } from '../../model/etcd/release.js';
 import { machineOf } from '../../scenario/placement.js';
 import { type Drill, followersOf, type Injection, type SteadyScenario, type WrittenFault } from './drill.js';
@@ -10,11 +17,12 @@ function onLeader({ cluster: { leader } }: SteadyScenario, fault: Omit<WrittenFa
   return { whom: leader, faults: [{ target: leader, ...fault } as WrittenFault] };
 }
 
+/** Whether an API server is lost together with the leader's machine. */
 const takesApiserver = (scenario: SteadyScenario): boolean =>
   machineOf(scenario, scenario.cluster.leader).apiservers.length > 0;
 
-/** Kills the leader and then followers. */
-function killed(scenario: SteadyScenario, count: number, duration: string): Injection {
+/** Crashes `count` members for the given time: the leader, and `count - 1` followers. */
+function crashMembers(scenario: SteadyScenario, count: number, duration: string): Injection {
   const targets = [scenario.cluster.leader, ...followersOf(scenario)].slice(0, count);
   return { whom: targets.join(' and '), faults: targets.map((target) => ({ action: 'crash', target, for: duration })) };
 }
@@ -27,7 +35,7 @@ const secondRegion = (roundTripMs: number): Drill => ({
   plan(scenario) {
     const { cluster, network } = scenario;
     if (cluster.members.length === 1) return NO_OTHER_MEMBER;
-    // All of the round trip is on one way, since a host can only delay what it sends. Requests do not notice.
+    // A host can only delay what it sends, so the whole extra RTT is added in one direction. A round trip takes just as long.
     const { delayUs, jitterUs } = network.hosts.find(({ name }) => name === cluster.leader)!.egress;
     const fault = {
       action: 'egress-delay',
@@ -108,7 +116,7 @@ export const drills: readonly Drill[] = [
     noun: 'a crash of two members for 20 s',
     summary: 'the leader and a follower are killed at once, and start again after 20 s',
     plan: (scenario) =>
-      followersOf(scenario).length === 0 ? { whyNot: 'there is no follower' } : killed(scenario, 2, '20s'),
+      followersOf(scenario).length === 0 ? { whyNot: 'there is no follower' } : crashMembers(scenario, 2, '20s'),
   },
   {
     name: 'majority-lost',
@@ -116,7 +124,7 @@ export const drills: readonly Drill[] = [
     noun: 'a loss of quorum for 60 s',
     summary: 'the leader and as many followers as it takes to lose the quorum are killed, and start again after 60 s',
     // Long enough for watch caches to be reinitialized, and for gRPC's back-off to matter.
-    plan: (scenario) => killed(scenario, Math.ceil((followersOf(scenario).length + 1) / 2), '60s'),
+    plan: (scenario) => crashMembers(scenario, Math.ceil((followersOf(scenario).length + 1) / 2), '60s'),
   },
   {
     name: 'slow-disk',
@@ -146,9 +154,9 @@ export const drills: readonly Drill[] = [
     summary: 'all members are restarted one by one with the next release, the leader last',
     plan({ cluster }) {
       const members = cluster.members.filter(({ spare }) => !spare);
-      const present = clusterVersionOf(members.map(({ version }) => version));
-      const version = ETCD_VERSIONS[ETCD_VERSIONS.indexOf(present) + 1];
-      if (version === undefined) return { whyNot: `there is no release after ${present}` };
+      const current = clusterVersionOf(members.map(({ version }) => version));
+      const version = ETCD_VERSIONS[ETCD_VERSIONS.indexOf(current) + 1];
+      if (version === undefined) return { whyNot: `there is no release after ${current}` };
       // Followers first, since a leader has to hand over before it stops.
       const afterLeader = (members.findIndex(({ name }) => name === cluster.leader) + 1) % members.length;
       return {

@@ -5,10 +5,18 @@ import type { DrillImpact } from './impact.js';
 
 type Name = (typeof DRILL_METRICS)[number]['name'];
 
-/** What one run measured of a failure, under the names that assertions use. */
+/**
+ * Converts the result of a *drill*, a run with a standard failure, into metrics such as `drill.leader-dies.no_writes`. A duration
+ * that had not ended when the run did is marked as a lower bound.
+ *
+ * @param failure the drill's name
+ */
 export function drillMetrics(failure: string, impact: DrillImpact): Readonly<Record<string, MetricValue>> {
   // Without values, a drill that did not take place passes no assertion and wins no comparison.
   if (impact.notInjected !== undefined) return {};
+
+  // `during`, the latency during the failure, is undefined if there were no requests. Without a recovery, `troubleSec` is the
+  // time until the last sign of trouble.
   const requestValues = impact.during && {
     no_writes: impact.withoutWritesSec,
     failed_requests: impact.failedRequests,

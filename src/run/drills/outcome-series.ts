@@ -11,16 +11,16 @@ export interface OutcomeSeries {
 }
 
 export interface Counts {
-  /** Answered in the usual time. */
+  /** Requests that succeeded about as fast as in the baseline, the run without the failure. */
   readonly usual: number;
   readonly slow: number;
-  /** They took more than a second. */
+  /** Slow requests that took a second or more. They do not count as `slow` too. */
   readonly verySlow: number;
   readonly failed: number;
 }
 
 /** How much of the time before the failure is shown, µs. */
-export const LEAD_US = 2_000_000;
+export const BEFORE_FAILURE_US = 2_000_000;
 const STEP_US = 250_000;
 const VERY_SLOW_US = 1_000_000;
 
@@ -34,7 +34,7 @@ export function outcomeSeriesOf(
   { injectionUs, endUs }: Times,
   baseline: DrillBaseline,
 ): OutcomeSeries {
-  const fromUs = injectionUs - LEAD_US;
+  const fromUs = injectionUs - BEFORE_FAILURE_US;
   const intervals = Array.from({ length: Math.floor((endUs - fromUs) / STEP_US) }, () => ({
     usual: 0,
     slow: 0,
@@ -50,5 +50,5 @@ export function outcomeSeriesOf(
     else if (endedUs - sentUs < VERY_SLOW_US) counts.slow++;
     else counts.verySlow++;
   }
-  return { fromSec: -LEAD_US / 1e6, stepSec: STEP_US / 1e6, intervals };
+  return { fromSec: -BEFORE_FAILURE_US / 1e6, stepSec: STEP_US / 1e6, intervals };
 }

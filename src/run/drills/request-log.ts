@@ -19,12 +19,15 @@ export class RequestLog {
   private readonly ended: SeenRequest[] = [];
   private readonly open: OpenRequests;
 
-  /** @param workload its kind */
+  /** @param workload the kind of the workload, such as `kubernetes` */
   constructor(observations: Observations, workload: string) {
     this.open = (workload === 'kubernetes' ? onApiCalls : onRequests)(observations, (each) => this.ended.push(each));
   }
 
-  /** All requests, in the order in which they ended, apart from those that were merely in flight at the end of the run. */
+  /**
+   * The requests that have ended, in that order, followed by the *unanswered* ones: those in flight for unusually long at
+   * `endUs`.
+   */
   requests(endUs: number): readonly SeenRequest[] {
     const succeeded = this.ended.filter(({ outcome }) => outcome === 'succeeded');
     const medians = new Map(
@@ -36,7 +39,7 @@ export class RequestLog {
 
   /** All requests that have not ended, however young they are. */
   inFlight(endUs: number): readonly SeenRequest[] {
-    return [...this.open.values()].map((request) => seen(request, endUs, 'unanswered'));
+    return [...this.open.values()].map((request) => withOutcome(request, endUs, 'unanswered'));
   }
 }
 
@@ -50,7 +53,11 @@ function onRequests(observations: Observations, onEnded: OnEnded): OpenRequests 
   return open;
 }
 
-/** Tracks Kubernetes API calls, except a standby's polls of its lease, for which nobody waits. @returns a live map of those in flight */
+/**
+ * Tracks Kubernetes API calls. It skips the lease polls of a standby controller manager or scheduler, for which nobody waits.
+ *
+ * @returns a live map of the calls in flight
+ */
 export function onApiCalls(observations: Observations, onEnded: OnEnded): OpenRequests {
   const { open, end } = trackOpenRequests(onEnded);
   observations.subscribe('api', (event) => {
@@ -67,12 +74,16 @@ function trackOpenRequests(onEnded: OnEnded) {
   const open: OpenRequests = new Map();
   const end = ({ id, atUs }: { readonly id: number; readonly atUs: number }, hasFailed: boolean): void => {
     const request = open.get(id);
-    if (open.delete(id)) onEnded(seen(request!, atUs, hasFailed ? 'failed' : 'succeeded'));
+    if (open.delete(id)) onEnded(withOutcome(request!, atUs, hasFailed ? 'failed' : 'succeeded'));
   };
   return { open, end };
 }
 
-function seen({ kind, isWrite, sentUs }: OpenRequest, endedUs: number, outcome: SeenRequest['outcome']): SeenRequest {
+function withOutcome(
+  { kind, isWrite, sentUs }: OpenRequest,
+  endedUs: number,
+  outcome: SeenRequest['outcome'],
+): SeenRequest {
   return { kind, isWrite, sentUs, endedUs, outcome };
 }
 
@@ -80,7 +91,7 @@ export function isWrite({ kind }: Request): boolean {
   return kind === 'put' || kind === 'txn' || kind === 'delete-range';
 }
 
-/** Whether clients make requests of this kind for themselves, such as a balancer's polls. No caller's next write waits for one. */
+/** Whether requests of this kind are housekeeping, such as a balancer's status polls. They never hold up a caller's next write. */
 export function isUpkeep(kind: string): boolean {
   return UPKEEP.test(kind);
 }

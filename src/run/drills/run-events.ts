@@ -8,9 +8,13 @@ export interface RunEvents extends Disturbances {
   readonly components: readonly ComponentEvent[];
 }
 
-/** Under these, a member goes on working. */
+/** The effects of faults that leave a member working. Any other fault may stop writes. */
 const SLOWING_EFFECTS: readonly FaultEffect[] = ['delayed', 'degraded', 'indirect'];
 
+/**
+ * Records when leaders are elected, when the first fault is injected (`injectionUs`), and when faults that may stop writes begin
+ * (`stoppedUs`) and end (`resumedUs`). `components` has the events of Kubernetes' controller managers and schedulers.
+ */
 export function recordEvents(observations: Observations): RunEvents {
   const events = {
     electedUs: [] as number[],

@@ -1,12 +1,19 @@
+/*
+ * Decides for how long a *drill*, a run with a standard failure such as a leader crash, goes on after the failure. "Watching"
+ * here means observing the run, and has nothing to do with etcd's watches.
+ */
+
 import { waitingOf } from './baseline.js';
 import type { DrillImpact } from './impact.js';
 import type { SeenRequest } from './request-log.js';
 
-/** No failure is watched for longer, µs. */
+/** The maximum time for which a run goes on after its failure. */
 export const MAX_WATCH_US = 300_000_000;
-/** How long everything must be as before, µs. */
+/** For how long a recovery must have lasted before the run may end. */
 export const CALM_US = 5_000_000;
-/** A cluster without errors whose median latency is the same in two such periods has reached a new steady state, µs. */
+/**
+ * A cluster without errors is in a new steady state if the median latencies of two successive periods differ by at most `ratio`.
+ */
 const STEADY = { periodUs: 15_000_000, ratio: 0.1 } as const;
 
 /**
@@ -16,8 +23,11 @@ const STEADY = { periodUs: 15_000_000, ratio: 0.1 } as const;
  * @param requests all so far, including those that are unanswered
  */
 export function hasSettled(impact: DrillImpact, requests: readonly SeenRequest[], nowUs: number): boolean {
+  // Go on while Kubernetes lacks its controller manager or scheduler, or a request hangs.
   if (impact.isStillAbsent || requests.some(({ outcome }) => outcome === 'unanswered')) return false;
   if (impact.recoverySec !== undefined) return 1e6 * (impact.watchedSec - impact.recoverySec) >= CALM_US;
+
+  // Without a recovery, look for a new steady state.
   const { periodUs, ratio } = STEADY;
   if (1e6 * impact.watchedSec < 2 * periodUs) return false;
   const recent = requests.filter(({ endedUs }) => endedUs > nowUs - 2 * periodUs);

@@ -1,17 +1,27 @@
+/*
+ * Plans the drill (standard failure) in which a zone loses power for good. A *site* is a zone or a single machine, with the
+ * members and API servers that run there. Each site that differs from the others gets a run of its own, and the worst result is
+ * shown.
+ */
+
 import { groupBy } from '../../engine/index.js';
 import { machineOf, type Site, siteOfZone, zonesOf } from '../../scenario/placement.js';
 import { roundTripUs } from '../../scenario/resolve-network.js';
 import type { Injection, SteadyScenario } from './drill.js';
 
-/** The loss of each zone that differs from the others. Of equal zones, the leader's stands for all, since it also costs an election. */
+/** The loss of the site with the most voters, with the other sites as `alternatives`. */
 export function zoneLoss(scenario: SteadyScenario): Injection {
   const { leader, members, apiservers } = scenario.cluster;
   const voters = members.filter(({ spare }) => !spare).map(({ name }) => name);
   const voterCount = (site: Site): number => site.members.filter((name) => voters.includes(name)).length;
   const severity = (site: Site): number => voterCount(site) + (site.members.includes(leader) ? 0.5 : 0);
   const all = zonesOf(scenario).map((zone) => siteOfZone(scenario, zone));
+
+  // Skip zones without members, and a zone with all voters. If no remaining zone has the leader, add the leader's machine.
   const zones = all.filter((site) => site.members.length > 0 && voterCount(site) < voters.length);
   const sites = zones.some((site) => site.members.includes(leader)) ? zones : [...zones, machineOf(scenario, leader)];
+
+  // Keep one of each set of interchangeable sites: the leader's if possible, since its loss also costs an election.
   const equivalentSites = groupBy(
     sites.toSorted((a, b) => severity(b) - severity(a)),
     (site) => signatureOf(scenario, site),
@@ -49,7 +59,7 @@ function lossOf({ client }: SteadyScenario, { zone, members, apiservers }: Site)
     faults: [{ action: 'power-off', target, ...(isZone && { zone: true }) }],
     isPermanent: true,
     takesApiserver: apiservers.length > 0,
-    // With requests in flight, clients notice that nothing is acknowledged.
+    // Keep the run going until clients with requests in flight have noticed the dead connection.
     patienceUs: client.keepaliveTimeoutUs,
   };
 }
