@@ -22,8 +22,8 @@ const DEADLINE_US = 20_000_000;
 export class BackgroundTraffic {
   private readonly cluster: Cluster;
   private readonly client: EtcdClient;
-  private readonly draws: Stream;
-  private readonly arrivals: Stream;
+  private readonly operationDraws: Stream;
+  private readonly arrivalDraws: Stream;
   private settings: BackgroundSettings;
   private putCount = 0;
 
@@ -31,8 +31,8 @@ export class BackgroundTraffic {
     this.cluster = cluster;
     this.settings = settings;
     const { streams } = cluster.simulator;
-    this.draws = streams.stream('forecast/background/operations');
-    this.arrivals = streams.stream('forecast/background/arrivals');
+    this.operationDraws = streams.stream('forecast/background/operations');
+    this.arrivalDraws = streams.stream('forecast/background/arrivals');
     const program = cluster.programs[0]!;
     this.client = program.newClient('background');
     for (let i = 0; i < settings.watchers; i++) {
@@ -59,15 +59,15 @@ export class BackgroundTraffic {
   private nextPut(): void {
     this.atNextArrival(this.settings.putsPerSec, () => {
       const { min, max } = this.settings.putBytes;
-      const prefix = this.draws.pickFrom(PREFIXES);
-      this.put(prefix + this.draws.below(KEYS), min + this.draws.below(max - min + 1));
+      const prefix = this.operationDraws.pickFrom(PREFIXES);
+      this.put(prefix + this.operationDraws.below(KEYS), min + this.operationDraws.below(max - min + 1));
       this.nextPut();
     });
   }
 
   private nextGet(): void {
     this.atNextArrival(this.settings.getsPerSec, () => {
-      this.client.request({ kind: 'range', key: READ_PREFIX + this.draws.below(KEYS) }, () => {}, DEADLINE_US);
+      this.client.request({ kind: 'range', key: READ_PREFIX + this.operationDraws.below(KEYS) }, () => {}, DEADLINE_US);
       this.nextGet();
     });
   }
@@ -79,6 +79,6 @@ export class BackgroundTraffic {
 
   private atNextArrival(ratePerSec: number, run: () => void): void {
     const { simulator } = this.cluster;
-    simulator.schedule(Math.round((1e6 / ratePerSec) * this.arrivals.exponential()), run, undefined);
+    simulator.schedule(Math.round((1e6 / ratePerSec) * this.arrivalDraws.exponential()), run, undefined);
   }
 }

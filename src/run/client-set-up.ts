@@ -9,8 +9,8 @@ import type { Cluster } from './cluster.js';
 /**
  * Calls `done` when all clients are set up, or after the time limit.
  *
- * It looks once per heartbeat interval, counted from `sinceUs`. So paired runs begin at the same phase of the leader's heartbeats,
- * however long their balancers take.
+ * It checks once per heartbeat interval, counted from `sinceUs`. So runs that compare balancers begin at the same phase of the leader's
+ * heartbeats, however long their balancers take.
  *
  * @param done gets the members to which some client has no connection
  */
@@ -22,12 +22,12 @@ export function whenClientsSetUp(
   const intervalUs = members[0]!.config.raft.heartbeatIntervalUs;
   const deadlineUs = simulator.nowUs + SET_UP_LIMIT_US;
   const names = members.filter(({ config }) => !config.spare).map(({ name }) => name);
-  const look = (): void => {
+  const check = (): void => {
     if (simulator.nowUs < deadlineUs && !programs.every(({ setUp }) => setUp.isDone(names))) {
-      simulator.schedule(intervalUs, look, undefined);
+      simulator.schedule(intervalUs, check, undefined);
       return;
     }
     done(names.filter((name) => programs.some(({ setUp }) => setUp.isConnectingTo(name))));
   };
-  simulator.schedule(intervalUs - ((simulator.nowUs - sinceUs) % intervalUs), look, undefined);
+  simulator.schedule(intervalUs - ((simulator.nowUs - sinceUs) % intervalUs), check, undefined);
 }

@@ -6,7 +6,10 @@ import { DISK_PROFILES } from '../scenario/disks.js';
 import { resolveRaft } from '../scenario/resolve.js';
 import { Cluster, policyNamed } from './cluster.js';
 
-/** No scenario can give a host these names, so their random streams are their own. */
+/**
+ * Random streams are seeded by name. No scenario can give a host these names, so the main cluster's random numbers are
+ * unaffected.
+ */
 const MEMBER = 'other etcd';
 const CLIENTS = 'clients of the other etcd';
 const CORES = 64;

@@ -1,3 +1,7 @@
+/*
+ * Implements the fault `overload`, which floods one member with large reads from a simulated copy of etcd's benchmark tool.
+ */
+
 import { Cpu, optionValues, Program } from '../engine/index.js';
 import { type ClientConfig, ClientProgram, type EtcdClient } from '../model/client/index.js';
 import type { FaultEnv, OverloadSize } from '../model/faults/fault.js';
@@ -15,8 +19,8 @@ interface Load extends Omit<OverloadSize, 'valueBytes'> {
 const PREPARE_US = 60_000_000;
 
 /**
- * The part of the faults' environment that overloads a member, if the scenario has such a fault. Returns once the value that
- * the load reads is in the store.
+ * Returns the function with which an `overload` fault starts its load, or an empty object if the scenario has no such fault. It
+ * first runs the simulation until the value that the load reads has been written.
  */
 export function overloadFor(cluster: Cluster, scenario: ResolvedScenario): Pick<FaultEnv, 'overload'> {
   const faults = scenario.faults.filter(({ action }) => action === 'overload');
@@ -80,7 +84,7 @@ export class OverloadTool {
     put();
   }
 
-  /** Starts the load on a member. @returns ends the tool's process and all its requests */
+  /** Starts the load on a member. @returns a function that ends the tool's process and all its requests */
   start(member: string, { clients, connections, inFlight, count }: Load): () => void {
     const { clients: shared, end } = this.connect(member, Math.min(connections, clients));
     let running = true;

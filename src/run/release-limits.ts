@@ -1,17 +1,18 @@
-import { ETCD_ERRORS } from '../model/api/index.js';
-import type { MemberSetting, ResolvedScenario } from '../scenario/config.js';
-
 /*
- * What etcd and the distributions support, by their sources. The simulated members accept more than that.
+ * The ranges of settings that real etcd and OpenShift support, and warnings for values beyond them. The simulated members accept
+ * more, so `etcdsim advise` takes the values that it may recommend from here.
  *
  * Source: etcd, etcdserver (recommendedMaxRequestBytes), wal/decoder.go (maxWALEntrySizeLimit), clientv3/options.go
  * (defaultMaxCallSendMsgSize), quota.go (MaxQuotaBytes); Red Hat OpenShift, "Performance considerations for etcd".
  */
 
+import { ETCD_ERRORS } from '../model/api/index.js';
+import type { MemberSetting, ResolvedScenario } from '../scenario/config.js';
+
 const MIB = 2 ** 20;
-/** etcd warns above it, and some releases cannot read a WAL record of this size. */
+/** etcd warns if --max-request-bytes is higher, and some releases cannot read a WAL record of this size. */
 const MAX_REQUEST_MIB = 10;
-/** What clientv3 sends by default. */
+/** The largest request that clientv3 sends by default. */
 const CLIENT_SEND_MIB = 2;
 const MAX_QUOTA_GIB = 8;
 
@@ -24,7 +25,7 @@ export const OPENSHIFT_PROFILES = [
 /** Election timeouts to choose from, ms. Heartbeats are ten times as frequent, as by default. */
 const ELECTION_MS = [500, 750, 1000, 1500, 2000, 3000, 5000, 10_000, 20_000, 30_000];
 
-/** The values that may be advised, in ascending order. */
+/** The values that may be advised. Timeouts and sizes ascend; auto-compaction retentions descend. */
 export interface Supported {
   readonly timeouts: readonly { readonly heartbeatMs: number; readonly electionMs: number }[];
   readonly retentions: readonly string[];
@@ -66,7 +67,7 @@ export function requestSizeCaveat(mib: number): string | undefined {
   return `etcd's Go client sends at most ${CLIENT_SEND_MIB} MiB by default: raise its MaxCallSendMsgSize too.`;
 }
 
-/** From 3.4.10 and until 3.5.4. A release without a patch number is the newest patch. */
+/** Whether a release limits WAL records to 10 MiB: 3.4 from 3.4.10, and 3.5 up to 3.5.4. No patch number means the newest patch. */
 function limitsWalRecords({ version, patch = Number.POSITIVE_INFINITY }: MemberSetting): boolean {
   return (version === '3.4' && patch >= 10) || (version === '3.5' && patch <= 4);
 }
@@ -74,7 +75,7 @@ function limitsWalRecords({ version, patch = Number.POSITIVE_INFINITY }: MemberS
 /**
  * Warnings about limits that a cluster or its requests already exceed.
  *
- * @param errors the texts of those that its clients still get
+ * @param errors the texts of the errors that the clients still get
  */
 export function limitWarnings(scenario: ResolvedScenario, errors: readonly string[]): readonly string[] {
   const { members } = scenario.cluster;

@@ -1,3 +1,10 @@
+/*
+ * The table of *resources* that a cluster can run short of, such as CPU, quota or time for an election, and how to change a
+ * scenario to give it more of each. A resource offers up to two kinds of *adjustment*:
+ * - `steps` are realistic changes, such as a quota of 4 GiB. `etcdsim advise` tries them to find a recommendation.
+ * - `relief` removes the shortage, such as disks that take no time. If that helps, `etcdsim limit` has found the bottleneck.
+ */
+
 import { optionValues } from '../engine/index.js';
 import { readDuration } from '../engine/options/units.js';
 import { CLIENT_ERRORS, ETCD_ERRORS } from '../model/api/index.js';
@@ -20,10 +27,10 @@ export interface Adjustment {
   /** As a noun: `a quota of 4 GiB`. */
   readonly name: string;
   readonly set: Changes;
-  /** The same for etcd's command line, if it is a setting of etcd. */
+  /** The change as etcd's command-line flags, if it is a setting of etcd. */
   readonly flags?: string;
   readonly timeouts?: Timeouts;
-  /** What it does not fix, as a sentence. */
+  /** What the change does not fix, as a sentence. */
   readonly caveat?: string | undefined;
 }
 
@@ -37,36 +44,35 @@ export interface Adjustable {
 export interface Signs {
   /** The texts of the errors that etcd's clients got. */
   readonly errors: readonly string[];
-  /** Whether it lost or lacked a leader without any fault. */
+  /** Whether the cluster lost or lacked a leader without any fault. */
   readonly losesLeader: boolean;
   readonly isOutOfMemory?: boolean;
 }
 
-/** Something that a cluster can run short of. `etcdsim advise` tries its `steps`; `etcdsim limit` its `relief`, to find the bottleneck. */
 export interface Resource {
   /** Its name in JSON. */
   readonly name: string;
   /** Its name in a sentence. */
   readonly noun: string;
-  /** For a resource whose shortage leaves signs. Without them, `advise` does not try it; with them, `limit` tries it first. */
+  /** Whether the symptoms point to this resource. If false, `advise` skips the resource; if true, `limit` tries it first. */
   isUsedUp?(signs: Signs): boolean;
   /** What an operator can do, the mildest first. */
   steps?(of: Adjustable): readonly Adjustment[];
   /** Removes the shortage entirely. This is an experiment, so it need not be realistic. */
   relief?(of: Adjustable): Adjustment | undefined;
-  /** Whether it can only help a cluster that keeps its leader. */
+  /** Whether an adjustment can only help a cluster that keeps its leader. */
   readonly needsLeader?: true;
-  /** Whether it may make things worse, or undo another change. It is then only kept if it is the last one needed. */
+  /** Whether an adjustment may make things worse, or undo another change. It is then only kept if it is the last one needed. */
   readonly mayHarm?: true;
-  /** Whether it avoids the problem instead of fixing it, so that any number of other changes are better. */
+  /** Whether an adjustment avoids the problem instead of fixing it, so that any number of other changes are better. */
   readonly isLastResort?: true;
 }
 
-/** A relief multiplies by this, which exceeds the width of any interval that `etcdsim limit` has narrowed a limit to. */
+/** The factor by which a relief scales a resource. It exceeds the uncertainty of any limit that `etcdsim limit` has found. */
 const RELIEF_FACTOR = 4;
 const MIB = 2 ** 20;
 const GIB = 2 ** 30;
-/** etcd refuses a longer one. */
+/** etcd refuses a longer election timeout. */
 export const MAX_ELECTION_MS = 50_000;
 const CORES = [2, 4, 8, 16, 32];
 const MAX_CORES = 1024;
@@ -188,7 +194,7 @@ const requestSize: Resource = {
       })),
 };
 
-/** Raises every deadline with one of these keys that the scenario sets. */
+/** A resource whose steps raise the timeouts that the scenario sets under any of these keys, to 0.1 s, 0.25 s and so on. */
 function deadlines(name: string, noun: string, keys: readonly string[]): Resource {
   const steps = ({ document }: Adjustable): readonly Adjustment[] => {
     const given = valuesIn(document).flatMap(([path, value]) => {
@@ -212,7 +218,7 @@ const requestTimeout: Resource = {
 
 const dialTimeouts = deadlines('dial-timeout', 'dial and keepalive timeouts', ['dial-timeout', 'keepalive-timeout']);
 
-/** Requests then avoid a follower that is slow or cut off. */
+/** Switches between round robin and pick leader. With pick leader, requests avoid a follower that is slow or cut off. */
 const balancer: Resource = {
   name: 'balancer',
   noun: 'the balancer',
@@ -246,6 +252,8 @@ function cleanNetwork(document: Document, rate: string): Changes {
   const clean: Changes = { loss: 0, rate, 'line-rate': rate, limit: 100_000 };
   const changes = valuesIn(document['network'], ['network']).flatMap(([path]) => {
     const key = String(path.at(-1));
+
+    // A profile is a named preset, whose loss has to be overridden. `zones.of` maps hosts to zones, so its keys are no settings.
     if (key === 'profile') return [[formatPath([...path.slice(0, -1), 'loss']), 0]];
     return Object.hasOwn(clean, key) && !path.includes('of') ? [[formatPath(path), clean[key]]] : [];
   });
@@ -259,6 +267,7 @@ const network: Resource = {
     { name: 'a network of 10 Gbit/s without packet loss', set: cleanNetwork(document, '10Gbit') },
   ],
   relief({ document }) {
+    // Divide every duration by ten. Named presets cannot be scaled, so they are replaced by fast ones.
     const delays = valuesIn(document['network'], ['network']).flatMap(([path, value]) => {
       if (path.includes('of') || path.includes('loss')) return [];
       const duration = readDuration(value);
@@ -285,7 +294,7 @@ const cpu: Resource = {
           : { name: `${cores} cores for the shared machine`, set: { 'cluster.shared-cores': cores } },
     );
   },
-  // More cores alone do not help the loops that run on one.
+  // The cores also get faster, since more cores do not help etcd's single-threaded loops.
   relief(of) {
     const cores = Math.min(
       MAX_CORES,
@@ -311,7 +320,7 @@ const clientCpu: Resource = {
       set: { 'cluster.client-cpu.cores': cores },
     })),
   relief({ scenario: { cluster } }) {
-    // Otherwise they run on the members' cores.
+    // In these layouts, the clients have no cores of their own.
     if (cluster.topology === 'stacked' || cluster.sharedCores !== undefined) return undefined;
     const cores = Math.min(MAX_CORES, RELIEF_FACTOR * cluster.clientCores);
     return {
@@ -326,7 +335,7 @@ const rateLimits: Resource = {
   noun: "Kubernetes' own rate limits",
   relief({ document, scenario }) {
     if (scenario.workload.kind !== 'kubernetes') return undefined;
-    const more = (key: string): string => {
+    const scaledOption = (key: string): string => {
       const option = optionAt(document, ['workload', key], SHIPPED_CHOICES);
       return String('written' in option && option.written).replace(/^[\d.]+/, (now) =>
         String(RELIEF_FACTOR * Number(now)),
@@ -335,8 +344,8 @@ const rateLimits: Resource = {
     return {
       name: "four times the controllers' --kube-api-qps and the API servers' concurrency limit",
       set: {
-        'workload.kube-api-qps': more('kube-api-qps'),
-        'workload.apiserver-seats': Number(more('apiserver-seats')),
+        'workload.kube-api-qps': scaledOption('kube-api-qps'),
+        'workload.apiserver-seats': Number(scaledOption('apiserver-seats')),
       },
     };
   },
@@ -350,6 +359,8 @@ const load: Resource = {
     const { kind, options } = scenario.workload;
     const declared = SHIPPED_CHOICES.workloads.find(({ name }) => name === kind)?.options;
     const { load: factor, clients }: Document = declared ? optionValues(declared, options) : {};
+
+    // Only open-loop request streams have `waitingBytes`. Their rates are scaled if there is no load factor or number of clients.
     const rates = demandOf(scenario).streams.filter(({ waitingBytes, ratePerSec }) => waitingBytes && ratePerSec > 0);
     const setFor = (share: number): Changes => {
       const scaled = (value: number): number => Number((value * share).toPrecision(3));
@@ -387,7 +398,11 @@ export function stepsOf(resource: Resource, of: Adjustable): readonly Adjustment
   return resource.steps?.(of).filter(changesSomething) ?? [];
 }
 
-/** Leaves out one change after the other, the last first, as long as the rest is enough. @param all enough together */
+/**
+ * Removes one change after the other, the last first, and keeps each removal after which the rest is still enough.
+ *
+ * @param all changes that are enough together
+ */
 export async function minimalSubset<Change>(
   all: readonly Change[],
   isEnough: (some: readonly Change[]) => Promise<boolean>,

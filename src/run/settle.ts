@@ -21,7 +21,7 @@ export function settle(cluster: Cluster, wanted: string | undefined): boolean {
   const members = initialMembers(cluster);
   for (const member of members) member.start();
   const successor = members.find(({ name }) => name === wanted);
-  let mayTransferUs = 0;
+  let nextTransferUs = 0;
   while (simulator.nowUs < TIME_LIMIT_US) {
     simulator.run(simulator.nowUs + POLL_INTERVAL_US);
     const { leader } = cluster;
@@ -32,8 +32,8 @@ export function settle(cluster: Cluster, wanted: string | undefined): boolean {
       );
       return true;
     }
-    if (simulator.nowUs < mayTransferUs) continue;
-    mayTransferUs = simulator.nowUs + TRANSFER_RETRY_US;
+    if (simulator.nowUs < nextTransferUs) continue;
+    nextTransferUs = simulator.nowUs + TRANSFER_RETRY_US;
     leader.transferLeadership(successor.id);
   }
   return false;

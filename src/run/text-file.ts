@@ -32,7 +32,7 @@ const DEFAULT_MAX_BYTES = 400e6;
 export const STDIN = 0;
 
 /**
- * Reads a text that a user names, in UTF-8 or UTF-16, unzipped if it is gzip. Its line ends become `\n`.
+ * Reads a text file that a user names, in UTF-8 or UTF-16, unzipped if it is gzip. Its line ends become `\n`.
  *
  * @throws UnreadableFile; a file that is too large is not read at all
  */
@@ -110,12 +110,12 @@ function rethrow(error: unknown): never {
 
 const PIECE_BYTES = 1 << 20;
 
-/** @param size as the system says; 0 for a pipe, or a virtual file */
-function readUpTo(file: number, most: number, size: number): Buffer {
+/** Reads until the end of the file, or `maxBytes`. @param size as fstat reports it; 0 for a pipe or a virtual file */
+function readUpTo(file: number, maxBytes: number, size: number): Buffer {
   const pieces: Buffer[] = [];
   let length = 0;
-  while (length < most) {
-    const piece = Buffer.allocUnsafe(Math.min(Math.max(PIECE_BYTES, size - length), most - length));
+  while (length < maxBytes) {
+    const piece = Buffer.allocUnsafe(Math.min(Math.max(PIECE_BYTES, size - length), maxBytes - length));
     const read = readPiece(file, piece);
     if (read === 0) break;
     pieces.push(piece.subarray(0, read));
@@ -133,7 +133,7 @@ function readPiece(file: number, piece: Buffer): number {
       const { code } = error as NodeJS.ErrnoException;
       if (code === 'EOF') return 0;
       if (code !== 'EAGAIN') throw error;
-      // Another program has made this pipe non-blocking.
+      // Another program has made this pipe non-blocking. Sleep for 10 ms, and try again.
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
     }
   }

@@ -19,7 +19,7 @@ export function withTrace(scenario: ResolvedScenario, folder: string | undefined
   return withTraceInput(scenario, folder).scenario;
 }
 
-/** `withTrace`, with the file that was read, if any. */
+/** Like `withTrace`, but also returns the fingerprint of the file that was read, if any. */
 export function withTraceInput(
   given: ResolvedScenario,
   folder = '.',
@@ -69,7 +69,7 @@ export function readTrace(path: string): TraceRecord[] {
 /** The text of a recording, unzipped. */
 export function traceText(path: string): string {
   try {
-    // It is read more than once, which a pipe does not allow.
+    // A recording is read more than once, which a pipe does not allow.
     const status = statSync(path, { throwIfNoEntry: false });
     if (status !== undefined && !status.isFile() && !status.isDirectory()) throw new BadTrace(path, 'a device or pipe');
     return readTextFile(path, { expected: 'a recording' });

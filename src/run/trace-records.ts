@@ -1,3 +1,10 @@
+/*
+ * Parses and validates a *recording*, also called a trace: real requests to etcd that a workload replays, one JSON object per
+ * line.
+ *
+ * Example: `{"t0": 1.5, "t1": 1.52, "c": 3, "m": "Range", "key": "/registry/pods/"}` is a Range by client 3, from 1.5 to 1.52 s.
+ */
+
 import { type TraceRecord, workloads } from '../model/workload/index.js';
 import { isUnknownRequest } from '../model/workload/trace-replay/recorded-request.js';
 import type { ResolvedScenario } from '../scenario/config.js';
@@ -34,7 +41,12 @@ export function withRecording(
 /** The format that a recording may declare in an optional first line. */
 const FORMAT = 'etcdsim-recording-2';
 
-/** @param text JSON lines @param path for errors @param leftOut called for each request that a replay will leave out */
+/**
+ * Parses the text of a recording.
+ *
+ * @param path for error messages
+ * @param leftOut called for each request that a replay will leave out
+ */
 export function traceRecords(
   text: string,
   path: string,
