@@ -1,32 +1,33 @@
-import { fingerprint } from './fingerprints.js';
-
 /*
- * The identity of a run is the build, the scenario, and the contents of the files that it uses. Paths never count. The cache's keys and
- * the journals of sweeps are both made of these parts.
+ * Describes the files that a run uses, by the *fingerprint* (hash) of their content.
+ *
+ * The *identity* of a run is the build of etcdsim, the scenario, and the contents of these files. Paths never count, so a file
+ * can be moved. Cache keys are made of these parts, and so is the journal from which an interrupted sweep resumes.
  */
+
+import { fingerprint } from './fingerprints.js';
 
 /** A file that a run uses. */
 export interface Input {
   /** For messages: `today.jsonl`, `table.js, imported by the balancer mine`. */
   readonly name: string;
-  /** Of its content. */
   readonly fingerprint: string;
   /** How the scenario refers to it; undefined for the files of plug-ins. */
   readonly path?: string;
 }
 
-/** A recording or a model. @param path as the scenario has it */
+/** The input for a file that a scenario names, such as recorded traffic or a classifier. `path` is as the scenario writes it. */
 export function fileInput(path: string, text: string): Input {
   return { name: path, fingerprint: fingerprint(text), path };
 }
 
 /** What is known about the code of plug-ins. */
 export interface PlugInIdentity {
-  /** Their files, and all that those import. */
+  /** The plug-ins' files, and all files that they import. */
   readonly inputs: readonly Input[];
-  /** Their dependencies on anything else, which rule out caching: `the balancer mine: table.js uses Date`. */
+  /** What else the plug-ins depend on. Any entry rules out caching: `the balancer mine: table.js uses Date`. */
   readonly unknown: readonly string[];
-  /** Whether they print something, which a cached run would not. */
+  /** Whether the plug-ins print something, which a cached run would not repeat. */
   readonly prints: boolean;
 }
 
@@ -67,7 +68,7 @@ export class InputChanged extends Error {
   override readonly name = 'InputChanged';
 }
 
-/** @throws InputChanged if one of the files that a run has found differs from what was expected under its name */
+/** @throws InputChanged if a file that a run has read has another fingerprint than the expected input of that name */
 export function checkUnchanged(found: readonly Input[], expected: readonly Input[]): void {
   for (const { name, fingerprint: content } of found) {
     const named = expected.filter((input) => input.name === name);
