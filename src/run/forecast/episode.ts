@@ -1,20 +1,31 @@
+/*
+ * The settings of the data sets that train a classifier to tell a leader's state from its metrics: idle, delayed, overloaded, or
+ * both.
+ *
+ * An *episode* is a period with one known state, and a *session* is a series of episodes on one cluster. Light background traffic
+ * runs all the time; an overload adds many clients that read one large value. "The thesis" is the study whose experiment etcdsim
+ * reproduces. Names that end in `S` are in seconds.
+ */
+
 import type { LeaderCondition } from '../../model/forecast/features.js';
 
-/** Kinds of trouble beyond the four states of a leader (idle, delay, overload, both); `none` for an episode with one of those. */
+/** A fault other than a delay or an overload of the leader; `none` for an episode with one of the four ordinary states. */
 export type Regime = 'none' | 'slow-disk' | 'lossy-link' | 'follower-delay' | 'follower-overload' | 'moving-leader';
 
-/** One episode of a data set for the classifiers of a leader's state: a period in which the cluster is in one state. */
 export interface TrainingEpisode {
   readonly episode: number;
-  /** The state of the leader while it is the affected member, which is what a classifier should say. */
+  /** The label that a classifier should predict. It holds as long as the leader does not change. */
   readonly state: LeaderCondition;
   readonly regime: Regime;
   /** Seconds since the start of the session. */
   readonly startS: number;
   readonly endS: number;
+  /** The egress delay of the affected member; 0 for none. */
   readonly delayMs: number;
+  /** The number of clients of the overload, and of concurrent requests per client; 0 without an overload. */
   readonly clients: number;
   readonly inFlight: number;
+  /** The rates of the background traffic. */
   readonly putsPerSec: number;
   readonly getsPerSec: number;
 }
@@ -39,17 +50,21 @@ export interface EpisodeSetting {
   readonly inFlight: IntegerRange;
   /** Gets per client of an overload; 0 means until the episode ends. */
   readonly readsPerClient: number;
+  /** The size of the value that an overload reads. */
   readonly valueBytes: number;
+  /** This and the next four fields describe the background traffic. */
   readonly putsPerSec: IntegerRange;
   readonly getsPerSec: IntegerRange;
   readonly putBytes: IntegerRange;
   readonly getBytes: number;
   readonly watchers: number;
   readonly scrapeIntervalS: number;
+  /** The window over which rates are computed from the scraped counters. */
   readonly windowS: number;
   /** Number of consecutive episodes on one cluster. */
   readonly episodesPerSession: number;
   readonly episodes: number;
+  /** The regimes that the episodes draw from. If empty, they draw from the four ordinary states. */
   readonly regimes: readonly Regime[];
 }
 

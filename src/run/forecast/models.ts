@@ -1,3 +1,8 @@
+/*
+ * Finds and loads *models*: JSON files with a trained classifier, which tells from a leader's metrics whether the leader is
+ * delayed or overloaded. The balancer `pick-leader-forecast` names either a model that ships in models/ or a user's file.
+ */
+
 import { existsSync, readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { optionValues } from '../../engine/index.js';
@@ -10,15 +15,15 @@ import { fileInput, type Input } from '../cache/identity.js';
 import { readTextFile, UnreadableFile } from '../text-file.js';
 
 /** The path is the same from src/ and from dist/. */
-const SHIPPED = fileURLToPath(new URL('../../../models/', import.meta.url));
+const SHIPPED_FOLDER = fileURLToPath(new URL('../../../models/', import.meta.url));
 
 /** Name of a classifier that is never wrong, because it knows the active faults. */
 export const ORACLE = 'oracle';
 
 /** Names of the models in `models/`, sorted. */
 export function shippedModels(): string[] {
-  if (!existsSync(SHIPPED)) return [];
-  return readdirSync(SHIPPED)
+  if (!existsSync(SHIPPED_FOLDER)) return [];
+  return readdirSync(SHIPPED_FOLDER)
     .filter((file) => file.endsWith('.json'))
     .map((file) => file.slice(0, -'.json'.length))
     .sort();
@@ -50,7 +55,7 @@ function modelFrom(text: string, name: string): Classifier {
   return readModel(text, name.endsWith('.json') ? name : `${name}.json`);
 }
 
-/** The model of a scenario's forecaster, as its file was at one moment. */
+/** The model that a scenario names. Its file is read once, so the fingerprint in `input` always matches what `load` parses. */
 export interface ScenarioModel {
   readonly input: Input;
   readonly load: () => Classifier;
@@ -73,7 +78,7 @@ export function modelText(name: string, others: readonly string[] = []): string 
     throw new BadModel(`no model "${name}"; expected ${[...shipped, ...others].join(', ')} or a file.json`);
   }
   try {
-    return readTextFile(isFile ? name : `${SHIPPED}${name}.json`, { expected: 'a model' });
+    return readTextFile(isFile ? name : `${SHIPPED_FOLDER}${name}.json`, { expected: 'a model' });
   } catch (error) {
     throw error instanceof UnreadableFile ? new BadModel(error.message) : error;
   }

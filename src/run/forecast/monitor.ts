@@ -4,7 +4,7 @@ import { type HostConfig, NETEM_OFF } from '../../model/network/types.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import type { Cluster } from '../cluster.js';
 
-/** Prometheus does not allow a scrape_timeout above the interval. Ours may overlap, or every delay would make them fail. */
+/** The scrape timeout. Unlike in Prometheus, it may exceed the interval; otherwise an injected delay would make scrapes fail. */
 const TIMEOUT_US = 5_000_000;
 
 /** The host that monitoring runs on, with the scenario's settings for its network interface. */
@@ -18,7 +18,7 @@ export class Monitor {
   private readonly cluster: Cluster;
   private readonly intervalUs: number;
   private readonly scrapers: readonly Scraper[];
-  /** Per member, by the time of the scrape. */
+  /** The counters that were scraped: one map per member, keyed by the time at which the scrape began. */
   private readonly readings: readonly Map<number, CounterScrape>[];
 
   constructor(cluster: Cluster, host: HostConfig, intervalUs: number) {

@@ -1,3 +1,10 @@
+/*
+ * Plans a data set for training a classifier of the leader's state (idle, delayed, overloaded, or both).
+ *
+ * An *episode* is a period with one known state, and a *session* is a series of episodes on one cluster. A *regime* is another
+ * kind of fault, such as a slow disk, that an episode can have instead. Names that end in `S` are in seconds.
+ */
+
 import { type Stream, Streams } from '../../engine/index.js';
 import type { LeaderCondition } from '../../model/forecast/features.js';
 import type { EpisodeSetting, IntegerRange, Regime, TrainingEpisode } from './episode.js';

@@ -1,3 +1,11 @@
+/*
+ * Simulates one session of training data for a classifier of the leader's state (idle, delayed, overloaded, or both).
+ *
+ * A *session* is a series of episodes on one cluster. An *episode* is a period in which known faults affect one member, the
+ * *target*. Its *regime* names any unusual fault, such as a slow disk. Each scrape of the leader gives one labelled row, whose
+ * features are rates over the *window* that ends with that scrape. Names that end in `S` are in seconds.
+ */
+
 import { invariant } from '../../engine/index.js';
 import type { Member } from '../../model/etcd/index.js';
 import { egressDelay } from '../../model/faults/egress-delay.js';
@@ -24,6 +32,7 @@ export interface WindowRow {
   readonly leader: number;
   /** The affected member. */
   readonly target: number;
+  /** Seconds since the start of the episode. */
   readonly sinceChangeS: number;
   /** The leader's true state: idle if the affected member no longer leads. */
   readonly state: LeaderCondition;
@@ -36,19 +45,20 @@ export interface WindowRow {
 export type SessionResult = ReturnType<typeof runSession>;
 
 /** How often leadership moves in the regime `moving-leader`, s. */
-const MOVE_EVERY_S = 15;
+const MOVE_INTERVAL_SEC = 15;
 /** Extra time per fsync in the regime `slow-disk`, µs. */
 const SLOW_DISK_US = 150_000;
 /** Share of lost packets in the regime `lossy-link`. */
 const LOSS_RATIO = 0.05;
 
-/** Makes labelled data for the classifiers: runs a session's episodes, each with its own faults, on a new cluster and scrapes it. */
+/** Runs a session's episodes on a new cluster, and returns one row per scrape. */
 export function runSession(
   scenario: ResolvedScenario,
   setting: EpisodeSetting,
   { number, episodes }: RecordingSession,
   seed: string,
 ) {
+  // Start the cluster, wait for its first leader, and then start the background traffic and the scrapes.
   let leaderChanges = 0;
   const observations = new Observations();
   observations.subscribe('roles', ({ kind }) => {
@@ -68,13 +78,14 @@ export function runSession(
   overload.prepare(setting.valueBytes, () => {});
   monitor.start();
 
+  // Run the episodes in turn, and note the leader at each scrape.
   const scrapes: {
     readonly episode: TrainingEpisode;
     readonly timeS: number;
     readonly leader: number;
     target: number;
   }[] = [];
-  /** What the load of each episode achieved. */
+  /** The successful gets, the errors and the mean latency of each episode's overload. */
   const records: { episode: TrainingEpisode; gets: number; errors: number; meanMs: number }[] = [];
   for (const episode of episodes) {
     simulator.run(atSecond(episode.startS));
@@ -83,8 +94,8 @@ export function runSession(
     const before = { ...overload.record };
     const undo = inject(cluster, overload, target, episode, setting);
     const { scrapeIntervalS } = setting;
-    const firstS = (Math.floor(episode.startS / scrapeIntervalS) + 1) * scrapeIntervalS;
-    for (let timeS = firstS; timeS < episode.endS; timeS += scrapeIntervalS) {
+    const firstScrapeSec = (Math.floor(episode.startS / scrapeIntervalS) + 1) * scrapeIntervalS;
+    for (let timeS = firstScrapeSec; timeS < episode.endS; timeS += scrapeIntervalS) {
       // Stop just before the scrape to see who leads at that moment.
       simulator.run(atSecond(timeS) - 1);
       scrapes.push({ episode, timeS, leader: cluster.leader?.id ?? target.id, target: target.id });
@@ -99,9 +110,10 @@ export function runSession(
       meanMs: gets === 0 ? 0 : (overload.record.totalUs - before.totalUs) / gets / 1000,
     });
   }
-  // The answers to the last scrapes are still on their way.
+  // The responses to the last scrapes are still in flight.
   simulator.run(simulator.nowUs + 5e6);
 
+  // Label each scrape, and compute its features.
   const { windowS } = setting;
   const rows = scrapes.map(({ episode, timeS, leader, target }, i): WindowRow => {
     const sinceChangeS = timeS - episode.startS;
@@ -127,11 +139,12 @@ export function runSession(
   };
 }
 
+/** 0 idle, 1 delayed, 2 overloaded, 3 both. */
 function stateOfTarget({ delayMs, clients }: TrainingEpisode): LeaderCondition {
   return ((delayMs > 0 ? 1 : 0) + (clients > 0 ? 2 : 0)) as LeaderCondition;
 }
 
-/** The affected member: the leader, or another one in the regimes that say so. */
+/** The affected member: the leader, or a follower in the `follower-*` regimes. */
 function targetOf({ leader, members }: Cluster, { regime }: TrainingEpisode): Member {
   const leading = leader ?? members[0]!;
   if (regime !== 'follower-delay' && regime !== 'follower-overload') return leading;
@@ -158,9 +171,9 @@ function inject(
       if (!moving) return;
       const next = members[(members.indexOf(cluster.leader ?? target) + 1) % members.length]!;
       moveLeader.inject(cluster, next, {});
-      simulator.schedule(MOVE_EVERY_S * 1e6, move, undefined);
+      simulator.schedule(MOVE_INTERVAL_SEC * 1e6, move, undefined);
     };
-    simulator.schedule(MOVE_EVERY_S * 1e6, move, undefined);
+    simulator.schedule(MOVE_INTERVAL_SEC * 1e6, move, undefined);
     undos.push(() => {
       moving = false;
     });
