@@ -28,9 +28,9 @@ export interface ExecutorOptions {
   readonly patienceMs?: number | undefined;
   /** Ends the jobs that are running, with an `AbortError`. */
   readonly signal?: AbortSignal | undefined;
-  /** Default: that of the running command. */
+  /** The cache of results. Default: the cache of the running command. */
   readonly cache?: Cache | undefined;
-  /** How much work is not worth starting threads, as CPU time. */
+  /** Work of up to this much CPU time runs in the calling thread ("inline"), without starting other threads. */
   readonly inlineMs?: number;
   /** Whether the jobs make thousands of short runs, and keep little of each. */
   readonly hasShortRuns?: boolean;
@@ -59,8 +59,9 @@ export class Executor {
     this.threads = Math.max(1, threads);
     this.options = options;
     this.context = { cache, executorId: randomUUID() };
-    // One other thread would be no faster than this one.
-    this.budget = new InlineBudget(plugIns.length > 0 ? 0 : threads <= 1 ? Number.POSITIVE_INFINITY : inlineMs);
+    // A pool with one thread would be no faster than the calling thread.
+    const budgetMs = threads <= 1 ? Number.POSITIVE_INFINITY : inlineMs;
+    this.budget = new InlineBudget(plugIns.length > 0 ? 0 : budgetMs);
   }
 
   async run<Job, Result>(kind: JobKind<Job, Result>, job: Job): Promise<Result> {
@@ -70,7 +71,7 @@ export class Executor {
   }
 
   /**
-   * Starts jobs in their order, and passes on their results as they come. The first error ends it.
+   * Starts jobs in their order, and passes on their results as they come. After the first error, no more jobs start.
    *
    * @param jobs a generator is asked for a job when a thread is free, so it may be endless, or depend on the results so far
    */
@@ -80,7 +81,7 @@ export class Executor {
     onResult: OnResult<Result>,
   ): Promise<void> {
     const done = Array.isArray(jobs) ? await this.runInline(kind, jobs, onResult) : 0;
-    // All loops share the generator, and one that throws closes it.
+    // One loop per thread takes jobs from this generator. A loop that throws closes the generator, which ends the other loops.
     const rest = entriesFrom(jobs, done);
     const feedThread = async (): Promise<void> => {
       for (const [index, job] of rest) {
@@ -97,7 +98,7 @@ export class Executor {
     await (await this.pool)?.destroy();
   }
 
-  /** Runs jobs in this thread until the budget is spent. @returns their number */
+  /** Runs jobs in this thread until the budget is spent. @returns the number of jobs that have finished */
   private async runInline<Job, Result>(
     { load, title }: JobKind<Job, Result>,
     jobs: readonly Job[],
@@ -118,6 +119,7 @@ export class Executor {
       const reply = await handle({ ...context, job, watchdog: mayBlock ? undefined : limit });
       // A cached run says nothing about how long the others take.
       if (hits() === hitsBefore) budget.charge(limit, jobs.length - index - 1);
+      // A job that was aborted at its CPU limit starts again in the pool.
       if (limit.isExceeded) return index;
       onResult(unwrap(reply, title?.(job)), index);
     }
@@ -126,7 +128,7 @@ export class Executor {
 
   private async runInThread<Job, Result>({ url }: JobKind<Job, Result>, job: Job): Promise<JobReply<Result>> {
     const { plugIns: files = [], patienceMs, signal = null } = this.options;
-    // A prefetch can outlive its command.
+    // A command may have asked for a run in advance, and ended without needing it.
     if (this.isClosed) throw new Error('the executor is closed');
     this.pool ??= this.startThreads();
     const watchdog = files.length === 0 ? undefined : new Watchdog();
@@ -152,7 +154,7 @@ export class Executor {
     });
     // Threads may still fail after the pool has given up their jobs. A job's own error reaches its promise.
     pool.on('error', () => {});
-    // Each job in the pool listens to it.
+    // Each job in the pool adds a listener to the signal, so lift Node's limit on their number.
     if (signal !== undefined) setMaxListeners(0, signal);
     onThreads?.();
     return pool;

@@ -1,13 +1,18 @@
+/*
+ * Decides whether jobs (simulation runs) run *inline*, in the calling thread, or in worker threads.
+ *
+ * A new thread has to load and optimise the simulator, which takes longer than a few short jobs. So jobs run inline as long as
+ * all of them are expected to fit into a *budget*. All times are CPU time, unless they are called wall-clock time.
+ */
+
 import { Watchdog } from '../plug-ins/watchdog.js';
 
-/* Short work is done before a new thread has loaded and optimised the simulator. All times here are CPU time, in ms. */
-
-/** What a new thread costs. */
+/** The time that a new thread needs to load and optimise the simulator. */
 export const THREAD_COST_MS = 5000;
 /** How long V8 takes to optimise the calling thread's code. Until then, jobs take several times as long as later. */
 const WARM_UP_MS = 3000;
 const COLD_SLOWDOWN = 4;
-/** The calling thread does not react to signals for this long at most. */
+/** The limit for one inline job, during which the process cannot react to signals such as Ctrl-C. */
 const MAX_JOB_MS = 600;
 
 /** Decides how long jobs stay in the calling thread. */
@@ -28,12 +33,16 @@ export class InlineBudget {
     return this.spentMs < WARM_UP_MS ? COLD_SLOWDOWN : 1;
   }
 
-  /** A job that exceeds its share of the budget already justifies threads. @param jobs this one, and those after it */
+  /**
+   * Limits the next job to an equal share of the remaining budget. A job that needs more justifies starting threads.
+   *
+   * @param jobs the number of jobs that remain, including the next one
+   */
   startJob(jobs: number): CpuLimit {
     return new CpuLimit(Math.min(MAX_JOB_MS, (this.slowdown * this.leftMs) / jobs));
   }
 
-  /** Spends the whole budget if the remaining jobs will not fit into it. */
+  /** Subtracts a job's time from the budget. Empties the budget if the remaining jobs would not fit at that job's speed. */
   charge({ usedMs, isExceeded }: CpuLimit, remainingJobs: number): void {
     const optimisedMs = usedMs / this.slowdown;
     this.spentMs += usedMs;
@@ -42,7 +51,7 @@ export class InlineBudget {
   }
 }
 
-/** A watchdog that ends a job in the calling thread after a while. */
+/** Aborts an inline job at its limit. A running simulation calls `beat` regularly, which throws once the limit is exceeded. */
 class CpuLimit extends Watchdog {
   isExceeded = false;
   private readonly limitMs: number;

@@ -1,13 +1,20 @@
+/*
+ * The protocol between an *executor*, which schedules the work of one command on threads, and the *handlers* that do the work.
+ *
+ * A *job* is one piece of work as plain data, usually one simulation run. Its handler runs in the calling thread or in a worker
+ * thread. A *watchdog* holds the job's heartbeats in shared memory, so that the executor notices a job that hangs.
+ */
+
 import type { Cache } from '../cache/cache.js';
 import { Watchdog } from '../plug-ins/watchdog.js';
 import { watchMemory } from './memory.js';
 
 /** What an executor gives to each of its jobs. */
 export interface JobContext {
-  /** Is told about the job's progress, and may end it with an error. */
+  /** Receives the job's heartbeats, and may abort the job by throwing. */
   readonly watchdog?: Watchdog | undefined;
   readonly cache?: Cache | undefined;
-  /** Files may change between executors, so a thread reads them again for each. */
+  /** Identifies the executor. A thread reuses the files that it has read only for the same executor, since files may change. */
   readonly executorId?: string | undefined;
 }
 
@@ -32,7 +39,7 @@ export interface JobKind<Job, Result> {
   readonly title?: (job: Job) => string;
 }
 
-/** Makes the default export of a worker's module. */
+/** Wraps `work` as a handler, which returns errors as replies. A worker module has the handler as its default export. */
 export function jobHandler<Job, Result>(
   work: (job: Job, context: JobContext) => Promise<Result>,
 ): JobHandler<Job, Result> {

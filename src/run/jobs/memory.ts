@@ -1,22 +1,25 @@
+/*
+ * Turns a full heap into an `OutOfMemory` error with advice, and chooses the heap limits of worker threads.
+ *
+ * V8 aborts the process when the main thread's heap is full, and nothing can catch that. So a simulation calls `checkHeap`
+ * between its events, which throws shortly before the limit is reached.
+ */
+
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { type ResourceLimits, resourceLimits } from 'node:worker_threads';
 import { setPeriodicCheck } from '../../engine/index.js';
 import { durationText } from '../../words/duration.js';
 
-/*
- * V8 aborts the process when the main thread's heap is full, and nothing can catch that. So simulations look at the heap as they run,
- * and throw shortly before.
- */
-
-/** V8's flags count in these. */
+/** The unit of V8's flags, in bytes. */
 const MB = 2 ** 20;
-/** A heap is full if less than this is free after a garbage collection. */
+/** A heap is full if less than the larger of these two amounts is free after a garbage collection. */
 const RESERVE = { ratio: 0.05, bytes: 5 * MB };
 /** A full collection has to make room for this share of the heap. With less, the next one would follow at once. */
-const MIN_GAIN = 0.002;
+const MIN_GAIN_RATIO = 0.002;
 /** A generous estimate of what an event allocates, which decides how soon the heap is checked again. */
 const BYTES_PER_EVENT = 4096;
+/** Bounds for the number of simulated events between two checks. */
 const MIN_EVENTS = 256;
 const MAX_EVENTS = 65_536;
 
@@ -54,6 +57,8 @@ export function watchMemory(): void {
 }
 
 /**
+ * Checks that the heap has room. If it looks full, this tries a minor garbage collection first, and then a full one.
+ *
  * @param nowUs virtual time, in a simulation
  * @returns the number of events until the next check
  * @throws OutOfMemory
@@ -65,7 +70,7 @@ export function checkHeap(nowUs?: number): number {
   if (taken > fullBytes / 2) disableEarlyAbort();
   if (taken > fullBytes) taken = afterCollecting('minor', takenBytes);
   if (taken > fullBytes) {
-    const isFull = (): boolean => afterCollecting('major', takenBytes) > fullBytes - limit * MIN_GAIN;
+    const isFull = (): boolean => afterCollecting('major', takenBytes) > fullBytes - limit * MIN_GAIN_RATIO;
     if (mayHoldFailedRun ? staysFull(isFull) : isFull()) {
       mayHoldFailedRun = true;
       throw new OutOfMemory(nowUs);
@@ -76,9 +81,9 @@ export function checkHeap(nowUs?: number): number {
   return Math.min(MAX_EVENTS, MIN_EVENTS + Math.floor((fullBytes - taken) / BYTES_PER_EVENT));
 }
 
-/** Whether a run has filled the heap, and its memory has not been seen to be free since. */
+/** Whether the heap may still hold the objects of an earlier run that ran out of memory. */
 let mayHoldFailedRun = false;
-/** Together about 5 s. */
+/** The pauses between the checks of `staysFull`, about 5 s in total. */
 const COMPILER_WAITS_MS = [0, 10, 20, 40, 80, 160, 320, 640, 1280, 2560];
 
 /**
@@ -99,8 +104,8 @@ export function liveHeapRatio(): number {
 }
 
 /**
- * What counts against V8's limit after the next full collection, at most: the pages of the old generation, with the gaps in them, and
- * new pages for all young objects. The bytes in use can be an eighth less, so a collection that waits for those may itself abort.
+ * An upper bound of what counts against V8's limit after the next full collection: the pages of the old generation, including
+ * their gaps, plus all young objects. `used_heap_size` can be an eighth less, so a collection that it triggers may come too late.
  */
 function takenBytes(): number {
   let bytes = 0;
@@ -134,18 +139,18 @@ function disableEarlyAbort(): void {
 
 /** By default, the young generation has at most this share of the whole heap, and at most this size. */
 const YOUNG_RATIO = 3 / 35;
-const LARGEST_YOUNG_MB = Number.parseInt(process.versions.v8, 10) < 13 ? 48 : 192;
+const MAX_YOUNG_MB = Number.parseInt(process.versions.v8, 10) < 13 ? 48 : 192;
 
 let limitBytes: number | undefined;
 
-/** The limit of the old generation, which holds retained objects. V8 reports only its sum with that of the young one. */
+/** The size limit of the old generation, which holds long-lived objects. V8 reports only the sum of both generations' limits. */
 export function heapLimitBytes(): number {
   if (limitBytes === undefined) {
     const wholeMb = getHeapStatistics().heap_size_limit / MB;
     const semiSpaceMb = flagValue('max-semi-space-size');
     const youngMb = semiSpaceMb
       ? 3 * semiSpaceMb
-      : (resourceLimits.maxYoungGenerationSizeMb ?? Math.min(LARGEST_YOUNG_MB, wholeMb * YOUNG_RATIO));
+      : (resourceLimits.maxYoungGenerationSizeMb ?? Math.min(MAX_YOUNG_MB, wholeMb * YOUNG_RATIO));
     limitBytes = Math.min(wholeMb, flagValue('max-old-space-size') || wholeMb - youngMb) * MB;
   }
   return limitBytes;
@@ -159,7 +164,10 @@ function flagValue(name: string): number {
 
 const INITIAL_NODE_OPTIONS = process.env['NODE_OPTIONS'];
 
-/** The limits of a new thread. Plug-ins may fill its heap without returning to the simulator, so V8 is prepared for Node to end it. */
+/**
+ * The heap limits of a new thread. A plug-in may fill the heap between two checks, so with plug-ins this also makes sure that
+ * Node can end the thread without aborting the process.
+ */
 export function threadLimits(hasPlugIns: boolean): ResourceLimits {
   // From Node 24 on, the default is four times as much, and no faster.
   if (!hasPlugIns) return { maxYoungGenerationSizeMb: 48 };
@@ -169,12 +177,12 @@ export function threadLimits(hasPlugIns: boolean): ResourceLimits {
   return { maxYoungGenerationSizeMb: 24 };
 }
 
-/** What the young generations of all threads may take together, unless each would get less than usual. */
+/** The size that the young generations of all threads share. Each thread still gets at least 48 MB. */
 const SHORT_RUNS_YOUNG_MB = 192;
 
 /**
- * The limits of each of so many threads that make thousands of short runs. Nearly all that a run allocates dies with it, so a young
- * generation that outlasts several runs has little to copy, and V8's helper threads would cost more than they save.
+ * The heap limits of each thread in a pool that makes thousands of short runs. Nearly all that a run allocates dies with it, so a
+ * young generation that outlasts several runs has little to copy, and V8's helper threads would cost more than they save.
  */
 export function shortRunLimits(threads: number): ResourceLimits {
   setFlagsFromString('--no-parallel-scavenge');

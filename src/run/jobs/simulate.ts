@@ -40,7 +40,7 @@ export interface SimulationJob extends Pick<RunOptions, 'replication' | 'scrape'
   readonly fileName: string;
   /** The settings that override the file, from `--set`, a sweep's cell or a drill. */
   readonly set: readonly Setting[];
-  /** The indexes of the scenario's faults to keep; default: all. A verdict uses subsets to find the cause of a damage. */
+  /** The indexes of the scenario's faults to keep; default: all. Runs with subsets show which fault caused an outage. */
   readonly faults?: readonly number[] | undefined;
   /** The folder from which the paths in the scenario start; default: the current one. */
   readonly folder?: string | undefined;

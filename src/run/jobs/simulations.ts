@@ -1,7 +1,7 @@
 import type { JobKind } from './job.js';
 import type { Collected, CollectingJob } from './worker.js';
 
-/** The jobs of sweeps and studies: one run each, with one of the collectors in worker.ts. */
+/** Tells an executor how to run simulation jobs: where their handler is, and what an error calls a job. Each job is one run. */
 export const SIMULATIONS: JobKind<CollectingJob, Collected[keyof Collected]> = {
   url: new URL('./worker.js', import.meta.url),
   load: () => import('./worker.js'),

@@ -1,3 +1,10 @@
+/*
+ * The handler of simulation jobs, which worker threads load. A *job* is one run as plain data.
+ *
+ * A job names a *collector*, which says what to observe in the run and what to return. Two collectors serve *drills*, which
+ * inject a standard failure, such as the loss of the leader, and compare the run with a *baseline* run without that failure.
+ */
+
 import type { ResolvedScenario } from '../../scenario/config.js';
 import type { DrillBaseline } from '../drills/baseline.js';
 import { baselineCollector, type DrillResult, failureCollector, type InjectedFailure } from '../drills/collectors.js';
@@ -14,7 +21,7 @@ export interface KnownRun {
   readonly summary: RunSummary;
 }
 
-/** The result of each collector. A job names one, since threads cannot send functions to each other. */
+/** The result of each collector, by its name. Jobs carry the name, since threads cannot send functions to each other. */
 export interface Collected {
   readonly metrics: ProbedRun;
   readonly baseline: DrillBaseline;
@@ -26,13 +33,15 @@ export interface Collected {
 export interface CollectorInput extends SimulationJob {
   /** What an error says about the run, besides its replication. */
   readonly title?: string | undefined;
+  /** For `metrics`: names an additional measurement to take during the run. */
   readonly probe?: ProbeName | undefined;
-  /** For `metrics`. The cache has the `requestRates` in any case, so that all commands share their runs. */
+  /** For `metrics`: returns the `requestRates` too. They are cached either way, so that all commands share cache entries. */
   readonly keepsRates?: boolean | undefined;
   /** For `metrics`: counts the latencies of all requests, for a CDF. */
   readonly keepsLatencies?: boolean | undefined;
   /** For `metrics`: keeps latency and failures over time. */
   readonly keepsOutcomes?: boolean | undefined;
+  /** For `failure`: the drill's failure, with its baseline. */
   readonly failure?: InjectedFailure;
   /** For `metrics` without a probe: the run is stopped when it has failed one of these. */
   readonly untilFailed?: readonly Assertion[] | undefined;
@@ -42,10 +51,10 @@ export interface CollectingJob extends CollectorInput {
   readonly collector: keyof Collected;
 }
 
-/** Keeps a run that was stopped out of the cache. */
+/** Thrown for a run that was stopped at its limit of events. Throwing keeps the partial result out of the cache. */
 class TooManyEvents extends Error {}
 
-/** A collector says what to observe in a run. Its `about` is part of the cache key. */
+/** Creates each collector for a job. A collector's `about` is part of the cache key. */
 const COLLECTORS: { readonly [Name in keyof Collected]: (job: CollectorInput) => Collector<Collected[Name]> } = {
   metrics: ({ probe, untilFailed, keepsLatencies = false, keepsOutcomes = false }) =>
     untilFailed ? untilFailedCollector(untilFailed) : metricsCollector(probe, { keepsLatencies, keepsOutcomes }),
@@ -55,7 +64,7 @@ const COLLECTORS: { readonly [Name in keyof Collected]: (job: CollectorInput) =>
     about: ['summary'],
     observe: (_, scenario) => (output) => {
       if (output.events > (summary?.mostEvents ?? Number.POSITIVE_INFINITY)) throw new TooManyEvents();
-      // A verdict does not need the recording, which can be large.
+      // Leave out the recorded traffic that the workload replays. It can be large, and is not needed to explain the run.
       const { recording: _recording, ...workload } = scenario.workload;
       return { settings: { ...scenario, workload }, summary: output.summary! };
     },
