@@ -1,12 +1,18 @@
-import type { Doing } from './watchdog.js';
+/*
+ * Checks for the arguments that a plug-in (a user's code) passes to the simulator's functions.
+ *
+ * guard.ts takes one check per parameter. For example, `[wholeUs, callback('a timer')]` describes `after(delayUs, handler)`.
+ */
 
-/** Runs a plug-in's code under its guard. `doing` names the activity in error messages. */
+import type { Activity } from './watchdog.js';
+
+/** Runs a plug-in's code so that its errors are blamed on the plug-in. `doing` names the activity in error messages. */
 export interface Runner {
-  run<T>(doing: Doing, work: () => T): T;
+  run<T>(doing: Activity, work: () => T): T;
 }
 
 /** Describes what is wrong with an argument. */
-export class Misfit {
+export class InvalidArgument {
   readonly problem: string;
 
   constructor(problem: string) {
@@ -14,32 +20,32 @@ export class Misfit {
   }
 }
 
-export function expected(what: string, found: unknown): Misfit {
-  return new Misfit(`expected ${what}, found ${describe(found)}`);
+export function expected(what: string, found: unknown): InvalidArgument {
+  return new InvalidArgument(`expected ${what}, found ${describe(found)}`);
 }
 
-/** Checks an argument that a plug-in passes. @returns the value to use, or a Misfit */
-export type Argument = (value: unknown, runner: Runner) => unknown;
+/** Checks an argument that a plug-in passes. @returns the value to use, or an `InvalidArgument` */
+export type ArgumentCheck = (value: unknown, runner: Runner) => unknown;
 
-function fitting(what: string, fits: (value: unknown) => boolean): Argument {
-  return (value) => (fits(value) ? value : expected(what, value));
+function check(what: string, isValid: (value: unknown) => boolean): ArgumentCheck {
+  return (value) => (isValid(value) ? value : expected(what, value));
 }
 
-export const anything: Argument = (value) => value;
-export const text = fitting('a text', (value) => typeof value === 'string');
-export const name = fitting('a name', (value) => typeof value === 'string' && value !== '');
-export const number = fitting('a number', Number.isFinite);
-export const positive = fitting('a number, 0 or more', (value) => Number.isFinite(value) && (value as number) >= 0);
-export const ratio = fitting('a ratio, 0..1', (value) => Number(value) >= 0 && Number(value) <= 1);
+export const anything: ArgumentCheck = (value) => value;
+export const text = check('a text', (value) => typeof value === 'string');
+export const name = check('a name', (value) => typeof value === 'string' && value !== '');
+export const number = check('a number', Number.isFinite);
+export const nonNegative = check('a number, 0 or more', (value) => Number.isFinite(value) && (value as number) >= 0);
+export const ratio = check('a ratio, 0..1', (value) => Number(value) >= 0 && Number(value) <= 1);
 /** A delay or a duration. */
-export const wholeUs = fitting('whole µs, 0 or more', (value) => Number.isSafeInteger(value) && (value as number) >= 0);
+export const wholeUs = check('whole µs, 0 or more', (value) => Number.isSafeInteger(value) && (value as number) >= 0);
 
-export function optional(argument: Argument): Argument {
+export function optional(argument: ArgumentCheck): ArgumentCheck {
   return (value, runner) => (value === undefined ? undefined : argument(value, runner));
 }
 
 /** Accepts a callback of the plug-in, and wraps it so that it is called through the runner. */
-export function runs(doing: Doing): Argument {
+export function callback(doing: Activity): ArgumentCheck {
   return (value, runner) => {
     if (typeof value !== 'function') return expected('a function', value);
     return (...given: readonly unknown[]) => runner.run(doing, () => value(...given));

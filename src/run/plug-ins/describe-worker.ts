@@ -1,5 +1,5 @@
 import { jobHandler } from '../jobs/job.js';
 import { PlugInCode } from './load.js';
 
-/** The thread that `inspectPlugIns` starts. */
+/** The worker of `inspectPlugIns`: loads users' plug-in files, and returns their descriptions and the hashes of their code. */
 export default jobHandler((files: readonly string[], { watchdog }) => new PlugInCode(files).inspect(watchdog));

@@ -14,7 +14,7 @@ export async function describePlugIns(
   return (await inspectPlugIns(files, patienceMs)).described;
 }
 
-/** The same, with the identity of their code. */
+/** Like `describePlugIns`, but also returns the hashes of the plug-ins' files, and whether runs with them can be cached. */
 export async function inspectPlugIns(files: readonly string[], patienceMs?: number): Promise<Inspection> {
   if (files.length === 0) return new PlugInCode(files).inspect(undefined);
   return runJob({ url: new URL('./describe-worker.js', import.meta.url) }, files, { plugIns: files, patienceMs });

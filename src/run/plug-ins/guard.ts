@@ -1,23 +1,32 @@
-import { type Argument, describe, Misfit } from './arguments.js';
-import { type Mistake, PlugInError, type RuleId, ruleAgainst } from './rules.js';
+/*
+ * A *guard* stands between the simulator and one plug-in, such as a user's balancer. `run` wraps every call into the plug-in.
+ * `view` wraps an object that the plug-in is given, and exposes only the listed members:
+ *
+ *     guard.view(env, { nowUs: 'read', after: { takes: [wholeUs, callback('a timer')] } })
+ *
+ * Here the plug-in can read `nowUs`, and call `after` with two checked arguments. rules.ts lists the *rules* that errors cite.
+ */
+
+import { type ArgumentCheck, describe, InvalidArgument } from './arguments.js';
+import { brokenRule, type ErrorKind, PlugInError, type RuleId } from './rules.js';
 import { sourceLineOf } from './source-line.js';
 import { enterPlugIn, leavePlugIn, OutOfBounds, restoreBuiltIns, setTraps } from './traps.js';
-import type { Doing, Watchdog } from './watchdog.js';
+import type { Activity, Watchdog } from './watchdog.js';
 
 /** Limit for the calls of one plug-in at one instant of virtual time. With more, the plug-in probably stops time. */
 const MAX_CALLS_PER_INSTANT = 1_000_000;
-/** How often a balancer may use the objects that it is given before it returns. */
+/** Limit for the *steps* of a balancer within one call. A step is one read or call through a view. */
 const MAX_STEPS = 10_000;
 
-/** How a plug-in may use a member of an object: read it, read a replacement that a function makes of it, or call it. */
+/** How a view exposes a member: `'read'` as a getter, a function as a fixed value derived from the member, a `Call` as a method. */
 type Access<Member> = 'read' | ((member: never) => unknown) | Call<ChecksOf<Member>>;
 
 /** One check for each parameter of a function, the optional ones too. So a view that would drop an argument does not compile. */
 type ChecksOf<Member> = Member extends (...parameters: infer List) => unknown
-  ? { readonly [Place in keyof List]-?: Argument }
+  ? { readonly [Index in keyof List]-?: ArgumentCheck }
   : never;
 
-interface Call<Checks = readonly Argument[]> {
+interface Call<Checks = readonly ArgumentCheck[]> {
   readonly takes: Checks;
   /** Returns what the plug-in receives instead of the result. */
   readonly gives?: (result: never) => unknown;
@@ -28,7 +37,7 @@ interface GuardOptions {
   /** The plug-in's file, as named in errors. */
   readonly file: string;
   /** Index of the file in the watchdog's list. */
-  readonly place?: number;
+  readonly fileIndex?: number;
   /** Virtual time, µs. */
   readonly nowUs: () => number;
   readonly watchdog?: Watchdog | undefined;
@@ -37,14 +46,14 @@ interface GuardOptions {
 /**
  * Runs the code of one plug-in with access only to what it may use.
  *
- * Every error becomes a PlugInError with the file, the rule and the virtual time. While the plug-in runs, traps guard the machine's
- * clock, random numbers and timers, and the watchdog informs other threads.
+ * Every error becomes a PlugInError with the file, the rule and the virtual time. While the plug-in runs, using the machine's
+ * clock, random numbers or timers throws (traps.ts), and the watchdog tells the supervising thread which plug-in is running.
  */
 export class Guard {
   private readonly options: GuardOptions;
   /** Built-in objects are checked for changes only after the first call of each kind, and after errors. */
-  private readonly checkedActivities = new Set<Doing>();
-  private doing: Doing = 'loading';
+  private readonly checkedActivities = new Set<Activity>();
+  private doing: Activity = 'loading';
   private depth = 0;
   private steps = 0;
   private lastUs = -1;
@@ -56,10 +65,10 @@ export class Guard {
   }
 
   /** Runs the plug-in's own code, which may cause nested calls. */
-  run<T>(doing: Doing, work: () => T): T {
-    const { watchdog, place = 0, nowUs } = this.options;
+  run<T>(doing: Activity, work: () => T): T {
+    const { watchdog, fileIndex = 0, nowUs } = this.options;
     this.countCall(doing);
-    const outer = watchdog?.begin({ file: place, doing }, nowUs());
+    const outer = watchdog?.begin({ file: fileIndex, doing }, nowUs());
     if (this.depth++ === 0) this.steps = 0;
     this.doing = doing;
     enterPlugIn();
@@ -68,7 +77,7 @@ export class Guard {
       if (!this.checkedActivities.has(doing)) this.checkBuiltIns(doing);
       return result;
     } catch (error) {
-      throw this.blamed(error, doing);
+      throw this.toPlugInError(error, doing);
     } finally {
       leavePlugIn();
       this.depth--;
@@ -97,13 +106,15 @@ export class Guard {
   }
 
   /**
-   * @param rule the broken rule, or an error whose rule depends on the kind of plug-in
+   * Throws a `PlugInError`.
+   *
+   * @param rule the broken rule, or a kind of error whose rule depends on the kind of plug-in
    * @param cause has the plug-in's line in its stack; default: the present stack
    */
-  fail(rule: RuleId | Mistake, text: string, cause: unknown = new Error()): never {
+  fail(rule: RuleId | ErrorKind, text: string, cause: unknown = new Error()): never {
     const { file, isBalancer, nowUs } = this.options;
-    const place = [sourceLineOf(cause) ?? [], `at ${nowUs() / 1000} ms`].flat().join(', ');
-    throw new PlugInError(file, ruleAgainst(rule, isBalancer), `${text} (${place})`);
+    const location = [sourceLineOf(cause) ?? [], `at ${nowUs() / 1000} ms`].flat().join(', ');
+    throw new PlugInError(file, brokenRule(rule, isBalancer), `${text} (${location})`);
   }
 
   private callable<T extends object>(inner: T, name: keyof T & string, { takes, gives }: Call) {
@@ -111,7 +122,7 @@ export class Guard {
       this.countStep();
       const passed = takes.map((argument, i) => {
         const value = argument(given[i], this);
-        if (!(value instanceof Misfit)) return value;
+        if (!(value instanceof InvalidArgument)) return value;
         return this.fail('value', `${name}(), argument ${i + 1}: ${value.problem}`);
       });
       const result = (inner[name] as (...passed: readonly unknown[]) => unknown)(...passed);
@@ -124,7 +135,7 @@ export class Guard {
     this.fail('endless', `${this.doing} did not return within ${MAX_STEPS} steps`);
   }
 
-  private countCall(doing: Doing): void {
+  private countCall(doing: Activity): void {
     const nowUs = this.options.nowUs();
     if (nowUs !== this.lastUs) {
       this.lastUs = nowUs;
@@ -134,13 +145,13 @@ export class Guard {
     this.fail('endless', `${doing} was called ${MAX_CALLS_PER_INSTANT} times at one instant`);
   }
 
-  private checkBuiltIns(doing: Doing): void {
+  private checkBuiltIns(doing: Activity): void {
     const changed = restoreBuiltIns();
     if (changed !== undefined) this.fail('tampers', `${doing} changed ${changed}`);
     this.checkedActivities.add(doing);
   }
 
-  private blamed(error: unknown, doing: Doing): unknown {
+  private toPlugInError(error: unknown, doing: Activity): unknown {
     this.checkBuiltIns(doing);
     // A violated invariant is not an error of the plug-in, and the errors of other plug-ins have been reported already.
     if (error instanceof PlugInError || (error instanceof Error && error.name === 'ViolationError')) return error;

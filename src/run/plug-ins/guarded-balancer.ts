@@ -1,3 +1,12 @@
+/*
+ * Wraps a user's balancer (a gRPC-style picker policy) in a `Guard`, which turns misbehaviour into an error that names the user's
+ * file.
+ *
+ * `guard.run` makes a call into the policy. `guard.view` gives the policy a read-only *view* of an object with only the listed
+ * members; `takes` has one check per argument of a method. `guard.fail` throws, with a kind of error or the id of a rule in
+ * rules.ts.
+ */
+
 import type {
   CallEnd,
   ChannelControl,
@@ -9,29 +18,30 @@ import type {
   PolicyEnv,
   ReadySubconnections,
 } from '../../model/client/index.js';
-import { type Argument, describe, Misfit, name, runs, text, wholeUs } from './arguments.js';
+import { type ArgumentCheck, callback, describe, InvalidArgument, name, text, wholeUs } from './arguments.js';
 import type { Guard } from './guard.js';
 
+/** Limit for the pending timers of one policy. */
 const MAX_TIMERS = 50;
 
-/** Observes a policy. */
-interface Witness {
+/** Lets a test see what a policy does. */
+interface PolicyObserver {
   /** Called when the policy asks an endpoint for its status. */
   asked?(endpoint: string): void;
   picked?(call: PickInfo, result: PickResult): void;
 }
 
-/** What the channel sees of the policy's memory. */
+/** Wraps a policy's *memory*: its state per channel, which `remember` creates and which outlives each picker. */
 interface GuardedMemory extends ChannelMemory {
   readonly inner: object | undefined;
 }
 
-/** Wraps a user's balancer so that it sees only read-only views, and obeys B2 to B5, B9 to B11 and B13 of rules.ts. */
-export function guardedBalancer(policy: PickerPolicy, guard: Guard, witness: Witness = {}): PickerPolicy {
+/** Returns a policy that behaves like `policy`, but whose calls and results are all checked. */
+export function guardedBalancer(policy: PickerPolicy, guard: Guard, observer: PolicyObserver = {}): PickerPolicy {
   const subconnections = subconnectionViews(guard);
   const envs = new WeakMap<PolicyEnv, PolicyEnv>();
   const viewOf = (env: PolicyEnv): PolicyEnv => {
-    if (!envs.has(env)) envs.set(env, envView(env, guard, witness));
+    if (!envs.has(env)) envs.set(env, envView(env, guard, observer));
     return envs.get(env)!;
   };
   return {
@@ -50,9 +60,9 @@ export function guardedBalancer(policy: PickerPolicy, guard: Guard, witness: Wit
           connect: { takes: [endpoint] },
           disconnect: { takes: [endpoint] },
           renewPicker: { takes: [] },
-          askStatus: statusQuestion(env, guard, witness),
-          pollStatus: statusQuestion(env, guard, witness),
-          probe: { takes: [endpoint, wholeUs, runs('a response')] },
+          askStatus: statusCallChecks(env, guard, observer),
+          pollStatus: statusCallChecks(env, guard, observer),
+          probe: { takes: [endpoint, wholeUs, callback('a response')] },
           endStreams: { takes: [endpoint] },
         });
         const memory = guard.run('remember', () => policy.remember!(control, viewOf(env), shared)) as ChannelMemory;
@@ -80,7 +90,7 @@ export function guardedBalancer(policy: PickerPolicy, guard: Guard, witness: Wit
         pick(call) {
           const given = guard.run('pick', () => picker.pick(Object.freeze(call)));
           const result = checkedPick(given, ready, subconnections.originals, guard);
-          witness.picked?.(call, result);
+          observer.picked?.(call, result);
           return result;
         },
         ...(picker.ended && {
@@ -138,26 +148,27 @@ function checkedPick(
   }
 }
 
-/** Checks the arguments of `askStatus`, and tells the witness whom it asks. */
-function statusQuestion(
+/** The argument checks of `askStatus` and `pollStatus`. They also tell the observer which endpoint is asked. */
+function statusCallChecks(
   env: PolicyEnv,
   guard: Guard,
-  witness: Witness,
-): { readonly takes: readonly [Argument, Argument, Argument] } {
+  observer: PolicyObserver,
+): { readonly takes: readonly [ArgumentCheck, ArgumentCheck, ArgumentCheck] } {
   const known = endpointArgument(env, guard);
-  const asked: Argument = (value, runner) => {
+  const asked: ArgumentCheck = (value, runner) => {
     const endpoint = known(value, runner) as string;
-    witness.asked?.(endpoint);
+    observer.asked?.(endpoint);
     return endpoint;
   };
-  return { takes: [asked, wholeUs, runs('a status response')] };
+  return { takes: [asked, wholeUs, callback('a status response')] };
 }
 
-function envView(env: PolicyEnv, guard: Guard, witness: Witness): PolicyEnv {
+/** The view of a policy's environment: its clock, random streams, timers and status calls. */
+function envView(env: PolicyEnv, guard: Guard, observer: PolicyObserver): PolicyEnv {
   let timers = 0;
-  const timer: Argument = (value, runner) => {
-    const run = runs('a timer')(value, runner);
-    if (run instanceof Misfit) return run;
+  const timer: ArgumentCheck = (value, runner) => {
+    const run = callback('a timer')(value, runner);
+    if (run instanceof InvalidArgument) return run;
     if (++timers > MAX_TIMERS) guard.fail('B13', `${timers} timers are pending`);
     return () => {
       timers--;
@@ -170,15 +181,15 @@ function envView(env: PolicyEnv, guard: Guard, witness: Witness): PolicyEnv {
     options: (options: PolicyEnv['options']) => Object.freeze({ ...options }),
     stream: { takes: [name] },
     after: { takes: [wholeUs, timer] },
-    askStatus: statusQuestion(env, guard, witness),
-    onNotice: { takes: [runs('a notice')] },
+    askStatus: statusCallChecks(env, guard, observer),
+    onNotice: { takes: [callback('a notice')] },
     repick: { takes: [] },
     panic: { takes: [text] },
   });
 }
 
 /** Checks that an argument is an endpoint of the policy's channel. */
-function endpointArgument({ endpoints }: PolicyEnv, guard: Guard): Argument {
+function endpointArgument({ endpoints }: PolicyEnv, guard: Guard): ArgumentCheck {
   return (value) => {
     if (endpoints.includes(value as string)) return value;
     return guard.fail('B11', `named ${describe(value)}, which is not one of its endpoints`);

@@ -1,16 +1,22 @@
+/*
+ * Wraps a fault from a user's plug-in in a `Guard`, which turns misbehaviour into an error that names the user's file.
+ *
+ * The fault gets *views* of the simulator and the network: objects with only the listed members, whose arguments are checked.
+ */
+
 import type { Fault } from '../../model/faults/index.js';
 import type { EgressDisturbance, NetworkApi } from '../../model/network/index.js';
 import { TRAFFIC } from '../../model/network/types.js';
 import {
-  type Argument,
+  type ArgumentCheck,
   anything,
+  callback,
   describe,
   expected,
-  Misfit,
+  InvalidArgument,
+  nonNegative,
   optional,
-  positive,
   ratio,
-  runs,
   text,
 } from './arguments.js';
 import type { Guard } from './guard.js';
@@ -21,12 +27,13 @@ const MACHINE_EFFECTS = ['down', 'frozen', 'powered-off'] as const;
 
 /** Runs a fault in a guard, together with the handlers that it schedules and the function that ends it. */
 export function guardedFault(fault: Fault, guard: Guard): Fault {
-  // A plug-in has to confirm nothing: its fault took place, unless it reports a refusal.
-  const { isOperation: _, ...condition } = fault;
+  // A built-in operation (`isOperation`) has to confirm through `track` that it took place. A plug-in gets neither: its fault
+  // counts as injected unless it reports a refusal.
+  const { isOperation: _, ...properties } = fault;
   const stopsMachine = MACHINE_EFFECTS.some((effect) => effect === fault.effect);
   return {
     ...(stopsMachine && { endedBy: 'replacement' }),
-    ...condition,
+    ...properties,
     inject({ track: _track, ...env }, target, options) {
       const guardedEnv = {
         ...env,
@@ -44,13 +51,13 @@ export function guardedFault(fault: Fault, guard: Guard): Fault {
 
 /** The methods of the network that a plug-in may call. `takes` has one validator per argument. */
 function networkView(network: NetworkApi, guard: Guard): NetworkApi {
-  const host: Argument = (value) =>
+  const host: ArgumentCheck = (value) =>
     isHost(network, value) ? value : expected("a host's name, as in target.address.host", value);
   return guard.view(network, {
     addHost: { takes: [anything] },
     listen: { takes: [host, text, anything] },
     dial: { takes: [anything] },
-    datagram: { takes: [host, host, positive, runs('a handler')] },
+    datagram: { takes: [host, host, nonNegative, callback('a handler')] },
     egress: { takes: [host] },
     disturbEgress: { takes: [host, egressChanges] },
     setEgress: { takes: [host, anything] },
@@ -61,11 +68,11 @@ function networkView(network: NetworkApi, guard: Guard): NetworkApi {
     resetHost: { takes: [host, optional(text)] },
     silenceHost: { takes: [host] },
     cutPower: { takes: [host] },
-    listenIn: { takes: [runs('a handler')] },
+    listenIn: { takes: [callback('a handler')] },
   });
 }
 
-const traffic: Argument = (value) =>
+const traffic: ArgumentCheck = (value) =>
   TRAFFIC.some((kind) => kind === value) ? value : expected(`one of ${TRAFFIC.join(', ')}`, value);
 
 function isHost(network: NetworkApi, value: unknown): boolean {
@@ -77,23 +84,23 @@ function isHost(network: NetworkApi, value: unknown): boolean {
   }
 }
 
-const EGRESS: Readonly<Record<keyof EgressDisturbance, Argument>> = {
-  delayUs: positive,
-  jitterUs: positive,
+const EGRESS_CHECKS: Readonly<Record<keyof EgressDisturbance, ArgumentCheck>> = {
+  delayUs: nonNegative,
+  jitterUs: nonNegative,
   lossRatio: ratio,
   duplicateRatio: ratio,
   reorderRatio: ratio,
-  rateBitsPerSec: positive,
-  limitPackets: positive,
+  rateBitsPerSec: nonNegative,
+  limitPackets: nonNegative,
 };
 
-const egressChanges: Argument = (value, runner) => {
+const egressChanges: ArgumentCheck = (value, runner) => {
   if (typeof value !== 'object' || value === null) return expected('an object such as {delayUs: 50_000}', value);
   for (const [name, setting] of Object.entries(value)) {
-    if (!Object.hasOwn(EGRESS, name))
-      return new Misfit(`expected one of ${Object.keys(EGRESS).join(', ')}, found ${name}`);
-    const checked = optional(EGRESS[name as keyof EgressDisturbance])(setting, runner);
-    if (checked instanceof Misfit) return new Misfit(`${name}: ${checked.problem}`);
+    if (!Object.hasOwn(EGRESS_CHECKS, name))
+      return new InvalidArgument(`expected one of ${Object.keys(EGRESS_CHECKS).join(', ')}, found ${name}`);
+    const checked = optional(EGRESS_CHECKS[name as keyof EgressDisturbance])(setting, runner);
+    if (checked instanceof InvalidArgument) return new InvalidArgument(`${name}: ${checked.problem}`);
   }
   return value;
 };

@@ -1,7 +1,13 @@
+/*
+ * Validates and wraps an invariant from a user's plug-in. An invariant's `start` returns hooks that are called before or after
+ * the events of a run, and that return a text if the invariant is violated.
+ */
+
 import type { Invariant, InvariantCheck, InvariantEvent } from '../../checking/invariants/invariant.js';
 import { describe } from './arguments.js';
 import type { Guard } from './guard.js';
 
+/** The events that an invariant can subscribe to. They are written as a record, so that the compiler notices a missing kind. */
 const EVENT_KINDS = Object.keys({
   started: true,
   crashed: true,
@@ -34,7 +40,13 @@ const EVENT_KINDS = Object.keys({
   'message-dropped': true,
 } satisfies Record<InvariantEvent['kind'], true>);
 
-/** What is wrong with an invariant's `eventNames`, `events` or `levels`. With a misspelt name, it would pass without being checked. */
+/**
+ * Describes what is wrong with the fields that select an invariant's input; undefined if nothing is. With a misspelt name, the
+ * invariant would pass without being checked.
+ *
+ * `events` lists kinds of events. `eventNames` chooses between their current names and those of earlier releases. `levels` says
+ * where the invariant holds: in Raft alone (`core`), or in complete etcd members.
+ */
 export function selectionProblem(invariant: Invariant): string | undefined {
   const { eventNames = 'current', events } = invariant;
   if (eventNames !== 'current' && eventNames !== 'original') {

@@ -1,3 +1,10 @@
+/*
+ * Validates and wraps a *variant*: a user's plug-in that replaces some decisions of Raft or etcd.
+ *
+ * A *decision* is a function such as `isCommitQuorum`. It gets the member and a *question* (the facts to decide on), and returns
+ * an *answer*, whose type `DECISIONS` declares. `remember` creates the variant's own state for a member.
+ */
+
 import { nearest } from '../../engine/index.js';
 import {
   DECISION_NAMES,
@@ -11,7 +18,7 @@ import type { Guard } from './guard.js';
 
 type Decision = (member: VariantMember, question: object) => unknown;
 
-/** For each type of answer, what was expected if this one does not fit. */
+/** One check per type of answer. It returns undefined for a valid answer, and otherwise describes what was expected. */
 const EXPECTED: Readonly<
   Record<(typeof DECISIONS)[DecisionName], (answer: unknown, member: VariantMember) => string | undefined>
 > = {
@@ -23,7 +30,7 @@ const EXPECTED: Readonly<
 };
 
 /**
- * Wraps a variant, a plug-in that replaces some of a member's decisions, so that its code runs in a `Guard`, and checks every answer.
+ * Wraps a variant so that every answer is checked, and its code runs in a `Guard`, which blames errors on the plug-in's file.
  *
  * @param called collects the names of the decisions that are called
  */

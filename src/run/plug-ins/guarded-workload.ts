@@ -1,3 +1,11 @@
+/*
+ * Wraps a workload from a user's plug-in in a `Guard`, which turns misbehaviour into an error that names the user's file.
+ *
+ * The workload gets *views* of the simulator's objects, with only the listed members. In such a list, `'read'` exposes a
+ * property, a function wraps a property's value, and `{ takes, gives }` exposes a method: `takes` checks each argument, and
+ * `gives` wraps the result. A *program* is a simulated process, such as an API server, with its CPU and its etcd clients.
+ */
+
 import { requestShape } from '../../checking/history/request-shape.js';
 import type { Program, Simulator } from '../../engine/index.js';
 import type { ClientChanges } from '../../model/client/client-program.js';
@@ -5,41 +13,40 @@ import type { ClientProgram, EtcdClient } from '../../model/client/index.js';
 import type { OpenRequests, RequestKind, Workload } from '../../model/workload/index.js';
 import { kindOf } from '../measuring/unanswered.js';
 import {
-  type Argument,
+  type ArgumentCheck,
   anything,
+  callback,
   describe,
   expected,
-  Misfit,
+  InvalidArgument,
   name,
+  nonNegative,
   number,
   optional,
-  positive,
-  runs,
   text,
   wholeUs,
 } from './arguments.js';
 import type { Guard } from './guard.js';
 
-/** Wraps a user's workload so that it sees only what is listed here. `takes` validates arguments, and `gives` wraps a result. */
 export function guardedWorkload(workload: Workload, guard: Guard): Workload {
   return {
     ...workload,
-    // Before workloads declared their keys, this name was free for a plug-in's own use.
+    // A plug-in for an earlier release may use the name `existingKeys` for data of its own, so only a function counts.
     existingKeys: (options) =>
       typeof workload.existingKeys === 'function' ? guard.run('start', () => workload.existingKeys!(options)) : [],
     start(env, options) {
-      const about = qualifiers(env.note);
+      const metricOptions = metricOptionsCheck(env.note);
       const guardedEnv = guard.view(env, {
         recording: 'read',
         simulator: (simulator: Simulator) => simulatorView(simulator, guard),
         programs: (programs: readonly ClientProgram[]) =>
           programs.map((program) => clientProgramView(program, env.openRequests, guard)),
         newProgram: { takes: [wholeUs], gives: (program: Program) => programView(program, guard) },
-        observe: { takes: [name, text, number, about] },
-        report: { takes: [name, text, number, about] },
+        observe: { takes: [name, text, number, metricOptions] },
+        report: { takes: [name, text, number, metricOptions] },
         note: { takes: [text] },
-        atEnd: { takes: [runs('the end')] },
-        whenWarm: { takes: [runs('a handler')] },
+        atEnd: { takes: [callback('the end')] },
+        whenWarm: { takes: [callback('a handler')] },
         done: { takes: [] },
       });
       const returned: unknown = guard.run('start', () => workload.start(guardedEnv, options));
@@ -49,8 +56,11 @@ export function guardedWorkload(workload: Workload, guard: Guard): Workload {
   };
 }
 
-/** Takes what a plug-in says about a metric. A meaning that makes no sense is left out with a warning, since such plug-ins have always run. */
-function qualifiers(note: (text: string) => void): Argument {
+/**
+ * Checks the options with which a plug-in reports a metric. `meaning` says whether lower or higher values are better. An invalid
+ * `meaning` is dropped with a warning instead of an error, since earlier releases accepted it.
+ */
+function metricOptionsCheck(note: (text: string) => void): ArgumentCheck {
   let hasWarned = false;
   return (value) => {
     const { isLowerBound, meaning } = Object(value);
@@ -65,8 +75,8 @@ function qualifiers(note: (text: string) => void): Argument {
   };
 }
 
-/** Takes the settings in which one client may differ from its program. */
-const clientChanges: Argument = (value) => {
+/** Keeps only the settings in which one client may differ from the other clients of its program. */
+const clientChanges: ArgumentCheck = (value) => {
   const names: readonly (keyof ClientChanges)[] = ['retry', 'keepaliveTimeUs', 'keepaliveTimeoutUs', 'isObserver'];
   const given = Object(value);
   return Object.fromEntries(names.filter((key) => given[key] !== undefined).map((key) => [key, given[key]]));
@@ -74,7 +84,7 @@ const clientChanges: Argument = (value) => {
 
 /** What workloads and faults may do with virtual time. */
 export function simulatorView(simulator: Simulator, guard: Guard): Simulator {
-  const handler = runs('a handler');
+  const handler = callback('a handler');
   return guard.view(simulator, {
     streams: 'read',
     nowUs: 'read',
@@ -93,7 +103,7 @@ function programView(program: Program, guard: Guard): Program {
     alive: 'read',
     paused: 'read',
     busyUs: 'read',
-    run: { takes: [positive, runs('CPU work'), anything] },
+    run: { takes: [nonNegative, callback('CPU work'), anything] },
   });
 }
 
@@ -104,14 +114,14 @@ function clientProgramView(program: ClientProgram, open: OpenRequests, guard: Gu
     program: (inner: Program) => programView(inner, guard),
     newClient: {
       takes: [name, anything, clientChanges],
-      gives: (client: EtcdClient) => clientView(tracked(client, open), guard),
+      gives: (client: EtcdClient) => clientView(withRequestTracking(client, open), guard),
     },
     notify: { takes: [name] },
   });
 }
 
-/** A client whose open requests the run knows of. */
-function tracked(client: EtcdClient, open: OpenRequests): EtcdClient {
+/** Wraps a client so that its requests in flight are registered in `open`, and the run can report those that get no response. */
+function withRequestTracking(client: EtcdClient, open: OpenRequests): EtcdClient {
   const request: EtcdClient['request'] = (sent, done, timeoutUs) => {
     const ticket = open.sent({ ...PLUG_IN_REQUEST_KIND, name: kindOf(sent) });
     const ended: typeof done = (outcome) => {
@@ -123,7 +133,10 @@ function tracked(client: EtcdClient, open: OpenRequests): EtcdClient {
   return Object.create(client, { request: { value: request } });
 }
 
-/** Only the plug-in knows which of its durations wait for a request, so an unanswered one counts in all of them. */
+/**
+ * Patterns for the metrics that an unanswered request affects. Only the plug-in knows which of its latencies depend on a request,
+ * so the request counts in all of them.
+ */
 const PLUG_IN_REQUEST_KIND: Omit<RequestKind, 'name'> = {
   counter: 'unanswered',
   latencies: ['*'],
@@ -134,8 +147,8 @@ function clientView(client: EtcdClient, guard: Guard): EtcdClient {
   return guard.view(client, {
     name: 'read',
     timeoutUs: 'read',
-    dial: { takes: [runs('a dial')] },
-    request: { takes: [request, runs('a response'), optional(wholeUs)] },
+    dial: { takes: [callback('a dial')] },
+    request: { takes: [request, callback('a response'), optional(wholeUs)] },
     watch: { takes: [anything, watchHandlers] },
     requestProgress: { takes: [] },
     close: { takes: [] },
@@ -143,16 +156,16 @@ function clientView(client: EtcdClient, guard: Guard): EtcdClient {
 }
 
 /** The functions that a watch calls. Only `events` is required. */
-const watchHandlers: Argument = (value, runner) => {
+const watchHandlers: ArgumentCheck = (value, runner) => {
   const handlers = Object.entries(value ?? {}).filter(([, handler]) => handler !== undefined);
   const isValid = handlers.every(([, handler]) => typeof handler === 'function');
   if (!isValid || !handlers.some(([name]) => name === 'events'))
     return expected('an object with a function called events', value);
-  return Object.fromEntries(handlers.map(([name, handler]) => [name, runs('a watch')(handler, runner)]));
+  return Object.fromEntries(handlers.map(([name, handler]) => [name, callback('a watch')(handler, runner)]));
 };
 
 /** A request as in `model/api/request.ts`. */
-const request: Argument = (value) => {
+const request: ArgumentCheck = (value) => {
   const [problem] = requestShape(value, 'request');
-  return problem === undefined ? value : new Misfit(problem);
+  return problem === undefined ? value : new InvalidArgument(problem);
 };

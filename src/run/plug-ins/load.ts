@@ -1,3 +1,10 @@
+/*
+ * Loads *plug-ins*: users' files that export a balancer, a fault, a workload, an invariant or a variant of Raft.
+ *
+ * The files are evaluated anew for each run (modules/), so that no run sees the variables of another. A `PlugInError` cites a
+ * rule of rules.ts, such as P1. The *watchdog* tells a supervising thread which file is loading, in case that file hangs.
+ */
+
 import { existsSync } from 'node:fs';
 import { invariants } from '../../checking/invariants/index.js';
 import { SHIPPED_CHOICES } from '../../scenario/index.js';
@@ -9,17 +16,17 @@ import type { ModuleFile } from './modules/module-file.js';
 import type { ModuleGraph } from './modules/module-graph.js';
 import { description, onlyExport, type PlugIn, type PlugInDescription, type PlugInKind, recognise } from './plug-in.js';
 import { withoutRejections } from './rejections.js';
-import { type Mistake, PlugInError, type RuleId, ruleAgainst } from './rules.js';
+import { brokenRule, type ErrorKind, PlugInError, type RuleId } from './rules.js';
 import { sourceLineOf } from './source-line.js';
 import { restoreBuiltIns } from './traps.js';
 import type { Watchdog } from './watchdog.js';
 
-/** These names were free in earlier releases, so a plug-in may have one. It then hides the built-in balancer. */
-const LATER_BALANCERS = ['follow-leader', 'nearest-healthy', 'service'];
+/** Built-in balancers that earlier releases lacked. A plug-in may already use such a name, and then hides the built-in balancer. */
+const OVERRIDABLE_BALANCERS = ['follow-leader', 'nearest-healthy', 'service'];
 
 /** Names that plug-ins cannot have. */
 const RESERVED_NAMES: Readonly<Record<PlugInKind, readonly string[]>> = {
-  balancer: SHIPPED_CHOICES.balancers.map(({ name }) => name).filter((name) => !LATER_BALANCERS.includes(name)),
+  balancer: SHIPPED_CHOICES.balancers.map(({ name }) => name).filter((name) => !OVERRIDABLE_BALANCERS.includes(name)),
   fault: SHIPPED_CHOICES.faults.map(({ name }) => name),
   workload: SHIPPED_CHOICES.workloads.map(({ name }) => name),
   invariant: invariants.map(({ property }) => property),
@@ -40,12 +47,14 @@ export async function loadPlugIns(files: readonly string[], watchdog?: Watchdog)
 /** What can be said about plug-ins without a run. Plain data. */
 export interface Inspection {
   readonly described: readonly PlugInDescription[];
+  /** The hashes of the plug-ins' files, and anything that rules out caching their runs. */
   readonly identity: PlugInIdentity;
 }
 
 /** The files of plug-ins, and all that they import. They are read once, and evaluated again for each run. */
 export class PlugInCode {
   private readonly files: readonly string[];
+  /** The entry module of each of `files`, once it has been read. */
   private readonly entries: ModuleFile[] = [];
   private graph: ModuleGraph | undefined = undefined;
 
@@ -53,7 +62,7 @@ export class PlugInCode {
     this.files = files;
   }
 
-  /** @throws PlugInError */
+  /** Loads the plug-ins once, to describe them and to find all files that they import. @throws PlugInError */
   async inspect(watchdog: Watchdog | undefined): Promise<Inspection> {
     const described = await this.forOneRun(watchdog, (plugIns) => plugIns.map(description));
     const all = described.map(({ kind, name }, i) => ({
@@ -66,6 +75,7 @@ export class PlugInCode {
         fingerprint,
       })),
     );
+    // `outside` names a dependency on anything but these files, such as `uses Date`.
     const unknown = all.flatMap(({ owner, outside }) => (outside === undefined ? [] : `${owner}: ${outside}`));
     return { described, identity: { inputs, unknown, prints: all.some(({ prints }) => prints) } };
   }
@@ -141,12 +151,12 @@ export class PlugInCode {
 }
 
 /** The rule for a mistake that any of these plug-ins may have made. It is a balancer's rule only if all of them are balancers. */
-function sharedRule(mistake: Mistake, plugIns: readonly PlugIn[]): RuleId {
+function sharedRule(mistake: ErrorKind, plugIns: readonly PlugIn[]): RuleId {
   const areAllBalancers = plugIns.every(({ kind }) => kind === 'balancer');
-  return ruleAgainst(mistake, areAllBalancers);
+  return brokenRule(mistake, areAllBalancers);
 }
 
-/** The run is garbage by now. If the heap is still half full, the plug-ins' variables hold the memory. */
+/** Chooses the error for a full heap. The run's objects are garbage by now, so if half of the heap is live, plug-ins hold it. */
 function blamedForMemory(error: OutOfMemory, plugIns: readonly PlugIn[]): Error {
   // Until its stack has been read, an error holds the objects of the run.
   void error.stack;
@@ -158,12 +168,12 @@ function blamedForMemory(error: OutOfMemory, plugIns: readonly PlugIn[]): Error 
 }
 
 /** What Node says of an ES module that it takes for CommonJS. */
-const ES_MODULE = /^Cannot use import statement outside a module|^Unexpected token 'export'/;
+const ES_MODULE_MESSAGE = /^Cannot use import statement outside a module|^Unexpected token 'export'/;
 
 function loadingProblem(error: unknown, file: string): string {
   const { name, message } = error instanceof Error ? error : { name: 'thrown', message: String(error) };
   if ((error as NodeJS.ErrnoException | undefined)?.code !== 'ERR_UNKNOWN_FILE_EXTENSION') {
-    const isModule = /\.[jt]s$/.test(file) && name === 'SyntaxError' && ES_MODULE.test(message);
+    const isModule = /\.[jt]s$/.test(file) && name === 'SyntaxError' && ES_MODULE_MESSAGE.test(message);
     const hint = `\nhint: its package.json says that it is CommonJS; name it ${file.replace(/[jt]s$/, 'm$&')}`;
     const line = sourceLineOf(error);
     return `does not load: ${name}: ${message}${line ? ` (${line})` : ''}${isModule ? hint : ''}`;

@@ -1,3 +1,8 @@
+/*
+ * Finds out whether a variant's quorums are plain majorities. A *variant* is a user's plug-in that replaces some of Raft's
+ * *decisions*, which are functions such as `isCommitQuorum`.
+ */
+
 import { optionValues } from '../../engine/index.js';
 import type { DecisionName, Variant, VariantMember } from '../../model/etcd/variant.js';
 import type { VariantChoice } from '../../scenario/config.js';
@@ -12,21 +17,22 @@ export interface QuorumsJob {
   readonly voters: readonly string[];
 }
 
-/** `decisionAgainstMajorities` in another thread, since a variant's code may never return. @throws PlugInError */
+/** Runs `findNonMajorityDecision` in another thread, since a variant's code may never return. @throws PlugInError */
 export function inspectQuorums(job: QuorumsJob, patienceMs?: number): Promise<DecisionName | undefined> {
   return runJob({ url: new URL('./quorums-worker.js', import.meta.url) }, job, { plugIns: job.files, patienceMs });
 }
 
 /**
- * Asks a variant (a plug-in that changes Raft's decisions) whether each subset of the voters is a quorum.
+ * Asks a variant whether each subset of the voters is a quorum.
  *
  * @returns a decision whose quorums are not the majorities, or depend on the state of a run; undefined if there is none
  */
-export function decisionAgainstMajorities(
+export function findNonMajorityDecision(
   variant: Variant,
   choice: VariantChoice,
   voters: readonly string[],
 ): DecisionName | undefined {
+  // This stand-in for a member throws if a decision reads any state that exists only during a run.
   const known = { voters, options: optionValues(variant.options ?? {}, choice.options) };
   const member = new Proxy(known, {
     get(target, field) {

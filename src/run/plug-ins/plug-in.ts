@@ -1,3 +1,11 @@
+/*
+ * Recognises and validates the object that a user's plug-in file exports.
+ *
+ * A plug-in does not declare its kind. One property identifies it: for example, an object with `newPicker` is a balancer. The
+ * object must then have the *shape* of that kind. A *variant* replaces some of Raft's or etcd's decisions. In this file, a
+ * "member" is a property of an object. `EarlierFault` and compat/ keep plug-ins for earlier releases working.
+ */
+
 import type { CheckLevel, Invariant } from '../../checking/invariants/invariant.js';
 import { expectationOf } from '../../compat/event-names.js';
 import { areTexts, inCurrentForm } from '../../compat/plug-in.js';
@@ -10,7 +18,7 @@ import { type Choices, SHIPPED_CHOICES } from '../../scenario/index.js';
 import { describe } from './arguments.js';
 import { selectionProblem } from './guarded-invariant.js';
 import { decisionsOf, decisionsProblem } from './guarded-variant.js';
-import { PlugInError, ruleAgainst } from './rules.js';
+import { brokenRule, PlugInError } from './rules.js';
 
 /** The object that a plug-in file exports, with its kind. */
 export type PlugIn =
@@ -28,14 +36,14 @@ export interface PlugInDescription {
   readonly file: string;
   readonly name: string;
   readonly summary: string;
-  /** Its wording in the sentence with which the playground describes a scenario. */
+  /** The plug-in's wording in the sentence with which the playground (the browser app) describes a scenario. */
   readonly phrase?: Phrase;
-  /** What the playground says about that choice instead of the summary. */
+  /** A text that the playground shows instead of the summary. */
   readonly explanation?: string;
   readonly options: OptionDeclarations;
   /** Of a variant: the decisions that it replaces. */
   readonly decisions?: readonly DecisionName[];
-  /** Of an invariant: where it holds. */
+  /** Of an invariant: whether it holds in Raft alone, in complete etcd members, or in both. */
   readonly levels?: readonly CheckLevel[];
   /** Of an invariant: why it may not get the events that it waits for. */
   readonly warning?: string;
@@ -44,6 +52,7 @@ export interface PlugInDescription {
 type MemberType = 'name' | 'text' | 'phrase' | 'function' | 'object';
 
 interface Shape {
+  /** The type of each member. A trailing `?` makes the member optional. */
   readonly members: Readonly<Record<string, MemberType | `${MemberType}?`>>;
   /** The members that hold the plug-in's name and summary. */
   readonly name: string;
@@ -140,7 +149,7 @@ export function shapeProblem(kind: PlugInKind, candidate: unknown): string | und
 /**
  * Determines an object's kind by the member that identifies it, and upgrades it if it was written for an earlier release.
  *
- * @param code of its module, if it comes from one
+ * @param code the source of the object's module, which shows the release that it was written for
  * @throws PlugInError for an object of an unknown kind or with a wrong shape
  */
 export function recognise(file: string, object: unknown, code = codeOf(object)): PlugIn {
@@ -152,11 +161,12 @@ export function recognise(file: string, object: unknown, code = codeOf(object)):
     throw new PlugInError(file, 'P1', `exports ${describe(object)}, expected an object with one of ${marks}`);
   }
   const problem = shapeProblem(kind, object);
-  if (problem !== undefined) throw new PlugInError(file, ruleAgainst('shape', kind === 'balancer'), problem);
+  if (problem !== undefined) throw new PlugInError(file, brokenRule('shape', kind === 'balancer'), problem);
   const warning = kind === 'invariant' ? expectationOf(object as Invariant, code).warning : undefined;
   return { kind, file, object: inCurrentForm[kind](object as never, code), ...(warning && { warning }) } as PlugIn;
 }
 
+/** Stands in for the source of an object that has no module: the text of its functions and other values. */
 function codeOf(object: unknown): string {
   return Object.values(Object(object)).map(String).join('\n');
 }
@@ -168,7 +178,7 @@ function codeOf(object: unknown): string {
  */
 export function onlyExport(file: string, module: Readonly<Record<string, unknown>>): unknown {
   const exported = exportsOf(module);
-  // Node exports all that a CommonJS module exports as one default object. Compilers often turn ES modules into such.
+  // A CommonJS module, such as a compiled ES module, has all its exports inside of one default export. So look into that too.
   const [only] = exported;
   const inner = HAS_TYPE.object(only) && kindOf(only) === undefined ? exportsOf(only as object).filter(kindOf) : [];
   const objects = inner.length > 0 ? inner : exported;
@@ -212,7 +222,7 @@ export function description(plugIn: PlugIn): PlugInDescription {
 /** What a scenario may name if it has these plug-ins. */
 export function choicesWith(plugIns: readonly PlugInDescription[]): Choices {
   const of = (kind: PlugInKind) => plugIns.filter((plugIn) => plugIn.kind === kind);
-  // A plug-in may hide a balancer that is younger than it: see load.ts.
+  // A plug-in hides a built-in balancer of the same name. load.ts allows that for a few names.
   const builtInBalancers = SHIPPED_CHOICES.balancers.filter(
     ({ name }) => !of('balancer').some((own) => own.name === name),
   );

@@ -1,13 +1,16 @@
 import { jobHandler } from '../jobs/job.js';
 import { PlugInCode } from './load.js';
-import { decisionAgainstMajorities, type QuorumsJob } from './majority-quorums.js';
+import { findNonMajorityDecision, type QuorumsJob } from './majority-quorums.js';
 
-/** The thread that `inspectQuorums` starts. */
+/**
+ * The worker of `inspectQuorums`. It loads the plug-in files, finds the chosen variant (a plug-in that changes Raft's decisions),
+ * and returns the name of a decision whose quorums are not plain majorities, if there is one.
+ */
 export default jobHandler(({ files, variant, voters }: QuorumsJob, { watchdog }) =>
   new PlugInCode(files).forOneRun(watchdog, (loaded) =>
     loaded
       .flatMap(({ kind, object }) =>
-        kind === 'variant' && object.name === variant.name ? decisionAgainstMajorities(object, variant, voters) : [],
+        kind === 'variant' && object.name === variant.name ? findNonMajorityDecision(object, variant, voters) : [],
       )
       .at(0),
   ),

@@ -24,7 +24,7 @@ export const RULES = {
 
 export type RuleId = keyof typeof RULES;
 
-/** Errors that any plug-in can make, and the rules that they break. */
+/** The kinds of errors that any plug-in can make, and the rules that they break. `machine` is a use of real time or randomness. */
 const BROKEN_BY = {
   shape: { balancer: 'B1', other: 'P1' },
   value: { balancer: 'B2', other: 'P2' },
@@ -34,11 +34,11 @@ const BROKEN_BY = {
   tampers: { balancer: 'B10', other: 'P6' },
 } as const satisfies Readonly<Record<string, { readonly balancer: RuleId; readonly other: RuleId }>>;
 
-export type Mistake = keyof typeof BROKEN_BY;
+export type ErrorKind = keyof typeof BROKEN_BY;
 
-/** The rule that an error breaks. Rules are returned unchanged. */
-export function ruleAgainst(mistake: Mistake | RuleId, isBalancer: boolean): RuleId {
-  return mistake in RULES ? (mistake as RuleId) : BROKEN_BY[mistake as Mistake][isBalancer ? 'balancer' : 'other'];
+/** The rule that a kind of error breaks. The id of a rule is returned unchanged. */
+export function brokenRule(mistake: ErrorKind | RuleId, isBalancer: boolean): RuleId {
+  return mistake in RULES ? (mistake as RuleId) : BROKEN_BY[mistake as ErrorKind][isBalancer ? 'balancer' : 'other'];
 }
 
 /** A plug-in cannot be used. This is bad input, so the message names the file and the broken rule. */

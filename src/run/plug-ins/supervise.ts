@@ -1,10 +1,15 @@
-import { type Mistake, PlugInError, ruleAgainst } from './rules.js';
+/*
+ * Detects a user's plug-in that hangs or ends its worker thread. The worker writes heartbeats, and which plug-in is running, into
+ * shared memory (a `Watchdog`). The thread that waits for the worker polls them here.
+ */
+
+import { brokenRule, type ErrorKind, PlugInError } from './rules.js';
 import { isBalancerActivity, type Watchdog } from './watchdog.js';
 
 /** Watchdog timeout: after this time without a heartbeat, a plug-in counts as hung, ms. */
 export const PATIENCE_MS = 10_000;
 const POLL_INTERVAL_MS = 100;
-/** A plug-in that does not use the CPU gets this many times as long. */
+/** The timeout is this many times as long while the process uses little CPU time. */
 const IDLE_PATIENCE_FACTOR = 12;
 
 /** Plug-ins that run on another thread. */
@@ -41,8 +46,9 @@ export async function supervise<T>(
       beats = currentBeats;
       if (silentMs === 0) cpuBefore = cpuMs();
       const busyMs = cpuMs() - cpuBefore;
-      if (silentMs < patienceMs || (busyMs < patienceMs && silentMs < IDLE_PATIENCE_FACTOR * patienceMs)) return;
-      reject(culprit(watchdog, files, 'endless', `did not return for ${patienceMs / 1000} s`));
+      const isHung = silentMs >= patienceMs && (busyMs >= patienceMs || silentMs >= IDLE_PATIENCE_FACTOR * patienceMs);
+      if (!isHung) return;
+      reject(blame(watchdog, files, 'endless', `did not return for ${patienceMs / 1000} s`));
     }, POLL_INTERVAL_MS);
   });
   try {
@@ -50,9 +56,9 @@ export async function supervise<T>(
   } catch (error) {
     const { code, message = '' } = error as NodeJS.ErrnoException;
     if (code === 'ERR_WORKER_OUT_OF_MEMORY' && watchdog.busy !== undefined) {
-      throw culprit(watchdog, files, 'endless', 'ran out of memory');
+      throw blame(watchdog, files, 'endless', 'ran out of memory');
     }
-    if (/worker exited with code/.test(message)) throw culprit(watchdog, files, 'tampers', 'exited the process');
+    if (/worker exited with code/.test(message)) throw blame(watchdog, files, 'tampers', 'exited the process');
     throw error;
   } finally {
     clearInterval(timer);
@@ -60,11 +66,11 @@ export async function supervise<T>(
 }
 
 /** Blames the running plug-in, or all of them if none is running. */
-function culprit({ busy, nowUs }: Watchdog, files: readonly string[], mistake: Mistake, did: string): PlugInError {
+function blame({ busy, nowUs }: Watchdog, files: readonly string[], mistake: ErrorKind, did: string): PlugInError {
   const at = `(at ${nowUs / 1000} ms)`;
-  if (busy === undefined) return new PlugInError(files.join(', '), ruleAgainst(mistake, false), `${did} ${at}`);
+  if (busy === undefined) return new PlugInError(files.join(', '), brokenRule(mistake, false), `${did} ${at}`);
   const { file, doing } = busy;
-  return new PlugInError(files[file]!, ruleAgainst(mistake, isBalancerActivity(doing)), `${doing} ${did} ${at}`);
+  return new PlugInError(files[file]!, brokenRule(mistake, isBalancerActivity(doing)), `${doing} ${did} ${at}`);
 }
 
 /** CPU time of this process with all its threads. */

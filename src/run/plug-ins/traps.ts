@@ -1,3 +1,9 @@
+/*
+ * Keeps users' plug-ins from breaking a run's determinism by accident, in two ways:
+ * - A *trap* replaces a global such as `Date` or `Math.random`, and throws if it is used while a plug-in's code runs.
+ * - `restoreBuiltIns` detects and undoes changes of built-in objects, such as `Array.prototype`.
+ */
+
 /** Thrown when a plug-in uses something that differs from run to run. */
 export class OutOfBounds extends Error {
   override readonly name = 'OutOfBounds';
@@ -73,6 +79,7 @@ const CONSTRUCTORS = [
   ...[TypeError, RangeError, Int32Array, Uint8Array, Float64Array],
 ];
 
+/** A snapshot of each built-in object's properties, taken before any plug-in is loaded. */
 const BUILT_INS = [
   ...CONSTRUCTORS.flatMap(({ name, prototype }, i) => [
     { name, owner: CONSTRUCTORS[i]! as object },
@@ -102,17 +109,19 @@ const BUILT_INS = [
  * Loops by index, since `for ... of` runs functions that may have been replaced.
  */
 export function restoreBuiltIns(): string | undefined {
-  // A plug-in may have put another function in its place.
+  // A plug-in may have replaced `Math.random`.
   if (areTrapsSet) trapRandom();
   let changed: string | undefined;
   for (let i = 0; i < BUILT_INS.length; i++) {
     const { name, owner, keys, before } = BUILT_INS[i]!;
+    // Delete the properties that were added.
     const keysNow = ownKeys(owner);
     for (let j = 0; j < keysNow.length; j++) {
       const key = keysNow[j]!;
       if (before[key] !== undefined || !deleteProperty(owner, key)) continue;
       changed = `${name}.${String(key)}`;
     }
+    // Restore the properties that were replaced or deleted.
     for (let j = 0; j < keys.length; j++) {
       const key = keys[j]!;
       const was = before[key]!;

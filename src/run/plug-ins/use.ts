@@ -1,3 +1,9 @@
+/*
+ * Gives one run access to users' plug-ins by name. Each plug-in is wrapped in a *guard*, which checks its calls and blames its
+ * errors on its file. A *variant* is a plug-in that replaces some of Raft's or etcd's decisions. The *watchdog* receives
+ * heartbeats, from which another thread notices a plug-in that hangs.
+ */
+
 import type { Invariant } from '../../checking/invariants/invariant.js';
 import { type EarlierFault, withInject, withStrike } from '../../compat/strike.js';
 import { invariant, optionValues, type Simulator } from '../../engine/index.js';
@@ -20,7 +26,7 @@ import { restoreBuiltIns } from './traps.js';
 import type { Watchdog } from './watchdog.js';
 
 /** Virtual time between two heartbeats, µs. */
-const BEAT_US = 100_000;
+const HEARTBEAT_INTERVAL_US = 100_000;
 
 interface LoadedVariant {
   overrides: MemberOverrides;
@@ -41,16 +47,16 @@ export class PlugInUse {
 
   constructor(plugIns: readonly PlugIn[], watchdog?: Watchdog) {
     this.watchdog = watchdog;
-    this.plugIns = plugIns.map((plugIn, place) => {
+    this.plugIns = plugIns.map((plugIn, fileIndex) => {
       const { kind, file } = plugIn;
       const isBalancer = kind === 'balancer';
-      const guard = new Guard({ isBalancer, file, place, watchdog, nowUs: () => this.clock.nowUs });
+      const guard = new Guard({ isBalancer, file, fileIndex, watchdog, nowUs: () => this.clock.nowUs });
       return { ...plugIn, name: description(plugIn).name, guard };
     });
     for (const { name, object, guard } of this.of('balancer')) this.policies.set(name, guardedBalancer(object, guard));
   }
 
-  /** The same plug-ins for another run. */
+  /** Wraps the same plug-in objects in new guards, for another run. */
   renewed(): PlugInUse {
     return new PlugInUse(this.plugIns, this.watchdog);
   }
@@ -64,12 +70,13 @@ export class PlugInUse {
     return found && guardedWorkload(found.object, found.guard);
   }
 
+  /** Earlier releases called a fault's `inject` method `strike`. A plug-in may have either, and the result has both. */
   fault(name: string): (Fault & EarlierFault) | undefined {
     const found = this.of('fault').find((each) => each.name === name);
     return found && withStrike(guardedFault(withInject(found.object), found.guard));
   }
 
-  /** How the members behave that run this variant, and which decisions it replaces. */
+  /** The overrides for the members that run this variant, and the names of the decisions that it replaces. */
   variant({ name, options }: VariantChoice): LoadedVariant {
     const found = this.of('variant').find((each) => each.name === name);
     invariant(found !== undefined, 'a scenario must name a variant that is loaded', { name });
@@ -88,14 +95,14 @@ export class PlugInUse {
     return this.of('invariant').map(({ object, guard }) => guardedInvariant(object, guard));
   }
 
-  /** Uses the run's clock, and gives signs of life as virtual time advances, so that other threads notice if it stops. */
+  /** Adopts the simulator's clock, and sends heartbeats as virtual time advances, so that another thread notices if it stops. */
   beatWith(simulator: Simulator): void {
     this.clock = simulator;
     const { watchdog } = this;
     if (watchdog === undefined) return;
     const beat = (): void => {
       watchdog.beat(simulator.nowUs);
-      simulator.schedule(BEAT_US, beat, undefined);
+      simulator.schedule(HEARTBEAT_INTERVAL_US, beat, undefined);
     };
     beat();
   }

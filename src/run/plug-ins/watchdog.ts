@@ -1,3 +1,11 @@
+/*
+ * Heartbeats in shared memory, with which one thread notices that a user's plug-in hangs in another thread, and in which call.
+ *
+ *     bytes 0-3    int32    the number of heartbeats
+ *     bytes 4-7    int32    0 if no plug-in runs, else 1 + file index * ACTIVITIES.length + activity index
+ *     bytes 8-15   float64  the virtual time of the last heartbeat
+ */
+
 import { DECISION_NAMES } from '../../model/etcd/variant.js';
 
 const BALANCER_ACTIVITIES = [
@@ -14,7 +22,7 @@ const BALANCER_ACTIVITIES = [
   'a notice',
 ] as const;
 
-/** What a plug-in can be doing. Threads send each other the index in this list. */
+/** The calls that a plug-in can be in, as error messages name them. The shared memory holds an index into this list. */
 const ACTIVITIES = [
   ...BALANCER_ACTIVITIES,
   ...(['loading', 'start', 'a handler', 'CPU work', 'a dial', 'a response', 'a watch', 'the end'] as const),
@@ -25,27 +33,26 @@ const ACTIVITIES = [
   'strike',
 ] as const;
 
-export type Doing = (typeof ACTIVITIES)[number];
+export type Activity = (typeof ACTIVITIES)[number];
 
-export function isBalancerActivity(doing: Doing): boolean {
-  return (BALANCER_ACTIVITIES as readonly Doing[]).includes(doing);
+export function isBalancerActivity(doing: Activity): boolean {
+  return (BALANCER_ACTIVITIES as readonly Activity[]).includes(doing);
 }
 
-/** Index of the heartbeat counter. */
+/** Indexes into the memory as an `Int32Array`. */
 const BEATS = 0;
-/** Index of a number that encodes the running plug-in's file and what it does, or 0 if no plug-in runs. */
 const BUSY = 1;
-/** Index of the virtual time, if the memory is read as doubles. It is the second one; the two numbers above fill the first. */
+/** Index into the memory as a `Float64Array`. */
 const NOW_US = 1;
 
 /** Which plug-in runs, and what it does. */
 interface Busy {
   /** Index of the plug-in's file in the thread's list. */
   readonly file: number;
-  readonly doing: Doing;
+  readonly doing: Activity;
 }
 
-/** Signs of life in shared memory. The thread that runs plug-ins writes them, and another thread reads them to notice if it hangs. */
+/** The thread that runs plug-ins calls `beat`, `begin` and `end`. The supervising thread reads the getters. */
 export class Watchdog {
   readonly memory: SharedArrayBuffer;
   private readonly cells: Int32Array;
@@ -69,7 +76,7 @@ export class Watchdog {
       : { file: Math.floor(code / ACTIVITIES.length), doing: ACTIVITIES[code % ACTIVITIES.length]! };
   }
 
-  /** Virtual time of the last sign of life. */
+  /** Virtual time of the last heartbeat. */
   get nowUs(): number {
     return this.times[NOW_US]!;
   }
@@ -85,6 +92,7 @@ export class Watchdog {
     return Atomics.exchange(this.cells, BUSY, 1 + file * ACTIVITIES.length + ACTIVITIES.indexOf(doing));
   }
 
+  /** Records that a call of a plug-in has returned. @param before the result of the matching `begin` */
   end(before: number): void {
     Atomics.store(this.cells, BUSY, before);
     Atomics.add(this.cells, BEATS, 1);

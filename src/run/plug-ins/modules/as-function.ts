@@ -1,14 +1,20 @@
+/*
+ * Rewrites a module of a user's plug-in as the body of a function, which can be called once per simulation run. Node itself
+ * evaluates an ES module only once per URL, and never frees it. Lines keep their numbers, for stack traces.
+ *
+ * Example: `import { a } from './x.js'; export const b = a;` becomes, in essence,
+ *
+ *     const [__etcdsim0] = __etcdsim.imports;
+ *     return (function* () { __etcdsim.export({ b: () => b }); yield; const b = __etcdsim0["a"]; })();
+ */
+
 import type { AnyNode, Identifier, Literal, Pattern } from 'acorn';
 import type { Syntax } from './syntax.js';
-
-/*
- * Turns a module into the body of a function, which can be called once per run. Node itself evaluates an ES module only once per URL,
- * and never frees it. Lines keep their numbers.
- */
 
 /** The parameter through which such a function gets its `Host`. */
 export const HOST = '__etcdsim';
 
+/** What the rewritten code uses instead of `import`, `export`, `import()` and `import.meta`. */
 export interface Host {
   /** The namespace of each of the module's `StaticImport`s. */
   readonly imports: readonly object[];
@@ -26,6 +32,7 @@ export interface StaticImport {
   readonly exportsAll: boolean;
 }
 
+/** Replaces the source from offset `start` to `end` by `text`. */
 interface Edit {
   readonly start: number;
   readonly end: number;
@@ -33,7 +40,7 @@ interface Edit {
 }
 
 export function commonJsBody(code: string, syntax: Syntax): string {
-  return edited(code, hostEdits(syntax));
+  return applyEdits(code, hostEdits(syntax));
 }
 
 const DEFAULT = `${HOST}_default`;
@@ -48,7 +55,7 @@ export function esModuleBody(code: string, syntax: Syntax): { body: string; impo
   const exported = new Map<string, string>();
   const edits = hostEdits(syntax);
   const remove = ({ start }: AnyNode, end: number): number => edits.push({ start, end, text: ';' });
-  /** @returns gives the expression for one of its exports, or for all of them */
+  /** Registers an import. The returned function gives the expression for one imported name, or without a name for the namespace. */
   const importFrom = (source: Literal, exportsAll = false): ((name?: Identifier | Literal | 'default') => string) => {
     const names: string[] = [];
     const namespace = `${HOST}${imports.push({ specifier: String(source.value), names, exportsAll }) - 1}`;
@@ -59,6 +66,7 @@ export function esModuleBody(code: string, syntax: Syntax): { body: string; impo
     };
   };
 
+  // Remove the import and export syntax, and note what it declares.
   for (const node of syntax.program.body) {
     if (node.type === 'ImportDeclaration') {
       const member = importFrom(node.source);
@@ -87,11 +95,14 @@ export function esModuleBody(code: string, syntax: Syntax): { body: string; impo
       edits.push({ start, end: keywordsEnd, text: name ? ';' : `;const ${DEFAULT} =` }, { start: end, end, text: ';' });
     }
   }
+
+  // Replace each use of an imported variable by a read of its namespace, which keeps the binding live.
   for (const { node, parent } of syntax.imported) {
     const key = parent?.type === 'Property' && parent.shorthand ? `${node.name}: ` : '';
     edits.push({ start: node.start, end: node.end, text: key + bindings.get(node.name) });
   }
 
+  // Wrap the code. The head shares the first line, so that line numbers stay the same.
   const getters = [...exported].map(
     ([name, value]) => `[${JSON.stringify(name)}]: () => ${bindings.get(value) ?? value}`,
   );
@@ -99,9 +110,10 @@ export function esModuleBody(code: string, syntax: Syntax): { body: string; impo
     `'use strict'; const [${imports.map((_, i) => HOST + i).join(', ')}] = ${HOST}.imports;`,
     `return (${syntax.hasTopLevelAwait ? 'async ' : ''}function* () { ${HOST}.export({ ${getters.join(', ')} }); yield;`,
   ];
-  return { body: `${head.join(' ')}${edited(code, edits)}\n})();`, imports };
+  return { body: `${head.join(' ')}${applyEdits(code, edits)}\n})();`, imports };
 }
 
+/** Redirects `import()` and `import.meta` to the host. */
 function hostEdits({ importCalls, importMetas }: Syntax): Edit[] {
   return [
     ...importCalls.map(({ start }) => ({ start, end: start, text: `${HOST}.` })),
@@ -131,8 +143,8 @@ function namesIn(pattern: Pattern | null | undefined): string[] {
   }
 }
 
-/** An edit inside of another one is dropped. */
-function edited(code: string, edits: readonly Edit[]): string {
+/** Applies the edits, and keeps the line breaks of the replaced text. An edit inside of another edit is dropped. */
+function applyEdits(code: string, edits: readonly Edit[]): string {
   let result = '';
   let done = 0;
   for (const { start, end, text } of edits.toSorted((a, b) => a.start - b.start || a.end - b.end)) {

@@ -1,3 +1,11 @@
+/*
+ * A small module loader for users' plug-ins. Node evaluates a module only once, but each simulation run needs fresh variables.
+ *
+ * A `ModuleFile` is a module compiled into a function, and an `Instance` is its state in one `Evaluation`. As in ECMAScript,
+ * modules are first linked and then evaluated. A *foreign* module, such as a native addon, cannot be compiled here and is left to
+ * Node. A *host* is the object through which compiled code imports and exports.
+ */
+
 import nodeModule, { createRequire } from 'node:module';
 import { dirname, isAbsolute } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -29,6 +37,7 @@ interface Instance {
 type Steps = Generator<Promise<unknown>, void>;
 
 const nodeRequire = createRequire(import.meta.url);
+/** Counts the imports of foreign modules, to give each a unique URL. */
 let foreignImports = 0;
 
 /** One evaluation of modules, as a new process would do it. No state is shared with another, and all of it can be garbage-collected. */
@@ -57,6 +66,7 @@ export class Evaluation {
     }
     const { namespace, module } = instance;
     if (file.format !== 'module') return module.exports;
+    // Follow Node's rules for `require()` of an ES module.
     if ('module.exports' in namespace) return namespace['module.exports'];
     if (!('default' in namespace)) return namespace;
     return Object.create(null, { __esModule: { value: true }, ...Object.getOwnPropertyDescriptors(namespace) });
@@ -81,7 +91,7 @@ export class Evaluation {
     try {
       for (const { specifier } of file.imports) this.graph.resolve(file, 'import', specifier);
     } catch (problem) {
-      // A loader of the user's may find it.
+      // An import cannot be resolved here. Leave the module to Node, where a custom loader may resolve it.
       instance.run = () => importForeign({ ...instance, file: foreignModule(file.path, problem) });
       return instance;
     }
@@ -95,7 +105,7 @@ export class Evaluation {
     return instance;
   }
 
-  /** @param seen the modules that this evaluation has reached, to break import cycles */
+  /** Runs a module after its imports. @param seen the modules that this traversal has reached, to break import cycles */
   private *evaluate(instance: Instance, seen: Set<Instance>): Steps {
     if (instance.isDone || seen.has(instance)) return;
     seen.add(instance);
@@ -105,6 +115,7 @@ export class Evaluation {
     }
     exportStars(instance);
     const { run } = instance;
+    // The module's code is still running further up the stack, in a cycle of `require` calls.
     if (run === undefined && instance.result === undefined) return;
     try {
       instance.run = undefined;
@@ -170,7 +181,7 @@ export class Evaluation {
   }
 }
 
-/** Leaves a module to Node. Under another URL it is evaluated again, though what it imports is not. */
+/** Lets Node import a module. The unique URL fragment makes Node evaluate the module again, though not its imports. */
 async function importForeign({ file, namespace }: Instance): Promise<void> {
   const url = isAbsolute(file.path) ? pathToFileURL(file.path).href : file.path;
   try {

@@ -1,3 +1,10 @@
+/*
+ * Reads one module of a user's plug-in, and compiles it into a function that can be evaluated anew for each simulation run.
+ *
+ * It also notes what the cache of results needs to know: the file's *fingerprint* (hash), the modules that it imports, and
+ * whether it depends on anything else, such as the clock.
+ */
+
 import { existsSync, readFileSync } from 'node:fs';
 import module from 'node:module';
 import { basename, dirname, extname, join } from 'node:path';
@@ -5,11 +12,11 @@ import { compileFunction } from 'node:vm';
 import { fingerprint } from '../../cache/fingerprints.js';
 import { plugInPaths } from '../source-line.js';
 import { commonJsBody, esModuleBody, HOST, type Host, type StaticImport } from './as-function.js';
-import { outsideOf } from './outside.js';
+import { externalDependencyOf } from './outside.js';
 import { literalText, requiredName, type Syntax, syntaxOf } from './syntax.js';
 
 /** The two ways to load a module, which find packages differently. */
-export type Way = 'import' | 'require';
+export type LoadMethod = 'import' | 'require';
 
 /** How a module is evaluated. */
 export type ModuleCode =
@@ -31,10 +38,11 @@ export type ModuleFile = ModuleCode & {
   readonly path: string;
   readonly text: string;
   readonly fingerprint: string;
-  /** The modules that its text names. */
-  readonly names: readonly { readonly way: Way; readonly specifier: string }[];
-  /** How it may depend on more than its text and its imports: `uses Date`. */
+  /** The modules that it imports or requires with a literal specifier. */
+  readonly names: readonly { readonly method: LoadMethod; readonly specifier: string }[];
+  /** A dependency on anything but its text and its imports, such as `uses Date`; undefined if it has none. */
   readonly outside: string | undefined;
+  /** Whether it uses `console`. */
   readonly prints: boolean;
 };
 
@@ -56,7 +64,7 @@ export function readModule(path: string): ModuleFile {
   if (extname(path) === '.json') return { ...NO_CODE, ...read, format: 'json' };
   try {
     const code = javaScriptOf(path, read.text);
-    return code === undefined ? { ...foreignModule(path), ...read } : { ...compiled(path, code), ...read };
+    return code === undefined ? { ...foreignModule(path), ...read } : { ...compileModule(path, code), ...read };
   } catch (problem) {
     return { ...foreignModule(path, problem), ...read };
   }
@@ -64,42 +72,42 @@ export function readModule(path: string): ModuleFile {
 
 const COMMON_JS_PARAMETERS = ['exports', 'require', 'module', '__filename', '__dirname', HOST];
 
-function compiled(path: string, code: string): ModuleCode & Pick<ModuleFile, 'names' | 'outside' | 'prints'> {
+function compileModule(path: string, code: string): ModuleCode & Pick<ModuleFile, 'names' | 'outside' | 'prints'> {
   plugInPaths.add(path);
-  const syntax = parsed(path, code);
-  const about = {
+  const syntax = parseModule(path, code);
+  const analysis = {
     names: [
-      ...syntax.importCalls.map(({ source }) => ({ way: 'import' as const, specifier: literalText(source) })),
-      ...syntax.globals.map((use) => ({ way: 'require' as const, specifier: requiredName(use) })),
-    ].flatMap(({ way, specifier }) => (specifier === undefined ? [] : { way, specifier })),
-    outside: outsideOf(code, syntax),
+      ...syntax.importCalls.map(({ source }) => ({ method: 'import' as const, specifier: literalText(source) })),
+      ...syntax.globals.map((use) => ({ method: 'require' as const, specifier: requiredName(use) })),
+    ].flatMap(({ method, specifier }) => (specifier === undefined ? [] : { method, specifier })),
+    outside: externalDependencyOf(code, syntax),
     prints: syntax.globals.some(({ node }) => node.name === 'console'),
   };
   if (syntax.program.sourceType !== 'module') {
     const run = compileFunction(commonJsBody(code, syntax), COMMON_JS_PARAMETERS, { filename: path });
-    return { ...about, format: 'commonjs', run: run as () => void };
+    return { ...analysis, format: 'commonjs', run: run as () => void };
   }
   const { body, imports } = esModuleBody(code, syntax);
   const start = compileFunction(body, [HOST], { filename: path }) as (host: Host) => Generator;
-  const names = [...imports.map(({ specifier }) => ({ way: 'import' as const, specifier })), ...about.names];
-  return { ...about, names, format: 'module', imports, start };
+  const names = [...imports.map(({ specifier }) => ({ method: 'import' as const, specifier })), ...analysis.names];
+  return { ...analysis, names, format: 'module', imports, start };
 }
 
 /** As in Node, the extension decides about the format, then `package.json`, then the syntax. */
-function parsed(path: string, code: string): Syntax {
+function parseModule(path: string, code: string): Syntax {
   const type = { m: 'module', c: 'commonjs' }[/\.([mc])[jt]s$/.exec(path)?.[1] ?? ''] ?? packageType(dirname(path));
   if (type !== 'module') {
     try {
       return syntaxOf(code, 'commonjs');
     } catch (error) {
       if (type === 'commonjs') {
-        // V8's message is the one that people know.
+        // Let V8 throw the syntax error, since its message is more familiar than the parser's.
         compileFunction(code, COMMON_JS_PARAMETERS, { filename: path });
         throw error;
       }
     }
   }
-  // Node 20 also takes the earlier keyword for import attributes.
+  // Node 20 also accepts `assert` for import attributes, but the parser knows only `with`.
   return syntaxOf(code.replace(/(\bfrom\s*['"][^'"\n]+['"] *)assert(?=\s*\{)/g, '$1with  '), 'module');
 }
 

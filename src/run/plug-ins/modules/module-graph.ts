@@ -1,9 +1,17 @@
+/*
+ * Resolves and remembers the modules of users' plug-ins, and lists the files that a plug-in consists of, for the cache key of a
+ * run.
+ *
+ * A *shared* module (one of Node's, or etcdsim's library) is the same object in all runs. A *foreign* module cannot be analysed,
+ * and is left to Node. A *fingerprint* is the hash of a file.
+ */
+
 import { existsSync, realpathSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { dirname, join, relative, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { moduleResolve } from 'import-meta-resolve';
-import { foreignModule, type ModuleFile, readModule, sharedModule, type Way } from './module-file.js';
+import { foreignModule, type LoadMethod, type ModuleFile, readModule, sharedModule } from './module-file.js';
 
 const DIST = fileURLToPath(new URL('../../../../dist/', import.meta.url));
 /** A plug-in that imports `etcdsim` gets the library of this program, whether or not its folder has such a package. */
@@ -15,15 +23,16 @@ const IMPORT_CONDITIONS = new Set(['node', 'import', 'module-sync', 'node-addons
 export interface Contents {
   /** The module itself, then the target of each import, depth first. Names are relative to the module's folder. */
   readonly files: readonly { readonly name: string; readonly fingerprint: string }[];
-  /** How it may depend on more than these files: `table.js uses Date`. */
+  /** The first dependency on anything but these files, such as `table.js uses Date`; undefined if there is none. */
   readonly outside: string | undefined;
+  /** Whether any of the files uses `console`. */
   readonly prints: boolean;
 }
 
 /** The modules of plug-ins. Each is read and compiled once, so that later edits do not reach whoever uses this graph. */
 export class ModuleGraph {
   private readonly files = new Map<string, ModuleFile>();
-  /** For each module, what it has imported, by way and specifier. */
+  /** The resolved imports of each module, by keys such as `require ./table.js`. */
   private readonly links = new Map<ModuleFile, Map<string, ModuleFile>>();
 
   at(path: string): ModuleFile {
@@ -32,15 +41,15 @@ export class ModuleGraph {
   }
 
   /** @throws Node's error if there is no such module */
-  resolve(from: ModuleFile, way: Way, specifier: string): ModuleFile {
+  resolve(from: ModuleFile, method: LoadMethod, specifier: string): ModuleFile {
     const links = this.links.get(from) ?? new Map<string, ModuleFile>();
-    const key = `${way} ${specifier}`;
-    const found = links.get(key) ?? this.find(from.path, way, specifier);
+    const key = `${method} ${specifier}`;
+    const found = links.get(key) ?? this.find(from.path, method, specifier);
     this.links.set(from, links.set(key, found));
     return found;
   }
 
-  /** Includes the modules with computed names that have been loaded so far. */
+  /** Walks the imports of `entry`. An import with a computed specifier is included only if it has been loaded already. */
   contentsOf(entry: ModuleFile): Contents {
     const files: Contents['files'][number][] = [];
     const seen = new Set<ModuleFile>();
@@ -51,14 +60,14 @@ export class ModuleGraph {
       if (seen.has(file)) return;
       seen.add(file);
       if (file.outside !== undefined) outside ??= `${name} ${file.outside}`;
-      for (const { way, specifier } of file.names) {
+      for (const { method, specifier } of file.names) {
         try {
-          this.resolve(file, way, specifier);
+          this.resolve(file, method, specifier);
         } catch {
           outside ??= `${name} imports ${specifier}, which is missing`;
         }
       }
-      // By specifier, since the order of loading may depend on the other plug-ins.
+      // Sort by specifier, since the order of loading may depend on the other plug-ins.
       for (const [, target] of [...(this.links.get(file) ?? [])].sort(([a], [b]) => (a < b ? -1 : 1))) {
         if (target.format !== 'shared') visit(target);
         else if (isBuiltin(target.path)) outside ??= `${name} imports ${target.path}`;
@@ -68,14 +77,15 @@ export class ModuleGraph {
     return { files, outside, prints: [...seen].some(({ prints }) => prints) };
   }
 
-  private find(from: string, way: Way, specifier: string): ModuleFile {
+  private find(from: string, method: LoadMethod, specifier: string): ModuleFile {
     if (specifier === 'etcdsim' && existsSync(LIBRARY)) return this.at(LIBRARY);
     if (isBuiltin(specifier)) return this.once(specifier, () => sharedModule(specifier.replace(/^(node:)?/, 'node:')));
-    if (way === 'require') return this.at(createRequire(from).resolve(specifier));
+    if (method === 'require') return this.at(createRequire(from).resolve(specifier));
     const url = moduleResolve(specifier, pathToFileURL(from), IMPORT_CONDITIONS);
     return url.protocol === 'file:' ? this.at(fileURLToPath(url)) : this.once(url.href, () => foreignModule(url.href));
   }
 
+  /** The module with this key, which `make` creates on first use. */
   private once(key: string, make: () => ModuleFile): ModuleFile {
     const file = this.files.get(key) ?? make();
     this.files.set(key, file);

@@ -1,3 +1,9 @@
+/*
+ * Decides from its source whether a module of a user's plug-in may depend on the outside world, such as the clock or the
+ * environment. Runs with such a plug-in are not cached. The analysis is conservative: every global that is not known to be
+ * constant counts.
+ */
+
 import { literalText, requiredName, type Syntax, type Use } from './syntax.js';
 
 /** The global variables that are the same on every machine and at any time. Any other may not be. */
@@ -14,16 +20,19 @@ const CONSTANT_GLOBALS: ReadonlySet<string> = new Set(
 /** Members of ordinary values that lead to `Function`, or depend on the machine's language. */
 const IMPURE_PROPERTIES = /^(?:constructor|localeCompare|toLocale\w+)$/;
 
-/** Exports of the library that read files. */
+/** Exports of etcdsim's library that read files. */
 const READS_FILES =
   /\b(?:parseScenario|runScenario|runSweep|runSuite|suites|readTrace|withTrace|loadPlugIns|describePlugIns|checkBalancerFile)\b/;
 
 /**
- * How a module may depend on more than its text and that of its imports. Runs with such a plug-in are not cached.
+ * Describes a module's possible dependency on anything but its own text and its imports.
  *
- * @returns a phrase such as `uses Date`; undefined if it cannot
+ * @returns a phrase such as `uses Date`; undefined if there is no such dependency
  */
-export function outsideOf(code: string, { globals, importCalls, importMetas, properties }: Syntax): string | undefined {
+export function externalDependencyOf(
+  code: string,
+  { globals, importCalls, importMetas, properties }: Syntax,
+): string | undefined {
   if (/\bprocess\b/.test(code)) return 'mentions process';
   if (importCalls.some(({ source }) => literalText(source) === undefined)) return 'imports by a computed name';
   if (importMetas.length > 0) return 'uses import.meta';
@@ -35,7 +44,9 @@ export function outsideOf(code: string, { globals, importCalls, importMetas, pro
   return name === 'require' ? 'imports by a computed name' : `uses ${name}`;
 }
 
-/** What a use of a global variable reaches; undefined if that is constant. */
+/**
+ * The name of the global that is used, such as `Date.now`; undefined if that global is the same on every machine and at any time.
+ */
 function impureName(use: Use): string | undefined {
   const { node, parent } = use;
   const isMember = parent?.type === 'MemberExpression' && parent.object === node && !parent.computed;

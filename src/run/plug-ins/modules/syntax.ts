@@ -1,3 +1,8 @@
+/*
+ * Parses a module of a user's plug-in, and finds its imports and its uses of globals. These are needed to rewrite the module as a
+ * function, and to decide whether runs with it can be cached.
+ */
+
 import { type AnyNode, type Identifier, type ImportExpression, type Program, parse } from 'acorn';
 import { ancestor } from 'acorn-walk';
 import { analyze } from 'eslint-scope';
@@ -30,7 +35,7 @@ export function syntaxOf(code: string, sourceType: 'module' | 'commonjs'): Synta
   const importMetas: AnyNode[] = [];
   const properties = new Set<string>();
   let hasTopLevelAwait = false;
-  const awaits = (path: readonly AnyNode[]): void => {
+  const noteAwait = (path: readonly AnyNode[]): void => {
     hasTopLevelAwait ||= !path.some(({ type }) => type.includes('Function'));
   };
   ancestor(program, {
@@ -39,9 +44,9 @@ export function syntaxOf(code: string, sourceType: 'module' | 'commonjs'): Synta
     MetaProperty: (node) => node.meta.name === 'import' && importMetas.push(node),
     MemberExpression: ({ property, computed }) =>
       !computed && property.type === 'Identifier' && properties.add(property.name),
-    AwaitExpression: (_node, _, path) => awaits(path),
-    ForOfStatement: (node, _, path) => node.await && awaits(path),
-    VariableDeclaration: ({ kind }, _, path) => kind === 'await using' && awaits(path),
+    AwaitExpression: (_node, _, path) => noteAwait(path),
+    ForOfStatement: (node, _, path) => node.await && noteAwait(path),
+    VariableDeclaration: ({ kind }, _, path) => kind === 'await using' && noteAwait(path),
   });
   const { scopes, globalScope } = analyze(program as never, { ecmaVersion: 2022, sourceType, ignoreEval: true });
   const uses = (references: readonly { readonly identifier: object }[]): Use[] =>
@@ -61,7 +66,7 @@ export function syntaxOf(code: string, sourceType: 'module' | 'commonjs'): Synta
   };
 }
 
-/** The value of a string that is written out; undefined for any other expression. */
+/** The value of a string literal, or of a template without substitutions; undefined for any other expression. */
 export function literalText(node: AnyNode | undefined): string | undefined {
   if (node?.type === 'Literal' && typeof node.value === 'string') return node.value;
   if (node?.type === 'TemplateLiteral' && node.expressions.length === 0)
@@ -69,7 +74,7 @@ export function literalText(node: AnyNode | undefined): string | undefined {
   return undefined;
 }
 
-/** What a use of `require` loads; undefined unless it is a call with a name that is written out. */
+/** The specifier in `require('specifier')`; undefined for any other use of a variable. */
 export function requiredName({ node, parent }: Use): string | undefined {
   const isCall = node.name === 'require' && parent?.type === 'CallExpression' && parent.callee === node;
   return isCall ? literalText(parent.arguments[0]) : undefined;
