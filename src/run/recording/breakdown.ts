@@ -1,3 +1,12 @@
+/*
+ * Splits the start-up time of a Kubernetes control plane into *parts*, such as disk and replication (docs/reference/metrics.md).
+ *
+ * The *critical path* is the chain of work and waits that decided when the start-up ended. Each wait for an etcd request is
+ * divided into the request's *stages* (stages.ts), using the *recording* of all events of the run. Each stage has a default part,
+ * which *rules* override for some periods: for example, time inside a member counts as `disk` while that member writes its WAL.
+ * Members are given by their indexes in the recording.
+ */
+
 import { sum } from 'd3-array';
 import { partitionPoint } from '../../engine/index.js';
 import type { Request } from '../../model/api/index.js';
@@ -7,11 +16,10 @@ import { faultSpans } from './fault-spans.js';
 import type { Recording } from './recording.js';
 import { type Stage, type StageName, stagesOf } from './stages.js';
 
-/* Splits the critical path of a control plane's start-up into parts that add up to its length: see docs/reference/metrics.md. */
-
 export type BreakdownPart = 'client' | 'forwarding' | 'replication' | 'disk' | 'cpu' | 'waiting' | 'control_plane';
 
-const PART_OF: Readonly<Record<StageName, BreakdownPart>> = {
+/** The default part of each stage. The part `client` is the time between the client and the member. */
+const DEFAULT_PART: Readonly<Record<StageName, BreakdownPart>> = {
   client: 'waiting',
   request: 'client',
   queue: 'cpu',
@@ -38,10 +46,14 @@ interface Period {
 /** Chronological and without overlaps. */
 type Periods = readonly Period[];
 
-/** Whatever falls into the periods belongs to the part. */
+/** Assigns the time within the periods to the part. */
 type Rule = readonly [Periods, BreakdownPart];
 
-/** @param rowOf finds a request in the recording @returns µs */
+/**
+ * The duration of each part in µs. The parts add up to the length of the path.
+ *
+ * @param rowOf finds a request's row in the recording
+ */
 export function breakdownOf(
   path: CriticalPath,
   recording: Recording,
@@ -58,12 +70,14 @@ export function breakdownOf(
     control_plane: controlPlaneUs,
   };
   const members = recording.members.map((_, member) => periodsOf(recording, member));
+  // The intersection of all members' stalled periods.
   const allStalled = members.reduce((all, { stalled }) => all.flatMap((period) => clippedTo(stalled, period)), ALWAYS);
   const { error, member } = recording.requests.columns;
   for (const { awaited, fromUs, toUs } of path.waits) {
     const row = typeof awaited === 'object' ? rowOf(awaited, fromUs) : undefined;
     if (row === undefined || error[row]! >= 0) {
-      // A connection that no member could take has also waited for gRPC's back-off.
+      // A failed request, or a wait for anything but a request, is `waiting`. Opening a connection is `client`, unless all
+      // members were stalled meanwhile: then the connection has also waited for gRPC's back-off.
       const isHandshake = awaited === 'connection' && clippedTo(allStalled, { fromUs, toUs }).length === 0;
       parts[isHandshake ? 'client' : 'waiting'] += toUs - fromUs;
       continue;
@@ -81,10 +95,10 @@ export function breakdownOf(
 
 const ALWAYS: Periods = [{ fromUs: 0, toUs: Number.POSITIVE_INFINITY }];
 
-/** The first rule that covers a moment counts. @param server the member that has the request */
+/** The rules for one stage, highest priority first. @param server the member that received the request */
 function rulesFor(stage: Stage, members: readonly MemberPeriods[], server: number): readonly Rule[] {
   const { name, member, message, fromUs, toUs } = stage;
-  const otherwise: Rule = [ALWAYS, PART_OF[name]];
+  const otherwise: Rule = [ALWAYS, DEFAULT_PART[name]];
   if (member === undefined) return [otherwise];
   const rules = [server, member, message?.from ?? member].map((each): Rule => [members[each]!.stalled, 'waiting']);
   // A write of the WAL holds up Raft's loop, and a commit of the database holds up reads and writes.
@@ -100,10 +114,11 @@ function rulesFor(stage: Stage, members: readonly MemberPeriods[], server: numbe
     addRulesInsideMember(message.to, { fromUs: message.arrivedUs, toUs });
   } else if (name === 'round')
     rules.push([members[member]!.forwarding, 'forwarding'], [members[member]!.syncing, 'disk']);
-  else if (PART_OF[name] === 'cpu' && name !== 'queue') addRulesInsideMember(member, stage);
+  else if (DEFAULT_PART[name] === 'cpu' && name !== 'queue') addRulesInsideMember(member, stage);
   return [...rules, otherwise];
 }
 
+/** Divides a period among parts. The first rule takes the time that it covers, and the gaps go to the other rules. */
 function* split(period: Period, [rule, ...others]: readonly Rule[]): Generator<readonly [BreakdownPart, us: number]> {
   if (rule === undefined || period.toUs <= period.fromUs) return;
   let { fromUs } = period;
@@ -115,8 +130,9 @@ function* split(period: Period, [rule, ...others]: readonly Rule[]): Generator<r
   yield* split({ fromUs, toUs: period.toUs }, others);
 }
 
+/** The periods in which one member was in each of these conditions. */
 interface MemberPeriods {
-  /** It has no leader, or a fault has taken it or its leader out. */
+  /** The member has no leader, or a fault has disabled the member or its leader. */
   readonly stalled: Periods;
   /** It writes its WAL, or commits its database. */
   readonly syncing: Periods;
@@ -157,6 +173,7 @@ function periodsOf(recording: Recording, member: number): MemberPeriods {
 /** Also false for a period whose end is NaN, such as that of a lost message. */
 const hasLength = ({ fromUs, toUs }: Period): boolean => fromUs < toUs;
 
+/** The intersection of the periods with one period. */
 function clippedTo(periods: Periods, { fromUs, toUs }: Period): Periods {
   const first = partitionPoint(periods, (each) => each.toUs <= fromUs);
   const end = partitionPoint(periods, (each) => each.fromUs < toUs);
@@ -166,6 +183,7 @@ function clippedTo(periods: Periods, { fromUs, toUs }: Period): Periods {
     .filter(hasLength);
 }
 
+/** The union of periods, which may overlap and be in any order. */
 function merged(periods: readonly Period[]): Periods {
   const all: { fromUs: number; toUs: number }[] = [];
   for (const { fromUs, toUs } of periods.filter(hasLength).sort((a, b) => a.fromUs - b.fromUs)) {

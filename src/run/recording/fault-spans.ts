@@ -13,9 +13,10 @@ export interface FaultSpan extends Injection {
 
 type GrowingSpan = Injection & { fromUs: number; toUs: number; isRefused?: true };
 
-/** All injections, in the order in which they began. */
+/** Pairs the start and end events of faults among a run's events (`moments`). The spans are in the order of their start. */
 export function faultSpans(moments: readonly (Observation | SummaryMoment)[]): readonly FaultSpan[] {
   const spans: GrowingSpan[] = [];
+  // `index` is the fault's position in the scenario. One fault can be injected repeatedly, and into several members.
   const spansOf = ({ index, member }: Injection): GrowingSpan[] =>
     spans.filter((span) => span.index === index && span.member === member);
   const isOpen = ({ toUs }: GrowingSpan): boolean => toUs === Number.POSITIVE_INFINITY;
@@ -27,10 +28,11 @@ export function faultSpans(moments: readonly (Observation | SummaryMoment)[]): r
       const toUs = moment.effect === 'leader-transfer' ? atUs : Number.POSITIVE_INFINITY;
       spans.push({ ...injection, fromUs: atUs, toUs });
     } else if (moment.kind === 'operation-refused' && moment.step === undefined) {
+      // etcd has refused a whole operation, not just one of its steps.
       const refused = spansOf(moment).at(-1);
       if (refused !== undefined && isOpen(refused)) Object.assign(refused, { toUs: moment.atUs, isRefused: true });
     } else if (moment.kind === 'fault-ended') {
-      // A restart goes on to its end although the member has refused a release or a flag.
+      // A restart continues even if the member refuses the new etcd version or a flag. Its real end then replaces the refusal.
       const own = spansOf(moment);
       const ended = own.find(isOpen) ?? own.findLast(({ isRefused }) => isRefused);
       if (ended === undefined) continue;

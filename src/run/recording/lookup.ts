@@ -1,3 +1,7 @@
+/*
+ * Looks up by time in the recording of a run, whose tables have one typed array per column, in chronological order.
+ */
+
 import type { Steps } from './recording.js';
 
 /** The index of the last of the ascending `times` that is not after `atUs`; -1 if all are. */
@@ -12,7 +16,7 @@ export function lastUntil(times: Float64Array, atUs: number): number {
   return low - 1;
 }
 
-/** The value that holds at this time; `before` if there is none yet. */
+/** The value of a step function at `atUs`; `before` if its first step is later. */
 export function valueAt({ atUs: times, values }: Steps, atUs: number, before = 0): number {
   return values[lastUntil(times, atUs)] ?? before;
 }
@@ -20,7 +24,7 @@ export function valueAt({ atUs: times, values }: Steps, atUs: number, before = 0
 const ROWS_PER_BLOCK = 256;
 
 /**
- * Finds the rows that last at a given time, such as the messages in flight.
+ * An index of time intervals, one per row. It finds the rows that are active at a given time, such as the messages in flight.
  *
  * Rows are in the order of their start. For each block of rows the latest end is known, so that most blocks can be skipped.
  */
@@ -29,7 +33,7 @@ export class Spans {
   private readonly to: Float64Array;
   private readonly latestEndByBlock: Float64Array;
 
-  /** @param to the ends; NaN: it never ends */
+  /** @param from the start of each row @param to the end of each row, or NaN if it never ends */
   constructor(from: Float64Array, to: Float64Array) {
     this.from = from;
     this.to = to;
@@ -40,16 +44,16 @@ export class Spans {
     }
   }
 
-  /** The rows with `from <= atUs < to`, at most `most`, the latest first. */
-  at(atUs: number, most = Number.POSITIVE_INFINITY): number[] {
-    return this.during(atUs, atUs, most);
+  /** The rows with `from <= atUs < to`, at most `maxRows`, the latest first. */
+  at(atUs: number, maxRows = Number.POSITIVE_INFINITY): number[] {
+    return this.during(atUs, atUs, maxRows);
   }
 
-  /** The rows that last at some time from `sinceUs` to `untilUs`, at most `most`, the latest first. */
-  during(sinceUs: number, untilUs: number, most = Number.POSITIVE_INFINITY): number[] {
+  /** The rows that overlap the time from `sinceUs` to `untilUs`, at most `maxRows`, the latest first. */
+  during(sinceUs: number, untilUs: number, maxRows = Number.POSITIVE_INFINITY): number[] {
     const rows: number[] = [];
     let row = lastUntil(this.from, untilUs);
-    while (row >= 0 && rows.length < most) {
+    while (row >= 0 && rows.length < maxRows) {
       const block = Math.floor(row / ROWS_PER_BLOCK);
       if (this.latestEndByBlock[block]! <= sinceUs) {
         row = block * ROWS_PER_BLOCK - 1;

@@ -1,3 +1,7 @@
+/*
+ * Searches the Raft messages in the recording of a run. They are stored as a table with one array per column, sorted by `sentUs`.
+ */
+
 import { lastUntil } from './lookup.js';
 import type { Recording } from './recording.js';
 
@@ -6,13 +10,13 @@ export interface FoundMessage {
   readonly from: number;
   readonly to: number;
   readonly sentUs: number;
-  /** NaN if it never arrived. */
+  /** When it left the sender's process. This time and the next two are NaN if the message never arrived. */
   readonly writtenUs: number;
   readonly arrivedUs: number;
   readonly processedUs: number;
 }
 
-interface Wanted {
+interface MessageFilter {
   readonly type?: string;
   readonly from?: number;
   readonly to?: number;
@@ -34,14 +38,17 @@ export class MessageSearch {
   /**
    * The first matching message that is not a rejection.
    *
-   * @param wanted `covers`: it brings this log entry; `reaches`: it confirms all entries up to this one; `commits`: it says that this one is committed
+   * The filter can also name a log index:
+   * - `covers`: the message carries the entry with that index (MsgApp).
+   * - `reaches`: the message acknowledges at least that index (MsgAppResp).
+   * - `commits`: the message's commit index is at least that index.
    */
-  first(wanted: Wanted & Partial<Record<'covers' | 'reaches' | 'commits', number>>): FoundMessage | undefined {
+  first(filter: MessageFilter & Partial<Record<'covers' | 'reaches' | 'commits', number>>): FoundMessage | undefined {
     const { sentUs, index, entries, commit, reject } = this.messages.columns;
-    const { covers, reaches, commits } = wanted;
-    const begin = lastUntil(sentUs, wanted.sinceUs - 1) + 1;
+    const { covers, reaches, commits } = filter;
+    const begin = lastUntil(sentUs, filter.sinceUs - 1) + 1;
     for (let row = begin; row < Math.min(sentUs.length, begin + MAX_MESSAGES); row++) {
-      if (!this.matches(row, wanted) || reject[row] === 1) continue;
+      if (!this.matches(row, filter) || reject[row] === 1) continue;
       if (covers !== undefined && !(index[row]! < covers && covers <= index[row]! + entries[row]!)) continue;
       if (reaches !== undefined && index[row]! < reaches) continue;
       if (commits !== undefined && commit[row]! < commits) continue;
@@ -50,19 +57,19 @@ export class MessageSearch {
     return undefined;
   }
 
-  /** The one that was processed last, until `untilUs`. */
-  lastProcessed(wanted: Wanted & { readonly untilUs: number }): FoundMessage | undefined {
+  /** The matching message that its receiver processed last, but not after `untilUs`. */
+  lastProcessed(filter: MessageFilter & { readonly untilUs: number }): FoundMessage | undefined {
     const { sentUs, processedUs } = this.messages.columns;
     let last: number | undefined;
-    const end = lastUntil(sentUs, wanted.untilUs);
-    for (let row = end; row >= Math.max(0, end - MAX_MESSAGES) && sentUs[row]! >= wanted.sinceUs; row--) {
-      if (!this.matches(row, wanted) || !(processedUs[row]! <= wanted.untilUs)) continue;
+    const end = lastUntil(sentUs, filter.untilUs);
+    for (let row = end; row >= Math.max(0, end - MAX_MESSAGES) && sentUs[row]! >= filter.sinceUs; row--) {
+      if (!this.matches(row, filter) || !(processedUs[row]! <= filter.untilUs)) continue;
       if (last === undefined || processedUs[row]! > processedUs[last]!) last = row;
     }
     return last === undefined ? undefined : this.messageAt(last);
   }
 
-  private matches(row: number, { type, from, to }: Wanted): boolean {
+  private matches(row: number, { type, from, to }: MessageFilter): boolean {
     const { columns, types } = this.messages;
     return (
       (type === undefined || types[columns.type[row]!] === type) &&

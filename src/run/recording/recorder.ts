@@ -3,7 +3,8 @@
  * that *recording*. This file makes it.
  *
  * A recording is a set of tables with one typed array per column (recording.ts, table.ts), since a run can have millions of events.
- * stages.ts reads from it what one request went through, and breakdown.ts adds up those stages along the critical path of a start.
+ * Columns hold only numbers: a member is stored as its index, a string as its index in a `StringTable`, and "none" as -1. Rare
+ * events, such as elections and faults, are kept whole as *moments*.
  */
 
 import type { Outcome, RequestEvent } from '../../model/api/index.js';
@@ -24,9 +25,11 @@ import {
   type Role,
   type Steps,
 } from './recording.js';
-import { GrowingColumns, Words } from './table.js';
+import { GrowingColumns, StringTable } from './table.js';
 
-/** What a follower's or a leader's log entry tells about the proposal that it came from. */
+/**
+ * Identifies the proposal behind a log entry: the id of the proposing member (its index + 1), and that member's sequence number.
+ */
 interface ProposalData {
   readonly member: number;
   readonly sequence: number;
@@ -40,11 +43,11 @@ export class Recorder {
   private readonly requests = new GrowingColumns<RequestColumn>(REQUEST_COLUMNS);
   private readonly messages = new GrowingColumns<MessageColumn>(MESSAGE_COLUMNS);
   private readonly disks = new GrowingColumns<DiskColumn>(DISK_COLUMNS);
-  private readonly clients = new Words();
-  private readonly kinds = new Words();
-  private readonly errors = new Words();
-  private readonly types = new Words();
-  private readonly reasons = new Words();
+  private readonly clients = new StringTable();
+  private readonly kinds = new StringTable();
+  private readonly errors = new StringTable();
+  private readonly types = new StringTable();
+  private readonly reasons = new StringTable();
   private readonly moments: Moment[] = [];
   private readonly learners = new Set<string>();
   /** The rows of writes whose log entry is not known yet, by the proposal's member and number. */
@@ -179,7 +182,7 @@ export class Recorder {
     }
   };
 
-  /** The first member that applies a write tells which log entry it became. */
+  /** Stores a write's log index in its request's row, when the first member applies the entry. */
   private linkRequestToEntry({ member, sequence }: ProposalData, index: number): void {
     const proposal = `${member} ${sequence}`;
     const row = this.proposals.get(proposal);

@@ -7,14 +7,15 @@ import type { Outcomes } from '../measuring/outcomes.js';
 import type { Columns } from './table.js';
 
 /**
- * Everything about a run that can be seen in the playground, as plain data that moves between threads without a copy.
+ * Everything about a run that the playground (the browser app) can show, as plain data that moves between threads without a copy.
+ * Its tables have one `Float64Array` per column, with NaN for what is unknown or never happened.
  *
  * All times are µs since the cluster was started. The workload begins at `startUs`, which people see as 0 s.
  */
 export interface Recording {
   readonly startUs: number;
   readonly endUs: number;
-  /** Names, in the order of the scenario. Columns refer to members by their place here. */
+  /** Names, in the order of the scenario. Columns refer to members by their index in this list. */
   readonly members: readonly string[];
   readonly states: readonly MemberStates[];
   readonly requests: RequestTable;
@@ -22,7 +23,7 @@ export interface Recording {
   readonly disks: Columns<DiskColumn>;
   /** Rare events in the order in which they happened. */
   readonly moments: readonly Moment[];
-  /** The workload's series over time, and its distribution for a CDF. The replay of a counterexample has neither. */
+  /** The outcomes of the workload's requests over time, and their latency distribution. `etcdsim replay` records neither. */
   readonly outcomes?: Outcomes;
   readonly latencies?: LatencyCounts;
   /** Whether messages and requests are missing, so that a long run fits into a report. */
@@ -39,7 +40,7 @@ export type Steps = Columns<'atUs' | 'values'>;
 export const ROLES = ['down', 'follower', 'pre-candidate', 'candidate', 'leader', 'learner'] as const;
 export type Role = (typeof ROLES)[number];
 
-/** What one member was and had at any time. */
+/** The state of one member over time. */
 export interface MemberStates {
   readonly role: Steps;
   readonly term: Steps;
@@ -62,6 +63,7 @@ export const REQUEST_COLUMNS = [
   /** When the balancer chose the member, for the last attempt. */
   'sentUs',
   'receivedUs',
+  /** When the member began to handle the request, after its wait for the CPU. */
   'begunUs',
   'proposedUs',
   'executedUs',
@@ -69,9 +71,9 @@ export const REQUEST_COLUMNS = [
   'attempts',
   /** The member of the last attempt. */
   'member',
-  /** Place in `clients`. */
+  /** Index into `clients`. */
   'client',
-  /** Place in `kinds`. */
+  /** Index into `kinds`. */
   'kind',
   /** Index of its log entry, if it is a write. */
   'entry',
@@ -87,7 +89,7 @@ export interface RequestTable {
   /** `read`, `stale read`, or the kind of request. */
   readonly kinds: readonly string[];
   readonly errors: readonly string[];
-  /** How many answered requests each one stands for; default: 1. Failed ones are all there. */
+  /** In a thinned recording, how many successful requests each kept one represents; default: 1. All failed requests are kept. */
   readonly eachStandsFor?: number;
 }
 
@@ -102,16 +104,16 @@ export const MESSAGE_COLUMNS = [
   'droppedUs',
   'from',
   'to',
-  /** Place in `types`. */
+  /** Index into `types`. */
   'type',
   'term',
   /** For MsgApp, the index before its first entry. */
   'index',
   'entries',
   'commit',
-  /** 1 if the receiver refuses something. */
+  /** 1 if the message is a rejection, such as a refused vote. */
   'reject',
-  /** Why it was lost: place in `reasons`. */
+  /** Why it was dropped: index into `reasons`. */
   'reason',
 ] as const;
 export type MessageColumn = (typeof MESSAGE_COLUMNS)[number];
@@ -123,6 +125,7 @@ export interface MessageTable {
   readonly reasons: readonly string[];
 }
 
+/** One row per write to a disk. A write waits for the disk from `askedUs` to `begunUs`. */
 export const DISK_COLUMNS = [
   'askedUs',
   'begunUs',

@@ -1,16 +1,27 @@
+/*
+ * Splits the latency of one etcd request into consecutive *stages*, by following its Raft messages through the recording of a
+ * run.
+ *
+ * The *recording* has tables of all requests and messages, and each member's state over time. A request is a row number, and a
+ * member is an index (-1 for none). The time of something that never happened is NaN, so a comparison such as `!(a <= b)` is also
+ * true then.
+ */
+
 import { lastUntil, valueAt } from './lookup.js';
 import { type FoundMessage, MessageSearch } from './message-search.js';
 import { type Recording, ROLES, type Steps } from './recording.js';
 
 /** The parts of a request's life, in the order in which a write goes through them. */
 export type StageName =
-  /** Its client looks for a member that it can send it to, or tries others first. */
+  /** The client waits for a usable connection, or makes earlier attempts. */
   | 'client'
+  /** The request travels to the member. */
   | 'request'
   /** The member's CPU is busy. */
   | 'queue'
   /** Reads that came later than the current ReadIndex round wait for the next one. */
   | 'round'
+  /** A follower's MsgProp or MsgReadIndex travels to the leader. */
   | 'forward'
   /** The write was in flight when its leader failed. */
   | 'election'
@@ -20,14 +31,17 @@ export type StageName =
   | 'copy'
   /** A follower's disk, or the leader's own if that was the last to be ready. */
   | 'disk'
-  /** For reads: the leader asks whether it still leads. */
+  /** For reads: the heartbeat that confirms the leadership travels to a follower. */
   | 'ask'
   /** The follower's response is on its way back. */
   | 'confirm'
+  /** The leader has a quorum, and advances its commit index or answers the MsgReadIndex. */
   | 'commit'
-  /** The leader tells the member that took the request. */
+  /** The new commit index, or the MsgReadIndexResp, travels to the follower that received the request. */
   | 'tell'
+  /** The member applies the write, or serves the read. */
   | 'execute'
+  /** The response travels to the client. */
   | 'answer'
   /** Nothing more happened until the client gave up, or until the run ended. */
   | 'nothing';
@@ -91,23 +105,29 @@ class Stages {
   }
 }
 
-/** From the proposal to the moment when the member knows that a majority has stored the write. */
+/** Adds the stages of a write, from its proposal until the member that received it knows that it is committed. */
 function followWrite(recording: Recording, row: number, stages: Stages): void {
   const { states, requests } = recording;
   const { member: members, proposedUs, entry: entries } = requests.columns;
   const [member, fromUs, entry] = [members[row]!, proposedUs[row]!, entries[row]!];
   stages.until(fromUs, 'queue', member);
+
+  // A follower forwards the proposal to its leader.
   const isLeader = valueAt(states[member]!.role, fromUs) === LEADER;
   const search = new MessageSearch(recording);
   const forwarded = isLeader ? undefined : search.first({ type: 'MsgProp', from: member, sinceUs: fromUs });
-  const asked = isLeader ? member : forwarded?.to;
-  if (asked === undefined) return;
+  const firstLeader = isLeader ? member : forwarded?.to;
+  if (firstLeader === undefined) return;
   stages.via(forwarded, 'forward');
   if (Number.isNaN(entry)) return;
+
+  // Another leader may be the one that commits the entry.
   const commitKnownUs = reachedUs(states[member]!.committed, entry, fromUs);
-  const leader = valueAt(states[member]!.leader, commitKnownUs, asked);
+  const leader = valueAt(states[member]!.leader, commitKnownUs, firstLeader);
   if (leader === -1) return;
-  if (leader !== asked) stages.until(lastChangeUs(states[leader]!.role, commitKnownUs), 'election', leader);
+  if (leader !== firstLeader) stages.until(lastChangeUs(states[leader]!.role, commitKnownUs), 'election', leader);
+
+  // The commit waited either for a follower's acknowledgement or for the leader's own disk, whichever came last before it.
   const committedUs = reachedUs(states[leader]!.committed, entry, stages.nowUs);
   const replication = decidingReplication(search, { recording, leader, entry, fromUs: stages.nowUs, committedUs });
   const ownDiskUs = reachedUs(states[leader]!.stored, entry, stages.nowUs);
@@ -120,9 +140,11 @@ function followWrite(recording: Recording, row: number, stages: Stages): void {
     stages.until(ownDiskUs, 'disk', leader);
   }
   stages.until(committedUs, 'commit', leader);
+
+  // A follower still has to learn of the commit.
   if (leader === member) return;
-  const told = search.first({ from: leader, to: member, sinceUs: stages.nowUs, commits: entry });
-  stages.until(commitKnownUs, 'tell', member, told);
+  const commitNotice = search.first({ from: leader, to: member, sinceUs: stages.nowUs, commits: entry });
+  stages.until(commitKnownUs, 'tell', member, commitNotice);
 }
 
 interface Replication {
@@ -163,48 +185,53 @@ function decidingReplication(
   return last;
 }
 
-/** The ReadIndex round that served a linearizable read: the leader makes sure that it still leads. */
+/** Adds the stages of the ReadIndex round that served a linearizable read. */
 function followRead(recording: Recording, row: number, stages: Stages): void {
   const { states, requests } = recording;
   const { member: members, begunUs, executedUs } = requests.columns;
   const [member, fromUs, doneUs] = [members[row]!, begunUs[row]!, executedUs[row]!];
   if (Number.isNaN(doneUs)) return;
+
+  // Find the round's messages, backwards from the read's execution. A read on the leader has no MsgReadIndex.
   const search = new MessageSearch(recording);
   const isLeader = valueAt(states[member]!.role, fromUs) === LEADER;
-  const told = isLeader
+  const readIndexResp = isLeader
     ? undefined
     : search.lastProcessed({ type: 'MsgReadIndexResp', to: member, sinceUs: fromUs, untilUs: doneUs });
-  const leader = isLeader ? member : told?.from;
+  const leader = isLeader ? member : readIndexResp?.from;
   if (leader === undefined) return;
   const readIndex =
-    told && search.lastProcessed({ type: 'MsgReadIndex', from: member, sinceUs: fromUs, untilUs: told.sentUs });
-  const confirmed = search.lastProcessed({
+    readIndexResp &&
+    search.lastProcessed({ type: 'MsgReadIndex', from: member, sinceUs: fromUs, untilUs: readIndexResp.sentUs });
+  const heartbeatResp = search.lastProcessed({
     type: 'MsgHeartbeatResp',
     to: leader,
     sinceUs: fromUs,
-    untilUs: told?.sentUs ?? doneUs,
+    untilUs: readIndexResp?.sentUs ?? doneUs,
   });
-  const asked =
-    confirmed &&
+  const heartbeat =
+    heartbeatResp &&
     search.lastProcessed({
       type: 'MsgHeartbeat',
       from: leader,
-      to: confirmed.from,
+      to: heartbeatResp.from,
       sinceUs: readIndex?.processedUs ?? fromUs,
-      untilUs: confirmed.sentUs,
+      untilUs: heartbeatResp.sentUs,
     });
-  stages.until(readIndex?.sentUs ?? asked?.sentUs, 'round', member);
+
+  // Add the stages in chronological order.
+  stages.until(readIndex?.sentUs ?? heartbeat?.sentUs, 'round', member);
   stages.via(readIndex, 'forward');
-  if (asked !== undefined && confirmed !== undefined) {
-    stages.until(asked.sentUs, 'prepare', leader);
-    stages.via(asked, 'ask');
-    stages.via(confirmed, 'confirm');
+  if (heartbeat !== undefined && heartbeatResp !== undefined) {
+    stages.until(heartbeat.sentUs, 'prepare', leader);
+    stages.via(heartbeat, 'ask');
+    stages.via(heartbeatResp, 'confirm');
   }
-  stages.until(told?.sentUs, 'commit', leader);
-  stages.via(told, 'tell');
+  stages.until(readIndexResp?.sentUs, 'commit', leader);
+  stages.via(readIndexResp, 'tell');
 }
 
-/** When the value that holds at this time began. */
+/** The time of a value's last change, at or before `untilUs`. */
 function lastChangeUs({ atUs }: Steps, untilUs: number): number {
   return atUs[lastUntil(atUs, untilUs)] ?? Number.NaN;
 }

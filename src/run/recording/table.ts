@@ -1,13 +1,13 @@
 /** Rows of numbers, stored column by column. Unknown values are NaN. */
 export type Columns<Name extends string> = Readonly<Record<Name, Float64Array>>;
 
-/** Enough for runs of many million events. A longer one would take the browser's memory before it can be seen. */
+/** Enough for runs of many million events. A longer recording would exhaust the memory of the browser that shows it. */
 const MAX_ROWS = 2 ** 22;
 
 /** Columns that grow as rows are added. */
 export class GrowingColumns<const Name extends string> {
   length = 0;
-  /** Longer than `length`. Growing replaces them, so read this again after `add`. */
+  /** The arrays have spare capacity beyond `length`. Growing replaces them, so read this field again after `add`. */
   columns: Record<Name, Float64Array>;
   private capacity = 256;
   private readonly names: readonly Name[];
@@ -44,7 +44,7 @@ export class GrowingColumns<const Name extends string> {
 }
 
 /** Interns strings in the order of their first use, so that a column can hold them. */
-export class Words {
+export class StringTable {
   readonly list: string[] = [];
   private readonly numbers = new Map<string, number>();
 
