@@ -5,8 +5,11 @@ export interface GroupResource {
   readonly resource: string;
 }
 
-/** Resources whose keys do not name their group. Source: Kubernetes, pkg/kubeapiserver/default_storage_factory_builder.go. */
-const RESOURCES: Readonly<Record<string, readonly string[]>> = {
+/**
+ * By API group, the resources whose etcd keys do not name their group.
+ * Source: Kubernetes, pkg/kubeapiserver/default_storage_factory_builder.go.
+ */
+const RESOURCES_BY_GROUP: Readonly<Record<string, readonly string[]>> = {
   'admissionregistration.k8s.io': [
     ...['mutatingadmissionpolicies', 'mutatingadmissionpolicybindings', 'mutatingwebhookconfigurations'],
     ...['validatingadmissionpolicies', 'validatingadmissionpolicybindings', 'validatingwebhookconfigurations'],
@@ -27,12 +30,12 @@ const RESOURCES: Readonly<Record<string, readonly string[]>> = {
   'storage.k8s.io': ['csidrivers', 'csinodes', 'csistoragecapacities', 'storageclasses', 'volumeattachments'],
 };
 
-const GROUPS: ReadonlyMap<string, string> = new Map(
-  Object.entries(RESOURCES).flatMap(([group, names]) => names.map((name) => [name, group] as const)),
+const GROUP_BY_RESOURCE: ReadonlyMap<string, string> = new Map(
+  Object.entries(RESOURCES_BY_GROUP).flatMap(([group, names]) => names.map((name) => [name, group] as const)),
 );
 
-/** Resources whose keys have another name. */
-const NAMES: Readonly<Record<string, string>> = {
+/** The resources whose name differs from their etcd key prefix, by that prefix. */
+const RESOURCE_BY_PREFIX: Readonly<Record<string, string>> = {
   controllers: 'replicationcontrollers',
   ingress: 'ingresses',
   minions: 'nodes',
@@ -46,6 +49,6 @@ export function resourceAt(key: string): GroupResource | undefined {
   if (first === '') return undefined;
   // Groups that are not built in have a folder of their own: /registry/apiregistration.k8s.io/apiservices/...
   if (first.includes('.') && second !== '') return { group: first, resource: second };
-  const place = first === 'services' ? `${first}/${second}` : first;
-  return { group: GROUPS.get(first) ?? '', resource: NAMES[place] ?? first };
+  const prefix = first === 'services' ? `${first}/${second}` : first;
+  return { group: GROUP_BY_RESOURCE.get(first) ?? '', resource: RESOURCE_BY_PREFIX[prefix] ?? first };
 }

@@ -5,7 +5,10 @@ import type { Observations } from '../../model/observations.js';
 import type { ApiCallEnd } from '../../model/workload/index.js';
 import { resourceAt } from './api-groups.js';
 
-/** Of both histograms, s. Source: Kubernetes, apiserver/pkg/endpoints/metrics and apiserver/pkg/storage/etcd3/metrics. */
+/**
+ * The bucket bounds of both latency histograms, in seconds.
+ * Source: Kubernetes, apiserver/pkg/endpoints/metrics and apiserver/pkg/storage/etcd3/metrics.
+ */
 const BUCKETS = [0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60];
 
 const ETCD_HELP = "Latency of the apiserver's requests to etcd, by operation and kind of object.";
@@ -14,7 +17,8 @@ const CALLS_HELP = 'Calls of the Kubernetes API, by verb, resource and status co
 const LATENCY_HELP = 'Latency of calls of the Kubernetes API, by verb and resource.';
 
 /**
- * What kube-apiservers count, under their own names. Labels that are always empty are left out, as in Prometheus.
+ * The Prometheus metrics of the simulated kube-apiservers, under their real names: API calls, and requests to etcd. Labels that
+ * are always empty are left out, as in Prometheus.
  *
  * Model: the version in `apiserver_request_total` and `apiserver_request_duration_seconds` is always `v1`.
  */
@@ -22,15 +26,18 @@ export class ApiserverMetrics {
   private readonly byInstance = new Map<string, Apiserver>();
   private readonly usesTypeLabel: boolean;
 
-  /** @param kubernetes its release. Up to 1.33, requests to etcd have a label `type` instead of `group` and `resource` */
+  /**
+   * @param kubernetes the Kubernetes release. Up to 1.33, requests to etcd have a label `type` instead of `group` and `resource`.
+   *   1.20 is the only such release that is simulated.
+   */
   constructor(observations: Observations, kubernetes: string) {
     this.usesTypeLabel = kubernetes === '1.20';
     observations.subscribe('clients', (event) => {
-      if (event.kind === 'operation-ended') this.ended(event.operation);
+      if (event.kind === 'operation-ended') this.etcdRequestEnded(event.operation);
     });
   }
 
-  /** By the names of the apiservers that have done something, sorted. */
+  /** The name and the registry of each apiserver that has recorded a metric, sorted by name. */
   get registries(): readonly (readonly [string, MetricRegistry])[] {
     return [...this.byInstance]
       .map(([name, { registry }]) => [name, registry] as const)
@@ -46,14 +53,14 @@ export class ApiserverMetrics {
     metrics.histogram('apiserver_request_duration_seconds', LATENCY_HELP, labels).observe(tookUs / 1e6);
   }
 
-  private ended({ client, request, outcome, invokedUs, returnedUs }: Operation): void {
+  private etcdRequestEnded({ client, request, outcome, invokedUs, returnedUs }: Operation): void {
     const [operation, key] = operationOf(request);
     const groupResource = resourceAt(key);
     if (groupResource === undefined) return;
     const { group, resource } = groupResource;
     const type = group === '' ? resource : `${resource}.${group}`;
     const labels = this.usesTypeLabel ? { operation, type } : { operation, group, resource };
-    // A client's name begins with that of its program: `apiserver1/pods`.
+    // An etcd client's name begins with the name of its apiserver: `apiserver1/pods`.
     const metrics = this.metricsOf(client.replace(/\/.*/, ''));
     metrics.histogram('etcd_request_duration_seconds', ETCD_HELP, labels).observe((returnedUs - invokedUs) / 1e6);
     if (outcome.kind === 'error') metrics.counter('etcd_request_errors_total', ERRORS_HELP, labels).add();
@@ -71,6 +78,7 @@ export class ApiserverMetrics {
 
 type Labels = Readonly<Record<string, string>>;
 
+/** The metrics of one apiserver. Each series is registered on its first use. */
 class Apiserver {
   readonly registry = new MetricRegistry();
   private readonly counters = new Map<string, ReturnType<MetricRegistry['counter']>>();
@@ -95,6 +103,7 @@ function keyOf(name: string, labels: Labels): string {
   return [name, ...Object.values(labels)].join('/');
 }
 
+/** The `operation` label of an etcd request, and the key that it acts on. Both are empty for a request that is not counted. */
 function operationOf(request: Request): readonly [operation: string, key: string] {
   switch (request.kind) {
     case 'range':

@@ -9,16 +9,17 @@ const REPORT_SEC = 30;
 const REPORT_FAILED_SEC = 5;
 /** Weight of the newest probe. */
 const SMOOTHING = 1 / 8;
-/** What a probe takes besides the network and its waiting for CPUs: an HTTP request to a process that sleeps (pairs/). */
+/** The cost of a probe besides network delay and CPU queues: an HTTP request to an idle process. Source: measurements/pairs/. */
 const REQUEST_US = 1000;
 
 /** One of a member's two probes of a peer. */
 interface Probe {
   readonly to: Member;
-  /** One over a connection that stays open, two with a new connection without TLS. */
+  /** Round trips per probe, without a TLS handshake: 1 over a connection that stays open, 2 over a new connection. */
   readonly roundTrips: number;
   smoothedUs: number;
   failed: boolean;
+  /** The age of the member's process at which `smoothedUs` is next added to the histogram. */
   reportAtSec: number;
 }
 
@@ -34,30 +35,30 @@ export function probePeers({ simulator, network, members }: Cluster): void {
   const probers = members.map((member) => ({
     member,
     metrics: undefined as MemberMetrics | undefined,
-    age: 0,
+    ageSec: 0,
     probes: [] as Probe[],
   }));
   const measureUs = (from: Member, { to, roundTrips }: Probe): number | undefined => {
-    const tripUs = network.roundTripUs(from.address.host, to.address.host);
-    if (tripUs === undefined || !to.up || to.condition.isPaused) return undefined;
+    const rttUs = network.roundTripUs(from.address.host, to.address.host);
+    if (rttUs === undefined || !to.up || to.condition.isPaused) return undefined;
     const requestUs = REQUEST_US + from.cpuBacklogUs + to.cpuBacklogUs;
-    if (roundTrips === 1) return tripUs + requestUs;
-    // A new connection. With TLS, it needs a handshake too.
+    if (roundTrips === 1) return rttUs + requestUs;
+    // A new connection also needs a TLS handshake, if TLS is on. `tls.members` is the number of its round trips.
     const { handshakeUs } = tlsCosts(from.config, 'members');
-    return (roundTrips + (from.config.tls?.members ?? 0)) * tripUs + requestUs + 2 * handshakeUs;
+    return (roundTrips + (from.config.tls?.members ?? 0)) * rttUs + requestUs + 2 * handshakeUs;
   };
   const onSecond = (): void => {
     for (const prober of probers) {
       const { member } = prober;
       if (!member.up || member.condition.isPaused) continue;
-      // A new process begins again.
+      // A restarted member has a new metrics object, and its probes start from scratch.
       if (prober.metrics !== member.metrics) {
         const others = members.filter((other) => other !== member);
         prober.metrics = member.metrics;
-        prober.age = 0;
+        prober.ageSec = 0;
         prober.probes = others.flatMap((to) => [newProbe(to, 1), newProbe(to, 2)]);
       }
-      const ageSec = ++prober.age;
+      const ageSec = ++prober.ageSec;
       for (const probe of prober.probes) {
         if (ageSec % PROBE_SEC === 0) record(probe, measureUs(member, probe), member);
         if (ageSec < probe.reportAtSec) continue;
@@ -74,10 +75,11 @@ function newProbe(to: Member, roundTrips: number): Probe {
   return { to, roundTrips, smoothedUs: 0, failed: false, reportAtSec: REPORT_FAILED_SEC };
 }
 
+/** Adds a probe's result to its moving average. `tookUs` is undefined if the probe failed. */
 function record(probe: Probe, tookUs: number | undefined, { config }: Member): void {
   probe.failed = tookUs === undefined;
   if (tookUs === undefined) return;
   const isFirst = probe.smoothedUs === 0 && !ETCD_RELEASES[config.version].probesStartAtZero;
-  const beforeUs = isFirst ? tookUs : probe.smoothedUs;
-  probe.smoothedUs = (1 - SMOOTHING) * beforeUs + SMOOTHING * tookUs;
+  const previousUs = isFirst ? tookUs : probe.smoothedUs;
+  probe.smoothedUs = (1 - SMOOTHING) * previousUs + SMOOTHING * tookUs;
 }

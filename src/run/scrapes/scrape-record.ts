@@ -1,16 +1,23 @@
+/*
+ * Stores the Prometheus scrapes of a simulated run in memory, for export as OpenMetrics.
+ *
+ * As in OpenMetrics, a *family* is a metric with all its *series*: one per set of labels, and for a histogram one per bucket,
+ * plus its count and its sum. A *column* is a series that is still growing, with one value per scrape.
+ */
+
 import { Histogram, type MetricRegistry, type MetricSample, type Registered } from '../../model/metrics/index.js';
 
-/** One line of a /metrics page, over time. */
+/** One line of a /metrics response, over time. */
 export interface ScrapedSeries {
   /** What follows the family's name, such as `_bucket`. */
   readonly suffix: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** One per scrape; NaN where the page did not have the line. */
+  /** One value per scrape; NaN where the scrape did not have the series. */
   readonly values: Float64Array;
 }
 
 export interface ScrapedFamily extends Pick<MetricSample, 'name' | 'help'> {
-  /** OpenMetrics demands `_total` at the end of a counter's name. Two of etcd's have none, so their type is omitted. */
+  /** OpenMetrics demands `_total` at the end of a counter's name. Two of etcd's counters lack it, so their type is `unknown`. */
   readonly type: MetricSample['type'] | 'unknown';
   readonly series: readonly ScrapedSeries[];
 }
@@ -31,15 +38,15 @@ interface Column extends Omit<ScrapedSeries, 'values'> {
 
 /** What has been scraped of one process, from its start to its end. */
 interface ScrapedProcess {
-  /** The first scrape that found it. */
+  /** The index of the first scrape that included the process. */
   readonly firstScrape: number;
-  /** The lines of each metric, as far as they have been found. */
+  /** The columns of each metric that has been scraped so far, by the metric's index in the registry. */
   readonly columns: (readonly Column[])[];
 }
 
 type Labels = Readonly<Record<string, string>>;
 
-/** Keeps the values of many metrics over time: one number for each line of a page. */
+/** For each scrape, call `begin` once, and then `add` for each target. */
 export class ScrapeRecord {
   private readonly timesUs: number[] = [];
   private readonly families = new Map<string, Omit<ScrapedFamily, 'series'> & { readonly series: Column[] }>();
@@ -51,7 +58,7 @@ export class ScrapeRecord {
     this.timesUs.push(atUs);
   }
 
-  /** Adds what one target answers. @param target its labels */
+  /** Adds one target's metrics to the current scrape. @param target the labels `instance` and `job` */
   add(registry: MetricRegistry, target: Labels): void {
     const scraped = this.processOf(registry);
     const { all } = registry;
@@ -60,7 +67,8 @@ export class ScrapeRecord {
       scraped.columns[i] ??= this.columnsFor(registered, target);
       const columns = scraped.columns[i]!;
       const { metric, type } = registered;
-      // What has not been counted yet is 0 from the start of the process, so that no increase is missed.
+      // A counter or histogram that appears later is backfilled with 0 from the start of its process, so that no increase is
+      // missed.
       const backfill = type === 'gauge' ? Number.NaN : 0;
       if (!(metric instanceof Histogram)) {
         this.put(columns[0]!, metric.value, { firstScrape: scraped.firstScrape, backfill });
@@ -76,7 +84,7 @@ export class ScrapeRecord {
     }
   }
 
-  /** @param isKept of a scrape's time; the others are left out */
+  /** Returns all series. @param isKept selects by their time the scrapes to include */
   finish(isKept: (atUs: number) => boolean): Omit<ScrapedMetrics, 'leadMs'> {
     const kept = this.timesUs.map((_, i) => i).filter((i) => isKept(this.timesUs[i]!));
     const families = [...this.families.values()].map(({ series, ...family }) => ({
@@ -101,7 +109,7 @@ export class ScrapeRecord {
     return scraped;
   }
 
-  /** The lines of a metric: for a histogram its buckets, its count and its sum. */
+  /** The columns of a metric: for a histogram its buckets, its count and its sum. */
   private columnsFor(registered: Registered, target: Labels): readonly Column[] {
     const { metric, labels } = registered;
     const own = { ...labels, ...target };
@@ -114,7 +122,7 @@ export class ScrapeRecord {
     ];
   }
 
-  /** After a restart, a process continues the lines of the one before. */
+  /** Finds or creates the column of a series. A restarted process has the same labels, so it continues the same columns. */
   private column(registered: Registered, suffix: string, labels: Labels): Column {
     const { name, help } = registered;
     // The family of a counter has its name without `_total`.
@@ -134,7 +142,7 @@ export class ScrapeRecord {
     return column;
   }
 
-  /** Appends a value. Scrapes that lacked the line get NaN before the process's first scrape, and `backfill` from then on. */
+  /** Appends a value. Scrapes that lacked the series get NaN before the process's first scrape, and `backfill` from then on. */
   private put(
     { values }: Column,
     value: number,
@@ -150,7 +158,7 @@ function isCounter({ name, type }: Registered): boolean {
   return type === 'counter' && name.endsWith('_total');
 }
 
-/** Bounds are floating-point numbers, so a whole one is written as `1.0`. Those of doubling series have no rounding errors. */
+/** A bucket's `le` label. A whole number is written as `1.0`, and rounding removes the floating-point error of computed bounds. */
 function boundText(upTo: number): string {
   if (upTo === Number.POSITIVE_INFINITY) return '+Inf';
   const rounded = Number(upTo.toPrecision(12));

@@ -14,9 +14,8 @@ import { ApiserverMetrics } from './apiserver-metrics.js';
 import { probePeers } from './peer-probes.js';
 import { type ScrapedMetrics, ScrapeRecord } from './scrape-record.js';
 
-/** What a Prometheus asks for, and how often. */
 export interface ScrapeOptions {
-  /** Whole µs; default: 5 s, and more in long runs. */
+  /** The scrape interval, a whole number. Default: 5 s, and more in long runs. */
   readonly intervalUs?: number | undefined;
 }
 
@@ -34,20 +33,20 @@ export class Scraping {
   private readonly upGauges = new Map<string, { readonly registry: MetricRegistry; readonly gauge: Gauge }>();
   private cluster!: Cluster;
   private startUs = 0;
-  private lastUs = -1;
+  private lastScrapeUs = -1;
   private readonly onTimer = (): void => {
     this.scrape();
     const { simulator } = this.cluster;
     simulator.schedule(this.intervalUs ?? defaultIntervalUs(simulator.nowUs - this.startUs), this.onTimer, undefined);
   };
 
-  /** To be created before the cluster. */
+  /** Create this before the cluster, so that it is subscribed to the events of all clients. */
   constructor({ intervalUs }: ScrapeOptions, observations: Observations, workload: WorkloadConfig) {
     this.intervalUs = intervalUs;
     this.apiservers = new ApiserverMetrics(observations, kubernetesOf(workload));
   }
 
-  /** Members probe each other from their start. */
+  /** Attaches the new cluster, and starts the RTT probes between its members. */
   watch(cluster: Cluster): void {
     this.cluster = cluster;
     probePeers(cluster);
@@ -62,17 +61,17 @@ export class Scraping {
   /** Scrapes a last time, so that nothing is missing at the end. */
   finish(): ScrapedMetrics {
     const elapsedUs = this.cluster.simulator.nowUs - this.startUs;
-    if (elapsedUs > this.lastUs) this.scrape();
-    // A long run began with short intervals.
+    if (elapsedUs > this.lastScrapeUs) this.scrape();
+    // The default interval grows during a long run. Thin out the early scrapes to the final interval.
     const intervalUs = this.intervalUs ?? defaultIntervalUs(elapsedUs);
-    const kept = this.record.finish((atUs) => atUs % intervalUs === 0 || atUs === this.lastUs);
+    const kept = this.record.finish((atUs) => atUs % intervalUs === 0 || atUs === this.lastScrapeUs);
     return { ...kept, leadMs: this.startUs / 1000 };
   }
 
   private scrape(): void {
     const { record, apiservers, cluster } = this;
-    this.lastUs = cluster.simulator.nowUs - this.startUs;
-    record.begin(this.lastUs);
+    this.lastScrapeUs = cluster.simulator.nowUs - this.startUs;
+    record.begin(this.lastScrapeUs);
     for (const member of cluster.members) {
       const target = { instance: member.name, job: 'etcd' };
       const isUp = member.up && !member.condition.isPaused;
@@ -88,7 +87,7 @@ export class Scraping {
     }
   }
 
-  /** Prometheus adds this metric itself. */
+  /** Adds the metric `up`, which Prometheus itself records for each target. */
   private addUp(target: { readonly instance: string; readonly job: string }, isUp: boolean): void {
     const key = `${target.job}/${target.instance}`;
     let up = this.upGauges.get(key);
@@ -110,7 +109,7 @@ function kubernetesOf({ kind, options }: WorkloadConfig): string {
 const SECOND_US = 1_000_000;
 
 /** Scrape intervals by the length of the run. Each interval is a multiple of the one before. */
-const STAGES = [
+const DEFAULT_INTERVALS = [
   { untilUs: 600 * SECOND_US, intervalUs: 5 * SECOND_US },
   { untilUs: 4 * 3600 * SECOND_US, intervalUs: 15 * SECOND_US },
   { untilUs: 4 * 86_400 * SECOND_US, intervalUs: 60 * SECOND_US },
@@ -118,9 +117,8 @@ const STAGES = [
 ];
 
 /**
- * The interval between scrapes of a run that has taken so long, unless the user chooses one: the longer, the rarer. So a run of any
- * length gives at most a few thousand scrapes.
+ * The default scrape interval after `elapsedUs` of a run. It grows with the run, which keeps the number of scrapes small.
  */
 function defaultIntervalUs(elapsedUs: number): number {
-  return STAGES.find(({ untilUs }) => elapsedUs < untilUs)!.intervalUs;
+  return DEFAULT_INTERVALS.find(({ untilUs }) => elapsedUs < untilUs)!.intervalUs;
 }
