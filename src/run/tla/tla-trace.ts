@@ -2,8 +2,9 @@
  * This folder writes the Raft events of a run as a trace for the TLA+ specification of etcd-io/raft, so that a model checker can
  * confirm that the run is one of the specification's behaviours. This file collects the trace.
  *
- * trace-line.ts names the specification's action for each message, and traced-node.ts keeps the state of a member that each line has
- * to repeat.
+ * trace-line.ts formats the lines, and traced-node.ts keeps the state of each node. Every Raft event carries *facts*: the node's
+ * term, vote, role and log indexes at that moment. `conf` is a list of voters, and *stepping* is processing a message
+ * (`raft.Step`).
  */
 
 import type { RaftEvent } from '../../model/etcd/index.js';
@@ -29,9 +30,10 @@ export class UntraceableError extends Error {
 }
 
 /** A message, and where it is according to the specification. */
-interface Traced {
+interface TracedMessage {
+  /** The message as it is written in the trace. */
   readonly shown: MessageInTrace;
-  place: 'queued' | 'sent' | 'received';
+  status: 'queued' | 'sent' | 'received';
 }
 
 /**
@@ -50,7 +52,7 @@ export class TlaTrace {
   /** When and why the trace ended before the run. */
   end: { readonly atUs: number; readonly reason: string } | undefined;
   private readonly nodes = new Map<MemberId, TracedNode>();
-  private readonly messages = new Map<Message, Traced>();
+  private readonly messages = new Map<Message, TracedMessage>();
   /** The changes of the configuration that leaders appended, with the resulting voters. */
   private readonly changes: { readonly index: number; readonly term: number; readonly conf: readonly number[] }[] = [];
   /** The voters that the first entries of the log add. */
@@ -64,7 +66,7 @@ export class TlaTrace {
   private onEvent(event: RaftEvent): void {
     this.nowUs = event.atUs;
     if (event.kind === 'raft-started') {
-      this.started(event, event.voters);
+      this.onStarted(event, event.voters);
       return;
     }
     const node = this.end === undefined ? this.nodes.get(event.id) : undefined;
@@ -72,10 +74,10 @@ export class TlaTrace {
     node.facts = event;
     switch (event.kind) {
       case 'raft-became':
-        this.became(node);
+        this.onRoleChanged(node);
         return;
       case 'raft-appending':
-        this.appending(node, event.entry);
+        this.onAppending(node, event.entry);
         return;
       case 'raft-overwrote':
         for (const state of [node.durable, node.readyState]) {
@@ -86,37 +88,37 @@ export class TlaTrace {
         this.write(node, 'Commit');
         return;
       case 'raft-configuring':
-        this.configuring(node, event);
+        this.onConfiguring(node, event);
         return;
       case 'raft-queued':
-        this.queued(node, event);
+        this.onQueued(node, event);
         return;
       case 'raft-stepping':
-        this.stepping(node, event);
+        this.onStepping(node, event);
         return;
       case 'raft-stepped':
-        this.stepped(node);
+        this.onStepped(node);
         return;
       case 'raft-readied':
-        this.readied(node);
+        this.onReady(node);
         return;
       case 'raft-stored':
-        if (node.held !== undefined) this.emitReady(node);
+        if (node.heldLines !== undefined) this.emitReady(node);
     }
   }
 
-  private started(raft: RaftFacts, voters: readonly number[]): void {
+  private onStarted(raft: RaftFacts, voters: readonly number[]): void {
     if (this.end !== undefined) return;
-    const before = this.nodes.get(raft.id);
-    const conf = before?.durable.conf ?? voters;
+    const previous = this.nodes.get(raft.id);
+    const conf = previous?.durable.conf ?? voters;
     if (voters.length > 0 && this.initialVoters.length === 0) this.initialVoters = voters;
-    if (before !== undefined && !this.checkRestart(before, raft)) return;
+    if (previous !== undefined && !this.checkRestart(previous, raft)) return;
     const node = new TracedNode(raft, conf);
     this.nodes.set(raft.id, node);
     this.write(node, 'InitState');
   }
 
-  private became(node: TracedNode): void {
+  private onRoleChanged(node: TracedNode): void {
     const raft = node.facts;
     switch (raft.state) {
       case 'StatePreCandidate':
@@ -135,7 +137,8 @@ export class TlaTrace {
     }
   }
 
-  private appending(node: TracedNode, entry: Entry): void {
+  /** A leader appends an entry to its log. */
+  private onAppending(node: TracedNode, entry: Entry): void {
     const raft = node.facts;
     if (entry.confChange === undefined) {
       this.write(node, 'Replicate');
@@ -153,33 +156,37 @@ export class TlaTrace {
     const isVoter = node.conf.includes(id);
     const removes = change.action === 'RemoveServer';
     // In the specification, a leader never forgets within its term that it removed a member.
-    if (node.pendingChange !== 0 || isVoter !== removes || node.removed.has(id)) {
+    if (node.pendingChangeIndex !== 0 || isVoter !== removes || node.removed.has(id)) {
       this.stop(`m${raft.id} proposes a change that the specification's leader would not`);
       return;
     }
-    const voters =
-      change.action === 'AddLearner' ? node.conf : removes ? node.conf.filter((v) => v !== id) : [...node.conf, id];
+    let voters = node.conf;
+    if (removes) voters = voters.filter((voter) => voter !== id);
+    else if (change.action !== 'AddLearner') voters = [...voters, id];
     this.write(node, 'ChangeConf', { prop: { cc: { changes: [change] } } });
     this.changes.push({ index: entry.index, term: entry.term, conf: voters });
-    node.pendingChange = entry.index;
+    node.pendingChangeIndex = entry.index;
     if (removes) node.removed.add(id);
   }
 
-  private configuring(node: TracedNode, { voters, change }: RaftEvent & { kind: 'raft-configuring' }): void {
+  /** A node applies a configuration change. */
+  private onConfiguring(node: TracedNode, { voters, change }: RaftEvent & { kind: 'raft-configuring' }): void {
     const raft = node.facts;
     const last = this.changes.findLast(({ index, term }) => index === change?.index && term === change.term);
-    // A member that joins gets the first entries too.
+    // A member that joins later also applies the bootstrap entries, which add the initial voters.
     const conf = last?.conf ?? (change?.term === BOOTSTRAP_TERM ? this.initialVoters : node.conf);
-    const isReplay = raft.applied < node.replaysTo;
+    const isReplay = raft.applied < node.replayEndIndex;
     if (isReplay && conf.join() === node.conf.join()) return;
     this.write(node, 'ApplyConfChange', { prop: { cc: { newconf: sortedTexts(voters) } } });
     // An earlier leader may have proposed the removal.
     for (const id of node.conf) if (raft.state === 'StateLeader' && !conf.includes(id)) node.removed.add(id);
     node.conf = conf;
-    if (raft.state === 'StateLeader' && last !== undefined && node.pendingChange >= last.index) node.pendingChange = 0;
+    if (raft.state === 'StateLeader' && last !== undefined && node.pendingChangeIndex >= last.index)
+      node.pendingChangeIndex = 0;
   }
 
-  private queued(node: TracedNode, { message, match }: RaftEvent & { kind: 'raft-queued' }): void {
+  /** A node queues a message, which its next Ready will send. */
+  private onQueued(node: TracedNode, { message, match }: RaftEvent & { kind: 'raft-queued' }): void {
     const raft = node.facts;
     if (message.type === 'MsgSnap') {
       throw new UntraceableError(
@@ -197,68 +204,70 @@ export class TlaTrace {
     const isRefusal =
       message.type === 'MsgAppResp' && !isToItself && stepping !== undefined && stepping.term < raft.term;
     const shown = messageInTrace(message, match, isRefusal);
-    this.messages.set(message, { shown, place: 'queued' });
-    node.pending.push(message);
+    this.messages.set(message, { shown, status: 'queued' });
+    node.queuedMessages.push(message);
     this.write(node, name, { msg: shown });
   }
 
-  private stepping(node: TracedNode, { message, leaseHeld }: RaftEvent & { kind: 'raft-stepping' }): void {
+  /** A node begins to process a message. If the trace leaves the message out, `onStepped` checks that it had no effect. */
+  private onStepping(node: TracedNode, { message, leaseHeld }: RaftEvent & { kind: 'raft-stepping' }): void {
     const raft = node.facts;
     node.stepping = message;
     const name = messageLine('Receive', message);
     if (name === undefined) return;
     const traced = this.messages.get(message);
-    node.isLeftOut = traced?.place !== 'sent' || leaseHeld || votesForNobody(raft, message);
-    node.before = fingerprint(raft);
-    node.linesBefore = (node.held ?? this.lines).length;
+    node.isLeftOut = traced?.status !== 'sent' || leaseHeld || refusesVoteForLeader(raft, message);
+    node.fingerprintBefore = fingerprint(raft);
+    node.linesBefore = (node.heldLines ?? this.lines).length;
     if (raisesMatch(node, message)) {
-      // Nothing else may change at once, but the leader's next heartbeat would show it.
+      // The fingerprint does not include match indexes, but the leader's next heartbeat would reveal the change.
       if (node.isLeftOut) this.stop(omittedMessageReason(raft.id));
       node.matches.set(message.from, message.index);
     }
     if (node.isLeftOut || traced === undefined) return;
-    traced.place = 'received';
+    traced.status = 'received';
     this.write(node, name, { msg: traced.shown });
-    if (message.term > node.term) node.raisedTo = message.term;
+    if (message.term > node.term) node.raisedTerm = message.term;
   }
 
-  private stepped(node: TracedNode): void {
+  private onStepped(node: TracedNode): void {
     const raft = node.facts;
-    if (node.isLeftOut && fingerprint(raft) !== node.before) {
+    if (node.isLeftOut && fingerprint(raft) !== node.fingerprintBefore) {
       // The lines of this step follow from a message that is not in the trace.
-      (node.held ?? this.lines).length = node.linesBefore;
+      (node.heldLines ?? this.lines).length = node.linesBefore;
       this.stop(omittedMessageReason(raft.id));
     }
     node.stepping = undefined;
     node.isLeftOut = false;
   }
 
-  private readied(node: TracedNode): void {
+  /** Raft hands out a Ready. Unless the node leads, its lines are held back until the Ready has been written to disk. */
+  private onReady(node: TracedNode): void {
     const raft = node.facts;
-    node.leaving = node.pending;
-    node.pending = [];
+    node.readyMessages = node.queuedMessages;
+    node.queuedMessages = [];
     const isLeader = raft.state === 'StateLeader';
-    node.ready = this.line(node, 'Ready');
+    node.readyLine = this.line(node, 'Ready');
     node.readyState = durableState(raft, node.conf);
     if (isLeader) this.emitReady(node);
-    else node.held = [];
+    else node.heldLines = [];
   }
 
   private becameFollower(node: TracedNode): void {
     const raft = node.facts;
-    if (raft.term !== node.term && node.raisedTo !== raft.term) {
+    if (raft.term !== node.term && node.raisedTerm !== raft.term) {
       this.stop(`m${raft.id} learned of a later term without a message of it`);
       return;
     }
-    // It lost a pre-vote, or heard from the leader during one, which changes nothing.
+    // The node lost a pre-vote, or heard from the leader during one. In the trace it has been a follower all along.
     if (node.role === 'StateFollower' && raft.term === node.term) return;
     this.write(node, 'BecomeFollower');
   }
 
   /** Whether a node restarts with the state that the specification expects. If not, the trace ends. */
-  private checkRestart(before: TracedNode, raft: RaftFacts): boolean {
-    this.flush(before);
-    const { durable } = before;
+  private checkRestart(previous: TracedNode, raft: RaftFacts): boolean {
+    this.flush(previous);
+    const { durable } = previous;
     const isSame = (['term', 'vote', 'committed', 'lastIndex', 'lastTerm'] as const).every(
       (field) => durable[field] === raft[field],
     );
@@ -268,27 +277,28 @@ export class TlaTrace {
     return false;
   }
 
+  /** Writes the line of a node's Ready, with which its state becomes durable and its messages count as sent. */
   private emitReady(node: TracedNode): void {
-    this.lines.push(node.ready);
+    this.lines.push(node.readyLine);
     node.durable = node.readyState;
-    for (const message of node.leaving) {
+    for (const message of node.readyMessages) {
       const traced = this.messages.get(message);
-      if (traced !== undefined) traced.place = 'sent';
+      if (traced !== undefined) traced.status = 'sent';
     }
-    node.leaving = [];
+    node.readyMessages = [];
     this.flush(node);
   }
 
   private flush(node: TracedNode): void {
-    if (node.held === undefined) return;
-    for (const line of node.held) this.lines.push(line);
-    node.held = undefined;
+    if (node.heldLines === undefined) return;
+    for (const line of node.heldLines) this.lines.push(line);
+    node.heldLines = undefined;
   }
 
   private write(node: TracedNode, name: LineName, more?: object): void {
     const raft = node.facts;
-    (node.held ?? this.lines).push(this.line(node, name, more));
-    node.raisedTo = 0;
+    (node.heldLines ?? this.lines).push(this.line(node, name, more));
+    node.raisedTerm = 0;
     node.role = roleInTrace(node);
     node.term = raft.term;
   }
@@ -321,8 +331,8 @@ function raisesMatch({ facts, matches }: TracedNode, { type, term, from, index, 
   return isAcknowledgement && index > (matches.get(from) ?? 0);
 }
 
-/** etcd: a member that follows the leader of this term grants no vote, even if it has not voted in this term. */
-function votesForNobody(raft: RaftFacts, { type, term, index, logTerm }: Message): boolean {
+/** Whether a node refuses a vote only because it knows the leader of this term. The specification would grant that vote. */
+function refusesVoteForLeader(raft: RaftFacts, { type, term, index, logTerm }: Message): boolean {
   if (type !== 'MsgVote' || term !== raft.term || raft.vote !== NONE || raft.lead === NONE) return false;
   return logTerm > raft.lastTerm || (logTerm === raft.lastTerm && index >= raft.lastIndex);
 }

@@ -1,3 +1,8 @@
+/*
+ * Formats the lines of a trace that etcd-io/raft's TLA+ specification can validate. Each line is a JSON object with the name of
+ * an event, the id of its node (`nid`) and the node's state. The specification dictates the names of events and fields.
+ */
+
 import type { ConfChangeSingle, Message, MessageType, RaftState } from '../../model/raft/types.js';
 
 /** The state of a node in one line of a trace for etcd-io/raft's TLA+ specification. */
@@ -38,17 +43,17 @@ const KINDS: Partial<
 };
 
 /** Such as `SendRequestVoteRequest` for a MsgVote; undefined for a message that the specification does not know. */
-export function messageLine(way: 'Send' | 'Receive', { type }: Message): LineName | undefined {
+export function messageLine(direction: 'Send' | 'Receive', { type }: Message): LineName | undefined {
   const kind = KINDS[type];
-  return kind === undefined ? undefined : `${way}${kind}`;
+  return kind === undefined ? undefined : `${direction}${kind}`;
 }
 
 /** A message in a line of the trace. */
 export type MessageInTrace = Readonly<Record<string, string | number | boolean>>;
 
 /**
- * In the specification, the commit index of a MsgApp never exceeds the last entry of the message. A follower does not commit
- * beyond that entry, so the smaller number means the same.
+ * Converts a message for the trace. In the specification, the commit index of a MsgApp never exceeds the last entry of the
+ * message. A follower does not commit beyond that entry, so capping the index changes nothing.
  *
  * @param match for a heartbeat, the last index that the peer is known to have
  * @param isRefusal whether it answers a message of an older term, which the specification considers a rejection
@@ -85,7 +90,7 @@ const ACTIONS: Partial<Record<ConfChangeSingle['type'], string>> = {
   ConfChangeAddLearnerNode: 'AddLearner',
 };
 
-/** All numbers have the same length, so that etcd-io/raft's validate.sh, which sorts the lines as texts, keeps their order. */
+/** The first line number. All have ten digits, so that etcd-io/raft's validate.sh, which sorts lines as text, keeps their order. */
 const FIRST_NUMBER = 1_000_000_000;
 
 /** A line without its beginning, which `numbered` adds when the order of the lines is final. */
@@ -94,7 +99,7 @@ export function traceLine(
   name: LineName,
   nid: number,
   { term, vote, commit, log, conf, role }: NodeState,
-  more: object = {},
+  extraFields: object = {},
 ): string {
   const event = {
     name,
@@ -103,7 +108,7 @@ export function traceLine(
     role,
     log,
     conf: [sortedTexts(conf), []],
-    ...more,
+    ...extraFields,
   };
   return `"ms":${Math.floor(atUs / 1000)},"tag":"trace","event":${JSON.stringify(event)}}`;
 }
