@@ -1,3 +1,14 @@
+/*
+ * Decides whether *trials* (runs of a scenario on a real cluster) agree with *runs* (simulations of the same scenario).
+ *
+ * A metric is accepted within its *band*: the range of the runs, widened around their mean by one *factor* for all metrics. The
+ * runs themselves give the factor: each stands in for a trial and is judged against the others, and the factor is the smallest
+ * that rejects no more of them than `FALSE_ALARM_RATIO`. That assumes no distribution, and allows for correlated metrics.
+ * Source: the maximum statistic of Westfall and Young (1993), calibrated as in conformal prediction.
+ *
+ * Example: the runs give 8 to 14 ms with a mean of 10 ms. With a factor of 2, a single trial is accepted from 6 to 18 ms.
+ */
+
 import { deviation } from 'd3-array';
 import { Stream } from '../../engine/index.js';
 import { isOfFamily } from '../measuring/metric-key.js';
@@ -5,22 +16,16 @@ import type { ReproduceRow } from '../result.js';
 import { mean, median } from '../sweep/statistics.js';
 import { LEASE_COUNTS, MILESTONES, TIMES_TO_LEADER, unitOf, type Values } from './observed.js';
 
-/*
- * The rule by which trials (measurements of a real cluster) and simulated runs agree.
- *
- * A metric is accepted within the range of the runs, widened around their mean by one factor for all metrics. The runs themselves give
- * the factor: each stands in for a trial and is judged against the others, and the factor is the smallest that rejects no more of them
- * than `FALSE_ALARM_RATIO`. That assumes no distribution, and allows for metrics that move together.
- * Source: the maximum statistic of Westfall and Young (1993), calibrated as in conformal prediction.
- */
-
 /** How often a correct simulation is rejected, over all its metrics. */
 export const FALSE_ALARM_RATIO = 0.05;
 
 /** Simulated runs per trial. With fewer than 39, a single unusual run decides the factor. */
 export const REPLICATIONS = 40;
 
-/** Errors that are not chance, such as the speed of the machine: the share or the amount beyond the range, whichever is more. */
+/**
+ * A margin beyond the simulated range for systematic errors, such as the speed of the machine. `share` is relative to the end of
+ * the range, and `amount` is in the metric's unit (ms for latencies, s for other durations). The larger of the two counts.
+ */
 interface Tolerance {
   readonly share: number;
   readonly amount: number;
@@ -33,9 +38,9 @@ export const TOLERANCES = {
   startUp: { share: 0.1, amount: 1 },
   /** One request may be in flight at the moment of a fault. */
   requests: { share: 0, amount: 1 },
-  /** So may one renewal. */
+  /** One lease renewal may be in flight at the moment of a fault. */
   leases: { share: 0, amount: 1 },
-  /** These never leave the simulated range. */
+  /** Counts of rare events, such as leader changes, have to be within the simulated range. */
   events: { share: 0, amount: 0 },
 } as const satisfies Record<string, Tolerance>;
 
@@ -75,7 +80,7 @@ const NORMAL_REACH = 2.2;
 /** Ends the search for the number of trials that are needed. */
 const MAX_TRIALS = 100;
 
-/** What the simulated values of one metric accept. */
+/** The values of one metric that are accepted, given its simulated values. `centre` is their mean. */
 class Band {
   readonly centre: number;
   private readonly kind: keyof typeof TOLERANCES;
@@ -88,15 +93,21 @@ class Band {
     this.kind = kindOf(metric);
     this.least = Math.min(...values);
     this.most = Math.max(...values);
-    // The sum of equal values may be rounded.
+    // Clamp the mean, since rounding can put the mean of equal values outside of their range.
     this.centre = Math.min(Math.max(mean(values), this.least), this.most);
     this.deviation = deviation(values) ?? 0;
   }
 
-  /** What is accepted of the mean of some trials. */
+  /**
+   * The accepted interval for the mean of `trials` trials. On each side, the wider of these two limits counts:
+   *
+   *     centre ± factor * spread
+   *     centre ± (reach + tolerance)
+   */
   limits({ factor, trials }: { readonly factor: number; readonly trials: number }): Limits {
     const { centre, least, most } = this;
     const { share, amount } = TOLERANCES[this.kind];
+    // These are centre ± reach, written so that one trial gives exactly the ends of the range.
     const low = least + (centre - least - this.reach(least, trials));
     const high = most - (most - centre - this.reach(most, trials));
     const from = Math.min(centre - factor * this.spread(least, trials), low - Math.max(share * low, amount));
@@ -105,7 +116,7 @@ class Band {
     return { from: Math.max(from, 0), to };
   }
 
-  /** The smallest factor that accepts each of some trials and their mean; Infinity if none does. */
+  /** The smallest factor that accepts each of the measured values, and their mean; Infinity if no factor does. */
   factorFor(values: readonly number[]): number {
     const needed = (value: number, trials: number): number => {
       const accepts = (factor: number): boolean => isWithin(value, this.limits({ factor, trials }));
@@ -116,7 +127,7 @@ class Band {
     return Math.max(needed(mean(values), values.length), ...values.map((value) => needed(value, 1)));
   }
 
-  /** How many trials tell the simulated value from its half and its double, apart from differences too small to matter. */
+  /** The number of trials needed to reject half and twice the simulated value. `NEGLIGIBLE` differences need not be detected. */
   trialsToDistinguish(factor: number): number {
     const { centre, least, most, kind } = this;
     const isWide = (end: number, difference: number, trials: number): boolean =>
@@ -126,19 +137,24 @@ class Band {
     return trials;
   }
 
-  /** How far chance takes the mean of some runs towards one end of the range. The more they are, the more normal is their mean. */
+  /**
+   * How far the mean of n = `runs` runs may lie from the centre by chance, towards `end` (the minimum or maximum). This blends
+   * the observed extreme, which holds for n = 1, with that of a normal distribution, which the mean approaches for large n:
+   *
+   *     w * (w * |end - centre| + (1 - w) * NORMAL_REACH * deviation), where w = 1 / sqrt(n)
+   */
   private reach(end: number, runs: number): number {
     const weight = 1 / Math.sqrt(runs);
     return weight * (weight * Math.abs(end - this.centre) + (1 - weight) * NORMAL_REACH * this.deviation);
   }
 
-  /** Real requests never keep exact time, so their counts vary by a Poisson count's standard deviation at least. */
+  /** `reach`, but for counts of requests at least the standard error of a Poisson count: real requests never keep exact time. */
   private spread(end: number, trials: number): number {
     return Math.max(this.reach(end, trials), this.kind === 'requests' ? Math.sqrt(this.centre / trials) : 0);
   }
 }
 
-/** Nobody runs more trials to see a smaller difference. */
+/** By kind of metric and in its unit, a difference that is too small to be worth more trials. */
 const NEGLIGIBLE = { latency: 1, election: 0.25, outage: 1, startUp: 1, requests: 10, leases: 2, events: 1 } as const;
 
 const isWithin = (value: number, { from, to }: Limits): boolean => value >= from && value <= to;
@@ -151,6 +167,7 @@ function isOneSided(metric: string, trials: readonly Values[], runs: readonly Va
   return (measured > 0 && simulated === 0) || (measured < trials.length && simulated === runs.length);
 }
 
+/** The smallest factor with which the runs accept all metrics of the trials; at least 1. */
 function factorFor(metrics: readonly string[], trials: readonly Values[], runs: readonly Values[]): number {
   const factors = metrics.map((metric) => {
     if (isOneSided(metric, trials, runs)) return Number.POSITIVE_INFINITY;
@@ -160,7 +177,7 @@ function factorFor(metrics: readonly string[], trials: readonly Values[], runs: 
   return Math.max(1, ...factors);
 }
 
-/** How many groups of runs stand in for several trials. */
+/** The number of random groups of runs that are drawn if there are several trials. */
 const GROUPS = 200;
 
 /** Groups of indexes of runs. Each group in turn plays the trials, and is judged against the other runs. */
@@ -175,18 +192,19 @@ function standIns({ runs, trials }: { readonly runs: number; readonly trials: nu
   });
 }
 
-/** What some simulated runs accept of a number of trials. */
+/** The acceptance rule, calibrated for one number of trials. */
 export interface Rule {
   readonly runs: readonly Values[];
   /** The factor by which the ranges are widened; at least 1. */
   readonly factor: number;
-  /** Above `FALSE_ALARM_RATIO` if the runs are too few. */
+  /** The estimated probability of rejecting a correct simulation. It is above `FALSE_ALARM_RATIO` if the runs are too few. */
   readonly falseAlarmRatio: number;
 }
 
-/** @param runs at least one */
+/** Calibrates the factor. @param runs at least one */
 export function ruleOf(runs: readonly Values[], trials = 1): Rule {
   const metrics = metricsOf(runs);
+  // The factor that each group of stand-ins would need, largest first.
   const factors = standIns({ runs: runs.length, trials })
     .map((group) =>
       factorFor(
@@ -196,7 +214,7 @@ export function ruleOf(runs: readonly Values[], trials = 1): Rule {
       ),
     )
     .sort((a, b) => (a === b ? 0 : b - a));
-  // The real trial is one more draw, which may be the most unusual of all.
+  // How many stand-ins may be rejected. The real trial counts as one more draw, which may be the most unusual of all.
   const rejected = Math.max(0, Math.floor(FALSE_ALARM_RATIO * (factors.length + 1)) - 1);
   const factor = factors.slice(rejected).find(Number.isFinite) ?? 1;
   const ratio = (factors.filter((each) => each > factor).length + 1) / (factors.length + 1);
@@ -206,43 +224,43 @@ export function ruleOf(runs: readonly Values[], trials = 1): Rule {
 /** `zero`: 0 on both sides, which is no evidence. `cannot-tell`: half or twice the simulated value would be accepted too. */
 export type MetricOutcome = 'agrees' | 'disagrees' | 'zero' | 'cannot-tell';
 
-/** One metric of a comparison. What a side does not have is NaN. */
+/** The comparison of one metric. A value that the trials or the runs lack is NaN. */
 export interface MetricVerdict extends Limits {
   readonly metric: string;
   /** The mean of `trials`, which `from` and `to` apply to. */
   readonly measured: number;
   readonly trials: readonly number[];
-  /** The median of the runs; beside several trials, their mean. */
+  /** The median of the runs, or their mean if there are several trials. */
   readonly simulated: number;
   readonly least: number;
   readonly most: number;
   readonly outcome: MetricOutcome;
-  /** Set if it cannot tell. */
+  /** Set for `cannot-tell`: the number of trials that would decide. */
   readonly trialsNeeded?: number;
 }
 
-/** Judges every metric that a trial has, or that all runs have. @param rule for that many trials */
+/** Judges every metric that a trial has, or that all runs have. The rule must be calibrated for this number of trials. */
 export function judgeValues(trials: readonly Values[], { runs, factor }: Rule): readonly MetricVerdict[] {
   return metricsOf([...trials, ...runs]).flatMap((metric): readonly MetricVerdict[] => {
-    const [own, simulated] = [valuesIn(trials, metric), valuesIn(runs, metric)];
+    const [trialValues, simulated] = [valuesIn(trials, metric), valuesIn(runs, metric)];
     const isMissing = isOneSided(metric, trials, runs);
-    if (own.length === 0 && !isMissing) return [];
-    const real = { metric, measured: own.length === 0 ? NaN : mean(own), trials: own };
+    if (trialValues.length === 0 && !isMissing) return [];
+    const real = { metric, measured: trialValues.length === 0 ? NaN : mean(trialValues), trials: trialValues };
     if (simulated.length === 0) {
       return [{ ...real, simulated: NaN, least: NaN, most: NaN, from: NaN, to: NaN, outcome: 'disagrees' }];
     }
     const band = new Band(metric, simulated);
     const { least, most, median: middle } = rangeOf(simulated);
-    const limits = band.limits({ factor, trials: Math.max(1, own.length) });
-    const both = { ...real, simulated: own.length > 1 ? band.centre : middle, least, most, ...limits };
-    if (isMissing || band.factorFor(own) > factor) return [{ ...both, outcome: 'disagrees' }];
+    const limits = band.limits({ factor, trials: Math.max(1, trialValues.length) });
+    const verdict = { ...real, simulated: trialValues.length > 1 ? band.centre : middle, least, most, ...limits };
+    if (isMissing || band.factorFor(trialValues) > factor) return [{ ...verdict, outcome: 'disagrees' }];
     const trialsNeeded = band.trialsToDistinguish(factor);
-    if (trialsNeeded > own.length) return [{ ...both, outcome: 'cannot-tell', trialsNeeded }];
-    return [{ ...both, outcome: real.measured === 0 && middle === 0 ? 'zero' : 'agrees' }];
+    if (trialsNeeded > trialValues.length) return [{ ...verdict, outcome: 'cannot-tell', trialsNeeded }];
+    return [{ ...verdict, outcome: real.measured === 0 && middle === 0 ? 'zero' : 'agrees' }];
   });
 }
 
-/** A row like those of `reproduce`. `ciLow` and `ciHigh` are the ends of the simulated range. */
+/** A verdict as a row of the accuracy tables of `etcdsim reproduce`. `ciLow` and `ciHigh` are the ends of the simulated range. */
 export function rowOf(verdict: MetricVerdict): Omit<ReproduceRow, 'suite' | 'cell'> {
   const { metric, measured, simulated, least, most, from, to, outcome } = verdict;
   const unit = unitOf(metric);

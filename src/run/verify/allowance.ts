@@ -1,3 +1,11 @@
+/*
+ * Makes a simulation comparable with a *trial*, which is a run of the same scenario on real etcd.
+ *
+ * The *harness* (the test clients, and the user-space packet switch that emulates the network) adds latency to each real request,
+ * and the machine may stall. Neither is an error of the model, so both are measured and applied to the simulation as an
+ * *allowance*.
+ */
+
 import { optionValues } from '../../engine/index.js';
 import type { Setting } from '../../scenario/index.js';
 import type { DrillBaseline } from '../drills/baseline.js';
@@ -6,11 +14,10 @@ import { type Observed, operationOf } from './observed.js';
 /** How long the simulator takes for a call that a member answers at once, without any delay. A test checks it. */
 export const SIMULATED_CALL_MS = 0.9;
 
-/** The delays that the test harness added to a real cluster's requests. They are no error of the model, so comparisons allow for them. */
 export interface Allowance {
   /** What the client and the packet switch added to a small call, ms. */
   readonly overheadMs: number;
-  /** The same for each operation, with all its messages and bytes; default: `overheadMs`. */
+  /** The overhead by operation, such as `put`, with all its messages and bytes; default: `overheadMs`. */
   readonly overheadsMs?: Readonly<Record<string, number>> | undefined;
   /** The longest stall of the harness plus that of the disk, ms. */
   readonly stallMs: number;
@@ -29,12 +36,12 @@ export function allowanceOf(conditions: {
   return { overheadMs, overheadsMs, stallMs: stallMs + diskStallMs };
 }
 
-/** @param operation `put`, `lget` */
+/** @param operation a name such as `put`, or `lget` for a linearizable get */
 export function overheadMsOf({ overheadMs, overheadsMs }: Allowance, operation: string): number {
   return overheadsMs?.[operation] ?? overheadMs;
 }
 
-/** A simulated run as the harness would have seen it. */
+/** Adds the harness's overhead to the latency of each request of a simulated run. */
 export function withOverhead(observed: Observed, allowance: Allowance): Observed {
   const requests = observed.requests.map((request) => {
     const { kind, endedUs } = request;
@@ -44,7 +51,7 @@ export function withOverhead(observed: Observed, allowance: Allowance): Observed
   return { ...observed, requests };
 }
 
-/** A request that may have waited for a stall of the machine is not blamed on a fault. */
+/** Raises the latencies above which a request counts as slow, so that a stall of the machine is not blamed on a fault. */
 export function withStalls(baseline: DrillBaseline, { stallMs }: Allowance): DrillBaseline {
   const limits = Object.entries(baseline.limitsUs).map(([kind, us]) => [kind, us + 1000 * stallMs]);
   return { ...baseline, limitsUs: Object.fromEntries(limits) };
@@ -54,8 +61,8 @@ type Section = Readonly<Record<string, unknown>>;
 const THINK_TIME = { 'think-time': { type: 'duration', default: '0s', help: '' } } as const;
 
 /**
- * Callers that wait for each response send fewer requests through the harness. These settings make the simulated ones pause for its
- * overhead.
+ * Callers that wait for each response send fewer requests when the harness slows them down. This returns settings that add the
+ * mean overhead to the think time of such simulated callers. A stream of requests with a fixed `rate` is left unchanged.
  *
  * @param document a scenario as it is written
  */

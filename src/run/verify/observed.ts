@@ -1,3 +1,12 @@
+/*
+ * Computes the metrics that `etcdsim verify` compares, in the same way for a simulated run and for a *trial* (a run on real
+ * servers).
+ *
+ * Both are first reduced to `Observed`, which has only what can be seen from outside. A *baseline* has the normal latencies of a
+ * run without faults. The *impact* of the faults is measured against it: the time without writes, and the time to recover. A
+ * request is *unanswered* if it had been in flight for unusually long when the run ended.
+ */
+
 import { groupBy } from '../../engine/index.js';
 import type { ComponentEvent } from '../../model/workload/events.js';
 import { baselineOf, type DrillBaseline } from '../drills/baseline.js';
@@ -17,11 +26,12 @@ export interface RecordedRequest {
   readonly error: string | undefined;
 }
 
+/** The metrics that a workload reports itself, by name. `isLowerBound` marks a duration that had not ended when the run did. */
 export type Reported = Readonly<Record<string, { readonly value: number; readonly isLowerBound?: boolean }>>;
 
 /** What can be seen of a real cluster and of a simulated one alike. Times count from the start of the workload. */
 export interface Observed {
-  /** To etcd, or those of the users to the Kubernetes API. */
+  /** The requests to etcd or, with Kubernetes, the users' calls of its API. */
   readonly requests: readonly RecordedRequest[];
   /** When members became the leader. */
   readonly electedUs: readonly number[];
@@ -39,13 +49,16 @@ export interface Observed {
 /** The steps of a control plane's start that can be seen from outside. */
 export const MILESTONES = ['serving', 'readyz', 'kcm_lease', 'scheduler_lease', 'default_service_accounts', 'total'];
 
-/** By the name of the metric. */
+/** The value of each metric, by its name. */
 export type Values = Readonly<Record<string, number>>;
 
 export const LEASE_COUNTS = ['leases_lost_*', 'leases_expired_*', 'leases_revoked_early_*', 'leases_overdue_*'];
 export const TIMES_TO_LEADER = ['time_to_leader_p25', 'time_to_leader', 'time_to_leader_p75'];
 
-/** Whether a metric is about the leases or watches of a stream. A trial has these only with clientv3. */
+/**
+ * Whether a metric is about leases or watches, which the workload `mixed` reports per *stream* (one named source of its traffic).
+ * A trial has these metrics only if its clients are Go's clientv3.
+ */
 export function isOfStream(metric: string): boolean {
   return isOfFamily(metric, ...LEASE_COUNTS, 'watch_events_late_*', 'watch_events_missing_*', 'watch_lag_*');
 }
@@ -56,7 +69,7 @@ export function unitOf(metric: string): 'ms' | 's' | 'count' {
   return isOfFamily(metric, ...durations) ? 's' : 'count';
 }
 
-/** The names that workloads have for the kinds of requests to etcd. */
+/** The names of kinds of requests in metrics, where they differ. `lget` is a linearizable get, and `sget` a serializable one. */
 const OPERATIONS: Readonly<Record<string, string>> = {
   range: 'lget',
   'serializable range': 'sget',
@@ -71,12 +84,12 @@ export function operationOf(kind: string): string {
 /**
  * The metrics that `verify` compares. Real and simulated runs both get them from this function.
  *
- * @param baseline from a run without the faults; undefined if the scenario has none
+ * @param baseline from a run without the faults; undefined if the scenario has no faults
  */
 export function valuesOf(observed: Observed, baseline: DrillBaseline | undefined): Values {
   const { electedUs, components, milestones, endUs } = observed;
   const [injectionUs] = observed.injectionsUs;
-  // What was not reached took until the end at least.
+  // A control plane's start is compared by its milestones. One that was not reached counts as taking until the end of the run.
   if (milestones !== undefined) {
     const steps = MILESTONES.map((step) => [step, milestones[step] ?? endUs / 1e6]);
     return { ...Object.fromEntries(steps), leader_changes: electedUs.length };
@@ -109,12 +122,13 @@ export function valuesOf(observed: Observed, baseline: DrillBaseline | undefined
   };
 }
 
-/** The durations among `valuesOf` that had not ended when the run did, each with the least that it can be. */
+/** The durations among `valuesOf` that had not ended when the run did, each with its lower bound. */
 export function boundsOf(observed: Observed, baseline: DrillBaseline | undefined): Values {
   const { milestones, injectionsUs, endUs } = observed;
   if (milestones !== undefined)
     return Object.fromEntries(MILESTONES.filter((step) => !(step in milestones)).map((step) => [step, endUs / 1e6]));
   const impact = impactIn(observed, seenOf(observed), baseline);
+  // `troubleSec` runs until the last harm that was seen. `isThin` means that too few writes were sent to measure an outage.
   const { recoverySec, troubleSec = recoverySec!, isThin } = impact;
   const isRecoveryUnfinished =
     recoverySec === undefined || isThin || injectionsUs.some((atUs) => endUs - atUs < FINAL_WINDOW_US);
@@ -166,7 +180,7 @@ function timesToLeader({ injectionsUs, electedUs }: Observed): Values {
   };
 }
 
-/** The requests in the order in which they ended, apart from those that were merely in flight at the end. */
+/** The requests with their outcomes, in the order of their end. Those in flight at the end are kept only if they are unanswered. */
 export function seenOf({ requests, endUs }: Observed): readonly SeenRequest[] {
   const all = requests.map(({ kind, isWrite, sentUs, endedUs, error }): SeenRequest => {
     const outcome = endedUs === undefined ? 'unanswered' : error === undefined ? 'succeeded' : 'failed';
@@ -185,7 +199,7 @@ export function tookUs({ sentUs, endedUs }: SeenRequest): number {
   return endedUs - sentUs;
 }
 
-/** How the requests went that ended in one interval. */
+/** Statistics of the requests that ended in one interval of a time series. */
 export interface Moment {
   readonly succeeded: number;
   readonly failed: number;
@@ -193,6 +207,7 @@ export interface Moment {
   readonly medianMs: number | undefined;
 }
 
+/** Divides a run into intervals of `stepUs`. A last interval that is less than 99 % complete is dropped. */
 export function momentsOf(observed: Observed, stepUs: number): readonly Moment[] {
   const byStep = groupBy(seenOf(observed), ({ endedUs }) => Math.floor(endedUs / stepUs));
   return Array.from({ length: Math.floor(observed.endUs / stepUs + 0.01) }, (_, step) => {

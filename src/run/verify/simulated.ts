@@ -1,3 +1,11 @@
+/*
+ * The simulated side of `etcdsim verify`, which compares a scenario with real etcd. It records only what can be seen of a real
+ * cluster too.
+ *
+ * A *baseline* has the normal latencies of a run without faults. An *allowance* is the overhead and the stalls that were measured
+ * on the real side, and that are added to the simulation. A *replication* is a number that selects a run's random draws.
+ */
+
 import { Observations } from '../../model/observations.js';
 import type { ApiCaller } from '../../model/workload/events.js';
 import type { ResolvedScenario } from '../../scenario/index.js';
@@ -9,16 +17,17 @@ import { type RunOutput, runScenario } from '../run.js';
 import { type Allowance, NO_ALLOWANCE, withOverhead, withStalls } from './allowance.js';
 import { MILESTONES, type Observed, type RecordedRequest, seenOf, type Values, valuesOf } from './observed.js';
 
-/** Long enough to see what is usual, µs. */
+/** The maximum length of the run without faults, which suffices to learn the normal latencies. */
 const BASELINE_RUN_US = 10_000_000;
 
-/** The run that `recovery` is measured against; undefined if the scenario needs none. */
+/** The scenario for the baseline, against which the metric `recovery` is measured; undefined if no baseline is needed. */
 export function withoutFaults(scenario: ResolvedScenario): ResolvedScenario | undefined {
   const { faults, stop, workload } = scenario;
   if (faults.length === 0 || workload.kind === 'kube-apiserver-init') return undefined;
   return { ...scenario, faults: [], stop: { ...stop, afterUs: Math.min(stop.afterUs, BASELINE_RUN_US) } };
 }
 
+/** The callers of the Kubernetes API whose calls are compared. Controllers and kubelets are not among them. */
 const USERS: readonly ApiCaller[] = ['probe', 'user', 'operator'];
 
 /** Subscribes to what could be seen of a real cluster too. @returns a function that gives the observations when the run is over */
@@ -53,6 +62,7 @@ export function observe(observations: Observations, { workload }: ResolvedScenar
   observations.subscribe('faults', ({ kind, atUs }) => {
     if (kind === 'fault-struck') injectionsUs.push(atUs);
   });
+  // Count all times from the start of the workload. A milestone that is only a lower bound was not reached.
   return ({ startUs, endUs, result: { metrics } }) => ({
     requests: [...requests.values()]
       .filter(({ sentUs }) => sentUs >= startUs)
@@ -72,21 +82,21 @@ export function observe(observations: Observations, { workload }: ResolvedScenar
   });
 }
 
-/** What is usual in one replication of a scenario; undefined if it has no faults. */
+/** Runs one replication of a scenario without its faults, and returns the baseline; undefined if none is needed. */
 export function simulatedBaseline(
   scenario: ResolvedScenario,
   replication: number,
   allowance: Allowance,
 ): DrillBaseline | undefined {
-  const quiet = withoutFaults(scenario);
-  return quiet && withStalls(baselineOf(seenOf(simulated(quiet, replication, allowance))), allowance);
+  const faultFree = withoutFaults(scenario);
+  return faultFree && withStalls(baselineOf(seenOf(runAndObserve(faultFree, replication, allowance))), allowance);
 }
 
 export function simulatedValues(scenario: ResolvedScenario, replication: number, allowance = NO_ALLOWANCE): Values {
-  return valuesOf(simulated(scenario, replication, allowance), simulatedBaseline(scenario, replication, allowance));
+  return valuesOf(runAndObserve(scenario, replication, allowance), simulatedBaseline(scenario, replication, allowance));
 }
 
-function simulated(scenario: ResolvedScenario, replication: number, allowance: Allowance): Observed {
+function runAndObserve(scenario: ResolvedScenario, replication: number, allowance: Allowance): Observed {
   const observations = new Observations();
   const collect = observe(observations, scenario);
   return withOverhead(
