@@ -1,3 +1,11 @@
+/*
+ * Compares *trials* (runs of a scenario on real servers) with simulated runs, and decides whether `etcdsim verify` passes.
+ *
+ * A trial on an overloaded machine is *inconclusive*, and does not *count* unless all trials are. The *harness* is the clients
+ * and the emulated network around the real servers. run/verify/agreement.ts has the statistical rule that accepts or rejects a
+ * metric.
+ */
+
 import { explanationText } from '../../checking/history/index.js';
 import { baselineOf } from '../../run/drills/baseline.js';
 import type { ReproduceRow, RunGroup } from '../../run/result.js';
@@ -14,7 +22,7 @@ import type { Feasible } from './plan.js';
 import type { Trial } from './real/trial.js';
 import type { Simulated } from './simulation-worker.js';
 
-/** `inconclusive`: the machine stalled or was saturated in every trial. */
+/** The comparison of one metric. Its status is `inconclusive` if the machine stalled or was saturated in every trial. */
 export interface VerifyRow
   extends Omit<ReproduceRow, 'status'>,
     Pick<MetricVerdict, 'outcome' | 'trials' | 'trialsNeeded'> {
@@ -22,9 +30,9 @@ export interface VerifyRow
   /** The limits for `measured`. */
   readonly acceptedLow: number;
   readonly acceptedHigh: number;
-  /** Set if the simulated runs have separate outcomes. `simulated`, their median, then describes only one of them. */
+  /** Set if the simulated values fall into separate clusters. `simulated`, their median, then describes only one of them. */
   readonly groups?: readonly RunGroup[];
-  /** Set if the duration had not ended in a trial. It then counts until the end on both sides, which shows no agreement. */
+  /** Set if the duration had not ended in a trial. Both sides cut it off at the end, so equal values prove nothing. */
   readonly isLowerBound?: true;
 }
 
@@ -34,18 +42,18 @@ export interface JudgedTrial {
   readonly values: Values;
   /** Lower bounds of the durations that had not ended when the trial did. */
   readonly bounds: Values;
-  /** Why it says nothing about the model; undefined if it does. */
+  /** Why the trial is inconclusive; undefined if it is conclusive. */
   readonly trouble: string | undefined;
   /** Undefined if the clients were API servers, whose requests to etcd are not seen. */
   readonly history: 'linearizable' | 'not-linearizable' | 'undecided' | undefined;
-  /** The operations that contradict each other. */
+  /** If the history is not linearizable: a text with the operations that contradict each other. */
   readonly violation: string | undefined;
 }
 
 export interface TrialComparison {
   readonly rows: readonly VerifyRow[];
   readonly trials: readonly JudgedTrial[];
-  /** Those that count: the conclusive ones, or else all. */
+  /** The trials that count: the conclusive ones, or all if none is conclusive. */
   readonly counted: readonly JudgedTrial[];
   readonly simulated: readonly Simulated[];
   /** How often these rows would reject a simulation that is right. */
@@ -53,7 +61,7 @@ export interface TrialComparison {
   readonly assertions: readonly RealAssertion[];
 }
 
-/** Past these, the machine decides the results. A stall of 250 ms hides two heartbeats. */
+/** Above any of these limits, a trial measures the machine instead of etcd. A stall of 250 ms hides two heartbeats. */
 const LIMITS = {
   stallMs: 250,
   saturatedRatio: 0.25,
@@ -62,6 +70,7 @@ const LIMITS = {
   overheadMs: 3,
 } as const;
 
+/** Describes how the machine was overloaded during a trial; undefined if it was not. */
 export function troubleOf({
   conditions,
   overhead: { overheadMs },
@@ -80,29 +89,29 @@ export function troubleOf({
   return clientBusyRatio > LIMITS.clientBusyRatio ? 'the one thread of the clients was saturated' : undefined;
 }
 
-/** @param quiet the trial without faults; undefined if the scenario has none */
-export function judgeTrial(trial: Trial, quiet: Trial | undefined): JudgedTrial {
+/** @param faultFree the trial without faults, which gives the normal latencies; undefined if the scenario needs none */
+export function judgeTrial(trial: Trial, faultFree: Trial | undefined): JudgedTrial {
   const verdict = trial.history && judgeRealHistory(trial.history);
-  const quietTrouble = quiet && troubleOf(quiet);
-  const baseline = quiet && withStalls(baselineOf(seenOf(quiet)), allowanceOf(trial.conditions));
+  const faultFreeTrouble = faultFree && troubleOf(faultFree);
+  const baseline = faultFree && withStalls(baselineOf(seenOf(faultFree)), allowanceOf(trial.conditions));
   return {
     trial,
     values: valuesOf(trial, baseline),
     bounds: boundsOf(trial, baseline),
-    trouble: troubleOf(trial) ?? (quietTrouble && `${quietTrouble} in the run without faults`),
+    trouble: troubleOf(trial) ?? (faultFreeTrouble && `${faultFreeTrouble} in the run without faults`),
     history: verdict?.verdict,
     violation: verdict?.explanation && explanationText(verdict.explanation, 'us'),
   };
 }
 
-function countedOf(trials: readonly JudgedTrial[]): readonly JudgedTrial[] {
+function countedTrials(trials: readonly JudgedTrial[]): readonly JudgedTrial[] {
   const conclusive = trials.filter(({ trouble }) => trouble === undefined);
   return conclusive.length > 0 ? conclusive : trials;
 }
 
 /** The harness's overhead and the machine's stalls, which the simulated runs allow for: medians over the trials that count. */
 export function allowanceFor(trials: readonly JudgedTrial[]): Allowance {
-  const all = countedOf(trials).map(({ trial }) => allowanceOf({ ...trial.conditions, ...trial.overhead }));
+  const all = countedTrials(trials).map(({ trial }) => allowanceOf({ ...trial.conditions, ...trial.overhead }));
   const each = all.map(({ overheadsMs = {} }) => overheadsMs);
   return {
     overheadMs: median(all.map(({ overheadMs }) => overheadMs)),
@@ -111,14 +120,15 @@ export function allowanceFor(trials: readonly JudgedTrial[]): Allowance {
   };
 }
 
-/** @param simulated with the `allowanceFor` these trials */
+/** @param simulated runs that were made with `allowanceFor(trials)` */
 export function compare(
   { scenario, expect }: Pick<Feasible, 'scenario' | 'expect'>,
   trials: readonly JudgedTrial[],
   simulated: readonly Simulated[],
 ): TrialComparison {
-  const counted = countedOf(trials);
+  const counted = countedTrials(trials);
   const real = counted.map(({ values }) => values);
+  // Metrics of leases and watches are compared only if the trials have reported them.
   const isMeasured = ([metric]: readonly [string, number]): boolean =>
     !isOfStream(metric) || counted[0]!.trial.reported !== undefined;
   const model = simulated.map(({ values }) => Object.fromEntries(Object.entries(values).filter(isMeasured)));
@@ -144,7 +154,7 @@ export function compare(
   return { rows, trials, counted, simulated, falseAlarmRatio: rule.falseAlarmRatio, assertions };
 }
 
-/** What was not checked has not passed. */
+/** Whether `verify` succeeds. Besides the absence of failures, that needs at least one metric that positively agrees. */
 export function hasPassed({ rows, trials, assertions }: TrialComparison): boolean {
   return (
     rows.every(({ status }) => status === 'ok') &&

@@ -1,3 +1,8 @@
+/*
+ * The files that `etcdsim verify --out` writes: the comparison of the simulation with real etcd, and one folder per *trial* (a
+ * run on real servers). A trial's *history* is every request with its response, as the linearizability checker reads it.
+ */
+
 import type { RecordedOperation } from '../../checking/history/index.js';
 import { manifestJson } from '../../cli/manifest.js';
 import { version } from '../../cli/package-info.js';
@@ -24,7 +29,7 @@ export function verifyCsv(rows: readonly VerifyRow[]): string {
   });
 }
 
-/** What `--out` gets, by the path in its folder. */
+/** The content of each file, by its path in the output folder. */
 export function verifyFiles(plan: Feasible, comparison: TrialComparison, machine: Machine): Record<string, string> {
   const { rows, trials, simulated } = comparison;
   const ofTrials = trials.flatMap((trial, i) =>
@@ -47,7 +52,7 @@ export function verifyFiles(plan: Feasible, comparison: TrialComparison, machine
       kubernetes: machine.kubernetes?.version,
       network: machine.network,
       congestionControl: machine.congestionControl,
-      // Scripts read the disk's median and sigma here. The simulation draws from the samples, as scenario.yaml says.
+      // Scripts expect a median and a sigma for the disk in the manifest. The simulation itself draws from the samples.
       scenario: changed(plan.document, { 'cluster.disk': { fsync: { lognormal: lognormalOf(machine.fsync) } } }),
       fsyncSamplesUs: machine.fsync.samplesUs,
     }),
@@ -89,7 +94,10 @@ export function trialFiles({ trial, values, trouble, history }: JudgedTrial): Re
   };
 }
 
-/** As `check --history` reads it. That format has no negative times, so they count from the first request of a prefill or setup. */
+/**
+ * A history in the format of `etcdsim check --history`. Requests of the setup have negative times, which that format does not
+ * allow, so all times are shifted.
+ */
 function historyJsonl(history: readonly RecordedOperation[]): string {
   const originUs = history.reduce((earliest, { invokedUs }) => Math.min(earliest, invokedUs), 0);
   const lines = history.map(({ invokedUs, returnedUs, ...operation }) => {

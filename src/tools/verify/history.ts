@@ -1,25 +1,28 @@
 import { judgeEtcdHistory, type RecordedOperation } from '../../checking/history/index.js';
 import type { HistoryVerdict } from '../../checking/history/verdict.js';
 
-/** The search keeps every configuration that it has tried, so this limits its memory too. */
+/** The limit for the search of a linearization. The search keeps every state that it has tried, so this bounds its memory too. */
 const limitFor = ({ length }: readonly unknown[]): number => 20_000 + 5 * length;
 
 /**
  * Judges whether what real clients saw is linearizable.
  *
- * After an outage, any of hundreds of writes that timed out may have made each missing revision, and the search for their order does not
- * end. Then each key is judged by its values alone, which suffices: linearizability is local (Herlihy and Wing, 1990).
+ * After an outage, any of hundreds of writes that timed out may have made each missing revision, and the search for their order
+ * reaches its limit. Then the revisions are dropped, and each key is judged by its values alone. That suffices, since
+ * linearizability is local (Herlihy and Wing, 1990).
  */
 export function judgeRealHistory(history: readonly RecordedOperation[]): HistoryVerdict {
-  // A trial has a new cluster, whose members may compact by themselves.
+  // The history comes from a new cluster, whose members may run auto-compaction.
   const options = { limit: limitFor(history), startsEmpty: true, hasOtherCompactions: true };
-  // A renewal is recorded when the harness hears of it, which is too late to count a TTL from.
-  const timed = history.filter(({ request }) => request.kind !== 'lease-keep-alive');
-  const whole = judgeEtcdHistory(timed, options);
-  const verdict = whole.verdict === 'undecided' ? judgeEtcdHistory(timed.map(withoutRevisions), options) : whole;
+  // Leave out lease renewals. They are recorded only when the client reports them, which is too late to count a TTL from.
+  const withoutRenewals = history.filter(({ request }) => request.kind !== 'lease-keep-alive');
+  const whole = judgeEtcdHistory(withoutRenewals, options);
+  const verdict =
+    whole.verdict === 'undecided' ? judgeEtcdHistory(withoutRenewals.map(withoutRevisions), options) : whole;
   return { ...verdict, operations: history.length };
 }
 
+/** Sets the revisions in a response to 0, which the checker takes as unknown. */
 function withoutRevisions(operation: RecordedOperation): RecordedOperation {
   const { outcome } = operation;
   if (outcome === undefined || outcome.kind === 'error') return operation;

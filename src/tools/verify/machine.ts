@@ -1,3 +1,11 @@
+/*
+ * Inspects this machine before `etcdsim verify` runs a *trial* (a scenario on real servers): finds the programs and their
+ * versions, tests for network namespaces, and measures fsync.
+ *
+ * Two Go programs of this project are optional: the *driver* sends requests through clientv3, and *leader-proxy* balances between
+ * kube-apiserver and etcd.
+ */
+
 import { spawnSync } from 'node:child_process';
 import { closeSync, fdatasyncSync, openSync, rmSync, writeSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
@@ -27,7 +35,7 @@ export interface Release {
   readonly patch: number | undefined;
 }
 
-/** The programs, network and disk that this machine offers for a trial, which is a run on real servers. */
+/** The programs, network and disk that this machine offers for a trial. */
 export interface Machine {
   readonly etcd: Release & { readonly path: string };
   /** The Go driver, with its release of clientv3. */
@@ -36,17 +44,17 @@ export interface Machine {
   readonly proxy?: string | undefined;
   readonly kubernetes: (Release & { readonly programs: KubernetesPrograms }) | undefined;
   readonly network: NetworkKind;
-  /** Why there are no namespaces, unless they were not wanted. */
+  /** Why network namespaces are unavailable; undefined if they work, or if the user chose loopback. */
   readonly whyLoopback: string | undefined;
-  /** That of TCP in the trial; undefined on loopback, where no packet is lost. */
+  /** TCP's congestion control in the trial; undefined on loopback, where no packet is lost. */
   readonly congestionControl: string | undefined;
   /** The share of the cores' time that other programs used while the disk was measured. */
   readonly busyRatio: number;
-  /** A log-normal distribution. */
+  /** The measured durations of fdatasync. The samples are sorted. */
   readonly fsync: { readonly medianUs: number; readonly samplesUs: readonly number[] };
 }
 
-const INSTALL = {
+const INSTALL_HINTS = {
   etcd: 'apt install etcd-server, brew install etcd, or unpack a release of github.com/etcd-io/etcd and name it with --etcd',
   kubernetes: 'micromamba install -c conda-forge kubernetes-server, or the server binaries of kubernetes.io/releases',
   driver: "build it in etcdsim's folder driver/ with go mod tidy && go build; see docs/guides/verify.md",
@@ -69,9 +77,9 @@ export function inspectMachine({ etcd, driver, proxy, network, hasKubernetes }: 
   }
   if (etcd !== undefined && !isExecutable(etcd)) {
     const found = etcd.includes('://') ? 'an address; verify starts its own members' : 'no executable file';
-    throw new UsageError(`--etcd ${etcd}: expected the etcd program, found ${found}`, INSTALL.etcd);
+    throw new UsageError(`--etcd ${etcd}: expected the etcd program, found ${found}`, INSTALL_HINTS.etcd);
   }
-  const path = etcd === undefined ? installed('etcd', INSTALL.etcd) : resolve(etcd);
+  const path = etcd === undefined ? installed('etcd', INSTALL_HINTS.etcd) : resolve(etcd);
   const release = releaseOf(path, /^etcd Version: (\d+\.\d+\.\d+)/m, ETCD_VERSIONS);
   if (release.patch === undefined) {
     const hint = 'name another with --etcd';
@@ -109,7 +117,7 @@ export function busyWarning({ busyRatio }: Pick<Machine, 'busyRatio'>, cores = c
 
 function inspectDriver(file: string): Machine['driver'] {
   const refuse = (expected: string, found: string) =>
-    new UsageError(`--driver ${file}: expected ${expected}, found ${found}`, INSTALL.driver);
+    new UsageError(`--driver ${file}: expected ${expected}, found ${found}`, INSTALL_HINTS.driver);
   if (!isExecutable(file)) throw refuse("etcdsim's Go driver", 'no executable file');
   const path = resolve(file);
   const [line = ''] = outputOf([path, '--version']).printed.split('\n');
@@ -129,7 +137,7 @@ export function goProgramsOf({ driver, proxy }: Pick<Needs, 'driver' | 'proxy'>)
 
 function inspectProxy(file: string): string {
   const refuse = (found: string) =>
-    new UsageError(`--proxy ${file}: expected the program leader-proxy, found ${found}`, INSTALL.proxy);
+    new UsageError(`--proxy ${file}: expected the program leader-proxy, found ${found}`, INSTALL_HINTS.proxy);
   if (!isExecutable(file)) throw refuse('no executable file');
   const path = resolve(file);
   if (!outputOf([path, '--help']).printed.includes('follow-leader')) throw refuse('another program');
@@ -139,8 +147,8 @@ function inspectProxy(file: string): string {
 function findKubernetes(): Machine['kubernetes'] {
   const names = ['kube-apiserver', ...COMPONENTS];
   const programs = {
-    ...Object.fromEntries(names.map((name) => [name, installed(name, INSTALL.kubernetes)])),
-    openssl: installed('openssl', INSTALL.openssl),
+    ...Object.fromEntries(names.map((name) => [name, installed(name, INSTALL_HINTS.kubernetes)])),
+    openssl: installed('openssl', INSTALL_HINTS.openssl),
   } as KubernetesPrograms;
   return { ...releaseOf(programs['kube-apiserver'], /^Kubernetes v(\d+\.\d+\.\d+)/m, KUBERNETES_VERSIONS), programs };
 }
@@ -179,15 +187,15 @@ function outputOf([program = '', ...args]: CommandLine, input = '') {
 
 /** As etcd's docs measure a disk with fio: sequential writes of this size, each followed by fdatasync. */
 const PROBE_WRITE = Buffer.alloc(2300, 1);
-/** With pauses, as a member has them: many disks are slower when they have been idle. */
-const FSYNCS = { count: 100, pauseMs: 5, longestUs: 2_000_000 } as const;
+/** The probe pauses between writes as a member does, since many disks are slower after they have been idle. */
+const FSYNCS = { count: 100, pauseMs: 5, maxTotalUs: 2_000_000 } as const;
 
 function measureFsync(): Machine['fsync'] {
   const folder = temporaryFolder();
   const timesUs: number[] = [];
   try {
     const file = openSync(join(folder, 'fsync-probe'), 'w');
-    const endUs = nowUs() + FSYNCS.longestUs;
+    const endUs = nowUs() + FSYNCS.maxTotalUs;
     do {
       // A synchronous sleep.
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, FSYNCS.pauseMs);

@@ -1,3 +1,10 @@
+/*
+ * The HTML report of `etcdsim verify`, which compares *trials* (runs on real servers) with simulated runs.
+ *
+ * Charts divide the time into *steps*, and show statistics of the requests that ended in each step. `counted` are the trials that
+ * the comparison uses, and *milestones* are the stages of a control plane's start.
+ */
+
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
 import type { ReportSection } from '../../explain/report/section.js';
@@ -11,10 +18,10 @@ import { comparisonTable, conclusionOf, remarksOf } from './text.js';
 
 const STEPS_SEC = [0.25, 0.5, 1, 2, 5, 10, 30, 60, 300] as const;
 const MAX_STEPS = 50;
-/** A table of more events is not read. */
+/** The maximum number of events in the timeline table. */
 const MAX_EVENTS = 40;
 
-/** The length of the intervals in a chart of a run that lasts so long. */
+/** The shortest round step, in µs, that divides a run of this length into at most `MAX_STEPS` steps; at most one hour. */
 export function stepFor(endUs: number): number {
   return 1e6 * (STEPS_SEC.find((step) => endUs / 1e6 / step <= MAX_STEPS) ?? 3600);
 }
@@ -24,15 +31,16 @@ export function verifyReport(plan: Feasible, comparison: TrialComparison, stepUs
   const { name } = plan.scenario;
   const { answer, reason } = conclusionOf(comparison);
   const { head, rows } = comparisonTable(comparison);
+  // The report embeds the scenario, so that a reader can open the simulated run from a link.
   const content = new RunList();
   const run = content.add(plan.text, []);
   const isControlPlaneStart = comparison.counted[0]!.trial.milestones !== undefined;
-  const overTime = (title: string, yLabel: string, of: (moment: Moment) => number | undefined): FigureSpec => ({
+  const overTime = (title: string, yLabel: string, pickValue: (moment: Moment) => number | undefined): FigureSpec => ({
     title,
     xLabel: 'time',
     xUnit: 's',
     yLabel,
-    series: seriesOf(comparison, stepUs, of),
+    series: seriesOf(comparison, stepUs, pickValue),
   });
   const perSec = (count: number): number => (count * 1e6) / stepUs;
   const summary: ReportSection = {
@@ -62,34 +70,35 @@ export function verifyReport(plan: Feasible, comparison: TrialComparison, stepUs
     reason: 'The first trial that counts, and the first simulated run.',
     figure: isControlPlaneStart
       ? undefined
-      : overTime('Median latency of successful requests', 'latency (ms)', (of) => of.medianMs),
+      : overTime('Median latency of successful requests', 'latency (ms)', (step) => step.medianMs),
     table: eventTable(comparison),
     notes: [],
   };
   return { title: `${name}: ${answer}`, sections: [summary, timelines], content };
 }
 
+/** Two series with one value per step: the median and the range of the simulated runs, and the points of the trials. */
 function seriesOf(
   { simulated, counted }: TrialComparison,
   stepUs: number,
-  of: (moment: Moment) => number | undefined,
+  pickValue: (moment: Moment) => number | undefined,
 ): readonly FigureSeries[] {
   const middleSec = (step: number): number => ((step + 0.5) * stepUs) / 1e6;
   const steps = Math.max(...simulated.map(({ moments }) => moments.length));
   const simulatedPoints = Array.from({ length: steps }, (_, step) => step).flatMap((step) => {
-    const values = simulated.flatMap(({ moments }) => (moments[step] && of(moments[step])) ?? []);
+    const values = simulated.flatMap(({ moments }) => (moments[step] && pickValue(moments[step])) ?? []);
     if (values.length === 0) return [];
     const { median, least, most } = rangeOf(values);
     return [[middleSec(step), median, least, most] as const];
   });
   const measuredPoints = counted.flatMap(({ trial }) =>
     momentsOf(trial, stepUs).flatMap((moment, step) => {
-      const value = of(moment);
+      const value = pickValue(moment);
       return value === undefined ? [] : [[middleSec(step), value] as const];
     }),
   );
   return [
-    // A line would bridge an outage, in which there is no latency.
+    // If some steps have no value, as in an outage, show dots, since a line would hide the gap.
     { name: 'simulated', points: simulatedPoints, hasDots: simulatedPoints.length < steps },
     { name: 'measured', points: measuredPoints.sort(([a], [b]) => a - b), measured: true },
   ];

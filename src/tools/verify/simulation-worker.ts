@@ -1,3 +1,8 @@
+/*
+ * The worker for the simulated side of `etcdsim verify`, which compares a scenario with real etcd. Each job simulates one
+ * *replication* (a run with its own random numbers), and returns the metrics that are also measured on the real servers.
+ */
+
 import { jobHandler } from '../../run/jobs/job.js';
 import { type SimulationJob, simulate } from '../../run/jobs/simulate.js';
 import type { RunResult } from '../../run/result.js';

@@ -1,3 +1,11 @@
+/*
+ * The words and the table of `etcdsim verify`, which compares *trials* (runs on real servers) with simulated runs.
+ *
+ * A *row* compares one metric. Its status is `miss` if the measured value is outside the accepted interval, and `inconclusive` if
+ * the machine was overloaded. `ciLow` and `ciHigh` are the ends of the simulated range. `counted` are the trials that the rows
+ * use.
+ */
+
 import { boundText, significant } from '../../report/numbers.js';
 import { answerLines, type Colors, renderTable, terminalLines } from '../../report/table.js';
 import type { MetricOutcome } from '../../run/verify/agreement.js';
@@ -7,7 +15,7 @@ import { counted, countText, percentText } from '../../words/number.js';
 import { allowanceFor, type TrialComparison, type VerifyRow } from './comparison.js';
 import type { Feasible } from './plan.js';
 
-/** What `verify` prints: the metrics of the trials (runs on real servers) beside the simulated ones, and the conclusion. */
+/** What `verify` prints: the measured metrics beside the simulated ones, and the conclusion. */
 export function verifyText(
   comparison: TrialComparison,
   { warning, notes }: Pick<Feasible, 'warning' | 'notes'>,
@@ -25,7 +33,7 @@ export function verifyText(
   ].join('\n\n')}\n`;
 }
 
-/** Keeps a number and its unit on one line. */
+/** Wraps sentences for the terminal. A temporary `_` keeps a number and its unit on one line. */
 function paragraph(texts: readonly string[]): string {
   return terminalLines(sentences(...texts).replace(/(?<=\d) (?=%|m?s\b)/g, '_')).replace(/(?<=\d)_(?=%|m?s\b)/g, ' ');
 }
@@ -43,7 +51,7 @@ export function comparisonTable({ rows, counted: trials }: TrialComparison) {
     head: ['metric', measured, 'simulated', 'accepted', ''],
     rows: rows.map((row) => [
       row.name,
-      boundText(row) + amount(row.measured, row),
+      boundText(row) + valueText(row.measured, row),
       simulatedText(row),
       acceptedText(row),
       row.status === 'inconclusive' ? row.status : OUTCOMES[row.outcome],
@@ -51,25 +59,25 @@ export function comparisonTable({ rows, counted: trials }: TrialComparison) {
   };
 }
 
-function digits(value: number, { unit, trials }: VerifyRow): string {
+function numberText(value: number, { unit, trials }: VerifyRow): string {
   if (unit === 'ms') return significant(value, 3);
   if (unit === 's') return value.toFixed(value < 10 ? 2 : 1);
   return trials.length > 1 && value < 10 ? String(Number(value.toFixed(1))) : countText(Math.round(value));
 }
 
-function amount(value: number, row: VerifyRow): string {
+function valueText(value: number, row: VerifyRow): string {
   if (Number.isNaN(value)) return 'none';
-  return row.unit === 'count' ? digits(value, row) : `${digits(value, row)} ${row.unit}`;
+  return row.unit === 'count' ? numberText(value, row) : `${numberText(value, row)} ${row.unit}`;
 }
 
 function intervalText(low: number, high: number, row: VerifyRow): string {
-  if (Number.isNaN(low) || digits(low, row) === digits(high, row)) return amount(high, row);
-  return `${digits(low, row)} to ${amount(high, row)}`;
+  if (Number.isNaN(low) || numberText(low, row) === numberText(high, row)) return valueText(high, row);
+  return `${numberText(low, row)} to ${valueText(high, row)}`;
 }
 
-/** The median; or both outcomes, if the runs have two: `14.0 to 15.0 s or 18.0 to 20.0 s`. */
+/** The simulated value; or two ranges, if the runs fall into two groups: `14.0 to 15.0 s or 18.0 to 20.0 s`. */
 function simulatedText(row: VerifyRow): string {
-  if (row.groups?.length !== 2) return amount(row.simulated, row);
+  if (row.groups?.length !== 2) return valueText(row.simulated, row);
   return row.groups.map(({ min, max }) => intervalText(min, max, row)).join(' or ');
 }
 
@@ -79,7 +87,7 @@ function acceptedText(row: VerifyRow): string {
   return isWhole ? intervalText(Math.ceil(low), Math.floor(high), row) : intervalText(low, high, row);
 }
 
-/** The rule, the allowances, the histories, the assertions, and what went wrong in single trials. */
+/** The sentences below the table: how the limits were found and corrected, ignored trials, linearizability, and assertions. */
 export function remarksOf(comparison: TrialComparison): readonly string[] {
   const { trials, counted: used, rows, simulated, falseAlarmRatio, assertions } = comparison;
   const { overheadsMs = {}, stallMs } = allowanceFor(trials);
@@ -112,14 +120,15 @@ export function remarksOf(comparison: TrialComparison): readonly string[] {
   ];
 }
 
-/** This many disagreements are spelled out. */
-const MAX_NAMED = 3;
+/** The conclusion gives the values of at most this many metrics that disagree. */
+const MAX_DETAILED_MISSES = 3;
 
 interface VerifyHeadline {
   readonly answer: string;
   readonly reason: string;
 }
 
+/** The conclusion, which leads with the most serious finding. */
 export function conclusionOf({ rows, trials, assertions }: TrialComparison): VerifyHeadline {
   if (trials.some(({ history }) => history === 'not-linearizable')) {
     const reason = 'That is a bug in this build of etcd, or in etcdsim. Keep the trial with --out, and report it.';
@@ -152,7 +161,7 @@ function disagreement(rows: readonly VerifyRow[]): VerifyHeadline {
   // The error in multiples of the tolerance. It is NaN for a metric that only one side has, which then comes first.
   const distance = ({ error, tolerance }: VerifyRow): number => Math.min(Math.abs(error / tolerance) || 1e9, 1e9);
   const misses = rows.filter(({ status }) => status === 'miss').sort((a, b) => distance(b) - distance(a));
-  const worst = misses.slice(0, MAX_NAMED).map((row) => {
+  const worst = misses.slice(0, MAX_DETAILED_MISSES).map((row) => {
     const { name, trials, ciLow, ciHigh } = row;
     const measured = trials.length === 0 ? 'none' : intervalText(Math.min(...trials), Math.max(...trials), row);
     return `${name}: measured ${measured}, simulated ${intervalText(ciLow, ciHigh, row)}.`;

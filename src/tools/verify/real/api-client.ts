@@ -8,7 +8,7 @@ export interface ApiRequest {
 }
 
 export interface ApiResponse {
-  /** HTTP's; 0 if there was no response. */
+  /** The HTTP status code; 0 if there was no response. */
   readonly status: number;
   readonly text: string;
 }

@@ -1,3 +1,10 @@
+/*
+ * Sends a scenario's user traffic to real kube-apiservers, and records each call, so that it can be compared with the simulation.
+ *
+ * The *probe* is a synthetic user that updates, lists and gets objects at fixed rates. The *operator* updates custom resources. A
+ * *machine* is a control plane node with one API server, given by its index.
+ */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { OptionValues } from '../../../engine/index.js';
 import type { OPTIONS } from '../../../model/workload/kubernetes/options.js';
@@ -13,7 +20,7 @@ const PODS = '/api/v1/pods';
 const METADATA_BYTES = 300;
 const CREATES_AT_ONCE = 20;
 
-/** ConfigMaps that are written one after another. They stand for custom resources too. */
+/** A set of ConfigMaps that are updated round robin. ConfigMaps stand in for custom resources too. */
 interface Objects {
   readonly prefix: string;
   readonly count: number;
@@ -24,9 +31,9 @@ interface Objects {
 interface Calls {
   readonly verb: 'update' | 'list' | 'get';
   readonly perSec: number | undefined;
-  /** When the first is sent, µs. */
+  /** The time from the start to the first call. */
   readonly offsetUs?: number;
-  /** Of what each writes to etcd. */
+  /** The size of the object that each call writes to etcd. */
   readonly bytes?: number;
   readonly request: (number: number) => ApiRequest;
 }
@@ -136,6 +143,7 @@ export class ApiLoad {
   }
 }
 
+/** The body of write number `number` to a set of objects. Its data is unique, so that no update is a no-op. */
 function configMap({ prefix, count, sizeBytes }: Objects, number: number) {
   const data = { value: String(number).padEnd(sizeBytes - METADATA_BYTES) };
   return { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: `${prefix}-${number % count}` }, data };

@@ -1,3 +1,10 @@
+/*
+ * Runs the simulator's gRPC channel and balancers against real etcd members, on the real clock.
+ *
+ * A *program* is one client process of a scenario, such as an API server. It has one *channel* per etcd client, and its balancer
+ * (the *policy*) picks a member for each call. An *endpoint* is a member's name.
+ */
+
 import type { Client } from '@grpc/grpc-js';
 import { optionValues, type Streams } from '../../../engine/index.js';
 import { CLIENT_ERRORS, type Outcome, type Request } from '../../../model/api/index.js';
@@ -18,11 +25,12 @@ import { RealSubconnection } from './subconnection.js';
 
 interface ProgramParts {
   readonly name: string;
-  /** The address of each member that it knows. */
+  /** The `host:port` of each endpoint. */
   readonly endpoints: ReadonlyMap<string, string>;
   /** The members' names by their ids. */
   readonly names: ReadonlyMap<string, string>;
   readonly config: ClientConfig;
+  /** The source of seeded random numbers. */
   readonly streams: Streams;
 }
 
@@ -32,8 +40,9 @@ const CLOCK = {
   },
 };
 
-/** A program that uses real members. Its balancer is the simulator's own code, on the real clock. It never retries. */
+/** A program whose channels connect to real members. It never retries a request. */
 export class RealProgram {
+  /** Tracks whether the channels have connected, and the balancer's first status polls have returned. */
   readonly setUp = new SetUpWatch();
   private readonly parts: ProgramParts;
   private readonly policy: PickerPolicy;
@@ -59,7 +68,7 @@ export class RealProgram {
     return this.parts.names;
   }
 
-  /** A connection beside those of the channels. */
+  /** A connection to one member for streaming calls, which bypasses the channels and the balancer. */
   connectionTo(endpoint: string): Client {
     const { connections, parts } = this;
     if (!connections.has(endpoint)) connections.set(endpoint, openConnection(parts.endpoints.get(endpoint)!));
@@ -106,6 +115,7 @@ export class RealProgram {
     return subconnection;
   };
 
+  /** The clock, timers, random numbers and status calls that a policy uses. `owner` names its streams of random numbers. */
   private envOf(owner: string): PolicyEnv {
     const { name, endpoints, config, streams } = this.parts;
     return {

@@ -1,3 +1,8 @@
+/*
+ * Real time for runs on real servers: the clock, polling, an event loop of the simulator that follows the wall clock, and timers
+ * that are precise enough to delay packets.
+ */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Handler, Simulator, type Timer } from '../../../engine/index.js';
 
@@ -17,7 +22,8 @@ export class TrialFailed extends Error {
 }
 
 /**
- * Polls until something is so; an error counts as a no, except for a `TrialFailed`.
+ * Polls until `condition` is true, and throws `TrialFailed` on a timeout. An error of `condition` counts as false, except for a
+ * `TrialFailed`, which is passed on.
  *
  * @param what for the error: `the members to elect a leader`
  */
@@ -55,7 +61,7 @@ export class WallClockSimulator extends Simulator {
     return super.startTimer(delayUs, handler, payload);
   }
 
-  /** Runs what is due, then `action`, and what follows from it at once. Everything from outside has to come in here. */
+  /** Runs the events that are due, then `action`, then the events that it schedules for now. All I/O callbacks must enter here. */
   resume(action: () => void): void {
     if (this.isOver) return;
     this.run(Math.max(this.nowUs, nowUs() - this.originUs));
@@ -75,19 +81,24 @@ export class WallClockSimulator extends Simulator {
       this.leadUs = Math.min(Math.max(this.leadUs + (nowUs() - dueUs) / 20, 0), NODE_TIMER_ERROR_US);
       this.resume(() => this.run(Math.max(this.nowUs, timeUs)));
     };
-    // No trial lasts as long as Node's longest timer.
+    // Cap the delay at the maximum of `setTimeout`, which no run reaches.
     setTimeout(wake, Math.min(Math.max(dueUs - this.leadUs - nowUs(), 0) / 1000, 2 ** 31 - 1));
   }
 }
 
-/** Node's timers are exact to this, µs. */
+/** How late Node's timers can fire. */
 const NODE_TIMER_ERROR_US = 1200;
-/** The longest time for which the thread does not look for new packets, µs. */
+/** The longest synchronous sleep, during which the thread cannot receive packets. */
 const MAX_BLOCKING_US = 120;
 /** How much longer than asked the kernel lets a thread sleep, µs. */
 const SLACK_US = 55;
 
-/** Timers that are exact to about 0.1 ms. A request passes five delays, so Node's own would add several ms to it. */
+/**
+ * Timers that are exact to about 0.1 ms. A request through a follower is delayed five times, so Node's timers would add several
+ * ms.
+ *
+ * A Node timer covers most of a wait. For the last 2 ms or so, short synchronous sleeps alternate with turns of the event loop.
+ */
 export class ExactTimers {
   /** How many have fired, and how late they were in total. */
   private lateness = { count: 0, totalUs: 0 };
@@ -99,9 +110,9 @@ export class ExactTimers {
 
   /** Timers with the same time fire in the order in which they were set. */
   at(dueUs: number, run: () => void): void {
-    const place = this.pending.findLastIndex((each) => each.dueUs <= dueUs) + 1;
-    this.pending.splice(place, 0, { dueUs, run });
-    if (place === 0 && !this.isPolling) this.arm();
+    const index = this.pending.findLastIndex((each) => each.dueUs <= dueUs) + 1;
+    this.pending.splice(index, 0, { dueUs, run });
+    if (index === 0 && !this.isPolling) this.arm();
   }
 
   /** How late timers have fired since the last call, on average. */

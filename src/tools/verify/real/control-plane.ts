@@ -1,3 +1,10 @@
+/*
+ * Starts and kills the processes of a real Kubernetes control plane on this host, for a *trial* (a run on real servers).
+ *
+ * A *machine* stands for one control plane node of the scenario, and is given by its index. *leader-proxy* is this project's
+ * optional proxy between an API server and etcd, which picks the member for each request.
+ */
+
 import type { ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -33,7 +40,7 @@ interface ControlPlaneParts {
   readonly onEvent?: (event: ProcessEvent) => void;
 }
 
-/** There is no kubelet, so this takes the place of its back-off, ms. */
+/** The delay before a process that has exited is started again. It stands in for the kubelet's back-off. */
 const RESTART_MS = 1000;
 /** A start with long delays to etcd takes minutes. */
 const START_POLLING = { patienceMs: 900_000, everyMs: 100 } as const;
@@ -50,6 +57,7 @@ export class ControlPlane {
   private readonly running: readonly Map<ProcessEvent['program'], ChildProcess>[];
   /** The running leader-proxy of each machine. It outlives a restart of its API server. */
   private readonly proxies = new Map<number, ChildProcess>();
+  /** The last line that an API server has logged, for error messages. */
   private lastLine = '';
 
   private constructor(parts: ControlPlaneParts, ports: readonly number[]) {
@@ -166,7 +174,7 @@ export class ControlPlane {
     await signalAndWait(child, 'SIGKILL');
   }
 
-  /** Kills the processes of a machine. @returns starts them again */
+  /** Kills the processes of a machine. @returns a function that starts them again */
   switchOff(machine: number): () => void {
     const killed = [...this.running[machine]!];
     this.running[machine]!.clear();
@@ -186,7 +194,7 @@ export class ControlPlane {
       return [
         `--etcd-servers=${proxy === undefined ? etcdServers[machine]!.join() : `unix://${socketOf(machine)}`}`,
         ...['--bind-address=127.0.0.1', `--secure-port=${this.ports[machine]}`],
-        // It is only written into the endpoints, which refuse 127.0.0.1. This range is reserved for examples.
+        // The advertised address is only written into Endpoints, which refuse 127.0.0.1. Its range is reserved for documentation.
         ...[`--advertise-address=192.0.2.${machine + 1}`, '--service-cluster-ip-range=10.0.0.0/24'],
         ...[`--tls-cert-file=${ca}`, `--tls-private-key-file=${key}`, `--client-ca-file=${ca}`],
         ...[`--token-auth-file=${this.file('tokens.csv')}`, '--authorization-mode=Node,RBAC'],
@@ -199,7 +207,7 @@ export class ControlPlane {
     return [
       ...[...common, '--use-service-account-credentials', `--service-account-private-key-file=${key}`],
       ...[`--root-ca-file=${ca}`, `--cluster-signing-cert-file=${ca}`, `--cluster-signing-key-file=${key}`],
-      // It would create a folder below /usr.
+      // By default, the controller manager would create this folder below /usr.
       `--flex-volume-plugin-dir=${this.file('volume-plugins')}`,
     ];
   }

@@ -1,3 +1,8 @@
+/*
+ * Starts real etcd processes for a scenario, and kills, pauses and restarts them for its faults. Raft roles are read from their
+ * logs. The `network` gives each member its addresses, and applies the scenario's delays.
+ */
+
 import type { ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { basename, join } from 'node:path';
@@ -30,17 +35,17 @@ export class RealMember {
   readonly name: string;
   /** The flags of its next process. */
   raft: RaftSettings;
-  /** The last one that its present process has logged. */
+  /** The last role that its current process has logged. */
   role: RoleChange | undefined = undefined;
   /** In decimal; '' until the cluster has started. */
   id = '';
   private readonly cluster: RealCluster;
   private child: ChildProcess | undefined = undefined;
   private lastLine = '';
-  private isMeantToEnd = false;
-  /** How many overlapping faults keep it down, and how many paused. */
-  /** The functions that end those crashes and stops that last until the fault `restart`. */
+  private isExitExpected = false;
+  /** The functions that end crashes and stops without a duration. The fault `restart` calls them. */
   readonly endedByRestart: (() => void | Promise<void>)[] = [];
+  /** How many overlapping faults keep the member down, and how many keep it paused. */
   private readonly faults = { down: 0, paused: 0 };
 
   constructor(cluster: RealCluster, name: string, raft: RaftSettings) {
@@ -61,26 +66,26 @@ export class RealMember {
     return join(this.cluster.parts.processes.folder, `${this.cluster.token}-${this.name}`);
   }
 
-  /** Where the harness reaches it, without delays and faults. */
+  /** The client URL for administration, which bypasses the scenario's delays and network faults. */
   get url(): string {
     return `http://${this.cluster.parts.network.placeOf(this.name).directAddress}`;
   }
 
   /** A message with its last log line, if it has exited unexpectedly. */
   get failure(): string | undefined {
-    return this.isUp || this.isMeantToEnd ? undefined : `${this.name} has exited: ${this.lastLine}`;
+    return this.isUp || this.isExitExpected ? undefined : `${this.name} has exited: ${this.lastLine}`;
   }
 
   /**
-   * Does nothing while it runs, or while a fault keeps it down.
+   * Starts the process, unless it is running or a fault keeps it down.
    *
-   * @param ownFlags take precedence over the cluster's, as a member needs that joins later
+   * @param ownFlags override the cluster's flags, for example for a member that joins later
    */
   start(ownFlags: Readonly<Record<string, string>> = {}): void {
     if (this.isUp || this.faults.down > 0) return;
     const { cluster, name } = this;
     const { processes, network, command } = cluster.parts;
-    const place = network.placeOf(name);
+    const placement = network.placeOf(name);
     const flags = {
       name,
       'data-dir': this.dataFolder,
@@ -88,17 +93,17 @@ export class RealMember {
         .map(({ name }) => `${name}=http://${network.placeOf(name).peerAddress}`)
         .join(),
       'initial-cluster-token': cluster.token,
-      'listen-peer-urls': `http://${place.listensForPeers}`,
-      'initial-advertise-peer-urls': `http://${place.peerAddress}`,
-      'listen-client-urls': `http://${place.listensForClients}`,
+      'listen-peer-urls': `http://${placement.listensForPeers}`,
+      'initial-advertise-peer-urls': `http://${placement.peerAddress}`,
+      'listen-client-urls': `http://${placement.listensForClients}`,
       'advertise-client-urls': this.url,
       logger: 'zap',
       ...flagsOf(this.raft),
       ...ownFlags,
     };
     const args = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
-    this.isMeantToEnd = false;
-    this.child = processes.start(name, [...place.prefix, ...command(name), ...args], { onLine: this.onLogLine });
+    this.isExitExpected = false;
+    this.child = processes.start(name, [...placement.prefix, ...command(name), ...args], { onLine: this.onLogLine });
     this.child.once('exit', () => {
       this.role = undefined;
     });
@@ -107,12 +112,12 @@ export class RealMember {
 
   /** Sends a signal, and waits until the process has ended. */
   async end(signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
-    this.isMeantToEnd = true;
+    this.isExitExpected = true;
     if (signal === 'SIGKILL') this.role = undefined;
     if (this.child !== undefined) await signalAndWait(this.child, signal);
   }
 
-  /** Ends the process. @returns starts it again, as soon as it has ended and no other fault keeps it down */
+  /** Ends the process. @returns a function that starts it again, once it has ended and no other fault keeps it down */
   takeDown(signal: 'SIGKILL' | 'SIGTERM'): () => Promise<void> {
     this.faults.down++;
     const ended = this.end(signal);
@@ -123,7 +128,7 @@ export class RealMember {
     };
   }
 
-  /** @returns resumes it, unless another fault pauses it too */
+  /** Freezes the process. @returns a function that resumes it, unless another fault pauses it too */
   pause(): () => void {
     this.faults.paused++;
     this.child?.kill('SIGSTOP');
@@ -132,7 +137,7 @@ export class RealMember {
     };
   }
 
-  /** Calls it as an operator would. @throws Error if the call fails */
+  /** Makes one gRPC call to the member on a new connection, as etcdctl would. @throws Error if the call fails */
   ask(method: Parameters<typeof ask>[1]['method'], message: object = {}, timeoutUs = 5e6): Promise<Reply> {
     return ask(new URL(this.url).host, { method, message, timeoutUs });
   }
@@ -140,7 +145,7 @@ export class RealMember {
   private readonly onLogLine = (line: string): void => {
     this.lastLine = line;
     // After a graceful shutdown, the process lingers for a second without Raft.
-    if (this.isMeantToEnd && line.includes('"stopping remote peer"')) this.role = undefined;
+    if (this.isExitExpected && line.includes('"stopping remote peer"')) this.role = undefined;
     const [, role, term] = /became (leader|follower|pre-candidate|candidate) at term (\d+)/.exec(line) ?? [];
     if (role === undefined || !this.isUp) return;
     this.role = { atUs: nowUs(), member: this.name, role: role as RoleChange['role'], term: Number(term) };
@@ -167,7 +172,7 @@ function flagsOf(raft: RaftSettings): Readonly<Record<string, string | number | 
   };
 }
 
-/** A follower dials its peers again every 100 ms, so by then all streams are open. */
+/** The wait until all peer streams are open. A member dials its peers again every 100 ms. */
 const SETTLE_MS = 500;
 
 /** Real members of etcd, as a scenario describes them. */
@@ -176,7 +181,7 @@ export class RealCluster {
   readonly members: readonly RealMember[];
   /** In chronological order. */
   readonly roles: RoleChange[] = [];
-  /** With it, the members refuse those of any other cluster. */
+  /** The `--initial-cluster-token`, with which these members reject the members of any other cluster. */
   readonly token = randomUUID().slice(0, 8);
 
   private constructor({ members }: ResolvedScenario['cluster'], parts: ClusterParts) {
@@ -212,7 +217,7 @@ export class RealCluster {
     await until(`the members of ${program} to follow ${wanted?.name ?? 'a leader'}`, async () => {
       const failure = this.members.find(({ failure }) => failure !== undefined)?.failure;
       if (failure !== undefined) throw new TrialFailed(failure);
-      // A member that has not listened yet may have lost its port to another program.
+      // Call no member before it has logged a role: until then, its port might belong to another program.
       if (this.leader === undefined || this.members.some(({ role }) => role === undefined)) return false;
       const statuses = await Promise.all(this.members.map((member) => member.ask('Status', {}, 1e6)));
       for (const [i, member] of this.members.entries()) member.id = statuses[i]!.header.memberId;

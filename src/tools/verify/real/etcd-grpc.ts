@@ -1,3 +1,10 @@
+/*
+ * A minimal gRPC client for real etcd, and the conversion between etcd's messages and the simulator's types.
+ *
+ * `callOf` turns a simulator `Request` into a gRPC call, and `outcomeOf` turns the `Reply` into a simulator `Outcome`. The
+ * simulator stores a value as a short text and a size; on the wire, the text is padded with spaces to that size.
+ */
+
 import { type ChannelOptions, Client, credentials, Metadata, type ServiceError, status } from '@grpc/grpc-js';
 import protobuf from 'protobufjs';
 import type {
@@ -112,7 +119,7 @@ interface ListedMember {
   readonly isLearner: boolean;
 }
 
-/** A response, with the fields of its method. Numbers of 64 bits are decimal texts. */
+/** The fields of all responses in one type; a response has only those of its method. 64-bit numbers are decimal strings. */
 export interface Reply {
   readonly header: Readonly<Record<'clusterId' | 'memberId' | 'revision' | 'raftTerm', string>>;
   readonly kvs: readonly StoredKey[];
@@ -149,7 +156,7 @@ export interface Reply {
   readonly errors: readonly string[];
 }
 
-/** A connection to one member. It does not retry, and uses no proxy. @param address `host:port`, without names */
+/** A connection to one member. It does not retry, and uses no proxy. @param address an IPv4 address and a port */
 export function openConnection(address: string, options: ChannelOptions = {}): Client {
   return new Client(`ipv4:${address}`, credentials.createInsecure(), {
     'grpc.enable_retries': 0,
@@ -182,14 +189,14 @@ function codecOf(method: Method) {
   ] as const;
 }
 
-/** @param requiresLeader whether a member without a leader ends it */
+/** Opens a bidirectional stream. @param requiresLeader whether a member that has no leader closes the stream */
 export function openStream(connection: Client, method: 'Watch' | 'LeaseKeepAlive', requiresLeader: boolean) {
   const metadata = new Metadata();
   if (requiresLeader) metadata.set('hasleader', 'true');
   return connection.makeBidiStreamRequest(...codecOf(method), metadata);
 }
 
-/** Sends one unary call. @returns cancels it */
+/** Sends one unary call. @returns a function that cancels it */
 export function send(connection: Client, call: Call, done: (reply: Reply | ErrorResponse) => void): () => void {
   const { method, message, timeoutUs } = call;
   const sent = connection.makeUnaryRequest(
@@ -291,7 +298,7 @@ export function outcomeOf(request: Request, reply: Reply, names: ReadonlyMap<str
     case 'put':
       return reply.previous ? { kind: 'put', header, previous: keyValueOf(reply.previous) } : { kind: 'put', header };
     case 'delete-range': {
-      // The Go driver does not pass on the deleted keys.
+      // Replies also come from the Go client in driver/, which does not pass on the deleted keys.
       const { kvs = [] } = reply;
       return { kind: 'delete-range', header, deleted: Number(reply.deleted), previous: kvs.map(keyValueOf) };
     }

@@ -1,3 +1,10 @@
+/*
+ * Injects a scenario's faults into real etcd processes during a *trial* (a run on real servers): with signals, with etcd's
+ * maintenance API, or by changing the emulated network. Each fault has the name and the options of its simulated counterpart.
+ *
+ * A *cut* blocks traffic from one host to another. `programHosts` are the hosts of the API servers or other clients.
+ */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type OptionDeclarations, type OptionValues, optionValues } from '../../../engine/index.js';
 import { compact } from '../../../model/faults/compact.js';
@@ -24,7 +31,7 @@ import type { Topology } from './links.js';
 import type { RealWorkload } from './workload.js';
 
 /** What real faults act on. */
-interface Scene {
+interface FaultEnv {
   readonly cluster: RealCluster;
   readonly topology: Topology;
   readonly workload: RealWorkload;
@@ -32,25 +39,25 @@ interface Scene {
   readonly note: (text: string) => void;
 }
 
-type Ending = () => void | Promise<void>;
+type EndFault = () => void | Promise<void>;
 /** @returns a function that ends the fault; for a one-off operation such as a restart, the promise of its completion */
 type Injection<Options> = (
-  scene: Scene & { readonly targets: readonly string[] },
+  env: FaultEnv & { readonly targets: readonly string[] },
   target: RealMember,
   options: Options,
-) => Ending | Promise<void>;
+) => EndFault | Promise<void>;
 
 /** Pairs the name of a simulated fault with its real implementation, which gets the same parsed options. */
 function realFault<Declared extends OptionDeclarations>(
   fault: Fault<Declared>,
   inject: Injection<OptionValues<Declared>>,
 ) {
-  const withOptions: Injection<FaultConfig['options']> = (scene, target, written) =>
-    inject(scene, target, optionValues((fault.options ?? {}) as Declared, written));
+  const withOptions: Injection<FaultConfig['options']> = (env, target, written) =>
+    inject(env, target, optionValues((fault.options ?? {}) as Declared, written));
   return [fault.name, withOptions] as const;
 }
 
-/** An operator waits for as long as it takes. */
+/** A restart has no timeout: like an operator, it waits until the member is back. */
 const WAIT_FOREVER = { patienceMs: Number.POSITIVE_INFINITY, everyMs: 50 } as const;
 const OPERATION_TIMEOUT_US = 600e6;
 
@@ -59,22 +66,23 @@ export const REAL_FAULTS: ReadonlyMap<string, Injection<FaultConfig['options']>>
   realFault(crash, (_, target) => target.takeDown('SIGKILL')),
   realFault(stop, (_, target) => target.takeDown('SIGTERM')),
   realFault(pause, (_, target) => target.pause()),
-  realFault(powerOff, (scene, target, { zone }) => {
-    const { cluster, topology, workload } = scene;
+  realFault(powerOff, (env, target, { zone }) => {
+    const { cluster, topology, workload } = env;
+    // Find what loses power: the target's host with any API server on it, or its whole zone.
     const colocatedApiservers = topology.programHosts.flatMap((host, i) => (host === target.name ? [i] : []));
     const site = zone ? topology.zones[target.name]! : { members: [target.name], apiservers: colocatedApiservers };
     const members = cluster.members.filter(({ name }) => site.members.includes(name));
     const apiservers = workload.switchOff === undefined ? [] : site.apiservers;
     const hosts = topology.network.hosts.map(({ name }) => name);
     const poweredOffHosts = new Set([...site.members, ...apiservers.map((i) => topology.programHosts[i]!)]);
-    // Cut first, so that nobody hears the kernel close the connections.
+    // Cut the links before the kill, or peers would see the kernel close the connections, which a power failure does not do.
     const cutsOf = (host: string) =>
       cutsAround(
         host,
         hosts.filter((other) => other !== host),
         { from: 'all', direction: 'both' },
       );
-    const reconnect = cut(scene, [...poweredOffHosts].flatMap(cutsOf));
+    const reconnect = cut(env, [...poweredOffHosts].flatMap(cutsOf));
     const starts = members.map((member) => member.takeDown('SIGKILL'));
     const switchOn = combined(apiservers.map((i) => workload.switchOff!(i)));
     return async () => {
@@ -84,20 +92,20 @@ export const REAL_FAULTS: ReadonlyMap<string, Injection<FaultConfig['options']>>
       switchOn();
     };
   }),
-  realFault(partition, (scene, _, options) => {
-    const { members, network, zones, programHosts } = scene.topology;
+  realFault(partition, (env, _, options) => {
+    const { members, network, zones, programHosts } = env.topology;
     const clientHosts = network.hosts.slice(members.length).map(({ name }) => name);
     const hostsInZone = (name: string) => [
       ...zones[name]!.members,
       ...zones[name]!.apiservers.map((i) => programHosts[i]!),
     ];
-    const side = options.zone ? [...new Set(scene.targets.flatMap(hostsInZone))] : scene.targets;
-    return cut(scene, partitionCuts(side, { memberHosts: members, clientHosts }, options));
+    const side = options.zone ? [...new Set(env.targets.flatMap(hostsInZone))] : env.targets;
+    return cut(env, partitionCuts(side, { memberHosts: members, clientHosts }, options));
   }),
-  realFault(cutLink, (scene, target, { peer, direction }) => {
-    const { members } = scene.topology;
+  realFault(cutLink, (env, target, { peer, direction }) => {
+    const { members } = env.topology;
     const next = members[(members.indexOf(target.name) + 1) % members.length]!;
-    return cut(scene, cutsAround(target.name, [peer ?? next], { from: 'peers', direction }));
+    return cut(env, cutsAround(target.name, [peer ?? next], { from: 'peers', direction }));
   }),
   realFault(packetLoss, ({ cluster }, { name }, { ratio }) =>
     cluster.parts.network.change({ kind: 'egress', host: name, changes: { lossRatio: ratio } }),
@@ -105,16 +113,17 @@ export const REAL_FAULTS: ReadonlyMap<string, Injection<FaultConfig['options']>>
   realFault(egressDelay, ({ cluster }, { name }, changes) =>
     cluster.parts.network.change({ kind: 'egress', host: name, changes }),
   ),
-  realFault(restartMember, async (scene, target, flags) => {
-    const restarted = restart(scene, target, flags);
+  realFault(restartMember, async (env, target, flags) => {
+    const restarted = restart(env, target, flags);
+    // A restart also ends earlier crashes and stops that have no duration.
     await Promise.all([restarted, ...target.endedByRestart.splice(0).map((end) => end())]);
   }),
-  realFault(rollingRestart, async (scene, target, { pauseUs, ...flags }) => {
-    const { members } = scene.cluster;
+  realFault(rollingRestart, async (env, target, { pauseUs, ...flags }) => {
+    const { members } = env.cluster;
     const first = members.indexOf(target);
     for (const member of [...members.slice(first), ...members.slice(0, first)]) {
       if (member !== target) await sleep(pauseUs / 1000);
-      await restart(scene, member, flags);
+      await restart(env, member, flags);
     }
   }),
   realFault(moveLeader, async ({ cluster }, target) => {
@@ -130,7 +139,8 @@ export const REAL_FAULTS: ReadonlyMap<string, Injection<FaultConfig['options']>>
   }),
 ]);
 
-function cut({ cluster }: Scene, cuts: readonly Cut[]): () => void {
+/** Blocks the links. @returns a function that restores them */
+function cut({ cluster }: FaultEnv, cuts: readonly Cut[]): () => void {
   return combined(cuts.map((link) => cluster.parts.network.change({ kind: 'block', ...link })));
 }
 
@@ -141,7 +151,11 @@ function combined(endings: readonly (() => void)[]): () => void {
 }
 
 /** Sends SIGTERM, starts the member again, and waits until it has what was committed by then. */
-async function restart({ cluster, note }: Scene, member: RealMember, { version: _, ...flags }: Flags): Promise<void> {
+async function restart(
+  { cluster, note }: FaultEnv,
+  member: RealMember,
+  { version: _, ...flags }: Flags,
+): Promise<void> {
   member.raft = {
     ...member.raft,
     ...Object.fromEntries(Object.entries(flags).filter(([, value]) => value !== undefined)),
@@ -160,15 +174,19 @@ export interface RealAttempt {
   error?: string;
 }
 
-/** Injects one fault of a scenario on time, until the process ends. @param onInjected is called at each injection */
+/**
+ * Injects one fault of a scenario at its time, and ends it after `forUs`. With `everyUs`, this repeats until the process exits.
+ *
+ * @param onInjected is called at each injection
+ */
 export async function inject(
-  scene: Scene,
+  env: FaultEnv,
   fault: FaultConfig,
   startUs: number,
   onInjected: (attempt: RealAttempt) => void,
 ): Promise<void> {
   const { action, target, otherTargets = [], atUs, everyUs, forUs, options } = fault;
-  const { cluster, note } = scene;
+  const { cluster, note } = env;
   const injectOnce = async (dueUs: number): Promise<void> => {
     const found = resolveTargets([target, ...otherTargets], cluster.members, (members, each) =>
       resolveTarget({ members, leader: cluster.leader }, each),
@@ -179,7 +197,7 @@ export async function inject(
     const attempt: RealAttempt = {};
     onInjected(attempt);
     note(`${action}: ${targets.join(', ')}`);
-    const effect = REAL_FAULTS.get(action)!({ ...scene, targets }, member, options);
+    const effect = REAL_FAULTS.get(action)!({ ...env, targets }, member, options);
     if (typeof effect !== 'function') {
       await effect.catch(({ message }: Error) => {
         attempt.error = message;
@@ -189,6 +207,7 @@ export async function inject(
       await sleepUntil(dueUs + forUs);
       await effect();
     } else {
+      // A fault without a duration lasts until the end of the trial, or for some faults until the member is restarted.
       if (faults.find(({ name }) => name === action)!.endedBy === 'restart') member.endedByRestart.push(effect);
       return;
     }

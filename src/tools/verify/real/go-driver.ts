@@ -1,3 +1,12 @@
+/*
+ * Lets a workload call real etcd through Go's clientv3. The *driver* is a child process, built from driver/, that holds the
+ * clients.
+ *
+ * The protocol is JSON lines. Each *order* on stdin has an id, which the *events* on stdout repeat: `{"kind":"call","id":7,...}`
+ * gets `{"kind":"answered","id":7,"reply":...}`. A client is known by the id of its `dial` order. Workloads run on the
+ * simulator's event loop, so their handlers are called through `simulator.resume`.
+ */
+
 import type { ChildProcess } from 'node:child_process';
 import {
   CLIENT_ERRORS,
@@ -11,10 +20,7 @@ import { TrialFailed, type WallClockSimulator } from './clock.js';
 import type { RealCluster } from './etcd-cluster.js';
 import { eventOf, outcomeOf, type Reply } from './etcd-grpc.js';
 
-/**
- * The version of the protocol: JSON lines, with commands (orders) on stdin and events on stdout. driver/main.go has the same
- * number.
- */
+/** The version of the protocol. driver/main.go has the same number. */
 export const DRIVER_PROTOCOL = 1;
 
 type DriverEvent =
@@ -24,12 +30,13 @@ type DriverEvent =
 
 /** A client of real members. */
 export interface RealClient extends Pick<EtcdClient, 'watch' | 'keepAlive'> {
+  /** Resolves when the client is connected. */
   readonly dialled: Promise<unknown>;
   /** @param timeoutUs 0: none */
   call(request: Request, timeoutUs: number): Promise<Outcome>;
 }
 
-/** The process of `driver/`, which holds clients of Go's clientv3. Balancing, retries, keep-alives and resumed watches are all theirs. */
+/** The driver's process. Balancing, retries, keep-alives and resuming watches are all left to clientv3. */
 export class GoDriver {
   private readonly process: ChildProcess;
   private readonly cluster: RealCluster;
@@ -105,7 +112,11 @@ export class GoDriver {
     };
   }
 
+  /**
+   * Keeps a lease alive. The driver reports each renewal as `sent` and then `answered`, and reports `lost` if clientv3 gives up.
+   */
   private keepAlive(client: number, ...[leaseId, handlers]: Parameters<EtcdClient['keepAlive']>) {
+    // Records the outcome of the renewal in flight. `handlers.renewing` returns this function.
     let endRenewal: ((outcome: Outcome) => void) | undefined;
     let isOver = false;
     const onEvent = (event: DriverEvent): void => {

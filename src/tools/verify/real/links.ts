@@ -1,3 +1,11 @@
+/*
+ * The emulated network of a *trial* (a run on real servers): its interface, and the model that delays and drops its packets.
+ *
+ * `RealNetwork` has two implementations: network namespaces with a user-space *packet switch* (namespaces.ts), and TCP *relays*
+ * on loopback (relays.ts). The *harness* is the process that runs the trial. A *program* is a client of etcd, such as an API
+ * server.
+ */
+
 import { Simulator } from '../../../engine/index.js';
 import type { Cut } from '../../../model/faults/cut-link.js';
 import { Network } from '../../../model/network/index.js';
@@ -7,7 +15,7 @@ import type { ResolvedScenario } from '../../../scenario/index.js';
 import { apiserverHosts, type Site, zoneAround } from '../../../scenario/placement.js';
 import type { CommandLine } from './processes.js';
 
-/** The hosts of a trial (a run on real servers), and the network between them. */
+/** The hosts of a trial, and the network between them. */
 export interface Topology {
   readonly network: ResolvedScenario['network'];
   readonly members: readonly string[];
@@ -39,7 +47,7 @@ export interface Route {
 
 /** Where a member runs. Addresses are `host:port`. */
 export interface MemberPlacement {
-  /** Put before a command, it runs that in the member's network namespace; empty on loopback. */
+  /** A command prefix that runs a program in the member's network namespace; empty on loopback. */
   readonly prefix: CommandLine;
   readonly listensForClients: string;
   readonly listensForPeers: string;
@@ -47,7 +55,7 @@ export interface MemberPlacement {
   readonly peerAddress: string;
   /** Where the harness reaches it, without delays and faults. */
   readonly directAddress: string;
-  /** The same, and past the packet switch too. */
+  /** Like `directAddress`, but it also bypasses the packet switch, so that the switch's overhead can be measured. */
   readonly bypassAddress: string;
 }
 
@@ -56,18 +64,21 @@ export interface RealNetwork {
   placeOf(member: string): MemberPlacement;
   /** Where a program, numbered from 0, reaches a member. */
   clientAddress(member: string, program: number): string;
-  /** @returns ends the change */
+  /** Applies a change. @returns a function that undoes it */
   change(change: LinkChange): () => void;
-  /** Gives a member a machine that has just booted, and so knows no connection. */
+  /** Drops the TCP state of a member's host, as a reboot does. */
   reboot(member: string): Promise<void>;
-  /** The ids of the members, as etcd prints them, once they are known. */
+  /** Tells the network each member's hexadecimal id, by name, so that it can recognise the sender of peer traffic. */
   learnIds(ids: ReadonlyMap<string, string>): void;
   /** How much later than due packets were forwarded since the last call, on average, µs. */
   lateness(): Promise<number>;
   close(): void;
 }
 
-/** A hop through the switch or a relay takes about as long as the default of `network.base-latency`, µs. */
+/**
+ * The real latency of a hop through the switch or a relay, which is subtracted from each delay. It is about the default of
+ * `network.base-latency`.
+ */
 const OWN_LATENCY_US = 100;
 
 /** Decides when each packet arrives. These are the simulator's queueing disciplines, which stand in for `tc netem`. */
@@ -81,7 +92,7 @@ export class Links {
     for (const host of network.hosts) this.network.addHost(host);
   }
 
-  /** @returns no time if the packet is lost, and two if it is duplicated */
+  /** The arrival times of a packet: none if it is lost, and two if it is duplicated. */
   arrivalsUs(
     { from, to, traffic }: Route,
     packet: { readonly atUs: number; readonly bytes: number },
@@ -93,7 +104,7 @@ export class Links {
     return times.flatMap((timeUs) => (timeUs === LOST ? [] : Math.max(packet.atUs, timeUs - OWN_LATENCY_US)));
   }
 
-  /** @returns ends the change */
+  /** Applies a change. @returns a function that undoes it */
   change(change: LinkChange): () => void {
     if (change.kind === 'block') return this.network.block(change.from, change.to, change.traffic);
     return this.network.disturbEgress(change.host, change.changes);

@@ -1,3 +1,11 @@
+/*
+ * Runs one of the simulator's workloads against real etcd, and records every request in a *history*.
+ *
+ * The workload's code is unchanged: it gets a simulator that follows the wall clock, and clients that call real members. Real
+ * callbacks enter that simulator through `resume`. The clients use grpc-js, or clientv3 in a Go child process (the *driver*). A
+ * *program* is one client process of the scenario, such as an API server. The *prefill* is the database's initial content.
+ */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RecordedOperation } from '../../../checking/history/index.js';
 import type { Outcome, Request } from '../../../model/api/index.js';
@@ -26,7 +34,7 @@ import { endpointsOf } from './workload.js';
 type Operation = { -readonly [Key in keyof RecordedOperation]: RecordedOperation[Key] };
 type Balancer = ClientConfig['balancer'];
 
-/** Runs the simulator's own code for a workload on the real clock, with clients of real members. It draws the same operations. */
+/** With the same seed, the workload draws the same operations as in the simulation. */
 export class RealLoad implements RealWorkload {
   private readonly scenario: ResolvedScenario;
   private readonly cluster: RealCluster;
@@ -36,16 +44,17 @@ export class RealLoad implements RealWorkload {
   /** All requests, including those of `prepare`, timed by the machine's clock. */
   private readonly history: Operation[] = [];
   private readonly driver: GoDriver | undefined;
-  private readonly endings: (() => void)[] = [];
+  private readonly endCallbacks: (() => void)[] = [];
+  /** The metrics that the workload reports itself. */
   private readonly reported: Record<string, Reported[string]> = {};
   /** Starts the workload; set by `prepare`. */
   private begin: () => void = () => {};
   private done: () => void = () => {};
   private startUs = 0;
-  private leases = 0;
+  private lastLeaseId = 0;
 
   /**
-   * @param seed that of the replication whose operations and arrivals it takes
+   * @param seed the seed of the simulated run whose operations and arrival times are repeated
    * @param driver the path of the Go driver; without one, the clients are Node's
    */
   constructor(
@@ -97,9 +106,10 @@ export class RealLoad implements RealWorkload {
   }
 
   /**
-   * Waits until the clients have their connections and their first polls have returned, as the simulator does.
+   * Waits until the clients are connected and their balancers' first status polls have returned, as the simulator does.
    *
-   * clientv3 does not show its connections. So a stand-in, which began later, connects and polls over the same paths.
+   * clientv3 does not expose its connections. So with the driver, this waits for stand-in clients that start later and use the
+   * same network paths.
    */
   private async clientsSetUp(): Promise<void> {
     const standIns = Array.from({ length: this.driver ? this.scenario.cluster.apiservers : 0 }, (_, i) =>
@@ -128,7 +138,7 @@ export class RealLoad implements RealWorkload {
 
   end(): WorkloadRecord {
     const { startUs } = this;
-    for (const end of this.endings) this.simulator.resume(end);
+    for (const end of this.endCallbacks) this.simulator.resume(end);
     this.simulator.close();
     const history = this.history.map(({ invokedUs, returnedUs, ...operation }) => ({
       ...operation,
@@ -143,6 +153,7 @@ export class RealLoad implements RealWorkload {
     };
   }
 
+  /** The environment that the workload's code sees, with real clients in place of simulated ones. */
   private env(): WorkloadEnv {
     const { scenario, simulator } = this;
     const programs = Array.from({ length: scenario.cluster.apiservers }, (_, i) => {
@@ -151,15 +162,19 @@ export class RealLoad implements RealWorkload {
         endpoints: [...addresses.keys()],
         newClient: (name, balancer = scenario.client.balancer, { isObserver = false } = {}) => {
           const owner = `apiserver${i + 1}`;
+          // An observer, which only measures, always uses grpc-js. clientv3 is pinned to a member by giving it only that address.
           if (this.driver !== undefined && !isObserver) {
-            const sole = addresses.get(String(balancer.options['to']));
-            return this.recorded(
+            const pinnedAddress = addresses.get(String(balancer.options['to']));
+            return this.recordingClient(
               `${owner}/${name}`,
-              this.driver.newClient(sole ? [sole] : [...addresses.values()], { ...scenario.client, balancer }),
+              this.driver.newClient(pinnedAddress ? [pinnedAddress] : [...addresses.values()], {
+                ...scenario.client,
+                balancer,
+              }),
             );
           }
           const program = this.program(owner, addresses, balancer);
-          return this.recorded(
+          return this.recordingClient(
             `${owner}/${name}`,
             nodeClient({ program, channel: program.dial(name), simulator, isObserver }),
           );
@@ -176,7 +191,7 @@ export class RealLoad implements RealWorkload {
         this.reported[metric] = { value, ...about };
       },
       whenClientsSetUp: (next) => void this.clientsSetUp().then(() => simulator.resume(next)),
-      atEnd: (end) => this.endings.push(end),
+      atEnd: (end) => this.endCallbacks.push(end),
     };
     const openRequests = { sent: () => 0, ended: ignore };
     // The workloads that `verify` accepts use no more than this.
@@ -192,7 +207,7 @@ export class RealLoad implements RealWorkload {
   }
 
   /** A client as workloads use it, whose requests go into the history. */
-  private recorded(name: string, real: RealClient): EtcdClient {
+  private recordingClient(name: string, real: RealClient): EtcdClient {
     const { simulator } = this;
     const client: Pick<EtcdClient, 'timeoutUs' | 'dial' | 'request' | 'watch' | 'keepAlive'> = {
       timeoutUs: this.scenario.client.requestTimeoutUs,
@@ -212,15 +227,15 @@ export class RealLoad implements RealWorkload {
   }
 
   private send(client: string, asked: Request, transmit: (request: Request) => Promise<Outcome>): Promise<Outcome> {
-    // The ids that etcd chooses are too large for JavaScript's numbers.
-    const request = asked.kind === 'lease-grant' ? { leaseId: ++this.leases, ...asked } : storable(asked);
+    // Choose lease ids here, since those that etcd chooses are too large for JavaScript's numbers.
+    const request = asked.kind === 'lease-grant' ? { leaseId: ++this.lastLeaseId, ...asked } : storable(asked);
     return new Promise((done) => {
       const ended = this.record(client, request, done);
       void transmit(request).then(ended);
     });
   }
 
-  /** Adds a request to the history. @returns adds its outcome, and then calls `done` */
+  /** Adds a request to the history. @returns a function that records the outcome, and then calls `done` */
   private record(client: string, request: Request, done: (outcome: Outcome) => void): (outcome: Outcome) => void {
     const operation: Operation = { client, request, invokedUs: nowUs() };
     this.history.push(operation);

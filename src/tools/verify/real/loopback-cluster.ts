@@ -5,7 +5,8 @@ import type { CommandLine, Processes } from './processes.js';
 import { Relays } from './relays.js';
 
 /**
- * Starts real members on 127.0.0.1, for tests and scripts. Their relays run in this process until `cluster.parts.network.close()`.
+ * Starts real etcd members on 127.0.0.1, for tests and scripts. TCP relays in front of their ports apply the network's delays.
+ * The relays run in this process until `cluster.parts.network.close()`.
  *
  * @param sections `cluster` and `network`, as in a scenario
  * @param command how a member is started

@@ -6,26 +6,30 @@ import { nowUs } from './clock.js';
 
 /** How loaded this machine was during a trial, which is a run on real servers. */
 export interface Conditions {
-  /** The longest time for which the harness did not get to run, ms. */
+  /** The longest time for which this process's event loop did not get to run. */
   readonly stallMs: number;
   /** The longest fdatasync of a small file beside the members' data, ms. */
   readonly diskStallMs: number;
   /** The share of the time in which all cores were busy. */
   readonly saturatedRatio: number;
-  /** How busy the one thread was on which all clients run. */
+  /** The utilisation of this process's event loop, which runs the workload. */
   readonly clientBusyRatio: number;
-  /** How much later than due packets were forwarded, on average, ms. */
+  /** How much later than due the emulated network forwarded packets, on average. */
   readonly packetLatenessMs: number;
 }
 
 const TICK_MS = 10;
 const POLL_INTERVAL_MS = 500;
-/** With cores as busy as this, processes wait for them. */
+/** Above this utilisation, the cores count as saturated. */
 const BUSY_RATIO = 0.9;
 
-/** Notices stalls and saturation, which would look like errors of the model. @returns ends the watch */
+/**
+ * Watches this machine for stalls and saturation, which would make real etcd seem to disagree with the simulation.
+ *
+ * @returns a function that stops watching and returns the results
+ */
 export function watchMachine(folder: string): () => Omit<Conditions, 'packetLatenessMs'> {
-  const found = { stallMs: 0, diskStallMs: 0, looks: 0, saturated: 0 };
+  const found = { stallMs: 0, diskStallMs: 0, samples: 0, saturated: 0 };
   const loopAtStart = performance.eventLoopUtilization();
   let isOver = false;
   let tickedUs = nowUs();
@@ -35,7 +39,7 @@ export function watchMachine(folder: string): () => Omit<Conditions, 'packetLate
   };
   let busyRatio = watchCores();
   const sampleCores = (): void => {
-    found.looks++;
+    found.samples++;
     if (busyRatio() > BUSY_RATIO) found.saturated++;
     busyRatio = watchCores();
   };
@@ -50,19 +54,19 @@ export function watchMachine(folder: string): () => Omit<Conditions, 'packetLate
     }
     await file.close();
   };
-  // The members fail too if the disk does, and say why.
+  // Ignore errors: if the disk fails, the etcd members fail too and report the cause.
   watchDisk().catch(() => {});
   return () => {
     isOver = true;
     tick();
     timers.forEach(clearInterval);
-    const { stallMs, diskStallMs, looks, saturated } = found;
+    const { stallMs, diskStallMs, samples, saturated } = found;
     const clientBusyRatio = performance.eventLoopUtilization(loopAtStart).utilization;
-    return { stallMs, diskStallMs, saturatedRatio: saturated / Math.max(1, looks), clientBusyRatio };
+    return { stallMs, diskStallMs, saturatedRatio: saturated / Math.max(1, samples), clientBusyRatio };
   };
 }
 
-/** Begins to look at the cores. @returns the share of their time that has been used since */
+/** Returns a function that gives the utilisation of all cores since this call, 0..1. */
 export function watchCores(): () => number {
   const before = cpuTimes();
   return () => {

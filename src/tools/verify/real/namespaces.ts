@@ -1,3 +1,12 @@
+/*
+ * The network of a *trial* (a run on real servers), built from Linux network namespaces without root privileges.
+ *
+ * Each etcd member has a namespace, and the *harness* (this process, with all clients) has another. A VXLAN tunnel leads from
+ * each of them to the *packet switch*, a process that delays and drops packets; the veth pair `under` carries the tunnels. Each
+ * host has an address in several subnets: one for peers, one per client *program*, and a *direct* one without delays
+ * (packets.ts).
+ */
+
 import type { ChildProcess } from 'node:child_process';
 import { readlinkSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -17,25 +26,22 @@ export const UNSHARE: CommandLine = [
 export const PROBE = `link add one type veth peer name other\nlink add tunnel type vxlan id 1 dstport ${VXLAN_PORT}\n`;
 
 /**
- * The one that the simulator has; a namespace would inherit the host's. It is set on the routes of the trial's own tunnels, so no sysctl
- * is written.
+ * The TCP congestion control that the simulator models. A namespace would otherwise inherit the host's. It is set on the routes
+ * of the trial's own tunnels, so no sysctl is written.
  */
 export const CONGESTION_CONTROL = 'reno';
 
 const CLIENT_PORT = 2379;
 const PEER_PORT = 2380;
 
-/**
- * A network namespace for each member, with a VXLAN tunnel to the packet switch (packet-switch.ts), which delays and drops
- * packets. Only for a process that `UNSHARE` has started.
- */
+/** Works only in a process that `UNSHARE` has started. */
 export class Namespaces implements RealNetwork {
   private readonly processes: Processes;
   private readonly topology: Topology;
   private readonly switch: ChildProcess;
   /** For each member, an idle process that keeps its namespace alive. */
   private readonly holders = new Map<string, ChildProcess>();
-  private changes = 0;
+  private lastChangeId = 0;
 
   private constructor(processes: Processes, topology: Topology) {
     this.processes = processes;
@@ -54,7 +60,7 @@ export class Namespaces implements RealNetwork {
       'link set under up',
     ]);
     await network.ip(network.switch, [`address add ${UNDERLAY.switch}/24 dev under`, 'link set under up']);
-    await network.ip(undefined, [tunnel(HARNESS), ...network.interfaceOf(HARNESS)]);
+    await network.ip(undefined, [tunnel(HARNESS), ...network.tunnelSetupCommands(HARNESS)]);
     await Promise.all(topology.members.map((member) => network.boot(member)));
     return network;
   }
@@ -76,7 +82,7 @@ export class Namespaces implements RealNetwork {
   }
 
   change(change: LinkChange): () => void {
-    const id = ++this.changes;
+    const id = ++this.lastChangeId;
     this.tell({ kind: 'begin', id, change });
     return () => this.tell({ kind: 'end', id });
   }
@@ -97,6 +103,7 @@ export class Namespaces implements RealNetwork {
 
   close(): void {}
 
+  /** Creates a member's namespace, with its tunnel and its bypass link. */
   private async boot(member: string): Promise<void> {
     const holder = this.processes.start('setup', ['unshare', '--net', 'cat']);
     const namespaceOf = (pid: unknown): string => readlinkSync(`/proc/${pid}/ns/net`);
@@ -109,11 +116,15 @@ export class Namespaces implements RealNetwork {
       `link add bypass${host} type veth peer name bypass netns ${holder.pid}`,
       ...bypass(`bypass${host}`, bypassOf(host).harness),
     ]);
-    await this.ip(holder, ['link set lo up', ...this.interfaceOf(host), ...bypass('bypass', bypassOf(host).member)]);
+    await this.ip(holder, [
+      'link set lo up',
+      ...this.tunnelSetupCommands(host),
+      ...bypass('bypass', bypassOf(host).member),
+    ]);
     this.holders.set(member, holder);
   }
 
-  private interfaceOf(host: number): readonly string[] {
+  private tunnelSetupCommands(host: number): readonly string[] {
     const subnets = [PEER_SUBNET, DIRECT_SUBNET, ...this.topology.programHosts.map((_, i) => i + 1)];
     return [
       ...subnets.map((subnet) => `address add ${addressOf(subnet, host)}/24 dev tunnel${host} noprefixroute`),
@@ -129,7 +140,7 @@ export class Namespaces implements RealNetwork {
     return this.topology.members.indexOf(member) + 1;
   }
 
-  /** @param inside default: the namespace of this process */
+  /** Runs `ip` commands. @param inside a process whose namespace they apply to; undefined for that of this process */
   private async ip(inside: ChildProcess | undefined, commands: readonly string[]): Promise<void> {
     await this.processes.run([...(inside ? enter(inside) : []), 'ip', '-batch', '-'], `${commands.join('\n')}\n`);
   }
@@ -159,7 +170,7 @@ function bypass(device: string, address: string): readonly string[] {
   return [`address add ${address}/24 dev ${device}`, `link set ${device} up`];
 }
 
-/** Without segmentation offload, so that each packet is delayed or lost by itself. */
+/** The command that creates a host's tunnel. Segmentation offload is off, so that each packet is delayed or lost by itself. */
 function tunnel(host: number): string {
   const device = `tunnel${host} address ${MAC} mtu 1500 gso_max_segs 1`;
   return `link add ${device} type vxlan id ${host} remote ${UNDERLAY.switch} dstport ${VXLAN_PORT} nolearning`;

@@ -1,3 +1,10 @@
+/*
+ * An etcd client with which the simulator's workloads call real members: grpc-js, with the simulator's own channel and balancer.
+ *
+ * Unary calls go through the channel. Watches and keep-alives use direct connections of the *program* (the client process) to the
+ * member that the balancer picks. Workloads run on the simulator's event loop, so callbacks go through `simulator.resume`.
+ */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectivityState } from '@grpc/grpc-js';
 import { CLIENT_ERRORS, type LeaseResponse } from '../../../model/api/index.js';
@@ -9,11 +16,11 @@ import type { WallClockSimulator } from './clock.js';
 import { eventOf, openStream, outcomeOf, type Reply } from './etcd-grpc.js';
 import type { RealClient } from './go-driver.js';
 
-interface Owner {
+interface ClientParts {
   readonly program: RealProgram;
   readonly channel: Channel;
   readonly simulator: WallClockSimulator;
-  /** Whether it leaves a member that shuts down, so that its watches do not delay that. */
+  /** Whether the client closes its watches on a member that begins to shut down, so that they do not delay the shutdown. */
   readonly isObserver: boolean;
 }
 
@@ -21,20 +28,19 @@ type Watch = EtcdClient['watch'];
 
 const RETRY_MS = 100;
 
-/** A client that consists of grpc-js and the simulator's own balancer. */
-export function nodeClient(owner: Owner): RealClient {
-  const { channel } = owner;
-  const leases = leaseStream(owner);
+export function nodeClient(parts: ClientParts): RealClient {
+  const { channel } = parts;
+  const leases = leaseStream(parts);
   return {
     dialled: new Promise<void>((up) => channel.whenReady(up)),
     call: (request, timeoutUs) => call(channel, request, timeoutUs),
-    watch: (options, handlers) => openWatch(owner, options, handlers),
+    watch: (options, handlers) => openWatch(parts, options, handlers),
     keepAlive: (leaseId, handlers) => leases.add(leaseId, handlers),
   };
 }
 
-/** The member that the balancer picks, if it responds. */
-async function pick(channel: Channel): Promise<string> {
+/** Finds out which member the balancer picks, by sending status calls until one succeeds. */
+async function pickMember(channel: Channel): Promise<string> {
   for (; ; await sleep(RETRY_MS)) {
     const picked = await call(channel, { kind: 'status' }, 1e6);
     if (picked.kind !== 'error') return picked.header.member;
@@ -42,12 +48,12 @@ async function pick(channel: Channel): Promise<string> {
 }
 
 /** The simulator's own code for keep-alives, on a real stream. */
-function leaseStream({ program, channel, simulator }: Owner): LeaseStream<Renewal> {
+function leaseStream({ program, channel, simulator }: ClientParts): LeaseStream<Renewal> {
   return new LeaseStream({
     simulator,
     newCall: (request, ended) => ({ request, ended }),
     async open({ message, ended }, opened) {
-      const stream = openStream(program.connectionTo(await pick(channel)), 'LeaseKeepAlive', true);
+      const stream = openStream(program.connectionTo(await pickMember(channel)), 'LeaseKeepAlive', true);
       stream.on('data', (reply: Reply) => {
         const response = outcomeOf({ kind: 'lease-keep-alive', leaseId: 0 }, reply, program.names);
         simulator.resume(() => message(response as LeaseResponse));
@@ -61,7 +67,7 @@ function leaseStream({ program, channel, simulator }: Owner): LeaseStream<Renewa
 
 /** Watches on a stream of its own, at the member that the balancer picks. If the stream breaks, it resumes after the last event. */
 function openWatch(
-  { program, channel, simulator, isObserver }: Owner,
+  { program, channel, simulator, isObserver }: ClientParts,
   options: Parameters<Watch>[0],
   handlers: Parameters<Watch>[1],
 ): ReturnType<Watch> {
@@ -72,7 +78,7 @@ function openWatch(
     isOver = true;
     stream?.cancel();
   };
-  const follow = (member: string): Promise<unknown> => {
+  const watchUntilClosed = (member: string): Promise<unknown> => {
     const opened = openStream(program.connectionTo(member), 'Watch', options.requiresLeader ?? false);
     opened.write({ create: { ...options, startRevision } });
     opened.on('data', (reply: Reply) => {
@@ -97,8 +103,8 @@ function openWatch(
   };
   const keepOpen = async (): Promise<void> => {
     for (; !isOver; await sleep(RETRY_MS)) {
-      const member = await pick(channel);
-      if (!isOver) await follow(member);
+      const member = await pickMember(channel);
+      if (!isOver) await watchUntilClosed(member);
     }
   };
   void keepOpen();

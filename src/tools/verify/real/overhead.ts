@@ -1,3 +1,13 @@
+/*
+ * Measures the latency that the *harness* adds to requests to real etcd, so that a comparison with the simulation can allow for
+ * it. The harness is the Node client and the user-space *packet switch* that emulates the network. For one request:
+ *
+ *     overhead = clientMs + hops * hopMs + bytes * (clientMsPerByte + copies * hopMsPerByte)
+ *
+ * A *hop* is one message through the switch that the request waits for, and a *copy* is one pass of its payload through the
+ * switch.
+ */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '@grpc/grpc-js';
 import { groupBy } from '../../../engine/index.js';
@@ -9,21 +19,20 @@ import type { RealCluster } from './etcd-cluster.js';
 import { openConnection, send } from './etcd-grpc.js';
 import type { RealRequest } from './workload.js';
 
-/** What the harness (the client and the packet switch in front of real etcd) adds to the latency of requests, ms. */
 export interface Overhead {
-  /** To a small call that a member answers at once. */
+  /** The overhead of a small call that a member answers at once. */
   readonly overheadMs: number;
-  /** To the median request of each operation, with all its messages and bytes. */
+  /** The median overhead by operation, such as `put`, with all its messages and bytes. */
   readonly overheadsMs: Readonly<Record<string, number>>;
 }
 
 /** Enough for V8 to compile the code of the client and the switch, which would otherwise slow down the first requests. */
 const WARM_UP_CALLS = 150;
 const LARGE = { bytes: 32_000, calls: 15, pauseMs: 5 } as const;
-/** The time between two small calls during the trial. */
+/** The time between two small calls while the workload runs. */
 const SMALL_CALL_INTERVAL_MS = 100;
 
-/** One way to the members, and how long calls took on it, ms. */
+/** Connections to all members, either through the switch or around it, and the latencies of small and large calls on them, ms. */
 interface Route {
   readonly connections: readonly Client[];
   readonly small: number[];
@@ -65,7 +74,7 @@ export class OverheadMeter {
     return meter;
   }
 
-  /** @param startUs when the requests' time begins */
+  /** @param startUs the clock time from which the requests' times count */
   overheadOf(requests: readonly RealRequest[], startUs: number): Overhead {
     const [bypass, switched] = this.routes;
     const medianExcess = (of: readonly number[], than: readonly number[]): number =>
@@ -100,7 +109,7 @@ export class OverheadMeter {
     };
   }
 
-  /** Even turns bypass the switch. @returns how long the call took, ms, unless it failed */
+  /** Makes one status call. Even turns bypass the switch. @returns a list with its latency in ms, which is empty if it failed */
   private call(turn: number, bytes: number): Promise<readonly number[]> {
     const { connections } = this.routes[turn % 2]!;
     const connection = connections[Math.floor(turn / 2) % connections.length]!;

@@ -1,21 +1,25 @@
+/*
+ * The process through which all packets pass between the network namespaces of real etcd members and of the *harness*, which runs
+ * the clients. It delays and drops packets as the scenario says. Many kernels have no netem, and a user may not be allowed to
+ * load it; this needs only VXLAN, which brings each packet here in a UDP datagram.
+ *
+ * A packet's subnet says which client host it belongs to. Packets in the *direct* subnet are never delayed (packets.ts).
+ */
+
 import { createSocket } from 'node:dgram';
 import { ExactTimers, nowUs } from './clock.js';
 import { type LinkChange, Links, type Topology } from './links.js';
 import { DIRECT_SUBNET, HARNESS, redirect, UNDERLAY, VXLAN_PORT } from './packets.js';
 
-/*
- * A process through which all packets between the namespaces pass. It delays and drops them as the scenario says. Many kernels have no
- * netem, and a user may not load it; this needs only VXLAN, which brings each packet here in a UDP datagram.
- */
-
+/** A message from the parent process. `begin` and `end` apply and undo a network fault. */
 export type SwitchCommand =
   | { readonly kind: 'start'; readonly topology: Topology }
   | { readonly kind: 'begin'; readonly id: number; readonly change: LinkChange }
   | { readonly kind: 'end'; readonly id: number }
-  /** Is answered with the mean lateness, µs. */
+  /** Asks how much later than due packets were forwarded since the last such command, on average, in µs. */
   | { readonly kind: 'lateness' };
 
-/** Linux may grant less. */
+/** The size of the socket's receive buffer. Linux may grant less. */
 const BUFFER_BYTES = 8 * 2 ** 20;
 
 const timers = new ExactTimers();

@@ -1,6 +1,9 @@
 /*
- * The addresses in the namespaces, and the packets that the switch gets. 10.77.S.H is host H in subnet S. Members are the hosts 1 to 15.
- * Host 254 is the harness, in which all clients run: the subnet says which client host it stands for.
+ * The address plan of the network namespaces in which real etcd members run, and the parsing of their VXLAN packets for the
+ * *switch*: the process that delays and drops them.
+ *
+ * 10.77.S.H is host H in subnet S. Members are the hosts 1 to 15. Host 254 is the *harness*, in which all client programs run:
+ * the subnet says which client host it stands for. For example, the first client reaches the second member at 10.77.1.2.
  */
 
 export const VXLAN_PORT = 4789;
@@ -44,6 +47,7 @@ export function redirect(frame: Buffer): Packet | undefined {
     return undefined;
   const tcpOffset = IP_OFFSET + 4 * (frame[IP_OFFSET]! & 15);
   const to = frame[IP_OFFSET + 19]!;
+  // Bytes 4-6 of the VXLAN header hold the id.
   frame.writeUIntBE(to, 4, 3);
   // Change the source MAC address, since an interface drops frames that seem to come from itself.
   frame[ETHERNET_OFFSET + 11] = 2;

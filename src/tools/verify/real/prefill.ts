@@ -1,19 +1,26 @@
+/*
+ * Writes a scenario's initial database (its *prefill*) into a real etcd cluster, before a *trial* (a run on real servers).
+ *
+ * A prefill has a size, a number of live `keys` in *groups* with one prefix and value size each, a number of outdated versions
+ * (`history`), and a share of free pages.
+ */
+
 import { type Outcome, prefixRangeEnd, type Request } from '../../../model/api/index.js';
 import type { AddedKeys } from '../../../model/etcd/database/initial-state.js';
 import { groupsOf, type Prefill } from '../../../model/etcd/database/prefill.js';
 import { keyAt, PREFILLED } from '../../../model/etcd/storage/population.js';
 import { TrialFailed } from './clock.js';
 
-/** The most that is written before each trial. Every member stores it in the temporary folder. */
+/** The largest prefill that a trial accepts. Every member stores it in the temporary folder. */
 export const MAX_PREFILL = { sizeBytes: 256 * 2 ** 20, versions: 200_000 } as const;
 
 /** etcd refuses transactions with more operations. */
 const PUTS_PER_TXN = 128;
 /** The share of --max-request-bytes that the keys and values of a transaction fill. */
 const REQUEST_SHARE = 0.6;
-/** A value that fills its pages. */
+/** The size of the values that are written only to leave free pages. Such a value fills its pages almost completely. */
 const FILLER_BYTES = 65_000;
-/** No workload uses these keys. */
+/** The prefix of temporary keys, which no workload uses. */
 const SCRATCH = '~prefill/';
 
 /** How to write into the real cluster. */
@@ -22,7 +29,7 @@ export interface Writer {
   readonly maxRequestBytes: number;
 }
 
-/** @returns the revision of the response. @throws TrialFailed if there is none */
+/** Sends a request, and returns the revision of its response. @throws TrialFailed if the request fails */
 export async function sendOrFail({ send }: Writer, request: Request): Promise<number> {
   const outcome = await send(request);
   if (outcome.kind === 'error') throw new TrialFailed(`the database cannot be prefilled: ${outcome.text}`);
@@ -46,7 +53,8 @@ export async function writeKeys(writer: Writer, group: AddedKeys): Promise<void>
 /**
  * Writes a database as the simulator has it: the same keys, as many outdated versions, and about as many free pages.
  *
- * Free pages come from values that are deleted and compacted. Outdated versions are keys that are deleted after that, and reuse some.
+ * Free pages come from filler values that are deleted and compacted. Outdated versions come from keys that are written and
+ * deleted after the compaction, and that reuse some of those pages.
  */
 export async function prefill(writer: Writer, database: Prefill): Promise<void> {
   const { sizeBytes, freeRatio, keys, history } = database;
@@ -56,6 +64,7 @@ export async function prefill(writer: Writer, database: Prefill): Promise<void> 
   };
   const groups = groupsOf(database);
   for (const group of groups) await writeKeys(writer, group);
+  // The share of the file that holds no live keys: the free pages, plus the outdated versions' share of the rest.
   const unusedRatio = freeRatio + ((1 - freeRatio) * history) / (keys + history);
   const revision = await writeAndDelete(Math.round((sizeBytes * unusedRatio) / FILLER_BYTES), FILLER_BYTES);
   await sendOrFail(writer, { kind: 'compact', revision });

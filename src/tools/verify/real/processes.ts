@@ -1,3 +1,7 @@
+/*
+ * Starts, logs and kills the child processes of a *trial*: a run of a scenario on real etcd and Kubernetes servers.
+ */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { accessSync, appendFileSync, constants, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
@@ -27,8 +31,8 @@ export function isExecutable(path: string): boolean {
 }
 
 /**
- * The environment of a server. etcd takes every flag from a variable too, and Kubernetes finds a cluster through some, so the user's
- * own could lead to a server that was not started here.
+ * A minimal environment for a server. etcd reads every flag from a variable too, and Kubernetes finds a cluster through
+ * variables, so the user's environment could connect a process to a server that was not started here.
  */
 export function cleanEnvironment(folder: string): NodeJS.ProcessEnv {
   const { ETCD_UNSUPPORTED_ARCH } = process.env;
@@ -58,8 +62,8 @@ export class Processes {
   isStopped = false;
 
   /**
-   * @param folder an empty one, which `stop` deletes
-   * @param options.prefix starts each process, such as `setpriv --pdeathsig KILL`
+   * @param folder an empty folder, which `stop` deletes
+   * @param options.prefix is put before each command, such as `setpriv --pdeathsig KILL`
    */
   constructor(folder: string, options: { readonly spawn?: typeof spawn; readonly prefix?: CommandLine } = {}) {
     this.folder = folder;
@@ -67,7 +71,7 @@ export class Processes {
     this.prefix = options.prefix ?? [];
   }
 
-  /** @param name of its log. A later process of the same name appends to it. */
+  /** Starts a process. @param name the name of its log file, to which a later process of the same name appends */
   start(name: string, command: CommandLine, { onLine, onOutput, hasChannel = false }: StartOptions = {}): ChildProcess {
     if (this.isStopped) throw new TrialFailed(`${name} was to start after the end`);
     const [program = '', ...args] = [...this.prefix, ...command];

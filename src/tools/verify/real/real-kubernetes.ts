@@ -1,3 +1,11 @@
+/*
+ * Runs a scenario's Kubernetes workload on a real control plane, for comparison with the simulation.
+ *
+ * `kubernetes` starts the control plane in `prepare`, and then measures users' API calls. `kube-apiserver-init` measures the
+ * start or restart itself, as the times of *milestones* such as `readyz`. A *component* is the controller manager or the
+ * scheduler, and a *machine* is the index of a control plane node.
+ */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { optionValues } from '../../../engine/index.js';
 import type { ComponentEvent } from '../../../model/workload/events.js';
@@ -14,7 +22,7 @@ import { endpointsOf } from './workload.js';
 const TITLES = { 'kube-controller-manager': 'controller manager', 'kube-scheduler': 'scheduler' } as const;
 const LEASE_METRICS = { 'kube-controller-manager': 'kcm_lease', 'kube-scheduler': 'scheduler_lease' } as const;
 const START_POLLING = { patienceMs: 900_000, everyMs: 200 } as const;
-/** The controllers' first syncs are over by then, ms. */
+/** The wait after a start, in which the controllers finish their first syncs. */
 const SETTLE_MS = 3000;
 
 interface Programs {
@@ -23,7 +31,6 @@ interface Programs {
   readonly proxy: string | undefined;
 }
 
-/** The workloads `kubernetes` and `kube-apiserver-init`, with real processes. */
 export class RealKubernetes implements RealWorkload {
   private readonly scenario: ResolvedScenario;
   private readonly cluster: RealCluster;
@@ -68,6 +75,8 @@ export class RealKubernetes implements RealWorkload {
     this.plane = plane;
     if (this.isRestart) await this.startWithoutDelays();
     if (options === undefined) return;
+
+    // Start the components of one machine first, so that they get the leases. The other machines' components are standbys.
     const first = (options.leaseHolders ?? 1) - 1;
     await this.start(first);
     for (const machine of plane.machines) {
@@ -124,7 +133,7 @@ export class RealKubernetes implements RealWorkload {
     this.reached('total');
   }
 
-  /** The first start before a restart is not measured, and would take minutes far from etcd. */
+  /** The start that precedes a measured restart. It runs without the members' egress delays, with which it could take minutes. */
   private async startWithoutDelays(): Promise<void> {
     const { members, parts } = this.cluster;
     const changes = { delayUs: 0, jitterUs: 0 };
@@ -164,6 +173,7 @@ export class RealKubernetes implements RealWorkload {
     this.reachedUs.set(step, nowUs());
   }
 
+  /** Tracks leader election from the components' log lines. An event without a line is the exit of a process. */
   private onProcessEvent({ atUs, program, machine, line }: ProcessEvent): void {
     if (program === 'kube-apiserver') return;
     const event = { atUs, component: TITLES[program], machine };

@@ -1,3 +1,10 @@
+/*
+ * Emulates a scenario's network for real etcd members on 127.0.0.1. It works where network namespaces are unavailable.
+ *
+ * A *relay* is a TCP proxy that delays each chunk of data as `Links` says. Each member has one relay for its peers, and one per
+ * client *program* (such as an API server), so that a relay knows which host is calling.
+ */
+
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { SEGMENT_BYTES } from '../../../model/network/index.js';
@@ -5,7 +12,7 @@ import { ExactTimers, nowUs } from './clock.js';
 import { type LinkChange, Links, type MemberPlacement, type RealNetwork, type Route, type Topology } from './links.js';
 import { freePorts } from './processes.js';
 
-/** What is only approximated without namespaces, and how. */
+/** The faults that relays can only approximate, and how. */
 export const APPROXIMATED: Readonly<Record<string, string>> = {
   partition: 'data is held back, and TCP does not back off',
   'cut-link': 'data is held back, and TCP does not back off',
@@ -15,19 +22,19 @@ export const APPROXIMATED: Readonly<Record<string, string>> = {
 
 /** Linux's shortest retransmission timeout, µs. */
 const RESEND_US = 200_000;
-/** With so much on its way, a relay stops reading. */
+/** A relay stops reading from a socket while this many of its bytes are in flight. */
 const WINDOW_BYTES = 4 * 2 ** 20;
 
-/** Members on 127.0.0.1, with a TCP relay in front of each port that delays what passes. It needs no rights, and works everywhere. */
 export class Relays implements RealNetwork {
   private readonly topology: Topology;
   private readonly links: Links;
   private readonly timers = new ExactTimers();
-  private readonly places = new Map<string, MemberPlacement>();
+  private readonly placements = new Map<string, MemberPlacement>();
   /** By member, then by program. */
   private readonly clientAddresses = new Map<string, readonly string[]>();
   private readonly servers: Server[] = [];
   private readonly sockets = new Set<Socket>();
+  /** The members' names by their hexadecimal ids. */
   private names: ReadonlyMap<string, string> = new Map();
 
   private constructor(topology: Topology) {
@@ -45,15 +52,15 @@ export class Relays implements RealNetwork {
     }
     const peerAddresses = await Promise.all(
       members.map((member, i) =>
-        relays.listen(member, 'peer', (first) => [relays.senderOf(first, member), ports[2 * i + 1]!]),
+        relays.listen(member, 'peer', (firstChunk) => [relays.senderOf(firstChunk, member), ports[2 * i + 1]!]),
       ),
     );
-    // Two per member, for clients and for peers. They are chosen last, or a relay could take one; the routes above read them
-    // lazily.
+    // Each member listens on two ports, for clients and for peers. They are chosen last, or a relay could take one of them. The
+    // callbacks above read `ports` only when a connection arrives.
     ports.push(...(await freePorts(2 * members.length)));
     for (const [i, member] of members.entries()) {
       const [forClients, forPeers] = [`127.0.0.1:${ports[2 * i]}`, `127.0.0.1:${ports[2 * i + 1]}`];
-      relays.places.set(member, {
+      relays.placements.set(member, {
         prefix: [],
         listensForClients: forClients,
         listensForPeers: forPeers,
@@ -66,7 +73,7 @@ export class Relays implements RealNetwork {
   }
 
   placeOf(member: string): MemberPlacement {
-    return this.places.get(member)!;
+    return this.placements.get(member)!;
   }
 
   clientAddress(member: string, program: number): string {
@@ -79,7 +86,7 @@ export class Relays implements RealNetwork {
 
   async reboot(): Promise<void> {}
 
-  /** The peers then connect again, since the relays did not know who had opened the connections so far. */
+  /** Stores the members' ids, and closes all connections. When the peers reconnect, the relays can tell who is calling. */
   learnIds(ids: ReadonlyMap<string, string>): void {
     this.names = new Map([...ids].map(([name, id]) => [id, name]));
     for (const socket of this.sockets) socket.destroy();
@@ -94,9 +101,11 @@ export class Relays implements RealNetwork {
     for (const socket of this.sockets) socket.destroy();
   }
 
-  /** All connections come from 127.0.0.1, but Raft's requests name their sender. Others are taken to come from any peer. */
-  private senderOf(first: Buffer, receiver: string): string {
-    const id = /^X-Server-From: (\w+)/im.exec(first.toString('latin1'))?.[1];
+  /**
+   * The peer that opened a connection, from a header of its first HTTP request. Without a known id, any other member is assumed.
+   */
+  private senderOf(firstChunk: Buffer, receiver: string): string {
+    const id = /^X-Server-From: (\w+)/im.exec(firstChunk.toString('latin1'))?.[1];
     return this.names.get(id ?? '') ?? this.topology.members.find((member) => member !== receiver) ?? receiver;
   }
 
@@ -104,14 +113,14 @@ export class Relays implements RealNetwork {
   private async listen(
     member: string,
     traffic: 'request' | 'peer',
-    route: (first: Buffer) => readonly [string, number],
+    route: (firstChunk: Buffer) => readonly [string, number],
   ): Promise<string> {
     const server = createServer({ noDelay: true, allowHalfOpen: true }, (caller) => {
-      this.keep(caller).once('data', (first: Buffer) => {
-        const [host, port] = route(first);
-        const callee = this.keep(connect({ host: '127.0.0.1', port, noDelay: true, allowHalfOpen: true }));
-        this.carry(callee, caller, { from: member, to: host, traffic: traffic === 'peer' ? 'peer' : 'response' });
-        this.carry(caller, callee, { from: host, to: member, traffic })(first);
+      this.track(caller).once('data', (firstChunk: Buffer) => {
+        const [host, port] = route(firstChunk);
+        const callee = this.track(connect({ host: '127.0.0.1', port, noDelay: true, allowHalfOpen: true }));
+        this.forward(callee, caller, { from: member, to: host, traffic: traffic === 'peer' ? 'peer' : 'response' });
+        this.forward(caller, callee, { from: host, to: member, traffic })(firstChunk);
       });
     });
     this.servers.push(server.listen(0, '127.0.0.1'));
@@ -119,40 +128,44 @@ export class Relays implements RealNetwork {
     return `127.0.0.1:${(server.address() as AddressInfo).port}`;
   }
 
-  private keep(socket: Socket): Socket {
+  private track(socket: Socket): Socket {
     this.sockets.add(socket);
     return socket.on('error', () => {}).on('close', () => this.sockets.delete(socket));
   }
 
-  /** Passes data on in order, and then the end of the connection. @returns passes on data that has been read already */
-  private carry(source: Socket, sink: Socket, route: Route): (data: Buffer) => void {
+  /**
+   * Forwards one direction of a connection with delays and in order, including its close. A lost chunk is sent again later.
+   *
+   * @returns a function that forwards data that has already been read from `source`
+   */
+  private forward(source: Socket, sink: Socket, route: Route): (data: Buffer) => void {
     /** An entry without data stands for the end of the connection. */
     const queue: { readonly data: Buffer | undefined; hasArrived: boolean }[] = [];
-    let bytes = 0;
-    const transmit = (piece: (typeof queue)[number]): void => {
+    let inFlightBytes = 0;
+    const transmit = (chunk: (typeof queue)[number]): void => {
       if (sink.destroyed) return;
       const atUs = nowUs();
       const [dueUs] = this.links.arrivalsUs(route, {
         atUs,
-        bytes: Math.min(piece.data?.length ?? 0, SEGMENT_BYTES),
+        bytes: Math.min(chunk.data?.length ?? 0, SEGMENT_BYTES),
       });
       const arrive = (): void => {
-        piece.hasArrived = true;
+        chunk.hasArrived = true;
         while (queue[0]?.hasArrived) deliver(queue.shift()!.data);
       };
-      if (dueUs === undefined) this.timers.at(atUs + RESEND_US, () => transmit(piece));
+      if (dueUs === undefined) this.timers.at(atUs + RESEND_US, () => transmit(chunk));
       else this.timers.at(dueUs, arrive);
     };
     const deliver = (data: Buffer | undefined): void => {
       if (data === undefined) return void sink.destroySoon();
       sink.write(data, () => {
-        bytes -= data.length;
-        if (bytes < WINDOW_BYTES) source.resume();
+        inFlightBytes -= data.length;
+        if (inFlightBytes < WINDOW_BYTES) source.resume();
       });
     };
     const send = (data?: Buffer): void => {
-      bytes += data?.length ?? 0;
-      if (bytes >= WINDOW_BYTES) source.pause();
+      inFlightBytes += data?.length ?? 0;
+      if (inFlightBytes >= WINDOW_BYTES) source.pause();
       queue.push({ data, hasArrived: false });
       transmit(queue.at(-1)!);
     };

@@ -17,7 +17,8 @@ export function temporaryFolder(): string {
 const GRACE_MS = 5000;
 
 /**
- * Runs a trial (a scenario on real servers) in a child process, and waits until its processes and files are gone.
+ * Runs a *trial* (a scenario on real servers) in a child process, and waits until its processes and files are gone. `begins` is
+ * called when the servers are ready and the workload starts.
  *
  * @throws TrialFailed; an `AbortError` if the signal ended it
  */
@@ -30,7 +31,7 @@ export async function startTrial(
   const isIsolated = order.network === 'namespaces';
   const file = fileURLToPath(new URL('./trial-process.js', import.meta.url));
   const [program = '', ...args] = [...(isIsolated ? UNSHARE : []), process.execPath, file, folder];
-  // In a process group of its own, it outlives a signal to ours, and so can clean up.
+  // The child gets a process group of its own, so that it survives Ctrl-C and can clean up.
   const child = spawn(program, args, {
     detached: true,
     env: cleanEnvironment(folder),
@@ -60,12 +61,13 @@ export async function startTrial(
     });
   } finally {
     signal.removeEventListener('abort', abort);
+    // The disconnect tells the child to kill its servers and exit. If it does not exit in time, its process group is killed.
     if (child.connected) child.disconnect();
     const killGroup = (): void => {
       try {
         process.kill(-child.pid!, 'SIGKILL');
       } catch {
-        // Nothing is left of it.
+        // The process group is already gone.
       }
     };
     const timer = setTimeout(killGroup, GRACE_MS);

@@ -1,3 +1,8 @@
+/*
+ * A *subconnection* (gRPC's SubConn) to a real etcd member, built on grpc-js. It has the interface of the simulated one, so that
+ * the simulator's channel and balancers can run against real members.
+ */
+
 import { type Client, connectivityState } from '@grpc/grpc-js';
 import type { Outcome } from '../../../model/api/index.js';
 import type { ClientConfig } from '../../../model/client/config.js';
@@ -14,6 +19,7 @@ export interface Dialling {
   readonly config: ClientConfig;
   /** The members' names by their ids. */
   readonly names: ReadonlyMap<string, string>;
+  /** Called after each change of the subconnection's state. */
   readonly changed: () => void;
 }
 
@@ -112,7 +118,7 @@ export class RealSubconnection implements Unary {
     this.setState('TRANSIENT_FAILURE');
   }
 
-  /** Calls in flight go on. */
+  /** Closes the connection, and cancels the dial or back-off timer. Calls in flight continue. */
   private hangUp(): void {
     const { connection } = this;
     this.connection = undefined;

@@ -1,9 +1,10 @@
+/*
+ * The entry point of the child process that runs one *trial*: a scenario on real servers, with their data in the folder that is
+ * its argument. When its parent disconnects, for whatever reason, it kills the servers and deletes their data.
+ */
+
 import { type CommandLine, Processes } from './processes.js';
 import { runTrial, type Trial, type TrialOptions } from './trial.js';
-
-/*
- * The process in which a trial runs. When its parent disconnects, for whatever reason, it kills the servers and deletes their data.
- */
 
 export interface TrialStart {
   readonly order: TrialOptions;

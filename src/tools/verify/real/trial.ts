@@ -1,3 +1,7 @@
+/*
+ * Runs one *trial*: a scenario on real etcd (and Kubernetes) processes on this machine, for comparison with the simulation.
+ */
+
 import { fetchText } from '../../../cli/fetch-text.js';
 import { faultLabel } from '../../../run/measuring/not-injected.js';
 import type { ResolvedScenario } from '../../../scenario/index.js';
@@ -20,12 +24,12 @@ export type NetworkKind = 'namespaces' | 'loopback';
 /** One run of a scenario on real servers. Plain data, which is sent to another process. */
 export interface TrialOptions {
   readonly scenario: ResolvedScenario;
-  /** The simulated replication whose random operations and arrivals it has. */
+  /** The number of the simulated run whose random operations and arrival times the trial repeats. */
   readonly replication: number;
   readonly network: NetworkKind;
-  /** The path of the program. */
+  /** The path of the etcd binary. */
   readonly etcd: string;
-  /** The path of the Go driver; without one, the clients are Node's. */
+  /** The path of the Go program that sends requests through clientv3; without it, the clients use grpc-js. */
   readonly driver?: string | undefined;
   /** The path of leader-proxy, if API servers reach etcd through it. */
   readonly proxy?: string | undefined;
@@ -37,6 +41,7 @@ export interface TrialOptions {
 
 /** What happened in a trial. Times count from the start of the workload. */
 export interface Trial extends WorkloadRecord {
+  /** When members became the leader. */
   readonly electedUs: readonly number[];
   /** When faults were injected, in order. */
   readonly injectionsUs: readonly number[];
@@ -44,21 +49,24 @@ export interface Trial extends WorkloadRecord {
   readonly missedFaults?: readonly ({ readonly label: string } & RealAttempt)[];
   readonly endUs: number;
   readonly timeline: readonly { readonly timeMs: number; readonly text: string }[];
+  /** How loaded the machine was. */
   readonly conditions: Conditions;
+  /** The latency that the clients and the emulated network added to requests. */
   readonly overhead: Overhead;
-  /** Why members have exited that were not told to. */
+  /** One message per member that has exited unexpectedly. */
   readonly failures: readonly string[];
-  /** By name; empty unless asked for. */
+  /** Logs, scrapes and the members' status, by file name; empty without `keepsFiles`. */
   readonly files: Readonly<Record<string, string>>;
 }
 
 /**
- * Carries out a trial. Timers and servers go on afterwards, so the process has to end.
+ * Runs a trial. Its timers and servers keep running afterwards, so the calling process has to exit.
  *
- * @param begins is called when the workload does
+ * @param onStart is called when the workload starts
  * @throws TrialFailed
  */
-export async function runTrial(options: TrialOptions, processes: Processes, begins: () => void): Promise<Trial> {
+export async function runTrial(options: TrialOptions, processes: Processes, onStart: () => void): Promise<Trial> {
+  // Set up the network, the cluster and the workload.
   const { scenario, kubernetes, keepsFiles } = options;
   const seed = `${scenario.seed}/${options.replication}`;
   const topology = { ...topologyOf(scenario), seed };
@@ -74,13 +82,18 @@ export async function runTrial(options: TrialOptions, processes: Processes, begi
   const meter = await OverheadMeter.start(cluster);
   const scrapes = keepsFiles ? await scrapesOf(cluster, 'start') : {};
 
-  // Resets the measurement, so that it leaves out the setup.
+  // Run the workload and the faults. Reading how late packets were resets that measurement, so that it excludes the setup.
   await network.lateness();
-  begins();
+  onStart();
   const endWatch = watchMachine(processes.folder);
   const startUs = nowUs();
   const notes = [{ atUs: startUs, text: `start: ${cluster.leader?.name ?? 'nobody'} leads` }];
-  const scene = { cluster, topology, workload, note: (text: string) => void notes.push({ atUs: nowUs(), text }) };
+  const faultEnv = {
+    cluster,
+    topology,
+    workload,
+    note: (text: string) => void notes.push({ atUs: nowUs(), text }),
+  };
   const injectionsUs: number[] = [];
   const attempts = scenario.faults.map((): RealAttempt[] => []);
   const onInjected = (index: number, attempt: RealAttempt): void => {
@@ -93,9 +106,11 @@ export async function runTrial(options: TrialOptions, processes: Processes, begi
     sleepUntil(startUs + scenario.stop.afterUs),
     workload.run(startUs).then(() => scenario.stop.whenDone || never()),
     ...scenario.faults.map((fault, i) =>
-      inject(scene, fault, startUs, (attempt) => onInjected(i, attempt)).then(never),
+      inject(faultEnv, fault, startUs, (attempt) => onInjected(i, attempt)).then(never),
     ),
   ]);
+
+  // Collect the results.
   const endUs = nowUs() - startUs;
   const record = workload.end();
   const elections = cluster.roles.filter(({ role, atUs }) => role === 'leader' && atUs >= startUs);
@@ -123,7 +138,7 @@ export async function runTrial(options: TrialOptions, processes: Processes, begi
   };
 }
 
-/** A member that is down or paused has none. */
+/** Each member's /metrics, by file name. A member that is down or paused is left out. */
 async function scrapesOf({ members }: RealCluster, when: string): Promise<Record<string, string>> {
   const scrapes = await successfulAnswers(members, async ({ name, url }) => {
     const { text } = await fetchText(`${url}/metrics`, { signal: AbortSignal.timeout(1000) });
@@ -132,7 +147,10 @@ async function scrapesOf({ members }: RealCluster, when: string): Promise<Record
   return Object.fromEntries(scrapes);
 }
 
-/** As `etcdctl endpoint status -w json` prints it, with ids that are too large for JavaScript's numbers. */
+/**
+ * The members' status as `etcdctl endpoint status -w json` prints it. Ids are too large for JavaScript's numbers, so they stay
+ * strings until their quotes are removed from the JSON.
+ */
 async function statusOf({ members }: RealCluster): Promise<Record<string, string>> {
   const statuses = await successfulAnswers(members, async (member) => {
     const { header, ...status } = await member.ask('Status', {}, 1e6);

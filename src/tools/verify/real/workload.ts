@@ -1,3 +1,7 @@
+/*
+ * The interface of a workload in a *trial* (a run of a scenario on real servers), and what the workload records.
+ */
+
 import type { RecordedOperation } from '../../../checking/history/index.js';
 import type { ComponentEvent } from '../../../model/workload/events.js';
 import type { Reported } from '../../../run/verify/observed.js';
@@ -8,12 +12,12 @@ export interface RealRequest {
   readonly client: string;
   readonly kind: string;
   readonly isWrite: boolean;
-  /** Of the values that it wrote or read. */
+  /** The size of the values that the request wrote or read. */
   readonly bytes: number;
   readonly sentUs: number;
   /** Undefined if it was still in flight at the end. */
   readonly endedUs: number | undefined;
-  /** Who responded. */
+  /** The etcd member that responded, or the API server that was called. */
   readonly member: string | undefined;
   readonly error: string | undefined;
 }
@@ -24,6 +28,7 @@ export interface WorkloadRecord {
   readonly history?: readonly RecordedOperation[];
   /** The workload's own metrics, if its clients were clientv3. */
   readonly reported?: Reported;
+  /** When the controller manager and the scheduler got their leases, lost them, or stopped. */
   readonly components?: readonly ComponentEvent[];
   /** When a control plane reached each step of its start, s, by the name of the metric. */
   readonly milestones?: Readonly<Record<string, number>>;
@@ -31,11 +36,11 @@ export interface WorkloadRecord {
 
 /** What clients do in a trial. */
 export interface RealWorkload {
-  /** Does what has to be done before the trial's time begins. */
+  /** Does the setup, which is not measured. */
   prepare(): Promise<void>;
   /** Resolves if the workload ends by itself. @param startUs the present time */
   run(startUs: number): Promise<void>;
-  /** Kills what runs on the machine of an API server. @returns starts it again */
+  /** Kills the processes on the machine of an API server. @returns a function that starts them again */
   switchOff?(apiserver: number): () => void;
   end(): WorkloadRecord;
 }
