@@ -1,3 +1,12 @@
+/*
+ * The result of `etcdsim advise`, which simulates changes to a cluster and recommends the ones that help. It is printed as
+ * JSON.
+ *
+ * *Today* means the cluster's current settings. A *fix* is a set of changes that makes an unhealthy cluster healthy. A
+ * *rollout* is the simulated procedure that applies a change. A *patch* is a change to the code of kube-apiserver's etcd
+ * client.
+ */
+
 import type { Interval } from '../../run/index.js';
 import type { Outcome } from '../../run/judging/comparison.js';
 import type { Diagnosis } from './diagnose.js';
@@ -7,17 +16,21 @@ import type { Situation } from './situation.js';
 import type { Stall } from './stalls.js';
 import type { Timeouts } from './variant.js';
 
+/** What to optimize: the time without a leader after a crash, request latency, few spurious elections, or a mix of these. */
 export const GOALS = ['mix', 'outage', 'latency', 'stability'] as const;
 export type Goal = (typeof GOALS)[number];
 
-/** Something that could be changed, and what it does. Intervals are those of paired differences in fresh replications. */
+/** A possible change and its effect, measured with seeds that played no part in choosing the change. */
 export interface Change {
   readonly kind: 'timeouts' | 'leader' | 'endpoints' | 'balancer' | 'members';
   /** The new value: a member, members with commas between them, a balancer, a number of members, or both timeouts. */
   readonly to: string;
   /** The new timeouts, if `kind` is `timeouts`. */
   readonly timeouts?: Timeouts;
-  /** Set if today's timeouts cause too many spurious elections: how many in a month, today and then. */
+  /**
+   * Spurious elections per month before and after the change. Set if today's timeouts cause too many, and the change halves
+   * them.
+   */
   readonly needless?: { readonly before: number; readonly after: number };
   /**
    * `outage`: time without a leader after it died, s. `latency`: mean time of a request, ms. `leaderless`: time without a leader
@@ -26,6 +39,7 @@ export interface Change {
   readonly measure: 'outage' | 'latency' | 'leaderless';
   readonly before: number;
   readonly after: number;
+  /** The mean of `after - before` over runs with the same seeds, with its confidence interval. */
   readonly difference: Interval;
   /** What the test of the difference has shown; left out for a fix, which is not tested against chance. */
   readonly outcome?: Outcome;
@@ -33,9 +47,9 @@ export interface Change {
   readonly gain: number;
   /** Set if kube-apiserver cannot do it without a patch. */
   readonly needsPatchedClient?: true;
-  /** Of advised endpoints and balancers: what they do under each leader that the next election may bring. */
+  /** For recommended endpoints and balancers: the latency under each leader that the next election may bring. */
   readonly afterElection?: readonly UnderLeader[];
-  /** Of timeouts: the stalls that the leader survives. */
+  /** For a change of timeouts: the longest stalls that the leader survives. */
   readonly stalls?: readonly Stall[];
   /** The rollout of a recommended change that needs no patch. If that is not safe, the change is rejected. */
   readonly rollout?: Rollout;
@@ -53,17 +67,18 @@ export interface SlowLeader {
   readonly member: string;
   /** Mean request latency with the advice that needs no patch, ms. */
   readonly latencyMs: number;
-  /** The same under the best leader. */
+  /** Mean request latency under the best leader, which `best` names. */
   readonly bestMs: number;
   readonly best: string;
 }
 
-/** How some timeouts do in this cluster. */
+/** The results of one heartbeat interval and election timeout in this cluster. */
 export interface TimeoutsRow extends Timeouts {
-  /** The vendor or document that recommends them. */
+  /** Where the timeouts come from: `today`, `advice`, or the vendor or document that recommends them. */
   readonly whose: string;
-  /** Null if there never was a leader to kill. */
+  /** Seconds without a leader after a leader crash; null if there never was a leader to kill. */
   readonly outage: Interval | null;
+  /** The expected number of spurious elections. */
   readonly needlessPerMonth: number;
   /** Whether a leader keeps its role when its machine stalls for a moment. */
   readonly survivesPause: boolean;
@@ -85,11 +100,11 @@ export interface Advice {
   readonly tradeOffs: readonly Change[];
   /** What was tried and is not worth it, or has no safe rollout. */
   readonly rejected: readonly Change[];
-  /** Three members or five: what the other size costs. It is a choice of how many may fail, so it has no rank. */
+  /** The effect of five members instead of three, or the reverse. It is not ranked, since it is a choice of fault tolerance. */
   readonly size: Change | undefined;
   /** Set if the goal includes latency, and the workload sends too few requests to measure it. */
   readonly hasTooFewRequests?: true;
-  /** The ways in which API servers can reach etcd, while one member is sick. Absent if they were not compared. */
+  /** How each way to connect API servers to etcd performs while one member is faulty. Absent if they were not compared. */
   readonly routings?: readonly RoutingRow[];
   readonly slowLeaders: readonly SlowLeader[];
   /** Set if the scenario leaves the leader to an election, which may choose a slow one. Latencies "before" are then with this member. */

@@ -1,3 +1,11 @@
+/*
+ * The steps of `etcdsim advise`, which simulates changes to a cluster and recommends the ones that help.
+ *
+ * A *document* is a scenario's parsed YAML, and `today` is the cluster with its current settings. A *fix* (`cure`) is a set of
+ * changes that makes an unhealthy cluster healthy. *Placement* is the choice of leader, endpoints and balancer. `tails` holds
+ * the longest stalls that the cluster is known to have. A *rollout* is the simulated procedure that applies a change.
+ */
+
 import { confidenceInterval, mean } from '../../run/index.js';
 import { limitWarnings } from '../../run/release-limits.js';
 import { timeoutsChange } from '../../run/resources.js';
@@ -9,7 +17,7 @@ import { availableForm, choosePlacement } from './choose-placement.js';
 import { type ChosenTimeouts, chooseTimeouts, isShorter } from './choose-timeouts.js';
 import { type AdvisedCluster, adjusted, type Diagnosis, diagnose, healthWith, isHealthy } from './diagnose.js';
 import { type Health, keepsLeader } from './health.js';
-import { lengthOfRuns } from './latency.js';
+import { chooseRunSec } from './latency.js';
 import { endpointsRollout, type Rollout, restartRollout, transferRollout, withRaftChange } from './rollout.js';
 import { compareRoutings } from './routing.js';
 import type { Runner } from './runner.js';
@@ -20,8 +28,9 @@ import { type Checked, calmDocument, type Timeouts, withRunTime } from './varian
 
 interface AdviceOptions {
   readonly runner: Runner;
-  /** After `--set`. */
+  /** The scenario, with `--set` applied. */
   readonly document: Document;
+  /** The workloads, balancers and faults that a scenario may name. */
   readonly choices: Choices;
   readonly goal: Goal;
   readonly observer?: AdviceObserver;
@@ -29,17 +38,17 @@ interface AdviceOptions {
 
 /** Learns of each step's result, long before the advice is complete. */
 export interface AdviceObserver {
-  /** The cluster as it is: after a short run, and again after longer ones. */
+  /** Receives the health of the unchanged cluster after a short run, and again after longer runs. */
   observed(health: Health): void;
   diagnosed(diagnosis: Diagnosis): void;
-  /** Its rollout has not been simulated yet. */
+  /** Receives a change whose effect has been measured, but whose rollout has not been simulated yet. */
   tried(change: Change): void;
 }
 
 /** Two members cannot elect anybody while one of them is dead. */
 const MIN_FOR_ELECTIONS = 3;
 
-/** If more of its requests fail or stay unanswered, and nothing fixes that, there is no point in tuning a cluster. */
+/** A cluster is not worth tuning if this share of its requests fails or stays unanswered, and nothing fixes that. */
 const MAX_BAD_RATIO = 0.01;
 
 /** With fewer requests in its runs, no difference in latency would show. */
@@ -56,12 +65,16 @@ export async function advise({ runner, document, choices, goal, observer }: Advi
   const { scenario } = cluster.today;
   const situation = situationOf(scenario);
   const tails = tailsOf(check(document)?.scenario ?? scenario);
+
+  // Run the cluster without faults, and look for a fix if it is unhealthy.
   const diagnosis = await diagnose(cluster, observer?.observed);
   observer?.diagnosed(diagnosis);
   const isUnfixable = diagnosis.status === 'not-cured' && !isMild(diagnosis.before);
   const documentWithFix = fixedDocument(document, diagnosis);
-  const runSec = isUnfixable ? undefined : await lengthOfRuns(runner, documentWithFix);
+  const runSec = isUnfixable ? undefined : await chooseRunSec(runner, documentWithFix);
   const fixed = check(withRunTime(documentWithFix, runSec ?? 10))!;
+
+  // Starting from the fixed cluster, try the kinds of change that serve the goal.
   const { timeouts, finalDiagnosis } =
     isUnfixable || goal === 'latency' || votersOf(scenario).length < MIN_FOR_ELECTIONS
       ? { timeouts: undefined, finalDiagnosis: diagnosis }
@@ -75,6 +88,7 @@ export async function advise({ runner, document, choices, goal, observer }: Advi
   for (const { change } of placement?.tried ?? []) observer?.tried(change);
   const routings = goal === 'mix' && !isUnfixable ? await compareRoutings(runner, fixed) : [];
 
+  // Simulate the risks of each worthwhile change, and rate it.
   const byRating: Record<Rating, Change[]> = { advised: [], 'trade-off': [], rejected: [] };
   const candidates = [...(timeouts?.change ? [timeouts.change] : []), ...(placement?.tried ?? [])];
   for (const { change, isWorthIt } of candidates) {
@@ -99,6 +113,7 @@ export async function advise({ runner, document, choices, goal, observer }: Advi
     tradeOffs: byRating['trade-off'],
     rejected: ranked(byRating.rejected),
     size: placement?.size,
+    // Without enough requests, "no change helps" would be misleading.
     ...(isAboutLatency &&
       !isUnfixable &&
       (placement === undefined || finalDiagnosis.before.requests < MIN_REQUESTS) && { hasTooFewRequests: true }),
@@ -171,6 +186,7 @@ function defaultsWarning({ document, scenario }: Checked): readonly string[] {
   return ["The scenario has etcd's default timeouts, while K3s and RKE2 use 500 / 5000 ms. Set them in cluster.raft."];
 }
 
+/** A warning if the members have different timeouts. */
 function timeoutsWarning(scenario: ResolvedScenario): readonly string[] {
   const differing = differingTimeoutsText(scenario);
   if (differing === undefined) return [];
@@ -179,6 +195,7 @@ function timeoutsWarning(scenario: ResolvedScenario): readonly string[] {
   ];
 }
 
+/** Whether the only problem is that a few requests fail or stay unanswered. */
 function isMild(health: Health): boolean {
   const { failed, unanswered, requests, symptoms } = health;
   return (
@@ -196,7 +213,10 @@ interface Tuning {
   readonly goal: Goal;
 }
 
-/** Timeouts that stabilise a cluster for some minutes may still cause spurious elections. Longer ones then take their place in the fix. */
+/**
+ * Chooses the timeouts. Those of a fix keep the leader for some minutes, but may still cause rare spurious elections. Longer
+ * timeouts then replace them in `finalDiagnosis`.
+ */
 async function tuneTimeouts(tuning: Tuning): Promise<{ timeouts: ChosenTimeouts; finalDiagnosis: Diagnosis }> {
   const { cluster, diagnosis, fixed, situation, tails, goal } = tuning;
   const { runner } = cluster;
@@ -256,7 +276,7 @@ export function fixedDocument(document: Document, { cure }: Diagnosis): Document
   return calmDocument(adjusted(document, cure));
 }
 
-/** The scenario with the changes made. @param document see `fixedDocument` */
+/** The scenario with the changes applied. @param document the result of `fixedDocument` */
 export function advisedDocument(document: Document, changes: readonly Change[]): Document {
   return changes.reduce((advised: Document, { kind, to, timeouts, rollout }) => {
     if (timeouts) return (rollout?.steps ?? [{ timeouts }]).reduce(withRaftChange, advised);

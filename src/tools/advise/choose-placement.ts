@@ -1,3 +1,12 @@
+/*
+ * Finds the *placement* with the lowest mean request latency: which member leads, which endpoints clients use, and which
+ * balancer.
+ *
+ * The search is greedy, one setting at a time. The best value is measured again with fresh seeds. It is *worth it* if the gain
+ * is significant and reaches the *indifference*, the smallest difference in ms that matters. A *document* is a scenario's
+ * parsed YAML, and `Checked` is a validated document with the scenario that it resolves to.
+ */
+
 import { mean } from '../../run/index.js';
 import { selectLowest } from '../../run/sweep/selection.js';
 import { changed, type Document } from '../../scenario/change.js';
@@ -14,7 +23,7 @@ import { type Checked, withoutMembers, withTwoMore } from './variant.js';
 /** Policies that send requests where they are answered soonest. All others do what round robin does, or serve a special purpose. */
 const BALANCERS = ['leader-aware', 'pick-leader', 'nearest'];
 
-/** A balancer as it works with released members, whose responses do not name the leader. */
+/** A balancer's configuration for released etcd versions, whose response headers do not name the leader. */
 export function availableForm(name: string): unknown {
   return name === 'leader-aware' ? { name, headers: false } : name;
 }
@@ -23,7 +32,7 @@ export function availableForm(name: string): unknown {
  * Smaller differences do not matter: a tenth of what requests take today, and at least half a millisecond, since a request to the
  * Kubernetes API takes 5 ms or more of its own.
  */
-const INDIFFERENCE = { ratio: 0.1, leastMs: 0.5 };
+const INDIFFERENCE = { ratio: 0.1, minMs: 0.5 };
 
 const MAX_REPLICATIONS = 20;
 
@@ -32,27 +41,31 @@ interface PlacementOptions {
   /** The scenario before any of these changes. */
   readonly today: Checked;
   readonly situation: Situation;
-  /** @returns undefined if the change does not fit the scenario */
+  /** Validates a changed scenario; undefined if it is invalid. */
   readonly check: (document: Document) => Checked | undefined;
 }
 
+/** The scenario with one setting changed to the value `to`. */
 interface Candidate extends Checked {
   readonly kind: 'leader' | 'endpoints' | 'balancer' | 'members';
   readonly to: string;
 }
 
 interface Placement {
-  /** Each was tried on top of those before it that are worth it. */
+  /** The best change of each setting, measured on top of the earlier changes that are worth it. */
   readonly tried: readonly Tried[];
+  /** The effect of five members instead of three, or the reverse. */
   readonly size: Change | undefined;
   readonly slowLeaders: readonly SlowLeader[];
-  /** See `Advice`. */
+  /** The slow leader that the search started from, if the scenario names no leader and an election may choose a slow one. */
   readonly assumedLeader: string | undefined;
 }
 
 /**
- * Chooses the member that leads, then the endpoints, then the balancer. So a balancer gets credit only for what no flag can do. Measures
- * the other number of members too.
+ * Chooses the leader, then the endpoints, then the balancer. A balancer needs a patched client, so it comes last, and gets
+ * credit only for what no flag can achieve.
+ *
+ * @returns undefined if no request ended in any run
  */
 export async function choosePlacement(options: PlacementOptions): Promise<Placement | undefined> {
   const { runner, today, check } = options;
@@ -66,15 +79,17 @@ export async function choosePlacement(options: PlacementOptions): Promise<Placem
 }
 
 function indifferenceAt(latencyMs: number): number {
-  return Math.max(INDIFFERENCE.leastMs, INDIFFERENCE.ratio * latencyMs);
+  return Math.max(INDIFFERENCE.minMs, INDIFFERENCE.ratio * latencyMs);
 }
 
+/** Runs the greedy search, starting from `today`. */
 async function improve({
   runner,
   today,
   situation,
   check,
 }: PlacementOptions): Promise<Omit<Placement, 'assumedLeader'>> {
+  /** A list with the candidate, or an empty list if its scenario is invalid. */
   const validCandidate = (kind: Candidate['kind'], to: string, document: Document): readonly Candidate[] => {
     const checked = check(document);
     return checked === undefined ? [] : [{ kind, to, ...checked }];
@@ -100,6 +115,7 @@ async function improve({
     return challengers[best - 1];
   };
 
+  /** Measures a candidate with fresh seeds, and compares it with the latencies `from` before the change. */
   const compare = async (candidate: Candidate | undefined, from: ReplicationValues): Promise<Tried | undefined> => {
     if (candidate === undefined) return undefined;
     const { kind, to } = candidate;
@@ -120,7 +136,7 @@ async function improve({
   };
 
   const tried: Tried[] = [];
-  /** The scenario with each change that is worth it. */
+  /** The scenario after each adopted change. */
   const steps: Checked[] = [];
   let currentLatencies = before;
   /** Tries the values of one setting, and adopts the best if it is worth it. */
@@ -142,10 +158,12 @@ async function improve({
     steps.push(best!);
     currentLatencies = outcome.after;
   };
-  // `kinds` names one member of each group of equivalent members.
+
+  // Choose the three settings in turn. `kinds` names one member of each group of equivalent members.
   const leaders = situation.kinds.length < 2 ? [] : situation.kinds.filter((name) => name !== cluster.leader);
   await choose('leader', 'cluster.leader', leaders);
   await choose('endpoints', 'client.endpoints', endpointChoices(today.scenario));
+  // A balancer needs several endpoints. By default, a stacked API server uses only its local member.
   const hasChoice =
     (client.endpoints?.length ?? (cluster.topology === 'stacked' ? 1 : votersOf(today.scenario).length)) > 1;
   await choose(
@@ -154,6 +172,7 @@ async function improve({
     hasChoice ? BALANCERS.filter((name) => name !== client.balancer.name) : [],
   );
 
+  // Measure the adopted changes under the other leaders, and today's cluster with the other number of members.
   const advised = tried.filter(({ isWorthIt }) => isWorthIt).map(({ change }, i) => ({ change, with: steps[i]! }));
   const { changes, slowLeaders } = await afterElection({ runner, today, advised, situation, indifference, check });
   const size = otherSize(today).flatMap(([count, document]) => validCandidate('members', `${count}`, document))[0];
@@ -170,11 +189,12 @@ async function improve({
 /** A change with the measurements behind it. */
 interface Tried {
   readonly change: Change;
-  /** By replication, ms. */
+  /** The mean latency with the change in each replication, ms. */
   readonly after: ReplicationValues;
   readonly isWorthIt: boolean;
 }
 
+/** The mean request latency with each of the fresh seeds, ms. */
 function measure(runner: Runner, checked: Checked): Promise<ReplicationValues> {
   return measureLatencies(
     runner,
@@ -182,7 +202,7 @@ function measure(runner: Runner, checked: Checked): Promise<ReplicationValues> {
   );
 }
 
-/** Five members instead of three, or three instead of five. */
+/** The scenario with five members instead of three, or three instead of five; empty for other sizes. */
 export function otherSize({ document, scenario }: Checked): readonly (readonly [count: number, document: Document])[] {
   const members = votersOf(scenario);
   const { leader } = scenario.cluster;

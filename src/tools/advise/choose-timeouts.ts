@@ -1,3 +1,13 @@
+/*
+ * Chooses the heartbeat interval and election timeout that minimize the time without a leader, in a month with one leader
+ * crash:
+ *
+ *     cost = outage * (1 + spurious elections per month)
+ *
+ * The *outage* is the simulated time without a leader after a crash. A *spurious* (`needless`) election happens although
+ * nothing has failed. `today` stands for the cluster's current timeouts.
+ */
+
 import { confidenceInterval, mean } from '../../run/index.js';
 import { supportedBy } from '../../run/release-limits.js';
 import { MAX_ELECTION_MS } from '../../run/resources.js';
@@ -13,8 +23,8 @@ import { ENOUGH_FSYNCS, longestStallMs, type Tails } from './stalls.js';
 import { type Timeouts, withLeaderKills, withSteadyDisks, withTimeouts } from './variant.js';
 
 /**
- * A leader may stall this long without losing its role, ms. A virtual machine does at the end of a live migration, which no
- * metric of a quiet day shows. Source: QEMU, migration parameter downtime-limit, 300 ms by default.
+ * A leader has to survive a stall of this length, ms. A virtual machine pauses this long at the end of a live migration, which
+ * no metric of a quiet day shows. Source: QEMU, migration parameter downtime-limit, 300 ms by default.
  */
 const PAUSE_MS = 300;
 
@@ -32,15 +42,16 @@ const FRESH = { from: 1000, count: 6 };
 /** The number of replications for timeouts that are only shown for comparison. */
 const COMPARISON_REPLICATIONS = 2;
 
-/** A difference of half a second per death shows in few replications, since each kills the leader several times. */
+/** A few replications resolve a difference of half a second per crash, since each run kills the leader several times. */
 const MAX_REPLICATIONS = 15;
 
 interface TimeoutsOptions {
   readonly runner: Runner;
-  /** Without faults. */
+  /** The scenario's parsed YAML, without faults. */
   readonly document: Document;
   readonly scenario: ResolvedScenario;
   readonly situation: Situation;
+  /** The longest stalls that the cluster is known to have. */
   readonly tails: Tails;
   readonly stability: Stability;
   readonly goal: Goal;
@@ -57,17 +68,20 @@ export interface ChosenTimeouts {
   readonly change: { readonly change: Change; readonly isWorthIt: boolean } | undefined;
 }
 
-/** Chooses etcd's timeouts: the shortest time without a leader in a month in which it dies once. */
+/** Selects the best timeouts, and measures them beside today's and the commonly recommended ones. */
 export async function chooseTimeouts(options: TimeoutsOptions): Promise<ChosenTimeouts> {
   const { runner, document, scenario, situation, tails, stability, goal, fixTimeouts, isHealthyWith } = options;
   const { today } = situation;
   const incumbent = fixTimeouts ?? today;
-  // The goal `stability` never shortens timeouts.
+
+  // List the candidates. The timeouts of a fix are never shortened, and neither are any with the goal `stability`.
   const shortestMs = goal === 'stability' || fixTimeouts ? incumbent.electionMs : 0;
   const supported = supportedBy(scenario)
     .timeouts.filter(({ electionMs }) => electionMs >= shortestMs && electionMs <= MAX_OFFERED_MS)
     .filter((each) => each.electionMs !== incumbent.electionMs && survivesPause(each));
   const offered = aboveMeasuredStalls(supported, today, tails);
+
+  // Drop the candidates that would cause too many spurious elections.
   const all = [today, incumbent, ...offered, ...usualTimeouts(situation)];
   const distinct = all.filter((each, i) => all.findIndex((other) => isSame(each, other)) === i);
   const lossesPerMonth = await countLosses(runner, document, distinct);
@@ -77,6 +91,8 @@ export async function chooseTimeouts(options: TimeoutsOptions): Promise<ChosenTi
     incumbent,
     ...offered.filter((each) => spuriousPerMonth(each) <= Math.max(TOLERATED_PER_MONTH, spuriousPerMonth(incumbent))),
   ];
+
+  // Select the lowest cost. The incumbent stays if the winner makes the cluster unhealthy.
   const { best } = await selectLowest({
     alternatives: alternatives.length,
     indifference: INDIFFERENCE_SEC,
@@ -94,6 +110,8 @@ export async function chooseTimeouts(options: TimeoutsOptions): Promise<ChosenTi
     },
   });
   const chosen = best > 0 && (await isHealthyWith(alternatives[best]!)) ? alternatives[best]! : incumbent;
+
+  // Measure the rows of the report with fresh seeds.
   const isNew = !isSame(chosen, today);
   const named = withoutRepetitions([
     { whose: 'today', ...today },
@@ -131,7 +149,10 @@ export function isShorter(one: Timeouts, other: Timeouts): boolean {
   return one.electionMs < other.electionMs || longestStallMs(one) < longestStallMs(other);
 }
 
-/** Drops timeouts that a measured stall would exceed, if there are enough measurements and some shorter than today's remain. */
+/**
+ * Drops the timeouts that a measured stall would exceed. Keeps all if too few fsyncs were measured, or if no timeouts shorter
+ * than today's would remain.
+ */
 function aboveMeasuredStalls(
   all: readonly Timeouts[],
   today: Timeouts,
@@ -149,6 +170,10 @@ function survivesPause(timeouts: Timeouts): boolean {
   return longestStallMs(timeouts) >= PAUSE_MS;
 }
 
+/**
+ * The change from today's timeouts to the chosen ones. It is worth it if it lowers the cost, and either clearly shortens the
+ * outage or halves an excessive rate of spurious elections.
+ */
 function changeTo([today, advice]: readonly TimeoutsRow[], pairs: Paired | undefined): ChosenTimeouts['change'] {
   if (pairs === undefined) return undefined;
   const { before, after, difference } = pairs;
@@ -202,7 +227,7 @@ const KILLS = 10;
 /** Time for a new leader to settle and for the old one to come back, ms. */
 const RECOVERY_MS = 2000;
 
-/** An election takes up to two timeouts, and more if two members ask for votes at the same time. */
+/** The time between two kills. An election takes up to two election timeouts, and longer after a split vote. */
 function killEveryMs({ electionMs }: Timeouts): number {
   return 3 * electionMs + RECOVERY_MS;
 }

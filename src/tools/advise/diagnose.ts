@@ -1,3 +1,11 @@
+/*
+ * Checks whether a cluster is healthy without any injected fault, and otherwise searches for a *fix* (`cure`): a small set of
+ * changes with which it is healthy.
+ *
+ * Healthy means that runs show no symptom, such as a lost leader or failed requests. An `Adjustment` is one change to a
+ * *document*, a scenario's parsed YAML, such as "a quota of 4 GiB".
+ */
+
 import {
   type Adjustment,
   longerTimeouts,
@@ -17,13 +25,16 @@ export interface Diagnosis {
   readonly before: Health;
   /** The changes that fix it together; empty if none do. */
   readonly cure: readonly Adjustment[];
-  /** With the fix; if there is none, with `together`. Undefined if nothing was tried. */
+  /** The health with the fix or, if there is none, with the changes in `together`. Undefined if both are empty. */
   readonly after: Health | undefined;
-  /** What was tried and is no part of the fix. */
+  /** The names of the changes that were tried and are not part of the fix. */
   readonly tried: readonly string[];
   /** If there is no fix: the changes that were tried at the same time. */
   readonly together: readonly Adjustment[];
-  /** The shortest timeouts that keep the leader, and the health with these alone, if they are no part of a fix. */
+  /**
+   * A partial remedy: the shortest timeouts that keep the leader (`dose`), and the health with these alone. Unset if the fix
+   * has timeouts.
+   */
   readonly relief?: { readonly dose: Adjustment; readonly health: Health } | undefined;
 }
 
@@ -32,7 +43,7 @@ export interface AdvisedCluster {
   readonly runner: Runner;
   /** The scenario as it is, without faults. */
   readonly today: Checked;
-  /** @returns undefined if a change does not fit the scenario */
+  /** Validates a changed scenario; undefined if it is invalid. */
   readonly check: (document: Document) => Checked | undefined;
 }
 
@@ -43,7 +54,7 @@ export function adjusted(document: Document, changes: readonly Adjustment[]): Do
   return changes.reduce((data, { set }) => changed(data, set), document);
 }
 
-/** @returns undefined if the changes do not fit the scenario */
+/** Measures the health with some changes; undefined if they make the scenario invalid. @param from the first replication */
 export async function healthWith(
   cluster: AdvisedCluster,
   changes: readonly Adjustment[],
@@ -58,8 +69,8 @@ export function isHealthy(health: Health | undefined): boolean {
 }
 
 /** Runs a cluster without faults. If it is unhealthy, tries changes in further runs. */
-export async function diagnose(cluster: AdvisedCluster, onLook?: (health: Health) => void): Promise<Diagnosis> {
-  const before = await measureHealth(cluster.runner, cluster.today, { onLook });
+export async function diagnose(cluster: AdvisedCluster, onHealth?: (health: Health) => void): Promise<Diagnosis> {
+  const before = await measureHealth(cluster.runner, cluster.today, { onHealth });
   if (isHealthy(before)) return { status: 'healthy', before, cure: [], after: undefined, tried: [], together: [] };
   const relief = keepsLeader(before) ? undefined : await timeoutsThatKeepLeader(cluster);
   if (relief !== undefined && isHealthy(relief.health))
@@ -68,7 +79,7 @@ export async function diagnose(cluster: AdvisedCluster, onLook?: (health: Health
   return relief === undefined || diagnosis.cure.some(({ timeouts }) => timeouts) ? diagnosis : { ...diagnosis, relief };
 }
 
-/** Timeouts are what a cluster without a steady leader most often needs, and what is easiest to change. */
+/** Tries ever longer timeouts until the leader is stable. They are the most common remedy, and the easiest to apply. */
 async function timeoutsThatKeepLeader(cluster: AdvisedCluster): Promise<Diagnosis['relief']> {
   for (const change of stepsOf(longerTimeouts, cluster.today)) {
     const health = await healthWith(cluster, [change]);
@@ -79,6 +90,9 @@ async function timeoutsThatKeepLeader(cluster: AdvisedCluster): Promise<Diagnosi
   return undefined;
 }
 
+/**
+ * Whether more of a resource may help: the symptoms show a shortage or, if a shortage leaves no signs, they do not rule it out.
+ */
 function isWorthARun({ isUsedUp, needsLeader }: Resource, health: Health): boolean {
   const losesLeader = !keepsLeader(health);
   return isUsedUp?.({ errors: health.errors, losesLeader }) ?? !(needsLeader && losesLeader);
@@ -103,6 +117,8 @@ async function searchFix(cluster: AdvisedCluster, before: Health): Promise<Diagn
         .map((change) => ({ resource, change })),
     ),
   );
+
+  // Add changes until the cluster is healthy. A change that may do harm is kept only if it completes the fix.
   const tried: Step[] = [];
   let fix: readonly Step[] = [];
   let health = before;
@@ -128,7 +144,8 @@ async function searchFix(cluster: AdvisedCluster, before: Health): Promise<Diagn
     [fix, health] = [other, found!];
     return true;
   };
-  // Without the last step, the cluster was not healthy.
+
+  // Drop the changes that are not needed. The last one stays, since the cluster was unhealthy without it.
   const last = fix.at(-1)!;
   await minimalSubset(fix, async (some) => some.includes(last) && adoptIfHealthy(some));
   // One change that removes the cause is better than several that put up with it.
@@ -137,6 +154,8 @@ async function searchFix(cluster: AdvisedCluster, before: Health): Promise<Diagn
       await adoptIfHealthy([step]);
   }
   const needless = tried.filter((step) => !fix.includes(step));
+
+  // Replace each remaining change with the mildest one that is enough.
   for (const { resource } of fix.toReversed()) {
     for (const change of stepsOf(resource, cluster.today).slice(0, -1)) {
       if (await adoptIfHealthy(fix.map((step) => (step.resource === resource ? { resource, change } : step)))) break;

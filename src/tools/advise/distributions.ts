@@ -1,3 +1,5 @@
+/* Writes etcd's flags as a configuration snippet for a Kubernetes distribution, such as kubeadm or K3s. */
+
 import { stringify } from 'yaml';
 import { OPENSHIFT_PROFILES } from '../../run/release-limits.js';
 import type { Distribution } from '../../scenario/config.js';
@@ -5,7 +7,7 @@ import type { Distribution } from '../../scenario/config.js';
 /** Values of etcd's flags, by their names without dashes. */
 export type Flags = Readonly<Record<string, string>>;
 
-/** `--quota-backend-bytes=1024 --pre-vote=true` */
+/** Parses a command line such as `--quota-backend-bytes=1024 --pre-vote=true`. */
 export function flagsIn(commandLine: string): Flags {
   return Object.fromEntries([...commandLine.matchAll(/--([\w-]+)=(\S+)/g)].map(([, name, value]) => [name, value]));
 }
@@ -62,7 +64,7 @@ const FORMS: Readonly<Record<Distribution, Form>> = {
   },
 };
 
-/** The flags as a distribution takes them; without one, as etcd does. */
+/** The flags in the distribution's configuration format or, without a distribution, as etcd's own flags and variables. */
 export function settingsSnippet(flags: Flags, distribution: Distribution | undefined): string {
   return (distribution === undefined ? plain : FORMS[distribution])(flags).join('\n');
 }

@@ -1,9 +1,16 @@
+/*
+ * Proposes shorter lists for kube-apiserver's `--etcd-servers`, which `etcdsim advise` then simulates.
+ *
+ * The voters are ranked by a cost, such as distance, and each clear gap in the ranking gives one list. For example, distances
+ * of 2, 2 and 40 ms give the first two voters, and all three.
+ */
+
 import { meanUs } from '../../engine/index.js';
 import { mean } from '../../run/index.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import { roundTripUs } from '../../scenario/resolve-network.js';
 
-/** A member counts as further away or slower than another from this ratio on. */
+/** A member counts as further away or slower than another if its cost is higher by more than this factor. */
 const COST_GAP_RATIO = 1.1;
 
 /**
@@ -18,8 +25,11 @@ export function endpointChoices({ cluster, network, client }: ResolvedScenario):
   // Nothing is nearer than the member beside a stacked API server.
   if (cluster.topology === 'stacked' && client.endpoints === undefined) return [];
   const voters = cluster.members.filter(({ spare }) => !spare).map(({ name }) => name);
+  // The members' hosts come first. Stacked API servers run on them, and other API servers on the hosts that follow.
   const hosts = network.hosts.slice(cluster.topology === 'stacked' ? 0 : cluster.members.length);
   const clients = hosts.slice(0, cluster.apiservers).map(({ name }) => name);
+
+  // Rank the voters by each of three costs: distance, distance plus fsync time, and lack of CPU.
   const baseUs = 2 * meanUs(network.config.baseLatency);
   const rttUs = (member: string, others: readonly string[]): number =>
     baseUs + mean(others.map((other) => roundTripUs(network, member, other)));
@@ -41,6 +51,8 @@ export function endpointChoices({ cluster, network, client }: ResolvedScenario):
     const cutoffs = ranked.filter((cost, i) => (ranked[i + 1] ?? Number.POSITIVE_INFINITY) > COST_GAP_RATIO * cost);
     return cutoffs.map((cutoff) => voters.filter((name) => costOf(name) <= cutoff));
   });
+
+  // Keep the distinct lists that are redundant enough and differ from the current list.
   const zoneCount = (names: readonly string[]): number =>
     new Set(names.map((name) => network.hosts.find((host) => host.name === name)!.zone)).size;
   const currentList = voters.filter((name) => client.endpoints?.includes(name) ?? true).join();

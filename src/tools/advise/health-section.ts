@@ -1,3 +1,10 @@
+/*
+ * The section of `advise`'s report about a cluster that is unhealthy without any injected fault.
+ *
+ * It presents a `Diagnosis`: the health `before` and `after` the changes that fix the cluster (`cure`). If no fix was found,
+ * `together` has the changes that were tried in combination. `relief` has longer timeouts that only keep the leader.
+ */
+
 import type { ReportSection } from '../../explain/report/section.js';
 import { mean } from '../../run/index.js';
 import { asSettings, type Document } from '../../scenario/change.js';
@@ -36,7 +43,7 @@ export function healthSection(
 ): ReportSection {
   const { head, rows } = healthTable(health);
   const runs = [[], [...health.cure, ...health.together]].map((changes) => calmDocument(adjusted(document, changes)));
-  // The first row says which runs these are.
+  // The cells of the first row link to the runs without and with the changes.
   const linked = (text: string, column: number) => (column === 0 ? text : { text, run: open(runs[column - 1]!) });
   const settings = settingsOfFix(health);
   return {
@@ -58,7 +65,7 @@ export function fixText({ status, cure, tried }: Diagnosis): string {
   return tried.length === 0 ? 'No setting was found to try.' : `Nothing that was tried fixes it: ${tried.join('; ')}.`;
 }
 
-/** What else there is to know, as sentences. */
+/** The notes below the table. */
 function remarks({ status, before, tried, relief }: Diagnosis): readonly string[] {
   const [error] = before.errors;
   return [

@@ -1,3 +1,11 @@
+/*
+ * Measures whether a cluster is *healthy*: whether it keeps its leader and serves its workload while no fault is injected.
+ *
+ * Each run returns the workload's `metrics`, and the `samples` of an observer, the health probe. Its samples include `watched`
+ * (the length of the run, s), `leaderless` (s), `lost` (leaders that stepped down), `sentLate` and `endedLate` (requests in the
+ * second half of the run), and `quarters` (the median latency in each quarter of the run, ms).
+ */
+
 import { sum } from 'd3-array';
 import { worstProjectionWarnings } from '../../run/judging/projections.js';
 import { isOfFamily, parseMetric } from '../../run/measuring/metric-key.js';
@@ -17,21 +25,21 @@ export interface Health {
   /** Mean length of a run. */
   readonly runSec: number;
   readonly leadersLost: number;
-  /** Those of them that stepped down for lack of a quorum. */
+  /** How many of the lost leaders stepped down for lack of a quorum. */
   readonly lostQuorum: number;
   /** Share of each run without a leader. */
   readonly leaderlessRatios: readonly number[];
-  /** The workload's requests; of Kubernetes, its API calls. */
+  /** The workload's requests. For a Kubernetes workload, these are API calls. */
   readonly requests: number;
   readonly failed: number;
   readonly unanswered: number;
   /** Requests to etcd that had waited for a second or more at the end of a run. */
   readonly waiting: number;
-  /** What etcd's clients were told, the most frequent first. */
+  /** The error messages that etcd's clients received, the most frequent first. */
   readonly errors: readonly string[];
   /** Set if the latency keeps growing: its median in the first and in the last quarter of a run. */
   readonly growth?: { readonly fromMs: number; readonly toMs: number } | undefined;
-  /** Why the cluster cannot go on like this, as sentences. */
+  /** Warnings from trends that were extrapolated beyond the run, such as a database that will reach its quota. */
   readonly outlook: readonly string[];
 }
 
@@ -39,27 +47,30 @@ export interface Health {
 const PILOT = { shortestSec: 1.5, longestSec: 5, requests: 100_000 };
 /** Upper limits of a run. */
 const MAX_RUN = { sec: 3600, requests: 300_000 };
-/** A run with few requests is repeated: a cluster with short timeouts may keep its leader after one start, and not after the next. */
+/**
+ * A run of up to `sec` and `requests` is repeated, since short timeouts may keep the leader with one seed and lose it with
+ * another.
+ */
 const REPEATED = { times: 3, sec: 600, requests: 30_000 };
 
 interface HealthOptions {
   /** The first replication. */
   readonly from?: number;
   /** Called after the first, short run, and after the longer ones. */
-  readonly onLook?: ((health: Health) => void) | undefined;
+  readonly onHealth?: ((health: Health) => void) | undefined;
 }
 
-/** Runs a scenario as it is. It has to be without faults. */
+/** Runs a scenario, which must have no faults. A pilot run decides the length and number of the runs. */
 export async function measureHealth(
   runner: Runner,
   { document, scenario }: Checked,
-  { from = 0, onLook }: HealthOptions = {},
+  { from = 0, onHealth }: HealthOptions = {},
 ): Promise<Health> {
   const runFor = async (seconds: number, times: number): Promise<Health> => {
     const timed = withRunTime(changed(document, { expect: undefined }), seconds);
     const trials = Array.from({ length: times }, (_, i) => ({ document: timed, replication: from + i }));
     const health = healthOf(await runner.results(trials.map((trial) => ({ ...trial, probe: 'health' }))), scenario);
-    onLook?.(health);
+    onHealth?.(health);
     return health;
   };
   const scenarioSec = scenario.stop.afterUs / 1e6;
@@ -69,6 +80,8 @@ export async function measureHealth(
   );
   const pilotSec = Math.max(PILOT.shortestSec, Math.min(PILOT.longestSec, PILOT.requests / offeredPerSec));
   const pilot = await runFor(Math.min(scenarioSec, pilotSec), 1);
+
+  // Estimate the requests of the whole scenario. A light scenario runs in full, and a heavy one is cut short.
   const observedPerSec = pilot.runSec > 0 ? pilot.requests / pilot.runSec : 0;
   const endedEarly = pilot.runSec < pilotSec;
   const requests = endedEarly ? pilot.requests : Math.max(observedPerSec, offeredPerSec) * scenarioSec;
@@ -118,7 +131,7 @@ function healthOf(results: readonly ProbeResult[], { workload }: ResolvedScenari
   };
 }
 
-/** Nothing is known of a plug-in's workload. */
+/** Whether a workload is known to send requests. That is not known of a plug-in's workload. */
 function shouldSend({ kind }: ResolvedScenario['workload']): boolean {
   return kind !== 'idle' && SHIPPED_CHOICES.workloads.some(({ name }) => name === kind);
 }
@@ -126,7 +139,7 @@ function shouldSend({ kind }: ResolvedScenario['workload']): boolean {
 /** Whether a workload is still connecting, or still failing to write its first keys, after a second or more. */
 function isStuck(result: ProbeResult): boolean {
   const { metrics, samples } = result;
-  // One that has started reports its operations, even if there are none.
+  // A workload that has started reports its operations, even if there are none.
   if ('operations' in metrics || metrics['api_calls']?.value || samples['watched']![0]! < 1) return false;
   const { requests, failed } = requestsOf(result);
   return requests === 0 || (failed > 0 && !('errors' in metrics));
@@ -148,21 +161,21 @@ function requestsOf({ metrics, samples }: ProbeResult): Pick<Health, 'requests' 
 }
 
 /** A queue that grows at a steady pace makes the last quarter's latency 2.3 times the second's, and 1.4 times the third's. */
-const GROWTH = { leastMs: 200, overSecond: 1.8, perQuarter: 1.15 };
+const GROWTH = { minMs: 200, overSecond: 1.8, perQuarter: 1.15 };
 
-/** In a slightly overloaded cluster nothing fails, and no request waits much longer than those before it. */
+/** Detects latency that grows through the run. This reveals a slight overload, in which no request fails. */
 function growthOf({ samples: { quarters = [] } }: ProbeResult): Health['growth'] {
   const [fromMs = 0, secondMs = 0, , toMs = 0] = quarters;
   const isSteady = quarters.slice(1).every((ms, i) => ms > GROWTH.perQuarter * quarters[i]!);
-  return isSteady && toMs >= Math.max(GROWTH.leastMs, GROWTH.overSecond * secondMs) ? { fromMs, toMs } : undefined;
+  return isSteady && toMs >= Math.max(GROWTH.minMs, GROWTH.overSecond * secondMs) ? { fromMs, toMs } : undefined;
 }
 
-/** A backlog: in a run's second half, ended / sent requests is below `endedRatio`, and `leastWaiting` still wait at its end. */
-const BACKLOG = { endedRatio: 0.8, leastWaiting: 10 };
+/** A backlog: in a run's second half, ended / sent requests is below `endedRatio`, and `minWaiting` still wait at its end. */
+const BACKLOG = { endedRatio: 0.8, minWaiting: 10 };
 
 /** Whether far fewer requests end than are sent. Long timeouts would otherwise pass for a fix of overload, since nothing fails in time. */
 function pilesUp({ samples: { sentLate, endedLate, waiting } }: ProbeResult): boolean {
-  return waiting![0]! >= BACKLOG.leastWaiting && endedLate![0]! < BACKLOG.endedRatio * sentLate![0]!;
+  return waiting![0]! >= BACKLOG.minWaiting && endedLate![0]! < BACKLOG.endedRatio * sentLate![0]!;
 }
 
 export function keepsLeader({ symptoms }: Health): boolean {

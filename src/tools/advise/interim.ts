@@ -4,7 +4,7 @@ import { isHealthy } from './diagnose.js';
 import { fixText, runsText, symptomsText } from './health-section.js';
 import { afterAndBeforeText, shortName } from './report.js';
 
-/** One line for each step of `advise`. None of them recommends anything, since a later step may still rule a change out. */
+/** Prints a progress line for each step of `advise`. No line recommends a change, since a later step may still rule it out. */
 export function interimAdvice(show: (line: string) => void): AdviceObserver {
   return {
     observed(health) {

@@ -1,3 +1,8 @@
+/*
+ * Measures the mean request latency of the scenarios that `advise` tries. A *document* is a scenario's parsed YAML, and a
+ * *replication* selects the seed of a run. A disk's *slow phases* are rare periods in which its fsyncs take much longer.
+ */
+
 import { mean, type ProbeSamples } from '../../run/index.js';
 import type { Document } from '../../scenario/change.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
@@ -6,14 +11,14 @@ import type { Runner } from './runner.js';
 import { slowPhasesOf } from './stability.js';
 import { withRunTime, withSteadyDisks } from './variant.js';
 
-/** Requests per run, and limits for its length, s. Together with the workload's rate they decide how long a run is. */
+/** The number of requests that a run aims at, within the following limits for its length. */
 const REQUESTS = 600;
 const MIN_SEC = 2;
 const MAX_SEC = 30;
 const PILOT_SEC = MAX_SEC / 6;
 
-/** @returns the length of runs in which enough happens; undefined if the workload sends no reads or writes */
-export async function lengthOfRuns(runner: Runner, document: Document): Promise<number | undefined> {
+/** The seconds that a run needs for enough requests, from a pilot run; undefined if the workload sends no reads or writes. */
+export async function chooseRunSec(runner: Runner, document: Document): Promise<number | undefined> {
   const [samples] = await runner.run([
     { document: withRunTime(document, PILOT_SEC), probe: 'latencies', replication: 0 },
   ]);
@@ -32,10 +37,10 @@ export interface LatencyTrial {
 }
 
 /**
- * How long a request takes on average, ms, in each trial in which one ended.
+ * The mean request latency of each trial, ms; undefined for a trial in which no request ended.
  *
- * A run is too short to meet a disk's rare slow phases. So the leader's disk (or that of another member, if it has none) is slow in
- * a second run, which is weighted by the share of time that the slow phases take.
+ * A run is too short to meet a slow phase. So a second run keeps one disk slow throughout, preferably the leader's. With
+ * `share` as the share of time in slow phases, the result is (1 - share) * usual latency + share * slow latency.
  */
 export async function measureLatencies(runner: Runner, trials: readonly LatencyTrial[]): Promise<ReplicationValues> {
   const weightedRuns = trials.flatMap(({ document, scenario, replication }, trial) => {

@@ -1,3 +1,10 @@
+/*
+ * Measures request latency under each possible leader, since any voter can win the next election.
+ *
+ * `today` is the scenario before the changes that `advise` recommends, and a *step* is the scenario after some of them.
+ * `situation.kinds` names one member of each group with equal machines and RTTs, so with only one kind, all leaders are alike.
+ */
+
 import { mean } from '../../run/index.js';
 import { changed, type Document } from '../../scenario/change.js';
 import { votersOf } from '../../scenario/voters.js';
@@ -7,7 +14,7 @@ import type { Runner } from './runner.js';
 import type { Situation } from './situation.js';
 import type { Checked } from './variant.js';
 
-/** So many replications show what a change is worth under another leader. */
+/** The replications that measure a change under another leader. */
 const FEW_REPLICATIONS = FRESH_REPLICATIONS.slice(0, 3);
 /** A leader is slow if requests take this many times as long as under the best one. */
 const SLOW_FACTOR = 1.25;
@@ -15,15 +22,16 @@ const SLOW_FACTOR = 1.25;
 interface NextElectionOptions {
   readonly runner: Runner;
   readonly today: Checked;
-  /** In the order in which they were chosen, each with the scenario that has it and all before it. */
+  /** The recommended changes, in the order of their choice. `with` is the scenario with that change and all earlier ones. */
   readonly advised: readonly { readonly change: Change; readonly with: Checked }[];
   readonly situation: Situation;
   /** Smaller differences do not matter, ms. */
   readonly indifference: number;
+  /** Validates a changed scenario; undefined if it is invalid. */
   readonly check: (document: Document) => Checked | undefined;
 }
 
-/** Lets each voter lead, since any can win the next election: what is the advice worth then, and which leaders are slow? */
+/** Adds the latencies under the other leaders to each change that outlasts an election, and lists the slow leaders. */
 export async function afterElection(options: NextElectionOptions): Promise<{
   readonly changes: readonly Change[];
   readonly slowLeaders: readonly SlowLeader[];
@@ -50,10 +58,11 @@ export async function afterElection(options: NextElectionOptions): Promise<{
   // of the changes, so they come from the same replications.
   const unpatched = steps[lasting.filter(({ change }) => !change.needsPatchedClient).length]!;
   const unpatchedMs = await latencyByLeader({ voters, step: unpatched, replications: FRESH_REPLICATIONS }, options);
-  const leastMs = Math.min(...unpatchedMs);
+  const minMs = Math.min(...unpatchedMs);
+  // The current leader counts as the best unless another is noticeably faster.
   const best =
-    voters.find((name, i) => name === currentLeader && unpatchedMs[i]! < leastMs + indifference) ??
-    voters[unpatchedMs.indexOf(leastMs)]!;
+    voters.find((name, i) => name === currentLeader && unpatchedMs[i]! < minMs + indifference) ??
+    voters[unpatchedMs.indexOf(minMs)]!;
   const bestMs = unpatchedMs[voters.indexOf(best)]!;
   const slowLeaders = voters
     .map((member, i) => ({ member, latencyMs: unpatchedMs[i]!, bestMs, best }))

@@ -17,7 +17,7 @@ export interface Paired {
 /**
  * Compares the replications in which both settings were measured. The values are times, so lower is better.
  *
- * @returns undefined if they are too few for an interval
+ * @returns undefined if there are too few pairs for a confidence interval
  */
 export function paired(before: ReplicationValues, after: ReplicationValues): Paired | undefined {
   const { outcome, paired: pairs } = compareValues('wait_mean', after, before);

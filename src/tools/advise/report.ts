@@ -1,3 +1,11 @@
+/*
+ * Puts the result of `etcdsim advise` into words and tables.
+ *
+ * A change is recommended (`changes`), `rejected`, or a *trade-off*: shorter timeouts with no evidence that they are safe. A
+ * *fix* makes an unhealthy cluster healthy, and a *rollout* is the procedure that applies a change. A table cell can link to a
+ * *run*, a scenario that the HTML report opens; `addRun` stores that scenario's document (parsed YAML) and returns its index.
+ */
+
 import { stringify } from 'yaml';
 import { groupBy } from '../../engine/index.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
@@ -14,7 +22,7 @@ import { otherSize } from './choose-placement.js';
 import { healthSection } from './health-section.js';
 import { fixRolloutSection, rolloutSection } from './rollout-section.js';
 import { routingSection, saferRoutings } from './routing.js';
-import { frequency, stallsSection, timeoutsSection, timeoutsText, withLeaderCrash } from './timeouts-sections.js';
+import { frequencyText, stallsSection, timeoutsSection, timeoutsText, withLeaderCrash } from './timeouts-sections.js';
 import type { Checked } from './variant.js';
 
 /**
@@ -61,6 +69,7 @@ function besidesFix({ changes }: Advice): readonly Change[] {
   return changes.filter(({ measure }) => measure !== 'leaderless');
 }
 
+/** The main section: the best change as its headline, and a table of all changes that were tried. */
 function changesSection(advice: Advice, fixed: Checked, addRun: (document: Document) => number): ReportSection {
   const { scenario, health, tradeOffs, rejected, size, runs } = advice;
   const changes = besidesFix(advice);
@@ -76,7 +85,7 @@ function changesSection(advice: Advice, fixed: Checked, addRun: (document: Docum
       { text: change.measure === 'latency' ? 'mean latency' : 'no leader', look: 'text' },
       valueText(change, change.before),
       valueText(change, change.after),
-      differenceOf(change),
+      differenceText(change),
       changes.includes(change) ? { text: verdict, look: 'strong' } : verdict,
     ],
   });
@@ -95,7 +104,7 @@ function changesSection(advice: Advice, fixed: Checked, addRun: (document: Docum
     ],
     answer: best
       ? `${best.needsPatchedClient ? 'No flag helps. ' : ''}${capital(instructionText(best))}.`
-      : noChange(advice),
+      : noChangeText(advice),
     reason: sentences(
       best && gainText(best),
       ...others.map((change) => `Also ${instructionText(change)}. ${gainText(change)}`),
@@ -117,7 +126,8 @@ function changesSection(advice: Advice, fixed: Checked, addRun: (document: Docum
   };
 }
 
-function noChange({
+/** The headline if no change is recommended. */
+function noChangeText({
   health,
   tradeOffs,
   rejected,
@@ -165,7 +175,7 @@ function gainText(change: Change): string {
   const instead = afterAndBeforeText(change);
   if (measure === 'latency') return `The mean etcd request latency is then ${instead}.`;
   return sentences(
-    needless && `Spurious elections fall from ${frequency(needless.before)} to ${frequency(needless.after)}.`,
+    needless && `Spurious elections fall from ${frequencyText(needless.before)} to ${frequencyText(needless.after)}.`,
     timeouts && outcome?.kind === 'different'
       ? `With heartbeats every ${timeouts.heartbeatMs} ms, a dead leader is replaced after ${instead}.`
       : '',
@@ -179,7 +189,7 @@ function tradeOffText(change: Change): string {
 
 const CHOSEN_IN_ORDER: readonly Change['kind'][] = ['leader', 'endpoints', 'balancer'];
 
-/** The advised changes on top of which one was tried. */
+/** The recommended changes that were already applied when a change was measured. */
 function triedWith({ kind }: Change, changes: readonly Change[]): readonly Change[] {
   const earlier = CHOSEN_IN_ORDER.slice(0, Math.max(0, CHOSEN_IN_ORDER.indexOf(kind)));
   return changes.filter((change) => earlier.includes(change.kind));
@@ -188,6 +198,7 @@ function triedWith({ kind }: Change, changes: readonly Change[]): readonly Chang
 const FROZEN_WATCHES =
   'It puts all watches on the leader: if that member hangs, every watch cache is frozen for up to 40 s. follow-leader in a proxy avoids that; see docs/guides/leader-proxy.md.';
 
+/** A note on the limits of a change, such as what is left of its gain after the next election. */
 function caveatText(change: Change, changes: readonly Change[]): string {
   if (change.timeouts) return '';
   const earlier = triedWith(change, changes).map(shortName);
@@ -201,6 +212,7 @@ function caveatText(change: Change, changes: readonly Change[]): string {
   );
 }
 
+/** The change in latency under the other leaders: `-12 ms if m2 leads, no gain if m3 leads`. */
 function afterElectionText({ afterElection = [] }: Change): string {
   if (afterElection.length === 0) return 'the same';
   const cases = groupBy(afterElection, ({ before, after }) => {
@@ -250,7 +262,8 @@ export function afterAndBeforeText(change: Change): string {
   return isSame ? `${after} either way` : `${after} instead of ${before}`;
 }
 
-function differenceOf(change: Change): string {
+/** The difference with its confidence interval: `-12.3 ± 0.4 ms`. */
+function differenceText(change: Change): string {
   const { mean, ciLow, ciHigh } = change.difference;
   const decimals = Math.abs(mean) >= 10 ? 1 : 2;
   return `${mean > 0 ? '+' : ''}${mean.toFixed(decimals)} ± ${((ciHigh - ciLow) / 2).toFixed(decimals)} ${unitOf(change)}`;

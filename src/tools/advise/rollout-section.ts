@@ -1,3 +1,10 @@
+/*
+ * The sections of `advise`'s report that say how to apply a change, with settings and scripts to paste.
+ *
+ * A *rollout* is that procedure, such as a rolling restart in one or two steps. Each step was simulated with several seeds. A
+ * seed is *unsafe* if the cluster had no leader for longer than an election takes, or did not end with a stable leader.
+ */
+
 import {
   endpointsScript,
   moveLeaderScript,
@@ -42,17 +49,22 @@ export function rolloutSection(
   return [sectionOf(`${kind} ${to}`, rollout, [snippet])];
 }
 
+/** How to apply the fix (`health.cure`) of an unhealthy cluster; empty if the fix changes no flag. */
 export function fixRolloutSection(
   { health, fixRollout }: Advice,
   scenario: ResolvedScenario,
 ): readonly ReportSection[] {
   if (fixRollout === undefined) return [];
+  // The timeouts are left out here, since the rollout's steps set them.
   const flags = flagsIn(health.cure.map(({ flags, timeouts }) => (timeouts ? '' : flags)).join(' '));
   const snippets = [...restartSnippets(fixRollout, flags, scenario), ...alarmSnippet(flags, scenario)];
   return [sectionOf('the fix', fixRollout, snippets)];
 }
 
-/** No setting ends the alarm of a database that is full already. OpenShift has a procedure of its own. */
+/**
+ * The script that disarms NOSPACE after a fix of the quota or of compaction, since no flag does. OpenShift has its own
+ * procedure.
+ */
 function alarmSnippet(flags: Flags, { cluster }: ResolvedScenario): readonly string[] {
   const makesRoom = !('quota-backend-bytes' in flags);
   if (cluster.distribution === 'openshift' || (makesRoom && !('auto-compaction-mode' in flags))) return [];
@@ -98,6 +110,7 @@ function sectionOf(
   };
 }
 
+/** Why a step is not recommended. */
 function harmText({ unsafeSeeds, seeds, leaderlessMs, limitMs }: RolloutStep, order: Rollout['order']): string {
   if (unsafeSeeds === 0) return 'More requests would fail.';
   const what =

@@ -1,3 +1,11 @@
+/*
+ * Simulates the *rollout* of a change: the rolling restart, leadership transfer or restart of API servers that applies it.
+ *
+ * The procedure is written as faults into a *document* (a scenario's parsed YAML), and run with several seeds. A run is *safe*
+ * if the procedure finishes, no restart costs more than two election timeouts without a leader, and the last leader has led for
+ * at least that long. `today` is the scenario before the change.
+ */
+
 import { max } from 'd3-array';
 import { mean } from '../../run/index.js';
 import { timeoutsChange } from '../../run/resources.js';
@@ -6,14 +14,14 @@ import { votersOf } from '../../scenario/voters.js';
 import type { ProbeResult, Runner } from './runner.js';
 import { type Checked, type Timeouts, withRunTime, withSteadyDisks } from './variant.js';
 
-/** The way from a running cluster to one with a change. */
+/** A procedure that applies a change to a running cluster, with its simulated results. */
 export interface Rollout {
   /**
    * `leader-last`: one member at a time, followers first. `operator`: one at a time, in an order that the distribution chooses.
    * `together`: all at once, where there is no quorum to keep. `transfer`: a leadership transfer. `apiservers`: one API server at a time.
    */
   readonly order: 'leader-last' | 'operator' | 'together' | 'transfer' | 'apiservers';
-  /** If it is false, `steps` are those of the rollout in one step. */
+  /** Whether all runs were safe. If not, `steps` has the single-step rollout. */
   readonly isSafe: boolean;
   /** Each has to be finished on all members before the next begins. */
   readonly steps: readonly RolloutStep[];
@@ -27,7 +35,7 @@ interface RaftChange {
   readonly preVote?: true;
 }
 
-/** One step, and what it did in all seeds. */
+/** One step of a rollout, and its results over all seeds. */
 export interface RolloutStep extends RaftChange {
   readonly seeds: number;
   readonly unsafeSeeds: number;
@@ -37,11 +45,11 @@ export interface RolloutStep extends RaftChange {
   /** Means per seed. Failed writes include those without a response. */
   readonly writes: number;
   readonly failed: number;
-  /** Of any write that succeeded. */
+  /** The highest latency of a successful write. */
   readonly longestWaitMs: number;
 }
 
-/** A rollout that deposes the leader does so in about two runs of three. */
+/** Runs per step. One is not enough: a rollout that can depose the leader does so in about two runs of three. */
 const SEEDS = 10;
 /**
  * Seeds alternate between these. Only with writes is a restarted member's log behind, so that it cannot win the elections that it forces.
@@ -49,9 +57,12 @@ const SEEDS = 10;
  */
 const WRITE_RATES = ['1/s', '10/s'];
 const START_SEC = 2;
-/** The time between two restarts. It has to be far longer than an election, or the next restart would hide a lasting outage. */
-const PAUSE = { leastSec: 20, timeouts: 6 };
-/** What a restart is expected to take. A run that turns out too short is repeated with more, since a large database loads slowly. */
+/**
+ * The pause between two restarts lasts this many election timeouts, and at least `minSec`. It has to be far longer than an
+ * election, or the next restart would hide a lasting outage.
+ */
+const PAUSE = { minSec: 20, timeouts: 6 };
+/** The time allowed per restart. A run that is too short is repeated with the next value, since a large database loads slowly. */
 const RESTART_SEC = [10, 60, 600];
 /** An API server uses its grace period, and starts slowly if etcd is far away. */
 const APISERVER_RESTART_SEC = [60, 300];
@@ -59,8 +70,8 @@ const APISERVER_RESTART_SEC = [60, 300];
 /**
  * Finds a safe way to restart the members with new flags.
  *
- * @param today without faults; see `calmDocument`
- * @param timeouts the new ones, if they change
+ * @param today the current scenario, without faults
+ * @param timeouts the new timeouts, if they change
  * @param keepsLeader whether the cluster keeps a leader before the change
  */
 export async function restartRollout(
@@ -78,16 +89,21 @@ export async function restartRollout(
     }
     return rolloutOf(order, steps);
   };
+
+  // Fewer than three voters lose their quorum in any restart. Otherwise, try a single rolling restart first.
   if (votersOf(today.scenario).length < 3) return simulate('together', [{ timeouts }]);
   const oneStep = await simulate(hasOperator ? 'operator' : 'leader-last', [{ timeouts }]);
   if (hasOperator || timeouts === undefined) return oneStep;
+
+  // If that is unsafe or fails writes, try two rolling restarts.
   let best = oneStep;
   for (const plan of twoStepPlans(today, timeouts)) {
-    if (best.isSafe && failedIn(best) < 1) break;
+    if (best.isSafe && failedWrites(best) < 1) break;
     const other = { ...(await simulate('leader-last', plan)), inOneStep: oneStep.steps[0]! };
     // Two rounds of restarts are used only if they are clearly better.
-    if (other.isSafe && (!best.isSafe || failedIn(other) < failedIn(best) / 2)) best = other;
+    if (other.isSafe && (!best.isSafe || failedWrites(other) < failedWrites(best) / 2)) best = other;
   }
+  // A cluster that has no stable leader anyway loses nothing by restarting all members at once.
   return best.isSafe || keepsLeader ? best : simulate('together', [{ timeouts }]);
 }
 
@@ -95,13 +111,14 @@ function rolloutOf(order: Rollout['order'], steps: readonly RolloutStep[]): Roll
   return { order, isSafe: steps.every(({ unsafeSeeds }) => unsafeSeeds === 0), steps };
 }
 
-function failedIn({ steps }: Rollout): number {
+function failedWrites({ steps }: Rollout): number {
   return steps.reduce((total, { failed }) => total + failed, 0);
 }
 
 /**
- * Ways to new timeouts in two steps. While a member's election timeout is not well above the leader's heartbeat interval, it campaigns.
- * With PreVote, that deposes nobody. With the shorter heartbeat interval and the longer election timeout first, it does not happen.
+ * Plans that reach new timeouts in two steps. During a rollout, a member campaigns if its election timeout is not well above
+ * the leader's heartbeat interval. One plan first enables PreVote, so that such a campaign deposes nobody. The other avoids the
+ * campaign, by first setting the shorter heartbeat interval with the longer election timeout.
  */
 function twoStepPlans({ scenario }: Checked, timeouts: Timeouts): readonly (readonly RaftChange[])[] {
   const all = votersOf(scenario).map(({ raft }) => raft);
@@ -120,6 +137,7 @@ export function withRaftChange(document: Document, { timeouts, preVote }: RaftCh
   });
 }
 
+/** Simulates one step, in which every voter restarts once with new flags. */
 async function simulateRestarts(
   runner: Runner,
   { document, scenario }: Checked,
@@ -128,7 +146,7 @@ async function simulateRestarts(
   const { timeouts, preVote } = change;
   const voters = votersOf(scenario).map(({ name }) => name);
   const electionMs = timeouts?.electionMs ?? longestElectionMs({ scenario });
-  const pauseSec = Math.max(PAUSE.leastSec, Math.ceil((PAUSE.timeouts * electionMs) / 1000));
+  const pauseSec = Math.max(PAUSE.minSec, Math.ceil((PAUSE.timeouts * electionMs) / 1000));
   const restart = {
     at: `${START_SEC}s`,
     ...(timeouts && {
@@ -146,7 +164,8 @@ async function simulateRestarts(
       const calm = withWrites(document, seed);
       if (isTogether)
         return changed(calm, { faults: voters.map((target) => ({ ...restart, action: 'restart', target })) });
-      // Any voter may lead when the rollout begins. The one after it in the list is restarted first.
+      // Any voter may lead at the start. Beginning with the next voter restarts the leader last; an operator may begin
+      // anywhere.
       const first = seed + 1 + (order === 'operator' ? Math.floor(seed / voters.length) : 0);
       return changed(calm, {
         'cluster.leader': voters[seed % voters.length],
@@ -164,7 +183,7 @@ export async function transferRollout(runner: Runner, today: Checked, target: st
   const others = votersOf(today.scenario).filter(({ name }) => name !== target);
   const step = await simulateProcedure(runner, {
     electionMs: longestElectionMs(today),
-    lengthsSec: [Math.max(PAUSE.leastSec, (PAUSE.timeouts * longestElectionMs(today)) / 1000)],
+    lengthsSec: [Math.max(PAUSE.minSec, (PAUSE.timeouts * longestElectionMs(today)) / 1000)],
     isMomentary: true,
     documentOf: (seed) =>
       changed(withWrites(today.document, seed), {
@@ -178,7 +197,7 @@ export async function transferRollout(runner: Runner, today: Checked, target: st
 /** Options of the Kubernetes workload that decide what the restart of an API server costs. */
 const CONTROL_PLANE_OPTIONS = ['version', 'load-balancer', 'health-check-interval', 'static-pods', 'loopback', 'users'];
 
-/** A new `--etcd-servers` for one API server after the other. */
+/** Simulates giving one API server after another a new `--etcd-servers`. */
 export async function endpointsRollout(runner: Runner, today: Checked, endpoints: readonly string[]): Promise<Rollout> {
   const { cluster, workload } = today.scenario;
   const isKubernetes = workload.kind === 'kubernetes';
@@ -212,15 +231,19 @@ function withWrites(document: Document, seed: number): Document {
 
 interface Procedure {
   readonly documentOf: (seed: number) => Document;
-  /** The next one is tried if the procedure had not ended. */
+  /** Run lengths, ascending. The next length is tried if the procedure had not ended. */
   readonly lengthsSec: readonly number[];
   readonly electionMs: number;
-  /** Whether its fault has no end to wait for. */
+  /** Whether the procedure is a single action with no end to wait for, as a leadership transfer is. */
   readonly isMomentary?: true;
-  /** Whether it gives up the quorum. It is then safe if there is a steady leader afterwards. */
+  /** Whether all members restart at once. The time without a leader is then not limited. */
   readonly isTogether?: boolean;
 }
 
+/**
+ * Runs a procedure with all seeds. The `disruptions` probe samples `leaderless` (ms per restart or fault), `unfinished` (faults
+ * that had not ended), and `steady` (for how many ms the last leader had led).
+ */
 async function simulateProcedure(runner: Runner, procedure: Procedure): Promise<RolloutStep> {
   const { documentOf, lengthsSec, electionMs, isMomentary, isTogether } = procedure;
   // A member campaigns after one to two election timeouts.
@@ -254,6 +277,7 @@ async function simulateProcedure(runner: Runner, procedure: Procedure): Promise<
   };
 }
 
+/** What clients saw in one run: the API calls of a Kubernetes workload's users, or else the puts. */
 function costOf({ metrics }: ProbeResult): Pick<RolloutStep, 'writes' | 'failed' | 'longestWaitMs'> {
   const value = (name: string): number => metrics[name]?.value ?? 0;
   if ('user_calls' in metrics) {

@@ -30,11 +30,12 @@ const FAULT_SEC = 20;
 const TIMEOUT_SEC = 1;
 const RATE_PER_SEC = 10;
 
-/** How one routing does. */
+/** The results of one routing. */
 export interface RoutingRow {
   readonly name: string;
+  /** Whether the cluster uses this routing now. */
   readonly isToday: boolean;
-  /** The mean without a fault. */
+  /** The mean request latency without a fault. */
   readonly latencyMs: number;
   /** By the fault's action: the share of the requests during the fault that fail or time out, in the mean over the voters. */
   readonly lostRatios: Readonly<Record<string, number>>;
@@ -48,7 +49,7 @@ interface Routing {
   readonly proxy: boolean;
 }
 
-/** Empty if the scenario is not about a control plane, or if its cluster does not survive the loss of a member. */
+/** Measures each routing. Empty if the scenario has no API servers, or if its cluster does not survive the loss of a member. */
 export async function compareRoutings(runner: Runner, { document, scenario }: Checked): Promise<readonly RoutingRow[]> {
   const voters = votersOf(scenario).map(({ name }) => name);
   if (voters.length < 3 || !hasApiServers(scenario)) return [];
@@ -124,11 +125,11 @@ async function measure(
   };
 }
 
-const lostBy = ({ lostRatios }: RoutingRow): number => mean(Object.values(lostRatios));
+const meanLostRatio = ({ lostRatios }: RoutingRow): number => mean(Object.values(lostRatios));
 
-/** The routings that lose under half of what today's does. A few runs show no smaller difference. */
+/** The routings that lose under half as many requests as the current one. So few runs cannot resolve a smaller difference. */
 export function saferRoutings(rows: readonly RoutingRow[]): readonly RoutingRow[] {
-  return rows.filter((row) => rows.some((today) => today.isToday && lostBy(row) < lostBy(today) / 2));
+  return rows.filter((row) => rows.some((today) => today.isToday && meanLostRatio(row) < meanLostRatio(today) / 2));
 }
 
 export function routingSection(rows: readonly RoutingRow[], { cluster }: ResolvedScenario): readonly ReportSection[] {
@@ -139,11 +140,11 @@ export function routingSection(rows: readonly RoutingRow[], { cluster }: Resolve
   return [
     {
       question: ['Local member, all members, one Service or the proxy?'],
-      answer: `While one member is sick, ${percentText(lostBy(today))} of the requests are lost today.`,
+      answer: `While one member is sick, ${percentText(meanLostRatio(today))} of the requests are lost today.`,
       reason:
         better.length === 0
           ? 'No other way to etcd halves that.'
-          : `These at least halve that: ${better.map((row) => `${row.name} (${percentText(lostBy(row))})`).join('; ')}.`,
+          : `These at least halve that: ${better.map((row) => `${row.name} (${percentText(meanLostRatio(row))})`).join('; ')}.`,
       table: {
         head: ['', 'mean latency', ...FAULTS.map(({ heading }) => `one ${heading}`)],
         rows: rows.map(({ name, isToday, latencyMs, lostRatios }) => ({

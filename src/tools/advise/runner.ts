@@ -5,6 +5,7 @@ import type { Document } from '../../scenario/change.js';
 
 /** One run of a scenario. Its probe is an observer that collects samples, such as latencies. */
 export interface ProbeRun {
+  /** The scenario's parsed YAML. */
   readonly document: Document;
   readonly probe: ProbeName;
   readonly replication: number;
@@ -22,7 +23,7 @@ export class Runner {
     this.origin = origin;
   }
 
-  /** How many runs it has made. */
+  /** The number of runs so far. */
   get runs(): number {
     return this.study.runs;
   }
@@ -32,7 +33,7 @@ export class Runner {
     return (await this.results(trials)).map(({ samples }) => samples);
   }
 
-  /** The same with the metrics of the runs. */
+  /** Like `run`, but returns each run's metrics beside its samples. */
   async results(trials: readonly ProbeRun[]): Promise<readonly ProbeResult[]> {
     const jobs = trials.map(({ document, ...trial }) => ({
       ...this.origin,

@@ -4,13 +4,16 @@ import { roundTripUs } from '../../scenario/resolve-network.js';
 import { mostImpatientVoter, votersOf } from '../../scenario/voters.js';
 import type { Timeouts } from './variant.js';
 
-/** What matters for advice about a cluster. */
+/** The facts about a cluster from which `advise` derives the timeouts and leaders to try. */
 export interface Situation {
   /** The cluster's current timeouts. If the voters differ, these are the shortest. */
   readonly today: Timeouts;
   /** The longest round trip between two voters. */
   readonly roundTripMs: number;
-  /** One member of each kind: members with the same machine and the same distances lead equally well. */
+  /**
+   * One voter of each *kind*, preferably the leader. Voters with equal machines and RTTs are of one kind, and lead equally
+   * well.
+   */
   readonly kinds: readonly string[];
 }
 
@@ -23,6 +26,8 @@ export function situationOf(scenario: ResolvedScenario): Situation {
     one === other ? 0 : baseUs + roundTripUs(network, one, other);
   // The hosts of the members come first.
   const clients = network.hosts.slice(cluster.members.length).map(({ name }) => name);
+
+  // Group the voters by everything that affects them as leaders. A spare member is not a voter.
   const memberByKind = new Map<string, string>();
   for (const [i, { name, ...machine }] of cluster.members.entries()) {
     if (machine.spare) continue;

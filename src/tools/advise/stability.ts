@@ -1,3 +1,12 @@
+/*
+ * Estimates how often a cluster has a *spurious* (`needless`) election: one that happens although nothing has failed.
+ *
+ * Such elections are too rare to count. So runs record *silences*, in which one follower (`single`) or a `majority` hears
+ * nothing from the leader, or the leader hears from no `quorum`. The tail of their distribution is extrapolated to the election
+ * timeout. A disk's *slow phases*, rare periods of slow fsyncs, get a run of their own. A *document* is a scenario's parsed
+ * YAML.
+ */
+
 import { sum } from 'd3-array';
 import { exp, log, meanUs, pow } from '../../engine/index.js';
 import { mean, type ProbeSamples } from '../../run/index.js';
@@ -9,10 +18,7 @@ import { type Timeouts, withRunTime, withSteadyDisks, withTimeouts } from './var
 
 const MONTH_SEC = 30 * 24 * 3600;
 
-/**
- * A silence is a time in which followers hear nothing from their leader, or it hears from no quorum. Silences are
- * measured with long timeouts, since an election would cut them short.
- */
+/** Silences are measured with long timeouts, since an election would cut them short. */
 const LONG_TIMEOUTS: Timeouts = { heartbeatMs: 100, electionMs: 10_000 };
 
 /** The number of runs with the cluster's own load. */
@@ -31,13 +37,14 @@ function withLightLoad(document: Document, seconds: number): Document {
   return withRunTime({ ...document, workload }, seconds);
 }
 
+/** The length of the runs that count lost leaders. */
 const COUNTED_SEC = 30;
 
 /**
  * Counts the leaders that are lost with each of the timeouts. A leader whose first heartbeats return after an election timeout steps
  * down at once, which no silence of a settled cluster shows.
  *
- * @returns per month
+ * @returns lost leaders per month, in the order of `all`
  */
 export async function countLosses(
   runner: Runner,
@@ -54,7 +61,7 @@ export async function countLosses(
   return samples.map(({ lost }) => (lost![0]! / COUNTED_SEC) * MONTH_SEC);
 }
 
-/** @param document without faults */
+/** Records a cluster's silences once, and returns an estimator for any timeouts. @param document the scenario without faults */
 export async function measureStability(
   runner: Runner,
   document: Document,
@@ -65,6 +72,8 @@ export async function measureStability(
   const preVote = settings.every((raft) => raft.preVote);
   const checkQuorum = settings.some((raft) => raft.checkQuorum);
   const electionTimeoutUs = Math.max(...settings.map((raft) => raft.electionTimeoutUs));
+
+  // Record silences under the scenario's load, in a long quiet run, and while the leader's disk is slow.
   const withLongTimeouts = withTimeouts(document, {
     ...LONG_TIMEOUTS,
     electionMs: Math.max(LONG_TIMEOUTS.electionMs, electionTimeoutUs / 1000),
@@ -79,6 +88,7 @@ export async function measureStability(
   const quietAndSlow = await runner.run(
     [quiet, ...(slow ? [slow] : [])].map((each) => ({ document: each, probe: 'silences', replication: 0 })),
   );
+  /** The rate of the silences that are long enough to cause an election with these timeouts. */
   const electionsPerSec = (samples: readonly ProbeSamples[], { heartbeatMs, electionMs }: Timeouts): number => {
     const longerThan = (kind: string, ms: number): number => {
       const silences: Silences = {
@@ -101,7 +111,8 @@ export async function measureStability(
       const usually =
         Math.max(electionsPerSec(loaded, timeouts), electionsPerSec(quietAndSlow.slice(0, 1), timeouts)) * MONTH_SEC;
       if (phases === undefined) return usually;
-      // The next leader's disk is healthy, so that a slow phase costs one election at most.
+      // The next leader's disk is healthy, so a slow phase costs at most one election, with probability 1 - exp(-rate *
+      // duration).
       const electionProbability = 1 - exp(-electionsPerSec(quietAndSlow.slice(1), timeouts) * phases.lastingSec);
       return usually + phases.whileLeadingPerMonth * electionProbability;
     },
@@ -111,10 +122,11 @@ export async function measureStability(
 interface Phases {
   /** The member whose slow phases count. */
   readonly member: string;
+  /** The mean duration of a slow phase. */
   readonly lastingSec: number;
-  /** How many of them begin in a month while that member leads. */
+  /** How many slow phases begin in a month while that member leads. */
   readonly whileLeadingPerMonth: number;
-  /** Share of the time that they take. */
+  /** The share of time spent in slow phases. */
   readonly share: number;
 }
 
@@ -144,19 +156,22 @@ export function slowPhasesOf({ cluster }: ResolvedScenario): Phases | undefined 
 const MAX_TAIL_SAMPLES = 30;
 
 interface Silences {
-  /** In descending order. */
+  /** The lengths of the silences, in descending order. */
   readonly ms: readonly number[];
-  /** The time in which they occurred. */
+  /** The length of the observation. */
   readonly watchedSec: number;
   /** Time between two heartbeats. A leader that is healthy is never silent for much longer. */
   readonly heartbeatMs: number;
 }
 
 /**
- * How many silences of a leader to expect that are longer than some duration, also where a short simulation has seen none.
+ * Estimates the rate of silences of at least a given length, even if a short simulation has seen none that long.
  *
- * A spurious election a month cannot be counted in a minute. But heartbeats that come a little late tell how likely it is that one
- * comes very late.
+ * A Pareto tail is fitted to the k longest silences, which lie above a threshold u:
+ *
+ *     tailIndex = mean(ln(silence / u))
+ *     rate      = k / watchedSec * (u / atLeastMs) ^ (1 / tailIndex)
+ *
  * Model: spurious elections are too rare to be counted, so their frequency is inferred from silences that are shorter
  * than the election timeout. It can be wrong by a factor of 10 or more, and causes that no short run contains, such as
  * an overloaded host, are missing.

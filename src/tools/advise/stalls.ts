@@ -1,3 +1,10 @@
+/*
+ * Checks whether new timeouts tolerate a cluster's *stalls*: moments in which the leader's disk, process or network hangs.
+ *
+ * `tailsOf` reads the longest known stalls from a scenario. `measureStalls` finds by simulation the longest stalls that a
+ * leader survives. `advise` recommends shorter timeouts only if the known stalls are the shorter ones.
+ */
+
 import { max, min } from 'd3-array';
 import { type DurationDistribution, optionValues } from '../../engine/index.js';
 import { effectOf } from '../../model/faults/index.js';
@@ -14,16 +21,16 @@ type StallKind = (typeof KINDS)[number];
 /** What a change of the timeouts does to the stalls that a leader survives. */
 export interface Stall {
   readonly kind: StallKind;
-  /** The longest one after which the leader still led, with today's timeouts and with the new ones. */
+  /** The longest stall that the leader survived, with the current timeouts and with the new ones. */
   readonly beforeMs: number;
   readonly afterMs: number;
-  /** The longest one that the scenario has from measurements or as a fault; null if it has none. */
+  /** The longest stall of this kind in the scenario's measurements or faults; null if there is none. */
   readonly measuredMs: number | null;
 }
 
 /** What a scenario knows of rare stalls. */
 export interface Tails {
-  /** The longest of each kind. For a histogram with values beyond its last bound, it is that bound. */
+  /** The longest stall of each kind. For a histogram with values beyond its last finite bound, this is that bound. */
   readonly longestMs: Readonly<Partial<Record<StallKind, number>>>;
   /** The number of measured fsyncs at the voter with the fewest; 0 unless all disks have measurements with an upper bound. */
   readonly fsyncs: number;
@@ -33,8 +40,8 @@ export interface Tails {
 export const ENOUGH_FSYNCS = 1000;
 
 /**
- * Histograms and samples of fsyncs are measurements. So are the faults that `import` takes from a log, but a log has only the stalls
- * that were long enough to be logged. So faults can speak against shorter timeouts, and never for them.
+ * Collects the stalls in a scenario's measured fsyncs and in its faults. `etcdsim import` takes faults from a log, which has
+ * only the stalls that were long enough to be logged. So faults are evidence against shorter timeouts, but never for them.
  *
  * @param scenario with its faults
  */
@@ -60,7 +67,9 @@ export function tailsOf(scenario: ResolvedScenario): Tails {
   return { longestMs: Object.fromEntries(longest), fsyncs: isBounded ? min(usual, (tail) => tail!.count)! : 0 };
 }
 
-/** @returns undefined if the distribution is a formula */
+/**
+ * The longest measured fsync and the sample size; undefined for a parametric distribution. A value in +Inf makes it unbounded.
+ */
 function measuredTail(
   fsync: DurationDistribution,
 ): { longestUs: number; count: number; isBounded: boolean } | undefined {
@@ -73,7 +82,7 @@ function measuredTail(
   return { longestUs: fsync.buckets[isBounded ? top : top - 1]?.upToUs ?? 0, count, isBounded };
 }
 
-/** No follower campaigns during a shorter stall, wherever between two heartbeats it begins. Only chance saves a leader from a longer one. */
+/** The longest stall of the leader during which no follower campaigns, wherever between two heartbeats it begins. */
 export function longestStallMs({ heartbeatMs, electionMs }: Timeouts): number {
   return electionMs - heartbeatMs;
 }
@@ -87,6 +96,7 @@ export function hasEvidence({ fsyncs }: Tails, stalls: readonly Stall[]): boolea
 const STEPS = 10;
 const SEEDS = 5;
 
+/** The fault that causes each kind of stall. */
 const FAULTS: Readonly<Record<StallKind, (length: string) => object>> = {
   // Writes are 50 ms apart, so an fsync begins in this time.
   disk: (length) => ({ action: 'slow-disk', extra: length, for: '50ms' }),
@@ -94,7 +104,7 @@ const FAULTS: Readonly<Record<StallKind, (length: string) => object>> = {
   network: (length) => ({ action: 'partition', from: 'peers', for: length }),
 };
 
-/** Stalls the leader for longer and longer, with both timeouts. @param document see `calmDocument` */
+/** Injects ever longer stalls at the leader, with the old and the new timeouts. @param document the scenario without faults */
 export async function measureStalls(
   runner: Runner,
   document: Document,
@@ -105,7 +115,7 @@ export async function measureStalls(
     let atMs = 1000;
     const faults = lengthsMs.map((ms) => {
       const fault = { at: `${atMs}ms`, target: 'leader', ...FAULTS[kind](`${ms}ms`) };
-      // TCP retransmits what it has lost up to twice as late.
+      // Leave time to recover: with its backoff, TCP may retransmit as late as twice the stall's length.
       atMs += 3 * ms + 1000;
       return fault;
     });

@@ -1,3 +1,11 @@
+/*
+ * The two sections of `advise`'s report about the heartbeat interval and election timeout: how soon a dead leader is replaced
+ * (the *outage*), and which stalls a live leader survives.
+ *
+ * `today` is the cluster's current configuration. A *spurious* (`needless`) election happens although nothing has failed. A
+ * row's `whose` says where its timeouts come from, such as "etcd's default".
+ */
+
 import type { ReportSection } from '../../explain/report/section.js';
 import type { RankFigureSpec } from '../../report/rank-figure.js';
 import { changed, type Document } from '../../scenario/change.js';
@@ -19,7 +27,7 @@ export function timeoutsSection(
   open: (document: Document) => number,
 ): ReportSection {
   const isAdvised = changes.some(({ kind }) => kind === 'timeouts');
-  // Today's come first, and then the best that were found, which may not be advised.
+  // Row 0 has today's timeouts. Row 1 has the best that were found, if those differ; they may not be recommended.
   const rows = timeouts.map((row) =>
     isAdvised ? row : { ...row, whose: row.whose.replace('advice', 'the best tried') },
   );
@@ -65,15 +73,15 @@ function outageText({ outage }: TimeoutsRow): string {
 }
 
 function spuriousText({ outage, needlessPerMonth, survivesPause }: TimeoutsRow): string {
-  if (needlessPerMonth * 12 >= 1) return frequency(needlessPerMonth);
+  if (needlessPerMonth * 12 >= 1) return frequencyText(needlessPerMonth);
   if (outage === null) return 'not measured';
-  return survivesPause ? frequency(needlessPerMonth) : 'after each pause of 0.3 s';
+  return survivesPause ? frequencyText(needlessPerMonth) : 'after each pause of 0.3 s';
 }
 
 const MINUTES_PER_MONTH = 30 * 24 * 60;
 
-/** A rate too low for the model to show is not given as a number. */
-export function frequency(perMonth: number): string {
+/** A rate in words, such as `3 a year`. A rate below one per year is too low for the model to resolve. */
+export function frequencyText(perMonth: number): string {
   if (perMonth * 12 < 1) return 'none in the model';
   if (perMonth >= MINUTES_PER_MONTH) return `${Math.round(perMonth / MINUTES_PER_MONTH)} a minute`;
   return perMonth < 2 ? `${Math.round(perMonth * 12)} a year` : `${Math.round(perMonth)} a month`;

@@ -1,11 +1,14 @@
+/*
+ * The edits with which `advise` derives its experiments from a scenario's *document*, the parsed YAML. Each edit returns a
+ * copy, which has to be validated again, since the scenario may still refer to something that was removed.
+ *
+ * `changed(document, { 'a.b': value })` sets a path, and `undefined` deletes it. Edits of members need a `calmDocument`.
+ */
+
 import { changed, type Document } from '../../scenario/change.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 
-/**
- * Edits of a scenario's document (its parsed YAML). Each returns a copy, which has to be validated again, since a scenario may name
- * what a change removes.
- */
-
+/** Any map within a document. */
 type Data = Document;
 type MemberData = Data & { readonly name: string };
 
@@ -15,7 +18,7 @@ export interface Checked {
   readonly scenario: ResolvedScenario;
 }
 
-/** The scenario without faults, with its members as a list in which each has a disk of its own. */
+/** Removes the faults and the sweep, and expands `cluster.members` into a list in which each member has its own disk settings. */
 export function calmDocument(document: Document): Document {
   const { members = 3, disk } = mapAt(document, 'cluster');
   const listed: readonly unknown[] =
@@ -54,12 +57,17 @@ export function withTimeouts(document: Document, { heartbeatMs, electionMs }: Ti
   return changed(document, Object.fromEntries(changes));
 }
 
-/** Sets the length of the run. Removes the warm-up, which may be longer than that, and which probes ignore. */
+/**
+ * Sets the length of the run. Removes the warm-up, which may be longer than the run, and which `advise`'s measurements ignore.
+ */
 export function withRunTime(document: Document, seconds: number): Document {
   return changed(document, { 'stop.after': `${Math.ceil(Math.round(seconds * 1e6) / 1000)}ms`, 'warm-up': undefined });
 }
 
-/** Disks without their slow phases, except that of `slow`, which is in such a phase from the beginning to the end. */
+/**
+ * Removes the disks' slow phases (rare periods of slow fsyncs). The member named `slow` stays in such a phase for the whole
+ * run.
+ */
 export function withSteadyDisks(document: Document, slow?: string): Document {
   const changes = membersOf(document).flatMap((member, i) => {
     const { 'slow-phases': phases } = mapAt(member, 'disk');
@@ -84,13 +92,14 @@ export function withLeaderKills(document: Document, { times, everyMs }: { times:
   });
 }
 
-/** Two more members, each in the same place and on the same kind of machine as one that is there. */
+/** Adds two members, as copies of the last two voters. */
 export function withTwoMore(document: Document): Document {
   const voters = membersOf(document).filter((member) => member['spare'] !== true);
-  return voters.slice(-2).reduce((grown: Document, { name }) => withTwin(grown, name), document);
+  return voters.slice(-2).reduce((grown: Document, { name }) => withCopyOfMember(grown, name), document);
 }
 
-function withTwin(document: Document, name: string): Document {
+/** Adds a copy of a member, with the same machine, zone and links. */
+function withCopyOfMember(document: Document, name: string): Document {
   const twin = `${name}-twin`;
   const members = membersOf(document);
   const { hosts, placed, links } = networkOf(document);
@@ -111,7 +120,7 @@ interface LinkData extends Data {
   readonly to: string;
 }
 
-/** Without these members, and without what the network says of them. */
+/** Removes members, with their endpoints and network settings. */
 export function withoutMembers(document: Document, names: readonly string[]): Document {
   const { hosts, placed, links } = networkOf(document);
   const { endpoints } = mapAt(document, 'client');
@@ -126,7 +135,7 @@ export function withoutMembers(document: Document, names: readonly string[]): Do
   });
 }
 
-/** What a network says of single members. */
+/** The network settings that name single hosts. `placed` maps each host to its zone. */
 function networkOf(document: Document): { hosts?: Data; placed?: Data; links?: readonly LinkData[] } {
   const { hosts, zones, links } = mapAt(document, 'network') as {
     hosts?: Data;
@@ -141,7 +150,7 @@ function membersOf(document: Document): readonly MemberData[] {
   return mapAt(document, 'cluster')['members'] as readonly MemberData[];
 }
 
-/** A map of the document; an empty one if there is none, or a single value. */
+/** The map under a key; empty if the key is missing or holds something else. */
 function mapAt(data: Data, key: string): Data {
   const value = data[key];
   return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Data) : {};
