@@ -1,9 +1,17 @@
+/*
+ * The *liveness atlas*: a table that says, for every partial network partition of a small cluster, whether Raft finds a stable
+ * leader.
+ *
+ * A partition is a directed graph of the links that still work. A *setting* is one combination of PreVote and CheckQuorum. Each
+ * run elects a leader, cuts the other links, and then sends a *round* of writes, one to each member, twice per second.
+ */
+
 import { sum } from 'd3-array';
 import { mean } from '../../run/sweep/statistics.js';
 import { BareCluster, type BareSettings } from './bare-cluster.js';
 import { ableToLead, connectedDigraphs, type Digraph, describeEdges, undirected } from './digraphs.js';
 
-/** The behaviour of a cluster with one setting whose links are those of one graph. */
+/** The results of one graph with one setting. */
 export interface AtlasRow extends BareSettings {
   readonly graph: string;
   readonly members: number;
@@ -14,14 +22,14 @@ export interface AtlasRow extends BareSettings {
   readonly runs: number;
   /** Runs in which one leader stayed to the end and kept committing. */
   readonly stableRuns: number;
-  /** Members that led before the links were cut and whose runs were all stable. */
+  /** The initial leaders, counted from 1, with which all runs were stable. */
   readonly stableFrom: readonly number[];
   /** Time until the stable leader was elected; undefined if no run was stable. */
   readonly settledMeanSec: number | undefined;
   readonly settledMaxSec: number | undefined;
   /** Share of the writes that at least one member could carry out within a second, as for a client that tries every member. */
   readonly availability: number;
-  /** Share of all writes, which were sent to every member alike. */
+  /** The share of all writes that succeeded within a second, as for a client that picks a member at random. */
   readonly share: number;
   /** New terms per minute, mean. */
   readonly termsPerMin: number;
@@ -64,6 +72,7 @@ export const PARTIAL_PARTITION: Digraph = {
 const RUN_US = 300_000_000;
 /** A run ends early once a leader has kept committing for this long without a new term: no member is left to depose it. */
 const QUIET_US = 30_000_000;
+/** The time allowed for the first election, before the links are cut. */
 const HEALTHY_US = 3_000_000;
 const WRITE_EVERY_US = 500_000;
 const TIMEOUT_US = 1_000_000;
@@ -91,18 +100,19 @@ export function atlasCells({ sizes }: Pick<AtlasOptions, 'sizes'>) {
   return graphs.flatMap((graph) => SETTINGS.map((settings) => ({ graph, settings })));
 }
 
+/** Runs one graph with one setting, starting from each initial leader. */
 export function rowOf(
   graph: Digraph,
   settings: BareSettings,
   { seed, replications }: Omit<AtlasOptions, 'sizes'>,
 ): AtlasRow {
   const leaders = graph.leaders ?? Array.from({ length: graph.members }, (_, i) => i + 1);
-  const runsOf = leaders.map((leader) =>
+  const runsByLeader = leaders.map((leader) =>
     Array.from({ length: replications }, (_, i) =>
       runOnce(graph, settings, leader - 1, `${seed}/${graph.name}/${leader}/${i}`),
     ),
   );
-  const runs = runsOf.flat();
+  const runs = runsByLeader.flat();
   const settled = runs.flatMap(({ settledUs }) => (settledUs === undefined ? [] : [settledUs / 1e6]));
   return {
     graph: graph.name,
@@ -112,7 +122,7 @@ export function rowOf(
     ...settings,
     runs: runs.length,
     stableRuns: settled.length,
-    stableFrom: leaders.filter((_, i) => runsOf[i]!.every(({ settledUs }) => settledUs !== undefined)),
+    stableFrom: leaders.filter((_, i) => runsByLeader[i]!.every(({ settledUs }) => settledUs !== undefined)),
     settledMeanSec: settled.length === 0 ? undefined : mean(settled),
     settledMaxSec: settled.length === 0 ? undefined : Math.max(...settled),
     availability: mean(runs.map(({ availability }) => availability)),
@@ -130,6 +140,8 @@ function runOnce(graph: Digraph, settings: BareSettings, leader: number, seed: s
     simulator.run(simulator.nowUs + HEALTHY_US);
   }
   cluster.cut(graph);
+
+  // Write in rounds until the time is up or the cluster has settled. `atUs` counts from the cut.
   const startUs = simulator.nowUs;
   const highestTerm = (): number => Math.max(...nodes.map(({ term }) => term));
   const startTerm = highestTerm();
@@ -147,6 +159,8 @@ function runOnce(graph: Digraph, settings: BareSettings, leader: number, seed: s
     latestTerm = term;
     if (atUs - QUIET_US >= latestTermAtUs && watch.committingSinceUs(atUs - QUIET_US) !== undefined) break;
   }
+
+  // Let the last writes finish.
   simulator.run(simulator.nowUs + TIMEOUT_US);
   return {
     settledUs: watch.committingSinceUs(Math.min(atUs, RUN_US / 2)),
@@ -160,6 +174,7 @@ function successShares({ writes }: BareCluster, members: number, endUs: number) 
   const done = writes.map(({ atUs, appliedUs }) => appliedUs !== undefined && appliedUs - atUs <= TIMEOUT_US);
   const rounds = Array.from({ length: endUs / WRITE_EVERY_US }, (_, i) => done.slice(i * members, (i + 1) * members));
   const skippedRounds = (RUN_US - endUs) / WRITE_EVERY_US;
+  /** The mean of a value over all rounds. Each skipped round counts as the mean of the final quiet period. */
   const wholeRun = (of: (round: readonly boolean[]) => number): number => {
     const values = rounds.map(of);
     const tail = values.slice(-QUIET_US / WRITE_EVERY_US);
@@ -188,7 +203,7 @@ class LeaderWatch {
     this.commitIndex = commitIndex;
   }
 
-  /** Since when the leader has kept committing, if that was by `latestUs`. */
+  /** The time since which the leader has kept committing; undefined if it is not committing, or began after `latestUs`. */
   committingSinceUs(latestUs: number): number | undefined {
     return this.sinceUs !== undefined && this.sinceUs <= latestUs ? this.sinceUs : undefined;
   }

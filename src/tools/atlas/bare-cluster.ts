@@ -38,6 +38,7 @@ export class BareCluster {
   readonly writes: BareWrite[] = [];
   private links: Digraph['edges'];
   private readonly storages: readonly MemoryStorage[];
+  /** Whether each member is still handling a Ready. Members are indexed from 0, and their Raft IDs from 1. */
   private readonly busy: boolean[];
 
   constructor(members: number, settings: BareSettings, seed: string) {

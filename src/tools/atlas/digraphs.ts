@@ -1,6 +1,8 @@
+/* Enumerates the partial network partitions of a small cluster, as directed graphs of the links that still work. */
+
 /** Which members hear which: `edges[i][j]` means that messages from member i reach member j. The diagonal is true. */
 export interface Digraph {
-  /** The number of members and a running number, as in the tables; or a name. */
+  /** For example `3-7` for the seventh graph of three members, or `5-partial`. */
   readonly name: string;
   readonly members: number;
   readonly edges: readonly (readonly boolean[])[];
@@ -20,7 +22,7 @@ type Pair = readonly [number, number];
 export function connectedDigraphs(members: number): Digraph[] {
   const ids = Array.from({ length: members }, (_, i) => i);
   const pairs = ids.flatMap((i) => ids.flatMap((j): Pair[] => (i === j ? [] : [[i, j]])));
-  // For each renumbering of the members: where each bit of a mask moves.
+  // A graph is a bit mask over `pairs`. For each renumbering of the members, this lists where each bit moves.
   const relabelings = permutations(members).map((to) =>
     pairs.map(([i, j]) => pairs.findIndex(([from, other]) => from === to[i] && other === to[j])),
   );
@@ -95,6 +97,6 @@ function isConnected(edges: readonly (readonly boolean[])[]): boolean {
 function permutations(count: number): number[][] {
   if (count === 0) return [[]];
   return permutations(count - 1).flatMap((shorter) =>
-    Array.from({ length: count }, (_, place) => [...shorter.slice(0, place), count - 1, ...shorter.slice(place)]),
+    Array.from({ length: count }, (_, index) => [...shorter.slice(0, index), count - 1, ...shorter.slice(index)]),
   );
 }

@@ -1,3 +1,11 @@
+/*
+ * The tables and figures of `etcdsim atlas`, which tests whether Raft finds a stable leader under each partial network
+ * partition.
+ *
+ * A row has the runs of one *graph* (the links that still work) with one *setting* (PreVote and CheckQuorum on or off). A
+ * member is *able* to lead if it exchanges messages with a majority. A run has *settled* if it ends with a stable leader.
+ */
+
 import { manifestJson } from '../../cli/manifest.js';
 import { groupBy } from '../../engine/index.js';
 import { csvOf } from '../../report/csv.js';
@@ -20,11 +28,12 @@ function atlasSummary(rows: readonly AtlasRow[]): Summary[] {
   return [...groupBy(rows, (row) => `${sizeName(row)}|${settingName(row)}`).values()].map(summaryOf);
 }
 
+/** The number of members for an enumerated graph such as `3-7`. A special graph such as `5-partial` keeps its name. */
 function sizeName({ graph, members }: AtlasRow): string {
   return /^\d+-\d+$/.test(graph) ? String(members) : graph;
 }
 
-/** Graphs in which nobody could lead are counted in `graphs` alone. */
+/** Counts the graphs whose runs always, sometimes or never settle. Graphs without a possible leader count only in `graphs`. */
 function summaryOf(rows: readonly AtlasRow[]) {
   const able = rows.filter((row) => row.ableToLead.length > 0);
   const settled = able.filter((row) => row.settledMeanSec !== undefined);
