@@ -38,6 +38,8 @@ export default async function drill(
   const destination = await Destination.of(options, { owner: 'drill', inputs: [name] });
   const source = readScenario(name);
   const valid = await loadScenario(source, { set: settingsOf(options), sweep: 'ignored' });
+
+  // Validate the options and assertions before anything runs.
   await checkJunit(options);
   const { replications, jobs } = options;
   const failures = options.failures === undefined ? drills : drillsNamed(options.failures);
@@ -45,6 +47,8 @@ export default async function drill(
   const variant = { ...job, choices: valid.choices };
   await checkRates(options.failureRate ?? [], valid, failures);
   const assertions = await assertionsOf(valid, options, { scope: drillScope(failures, prepareForDrills(variant)) });
+
+  // Run each failure, and summarize its replications.
   const [runs] = await withStudy(
     { jobs, plugIns: job.plugIns, signal: interruption(session), counting: 'runs' },
     (study) =>
@@ -53,6 +57,7 @@ export default async function drill(
   const output = runs!.drills!;
   const rows = output.rows.map(summaryOf);
   const baseReport = drillReport(job.text, output);
+  // With --failure-rate, this adds an estimate of the downtime.
   const { report, files } = withDowntime(baseReport, [{ name: valid.scenario.name, drills: output }], options);
   const outcomes = [await checkAssertions(valid.scenario.name, assertions, runsToJudge(job, runs!), options)];
   await destination.deliver({

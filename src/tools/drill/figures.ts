@@ -1,3 +1,10 @@
+/*
+ * The charts of `etcdsim drill`, which injects standard failures, such as a leader crash, into a scenario.
+ *
+ * A `DrillRow` has the `plan` of one failure, and one result per replication in `seen`. A result's `course` is a timeline that
+ * counts requests by outcome. A *band* draws that timeline as a strip of columns, each split by the outcomes' shares.
+ */
+
 import { sum } from 'd3-array';
 import type { BandFigureSpec } from '../../report/band-figure.js';
 import type { RankFigureSpec, RankPanel } from '../../report/rank-figure.js';
@@ -16,7 +23,7 @@ const TITLE = 'Outcome of requests, by the time at which they were sent';
 const SUBTITLE =
   'The failure is injected at 0 s. In a gap, all clients wait and send nothing. Where a band turns pale, its run has ended.';
 
-/** For a paper: the medians of `drill.csv` under its names, with whiskers from the best run to the worst. */
+/** A figure for print: the median of each metric per failure, with whiskers from the best run to the worst. */
 export function drillPaperFigure(rows: readonly DrillSummary[]): RankFigureSpec {
   const panel = (label: string, of: (row: DrillSummary) => MetricSummary | undefined): RankPanel => ({
     title: '',
@@ -39,19 +46,21 @@ export function drillPaperFigure(rows: readonly DrillSummary[]): RankFigureSpec 
   };
 }
 
+/** The label of each outcome, with its colours in the light and the dark theme. */
 const SHARES = [
   { name: 'as usual', light: '#bfe0d0', dark: '#2c5a48' },
   { name: 'slower than usual', light: '#f3cd7a', dark: '#8f6d1c' },
   { name: 'over a second', light: '#e08b35', dark: '#d07c2a' },
   { name: 'failed', light: '#b3261e', dark: '#ff8a80' },
 ] as const;
-/** The minimum sample size of an interval. */
+/** The number of requests that a column should have on average. */
 const MIN_REQUESTS = 10;
 /** Narrower columns could not be seen. */
 const MAX_COLUMNS = 300;
 
-/** What becomes of the requests that are sent at each moment, one band per failure. @param answer the title of a picture that stands alone */
+/** The outcomes of requests over time, one band per failure. @param answer the conclusion, as the title of a standalone figure */
 export function drillFigure({ rows, drilled }: DrillOutput, answer?: string): BandFigureSpec {
+  // The time axis covers the slowest recovery. A permanent failure (`stays`) has none.
   const recoveriesSec = rows.map(({ plan, seen }) =>
     plan.stays ? 0 : Math.max(...seen.map(({ impact }) => impact.recoverySec ?? impact.watchedSec)),
   );
@@ -65,6 +74,7 @@ export function drillFigure({ rows, drilled }: DrillOutput, answer?: string): Ba
   };
 }
 
+/** The label beside a band: the median time without writes or, if there is none, the p99 latency. */
 function asideOf(row: DrillRow): string {
   const summary = summaryOf(row);
   const { withoutWritesSec, p99DuringMs } = summary;
@@ -75,6 +85,7 @@ function asideOf(row: DrillRow): string {
 
 /** Counts the requests of all replications (`seen`) by outcome, in bins that are wide enough for meaningful percentages. */
 function outcomeCounts({ plan, seen }: DrillRow, endSec: number) {
+  // Add up the replications, interval by interval, over the longest timeline.
   const timelines = seen.map(({ course }) => course);
   const { fromSec, stepSec, intervals } = timelines.reduce((a, b) => (b.intervals.length > a.intervals.length ? b : a));
   const sums = intervals.map((_, i) => {
@@ -83,6 +94,8 @@ function outcomeCounts({ plan, seen }: DrillRow, endSec: number) {
     const isBefore = plan.isFromStart && fromSec + i * stepSec < 0;
     return isBefore ? [sum(counts), 0, 0, 0] : counts;
   });
+
+  // Merge `width` intervals into each column.
   const all = sum(sums.flat());
   const perInterval = all / Math.max(1, sums.length);
   const widthForSampleSize = Math.min(8, Math.ceil(MIN_REQUESTS / Math.max(perInterval, 1e-9)));

@@ -1,3 +1,11 @@
+/*
+ * The report of `etcdsim drill`, which injects standard failures, such as a leader crash, into a scenario. Each table row
+ * summarizes the runs of one failure.
+ *
+ * A metric's `most` is its maximum over the runs. A client is *stuck* if it waits much longer than the cluster is unavailable.
+ * The *baseline* is the run without a failure.
+ */
+
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
 import type { ReportSection, SectionTable } from '../../explain/report/section.js';
@@ -20,6 +28,7 @@ import {
 } from './summary.js';
 import { drillVerdict } from './verdict.js';
 
+/** A column with `isNeeded` is shown only if some row needs it. */
 type Column = readonly [head: string, text: (row: DrillSummary) => string, isNeeded?: (row: DrillSummary) => boolean];
 
 /** The columns after the name of the failure. Their headings have two lines, since the words are longer than the numbers. */
@@ -36,7 +45,7 @@ const COLUMNS: readonly Column[] = [
   ['full\nrecovery', recoveryText],
 ];
 
-/** The verdict, the picture and a table whose rows open as runs. @param text the scenario's */
+/** The conclusion, the chart, and a table whose rows link to their runs. @param text the scenario's YAML */
 export function drillReport(text: string, output: DrillOutput): ReportOfCommand {
   const { name } = output.drilled.scenario;
   const rows = output.rows.map(summaryOf);
@@ -108,7 +117,7 @@ function notesOf(rows: readonly DrillSummary[], output: DrillOutput): readonly s
   ];
 }
 
-/** An empty database is defragmented and opened in no time, which says nothing about a real one. */
+/** States the database's size, since an empty database is defragmented and opened unrealistically fast. */
 function databaseNote(output: DrillOutput): string {
   const bytes = output.baseline[0]?.databaseBytes;
   const { cluster, workload } = output.drilled.scenario;

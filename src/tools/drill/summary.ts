@@ -1,3 +1,10 @@
+/*
+ * Summarizes the runs of one *drill*, a standard failure such as a leader crash, and formats the summary for tables and CSV.
+ *
+ * A run's *impact* is what its clients saw. A duration is *censored*, and so only a lower bound, if it had not ended when the
+ * run did, or if the run is *thin*: it sent too few writes to measure an outage. The summary's field names are printed as JSON.
+ */
+
 import { csvOf } from '../../report/csv.js';
 import type { DrillImpact, DrillResult } from '../../run/drills/index.js';
 import { isNoticeablyHigher, type LastingChange, usualLastingChange } from '../../run/judging/lasting-change.js';
@@ -7,7 +14,7 @@ import type { DrillRow } from '../../run/study/study.js';
 import { confidenceInterval, median } from '../../run/sweep/statistics.js';
 import { durationText } from '../../words/duration.js';
 
-/** One metric over all replications. */
+/** One metric over all replications. `least` and `most` are its minimum and maximum. */
 export interface MetricSummary extends Estimate {
   readonly median: number;
   readonly least: number;
@@ -18,16 +25,16 @@ export interface MetricSummary extends Estimate {
 export interface DrillSummary {
   readonly failure: string;
   readonly title: string;
-  /** The failure within a sentence. */
+  /** The failure's name as a noun phrase, for use in a sentence. */
   readonly noun: string;
   /** The member or zone that fails. */
   readonly strikes: string | undefined;
   readonly withoutWritesSec: MetricSummary | undefined;
   /** Whether writes still waited at the end of most runs, so that the median is a lower bound. */
   readonly isStillWithoutWrites: boolean;
-  /** The part of that time in which the cluster itself could not take writes. */
+  /** The part of `withoutWritesSec` in which the cluster itself could not take writes. */
   readonly clusterOutageSec: MetricSummary | undefined;
-  /** Set if clients waited for much longer than that in the median run. */
+  /** Set if, in the median run, a client waited much longer than the cluster's outage lasted. */
   readonly stuck: StuckClient | undefined;
   readonly failedRequests: MetricSummary | undefined;
   /** Only for workloads with leases or watches. */
@@ -42,23 +49,24 @@ export interface DrillSummary {
   readonly latencyAfterMs: MetricSummary | undefined;
   /** Only for Kubernetes workloads. */
   readonly withoutControllersSec: MetricSummary | undefined;
-  /** Whether a machine of the control plane is gone too. */
+  /** Whether the failure also takes down an API server. */
   readonly takesApiserver: boolean;
   /** In how many replications a controller manager or scheduler was missing. */
   readonly lostControllers: number;
-  /** Whether one was still missing at the end of a run, so that nobody knows for how long. */
+  /** Whether a controller manager or scheduler was still missing at the end of some run. */
   readonly isStillAbsent: boolean;
-  /** A run that did not recover counts until its last trouble, as a lower bound. */
+  /** The time until full recovery. A run that did not recover counts until its last sign of trouble, as a lower bound. */
   readonly recoverySec: MetricSummary | undefined;
-  /** The median of all replications; undefined if half of them or more did not recover. */
+  /** The median recovery time; undefined if half of the replications or more did not recover. */
   readonly usualRecoverySec: number | undefined;
+  /** The number of replications that recovered. */
   readonly recovered: number;
   readonly replications: number;
-  /** Whether the change is permanent, so that no recovery is expected. */
+  /** Whether the failure is permanent, so that no recovery is expected. */
   readonly stays: boolean;
   /** The medians of the levels before and after, if the latency has settled at a new level in most runs. */
   readonly lastingChange: LastingChange | undefined;
-  /** What did not take place, in the first run that lacked something. */
+  /** What could not be injected, from the first run in which the failure did not fully take place. */
   readonly notInjected?: DrillImpact['notInjected'];
   /** How long the runs went on after the failure: the shortest of those that did not recover, or else the longest. */
   readonly watchedSec: number;
@@ -66,7 +74,7 @@ export interface DrillSummary {
 
 type Reader<Value> = (impact: DrillImpact) => Value | undefined;
 
-/** Sums up the replications (`seen`) of one failure. A run `isThin` if it sent too few writes to measure an outage. */
+/** Summarizes the replications (`seen`) of one failure. */
 export function summaryOf({ plan, seen }: DrillRow): DrillSummary {
   const metric = (read: Reader<number>, isCensored?: Reader<boolean>): MetricSummary | undefined =>
     metricSummaryOf(seen, read, isCensored);
@@ -148,7 +156,7 @@ function metricSummaryOf(
   };
 }
 
-/** With the digits that are known: `1.2`, `17`. */
+/** Rounds seconds to one decimal below 10, and to whole seconds above: `1.2`, `17`. */
 export function secondsDigits(seconds: number): string {
   return seconds < 0.05 ? '0' : seconds.toFixed(seconds < 9.95 ? 1 : 0);
 }
@@ -166,16 +174,20 @@ export function countsText(metric: MetricSummary | undefined): string {
   return withWorst(metric, countDigits, '');
 }
 
-/** The median alone: a tail of latencies is a worst case already. */
+/** Formats only the median over the runs, since a p99 is already a worst case. */
 export function latencyText(metric: MetricSummary | undefined): string {
   return metric === undefined ? '-' : durationText(metric.median * 1000);
 }
 
-/** Of the time without writes. Outages that never end rank last, while a run with too few writes may rank anywhere. */
+/**
+ * Whether the median time without writes is only a lower bound. Unfinished outages rank last, so it takes half of the runs to
+ * affect the median. A single thin run may rank anywhere.
+ */
 export function isMedianLowerBound({ withoutWritesSec: metric }: DrillSummary): boolean {
   return metric !== undefined && (metric.isThin === true || 2 * (metric.unfinished ?? 0) >= metric.n);
 }
 
+/** The time without writes: `over 30 s` if the median is a lower bound, and `1.2 s (>30)` if only the worst run is. */
 export function outageText(row: DrillSummary): string {
   const metric = row.withoutWritesSec;
   if (!metric?.isLowerBound) return secondsText(metric);
@@ -189,6 +201,7 @@ export function clusterOutageText(row: DrillSummary): string {
   return row.stuck === undefined && row.isStillWithoutWrites ? outageText(row) : secondsText(row.clusterOutageSec);
 }
 
+/** The time without a controller manager or scheduler. */
 export function absenceText({ withoutControllersSec: metric, isStillAbsent }: DrillSummary): string {
   if (metric === undefined || !isStillAbsent) return secondsText(metric);
   const [usual, worst] = [metric.median, metric.most].map(secondsDigits);
