@@ -1,3 +1,11 @@
+/*
+ * `etcdsim forecast dataset`: simulates training data for classifiers of the leader's state (idle, delayed, overloaded or
+ * both).
+ *
+ * An *episode* is a period in one state, and a *setting* is a named recipe for episodes. A *window* is one sample: the rates of
+ * the leader's Prometheus counters over a few seconds.
+ */
+
 import type { OptionsOf } from '../../cli/command.js';
 import { endAtOnce } from '../../cli/failure.js';
 import { manifestJson } from '../../cli/manifest.js';

@@ -1,3 +1,11 @@
+/*
+ * `etcdsim forecast evaluate`: scores classifiers of the leader's state (idle, delayed, overloaded or both).
+ *
+ * A *window* is one sample: the rates of the leader's counters over a few seconds. An *episode* is a period in one state, and a
+ * *setting* is a named recipe for simulating episodes. A *verdict* is the predicted state of a window beside its true state.
+ * The baseline `persistence` predicts the true state of the previous window.
+ */
+
 import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { OptionsOf } from '../../cli/command.js';
@@ -37,10 +45,7 @@ import { chosenWindows, type LabelledWindow, samplesOf, usableWindows } from './
 import { fitThresholds } from './training/thresholds.js';
 import { train } from './training/train.js';
 
-/**
- * `etcdsim forecast evaluate`: scores classifiers of the leader's state on windows of its counters. An episode is a period in one
- * state, and a setting is a named recipe for simulating episodes.
- */
+/** @param models names of built-in models, or paths of model files */
 export default async function evaluateModels(
   _session: Session,
   models: readonly string[],
@@ -53,6 +58,7 @@ export default async function evaluateModels(
     throw new UsageError(`${flag} is for new episodes, expected no --data beside it`);
   }
 
+  // Load the models.
   const setting = EPISODE_SETTINGS.find(({ name }) => name === options.setting)!;
   const episodes = options.episodes ?? setting.episodes;
   // There are no models for the setting `regimes`, whose clusters are those of `recorded`.
@@ -65,6 +71,7 @@ export default async function evaluateModels(
   });
   const baselines = trainingFile === undefined ? [] : trainedBaselines(usableWindows(trainingFile, 'training'));
 
+  // Simulate or read the windows to score them on.
   let samples: readonly LabelledWindow[];
   if (data === undefined) {
     const { windowsCsv } = await makeDataSet({ setting, episodes, seed, jobs: options.jobs });
@@ -73,6 +80,7 @@ export default async function evaluateModels(
     samples = usableWindows(data, retrain ? 'training' : 'judging', windows);
   }
 
+  // Score the models and baselines, and measure the importance of each feature.
   const newStreams = (): Streams => new Streams(`${seed}/forecast/evaluate`);
   const streams = newStreams();
   // Every model gets the same draws, so that its spread does not depend on which other models are scored.

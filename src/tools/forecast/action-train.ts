@@ -1,3 +1,10 @@
+/*
+ * `etcdsim forecast train`: trains a classifier of the leader's state (idle, delayed, overloaded or both).
+ *
+ * A *window* is one sample: the rates of the leader's counters over a few seconds. An *episode* is a period in one state. Its
+ * windows resemble each other, so the test set consists of whole episodes.
+ */
+
 import { basename, dirname, join, resolve } from 'node:path';
 import type { OptionsOf } from '../../cli/command.js';
 import { UsageError } from '../../cli/failure.js';
@@ -16,7 +23,7 @@ import { episodesOf, usableWindows } from './samples.js';
 import { predictionsCsv, probes } from './training/predictions.js';
 import { train } from './training/train.js';
 
-/** `etcdsim forecast train`: writes a model and its model card. `unseen` is the share of the episodes held out for testing. */
+/** Writes a model and its model card. `unseen` is the share of the episodes held out for testing. */
 export default async function trainModel(
   _session: Session,
   { model: kind, data, out, unseen, seed, tensorflow, predictions }: OptionsOf<typeof trainCommand>,
@@ -54,6 +61,7 @@ export default async function trainModel(
   });
   await writeWhole(out, text);
   await writeWhole(cardFile, card);
+  // The training library's own predictions serve as a reference for etcdsim's implementation of the model.
   if (predictions !== undefined && predict !== undefined) {
     const rows = probes(text, split.unseen, streams.stream('probes'));
     await writeWhole(predictions, predictionsCsv(rows, predict));

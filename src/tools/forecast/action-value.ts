@@ -1,3 +1,10 @@
+/*
+ * `etcdsim forecast value`: measures what clients gain from a balancer that detects a degraded leader and moves the leadership.
+ *
+ * A *sweep* runs a scenario for every combination of some settings' values, its *axes*. One axis lists the balancer *policies*,
+ * and the *baseline* is the policy that the others are compared with.
+ */
+
 import type { OptionsOf } from '../../cli/command.js';
 import { UsageError } from '../../cli/failure.js';
 import { manifestJson } from '../../cli/manifest.js';
@@ -18,7 +25,7 @@ import type { valueCommand } from './command-value.js';
 import { comparePolicies } from './value.js';
 import { valueReport } from './value-report.js';
 
-/** `etcdsim forecast value`: sweeps a scenario, and reports where each balancer policy does better or worse than the baseline. */
+/** Runs the sweep, and reports where each policy does better or worse than the baseline. */
 export default async function value(
   session: Session,
   name: string,

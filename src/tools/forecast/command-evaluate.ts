@@ -1,3 +1,9 @@
+/*
+ * The options of `etcdsim forecast evaluate`. Its classifiers tell whether the leader is idle, delayed, overloaded or both,
+ * from a *window*: a few seconds of the leader's counters. An *episode* is a period in one state, and a *setting* is a recipe
+ * for episodes.
+ */
+
 import { Option } from '@commander-js/extra-typings';
 import { positiveCount } from '../../cli/arguments.js';
 import { newCommand } from '../../cli/command.js';

@@ -3,7 +3,10 @@ import { newCommand } from '../../cli/command.js';
 import { jobsOption, outOption, seedOption, setOption } from '../../cli/options.js';
 import { reportOption } from '../../cli/report-file.js';
 
-/** `etcdsim forecast value`: describes the end-to-end gain of forecasting. */
+/**
+ * `etcdsim forecast value`: measures what clients gain from *forecasting*: detecting a degraded leader, and moving the
+ * leadership.
+ */
 export const valueCommand = () =>
   newCommand('value')
     .description('Compares the balancers of a scenario in each case of its sweep, and says where forecasting pays.')

@@ -9,7 +9,10 @@ const LEFT = 128;
 const TOP = 108;
 const EDGE = 28;
 
-/** Draws a confusion matrix: one row per true state, one column per verdict. Darker cells hold a larger share of their row. */
+/**
+ * Draws the confusion matrix of a classifier of the leader's state: one row per true state, and one column per predicted state.
+ * Darker cells hold a larger share of their row.
+ */
 export function confusionSvg({ name, scores }: Evaluation): string {
   const width = LEFT + CELL.width * STATES.length + EDGE;
   const height = TOP + CELL.height * STATES.length + EDGE;

@@ -1,3 +1,11 @@
+/*
+ * Simulates training data for classifiers of the leader's state (idle, delayed, overloaded or both).
+ *
+ * An *episode* is a period in one state, a *setting* is a named recipe for episodes, and a *session* is one simulation of
+ * several episodes. A *window* has the rates of the leader's counters over a few seconds. It is *clean* if it has rates and the
+ * state did not change in it.
+ */
+
 import { availableParallelism } from 'node:os';
 import { stringify } from 'csv-stringify/sync';
 import { sum } from 'd3-array';
@@ -32,9 +40,6 @@ type Row = Readonly<Record<string, string | number>>;
 /**
  * Simulates the episodes of a data set. The number of threads does not change the result.
  *
- * An episode is a period in which the leader is in one state, and a session is one simulation of several episodes. A window has the
- * rates of the leader's counters over a few seconds; it is clean if it has rates and the state did not change in it.
- *
  * @returns the CSV files, the text of the cluster's scenario, and what happened in total
  */
 export async function makeDataSet({ setting, seed, ...options }: DataSetOptions) {
@@ -45,13 +50,14 @@ export async function makeDataSet({ setting, seed, ...options }: DataSetOptions)
   const jobs = sessions.map((session) => ({ setting, text: scenario, fileName: source.shownAs, session, seed }));
   const results = await runJobs(SESSIONS, jobs, { threads, counting: 'sessions' });
 
+  // Join the sessions on one time axis.
   const windows: Row[] = [];
   const episodes: Row[] = [];
-  let offsetS = 0;
+  let offsetSec = 0;
   results.forEach(({ rows, records }, i) => {
-    windows.push(...windowRows(rows, offsetS, setting));
-    episodes.push(...records.map((record) => episodeRow(record, offsetS)));
-    offsetS += sessions[i]!.episodes.at(-1)!.endS;
+    windows.push(...windowRows(rows, offsetSec, setting));
+    episodes.push(...records.map((record) => episodeRow(record, offsetSec)));
+    offsetSec += sessions[i]!.episodes.at(-1)!.endS;
   });
   const total = (of: (result: SessionResult) => number): number => sum(results, (each) => of(each));
   return {
@@ -61,7 +67,7 @@ export async function makeDataSet({ setting, seed, ...options }: DataSetOptions)
     summary: {
       windows: windows.length,
       episodes: episodes.length,
-      virtualSeconds: offsetS,
+      virtualSeconds: offsetSec,
       leaderChanges: total(({ leaderChanges }) => leaderChanges),
       failedScrapes: total(({ failedScrapes }) => failedScrapes),
       events: total(({ events }) => events),
@@ -69,19 +75,24 @@ export async function makeDataSet({ setting, seed, ...options }: DataSetOptions)
   };
 }
 
-function windowRows(rows: readonly WindowRow[], offsetS: number, { windowS, scrapeIntervalS }: EpisodeSetting): Row[] {
+/** The rows of windows.csv. Each scrape ends a window, so windows overlap; `window_nonoverlap` marks a subset that does not. */
+function windowRows(
+  rows: readonly WindowRow[],
+  offsetSec: number,
+  { windowS, scrapeIntervalS }: EpisodeSetting,
+): Row[] {
   const scrapesPerWindow = Math.max(1, Math.round(windowS / scrapeIntervalS));
   let cleanInEpisode = 0;
   return rows.map(({ episode, timeS, leader, target, sinceChangeS, state, steady, features }, i) => {
     if (episode !== rows[i - 1]?.episode) cleanInEpisode = 0;
     const isClean = features !== undefined && steady;
     const isNonOverlapping = isClean && cleanInEpisode++ % scrapesPerWindow === 0;
-    const rates = COUNTERS.map((counter, place) => [
+    const rates = COUNTERS.map((counter, index) => [
       columnOf(counter, windowS),
-      features === undefined ? '' : rounded(features[place]!, 4),
+      features === undefined ? '' : rounded(features[index]!, 4),
     ]);
     return {
-      t_s: rounded(offsetS + timeS, 3),
+      t_s: rounded(offsetSec + timeS, 3),
       episode: episode.episode,
       member: leader,
       leader_member: leader,
@@ -97,13 +108,13 @@ function windowRows(rows: readonly WindowRow[], offsetS: number, { windowS, scra
   });
 }
 
-function episodeRow({ episode, gets, errors, meanMs }: SessionResult['records'][number], offsetS: number): Row {
+function episodeRow({ episode, gets, errors, meanMs }: SessionResult['records'][number], offsetSec: number): Row {
   return {
     episode: episode.episode,
     state: episode.state,
     regime: episode.regime,
-    t_start_s: rounded(offsetS + episode.startS, 3),
-    t_end_s: rounded(offsetS + episode.endS, 3),
+    t_start_s: rounded(offsetSec + episode.startS, 3),
+    t_end_s: rounded(offsetSec + episode.endS, 3),
     ...severityOf(episode),
     load_gets_ok: gets,
     load_gets_err: errors,
@@ -111,6 +122,7 @@ function episodeRow({ episode, gets, errors, meanMs }: SessionResult['records'][
   };
 }
 
+/** The columns that describe an episode's injected delay and load. */
 function severityOf({ delayMs, clients, inFlight, putsPerSec, getsPerSec }: TrainingEpisode): Row {
   return {
     delay_ms: delayMs,

@@ -1,3 +1,10 @@
+/*
+ * Formats the scores of classifiers of the leader's state (idle, delayed, overloaded or both) as tables, CSV and model cards.
+ *
+ * A *window* is one sample: the rates of five of the leader's counters over a few seconds. An *episode* is a period in one
+ * state. The *repeats* resample the episodes, to show how much F1 varies.
+ */
+
 import { stringify } from 'csv-stringify/sync';
 import { STATES } from '../../model/forecast/features.js';
 import { colors, renderTable } from '../../report/table.js';
@@ -60,7 +67,7 @@ function canResample({ episodes, scores }: Evaluation, row: number): boolean {
   return scores.classes.every(({ state, support }) => support === 0 || episodes[state]! > 1);
 }
 
-/** The same scores as CSV. */
+/** The scores per model and state, as CSV. */
 export function scoresCsv(evaluations: readonly Evaluation[]): string {
   return stringify(
     evaluations.flatMap((evaluation) => scoreRows(evaluation, 4)),
@@ -68,7 +75,7 @@ export function scoresCsv(evaluations: readonly Evaluation[]): string {
   );
 }
 
-/** A confusion matrix: one row per true state, one column per verdict. */
+/** A confusion matrix: one row per true state, one column per predicted state. */
 export function confusionText({ name, scores }: Evaluation): string {
   const rows = scores.confusion.map((row, i) => [STATES[i]!, ...row.map(String)]);
   return `${name}, number of windows by predicted state:\n${table(['truth', ...STATES], rows, 1)}`;

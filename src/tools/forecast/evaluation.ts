@@ -1,3 +1,11 @@
+/*
+ * Scores classifiers of the leader's state: 0 idle, 1 delayed, 2 overloaded, 3 both.
+ *
+ * A *window* is one sample: the rates of the leader's counters over a few seconds. An *episode* is a period in one state. A
+ * *verdict* is the `Classification` of one window. A *repeat* is one resampling of the episodes, to show how much a score
+ * varies.
+ */
+
 import { sum } from 'd3-array';
 import type { Stream } from '../../engine/index.js';
 import { groupBy } from '../../engine/index.js';
@@ -6,7 +14,7 @@ import { COUNTERS, type LeaderCondition, STATES } from '../../model/forecast/fea
 import { mean } from '../../run/sweep/statistics.js';
 import { episodesOf, type LabelledWindow } from './samples.js';
 
-/** The leader's true state in one time window, and the predicted one (`said`). An episode is a period in one state. */
+/** The leader's true state in one window, and the predicted state (`said`). */
 export interface Classification {
   readonly episode: number;
   readonly truth: LeaderCondition;

@@ -1,8 +1,14 @@
+/*
+ * Reads the CSV data sets for classifiers of the leader's state: 0 idle, 1 delayed, 2 overloaded, 3 both.
+ *
+ * Each row is a *window*: the rates of the leader's counters over a few seconds. An *episode* is a period in one state.
+ */
+
 import { isErrorValue, type Row, tablesIn } from '../../cli/table.js';
 import { COUNTERS, type Features, type LeaderCondition } from '../../model/forecast/features.js';
 import { readTextFile } from '../../run/text-file.js';
 
-/** The rates of a leader's counters over one time window, with its true state. An episode is a period in one state. */
+/** One window, with the leader's true state. */
 export interface LabelledWindow {
   readonly episode: number;
   readonly timeS: number;
@@ -10,7 +16,7 @@ export interface LabelledWindow {
   readonly features: Features;
   /** The leader was in this state over the whole window. */
   readonly clean: boolean;
-  /** The window does not overlap any other with this mark. */
+  /** Whether the window belongs to a subset in which no two windows overlap. */
   readonly apart: boolean;
 }
 
@@ -20,8 +26,8 @@ export class BadDataSet extends Error {
 }
 
 /** The column with a counter's rates over windows of this length: `etcd_..._rate_per_s_5s`. */
-export function columnOf(counter: string, windowS: number | string): string {
-  return `${counter.replace(/_total$/, '')}_rate_per_s_${windowS}s`;
+export function columnOf(counter: string, windowSec: number | string): string {
+  return `${counter.replace(/_total$/, '')}_rate_per_s_${windowSec}s`;
 }
 
 /** @throws BadDataSet with file and line, or UnreadableFile */
@@ -40,12 +46,15 @@ export function readDataSet(path: string): readonly LabelledWindow[] {
 export function samplesOf(text: string, name: string): readonly LabelledWindow[] {
   if (text.trim() === '') throw new BadDataSet(`${name}: is empty, expected a header and rows`);
   const { header, line, rows, separator } = tableIn(text, name);
+
+  // The names of the rate columns contain the length of the windows.
   const rate = new RegExp(`^${columnOf(COUNTERS[0], '(\\d+)')}$`);
-  const windowS = header.map((column) => rate.exec(column)?.[1]).find((found) => found !== undefined) ?? '5';
-  const rates = COUNTERS.map((counter) => columnOf(counter, windowS));
+  const windowSec = header.map((column) => rate.exec(column)?.[1]).find((found) => found !== undefined) ?? '5';
+  const rates = COUNTERS.map((counter) => columnOf(counter, windowSec));
   const missing = [...rates, 'episode', 'state', 't_s'].find((column) => !header.includes(column));
   if (missing !== undefined) throw new BadDataSet(`${name}:${line}: missing column ${missing}`);
 
+  // The first number seen with each decimal separator. A file that mixes points and commas is ambiguous.
   const decimalSeparators = new Map<string, string>();
   const samples = rows.flatMap(({ line, cells: record }): LabelledWindow[] => {
     const where = `${name}:${line}`;
@@ -97,15 +106,16 @@ const isMarked = (cell = '1'): boolean => cell !== '' && Number(cell.replace(','
 
 interface DataTable {
   readonly header: readonly string[];
-  /** Of the header. */
+  /** The line number of the header. */
   readonly line: number;
   readonly rows: readonly Row[];
   readonly separator: string;
 }
 
-/** How far down a header may stand, below titles. */
+/** The header is searched for in this many rows, since titles may precede it. */
 const TITLE_ROWS = 20;
 
+/** Tries each way to split the text into cells until one has the expected header. Falls back to the first, for error messages. */
 function tableIn(text: string, name: string): DataTable {
   let first: DataTable | undefined;
   for (const { rows, separator } of tablesIn(text)) {

@@ -1,4 +1,9 @@
-/* by-length.svg of `forecast value`: how the gain of each forecaster depends on the duration of a fault. value.ts defines the terms. */
+/*
+ * The chart of `etcdsim forecast value`: how the gain of each forecaster depends on the duration of a fault.
+ *
+ * A *policy* is a client balancer, and a *forecaster* is a policy that detects a degraded leader and moves the leadership. Each
+ * row is the difference between one policy (`value`) and the baseline policy in one *case*, whose settings are in `cell`.
+ */
 
 import { parse } from 'yaml';
 import { groupBy } from '../../engine/index.js';
@@ -12,8 +17,8 @@ import type { PolicyComparison } from './value.js';
 const MIN_DURATIONS = 3;
 
 interface TimedRow extends DifferenceRow {
-  readonly durationS: number;
-  /** The same for all cases that differ only in the timing of their faults. */
+  readonly durationSec: number;
+  /** A key that is shared by all cases that differ only in the timing of their faults. */
   readonly family: string;
 }
 
@@ -23,8 +28,8 @@ export function durationFigure({ baselineLabel, policies, differences }: PolicyC
     .filter((row) => row.metric === 'put_latency_mean' && !hidesDifference(outcomeOf(row)))
     .flatMap((row) => withDuration(row) ?? []);
   const rows = [...groupBy(timed, ({ family }) => family).values()]
-    .find((family) => new Set(family.map(({ durationS }) => durationS)).size >= MIN_DURATIONS)
-    ?.toSorted((a, b) => a.durationS - b.durationS);
+    .find((family) => new Set(family.map(({ durationSec }) => durationSec)).size >= MIN_DURATIONS)
+    ?.toSorted((a, b) => a.durationSec - b.durationSec);
   if (rows === undefined) return undefined;
 
   const forecasters = policies.filter(({ isForecaster }) => isForecaster);
@@ -37,12 +42,15 @@ export function durationFigure({ baselineLabel, policies, differences }: PolicyC
       name: label,
       points: rows
         .filter((row) => row.value === value)
-        .map((row) => [row.durationS, row.difference, row.ciLow, row.ciHigh] as const),
+        .map((row) => [row.durationSec, row.difference, row.ciLow, row.ciHigh] as const),
     })),
   };
 }
 
-/** @returns undefined unless the faults of the row's case have exactly one duration */
+/**
+ * Adds the duration (`for`) from the case's YAML list of faults; undefined unless the faults have exactly one distinct
+ * duration.
+ */
 function withDuration(row: DifferenceRow): TimedRow | undefined {
   const text = row.cell['faults'];
   if (!text?.startsWith('[')) return undefined;
@@ -51,5 +59,5 @@ function withDuration(row: DifferenceRow): TimedRow | undefined {
   const durationUs = readDuration(String(first));
   if (!durationUs.ok || others.length > 0) return undefined;
   const untimed = faults.map((fault) => ({ ...fault, at: undefined, every: undefined, for: undefined }));
-  return { ...row, durationS: durationUs.value / 1e6, family: JSON.stringify({ ...row.cell, faults: untimed }) };
+  return { ...row, durationSec: durationUs.value / 1e6, family: JSON.stringify({ ...row.cell, faults: untimed }) };
 }

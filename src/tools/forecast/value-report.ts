@@ -1,5 +1,8 @@
 /*
- * The answer of `forecast value`, for the terminal, answer.md and the HTML report. value.ts defines the terms.
+ * The report of `etcdsim forecast value`, which compares each *policy* (a client balancer) with a baseline policy in each
+ * *case*, such as a workload with a fault. A *forecaster* is a policy that detects a degraded leader and moves the leadership.
+ * A *harm* is a metric that matters more than latency, such as failed requests. In a comparison, `cell` and `own` stand for the
+ * policy, and `reference` for the baseline.
  *
  * The first section counts the results of every policy. Each further section lists the cases of one policy. Only the first two
  * forecasters are *featured*: the sections of the other policies are folded in the report, and left out of the text.
@@ -25,7 +28,10 @@ import { durationFigure } from './value-figure.js';
 
 const MAX_FEATURED = 2;
 
-/** The outcomes in latency as a table names them, in the order of the summary's columns, and as a sentence says them of a policy. */
+/**
+ * The possible results of a latency comparison, in column order. Each key is a table heading, and its value a phrase for
+ * sentences.
+ */
 const PHRASES = {
   faster: 'is faster',
   slower: 'is slower',
@@ -119,7 +125,7 @@ function policySentences({ label, cases }: PolicyResult, baselineLabel: string):
   ];
 }
 
-/** One row per case, under a heading for each workload. The policy's mean opens its first run. */
+/** One row per case, under a heading for each workload. The policy's mean links to its first run. */
 function policySection(
   { label, cases }: PolicyResult,
   { baselineLabel, caseAxes }: PolicyComparison,

@@ -45,7 +45,7 @@ export interface CaseResult {
 }
 
 export interface PolicyResult {
-  /** As the scenario writes it. */
+  /** The policy as the scenario writes it. */
   readonly value: string;
   readonly label: string;
   readonly isForecaster: boolean;
@@ -54,7 +54,7 @@ export interface PolicyResult {
 
 export interface PolicyComparison {
   readonly baselineLabel: string;
-  /** Without the baseline. */
+  /** All policies but the baseline. */
   readonly policies: readonly PolicyResult[];
   readonly caseAxes: readonly WordedAxis[];
   /** The rows of differences.csv. */
@@ -69,6 +69,7 @@ export function comparePolicies(swept: SweptScenario, baseline: string): PolicyC
   const differences = pairedDifferences(swept.name, swept.cells, { axis: BALANCER_AXIS, baseline, metrics });
   const error = errorForAll(differences);
 
+  // For each case and metric, `compareAlong` gives one row per policy. Regroup these into one result per case and policy.
   const results = runsByCase.flatMap((runs): readonly CaseResult[] => {
     const [latencies = [], ...harms] = judgedMetrics(runs).map((metric) => {
       const unit = unitOf({ cells: runs, metric });

@@ -1,3 +1,8 @@
+/*
+ * Trains a small neural network that classifies the leader's state (idle, delayed, overloaded or both). Each sample is a
+ * *window*: the rates of the leader's counters over a few seconds.
+ */
+
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';

@@ -1,3 +1,10 @@
+/*
+ * Records what XGBoost or TensorFlow.js predicts with a trained classifier of the leader's state. etcdsim evaluates models with
+ * its own code, for which these predictions are the reference.
+ *
+ * A *window* is one sample of a data set. Its features are the rates of the leader's counters over a few seconds.
+ */
+
 import type { Stream } from '../../../engine/index.js';
 import { COUNTERS, type Features, STATES } from '../../../model/forecast/features.js';
 import type { LabelledWindow } from '../samples.js';
@@ -7,8 +14,10 @@ import { runXgboost } from './xgboost.js';
 export type Predict = (features: readonly Features[]) => number[][];
 
 /**
- * Rows of features to compare predictions on: unseen windows, windows with one value exactly on a tree's threshold (where a
- * double could take the other branch), mixtures of two windows, which leave a model in doubt, and rates far outside any window.
+ * Test inputs for a model: held-out (`unseen`) windows, windows with one value exactly on a tree's threshold (where float32 and
+ * float64 could branch differently), ambiguous mixtures of two windows, and random rates of any magnitude.
+ *
+ * @param model the content of the model's JSON file
  */
 export function probes(model: string, unseen: readonly LabelledWindow[], draws: Stream): Features[] {
   const windows = Array.from({ length: 60 }, () => draws.pickFrom(unseen).features);

@@ -1,3 +1,10 @@
+/*
+ * Trains the simplest classifier of the leader's state: three thresholds on the rates of its counters.
+ *
+ * A leader is overloaded if it sends clients more than `loadBytes` per second. An overloaded leader is also delayed if it sends
+ * less than `delayedBytes`. Any other leader is delayed if its rate of slow applies exceeds `slowApplies`.
+ */
+
 import { isDelayed, type LeaderCondition } from '../../../model/forecast/features.js';
 import { CLIENT_BYTES, SLOW_APPLIES, type Thresholds } from '../../../model/forecast/threshold-rule.js';
 import type { LabelledWindow } from '../samples.js';
@@ -26,13 +33,13 @@ function bestThreshold(
     .sort((a, b) => a.value - b.value);
   // Start below all values: everything that belongs below the threshold is an error.
   let errors = sorted.filter(({ above }) => !above).length;
-  let fewest = errors;
+  let minErrors = errors;
   let best = (sorted[0]?.value ?? 1) / 2;
   sorted.forEach(({ value, above }, i) => {
     errors += above ? 1 : -1;
     const next = sorted[i + 1]?.value;
-    if (next === undefined || next === value || errors >= fewest) return;
-    fewest = errors;
+    if (next === undefined || next === value || errors >= minErrors) return;
+    minErrors = errors;
     best = (value + next) / 2;
   });
   return best > 0 ? best : Number.MIN_VALUE;

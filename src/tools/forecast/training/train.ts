@@ -10,12 +10,12 @@ interface Trained {
   /** Content of the model file. */
   readonly text: string;
   readonly settings: Readonly<Record<string, number>>;
-  /** For a model that a library has trained. */
+  /** The training library's own prediction function; only for `xgboost` and `ann` (a neural network). */
   readonly predict?: Predict;
 }
 
 /**
- * Trains a model.
+ * Trains a classifier of the leader's state. Each sample is a *window*: the rates of the leader's counters over a few seconds.
  *
  * @param tensorflow the folder that TensorFlow.js is installed in; only for `ann`
  * @throws NoTrainer if the library is missing or fails
@@ -39,7 +39,7 @@ export async function train(kind: ModelKind, samples: readonly LabelledWindow[],
       return { text: `${JSON.stringify({ format: MODEL_FORMAT, thresholds })}\n`, settings: { ...thresholds } };
     }
     case 'nearest-neighbour': {
-      // Windows that overlap add nothing.
+      // Overlapping windows add nothing, so only the non-overlapping ones (`apart`) are stored.
       const windows = samples.filter(({ apart }) => apart).map(({ state, features }) => [state, ...features]);
       return { text: `${JSON.stringify({ format: MODEL_FORMAT, features: COUNTERS, windows })}\n`, settings: {} };
     }

@@ -1,3 +1,8 @@
+/*
+ * Trains gradient-boosted trees that classify the leader's state (idle, delayed, overloaded or both). Each sample is a
+ * *window*: the rates of the leader's counters over a few seconds. An *episode* is a series of windows in one state.
+ */
+
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -39,7 +44,10 @@ export function trainXgboost(samples: readonly LabelledWindow[]): string {
   return withNames(runXgboost('train', options, { 'train.csv': `${rows.join('\n')}\n` }, 'model.json'));
 }
 
-/** Replaces the names in the text. Parsing and writing it again would change numbers such as 1.0E0, which XGBoost then rejects. */
+/**
+ * Inserts the feature names into the JSON text. Parsing and rewriting it would change numbers such as 1.0E0, which XGBoost
+ * rejects.
+ */
 function withNames(model: string): string {
   const empty = { names: '"feature_names":[]', types: '"feature_types":[]' };
   if (!model.includes(empty.names) || !model.includes(empty.types)) {
