@@ -1,3 +1,11 @@
+/*
+ * Finds out why a scenario fails its assertions just beyond the limit that `etcdsim limit` has found.
+ *
+ * A *relief* gives the cluster much more of one resource, such as CPU or quota. That resource is the *bottleneck* if the
+ * scenario then passes. *Strain* is the highest ratio of a metric to its assertion's threshold: 1.5 for a p99 of 300 ms against
+ * `< 200ms`. *Fresh* seeds are those that the search has not used.
+ */
+
 import { ETCD_ERRORS } from '../../model/api/index.js';
 import { confidenceInterval, mean } from '../../run/index.js';
 import { isOfDrill, labelValues } from '../../run/measuring/metric-key.js';
@@ -26,21 +34,21 @@ export interface Relief extends Adjustment {
 
 /** What the experiments on a failing value have shown. */
 export interface Bottleneck {
-  /** One, or several that are only enough together. Empty if nothing held on fresh seeds. */
+  /** The relief that makes the scenario pass, or several that only do so together. Empty if none passed on fresh seeds. */
   readonly reliefs: readonly Relief[];
-  /** The runs with them, on those seeds. */
+  /** The runs with these reliefs on the fresh seeds. */
   readonly relieved: VariantResult | undefined;
   readonly tried: readonly Relief[];
 }
 
-/** A strain is the ratio of a metric to its assertion's threshold. Strains within this factor count as equal. */
+/** Strains within this factor count as equal. */
 const CLEAR_FACTOR = 1.1;
-/** Replications that no search uses: a few, and more if those do not tell. */
+/** Two batches of fresh replications. The second runs only if the first is inconclusive. */
 const FRESH = [firstReplications(3, 1000), firstReplications(5, 1003)];
 
 /**
- * Finds the bottleneck by relieving one resource at a time in the worst replication. Just beyond a limit, a little help of any kind may
- * do, and so may luck. So the relief that helps most counts, and it has to hold on fresh seeds.
+ * Finds the bottleneck by relieving one resource at a time in the worst replication. Just beyond a limit, almost any relief may
+ * pass, even by chance. So the relief that lowers the strain most is chosen, and is confirmed on fresh seeds.
  *
  * A resource that the failing run shows to be used up is tried first, and spares the runs for the others.
  */
@@ -54,18 +62,23 @@ export async function findBottleneck(
     ...failing.set,
     ...some.flatMap(({ set }) => asSettings(set)),
   ];
+  /** The strain of the assertions that do not pass without a relief. */
   const strain = (trial: VariantResult): number => strainOf(trial, (i) => failing.readings[i]!.finding !== undefined);
+  /** Runs each combination of reliefs once, with the seed that failed worst. */
   const screen = (choices: readonly (readonly Relief[])[]) =>
     trials.run(choices.map(setWith), [failing.worst.replication]);
   const unrelievedStrains: number[] = [];
-  const strains = ({ set, runs }: VariantResult): number[] => runs.map((run) => strain(trials.trialOf(set, [run])));
+  const strains = ({ set, runs }: VariantResult): number[] => runs.map((run) => strain(trials.judgeRuns(set, [run])));
 
-  /** All fresh runs have to pass. Unless the resource was seen to be used up, they also have to do clearly better than without it. */
+  /**
+   * Tests reliefs on fresh seeds. All runs must pass and, unless the resources were visibly used up, have a clearly lower
+   * strain.
+   */
   const confirm = async (reliefs: readonly Relief[]): Promise<Bottleneck | undefined> => {
-    let relieved = trials.trialOf(setWith(reliefs), []);
+    let relieved = trials.judgeRuns(setWith(reliefs), []);
     for (const replications of FRESH) {
       const [more] = await trials.run([relieved.set], replications);
-      relieved = trials.trialOf(relieved.set, [...relieved.runs, ...more!.runs]);
+      relieved = trials.judgeRuns(relieved.set, [...relieved.runs, ...more!.runs]);
       if (!relieved.passes) return undefined;
       if (reliefs.every(({ isUsedUp }) => isUsedUp)) return { reliefs, relieved, tried };
       if (unrelievedStrains.length < relieved.runs.length)
@@ -78,14 +91,15 @@ export async function findBottleneck(
     return undefined;
   };
 
+  // Screen single reliefs, and confirm those that pass, from the lowest strain up.
   for (const group of [tried.filter(({ isUsedUp }) => isUsedUp), tried.filter(({ isUsedUp }) => !isUsedUp)]) {
     const screened = await screen(group.map((relief) => [relief]));
     let helping = group.flatMap((relief, i) =>
       screened[i]!.passes ? { relief, remainingStrain: strain(screened[i]!) } : [],
     );
     while (helping.length > 0) {
-      const least = Math.min(...helping.map(({ remainingStrain }) => remainingStrain));
-      const best = helping.find(({ remainingStrain }) => remainingStrain <= CLEAR_FACTOR * least)!;
+      const minStrain = Math.min(...helping.map(({ remainingStrain }) => remainingStrain));
+      const best = helping.find(({ remainingStrain }) => remainingStrain <= CLEAR_FACTOR * minStrain)!;
       helping = helping.filter((each) => each !== best);
       const found = await confirm([best.relief]);
       if (found !== undefined) return found;
@@ -99,7 +113,9 @@ export async function findBottleneck(
   return together ?? { reliefs: [], relieved: undefined, tried };
 }
 
+/** The reliefs that apply to a scenario, each marked with whether the worst run shows its resource to be used up. */
 function reliefsFor(adjustable: Adjustable, { worst }: VariantResult): readonly Relief[] {
+  // A run that was stopped at its first failure has most of its metrics in `untilStopped`.
   const metrics = { ...worst.untilStopped, ...worst.metrics };
   const hasFaults = adjustable.scenario.faults.length > 0 || Object.keys(metrics).some(isOfDrill);
   const isFull = startsOverQuota(adjustable.scenario) || labelValues(metrics, 'cause').includes('no-space');

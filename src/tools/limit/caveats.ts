@@ -1,3 +1,8 @@
+/*
+ * The caveats that `etcdsim limit` prints with a limit, such as the highest number of nodes that passes: what the model
+ * assumes, and where the scenario exceeds the real clusters that the model was compared with.
+ */
+
 import { optionValues } from '../../engine/index.js';
 import { measuredStartDelayUs } from '../../explain/start-notes.js';
 import { OPTIONS as KUBERNETES } from '../../model/workload/kubernetes/options.js';
@@ -8,12 +13,12 @@ import { durationText } from '../../words/duration.js';
 import { listed } from '../../words/list.js';
 import { countText, roughSize } from '../../words/number.js';
 
-/** The most that any cluster in measurements/ had, except for RTTs during start-up: see `measuredStartDelayUs`. */
+/** The maxima of the real clusters in measurements/. Start-ups have their own maximum delay, `measuredStartDelayUs`. */
 const MEASURED = { nodes: 100, podsPerSec: 2, databaseBytes: 520e6, rttUs: 100_000 };
 
 /**
- * API servers use no CPU time for watches and large responses here, so nothing in the model stops them. It covers the 5,000 nodes that
- * Kubernetes supports, and twice the calls with which those renew their leases.
+ * The load up to which the model is valid: the 5,000 nodes that Kubernetes supports, and twice the rate at which they renew
+ * their leases. Simulated API servers spend no CPU time on watches and large responses, so they would not show an overload.
  */
 export const COVERED = { nodes: 5000, callsPerSec: 1000 };
 
@@ -23,6 +28,7 @@ function kubernetesOf({ workload }: ResolvedScenario) {
 
 /** Whether the model covers the load of a run. */
 export function isCovered(scenario: ResolvedScenario, run: Replication): boolean {
+  // A run that was stopped early has its full metrics in `untilStopped`.
   const metrics = run.untilStopped ?? run.metrics;
   const callsPerSec = (metrics['api_calls']?.value ?? 0) / (metrics['virtual_time']?.value || 1);
   return (kubernetesOf(scenario)?.nodes ?? 0) <= COVERED.nodes && callsPerSec <= COVERED.callsPerSec;
@@ -45,6 +51,7 @@ export function caveatsOf(scenario: ResolvedScenario, run: Replication, resource
   ].filter((text) => text !== false);
 }
 
+/** A phrase for each quantity that exceeds the measured clusters: `500 nodes (measured: 100)`. */
 function beyondMeasured(scenario: ResolvedScenario, run: Replication): readonly string[] {
   const { cluster, network } = scenario;
   const { nodes = 0, podsPerSec = 0 } = kubernetesOf(scenario) ?? {};

@@ -13,7 +13,7 @@ import {
 } from '../../cli/options.js';
 import { reportOption } from '../../cli/report-file.js';
 
-/** Replications of a value, unless the scenario asks for several. */
+/** The default number of runs per value of the setting, unless the scenario asks for more than one. */
 export const REPLICATIONS = 3;
 
 /** `etcdsim limit SCENARIO`: how far one setting can go before an assertion fails. */
@@ -35,7 +35,7 @@ export const limitCommand = () =>
     )
     .addOption(
       new Option('--precision <percent>', 'how far apart the ends of the bracket may be (example: --precision 2%)')
-        .argParser(share)
+        .argParser(parsePercentage)
         .default(0.2, '20%'),
     )
     .addOption(jobsOption())
@@ -60,7 +60,8 @@ Examples:
 `,
     );
 
-function share(text: string): number {
+/** Parses a percentage: `20%` gives 0.2. */
+function parsePercentage(text: string): number {
   const percent = Number(/^([\d.]+) ?%$/.exec(text)?.[1]);
   if (percent >= 0.1 && percent <= 100) return percent / 100;
   throw new InvalidArgumentError('Expected a percentage from 0.1% to 100%.');

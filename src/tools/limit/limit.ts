@@ -1,9 +1,19 @@
+/*
+ * The result of `etcdsim limit`, which varies one setting to find where the scenario's assertions begin to fail; also as JSON
+ * and CSV.
+ *
+ * A *bracket* is two neighbouring values, of which one passes and one fails. A *reading* is the result of one assertion, and
+ * *strain* is the highest ratio of a metric to its threshold. A *relief* adds much more of a resource, to identify the
+ * bottleneck. *Headroom* is a factor: 4 if the scenario has 500 nodes and passes up to 2,000.
+ */
+
 import { csv } from '../../report/csv.js';
 import type { Bottleneck } from './bottleneck.js';
 import type { Point, SearchRange } from './range.js';
 import { bracketsOf, isMaximum, mainBracket, type Tried } from './search.js';
 import { isStopped, type VariantResult } from './trials.js';
 
+/** One value of the setting, with the results of its runs. */
 export interface TriedValue extends Tried, VariantResult {
   /** False for a load beyond what the model covers. */
   readonly isCovered: boolean;
@@ -16,7 +26,7 @@ export interface Limit {
   /** The unit in which the setting's values are reported: a name such as `ms`, and its size in base units such as µs. */
   readonly unit: { readonly name: string; readonly size: number };
   readonly replications: number;
-  /** Ascending. */
+  /** The values that were tried, ascending. */
   readonly tried: readonly TriedValue[];
   /** The scenario's own value, which may lie outside the range; undefined if it has none, or if that was not reached. */
   readonly own: TriedValue | undefined;
@@ -29,8 +39,8 @@ export interface Limit {
   readonly isInterrupted: boolean;
 }
 
-/** The values that pass or fail. */
-export function checkedOf(tried: readonly TriedValue[]): readonly TriedValue[] {
+/** The values that pass or fail, without those whose runs could not decide. */
+export function checkedValues(tried: readonly TriedValue[]): readonly TriedValue[] {
   return tried.filter(({ unchecked }) => unchecked === undefined);
 }
 
@@ -39,7 +49,7 @@ export function endsOf({ tried, range }: Pick<Limit, 'tried' | 'range'>): {
   readonly passes: TriedValue | undefined;
   readonly fails: TriedValue | undefined;
 } {
-  const checked = checkedOf(tried);
+  const checked = checkedValues(tried);
   const [first] = checked;
   const withoutBracket = first?.passes
     ? { passes: checked.at(-1), fails: undefined }
@@ -50,28 +60,35 @@ export function endsOf({ tried, range }: Pick<Limit, 'tried' | 'range'>): {
 interface Headroom {
   /** Below 1, the scenario's own value is beyond the limit. */
   readonly factor: number;
+  /** The value at which the headroom ends. */
   readonly to: TriedValue;
-  /** Whether the next value fails. */
+  /** Whether the next value beyond `to` fails. Otherwise, the factor is a lower bound. */
   readonly isLimit: boolean;
 }
 
-/** How far the scenario's own value may move in the harder direction, over values that have passed and that the model covers. */
+/** How far the scenario's own value may move towards failure, over values that have passed and that the model is valid for. */
 export function headroomOf(limit: Limit): Headroom | undefined {
   const { own, tried } = limit;
   const { passes, fails } = endsOf(limit);
   if (!own?.value || own.unchecked !== undefined || passes === undefined) return undefined;
+
+  // Walk from the scenario's own value towards failure: upwards if `sign` is 1, and downwards if it is -1.
   const sign = fails === undefined ? harderDirection(limit) : isMaximum({ passes, fails }) ? 1 : -1;
   const ahead = (sign > 0 ? tried : tried.toReversed()).filter(({ value }) => sign * (value - own.value) >= 0);
   const firstBlocked = ahead.findIndex((each) => !each.passes || !each.isCovered);
   const farthestPassing = firstBlocked < 0 ? ahead.at(-1) : ahead[firstBlocked - 1];
+  // If the scenario's own value fails, the factor leads back to the passing end of the bracket.
   const to = own.passes ? farthestPassing : fails && passes;
   if (sign === 0 || !to?.value) return undefined;
   const factor = sign > 0 ? to.value / own.value : own.value / to.value;
+  // A factor that contradicts the outcome at the scenario's own value is not reported.
   const hasRoom = factor >= 1;
   return own.passes === hasRoom ? { factor, to, isLimit: fails !== undefined && to === passes } : undefined;
 }
 
-/** Where all values pass: 1 if higher ones come nearer to failing, -1 if lower ones do, and 0 if that does not show. */
+/**
+ * The direction towards failure if all values pass: 1 for higher values, -1 for lower values, and 0 if there is no clear trend.
+ */
 function harderDirection({ tried, isLoad }: Limit): number {
   const [low, high] = [tried[0]!.strain, tried.at(-1)!.strain];
   return isLoad || high > 1.1 * low ? 1 : low > 1.1 * high ? -1 : 0;
@@ -96,7 +113,7 @@ export function limitData(limit: Limit, warnings: readonly string[]): object {
       passes: finding === undefined,
       ...(isLowerBound && { isLowerBound }),
     }));
-  const brackets = bracketsOf(checkedOf(tried));
+  const brackets = bracketsOf(checkedValues(tried));
   return {
     scenario: limit.scenario,
     path: range.path,

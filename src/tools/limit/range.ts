@@ -1,3 +1,11 @@
+/*
+ * The range in which `etcdsim limit` searches for the value of a setting at which an assertion begins to fail, as given by
+ * `--vary workload.nodes=100..20000`.
+ *
+ * The search first *scans* a coarse grid, and then tries values between a passing and a failing neighbour. All values are
+ * rounded to few digits, since users read them. The *own* value is the one that the scenario itself sets.
+ */
+
 import { UsageError } from '../../cli/failure.js';
 import type { ValidScenario } from '../../cli/scenario-file.js';
 import { exp, log, meanUs } from '../../engine/index.js';
@@ -13,7 +21,7 @@ import { exactDuration } from '../../words/duration.js';
 export interface Point {
   /** As a scenario writes it: `15ms`. */
   readonly text: string;
-  /** In µs, bytes and so on. */
+  /** The number in its base unit, such as µs or bytes. */
   readonly value: number;
 }
 
@@ -22,23 +30,26 @@ interface RangeParts {
   /** The ends, as written. */
   readonly from: string;
   readonly to: string;
+  /** Whether the setting takes only integers. */
   readonly isWhole: boolean;
   /** The scenario's own value, as written. */
   readonly own?: string | undefined;
 }
 
-/** The first scan has steps of at most this factor, if that takes no more than `STEPS.most` of them. */
+/** Neighbours on a logarithmic grid differ by at most about this factor, unless that takes more than `GRID_STEPS.max` steps. */
 const MAX_STEP_FACTOR = 3;
-const STEPS = { least: 4, most: 10 };
-/** Absolute precision as a fraction of the range, since a relative one is useless near 0. */
-const FINEST = 1e-3;
+const GRID_STEPS = { min: 4, max: 10 };
+/** A range is searched on a logarithmic scale if its ends differ by more than this factor. */
+const MAX_LINEAR_FACTOR = 4;
+/** A gap that starts at 0 has no relative precision. It is narrowed to this fraction of the range's upper end. */
+const MIN_GAP_RATIO = 1e-3;
 
 /** The values that a search may try. */
 export class SearchRange {
   readonly path: string;
   readonly low: Point;
   readonly high: Point;
-  /** Undefined if the scenario has no number there. */
+  /** The scenario's own value; undefined if the scenario has no number for this setting. */
   readonly own: Point | undefined;
   readonly isLogarithmic: boolean;
   private readonly isWhole: boolean;
@@ -52,18 +63,19 @@ export class SearchRange {
     this.low = { text: from, value: ends[0]!.value };
     this.high = { text: to, value: ends[1]!.value };
     this.own = own === undefined ? undefined : this.pointOf(own);
-    this.isLogarithmic = this.low.value > 0 && this.high.value > STEPS.least * this.low.value;
+    this.isLogarithmic = this.low.value > 0 && this.high.value > MAX_LINEAR_FACTOR * this.low.value;
   }
 
   /** The values of the first scan, ascending: both ends, the scenario's own value, and even steps. */
   grid(): readonly Point[] {
     const { low, high, own } = this;
     const wanted = this.isLogarithmic ? Math.ceil(log(high.value / low.value) / log(MAX_STEP_FACTOR)) : 0;
-    const steps = Math.min(STEPS.most, Math.max(STEPS.least, wanted));
+    const steps = Math.min(GRID_STEPS.max, Math.max(GRID_STEPS.min, wanted));
     const inner = Array.from({ length: steps - 1 }, (_, i) => {
       const [before, value] = [i, i + 1].map((step) => this.interpolate(low, high, step / steps)) as [number, number];
       return { point: this.rounded(value, value - before), minDistance: (value - before) / 3 };
     });
+    // The scenario's own value replaces any grid value within a third of a step.
     const apartFromOwn = inner.filter(
       ({ point, minDistance }) => own === undefined || Math.abs(point.value - own.value) > minDistance,
     );
@@ -75,17 +87,20 @@ export class SearchRange {
   }
 
   /**
-   * A round value between two others: near their middle, or beside the expected limit, so that one more value can reach `precision`.
+   * The next value to try between two values: just beside the expected limit if there is one, or else near their middle.
    *
-   * @returns undefined if they are as close as `precision` asks, or can be
+   * @param precision the gap at which the search ends, as a fraction of the lower value
+   * @param expected an estimate of the limit
+   * @returns undefined if the gap is small enough, or if no rounded value lies inside it
    */
   between([lower, upper]: readonly [Point, Point], precision: number, expected?: number): Point | undefined {
     const gap = upper.value - lower.value;
     if (gap <= precision * lower.value * (1 + 1e-9)) return undefined;
-    if (lower.value === 0 && gap <= FINEST * this.high.value) return undefined;
+    if (lower.value === 0 && gap <= MIN_GAP_RATIO * this.high.value) return undefined;
     const candidates = [this.rounded(this.interpolate(lower, upper, 0.5), gap)];
     if (expected !== undefined && expected > 0) {
-      // On the side of the farther end. A third of the precision leaves room for rounding, and for an error in the trend.
+      // Step from the estimate towards the farther end, to cut off the larger part of the gap. A step of a third of the
+      // precision leaves room for rounding, and for an error in the estimate.
       const step = (expected * precision) / 3;
       const sign = expected - lower.value < upper.value - expected ? 1 : -1;
       candidates.unshift(this.rounded(expected + sign * step, 3 * step));
@@ -93,7 +108,7 @@ export class SearchRange {
     return candidates.find(({ value }) => value > lower.value && value < upper.value);
   }
 
-  /** Twice a value, or the upper end. */
+  /** Twice a value, capped at the range's upper end. For 0, it is the upper end. */
   twice({ value }: Point): Point {
     return 2 * value < this.high.value && value > 0 ? this.rounded(2 * value, value) : this.high;
   }
@@ -103,11 +118,12 @@ export class SearchRange {
     return from.value + fraction * (to.value - from.value);
   }
 
-  /** @param gap to its neighbours, which decides how many digits it needs */
+  /** Rounds a value at the second significant digit of `gap`, the distance to its neighbours. */
   private rounded(value: number, gap: number): Point {
     return this.pointOf(this.writer.write(this.isWhole ? Math.round(value) : value, 10 * gap))!;
   }
 
+  /** Parses a value; undefined unless it is the same kind of quantity as the range's ends. */
   private pointOf(text: string): Point | undefined {
     const [quantity] = readQuantities([text, this.low.text]) ?? [];
     return quantity && { text, value: quantity.value };
@@ -146,6 +162,7 @@ export function searchRange(
   });
 }
 
+/** The setting's value in the scenario, or its default, as text. */
 function ownValue(path: string, { document, choices, scenario }: ValidScenario): string | undefined {
   // A preset or a distribution has no single value, but a mean.
   if (path === 'cluster.disk.fsync') {

@@ -1,3 +1,10 @@
+/*
+ * The chart and the table of `etcdsim limit`, which varies one setting to find where the scenario's assertions begin to fail.
+ *
+ * Each tried value has one *reading* per assertion: the metric in the `worst` run, the threshold, and a `finding` if the
+ * assertion does not pass. `bottleneck.relieved` has the runs of the failing value with much more of the scarce resource.
+ */
+
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { amountText } from '../../explain/report/metric-words.js';
 import { RunList } from '../../explain/report/run-list.js';
@@ -6,17 +13,19 @@ import type { FigureSeries, FigureSpec } from '../../run/result.js';
 import { capital, listed, sentences } from '../../words/list.js';
 import { readableUnit } from '../../words/number.js';
 import { limitAnswer } from './answer.js';
-import { checkedOf, endsOf, type Limit } from './limit.js';
+import { checkedValues, endsOf, type Limit } from './limit.js';
 import { isStopped, type VariantResult } from './trials.js';
 import { metricText, outcomeText, pointText, quantityText, readingText, settingName, thresholdText } from './words.js';
 
-/** Far beyond a limit, a metric is so large that the threshold would lie on the axis. The chart ends at this multiple of it. */
+/**
+ * The y axis ends at this multiple of the threshold. Values far beyond the limit would otherwise flatten the rest of the chart.
+ */
 const Y_MAX_FACTOR = 4;
 
 /** Plots the metric of the first failing assertion against the setting, with its threshold. Undefined with under two points. */
 export function limitFigure(limit: Limit): FigureSpec | undefined {
   const { range, unit: settingUnit } = limit;
-  const tried = checkedOf(limit.tried);
+  const tried = checkedValues(limit.tried);
   const assertionIndex = Math.max(0, endsOf(limit).fails?.readings.findIndex(({ finding }) => finding) ?? 0);
   const measured = tried.filter(({ readings }) => readings[assertionIndex]!.worst !== undefined);
   if (measured.length < 2) return undefined;
@@ -44,7 +53,7 @@ export function limitFigure(limit: Limit): FigureSpec | undefined {
   };
 }
 
-/** @param text the scenario's file */
+/** The conclusion, the chart, and a table whose rows link to their runs. @param text the scenario's YAML */
 export function limitReport(limit: Limit, text: string): ReportOfCommand {
   const { range, tried, bottleneck, replications } = limit;
   const content = new RunList();

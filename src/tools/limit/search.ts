@@ -1,3 +1,11 @@
+/*
+ * Decides which value of a setting `etcdsim limit` tries next, to find the *limit* at which the scenario's assertions begin to
+ * fail.
+ *
+ * Example: a coarse scan passes at 100 and 300 nodes, and fails at 900. Then 300 and 900 form a *bracket*, which is narrowed by
+ * bisection or extrapolation. A new value runs with one seed. `range.own` is the value that the scenario itself sets.
+ */
+
 import type { Point, SearchRange } from './range.js';
 
 /** A value, and whether all its runs so far pass. */
@@ -5,13 +13,13 @@ export interface Tried extends Point {
   readonly passes: boolean;
   /** The highest ratio of a metric to its threshold; 1 or more fails. */
   readonly strain: number;
-  /** The range of the strain over its seeds. */
+  /** The highest strain among the value's seeds, minus the lowest. */
   readonly spread: number;
-  /** Whether the strain may be higher, since a run was stopped. */
+  /** Whether the true strain may be higher, since a run was stopped as soon as it failed. */
   readonly isLowerBound: boolean;
 }
 
-/** Two neighbouring values, of which one passes. */
+/** Two neighbouring values, of which one passes and one fails. */
 export interface Bracket<Of extends Tried = Tried> {
   readonly passes: Of;
   readonly fails: Of;
@@ -38,6 +46,8 @@ export function nextPoint(search: Search, tried: readonly Tried[]): Point | unde
     const inside = range.between(ascending(bracket), precision, expectedLimit(bracket, tried));
     if (inside !== undefined) return inside;
   }
+
+  // No bracket needs narrowing, so continue the scan. `failingFrom` is the first value above the last one that passes.
   const last = tried.at(-1);
   const nextOnGrid = range.grid().find(({ value }) => last === undefined || value > last.value);
   const [failingFrom] = tried.slice(tried.findLastIndex(({ passes }) => passes) + 1);
@@ -47,8 +57,8 @@ export function nextPoint(search: Search, tried: readonly Tried[]): Point | unde
 }
 
 /**
- * Where the line through the last two passing values reaches the threshold. Undefined unless the failing value fits that line too: a
- * full quota or a saturated queue gives no warning, and bisection finds those sooner.
+ * Estimates the limit: where the line through the strains of the last two passing values reaches 1. Undefined unless the
+ * failing value fits that line too. A full quota or a saturated queue comes without a trend, and bisection finds it sooner.
  */
 function expectedLimit({ passes, fails }: Bracket, tried: readonly Tried[]): number | undefined {
   // The neighbour of `passes` on the side away from `fails`.
@@ -69,8 +79,9 @@ function expectedLimit({ passes, fails }: Bracket, tried: readonly Tried[]): num
  * @param tried ascending
  */
 export function decidingValues<Of extends Tried>({ range, isLoad }: Search, tried: readonly Of[]): readonly Of[] {
+  /** Whether both neighbours pass. Anything below the lightest load is assumed to pass. */
   const isInside = (i: number): boolean => (tried[i - 1]?.passes ?? isLoad) && tried[i + 1]?.passes === true;
-  // The range of a few seeds underestimates that of others.
+  // The spread is doubled, since a few seeds underestimate it.
   const margin = 2 * Math.max(...tried.map(({ passes, spread }) => (passes ? spread : 0)));
   return tried.filter(
     ({ passes, value, strain }, i) => passes && (!isInside(i) || value === range.own?.value || strain + margin > 1),
@@ -97,14 +108,14 @@ export function ascending<Of extends Tried>({ passes, fails }: Bracket<Of>): rea
   return passes.value < fails.value ? [passes, fails] : [fails, passes];
 }
 
-/** Whether the values above the bracket fail. Otherwise it is a minimum. */
+/** Whether the limit is a maximum: the bracket's higher value is the one that fails. */
 export function isMaximum({ passes, fails }: Bracket): boolean {
   return passes.value < fails.value;
 }
 
 /**
- * The bracket that answers the question. From a value of the scenario that passes, it is the first failure upwards, or else downwards.
- * From one that fails, it is the nearest value that passes.
+ * The bracket to report as the limit. If the scenario's own value passes, this is the first bracket above it, or else the first
+ * below. If that value fails, it is the bracket with the nearest passing value.
  */
 export function mainBracket<Of extends Tried>(tried: readonly Of[], own: Point | undefined): Bracket<Of> | undefined {
   const brackets = bracketsOf(tried);

@@ -1,3 +1,10 @@
+/*
+ * Phrases for the output of `etcdsim limit`, which varies one setting to find where the scenario's assertions begin to fail.
+ *
+ * A *point* is one value of that setting, and a *reading* is the result of one assertion in the worst run. A *drill* is a
+ * standard failure, such as a leader crash. The comments show examples of each function's output.
+ */
+
 import { amountText, metricPhrase } from '../../explain/report/metric-words.js';
 import { boundText } from '../../report/numbers.js';
 import { drills } from '../../run/drills/index.js';
@@ -25,6 +32,7 @@ export function settingName({ path }: SearchRange): string {
   return QUANTITIES[path] ?? path.split('.').at(-1)!.replaceAll('-', ' ');
 }
 
+/** Whether the setting counts things: its name is a plural, and its range ends at a plain integer. */
 function isCount(range: SearchRange): boolean {
   return settingName(range).endsWith('s') && /^\d+$/.test(range.high.text) && !range.path.endsWith('loss');
 }
@@ -38,6 +46,7 @@ export function quantityText(range: SearchRange): string {
 export function settingText(range: SearchRange, point: Point): string {
   const name = settingName(range);
   if (isCount(range)) return `${pointText(point)} ${point.value === 1 ? name.slice(0, -1) : name}`;
+  // The article follows the sound: "an fsync latency", but "a one-way delay".
   return `${/^(?!one)(?:[aeio]|fsync|rtt)/.test(name) ? 'an' : 'a'} ${name} of ${pointText(point)}`;
 }
 
