@@ -84,12 +84,12 @@ async function serveUntilInterrupted(page: string, listening: Listening, opens: 
   }
 }
 
-/** Where there is no browser, the path or address that was printed has to do. */
-async function openInBrowser(place: string): Promise<void> {
+/** Opens a path or URL. A missing browser is not an error, since the location has been printed. */
+async function openInBrowser(pathOrUrl: string): Promise<void> {
   const { default: open } = await import('open');
   const reportNoBrowser = (): void => printStderr('no browser was found; open it yourself');
   try {
-    (await open(place)).on('error', reportNoBrowser);
+    (await open(pathOrUrl)).on('error', reportNoBrowser);
   } catch {
     reportNoBrowser();
   }

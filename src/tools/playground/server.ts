@@ -1,3 +1,5 @@
+/* The HTTP server of `etcdsim playground --serve`. The playground is the simulator as one self-contained HTML page. */
+
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
@@ -9,12 +11,12 @@ import { UsageError } from '../../cli/failure.js';
 export interface Listening {
   /** An IP address. */
   readonly host: string;
-  /** 0: any free one. */
+  /** 0 selects any free port. */
   readonly port: number;
 }
 
 export interface PageServer {
-  /** Where a browser finds the page; the best one to pass on comes first. */
+  /** The URLs of the page. Those that other computers can reach come first. */
   readonly addresses: readonly string[];
   /** Whether only this computer can reach it. */
   readonly isLocal: boolean;
@@ -73,7 +75,7 @@ function answerWith(page: string): RequestListener {
 
 type Interface = Pick<NetworkInterfaceInfo, 'address' | 'family' | 'internal'>;
 
-/** The addresses to type into a browser. `0.0.0.0` is none: it stands for those of all interfaces. */
+/** The URLs to type into a browser. A wildcard host such as `0.0.0.0` is expanded to the addresses of all interfaces. */
 export function addressesOf({ host, port }: Listening, interfaces: () => readonly Interface[]): readonly string[] {
   const url = (address: string): string => `http://${isIPv6(address) ? `[${address}]` : address}:${port}/`;
   if (host !== '0.0.0.0' && host !== '::') return [url(host)];
