@@ -1,18 +1,21 @@
+/*
+ * Builds the accuracy tables of the docs and the playground from the stored results of `etcdsim reproduce`.
+ *
+ * A *suite* is a group of *rows*, each of which compares a measured value with the simulated one. A row's *role* says whether
+ * it served for calibration, was held out for validation, or is analytic. An *agreement* summarizes the errors of the rows of
+ * one role. A *known miss* is a row that is outside its tolerance for a documented reason.
+ */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { agreementByRole, rowText, valueText } from '../../report/accuracy.js';
 import type { SuiteResult } from '../../run/result.js';
 import { suites } from './index.js';
-import { knownMisses, missesWith } from './known-misses.js';
+import { findKnownMisses, knownMisses } from './known-misses.js';
 import { questionTable } from './predictions.js';
 import { startUpTable } from './start-up.js';
 
-/**
- * The accuracy tables of the docs and the playground. A row compares a measured value with the simulated one. Its role
- * says whether it served for calibration, was held out for validation, or is analytic.
- *
- * @param folder with the stored results of all suites
- */
+/** @param folder contains SUITE.json for every suite */
 export function accuracyIn(folder: string) {
   const stored = suites.map((suite) => {
     const { rows } = JSON.parse(readFileSync(join(folder, `${suite.name}.json`), 'utf8')) as Pick<SuiteResult, 'rows'>;
@@ -24,15 +27,16 @@ export function accuracyIn(folder: string) {
   return {
     rows,
     byRole,
+    /** The accuracy of predictions by topic, such as latency or memory. */
     byQuestion: questionTable(),
-    /** Validation first. */
+    /** One entry per suite and role, validation first. */
     bySuite: byRole.flatMap(({ role }) => bySuite.filter(({ agreement }) => agreement.role === role)),
     startUp: stored.flatMap((each) => ('startUp' in each.suite ? [startUpTable(each.suite.startUp!, each.rows)] : [])),
     knownMisses: knownMisses().map((misses) => ({
       suite: misses.suite,
       cause: misses.cause,
       rows: rows
-        .filter((row) => missesWith(row) === misses)
+        .filter((row) => findKnownMisses(row) === misses)
         .map((row) => [rowText(row), valueText(row.measured, row.unit), valueText(row.simulated, row.unit)]),
     })),
   };

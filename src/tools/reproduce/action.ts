@@ -51,6 +51,8 @@ export default async function reproduce(
       results.push(await withProgress(`runs of ${suite.name}`, run));
     }
   });
+
+  // Write the files, print the results, and fail if a row is not accepted.
   const about = { version: version(), replications };
   const files = Object.assign({}, ...results.map((result) => suiteFiles(result, about)));
   await out.write(files);

@@ -1,3 +1,8 @@
+/*
+ * Simulates thousands of Raft elections without the rest of etcd, to compare their durations with those published for Raft: in
+ * its paper (the suite `raft-paper`), and by Ongaro's simulator AvailSim (`availsim`). The *clock* times one election.
+ */
+
 import { Cpu, Program, Simulator } from '../../engine/index.js';
 import { etcdDecisions } from '../../model/etcd/decisions.js';
 import { Disk } from '../../model/etcd/disk.js';
@@ -32,6 +37,7 @@ export type ElectionSample = {
   readonly terms: number;
 };
 
+/** A running member, in any Raft role. `program` is its simulated process, and `lead` the leader that it knows. */
 interface Candidate {
   readonly id: MemberId;
   readonly driver: RaftDriver;
@@ -46,7 +52,7 @@ const VOTE_BYTES = 100;
 const TIMEOUT_US = 3_600_000_000;
 
 /**
- * Runs one election after another, with new members each time. Of each member there is only the raft driver with its disk.
+ * Runs one election after another, with new members each time. A member consists only of its Raft loop and its WAL.
  *
  * Model: the elections of `raft-paper` and `availsim` have no clients, and members exchange single packets instead of
  * using streams. In reality, a vote arrives later if its stream is down.

@@ -1,3 +1,8 @@
+/*
+ * The output files of `etcdsim reproduce`. A *suite* is a group of *rows*, each of which compares a value measured on a real
+ * cluster with the simulated value.
+ */
+
 import { manifestJson } from '../../cli/manifest.js';
 import { AGREEMENT_COLUMNS } from '../../report/agreement-columns.js';
 import { cellColumns, csvOf } from '../../report/csv.js';
@@ -16,7 +21,7 @@ export function reproduceCsv(rows: readonly ReproduceRow[]): string {
   });
 }
 
-/** Files of one suite, so that running it again leaves those of the others as they are. */
+/** The contents of one suite's files, by name. Suites share no file, so each can be run again on its own. */
 export function suiteFiles(
   result: SuiteResult,
   about: { readonly version: string; readonly replications?: number | undefined },

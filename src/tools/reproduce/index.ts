@@ -30,7 +30,7 @@ import { verify } from './suites/verify.js';
 export { runSuite, type SuiteOptions, type SuiteOutcome } from './runner.js';
 export type { AnySuite, RawDataSuite, Suite } from './suite.js';
 
-/** Every suite, in the order in which they run. */
+/** Every suite of `etcdsim reproduce`, in running order. A suite compares measurements of one phenomenon with the simulation. */
 export const suites: readonly AnySuite[] = [
   thesisInit,
   apiserverInit,

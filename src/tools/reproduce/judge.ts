@@ -1,16 +1,22 @@
+/*
+ * Decides whether a simulated value agrees with a measured one. The error is (simulated - measured) / measured, or the plain
+ * difference for an `absolute` measurement. The status is `ok` within the tolerance, and otherwise `miss` or `known`.
+ *
+ * A *known miss* is a disagreement that measurements/known-misses.yaml documents, with the simulated value that is `expected`.
+ * The *effect* is the measured value's distance from `noEffect`: a speedup of 1.3, where 1 means no speedup, has an effect of
+ * 0.3.
+ */
+
 import type { ReproduceRow } from '../../run/result.js';
 import type { Interval } from '../../run/sweep/statistics.js';
-import { expectedOf } from './known-misses.js';
+import { expectedValueOf } from './known-misses.js';
 import { exactly } from './results.js';
 import type { Measurement } from './suite.js';
 
-/** The effect is a measured value's distance from `noEffect`, which is 1 for a ratio. Up to this size, it is noise. */
+/** An effect of up to this share of `noEffect` is noise, and does not cap the tolerance. */
 const MIN_EFFECT = 0.05;
-/**
- * A known miss is a documented disagreement, with an expected simulated value. Since that varies with the replications,
- * it may get worse by this share of the effect.
- */
-const DRIFT = 0.05;
+/** A known miss may be worse than documented by this share of the effect, since simulated values vary with the replications. */
+const MAX_DRIFT_RATIO = 0.05;
 
 /** Compares a measurement with its simulated value. */
 export function judge(suite: string, measurement: Measurement, simulated: Interval | number): ReproduceRow {
@@ -18,8 +24,9 @@ export function judge(suite: string, measurement: Measurement, simulated: Interv
   const interval = typeof simulated === 'number' ? exactly(simulated) : simulated;
   const { mean, ciLow, ciHigh } = interval;
   const error = (mean - measured) / (absolute ? 1 : measured);
-  const tolerance = Math.min(declaredTolerance(measurement, interval), halfTheEffect(measurement));
-  const expected = expectedOf({ suite, name, cell });
+  const tolerance = Math.min(declaredTolerance(measurement, interval), toleranceCap(measurement));
+  const expected = expectedValueOf({ suite, name, cell });
+  // A user's own suite has no entry in known-misses.yaml, and sets `known` on the measurement instead.
   const isKnown = expected === undefined ? measurement.known === true : isNoWorse(measurement, { expected, mean });
   const status = Math.abs(error) <= tolerance ? 'ok' : isKnown ? 'known' : 'miss';
   const values = { measured, simulated: mean, ciLow, ciHigh, error, tolerance };
@@ -36,8 +43,11 @@ function declaredTolerance({ tolerance, measured, absolute }: Measurement, simul
   return absolute ? difference : difference / measured;
 }
 
-/** No suite may accept more than this error, so no row is ok that gets the direction of an effect wrong. */
-function halfTheEffect({ measured, noEffect = 0, absolute, isOneTrial }: Measurement): number {
+/**
+ * Caps every tolerance at half the effect, so that a simulation with no effect or the opposite effect cannot pass. A single
+ * trial is too noisy for this cap.
+ */
+function toleranceCap({ measured, noEffect = 0, absolute, isOneTrial }: Measurement): number {
   const effect = Math.abs(measured - noEffect);
   if (isOneTrial || effect <= MIN_EFFECT * noEffect) return Number.POSITIVE_INFINITY;
   return effect / 2 / (absolute ? 1 : Math.abs(measured));
@@ -48,7 +58,7 @@ function isNoWorse(
   { measured, noEffect = 0 }: Measurement,
   { expected, mean }: { expected: number; mean: number },
 ): boolean {
-  // Expected values have three digits. That matters where the measured value is 0, and nothing may drift.
+  // Round to three digits, as the documented values are. Otherwise, rounding alone could fail a row that allows no drift.
   const deviation = (Number(mean.toPrecision(3)) - measured) * Math.sign(expected - measured);
-  return deviation >= 0 && deviation <= Math.abs(expected - measured) + DRIFT * Math.abs(measured - noEffect);
+  return deviation >= 0 && deviation <= Math.abs(expected - measured) + MAX_DRIFT_RATIO * Math.abs(measured - noEffect);
 }

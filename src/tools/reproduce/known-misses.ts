@@ -1,27 +1,33 @@
+/*
+ * Reads measurements/known-misses.yaml. A *row* of `etcdsim reproduce` compares a measured value with the simulated one, under
+ * the settings in its *cell*. A *known miss* is a row that is outside its tolerance for a documented reason.
+ */
+
 import type { ReproduceRow } from '../../run/result.js';
 import { yamlData } from './measurements.js';
 
 /** Rows of one suite that are outside their tolerance for the same reason. */
 export interface KnownMisses {
   readonly suite: string;
-  /** What is off, and why as far as that is known. The terminal, docs/reference/accuracy.md and the playground show it. */
+  /** What is off, and why as far as that is known. Users read this text. */
   readonly cause: string;
-  /** The simulated value of each row, by its name and the values of its cell. A row that gets worse than this fails. */
+  /** The documented simulated value of each row, by a key such as `latency, put, 256`. A row that gets clearly worse fails. */
   readonly expected: Readonly<Record<string, number>>;
 }
 
-/** Those that matter most for decisions come first. */
+/** Returns all groups of known misses, the most important first. */
 export const knownMisses = yamlData<readonly KnownMisses[]>('known-misses');
 
 type Row = Pick<ReproduceRow, 'suite' | 'name' | 'cell'>;
 
 const keyOf = ({ name, cell }: Row): string => [name, ...Object.values(cell)].join(', ');
 
-/** The known misses that a row is one of; undefined if it is none. */
-export function missesWith(row: Row): KnownMisses | undefined {
+/** The group that lists a row; undefined if the row is not a known miss. */
+export function findKnownMisses(row: Row): KnownMisses | undefined {
   return knownMisses().find(({ suite, expected }) => suite === row.suite && Object.hasOwn(expected, keyOf(row)));
 }
 
-export function expectedOf(row: Row): number | undefined {
-  return missesWith(row)?.expected[keyOf(row)];
+/** The documented simulated value of a row; undefined if the row is not a known miss. */
+export function expectedValueOf(row: Row): number | undefined {
+  return findKnownMisses(row)?.expected[keyOf(row)];
 }

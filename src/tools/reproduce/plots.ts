@@ -1,7 +1,7 @@
 import type { FigureSeries } from '../../run/result.js';
 import type { Interval } from '../../run/sweep/statistics.js';
 
-/** The simulated and the measured value at one place of the x axis. */
+/** The simulated and the measured value at one x coordinate. */
 interface PlotPoint {
   readonly x: number;
   readonly simulated: Interval;

@@ -1,3 +1,10 @@
+/*
+ * Tabulates how well the simulator has predicted *trials*: runs on real clusters that were predicted first, or held out. Their
+ * scores are stored and never recomputed, so a later correction of the model cannot improve them.
+ *
+ * The table has one row per *question*: a topic such as latency or memory, to which the metrics of a trial are assigned.
+ */
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { percentText } from '../../report/accuracy.js';
 import { median } from '../../run/sweep/statistics.js';
@@ -5,21 +12,22 @@ import type { MetricVerdict } from '../../run/verify/agreement.js';
 import { isOfStream, MILESTONES, TIMES_TO_LEADER, unitOf } from '../../run/verify/observed.js';
 import { RAW_MEASUREMENTS } from './measurements.js';
 
-/* The scores of trials that were predicted first, or held out. They are read, never computed again, so no correction of the model improves them. */
-
 /** One metric of a trial. A value that was not measured, or not simulated, is null. */
 type Scored = Pick<MetricVerdict, 'metric' | 'outcome'> & Record<'measured' | 'simulated', number | null>;
 
 /** One record of measurements/predictions/. */
 export interface Prediction {
   readonly name: string;
-  /** The one question that all its metrics count for; default: `loss` if the scenario has any, else each metric's own. */
+  /**
+   * The question for all metrics of the trial. Default: `loss` if the scenario has packet loss, or else it depends on the
+   * metric.
+   */
   readonly question?: Question;
   readonly scenario?: { readonly network?: unknown; readonly faults?: unknown };
   /** The releases of the trial, with commas between several. */
   readonly etcd?: string;
   readonly kubernetes?: string;
-  /** Undefined until it is measured. */
+  /** Undefined until the trial has been measured. */
   readonly score?: readonly Scored[];
 }
 
@@ -35,6 +43,7 @@ const QUESTIONS = {
 } as const;
 type Question = keyof typeof QUESTIONS;
 
+/** The question that a metric counts for; undefined if the table ignores the metric. */
 function questionOf({ question, scenario }: Prediction, metric: string): Question | undefined {
   if (question !== undefined) return question;
   // At a given rate, the number of operations says nothing that the errors do not.
@@ -54,7 +63,7 @@ export function predictionFiles(): readonly string[] {
   return names.sort().map((name) => `predictions/${name}`);
 }
 
-/** Those that have been measured. */
+/** The predictions whose trials have been measured. */
 export function scoredPredictions(): readonly Prediction[] {
   return predictionFiles()
     .flatMap((file) => JSON.parse(readFileSync(`${RAW_MEASUREMENTS}${file}`, 'utf8')) as readonly Prediction[])
@@ -66,6 +75,7 @@ function errorOf({ measured, simulated }: Scored): number {
   return !measured || simulated === null ? 1 : Math.abs(simulated / measured - 1);
 }
 
+/** The minor releases that some trials used: `etcd 3.4–3.6; Kubernetes 1.34`. */
 function releasesOf(trials: readonly Prediction[]): string {
   const minors = (of: 'etcd' | 'kubernetes', label: string): readonly string[] => {
     const all = trials.flatMap((trial) => trial[of]?.match(/(?<![\d.])\d+\.\d+/g) ?? []);
@@ -81,7 +91,8 @@ export const QUESTION_LEGEND =
   'Trials are not scored again after the model is corrected. A trial is unclear if its accepted range is so wide that half or twice the prediction would also have passed. Trials in which prediction and measurement were both 0 are left out.';
 
 /**
- * One row per question. A trial agrees if one of the question's metrics does and none disagrees. Its error is the median of theirs.
+ * One row per question. A trial agrees if at least one of its metrics for that question agrees and none disagrees. A trial's
+ * error is the median error of these metrics.
  */
 export function questionTable(predictions = scoredPredictions()) {
   const rows = Object.entries(QUESTIONS).map(([question, title]) => {

@@ -1,3 +1,11 @@
+/*
+ * The HTML report of `etcdsim reproduce`. A *suite* is a group of *rows*, each of which compares a measured value with the
+ * simulated one. A row's *role* says whether it was used for calibration, held out for validation, or is analytic.
+ *
+ * Some suites also answer a question with a parameter sweep (`swept`), such as whether Kubernetes starts sooner with *pick
+ * leader*, a balancer that sends all requests to the leader.
+ */
+
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
 import type { SectionRow } from '../../explain/report/section.js';
@@ -17,7 +25,7 @@ import { DELAY } from './runs.js';
 import { ACCURACY_LINK, type StartUpTable, startUpAnswer, startUpTable } from './start-up.js';
 import { verdictOf } from './text.js';
 
-/** The suites' own questions and answers if each has one, or else how well they agree with reality. */
+/** Answers the suites' questions if every suite has one. Otherwise, lists all rows and says how well they agree. */
 export function reproduceReport(results: readonly SuiteOutcome[]): ReportOfCommand {
   const ran = results.filter(({ skipped }) => skipped === undefined);
   if (ran.length > 0 && ran.every(({ swept }) => swept !== undefined)) return questionsReport(ran);
@@ -50,7 +58,7 @@ export function reproduceReport(results: readonly SuiteOutcome[]): ReportOfComma
 function questionsReport(results: readonly SuiteOutcome[]): ReportOfCommand {
   const tables = results.map(({ startUp, rows }) => startUp && startUpTable(startUp, rows));
   const { content, sections: plain } = sweepReport(...results.map(({ swept }, i) => withStartUp(swept!, tables[i])));
-  // The sections after those of the suites compare the same values again.
+  // `sweepReport` begins with one section per suite. Its further sections repeat the same values, so they are folded.
   const sections = plain.map((section, i) => ({
     ...section,
     isFolded: i >= results.length,
@@ -59,6 +67,7 @@ function questionsReport(results: readonly SuiteOutcome[]): ReportOfCommand {
   return { title: `${results[0]!.swept!.name}: ${sections[0]!.answer}`, sections, content };
 }
 
+/** Annotates a sweep of start-up times: which balancer stands for pick leader, and which delays were held out. */
 function withStartUp(swept: SweptScenario, table: StartUpTable | undefined): SweptScenario {
   if (table === undefined) return swept;
   const heldOut = table.times.filter(({ pickLeader }) => pickLeader.role === 'validation');
@@ -70,6 +79,7 @@ function withStartUp(swept: SweptScenario, table: StartUpTable | undefined): Swe
   };
 }
 
+/** The table row for row `i` of a suite. Its simulated value links to the run behind it, if there is one. */
 function rowOf({ suite, scenarios, runs }: SuiteOutcome, row: ReproduceRow, i: number, list: RunList): SectionRow {
   const { unit, measured, simulated, role, tolerance, status } = row;
   const text = (value: number): string => valueText(value, unit);

@@ -1,3 +1,12 @@
+/*
+ * Stores the simulated results of `etcdsim reproduce`, and derives the statistics that are compared with real measurements.
+ *
+ * A `Runs` object declares the runs of one scenario, and is the key to their results. Its *axes* are the settings that it
+ * varies, and a *cell* gives them values. Example: `average(RUNS, 'throughput')(results, { 'workload.clients': '8' })` is the
+ * mean throughput of the runs with 8 clients, with its confidence interval. An `Interval` has its point estimate in `mean`,
+ * even a median.
+ */
+
 import type { CellResult } from '../../run/sweep/cell.js';
 import { ratioOfMeans } from '../../run/sweep/ratio.js';
 import { confidenceInterval, type Interval, mean, median, published, quantile } from '../../run/sweep/statistics.js';
@@ -12,7 +21,7 @@ type Estimate = (results: Results, cell?: Cell) => Interval;
 /** The results of a suite's runs. */
 export class Results {
   private readonly samples = new Map<Runs, { readonly cell: Cell; readonly sample: RunMetrics }[]>();
-  /** All cells of a sweep, as far as whole clusters ran. */
+  /** The complete results of the runs, except for `Runs` with a custom `simulate` function. */
   readonly cells = new Map<Runs, readonly CellResult[]>();
   /** The runs that `values` read last. The runner uses this to link a row of the report to a run. */
   asked: { readonly runs: Runs; readonly cell: Cell } | undefined;
@@ -42,7 +51,7 @@ export class Results {
     return values as number[];
   }
 
-  /** All that each run has given. */
+  /** All metrics of each run. */
   samplesOf(runs: Runs): readonly RunMetrics[] {
     return (this.samples.get(runs) ?? []).map(({ sample }) => sample);
   }
@@ -52,6 +61,7 @@ export class Results {
   }
 }
 
+/** Turns a statistic into a function that, given runs and a metric, returns an `Estimate`. */
 const estimate =
   (intervalOf: (values: readonly number[]) => Interval) =>
   (runs: Runs, metric: Metric): Estimate =>
@@ -75,7 +85,7 @@ export const medianOfFew = estimate((values) => {
 export const shareOfRuns = (runs: Runs, metric: Metric, holds: (value: number) => boolean) =>
   estimate((values) => shareInterval(values.filter(holds).length, values.length))(runs, metric);
 
-/** The ratio of two cells' means, as a sweep gives it. */
+/** The ratio of two cells' means. Its confidence interval pairs the runs that have the same seed. */
 export const pairedRatio =
   (runs: Runs, metric: Metric, numerator: Cell, denominator: Cell): Estimate =>
   (results) => {
@@ -94,8 +104,9 @@ export function exactly(value: number, n = 1): Interval {
 export function medianInterval(values: readonly number[]): Interval {
   const sorted = Float64Array.from(values).sort();
   const n = sorted.length;
+  // The rank of the median has a standard deviation of sqrt(n) / 2, and 0.98 = 1.96 / 2.
   const half = 0.98 * Math.sqrt(n);
-  const at = (place: number): number => sorted[Math.min(n - 1, Math.max(0, place))]!;
+  const at = (index: number): number => sorted[Math.min(n - 1, Math.max(0, index))]!;
   return {
     mean: quantile(sorted, 0.5),
     ciLow: at(Math.floor((n - 1) / 2 - half)),

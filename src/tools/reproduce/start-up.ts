@@ -1,3 +1,11 @@
+/*
+ * The table and the conclusion for one question: does a Kubernetes control plane start faster with round robin, or with *pick
+ * leader*, a balancer that sends all requests to etcd's leader?
+ *
+ * A `ReproduceRow` has a measured and a simulated start-up time, and its `cell` names the balancer and the members' one-way
+ * delay. A measurement is *held out* if it was not used to fit the model.
+ */
+
 import type { ReportSection } from '../../explain/report/section.js';
 import { percentText } from '../../report/accuracy.js';
 import { type Colors, terminalLines } from '../../report/table.js';
@@ -8,14 +16,12 @@ import { capital, listed, sentences } from '../../words/list.js';
 import { BALANCER, DELAY } from './runs.js';
 import type { StartUp } from './suite.js';
 
-/* The question that the project began with: does a control plane start faster with round robin, or with pick leader? */
-
 /** The start-up times of one release with one delay. */
 export interface StartUpTimes {
   readonly delayMs: number;
   readonly roundRobin: ReproduceRow;
   readonly pickLeader: ReproduceRow;
-  /** Of pick leader, as simulated; undefined without the single runs. */
+  /** The simulated speedup of pick leader, with its confidence interval; undefined if the individual runs are not available. */
   readonly speedup?: Ratio | undefined;
 }
 
@@ -24,6 +30,7 @@ export interface StartUpTable extends StartUp {
   readonly times: readonly StartUpTimes[];
 }
 
+/** Pairs the rows of the two balancers by delay. `startUp` names the rows and the balancer to look for. */
 export function startUpTable(
   startUp: StartUp,
   rows: readonly ReproduceRow[],
@@ -95,7 +102,9 @@ export function startUpText(tables: readonly StartUpTable[], color: Colors): str
   ].join('\n');
 }
 
-/** The times at which pick leader saves most, if pick leader wins wherever there is a delay, both measured and simulated. */
+/**
+ * The times at the delay where pick leader saves most; undefined unless it wins at every delay above 0, measured and simulated.
+ */
 function largestWin({ times }: StartUpTable): StartUpTimes | undefined {
   const delayed = times.filter(({ delayMs }) => delayMs > 0);
   if (!delayed.every((each) => SIDES.every((side) => savedPercent(each, side) > 0))) return undefined;
@@ -152,8 +161,8 @@ function evidenceText(table: StartUpTable): string {
   const reversed = table.times
     .filter((each) => savedPercent(each, 'measured') < 0 && savedPercent(each, 'simulated') >= 0)
     .map(({ delayMs, roundRobin, pickLeader }) => {
-      const gapS = (pickLeader.measured - roundRobin.measured).toFixed(1);
-      return `At ${delayMs} ms, round robin was ${gapS} s faster in reality, which the simulation does not show.`;
+      const gapSec = (pickLeader.measured - roundRobin.measured).toFixed(1);
+      return `At ${delayMs} ms, round robin was ${gapSec} s faster in reality, which the simulation does not show.`;
     });
   return sentences(methodText(table), ...reversed);
 }

@@ -1,3 +1,12 @@
+/*
+ * The declaration of a *suite*: values measured on real clusters, and the simulations that should reproduce them. `etcdsim
+ * reproduce` prints a table with one *row* per measured value.
+ *
+ * `Runs` declares the simulations of one scenario. Its *axes* are the settings that it varies, and a `Cell` gives them values,
+ * such as `{ 'workload.clients': '8' }`. A *sweep* runs all cells. *Pick leader* is a balancer that sends all requests to the
+ * leader.
+ */
+
 import type { BarFigureSpec, FigureSpec, ReproduceRow, Role } from '../../run/result.js';
 import type { Interval } from '../../run/sweep/statistics.js';
 import type { Results } from './results.js';
@@ -14,34 +23,34 @@ interface Named {
   readonly reference?: string;
 }
 
-/** Measurements of one phenomenon, and the runs that should show the same. */
+/** Measurements of one phenomenon, and the runs that should reproduce them. */
 export interface Suite extends Named {
   /** All runs, in the order in which they are simulated. */
   readonly runs: readonly Runs[];
-  /** The values to compare, one per row of the table. Charts are in `plots`. */
+  /** The measured values, one per row of the table. Despite the name, these are numbers; the charts are in `plots`. */
   readonly figures: readonly Measurement[];
   /** Printed below the table of all rows. */
   readonly notes: readonly string[] | ((results: Results) => readonly string[]);
-  /** What a report asks and answers if each of its suites has a question. */
+  /** If all selected suites have a question, the HTML report shows these comparisons instead of the table of rows. */
   readonly question?: SweepQuestion;
   readonly startUp?: StartUp;
   /** Charts by the names of their files. */
   readonly plots?: (results: Results) => Readonly<Record<string, FigureSpec | BarFigureSpec>>;
 }
 
-/** Where a suite has the start-up times of a control plane, by delay, with round robin and with pick leader. */
+/** Describes the rows of a suite that hold a control plane's start-up times, by delay, with round robin and with pick leader. */
 export interface StartUp {
-  /** `Kubernetes 1.34` */
+  /** The measured release, such as `Kubernetes 1.34`. */
   readonly release: string;
   /** Who measured the times: `the thesis`. */
   readonly measuredBy: string;
-  /** For a heading, beside the release. */
+  /** The origin of the times, for a heading: `table 6.1 of the thesis`. */
   readonly source: string;
   /** How the times were measured, and which of them the model was fitted to. */
   readonly method: string;
-  /** The name of these rows. */
+  /** The `name` of the measurements that hold the start-up times. */
   readonly rows: string;
-  /** The balancer that stands for pick leader in their cells. */
+  /** The value of `client.balancer` that stands for pick leader in these measurements. */
   readonly pickLeader: string;
 }
 
@@ -54,17 +63,20 @@ export interface SweepQuestion {
   readonly measured: (cell: Cell) => number | undefined;
   /** Where the measurements are from: `thesis, table 6.1`. */
   readonly source: string;
-  /** Why the answer is as it is. */
+  /** Sentences that explain the result. */
   readonly notes: readonly string[];
 }
 
-/** A suite that reads its measurements from the reference data. Without them, it uses those that ship, or is skipped. */
+/** A suite that is built from *reference data*: raw measurements in a folder that the user names with `--reference`. */
 export interface RawDataSuite extends Named {
   /** Path below the folder of the reference data. */
   readonly file: string;
-  /** @throws Error if the file's text is not as expected; `path` is for the message */
+  /** Builds the suite from the text of `file`. @throws Error if the text is malformed; `path` is for the message */
   readonly declare: (text: string, path: string) => Omit<Suite, keyof Named>;
-  /** The same from measurements that ship. */
+  /**
+   * Builds the suite from measurements in the package if the reference data is missing. Without this fallback, the suite is
+   * skipped.
+   */
   readonly cited?: () => Omit<Suite, keyof Named>;
 }
 
@@ -77,25 +89,34 @@ export interface Measurement {
   readonly cell?: Cell;
   readonly unit: string;
   readonly measured: number;
-  /** Receives `cell`, and the rows before this one. */
+  /** Computes the simulated value from the results of the runs. `above` has the rows that precede this one. */
   readonly simulated: (results: Results, cell: Cell, above: readonly ReproduceRow[]) => Interval | number;
   readonly tolerance: Tolerance;
   /** The error is the difference itself instead of a share of the measured value: for shares, counts and distances. */
   readonly absolute?: boolean;
   /**
-   * The value if what was varied made no difference: 1 for a ratio of two results. The tolerance is capped at half its
-   * distance from `measured`. Default: 0.
+   * The value that would mean "no effect", such as 1 for a speedup. The tolerance is capped at half the distance between this
+   * value and `measured`, so that a simulation without the effect fails. Default: 0.
    */
   readonly noEffect?: number;
-  /** One trial is a single draw, which may lie anywhere in the simulated range. So `noEffect` does not cap its tolerance. */
+  /** Whether `measured` comes from a single real run. Such a value is noisy, so `noEffect` does not cap its tolerance. */
   readonly isOneTrial?: boolean;
-  /** Default: `calibration`, as whenever there is any doubt. */
+  /**
+   * `validation` if held out while the model was built, `analytic` if theoretical. Default, and in case of doubt:
+   * `calibration`.
+   */
   readonly role?: Role;
-  /** For suites of your own: a miss is expected, however large. Those that ship have theirs in `measurements/known-misses.yaml`, with a bound. */
+  /**
+   * Accepts any error as a known miss. This is for users' suites; built-in suites list theirs in
+   * measurements/known-misses.yaml.
+   */
   readonly known?: boolean;
 }
 
-/** The largest |error|, the largest factor in either direction, the range of simulated values, or a function of the simulated value. */
+/**
+ * The accepted error, in one of four forms: the maximum |error| (0.05 is 5 %, unless `absolute`), the maximum factor in either
+ * direction, the range of accepted simulated values, or a function that returns the maximum |error|.
+ */
 export type Tolerance =
   | number
   | { readonly factor: number }

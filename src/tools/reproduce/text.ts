@@ -1,13 +1,22 @@
+/*
+ * The terminal output of `etcdsim reproduce`. A *suite* is a group of *rows*, each of which compares a measured value with the
+ * simulated one.
+ *
+ * A row's *role* says whether it was used for calibration, held out for validation, or is analytic. Its status is `ok` within
+ * its tolerance, `known` if it is outside for a documented reason, and otherwise `miss`. An *agreement* summarizes the rows of
+ * one role.
+ */
+
 import { groupBy } from '../../engine/index.js';
 import { AGREEMENT_HEAD, agreementByRole, agreementCells, isDifference, rowText } from '../../report/accuracy.js';
 import { signedPercent, significant } from '../../report/numbers.js';
 import { type Colors, renderTable, terminalLines } from '../../report/table.js';
 import type { ReproduceRow } from '../../run/result.js';
-import { missesWith } from './known-misses.js';
+import { findKnownMisses } from './known-misses.js';
 import type { SuiteOutcome } from './runner.js';
 import { conclusionText, startUpTable, startUpText } from './start-up.js';
 
-/** Whether all suites are about the start of a control plane, so that the output can answer that question. */
+/** Whether all suites measure a control plane's start-up time. The output then centres on a table of these times. */
 export function isAboutStartUp(suites: readonly SuiteOutcome[]): boolean {
   return suites.every(({ startUp }) => startUp !== undefined);
 }
@@ -50,7 +59,7 @@ function everyRow(outcome: SuiteOutcome, color: Colors): string {
 function rowTables(suite: string, rows: readonly ReproduceRow[], color: Colors): string {
   const byRole = groupBy(rows, ({ role }) => role);
   const tables = agreementByRole(rows).map(({ role }) => rowTable(`${suite}: ${role}`, byRole.get(role)!, color));
-  const causes = new Set(rows.flatMap((row) => (row.status === 'known' ? (missesWith(row)?.cause ?? []) : [])));
+  const causes = new Set(rows.flatMap((row) => (row.status === 'known' ? (findKnownMisses(row)?.cause ?? []) : [])));
   return [tables.join('\n\n'), ...[...causes].map((cause) => color.dim(terminalLines(`Known miss: ${cause}`)))].join(
     '\n',
   );
@@ -91,7 +100,7 @@ function verdictText(suites: readonly SuiteOutcome[], color: Colors): string {
   return rows.length === 0 ? 'Nothing was compared.' : color.bold(terminalLines(verdictOf(rows)));
 }
 
-/** Whether anything is off that should not be. */
+/** The closing sentence: how many rows are outside their tolerance, and whether that is documented. */
 export function verdictOf(rows: readonly ReproduceRow[]): string {
   const count = (status: ReproduceRow['status']): number => rows.filter((row) => row.status === status).length;
   const [known, missed] = [count('known'), count('miss')];

@@ -1,3 +1,11 @@
+/*
+ * Compares the simulated start of a Kubernetes control plane with a real one. Its milestones are `serving` (the API server
+ * listens), `readyz` (it is ready) and `total` (everything is up). `pick-leader` sends all requests to etcd's leader, m1.
+ *
+ * Each `Measurement` in `figures` is one row: a measured value, a function that reads the simulated value from the `Runs` that
+ * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
+ */
+
 import { median } from '../../../run/sweep/statistics.js';
 import { average, medianOfFew, pairedRatio } from '../results.js';
 import { BALANCER, DELAY, type Runs } from '../runs.js';
@@ -20,7 +28,7 @@ const TIMES = [
   ['pick-leader', 'total', [50.055, 50.538, 51.261]],
 ] as const;
 
-/** The total without delay, which depends on noise of the CPU more than on the policy: four runs with each. */
+/** Total seconds without delay, four runs per balancer. They are pooled, since CPU noise matters more here than the balancer. */
 const TOTAL_AT_0_MS = [13.569, 13.798, 11.69, 12.195, 13.2, 11.868, 12.189, 12.702];
 
 /** Requests until the control plane is up, in the runs with a complete recording (init-trace-*). */

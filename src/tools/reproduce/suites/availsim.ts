@@ -1,3 +1,11 @@
+/*
+ * Compares simulated elections with chapter 9 of Ongaro's dissertation on Raft: with the distributions of election times from
+ * his simulator AvailSim, and with his formula for split votes. Here, these are the `measured` values.
+ *
+ * Each `Measurement` in `figures` is one row: a measured value, a function that reads the simulated value from the `Runs` that
+ * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
+ */
+
 import type { FigureSeries } from '../../../run/result.js';
 import { mean, quantile } from '../../../run/sweep/statistics.js';
 import { type ElectionConditions, ElectionTrials } from '../election-trials.js';
@@ -5,10 +13,13 @@ import { average, type Results, shareInterval } from '../results.js';
 import type { Cell, Runs } from '../runs.js';
 import type { Measurement, Suite } from '../suite.js';
 
-/** Shares of elections that have ended by the times below. */
+/** The quantiles at which the times in `PUBLISHED` were read. */
 const SHARES = [0.01, 0.1, 0.25, 0.5, 0.75, 0.9, 0.95, 0.99, 0.995, 0.999, 0.9995];
 
-/** Time until a leader is elected among 5 servers, ms, read off the published curves: 10,000 elections each. */
+/**
+ * Time until a leader is elected among 5 servers, read off the published curves of 10,000 elections each: [the servers' log
+ * lengths, failed servers, ms at each of `SHARES`].
+ */
 const PUBLISHED = [
   ['equal', 0, [368.1, 375.4, 386.5, 409.5, 445.7, 489.2, 525.5, 833.7, 878.8, 984.9, 1083.7]],
   ['equal', 1, [369.7, 379.5, 393.6, 423.3, 474.1, 563.0, 814.4, 1006.8, 1196.6, 1385.1, 1444.0]],
@@ -20,10 +31,11 @@ const PUBLISHED = [
 
 const MIN_TIMEOUT_MS = 300;
 const MEMBERS = [3, 5, 7, 9];
-/** One way, in units of the shortest election timeout. */
+/** One-way latencies, in units of the shortest election timeout. */
 const LATENCIES = [0.01, 0.02, 0.05, 0.1, 0.2, 0.3];
 /** Elections for each number of members and each latency. */
 const VOTES = 5000;
+/** Normal quantiles for two-sided 95 % and 99 % intervals. */
 const [Z95, Z99] = [1.959964, 2.575829];
 
 const elections = (conditions: Omit<ElectionConditions, 'start'>, count: number, set: Cell = {}): Runs => ({
@@ -52,6 +64,7 @@ function votes(members: number, latency: number) {
 const withLatency = MEMBERS.flatMap((members) => LATENCIES.map((latency) => votes(members, latency)));
 const withoutLatency = MEMBERS.map((members) => votes(members, 0));
 
+/** For each limit, the share of the simulated elections that ended within it. */
 function sharesWithin(results: Results, runs: Runs, limitsMs: readonly number[]) {
   const times = results.values(runs, 'electedMs');
   return limitsMs.map((limitMs) =>
@@ -62,10 +75,10 @@ function sharesWithin(results: Results, runs: Runs, limitsMs: readonly number[])
 /**
  * Probability that the first vote has no winner, with timeouts uniform on [1, 2] and a constant latency.
  *
+ * With c = available - floor(members / 2) + 1, this is P(X >= c - 1) for X ~ Binomial(available, latency).
  * Source: §9.2 of Raft's thesis: no majority is left once c servers have timed out within one latency of the first.
  *
- * @param members n
- * @param available those that have not failed: at least a majority of n
+ * @param available the members that have not failed: at least a majority
  * @param latency one way, in units of the shortest timeout, 0..1
  */
 export function splitVoteProbability(members: number, available: number, latency: number): number {
@@ -159,7 +172,7 @@ export const availsim: Suite = {
     'With logs of different lengths, in random order, the largest difference from the published curve is (not judged):',
     ...withDifferentLogs.map(({ failed, timesMs, runs }) => {
       const differences = sharesWithin(results, runs, timesMs).map((share, i) => share.mean - SHARES[i]!);
-      const largest = differences.reduce((most, each) => (Math.abs(each) > Math.abs(most) ? each : most), 0);
+      const largest = differences.reduce((max, each) => (Math.abs(each) > Math.abs(max) ? each : max), 0);
       return `  ${failed} of 5 failed  ${largest.toFixed(3)}, at ${timesMs[differences.indexOf(largest)]} ms`;
     }),
   ],

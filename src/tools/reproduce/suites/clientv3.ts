@@ -1,3 +1,11 @@
+/*
+ * Compares the simulated client with Go's clientv3 under faults. A *situation* is a named scenario with a fault, and a *trial*
+ * is one run of it on real etcd.
+ *
+ * Each `Measurement` in `figures` is one row: a measured value, a function that reads the simulated value from the `Runs` that
+ * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
+ */
+
 import { groupBy } from '../../../engine/index.js';
 import type { Operation } from '../../../model/client/index.js';
 import { Observations } from '../../../model/observations.js';
@@ -18,8 +26,9 @@ const situations = yamlData<readonly Readonly<Record<string, unknown>>[]>('clien
 
 /** The accepted error in a count of leases, out of nine. */
 const LEASE_TOLERANCE = 1.5;
+/** The margin around the simulated p10 to p90: this ratio of the measured value, but at least this count or these seconds. */
 const SLACK = { ratio: 0.1, count: 3, s: 1 } as const;
-/** A race decides how many of its 40 leases go, so the mean of a few trials says little. */
+/** In this situation, a race decides how many of 40 leases expire, so the mean of a few trials says little. */
 const RACY_SITUATION = 'lease-leader-wakes';
 
 function runsOf({ situation, client, server }: Row): Runs {
@@ -36,6 +45,7 @@ function runsOf({ situation, client, server }: Row): Runs {
   };
 }
 
+/** Runs a situation once, and returns the metrics of its watches, leases and calls under the names of the measured table. */
 function simulate(scenario: ResolvedScenario, replication: number): RunMetrics {
   const observations = new Observations();
   const calls: Operation[] = [];
@@ -52,6 +62,10 @@ function simulate(scenario: ResolvedScenario, replication: number): RunMetrics {
   return { ...Object.fromEntries(ofStreams), ...callMetrics(own, scenario, startUs) };
 }
 
+/**
+ * Counts slow and failed calls. `last_failure_s` runs from the fault to the start of the last failed call. `back_s` runs from
+ * the end of the fault to the first successful response of a member that it hit.
+ */
 function callMetrics(calls: readonly Operation[], { faults }: ResolvedScenario, startUs: number): RunMetrics {
   const injectionUs = startUs + faults[0]!.atUs;
   const healedUs = injectionUs + faults[0]!.forUs;
@@ -75,6 +89,7 @@ function callMetrics(calls: readonly Operation[], { faults }: ResolvedScenario, 
   };
 }
 
+/** Compares counts of leases by their means, and all other metrics by their medians. */
 function measurementOf({ metric: name, trials, ...cell }: Row, runs: Runs): Measurement {
   const values = trials.split(' ').map(Number);
   const unit = name.endsWith('_s') ? 's' : 'count';

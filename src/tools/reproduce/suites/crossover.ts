@@ -1,3 +1,11 @@
+/*
+ * Finds the *crossover*: the number of clients from which round robin has a higher throughput than sending everything to the
+ * leader. `lget` is a linearizable get.
+ *
+ * Each `Measurement` in `figures` is one row: a measured value, a function that reads the simulated value from the `Runs` that
+ * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
+ */
+
 import { measurements } from '../measurements.js';
 import { lineAndMarkers } from '../plots.js';
 import { average, type Results } from '../results.js';

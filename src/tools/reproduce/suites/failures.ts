@@ -1,3 +1,12 @@
+/*
+ * Compares the simulation with *trials*: runs of a real Kubernetes control plane while etcd has a fault. The groups are single
+ * faults, a follower that rejoins, a lost quorum, a storm of watch retries, and leases lost to a *silent* (partitioned)
+ * follower. The leases are the leader-election leases of the controller manager (`kcm`) and the scheduler.
+ *
+ * Each `Measurement` in `figures` is one row: a measured value, a function that reads the simulated value from the `Runs` that
+ * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
+ */
+
 import { isOfFamily, parseMetric } from '../../../run/measuring/metric-key.js';
 import { median } from '../../../run/sweep/statistics.js';
 import { measurements, RAW_MEASUREMENTS } from '../measurements.js';
@@ -37,14 +46,15 @@ const QUORUM_LOSSES = measurements<Pick<MeasuredFailure, 'failed' | 'over_1s'> &
   'failures/stacked-majority',
   RAW_MEASUREMENTS,
 );
+/** Trials recorded by `etcdsim verify`. All but `link-cut` were held out for validation. */
 const HELD_OUT = verifiedRows('failures/held-out.json', ['link-cut']);
 
-/** What is accepted: this share of the measured value, or this difference if that is more. */
+/** Tolerances: `ratio` of the measured value, but at least `minDifference`, in the metric's unit. */
 const ACCEPTED = {
-  withoutWrites: { ratio: 0.2, least: 1 },
-  calls: { ratio: 0.35, least: 10 },
-  memberReturn: { ratio: 0.3, least: 2 },
-  withoutController: { ratio: 0.3, least: 5 },
+  withoutWrites: { ratio: 0.2, minDifference: 1 },
+  calls: { ratio: 0.35, minDifference: 10 },
+  memberReturn: { ratio: 0.3, minDifference: 2 },
+  withoutController: { ratio: 0.3, minDifference: 5 },
 } as const;
 
 type Accepted = (typeof ACCEPTED)[keyof typeof ACCEPTED];
@@ -126,10 +136,11 @@ const withoutGets =
       0,
     );
 
-/** The probe sent 20 calls per second, and 5 GETs. */
+/** Scales the unanswered calls to exclude GETs, which were 5 of the probe's 25 calls per second. */
 const unanswered: Metric = (run) => (run['user_calls_unanswered']! * 20) / 25;
 const watchesClosed: Metric = (run) => run['user_watches_closed']! + run['user_watches_refused']!;
 
+/** The values that are compared for each fault: a column of the trials, and the simulated metric that matches it. */
 const ROWS: readonly {
   readonly name: string;
   readonly unit: string;
@@ -182,14 +193,14 @@ const ROWS: readonly {
   },
 ];
 
-/** These have a row only where a trial had any. */
+/** These columns are compared only for faults in which some trial had a value above 0. */
 const RARE: readonly string[] = ['unanswered', 'watches_closed'];
 
 /** The median of the trials, and how far the simulation may be from it. */
-function medianWithTolerance(values: readonly number[], { ratio, least }: Accepted) {
+function medianWithTolerance(values: readonly number[], { ratio, minDifference }: Accepted) {
   const measured = median(values);
-  const absolute = ratio * measured < least;
-  return { measured, absolute, tolerance: absolute ? least : ratio };
+  const absolute = ratio * measured < minDifference;
+  return { measured, absolute, tolerance: absolute ? minDifference : ratio };
 }
 
 const KUBERNETES_ROWS = CASES.flatMap(({ title, fault, runs, trials }): Measurement[] => {
@@ -219,6 +230,7 @@ const KUBERNETES_ROWS = CASES.flatMap(({ title, fault, runs, trials }): Measurem
   return [...rows, lostLease];
 });
 
+/** The time from the end of a partition to the follower's first successful request, by etcd version and partition length. */
 const REJOIN_CASES = [...new Set(REJOINS.map(({ etcd, link_down_s }) => `${etcd} ${link_down_s}`))]
   .sort()
   .map((key) => {

@@ -1,3 +1,11 @@
+/*
+ * Compares the simulation with a real control plane of Kubernetes 1.34: its start, a restart of the API server, and its idle
+ * traffic. *Calibration* values were used to fit the model, and *validation* values were held out.
+ *
+ * Each `Measurement` in `figures` is one row: a measured value, a function that reads the simulated value from the `Runs` that
+ * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
+ */
+
 import { groupBy } from '../../../engine/index.js';
 import type { Role } from '../../../run/result.js';
 import { median } from '../../../run/sweep/statistics.js';
@@ -31,6 +39,7 @@ const RESTARTS: Runs = {
   axes: { [DELAY]: ['0ms', '30ms'], [BALANCER]: [ALL] },
   replications: 4,
 };
+/** Starts in which only one member has an egress delay. */
 const oneSlow = (member: string, delays: readonly string[]) => {
   const path = `network.hosts.${member}.egress.delay`;
   const runs: Runs = {
@@ -41,7 +50,7 @@ const oneSlow = (member: string, delays: readonly string[]) => {
   };
   return { path, runs };
 };
-/** Its runs without delay are the baseline of the slow follower too. */
+/** The runs at 0 ms are the baseline for both the slow leader and the slow follower. */
 const SLOW_LEADER = oneSlow('m1', ['0ms', '30ms']);
 const SLOW_FOLLOWER = oneSlow('m3', ['30ms', '100ms']);
 const IDLE: Runs = {
@@ -50,6 +59,7 @@ const IDLE: Runs = {
   replications: 3,
 };
 
+/** The milestones of a start, in order. At `kcm_lease`, kube-controller-manager has acquired its lease. */
 const STEPS = ['serving', 'readyz', 'kcm_lease', 'controllers_started', 'total'] as const;
 
 interface Start {
@@ -119,7 +129,7 @@ const IDLE_RATES = {
   'watch_responses: leases/kube-system': 1.092,
 } as const;
 
-/** Each phase may be off by 8 %, or by 0.3 s where that is more. */
+/** A phase is the time between two milestones. It may be off by 8 %, or by 0.3 s if that is more. */
 const phases = MEASURED_STARTS.flatMap(({ delay, balancer, times, role }) =>
   times.map((measured, i): Measurement => {
     const [step, before] = [STEPS[i]!, STEPS[i - 1]];
@@ -136,7 +146,10 @@ const phases = MEASURED_STARTS.flatMap(({ delay, balancer, times, role }) =>
   }),
 );
 
-/** A control plane of Kubernetes 1.34.3 on etcd 3.5.30, which nothing else disturbed; but see the notes for one slow member. */
+/**
+ * Source: Kubernetes 1.34.3 on etcd 3.5.30, on an otherwise idle machine. Only the starts with one slow member had a busier
+ * one.
+ */
 export const kubernetes134: Suite = {
   name: 'kubernetes-1-34',
   summary: 'a control plane of Kubernetes 1.34 starts with one-way delays of 0 to 45 ms, restarts, and idles',

@@ -1,3 +1,11 @@
+/*
+ * Compares the simulated etcd traffic of a running Kubernetes cluster with recordings: the requests in a pod's life, the rates
+ * of requests and bytes, and lost leader-election leases. A *window* is a recording with a fixed number of nodes and pod churn.
+ *
+ * Each `Measurement` in `figures` is one row: a measured value, a function that reads the simulated value from the `Runs` that
+ * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
+ */
+
 import type { Request } from '../../../model/api/index.js';
 import type { Operation } from '../../../model/client/index.js';
 import { runScenario } from '../../../run/run.js';
@@ -7,14 +15,14 @@ import { average } from '../results.js';
 import type { Cell, RunMetrics, Runs } from '../runs.js';
 import type { Measurement, Suite } from '../suite.js';
 
-/** What etcd is asked in the life of a pod of a Deployment, events apart, in order. */
+/** The etcd requests for the key of a Deployment's pod, from its creation to its deletion. */
 const POD_REQUEST_ORDER =
   'create update get update get update get get update get get update get get get update get delete get'.split(' ');
 
 /**
  * Pauses in a pod's life that do not depend on the speed of the machine: medians, s.
  *
- * Steps count the requests above from 0. `event` is the first event of its kubelet.
+ * `from` and `to` are indexes into `POD_REQUEST_ORDER`. `event` is the kubelet's first Event for the pod.
  */
 const POD_PAUSES = [
   { name: 'from the first status to the first container', from: 3, to: 'event', seconds: 0.753 - 0.344 },
@@ -36,6 +44,8 @@ const EVENT = '/registry/events/';
 /** One sample per pod that came and went during the run. */
 function podLives(scenario: ResolvedScenario, replication: number): RunMetrics[] {
   const { history } = runScenario(scenario, { replication, document: {}, version: '', history: true });
+
+  // Collect each pod's requests, and the time of its kubelet's first Event.
   const lives = new Map<string, Operation[]>();
   const firstEvents = new Map<string, number>();
   for (const operation of history.toSorted((a, b) => a.invokedUs - b.invokedUs)) {
@@ -53,6 +63,7 @@ function podLives(scenario: ResolvedScenario, replication: number): RunMetrics[]
   }
   return [...lives].flatMap(([name, life]): RunMetrics[] => {
     const kinds = life.map(({ request }) => kindOf(request));
+    // A complete life ends with a get after the delete.
     if (!kinds.includes('delete') || kinds.at(-1) === 'delete') return [];
     const at = (step: number | 'event'): number =>
       step === 'event' ? (firstEvents.get(name) ?? Number.NaN) : (life[step]?.invokedUs ?? Number.NaN);
@@ -66,6 +77,7 @@ function keyOf(request: Request): string {
   return request.kind === 'range' ? request.key : '';
 }
 
+/** The API server's storage operation behind a request. A create is a txn that compares the key's revision with 0. */
 function kindOf(request: Request): string {
   if (request.kind !== 'txn') return 'get';
   if (request.success[0]!.kind === 'delete-range') return 'delete';
@@ -73,7 +85,7 @@ function kindOf(request: Request): string {
 }
 
 /** Source: kubernetes/pod-lifecycle.csv. */
-const POD_FIGURES: readonly Measurement[] = [
+const POD_ROWS: readonly Measurement[] = [
   {
     name: 'pods whose requests come in the measured order',
     unit: 'ratio',
@@ -144,7 +156,7 @@ const WINDOWS = new Map<string, Runs>(
   ]),
 );
 
-/** etcd's leader stalls: how many of four processes lost their lease (kubernetes/leader-election.csv). */
+/** The share of four processes that lost their lease while etcd's leader was paused (kubernetes/leader-election.csv). */
 const LEADER_PAUSES = [
   { seconds: 3, lost: 0 },
   { seconds: 8, lost: 0 },
@@ -173,7 +185,7 @@ export const kubernetes: Suite = {
         cell: cellOf(row),
         unit: '1/s',
         measured,
-        // What comes every few minutes may be missing from a run.
+        // A request that is sent only every few minutes may be missing from a run.
         simulated: average(WINDOWS.get(windowOf(row))!, (run) => run[row.metric] ?? 0),
         tolerance: Math.max(
           0.05,
@@ -190,13 +202,14 @@ export const kubernetes: Suite = {
         { ...shared, name: 'bytes from etcd', measured: fromEtcd, simulated: average(runs, 'bytes_from_etcd') },
       ];
     }),
-    ...POD_FIGURES,
+    ...POD_ROWS,
     ...LEADER_PAUSES.map(
       ({ seconds, lost }): Measurement => ({
         name: 'share of leases lost',
         cell: { [FAULTS]: faultOf(seconds) },
         unit: 'ratio',
         measured: lost,
+        // A run has two lease holders: the controller manager and the scheduler.
         simulated: average(PAUSED, (run) => run['leases_lost']! / 2),
         tolerance: 0.35,
         absolute: true,

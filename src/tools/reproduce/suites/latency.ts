@@ -1,3 +1,11 @@
+/*
+ * Compares simulated and measured latencies under an *egress delay*, which is added to everything that a member sends. A
+ * request takes three such delays through the leader, and five through a follower. `rr` stands for round robin.
+ *
+ * Each `Measurement` in `figures` is one row: a measured value, a function that reads the simulated value from the `Runs` that
+ * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
+ */
+
 import { mean } from '../../../run/sweep/statistics.js';
 import { measurements } from '../measurements.js';
 import { lineAndMarkers } from '../plots.js';
@@ -65,11 +73,11 @@ const WATCH_PATHS = [
   { name: 'follower to another follower', writer: TO_FOLLOWER, watcher: 'follower2', delays: 5 },
 ];
 
-/** 6 %, or `ms` if that is more. */
+/** A relative tolerance of 6 %, or the equivalent of `ms` if that is more. */
 const toleranceOf = (measuredMs: number, ms: number): number => Math.max(0.06, ms / measuredMs);
 
 const requests = REQUESTS.map(({ op, target, delayMs, min, median, mean, p95 }): Measurement => {
-  // Stalls of the disk dominate these cells. For the last one the source says so.
+  // Disk stalls dominate the measurements without a delay and, according to their source, round robin's puts at 45 ms.
   const stalled = delayMs === 0 || (op === 'put' && target === 'rr' && delayMs === 45);
   const byMean = target === 'rr' && !stalled;
   const statistic = byMean ? 'mean' : 'median';
@@ -108,8 +116,11 @@ const unequalDelays = UNEQUAL_DELAYS.map(({ op, member, median, mean }): Measure
   };
 });
 
-/** How many ms of latency 1 ms of egress delay costs. Expected is the number of delays in the pattern of messages. */
-function slopeFigure(name: string, runs: Runs, cell: Cell, metric: string, expected: number): Measurement {
+/**
+ * A row for the ms of latency that 1 ms of egress delay adds. `expected` is the number of delayed messages on the critical
+ * path.
+ */
+function slopeRow(name: string, runs: Runs, cell: Cell, metric: string, expected: number): Measurement {
   return {
     name: `slope of ${name}`,
     cell,
@@ -128,11 +139,11 @@ function requestSlopes(members: number, runs: Runs, ops: readonly string[]): Mea
     TARGETS.map((target) => {
       const cell = { [OPERATIONS]: op, [BALANCER]: BALANCER_OF[target] };
       const metric = `${op}_latency_${target === 'rr' ? 'mean' : 'median'}`;
-      return slopeFigure(name(op), runs, cell, metric, expected[target]);
+      return slopeRow(name(op), runs, cell, metric, expected[target]);
     }),
   );
   const serializable = { [OPERATIONS]: 'sget', [BALANCER]: 'round-robin' };
-  return [...linearizable, slopeFigure(name('sget'), runs, serializable, 'sget_latency_median', 1)];
+  return [...linearizable, slopeRow(name('sget'), runs, serializable, 'sget_latency_median', 1)];
 }
 
 /** Least-squares slope of y over x. @param points at least two, with different x */
@@ -163,7 +174,7 @@ export const latency: Suite = {
     ...requestSlopes(3, THREE_MEMBERS, ['put', 'txn', 'lget']),
     ...requestSlopes(5, FIVE_MEMBERS, ['put', 'lget']),
     ...WATCH_PATHS.map(({ name, writer, watcher, delays: expected }) =>
-      slopeFigure(
+      slopeRow(
         `watch event, ${name}`,
         WATCHING,
         { [BALANCER]: writer },

@@ -1,3 +1,10 @@
+/*
+ * Compares the simulation with the results reported for etcd's proposed leader-aware client balancer.
+ *
+ * Each `Measurement` in `figures` is one row: a measured value, a function that reads the simulated value from the `Runs` that
+ * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
+ */
+
 import { confidenceInterval } from '../../../run/sweep/statistics.js';
 import { average, type Metric } from '../results.js';
 import { BALANCER, type Runs } from '../runs.js';
@@ -11,7 +18,7 @@ const BYTES: Runs = { scenario: SCENARIO, axes: { [BALANCER]: ['round-robin', 'l
 /** Bytes that the members send each other per put, as a multiple of the value's size. */
 const valueCopiesPerPut: Metric = (run) => run['peer_sent']! / PUTS / VALUE_BYTES;
 
-/** Pull request 22328 was measured without the headers of 22327: its hints came from status answers alone. */
+/** etcd's pull request 22328 was measured without the response headers of 22327, so it found the leader by Status calls alone. */
 const AS_MEASURED = '{name: leader-aware, headers: false}';
 /** Puts that all succeed before the member hangs: by then the policy has found the leader. */
 const WARM_UP_PUTS = 100;
@@ -60,6 +67,8 @@ export const leaderAware: Suite = {
     '@gyuho, @SaranBalaji90 and @jamesmthompson, "Opt-in leader-aware client balancer", etcd-io/etcd issue 22268, 2026, with the results in pull request 22328',
   runs: [BYTES, FOLLOWER_HANGS, LEADER_HANGS],
   figures: [
+    // The leader sends each value to two followers. With round robin, two thirds of the puts are forwarded first: 2 + 2/3
+    // copies.
     bytesPerPut('round-robin', 8 / 3),
     bytesPerPut('leader-aware', 2),
     {

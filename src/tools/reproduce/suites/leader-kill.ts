@@ -1,3 +1,11 @@
+/*
+ * Compares simulated and real elections after the leader is killed: their duration, split votes, and the effect on clients. A
+ * *gap* is a time in which a client has no successful request.
+ *
+ * Each `Measurement` in `figures` is one row: a measured value, a function that reads the simulated value from the `Runs` that
+ * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
+ */
+
 import { kolmogorovSmirnov, kolmogorovSmirnovLimit, mean, median } from '../../../run/sweep/statistics.js';
 import { measurements } from '../measurements.js';
 import { exactly, medianRun, type Results, shareOfRuns } from '../results.js';
@@ -31,7 +39,7 @@ const FURTHER_KILLS: KillTimes = {
 };
 
 /**
- * 330 kills of the same version, etcd 3.4.23, which were measured for this comparison because 33 are too few to tell.
+ * 330 more kills of etcd 3.4.23, since the samples above are too small to compare distributions.
  *
  * Three clusters of three members on one machine without a delay, with a log in memory, a put every 50 ms, heartbeats every
  * 100 ms and an election timeout of 1 s. Each leader was killed with SIGKILL 2 to 2.3 s after the last killed member had
@@ -46,7 +54,7 @@ export const REPEATED_KILLS = measurements<{
 }>('leader-kill-elections');
 
 const DELAYS = ['0ms', '45ms'];
-/** The timeout of the sequential client, and so the least that a lost put costs it. */
+/** The timeout of the sequential client. A lost put blocks the client for at least this long. */
 const TIMEOUT_MS = 5000;
 
 /** One client that sends one put after another. The runs differ in when the leader is killed, and share their elections. */
@@ -62,11 +70,12 @@ const OPEN_LOOP: Runs = {
   replications: 400,
 };
 
+// The names of simulated metrics, each in ms since the kill.
 const CANDIDATE = 'after_fault_first_candidate';
 const NEW_LEADER = 'after_fault_new_leader';
 const FIRST_SUCCESS = 'after_fault_first_success';
 
-/** The measured kills without a delay whose first leader is known. */
+/** The time to a new leader in all kills of etcd 3.4.23 without a delay that have a log. */
 const ELECTED_UNDELAYED_MS = [...MEASURED_KILLS['0ms'].electedMs, ...REPEATED_KILLS.map(({ leaderMs }) => leaderMs)];
 const SPLIT_VOTES_UNDELAYED = REPEATED_KILLS.filter(({ terms }) => terms > 1).length;
 

@@ -1,3 +1,10 @@
+/*
+ * Compares simulated and real leadership transfers by their longest *gap*: the time in which a client has no successful put.
+ *
+ * Each `Measurement` in `figures` is one row: a measured value, a function that reads the simulated value from the `Runs` that
+ * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
+ */
+
 import { medianInterval, shareOfRuns } from '../results.js';
 import { DELAY, type Runs } from '../runs.js';
 import type { Measurement, Suite } from '../suite.js';

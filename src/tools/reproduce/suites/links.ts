@@ -1,3 +1,11 @@
+/*
+ * Checks the simulated network against theory. Each case sends single packets (*probes*) through one tc-netem configuration,
+ * and compares their delays and losses with a closed form, which takes the place of the `measured` value.
+ *
+ * Each `Measurement` in `figures` is one row: a measured value, a function that reads the simulated value from the `Runs` that
+ * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
+ */
+
 import { Simulator } from '../../../engine/index.js';
 import { Network } from '../../../model/network/index.js';
 import { mean } from '../../../run/sweep/statistics.js';
@@ -65,7 +73,7 @@ const LINK_METRICS = {
   'delay of the last one': {
     unit: 'ms',
     tolerance: 0.0005,
-    of: (probes) => delaysMs(probes).reduce((most, ms) => Math.max(most, ms), 0),
+    of: (probes) => delaysMs(probes).reduce((maxMs, ms) => Math.max(maxMs, ms), 0),
   },
 } satisfies Record<string, LinkMetric>;
 
@@ -125,7 +133,10 @@ const atRandom = (meanGapUs: number) =>
   ({ count: 40_000, arrivals: 'poisson', meanGapUs, payloadBytes: PAYLOAD_BYTES }) as const;
 const atOnce = (count: number) => ({ count, arrivals: 'spaced', meanGapUs: 0, payloadBytes: PAYLOAD_BYTES }) as const;
 
-/** tc's Pareto table: 4/3 (u^(-1/3) - 3/2), cut at +4 jitters. Mean and standard deviation, in jitters. */
+/**
+ * The mean and standard deviation of tc's Pareto table, in units of the jitter. The table is X = 4/3 (u^(-1/3) - 3/2) for a
+ * uniform u, capped at about 4. `beyond` is the probability of the cap; `mean` and `square` integrate X and X² over u.
+ */
 function cutPareto(): { readonly mean: number; readonly sd: number } {
   const cut = 32767 / 8192;
   const beyond = (1.5 + 0.75 * cut) ** -3;
@@ -140,7 +151,7 @@ function meanWaitMs(load: number): number {
   return (load / (2 * (1 - load))) * SERVICE_MS;
 }
 
-/** Erlang's B: the share of arrivals that find all places taken. @param offered mean number of places wanted at once */
+/** Erlang B: the share of arrivals that find all places of a queue taken. @param offered the offered load, in erlangs */
 export function erlangB(offered: number, places: number): number {
   let blocked = 1;
   for (let i = 1; i <= places; i++) blocked = (offered * blocked) / (i + offered * blocked);
@@ -152,7 +163,7 @@ const uniformSd = 10 / Math.sqrt(3);
 
 type Expected = { readonly [name in keyof typeof LINK_METRICS]?: number | readonly [value: number, tolerance: number] };
 
-/** Disciplines of tc-netem(8), the packets sent through each, and the expected figures in closed form. */
+/** Configurations of tc-netem(8), the packets sent through each, and the expected values in closed form. */
 const CASES: readonly (readonly [egress: string, probes: ProbePlan, expected: Expected])[] = [
   ['{delay: 50ms}', ALONE, { 'mean delay': [50, 0], lost: [0, 0] }],
   [
@@ -166,7 +177,7 @@ const CASES: readonly (readonly [egress: string, probes: ProbePlan, expected: Ex
     ALONE,
     { 'mean delay': 50 + 10 * pareto.mean, 'standard deviation': [10 * pareto.sd, 0.03] },
   ],
-  // Each delay is an average of a new draw and the last one: neighbours correlate as wanted, and spread less.
+  // Each delay is a weighted average of a new draw and the previous delay, which correlates neighbours and lowers the spread.
   ...[0.25, 0.75].map((ratio) => {
     const sd = uniformSd * Math.sqrt((1 - ratio) / (1 + ratio));
     return [

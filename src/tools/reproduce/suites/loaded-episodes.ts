@@ -1,3 +1,11 @@
+/*
+ * Compares the simulation with real *episodes*: periods in which large reads overload the leader, with or without a network
+ * delay. It reuses the simulation behind `etcdsim forecast dataset`, whose *sessions* are series of episodes.
+ *
+ * Each `Measurement` in `figures` is one row: a measured value, a function that reads the simulated value from the `Runs` that
+ * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
+ */
+
 import { EPISODE_SETTINGS } from '../../../run/forecast/episode.js';
 import { LEAD_IN_S } from '../../../run/forecast/plan.js';
 import { runSession } from '../../../run/forecast/session.js';
@@ -11,7 +19,9 @@ import type { Measurement, Suite } from '../suite.js';
 interface Measured {
   readonly delayMs: number;
   readonly clients: number;
+  /** Large reads in flight per client. */
   readonly inFlight: number;
+  /** The rates of the background requests. */
   readonly putsPerSec: number;
   readonly getsPerSec: number;
   readonly lastedS: number;
@@ -20,8 +30,9 @@ interface Measured {
   readonly meanMs: number;
 }
 
+/** The configuration that models the cluster on which the episodes were recorded. */
 const SETTING = EPISODE_SETTINGS.find(({ name }) => name === 'recorded')!;
-/** Class labels of the forecast data sets, whose episode runner this uses: an overloaded leader, and one that is delayed too. */
+/** The numbers of two of the leader's states: overloaded, and both overloaded and delayed. */
 const [OVERLOAD, BOTH] = [2, 3] as const;
 
 function run(scenario: ResolvedScenario, replication: number, measured: Measured): RunMetrics {
@@ -50,12 +61,12 @@ export const loadedEpisodes: Suite = {
   runs: episodes.map(({ runs }) => runs),
   figures: episodes.flatMap(({ measured: { delayMs, clients, inFlight, lastedS, largeGetsPerSec, meanMs }, runs }) => {
     const cell = { delay: `${delayMs}ms`, clients: String(clients), 'in-flight': String(inFlight) };
-    const figure = (name: string, unit: string, measured: number, metric: Metric): Measurement => {
+    const measurement = (name: string, unit: string, measured: number, metric: Metric): Measurement => {
       return { name, cell, unit, measured, simulated: average(runs, metric), tolerance: { factor: 1.4 } };
     };
-    const latency = figure('latency', 'ms', meanMs, 'meanMs');
+    const latency = measurement('latency', 'ms', meanMs, 'meanMs');
     if (largeGetsPerSec === undefined) return [latency];
-    return [figure('gets', '1/s', largeGetsPerSec, (each) => each['gets']! / lastedS), latency];
+    return [measurement('gets', '1/s', largeGetsPerSec, (each) => each['gets']! / lastedS), latency];
   }),
   notes: ['Accepted: a factor of 1.4. Source: forecast-episodes.csv.'],
 };

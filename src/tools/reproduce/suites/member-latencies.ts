@@ -8,14 +8,17 @@ import type { ResolvedScenario } from '../../../scenario/config.js';
 import type { RunMetrics } from '../runs.js';
 import type { MeasuredOperation } from './pairs-measured.js';
 
-/** Time until all connections are up and batches have found their rhythm. */
+/** Requests are ignored for this long, until all connections are up and batching has reached a steady state. */
 const WARM_UP_US = 2e6;
 
-/** The name under which `memberLatencies` reports a quantile: `p50` or `p99`. */
+/** The key of one value in the result of `memberLatencies`, such as `put m1 p99`. */
 export const sampleName = (operation: MeasuredOperation, member: string, quantile: string) =>
   `${operation} ${member} ${quantile}`;
 
-/** Latencies of puts, linearizable gets and serializable gets, by the member that answered, ms. */
+/**
+ * Runs a scenario once. Returns p50 and p99 in ms of puts, linearizable gets and serializable gets, by the member that
+ * responded.
+ */
 export function memberLatencies(scenario: ResolvedScenario, replication: number): readonly RunMetrics[] {
   const ended: Ended[] = [];
   const observations = new Observations();

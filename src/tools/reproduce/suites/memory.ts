@@ -1,3 +1,10 @@
+/*
+ * Compares how far a simulated and a real member's memory grows under large lists, from its idle level (*rest*) to its peak.
+ *
+ * Each `Measurement` in `figures` is one row: a measured value, a function that reads the simulated value from the `Runs` that
+ * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
+ */
+
 import { groupBy } from '../../../engine/index.js';
 import { prefixRangeEnd } from '../../../model/api/index.js';
 import type { EtcdClient } from '../../../model/client/index.js';
@@ -25,7 +32,8 @@ interface MeasuredLoad {
   readonly peakMB: number;
 }
 
-function rowsOf(role: Role): readonly { readonly runs: Runs; readonly figure: Measurement }[] {
+/** One row per distinct load, from the measurements that fitted the model (`calibration`) or were held out (`validation`). */
+function rowsOf(role: Role): readonly { readonly runs: Runs; readonly measurement: Measurement }[] {
   const trials = measurements<MeasuredLoad>(`memory/${role}`, RAW_MEASUREMENTS);
   const byLoad = groupBy(trials, ({ keys, valueBytes, readers, limit }) => [keys, valueBytes, readers, limit].join());
   return [...byLoad.values()].map((rows) => {
@@ -37,7 +45,7 @@ function rowsOf(role: Role): readonly { readonly runs: Runs; readonly figure: Me
       replications: 1,
       simulate: (scenario) => [growth(scenario, trial)],
     };
-    const figure: Measurement = {
+    const measurement: Measurement = {
       name: 'peak above rest',
       cell: { keys: String(keys), values: `${valueBytes}B`, readers: String(readers), limit: String(limit || 'none') },
       unit: 'MB',
@@ -46,7 +54,7 @@ function rowsOf(role: Role): readonly { readonly runs: Runs; readonly figure: Me
       tolerance: 0.35,
       role,
     };
-    return { runs, figure };
+    return { runs, measurement };
   });
 }
 
@@ -57,10 +65,11 @@ export const memory: Suite = {
   name: 'memory',
   summary: "how far a member's memory grows under large lists, by their size and the number of readers",
   runs: rows.map(({ runs }) => runs),
-  figures: rows.map(({ figure }) => figure),
+  figures: rows.map(({ measurement }) => measurement),
   notes: ['Accepted: 35 %. The two releases, which the model does not tell apart, differ by up to as much.'],
 };
 
+/** Simulates the lists on a prefilled member, and returns the growth of its peak memory. */
 function growth(scenario: ResolvedScenario, { keys, valueBytes, readers, limit }: MeasuredLoad): RunMetrics {
   const prefill = prefillOf(PREFIX, [{ prefix: PREFIX, keys, valueBytes }], 0);
   const cluster = new Cluster({ ...scenario, cluster: { ...scenario.cluster, prefill } }, `${scenario.seed}/memory`);

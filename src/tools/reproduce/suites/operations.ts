@@ -1,3 +1,11 @@
+/*
+ * Compares simulated and real maintenance operations: defragmentation, compaction, restarts, large ranges and deletions. The
+ * file has the measured tables, then the rows for each operation, and last the simulations that drive a cluster directly.
+ *
+ * Each `Measurement` in `figures` is one row: a measured value, a function that reads the simulated value from the `Runs` that
+ * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
+ */
+
 import { sum } from 'd3-array';
 import { groupBy } from '../../../engine/index.js';
 import type { Request } from '../../../model/api/index.js';
@@ -16,7 +24,10 @@ const PREFILL = 'cluster.prefill';
 const TARGET = 'faults[0].target';
 const TOLERANCE = { factor: 1.5 };
 
-/** One defragmentation. `longestPutMs` and `errors` are of its member, and `otherPutMs` is the median at the others. */
+/**
+ * One defragmentation. `longestPutMs` and `errors` were measured at the defragmented member; `otherPutMs` is the others'
+ * median.
+ */
 interface Defragmentation {
   readonly keys: number;
   readonly sizeMB: number;
@@ -30,6 +41,7 @@ interface Defragmentation {
 
 interface Compaction {
   readonly keys: number;
+  /** The number of old versions in the database. */
   readonly history: number;
   readonly sizeMB: number;
   /** Only where the history consists of values. After deletions it has tombstones too, which are smaller. */
@@ -42,14 +54,14 @@ interface Compaction {
 interface Restart {
   readonly keys: number;
   readonly sizeMB: number;
-  /** Written since the last snapshot. */
+  /** The Raft entries written since the last snapshot. */
   readonly entries: number;
   readonly seconds: number;
 }
 
 interface RangeMeasurement {
   readonly keys: number;
-  /** 0: none. */
+  /** The range request's limit; 0 for none. */
   readonly limit: number;
   readonly via: string;
   readonly serializable: string;
@@ -66,7 +78,7 @@ const DELETIONS = [
   { keys: 375_000, sizeMB: 518, seconds: [2.438, 3.17] },
 ];
 
-/** Repeated measurements of the same thing. */
+/** Reads a CSV table, and groups the rows that repeat the same measurement. */
 function groups<Row>(table: string, keyOf: (row: Row) => string): readonly (readonly Row[])[] {
   return [...groupBy(measurements<Row>(table), keyOf).values()];
 }
@@ -81,6 +93,7 @@ const defragmentations = DEFRAGMENTATIONS.map((rows) => {
     replications: 2,
   };
   const cell = { action: 'defragment', size: `${sizeMB}MB`, 'in use': `${inUseMB}MB` };
+  /** Reads a per-member metric at the member that this run defragmented. */
   const atTarget = (run: Readonly<Record<string, number>>, metric: string): number =>
     run[`${metric}_${run['operation_time_defragment_m1'] === undefined ? 'm2' : 'm1'}`]!;
   const figures: Measurement[] = [
@@ -165,7 +178,7 @@ const restarts = RESTARTS.map((rows) => {
     set: { [PREFILL]: entries > 0 ? '{size: 1MB, keys: 1}' : `{size: ${sizeMB}MB, keys: ${keys}}` },
     simulate: (scenario, replication) => [restartTime(scenario, replication, entries)],
   };
-  const figure: Measurement = {
+  const measurement: Measurement = {
     name: 'duration',
     cell: { action: 'restart', ...(entries > 0 ? { entries: String(entries) } : { keys: String(keys) }) },
     unit: 's',
@@ -173,7 +186,7 @@ const restarts = RESTARTS.map((rows) => {
     simulated: average(runs, 'seconds'),
     tolerance: TOLERANCE,
   };
-  return { runs, figures: [figure] };
+  return { runs, figures: [measurement] };
 });
 
 const ranges = RANGES.map((rows) => {
@@ -182,7 +195,7 @@ const ranges = RANGES.map((rows) => {
     scenario: SCENARIO,
     simulate: (scenario, replication) => rows.map((row) => rangeTime(scenario, replication, row)),
   };
-  const figure: Measurement = {
+  const measurement: Measurement = {
     name: 'median latency',
     cell: { action: 'range', keys: String(keys), limit: limit === 0 ? 'none' : String(limit) },
     unit: 'ms',
@@ -190,7 +203,7 @@ const ranges = RANGES.map((rows) => {
     simulated: average(runs, 'medianMs'),
     tolerance: TOLERANCE,
   };
-  return { runs, figures: [figure] };
+  return { runs, figures: [measurement] };
 });
 
 const deletions = DELETIONS.map(({ keys, sizeMB, seconds }) => {
@@ -199,7 +212,7 @@ const deletions = DELETIONS.map(({ keys, sizeMB, seconds }) => {
     set: { [PREFILL]: `{size: ${sizeMB}MB, keys: ${keys}}` },
     simulate: (scenario, replication) => [deletionTime(scenario, replication, keys)],
   };
-  const figure: Measurement = {
+  const measurement: Measurement = {
     name: 'duration',
     cell: { action: 'delete half in ten ranges', keys: String(keys) },
     unit: 's',
@@ -207,7 +220,7 @@ const deletions = DELETIONS.map(({ keys, sizeMB, seconds }) => {
     simulated: average(runs, 'seconds'),
     tolerance: TOLERANCE,
   };
-  return { runs, figures: [figure] };
+  return { runs, figures: [measurement] };
 });
 
 const all = [...defragmentations, ...compactions, ...restarts, ...ranges, ...deletions];
@@ -235,7 +248,7 @@ const REPEATS = 10;
 /** What other clients send meanwhile. */
 const BACKGROUND = { putsPerSec: 60, getsPerSec: 60, putBytes: { min: 1024, max: 1024 }, getBytes: 1024, watchers: 0 };
 
-/** The name of a prefilled key. */
+/** Returns a function that names the nth key of the scenario's prefilled database. */
 const keyOf =
   ({ cluster }: ResolvedScenario) =>
   (number: number): string => {
@@ -276,7 +289,7 @@ function deletionTime(scenario: ResolvedScenario, replication: number, keys: num
   return { seconds: sum(times) / 1000 };
 }
 
-/** Writes that many entries, kills a follower, and starts it again. @returns until it has them all, s */
+/** Writes `entries` entries, then kills and restarts a follower. @returns the seconds until it has applied them all */
 function restartTime(scenario: ResolvedScenario, replication: number, entries: number): RunMetrics {
   const cluster = startCluster(scenario, replication);
   const put = (i: number): Request => {
@@ -296,6 +309,7 @@ function restartTime(scenario: ResolvedScenario, replication: number, entries: n
   return { seconds: (simulator.nowUs - startUs) / 1e6 };
 }
 
+/** Starts a cluster that m1 leads, with background traffic. */
 function startCluster(scenario: ResolvedScenario, replication: number): Cluster {
   const cluster = new Cluster(scenario, `${scenario.seed}/operations/${replication}`);
   settle(cluster, 'm1');
@@ -303,7 +317,7 @@ function startCluster(scenario: ResolvedScenario, replication: number): Cluster 
   return cluster;
 }
 
-/** @returns how long each request took, ms */
+/** Sends requests one after another. @returns how long each request took, ms */
 function sendInTurn(cluster: Cluster, to: string, requests: readonly Request[]): readonly number[] {
   const { simulator } = cluster;
   const client = cluster.programs[0]!.newClient('operator', { name: 'fixed', options: { to } });
@@ -325,6 +339,7 @@ function sendInTurn(cluster: Cluster, to: string, requests: readonly Request[]):
 
 const IN_FLIGHT = 500;
 
+/** Sends requests to the leader, `IN_FLIGHT` at a time, and simulates until all have ended. */
 function sendAtOnce(cluster: Cluster, requests: readonly Request[]): void {
   const { simulator } = cluster;
   const client = cluster.programs[0]!.newClient('writer', { name: 'fixed', options: { to: 'leader' } });

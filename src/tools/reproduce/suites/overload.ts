@@ -1,3 +1,11 @@
+/*
+ * Compares a simulated and a real leader's counters under two kinds of *trouble*: an overload by large reads, and an egress
+ * delay on all members. The *idle* cluster has only a few background puts.
+ *
+ * Each `Measurement` in `figures` is one row: a measured value, a function that reads the simulated value from the `Runs` that
+ * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
+ */
+
 import { egressDelay } from '../../../model/faults/egress-delay.js';
 import { Observations } from '../../../model/observations.js';
 import { BackgroundTraffic } from '../../../run/background-traffic.js';
@@ -21,7 +29,7 @@ const BACKGROUND = {
 };
 const DELAY_US = 300_000;
 /** Time before the trouble begins, and its length. */
-const [BEFORE_S, SPAN_S] = [3, 39];
+const [BEFORE_SEC, SPAN_SEC] = [3, 39];
 
 /** overload.csv: rates per second at the member that led when the trouble began; latency of puts. */
 const MEASURED = {
@@ -70,7 +78,7 @@ function run(scenario: ResolvedScenario, replication: number, troubles: readonly
   const tool = new OverloadTool(cluster, scenario);
   tool.prepare(LOAD.valueBytes, () => {});
   new BackgroundTraffic(cluster, BACKGROUND).start();
-  simulator.run(simulator.nowUs + BEFORE_S * 1e6);
+  simulator.run(simulator.nowUs + BEFORE_SEC * 1e6);
   const leader = cluster.leader!;
   if (troubles.includes('delay')) {
     for (const member of members) egressDelay.inject(cluster, member, { delayUs: DELAY_US, jitterUs: 0 });
@@ -87,8 +95,8 @@ function run(scenario: ResolvedScenario, replication: number, troubles: readonly
     peerBytes: metrics.peerSentBytes.total(),
   });
   const before = counters();
-  simulator.run(simulator.nowUs + SPAN_S * 1e6);
-  const rates = Object.entries(counters()).map(([name, value]) => [name, (value - before[name]!) / SPAN_S]);
+  simulator.run(simulator.nowUs + SPAN_SEC * 1e6);
+  const rates = Object.entries(counters()).map(([name, value]) => [name, (value - before[name]!) / SPAN_SEC]);
   return { ...Object.fromEntries(rates), putMs: mean(putsMs), leadersLost };
 }
 
@@ -103,7 +111,10 @@ const underOverload = (name: string, unit: string, metric: 'clientBytes' | 'gets
   tolerance: { factor: 2 },
 });
 
-/** Reads write nothing, and a delay changes only latency, so at most a fifth more than on the idle cluster is accepted. */
+/**
+ * A row that checks that a rate rises by at most a fifth over the idle cluster's: reads write nothing, and a delay adds only
+ * latency.
+ */
 function notRaised(
   state: 'overload' | 'delay',
   runs: Runs,

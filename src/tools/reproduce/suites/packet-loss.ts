@@ -1,11 +1,17 @@
+/*
+ * Compares the simulation with *trials* under packet loss: runs of a scenario on real etcd, recorded by `etcdsim verify`.
+ * `verifiedRows` turns each recorded metric into one comparison.
+ */
+
 import type { Suite } from '../suite.js';
 import { verifiedRows } from './verify.js';
 
+/** Names of trials: `loss-2-at-20` has 2 % loss at 20 requests per second. */
 const LOSS_TRIALS = [2, 10].flatMap((percent) => [20, 80, 200].map((perSec) => `loss-${percent}-at-${perSec}`));
 
 /**
- * The trials named here count as calibration, since earlier trials of the same scenarios shaped the model. Source:
- * measurements/verify/loss.json.
+ * The trials named here count as calibration, not as held-out validation, since earlier trials of the same scenarios shaped the
+ * model. Source: measurements/verify/loss.json.
  */
 export const packetLoss: Suite = {
   name: 'packet-loss',

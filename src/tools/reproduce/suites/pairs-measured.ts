@@ -1,3 +1,10 @@
+/*
+ * Reads recordings of real clusters. Each recording is a *pair*: the members' own metrics, and what clients measured meanwhile.
+ *
+ * A recording's folder has conditions.json (the setup), client.json (latencies and leader kills), and two scrapes per member, a
+ * minute apart: m1-start.prom.gz, m1-end.prom.gz and so on.
+ */
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
@@ -5,19 +12,20 @@ import type { HistogramBucket } from '../../../engine/index.js';
 import { countedBetween, pastedHistogram } from '../../../scenario/pasted-histogram.js';
 import { RAW_MEASUREMENTS } from '../measurements.js';
 
+/** `lget` is a linearizable get, and `sget` a serializable get. */
 export const OPERATIONS = ['put', 'lget', 'sget'] as const;
 export type MeasuredOperation = (typeof OPERATIONS)[number];
 
-/** One real cluster. It pairs the members' own metrics with the latencies that clients measured at the same time. */
+/** The recording of one cluster. */
 export interface Pair {
   readonly conditions: Conditions;
   readonly leader: string;
   readonly members: readonly PairedMember[];
-  /** From the kill of a leader to the next one, ms. */
+  /** For each kill of the leader, the time until a new leader was elected. */
   readonly electionsMs: readonly number[];
 }
 
-/** What we need of a `conditions.json`, under its names. */
+/** The fields of conditions.json that are used. */
 export interface Conditions {
   readonly name: string;
   readonly member_to_member_tcp_connect_ms_min_of_5: Readonly<Record<string, number>>;
@@ -40,7 +48,7 @@ export interface PairedMember {
   readonly fsyncs: readonly number[];
   /** CPU time in that minute, s. */
   readonly cpuSec: number;
-  /** Of the requests that this member answered, ms. */
+  /** The latencies of the requests that this member served, ms. */
   readonly latencies: Readonly<Record<MeasuredOperation, Latency>>;
 }
 

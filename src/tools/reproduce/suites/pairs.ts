@@ -1,3 +1,12 @@
+/*
+ * Rebuilds real clusters from their recorded setup and fsync histograms, and compares latencies and election times. A `Pair` is
+ * the recording of one cluster: its members' metrics, paired with what clients measured. The *switch* is a user-space program
+ * that forwarded and delayed the testbed's packets.
+ *
+ * Each `Measurement` in `figures` is one row: a measured value, a function that reads the simulated value from the `Runs` that
+ * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
+ */
+
 import { dirname } from 'node:path';
 import { sum } from 'd3-array';
 import { kolmogorovSmirnov, kolmogorovSmirnovLimit } from '../../../run/sweep/statistics.js';
@@ -30,7 +39,7 @@ export function settingsFor({ conditions, leader, members }: Pair): Cell {
     'workload.rate': `${operations.put + operations.lget + operations.sget}/s`,
     'workload.value-size': `${conditions.value_bytes}B`,
     'workload.key-space': conditions.keys,
-    // The same program as in `throughput`.
+    // The switch's CPU costs, as in the `throughput` suite, which was measured with the same switch.
     ...(network.includes('user-space switch') && { 'cluster.switch': { loop: '45us', packet: '13us' } }),
   };
   return Object.fromEntries(Object.entries(settings).map(([path, value]) => [path, JSON.stringify(value)]));
@@ -41,8 +50,8 @@ const CLIENT_SEC = 0.0003;
 const SWITCH_SEC = 0.0001;
 
 /**
- * Other programs on the machine: what is left of its busy time without members, load generator, switch, and the kernel's part of
- * fsyncs.
+ * The setting for the CPU share of other programs on the machine. It is the measured busy share, minus that of the members, the
+ * load generator, the switch, and the kernel's work for fsyncs.
  *
  * Real-time threads (SCHED_RR) wait for no other program.
  */
@@ -58,7 +67,7 @@ function neighbours({ conditions, members }: Pick<Pair, 'conditions' | 'members'
   return ratio > 0 ? { 'cluster.cpu.neighbours': { busy: Math.round(ratio * 1000) / 1000 } } : {};
 }
 
-/** One way between two hosts without an added delay, from the time that a connection took. */
+/** The one-way latency between two hosts without the added delay, from the fastest TCP connect. */
 function baseLatencyMs(conditions: Conditions): number {
   const { member_to_member_tcp_connect_ms_min_of_5: connectMs, member_to_member_rtt_ms_set: addedRtt } = conditions;
   // A string describes which members are far away; the nearest then have no added delay.
@@ -101,14 +110,14 @@ function suiteOf(pairs: readonly Pair[]): Omit<Suite, 'name' | 'summary'> {
     runs: { scenario: SCENARIO, set: settingsFor(pair), replications: 2, simulate: memberLatencies } satisfies Runs,
   }));
   const killed = pairs.map((pair) => ({ pair, runs: kills(pair) }));
-  /** In units of the election timeout. */
+  /** The measured election times, in units of the election timeout. */
   const measured = pairs.flatMap(({ conditions, electionsMs }) =>
     electionsMs.map((ms) => ms / conditions.election_timeout_ms),
   );
   return {
     runs: [...steady, ...killed].map(({ runs }) => runs),
     figures: [
-      ...steady.flatMap(({ pair, runs }) => latencyFigures(pair, runs)),
+      ...steady.flatMap(({ pair, runs }) => latencyRows(pair, runs)),
       {
         name: 'elections after a kill, distance of distributions',
         unit: 'ratio',
@@ -130,14 +139,18 @@ function suiteOf(pairs: readonly Pair[]): Omit<Suite, 'name' | 'summary'> {
   };
 }
 
-/** Of fewer requests, p99 is the second or third slowest request, and says little. */
+/** With fewer requests, p99 depends on the few slowest ones, and says little. */
 const MIN_REQUESTS_FOR_P99 = 500;
 
-function latencyFigures({ conditions, leader, members }: Pair, runs: Runs): Measurement[] {
+function latencyRows({ conditions, leader, members }: Pair, runs: Runs): Measurement[] {
   return OPERATIONS.flatMap((operation) =>
     members.flatMap(({ name, latencies: { [operation]: measured } }): Measurement[] => {
       const cell = { cluster: conditions.name, member: name === leader ? `${name}, the leader` : name };
-      const figure = (quantile: 'p50' | 'p99', label: string, tolerance: Measurement['tolerance']): Measurement => ({
+      const measurement = (
+        quantile: 'p50' | 'p99',
+        label: string,
+        tolerance: Measurement['tolerance'],
+      ): Measurement => ({
         name: `${operation}, ${label}`,
         cell,
         unit: 'ms',
@@ -145,8 +158,8 @@ function latencyFigures({ conditions, leader, members }: Pair, runs: Runs): Meas
         measured: measured[quantile],
         simulated: average(runs, sampleName(operation, name, quantile)),
       });
-      const median = figure('p50', 'median', 0.2);
-      return measured.n < MIN_REQUESTS_FOR_P99 ? [median] : [median, figure('p99', 'p99', { factor: 2 })];
+      const median = measurement('p50', 'median', 0.2);
+      return measured.n < MIN_REQUESTS_FOR_P99 ? [median] : [median, measurement('p99', 'p99', { factor: 2 })];
     }),
   );
 }
@@ -156,7 +169,7 @@ export const pairs: RawDataSuite = {
   name: 'pairs',
   summary: 'clusters built from the fsyncs that their members measured: latency of each operation by member',
   file: 'groundtruth/pairs/pairs.csv',
-  // Every cluster that has a folder beside the table.
+  // With --reference, read the clusters in the folders beside `file`. Otherwise, `cited` reads the package's own recordings.
   declare: (_text, path) => suiteOf(readPairs(dirname(path))),
   cited: () => suiteOf(readPairs(SHIPPED_PAIRS)),
 };

@@ -1,3 +1,10 @@
+/*
+ * Compares how many puts succeed, second by second, while a simulated and a real member is paused.
+ *
+ * Each `Measurement` in `figures` is one row: a measured value, a function that reads the simulated value from the `Runs` that
+ * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
+ */
+
 import { runScenario } from '../../../run/run.js';
 import type { ResolvedScenario } from '../../../scenario/config.js';
 import { average } from '../results.js';

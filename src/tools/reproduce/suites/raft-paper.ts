@@ -1,3 +1,11 @@
+/*
+ * Compares simulated elections with figure 16 of the Raft paper. A *range* such as `150-300` bounds the random election
+ * timeout, in ms. A *curve* is the distribution of the time until all servers know the new leader (`heardMs`) with one range.
+ *
+ * Each `Measurement` in `figures` is one row: a measured value, a function that reads the simulated value from the `Runs` that
+ * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
+ */
+
 import {
   type Interval,
   kolmogorovSmirnov,
@@ -18,7 +26,7 @@ const [UNMEASURED_SHARE, QUOTED_SHARE] = [1 / 5, 1 / 2];
 /** The paper's elections per range. */
 const TRIALS = 1_000;
 const QUANTILES = [0.01, 0.1, 0.25, 0.5, 0.75, 0.9, 0.99];
-/** Those that are judged, and by how much two curves of the paper's size may differ there by chance. */
+/** The quantiles that are compared, each with the relative difference that chance may cause at the paper's sample size. */
 const JUDGED_QUANTILES = [
   { share: 0.1, tolerance: 0.08 },
   { share: 0.5, tolerance: 0.05 },
@@ -44,17 +52,17 @@ const elections = (range: string, count: number): Runs => ({
 });
 
 /**
- * The interval of a distance between curves, of which the simulated one has `n` values.
+ * Adds a 95 % interval to a Kolmogorov-Smirnov distance, for a simulated curve of `n` values.
  *
- * An empirical distribution function may be so far from the true one, at 95 %: the bound of Dvoretzky, Kiefer, Wolfowitz and
- * Massart, sqrt(ln(2 / 0.05) / 2) / sqrt(n).
+ * The half-width is the Dvoretzky-Kiefer-Wolfowitz bound (with Massart's constant) on the error of an empirical distribution
+ * function: sqrt(ln(2 / 0.05) / 2) / sqrt(n).
  */
 function withCurveError(distance: number, n: number): Interval {
   const error = 1.3581 / Math.sqrt(n);
   return { mean: distance, ciLow: Math.max(0, distance - error), ciHigh: distance + error, n };
 }
 
-/** The longest of as many elections as in the paper: the median over several series. */
+/** Splits the times into series of the paper's size, and returns the median of their maxima. */
 function longestOf(times: readonly number[]): number {
   const series = Array.from({ length: Math.floor(times.length / TRIALS) }, (_, i) => {
     return Math.max(...times.slice(i * TRIALS, (i + 1) * TRIALS));
@@ -83,6 +91,8 @@ function curve(times: readonly number[], steps: number) {
 }
 
 /**
+ * Builds the suite's runs, rows and chart from the paper's data.
+ *
  * @param measured times from the crash until all other servers know the new leader, ms, by range of election timeouts
  * @param count elections per measured range
  */
@@ -191,7 +201,7 @@ const RANGE = /^(\d+)-(\d+)$/;
 /**
  * Reads lines of `range,cumulative share,time in ms`; the first line is the heading.
  *
- * @throws Error with the place of a wrong line
+ * @throws Error with the file name and number of a malformed line
  */
 export function readCurves(text: string, fileName: string): Curves {
   const curves = new Map<string, number[]>();

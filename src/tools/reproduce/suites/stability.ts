@@ -1,8 +1,16 @@
+/*
+ * Compares the network delays at which a simulated and a real cluster lose their leader. A *step* raises the egress delay of
+ * all members at once. A *kill* raises it gradually, and then crashes the leader.
+ *
+ * Each `Measurement` in `figures` is one row: a measured value, a function that reads the simulated value from the `Runs` that
+ * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
+ */
+
 import { average, medianRun, shareOfRuns } from '../results.js';
 import type { Runs } from '../runs.js';
 import type { Measurement, Suite } from '../suite.js';
 
-/** Share of leaders that survive when the delay steps up from 0; "mostly" is taken as more than half. */
+/** The share of leaders that survive a step from 0 to this delay. Where the source says "mostly", half or more is accepted. */
 const STEPS = [
   { delayMs: 300, measured: 1, tolerance: { from: 1, to: 1 } },
   { delayMs: 600, measured: 1, tolerance: { from: 0.5, to: 1 } },
@@ -12,7 +20,7 @@ const STEPS = [
 /** A leader checks its quorum once a second, so the outcome depends on when within a second the step comes. */
 const STEP_TIMES_MS = Array.from({ length: 10 }, (_, i) => 2000 + 100 * i);
 
-/** Time from a kill to a new leader with that delay, ms. */
+/** The measured range of the time from a kill to a new leader, ms, by delay. */
 const KILLS = [
   { delayMs: 100, from: 1000, to: 2000 },
   { delayMs: 200, from: 1000, to: 2000 },
@@ -47,14 +55,14 @@ function killed(delayMs: number): Runs {
   return { scenario: 'reproduce/stability', set: { 'stop.after': '60s', faults }, replications: 16 };
 }
 
-/** All members have the same delay; the path of the first one stands for it in the table. */
+/** The label of a row. All members have the same delay, so the first fault's setting stands for all. */
 const stepCell = (delayMs: number) => ({ 'faults[0].delay': `${delayMs}ms` });
 const killCell = (delayMs: number) => ({ ...stepCell(delayMs), 'faults[3].action': 'crash' });
 
 const cases = [
   ...STEPS.map(({ delayMs, measured, tolerance }) => {
     const runs = stepped(delayMs);
-    const figure: Measurement = {
+    const measurement: Measurement = {
       name: 'leaders that survive a step of the delay',
       cell: stepCell(delayMs),
       unit: 'ratio',
@@ -63,11 +71,11 @@ const cases = [
       tolerance,
       absolute: true,
     };
-    return { runs, figure };
+    return { runs, measurement };
   }),
   ...KILLS.map(({ delayMs, from, to }) => {
     const runs = killed(delayMs);
-    const figure: Measurement = {
+    const measurement: Measurement = {
       name: `time to a new leader after a kill, median (measured: ${from / 1000} to ${to / 1000} s)`,
       cell: killCell(delayMs),
       unit: 'ms',
@@ -76,11 +84,11 @@ const cases = [
       simulated: medianRun(runs, 'after_fault_new_leader'),
       tolerance: { from, to },
     };
-    return { runs, figure };
+    return { runs, measurement };
   }),
   ...NO_ELECTION_DELAYS_MS.map((delayMs) => {
     const runs = killed(delayMs);
-    const figure: Measurement = {
+    const measurement: Measurement = {
       name: 'successful puts after a kill',
       cell: killCell(delayMs),
       unit: 'count',
@@ -89,7 +97,7 @@ const cases = [
       tolerance: 0,
       absolute: true,
     };
-    return { runs, figure };
+    return { runs, measurement };
   }),
 ];
 
@@ -102,7 +110,7 @@ export const stability: Suite = {
   name: 'stability',
   summary: 'leaders survive delays with which none would be elected, until the RTT reaches the election timeout',
   runs: cases.map(({ runs }) => runs),
-  figures: cases.map(({ figure }) => figure),
+  figures: cases.map(({ measurement }) => measurement),
   notes: [
     'Steps: the share of runs in which the same member still leads 28 s after the delay of all members stepped up from 0.',
     `Kills: the delay was reached in steps of at most ${SAFE_STEP_MS} ms. Puts: those sent in the 45 s after the kill.`,

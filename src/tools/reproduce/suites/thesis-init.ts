@@ -1,3 +1,11 @@
+/*
+ * Compares simulated start-up times of Kubernetes with table 6.1 of Iliadis's thesis (see `reference` below). It sets round
+ * robin against *pick leader*, a balancer that sends all requests to etcd's leader.
+ *
+ * Each `Measurement` in `figures` is one row: a measured value, a function that reads the simulated value from the `Runs` that
+ * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
+ */
+
 import { sum } from 'd3-array';
 import { lineAndMarkers } from '../plots.js';
 import { average, pairedRatio, type Results } from '../results.js';
@@ -53,21 +61,21 @@ const speedups = TABLE_6_1.map(
 const sharesOf = (results: Results, balancer: string): number[] =>
   MEMBERS.map((member) => results.mean(RUNS, `request_share_${member}`, { [BALANCER]: balancer }));
 
-/** What the simulated times say, in a sentence. */
+/** The chart's title: how much time pick leader saves, if it wins at every delay above 0. */
 function finding(results: Results): string {
   const saved = TABLE_6_1.filter(({ delayMs }) => delayMs > 0).map(({ delayMs }) => {
     const [all, leader] = BALANCERS.map((balancer) => results.mean(RUNS, 'total', cellOf(delayMs, balancer)));
     return Math.round(100 * (1 - leader! / all!));
   });
-  const [least, most] = [Math.min(...saved), Math.max(...saved)];
-  if (least <= 0) return 'How long a control plane takes to start';
-  return `With pick leader, a control plane takes ${least === most ? least : `${least} to ${most}`} % less time to start`;
+  const [minPercent, maxPercent] = [Math.min(...saved), Math.max(...saved)];
+  if (minPercent <= 0) return 'How long a control plane takes to start';
+  return `With pick leader, a control plane takes ${minPercent === maxPercent ? minPercent : `${minPercent} to ${maxPercent}`} % less time to start`;
 }
 
 /**
  * Initialisation time of the Kubernetes services against the egress delay.
  *
- * The two cells without delay set the speed of the machines, and the others were known all along, so every row is calibration.
+ * No row is held out for validation: the two times without delay set the machines' speed, and the others were known all along.
  */
 export const thesisInit: Suite = {
   name: 'thesis-init',

@@ -1,9 +1,20 @@
+/*
+ * Compares simulated and measured throughput, latency and CPU time of clients that each send one request after another. m1
+ * leads.
+ *
+ * Each `Measurement` in `figures` is one row: a measured value, a function that reads the simulated value from the `Runs` that
+ * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
+ */
+
 import { measurements } from '../measurements.js';
 import { average, type Metric } from '../results.js';
 import { BALANCER, CLIENTS, closedLoop, OPERATIONS } from '../runs.js';
 import type { Measurement, Suite } from '../suite.js';
 
-/** Values of 256 bytes, on up to 100 connections. CPU times are per operation; that of a follower is an average. */
+/**
+ * One measured load, with values of 256 bytes on up to 100 connections. CPU times are per operation; the followers' are
+ * averaged.
+ */
 interface Measured {
   readonly op: string;
   readonly target: 'leader' | 'follower' | 'round-robin';
@@ -17,7 +28,7 @@ interface Measured {
   readonly clientCpuUs: number;
 }
 
-/** CPU time below this is that of heartbeats, which no operation causes. */
+/** A CPU time per operation below this value comes from heartbeats, and is not compared. */
 const IDLE_CPU_US = 20;
 
 const cells = measurements<Measured>('throughput').map((measured) => {
@@ -35,29 +46,29 @@ const followerCpuUs: Metric = (run) => {
   return (second! + third!) / 2;
 };
 
-function figuresOf({ measured, runs }: (typeof cells)[number]): Measurement[] {
+function measurementsOf({ measured, runs }: (typeof cells)[number]): Measurement[] {
   const { op, target, clients, entriesPerFsync } = measured;
   const cell = { [OPERATIONS]: op, [BALANCER]: target, [CLIENTS]: String(clients) };
-  const figure = (name: string, unit: string, value: number, metric: Metric, factor: number): Measurement => {
+  const measurement = (name: string, unit: string, value: number, metric: Metric, factor: number): Measurement => {
     return { name, cell, unit, measured: value, simulated: average(runs, metric), tolerance: { factor } };
   };
   return [
-    figure('operations', '1/s', measured.opsPerSec, 'throughput', 1.4),
-    figure('latency', 'ms', measured.latencyMs, `${op}_latency_mean`, 1.4),
+    measurement('operations', '1/s', measured.opsPerSec, 'throughput', 1.4),
+    measurement('latency', 'ms', measured.latencyMs, `${op}_latency_mean`, 1.4),
     ...(measured.leaderCpuUs > IDLE_CPU_US
-      ? [figure("leader's CPU time per operation", 'us', measured.leaderCpuUs, cpuUs('m1'), 1.5)]
+      ? [measurement("leader's CPU time per operation", 'us', measured.leaderCpuUs, cpuUs('m1'), 1.5)]
       : []),
     ...(measured.followerCpuUs > IDLE_CPU_US
-      ? [figure("a follower's CPU time per operation", 'us', measured.followerCpuUs, followerCpuUs, 1.5)]
+      ? [measurement("a follower's CPU time per operation", 'us', measured.followerCpuUs, followerCpuUs, 1.5)]
       : []),
-    figure("client's CPU time per operation", 'us', measured.clientCpuUs, cpuUs('clients'), 1.6),
+    measurement("client's CPU time per operation", 'us', measured.clientCpuUs, cpuUs('clients'), 1.6),
     ...(entriesPerFsync === undefined
       ? []
-      : [figure('entries per fsync', 'ratio', entriesPerFsync, 'entries_per_fsync_m1', 1.6)]),
+      : [measurement('entries per fsync', 'ratio', entriesPerFsync, 'entries_per_fsync_m1', 1.6)]),
   ];
 }
 
-/** With many clients the leader alone is faster than round robin here, where all processes share two cores. */
+/** A row that checks that many clients write faster through the leader than with round robin, as measured on two shared cores. */
 function leaderAhead(clients: number): Measurement {
   const [leader, roundRobin] = (['leader', 'round-robin'] as const).map(
     (wanted) =>
@@ -84,7 +95,7 @@ export const throughput: Suite = {
   name: 'throughput',
   summary: '1 to 1000 clients in a closed loop: throughput, latency, CPU time, entries per fsync',
   runs: cells.map(({ runs }) => runs),
-  figures: [...cells.flatMap(figuresOf), leaderAhead(256), leaderAhead(1000)],
+  figures: [...cells.flatMap(measurementsOf), leaderAhead(256), leaderAhead(1000)],
   notes: [
     'Accepted: a factor of 1.4 for operations and latency, 1.5 for the CPU time of members, 1.6 for the rest. Repeated',
     'measurements of one cell differ by 15 to 25 %. Sources: throughput.csv, throughput-reads.csv.',

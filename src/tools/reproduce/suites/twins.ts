@@ -1,3 +1,11 @@
+/*
+ * Tests `etcdsim import` against real clusters. A *twin* is the scenario that `import` writes from a cluster's metrics. A
+ * `Pair` is the recording of a cluster: these metrics, paired with the client latencies that the twin should reproduce.
+ *
+ * Each `Measurement` in `figures` is one row: a measured value, a function that reads the simulated value from the `Runs` that
+ * its `cell` selects, and a tolerance, which is relative unless the row is `absolute`.
+ */
+
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -10,12 +18,13 @@ import type { Measurement, RawDataSuite, Suite } from '../suite.js';
 import { memberLatencies, sampleName } from './member-latencies.js';
 import { OPERATIONS, type Pair, readPairs, SHIPPED_PAIRS } from './pairs-measured.js';
 
-/** All sections that say something about the cluster are replaced. */
+/** The base scenario. A twin replaces its cluster, network, client and workload. */
 const SCENARIO = 'reproduce/pairs';
 
 /** A cluster, and the scenario that `import` wrote about it. */
 interface Twin {
   readonly pair: Pair;
+  /** The sections of the imported scenario, as settings. */
   readonly set: Cell;
   /** From each kill of the leader to the first successful request, ms. */
   readonly outagesMs: readonly number[];
@@ -25,11 +34,14 @@ interface ClientFile {
   readonly leader_kills: readonly { readonly outage_first_success_ms: number }[];
 }
 
-/** The metrics do not tell serializable reads from linearizable ones, so some are added. */
+/**
+ * etcd's metrics do not tell serializable reads from linearizable ones, so a stream of serializable reads is added to each
+ * twin.
+ */
 const SERIALIZABLE = { operation: 'get', client: 'shared', consistency: 'serializable', prefix: '/registry/' };
 const SERIALIZABLE_RATE = '10/s';
 
-/** The scenario that a user gets. */
+/** Runs `etcdsim import` as a user would, and parses the scenario that it prints. */
 function runImport(sources: readonly string[]) {
   const { stdout, stderr, status } = spawnSync(
     process.execPath,
@@ -40,7 +52,7 @@ function runImport(sources: readonly string[]) {
   return parse(stdout);
 }
 
-/** Imports a cluster as a user does, from what its members say about themselves. */
+/** Imports a cluster from its members' scrapes and status files. */
 function importTwin(folder: string, pair: Pair): Twin {
   const sources = readdirSync(folder).filter((name) => /^m\d.*\.prom\.gz$|^status-/.test(name));
   const { cluster, network = {}, client, workload } = runImport(sources.map((name) => join(folder, name)));
@@ -65,7 +77,7 @@ const DISTANT = {
 };
 type DistantKind = keyof typeof DISTANT;
 
-/** The members delay what they send, to clients too. No metric shows that. */
+/** The members' egress delay also applied to clients. No metric shows that delay, so it is added to the twin. */
 const TO_CLIENT_MS = 30;
 
 /** Clusters of distant members, with and without TLS, imported from the scrapes of their members. */
@@ -93,7 +105,7 @@ function distantTwin(folder: string, kind: DistantKind): Pick<Suite, 'runs' | 'f
   return {
     runs: latencies.map(({ runs }) => runs),
     figures: [
-      // Both ways are the same.
+      // Links are symmetric, so one direction of each is enough.
       ...links
         .filter(({ from, to }) => from < to)
         .map(
@@ -126,6 +138,7 @@ interface Link {
   readonly delay: string;
 }
 
+/** Compares the twins' latencies under steady load, and their outages after a leader kill. */
 function suiteOf(twins: readonly Twin[]): Omit<Suite, 'name' | 'summary'> {
   const steady = twins.map(({ pair, set }) => ({
     pair,
@@ -143,7 +156,7 @@ function suiteOf(twins: readonly Twin[]): Omit<Suite, 'name' | 'summary'> {
   return {
     runs: [...steady.map(({ runs }) => runs), ...killed],
     figures: [
-      ...steady.flatMap(({ pair, runs }) => latencyFigures(pair, runs)),
+      ...steady.flatMap(({ pair, runs }) => latencyRows(pair, runs)),
       {
         name: 'outages after a kill, distance of distributions',
         unit: 'ratio',
@@ -166,14 +179,14 @@ function suiteOf(twins: readonly Twin[]): Omit<Suite, 'name' | 'summary'> {
   };
 }
 
-/** Of fewer requests, p99 is the second or third slowest request, and says little. */
+/** With fewer requests, p99 depends on the few slowest ones, and says little. */
 const MIN_REQUESTS_FOR_P99 = 500;
 
-function latencyFigures({ conditions, leader, members }: Pair, runs: Runs): Measurement[] {
+function latencyRows({ conditions, leader, members }: Pair, runs: Runs): Measurement[] {
   return OPERATIONS.flatMap((operation) =>
     members.flatMap(({ name, latencies: { [operation]: measured } }): Measurement[] => {
       const cell = { cluster: conditions.name, member: name === leader ? `${name}, the leader` : name };
-      const figure = (quantile: 'p50' | 'p99', label: string, tolerance: number): Measurement => ({
+      const measurement = (quantile: 'p50' | 'p99', label: string, tolerance: number): Measurement => ({
         name: `${operation}, ${label}`,
         cell,
         unit: 'ms',
@@ -181,13 +194,13 @@ function latencyFigures({ conditions, leader, members }: Pair, runs: Runs): Meas
         measured: measured[quantile],
         simulated: average(runs, sampleName(operation, importedName(name), quantile)),
       });
-      const median = figure('p50', 'median', 0.2);
-      return measured.n < MIN_REQUESTS_FOR_P99 ? [median] : [median, figure('p99', 'p99', 0.35)];
+      const median = measurement('p50', 'median', 0.2);
+      return measured.n < MIN_REQUESTS_FOR_P99 ? [median] : [median, measurement('p99', 'p99', 0.35)];
     }),
   );
 }
 
-/** @param folder with one folder per cluster; that of the distant members lies beside it */
+/** @param folder has one subfolder per cluster; the scrapes of the distant members are in ../tls */
 function allTwins(folder: string): Omit<Suite, 'name' | 'summary'> {
   const suite = suiteOf(readPairs(folder).map((pair) => importTwin(join(folder, pair.conditions.name), pair)));
   const distant = (['plain', 'tls'] as const).map((kind) => distantTwin(join(folder, '../tls'), kind));
@@ -203,6 +216,7 @@ export const twins: RawDataSuite = {
   name: 'twins',
   summary: 'clusters imported from their metrics alone: latency of each operation by member',
   file: 'groundtruth/pairs/pairs.csv',
+  // With --reference, read the clusters in the folders beside `file`. Otherwise, `cited` reads the package's own recordings.
   declare: (_text, path) => allTwins(dirname(path)),
   cited: () => allTwins(SHIPPED_PAIRS),
 };

@@ -1,3 +1,11 @@
+/*
+ * Compares the simulation with stored *trials*: single runs of a scenario on real etcd, recorded by `etcdsim verify`.
+ *
+ * Each trial's scenario is simulated many times, and the spread of these runs decides which measured values are accepted. Each
+ * metric becomes one *row*, a `Measurement` in `figures`. The *allowance* accounts for delays and stalls that the test machine
+ * itself added. A trial is *validation* unless it has led to a change of the model, which makes it *calibration*.
+ */
+
 import { readFileSync } from 'node:fs';
 import { judgeValues, type MetricVerdict, REPLICATIONS, rowOf, ruleOf } from '../../../run/verify/agreement.js';
 import { allowanceOf, slowedCallers } from '../../../run/verify/allowance.js';
@@ -11,22 +19,23 @@ import type { Measurement, Suite } from '../suite.js';
 /** One stored run of a scenario on real etcd, by `etcdsim verify`. */
 interface StoredTrial {
   readonly name: string;
-  /** With the release and the disk that it had. */
+  /** The scenario, including the etcd release and the disk of the trial. */
   readonly scenario: Readonly<Record<string, unknown>>;
   readonly values: Values;
   readonly conditions: Parameters<typeof allowanceOf>[0];
-  /** The stall that `recovery` ignores, ms; default: that of the conditions. */
+  /** The longest stall that the metric `recovery` ignores; by default it is derived from `conditions`. */
   readonly allowedStallMs?: number;
-  /** Missing in trials of 1.2.0 and earlier, in which the workloads of `WERE_COLD` connected during the trial. */
+  /** Whether clients connected before the trial began. Missing in trials recorded by etcdsim 1.2.0 and earlier. */
   readonly waitedForSetUp?: true;
 }
 
+/** The workloads whose clients connected during the trial, unless it has `waitedForSetUp`. */
 const WERE_COLD = ['sequential', 'open-loop', 'closed-loop'];
 
 /**
  * Trials of `etcdsim verify` as rows, which are judged as that command judges them.
  *
- * @param calibrated the trials whose disagreement has led to a change. All their rows are calibration.
+ * @param calibrated the names of the trials that count as calibration
  */
 export function verifiedRows(file: string, calibrated: readonly string[]): Pick<Suite, 'runs' | 'figures'> {
   const stored: readonly Partial<StoredTrial>[] = JSON.parse(readFileSync(`${RAW_MEASUREMENTS}${file}`, 'utf8'));
@@ -35,9 +44,13 @@ export function verifiedRows(file: string, calibrated: readonly string[]): Pick<
   return { runs: all.map(({ runs }) => runs), figures: all.flatMap(({ figures }) => figures) };
 }
 
-/** Their recorded `no_writes` counts slow requests, which are no outage. The requests were not kept, so it cannot be computed again. */
+/**
+ * In these trials, `no_writes` is skipped: it counted slow requests as an outage, and the requests were not kept to recompute
+ * it.
+ */
 const SLOW_TRIALS = ['random-1-06', 'random-1-15', 'random-1-19'];
 
+/** The runs that simulate one trial, and one row for each of its metrics. */
 function rowsOf(trial: StoredTrial, role: 'calibration' | 'validation') {
   const { scenario, conditions, allowedStallMs } = trial;
   const { no_writes: _, ...others } = trial.values;
@@ -59,6 +72,8 @@ function rowsOf(trial: StoredTrial, role: 'calibration' | 'validation') {
       ),
     ],
   };
+
+  // All metrics of a trial are judged together, so the verdicts are computed once and shared by its rows.
   const verdicts = new WeakMap<Results, readonly MetricVerdict[]>();
   const figures = Object.entries(values).map(([name, measured]): Measurement => {
     const verdictIn = (results: Results): MetricVerdict => {
