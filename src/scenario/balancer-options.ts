@@ -1,10 +1,15 @@
+/*
+ * Looks up the options of client balancers in a scenario's plain data.
+ *
+ * A *foreign option* is an option that the chosen balancer lacks but another balancer has, such as `poll-interval` with round
+ * robin. When a sweep varies the balancer, such an option applies only to the balancers that have it.
+ */
+
 import type { OptionDeclaration } from '../engine/index.js';
 import { listed } from '../words/list.js';
 import type { Choices } from './choices.js';
 import { CLIENT } from './client.js';
 import { type KeyPath, parsePath, startsWith, valueAt, withoutValueAt } from './path.js';
-
-/* Where flags or axes choose the balancer, an option that they set applies to the balancers that have it. */
 
 export const BALANCER: KeyPath = ['client', 'balancer'];
 
@@ -24,6 +29,7 @@ export function balancersWith(option: string, { balancers }: Choices): ReadonlyM
   );
 }
 
+/** The name of the scenario's balancer, or of the default balancer. */
 export function balancerIn(data: unknown): string {
   const written = valueAt(data, BALANCER);
   return String(typeof written === 'string' ? written : (valueAt(written, ['name']) ?? CLIENT.balancer.default));

@@ -1,3 +1,5 @@
+/* Edits a scenario as plain data, for commands that try out variations of it. */
+
 import { invariant } from '../engine/index.js';
 import { readYamlValue } from './document.js';
 import { formatPath, type KeyPath, parsePath, valueAt, withoutValueAt, withValueAt } from './path.js';
@@ -12,7 +14,7 @@ export type Changes = Readonly<Record<string, NonNullable<unknown>>>;
 /**
  * A changed copy of a scenario, which has to be checked: it may name what a change has removed.
  *
- * @param changes one after the other; undefined takes out what is there
+ * @param changes new values by path, applied in order; undefined removes the value
  */
 export function changed(document: Document, changes: Readonly<Record<string, unknown>>): Document {
   return Object.entries(changes).reduce((data: Document, [text, value]) => {
@@ -36,7 +38,7 @@ function asWritten(value: unknown): string {
   return 'value' in read && read.value === value ? value : JSON.stringify(value);
 }
 
-/** Sets values for the cluster, and for the members that have such values of their own. */
+/** The changes that set `values` for the cluster, and for each member that overrides the cluster's value. */
 export function forAll(document: Document, section: 'raft' | 'cpu', values: Changes): Changes {
   const members = valueAt(document, ['cluster', 'members']);
   const indexes = Array.isArray(members) ? [...members.keys()] : [];

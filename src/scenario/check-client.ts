@@ -1,3 +1,8 @@
+/*
+ * Checks a scenario's `client` section. `data` is the scenario as written, `file` has its parsed values, and `add` reports a
+ * problem.
+ */
+
 import { MIN_KEEPALIVE_US } from '../model/client/release.js';
 import { durationText } from '../words/duration.js';
 import { type CheckContext, checkName } from './check-context.js';
@@ -5,7 +10,7 @@ import { type KeyPath, valueAt } from './path.js';
 
 const PATH: KeyPath = ['client', 'endpoints'];
 
-/** Endpoints are members, and clients can send only to them. */
+/** Checks that the endpoints are distinct members, and include every member that the balancer or workload names. */
 export function checkEndpoints(context: CheckContext): void {
   const { file, data, members, add } = context;
   const { endpoints, balancer } = file.client ?? {};

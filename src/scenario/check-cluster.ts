@@ -1,3 +1,10 @@
+/*
+ * Checks that the settings of a scenario's `cluster` section fit together: member names, Raft timeouts, compaction, CPUs and the
+ * *prefill*, which is the content of the database before the run.
+ *
+ * In a `CheckContext`, `data` is the scenario as written, `file` has its parsed values, and `add` reports a problem.
+ */
+
 import { optionProblems, optionValues } from '../engine/index.js';
 import type { RaftSettings } from '../model/etcd/config.js';
 import { valueBytes } from '../model/etcd/database/prefill.js';
@@ -33,13 +40,15 @@ export function checkCluster(context: CheckContext): void {
   if (variant !== undefined) checkChoice(context, 'variant', variant, ['cluster', 'variant']);
   checkPrefill(context);
   checkCpuNeighbours(context, members);
+
+  // Check the Raft settings that each member ends up with.
   if (context.isInvalid('cluster.raft')) return;
   const seen = new Set<string>();
   for (const [i, member] of members.entries()) {
     const check: RaftCheck = {
       settings: resolveRaft(member.version ?? version, raft, member.raft),
-      placeOf: (key) => placeOfSetting(context, i, key),
-      // A setting of the whole cluster is wrong once, not once per member.
+      pathOf: (key) => pathOfSetting(context, i, key),
+      // A cluster-wide setting is reported once, not once per member.
       complain(path, expected, found, hint) {
         if (path === undefined || seen.has(path.join('.'))) return;
         seen.add(path.join('.'));
@@ -101,14 +110,16 @@ function checkCpuNeighbours({ file, data, isInvalid, add }: CheckContext, member
   add({ path, message, hint: 'lower the quota instead, or set cores to 1 or more' });
 }
 
+/** One member's Raft settings, and the means to report problems with them. */
 export interface RaftCheck {
   readonly settings: RaftSettings;
   /** Where a setting was made: for this member or for the whole cluster; undefined if it is a default. */
-  placeOf(key: string): KeyPath | undefined;
+  pathOf(key: string): KeyPath | undefined;
+  /** Reports an error, unless `path` is undefined. */
   complain(path: KeyPath | undefined, expected: string, found: string, hint: string): void;
 }
 
-function placeOfSetting({ data }: CheckContext, i: number, key: string): KeyPath | undefined {
+function pathOfSetting({ data }: CheckContext, i: number, key: string): KeyPath | undefined {
   const paths = [
     ['cluster', 'members', i, 'raft', key],
     ['cluster', 'raft', key],
@@ -136,15 +147,15 @@ function checkMemberNames({ data, hosts, add }: CheckContext, members: readonly 
   }
 }
 
-function checkLeaseReads({ settings, placeOf, complain }: RaftCheck): void {
+function checkLeaseReads({ settings, pathOf, complain }: RaftCheck): void {
   if (settings.readOnlyOption !== 'lease-based' || settings.checkQuorum) return;
   const hint = 'the lease ends when CheckQuorum makes the leader step down, so etcd-io/raft requires it';
-  complain(placeOf('check-quorum'), 'check-quorum: true with lease-based reads', 'false', hint);
+  complain(pathOf('check-quorum'), 'check-quorum: true with lease-based reads', 'false', hint);
 }
 
 /** A retention is a duration in one mode and a number of revisions in the other. */
-function checkCompaction({ settings, placeOf, complain }: RaftCheck, mode: 'periodic' | 'revision'): void {
-  const path = placeOf('auto-compaction-retention');
+function checkCompaction({ settings, pathOf, complain }: RaftCheck, mode: 'periodic' | 'revision'): void {
+  const path = pathOf('auto-compaction-retention');
   const retention = settings.autoCompaction;
   if (retention === undefined) return;
   if (retention.mode === 'revision') {
@@ -162,15 +173,15 @@ function checkCompaction({ settings, placeOf, complain }: RaftCheck, mode: 'peri
   }
 }
 
-export function checkTimeouts({ settings, placeOf, complain }: RaftCheck): void {
+export function checkTimeouts({ settings, pathOf, complain }: RaftCheck): void {
   const { electionTimeoutUs, electionTimeoutMaxUs, heartbeatIntervalUs } = settings;
   const isContinuous = settings.electionTimer !== 'ticks';
   const minHeartbeats = leastHeartbeats(settings);
   const found = `${electionTimeoutUs / 1000}ms`;
   if (electionTimeoutUs > MAX_ELECTION_TIMEOUT_US) {
-    complain(placeOf('election-timeout'), 'an election timeout of at most 50s', found, 'etcd rejects longer ones');
+    complain(pathOf('election-timeout'), 'an election timeout of at most 50s', found, 'etcd rejects longer ones');
   }
-  const maxPath = placeOf('election-timeout-max');
+  const maxPath = pathOf('election-timeout-max');
   const maxText = `${electionTimeoutMaxUs / 1000}ms`;
   if (maxPath !== undefined && !isContinuous) {
     const hint = 'with ticks it is always twice the election timeout';
@@ -182,7 +193,7 @@ export function checkTimeouts({ settings, placeOf, complain }: RaftCheck): void 
   if (electionTimeoutUs < minHeartbeats * heartbeatIntervalUs) {
     const reason = isContinuous ? 'heartbeats must arrive in time' : 'etcd rejects shorter ones';
     complain(
-      placeOf('election-timeout') ?? placeOf('heartbeat-interval'),
+      pathOf('election-timeout') ?? pathOf('heartbeat-interval'),
       `an election timeout of at least ${minHeartbeats} heartbeat intervals (${minHeartbeats} x ${heartbeatIntervalUs / 1000}ms)`,
       found,
       `${reason}: set election-timeout to ${(minHeartbeats * heartbeatIntervalUs) / 1000}ms or more`,

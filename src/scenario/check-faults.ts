@@ -1,3 +1,10 @@
+/*
+ * Checks the faults that a scenario injects, and that neither they nor packet loss take away the quorum permanently.
+ *
+ * A fault starts `at` a time or repeats `every` interval, and lasts `for` a duration or until the end. Its target may be a
+ * *role*, `leader` or `follower`, whose member is only known during the run. A *spare* member starts outside the cluster.
+ */
+
 import { optionProblems, optionValues } from '../engine/index.js';
 import { isEndedBy, type Remedy } from '../model/faults/fault.js';
 import { disablesMember, effectOf } from '../model/faults/index.js';
@@ -54,41 +61,48 @@ export function checkQuorum(context: CheckContext): void {
   const majority = Math.floor(names.length / 2) + 1;
   const lost = new Set<string>();
   /** Members lost as `leader` or `follower`: not known before the run, but distinct from those lost earlier. */
-  let lostUnnamed = 0;
-  const largestGroup = () => {
+  let lostByRole = 0;
+  const largestGroupSize = () => {
     const remaining = names.filter((name) => !lost.has(name));
-    return Math.max(0, ...remaining.map((name) => reachableCount(context, name, remaining))) - lostUnnamed;
+    return Math.max(0, ...remaining.map((name) => reachableCount(context, name, remaining))) - lostByRole;
   };
   const complain = (path: KeyPath, why: string, hint: string) => {
     const expected = `${majority} of ${names.length} members that reach each other`;
     add({
       path,
-      message: `unreachable quorum: expected ${expected}, found ${Math.max(0, largestGroup())} ${why}`,
+      message: `unreachable quorum: expected ${expected}, found ${Math.max(0, largestGroupSize())} ${why}`,
       hint,
     });
   };
-  if (!isInvalid('network') && largestGroup() < majority) {
+
+  // The network alone may prevent a quorum.
+  if (!isInvalid('network') && largestGroupSize() < majority) {
     complain(pathOfLoss(context, names), 'with 100 % packet loss', 'lower the loss');
     return;
   }
+
+  // Otherwise, take away the targets of each permanent fault until no majority is left.
   for (const { fault, i } of lastingFaults(context)) {
     for (const target of smallerSide(sideOf(fault, file), names)) {
       if (names.includes(target)) {
         // This may be the member that an earlier fault targeted as `leader`.
-        if (!lost.has(target) && lostUnnamed > 0) lostUnnamed--;
+        if (!lost.has(target) && lostByRole > 0) lostByRole--;
         lost.add(target);
       } else if (target === 'leader' || target === 'follower') {
-        lostUnnamed += fault.everyUs === undefined ? 1 : names.length;
+        lostByRole += fault.everyUs === undefined ? 1 : names.length;
       }
     }
-    if (largestGroup() < majority) {
+    if (largestGroupSize() < majority) {
       complain(['faults', i], 'from here to the end of the run', QUORUM_LOSS_HINT);
       return;
     }
   }
 }
 
-/** If a partition splits off a majority, the quorum loses the other members. With roles on the side, only their number is known. */
+/**
+ * The members that a fault takes away from the quorum: its targets (`side`), or the other voters if the targets are a majority.
+ * If the targets include roles, only the number of the other voters is known, so each is returned as `follower`.
+ */
 function smallerSide(side: readonly string[], voters: readonly string[]): readonly string[] {
   const roles = side.filter((name) => name === 'leader' || name === 'follower');
   const others = voters.filter((name) => !side.includes(name)).slice(roles.length);
@@ -152,6 +166,7 @@ function losesAll(netem: NetemConfig | undefined): boolean {
   return netem?.lossRatio === 1 || (model?.lossInBad === 1 && model.lossInGood === 1);
 }
 
+/** The path of the setting that causes 100 % packet loss. */
 function pathOfLoss({ file }: CheckContext, names: readonly string[]): KeyPath {
   const { network } = file;
   if (losesAll(network?.members?.egress)) return ['network', 'members', 'egress', 'loss'];

@@ -31,7 +31,7 @@ export function checkMemory(scenario: ResolvedScenario, heapBytes = USUAL_HEAP_B
   const uses = memoryUses(scenario);
   const bytes = sum(uses, (use) => use.bytes);
   if (bytes <= heapBytes) return [];
-  const { stream, kind, requests } = uses.reduce((most, use) => (use.bytes > most.bytes ? use : most));
+  const { stream, kind, requests } = uses.reduce((max, use) => (use.bytes > max.bytes ? use : max));
   const what = kind === 'initial' ? 'the initial objects need' : `${roughCount(requests)} requests need`;
   const heap = `NODE_OPTIONS=--max-old-space-size=${Math.ceil((1.5 * bytes) / 1e9) * 1000}`;
   return [
@@ -59,7 +59,7 @@ function roughCount(count: number): string {
 /** What a revision takes in the database besides its value, bytes. */
 const REVISION_OVERHEAD_BYTES = 120;
 
-/** The least CPU time that an API server needs for a call, s. */
+/** The minimum CPU time that an API server needs for a call, s. */
 const API_CALL_SEC = 0.001;
 
 /** etcd's compaction by revision runs every five minutes. */
@@ -78,7 +78,7 @@ interface Flow {
   /** Requests that have not been served when the stream ends. */
   readonly waiting: number;
   readonly newKeys: number;
-  /** The most revisions of its writes that the store holds at once. */
+  /** The maximum number of the stream's revisions that the store holds at once. */
   readonly revisions: number;
 }
 
@@ -94,7 +94,7 @@ interface RunLimits {
 /**
  * Estimates the peak of the heap.
  *
- * It takes the cluster to be as fast as its CPU time per call allows. Slow disks, long RTTs and faults leave more requests waiting.
+ * Assumes that the cluster is as fast as its CPU time per call allows. Slow disks, long RTTs and faults leave more requests waiting.
  */
 export function memoryUses(scenario: ResolvedScenario): readonly MemoryUse[] {
   const { streams, compactionSec } = demandOf(scenario);

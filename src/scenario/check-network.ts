@@ -1,3 +1,8 @@
+/*
+ * Checks a scenario's `network` section: host names, links, netem settings, and the RTTs between zones, which are in µs. In a
+ * `CheckContext`, `file` has the scenario's parsed values, and `add` reports a problem.
+ */
+
 import type { NetemConfig } from '../model/network/types.js';
 import { listed } from '../words/list.js';
 import { type CheckContext, checkName } from './check-context.js';
@@ -49,6 +54,7 @@ function checkNetems(context: CheckContext, network: Partial<NetworkFile>): void
   for (const [i, link] of (network.links ?? []).entries()) check(['network', 'links', i], link.netem);
 }
 
+/** A setting that puts hosts into a zone. */
 interface ZoneUse {
   readonly zone: string;
   readonly path: KeyPath;
@@ -59,6 +65,8 @@ function checkZones(context: CheckContext): void {
   if (isInvalid('network.zones')) return;
   const zones = file.network?.zones;
   const rtt = zones?.rtt ?? {};
+
+  // Collect every setting that names a zone.
   const uses = (zones?.spread ?? []).map((zone, i): ZoneUse => ({ zone, path: ['network', 'zones', 'spread', i] }));
   for (const [i, { zone }] of (members ?? []).entries()) {
     if (zone !== undefined) uses.push({ zone, path: ['cluster', 'members', i, 'zone'] });
@@ -72,6 +80,8 @@ function checkZones(context: CheckContext): void {
     if (hosts) checkName(context, { path, atKey: true, name: host, what: 'host', known: hosts });
   }
   if (zones !== undefined && uses.length > 0) checkHostsWithoutZone(context);
+
+  // `rtt` is one value for all pairs of zones, or a matrix that must cover the zones in use.
   if (typeof rtt === 'number') {
     checkUniformRtt(context, uses);
     return;
@@ -87,7 +97,7 @@ function checkZones(context: CheckContext): void {
   checkPairs(context, rtt, [...new Set(inUse.map(({ zone }) => zone))]);
 }
 
-/** A host without a zone is next to all zones at once, which no real host can be. */
+/** Warns of hosts without a zone. Their RTT to every zone is 0, which is impossible for a real host. */
 function checkHostsWithoutZone({ file: { network }, hosts = [], members = [], add, isInvalid }: CheckContext): void {
   if (network?.zones?.spread !== undefined || isInvalid('network.hosts')) return;
   const zoneOf = (host: string): string | undefined =>

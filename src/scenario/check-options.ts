@@ -1,3 +1,9 @@
+/*
+ * Checks the options that a scenario gives to a balancer, a workload, a fault or a *variant* (a plug-in that changes Raft or
+ * etcd). Each of these *choices* declares its options. `declared` are those declarations, and `written` are the values in the
+ * scenario.
+ */
+
 import {
   type BalancerChoice,
   type FileContent,
@@ -13,6 +19,7 @@ import { printable } from './error.js';
 import { problemOf } from './issues.js';
 import { type KeyPath, valueAt } from './path.js';
 
+/** Where a map of options is in the scenario. */
 interface OptionPlace {
   readonly path: KeyPath;
   /** Other keys of that map, suggested for a misspelt one. */
@@ -40,12 +47,13 @@ export function checkOptions(
   }
   const invalidNames = new Set(problems.map(({ path }) => path[0]));
   for (const [name, option] of Object.entries(declared)) {
-    if (written[name] !== undefined && !invalidNames.has(name)) checkMeaning(context, option, written, name, place);
+    if (written[name] !== undefined && !invalidNames.has(name)) checkReferences(context, option, written, name, place);
   }
   return problems.length === 0;
 }
 
-function checkMeaning(
+/** Checks what an option of a valid type refers to: a member, a file, a balancer, or another option that limits it. */
+function checkReferences(
   context: CheckContext,
   option: OptionDeclaration,
   written: WrittenOptions,
@@ -77,7 +85,7 @@ function checkMeaning(
       break;
     case 'names':
       if (option.of.type === 'map')
-        checkNamed(context, option.of, value as Readonly<Record<string, WrittenOptions>>, path);
+        checkNamedMaps(context, option.of, value as Readonly<Record<string, WrittenOptions>>, path);
       break;
   }
   const limit = option.atMost === undefined ? undefined : written[option.atMost];
@@ -87,7 +95,11 @@ function checkMeaning(
   }
 }
 
-/** @param path of the name of a balancer or variant, or of a map with its name and options */
+/**
+ * Checks that a balancer or variant exists, and that its options are valid.
+ *
+ * @param path leads to its name, or to a map of its name and options
+ */
 export function checkChoice(
   context: CheckContext,
   what: 'balancer' | 'variant',
@@ -110,6 +122,7 @@ export function checkChoice(
   }
 }
 
+/** Checks a member's name. With `roles`, the words `leader`, `follower`, `follower-2` and so on are accepted too. */
 function checkMember(
   context: CheckContext,
   { roles, otherThanTarget }: { readonly roles?: true; readonly otherThanTarget?: true },
@@ -153,7 +166,7 @@ function checkElements(
 }
 
 /** Checks maps under names that the user chose. In each, the key `others.by` may select a choice that has further options. */
-function checkNamed(
+function checkNamedMaps(
   context: CheckContext,
   { of: declared, others }: MapType,
   named: Readonly<Record<string, WrittenOptions>>,

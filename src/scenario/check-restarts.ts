@@ -10,7 +10,7 @@ import { DEFAULT_VERSION } from './cluster.js';
 import { resolveRaft } from './resolve.js';
 
 /**
- * Complains about timeouts with which a restarted member would not start, as `cluster.raft` does.
+ * A restart in a scenario's `faults` may change a member's flags. Reports Raft timeouts with which etcd would refuse to start.
  *
  * A target such as `leader` may be any member, so only timeouts that fail in every case are reported. The run refuses the rest.
  */
@@ -18,7 +18,7 @@ export function checkRestarts(context: CheckContext): void {
   const { file, members, isInvalid, add } = context;
   if (members === undefined || isInvalid('cluster.raft') || isInvalid('cluster.version')) return;
   const { version = DEFAULT_VERSION, raft } = file.cluster ?? {};
-  /** The settings that each member may have by now. */
+  /** The settings that each member may have after the restarts examined so far. */
   const possibleSettings = new Map(
     members.map((each) => [each.name, [resolveRaft(each.version ?? version, raft, each.raft)]]),
   );
@@ -26,22 +26,27 @@ export function checkRestarts(context: CheckContext): void {
   // `checkCluster` has already reported invalid initial timeouts.
   if ([...possibleSettings.values()].flat().some(isRefused)) return;
   for (const { index, target, isRolling, changes } of restartsOf(context)) {
+    // Apply the new flags to all possible settings of every member that may be restarted.
     const isTargetKnown = isRolling || possibleSettings.has(target);
     const candidates = [...possibleSettings.keys()].filter((name) => isRolling || !isTargetKnown || name === target);
     const changed = candidates.map((name) =>
       possibleSettings.get(name)!.map((settings) => ({ ...settings, ...changes })),
     );
+
+    // The restart is certain to fail if all possibilities are refused: those of one member, or of all if the target is unknown.
     const [refused] = (isTargetKnown ? changed : [changed.flat()]).find((all) => all.every(isRefused)) ?? [];
     if (refused !== undefined) {
       const written = file.faults![index]!.options;
       checkTimeouts({
         settings: refused,
-        placeOf: (key) => (key in written ? ['faults', index, key] : undefined),
+        pathOf: (key) => (key in written ? ['faults', index, key] : undefined),
         complain: (path, expected, found, hint) =>
           path && add({ path, message: `expected ${expected}, found ${found}`, hint }),
       });
       return;
     }
+
+    // Record the new possibilities. If the target is unknown, each member may also have kept its settings.
     for (const [i, name] of candidates.entries()) {
       const all = [
         ...(isTargetKnown ? [] : possibleSettings.get(name)!),
@@ -61,7 +66,7 @@ interface Restart {
   readonly changes: Partial<RaftSettings>;
 }
 
-/** In the order in which they begin. */
+/** The scenario's restarts and rolling restarts, by start time. `index` is the position in `faults`. */
 function restartsOf({ file }: CheckContext): readonly Restart[] {
   const declared = rollingRestart.options!;
   return (file.faults ?? [])

@@ -1,5 +1,6 @@
 /*
- * Warns if a scenario gives the same keys two sizes: in two streams of `mixed`, or in a stream and the prefill.
+ * Warns if a scenario gives the same keys two sizes: in two request streams of the workload `mixed`, or in a stream and the
+ * *prefill*, which is the content of the database before the run.
  * model/workload/mixed/key-layout.ts decides which size holds.
  */
 
@@ -13,7 +14,7 @@ import { roughSize } from '../words/number.js';
 import type { CheckContext } from './check-context.js';
 import { resolvePrefill } from './resolve.js';
 
-/** A prefill's values get what its file has room for. A stream's size within this share of that is meant to be the same. */
+/** The size of prefilled values is derived from the database size, so it counts as equal to a stream's within this ratio. */
 const PREFILL_TOLERANCE = 0.25;
 
 export function checkSharedKeys(

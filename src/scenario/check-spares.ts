@@ -16,6 +16,8 @@ export function checkSpares({ file, members, add }: CheckContext): void {
       hint,
     });
   }
+
+  // Check the target of each `add-learner` fault. `change-members` may have removed a member before.
   const addable = new Set(spares);
   for (const [i, { action, target } = { action: '', target: '' }] of (file.faults ?? []).entries()) {
     if (typeof target !== 'string') continue;

@@ -2,7 +2,7 @@ import { clusterVersionOf, ETCD_VERSIONS, type EtcdVersion, refusedRelease } fro
 import type { CheckContext } from './check-context.js';
 import { DEFAULT_VERSION } from './cluster.js';
 
-/** Reports the upgrades that etcd would refuse. Cases that depend on the run are refused at run time. */
+/** Reports the first restart with a `version` that etcd would refuse. Cases that depend on the run are refused at run time. */
 export function checkUpgrades({ file, members, isInvalid, add }: CheckContext): void {
   if (members === undefined || isInvalid('cluster.version')) return;
   const { version: defaultVersion = DEFAULT_VERSION } = file.cluster ?? {};

@@ -1,3 +1,10 @@
+/*
+ * Checks a scenario's workload, which is what the clients send, against the rest of the scenario.
+ *
+ * In a `CheckContext`, `file` has the scenario's parsed values, `isInvalid` says whether a key could not be parsed, and `add`
+ * reports a problem.
+ */
+
 import { type OptionValues, optionProblems, optionValues } from '../engine/index.js';
 import {
   ELECTION_OPTIONS,
@@ -48,15 +55,15 @@ function checkExistingKeys({ add }: CheckContext, { existingKeys, keySpace }: Re
   });
 }
 
-/** Source: client-go/tools/leaderelection (NewLeaderElector). */
+/** Checks the durations of Kubernetes' leader election. Source: client-go/tools/leaderelection (NewLeaderElector). */
 function checkElection({ add }: CheckContext, election: LeaderElectionConfig): void {
   const { leaderElectLeaseDurationUs: leaseUs, leaderElectRenewDeadlineUs: deadlineUs } = election;
-  const leastUs = RETRY_JITTER_RATIO * election.leaderElectRetryPeriodUs;
-  if (deadlineUs > leastUs && deadlineUs < leaseUs) return;
+  const minDeadlineUs = RETRY_JITTER_RATIO * election.leaderElectRetryPeriodUs;
+  if (deadlineUs > minDeadlineUs && deadlineUs < leaseUs) return;
   const expected =
     deadlineUs >= leaseUs
       ? `less than leader-elect-lease-duration (${durationText(leaseUs)})`
-      : `more than ${RETRY_JITTER_RATIO} times leader-elect-retry-period (${durationText(leastUs)})`;
+      : `more than ${RETRY_JITTER_RATIO} times leader-elect-retry-period (${durationText(minDeadlineUs)})`;
   add({
     path: ['workload', 'leader-elect-renew-deadline'],
     message: `expected ${expected}, found ${durationText(deadlineUs)}`,
@@ -64,6 +71,7 @@ function checkElection({ add }: CheckContext, election: LeaderElectionConfig): v
   });
 }
 
+/** Checks the options that select an API server by its number, from 1. With `starts`, the control plane starts during the run. */
 function checkApiserverNumbers(
   { file, add, isInvalid }: CheckContext,
   values: Readonly<Record<string, unknown>>,
@@ -108,7 +116,7 @@ function checkValueSize({ file, add, isInvalid }: CheckContext, sizeBytes: unkno
   add({ path: ['workload', 'value-size'], message, hint: 'see cluster.raft.max-request-bytes', isWarning: true });
 }
 
-/** A warm-up makes sense where a workload goes on in the same way until the run ends. */
+/** Checks `warm-up`, the unmeasured start of a run. It needs a workload that reaches a steady state and never ends. */
 export function checkWarmUp({ file, choices, add, isInvalid }: CheckContext): void {
   const { warmUp, workload, stop, faults = [] } = file as typeof file & { readonly warmUp?: number | 'auto' };
   if (warmUp === undefined || isInvalid('warm-up')) return;

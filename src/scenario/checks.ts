@@ -1,3 +1,5 @@
+/* Runs all checks on a scenario's plain data. Each check adds its errors and warnings to one list of *problems*. */
+
 import { inCurrentForm } from '../compat/scenario.js';
 import { checkEndpoints, checkKeepalive } from './check-client.js';
 import { checkCluster } from './check-cluster.js';
@@ -16,7 +18,7 @@ import { readSections, type ScenarioFile } from './schema.js';
 import { withStandardSpelling } from './spelling.js';
 
 export interface Checks {
-  /** What may be named; default: what ships. */
+  /** The balancers, variants, faults and workloads that may be named; default: the built-in ones. */
   readonly choices?: Choices | undefined;
   readonly fileProblem?: FileProblem | undefined;
   readonly assertionProblem?: AssertionProblem | undefined;
@@ -24,7 +26,7 @@ export interface Checks {
 
 interface CheckedData {
   readonly problems: readonly Problem[];
-  /** Undefined if something could not be read. */
+  /** The parsed scenario; undefined if any value could not be parsed. */
   readonly file: ScenarioFile | undefined;
   /** Known even if other keys could not be read. */
   readonly seed?: string | undefined;
@@ -35,6 +37,7 @@ export function checkData(
   written: unknown,
   { choices = SHIPPED_CHOICES, fileProblem, assertionProblem }: Checks,
 ): CheckedData {
+  // Normalize first: translate the keys of earlier releases, read `SSD` as `ssd`, and split `3.7.1` into version and patch.
   const data = withPatchesApart(withStandardSpelling(inCurrentForm(written, choices.workloads), choices));
   const reading = readSections(data);
   const problems = reading.problems.map((problem) => problemOf(problem, data));

@@ -11,6 +11,7 @@ export interface Choice extends NamedOptions {
   readonly explanation?: string;
 }
 
+/** Everything that a scenario can select by name. A *variant* replaces some of Raft's or etcd's decisions. */
 export interface Choices {
   /** Whether there are plug-ins whose code has not been loaded: unknown names may be theirs, and are accepted. */
   readonly unloadedPlugIns?: boolean;

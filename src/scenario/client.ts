@@ -1,25 +1,32 @@
+/*
+ * Declares the keys of a scenario's `client` section.
+ *
+ * `declareKey(type)(help, details)` declares one key, and `duration(help, details)` and the like are its shorthands.
+ * `derived(type, convert)` converts a value after parsing. `optional` says in words what applies if a key is omitted.
+ */
+
 import type { BalancerChoice, NamedOptions } from '../engine/index.js';
 import { balancers } from '../model/client/balancers/index.js';
-import { cpuTime, derived, duration, flag, keyOf, map, positiveDuration, ratio, wholeNumber } from './declare.js';
+import { cpuTime, declareKey, derived, duration, flag, map, positiveDuration, ratio, wholeNumber } from './declare.js';
 import { distribution } from './distribution.js';
 import { patch, version } from './releases.js';
 
-/** The name of one of several choices: those that ship are offered, and plug-ins may add others. */
+/** Like `declareKey`, for a key that names one of `choices`. Editors offer these names, and plug-ins may add others. */
 export function choiceOf(choices: readonly NamedOptions[]) {
-  return keyOf({ type: 'name', known: choices.map(({ name }) => name) });
+  return declareKey({ type: 'name', known: choices.map(({ name }) => name) });
 }
 
-const policy = choiceOf(balancers);
+const balancerName = choiceOf(balancers);
 
 /** The name of a balancer, or a map of its name and options. */
 const BALANCER = derived(
   {
     type: 'any-of',
     of: [
-      policy(''),
+      balancerName(''),
       map(
         '',
-        { name: policy('etcdsim list balancers says what each does and which options it has') },
+        { name: balancerName('etcdsim list balancers says what each does and which options it has') },
         { others: { by: 'name', choices: balancers } },
       ),
     ],
@@ -27,7 +34,7 @@ const BALANCER = derived(
   (balancer): BalancerChoice => (typeof balancer === 'string' ? { name: balancer, options: {} } : balancer),
 );
 
-/** A list of members, or their names with commas, as in the flag. */
+/** A list of members, or their names with commas, as in --etcd-servers. */
 const ENDPOINTS = derived(
   { type: 'any-of', of: [{ type: 'list', of: { type: 'name' }, minLength: 1 }, { type: 'text' }] },
   (names): readonly string[] => (typeof names === 'string' ? names.split(',').map((name) => name.trim()) : names),
@@ -50,9 +57,10 @@ const HEDGING = derived(
 
 /** grpc-go and clientv3: how an etcd client behaves when its caller sets nothing. */
 export const CLIENT = {
-  balancer: keyOf(BALANCER)('which member a call goes to: a name, a file of your own, or a map of name and options', {
-    default: 'round-robin',
-  }),
+  balancer: declareKey(BALANCER)(
+    'which member a call goes to: a name, a file of your own, or a map of name and options',
+    { default: 'round-robin' },
+  ),
   proxy: flag(
     'whether each program reaches etcd through leader-proxy: its clients share connections, and its balancer can move their streams',
     { default: false },
@@ -61,7 +69,7 @@ export const CLIENT = {
     optional: "Kubernetes', or else the cluster's",
   }),
   patch,
-  endpoints: keyOf(ENDPOINTS)("the members that clients connect to, as in kube-apiserver's --etcd-servers", {
+  endpoints: declareKey(ENDPOINTS)("the members that clients connect to, as in kube-apiserver's --etcd-servers", {
     optional: 'all members; if stacked, only the local one',
   }),
   'request-timeout': duration('deadline of a call; 0s: none', { default: '0s' }),
@@ -74,7 +82,7 @@ export const CLIENT = {
   'call-cpu': cpuTime('CPU time of one call', { default: '42us' }),
   'loop-cpu': cpuTime("CPU time of waking a connection's reader or writer", { default: '14us' }),
   'byte-cpu': cpuTime('CPU time of each byte received', { default: '0us' }),
-  // The recorded dials take 2 D + 1.8 ms, and an apiserver's three subconnections become ready 0.6 ms (at 30 ms) to
+  // With a one-way delay D, recorded dials take 2 D + 1.8 ms, and an apiserver's three subconnections become ready 0.6 ms (at 30 ms) to
   // 1.9 ms (at 0 ms, when it has more to do) apart (init-trace-*).
   'connect-cpu': distribution('CPU time of a new connection', { default: { lognormal: { median: '1ms', sigma: 1 } } }),
   // Measured with RSA keys of 2048 bits (tls/client.csv).
@@ -89,5 +97,5 @@ export const CLIENT = {
     },
     { default: {} },
   ),
-  hedging: keyOf(HEDGING)('hedged reads, which clientv3 does not have: off, or a map', { default: 'off' }),
+  hedging: declareKey(HEDGING)('hedged reads, which clientv3 does not have: off, or a map', { default: 'off' }),
 } as const;

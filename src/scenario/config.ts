@@ -1,3 +1,5 @@
+/* The configuration of one simulation, as it results from a scenario file. */
+
 import type { WakeUp, WrittenOptions } from '../engine/index.js';
 import type { ClientConfig } from '../model/client/config.js';
 import type {
@@ -26,9 +28,9 @@ export interface ResolvedScenario {
   readonly workload: WorkloadConfig;
   readonly faults: readonly FaultConfig[];
   readonly stop: StopConfig;
-  /** The time at the beginning, in µs, that is not measured; `auto` until the workload is steady; undefined: there is none. */
+  /** The unmeasured time at the start of a run, µs. `auto`: until the workload is steady. Undefined: no warm-up. */
   readonly warmUp?: number | 'auto' | undefined;
-  /** The metrics that take extra work, and are wanted. */
+  /** The optional metrics to compute. They take extra work, so they are off by default. */
   readonly measure?: readonly Requested[] | undefined;
   readonly sweep: SweepConfig;
   /** The assertions that every run must pass, as written. */
@@ -39,14 +41,14 @@ export const DISTRIBUTIONS = ['kubeadm', 'k3s', 'rke2', 'talos', 'openshift'] as
 export type Distribution = (typeof DISTRIBUTIONS)[number];
 
 export interface ClusterConfig {
-  /** external: every apiserver knows all members. stacked: apiserver i shares a host with member i, and knows it alone. */
+  /** external: every apiserver knows all members. stacked: apiserver i shares a host with member i, and knows only that member. */
   readonly topology: 'external' | 'stacked';
-  /** What runs etcd. It changes nothing in a run. */
+  /** The Kubernetes distribution that runs etcd. It changes nothing in a run. */
   readonly distribution?: Distribution;
   readonly members: readonly MemberSetting[];
   /** A plug-in that changes Raft or the members; undefined: stock etcd. */
   readonly variant?: VariantChoice | undefined;
-  /** Undefined: the database is empty at first. */
+  /** The initial content of the database; undefined if it is empty. */
   readonly prefill: Prefill | undefined;
   /** Number of apiservers that run the workload; in the stacked topology at most one per member. */
   readonly apiservers: number;
@@ -72,15 +74,16 @@ export interface VariantChoice {
 
 /** CPU time of a packet switch that runs as a program, as on the ground truth's testbed. */
 export interface SwitchCosts {
-  /** Waking it, however many packets have arrived, µs. */
+  /** The cost of waking the switch, however many packets have arrived, µs. */
   readonly loopUs: number;
   readonly packetUs: number;
 }
 
 export interface MemberSetting {
   readonly name: string;
-  /** The real member's `--name`, if that is another. */
+  /** The real member's `--name`, if it differs from `name`. */
   readonly etcdName?: string;
+  /** Whether the member stays outside the cluster until a fault adds it. */
   readonly spare?: boolean | undefined;
   readonly version: EtcdVersion;
   readonly patch?: number | undefined;
@@ -88,6 +91,7 @@ export interface MemberSetting {
   readonly disk: DiskConfig;
   readonly cpu: CpuCosts;
   readonly tls?: TlsRoundTrips | undefined;
+  /** The member's settings under each etcd release, for upgrades during the run. */
   readonly releases?: Readonly<Record<EtcdVersion, ReleaseConfig>>;
   /** Cores of its host, and their speed relative to the ground truth's machine; below 1 it is a quota. */
   readonly cores: number;
@@ -121,9 +125,10 @@ export interface StopConfig {
   readonly afterUs: number;
 }
 
+/** A *sweep* runs the scenario `replications` times for each *cell*: a combination of values of the varied settings (*axes*). */
 export interface SweepConfig {
   readonly axes: readonly SweepAxis[];
-  /** The value of each axis in each cell; undefined: every combination of the axes' values is one. */
+  /** The value of each axis in each cell; undefined: every combination of the axes' values is a cell. */
   readonly cells?: readonly Readonly<Record<string, string>>[];
   readonly replications: number;
 }

@@ -1,3 +1,11 @@
+/*
+ * Helpers that declare the keys of a scenario file. A declaration is plain data, from which the parser, the JSON Schema and the
+ * docs are derived.
+ *
+ * Example: `duration('time between pings', { default: '0s' })` is `{ type: 'duration', help: 'time between pings', default: '0s'
+ * }`.
+ */
+
 import type {
   Complain,
   MapType,
@@ -7,36 +15,41 @@ import type {
   OptionValue,
 } from '../engine/index.js';
 
-/** What else a key says besides its type and meaning. */
+/** A key's default and bounds. `optional` says in words what applies if the key is omitted; `above` is an exclusive minimum. */
 type Details = Partial<Pick<OptionDeclaration, 'default' | 'optional'>> & {
   readonly min?: number | string;
   readonly max?: number | string;
   readonly above?: number | string;
 };
 
+/**
+ * With `isLayer`, the map overrides other settings, so omitted keys get no defaults. With `others`, one key selects further
+ * keys, as a workload's `kind` selects its options.
+ */
 type MapDetails = Partial<Pick<OptionDeclaration & MapType, 'default' | 'optional' | 'isLayer' | 'others'>>;
 
 /**
- * A short way to declare keys of one type: `duration('time between two pings', { default: '0s' })`.
+ * Returns a function that declares keys of this type: `declareKey(type)(help, details)`.
  *
  * A key with neither `default` nor `optional` has to be given.
  */
-export function keyOf<const Type extends OptionType>(type: Type) {
+export function declareKey<const Type extends OptionType>(type: Type) {
   return <const More extends Details = Record<never, never>>(help: string, more?: More) =>
     ({ ...type, help, ...more }) as Type & { readonly help: string } & NoInfer<More>;
 }
 
-export const duration = keyOf({ type: 'duration' });
-export const positiveDuration = keyOf({ type: 'duration', above: '0s' });
-export const cpuTime = keyOf({ type: 'cpu-time' });
-export const size = keyOf({ type: 'size', min: '1B' });
-export const bitRate = keyOf({ type: 'bit-rate' });
-export const ratio = keyOf({ type: 'ratio' });
-export const number = keyOf({ type: 'number' });
-export const wholeNumber = keyOf({ type: 'whole-number' });
-export const flag = keyOf({ type: 'flag' });
-export const name = keyOf({ type: 'name' });
+export const duration = declareKey({ type: 'duration' });
+export const positiveDuration = declareKey({ type: 'duration', above: '0s' });
+export const cpuTime = declareKey({ type: 'cpu-time' });
+export const size = declareKey({ type: 'size', min: '1B' });
+export const bitRate = declareKey({ type: 'bit-rate' });
+export const ratio = declareKey({ type: 'ratio' });
+export const number = declareKey({ type: 'number' });
+export const wholeNumber = declareKey({ type: 'whole-number' });
+export const flag = declareKey({ type: 'flag' });
+export const name = declareKey({ type: 'name' });
 
+/** Declares a key whose value is a map with the keys `of`. */
 export function map<const Of extends OptionDeclarations, const More extends MapDetails = Record<never, never>>(
   help: string,
   of: Of,

@@ -1,3 +1,10 @@
+/*
+ * Summarizes what a workload will send, from its options alone, so that memory use can be estimated without a run.
+ *
+ * A *stream* is one source of requests. An open-loop stream has a fixed rate. In a closed-loop stream, a fixed number of
+ * *callers* each wait for a response before they send again.
+ */
+
 import { type OptionValues, optionValues } from '../engine/index.js';
 import { workloads } from '../model/workload/index.js';
 import { OPTIONS as KUBERNETES } from '../model/workload/kubernetes/options.js';
@@ -16,7 +23,9 @@ export interface Demand {
   readonly waitingBytes?: number;
   /** Whether it is a call of the Kubernetes API. */
   readonly isApiCall?: boolean;
+  /** The total number of requests. */
   readonly count?: number | undefined;
+  /** When the stream starts, and for how long it runs. */
   readonly atSec?: number;
   readonly forSec?: number | undefined;
   /** Revisions that a request adds, on average. */
@@ -24,25 +33,25 @@ export interface Demand {
   readonly valueBytes?: number;
   /** How many different keys it writes, at most. */
   readonly keys?: number;
-  /** Share of its writes that cease once all of those keys exist. */
+  /** The share of the writes that only create missing keys, and so add no revision once all `keys` exist. */
   readonly creatingRatio?: number;
   /** What each request leaves behind, such as a watch, and for how long. */
   readonly left?: { readonly bytes: number; readonly forSec: number | undefined } | undefined;
-  /** What exists from the start. */
+  /** The heap taken by objects that exist from the start. */
   readonly initialBytes?: number;
-  /** Of its leases. */
+  /** The TTL of the stream's leases. */
   readonly ttlUs?: number | undefined;
 }
 
 /**
- * Bytes of heap. Each is the growth of the heap after a garbage collection, with Node 20, in a run that does little else; the number of
+ * Node's heap per object. Each is the growth of the heap after a garbage collection, with Node 20, in a run that does little else; the number of
  * members makes no difference. test/scenario/memory.test.ts repeats the two that matter most.
  */
 export const HEAP_BYTES = {
   waitingRequest: 1200,
-  /** Its deadline has passed, but it is still in a CPU's queue. */
+  /** A request whose deadline has passed, but which is still in a CPU's queue. */
   expiredRequest: 500,
-  /** It waits for one of a stream's callers. */
+  /** A request that waits for a free caller. */
   waitingArrival: 45,
   waitingApiCall: 1100,
   revision: 195,
@@ -55,8 +64,8 @@ export const HEAP_BYTES = {
   benchmarkLatency: 8,
 } as const;
 
-/** The least time that a caller waits for a response, s. */
-const FASTEST_SEC = 0.0003;
+/** The minimum time that a caller waits for a response, s. */
+const MIN_LATENCY_SEC = 0.0003;
 
 /** The options that the synthetic workloads and the streams of `mixed` have. */
 interface LoadOptions {
@@ -109,6 +118,7 @@ export function demandOf({ workload, client }: ResolvedScenario): WorkloadDemand
     loadDemand(path, { ...options, timeoutUs: options.timeoutUs || client.requestTimeoutUs }, values.load ?? 1);
   const streams = (): readonly Demand[] => {
     if (workload.kind === 'kubernetes') return kubernetesDemand(optionValues(KUBERNETES, workload.options));
+    // Other workloads are recognized by their options: `total` for etcd's benchmark, `operations` for a single stream.
     if (values.total !== undefined) return [benchmarkDemand(values as BenchmarkOptions)];
     if (values.operations !== undefined) return [load(['workload'], values)];
     return Object.entries(values.streams ?? {}).map(([name, stream]) => {
@@ -122,19 +132,22 @@ export function demandOf({ workload, client }: ResolvedScenario): WorkloadDemand
 
 const WRITES: readonly string[] = ['put', 'txn', 'create', 'update'];
 
+/** The demand of a synthetic workload, or of one stream of the workload `mixed`. `factor` scales an open-loop rate. */
 function loadDemand(path: KeyPath, options: LoadOptions, factor: number): Demand {
   const { operation = '', operations = { [operation]: 1 }, ratePerSec, callers, timeoutUs, lifetimeUs } = options;
   const weightOf = (names: readonly string[]): number => names.reduce((sum, name) => sum + (operations[name] ?? 0), 0);
-  const closedLoopPerSec = (callers ?? options.clients ?? 1) / (FASTEST_SEC + (options.thinkTimeUs ?? 0) / 1e6);
+  const closedLoopPerSec = (callers ?? options.clients ?? 1) / (MIN_LATENCY_SEC + (options.thinkTimeUs ?? 0) / 1e6);
   const queuedBytes = timeoutUs ? HEAP_BYTES.expiredRequest : HEAP_BYTES.waitingRequest;
   const retainedBytes = operation === 'watch' || operation === 'lease' ? HEAP_BYTES[operation] : undefined;
   const isOpenLoop = ratePerSec !== undefined;
+  // Without a rate, each caller has one watch or lease at a time.
+  const callersPerSec = retainedBytes ? 0 : closedLoopPerSec;
+  const openLoopWaitingBytes = callers === undefined ? queuedBytes : HEAP_BYTES.waitingArrival;
   return {
     path,
     option: isOpenLoop ? 'rate' : 'count',
-    // Without a rate, each caller has one watch or lease at a time.
-    ratePerSec: isOpenLoop ? ratePerSec * factor : retainedBytes ? 0 : closedLoopPerSec,
-    waitingBytes: !isOpenLoop ? 0 : callers === undefined ? queuedBytes : HEAP_BYTES.waitingArrival,
+    ratePerSec: isOpenLoop ? ratePerSec * factor : callersPerSec,
+    waitingBytes: isOpenLoop ? openLoopWaitingBytes : 0,
     count: options.count || undefined,
     atSec: seconds(options.atUs) ?? 0,
     forSec: seconds(options.forUs),
@@ -151,7 +164,7 @@ function benchmarkDemand(flags: BenchmarkOptions): Demand {
   return {
     path: ['workload'],
     option: 'total',
-    ratePerSec: Math.min(rate || putRate || Number.POSITIVE_INFINITY, clients / FASTEST_SEC),
+    ratePerSec: Math.min(rate || putRate || Number.POSITIVE_INFINITY, clients / MIN_LATENCY_SEC),
     count: total,
     writes: valSize === undefined ? 0 : txnOps / (1 + rwRatio),
     valueBytes: valSize ?? 0,

@@ -1,13 +1,22 @@
+/*
+ * The disk presets, and the keys with which a scenario describes a disk: `disk: ssd`, or `disk: { volume: { type: gp3 } }`.
+ *
+ * `declareKey(type)` returns a function `(help, details)` that declares a key of that type; `size`, `ratio` and the like are
+ * such functions. `derived(type, convert)` converts a value after parsing. `optional` says in words what applies if a key is
+ * omitted.
+ */
+
 import { type DurationDistribution, type HistogramBucket, meanUs } from '../engine/index.js';
 import type { DiskConfig } from '../model/etcd/config.js';
-import { cpuTime, derived, keyOf, map, ratio, size, wholeNumber } from './declare.js';
+import { cpuTime, declareKey, derived, map, ratio, size, wholeNumber } from './declare.js';
 import { distribution } from './distribution.js';
 import { iopsProblem, VOLUME_TYPES, volumeDisk } from './volumes.js';
 
-const VOLUME = keyOf(
+/** Declares a key whose value describes a cloud volume, and is converted to a disk with that volume's limits. */
+const volumeKey = declareKey(
   derived(
     map('a volume', {
-      type: keyOf({ type: 'one-of', words: VOLUME_TYPES })('a volume type of AWS, Google Cloud or Azure'),
+      type: declareKey({ type: 'one-of', words: VOLUME_TYPES })('a volume type of AWS, Google Cloud or Azure'),
       size: size('size of the volume, on which the limits of most types depend', {
         optional: '100GiB; 1TiB (P30) for premium-ssd',
       }),
@@ -28,6 +37,10 @@ const VOLUME = keyOf(
 
 const lognormal = (medianUs: number, sigma: number): DurationDistribution => ({ kind: 'lognormal', medianUs, sigma });
 
+/**
+ * The presets. `syncUs` and `kernelUs` are the CPU times of one fdatasync in the calling process and in kernel threads. A
+ * `writeBytesPerSec` of 0 means unlimited.
+ */
 export const DISK_PROFILES = {
   // A file system in memory, where fdatasync is only a system call.
   memory: { fsync: { kind: 'constant', valueUs: 0 }, syncUs: 5, kernelUs: 0, writeBytesPerSec: 0 },
@@ -85,7 +98,7 @@ const SLOW_PHASES = map(
 const NEIGHBOURS = map(
   'noisy neighbours that write to the same disk at random times',
   {
-    writes: keyOf({ type: 'rate' })('how often they write'),
+    writes: declareKey({ type: 'rate' })('how often they write'),
     lasting: distribution('how long the disk is busy with one of their writes'),
   },
   { optional: 'none' },
@@ -93,18 +106,19 @@ const NEIGHBOURS = map(
 
 const CUSTOM_DISK = map('a disk', {
   fsync: distribution('fdatasync latency', { optional: "the volume's; required without a volume" }),
-  volume: VOLUME('a cloud volume with its limits', { optional: 'none' }),
+  volume: volumeKey('a cloud volume with its limits', { optional: 'none' }),
   'slow-phases': SLOW_PHASES,
   neighbours: NEIGHBOURS,
   'sync-cpu': cpuTime('CPU time of one fdatasync in the process that calls it', { default: '20us' }),
   'kernel-cpu': cpuTime("CPU time of one fdatasync in the kernel's own threads", { default: '0us' }),
-  'write-rate': keyOf({ type: 'byte-rate' })('sequential write rate; writing takes this time on top of the fsync', {
-    optional: "the volume's, or unlimited",
-  }),
+  'write-rate': declareKey({ type: 'byte-rate' })(
+    'sequential write rate; writing takes this time on top of the fsync',
+    { optional: "the volume's, or unlimited" },
+  ),
 });
 
-/** A disk by the name of its kind, or with settings of its own. */
-export const DISK = keyOf({
+/** Declares a key whose value is the name of a preset, or a map that describes a disk. */
+export const DISK = declareKey({
   type: 'any-of',
   of: [
     derived(

@@ -1,5 +1,12 @@
+/*
+ * Declares how a scenario writes a random duration, and converts what is written to a `DurationDistribution`.
+ *
+ * `declareKey(type)(help)` declares one key, and `duration(help)` and the like are its shorthands. `derived(type, convert)`
+ * converts a value after parsing. In a map with `isLayer`, every key may be omitted.
+ */
+
 import type { Complain, DurationDistribution, HistogramBucket } from '../engine/index.js';
-import { derived, duration, keyOf, map, number, positiveDuration, wholeNumber } from './declare.js';
+import { declareKey, derived, duration, map, number, positiveDuration, wholeNumber } from './declare.js';
 import { pastedHistogram, pastedProblem } from './pasted-histogram.js';
 
 const INFINITE = derived({ type: 'one-of', words: ['+Inf', 'Infinity'] }, () => Number.POSITIVE_INFINITY);
@@ -7,7 +14,7 @@ const INFINITE = derived({ type: 'one-of', words: ['+Inf', 'Infinity'] }, () => 
 const BUCKETS = {
   type: 'list',
   of: map('a bucket', {
-    le: keyOf({ type: 'any-of', of: [{ type: 'duration' }, INFINITE] })('upper bound of the bucket, or +Inf'),
+    le: declareKey({ type: 'any-of', of: [{ type: 'duration' }, INFINITE] })('upper bound of the bucket, or +Inf'),
     count: wholeNumber('number of values up to the bound', { min: 0 }),
   }),
   minLength: 1,
@@ -29,8 +36,10 @@ const SIMPLE = {
     scale: positiveDuration('the smallest value'),
     shape: number('the larger, the shorter the tail', { above: 0, max: 1000 }),
   }),
-  empirical: keyOf({ type: 'list', of: { type: 'duration' }, minLength: 1 })('measured values, interpolated linearly'),
-  histogram: keyOf({ type: 'any-of', of: [BUCKETS, { type: 'text' }] })(
+  empirical: declareKey({ type: 'list', of: { type: 'duration' }, minLength: 1 })(
+    'measured values, interpolated linearly',
+  ),
+  histogram: declareKey({ type: 'any-of', of: [BUCKETS, { type: 'text' }] })(
     "measured buckets with cumulative counts, or their lines pasted from a member's /metrics",
   ),
 } as const;
@@ -40,11 +49,11 @@ const SIMPLE_DISTRIBUTION = derived(
   toDistribution,
 );
 
-const MIXTURE = keyOf({
+const MIXTURE = declareKey({
   type: 'list',
   of: map('a component', {
     weight: number('weight of this component, relative to the others', { min: 0 }),
-    of: keyOf(SIMPLE_DISTRIBUTION)('the distribution of this component'),
+    of: declareKey(SIMPLE_DISTRIBUTION)('the distribution of this component'),
   }),
   minLength: 1,
 })('one of several distributions, drawn by weight');
@@ -55,7 +64,7 @@ export const DISTRIBUTION = derived(
   toDistribution,
 );
 
-export const distribution = keyOf(DISTRIBUTION);
+export const distribution = declareKey(DISTRIBUTION);
 
 type Bucket = { readonly le: number; readonly count: number };
 
@@ -79,8 +88,8 @@ function toDistribution(read: number | Readonly<Record<string, unknown>>, compla
       const buckets = isPasted
         ? pastedHistogram(value)
         : (value as readonly Bucket[]).map(({ le, count }) => ({ upToUs: le, cumulativeCount: count }));
-      const ofText = isPasted ? pastedProblem(value) : undefined;
-      const problem = ofText === undefined ? histogramProblem(buckets) : { expected: ofText, path: [] };
+      const textProblem = isPasted ? pastedProblem(value) : undefined;
+      const problem = textProblem === undefined ? histogramProblem(buckets) : { expected: textProblem, path: [] };
       if (problem !== undefined) complain([kind, ...(isPasted ? [] : problem.path)], problem.expected);
       return { kind, buckets };
     }

@@ -1,3 +1,5 @@
+/* Errors in a scenario file or its flags, and how they are printed. */
+
 import { withoutSecrets } from '../words/address.js';
 
 export interface ScenarioError {
@@ -36,7 +38,7 @@ export class InvalidScenario extends Error {
   }
 }
 
-/** With the line's number, an excerpt fits a terminal. */
+/** The maximum length of a quoted line. With its line number, it then fits 100 columns. */
 const EXCERPT_WIDTH = 92;
 
 /**
@@ -60,7 +62,7 @@ export function formatScenarioError(error: ScenarioError, word: 'error' | 'warni
 
 function excerpt(written: string | undefined, line: number, at: number): string {
   if (written === undefined) return '';
-  // Before the line is cut, which could leave half a URL.
+  // Redact credentials first: cutting the line could leave half a URL, which would not be recognized.
   const source = withoutSecrets(written);
   const column = withoutSecrets(written.slice(0, at - 1)).length + 1 + Math.max(0, at - 1 - written.length);
   // Long lines are cut around the caret.

@@ -24,7 +24,7 @@ const COSTS_IN_3_6: CpuCosts = {
   ...(Object.fromEntries(
     Object.entries(CPU_COSTS).map(([name, costUs]) => [name, WORK_IN_3_6 * costUs]),
   ) as unknown as CpuCosts),
-  // These are the kernel's and Go's.
+  // These costs arise in the kernel and in Go's runtime and libraries, so they do not depend on etcd's release.
   handshakeUs: CPU_COSTS.handshakeUs,
   tlsCallUs: CPU_COSTS.tlsCallUs,
   tlsByteUs: CPU_COSTS.tlsByteUs,

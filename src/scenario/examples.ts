@@ -17,7 +17,7 @@ export interface SettingExample {
   readonly value: unknown;
 }
 
-/** For settings whose simplest valid value would show nothing of their use. */
+/** Examples for settings whose simplest valid value would show nothing of their use. */
 const BY_PATH: ReadonlyMap<string, unknown> = new Map(
   Object.entries({
     name: 'mine',
@@ -65,7 +65,7 @@ const BY_TYPE: Readonly<Partial<Record<OptionType['type'], unknown>>> = {
   balancer: 'pick-leader',
 };
 
-/** A learner is no setting, and takes two. */
+/** Adding a learner takes two settings: a spare member, and the fault that adds it. */
 export const LEARNER: readonly SettingExample[] = [
   { path: ['cluster', 'members'], value: ['m1', 'm2', 'm3', { name: 'm4', spare: true }] },
   { path: ['faults'], value: [{ at: '1s', action: 'add-learner', target: 'm4' }] },
@@ -78,13 +78,13 @@ export function exampleAt(path: KeyPath, type: OptionType): SettingExample {
 /** The default, unless that switches the setting off, and otherwise a typical value of the type. */
 function exampleOf(type: OptionType): unknown {
   const { default: usual, optional, min, max } = type as Partial<OptionDeclaration> & { min?: unknown; max?: unknown };
-  const isTelling = (value: unknown): boolean =>
+  const isInformative = (value: unknown): boolean =>
     typeof value !== 'object' && !/^(0\D*|unlimited|none|false)$| /.test(String(value));
-  const candidates = [...[usual, optional].filter(isTelling), typicalOf(type), min, max, usual];
+  const candidates = [...[usual, optional].filter(isInformative), typicalValue(type), min, max, usual];
   return candidates.find((value) => value !== undefined && readValue(type, value).problems.length === 0);
 }
 
-function typicalOf(type: OptionType): unknown {
+function typicalValue(type: OptionType): unknown {
   switch (type.type) {
     case 'derived':
       return exampleOf(type.of);
@@ -124,7 +124,7 @@ export function yamlLine(value: unknown): string {
     .join(', ')} }`;
 }
 
-/** The line that sets an example, in the form of the place where the user has made an error. */
+/** The line that sets an example, as a `--set` flag or as YAML, depending on where the user made the error. */
 export function lineToPaste({ path, value }: SettingExample, place: ErrorPlace['kind']): string {
   if (place === 'flag') {
     return `--set ${shellWord(`${formatPath(path)}=${yamlLine(value)}`)}`;

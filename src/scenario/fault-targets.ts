@@ -1,5 +1,6 @@
 /*
- * Reads and checks a fault's `target`: a member, a role, a zone, or a list of them.
+ * Reads and checks a fault's `target`: a member, a role (`leader` or `follower`), a zone, or a list of them.
+ * A partition cuts its targets, one *side*, off from the hosts that its option `from` names: `peers`, `clients` or `all`.
  *
  * Example: if m4 and m5 are in the zone b, `target: b` means `target: m4, zone: true`.
  */
@@ -75,12 +76,14 @@ export function checkTargets(context: CheckContext, fault: FaultFile, path: KeyP
     }
   }
 
-  // The names together leave no doubt about the side, and somebody is on the other side.
+  // Zones and members must not be mixed.
   const zoneCount = names.filter((name) => !members.includes(name)).length;
   if (zoneCount > 0 && (zoneCount < names.length || fault.options['zone'] === false)) {
     const found = zoneCount < names.length ? 'both' : 'a zone with zone: false';
     add({ path, message: `expected either zones or members, found ${found}`, hint: 'list the members by name' });
   }
+
+  // A partition must leave a member or a client on the other side.
   const side = sideOf(fault, file);
   const { from = 'peers', zone } = targetsOf(fault, file).options;
   const { topology, apiservers = 1 } = file.cluster ?? {};

@@ -2,7 +2,10 @@ import { Streams, sampler } from '../engine/index.js';
 import type { FaultConfig } from '../model/faults/config.js';
 import type { ResolvedScenario } from './config.js';
 
-/** The scenario with the times that its faults have in one replication. They depend on nothing else but the seed. */
+/**
+ * Draws a start time for each fault that has a range of times (`drawnAt`). The draws depend only on the seed and on
+ * `replication`, the number of the run.
+ */
 export function withDrawnTimes(scenario: ResolvedScenario, replication: number): ResolvedScenario {
   if (!scenario.faults.some(({ drawnAt }) => drawnAt)) return scenario;
   const streams = new Streams(`${scenario.seed}/${replication}`);

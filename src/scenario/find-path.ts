@@ -1,6 +1,8 @@
 /*
- * Finds the full path for a *short name*, which is the end of a path, such as `delay`. Flags, the axes of a file and the keys of named
- * cases all go through `fullPathIn`. short-names.ts warns where its choice may surprise. This file also suggests paths for misplaced keys.
+ * Finds the full path for a *short name*, which is the end of a path, such as `delay`. Also suggests paths for misplaced keys.
+ *
+ * Short names may appear in `--set`, in an *axis* (a setting that a sweep varies), and in a *named case* (a value of an axis that
+ * sets several settings). `data` is a scenario as plain data, and `choices` lists the known balancers, faults and workloads.
  */
 
 import { groupBy, type OptionDeclarations } from '../engine/index.js';
@@ -29,13 +31,12 @@ const SYNONYMS: ReadonlyMap<string, readonly string[]> = new Map([
   ['type', ['kind', 'action']],
 ]);
 
-/** Those with the highest score. */
 function highestScoring(paths: readonly KeyPath[], score: (path: KeyPath) => number): readonly KeyPath[] {
-  const highest = paths.reduce((most, path) => Math.max(most, score(path)), Number.NEGATIVE_INFINITY);
+  const highest = paths.reduce((max, path) => Math.max(max, score(path)), Number.NEGATIVE_INFINITY);
   return paths.filter((path) => score(path) === highest);
 }
 
-const preferredOf = (paths: readonly KeyPath[]): readonly string[] =>
+const preferredPaths = (paths: readonly KeyPath[]): readonly string[] =>
   highestScoring(paths, (path) => (PREFERRED_PATHS.has(formatPath(path)) ? 0 : -path.length)).map(formatPath);
 
 const normalizeKey = (key: unknown): string =>
@@ -45,7 +46,7 @@ const normalizeKey = (key: unknown): string =>
 
 /** A file may have thousands of unknown keys, so its options are listed once. */
 const pathsByKeyCache = new WeakMap<object, ReadonlyMap<string, readonly KeyPath[]>>();
-const MAX_ALIKE = 200;
+const MAX_PATHS_PER_KEY = 200;
 
 /** The options with this key, or with the last key of this path. */
 export function pathsOf(key: string, written: unknown): readonly KeyPath[] {
@@ -58,7 +59,7 @@ export function pathsOf(key: string, written: unknown): readonly KeyPath[] {
       groupBy(paths, (path) => normalizeKey(path.at(-1))),
     );
   }
-  return pathsByKeyCache.get(data)!.get(normalizeKey(key))?.slice(0, MAX_ALIKE) ?? [];
+  return pathsByKeyCache.get(data)!.get(normalizeKey(key))?.slice(0, MAX_PATHS_PER_KEY) ?? [];
 }
 
 /** Suggestions for a misplaced key: the nearest options with that name or a synonym, ignoring case and dashes. */
@@ -73,7 +74,7 @@ export function likelyPaths(unknown: KeyPath, data: unknown): readonly string[] 
       PREFERRED_PATHS.has(formatPath(path)),
   );
   const commonPrefixLength = (path: KeyPath) => unknown.findIndex((_, i) => !startsWith(path, unknown.slice(0, i + 1)));
-  return preferredOf(highestScoring(plausible, commonPrefixLength));
+  return preferredPaths(highestScoring(plausible, commonPrefixLength));
 }
 
 /**
@@ -129,7 +130,8 @@ export function withFullAxes(
   const writtenKeys = new Map<string, string>();
   const axes = valueAt(data, ['sweep', 'axes']);
   if (!isMap(data) || !isMap(axes)) return { data, writtenKeys };
-  const withKeys = (map: object, at: KeyPath, pathOf: (key: string) => string): Record<string, unknown> => {
+  // Replaces each key of the map at `at` by `pathOf(key)`, unless the map has that key already.
+  const renameKeys = (map: object, at: KeyPath, pathOf: (key: string) => string): Record<string, unknown> => {
     const taken = new Set(Object.keys(map));
     const entries = Object.entries(map).map(([key, value]) => {
       const path = pathOf(key);
@@ -144,14 +146,15 @@ export function withFullAxes(
   // An axis does not abbreviate another axis.
   const settings = withoutValueAt(data, ['sweep']);
   const casesOf = (axis: string): unknown => valueAt(axes, [axis, 'cases']);
-  const full = withKeys(axes, ['sweep', 'axes'], (key) => (casesOf(key) ? key : fullPathIn(key, settings, choices)));
-  const inCase = (key: string): string => (isOfPlugIn(key, data, choices) ? fullPathIn(key, data, choices) : key);
+  const full = renameKeys(axes, ['sweep', 'axes'], (key) => (casesOf(key) ? key : fullPathIn(key, settings, choices)));
+  const keyInCase = (key: string): string =>
+    isPlugInOption(key, data, choices) ? fullPathIn(key, data, choices) : key;
   for (const axis of Object.keys(full)) {
     const cases = casesOf(axis);
     if (!isMap(cases)) continue;
     const entries = Object.entries(cases).map(([name, content]) => [
       name,
-      isMap(content) ? withKeys(content, ['sweep', 'axes', axis, 'cases', name], inCase) : content,
+      isMap(content) ? renameKeys(content, ['sweep', 'axes', axis, 'cases', name], keyInCase) : content,
     ]);
     full[axis] = { ...Object(full[axis]), cases: Object.fromEntries(entries) };
   }
@@ -180,7 +183,7 @@ export function plugInPaths(option: string, data: unknown, choices: Choices): re
 }
 
 /** Whether only a plug-in gives a short name its meaning. */
-function isOfPlugIn(short: string, data: unknown, choices: Choices): boolean {
+function isPlugInOption(short: string, data: unknown, choices: Choices): boolean {
   return (
     choices !== SHIPPED_CHOICES && plugInPaths(short, data, choices).length > 0 && fullPathIn(short, data) === short
   );
@@ -192,15 +195,18 @@ export function fullPathIn(short: string, data: unknown, choices = SHIPPED_CHOIC
   if (section === undefined || Object.hasOwn(SCENARIO.of, section)) return short;
   const fits = (path: string): boolean => path.endsWith(`.${short}`);
   const axes = Object.keys(valueAt(data, ['sweep', 'axes']) ?? {}).filter(fits);
-  const found = axes.length > 0 ? axes : preferredOf(pathsOf(short, data).filter((path) => fits(formatPath(path))));
+  const found = axes.length > 0 ? axes : preferredPaths(pathsOf(short, data).filter((path) => fits(formatPath(path))));
   if (found.length === 0 && section === 'balancer') return `client.${short}`;
   if (found.length === 0 && balancersWith(String(section), choices).size > 0) return `client.balancer.${short}`;
-  // Of several, the one that the file sets is meant, unless that is a whole section. Versions of etcd and Kubernetes are too easily mixed up.
-  const own = found.filter((path) => !['undefined', 'object'].includes(typeof valueAt(data, parsePath(path) ?? [])));
-  if (own.length === 1 && short !== 'version') return own[0]!;
+  // Of several matches, prefer the one to which the file gives a scalar value. `version` is exempt, since the versions of etcd and
+  // Kubernetes are too easily mixed up.
+  const setInFile = found.filter(
+    (path) => !['undefined', 'object'].includes(typeof valueAt(data, parsePath(path) ?? [])),
+  );
+  if (setInFile.length === 1 && short !== 'version') return setInFile[0]!;
   if (found.length === 1) return found[0]!;
-  const ofPlugIns = plugInPaths(short, data, choices);
-  return ofPlugIns.length === 1 ? ofPlugIns[0]! : short;
+  const plugInMatches = plugInPaths(short, data, choices);
+  return plugInMatches.length === 1 ? plugInMatches[0]! : short;
 }
 
 /** The options of the workload that `--set` chooses in place of the file's. */
@@ -228,19 +234,21 @@ export function withFullPaths<Flag extends PathFlag>(
   choices = SHIPPED_CHOICES,
   set: readonly PathFlag[] = flags ?? [],
 ): readonly Flag[] {
-  const ofWorkload = optionsOfChosenWorkload(set, choices);
+  const workloadOptions = optionsOfChosenWorkload(set, choices);
   const pathOf = (short: string): string => {
     const path = fullPath(short, input, choices);
-    // The file knows nothing of that workload, so it leaves `rate` open, and takes `clients` for their hosts.
-    const isOpen = (path === short && !isTakenName(short, input)) || path === 'network.clients';
-    return isOpen && Object.hasOwn(ofWorkload, short) ? `workload.${short}` : path;
+    // `fullPath` does not know a workload that `--set` chooses: it leaves `rate` as it is, and reads `clients` as `network.clients`.
+    const isUnresolved = (path === short && !isTakenName(short, input)) || path === 'network.clients';
+    return isUnresolved && Object.hasOwn(workloadOptions, short) ? `workload.${short}` : path;
   };
   const full = (flags ?? []).map((flag) => ({ ...flag, path: pathOf(flag.path) }));
+
+  // Choosing a balancer or plug-in resets its options, so such options move to the end.
   const balancerIndex = full.findLastIndex(({ path }) => choosesBalancer(path));
   const earlyOptions = full.filter(({ path }, i) => {
     const short = flags![i]!.path;
     if (path === short) return false;
-    return balancerOptionIn(path) ? i < balancerIndex : isOfPlugIn(short, dataOf(input, choices), choices);
+    return balancerOptionIn(path) ? i < balancerIndex : isPlugInOption(short, dataOf(input, choices), choices);
   });
   return [...full.filter((flag) => !earlyOptions.includes(flag)), ...earlyOptions];
 }

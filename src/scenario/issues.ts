@@ -1,9 +1,20 @@
+/*
+ * Words the problems found in a scenario, such as an unknown key or a value of the wrong type, and adds a hint and lines to
+ * paste. `data` is the whole scenario as plain data, and `place` says whether the value came from the file or from a flag.
+ */
+
 import { nearest, type OptionProblem } from '../engine/index.js';
 import { withoutSecrets } from '../words/address.js';
 import { type ErrorPlace, printable, type ScenarioError } from './error.js';
 import { lineToPaste } from './examples.js';
 import { formatPath, type KeyPath, valueAt } from './path.js';
-import { examplesFor, LIST_SETTINGS, ofOtherWorkloads, type Suggestion, suggestionsFor } from './suggestions.js';
+import {
+  examplesFor,
+  LIST_SETTINGS,
+  otherWorkloadSuggestions,
+  type Suggestion,
+  suggestionsFor,
+} from './suggestions.js';
 
 /** A problem with its path, before its line and column are looked up. */
 export interface Problem {
@@ -12,17 +23,20 @@ export interface Problem {
   readonly atKey?: boolean;
   readonly message: string;
   readonly hint?: string | undefined;
-  /** Finds the hint if there is none. A file may have thousands of problems, so only those that are reported are searched for. */
+  /** Computes a hint if `hint` is missing. It is lazy, since a file may have thousands of problems, of which few are reported. */
   readonly advise?: (place: ErrorPlace['kind']) => Advice;
   /** Whether it is only a warning, so that the scenario still runs. */
   readonly isWarning?: boolean;
-  /** Whether the run differs from what was written, as if a minimum replaces a value. Only such warnings are given for the cells of a sweep. */
+  /**
+   * Whether the run will differ from what was written, for example because a value is raised to its minimum. Only such warnings
+   * are reported for the individual combinations of a sweep.
+   */
   readonly isCorrected?: boolean;
 }
 
 type Advice = Pick<ScenarioError, 'hint' | 'examples'>;
 
-/** Puts a problem with options into words. @param data the whole scenario @param above path of the map with the options */
+/** Turns a finding of the option parser into a message. @param above the path of the map that holds the options */
 export function problemOf({ path, known, expected, hint }: OptionProblem, data: unknown, above: KeyPath = []): Problem {
   const at = [...above, ...path];
   return known ? unknownKey(at, data, known) : mismatch(at, data, expected, hint);
@@ -78,7 +92,7 @@ function adviceOf(suggestions: readonly Suggestion[], place: ErrorPlace['kind'])
 function mismatch(path: KeyPath, data: unknown, expected: string, hint?: string): Problem {
   const advise = (place: ErrorPlace['kind']): Advice => {
     // `--set clients=4` has been taken for `network.clients`, since the scenario's workload has no such option.
-    const ofWorkloads = place === 'flag' && path.length === 2 ? ofOtherWorkloads(path, data) : [];
+    const ofWorkloads = place === 'flag' && path.length === 2 ? otherWorkloadSuggestions(path, data) : [];
     if (ofWorkloads.length > 0) return adviceOf(ofWorkloads, place);
     const examples = examplesFor(path, data).map((each) => printable(lineToPaste(each, place)));
     return examples.length > 0 ? { hint: 'for example', examples } : {};

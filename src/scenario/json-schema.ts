@@ -1,3 +1,8 @@
+/*
+ * Converts the declarations of a scenario's keys to a JSON Schema. In a declared type, `of` holds the inner types: a list's
+ * element, a map's keys, or the alternatives of `any-of`.
+ */
+
 import { type MapType, NAME_PATTERN, type OptionDeclaration, type OptionType } from '../engine/index.js';
 import { FULL_RELEASE, RELEASES } from './releases.js';
 import { SCENARIO } from './schema.js';
@@ -105,7 +110,7 @@ function mapJson({ of, isLayer, others }: MapType): Json {
   const withOptions = others.choices.flatMap(({ name, options }) => (options === undefined ? [] : [{ name, options }]));
   return {
     ...keys,
-    // The options of each choice, once its name stands under `by`.
+    // The key `others.by`, such as a workload's `kind`, selects which further options the map has.
     allOf: withOptions.map(({ name, options }) => {
       const { type, additionalProperties, ...then } = mapJson({ type: 'map', of: options });
       return { if: { properties: { [others.by]: { const: name } }, required: [others.by] }, then };
@@ -114,9 +119,9 @@ function mapJson({ of, isLayer, others }: MapType): Json {
 }
 
 function optionJson(option: OptionDeclaration): Json {
-  const { help, default: otherwise, optional } = option;
+  const { help, default: defaultValue, optional } = option;
   const description = optional === undefined ? help : `${help} (default: ${optional})`;
-  return { description, ...typeJson(option), ...(typeof otherwise === 'object' ? {} : { default: otherwise }) };
+  return { description, ...typeJson(option), ...(typeof defaultValue === 'object' ? {} : { default: defaultValue }) };
 }
 
 function weights(words: readonly string[]): MapType {

@@ -2,7 +2,7 @@ import { readValue } from '../engine/index.js';
 import { SHIPPED_CHOICES } from './choices.js';
 import type { ResolvedScenario } from './config.js';
 
-/** Such as `1.20`; undefined for a workload that has no release. */
+/** The Kubernetes version that the workload simulates, such as `1.20`; undefined for a workload that has no release. */
 export function kubernetesVersion({ workload }: ResolvedScenario): string | undefined {
   const declared = SHIPPED_CHOICES.workloads.find(({ name }) => name === workload.kind)?.options?.['version'];
   return declared && `${readValue(declared, workload.options['version'] ?? declared.default).value}`;
@@ -14,7 +14,7 @@ export function kubernetesRelease(scenario: ResolvedScenario): string | undefine
   return version && `Kubernetes ${version}`;
 }
 
-/** The release from which this one's model is derived: the newest measured one that is not newer. */
+/** The measured release from which the model of `version` is derived: the newest one up to `version`. */
 export function measuredVersion(version: string): string {
   const versions = Object.keys(MEASURED_DELAYS_US);
   return versions.findLast((each) => each <= version) ?? version;

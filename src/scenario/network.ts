@@ -1,11 +1,19 @@
+/*
+ * Declares the keys of a scenario's `network` section.
+ *
+ * `declareKey(type)(help, details)` declares one key, and `duration(help, details)` and the like are its shorthands.
+ * `derived(type, convert)` converts a value after parsing. `optional` says in words what applies if a key is omitted. The type
+ * `names` is a map whose keys the user chooses.
+ */
+
 import type { Complain, OptionValues } from '../engine/index.js';
 import type { NetemConfig } from '../model/network/types.js';
 import { NETEM_DISTRIBUTIONS, NETEM_OFF } from '../model/network/types.js';
-import { bitRate, derived, duration, keyOf, map, name, ratio, wholeNumber } from './declare.js';
+import { bitRate, declareKey, derived, duration, map, name, ratio, wholeNumber } from './declare.js';
 import { distribution } from './distribution.js';
 import { LINK_PROFILES, ZONE_MATRICES, type ZoneMatrix } from './places.js';
 
-const LOSS = keyOf({
+const lossKey = declareKey({
   type: 'any-of',
   of: [
     { type: 'ratio' },
@@ -21,17 +29,17 @@ const LOSS = keyOf({
 
 /** The keys of tc-netem(8). */
 const NETEM = {
-  profile: keyOf({ type: 'one-of', words: Object.keys(LINK_PROFILES) })(
+  profile: declareKey({ type: 'one-of', words: Object.keys(LINK_PROFILES) })(
     'preset delay, jitter and loss for a kind of link; other keys override it',
     { optional: 'none' },
   ),
   delay: duration('one-way delay of each packet', { optional: '0ms' }),
   jitter: duration('how much the delay varies', { optional: '0ms' }),
   correlation: ratio('correlation of each delay with the one before', { optional: '0' }),
-  distribution: keyOf({ type: 'one-of', words: NETEM_DISTRIBUTIONS })('distribution of the jitter', {
+  distribution: declareKey({ type: 'one-of', words: NETEM_DISTRIBUTIONS })('distribution of the jitter', {
     optional: 'uniform',
   }),
-  loss: LOSS('fraction of packets that are lost, or the Gilbert-Elliott model', { optional: '0' }),
+  loss: lossKey('fraction of packets that are lost, or the Gilbert-Elliott model', { optional: '0' }),
   'loss-correlation': ratio('correlation of each loss with the one before', { optional: '0' }),
   duplicate: ratio('fraction of packets that arrive twice', { default: 0 }),
   reorder: ratio('fraction of packets that skip the delay', { default: 0 }),
@@ -85,14 +93,14 @@ const LINK = derived(
 );
 
 const INTERFACE = {
-  egress: keyOf(derived({ type: 'map', of: NETEM }, netemConfig))(
+  egress: declareKey(derived({ type: 'map', of: NETEM }, netemConfig))(
     'one-way delay and loss of outgoing packets, as with tc qdisc add dev eth1 root netem',
     { optional: 'none' },
   ),
   'line-rate': bitRate("the interface's bit rate", { optional: 'unlimited' }),
 } as const;
 
-/** A published matrix by name, in µs. */
+/** The name of a published RTT matrix, which is converted to that matrix in µs. */
 const ZONE_MATRIX = derived({ type: 'one-of', words: Object.keys(ZONE_MATRICES) }, (matrix): ZoneMatrix => {
   const inUs = (row: Readonly<Record<string, number>>) =>
     Object.fromEntries(Object.entries(row).map(([to, ms]) => [to, Math.round(ms * 1000)]));
@@ -101,7 +109,7 @@ const ZONE_MATRIX = derived({ type: 'one-of', words: Object.keys(ZONE_MATRICES) 
 
 export const NETWORK = {
   'base-latency': distribution('one-way latency between two hosts, on top of all delays', { default: '100us' }),
-  'segment-offload': keyOf({
+  'segment-offload': declareKey({
     type: 'any-of',
     of: [
       { type: 'one-of', words: ['auto'] },
@@ -110,29 +118,30 @@ export const NETWORK = {
   })('segments of 1448 bytes that travel as one packet; auto: as many as Linux would send', { default: 1 }),
   members: map('the hosts of all members', INTERFACE, { optional: 'no delays' }),
   clients: map('the hosts of all clients', INTERFACE, { optional: 'no delays' }),
-  hosts: keyOf({
+  hosts: declareKey({
     type: 'names',
     of: map('a host', { ...INTERFACE, zone: name('one of zones.rtt', { optional: 'none' }) }),
   })('individual hosts by name, such as m1 or client1; they override members and clients', { optional: 'none' }),
-  links: keyOf({ type: 'list', of: LINK })('one-way delay and loss from one host to another, on top of their egress', {
-    optional: 'none',
-  }),
+  links: declareKey({ type: 'list', of: LINK })(
+    'one-way delay and loss from one host to another, on top of their egress',
+    { optional: 'none' },
+  ),
   zones: map(
     'zones, and the RTTs between them',
     {
-      rtt: keyOf({
+      rtt: declareKey({
         type: 'any-of',
         of: [ZONE_MATRIX, { type: 'duration' }, { type: 'names', of: { type: 'names', of: { type: 'duration' } } }],
       })('one RTT for any two zones, a map such as {a: {b: 2ms}}, or aws-regions (as measured in 2017)'),
-      spread: keyOf({ type: 'list', of: { type: 'name' }, minLength: 1, maxLength: 100 })(
+      spread: declareKey({ type: 'list', of: { type: 'name' }, minLength: 1, maxLength: 100 })(
         'zones for Kubernetes nodes, and for members and API servers without one, round robin',
         { optional: 'they have no zone, and no added delay' },
       ),
-      of: keyOf({ type: 'names', of: { type: 'name' } })('the zone of each host by name', { optional: 'none' }),
+      of: declareKey({ type: 'names', of: { type: 'name' } })('the zone of each host by name', { optional: 'none' }),
     },
     { optional: 'none' },
   ),
 } as const;
 
 export type NetworkFile = OptionValues<typeof NETWORK>;
-export type HostKind = OptionValues<typeof INTERFACE>;
+export type InterfaceSettings = OptionValues<typeof INTERFACE>;

@@ -1,6 +1,9 @@
 import type { ResolvedScenario } from './config.js';
 
-/** What the members run if no release of etcd behaves like them: `the variant mine`, `lease-based reads`. Otherwise undefined. */
+/**
+ * Names the settings that make the members behave unlike any etcd release: `the variant mine` (a plug-in that changes Raft or
+ * etcd), or `lease-based reads`. Undefined if there are none.
+ */
 export function departureFromEtcd({ cluster }: Pick<ResolvedScenario, 'cluster'>): string | undefined {
   const departures = [
     ...(cluster.variant === undefined ? [] : [`the variant ${cluster.variant.name}`]),

@@ -1,6 +1,6 @@
 import type { WorkloadConfig } from '../model/workload/config.js';
 
-/** What a run measures only if it is asked to. */
+/** The groups of metrics that take extra work, so that a run computes them only on request. */
 export const ON_REQUEST = ['recovery', 'breakdown'] as const;
 export type Requested = (typeof ON_REQUEST)[number];
 
@@ -9,7 +9,7 @@ const NAMED_BY: Readonly<Record<Requested, RegExp>> = {
   breakdown: /^\s*(breakdown|sequential_requests)/,
 };
 
-/** What assertions and the patterns of `--metrics` ask for. */
+/** The groups that are named in assertions, or in the patterns of `--metrics`. */
 export function requestedBy(texts: readonly string[]): readonly Requested[] {
   return ON_REQUEST.filter((each) => texts.some((text) => NAMED_BY[each].test(text)));
 }

@@ -1,3 +1,11 @@
+/*
+ * Walks a scenario's data together with its declared types, to find the type and value of the option at a path.
+ *
+ * Types nest through their field `of`. A `map` has fixed keys, `names` has keys that the user chooses, `weights` maps words to
+ * numbers, `any-of` has alternatives, and `derived` wraps a type whose value is converted after parsing. In a map with `others`,
+ * the key `others.by` names one of the *choices*, such as a workload, which adds its own options to the map.
+ */
+
 import {
   type OptionDeclaration,
   type OptionDeclarations,
@@ -61,7 +69,7 @@ function balancerOptionAt(data: unknown, path: KeyPath, choices: Choices): Optio
   return declared.get(balancerIn(data)) ?? [...declared.values()][0];
 }
 
-/** An option and its place. */
+/** An option with its path. */
 export interface PlacedOption extends FoundOption {
   readonly path: KeyPath;
 }
@@ -87,7 +95,7 @@ export function allOptions(data: unknown, choices: Choices): readonly PlacedOpti
 interface TypedValue {
   readonly of: OptionType;
   readonly written: unknown;
-  /** With those of plug-ins. */
+  /** The built-in choices, and those of plug-ins. */
   readonly choices: Choices;
 }
 
@@ -124,7 +132,7 @@ export function containerOf(type: OptionType, written: unknown): OptionType | un
 
 /** A number or flag in the value of a setting. */
 interface PlacedQuantity extends Quantity {
-  /** Leads to it from the setting; empty if it is the whole value. */
+  /** The path within the setting's value; empty if the quantity is the whole value. */
   readonly path: KeyPath;
 }
 

@@ -1,6 +1,6 @@
 /*
  * Turns the text of a scenario file, with the settings of the command line, into a `ResolvedScenario` or a list of errors.
- * The commands (cli/scenario-file.ts), the jobs, the library and the playground all read scenarios with `parseScenario`.
+ * It also reads the *sweep*: the settings to vary (*axes*), and the combinations of their values (*cells*).
  *
  * A scenario passes through three forms:
  * - The *document* is the YAML as plain data, with the line and column of every value (document.ts).
@@ -81,7 +81,7 @@ export function parseScenario(input: string | Uint8Array, fileName: string, opti
   const { data, settings } = flags;
   const inAxes = options.sweep === 'ignored' ? [] : usesInAxes(reading.document, choices);
   const nameUses = [...usesInFlags(options.typed ?? options, input, choices), ...inAxes];
-  const namedIn = { before: document.data, after: data, choices };
+  const nameContext = { before: document.data, after: data, choices };
 
   // 3. Check the values.
   const own = checkData(data, options);
@@ -94,9 +94,10 @@ export function parseScenario(input: string | Uint8Array, fileName: string, opti
   if (options.sweep !== 'ignored') {
     sweepReading = readSweep({ document, data, settings, problems, seed: own.seed ?? '1', set }, { ...options, vary });
   }
-  const { errors: sweepErrors, warnings: sweepWarnings = [], mended = [], firstCell, ...sweep } = sweepReading;
+  const { errors: sweepErrors, warnings: sweepWarnings = [], fixedByAxes = [], firstCell, ...sweep } = sweepReading;
 
-  const remaining = runsOnlyCells ? ownErrors.filter((problem) => !mended.includes(problem)) : ownErrors;
+  // If only the cells will run, errors that no cell has do not count, and the first cell stands in for the invalid scenario.
+  const remaining = runsOnlyCells ? ownErrors.filter((problem) => !fixedByAxes.includes(problem)) : ownErrors;
   const errors = [...flags.errors, ...remaining.map(withPlace), ...sweepErrors];
   const validData =
     errors.length === 0 && ownErrors.length > 0
@@ -104,7 +105,7 @@ export function parseScenario(input: string | Uint8Array, fileName: string, opti
       : data;
   const { file, problems: checkWarnings } = validData === data ? own : checkData(validData, options);
   if (errors.length > 0 || file === undefined) {
-    return { ok: false, errors: inFileOrder(errors.map((error) => withOtherMeanings(error, nameUses, namedIn))) };
+    return { ok: false, errors: inFileOrder(errors.map((error) => withOtherMeanings(error, nameUses, nameContext))) };
   }
 
   // 5. Resolve the scenario. Only then can its need for memory be estimated.
@@ -113,7 +114,7 @@ export function parseScenario(input: string | Uint8Array, fileName: string, opti
     withPlace,
   );
   const warnings = inFileOrder([
-    ...shortNameWarnings(nameUses, namedIn),
+    ...shortNameWarnings(nameUses, nameContext),
     ...flags.warnings,
     ...sweepWarnings,
     ...scenarioWarnings,

@@ -1,6 +1,6 @@
-import { isMap } from '../engine/index.js';
+/* Paths into a scenario: `network.links[2].loss` as text, `['network', 'links', 2, 'loss']` as a `KeyPath`. */
 
-/** Paths into a scenario: `network.links[2].loss` in text, `['network', 'links', 2, 'loss']` in pieces. */
+import { isMap } from '../engine/index.js';
 
 export type PathSegment = string | number;
 export type KeyPath = readonly PathSegment[];

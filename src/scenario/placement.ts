@@ -8,7 +8,7 @@ export interface Site {
   readonly zone: string | undefined;
   /** In the order of the scenario. */
   readonly members: readonly string[];
-  /** Their numbers, from 0. A controller manager and a scheduler run beside each. */
+  /** The indexes of the API servers. A controller manager and a scheduler run beside each. */
   readonly apiservers: readonly number[];
   /** Node `n` of a Kubernetes cluster is here if `n % of` is one of `shares`. */
   readonly nodes: { readonly shares: readonly number[]; readonly of: number };
@@ -29,9 +29,9 @@ export function machineOf(scenario: Placed, member: string): Site {
 }
 
 /**
- * All that is in a member's zone; its machine, if others have a zone and it has none.
+ * Everything in a member's zone, or only its machine if other hosts have a zone and the member has none.
  *
- * Without any zones, every member stands for one, with the API server of the same number and an equal share of the nodes.
+ * Without any zones, every member counts as a zone, with the API server of the same number and an equal share of the nodes.
  */
 export function zoneAround(scenario: Placed, member: string): Site {
   const zone = zoneOfHost(scenario, member);

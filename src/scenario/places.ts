@@ -1,3 +1,5 @@
+/* Network presets from published measurements: RTTs between regions, and typical kinds of link. */
+
 import type { NetemConfig } from '../model/network/types.js';
 import AWS_REGIONS from './aws-regions.json' with { type: 'json' };
 

@@ -1,12 +1,15 @@
+/* Declares the keys `version` and `patch`, with which a scenario selects an etcd release. */
+
 import { isMap } from '../engine/index.js';
 import { ETCD_VERSIONS } from '../model/etcd/release.js';
-import { keyOf, wholeNumber } from './declare.js';
+import { declareKey, wholeNumber } from './declare.js';
 
-/** A copy, since json-schema.ts recognises by this array's identity the keys that also accept `3.7.1`. */
+/** The minor releases. This is a copy, since json-schema.ts uses the array's identity to find the keys that also accept `3.7.1`. */
 export const RELEASES = [...ETCD_VERSIONS] as const;
 export const FULL_RELEASE = new RegExp(`^v?(${RELEASES.join('|').replaceAll('.', '\\.')})\\.(\\d{1,3})$`);
 
-export const version = keyOf({ type: 'one-of', words: RELEASES });
+/** Declares a key whose value is a minor release: `version(help, details)`. */
+export const version = declareKey({ type: 'one-of', words: RELEASES });
 export const patch = wholeNumber('the patch release, 23 for 3.4.23; docs/reference/versions.md says where it matters', {
   min: 0,
   max: 1000,

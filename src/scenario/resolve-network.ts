@@ -1,7 +1,9 @@
+/* Turns a scenario's parsed `network` section into the hosts, links and zone latencies of the simulated network. */
+
 import { type HostConfig, NETEM_OFF } from '../model/network/types.js';
 import type { MemberFile } from './cluster.js';
 import type { ClusterConfig, NetworkSection } from './config.js';
-import type { HostKind, NetworkFile } from './network.js';
+import type { InterfaceSettings, NetworkFile } from './network.js';
 
 /** The host of the forecaster, which reads the members' metrics for the balancer `pick-leader-forecast`. */
 export const MONITOR_HOST = 'monitor';
@@ -12,7 +14,11 @@ export function clientHostNames(cluster: Pick<ClusterConfig, 'topology' | 'apise
   return Array.from({ length: cluster.apiservers }, (_, i) => `client${i + 1}`);
 }
 
-/** @param index among the hosts of its kind; left out: the host is not spread */
+/**
+ * The zone that the scenario gives a host, or else the zone that it gets round robin from `zones.spread`.
+ *
+ * @param index the host's position among the members, or among the clients; if omitted, `zones.spread` does not apply
+ */
 export function zoneOfHost(
   { hosts, zones }: Partial<NetworkFile>,
   { name, zone }: { readonly name: string; readonly zone?: string | undefined },
@@ -30,14 +36,13 @@ export function resolveNetwork(
 ): NetworkSection {
   const memberZones = new Map(members.map(({ name, zone }) => [name, zone]));
   const { rtt = {}, spread = [] } = file.zones ?? {};
-  /** @param index among the hosts of its kind; left out: it is not spread */
-  const host = (name: string, kind: HostKind | undefined, index?: number): HostConfig => {
+  const host = (name: string, defaults: InterfaceSettings | undefined, index?: number): HostConfig => {
     const own = file.hosts?.[name];
     const zone = zoneOfHost(file, { name, zone: memberZones.get(name) }, index);
-    const lineRateBitsPerSec = own?.lineRateBitsPerSec ?? kind?.lineRateBitsPerSec;
+    const lineRateBitsPerSec = own?.lineRateBitsPerSec ?? defaults?.lineRateBitsPerSec;
     return {
       name,
-      egress: own?.egress ?? kind?.egress ?? NETEM_OFF,
+      egress: own?.egress ?? defaults?.egress ?? NETEM_OFF,
       ...(lineRateBitsPerSec === undefined ? {} : { lineRateBitsPerSec }),
       ...(zone === undefined ? {} : { zone }),
     };
@@ -46,7 +51,7 @@ export function resolveNetwork(
     ...members.map(({ name }, i) => host(name, file.members, i)),
     ...clientHostNames(cluster).map((name, i) => host(name, file.clients, i)),
   ];
-  // Without a zone, the monitor would be next to every member at once. So by default it is in the first client's.
+  // Without a zone, the monitor would have no zone latency to any member. So by default it is in the first client's zone.
   const clientZone = hosts[cluster.topology === 'stacked' ? 0 : members.length]?.zone;
   const monitor = { ...(clientZone !== undefined && { zone: clientZone }), ...host(MONITOR_HOST, undefined) };
   const zones = [...new Set([...spread, ...[...hosts, monitor].flatMap(({ zone }) => zone ?? [])])];

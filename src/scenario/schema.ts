@@ -1,3 +1,11 @@
+/*
+ * Declares the top-level keys (*sections*) of a scenario file and the keys of its faults, and parses data against them.
+ *
+ * `declareKey(type)(help, details)` declares one key, and `duration(help, details)` and the like are its shorthands.
+ * `derived(type, convert)` converts a value after parsing. `optional` says in words what applies if a key is omitted. In a map
+ * with `others`, the key `by` selects a workload or fault, which adds its own options to the map.
+ */
+
 import {
   type OptionDeclaration,
   type OptionValue,
@@ -8,7 +16,7 @@ import {
 import { SHIPPED_CHOICES } from './choices.js';
 import { CLIENT, choiceOf } from './client.js';
 import { CLUSTER } from './cluster.js';
-import { derived, duration, flag, keyOf, map, name, positiveDuration } from './declare.js';
+import { declareKey, derived, duration, flag, map, name, positiveDuration } from './declare.js';
 import { NETWORK } from './network.js';
 import { ON_REQUEST } from './on-request.js';
 import { SWEEP } from './sweep/declaration.js';
@@ -30,12 +38,12 @@ const FAULT_TIME = derived(
 export const TARGET = { type: 'name' } as const;
 
 const FAULT = {
-  at: keyOf(FAULT_TIME)('when it is injected, counted from the start of the workload', {
+  at: declareKey(FAULT_TIME)('when it is injected, counted from the start of the workload', {
     optional: 'after one interval of `every`',
   }),
   every: positiveDuration('repeats it at this interval', { optional: 'only once' }),
   action: choiceOf(SHIPPED_CHOICES.faults)('etcdsim list faults says what each does and which options it has'),
-  target: keyOf({
+  target: declareKey({
     type: 'any-of',
     of: [TARGET, { type: 'list', of: TARGET, minLength: 1, maxLength: 100 }],
   })(
@@ -49,10 +57,10 @@ export const FAULT_KEYS = Object.keys(FAULT);
 
 const SECTIONS = {
   name: name("the scenario's name: its file name without the extension"),
-  description: keyOf({ type: 'text' })('the question that the scenario asks, and what you expect', {
+  description: declareKey({ type: 'text' })('the question that the scenario asks, and what you expect', {
     optional: 'none',
   }),
-  seed: keyOf({ type: 'seed' })('the random seed; the same seed gives the same bytes', { default: 1 }),
+  seed: declareKey({ type: 'seed' })('the random seed; the same seed gives the same bytes', { default: 1 }),
   cluster: map("etcd's members and the machines they run on", CLUSTER, { default: {} }),
   network: map('the network between the hosts; delay and loss as in netem', NETWORK, { default: {} }),
   client: map("etcd's client, of which an apiserver has one per resource type", CLIENT, { default: {} }),
@@ -61,16 +69,16 @@ const SECTIONS = {
     { kind: choiceOf(SHIPPED_CHOICES.workloads)('etcdsim list workloads says what each does') },
     { others: { by: 'kind', choices: SHIPPED_CHOICES.workloads } },
   ),
-  'plug-ins': keyOf({ type: 'list', of: { type: 'text' }, maxLength: 100 })(
+  'plug-ins': declareKey({ type: 'list', of: { type: 'text' }, maxLength: 100 })(
     "files with balancers, variants, workloads, faults or invariants of your own; paths are relative to the scenario's folder",
     { optional: 'none' },
   ),
-  faults: keyOf({
+  faults: declareKey({
     type: 'list',
     of: map('a fault', FAULT, { others: { by: 'action', choices: SHIPPED_CHOICES.faults } }),
   })('which faults are injected, and when', { default: [] }),
   'allow-quorum-loss': flag('whether the faults may leave no quorum until the end', { default: false }),
-  'warm-up': keyOf({
+  'warm-up': declareKey({
     type: 'any-of',
     of: [{ type: 'duration' }, { type: 'one-of', words: ['auto'] }],
   })('the start of a steady workload that is not measured: a duration, or auto to detect it', {
@@ -84,11 +92,11 @@ const SECTIONS = {
     },
     { default: {} },
   ),
-  measure: keyOf({ type: 'list', of: { type: 'one-of', words: ON_REQUEST } })(
+  measure: declareKey({ type: 'list', of: { type: 'one-of', words: ON_REQUEST } })(
     'metrics that take extra work, and so are computed only on request; naming one in an assertion or in --metrics is enough',
     { optional: 'none' },
   ),
-  expect: keyOf({ type: 'list', of: { type: 'text' }, maxLength: 100 })(
+  expect: declareKey({ type: 'list', of: { type: 'text' }, maxLength: 100 })(
     'assertions that every run must pass, such as errors = 0 or put_latency_p99 < 100ms; exit code 1 if one fails',
     { optional: 'nothing' },
   ),
@@ -97,7 +105,7 @@ const SECTIONS = {
 
 export const SCENARIO = { type: 'map', of: SECTIONS } as const;
 
-/** A scenario with its defaults and without units. */
+/** A parsed scenario: defaults are filled in, and quantities such as `15ms` are numbers. */
 export type ScenarioFile = OptionValue<typeof SCENARIO>;
 export type FaultFile = ScenarioFile['faults'][number];
 

@@ -1,5 +1,6 @@
 /*
- * Tells users if a short name may not mean what they think. find-path.ts decides what it means, and parse.ts calls this file.
+ * Warns if a *short name*, the end of a path such as `delay`, may not mean the setting that the user intends. Short names appear in
+ * flags, in the *axes* of a sweep (the settings that it varies), and in *named cases* (axis values that set several settings).
  *
  * Example: a file's only delay is that of m3. `--vary delay=10ms,100ms` delays the other members, so it gets a warning with
  * `--vary network.hosts.m3.egress.delay=10ms,100ms` to paste.
@@ -83,7 +84,7 @@ export function usesInAxes(document: ScenarioDocument, choices: Choices): readon
 const HOST_GROUPS: readonly string[] = ['network.members', 'network.clients'];
 const MAX_NAMED = 3;
 
-interface NamedIn {
+interface NameContext {
   /** The scenario before `--set`, and after it. */
   readonly before: unknown;
   readonly after: unknown;
@@ -93,7 +94,7 @@ interface NamedIn {
 /** Warns once of each short name whose key the scenario sets only elsewhere, or that hides the option of a plug-in. */
 export function shortNameWarnings(
   uses: readonly NameUse[],
-  { before, after, choices }: NamedIn,
+  { before, after, choices }: NameContext,
 ): readonly ScenarioError[] {
   const warnings: ScenarioError[] = [];
   const seen = new Set<string>();
@@ -103,7 +104,7 @@ export function shortNameWarnings(
     const isAxis = place.kind === 'flag' && valueAt(before, ['sweep', 'axes', path]) !== undefined;
     if (isAxis || valueAt(before, parsePath(path) ?? []) !== undefined) continue;
 
-    // Whoever names the other setting as well knows that there are two.
+    // A user who also names the other setting knows that both exist, and needs no warning.
     const isOther = (other: string): boolean =>
       other.endsWith(`.${name}`) && !HOST_GROUPS.includes(other) && uses.every((use) => use.path !== other);
     const written = valuesIn(withoutValueAt(after, ['sweep']))
@@ -129,7 +130,7 @@ export function shortNameWarnings(
 export function withOtherMeanings(
   error: ScenarioError,
   uses: readonly NameUse[],
-  { after, choices }: NamedIn,
+  { after, choices }: NameContext,
 ): ScenarioError {
   const use = uses.find(({ name, path }) => name !== path && path === error.path);
   const read = use && readYamlValue(use.value, []);

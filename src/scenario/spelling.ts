@@ -24,7 +24,7 @@ export function withStandardSpelling(data: unknown, choices: Choices): unknown {
   return respelled(Object.fromEntries(filled), SCENARIO, { choices, data });
 }
 
-/** Such as `faults:` whose lines are all commented out. An empty `seed:` is more likely a value that was forgotten. */
+/** Whether an optional section is empty, like `faults:` with all lines commented out. An empty `seed:` stays an error. */
 function isEmptySection(key: string, value: unknown): boolean {
   const section = valueAt(SCENARIO.of, [key]) as OptionDeclaration | undefined;
   if (section === undefined || (section.default ?? section.optional) === undefined) return false;
@@ -49,8 +49,8 @@ export function respelled(value: unknown, type: OptionType, vocabulary: Vocabula
       : { [by]: respelled(value[by], childType({ of, written: value, choices }, by)!, vocabulary) };
   const entries = Object.entries(value).map(([key, inner]) => {
     const innerType = childType({ of, written, choices }, key);
-    // The keys of weights are words too. If two of them differ only in case, the error stays.
-    const isWord = of.type === 'weights' && alike(key, Object.keys(value)).length === 1;
+    // The keys of weights, as in `{ PUT: 1, lget: 3 }`, are respelled too, unless two of them differ only in case.
+    const isWord = of.type === 'weights' && equalIgnoringCase(key, Object.keys(value)).length === 1;
     return [isWord ? wordFor(key, of.words) : key, innerType ? respelled(inner, innerType, vocabulary) : inner];
   });
   return Object.fromEntries(entries);
@@ -77,7 +77,7 @@ function respelledText(text: string, type: OptionType, vocabulary: Vocabulary): 
       return respelledText(text, SCENARIO.of.client.of.balancer, vocabulary);
     case 'name': {
       if (type === TARGET) return respelledText(text, { type: 'member', roles: true }, vocabulary);
-      // A plug-in may have the name of a built-in in another case.
+      // Recognize the list of built-in names by its first entry. A plug-in's name stays, even if it differs from one only in case.
       const kind = (['balancers', 'faults', 'workloads'] as const).find(
         (each) => SHIPPED_CHOICES[each][0]!.name === type.known?.[0],
       );
@@ -86,7 +86,7 @@ function respelledText(text: string, type: OptionType, vocabulary: Vocabulary): 
     }
     case 'member': {
       if (!type.roles || !ROLE.test(text)) return text;
-      // So may a member or a zone have the name of a role.
+      // A member or zone may be called `Leader`, which must not become the role `leader`.
       const places = [valueAt(data, ['cluster', 'members']), valueAt(data, ['network'])];
       return JSON.stringify(places).includes(`"${text}"`) ? text : text.toLowerCase();
     }
@@ -102,11 +102,11 @@ function respelledText(text: string, type: OptionType, vocabulary: Vocabulary): 
   }
 }
 
-const alike = (text: string, words: readonly string[]): readonly string[] =>
+const equalIgnoringCase = (text: string, words: readonly string[]): readonly string[] =>
   words.filter((word) => word.toLowerCase() === text.toLowerCase());
 
 /** The only word that differs from the text in nothing but case; otherwise the text. */
 function wordFor(text: string, words: readonly string[]): string {
-  const found = alike(text, words);
+  const found = equalIgnoringCase(text, words);
   return found.length === 1 ? found[0]! : text;
 }

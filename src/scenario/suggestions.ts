@@ -22,7 +22,7 @@ export interface Suggestion {
 }
 
 const MAX_SUGGESTIONS = 3;
-/** A shorter key begins some word of almost every help text. */
+/** Shorter keys are not searched for, since they would match almost every help text. */
 const MIN_SEARCHED_LENGTH = 3;
 
 /**
@@ -36,6 +36,7 @@ export function suggestionsFor(path: KeyPath, data: unknown, known: readonly str
     name,
     examples: examplesFor(at, data, value),
   });
+  // An example keeps the user's value only if the suggested setting accepts that value.
   const takesValue = ({ examples }: Suggestion): boolean => examples[0]?.value === value;
 
   // 1. By its spelling, or by its name elsewhere. `clients: 4` is spelled like `client`, but only `workload.clients` takes a number.
@@ -47,11 +48,14 @@ export function suggestionsFor(path: KeyPath, data: unknown, known: readonly str
     .slice(0, MAX_SUGGESTIONS)
     .map((name) => suggest(name));
   const mayBeOfWorkload = path.length === 1 || formatPath(path) === `workload.${key}`;
-  const ofWorkloads = mayBeOfWorkload ? ofOtherWorkloads(path, data) : [];
-  const fitting = [...elsewhere.filter(takesValue), ...ofWorkloads];
+  const workloadSuggestions = mayBeOfWorkload ? otherWorkloadSuggestions(path, data) : [];
+  const fitting = [...elsewhere.filter(takesValue), ...workloadSuggestions];
   // The options of a fault or workload come before a setting of that name in another section.
-  const isFoundNearby = ofWorkloads.length > 0 || elsewhere.some(({ name }) => parsePath(name)?.[0] === path[0]);
-  const own = isFoundNearby ? [] : ownOptions(path, data, known).map((name) => suggest(name, path.with(-1, name)));
+  const isFoundNearby =
+    workloadSuggestions.length > 0 || elsewhere.some(({ name }) => parsePath(name)?.[0] === path[0]);
+  const own = isFoundNearby
+    ? []
+    : matchingSiblingKeys(path, data, known).map((name) => suggest(name, path.with(-1, name)));
   const named = [own.filter(takesValue).slice(0, MAX_SUGGESTIONS), fitting, respelled, elsewhere].find(
     ({ length }) => length > 0,
   );
@@ -76,7 +80,7 @@ export function suggestionsFor(path: KeyPath, data: unknown, known: readonly str
 }
 
 /** For an unknown key in a fault or workload: the keys beside it whose name or help text has its words. */
-function ownOptions(path: KeyPath, data: unknown, known: readonly string[]): readonly string[] {
+function matchingSiblingKeys(path: KeyPath, data: unknown, known: readonly string[]): readonly string[] {
   const key = String(path.at(-1));
   const isInside = path.length > 1 && (path[0] === 'faults' || path[0] === 'workload');
   if (!isInside || key.length < MIN_SEARCHED_LENGTH) return [];
@@ -88,6 +92,7 @@ function ownOptions(path: KeyPath, data: unknown, known: readonly string[]): rea
   return search(key === 'delay' ? 'latency' : key, known, textsOf);
 }
 
+/** A searchable entry for each built-in fault. */
 function faultEntries(): readonly (SearchTexts & { suggestion(): Suggestion })[] {
   return SHIPPED_CHOICES.faults.map(({ name, summary, options, example }) => {
     const fault = { at: '1s', action: name, target: 'follower', ...requiredOptions(options), ...example };
@@ -121,7 +126,7 @@ function settingsByLikelihood(unknown: KeyPath, written: unknown): readonly Sear
 }
 
 /** The first workload that has the key as an option, if the scenario's own workload does not. */
-export function ofOtherWorkloads(path: KeyPath, data: unknown): readonly Suggestion[] {
+export function otherWorkloadSuggestions(path: KeyPath, data: unknown): readonly Suggestion[] {
   const key = String(path.at(-1));
   const owners = SHIPPED_CHOICES.workloads.filter(({ options = {} }) => Object.hasOwn(options, key));
   if (owners.some(({ name }) => name === valueAt(data, ['workload', 'kind']))) return [];
@@ -155,6 +160,8 @@ export function deadEndHint({ path, value }: SettingExample, data: unknown): str
       return `list the members to change one of them; its path is then ${formatPath(['cluster', 'members', index, ...inner])}\n  ${line}`;
     }
   }
+
+  // Otherwise, suggest setting the longest part of the path that exists.
   const end = path.findIndex((_, i) => valueAt(data, path.slice(0, i + 1)) === undefined);
   const [example] = examplesFor(path.slice(0, Math.max(1, end)), data);
   return example ? `set it as a whole, as in\n  ${lineToPaste(example, 'flag')}` : LIST_SETTINGS;

@@ -1,6 +1,10 @@
-import type { DiskConfig, OperationLimit } from '../model/etcd/config.js';
+/*
+ * The fsync latency and limits of block storage at AWS, Google Cloud and Azure. docs/internals/parameters.md lists the sources.
+ *
+ * A limit is a token bucket: a volume runs at its burst rate while it has *credits*, and then at its baseline rate.
+ */
 
-/* The block storage of AWS, Google Cloud and Azure. docs/internals/parameters.md lists the sources. */
+import type { DiskConfig, OperationLimit } from '../model/etcd/config.js';
 
 const GIB = 2 ** 30;
 const MIB = 2 ** 20;
@@ -8,17 +12,17 @@ const MIB = 2 ** 20;
 interface Provisioned {
   readonly gib: number;
   readonly iops: number;
-  /** Share of the burst credits that it has at the start. */
+  /** Share of the burst credits that the volume has at the start. */
   readonly credits: number;
 }
 
 interface VolumeType {
-  /** Of a lognormal distribution. */
+  /** The fsync latency, as a lognormal distribution. */
   readonly fsync: { readonly medianUs: number; readonly sigma: number };
-  /** Default: 100. */
-  readonly usualGib?: number;
-  /** What can be provisioned; left out: the IOPS follow from the size. */
-  readonly iops?: readonly [least: number, most: number];
+  /** The size if the scenario gives none; 100 if omitted. */
+  readonly defaultGib?: number;
+  /** The range that can be provisioned. If omitted, the IOPS follow from the size. */
+  readonly iops?: readonly [min: number, max: number];
   limits(volume: Provisioned): Pick<DiskConfig, 'operations' | 'throughput' | 'writeBytesPerSec'>;
 }
 
@@ -28,14 +32,17 @@ const NETWORK_DISK = { medianUs: 1000, sigma: 0.4 };
 // An estimate for volumes that are sold as "sub-millisecond".
 const SUB_MILLISECOND = { medianUs: 500, sigma: 0.3 };
 
-function steady(perSec: number): OperationLimit {
+function withoutBurst(perSec: number): OperationLimit {
   return { baselinePerSec: perSec, burstPerSec: perSec, credits: 1, mostCredits: 1 };
 }
 
-function halfHourBurst(perSec: { readonly baseline: number; readonly burst: number }, share: number): OperationLimit {
+function halfHourBurst(
+  perSec: { readonly baseline: number; readonly burst: number },
+  creditRatio: number,
+): OperationLimit {
   const burstPerSec = Math.max(perSec.baseline, perSec.burst);
   const mostCredits = Math.max(1, (burstPerSec - perSec.baseline) * 1800);
-  return { baselinePerSec: perSec.baseline, burstPerSec, credits: share * mostCredits, mostCredits };
+  return { baselinePerSec: perSec.baseline, burstPerSec, credits: creditRatio * mostCredits, mostCredits };
 }
 
 /** Azure bills the next larger tier. Source: Azure's documentation, Premium SSD sizes: P4 to P80. */
@@ -70,31 +77,31 @@ const TYPES = {
   gp3: {
     fsync: NETWORK_DISK,
     iops: [3000, 80_000],
-    limits: ({ iops }) => ({ operations: steady(iops), writeBytesPerSec: 125 * MIB }),
+    limits: ({ iops }) => ({ operations: withoutBurst(iops), writeBytesPerSec: 125 * MIB }),
   },
   // Source: Amazon EBS User Guide, Provisioned IOPS SSD volumes (Block Express). An operation carries up to 256 KiB.
   io2: {
     fsync: SUB_MILLISECOND,
     iops: [100, 256_000],
-    limits: ({ iops }) => ({ operations: steady(iops), writeBytesPerSec: Math.min(iops / 4, 4000) * MIB }),
+    limits: ({ iops }) => ({ operations: withoutBurst(iops), writeBytesPerSec: Math.min(iops / 4, 4000) * MIB }),
   },
   // Source of both: GoogleCloudPlatform/gcpdiag, limits_per_gb.json. Their fsync latency is an estimate: that of other network disks.
   // Model: a cloud volume has only its own limits. Those of the virtual machine may be lower, above all with few cores.
   'pd-balanced': {
     fsync: NETWORK_DISK,
-    limits: ({ gib }) => ({ operations: steady(3000 + 6 * gib), writeBytesPerSec: (140 + 0.28 * gib) * MIB }),
+    limits: ({ gib }) => ({ operations: withoutBurst(3000 + 6 * gib), writeBytesPerSec: (140 + 0.28 * gib) * MIB }),
   },
   'pd-ssd': {
     fsync: NETWORK_DISK,
-    limits: ({ gib }) => ({ operations: steady(6000 + 30 * gib), writeBytesPerSec: (240 + 0.48 * gib) * MIB }),
+    limits: ({ gib }) => ({ operations: withoutBurst(6000 + 30 * gib), writeBytesPerSec: (240 + 0.48 * gib) * MIB }),
   },
   'premium-ssd': {
     // A mean of 3 ms and a p99 of 8 ms. Source: fio in many regions, Red Hat solution 5956421, Azure Disk performance by region.
     fsync: { medianUs: 2700, sigma: 0.47 },
-    usualGib: 1024,
+    defaultGib: 1024,
     /** Up to P20, it has bursts of 3500 IOPS and of 170 MB/s, each for half an hour. */
     limits({ gib, credits }) {
-      const [, iops, megabytesPerSec] = PREMIUM_TIERS.find(([most]) => gib <= most)!;
+      const [, iops, megabytesPerSec] = PREMIUM_TIERS.find(([max]) => gib <= max)!;
       const throughput = halfHourBurst({ baseline: megabytesPerSec * 1e6, burst: 170e6 }, credits);
       return {
         operations: halfHourBurst({ baseline: iops, burst: 3500 }, credits),
@@ -107,7 +114,7 @@ const TYPES = {
   'premium-ssd-v2': {
     fsync: SUB_MILLISECOND,
     iops: [3000, 80_000],
-    limits: ({ iops }) => ({ operations: steady(iops), writeBytesPerSec: 125e6 }),
+    limits: ({ iops }) => ({ operations: withoutBurst(iops), writeBytesPerSec: 125e6 }),
   },
 } satisfies Readonly<Record<string, VolumeType>>;
 
@@ -122,8 +129,8 @@ interface VolumeSettings {
 }
 
 export function volumeDisk(name: TypeName, { sizeBytes, iops = 3000, credits = 1 }: VolumeSettings = {}): DiskConfig {
-  const { fsync, usualGib = 100, limits }: VolumeType = TYPES[name];
-  const gib = sizeBytes === undefined ? usualGib : sizeBytes / GIB;
+  const { fsync, defaultGib = 100, limits }: VolumeType = TYPES[name];
+  const gib = sizeBytes === undefined ? defaultGib : sizeBytes / GIB;
   return { fsync: { kind: 'lognormal', ...fsync }, syncUs: 20, kernelUs: 0, ...limits({ gib, iops, credits }) };
 }
 

@@ -1,10 +1,15 @@
+/*
+ * Finds what is wrong with a scenario file as YAML, and words it for users: bad characters, syntax errors, duplicate keys, bad
+ * aliases and deep nesting. `placeAt` converts an offset in the text to a line and column.
+ */
+
 import { type Document, isMap, isScalar, isSeq, type Node, visit, type YAMLError, type YAMLMap } from 'yaml';
 import type { ErrorPlace, ScenarioError } from './error.js';
 import { formatPath, type KeyPath, type PathSegment } from './path.js';
 
 const MAX_PROBLEMS = 20;
 
-/** Each problem once; if the file is nested too deeply, only that. */
+/** Converts the parser's errors, without duplicates. If the file is nested too deeply, that is the only error. */
 export function yamlProblems(
   all: readonly YAMLError[],
   document: Document.Parsed,
@@ -124,7 +129,7 @@ interface BadKey {
   readonly hint: string;
 }
 
-/** Duplicate keys, and keys that are not names. The parser's own check compares each key with every other. */
+/** Duplicate keys, and keys that are not names. The parser's own check is not used, since it takes quadratic time. */
 function badKeys(map: YAMLMap): readonly BadKey[] {
   const seen = new Set<string>();
   const bad: BadKey[] = [];
@@ -160,7 +165,7 @@ export function rangeOf(node: unknown): readonly [number, number, number] | unde
 
 /** More levels than any scenario needs. */
 const MAX_DEPTH = 24;
-/** Before the text is parsed, only this many open brackets count as nesting: some may belong to prose. */
+/** The nesting limit before parsing. It is generous, since brackets in strings and comments are counted too. */
 const MAX_UNPARSED_DEPTH = 200;
 export const TOO_DEEP = {
   message: `expected at most ${MAX_DEPTH} levels, found lists or maps nested too deeply`,
@@ -178,7 +183,7 @@ const BLANKS = /[ \t\u00a0\u2007\u202f]+/g;
 const NO_BREAK_SPACES = /[\u00a0\u2007\u202f]/g;
 
 /** Cleans up pasted text without changing any offset: Markdown fences become comments, and a lone CR becomes a newline. */
-export function withoutWrapping(text: string): string {
+export function cleanPastedText(text: string): string {
   return withPlainBlanks(text.replace(/\r(?!\n)/g, '\n').replace(/`(?=``\w*\r?\n)(?<=^\s*`)|`(?=``\s*$)/g, '#'));
 }
 
@@ -195,7 +200,7 @@ function withPlainBlanks(text: string): string {
 }
 
 /** The first control character, or the first bytes that are not UTF-8. */
-export function firstRubbish(lines: readonly string[]): (TextPlace & { readonly what: string }) | undefined {
+export function firstInvalidCharacter(lines: readonly string[]): (TextPlace & { readonly what: string }) | undefined {
   for (const [i, source] of lines.entries()) {
     // biome-ignore lint/suspicious/noControlCharactersInRegex: control characters are what is looked for
     const column = source.search(/[\u0000-\u0008\u000b-\u001f\u007f\ufffd]/);

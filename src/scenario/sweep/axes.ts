@@ -113,7 +113,7 @@ function sourceInCases(axis: string, { document, data, settings }: WrittenScenar
       },
     }),
   );
-  // JavaScript puts keys such as `5` first.
+  // Restore the order of the file, since JavaScript puts integer keys such as `5` first.
   const position = ({ place }: AxisValue): number => (place.kind === 'file' ? place.line * 1e6 + place.column : 0);
   return { values: values.sort((a, b) => position(a) - position(b)) };
 }

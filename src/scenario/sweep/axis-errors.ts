@@ -1,3 +1,11 @@
+/*
+ * Validates a sweep, and attributes each problem to the value that caused it.
+ *
+ * An *axis* is a setting that the sweep varies, and a *cell* has one value of each axis. A value may be a *named case*, which
+ * sets several settings. `data` is the base scenario as plain data, before a cell is applied. A *place* is a line of the file,
+ * or a flag.
+ */
+
 import { shellWord } from '../../words/shell.js';
 import { balancerOptionIn, choosesBalancer, withoutForeignOptions } from '../balancer-options.js';
 import { type Checks, checkData } from '../checks.js';
@@ -12,7 +20,7 @@ import type { AxisCell } from './cells.js';
 import { axisOfFaults, axisOfWords, type MeantAxis } from './meant-axis.js';
 import type { Axis } from './values.js';
 
-/** Axes that make sense by themselves, and what is wrong with the others. */
+/** Separates the axes that are well formed and do not overlap from the others, for which it returns errors. */
 export function validAxes(axes: readonly Axis[], data: unknown): { valid: Axis[]; errors: ScenarioError[] } {
   const errors: ScenarioError[] = [];
   const valid: Axis[] = [];
@@ -25,11 +33,11 @@ export function validAxes(axes: readonly Axis[], data: unknown): { valid: Axis[]
 }
 
 export interface CellProblems {
-  /** What cells have, but not the scenario without its axes. */
+  /** The errors that some cell has, but the base scenario does not. */
   readonly errors: readonly ScenarioError[];
   readonly warnings: readonly ScenarioError[];
   /** The scenario's own problems that no cell has. */
-  readonly mended: readonly Problem[];
+  readonly fixedByAxes: readonly Problem[];
   /** The scenario as it is in the first cell; undefined without cells. */
   readonly firstCell: unknown;
 }
@@ -58,8 +66,8 @@ export function cellProblems(
       found.push(axisError(problem, cell, data, (value) => isCausedBy(problem, value, data, checks)));
     }
   }
-  const mended = baseProblems.filter((problem) => cells.length > 0 && !inCells.has(problemKey(problem)));
-  return { errors, warnings, mended, firstCell };
+  const fixedByAxes = baseProblems.filter((problem) => cells.length > 0 && !inCells.has(problemKey(problem)));
+  return { errors, warnings, fixedByAxes, firstCell };
 }
 
 /** The scenario as it is in a cell. */
@@ -111,12 +119,16 @@ function overlap(earlier: string, later: string): boolean {
 
 const NOT_VARIED = ['name', 'description', 'sweep'];
 
+/** Whether applying this one value to the base scenario produces the problem. */
 function isCausedBy(problem: Problem, { axis, value }: AxisCell[number], data: unknown, checks: Checks): boolean {
   const applied = applySetting(data, { path: axis.path, value: value.text });
   return 'data' in applied && checkData(applied.data, checks).problems.map(problemKey).includes(problemKey(problem));
 }
 
-/** Blames the axis whose path the problem is on, or the last one; names all values if it takes several to cause it. */
+/**
+ * Reports a cell's problem at the axis whose path it concerns, or else at the value that causes it alone, or else at the last
+ * axis. The message names all of the cell's values if no single one is the cause.
+ */
 function axisError(
   problem: Problem,
   cell: AxisCell,
@@ -132,6 +144,8 @@ function axisError(
   // An unknown key is wrong whatever its value.
   const place = related && problem.atKey ? blamed.axis.place : blamed.value.place;
   const error = toError(problem, blamed.value.placeOfProblem?.(problem) ?? place);
+
+  // If the axis's path is wrong, suggest the axis that was probably meant.
   if (related && problem.atKey && !related.axis.cases && formatPath(problem.path) === related.axis.path)
     return withAxisExamples(problem, related.axis, data);
   if (related?.axis.path === 'faults' && !related.axis.cases) {
@@ -146,13 +160,13 @@ function axisError(
   return { ...error, message: `${error.message} (with ${values.join(', ')})` };
 }
 
-/** The error for an axis with an unknown path. Where a suggested setting takes the axis's value, its line is the whole axis. */
+/** The error for an axis with an unknown path. A suggested `--set PATH=FIRST_VALUE` is rewritten as an axis with all values. */
 function withAxisExamples(problem: Problem, { place, values }: Axis, data: unknown): ScenarioError {
   const error = toError(problem, place);
   const texts = values.map(({ text }) => text);
-  const ofFlag = problem.advise?.('flag').examples ?? [];
+  const flagExamples = problem.advise?.('flag').examples ?? [];
   const examples = error.examples?.map((line, i) => {
-    const [, path, value] = /^--set ([\w.-]+)=(.*)$/.exec(ofFlag[i] ?? '') ?? [];
+    const [, path, value] = /^--set ([\w.-]+)=(.*)$/.exec(flagExamples[i] ?? '') ?? [];
     if (value !== texts[0] || !/^[\w.,%/-]{1,60}$/.test(texts.join())) return line;
     return place.kind === 'flag' ? `--vary ${path}=${texts.join()}` : `${path}: [${texts.join(', ')}]`;
   });
@@ -162,6 +176,7 @@ function withAxisExamples(problem: Problem, { place, values }: Axis, data: unkno
   return examples ? { ...error, examples } : error;
 }
 
+/** Replaces the error's hint by the suggested axis, and by the setting that this axis `needs`, if any. */
 function withMeantAxis(error: ScenarioError, { path, values, needs }: MeantAxis): ScenarioError {
   const { kind } = error.place;
   const axis =

@@ -1,3 +1,9 @@
+/*
+ * Orders and checks the *axes* of a sweep (the settings that it varies) that concern the client balancer and its options.
+ *
+ * Example: `--vary poll-interval=1s,5s --vary balancer=round-robin,pick-leader` is applied with the balancer first.
+ */
+
 import { BALANCER, balancerOptionIn, choosesBalancer, foreignOption } from '../balancer-options.js';
 import type { Choices } from '../choices.js';
 import type { ScenarioError } from '../error.js';
@@ -7,19 +13,21 @@ import { withCell } from './axis-errors.js';
 import { pathsSetBy } from './cases.js';
 import type { Axis } from './values.js';
 
-interface Swept {
+interface BaseScenario {
   readonly data: unknown;
   readonly set: readonly Setting[];
   readonly choices: Choices;
 }
 
 /**
- * Axes are applied in order, and choosing a balancer resets its options, so their axes move after the balancer's. Likewise, a `--set` of
- * such an option becomes an axis with one value. An axis that applies to no balancer is an error.
+ * Axes are applied in order, and choosing a balancer resets its options, so the axes of options move after the balancer's axis.
+ * A `--set` of such an option becomes an axis with one value. An axis that applies to no balancer is an error.
  */
-export function arrangeBalancerAxes(given: readonly Axis[], { data, set, choices }: Swept) {
+export function arrangeBalancerAxes(given: readonly Axis[], { data, set, choices }: BaseScenario) {
   const balancerAxis = given.find((axis) => pathsSetBy(axis).some(choosesBalancer));
   const scenarios = balancerAxis?.values.map((value) => withCell(data, [{ axis: balancerAxis, value }])) ?? [data];
+
+  // An option is an error if every balancer of the sweep lacks it (it is *foreign*), or if the balancer's axis sets it too.
   const problemOf = (path: string): Pick<ScenarioError, 'message' | 'hint'> | undefined => {
     const option = balancerOptionIn(path);
     if (option === undefined) return undefined;
@@ -46,6 +54,8 @@ export function arrangeBalancerAxes(given: readonly Axis[], { data, set, choices
   });
   const axes = given.filter(({ path }) => !errors.some((error) => error.path === path));
   if (balancerAxis === undefined) return { axes, errors };
+
+  // Insert the options from `--set`, and the option axes that came too early, right after the balancer's axis.
   const earlyOptionAxes = axes.slice(0, axes.indexOf(balancerAxis)).filter(({ path }) => balancerOptionIn(path));
   const fixedOptionAxes = [...new Map(set.map((setting) => [setting.path, setting])).values()]
     .filter(({ path }) => balancerOptionIn(path) && !problemOf(path) && !given.some((axis) => axis.path === path))

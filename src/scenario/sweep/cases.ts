@@ -1,5 +1,5 @@
 /*
- * Named cases: the values of an axis that each have a name, and set any number of settings.
+ * An *axis* is what a sweep varies. Its values may be *named cases*, each of which sets any number of settings:
  *
  *     sweep:
  *       axes:
@@ -47,7 +47,7 @@ export function unknownCase(name: string, names: readonly string[]): { problem: 
   };
 }
 
-/** A name that is a number also selects a case that spells the number differently, since up to 1.3.0 the case `1.0` was called `1`. */
+/** A name that is a number also selects a case that spells the number differently, since up to etcdsim 1.3.0 the case `1.0` was called `1`. */
 export function caseCalled(name: string, cases: unknown): string {
   if (!isMap(cases) || Object.hasOwn(cases, name) || Number.isNaN(Number(name))) return name;
   return Object.keys(cases).find((each) => String(Number(each)) === name) ?? name;
@@ -65,20 +65,22 @@ export function settingsOfCase(data: unknown, axis: string, name: string): reado
   // Plug-ins are loaded once for the whole sweep (plug-in-files.ts).
   return Object.entries(content)
     .filter(([key]) => key !== 'plug-ins')
-    .flatMap(([key, value]) => keyByKey({ path: fullPathIn(key, data), value, writtenAt: [...writtenAt, key] }, data));
+    .flatMap(([key, value]) =>
+      splitIntoKeys({ path: fullPathIn(key, data), value, writtenAt: [...writtenAt, key] }, data),
+    );
 }
 
 /**
  * Splits a section into its keys, so that `cluster: { members: 5 }` keeps the rest of the scenario's cluster. A map that is a single
  * choice stays whole, and replaces the scenario's: a workload with its `kind`, a balancer, a disk or a distribution.
  */
-function keyByKey(setting: CaseSetting, data: unknown): readonly CaseSetting[] {
+function splitIntoKeys(setting: CaseSetting, data: unknown): readonly CaseSetting[] {
   const { path, value, writtenAt } = setting;
   if (!isMap(value) || 'kind' in value || 'name' in value || Object.keys(value).length === 0) return [setting];
   const option = optionAt(data, parsePath(path) ?? [], SHIPPED_CHOICES);
   if ('missing' in option || !isSection(option.type)) return [setting];
   return Object.entries(value).flatMap(([key, inner]) =>
-    keyByKey({ path: `${path}.${key}`, value: inner, writtenAt: [...writtenAt, key] }, data),
+    splitIntoKeys({ path: `${path}.${key}`, value: inner, writtenAt: [...writtenAt, key] }, data),
   );
 }
 

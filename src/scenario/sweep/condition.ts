@@ -1,3 +1,11 @@
+/*
+ * Parses and evaluates the conditions of `--where` and `sweep.where`, such as `members == 3 or 2 * delay < 30ms`.
+ *
+ * A sweep varies settings (*axes*), and a condition selects which combinations of their values (*cells*) run. An operand is a
+ * setting's path or a literal, optionally times a number. A literal is parsed with the type of the setting on the other side. An
+ * axis of *named cases*, whose values stand for several settings each, is compared by name: `design != today`.
+ */
+
 import { nearest, type OptionType, readValue } from '../../engine/index.js';
 import { eitherOf } from '../../words/list.js';
 import type { Choices } from '../choices.js';
@@ -42,7 +50,7 @@ const OPERATORS: Readonly<Record<string, (order: number) => boolean>> = {
 const COMPARISON = /^(.+?)\s*(<=|>=|!=|==|<|>|=)\s*([^<>=!].*)$/s;
 
 interface KnownPaths {
-  /** With those of plug-ins. */
+  /** The known balancers, faults and workloads, including those of plug-ins. */
   readonly choices: Choices;
   /** The scenario as written. */
   readonly data: unknown;
@@ -132,7 +140,7 @@ function caseTest(
 
 interface Operand {
   readonly text: string;
-  /** Undefined for a value. */
+  /** Undefined for a literal. */
   readonly path: string | undefined;
   readonly factor: number;
 }
@@ -209,7 +217,7 @@ function tryRead(
   written: unknown,
 ): Comparable | { readonly expected: string; readonly hint?: string | undefined } {
   if (type.type === 'derived') return tryRead(type.of, written);
-  // Balancers and faults with options are called by their names.
+  // Balancers and faults with options are compared by name.
   if (isNamed(written)) return { value: written.name, kind: 'a word' };
   if (typeof written === 'object') return { value: JSON.stringify(written), kind: 'a word' };
   if (type.type === 'any-of') {
@@ -218,7 +226,7 @@ function tryRead(
   }
   const { value, problems } = readValue(type, written);
   if (problems.length > 0) return problems[0]!;
-  // Versions are declared in their order.
+  // Versions are declared in ascending order, so their indexes can be compared.
   if (type.type === 'one-of' && type.words.every((word) => /^\d[\d.]*$/.test(word))) {
     return { value: type.words.indexOf(String(value)), kind: 'a version' };
   }

@@ -1,13 +1,20 @@
-import { derived, keyOf, map, number, wholeNumber } from '../declare.js';
+/*
+ * Declares the keys of a scenario's `sweep` section. An *axis* is a setting to vary, and a *cell* has one value of each axis.
+ *
+ * `declareKey(type)(help, details)` declares one key. `derived(type, check)` checks a value after parsing. `optional` says in
+ * words what applies if a key is omitted. The type `names` is a map whose keys the user chooses.
+ */
+
+import { declareKey, derived, map, number, wholeNumber } from '../declare.js';
 
 export const MAX_AXES = 12;
 export const MAX_AXIS_VALUES = 1000;
 const MAX_SAMPLES = 10_000;
 
-const quantity = keyOf({ type: 'any-of', of: [{ type: 'number' }, { type: 'text' }] });
-const values = keyOf({ type: 'list', of: { type: 'anything' }, minLength: 1, maxLength: MAX_AXIS_VALUES });
+const quantity = declareKey({ type: 'any-of', of: [{ type: 'number' }, { type: 'text' }] });
+const values = declareKey({ type: 'list', of: { type: 'anything' }, minLength: 1, maxLength: MAX_AXIS_VALUES });
 
-/** Values that are not listed: those of a range, those that a sample is drawn from, or named cases. */
+/** An axis that is written as a map: a range, values to sample from, or named cases. */
 export const SPREAD = derived(
   map('', {
     from: quantity('the smallest value, such as 0ms', { optional: 'none' }),
@@ -19,25 +26,25 @@ export const SPREAD = derived(
       max: MAX_AXIS_VALUES,
       optional: 'none',
     }),
-    scale: keyOf({ type: 'one-of', words: ['linear', 'log'] })('how points are spaced', { optional: 'linear' }),
+    scale: declareKey({ type: 'one-of', words: ['linear', 'log'] })('how points are spaced', { optional: 'linear' }),
     'one-of': values('values to sample from', { optional: 'none' }),
-    cases: keyOf({ type: 'names', of: { type: 'anything' } })(
+    cases: declareKey({ type: 'names', of: { type: 'anything' } })(
       'named cases, each with any number of settings, such as { today: {}, larger: { members: 5, disk: nvme } }',
       { optional: 'none' },
     ),
   }),
-  (spread, complain) => {
-    const { cases, oneOf, from, to, ...others } = spread;
+  (axis, complain) => {
+    const { cases, oneOf, from, to, ...others } = axis;
     const isMixed = [from, to, ...Object.values(others)].some((each) => each !== undefined);
     if (cases !== undefined) {
       if (isMixed || oneOf !== undefined) complain([], 'cases without any other key');
-      return spread;
+      return axis;
     }
     if (oneOf === undefined && (from === undefined || to === undefined)) {
       complain([], 'from and to, one-of, or cases', 'such as { from: 0ms, to: 60ms, step: 15ms }');
     }
     if (oneOf !== undefined && isMixed) complain([], 'one-of without any other key');
-    return spread;
+    return axis;
   },
 );
 
@@ -56,7 +63,7 @@ const AXES = derived({ type: 'names', of: { type: 'any-of', of: [values(''), SPR
 });
 
 export const SWEEP = {
-  axes: keyOf(AXES)(
+  axes: declareKey(AXES)(
     'values by path, such as network.members.egress.delay: [0ms, 15ms], a range: 0ms..60ms,step=15ms, or named cases',
     { optional: 'none' },
   ),
@@ -65,7 +72,7 @@ export const SWEEP = {
     max: MAX_SAMPLES,
     optional: 'none',
   }),
-  where: keyOf({ type: 'any-of', of: [{ type: 'text' }, { type: 'list', of: { type: 'text' }, maxLength: 100 }] })(
+  where: declareKey({ type: 'any-of', of: [{ type: 'text' }, { type: 'list', of: { type: 'text' }, maxLength: 100 }] })(
     'a condition that cells must meet, such as network.members.egress.delay <= client.request-timeout',
     { optional: 'none' },
   ),

@@ -25,11 +25,11 @@ export function latinHypercube(
   return numbers.map((point) => strata.map((dimension) => (dimension[point]! + draws.uniform()) / points));
 }
 
-/** Exchanges the places of two points in one dimension wherever all points then keep more distance. */
+/** Swaps the strata of two random points in one dimension, and keeps each swap that reduces their crowding. */
 function spread(strata: readonly number[][], draws: Stream): void {
   const points = strata[0]!.length;
   const swaps = Math.min(SWAPS_PER_POINT * points, Math.floor(MAX_COMPARISONS / points));
-  /** Grows steeply as other points come closer to these two. */
+  /** The sum of 1 / distance^6 from the points `a` and `b` to all other points. */
   const crowding = (a: number, b: number): number => {
     let sum = 0;
     for (let other = 0; other < points; other++) {
@@ -37,9 +37,9 @@ function spread(strata: readonly number[][], draws: Stream): void {
       let squaredToA = 0;
       let squaredToB = 0;
       for (const dimension of strata) {
-        const place = dimension[other]!;
-        squaredToA += (place - dimension[a]!) * (place - dimension[a]!);
-        squaredToB += (place - dimension[b]!) * (place - dimension[b]!);
+        const stratum = dimension[other]!;
+        squaredToA += (stratum - dimension[a]!) * (stratum - dimension[a]!);
+        squaredToB += (stratum - dimension[b]!) * (stratum - dimension[b]!);
       }
       sum += 1 / (squaredToA * squaredToA * squaredToA) + 1 / (squaredToB * squaredToB * squaredToB);
     }
@@ -51,11 +51,11 @@ function spread(strata: readonly number[][], draws: Stream): void {
     const b = draws.below(points);
     if (a === b) continue;
     const before = crowding(a, b);
-    const [placeOfA, placeOfB] = [dimension[a]!, dimension[b]!];
-    dimension[a] = placeOfB;
-    dimension[b] = placeOfA;
+    const [stratumOfA, stratumOfB] = [dimension[a]!, dimension[b]!];
+    dimension[a] = stratumOfB;
+    dimension[b] = stratumOfA;
     if (crowding(a, b) < before) continue;
-    dimension[a] = placeOfA;
-    dimension[b] = placeOfB;
+    dimension[a] = stratumOfA;
+    dimension[b] = stratumOfB;
   }
 }

@@ -1,5 +1,5 @@
 /*
- * Finds the axis that a user meant by the values that they typed, if its path is wrong. axis-errors.ts shows it in a hint.
+ * If the path of an *axis* (a setting that a sweep varies) is wrong, guesses the intended path from the values, for a hint.
  *
  * Example: `crash,pause` are values of `faults[0].action`, and `linearizable,serializable` are `lget,sget` of `workload.operations`.
  */
@@ -14,7 +14,7 @@ import { formatPath, valueAt } from '../path.js';
 export interface MeantAxis {
   readonly path: string;
   readonly values: readonly string[];
-  /** What the scenario lacks for this axis. */
+  /** A setting that has to be added before this axis can be varied. */
   readonly needs?: SettingExample;
 }
 
@@ -26,7 +26,7 @@ export function axisOfFaults(values: readonly string[], data: unknown): MeantAxi
   return { ...axis, needs: { path: ['faults'], value: [{ at: '1s', action: values[0], target: 'leader' }] } };
 }
 
-/** The axis of the only setting that has a different word for each of the values. */
+/** The axis of the setting whose allowed words match all typed values, one each; undefined unless exactly one setting does. */
 export function axisOfWords(typed: readonly string[], data: unknown): MeantAxis | undefined {
   const axes = allOptions(data, SHIPPED_CHOICES)
     .map(({ path, type }) => ({ path: formatPath(path), values: typed.flatMap((text) => wordFor(text, type) ?? []) }))

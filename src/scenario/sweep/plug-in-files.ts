@@ -1,5 +1,5 @@
 /*
- * The files of plug-ins inside the axes of a scenario, such as `{ balancer: ./sticky.js, proxy: true }`. cli/scenario-plug-ins.ts
+ * Finds plug-in files in the values that a sweep tries, such as `{ balancer: ./sticky.js, proxy: true }`. cli/scenario-plug-ins.ts
  * loads them for the whole sweep, and settings.ts then replaces each file by the name that its plug-in declares.
  */
 
@@ -36,7 +36,7 @@ export function withPlugInNames(data: unknown, names: Readonly<Record<string, st
   return 'data' in changed ? changed.data : data;
 }
 
-/** @param setting the key or path of the setting that has this value */
+/** Copies a value, with each plug-in file in it replaced. @param setting the key or path that has this value */
 function mapFiles(value: unknown, setting: string, replace: (file: string) => string): unknown {
   if (typeof value === 'string') return NAMES_PLUG_IN.test(setting) && isPlugInFile(value) ? replace(value) : value;
   if (Array.isArray(value)) return value.map((each) => mapFiles(each, setting, replace));

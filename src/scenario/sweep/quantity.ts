@@ -1,15 +1,18 @@
+/* Parses and formats the numbers of a range such as `100ms..2s`, so that generated values keep the user's units. */
+
 import { type OptionType, readValue } from '../../engine/index.js';
 
 /** Numbers with units that can be compared and calculated with: `15ms` is 15000 µs. */
 export interface Quantity {
-  /** In the unit that all quantities of the kind share. */
+  /** In the base unit of its kind, such as µs or bytes. */
   readonly value: number;
   /** As written; '' for a plain number. */
   readonly unit: string;
   readonly decimals: number;
 }
 
-const TEXT = /^(-?(?:\d+(?:\.(\d+))?|\.(\d+))) ?([^\d\s.,-][^\s.,]*)?$/;
+/** Captures the number, its decimals (of `1.5` or of `.5`), and the unit. */
+const NUMBER_WITH_UNIT = /^(-?(?:\d+(?:\.(\d+))?|\.(\d+))) ?([^\d\s.,-][^\s.,]*)?$/;
 
 /** Kinds of quantities, in the order in which a unit is looked up: `ms` is a duration rather than a CPU time. */
 const KINDS: readonly OptionType[] = [
@@ -34,7 +37,7 @@ function unitSize(unit: string, kind: OptionType): number | undefined {
  * @returns undefined if one of them is not a number, or if they have units of different kinds, as `10ms` and `5MB` have
  */
 export function readQuantities(texts: readonly string[]): readonly Quantity[] | undefined {
-  const parts = texts.map((text) => TEXT.exec(text.trim()));
+  const parts = texts.map((text) => NUMBER_WITH_UNIT.exec(text.trim()));
   const units = parts.map((part) => part?.[4] ?? '');
   const kind = KINDS.find((each) => units.every((unit) => unitSize(unit, each) !== undefined));
   if (parts.includes(null) || (kind === undefined && units.some((unit) => unit !== ''))) return undefined;
@@ -49,7 +52,7 @@ export function readQuantities(texts: readonly string[]): readonly Quantity[] | 
 export class QuantityWriter {
   /** The largest first. */
   private readonly units: readonly { readonly unit: string; readonly size: number }[];
-  private readonly first: string;
+  private readonly firstUnit: string;
   private readonly decimals: number;
 
   constructor(examples: readonly Quantity[]) {
@@ -58,7 +61,7 @@ export class QuantityWriter {
     this.units = names
       .map((unit) => ({ unit, size: unit === '' ? 1 : unitSize(unit, kind!)! }))
       .sort((a, b) => b.size - a.size);
-    this.first = examples[0]!.unit;
+    this.firstUnit = examples[0]!.unit;
     this.decimals = Math.max(...examples.map(({ decimals }) => decimals));
   }
 
@@ -66,7 +69,7 @@ export class QuantityWriter {
   write(value: number, step = 0): string {
     const smallest = this.units.at(-1)!;
     const fitting = this.units.find(({ size }) => Math.abs(value) >= size * (1 - 1e-9)) ?? smallest;
-    const { unit, size } = value === 0 ? this.units.find((each) => each.unit === this.first)! : fitting;
+    const { unit, size } = value === 0 ? this.units.find((each) => each.unit === this.firstUnit)! : fitting;
     const number = value / size;
     if (step === 0) return `${withoutExponent(Number(number.toPrecision(12)))}${unit}`;
     // Durations are whole microseconds.
@@ -74,7 +77,7 @@ export class QuantityWriter {
     let decimals = 0;
     let scaledStep = step / size;
     for (; scaledStep < 100 && decimals < maxDecimals; scaledStep *= 10) decimals++;
-    // Of large numbers, the last digits do not matter either.
+    // With a step of 1000 or more, round to tens, hundreds and so on.
     let rounding = 1;
     for (; scaledStep >= 1000; scaledStep /= 10) rounding *= 10;
     const rounded = rounding === 1 ? number : Math.round(number / rounding) * rounding;
@@ -82,7 +85,7 @@ export class QuantityWriter {
   }
 }
 
-/** Without an exponent, which units cannot follow. */
+/** Formats a number in plain decimal notation, since `1e-7ms` could not be parsed again. */
 function withoutExponent(number: number): string {
   return String(number).includes('e') ? number.toFixed(12).replace(/\.?0+$/, '') : String(number);
 }

@@ -1,3 +1,8 @@
+/*
+ * Expands a range into the values that a sweep tries for one setting: `0ms..30ms,step=15ms` gives 0ms, 15ms and 30ms. A range
+ * without `step`, `factor` or `points` is sampled at random instead.
+ */
+
 import { exp, log } from '../../engine/index.js';
 import { MAX_AXIS_VALUES } from './declaration.js';
 import { QuantityWriter, readQuantities } from './quantity.js';
@@ -8,7 +13,7 @@ export interface WrittenRange {
   readonly to: string;
   /** What is added to get the next value. */
   readonly step?: string | undefined;
-  /** What the next value is multiplied by. */
+  /** What a value is multiplied by to get the next. */
   readonly factor?: string | undefined;
   /** How many values there are, both ends included. */
   readonly points?: string | undefined;
@@ -53,13 +58,15 @@ export function readRange(range: WrittenRange, { isWhole }: { readonly isWhole: 
   if (problem !== undefined) return problem;
   const [{ value: low }, { value: high }, stepSize] = quantities as readonly [Quantity, Quantity, Quantity | undefined];
   const isLog = isLogarithmic(range);
-  const ofBounds = boundsProblem(range, { low, high, step: stepSize?.value });
-  if (ofBounds !== undefined) return ofBounds;
+  const badBounds = boundsProblem(range, { low, high, step: stepSize?.value });
+  if (badBounds !== undefined) return badBounds;
 
   const writer = new QuantityWriter(quantities!);
   const ratio = high / low;
   const interpolate = (fraction: number): number =>
     isLog ? low * exp(fraction * log(ratio)) : low + fraction * (high - low);
+
+  // With a step or factor, go from the lower end until the upper end is passed.
   if (stepSize !== undefined || factor !== undefined) {
     const values = [low];
     // A sum of steps that is above the end by a rounding error is the end.
@@ -67,16 +74,20 @@ export function readRange(range: WrittenRange, { isWhole }: { readonly isWhole: 
     const next = (i: number): number =>
       stepSize === undefined ? values[i]! * Number(factor) : low + (i + 1) * stepSize.value;
     while (isWithin(next(values.length - 1)) && values.length <= MAX_AXIS_VALUES) values.push(next(values.length - 1));
-    return limited(values.map((value) => writer.write(isWhole ? Math.round(value) : value)));
+    return distinctWithinLimit(values.map((value) => writer.write(isWhole ? Math.round(value) : value)));
   }
+
+  // With a number of points, space them evenly on the scale. The distance to the next point decides how a value is rounded.
   if (points !== undefined) {
     const intervals = Math.min(Number(points) - 1, MAX_AXIS_VALUES);
     const inner = Array.from({ length: intervals - 1 }, (_, i) => {
       const value = interpolate((i + 1) / intervals);
       return isWhole ? writer.write(Math.round(value)) : writer.write(value, interpolate((i + 2) / intervals) - value);
     });
-    return limited([writer.write(low), ...inner, writer.write(high)]);
+    return distinctWithinLimit([writer.write(low), ...inner, writer.write(high)]);
   }
+
+  // Otherwise the range is sampled.
   return {
     valueAt(fraction, samples) {
       // Each whole number gets an equal part of a linear scale.
@@ -134,7 +145,7 @@ function boundsProblem(
   return { problem: `expected a logarithmic range to begin above 0, found ${from}`, hint };
 }
 
-function limited(values: readonly string[]): AxisRange | RangeProblem {
+function distinctWithinLimit(values: readonly string[]): AxisRange | RangeProblem {
   if (values.length <= MAX_AXIS_VALUES) return { values: [...new Set(values)] };
   return { problem: `expected at most ${MAX_AXIS_VALUES} values, found more`, hint: 'use larger steps' };
 }

@@ -78,7 +78,7 @@ export function readSweep(scenario: ReadScenario, options: SweepOptions): SweepR
   if (conditions.length === 0 && validAxes.every(({ isSampled }) => !isSampled)) {
     let toCheck: readonly AxisCell[] = [];
     if (validAxes.length > 0)
-      toCheck = checksEveryCell(cellCount, options) ? combinations(groups) : besideFirstCell(groups);
+      toCheck = checksEveryCell(cellCount, options) ? combinations(groups) : firstCellAndNeighbours(groups);
     const found = cellProblems(toCheck, data, problems, options);
     return { ...found, axes, errors: [...axisErrors, ...found.errors] };
   }
@@ -179,7 +179,7 @@ function conditionsOf(scenario: ReadScenario, { vary = [], where = [] }: SweepOp
 }
 
 /** The first cell, and those that differ from it in one group. */
-function besideFirstCell(groups: readonly (readonly AxisCell[])[]): readonly AxisCell[] {
+function firstCellAndNeighbours(groups: readonly (readonly AxisCell[])[]): readonly AxisCell[] {
   const first = groups.map((group) => group[0]!);
   return [first.flat(), ...groups.flatMap((group, i) => group.slice(1).map((other) => first.with(i, other).flat()))];
 }

@@ -1,3 +1,8 @@
+/*
+ * Gives each *axis* of a sweep (a setting that it varies) its values. They are *listed*, by the user or by a range with a step,
+ * or *sampled* at random. `data` is the scenario as plain data, and a *place* is the line or flag at which an error is reported.
+ */
+
 import { type OptionType, Streams } from '../../engine/index.js';
 import type { Choices } from '../choices.js';
 import type { SweepAxis } from '../config.js';
@@ -38,6 +43,8 @@ export function withValues(
   { samples, samplesPlace, seed }: Sampling,
 ): { readonly axes: readonly Axis[]; readonly errors: readonly ScenarioError[] } {
   const errors: ScenarioError[] = [];
+
+  // 1. Turn each axis into a list of values, or into a function to sample.
   const expanded = written.map((axis) => {
     const { path, place, sourcePlace } = axis;
     const values = valuesOf(axis.source, sourcePlace, isWholeAt(path, data, choices));
@@ -51,6 +58,8 @@ export function withValues(
     const hasFactors = 'range' in axis.source && isLogarithmic(axis.source.range);
     return { path, place, values, isLogarithmic: hasFactors };
   });
+
+  // 2. Draw one point per sample, with one dimension per sampled axis.
   const sampledAxes = expanded.filter(({ values }) => 'valueAt' in values);
   if (samples !== undefined && sampledAxes.length === 0) {
     const message = 'expected an axis to sample, found none';
@@ -60,6 +69,8 @@ export function withValues(
   const stream = new Streams(seed).stream('sweep/samples');
   const count = errors.length > 0 || sampledAxes.length === 0 ? 0 : samples!;
   const points = count === 0 ? [] : latinHypercube({ points: count, dimensions: sampledAxes.length }, stream);
+
+  // 3. Build the axes. After an error there are no points, so sampled axes are left out.
   const axes = expanded.flatMap(({ values, ...axis }): Axis[] => {
     if ('listed' in values) {
       const texts = values.listed.map(({ text }) => text);
