@@ -1,20 +1,22 @@
+/* Parsers for the values of command-line flags, in the form that commander calls them. */
+
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 import type { SweepAxis } from '../scenario/config.js';
 import type { Setting } from '../scenario/settings.js';
 
 /** `path=value`, repeatable. */
-export function collectSetting(text: string, before: readonly Setting[] = []): readonly Setting[] {
+export function collectSetting(text: string, previous: readonly Setting[] = []): readonly Setting[] {
   const [path, value] = splitAtEquals(text, 'path=value, as in --set network.members.egress.delay=15ms');
-  return [...before, { path, value }];
+  return [...previous, { path, value }];
 }
 
 /** `path=v1,v2,...`, repeatable; commas inside brackets, braces and quotes belong to the value. */
-export function collectAxis(text: string, before: readonly SweepAxis[] = []): readonly SweepAxis[] {
+export function collectAxis(text: string, previous: readonly SweepAxis[] = []): readonly SweepAxis[] {
   const [path, list] = splitAtEquals(text, 'path=v1,v2,..., as in --vary client.balancer=round-robin,pick-leader');
   const values = splitAtCommas(list);
   if (values.some((value) => value === '')) throw new InvalidArgumentError('A value between the commas is empty.');
-  if (before.some((axis) => axis.path === path)) throw new InvalidArgumentError(`${path} is varied twice.`);
-  return [...before, { path, values }];
+  if (previous.some((axis) => axis.path === path)) throw new InvalidArgumentError(`${path} is varied twice.`);
+  return [...previous, { path, values }];
 }
 
 function splitAtEquals(text: string, expected: string): readonly [string, string] {
@@ -46,6 +48,7 @@ export function positiveCount(text: string): number {
   return value;
 }
 
+/** The part of a parameter sweep that one machine runs: number `index` out of `of`. */
 export interface Shard {
   /** 1-based. */
   readonly index: number;

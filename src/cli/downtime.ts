@@ -1,3 +1,11 @@
+/*
+ * Implements `--failure-rate`: estimates the minutes per year without writes, from how often members and zones fail.
+ *
+ * A *drill* runs the scenario with one standard failure, and its *impact* says how long writes stopped. A *variant* is a plug-in
+ * that changes Raft, possibly its quorums. run/drills/downtime.ts does the calculation; this file checks its input and words its
+ * result.
+ */
+
 import type { ReportOfCommand } from '../explain/report/document.js';
 import type { ReportSection } from '../explain/report/section.js';
 import { toJson } from '../report/json.js';
@@ -46,7 +54,7 @@ export async function checkRates(
   if (rates.length > 0) await checkQuorums(valid);
 }
 
-/** @throws UsageError unless the quorums are majorities, which are what the downtime counts */
+/** @throws UsageError unless the quorums are majorities, as the calculation assumes */
 async function checkQuorums({ scenario: { cluster }, plugIns }: RatedScenario): Promise<void> {
   const { variant } = cluster;
   if (variant === undefined) return;
@@ -59,7 +67,8 @@ async function checkQuorums({ scenario: { cluster }, plugIns }: RatedScenario): 
     );
 }
 
-interface Drilled {
+/** One of the compared cluster designs, with the results of its drills. */
+interface DrilledDesign {
   readonly name: string;
   readonly drills: DrillOutput;
 }
@@ -75,10 +84,12 @@ interface WithDowntime {
  */
 export function withDowntime(
   report: ReportOfCommand,
-  designs: readonly Drilled[],
+  designs: readonly DrilledDesign[],
   { failureRate: rates, format }: { readonly failureRate?: readonly FailureRate[]; readonly format: string },
 ): WithDowntime {
   if (rates === undefined) return { report, files: {} };
+
+  // Compute each design's downtime from the impacts in all runs of its drills.
   const downtimes = designs.map(({ name, drills: { drilled, rows } }) => {
     const impacts = (kind: FailureRate['kind']) =>
       rows.find(({ plan }) => plan.drill === DRILLS[kind])!.seen.map(({ impact }) => impact);
@@ -86,6 +97,8 @@ export function withDowntime(
       throw new UsageError(`--failure-rate: expected a workload that writes, but ${name} only reads`);
     return { name, ...downtimeOf(drilled.scenario, rates, impacts) };
   });
+
+  // Build a table with one column per design. Rows without any downtime are left out.
   const minutesText = (minutes: number): string => significant(Number(minutes.toPrecision(2)), 2);
   const row = (name: string, minutesOf: (downtime: Downtime) => number | undefined) =>
     downtimes.some(minutesOf) ? { cells: [name, ...downtimes.map((each) => minutesText(minutesOf(each) ?? 0))] } : [];

@@ -1,10 +1,14 @@
+/*
+ * Connects assertions such as `drill.leader-dies.no_writes < 3s` to *drills*: runs of a scenario with one standard failure each.
+ */
+
 import { type Drill, type PreparedScenario, planDrill } from '../run/drills/index.js';
 import type { SimulationJob } from '../run/jobs/simulate.js';
 import { failureOf } from '../run/judging/assertions.js';
 import type { CaseRuns } from '../run/study/study.js';
 import type { RepeatableRun, Scope } from './assertions.js';
 
-/** Which assertions these drills can check. A drill runs the scenario with one standard failure, such as `leader-dies`. */
+/** Returns a function that says why these drills cannot check an assertion, or undefined if they can. */
 export function drillScope(failures: readonly Drill[], scenario: PreparedScenario): Scope {
   return (assertion) => {
     const name = failureOf(assertion);
@@ -19,7 +23,11 @@ export function drillScope(failures: readonly Drill[], scenario: PreparedScenari
   };
 }
 
-/** The runs to check assertions on: for each replication, the scenario as it is, and one run per drill. */
+/**
+ * The runs to check assertions on: for each replication (repetition with other random numbers), the unchanged scenario and one
+ * run per drill. They share one set of metrics, in which a drill's names begin with `drill.NAME.`. Each `job` reproduces its
+ * run.
+ */
 export function runsToJudge(job: Omit<SimulationJob, 'replication'>, { runs, drills }: CaseRuns): RepeatableRun[] {
   return runs.flatMap(({ replication, metrics }) => [
     { name: `replication ${replication}`, metrics, job: { ...job, replication } },

@@ -1,3 +1,5 @@
+/* Parses the flags for *drills*: runs of a scenario with one standard failure, such as `leader-dies`. */
+
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { nearest } from '../engine/index.js';
 import { readDuration } from '../engine/options/units.js';

@@ -1,3 +1,5 @@
+/* The exit codes, and the message and exit code for each error that ends a command. */
+
 import { existsSync, readFileSync } from 'node:fs';
 import { SourceMap } from 'node:module';
 import { dirname, relative, resolve } from 'node:path';
@@ -7,7 +9,7 @@ import { PACKAGE_ROOT } from './package-info.js';
 
 export const EXIT = { fine: 0, checkFailed: 1, badInput: 2, ourBug: 3, interrupted: 130 } as const;
 
-/** For `Session.onInterrupt` of commands that have nothing to keep. */
+/** The Ctrl-C handler of commands that have no partial results to save. */
 export function endAtOnce(): never {
   printStderr('interrupted');
   process.exit(EXIT.interrupted);

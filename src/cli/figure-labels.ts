@@ -1,4 +1,4 @@
-/* The options with which users word a figure themselves. `run`, `sweep` and `merge` have them. */
+/* The flags that set the title and the axis labels of a chart. */
 
 import { Option } from '@commander-js/extra-typings';
 import type { OwnLabels } from '../report/figure.js';

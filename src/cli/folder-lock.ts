@@ -1,3 +1,5 @@
+/* A lock file that keeps two etcdsim processes from writing to the same output folder, even from different machines. */
+
 import { readFileSync, readlinkSync } from 'node:fs';
 import { link, open, readFile, rename, rm, utimes, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
@@ -10,21 +12,21 @@ const FILE = '.etcdsim.lock';
 /** Heartbeat interval: the owner updates the lock's modification time. */
 const HEARTBEAT_MS = 1000;
 /** A lock that is not renewed for this long is stale. Heartbeats may be late on a busy machine or a slow network drive. */
-const PATIENCE_MS = 30_000;
+const STALE_AFTER_MS = 30_000;
 
-/** Locks of this process, by path. The process ID in the file does not suffice: a dead process may have had the same. */
+/** Locks of this process, by path. The process ID in the file does not suffice: a dead process may have had the same ID. */
 const held = new Set<string>();
 
 /**
  * Makes sure that no other process writes to a folder. The lock of a dead process is taken over.
  *
- * A job that was killed often goes on in another container or on another machine, where a process ID says nothing. So whoever
- * has a lock renews its time, and whoever wants it waits to see that.
+ * A job that was killed is often restarted in another container or on another machine, where a process ID says nothing. So the owner
+ * keeps updating the lock's modification time, and another process waits up to `patienceMs` for such an update.
  *
  * @returns releases the lock
  * @throws UsageError if a live process has it
  */
-export async function lockFolder(folder: string, { patienceMs = PATIENCE_MS } = {}): Promise<() => Promise<void>> {
+export async function lockFolder(folder: string, { patienceMs = STALE_AFTER_MS } = {}): Promise<() => Promise<void>> {
   const path = join(folder, FILE);
   const ownLock = JSON.stringify({ pid: process.pid, host: hostname(), namespace: pidNamespace() });
   for (;;) {

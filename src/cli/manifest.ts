@@ -1,3 +1,5 @@
+/* The two files that describe a folder of results: `manifest.json`, which is reproducible, and `machine.json`, which is not. */
+
 import { availableParallelism } from 'node:os';
 import { toJson } from '../report/json.js';
 import { commit, version } from './package-info.js';
@@ -21,12 +23,12 @@ const FORMAT_VERSIONS = {
 
 type Kind = keyof typeof FORMAT_VERSIONS;
 
-/** Says what a folder holds: its format, and all that it takes to make it again. It is the same on every machine. */
+/** The content of `manifest.json`: the folder's format, and everything needed to reproduce its results. */
 export function manifestJson(kind: Kind, content: object): string {
   return toJson(withFormat(kind, content));
 }
 
-/** Whether a later version wrote a file, in a format that this one does not know. */
+/** Whether a stored format, such as `etcdsim-run-3`, is newer than this release knows. */
 export function isLater(kind: Kind, format: unknown): boolean {
   return Number(/\d+$/.exec(String(format))?.[0]) > FORMAT_VERSIONS[kind];
 }

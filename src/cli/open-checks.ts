@@ -15,7 +15,7 @@ export interface SkippedCheck {
   readonly reason: string;
 }
 
-/** By the text of an assertion, or by the absolute path of an invariant's file. */
+/** The open checks, by the text of an assertion, or by the absolute path of an invariant's file. */
 const open = new Map<string, { readonly name: string; readonly reason: string | undefined }>();
 
 /** @param reason why the assertion is skipped, if it stays open; default: the command does not judge it */
@@ -38,7 +38,7 @@ export function closeInvariants(plugInFiles: readonly string[]): void {
   for (const file of plugInFiles) open.delete(resolve(file));
 }
 
-/** Closes all open checks, and returns them. @param command how the reasons call the running command */
+/** Closes all open checks, and returns them. @param command the running command's name, for the reasons */
 export function skipOpenChecks(command = 'this command'): readonly SkippedCheck[] {
   const skipped = [...open.values()].map(({ name, reason = `${command} does not judge it` }) => ({ name, reason }));
   open.clear();

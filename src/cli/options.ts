@@ -1,9 +1,14 @@
+/*
+ * The flags that several commands share. A *plug-in* is a user's file with a balancer, Raft variant, workload, fault or
+ * invariant.
+ */
+
 import { Option } from '@commander-js/extra-typings';
 import { type Precision, readPrecision } from '../run/sweep/precision.js';
 import { requestedBy } from '../scenario/on-request.js';
 import type { Setting } from '../scenario/settings.js';
 import { collectAxis, collectSetting, FORMATS, positiveCount } from './arguments.js';
-import type { OwnFiles } from './scenario-plug-ins.js';
+import type { PlugInFlags } from './scenario-plug-ins.js';
 
 /** The warning in the help of every option that loads a plug-in. */
 export const PRIVILEGES_WARNING = 'all plug-ins run with your privileges';
@@ -49,11 +54,12 @@ export const invariantOption = () =>
     `an invariant plug-in, checked at every step; exit code 1 if it is violated; repeatable (example: --invariant ./order.js)`,
   ).argParser(repeatable);
 
+/** The plug-in files that the flags name. */
 export function ownFilesOf(options: {
   readonly workload?: string | undefined;
   readonly fault?: readonly string[] | undefined;
   readonly invariant?: readonly string[] | undefined;
-}): OwnFiles {
+}): PlugInFlags {
   return { workload: options.workload, faults: options.fault, invariants: options.invariant };
 }
 
@@ -117,6 +123,7 @@ export function settingsOf(options: {
   if (balancer !== undefined) settings.push({ path: 'client.balancer', value: balancer, flag: '--balancer' });
   if (variant !== undefined) settings.push({ path: 'cluster.variant', value: variant, flag: '--variant' });
   if (samples !== undefined) settings.push({ path: 'sweep.samples', value: String(samples), flag: '--samples' });
+  // Some metrics are computed only on request. Naming one in a flag requests it.
   const measure = requestedBy([...metrics, ...expect, ...(options.breakdown ? ['breakdown'] : [])]);
   if (measure.length > 0) settings.push({ path: 'measure', value: `[${measure.join(', ')}]` });
   return [...settings, ...set.filter(isChoiceOption)];

@@ -1,3 +1,5 @@
+/* Writes output to targets that cannot be replaced by a rename: pipes, devices, sockets and open file descriptors. */
+
 import { constants, fstatSync, openSync } from 'node:fs';
 import { open, writeFile } from 'node:fs/promises';
 import { Socket } from 'node:net';

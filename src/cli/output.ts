@@ -31,7 +31,7 @@ export async function printText(text: string): Promise<void> {
   await print(wrapped(text));
 }
 
-/** With lines that fit the terminal. ETCDSIM_COLUMNS asks for longer ones, as a log that is searched may want them. */
+/** Wraps text to the standard width. ETCDSIM_COLUMNS allows longer lines, for example for logs that are searched with grep. */
 export function wrapped(text: string): string {
   return fitted(text, Math.max(COLUMNS, Number(process.env['ETCDSIM_COLUMNS']) || 0));
 }

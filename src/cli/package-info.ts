@@ -18,7 +18,7 @@ export function commit(): string | undefined {
   }
 }
 
-/** `0.2.0 (36832d48)`. For display only: stored results have the version without the commit. */
+/** The version with its commit: `0.2.0 (36832d48)`. For display only: stored results have the version without the commit. */
 export function build(): string {
   const built = commit();
   return built === undefined ? version() : `${version()} (${built})`;

@@ -1,3 +1,9 @@
+/*
+ * Implements `--report`, which writes one self-contained HTML file: the *playground* (the simulator's browser app) with a
+ * command's results. So that the browser can repeat the runs, the file also embeds the scenarios, the traffic recordings and
+ * classifiers that they name, and the code of the user's plug-ins. `missing` lists the plug-ins that cannot be embedded.
+ */
+
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import module from 'node:module';
@@ -98,6 +104,7 @@ export async function filesFor(
 ): Promise<Pick<ReportOfCommand, 'files' | 'plugIns' | 'missing'>> {
   const { traceText } = await import('../run/trace-file.js');
   const { modelText, ORACLE } = await import('../run/forecast/models.js');
+  // `ORACLE` is a built-in name, not a file.
   const files = [...namedFiles]
     .filter(([name]) => name !== ORACLE)
     .map(([name, holds]) => [
@@ -107,7 +114,7 @@ export async function filesFor(
   return { files: Object.fromEntries(files), ...embeddedPlugIns(described) };
 }
 
-/** The same for several scenarios. */
+/** Like `filesFor`, for several scenarios. */
 export async function filesForAll(
   all: readonly { readonly source: ScenarioSource; readonly valid: ValidScenario }[],
 ): ReturnType<typeof filesFor> {

@@ -1,3 +1,8 @@
+/*
+ * Delivers a command's results: to stdout in the chosen `--format`, to the folder of `--out`, and to the HTML file of
+ * `--report`.
+ */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ReportOfCommand } from '../explain/report/document.js';
@@ -56,7 +61,7 @@ export class OutFolder {
   /**
    * Writes the files, and `machine.json` beside them; does nothing without `--out`.
    *
-   * @param more what was not yet known when the command began
+   * @param more details of the replacement that were not yet known when the command began
    */
   async write(files: ResultFiles, more: Partial<Replacement> = {}): Promise<void> {
     const { folder, startedMs } = this;
@@ -68,6 +73,7 @@ export class OutFolder {
     printStderr(`written: ${folder}`);
     if (!hadResults || replacement.accumulates) return;
 
+    // The folder held earlier results. Name the leftover files, which could be mistaken for a part of the new results.
     const { inputs = [], drafts = [], retained = [] } = replacement;
     const { report, junit, openmetrics, tla } = this.options;
     const own = [...Object.keys(all), ...drafts, ...retained].map((name) => join(folder, name));

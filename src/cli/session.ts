@@ -2,7 +2,7 @@ import { EXIT } from './failure.js';
 
 /** The process as a command sees it. */
 export interface Session {
-  /** For commands that can stop in an orderly way; without, an interrupt ends the process at once. */
+  /** Registers a handler for a graceful shutdown. Without a handler, an interrupt ends the process at once. */
   onInterrupt(stop: () => void): void;
   /** Sets the exit code for the end of the command; 0 by default. */
   setExitCode(code: number): void;

@@ -23,7 +23,7 @@ export function withStudy<Result>(
   });
 }
 
-/** Runs jobs that do not depend on each other, with a progress bar. @returns in the order of the jobs */
+/** Runs jobs that do not depend on each other, with a progress bar. @returns the results, in the order of the jobs */
 export async function runJobs<Job, Result>(
   kind: JobKind<Job, Result>,
   jobs: readonly Job[],

@@ -1,3 +1,5 @@
+/* Reads CSV-like text whose separator is unknown, such as the export of a spreadsheet. */
+
 import { parse } from 'csv-parse/sync';
 
 export interface Row {
@@ -10,7 +12,7 @@ export interface Row {
 export interface Table {
   /** Without empty rows, comments, and empty columns at the left. */
   readonly rows: readonly Row[];
-  /** What stands between the columns. With a blank, any text looks like a table. */
+  /** What stands between the columns. With a space as the separator, any text looks like a table. */
   readonly separator: string;
 }
 
@@ -50,9 +52,9 @@ function parseRows(text: string, separator: string, firstLine: number): readonly
     .map(({ record, info }) => ({ line: firstLine - 1 + info.lines, cells: record.map(normalizeCell) }))
     .filter(({ cells }) => cells.some((cell) => cell !== '') && !isComment(cells, separator));
   const emptyLeftColumns = rows.reduce(
-    (least, { cells }) =>
+    (min, { cells }) =>
       Math.min(
-        least,
+        min,
         cells.findIndex((cell) => cell !== ''),
       ),
     1e9,

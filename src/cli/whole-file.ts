@@ -1,3 +1,5 @@
+/* Atomic file writes that also cope with symlinks, pipes, devices and bind-mounted files. */
+
 import { randomBytes } from 'node:crypto';
 import { createReadStream, existsSync, rmSync, type Stats } from 'node:fs';
 import { access, constants, lstat, open, readlink, realpath, rename, rm, stat, writeFile } from 'node:fs/promises';
@@ -6,7 +8,7 @@ import type { Readable } from 'node:stream';
 import type { FileContent } from './out-stream.js';
 
 /**
- * Writes a file completely or not at all: under a temporary name in the same folder, then renames it. It keeps its mode and its owner.
+ * Writes a file completely or not at all: under a temporary name in the same folder, then renames it. Mode and owner are preserved.
  *
  * Links are followed, also to a file that does not exist yet. A device or a pipe gets the content, and stays what it is.
  *
@@ -16,7 +18,7 @@ export async function writeWhole(path: string, content: FileContent): Promise<vo
   await naming(path, write(path, content));
 }
 
-/** Adds the path to an error: that of a full disk does not say which file could not be written. */
+/** Adds the path to any error of `work`, since ENOSPC, for example, does not say which file could not be written. */
 export async function naming<T>(path: string, work: Promise<T>): Promise<T> {
   return work.catch((error: unknown) => {
     throw Object.assign(error as Error, { path });
@@ -26,7 +28,7 @@ export async function naming<T>(path: string, work: Promise<T>): Promise<T> {
 async function write(path: string, content: FileContent): Promise<void> {
   const target = await realTarget(path);
   const descriptor = ownDescriptor(target);
-  const existing = await statOrNothing(target);
+  const existing = await statIfExists(target);
   if (descriptor === undefined && (existing === undefined || existing.isFile()))
     return replace(target, existing, content);
   const { writeInto, writeToDescriptor } = await import('./out-stream.js');
@@ -55,7 +57,7 @@ export async function realTarget(path: string): Promise<string> {
 }
 
 async function isLink(path: string): Promise<boolean> {
-  return (await orNothing(lstat(path)))?.isSymbolicLink() ?? false;
+  return (await undefinedIfMissing(lstat(path)))?.isSymbolicLink() ?? false;
 }
 
 /** The file descriptor of this process that a path such as /dev/fd/63 names, if any. @param target with links resolved */
@@ -105,7 +107,7 @@ async function create(path: string, original: Stats | undefined, content: FileCo
   }
 }
 
-/** Overwrites a file in place. If the disk is full, this leaves half of it. */
+/** Overwrites a file in place. If the disk is full, this leaves the file incomplete. */
 async function overwrite(path: string, content: FileContent | Readable): Promise<void> {
   const file = await open(path, 'r+');
   try {
@@ -122,7 +124,7 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 export function removeAtExit(path: string): () => void {
   const remove = () => rmSync(path, { recursive: true, force: true });
   const onSignal = (signal: NodeJS.Signals) => {
-    // Without this listener, the signal ends the process as usual. If the command has one, that decides.
+    // If the command has its own listener, that decides. Otherwise clean up, and raise the signal again to end the process.
     if (process.listenerCount(signal) > 1) return;
     remove();
     process.off(signal, onSignal);
@@ -137,11 +139,11 @@ export function removeAtExit(path: string): () => void {
 }
 
 /** @returns undefined if there is no such file */
-export async function statOrNothing(path: string): Promise<Stats | undefined> {
-  return orNothing(stat(path));
+export async function statIfExists(path: string): Promise<Stats | undefined> {
+  return undefinedIfMissing(stat(path));
 }
 
-async function orNothing(found: Promise<Stats>): Promise<Stats | undefined> {
+async function undefinedIfMissing(found: Promise<Stats>): Promise<Stats | undefined> {
   return found.catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT' || error.code === 'ENOTDIR') return undefined;
     throw error;

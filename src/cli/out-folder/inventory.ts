@@ -9,9 +9,9 @@ import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { statOrNothing } from '../whole-file.js';
+import { statIfExists } from '../whole-file.js';
 
-/** It has no extension, so that `*.json` does not match it. */
+/** The inventory's file name. It has no extension, so that `*.json` does not match it. */
 export const INVENTORY = '.etcdsim-files';
 const FORMAT = 'etcdsim-files-1';
 
@@ -29,7 +29,7 @@ export async function readInventory(folder: string): Promise<Inventory> {
   try {
     const { format, files } = JSON.parse(await readFile(join(folder, INVENTORY), 'utf8'));
     if (format !== FORMAT) return new Map();
-    // Folders are passed around, so an inventory is not trusted to lead out of its own.
+    // The folder may come from somebody else, so ignore entries that point outside it or lack a checksum.
     const isSafe = ([name, { owner, sha256 }]: [string, InventoryEntry]): boolean =>
       !name.split(/[\\/]/).includes('..') && /^[\w-]+$/.test(owner) && (sha256 !== undefined || isMachineFile(name));
     return new Map(Object.entries<InventoryEntry>(files).filter(isSafe));
@@ -52,7 +52,7 @@ function isMachineFile(name: string): boolean {
 
 /** @returns undefined if there is no content to lose: the file is missing, or is a device or a pipe */
 export async function checksumOf(path: string): Promise<string | undefined> {
-  if (!(await statOrNothing(path))?.isFile()) return undefined;
+  if (!(await statIfExists(path))?.isFile()) return undefined;
   const hash = createHash('sha256');
   for await (const chunk of createReadStream(path)) hash.update(chunk);
   return hash.digest('hex');

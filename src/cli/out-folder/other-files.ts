@@ -1,6 +1,6 @@
 /*
  * Names the older files beside new results, which a reader of the folder could take for a part of them: another command's results,
- * last week's report, or the figures of a release that kept no inventory.
+ * last week's report, or charts from an etcdsim release that did not yet record which files it wrote.
  */
 
 import { lstatSync, readdirSync } from 'node:fs';

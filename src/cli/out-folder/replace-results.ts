@@ -30,7 +30,7 @@ export interface Replacement {
   readonly owner: string;
   /** The files that the command has read. They are kept even if they are the owner's earlier results. */
   readonly inputs?: readonly string[];
-  /** Whether the owner's files of other names stay valid, as those of other counterexamples do. */
+  /** Whether the new files add to the owner's earlier ones, so that only files of the same name are replaced. */
   readonly accumulates?: boolean;
   /** Partial results replace only partial ones, and get the owner `partial-OWNER`. Complete results replace both. */
   readonly isPartial?: boolean;
@@ -45,12 +45,12 @@ export async function replaceResults(folder: string, files: ResultFiles, replace
   const owner = (isPartial ? PARTIAL : '') + replacement.owner;
   const staging = await Staging.in(folder);
   try {
-    // 1. Write the new files out of sight.
+    // 1. Write the new files into a hidden subfolder.
     const hashes = new Map<string, string | undefined>();
     for (const [name, content] of Object.entries(files))
       hashes.set(name, await checksumOf(await staging.add(name, content)));
 
-    // 2. Copy aside what they would overwrite, but do not replace.
+    // 2. Save a copy of each file that would be overwritten, unless it is one of the results to be replaced.
     const inventory = await readInventory(folder);
     const replaced = await replacedFiles(folder, inventory, { ...replacement, names: [...hashes.keys()] });
     const inTheWay: string[] = [];
@@ -58,8 +58,8 @@ export async function replaceResults(folder: string, files: ResultFiles, replace
       if (replaced.includes(name) || drafts.includes(name)) continue;
       const actual = await checksumOf(join(folder, name));
       // An identical file needs no copy, unless another owner counts on it.
-      const isOfOthers = (inventory.get(name)?.owner ?? owner) !== owner;
-      if (actual !== undefined && (actual !== sha256 || isOfOthers)) inTheWay.push(name);
+      const hasOtherOwner = (inventory.get(name)?.owner ?? owner) !== owner;
+      if (actual !== undefined && (actual !== sha256 || hasOtherOwner)) inTheWay.push(name);
     }
     await keep(folder, inTheWay, inventory);
 
@@ -76,10 +76,10 @@ export async function replaceResults(folder: string, files: ResultFiles, replace
 }
 
 /**
- * The earlier results that may go. Files that were edited or deleted are struck from the inventory on the way, and so are the
+ * The earlier results that may be deleted. Files that were edited or deleted are also removed from `inventory`, and so are the
  * command's inputs: they are the user's from now on.
  *
- * @param names those of the new files
+ * @param names the names of the new files
  */
 async function replacedFiles(
   folder: string,

@@ -1,6 +1,6 @@
 /*
- * Writes several files into a folder, all of them or none. They are first *staged*: written into a hidden subfolder. That is where
- * a full disk, an error or Ctrl-C strikes. Only then are they renamed into place, which takes a moment and needs no space.
+ * Writes several files into a folder, all of them or none. They are first *staged*: written into a hidden subfolder. Up to there,
+ * a full disk, an error or Ctrl-C does no harm. Only then are they renamed into place, which takes a moment and needs no space.
  */
 
 import { existsSync, lstatSync, readFileSync, renameSync } from 'node:fs';
@@ -9,7 +9,7 @@ import { dirname, join } from 'node:path';
 import { UsageError } from '../failure.js';
 import { makeFolder } from '../out-files.js';
 import type { FileContent } from '../out-stream.js';
-import { naming, removeAtExit, statOrNothing, writeWhole } from '../whole-file.js';
+import { naming, removeAtExit, statIfExists, writeWhole } from '../whole-file.js';
 
 const PREFIX = '.etcdsim-staging-';
 
@@ -42,7 +42,7 @@ export class Staging {
    */
   async add(name: string, content: FileContent): Promise<string> {
     const target = join(this.folder, name);
-    const existing = await statOrNothing(target);
+    const existing = await statIfExists(target);
     if (existing?.isDirectory()) {
       throw new UsageError(`${target}: is a folder, expected a file`, 'move it away, or choose another --out');
     }
@@ -68,7 +68,7 @@ export class Staging {
   }
 }
 
-/** Leaves the special targets to `writeWhole`: links, devices, mounted files, and files with a mode or an owner of their own. */
+/** Renames a file into place, except over links, devices, mounted files, and files with another mode or owner. */
 function renameIfAlike(path: string, target: string): void {
   const [staged, existing] = [lstatSync(path), lstatSync(target, { throwIfNoEntry: false })];
   if (existing && (existing.mode !== staged.mode || existing.uid !== staged.uid || existing.gid !== staged.gid)) return;
@@ -82,7 +82,7 @@ function renameIfAlike(path: string, target: string): void {
 async function removeAbandoned(folder: string): Promise<void> {
   for (const name of await readdir(folder)) {
     const path = join(folder, name);
-    const found = name.startsWith(PREFIX) ? await statOrNothing(path) : undefined;
+    const found = name.startsWith(PREFIX) ? await statIfExists(path) : undefined;
     if (found && Date.now() - found.mtimeMs > ABANDONED_AFTER_MS) await rm(path, { recursive: true, force: true });
   }
 }
