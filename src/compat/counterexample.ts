@@ -1,9 +1,14 @@
+/*
+ * Upgrades *counterexamples* of the first release: files with a schedule of faults that violated a safety property. Each step of
+ * a schedule has an `action` with `options`, and may wait for a member's event, which `after.step` names.
+ */
+
 import { faults } from '../model/faults/index.js';
 
 type Data = Readonly<Record<string, unknown>>;
 
-/** What 123462c4 called the events that a fault can wait for. b9bc0c0 wrote the same number of the format, with today's names. */
-const EARLIER_MOMENTS: Readonly<Record<string, string>> = {
+/** Current event names by their old names. Files of the first format have the old (commit 123462c4) or current ones (b9bc0c0). */
+const RENAMED_EVENTS: Readonly<Record<string, string>> = {
   'vote-persisted': 'vote-stored',
   'log-append': 'entries-stored',
   'commit-advanced': 'committed',
@@ -12,7 +17,7 @@ const EARLIER_MOMENTS: Readonly<Record<string, string>> = {
   restart: 'started',
 };
 
-/** A counterexample in the first format, in today's. What it has no place for stays as it is, for the check that follows. */
+/** Converts the first format to the current one. Anything unexpected is left as it is, for the validation that follows. */
 export function fromFirstFormat(counterexample: Data): Data {
   const schedule = Object(counterexample['schedule']) as Data;
   const { steps } = schedule;
@@ -22,17 +27,17 @@ export function fromFirstFormat(counterexample: Data): Data {
 
 function currentStep(step: Data): Data {
   const { after, action, options } = Object(step) as Data;
-  const moment = Object(after).step;
+  const eventName = Object(after).step;
   return {
     ...step,
-    ...(Object.hasOwn(EARLIER_MOMENTS, String(moment)) && {
-      after: { ...Object(after), step: EARLIER_MOMENTS[moment] },
+    ...(Object.hasOwn(RENAMED_EVENTS, String(eventName)) && {
+      after: { ...Object(after), step: RENAMED_EVENTS[eventName] },
     }),
     ...(options !== undefined && { options: withUnits(String(action), Object(options)) }),
   };
 }
 
-/** Durations were numbers of microseconds. */
+/** Adds the unit to durations, which the first format stored as numbers of microseconds. */
 function withUnits(action: string, options: Data): Data {
   const declared = faults.find(({ name }) => name === action)?.options ?? {};
   const entries = Object.entries(options).map(([name, value]) => {

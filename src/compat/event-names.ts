@@ -1,6 +1,6 @@
 /*
- * Tells which names of events an invariant was written for: the *original* ones of 123462c4, such as `restart`, or the *current* ones,
- * such as `started`. invariant.ts then gives it events of those names.
+ * An *invariant* is a user's plug-in that checks the events of a run. This file detects which event names it was written for: the
+ * *original* ones of the first release, such as `restart`, or the *current* ones, such as `started`.
  *
  * An invariant can say so itself, with `eventNames`. Otherwise only its code can tell, and only where it compares an event's `kind`
  * with a name. Comments never count. A name in any other string proves nothing, so that case ends in a warning and not in a guess.
@@ -12,7 +12,7 @@
 
 import type { Invariant, InvariantEvent } from '../checking/invariants/invariant.js';
 
-/** What 123462c4 called its events, by their current names. Events that are not listed kept their names, or did not exist. */
+/** What the first release called its events, by their current names. Events that are not listed kept their names, or did not exist. */
 export const ORIGINAL_NAMES: Readonly<Partial<Record<InvariantEvent['kind'], string>>> = {
   started: 'restart',
   crashed: 'crash',
@@ -24,7 +24,7 @@ export const ORIGINAL_NAMES: Readonly<Partial<Record<InvariantEvent['kind'], str
   'snapshot-stored': 'snapshot-installed',
 };
 
-/** Events that 123462c4 did not have. */
+/** Events that the first release did not have. */
 export const LATER_EVENTS: readonly InvariantEvent['kind'][] = [
   'campaigned',
   'leader-changed',
@@ -44,7 +44,7 @@ export interface Expectation {
   readonly names: 'original' | 'current';
   /** With current names: original ones that the code may be waiting for. It gets these events under both names. */
   readonly alsoAs: readonly string[];
-  /** Whether the code reads `digest`, `isUp` or `snapshotIndex`, which only 123462c4 had. */
+  /** Whether the code reads `digest`, `isUp` or `snapshotIndex`, which only the first release had. */
   readonly readsOriginalFields: boolean;
   readonly warning: string | undefined;
 }

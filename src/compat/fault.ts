@@ -1,3 +1,8 @@
+/*
+ * Keeps fault plug-ins of the first release working, by adding the methods that members and the network had then. They are built
+ * on `member.disturb(changes)` and `network.block(...)`, each of which returns a function that undoes its effect.
+ */
+
 import type { DisturbedSettings } from '../engine/index.js';
 import type { MemberCondition } from '../model/etcd/condition.js';
 import type { Member } from '../model/etcd/index.js';
@@ -12,7 +17,7 @@ interface EarlierDisturbance {
   readonly maxDelayUs: number;
 }
 
-/** What members could do for a fault in 123462c4. Today, `disturb` does all of this, and overlapping faults stay apart. */
+/** The methods that a fault could call on a member in the first release. */
 export interface EarlierMember {
   pause(): void;
   resume(): void;
@@ -24,7 +29,7 @@ export interface EarlierMember {
   readonly messageDisturbance: EarlierDisturbance;
 }
 
-/** What else the network could do. Today, `block` returns a function that ends it. */
+/** The method with which a fault ended a `block` in the first release. */
 export interface EarlierNetwork {
   unblock(from: string, to: string): void;
 }
@@ -35,7 +40,7 @@ export function withEarlierMethods(env: FaultEnv): FaultEnv & { readonly network
   return { ...env, network: earlierNetwork(env) };
 }
 
-/** The members themselves get the methods, since faults compare members. */
+/** Adds the methods to the member itself, not to a wrapper, since faults compare members by identity. */
 function extend(member: Member): void {
   if ('slowDisk' in member) return;
   const ends = new Map<string, () => void>();
@@ -79,7 +84,7 @@ function extend(member: Member): void {
   Object.defineProperties(member, Object.getOwnPropertyDescriptors(methods));
 }
 
-/** How to end what faults block, by `from->to`. */
+/** The functions that undo active blocks: by run, which its list of members identifies, and then by `from->to`. */
 const blocks = new WeakMap<readonly Member[], Map<string, (() => void)[]>>();
 
 function earlierNetwork({ network, members }: FaultEnv): NetworkApi & EarlierNetwork {

@@ -1,6 +1,7 @@
 /*
- * Keeps invariants working that were written for 123462c4, the first release. It had other names for eight events, a `digest` in each
- * entry, and `isUp` and `snapshotIndex` in the view of a member. event-names.ts tells which of these an invariant expects.
+ * Adapts *invariants*, users' plug-ins that check the events of a run, that were written for the first release. That release had
+ * other names for eight events, a `digest` in each entry, and `isUp` and `snapshotIndex` in the view of a member.
+ * event-names.ts tells which of these an invariant expects.
  *
  * The old fields are added to today's, and never replace them.
  */
@@ -23,7 +24,7 @@ export function withCurrentEvents(invariant: Invariant, source: string): Invaria
     start(view) {
       const members = new EarlierMembers(view);
       const check = invariant.start(members.view);
-      // The guard reports such a check as the plug-in's mistake.
+      // A check without hooks is invalid. Pass it on unchanged, so that it is reported as the plug-in's error.
       if (check?.before === undefined && check?.after === undefined) return check;
 
       const pass = (hook: keyof InvariantCheck, event: InvariantEvent): string | undefined => {
@@ -36,7 +37,7 @@ export function withCurrentEvents(invariant: Invariant, source: string): Invaria
       return {
         before: (event) => pass('before', event),
         after(event) {
-          members.takeIn(event);
+          members.observe(event);
           return pass('after', event);
         },
       };
@@ -59,7 +60,7 @@ function withDigests(event: InvariantEvent, view: ClusterView): object {
   return event;
 }
 
-/** What the view of 123462c4 said about members, and today's does not. */
+/** Tracks each member's `isUp` and `snapshotIndex` from events, and offers a `view` of the cluster that has these fields. */
 class EarlierMembers {
   readonly view: ClusterView;
   private readonly states = new Map<string, { isUp: boolean; snapshotIndex: number }>();
@@ -74,7 +75,7 @@ class EarlierMembers {
     this.view = Object.create(view, { member: { value: member } });
   }
 
-  takeIn(event: InvariantEvent): void {
+  observe(event: InvariantEvent): void {
     const state = this.stateOf(event.member);
     if (event.kind === 'crashed') state.isUp = false;
     if (event.kind === 'started') state.isUp = true;

@@ -1,9 +1,17 @@
+/*
+ * Reads a *journal* of the first release. A journal records a parameter sweep's progress as JSON lines: the first line
+ * identifies the sweep, each line with an `index` is a completed run, and a line with `finished` marks the end.
+ */
+
 import type { CellResult } from '../run/index.js';
 import type { SweepIdentity } from '../tools/sweep/identity.js';
 
 type Line = Readonly<Record<string, unknown>>;
 
-/** Reads what 123462c4 wrote: without the sweep's id in each line, and without a copy of the scenario's text and plug-ins. */
+/**
+ * That format has no sweep id in its lines, and no copy of the scenario's text or plug-ins. So the text is rebuilt from the
+ * parsed scenario, and the plug-ins are listed as missing.
+ */
 export function fromFirstFormat(first: Line, rest: readonly Line[]) {
   const identity = first as unknown as SweepIdentity;
   const plugIns = Object(identity.scenario)['plug-ins'];

@@ -1,4 +1,4 @@
-/* The library's functions in the forms of the first release. */
+/* The deprecated functions and signatures of the library's first release, as adapters to the current code. */
 
 import { balancers } from '../model/client/index.js';
 import * as run from '../run/index.js';
@@ -22,6 +22,7 @@ interface DetailedError extends ScenarioError {
   readonly found?: string | undefined;
 }
 
+/** The result of parsing a scenario. `doubts` is the old name for warnings. */
 export type Parsed =
   | (Omit<Extract<ParsedScenario, { ok: true }>, 'warnings'> & { readonly doubts: readonly ScenarioError[] })
   | { readonly ok: false; readonly errors: readonly DetailedError[] };
@@ -30,6 +31,7 @@ export interface EarlierParseOptions {
   readonly set?: readonly Setting[] | undefined;
   readonly vary?: readonly SweepAxis[] | undefined;
   readonly choices?: Choices | undefined;
+  /** These two return what is wrong with a traffic recording or a classifier that the scenario names, if anything. */
   readonly recordingProblem?: ((path: string) => string | undefined) | undefined;
   readonly modelProblem?: ((name: string) => string | undefined) | undefined;
 }
@@ -66,7 +68,7 @@ export type EarlierSweepOptions = Omit<SweepOptions, 'where' | 'until' | 'cache'
   readonly version?: string;
 };
 
-/** Thrown by a sweep that its signal ended. */
+/** An aborted sweep throws a plain `AbortError`. This class keeps `instanceof SweepAborted` true for that error. */
 export class SweepAborted extends Error {
   override readonly name = 'AbortError';
 
@@ -82,6 +84,7 @@ export interface EarlierContractOptions extends ContractOptions {
 
 export const balancerNames: readonly string[] = balancers.map(({ name }) => name);
 
+/** Checks a built-in balancer against the rules that every balancer must follow. Returns one result per rule. */
 export function checkShippedBalancer(
   name: string,
   { pulse, ...settings }: EarlierContractOptions,
@@ -93,7 +96,7 @@ export function checkShippedBalancer(
 }
 
 interface WatchOptions {
-  /** The files of the plug-ins that run there. */
+  /** The files of the plug-ins that run in the watched thread. */
   readonly files: readonly string[];
   readonly patienceMs?: number | undefined;
   readonly stuck: (error: run.PlugInError) => void;

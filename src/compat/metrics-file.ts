@@ -1,16 +1,17 @@
+/*
+ * In the first release, `--metrics` named an output file for the members' Prometheus metrics, as `--openmetrics` does now. Now
+ * it selects results by name. No such name looks like a file name, so both uses can be supported.
+ */
+
 import type { ScrapedMetrics, ScrapedSeries } from '../run/scrapes/scrape-record.js';
 
-/**
- * In 123462c4, `--metrics` named a file for the members' metrics, as `--openmetrics` does today. No figure is called like that.
- *
- * @returns the file; undefined if there are names of figures
- */
+/** The file that `--metrics` names; undefined if its values are names of metrics. */
 export function metricsFile(names: readonly string[] = []): string | undefined {
   const isFile = names.length === 1 && /[/\\]|\.(om|prom|txt|text|metrics|openmetrics)$/i.test(names[0]!);
   return isFile ? names[0] : undefined;
 }
 
-/** What that file contained: the last value of each member, without a time. */
+/** Reduces scrapes to what that file contained: the last value of each series of each member, without timestamps. */
 export function lastOfMembers({ families, leadMs }: ScrapedMetrics): ScrapedMetrics {
   const lastOf = ({
     suffix,

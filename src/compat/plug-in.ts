@@ -1,3 +1,10 @@
+/*
+ * Adapts *plug-ins* (users' balancers, faults, workloads, invariants and Raft variants) of earlier releases to the current API.
+ *
+ * The first release declared an option by its help text alone, as in `options: { 'max-delay': 'the longest delay' }`, and passed
+ * values on unparsed. Up to 1.0.0, a fault's method `inject` was called `strike`.
+ */
+
 import { type OptionDeclarations, valueName } from '../engine/index.js';
 import type { PickerPolicy, PolicyEnv } from '../model/client/index.js';
 import type { Variant } from '../model/etcd/variant.js';
@@ -10,9 +17,8 @@ import { type EarlierFault, withInject, withStrike } from './strike.js';
 type Values = Readonly<Record<string, unknown>>;
 
 /**
- * Plug-ins as people wrote them for 123462c4, in today's form. What is in today's form does the same as before.
- *
- * The second argument is the code of the whole module, which shows which events an invariant knows.
+ * The adapter for each kind of plug-in. A plug-in that already uses the current API keeps its behaviour. The adapter for
+ * invariants also takes the module's source code, to detect which event names it uses.
  */
 export const inCurrentForm = {
   balancer: currentBalancer,
@@ -22,13 +28,13 @@ export const inCurrentForm = {
   variant: (variant: Variant): Variant => variant,
 };
 
-/** Options were texts that said what each means. A plug-in got their values as the scenario had them. */
-class Texts {
+/** Options that a plug-in declares by their help texts alone. */
+class UntypedOptions {
   readonly declared: OptionDeclarations;
 
   /** @returns undefined if the options are declared as today */
-  static of(options: unknown): Texts | undefined {
-    return areTexts(options) ? new Texts(Object.entries(options)) : undefined;
+  static of(options: unknown): UntypedOptions | undefined {
+    return areTexts(options) ? new UntypedOptions(Object.entries(options)) : undefined;
   }
 
   private constructor(texts: readonly (readonly [string, string])[]) {
@@ -38,6 +44,7 @@ class Texts {
     this.declared = Object.fromEntries(declared);
   }
 
+  /** The given values under the names that the scenario writes, such as `max-delay` instead of `maxDelay`. */
   written(values: Values): Values {
     const entries = Object.entries(this.declared).map(([name, option]) => [name, values[valueName(name, option)]]);
     return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
@@ -50,10 +57,11 @@ export function areTexts(options: unknown): options is Readonly<Record<string, s
 }
 
 function currentBalancer(policy: PickerPolicy): PickerPolicy {
-  const texts = Texts.of(policy.options);
+  const texts = UntypedOptions.of(policy.options);
   if (texts === undefined) return policy;
+  // Each environment gets one wrapper, so that its identity stays the same from call to call.
   const envs = new WeakMap<PolicyEnv, PolicyEnv>();
-  const seen = (env: PolicyEnv): PolicyEnv => {
+  const adaptedEnv = (env: PolicyEnv): PolicyEnv => {
     const known = envs.get(env) ?? Object.create(env, { options: { value: texts.written(env.options) } });
     envs.set(env, known);
     return known;
@@ -61,15 +69,16 @@ function currentBalancer(policy: PickerPolicy): PickerPolicy {
   return {
     ...policy,
     options: texts.declared,
-    ...(policy.shared && { shared: (env) => policy.shared!(seen(env)) }),
-    ...(policy.remember && { remember: (channel, env, shared) => policy.remember!(channel, seen(env), shared) }),
-    newPicker: (ready, env, shared, memory) => policy.newPicker(ready, seen(env), shared, memory),
+    ...(policy.shared && { shared: (env) => policy.shared!(adaptedEnv(env)) }),
+    ...(policy.remember && { remember: (channel, env, shared) => policy.remember!(channel, adaptedEnv(env), shared) }),
+    newPicker: (ready, env, shared, memory) => policy.newPicker(ready, adaptedEnv(env), shared, memory),
   };
 }
 
 function currentFault(fault: Fault | EarlierFault): Fault & EarlierFault {
-  const texts = Texts.of(fault.options);
-  // Before faults declared their effect, these names were free for a plug-in's own use.
+  const texts = UntypedOptions.of(fault.options);
+  // An old plug-in may use `peerOf`, `cutOffMembers`, `isClusterWide` or `effect` for its own purposes. So the first two are
+  // dropped, and the others are kept only with a valid value.
   const { peerOf: _, cutOffMembers: __, isClusterWide, inject, ...own } = withInject(fault);
   return withStrike<Fault>({
     ...own,
@@ -77,14 +86,14 @@ function currentFault(fault: Fault | EarlierFault): Fault & EarlierFault {
     ...(isClusterWide === true && { isClusterWide }),
     ...(texts && { options: texts.declared }),
     inject(env, target, options) {
-      const seen = withEarlierMethods(env);
-      return inject(seen, target, texts === undefined ? options : texts.written(options));
+      const adaptedEnv = withEarlierMethods(env);
+      return inject(adaptedEnv, target, texts === undefined ? options : texts.written(options));
     },
   });
 }
 
 /**
- * Workloads declared no options, and took whatever the scenario had under `options`. Nothing tells such a workload from one of today
+ * Old workloads declared no options, and took whatever the scenario had under `options`. Such a workload looks like a current one
  * that has no options, so both are treated alike. Without `options` in the scenario, `start` gets an empty object either way.
  */
 function currentWorkload(workload: Workload): Workload {

@@ -1,7 +1,7 @@
+/* Up to etcdsim 1.0.0, a fault's method `inject` was called `strike`. These adapters let plug-ins define or call either name. */
+
 import type { OptionDeclarations } from '../engine/index.js';
 import type { BuiltInFault, Fault } from '../model/faults/fault.js';
-
-/* Up to 1.0.0, a fault's `inject` was called `strike`. */
 
 export interface Strike<Declared extends OptionDeclarations = OptionDeclarations> {
   /** @deprecated Use `inject`. */
@@ -10,10 +10,13 @@ export interface Strike<Declared extends OptionDeclarations = OptionDeclarations
 
 export type EarlierFault = Omit<Fault, 'inject'> & Strike;
 
-/** Holds the function that both names stood for. In a copy such as `{ ...crash, strike() {} }`, it shows which was replaced. */
+/**
+ * The key under which `withStrike` remembers the function that it gave both names. If a plug-in copies a fault and overrides one
+ * name, as in `{ ...crash, strike() {} }`, comparing with that function shows which name it was.
+ */
 const ALIASED = Symbol.for('etcdsim.aliased');
 
-/** The name under which a fault has its own function. */
+/** The method to call: `strike` if the plug-in has defined or overridden it, otherwise `inject`. */
 export function injectorName(fault: object): 'inject' | 'strike' {
   return Reflect.get(fault, 'strike') === Reflect.get(fault, ALIASED) ? 'inject' : 'strike';
 }
@@ -26,6 +29,7 @@ export function withStrike<Of extends Pick<Fault, 'inject'>>(fault: Of): Of & St
   return { ...fault, strike: fault.inject, [ALIASED]: fault.inject };
 }
 
+/** Adds `strike`, and the old keys for the phrases that describe the fault in the present and past tense. */
 export function withEarlierNames(
   fault: BuiltInFault,
 ): BuiltInFault & Strike & { readonly words: Readonly<Record<'strikes' | 'struck', string>> } {
