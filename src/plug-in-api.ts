@@ -1,3 +1,8 @@
+/*
+ * The types and helpers with which users write *plug-ins*: their own client balancers, faults and workloads. The types widen the
+ * simulator's own (imported as `Current...`), so that plug-ins of earlier releases still compile.
+ */
+
 import type { EarlierMember, EarlierNetwork } from './compat/fault.js';
 import { injectorName, type Strike, withEarlierNames, withStrike } from './compat/strike.js';
 import type { OptionDeclarations, OptionValues } from './engine/index.js';
@@ -8,11 +13,10 @@ import { faults as builtInFaults } from './model/faults/index.js';
 import type { NetworkApi } from './model/network/index.js';
 import type { Workload as CurrentWorkload, WorkloadEnv } from './model/workload/index.js';
 
-/* What plug-ins are written with. The types accept the forms of earlier releases too. */
-
-/** What each option means. Its value comes as the scenario has it. */
+/** The old way to declare options: a help text for each name. The plug-in then gets their values unparsed. */
 type Texts = Readonly<Record<string, string>>;
 
+/** A balancer of your own, which picks the member for each request. */
 export interface PickerPolicy<
   Shared = unknown,
   Memory extends object | undefined = object | undefined,
@@ -30,7 +34,7 @@ export interface FaultDefinition<Declared extends OptionDeclarations = OptionDec
   disablesMember?(options: OptionValues<Declared>): boolean;
 }
 
-/** A fault as up to 1.0.0. Write new ones with `fault`, or as a `FaultDefinition`. */
+/** A fault in the form of etcdsim 1.0.0 and earlier. Write new ones with `fault`, or as a `FaultDefinition`. */
 export interface Fault<Declared extends OptionDeclarations = OptionDeclarations>
   extends Omit<FaultDefinition<Declared>, 'options' | 'inject'> {
   readonly options?: Declared | Texts;
@@ -57,7 +61,7 @@ export function balancer<
   return of;
 }
 
-/** The same for a fault, which also gets `strike` as another name of `inject`. */
+/** Infers the types of a fault's options from their declarations, and adds `strike` as an alias of `inject`. */
 export function fault<const Declared extends OptionDeclarations>(
   of: FaultDefinition<Declared> & Partial<Strike<Declared>>,
 ): FaultDefinition<Declared> & Fault<Declared>;
@@ -69,7 +73,7 @@ export function fault(of: object): object {
   return injectorName(of) === 'inject' ? withStrike(of as FaultDefinition) : of;
 }
 
-/** The same for a workload. */
+/** Returns the workload unchanged, and infers the types of its options from their declarations. */
 export function workload<const Declared extends OptionDeclarations>(of: CurrentWorkload<Declared>): Workload<Declared> {
   return of as Workload<Declared>;
 }

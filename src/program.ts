@@ -1,8 +1,10 @@
+/* The entry point of the bundled command-line program. */
+
 import { setV8Flags } from './cli/v8-flags.js';
 
 setV8Flags();
 
-/** `print` hears of every write that fails. What cannot be said on stderr is lost, and changes nothing. */
+// Stream errors must not crash the process. cli/output.ts handles failed writes to stdout, and those to stderr are ignored.
 process.stdout.on('error', () => {});
 process.stderr.on('error', () => {});
 
