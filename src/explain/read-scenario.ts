@@ -1,17 +1,19 @@
+/* Parses scenarios in the playground. `Choices` lists what a scenario may name, such as balancers, workloads and faults. */
+
 import { choicesWith, type PlugInDescription } from '../run/plug-ins/plug-in.js';
 import { type Choices, SHIPPED_CHOICES } from '../scenario/choices.js';
 import { type Parsed, type ParseOptions, parseScenario } from '../scenario/parse.js';
 
 let choices: Choices = SHIPPED_CHOICES;
 
-/** From now on, scenarios may name these plug-ins as well: those of the report that the page contains. */
+/** Lets scenarios name these plug-ins besides the built-in choices. They come from the report that the page contains. */
 export function knowPlugIns(described: readonly PlugInDescription[]): void {
   choices = choicesWith(described);
 }
 
 export const knownChoices = (): Choices => choices;
 
-/** Parses a scenario in the playground, with the plug-ins of `knowPlugIns`. */
+/** Parses a scenario in the playground, with the registered plug-ins. */
 export function readScenario(text: string, options: Omit<ParseOptions, 'choices'> = {}): Parsed {
   return parseScenario(text, 'scenario.yaml', { sweep: 'ignored', ...options, choices });
 }

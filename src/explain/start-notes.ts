@@ -1,3 +1,8 @@
+/*
+ * Caveats on the simulated start-up time of a Kubernetes control plane. Each note is a clause, or empty if it does not apply.
+ * "Measured" refers to the start-ups of real control planes on which the model is based.
+ */
+
 import { max } from 'd3-array';
 import { groupBy, optionValues } from '../engine/index.js';
 import { kubeApiserverInit } from '../model/workload/kube-apiserver-init/index.js';
@@ -7,12 +12,10 @@ import { roundTripUs } from '../scenario/resolve-network.js';
 import { durationText } from '../words/duration.js';
 import { listed } from '../words/list.js';
 
-/* Caveats on the simulated start-up time of a Kubernetes control plane. Each note is a clause, or empty. */
-
 /** Source: cmd/kubeadm/app/constants (ControlPlaneComponentHealthCheckTimeout). */
 const KUBEADM_WAIT_SEC = 240;
 
-/** @param readySec the metric `readyz`, which may be a lower bound */
+/** Warns if kubeadm would time out. @param readySec the time until the API server was ready, which may be a lower bound */
 export function kubeadmNote({ workload }: ResolvedScenario, readySec = 0): string {
   if (workload.kind !== kubeApiserverInit.kind) return '';
   const { localStepsUs, restart } = optionValues(kubeApiserverInit.options!, workload.options);

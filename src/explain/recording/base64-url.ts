@@ -1,4 +1,4 @@
-/** `String.fromCharCode` takes no more arguments than this at once. */
+/** Bytes per call of `String.fromCharCode`, since engines limit the number of arguments. */
 const CHUNK = 8192;
 
 /** Bytes as characters that need no escapes in a URL or in HTML. */

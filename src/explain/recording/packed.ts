@@ -1,8 +1,8 @@
 /*
- * This folder puts the recording of a run (run/recording/) into a report, which is a single HTML file. This file packs a recording
- * into text and unpacks it.
+ * Packs the recording of a run (run/recording/) into text that can be embedded in an HTML report, and unpacks it.
  *
- * If the recording is too large, thinned.ts first leaves out the messages that matter least.
+ * Most of a recording is *tables*: objects whose values are numeric columns. The layout before compression is:
+ *   length of the JSON (varint) | JSON, with `{ rows: N }` in place of each column | the columns, in the same order
  */
 
 import type { Recording } from '../../run/recording/recording.js';
@@ -17,7 +17,7 @@ interface ColumnPlaceholder {
 /** A report of a long run stays under 5 MB, of which the page takes half. */
 const MAX_CHARACTERS = 2_500_000;
 
-/** A recording as text that fits into a report. A very long one loses what matters least. */
+/** Packs a recording, and downsamples it (thinned.ts) until the text fits into a report. */
 export async function packForReport(recording: Recording): Promise<string> {
   let packed = await packRecording(recording);
   for (let factor = 1; packed.length > MAX_CHARACTERS; factor *= 2) {
@@ -55,7 +55,7 @@ function isTable(value: unknown): value is Table {
   return typeof value === 'object' && value !== null && Object.values(value)[0] instanceof Float64Array;
 }
 
-/** Times of one row are close to each other, so each is written as the difference to the last one that is known. */
+/** The timestamps in a row are close together, so each is written as a delta from the row's previous timestamp. */
 function writeTable(writer: ByteWriter, table: Table): void {
   const latest = new LatestTimes();
   for (const [name, column] of Object.entries(table)) {
@@ -64,6 +64,7 @@ function writeTable(writer: ByteWriter, table: Table): void {
   }
 }
 
+/** Copies parsed JSON, replacing each placeholder with the next column from `reader`. */
 function withColumns(value: unknown, reader: ByteReader): unknown {
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map((each) => withColumns(each, reader));
@@ -84,7 +85,7 @@ function isPlaceholder(value: unknown): value is ColumnPlaceholder {
   return typeof value === 'object' && value !== null && 'rows' in value;
 }
 
-/** The last time that is known for each row of a table. */
+/** For each row of a table, the last timestamp other than NaN in the columns added so far. */
 class LatestTimes {
   private times: Float64Array | undefined;
 
@@ -109,12 +110,10 @@ async function pipeBytes(stream: CompressionStream | DecompressionStream, bytes:
   return new Uint8Array(await response.arrayBuffer());
 }
 
-/** A series of numbers as few bytes. Whole numbers and NaN keep their value exactly; so does everything else, with more bytes. */
-
 /** Stands for NaN in a delta-encoded column. */
 const NAN_CODE = 0;
 
-/** Bytes that grow as numbers are added. */
+/** A growable byte buffer. */
 class ByteWriter {
   private bytes = new Uint8Array(1024);
   private length = 0;
@@ -140,8 +139,8 @@ class ByteWriter {
     return this.bytes.slice(0, this.length);
   }
 
-  private grow(least: number): void {
-    const larger = new Uint8Array(2 * this.bytes.length + least);
+  private grow(minExtraBytes: number): void {
+    const larger = new Uint8Array(2 * this.bytes.length + minExtraBytes);
     larger.set(this.bytes);
     this.bytes = larger;
   }
@@ -171,9 +170,10 @@ class ByteReader {
 }
 
 /**
- * Writes a column as differences: each value to the one above it, or to a value that is known for its row.
+ * Writes a column without loss: as 1 and one varint delta per row if it has only integers and NaN, or else as 0 and raw
+ * doubles.
  *
- * @param references one value per row that is close to the column's; NaN: unknown. Without it, the value above counts.
+ * @param references the base of each row's delta; where it is missing or NaN, the base is the column's previous value
  */
 function writeColumn(writer: ByteWriter, values: Float64Array, references?: Float64Array): void {
   const isWhole = values.every((value) => Number.isNaN(value) || Number.isSafeInteger(value));

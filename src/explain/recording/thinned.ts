@@ -1,22 +1,28 @@
+/*
+ * Downsamples the recording of a long run, so that it fits into a report.
+ *
+ * A recording stores requests, messages and disk writes as tables of numeric columns, and each member's state as `Steps` (a
+ * step function of time). Its `moments` are notable events, such as elections and faults.
+ */
+
 import type { MemberStates, Recording, RequestColumn, Steps } from '../../run/recording/recording.js';
 import type { Columns } from '../../run/recording/table.js';
 
-/** Messages are kept for this long before and after whatever happens to the cluster, µs. */
+/** With a factor of 1, messages are kept for this long before and after each moment. */
 const AROUND_US = 3_000_000;
 /** Log indexes and CPU usage are downsampled to about this many points. */
 const MAX_STEPS = 10_000;
 const DOWNSAMPLED_FIELDS = ['stored', 'committed', 'applied', 'cpu'] as const;
 
 /**
- * A recording with less in it, for runs that are too long to be kept whole.
+ * Keeps all moments. Keeps messages, disk writes and election timers only around the moments, the start and the slowest
+ * request.
  *
- * What happens to members stays. Messages and election timers stay around elections, faults and the slowest request.
- *
- * @param factor one of this many answered requests is kept; failed ones are all kept
+ * @param factor one in this many successful requests is kept; failed requests are all kept
  */
 export function thinnedRecording(recording: Recording, factor: number): Recording {
   const { startUs, endUs, states, requests, messages, moments, disks } = recording;
-  const slowest = slowestOf(requests.columns);
+  const slowest = slowestRequestRow(requests.columns);
   const { issuedUs, endedUs, error } = requests.columns;
   const aroundUs = AROUND_US / factor;
   const spans: Span[] = moments.map(({ atUs }) => [atUs - aroundUs, atUs + aroundUs]);
@@ -28,8 +34,8 @@ export function thinnedRecording(recording: Recording, factor: number): Recordin
     ...recording,
     isThinned: true,
     states: states.map((state): MemberStates => {
-      const steady = DOWNSAMPLED_FIELDS.map((field) => [field, thinnedSteps(state[field], stepUs)] as const);
-      return { ...state, ...Object.fromEntries(steady), timerEnd: timerDuring(state.timerEnd, isEventful) };
+      const downsampled = DOWNSAMPLED_FIELDS.map((field) => [field, thinnedSteps(state[field], stepUs)] as const);
+      return { ...state, ...Object.fromEntries(downsampled), timerEnd: timerDuring(state.timerEnd, isEventful) };
     }),
     requests: {
       ...requests,
@@ -49,8 +55,8 @@ const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
 /**
  * Whether a row is in the sample.
  *
- * Every fourth request would always be for the same member if two of them take turns. Multiples of the golden ratio are
- * spread evenly, whatever the rhythm.
+ * Taking every nth request could always hit the same member under round robin. The fractional parts of multiples of the golden
+ * ratio are spread evenly for any period.
  */
 function isSampled(row: number, factor: number): boolean {
   return (row * GOLDEN_RATIO) % 1 < 1 / factor;
@@ -69,7 +75,7 @@ function inSpans(spans: readonly Span[]): (atUs: number) => boolean {
   return (atUs) => joined.some(([fromUs, toUs]) => fromUs <= atUs && atUs <= toUs);
 }
 
-function slowestOf({ issuedUs, endedUs }: Columns<RequestColumn>): number {
+function slowestRequestRow({ issuedUs, endedUs }: Columns<RequestColumn>): number {
   let slowest = -1;
   let longestUs = 0;
   for (let row = 0; row < issuedUs.length; row++) {
@@ -81,7 +87,7 @@ function slowestOf({ issuedUs, endedUs }: Columns<RequestColumn>): number {
   return slowest;
 }
 
-/** Keeps a step only if the last one that was kept is old enough; and the last of all. */
+/** Drops the steps that follow the previous kept step by less than `minGapUs`. The final step is always kept. */
 function thinnedSteps(steps: Steps, minGapUs: number): Steps {
   let lastUs = Number.NEGATIVE_INFINITY;
   return filterRows(steps, (row) => {

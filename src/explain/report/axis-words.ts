@@ -1,3 +1,11 @@
+/*
+ * Names the axes, values and cells of a sweep in English, for summaries, tables and figures.
+ *
+ * An *axis* is a setting that the sweep varies, and a *cell* is one combination of the axes' values. A *named case* is an axis
+ * value that has a name and sets any number of settings. A sweep's *question* is the scenario's *sentence* (its description in
+ * English), with a range such as `0 to 45 ms` in place of each varied setting.
+ */
+
 import { type Cell, readableLabels, shortNames } from '../../report/cells.js';
 import { BALANCER_AXIS, balancerAxisOf, DELAY_AXIS } from '../../run/sweep/baseline.js';
 import type { Choices } from '../../scenario/choices.js';
@@ -17,9 +25,9 @@ export interface VariedScenario {
   readonly text: string;
   readonly set: readonly Setting[];
   readonly axes: readonly SweepAxis[];
-  /** What has run. With conditions, this may not be every combination of the axes' values. */
+  /** The cells that were run. A sweep's conditions may exclude some combinations of values. */
   readonly cells?: readonly { readonly cell: Readonly<Record<string, string>> }[];
-  /** With the names from plug-ins; default: what ships. */
+  /** The balancers, workloads and faults that the scenario may name, including plug-ins; default: the built-in ones. */
   readonly choices?: Choices | undefined;
   /** Values that are worded as others, such as a `pick-first` that stands for `pick-leader`. */
   readonly aliases?: Readonly<Record<string, string>> | undefined;
@@ -34,9 +42,9 @@ type Control = Exclude<Sentence[number], string>;
 /** An axis in the words of the scenario's sentence. */
 export interface WordedAxis {
   readonly path: string;
-  /** Above a column with its values: `members`. */
+  /** The heading of a table column: `members`. */
   readonly name: string;
-  /** Below a chart: `number of members`. */
+  /** The label of a chart's axis: `number of members`. */
   readonly quantity: string;
   readonly values: readonly WordedValue[];
   /** The unit of the numbers: `ms`. */
@@ -67,7 +75,7 @@ const NAMES: Readonly<Record<string, Pick<WordedAxis, 'name' | 'quantity'>>> = {
   'cluster.members': { name: 'members', quantity: 'number of members' },
 };
 
-/** The operations whose names only this simulator has. */
+/** Readable labels for etcdsim's abbreviations of read operations. */
 const READS: ReadonlyMap<string, string> = new Map([
   ['lget', 'linearizable read'],
   ['sget', 'serializable read'],
@@ -102,7 +110,7 @@ export function labelOf({ values }: WordedAxis, value: string | undefined): stri
 export function settingOf(axis: WordedAxis, value: string | undefined): string {
   const label = labelOf(axis, value);
   if (axis.path === BALANCER_AXIS) return label;
-  // Quotes show where a name ends, unless the value is a list of labels, which have their own.
+  // A name may need quotes. `value` may also be an already formatted list of names, which is not quoted again.
   if (axis.hasCases || axis.hasBalancers)
     return axis.values.some((each) => each.value === value) ? nameInSentence(axis, value) : label;
   if (axis.path === DELAY_AXIS) return `${label} ${axis.name}`;
@@ -110,7 +118,7 @@ export function settingOf(axis: WordedAxis, value: string | undefined): string {
   return `${axis.name} = ${isCompound ? `(${label})` : label}`;
 }
 
-/** A label that stands among other words. */
+/** A value's label for use inside a sentence, in quotes if it could be mistaken for the words around it. */
 export function nameInSentence(axis: WordedAxis, value: string | undefined): string {
   const label = labelOf(axis, value);
   return axis.hasCases || (axis.hasBalancers && axis.path !== BALANCER_AXIS && label.includes(' '))
@@ -135,15 +143,15 @@ export function placeOf(axes: readonly WordedAxis[], cell: Cell): string {
   );
 }
 
-/** More values of one axis, or more places of several axes, are only counted. */
-const MAX_PLACES = 4;
-const MAX_LISTED_PLACES = 2;
+/** How many values of one axis, and how many descriptions of cells, are listed. Beyond that, cells are only counted. */
+const MAX_LISTED_VALUES = 4;
+const MAX_LISTED_CELLS = 2;
 
 /**
  * Describes some of the cells of a sweep: `with members = 3 or 5`, `in 9 of 12 cells`.
  *
- * @param axes those that the description may use
- * @param some a part of `all`
+ * @param axes the axes that the description may use
+ * @param some a subset of `all`
  * @returns an empty text for all cells
  */
 export function placesOf(
@@ -151,11 +159,11 @@ export function placesOf(
   some: readonly { readonly cell: Cell }[],
   all: readonly { readonly cell: Cell }[],
 ): string {
-  return namedPlaces(axes, some, all) ?? `in ${countText(some.length)} of ${countText(all.length)} cells`;
+  return tryNameCells(axes, some, all) ?? `in ${countText(some.length)} of ${countText(all.length)} cells`;
 }
 
-/** Like `placesOf`, but undefined if the cells are too scattered to be named. */
-export function namedPlaces(
+/** Names a subset of cells by their axis values; empty for all cells, and undefined if they are too scattered to be named. */
+export function tryNameCells(
   axes: readonly WordedAxis[],
   some: readonly { readonly cell: Cell }[],
   all: readonly { readonly cell: Cell }[],
@@ -167,23 +175,23 @@ export function namedPlaces(
   // Often the values of one axis set these cells apart.
   for (const axis of axes) {
     const values = [...new Set(some.map(({ cell }) => cell[axis.path]!))];
-    if (values.length > MAX_PLACES || rest.some(({ cell }) => values.includes(cell[axis.path]!))) continue;
+    if (values.length > MAX_LISTED_VALUES || rest.some(({ cell }) => values.includes(cell[axis.path]!))) continue;
     if (values.length === 1) return placeOf([axis], some[0]!.cell);
     const labels = eitherOf(values.map((value) => nameInSentence(axis, value)));
     return `${axis.path === DELAY_AXIS ? 'at' : 'with'} ${settingOf(axis, labels)}`;
   }
 
-  // Otherwise each cell is named, by one of its values if all cells with that value belong here.
+  // Otherwise describe each cell. One axis is enough if no cell outside the subset has that value.
   const restValues = axes.map(({ path }) => new Set(rest.map(({ cell }) => cell[path])));
-  const places = new Set<string>();
+  const descriptions = new Set<string>();
   for (const { cell } of some) {
     const deciding = axes.find(({ path }, i) => !restValues[i]!.has(cell[path]));
-    places.add(placeOf(deciding ? [deciding] : axes, cell));
+    descriptions.add(placeOf(deciding ? [deciding] : axes, cell));
   }
-  // With several compared values, two rows have the same place, and only one of them may belong here.
+  // Cells that differ only outside `axes` have the same description, which must not also match a cell outside the subset.
   const taken = new Set(rest.map(({ cell }) => placeOf(axes, cell)));
   const isExact = !some.some(({ cell }) => taken.has(placeOf(axes, cell)));
-  return places.size <= MAX_LISTED_PLACES && isExact ? listed([...places]) : undefined;
+  return descriptions.size <= MAX_LISTED_CELLS && isExact ? listed([...descriptions]) : undefined;
 }
 
 /** The axes as tables name them: `delay`, `round-robin`. */
@@ -216,6 +224,8 @@ export function wordsOf(scenario: VariedScenario): {
   const controlsByIndex = new Map<number, Control[]>();
   const unmentionedAxes: WordedAxis[] = [];
   const worded = plainAxes(axes).map((axis) => inProse(axis, scenario));
+
+  // Find each axis's control: build the sentence for each of its values, and see which words change.
   for (const axis of worded) {
     const { path, values } = axis;
     const controls = (axis.hasCases || values.length > MAX_WORDED ? [] : values).map(({ value }) => {
@@ -232,6 +242,8 @@ export function wordsOf(scenario: VariedScenario): {
         controls.map((found) => found!.get(index) ?? (baseSentence[index] as Control)),
       );
   }
+
+  // Replace those controls with ranges, and list the remaining axes after the sentence.
   const sentence = baseSentence.flatMap((part, index): readonly QuestionPart[] => {
     if (typeof part === 'string') return [part];
     const controls = controlsByIndex.get(index);
@@ -245,6 +257,7 @@ export function wordsOf(scenario: VariedScenario): {
   return { question: [...sentence, ...rest], axes: worded };
 }
 
+/** Gives well-known axes and values readable names, such as `one-way delay` and `pick leader`. */
 function inProse(axis: WordedAxis, { aliases }: VariedScenario): WordedAxis {
   if (axis.hasCases) return axis;
   // These paths end in the name of a zone or a host, which says nothing by itself.
@@ -260,7 +273,7 @@ function inProse(axis: WordedAxis, { aliases }: VariedScenario): WordedAxis {
   return { ...axis, values: axis.values.map((each, i) => ({ ...each, label: names[i]!.replace('-', ' ') })) };
 }
 
-/** The sentence of the first cell, or with other values; undefined if there is no such cell. */
+/** The sentence of the first cell with `changed` applied; undefined if that makes the scenario invalid. */
 function sentenceWith(
   { text, set, axes, cells, choices, aliases }: VariedScenario,
   changed: Readonly<Record<string, string>>,
@@ -278,15 +291,15 @@ function sentenceWith(
   return sentenceOf(parsed.scenario satisfies ResolvedScenario, { variedDelay });
 }
 
-/** The controls with another text, by their place; undefined if the sentences are built differently. */
+/** The controls of `other` whose text differs from `first`, by index; undefined if the plain words differ too. */
 function changedControls(first: Sentence, other: Sentence): ReadonlyMap<number, Control> | undefined {
   const found = new Map<number, Control>();
   if (first.length !== other.length) return undefined;
-  for (const [place, part] of other.entries()) {
-    const before = first[place]!;
+  for (const [index, part] of other.entries()) {
+    const before = first[index]!;
     if (typeof part === 'string' || typeof before === 'string') {
       if (part !== before) return undefined;
-    } else if (part.text !== before.text) found.set(place, part);
+    } else if (part.text !== before.text) found.set(index, part);
   }
   return found;
 }
@@ -321,7 +334,7 @@ function namedOrCounted(labels: readonly string[]): string {
 
 const NUMBER = /^(-?\d+(?:\.\d+)?) ?([a-zA-Zµ%/]*)$/;
 
-/** Values that no sentence mentions. Their numbers are in the largest of their units: `500us` is 0.5 beside `2ms`. */
+/** Parses an axis's values into labels and numbers, in the largest of their units: `500us` is 0.5 beside `2ms`. */
 function plainValues(axis: SweepAxis): Pick<WordedAxis, 'values' | 'unit'> {
   const { values } = axis;
   if (axis.cases) return { unit: '', values: values.map((value) => ({ value, label: value, number: undefined })) };
@@ -329,7 +342,7 @@ function plainValues(axis: SweepAxis): Pick<WordedAxis, 'values' | 'unit'> {
   const parts = values.map((value) => (axis.path.endsWith('version') ? null : NUMBER.exec(value)));
   const quantities = readQuantities(values);
   const unitSizes = parts.map((part, i) => (quantities?.[i]?.value ?? 0) / Number(part?.[1] ?? 1));
-  const largestUnitIndex = unitSizes.reduce((most, size, i) => (size > (unitSizes[most] || 0) ? i : most), 0);
+  const largestUnitIndex = unitSizes.reduce((largest, size, i) => (size > (unitSizes[largest] || 0) ? i : largest), 0);
   return {
     unit: parts[largestUnitIndex]?.[2] ?? '',
     values: values.map((value, i) => {

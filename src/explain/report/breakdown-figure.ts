@@ -1,8 +1,9 @@
 /*
- * Where the start-up time of each cell goes, as stacked bars. sweep-report.ts calls it if `--metrics` has all of `breakdown_*`.
+ * Shows where a control plane's start-up time goes, as one stacked bar per cell (one combination of a sweep's axis values).
  *
- * The parts stand in the order of a request's path. Beside each bar is the number of sequential requests, which multiplies every
- * delay: 360 requests that each need a round trip of 90 ms to a quorum spend 32 s on replication.
+ * The parts of a bar are the `breakdown_*` metrics, in the order of a request's path. Beside each bar is the number of
+ * sequential requests, which multiplies every delay: 360 requests that each need a round trip of 90 ms to a quorum spend 32 s
+ * on replication.
  */
 
 import { mean } from 'd3-array';
@@ -39,11 +40,14 @@ export function breakdownFigure(grid: Grid, layout: FigureLayout): StackFigureSp
   const varied = grid.axes
     .filter(({ values }) => values.length > 1)
     .sort((a, b) => Number(a === grid.compared) - Number(b === grid.compared));
-  const placeIn = (axis: WordedAxis, { cell }: PlottedCell): number =>
+  const valueIndex = (axis: WordedAxis, { cell }: PlottedCell): number =>
     axis.values.findIndex(({ value }) => value === cell[axis.path]);
   const cells = plottedCells(totals, layout).toSorted(
-    (a, b) => varied.map((axis) => placeIn(axis, a) - placeIn(axis, b)).find((difference) => difference !== 0) ?? 0,
+    (a, b) =>
+      varied.map((axis) => valueIndex(axis, a) - valueIndex(axis, b)).find((difference) => difference !== 0) ?? 0,
   );
+
+  // The axis that the layout names for panels gives the panels, and the other axes give the rows.
   const rowAxes = varied.filter(({ path }) => path !== layout.panels);
   const rowOf = ({ cell }: PlottedCell): string => rowAxes.map((axis) => labelOf(axis, cell[axis.path])).join(', ');
   const allRows = [...new Set(cells.map(rowOf))];
@@ -51,8 +55,8 @@ export function breakdownFigure(grid: Grid, layout: FigureLayout): StackFigureSp
   const { panels, note } = limitPanels([
     ...groupBy(cells, nameBy(varied.filter(({ path }) => path === layout.panels))),
   ]);
-  const stacksOf = (own: readonly PlottedCell[]) =>
-    rowNames.map((name) => own.find((each) => rowOf(each) === name)).map((found) => found && stackOf(found));
+  const stacksOf = (panelCells: readonly PlottedCell[]) =>
+    rowNames.map((name) => panelCells.find((each) => rowOf(each) === name)).map((found) => found && stackOf(found));
 
   const unfinished = grid.cells.length - ended.length;
   return {
@@ -62,9 +66,9 @@ export function breakdownFigure(grid: Grid, layout: FigureLayout): StackFigureSp
     parts: PARTS.map((part) => metricPhrase(part)),
     rowNames,
     rowsTitle: capital(rowAxes.map((axis) => axisTitle(axis).toLowerCase()).join(', ')),
-    // Runs of etcdsim 1.1.0 and before have not counted them.
+    // Runs of etcdsim 1.1.0 and before did not count sequential requests.
     besideTitle: ended.some(({ metrics }) => SEQUENTIAL_REQUESTS in metrics) ? 'sequential requests' : undefined,
-    panels: panels.map(([title, own]) => ({ title, stacks: stacksOf(own) })),
+    panels: panels.map(([title, panelCells]) => ({ title, stacks: stacksOf(panelCells) })),
     note: sentences(
       leftOutText(rowNames.length, allRows.length, 'cells'),
       note,

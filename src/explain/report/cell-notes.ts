@@ -1,6 +1,6 @@
 /*
- * The caveats of start-notes.ts for a whole sweep under Kubernetes. Each is said once, with the cells that it applies to.
- * sweep-answer.ts calls it.
+ * Collects the caveats about Kubernetes (start-notes.ts) for a whole sweep. Each caveat appears once, with the cells that it
+ * applies to. A *cell* is one combination of the values of the sweep's axes.
  */
 
 import { max } from 'd3-array';
@@ -23,6 +23,8 @@ export function kubernetesNotes(grid: Grid): string {
   const cells = gridCells(grid).filter(({ runs }) =>
     runs.some(({ metrics }) => 'readyz' in metrics || 'api_calls' in metrics),
   );
+
+  // Parse one scenario for each group of cells that agree in the relevant settings.
   const relevant = grid.scenario.axes.filter((axis) => pathsSetBy(axis).some((path) => RELEVANT_PATHS.test(path)));
   const alike = groupBy(cells, ({ cell }) => JSON.stringify(relevant.map(({ path }) => cell[path])));
   const scenarios = new Map<GridCell, ResolvedScenario>();
@@ -33,8 +35,9 @@ export function kubernetesNotes(grid: Grid): string {
     for (const cell of group) scenarios.set(cell, parsed.scenario);
   }
 
+  // Prefix each distinct note with its cells, such as "with members = 5", unless it applies to all cells.
   const axes = grid.axes.filter(({ values }) => values.length > 1);
-  const placedNotes = (noteOf: (scenario: ResolvedScenario, cell: GridCell) => string): readonly string[] => {
+  const notesWithCells = (noteOf: (scenario: ResolvedScenario, cell: GridCell) => string): readonly string[] => {
     const cellsByNote = groupBy([...scenarios.keys()], (cell) => noteOf(scenarios.get(cell)!, cell));
     return [...cellsByNote].map(([note, affected]) => {
       const where = note && placesOf(axes, affected, cells);
@@ -42,13 +45,13 @@ export function kubernetesNotes(grid: Grid): string {
     });
   };
   const notes = [
-    ...placedNotes((scenario, { runs }) =>
+    ...notesWithCells((scenario, { runs }) =>
       kubeadmNote(
         scenario,
         max(runs, ({ metrics }) => metrics['readyz']?.value),
       ),
     ),
-    ...placedNotes(extrapolationNote),
+    ...notesWithCells(extrapolationNote),
     originNote(...new Set(scenarios.values())),
   ];
   return sentences(...notes.map((note) => note && `${capital(note)}.`));

@@ -2,11 +2,14 @@
  * Turns the main findings of a sweep's comparison (sweep-comparison.ts) into sentences. This file says which cells a sentence is about;
  * report/comparison-words.ts says what was found there. Every value that it quotes is in the comparison's table.
  *
- * A sentence covers several cells only along a scale, such as the delay. No sentence sums up a grid of unlike cells: it gives the
+ * A sentence covers several cells only along a numeric axis, such as the delay. For any other set of cells, it gives the
  * largest difference, and the table has the rest.
  *
  * Example: "Start-up time: at 15 ms or 30 ms one-way delay, pick leader is 1.17 to 1.22 times as fast as round robin, depending on
  * one-way delay. The largest difference is 63.1 s versus 76.9 s, at 30 ms one-way delay."
+ *
+ * Terms: a *cell* is one combination of the sweep's axis values. A *row* compares a cell with the cell that has the *reference*
+ * value of the compared axis. A *finding* is a set of rows with the same result, such as `faster`.
  */
 
 import {
@@ -23,13 +26,13 @@ import type { AxisComparison } from '../../run/judging/comparison.js';
 import type { PairedComparison } from '../../run/result.js';
 import { DELAY_AXIS } from '../../run/sweep/baseline.js';
 import { listed } from '../../words/list.js';
-import { namedPlaces, nameInSentence, placeOf, placesOf, settingOf } from './axis-words.js';
+import { nameInSentence, placeOf, placesOf, settingOf, tryNameCells } from './axis-words.js';
 import { isNumeric } from './figure-layout.js';
 import { gridTitle, unitText } from './grid.js';
 import type { Yardstick } from './metric-words.js';
 import { type Finding, meansOf, type SweepComparison, winnerOf } from './sweep-comparison.js';
 
-/** What a summary can say of one metric, in single sentences. Those besides the answer may be empty. */
+/** The sentences that a summary can use about one metric. All but `answer` may be empty. */
 export interface ResultSentences {
   readonly answer: string;
   /** A difference in the other direction, without which the answer would mislead. */
@@ -40,7 +43,7 @@ export interface ResultSentences {
 
 export function comparisonAnswer(comparison: SweepComparison, yardstick?: Yardstick): ResultSentences {
   const [whole, ...others] = comparison.findings as readonly [Finding, ...Finding[]];
-  const first = sayable(whole, comparison);
+  const first = fitToOneSentence(whole, comparison);
   const contrary = others.find((each) => winnerOf(each) !== undefined && winnerOf(each) !== winnerOf(first));
   const isUntested = first.outcome.kind === 'different' && !first.outcome.isTested && !comparison.hiddenRows;
   const pairs = comparison.rows.flatMap(({ outcome, paired }) => (isNotable(outcome) ? paired! : []));
@@ -48,9 +51,9 @@ export function comparisonAnswer(comparison: SweepComparison, yardstick?: Yardst
   const title = `${gridTitle(comparison.grid)}${isUntested ? ', in one run each' : ''}`;
   return {
     answer: `${title}: ${noDifferenceText(comparison) ?? findingText(first, comparison)}.`,
-    contrary: contrary === undefined ? '' : `But ${findingText(sayable(contrary, comparison), comparison)}.`,
+    contrary: contrary === undefined ? '' : `But ${findingText(fitToOneSentence(contrary, comparison), comparison)}.`,
     details: [
-      smallText(pairs, yardstick, unitText(comparison.grid, comparison.grid.metric)),
+      smallDifferenceText(pairs, yardstick, unitText(comparison.grid, comparison.grid.metric)),
       isOneOfMany ? 'The table has further differences.' : largestText(first, comparison),
     ],
   };
@@ -59,26 +62,27 @@ export function comparisonAnswer(comparison: SweepComparison, yardstick?: Yardst
 /** More values than these are not named in one sentence. */
 const MAX_NAMED = 4;
 
-/** A finding as it is if one sentence can say it, and otherwise only its largest difference. */
-function sayable(finding: Finding, { rows: all, otherAxes }: SweepComparison): Finding {
+/** Returns the finding unchanged if one sentence can cover its rows, or else reduced to the row with the largest difference. */
+function fitToOneSentence(finding: Finding, { rows: all, otherAxes }: SweepComparison): Finding {
   const { outcome, rows, largest } = finding;
   const values = new Set(rows.map(({ value }) => value));
-  const where = namedPlaces(
+  const where = tryNameCells(
     otherAxes,
     rows,
     all.filter(({ value }) => values.has(value)),
   );
   const isAlongDelay = otherAxes.length === 1 && otherAxes[0]!.path === DELAY_AXIS;
-  const isAlongScales = values.size === 1 && where !== undefined && otherAxes.every(isNumeric);
+  const isAlongNumericAxes = values.size === 1 && where !== undefined && otherAxes.every(isNumeric);
   const isEverywhere = where === '' && !isNotable(outcome);
-  const isSayable = rows.length === 1 || (values.size <= MAX_NAMED && (isAlongDelay || isAlongScales || isEverywhere));
-  return isSayable ? finding : { ...finding, rows: [largest] };
+  const fitsOneSentence =
+    rows.length === 1 || (values.size <= MAX_NAMED && (isAlongDelay || isAlongNumericAxes || isEverywhere));
+  return fitsOneSentence ? finding : { ...finding, rows: [largest] };
 }
 
-/** For many cells that could all be compared, and of which none differs; otherwise undefined. */
+/** The text for several cells that are all comparable and show no clear difference; otherwise undefined. */
 function noDifferenceText(comparison: SweepComparison): string | undefined {
   const { findings, rows, axis, reference, hiddenRows } = comparison;
-  const isOneFinding = findings.length === 1 && sayable(findings[0]!, comparison) === findings[0];
+  const isOneFinding = findings.length === 1 && fitToOneSentence(findings[0]!, comparison) === findings[0];
   if (
     isOneFinding ||
     hiddenRows ||
@@ -108,8 +112,8 @@ function findingText(finding: Finding, comparison: SweepComparison): string {
     varying: listed(varying.map(({ name }) => name)),
   });
 
-  const ofValues = comparison.rows.filter(({ value }) => values.includes(value));
-  const where = placesOf(otherAxes, rows, ofValues);
+  const rowsOfValues = comparison.rows.filter(({ value }) => values.includes(value));
+  const where = placesOf(otherAxes, rows, rowsOfValues);
   const means = hasOnePairOfMeans(finding, comparison) ? ` (${versusText(largest, comparison)})` : '';
   return `${where && `${where}, `}${claim}${means}`;
 }
@@ -125,7 +129,7 @@ function versusText(row: AxisComparison, { grid }: SweepComparison): string {
   return row.outcome.kind === 'identical' ? texts[0]! : texts.join(' versus ');
 }
 
-/** A sentence about several cells has no means, so this adds those of one. */
+/** A sentence about several cells quotes no means, so this sentence adds the means of the largest difference. */
 function largestText(finding: Finding, comparison: SweepComparison): string {
   const { outcome, rows, largest } = finding;
   if (hasOnePairOfMeans(finding, comparison) || !isNotable(outcome)) return '';
@@ -134,34 +138,38 @@ function largestText(finding: Finding, comparison: SweepComparison): string {
   return `The largest difference is ${versusText(largest, comparison)}, ${placeOf(axes, largest.cell)}.`;
 }
 
-/** Means that are further apart than this share of the higher one are worth more replications. */
-const SUGGESTIVE_SHARE = 0.1;
+/** A difference above this fraction of the larger mean is worth more replications. */
+const SUGGESTIVE_RATIO = 0.1;
 
-/** Says so if more replications are needed for a test, or might change its result. */
+/** A hint if more replications are needed for a significance test, or might change its result; otherwise empty. */
 export function replicationsText(comparisons: readonly SweepComparison[]): string {
   const rows = comparisons.flatMap((comparison) => comparison.rows);
   if (rows.some(({ outcome, paired }) => paired?.n === 1 && !hidesDifference(outcome))) return UNTESTED_NOTE;
   const isOpenQuestion = ({ outcome, paired }: AxisComparison): boolean =>
-    outcome.kind === 'no-significant-difference' && shareOf(paired!) > SUGGESTIVE_SHARE;
+    outcome.kind === 'no-significant-difference' && relativeDifference(paired!) > SUGGESTIVE_RATIO;
   return rows.some(isOpenQuestion) ? MORE_RUNS_HINT : '';
 }
 
-function shareOf({ difference, mean, baselineMean }: PairedComparison): number {
+function relativeDifference({ difference, mean, baselineMean }: PairedComparison): number {
   return Math.abs(difference) / Math.max(Math.abs(mean), Math.abs(baselineMean));
 }
 
 /** A difference is small up to this share of the yardstick. */
-const SMALL_SHARE = 0.02;
+const SMALL_RATIO = 0.02;
 
 /**
  * A caveat for differences that are large in percent, but small beside a yardstick, such as an SLO or an asserted limit.
  *
  * @param unit what follows a value: ` ms`
  */
-export function smallText(pairs: readonly PairedComparison[], yardstick: Yardstick | undefined, unit: string): string {
-  if (yardstick === undefined || pairs.every((pair) => !(shareOf(pair) >= SUGGESTIVE_SHARE))) return '';
-  const most = pairs.reduce((size, { difference }) => Math.max(size, Math.abs(difference)), 0);
+export function smallDifferenceText(
+  pairs: readonly PairedComparison[],
+  yardstick: Yardstick | undefined,
+  unit: string,
+): string {
+  if (yardstick === undefined || pairs.every((pair) => !(relativeDifference(pair) >= SUGGESTIVE_RATIO))) return '';
+  const maxDifference = pairs.reduce((size, { difference }) => Math.max(size, Math.abs(difference)), 0);
   const isBelow = pairs.every(({ mean, baselineMean }) => Math.max(mean, baselineMean) < yardstick.value);
-  if (most > SMALL_SHARE * yardstick.value || !isBelow) return '';
-  return `The difference is small: ${pairs.length > 1 ? 'at most ' : ''}${numberText(most)}${unit}, against ${yardstick.name}.`;
+  if (maxDifference > SMALL_RATIO * yardstick.value || !isBelow) return '';
+  return `The difference is small: ${pairs.length > 1 ? 'at most ' : ''}${numberText(maxDifference)}${unit}, against ${yardstick.name}.`;
 }

@@ -1,10 +1,13 @@
 /*
  * The table below a sweep's summary: one row per cell, with both means, their difference, the factor and the result. Reports and
- * the playground show it as it is, and terminal-table.ts shortens it. sweep-comparison.ts has the rows, and defines the terms.
+ * the playground show it as it is, and terminal-table.ts shortens it.
  *
  *   Start-up time, compared with round robin
  *   one-way delay  pick leader  round robin    difference      times as fast  result
  *   15 ms               43.5 s       50.8 s  -7.31 ± 0.32  1.17 [1.16, 1.18]  faster
+ *
+ * A *cell* is one combination of the sweep's axis values. Each is compared with the cell that has the *reference* value (here
+ * round robin). The *factor* is the ratio of their means. A difference is *material* if it is large enough for users to notice.
  */
 
 import { differenceField, factorOf, hidesDifference, resultText } from '../../report/comparison-words.js';
@@ -13,7 +16,7 @@ import type { AxisComparison } from '../../run/judging/comparison.js';
 import type { Ratio } from '../../run/result.js';
 import { countText } from '../../words/number.js';
 import { captionOf, labelOf, settingOf, type WordedAxis } from './axis-words.js';
-import { courseRows } from './course-answer.js';
+import { trendRows } from './course-answer.js';
 import { gridTitle, unitText } from './grid.js';
 import { meansOf, type SweepComparison } from './sweep-comparison.js';
 
@@ -21,9 +24,9 @@ export interface ComparisonTable {
   readonly title: string;
   readonly head: readonly string[];
   readonly rows: readonly (readonly string[])[];
-  /** The columns with numbers. */
+  /** Indexes of the right-aligned (numeric) columns. */
   readonly right: readonly number[];
-  /** Sentences. */
+  /** Sentences to print below the table. */
   readonly notes: readonly string[];
 }
 
@@ -73,10 +76,10 @@ function headOf(axis: WordedAxis, value: string, otherwise: string): string {
 
 const MAX_ROWS = 40;
 
-/** Of a long table, the rows that the summary quotes, then those with unfinished runs, then the first of the others. */
+/** Shortens a long table. Rows that the summary quotes have priority, then rows with unfinished runs, then the first rows. */
 function shownRows(comparison: SweepComparison): readonly AxisComparison[] {
   const { rows, findings } = comparison;
-  const shown = new Set([...findings.flatMap(({ quoted }) => quoted), ...courseRows(comparison)]);
+  const shown = new Set([...findings.flatMap(({ quoted }) => quoted), ...trendRows(comparison)]);
   const unfinished = rows.filter(({ own, reference }) => own?.isLowerBound || reference?.isLowerBound);
   for (const row of [...unfinished, ...rows]) {
     if (shown.size >= MAX_ROWS) break;
@@ -94,7 +97,7 @@ function factorField(factor: Ratio | undefined): string {
 }
 
 function resultField({ outcome }: AxisComparison, { isSpeed }: SweepComparison): string {
-  // The full phrases would be wrapped in a terminal. The column of differences is close by, so its word can go.
+  // Short forms, since phrases such as "no significant difference" would wrap in a terminal.
   if (outcome.kind === 'no-significant-difference') return 'not significant';
   if (outcome.kind === 'different' && !outcome.isMaterial) return 'not material';
   if (outcome.kind === 'not-comparable' && outcome.reason === 'single-pair') return 'too close to call';

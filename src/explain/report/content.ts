@@ -1,3 +1,5 @@
+/* The data that is embedded in an HTML report, from which the playground (etcdsim's browser app) opens the report's runs. */
+
 import type { Counterexample } from '../../run/check/counterexample.js';
 import type { Findings } from '../../run/judging/experiments/findings.js';
 import type { RunSummary } from '../../run/judging/experiments/summary.js';
@@ -7,7 +9,7 @@ import type { EmbeddedPlugIn } from '../plug-in-module.js';
 
 /** The element that holds the content of a report, as JSON. */
 export const CONTENT_ID = 'etcdsim-report';
-/** The element that holds the part that reads without scripts. */
+/** The element that holds the static HTML, which is readable without JavaScript. */
 export const REPORT_ID = 'report';
 
 /** What a report contains besides the playground's code: everything needed to reproduce its runs. */
@@ -17,7 +19,7 @@ export interface ReportContent {
   /** The texts of the scenarios. */
   readonly scenarios: readonly string[];
   readonly runs: readonly ReportedRun[];
-  /** The texts of recordings and classifiers that the scenarios name, by their names in them. */
+  /** The contents of the recordings and classifiers that the scenarios refer to, by the file name that the scenario uses. */
   readonly files: Readonly<Record<string, string>>;
   /** The balancers, workloads, faults and invariants that are not etcdsim's own. */
   readonly plugIns: readonly EmbeddedPlugIn[];
@@ -33,18 +35,18 @@ export interface ScenarioRun {
   readonly scenario: number;
   /** What differs from that scenario. */
   readonly set: readonly Setting[];
-  /** Which faults caused its damage, so that the playground need not run those experiments again. */
+  /** Which faults caused the run's outages and other damage, so that the playground need not rerun it to find out. */
   readonly findings?: Findings | undefined;
   /** The recording of a long run, which is simulated again only on request. */
   readonly recorded?: RecordedRun | undefined;
 }
 
-/** What a run gave. */
+/** The stored outcome of a run. */
 export interface RecordedRun {
   readonly result: RunResult;
   readonly summary: RunSummary;
   readonly events: number;
   readonly tookMs: number;
-  /** A `Recording` by `packForReport`. */
+  /** A `Recording`, encoded by `packForReport`. */
   readonly packed: string;
 }

@@ -14,7 +14,6 @@ import { type ReportSection, sectionsHtml } from './section.js';
 export interface Report {
   /** The title of the window. */
   readonly title: string;
-  /** One below the other. */
   readonly sections: readonly ReportSection[];
   readonly content: ReportContent;
 }
@@ -47,6 +46,7 @@ function scriptJson(data: unknown): string {
   return JSON.stringify(data).replace(/</g, '\\u003c');
 }
 
+/** The text before and after `mark`, which has to start at `offset`. */
 function cutAt(text: string, mark: string, offset: number): readonly [string, string] {
   if (offset < 0 || !text.startsWith(mark, offset)) throw new Error(`the built page lacks ${mark}`);
   return [text.slice(0, offset), text.slice(offset + mark.length)];

@@ -1,3 +1,10 @@
+/*
+ * Decides how a sweep is drawn, and validates the options for that (`--x`, `--series`, `--panels`, `--log` and others).
+ *
+ * An *axis* of a sweep is a setting that it varies. Each axis gets one *role* in the figure: the x axis, the series (one line
+ * or bar per value), or the panels (one plot per value).
+ */
+
 import type { OwnLabels } from '../../report/figure.js';
 import { SERIES_COLORS } from '../../report/series-names.js';
 import { withMedian } from '../../run/measuring/metric-search.js';
@@ -7,7 +14,7 @@ import type { SweepAxis } from '../../scenario/config.js';
 import { plainAxes, type WordedAxis } from './axis-words.js';
 import { longestNumericAxis } from './grid.js';
 
-/** For `x`: a metric, or the requests of each member, during a run. */
+/** The value of `x` that plots a metric, or each member's request rate, over the time of a run. */
 export const TIME = 'time';
 /** For `series` and `panels`: the chosen metrics, as if they were the values of an axis. */
 export const METRIC = 'metric';
@@ -23,12 +30,12 @@ export interface FigureLayout extends OwnLabels {
   readonly xMetric?: string | undefined;
   readonly series?: string | undefined;
   readonly panels?: string | undefined;
-  /** Default: x, if its values span a factor of 30 or more, and then y if the results do too. */
+  /** Log scales. Default: x, if its values span a factor of 30 or more, and then y if the results do too. */
   readonly log?: 'x' | 'y' | 'xy' | 'none' | undefined;
   readonly heatMap?: boolean | undefined;
-  /** Whether single runs are drawn. Default: those of cells whose runs fall into separate groups. */
+  /** Whether single runs are drawn. Default: only where their values fall into separate groups. */
   readonly dots?: boolean | undefined;
-  /** Asks for the latency CDF, of these requests. Runs that have kept their latencies get one of all requests by default. */
+  /** The requests to draw a latency CDF of. Default: all requests, if the runs have kept their latencies. */
   readonly cdf?: CdfRequests | undefined;
 }
 
@@ -95,6 +102,7 @@ export function resolveLayout(
   given: FigureLayout & { readonly metrics?: readonly string[] },
   hasPlugIns = false,
 ): FigureLayout {
+  // Resolve each name to a full path. No axis may have two roles.
   const taken = new Set<string>();
   const pathOf = (role: 'x' | 'series' | 'panels', keyword: string): string | undefined => {
     const name = given[role];
@@ -125,6 +133,8 @@ export function resolveLayout(
     dots,
     cdf,
   };
+
+  // Reject the combinations of options that cannot be drawn.
   if (dots && (heatMap || layout.x === TIME)) {
     const other = heatMap ? '--heat-map' : '--x time';
     throw optionError('--dots', `expected a figure of lines or bars, found ${other}`, 'leave out one of the two');

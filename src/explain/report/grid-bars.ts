@@ -1,9 +1,12 @@
 /*
- * The figure of a sweep whose x axis is not one of numbers. grid-figure.ts calls it.
+ * The bar chart of a sweep that has no numeric x axis. It has two forms:
  *
  * - *Groups*: one axis gives the categories, and another one a bar in each. Five releases by two balancers are five pairs of bars.
- * - *Rows*: one lying bar per value of an axis, and a panel for each combination of the other axes. It suits a single axis, many
+ * - *Rows*: one horizontal bar per value of an axis, and a panel for each combination of the other axes. It suits a single axis, many
  *   compared values, and categories whose results are too far apart for one scale.
+ *
+ * An *axis* is a setting that the sweep varies, and a *cell* is one combination of the axes' values. A *grid* is one metric
+ * over all cells.
  */
 
 import { greatest, max } from 'd3-array';
@@ -19,7 +22,7 @@ import { leftOutText, limitPanels, MAX_ROWS, nameBy, type Plotted, type PlottedC
 export function gridBars(grid: Grid, plotted: Plotted, roles: AxisRoles): CategoryFigureSpec {
   const { title, layout, areRatios } = plotted;
   const categoryAxis = roles.x ?? defaultCategoryAxis(grid, plotted, roles);
-  const bars = categoryAxis ? inGroups(categoryAxis, plotted, roles) : inRows(grid, plotted, roles);
+  const bars = categoryAxis ? groupedBars(categoryAxis, plotted, roles) : rowBars(grid, plotted, roles);
   // Balancers share one scale however far apart the categories are, so short bars may need a log scale.
   const areBalancersGrouped = categoryAxis !== undefined && roles.series?.hasBalancers === true;
   const wouldVanish = areBalancersGrouped && spansFactors(plotted.values.map(({ interval }) => interval.mean));
@@ -51,15 +54,15 @@ function defaultCategoryAxis(
   return sharesScale(categories.map((own) => max(own, ({ interval }) => interval.mean)!)) ? axis : undefined;
 }
 
-/** Samples have no axis to compare, so each is a row. */
+/** Whether the cells are taken as samples, which have no axis to compare along. Each cell then gets its own row. */
 function areSamples({ compared }: Grid, layout: Plotted['layout']): boolean {
   return compared === undefined && !layout.series && !layout.panels;
 }
 
-/** Names with more characters than these, all together, do not fit side by side in a column of a paper. */
+/** The maximum total length of the names below vertical bars. More does not fit the width of a paper's column. */
 const MAX_UPRIGHT_CHARACTERS = 48;
 
-function inGroups(
+function groupedBars(
   axis: WordedAxis,
   { label, values, layout }: Plotted,
   roles: AxisRoles,
@@ -76,7 +79,8 @@ function inGroups(
       const own = new Map(
         cells.filter((each) => seriesName(each) === name).map((each) => [each.cell[axis.path], each]),
       );
-      // The line at 1 stands for the baseline. Its series stays, so that the others have the colours of the other figures.
+      // In a chart of ratios, the line at 1 represents the baseline. Its series stays, empty, so that colours match other
+      // figures.
       if (own.size > 0 && [...own.values()].every(({ isBaseline }) => isBaseline)) return { name, bars: [] };
       return { name, bars: shown.map(({ value }) => own.get(value)).map((found) => found && barOf(found)) };
     });
@@ -95,7 +99,7 @@ function inGroups(
   };
 }
 
-function inRows(
+function rowBars(
   grid: Grid,
   { label, values, layout, areRatios }: Plotted,
   roles: AxisRoles,

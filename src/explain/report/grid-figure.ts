@@ -1,6 +1,8 @@
 /*
- * Chooses the figure of a sweep, and shares its cells out among lines and panels. figure-layout.ts gives each axis its role, grid-bars.ts
- * has the figures along categories, and report/figure.ts draws the result.
+ * Chooses the kind of figure for a sweep, and distributes its cells among lines and panels. report/figure.ts draws the result.
+ *
+ * An *axis* is a setting that the sweep varies, and a *cell* is one combination of the axes' values. A *grid* is one metric
+ * over all cells. Each axis has a *role* in the figure: x axis, series or panels (figure-layout.ts).
  */
 
 import { groupBy } from '../../engine/index.js';
@@ -24,7 +26,7 @@ export function gridFigure(grid: Grid, plotted: Plotted): PaperFigure | undefine
   if (all.length < 2) return undefined;
   const values = layout.log?.includes('y') ? all.filter(({ interval }) => interval.mean > 0) : all;
   const roles = axisRoles(grid.axes, layout, grid.compared?.path);
-  const figure = kindOf(roles, layout)(grid, { ...plotted, values }, roles);
+  const figure = figureBuilder(roles, layout)(grid, { ...plotted, values }, roles);
   const hasSomeDots = values.some(({ dots }) => dots) && !values.every(({ dots }) => dots);
   const note = sentences(
     figure.note,
@@ -36,21 +38,24 @@ export function gridFigure(grid: Grid, plotted: Plotted): PaperFigure | undefine
   return note === '' ? figure : { ...figure, note };
 }
 
-function kindOf(
+function figureBuilder(
   { x }: AxisRoles,
   layout: Plotted['layout'],
 ): (grid: Grid, plotted: Plotted, roles: AxisRoles) => PaperFigure {
   if (x !== undefined && layout.heatMap) return heatMap;
-  return x !== undefined && isNumeric(x) ? lines : gridBars;
+  return x !== undefined && isNumeric(x) ? lineFigure : gridBars;
 }
 
-function lines(grid: Grid, { title, label, values, layout, areRatios }: Plotted, roles: AxisRoles): PaperFigure {
+/** Lines along the numeric x axis, or a scatter plot if each line would have only one point. */
+function lineFigure(grid: Grid, { title, label, values, layout, areRatios }: Plotted, roles: AxisRoles): PaperFigure {
   const { axes } = grid;
   const { log } = layout;
   const along = roles.x!;
   const means = values.map(({ interval }) => interval.mean);
   const isSpread = (axis: WordedAxis): boolean =>
     axis.isLogarithmic || isSpreadByFactors(axis.values.flatMap(({ number }) => number ?? []));
+
+  // The titles and scales of a figure that has `axis` as its x axis.
   const frameOf = (axis: WordedAxis) => ({
     title,
     aside: `by ${axis.quantity}`,
@@ -64,7 +69,7 @@ function lines(grid: Grid, { title, label, values, layout, areRatios }: Plotted,
     isShared: layout.panels !== undefined,
   });
   const seriesAxes = roles.series ? [roles.series] : [];
-  // Samples differ in all axes at once, so they are drawn as dots.
+  // Randomly sampled cells differ in all axes at once, so they are drawn as dots.
   const isScatter =
     values.length > 1 && groupBy(values, nameBy([...seriesAxes, ...roles.panels])).size === values.length;
   if (isScatter) {
@@ -80,10 +85,12 @@ function lines(grid: Grid, { title, label, values, layout, areRatios }: Plotted,
       : series.map((each) => ({ title: each.name, series: [{ ...each, name: '' }] }));
     return { ...frameOf(scatterAxis), ...limitPanels(panels) };
   }
+
+  // Otherwise each panel has one line per value of the series axis.
   const seriesOf = (cells: readonly GridCell[]) =>
     [...groupBy(cells, nameBy(seriesAxes))].flatMap(([name, group]) => [
       lineOf(along, name, group),
-      ...measuredOf(grid, along, [name, group]),
+      ...measuredSeries(grid, along, [name, group]),
     ]);
   if (roles.panels.length === 0 || values.length === 0) return { ...frameOf(along), series: seriesOf(values) };
   const panels: readonly LinePanel[] = [...groupBy(values, nameBy(roles.panels))].map(([title, group]) => ({
@@ -96,7 +103,7 @@ function lines(grid: Grid, { title, label, values, layout, areRatios }: Plotted,
   };
 }
 
-/** A scatter plot runs along the number that the metric follows most closely. Its colours are the values that are compared. */
+/** Chooses a scatter plot's x axis (the numeric axis that correlates most with the metric) and the axis that gives its colours. */
 function scatterRoles(grid: Grid, layout: Plotted['layout'], { series }: AxisRoles) {
   const ranked = [...rankSettings(grid).map(({ axis }) => axis), ...sampledAxes(grid)];
   const categories = ranked.filter(
@@ -105,7 +112,7 @@ function scatterRoles(grid: Grid, layout: Plotted['layout'], { series }: AxisRol
   const sampledCategory = categories.find(({ hasBalancers }) => hasBalancers) ?? categories[0];
   const legendAxis = layout.series ? series : (grid.compared ?? sampledCategory);
   const isFree = (axis: WordedAxis): boolean => axis !== legendAxis && axis.path !== layout.panels;
-  // The options have been checked against the x axis that `axisRoles` gives.
+  // `--x` and `--log` were validated against the x axis from `axisRoles`, so either option keeps that axis.
   const isChosen = layout.x !== undefined || layout.log !== undefined;
   const scatterAxis = isChosen ? undefined : ranked.filter(isFree).find(isNumeric);
   return { legendAxes: legendAxis ? [legendAxis] : [], scatterAxis };
@@ -139,7 +146,7 @@ function heatMap(_grid: Grid, { title, label, values, layout }: Plotted, roles: 
   };
 }
 
-/** Each panel of a single line has the others behind it. */
+/** For panels of one line each: adds the other panels' lines as a background, for comparison. */
 function withOtherLinesBehind(panels: readonly LinePanel[]): readonly LinePanel[] {
   return panels.map((panel) => ({
     ...panel,
@@ -154,8 +161,8 @@ function lineOf(along: WordedAxis, name: string, group: readonly GridCell[]): Fi
   return { name, points: points.sort(([a], [b]) => a - b), ...marksOf(along, group) };
 }
 
-/** The measurements beside a line: rings, and dots for those that were held out. */
-function measuredOf(
+/** Measurements of real clusters beside a simulated line: rings, or dots if they were held out from calibration. */
+function measuredSeries(
   { isHeldOut }: Grid,
   along: WordedAxis,
   [name, group]: readonly [string, readonly GridCell[]],

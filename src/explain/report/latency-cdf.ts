@@ -2,7 +2,8 @@
  * The latency CDF of a sweep and of a single run, as a figure, a table for programs, and a section of a report.
  * run/measuring/latency-counts.ts says what a latency is, and report/cdf.ts what the figure shows.
  *
- * In a sweep, each cell is a line. Lines are balancers or else the compared values, and further axes are panels.
+ * In a sweep, each cell (one combination of axis values) is a line. The lines of a panel differ in the balancer, or else in the
+ * compared axis. The other axes give the panels.
  */
 
 import { sum } from 'd3-array';
@@ -29,7 +30,7 @@ const QUANTITIES: Readonly<Record<CdfRequests, string>> = {
   writes: 'Write latency',
 };
 
-/** Whether a CDF can be drawn. It needs every run, since some of them would be a different experiment. */
+/** Whether every run has kept its latencies. A CDF of only some runs would misrepresent the sweep. */
 export function hasLatencies(cells: readonly CellResult[]): boolean {
   return cells.length > 0 && cells.every(({ latencies }) => latencies !== undefined);
 }
@@ -70,13 +71,13 @@ export function sweepCdfFigure(swept: SweptScenario): Labelled<PanelFigureSpec> 
   const { cells, layout: { cdf = 'all', log, title } = {} } = swept;
   if (!hasLatencies(cells)) return undefined;
   const { panels, note } = limitPanels(panelsOf(swept));
-  const isUnknown = cells.some(({ latencies, metrics }) => !latencies!.failed && metrics['errors']?.value !== 0);
+  const lacksFailures = cells.some(({ latencies, metrics }) => !latencies!.failed && metrics['errors']?.value !== 0);
   const figure = cdfFigure(panels, {
     quantity: QUANTITIES[cdf],
     isLogarithmic: log?.includes('x'),
     note: sentences(
       note,
-      isUnknown ? 'Failed requests are included; runs of etcdsim 1.2.0 have not recorded their share.' : '',
+      lacksFailures ? 'Failed requests are included; runs of etcdsim 1.2.0 have not recorded their share.' : '',
       unansweredText(cells),
       missedFaultsText(analysisOf(swept).grid),
     ),
@@ -115,13 +116,13 @@ export function cdfTable({ cells, layout }: SweptScenario, axes: readonly AxisCo
   };
 }
 
-/** Nothing without a CDF. */
+/** The report section with a sweep's CDF; empty if no CDF can be drawn. */
 export function sweepCdfSections(swept: SweptScenario): readonly ReportSection[] {
   const figure = sweepCdfFigure(swept);
   return figure === undefined ? [] : [sectionOf(figure, limitPanels(panelsOf(swept)).panels)];
 }
 
-/** The reads and the writes of one run; nothing if it has neither. */
+/** The report section with the CDFs of one run's reads and writes; empty if the run has neither. */
 export function runCdfSections(latencies: LatencyCounts, run: Pick<CellResult, 'metrics'>): readonly ReportSection[] {
   const lines = (['reads', 'writes'] as const).map((name) => ({
     name,

@@ -1,8 +1,8 @@
 /*
- * The figure of `--x METRIC`: one metric against another, such as latency against throughput. sweep-report.ts calls it.
+ * The figure of `--x METRIC`: one metric against another, such as latency against throughput.
  *
- * Each cell is a point. A line joins the cells along the sweep's axis of numbers, in the order of that axis, so it turns back where
- * more load gives less throughput. Without such an axis, the cells are dots.
+ * Each cell of the sweep (one combination of its axis values) is a point. A line joins the cells in the order of the sweep's
+ * numeric axis, so it turns back where more load gives less throughput. Without such an axis, the cells are dots.
  */
 
 import { groupBy } from '../../engine/index.js';
@@ -16,7 +16,10 @@ import { limitPanels, nameBy, type Plotted, type PlottedCell, starNoteOf } from 
 import { sampledAxes } from './sample-ranking.js';
 import { numberOf } from './scatter.js';
 
-/** @param xGrid the sweep in the metric of the x axis @returns undefined if no cell has both metrics */
+/**
+ * @param xGrid the sweep's results for the x metric; the second parameter has those for the y metric
+ * @returns undefined if no cell has both metrics
+ */
 export function metricFigure(
   xGrid: Grid,
   { title, label, values, layout, note }: Plotted,
@@ -27,6 +30,7 @@ export function metricFigure(
   const drawn = values.filter((each) => (isLogarithmic ? xOf(each) > 0 : !Number.isNaN(xOf(each))));
   if (drawn.length === 0) return undefined;
 
+  // Build the series and panels. Randomly sampled axes all change at once, so no line can follow them.
   const sampled = sampledAxes(xGrid);
   const roles = axisRoles(
     xGrid.axes.filter((axis) => !sampled.includes(axis)),
@@ -58,7 +62,7 @@ export function metricFigure(
     title,
     xLabel: gridTitle(xGrid),
     xUnit: unitSuffix(unitOf(xGrid)).trim(),
-    // An end also makes the ticks stand at round numbers instead of at the means.
+    // Setting `xEnds` also puts the ticks at round numbers instead of at the means.
     xEnds: [isLogarithmic ? xOf(drawn[0]!) : 0],
     yLabel: label,
     isLogarithmic,

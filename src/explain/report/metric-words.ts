@@ -1,4 +1,9 @@
-/* How summaries, tables and figures name a metric, write its values, and find a limit to hold a difference against. */
+/*
+ * How summaries, tables and figures name a metric and format its values, and which limit puts a difference into perspective.
+ *
+ * A metric's *family* is its name without the statistic, and with `*` for a subject such as a member: `put_latency_p99` belongs
+ * to `put_latency`, and `cpu_m1` to `cpu_*`.
+ */
 
 import { significant } from '../../report/numbers.js';
 import type { Assertion } from '../../run/judging/assertions.js';
@@ -119,7 +124,7 @@ const YARDSTICKS: readonly (readonly [families: readonly string[], Yardstick])[]
   [ETCD_LATENCIES, { value: 100, name: 'the 100 ms at which etcd logs a slow request' }],
 ];
 
-/** An asserted upper bound on any statistic of the same time, or else a published one. */
+/** The limit for a duration metric: an asserted upper bound on any statistic of its family, or else a published limit. */
 export function yardstickOf(metric: string, assertions: readonly Assertion[] = []): Yardstick | undefined {
   const declared = declarationOf(metric);
   if (declared === undefined || !['s', 'ms'].includes(declared.unit) || parseMetric(metric).statistic === 'count')

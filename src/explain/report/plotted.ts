@@ -1,4 +1,7 @@
-/* What the figures of a sweep have in common: the values that they show, and how cells are named and shared out among panels. */
+/*
+ * What all figures of a sweep share: the plotted values, the names of cells, and the limits on panels and rows.
+ * A *cell* is one combination of the values of the sweep's axes.
+ */
 
 import { STAR_NOTE } from '../../report/numbers.js';
 import { valuesOf } from '../../run/measuring/bounds.js';
@@ -11,12 +14,13 @@ import { type Grid, type GridCell, gridCells, unitOf } from './grid.js';
 
 /** What a figure shows. */
 export interface Plotted {
-  /** `Request latency`, and for its axis `Request latency (ms)`. */
+  /** The figure's title: `Request latency`. */
   readonly title: string;
+  /** The label of the value axis: `Request latency (ms)`. */
   readonly label: string;
   readonly values: readonly PlottedCell[];
   readonly layout: FigureLayout;
-  /** Ratios lie around 1, and none of them is the best. */
+  /** Whether the values are ratios to a baseline. They are then drawn from 1, and none is marked as the best. */
   readonly areRatios?: boolean;
   readonly note: string;
 }
@@ -24,7 +28,7 @@ export interface Plotted {
 export interface PlottedCell extends GridCell {
   /** The values of its single runs, if they are to be drawn. */
   readonly dots?: readonly number[];
-  /** Whether it is the cell that ratios refer to, so that its own is 1. */
+  /** Whether this is the baseline cell, whose ratio is 1. */
   readonly isBaseline?: boolean;
 }
 
@@ -63,7 +67,10 @@ export function leftOutText(shown: number, all: number, what: string): string {
 /** More reasons than these would fill a figure. */
 const MAX_REASONS = 2;
 
-/** Explains the asterisks of a figure, which travels without the sweep's text. Empty if all runs went as planned. */
+/**
+ * The footnote for the asterisks that mark runs whose faults were not injected; empty if there are no such runs. It gives the
+ * reasons, since a figure may be shown without the sweep's text.
+ */
 export function starNoteOf(runs: readonly Pick<CellResult, 'metrics'>[]): string {
   const reasons = [
     ...new Map(

@@ -1,4 +1,7 @@
-/* The figure of a sweep's ratios: each cell against the one that has the baseline's value instead. For a speed, it shows the speed-up. */
+/*
+ * Plots each cell of a sweep (one combination of its axis values) as a ratio to its *baseline*: the cell that differs only in
+ * having the baseline value, such as round robin, on one axis. For a metric of speed, the ratio is the speed-up.
+ */
 
 import type { PaperFigure } from '../../report/figure.js';
 import { meaningIn } from '../../run/judging/metric-meaning.js';
@@ -26,8 +29,8 @@ export function ratioFigure(grid: Grid, baseline: SweepBaseline, layout: FigureL
   const runsByCell = new Map(all.map(({ cell, runs }) => [JSON.stringify(cell), runs]));
   const metricAndUnit = { metric: grid.metric, unit: unitOf(grid) };
   const values = drawn.flatMap((each) => {
-    const partners = runsByCell.get(JSON.stringify({ ...each.cell, [axis.path]: baseline.value })) ?? [];
-    const ratio = compareRuns(each.runs, partners, metricAndUnit)?.[isSpeed ? 'speedup' : 'ratio'];
+    const baselineRuns = runsByCell.get(JSON.stringify({ ...each.cell, [axis.path]: baseline.value })) ?? [];
+    const ratio = compareRuns(each.runs, baselineRuns, metricAndUnit)?.[isSpeed ? 'speedup' : 'ratio'];
     return ratioAsCell(each, ratio).map((cell) => ({ ...cell, isBaseline: isBaseline(each) }));
   });
   if (values.every(isBaseline)) return undefined;
@@ -40,6 +43,7 @@ export function ratioFigure(grid: Grid, baseline: SweepBaseline, layout: FigureL
   return gridFigure(grid, { title, label: capital(quantity), values, layout, areRatios: true, note });
 }
 
+/** The cell with the ratio in place of its mean; empty if the ratio is missing or only an upper bound. */
 function ratioAsCell(
   { cell, runs, interval: { n, notInjected } }: GridCell,
   ratio: Ratio | undefined,

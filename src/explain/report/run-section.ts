@@ -1,3 +1,5 @@
+/* The sections of an HTML report about a single run. The run's *verdict* says in words what users suffered, and why. */
+
 import { boundText, significant } from '../../report/numbers.js';
 import type { RunFigureSpec } from '../../report/run-figure.js';
 import { leadershipsOf } from '../../run/measuring/leaderships.js';

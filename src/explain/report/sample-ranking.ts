@@ -9,6 +9,8 @@
  *   one-way delay        +0.99  rises with it
  *   balancer             -0.93  lower with pick leader
  *   value-size           +0.08  not significant
+ *
+ * An *axis* is a setting that the sweep varies. Each sample is a *cell*: one combination of the axes' values.
  */
 
 import { greatest } from 'd3-array';
@@ -38,11 +40,11 @@ export function sampledAxes({ axes, cells }: Pick<Grid, 'axes' | 'cells'>): read
   return varied.filter(({ path }) => !comparable.includes(path));
 }
 
-/** Fewer samples say nothing about which setting the metric follows. */
+/** The minimum number of samples for a meaningful ranking. */
 const MIN_SAMPLES = 8;
 const SIGNIFICANCE_LEVEL = 0.05;
 
-/** Every setting that varies, the most telling first. Nothing unless some are sampled, and the metric varies. */
+/** The varied settings, strongest correlation first. Empty unless at least two are sampled and the metric varies. */
 export function rankSettings(grid: Grid, cells: readonly GridCell[] = gridCells(grid)): readonly RankedSetting[] {
   if (cells.length < MIN_SAMPLES || sampledAxes(grid).length < 2) return [];
   const means = cells.map(({ interval }) => interval.mean);
@@ -64,7 +66,10 @@ export function rankSettings(grid: Grid, cells: readonly GridCell[] = gridCells(
   return ranked.sort((a, b) => Math.abs(b.correlation ?? 0) - Math.abs(a.correlation ?? 0));
 }
 
-/** A setting as numbers: its own, or else 1 and 0 for whether a cell has a value. Of two values, the second says it all. */
+/**
+ * Encodes a setting as columns with one number per cell. A numeric setting is one column. Any other setting gets a 0/1
+ * indicator column per value, or only one such column if it has two values.
+ */
 function columnsOf(
   axis: WordedAxis,
   cells: readonly GridCell[],
@@ -92,7 +97,7 @@ export function rankingText(ranking: readonly RankedSetting[]): string {
   );
 }
 
-/** Nothing without a ranking. */
+/** The ranking as a single table, or no table if there is no ranking. */
 export function rankingTables(grid: Grid): readonly ComparisonTable[] {
   const cells = gridCells(grid);
   const ranking = rankSettings(grid, cells);

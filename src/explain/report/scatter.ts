@@ -1,4 +1,4 @@
-/* Turns the cells of a sweep into points along an axis of numbers, for grid-figure.ts. */
+/* Turns the cells of a sweep (the combinations of its axis values) into chart points. `along` is the numeric axis used as x. */
 
 import { groupBy } from '../../engine/index.js';
 import type { FigureSeries } from '../../run/result.js';
@@ -18,7 +18,7 @@ interface CellValue {
   readonly dots?: readonly number[];
 }
 
-/** One dot per cell with its interval, in the colour of the value that is compared. */
+/** One dot per cell, with its confidence interval. Cells for which `nameOf` gives the same name form one series. */
 export function dotsOf(
   along: WordedAxis,
   cells: readonly CellValue[],
@@ -50,6 +50,7 @@ export function marksOf(
   return { bounds: where('isLowerBound'), starred: where('notInjected'), runs };
 }
 
+/** An axis value as a number in the axis's unit, such as 30 for `30ms`; NaN if it is not numeric. */
 export function numberOf({ values }: WordedAxis, value: string | undefined): number {
   return values.find((each) => each.value === value)?.number ?? Number.NaN;
 }

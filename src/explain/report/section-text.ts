@@ -1,3 +1,5 @@
+/* Renders the sections of a report (each a question with its answer, table and notes) for a terminal or as Markdown. */
+
 import { markdownTable, markdownText } from '../../report/markdown.js';
 import { answerLines, type Colors, renderTable, terminalLines } from '../../report/table.js';
 import { sentences } from '../../words/list.js';
@@ -14,7 +16,7 @@ export function sectionsText([first, ...others]: readonly ReportSection[], color
 }
 
 /**
- * The same in their order, for output of several screens that is read from the top. If other sections follow the first, the last line
+ * Sections in their order, for output of several screens that is read from the top. If other sections follow the first, the last line
  * repeats its answer, since that is what a terminal shows when the command ends.
  */
 export function sectionsInOrderText(sections: readonly ReportSection[], color: Colors): string {

@@ -1,3 +1,5 @@
+/* The *sections* of which a report consists, and their rendering as static HTML. */
+
 import { type Figure, figureSvg } from '../../report/figure.js';
 import { escapeXml } from '../../report/figure-frame.js';
 import { NARROW } from '../../report/plot-frame.js';
@@ -6,7 +8,7 @@ import { REPORT_ID, type ReportContent } from './content.js';
 
 /** A result in words. */
 export interface Headline {
-  /** Short enough for the largest type on the page. */
+  /** Short enough for the largest font on the page. */
   readonly answer: string;
   /** Details and caveats; may be empty. */
   readonly reason: string;
@@ -15,7 +17,7 @@ export interface Headline {
 /** The part of a report that is readable without JavaScript: a question, the answer, a figure and a table. */
 export interface ReportSection extends Headline {
   readonly question: readonly QuestionPart[];
-  /** What experiments have shown. */
+  /** Which fault caused the result, as shown by rerunning the scenario with subsets of its faults. */
   readonly cause?: string | undefined;
   readonly figure?: Figure | undefined;
   readonly table?: SectionTable | undefined;
@@ -23,7 +25,7 @@ export interface ReportSection extends Headline {
   readonly commands?: readonly string[];
   /** Whether a page shows only its question until the reader opens it. */
   readonly isFolded?: boolean;
-  /** Paragraphs below these. */
+  /** Paragraphs below the table and the commands. */
   readonly notes: readonly string[];
 }
 
@@ -44,15 +46,15 @@ export type SectionCell = string | StyledCell;
 
 interface StyledCell {
   readonly text: string;
-  /** Numbers are right-aligned, and text is left-aligned. */
+  /** The CSS class: `soft` is dimmed, `strong` is emphasised, and `text` is left-aligned, unlike numbers. */
   readonly look?: 'soft' | 'strong' | 'text';
-  /** The run that it opens: its place in `ReportContent.runs`. */
+  /** The run that a click on the cell opens, as an index into `ReportContent.runs`. */
   readonly run?: number;
 }
 
 /** Sections as HTML, one below the other. All their text is escaped. */
 export function sectionsHtml(sections: readonly ReportSection[], { version, runs }: ReportContent): string {
-  // Without its run, a value is plain text.
+  // If the report embeds no runs, values are plain text instead of links.
   const canOpenRuns = runs.length > 0;
   return [
     `<article id="${REPORT_ID}">`,
@@ -96,7 +98,7 @@ function sectionHtml(section: ReportSection, heading: 'h1' | 'h2', canOpenRuns: 
   return `<${heading}>${words.join('')}</${heading}>\n${body}`;
 }
 
-/** The figure twice: for a phone, and for everything else. Where no styles apply, only the second one is seen. */
+/** Renders the figure at normal width and at phone width. Without CSS, only the normal one is visible. */
 function figureHtml(figure: Figure): string {
   const narrow = figureSvg(figure, NARROW).replace('<svg ', '<svg display="none" ');
   return `<figure class="card">${figureSvg(figure)}${narrow}</figure>`;
@@ -129,7 +131,7 @@ function styled(cell: SectionCell): StyledCell {
 }
 
 /** A column with a soft heading is optional: small screens leave it out. */
-function classes(look: StyledCell['look'], ofColumn?: StyledCell['look']): string {
-  const names = [look ?? [], ofColumn === 'soft' ? 'optional' : []].flat();
+function classes(look: StyledCell['look'], columnLook?: StyledCell['look']): string {
+  const names = [look ?? [], columnLook === 'soft' ? 'optional' : []].flat();
   return names.length === 0 ? '' : ` class="${names.join(' ')}"`;
 }

@@ -3,6 +3,9 @@
  * (comparison-answer.ts) and the table (comparison-table.ts) are both printed from this value, so they cannot disagree.
  *
  * Terms:
+ * - An *axis* is a setting that the sweep varies, and a *cell* is one combination of the axes' values.
+ * - A *harm* is a metric of what users suffer. A difference is *material* if it is large enough for users to notice.
+ * - A *part* is one stream of the workload, or one kind of request.
  * - The *reference* is the value of the compared axis that all others are compared with: the baseline, or else the first value.
  * - A *row* compares one cell with the cell that has the reference's value instead.
  * - A *finding* is a set of rows with the same result, such as `faster`. The most important ones become a sentence each.
@@ -36,13 +39,15 @@ export interface SweepComparison {
   /** The other axes that have several values. */
   readonly otherAxes: readonly WordedAxis[];
   readonly rows: readonly AxisComparison[];
-  /** Only in a further metric: the rows that show what the main metric hides. The findings are about these. */
+  /** Set only for a secondary metric: the rows with a difference that the main metric hides. `findings` covers only these. */
   readonly hiddenRows?: readonly AxisComparison[];
   /** Whether the metric is the latency of one stream or kind of request. */
   readonly isOfPart?: true;
   /** The most important first. */
   readonly findings: readonly Finding[];
+  /** Whether results are worded as faster and slower. */
   readonly isSpeed: boolean;
+  /** How the *factor*, the ratio of a row's two means, is expressed: `times as fast`. */
   readonly factorKind: FactorKind;
 }
 
@@ -60,7 +65,7 @@ const comparisons = new WeakMap<SweptScenario, readonly SweepComparison[]>();
 
 /**
  * The comparison in the main metric, then those in other metrics that show a harm which the main one hides: first a more
- * serious harm, then the price that the best value pays, then any other. The last may be a stream or kind of request that loses.
+ * serious harm, then a metric in which the best value loses, then any other. The last may be the latency of a part that loses.
  *
  * @returns nothing if no two cells differ in one axis alone, as in a sweep of samples
  */
@@ -81,6 +86,8 @@ function compareMetrics(swept: SweptScenario): readonly SweepComparison[] {
   const main = compare(focus.metric);
   if (main.rows.length === 0) return [];
   const shown = [main];
+
+  // Add the secondary metrics that show something new. `focus.worse` is a more serious harm than the main metric.
   const others = new Set([focus.worse ?? [], focus.costs, harmMetricsOf(swept.cells)].flat());
   for (const metric of others) {
     if (metric === focus.metric || shown.length > MAX_FURTHER_METRICS) continue;
@@ -88,13 +95,15 @@ function compareMetrics(swept: SweptScenario): readonly SweepComparison[] {
     const hiddenRows = other.rows.filter((row, i) =>
       metric === focus.worse
         ? mayDiffer(row)
-        : isNews(
+        : showsNewWinner(
             row,
             shown.map(({ rows }) => winnerOf(rows[i]!)),
           ),
     );
     if (hiddenRows.length > 0) shown.push({ ...other, hiddenRows, findings: findingsOf(hiddenRows, other.factorKind) });
   }
+
+  // An overall speed-up can hide that one part got slower.
   if (shown.length > MAX_FURTHER_METRICS || !shown.some(({ isSpeed }) => isSpeed)) return shown;
   const loser = losingPart(partLatencies(swept).map(compare), shown);
   return loser === undefined ? shown : [...shown, loser];
@@ -120,7 +129,7 @@ function losingPart(parts: readonly SweepComparison[], shown: readonly SweepComp
     if (winner === undefined || earlier.includes(winner)) return false;
     // A part may have few requests, so without a test, or without a result to contradict, its loss has to be large.
     if (earlier.length === 0) return winner === 'reference' && isLarge(row.paired!);
-    return row.paired!.n > 1 ? lossOf(row) >= NEWS_SHARE : isLarge(row.paired!);
+    return row.paired!.n > 1 ? lossOf(row) >= MIN_DIFFERENCE_RATIO : isLarge(row.paired!);
   };
   const candidates = parts.map((part) => ({ ...part, hiddenRows: part.rows.filter(isHiddenLoss) }));
   const worst = greatest(candidates, ({ hiddenRows }) => max(hiddenRows, lossOf));
@@ -136,9 +145,11 @@ export function otherAxisEffect(
   const effects = main.otherAxes.flatMap((axis) => {
     const along = compareMetric(main.grid, { axis, reference: axis.values[0]!.value, swept });
     const rows = along.rows.filter((row) => row.cell[main.axis.path] === main.reference && isNotable(row.outcome));
-    return rows.filter((row) => sizeOf(row) >= NEWS_SHARE * row.paired!.baselineMean).map((row) => ({ along, row }));
+    return rows
+      .filter((row) => absoluteDifference(row) >= MIN_DIFFERENCE_RATIO * row.paired!.baselineMean)
+      .map((row) => ({ along, row }));
   });
-  return greatest(effects, ({ row }) => sizeOf(row));
+  return greatest(effects, ({ row }) => absoluteDifference(row));
 }
 
 /** A more serious harm than the main metric's is shown even if its difference is only large, and not significant. */
@@ -146,17 +157,17 @@ function mayDiffer({ outcome, paired }: AxisComparison): boolean {
   return isNotable(outcome) || (paired !== undefined && paired.n > 1 && isLarge(paired));
 }
 
-/** A smaller difference is only worth another table if it contradicts an earlier one. */
-const NEWS_SHARE = 0.1;
+/** A difference below this fraction of the reference's mean gets another table only if it contradicts an earlier table. */
+const MIN_DIFFERENCE_RATIO = 0.1;
 
-/** @param earlier the winners of the same row in the tables before */
-function isNews(row: AxisComparison, earlier: readonly Different['winner'][]): boolean {
+/** Whether a row adds something to the earlier tables. @param earlier the winners of the same row in those tables */
+function showsNewWinner(row: AxisComparison, earlier: readonly Different['winner'][]): boolean {
   const winner = winnerOf(row);
   if (winner === undefined || earlier.includes(winner)) return false;
-  return earlier.some(Boolean) || sizeOf(row) >= NEWS_SHARE * row.paired!.baselineMean;
+  return earlier.some(Boolean) || absoluteDifference(row) >= MIN_DIFFERENCE_RATIO * row.paired!.baselineMean;
 }
 
-/** Harms beyond these are only given with their range (sweep-answer.ts). */
+/** The maximum number of secondary metrics with a table. For other harms, sweep-answer.ts gives only the range. */
 const MAX_FURTHER_METRICS = 2;
 
 /** Who wins by a material difference; undefined if neither does. */
@@ -187,7 +198,7 @@ function compareMetric(grid: Grid, { axis, reference, swept }: ComparedAlong): S
 const MAX_SEPARATE_VALUES = 2;
 
 function findingsOf(all: readonly AxisComparison[], factorKind: FactorKind): readonly Finding[] {
-  // Where neither side met a fault, the runs do not answer the question. Such rows count only if there are no others.
+  // If both sides missed a planned fault, the runs do not answer the question. Such rows count only if there are no others.
   const exercised = all.filter(({ paired }) => !paired || paired.hasUnequalFaults || !hasMissedFault(paired));
   const rows = exercised.length > 0 ? exercised : all;
 
@@ -197,12 +208,15 @@ function findingsOf(all: readonly AxisComparison[], factorKind: FactorKind): rea
     const byValue = [...groupBy(sameResult, ({ value }) => value).values()];
     const isSeparate = isNotable(sameResult[0]!.outcome) && byValue.length <= MAX_SEPARATE_VALUES;
     const found = (isSeparate ? byValue : [sameResult]).map((own) => findingOf(own, factorKind));
-    findings.push(...found.sort((a, b) => sizeOf(b.largest) - sizeOf(a.largest)));
+    findings.push(...found.sort((a, b) => absoluteDifference(b.largest) - absoluteDifference(a.largest)));
   }
   return findings;
 }
 
-/** Differences come first. Within each kind, so does the result that one value has in most cells, and of equals, a win. */
+/**
+ * The sort key of rows with the same result; higher is more important. Clear differences are positive, and other results
+ * negative. Within each sign, the key grows with the number of cells in which one value has the result. A win breaks ties.
+ */
 function importanceOf(rows: readonly AxisComparison[]): number {
   const { outcome } = rows[0]!;
   const cells = max(groupBy(rows, ({ value }) => value).values(), (own) => own.length)!;
@@ -212,18 +226,18 @@ function importanceOf(rows: readonly AxisComparison[]): number {
 }
 
 function findingOf(rows: readonly AxisComparison[], factorKind: FactorKind): Finding {
-  const largest = greatest(rows, sizeOf)!;
+  const largest = greatest(rows, absoluteDifference)!;
   const factor = ({ paired }: AxisComparison) => factorOf(paired, factorKind)?.value ?? 1;
   return { outcome: largest.outcome, rows, largest, quoted: [largest, least(rows, factor)!, greatest(rows, factor)!] };
 }
 
-const sizeOf = ({ paired }: AxisComparison): number => Math.abs(paired?.difference ?? 0);
+const absoluteDifference = ({ paired }: AxisComparison): number => Math.abs(paired?.difference ?? 0);
 
 export interface ShownMean extends Censoring {
   readonly mean: number;
 }
 
-/** The two means of a row: those of its pairs, or of all runs of each side if the pairs cannot be compared. */
+/** The means of a row's cell and of its reference: over the paired runs, or over all runs if the pairs cannot be compared. */
 export function meansOf({ outcome, paired, own, reference }: AxisComparison): readonly (ShownMean | undefined)[] {
   if (paired === undefined || hidesDifference(outcome)) return [own, reference];
   return [

@@ -1,6 +1,9 @@
 /*
  * The report of one or more sweeps, and their figures. Each sweep gets a section with its summary, its figure and its means, and
  * further down a section with the table of each comparison that the summary mentions.
+ *
+ * An *axis* is a setting that the sweep varies, and a *cell* is one combination of the axes' values. A *grid* is one metric
+ * over all cells.
  */
 
 import type { Labelled, PaperFigure } from '../../report/figure.js';
@@ -43,19 +46,20 @@ export function sweepFigure(swept: SweptScenario): Labelled<PaperFigure> | undef
   return figure && { ...figure, own: swept.layout ?? {} };
 }
 
+/** The figure that the layout asks for, without the user's own title and axis labels. */
 function plainFigure(swept: SweptScenario): PaperFigure | undefined {
   const { grid } = analysisOf(swept);
   const { layout = {}, metrics = [] } = swept;
   if (layout.x === TIME)
     return metrics[0] === undefined ? timeFigure(grid) : metricTimeFigure(grid, metrics[0], layout);
   if (layout.xMetric === undefined && isStacked(metrics, layout)) return breakdownFigure(grid, layout);
-  // Missed faults have an asterisk instead.
+  // The note omits faults that were not injected, since the figure marks those with an asterisk.
   const note = unfinishedText(
     grid,
     gridCells(grid).map((each) => ({ ...each, interval: { ...each.interval, notInjected: 0 } })),
   );
   if (metrics.length > 1 && [layout.series, layout.panels].includes(METRIC)) {
-    // All metrics keep their own unit.
+    // Several metrics are drawn as the values of an extra axis. `grid` has rescaled only the main metric, so use the raw runs.
     const unscaledGrid = { ...grid, cells: swept.cells };
     const unit = unitOf(unscaledGrid);
     const labels = metrics.map((value) => ({ value, label: metricPhrase(value), number: undefined }));
@@ -72,6 +76,8 @@ function plainFigure(swept: SweptScenario): PaperFigure | undefined {
       { title, label: title + bracketed(unit), values, layout, note },
     );
   }
+
+  // One metric, along an axis of the sweep or against another metric.
   const title = gridTitle(grid);
   // A metric without a title goes by its key.
   const name = title === grid.metric ? capital(title.replaceAll('_', ' ')) : title;
@@ -149,6 +155,7 @@ function sweepSection(swept: SweptScenario, runs: RunList): ReportSection {
 /** An interval narrower than this share of the highest value is invisible in the chart. */
 const INVISIBLE_SHARE = 0.02;
 
+/** Says how the figure shows confidence intervals. Empty for heat maps, stacked bars and scatter plots. */
 function intervalsText(grid: Grid, figure: PaperFigure | undefined): string {
   if (
     figure === undefined ||
@@ -158,7 +165,7 @@ function intervalsText(grid: Grid, figure: PaperFigure | undefined): string {
   )
     return '';
   const intervals = gridCells(grid).map(({ interval }) => interval);
-  const highest = intervals.reduce((most, each) => Math.max(most, each.mean), 0);
+  const highest = intervals.reduce((max, each) => Math.max(max, each.mean), 0);
   if (intervals.every(({ ciLow, ciHigh }) => ciHigh - ciLow <= INVISIBLE_SHARE * highest)) {
     return 'Their 95 % confidence intervals are too narrow to see.';
   }

@@ -1,4 +1,8 @@
-/* A finished sweep with the user's choices, and what its summary, tables and figures all derive from it. */
+/*
+ * A finished sweep with the user's reporting options, and the analysis that its summary, tables and figures share.
+ *
+ * An *axis* is a setting that the sweep varies, and a *cell* is one combination of the axes' values.
+ */
 
 import { type Focus, focusOf, type Swept } from '../../report/sweep-focus.js';
 import type { Assertion } from '../../run/judging/assertions.js';
@@ -16,28 +20,31 @@ export interface SweptScenario
   extends VariedScenario,
     Pick<Grid, 'measured' | 'isHeldOut'>,
     Pick<Swept, 'metric' | 'axis' | 'typed' | 'planned'> {
-  /** Where the measurements are from. */
+  /** The source of the real-cluster values in `measured`. */
   readonly source?: string | undefined;
   readonly name: string;
   readonly cells: readonly CellResult[];
   /** The value of `axis` that the others are compared with; default: round robin among balancers. */
   readonly baseline?: string | undefined;
-  /** @deprecated Use `baseline`, for which this stands in. */
+  /** @deprecated Use `baseline`. */
   readonly defaultBaseline?: string;
   /** The significance level for differences; default: adjusted for multiple comparisons by `errorForAll`. */
   readonly error?: number | undefined;
-  /** Those that its runs are judged by. The answer then leads with where they pass. */
+  /** The assertions that the runs are checked against. The summary then starts with the cells in which they pass. */
   readonly assertions?: readonly Assertion[];
   readonly layout?: FigureLayout;
-  /** For a layout that draws several metrics. They have the same unit. With the time as x, it is the one metric to draw. */
+  /** The metrics of a layout that draws several; they share a unit. With `--x time`, the single metric to draw. */
   readonly metrics?: readonly string[] | undefined;
-  /** Further paragraphs. */
+  /** Additional paragraphs below the report's table. */
   readonly notes?: readonly string[];
 }
 
 interface SweepAnalysis {
+  /** The sweep described in English, as the report's heading. */
   readonly question: ReportSection['question'];
+  /** The main metric, and the axis along which it is compared. */
   readonly focus: Focus;
+  /** The main metric over all cells. */
   readonly grid: Grid;
 }
 
@@ -54,7 +61,7 @@ export function analysisOf(swept: SweptScenario): SweepAnalysis {
 }
 
 function gridOf(swept: SweptScenario, axes: readonly WordedAxis[], { metric, compared, axis }: Focus): Grid {
-  // A single axis may look like numbers and have none, as `1s` beside `1MB`.
+  // Without a numeric axis to draw lines along, compare the focus axis's values. They may only look numeric: `1s` and `1MB`.
   const path = compared ?? (longestNumericAxis(axes, undefined) === undefined ? axis : undefined);
   const { measured, isHeldOut } = swept;
   const cells = inReadableUnit(swept.cells, metric);
@@ -83,7 +90,7 @@ export function baselineIn({
 
 /** The same runs, with `metric` in kB, MB or GB if it is a size. */
 export function inReadableUnit(cells: readonly CellResult[], metric: string): readonly CellResult[] {
-  const largest = cells.reduce((most, { metrics }) => Math.max(most, Math.abs(metrics[metric]?.value ?? 0)), 0);
+  const largest = cells.reduce((max, { metrics }) => Math.max(max, Math.abs(metrics[metric]?.value ?? 0)), 0);
   const { unit, size } = readableUnit(unitOf({ cells, metric }), largest);
   if (size === 1) return cells;
   return cells.map((run) => {

@@ -8,6 +8,8 @@
  *       API call latency (in brackets: times as fast as round-robin)
  *       faults    round-robin  nearest                follow-leader, proxy
  *       none      12.1 ms      9.31 ms (1.30) faster  10.2 ms (1.19) faster
+ *
+ * A *cell* is one combination of the sweep's axis values. The *reference* is the value that the others are compared with.
  */
 
 import { max } from 'd3-array';
@@ -27,7 +29,7 @@ import { meansOf, type ShownMean, type SweepComparison } from './sweep-compariso
 const MAX_LISTED_CELLS = 8;
 const MAX_COLUMNS = 4;
 const MAX_LINES = 40;
-const ONLY_NEWS = 'Later tables show only differences that the first one hides.';
+const HIDDEN_ROWS_NOTE = 'Later tables show only differences that the first one hides.';
 
 export function terminalTable(comparison: SweepComparison): ComparisonTable {
   const { rows, otherAxes, hiddenRows } = comparison;
@@ -36,9 +38,11 @@ export function terminalTable(comparison: SweepComparison): ComparisonTable {
   if (otherAxes.length === 0 && (hasSeveralValues || hasLongLabels) && rows.length <= MAX_LINES)
     return withReferenceAsRow(comparison);
   if (otherAxes.length > 0 && hasSeveralValues && rows.length > MAX_LISTED_CELLS) return sideBySide(comparison);
+
+  // A secondary metric's table shows only its `hiddenRows`: the differences that the main metric hides.
   if (hiddenRows === undefined || hiddenRows.length === rows.length) return comparisonTable(comparison);
   const table = comparisonTable({ ...comparison, rows: hiddenRows });
-  return { ...table, notes: [...table.notes, ONLY_NEWS] };
+  return { ...table, notes: [...table.notes, HIDDEN_ROWS_NOTE] };
 }
 
 function withReferenceAsRow(comparison: SweepComparison): ComparisonTable {
@@ -86,8 +90,8 @@ function sideBySide(comparison: SweepComparison): ComparisonTable {
   };
 
   // Many values under few conditions fit a terminal only as rows.
-  const isTurned = values.length > MAX_COLUMNS && lines.length < values.length;
-  const { keyNames, keys, heads, columns } = isTurned
+  const isTransposed = values.length > MAX_COLUMNS && lines.length < values.length;
+  const { keyNames, keys, heads, columns } = isTransposed
     ? {
         keyNames: [axis.name],
         keys: values.map((value) => [labelOf(axis, value)]),
@@ -106,7 +110,7 @@ function sideBySide(comparison: SweepComparison): ComparisonTable {
   const notes = [
     `A word marks each ${isTested ? 'significant and ' : ''}material difference.`,
     rows.some(({ own, reference }) => own?.notInjected || reference?.notInjected) ? STAR_NOTE : '',
-    wanted.length < all.length ? ONLY_NEWS : '',
+    wanted.length < all.length ? HIDDEN_ROWS_NOTE : '',
     lines.length < wanted.length ? `These are ${lines.length} of ${countText(wanted.length)} rows.` : '',
   ];
   return {

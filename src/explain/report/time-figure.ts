@@ -1,6 +1,8 @@
 /*
  * The figures of `--x time`, from the first replication of each cell: the chosen metric with the faults shaded, or else the requests
  * that each member received, and who led.
+ *
+ * A *cell* is one combination of the sweep's axis values. An asterisk marks a run in which a planned fault was not injected.
  */
 
 import { groupBy } from '../../engine/index.js';
@@ -20,7 +22,7 @@ import { limitPanels, nameBy, starNoteOf } from './plotted.js';
 
 const TITLE = 'Requests per second';
 
-/** All panels are on one scale. */
+/** The request rate of each member over time, with one panel per cell. All panels share a scale. */
 export function timeFigure({ axes, cells, metric }: Grid): PanelFigureSpec | undefined {
   const titleOf = nameBy(axes.filter(({ values }) => values.length > 1));
   const runs = cells.filter(({ requestRates }) => requestRates !== undefined);
@@ -55,21 +57,21 @@ export function timeFigure({ axes, cells, metric }: Grid): PanelFigureSpec | und
 /** Each cell is a line. Cells with different faults get different panels, unless the user puts them into one. */
 export function metricTimeFigure(grid: Grid, metric: string, layout: FigureLayout): PanelFigureSpec {
   const runs = grid.cells.filter(({ outcomes }) => outcomes !== undefined);
-  const ofFaults = grid.scenario.axes.filter(
+  const faultAxes = grid.scenario.axes.filter(
     (axis) => axis.path !== layout.series && pathsSetBy(axis).some((path) => path.startsWith('faults')),
   );
   const { series } = cdfRoles(
-    grid.axes.filter(({ path }) => !ofFaults.some((axis) => axis.path === path)),
+    grid.axes.filter(({ path }) => !faultAxes.some((axis) => axis.path === path)),
     layout,
     grid.compared?.path,
   );
   const isStarred = (run: CellResult): boolean => missedFaultsOf(run, metric).length > 0;
 
-  const panelOf = ([title, own]: readonly [string, readonly CellResult[]]): LinePanel => {
+  const panelOf = ([title, panelRuns]: readonly [string, readonly CellResult[]]): LinePanel => {
     const faults = new Map(
-      own.flatMap(({ outcomes }) => outcomes!.faults).map((each) => [`${each.name} ${each.fromSec}`, each]),
+      panelRuns.flatMap(({ outcomes }) => outcomes!.faults).map((each) => [`${each.name} ${each.fromSec}`, each]),
     );
-    const lines = own.map((run) => {
+    const lines = panelRuns.map((run) => {
       const points = pointsOf(run.outcomes!, metric);
       return {
         name: nameBy(series ? [series] : [])(run),

@@ -1,3 +1,8 @@
+/*
+ * The report section for a *counterexample* that `etcdsim check` found: a *schedule* (cluster settings and a list of steps)
+ * that violates a safety or liveness property. A *mutant* is a bug that was switched on deliberately, to test the checker.
+ */
+
 import { invariants } from '../../checking/invariants/index.js';
 import { type Counterexample, departuresOf, describeCluster } from '../../run/check/counterexample.js';
 import { isCore } from '../../run/check/levels.js';

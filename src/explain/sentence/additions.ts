@@ -1,3 +1,8 @@
+/*
+ * The playground's menu for adding a fault or a condition to a scenario. Each entry is worded as a clause of the scenario's
+ * description in English, and carries the edits to the YAML that add it.
+ */
+
 import type { MenuChoice } from './control.js';
 import { type DescribedScenario, writtenAt, writtenTime } from './described.js';
 import { distancePath, distanceUs } from './distance-clause.js';
@@ -5,7 +10,7 @@ import type { Edit } from './edit.js';
 import { endsOfFaults, newFaults } from './fault-clause.js';
 import { oneRegionChoice, regionsEdits } from './zones-clause.js';
 
-/** The playground's menu of what can be added to a scenario, each choice with the edits that add it. */
+/** The entries that apply to this scenario, grouped by heading. */
 export function additionsTo(described: DescribedScenario): readonly MenuChoice[] {
   const { settings } = described;
   const egress = distancePath(described);

@@ -1,3 +1,10 @@
+/*
+ * The clause of a scenario's sentence that names the balancer.
+ *
+ * The playground shows a scenario as an English *sentence* in which some words are *controls* that edit the YAML. Each balancer
+ * declares a *phrase*: a template for its words, in which the words in [brackets] open the menu of balancers.
+ */
+
 import type { BalancerChoice } from '../../engine/index.js';
 import type { ResolvedScenario } from '../../scenario/index.js';
 import type { MenuChoice, SentencePart } from './control.js';
@@ -35,6 +42,7 @@ export function balancerChoices(
   });
 }
 
+/** What is needed to fill in a balancer's phrase. @param others the menu of balancers */
 function contextOf(
   described: DescribedScenario,
   { name, options }: BalancerChoice,
@@ -46,10 +54,10 @@ function contextOf(
     written: options,
     others: { kind: 'choice', options: others },
     fallback: (own) => `by [${own}]`,
-    place: (option) => ({
+    bindOption: (option) => ({
       id: `client.balancer.${option}`,
       members: memberNames(described),
-      // The balancer may be written as a mere name.
+      // Replace the whole setting, since the YAML may have only the balancer's name instead of a map.
       edit: (value) => [{ path: 'client.balancer', value: { name, ...options, [option]: value } }],
     }),
   };

@@ -1,3 +1,11 @@
+/*
+ * Describes a scenario's unusual cluster settings: API servers, database size, disks and timeouts.
+ *
+ * The playground shows a scenario as an English *sentence* in which some words are *controls* that edit the YAML. *Details* are
+ * short sentences that follow it, each a list of words and controls. A `removal` is a button that resets settings. A setting is
+ * *written* if the YAML has it explicitly.
+ */
+
 import { meanUs, readValue } from '../../engine/index.js';
 import type { RaftSettings } from '../../model/etcd/config.js';
 import { databaseContents } from '../../run/database-contents.js';
@@ -77,11 +85,11 @@ function timeoutEdits(
   const minHeartbeats = electionTimer === 'ticks' ? 5 : 2;
   const heartbeat = isElectionEdited ? Math.min(heartbeatUs, Math.floor(electionUs / minHeartbeats)) : heartbeatUs;
   const election = Math.max(electionUs, heartbeat * minHeartbeats);
-  const isAboveLongest = electionTimer !== 'ticks' && election > electionTimeoutMaxUs;
+  const isAboveMax = electionTimer !== 'ticks' && election > electionTimeoutMaxUs;
   return [
     { path: TIMEOUTS[0], value: writtenTime(heartbeat) },
     { path: TIMEOUTS[1], value: writtenTime(election) },
-    ...(isAboveLongest ? [{ path: `${RAFT}.election-timeout-max`, value: writtenTime(2 * election) }] : []),
+    ...(isAboveMax ? [{ path: `${RAFT}.election-timeout-max`, value: writtenTime(2 * election) }] : []),
   ];
 }
 
@@ -92,9 +100,9 @@ function durationUsOf(written: unknown): number {
 /** How long clients wait for a response. */
 function requestTimeout(described: DescribedScenario): Details {
   const { requestTimeoutUs } = described.settings.client;
-  const ofWorkload = writtenAt(described, 'workload.timeout');
-  const id = ofWorkload === undefined ? 'client.request-timeout' : 'workload.timeout';
-  const us = ofWorkload === undefined ? requestTimeoutUs : durationUsOf(ofWorkload);
+  const workloadTimeout = writtenAt(described, 'workload.timeout');
+  const id = workloadTimeout === undefined ? 'client.request-timeout' : 'workload.timeout';
+  const us = workloadTimeout === undefined ? requestTimeoutUs : durationUsOf(workloadTimeout);
   if (us === 0) return [];
   const control = durationControl({
     id,
@@ -110,7 +118,7 @@ function requestTimeout(described: DescribedScenario): Details {
 const SIZE = 'cluster.prefill.size';
 const QUOTA = 'cluster.raft.quota-backend-bytes';
 
-/** What a version of a key takes in the file besides its value, at most. */
+/** The maximum overhead of one version of a key in the database file, besides its value. */
 const MAX_BYTES_PER_VERSION = 200;
 
 /** How large the databases are when the run begins, and how large they may get: `each member starts with a database of 2 GB`. */
@@ -127,8 +135,8 @@ function databaseDetails(described: DescribedScenario): Details {
   const removePrefill = removal('cluster.prefill', [{ path: 'cluster.prefill' }]);
   if (contents !== undefined) return [[`${who} starts with ${contents}`, removePrefill]];
   const { sizeBytes, keys, history, freeRatio } = prefill;
-  const leastBytes = (keys + history) * MAX_BYTES_PER_VERSION;
-  const size = sizeControl({ id: SIZE, label: 'size of the database file at the start', bytes: sizeBytes, leastBytes });
+  const minBytes = (keys + history) * MAX_BYTES_PER_VERSION;
+  const size = sizeControl({ id: SIZE, label: 'size of the database file at the start', bytes: sizeBytes, minBytes });
   const content = history > keys ? ', most of it old revisions' : freeRatio > 0.5 ? ', most of it free pages' : '';
   const limit = hasQuota ? [`${content === '' ? '' : ','} and has a backend quota of `, quota] : [];
   return [[`${who} starts with a database of `, size, content, ...limit, removePrefill]];
@@ -138,16 +146,16 @@ function sizeControl({
   id,
   label,
   bytes,
-  leastBytes = 0,
+  minBytes = 0,
 }: {
   readonly id: string;
   readonly label: string;
   readonly bytes: number;
-  readonly leastBytes?: number;
+  readonly minBytes?: number;
 }): Control {
   const isLarge = bytes >= 1e9;
   const unit = isLarge ? 'GB' : 'MB';
-  const minimum = isLarge ? Math.ceil(leastBytes / 1e8) / 10 : Math.ceil(leastBytes / 1e6);
+  const minimum = isLarge ? Math.ceil(minBytes / 1e8) / 10 : Math.ceil(minBytes / 1e6);
   return countControl({
     id,
     label,
@@ -177,9 +185,10 @@ const DISK_WORDS: Readonly<Record<string, readonly [all: string, one: string]>> 
 };
 
 interface Disk {
-  /** Where it is written. */
+  /** The path of the disk's setting. */
   readonly path: string;
   readonly label: string;
+  /** Whether this is one member's disk, as opposed to the disks of all members. */
   readonly isOne: boolean;
   readonly disk: MemberSetting['disk'];
 }
@@ -195,7 +204,7 @@ function diskDetails(described: DescribedScenario): Details {
     return [
       [
         `${name} writes to `,
-        kindControl(described, { path, label: `the disk of ${name}`, isOne: true, disk }),
+        diskControl(described, { path, label: `the disk of ${name}`, isOne: true, disk }),
         removal(path, [{ path }]),
       ],
     ];
@@ -204,11 +213,11 @@ function diskDetails(described: DescribedScenario): Details {
   const id = 'cluster.disk';
   const usual = members.find((_, i) => writtenAt(described, `cluster.members[${i}].disk`) === undefined);
   if (usual === undefined) return memberDetails;
-  const control = kindControl(described, { path: id, label: 'their disks', isOne: false, disk: usual.disk });
+  const control = diskControl(described, { path: id, label: 'their disks', isOne: false, disk: usual.disk });
   return [['the members write to ', control, removal(id, [{ path: id }])], ...memberDetails];
 }
 
-function kindControl(described: DescribedScenario, { path, label, isOne, disk }: Disk) {
+function diskControl(described: DescribedScenario, { path, label, isOne, disk }: Disk) {
   const written = writtenAt(described, path);
   const wordsOf = ([all, one]: readonly [string, string]) => (isOne ? one : all);
   const options: MenuChoice[] = Object.entries(DISK_WORDS).map(([name, words]) => ({

@@ -1,3 +1,10 @@
+/*
+ * Supports comparing two scenarios in the playground: says how they differ, and offers scenarios to compare with.
+ *
+ * The playground shows a scenario as an English *sentence* in which some words are *controls* that edit the YAML. Two scenarios
+ * are compared by the texts of their controls. *Distance* is the one-way egress delay of the members, or else of the clients.
+ */
+
 import { type ResolvedScenario, SHIPPED_CHOICES } from '../../scenario/index.js';
 import { durationText } from '../../words/duration.js';
 import { balancerChoices, hasBalancer } from './balancer-clause.js';

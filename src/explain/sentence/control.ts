@@ -1,3 +1,5 @@
+/* The playground shows a scenario as an English *sentence* in which some words are *controls* that edit the YAML. */
+
 import type { Edit } from './edit.js';
 
 /** A scenario as a sentence: plain words, and words that can be changed. */
@@ -53,7 +55,7 @@ export function removal(id: string, edits: readonly Edit[]): Control {
   return { id: `${id}.remove`, label: 'without this', text: '', input: { kind: 'removal', edits } };
 }
 
-/** The sentence without its controls. */
+/** The sentence as plain text, with each control replaced by its words. */
 export function plainText(sentence: Sentence): string {
   return sentence.map((part) => (typeof part === 'string' ? part : part.text)).join('');
 }

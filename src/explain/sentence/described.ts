@@ -7,6 +7,7 @@ export interface DescribedScenario {
   readonly settings: ResolvedScenario;
   /** The scenario's YAML as plain data, without defaults. */
   readonly data: unknown;
+  /** The balancers, workloads and faults that the scenario may name. */
   readonly choices: Choices;
   /** How long its run takes in simulated time, as far as that is known. */
   readonly lengthUs: number;
@@ -16,7 +17,7 @@ export interface DescribedScenario {
   readonly faultOrder?: readonly number[] | undefined;
 }
 
-/** What the scenario itself says at a path. */
+/** The value that the YAML has at a path; undefined if it leaves the setting at its default. */
 export function writtenAt({ data }: DescribedScenario, path: string): unknown {
   return valueAt(data, parsePath(path) as KeyPath);
 }

@@ -1,3 +1,10 @@
+/*
+ * The clause of a scenario's sentence that gives etcd's *distance*: the one-way egress delay of the members, or of the clients
+ * if only they have a delay.
+ *
+ * The playground shows a scenario as an English *sentence* in which some words are *controls* that edit the YAML.
+ */
+
 import type { HostConfig } from '../../model/network/types.js';
 import { type Control, type MenuChoice, removal, type SentencePart } from './control.js';
 import { type DescribedScenario, writtenAt, writtenTime } from './described.js';
@@ -39,7 +46,6 @@ export function distanceEdits(described: DescribedScenario, us: number): readonl
   return [{ path: `${distancePath(described)}.delay`, value: writtenTime(us) }];
 }
 
-/** The "distance" of etcd: the one-way egress delay of the members, or of the clients if only they have one. */
 export function distanceUs(described: DescribedScenario): number {
   return delayedEgress(described).delayUs;
 }
@@ -67,7 +73,7 @@ function usualEgress(hosts: readonly HostConfig[]): HostConfig['egress'] {
   return hosts.reduce((best, host) => (countWithSameDelay(host) > countWithSameDelay(best) ? host : best)).egress;
 }
 
-/** The delays between clients and etcd. */
+/** The egress settings of the side that has the delay: the clients or the members. */
 function delayedEgress(described: DescribedScenario): HostConfig['egress'] {
   const { members, clients } = sidesOf(described);
   return usualEgress(isDelayOnClients(described) ? clients : members);
@@ -84,6 +90,7 @@ function distanceControl(described: DescribedScenario): Control {
   });
 }
 
+/** The peer RTT in brackets, as a menu that moves the delay between the members and the clients. */
 function betweenMembers(described: DescribedScenario): readonly SentencePart[] {
   const { cluster, network } = described.settings;
   if (cluster.members.length === 1) return [];
@@ -111,7 +118,7 @@ function betweenMembers(described: DescribedScenario): readonly SentencePart[] {
   return [' (', { id: 'togetherness', label: 'where the members are', text, input: { kind: 'choice', options } }, ')'];
 }
 
-/** Takes the distance from one side to the other. Losses and rates stay where they are. */
+/** Moves delay and jitter from one egress path to the other. Loss and rate limits stay where they are. */
 function moveDelayEdits(described: DescribedScenario, from: string, to: string): readonly Edit[] {
   return ['delay', 'jitter'].flatMap((key): readonly Edit[] => {
     const value = writtenAt(described, `${from}.${key}`);

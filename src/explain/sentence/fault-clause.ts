@@ -1,3 +1,11 @@
+/*
+ * The clauses of a scenario's sentence that describe its faults, and the menus that add, replace or end a fault.
+ *
+ * The playground shows a scenario as an English *sentence* in which some words are *controls* that edit the YAML. Each kind of
+ * fault declares a *phrase*: a template such as `{target} [gets a one-way delay] of {delay}`, whose bracketed words open the
+ * menu of faults. An *operation* is a fault that an operator performs, such as a restart.
+ */
+
 import type { FaultConfig } from '../../model/faults/index.js';
 import { listed } from '../../words/list.js';
 import { type Control, type MenuChoice, removal, type SentencePart } from './control.js';
@@ -19,7 +27,7 @@ export function inOrderOfTime(faults: readonly FaultConfig[]): readonly number[]
 export function faultClauses(described: DescribedScenario): readonly (readonly SentencePart[])[] {
   const { faults } = described.settings;
   const order = described.faultOrder ?? inOrderOfTime(faults);
-  return order.map((place, i) => faultClause(described, place, faults[order[i - 1] ?? -1]));
+  return order.map((faultIndex, i) => faultClause(described, faultIndex, faults[order[i - 1] ?? -1]));
 }
 
 /**
@@ -47,6 +55,8 @@ function faultClause(
       edit: (value) => [{ path: `${id}.${key}`, value }],
     });
   const others = byHeading(faults, FAULT_GROUPS).map((other) => replacementChoice(described, fault, i, other));
+
+  // The time of injection is either fixed, or drawn at random from the range `drawnAt`.
   const start =
     drawnAt === undefined
       ? startParts(
@@ -77,7 +87,7 @@ function isOperation({ choices }: DescribedScenario, fault: FaultConfig | undefi
   return choices.faults.find(({ name }) => name === fault?.action)?.isOperation === true;
 }
 
-/** `after 2 s`; the same time as that of the fault before needs no number. */
+/** `after 2 s`, `from the start`, or `at the same time` as the previous fault. */
 function startParts(start: Control, atUs: number, previousUs: number | undefined): readonly SentencePart[] {
   if (atUs === previousUs) return [{ ...start, text: 'at the same time' }];
   return atUs === 0 ? [{ ...start, text: 'from the start' }] : ['after ', start];
@@ -86,6 +96,7 @@ function startParts(start: Control, atUs: number, previousUs: number | undefined
 interface FaultWords {
   readonly id: string;
   readonly options: FaultConfig['options'];
+  /** The menu of faults that can replace this fault. */
   readonly others: readonly MenuChoice[];
   readonly target: Control;
 }
@@ -98,7 +109,7 @@ function contextOf(described: DescribedScenario, { id, options, others, target }
     target,
     others: { kind: 'choice', options: others },
     fallback: (name) => `{target} suffers [${name}]`,
-    place: (option) => ({
+    bindOption: (option) => ({
       id: `${id}.${option}`,
       members: memberNames(described),
       edit: (value) => [{ path: `${id}.${option}`, value }],

@@ -1,3 +1,9 @@
+/*
+ * The clause of a scenario's sentence that says how many members there are, and where they are.
+ *
+ * The playground shows a scenario as an English *sentence* in which some words are *controls* that edit the YAML.
+ */
+
 import type { Control, SentencePart } from './control.js';
 import { type DescribedScenario, memberNames, writtenAt } from './described.js';
 import { distanceParts } from './distance-clause.js';
@@ -14,10 +20,10 @@ const USUAL_VERSIONS: ReadonlySet<string> = new Set(['3.5', '3.6']);
 export function membersClause(described: DescribedScenario): readonly SentencePart[] {
   const { version } = described.settings.cluster.members[0]!;
   const etcd = USUAL_VERSIONS.has(version) ? 'etcd' : `etcd ${version}`;
-  return ['the ', membersControl(described), ` of ${etcd}`, ...whereabouts(described)];
+  return ['the ', membersControl(described), ` of ${etcd}`, ...locationParts(described)];
 }
 
-function whereabouts(described: DescribedScenario): readonly SentencePart[] {
+function locationParts(described: DescribedScenario): readonly SentencePart[] {
   const isOne = described.settings.cluster.members.length === 1;
   const { hosts } = described.settings.network;
   if (hosts.some(({ zone }) => zone !== undefined)) return [isOne ? ' is ' : ' are ', ...zonesParts(described)];
@@ -44,8 +50,8 @@ function membersControl(described: DescribedScenario): Control {
 function membersEdits(described: DescribedScenario, wanted: number): readonly Edit[] {
   const written = writtenAt(described, 'cluster.members');
   const names = memberNames(described);
-  const free = Array.from({ length: 30 }, (_, i) => `m${i + 1}`).filter((name) => !names.includes(name));
-  const added = free.slice(0, Math.max(0, wanted - names.length));
+  const unusedNames = Array.from({ length: 30 }, (_, i) => `m${i + 1}`).filter((name) => !names.includes(name));
+  const added = unusedNames.slice(0, Math.max(0, wanted - names.length));
   const zones = zonesOfMembers(described, added);
   if (!Array.isArray(written)) return [{ path: 'cluster.members', value: wanted }, ...zones];
   const edits: Edit[] = added.map((value, i) => ({ path: `cluster.members[${names.length + i}]`, value }));

@@ -1,3 +1,8 @@
+/*
+ * Keeps a scenario's YAML valid after an edit in the playground: parses it, repairs the setting that an error names, and
+ * repeats.
+ */
+
 import { isMap, isSeq, parseDocument } from 'yaml';
 import type { ScenarioError } from '../../scenario/index.js';
 import { type KeyPath, parsePath } from '../../scenario/path.js';
@@ -31,9 +36,9 @@ export function withValidSweep(text: string): string {
     const parsed = readScenario(current, { sweep: 'by-value' });
     if (parsed.ok) return current;
     // From the end, so that the indexes of the others stay valid.
-    const place = parsed.errors.map((error) => pathInSweep(current, error)).findLast((each) => each !== undefined);
-    if (place === undefined) return current;
-    current = withoutValue(current, place);
+    const path = parsed.errors.map((error) => pathInSweep(current, error)).findLast((each) => each !== undefined);
+    if (path === undefined) return current;
+    current = withoutValue(current, path);
   }
   return current;
 }
@@ -66,7 +71,7 @@ function repair(text: string, { path: written }: ScenarioError): string | undefi
   return found === undefined || path === undefined ? undefined : found[1](text, path);
 }
 
-/** The path of the value that an error is about, or of its whole axis. */
+/** Maps an error's line and column to the path to remove from the sweep: one value of an axis, or the whole axis. */
 function pathInSweep(text: string, { place, path }: ScenarioError): KeyPath | undefined {
   if (path === 'sweep.where' || path === 'sweep.samples') return parsePath(path);
   if (place.kind !== 'file') return undefined;
@@ -85,6 +90,7 @@ function pathInSweep(text: string, { place, path }: ScenarioError): KeyPath | un
   return undefined;
 }
 
+/** A YAML node, with the offsets of its start, of the end of its value, and of the end of the node. */
 interface Ranged {
   readonly range: readonly [number, number, number];
 }

@@ -1,3 +1,5 @@
+/* How the playground's menus of faults, balancers and workloads are grouped and ordered. */
+
 /** The headings of a menu, each with the names that stand under it, the most common first. */
 export type Groups = Readonly<Record<string, readonly string[]>>;
 
@@ -57,7 +59,7 @@ export const WORKLOAD_GROUPS: Groups = {
   ],
 };
 
-/** What each workload is good for. Its summary is written for those who know the command line. */
+/** The menu's explanation of each workload. It replaces the workload's own summary, which is written for the command line. */
 export const WORKLOAD_WORDS: Readonly<Record<string, string>> = {
   'kube-apiserver-init': 'measures the start-up time of the control plane',
   kubernetes: 'shows how etcd affects nodes, pods and controllers',
@@ -80,9 +82,9 @@ export function headingIn(groups: Groups, name: string): string | undefined {
   return Object.keys(groups).find((heading) => groups[heading]!.includes(name));
 }
 
-/** In the order of the groups. What they do not name comes last. */
+/** Sorts items into the order of the groups. Items that are in no group come last. */
 export function byHeading<Named extends { readonly name: string }>(all: readonly Named[], groups: Groups): Named[] {
   const names = Object.values(groups).flat();
-  const place = ({ name }: Named): number => (names.includes(name) ? names.indexOf(name) : names.length);
-  return [...all].sort((a, b) => place(a) - place(b));
+  const rank = ({ name }: Named): number => (names.includes(name) ? names.indexOf(name) : names.length);
+  return [...all].sort((a, b) => rank(a) - rank(b));
 }

@@ -1,3 +1,10 @@
+/*
+ * Describes a scenario's unusual network settings: packet loss, delays of single hosts and links, and base latency.
+ *
+ * The playground shows a scenario as an English *sentence* in which some words are *controls* that edit the YAML. *Details* are
+ * short sentences that follow it. A `removal` is a button that resets a setting.
+ */
+
 import { meanUs } from '../../engine/index.js';
 import { removal } from './control.js';
 import { type DescribedScenario, type Details, writtenAt } from './described.js';

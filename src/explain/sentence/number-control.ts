@@ -1,3 +1,9 @@
+/*
+ * The numbers in a scenario's sentence that the user can drag or type: their text, range and step size.
+ *
+ * The playground shows a scenario as an English *sentence* in which some words are *controls* that edit the YAML.
+ */
+
 import { type DurationDistribution, meanUs, readValue } from '../../engine/index.js';
 import type { Control, NumberInput } from './control.js';
 import type { Edit } from './edit.js';
@@ -15,7 +21,7 @@ interface DurationSetting extends NumberSetting {
   readonly edit: (written: string) => readonly Edit[];
 }
 
-/** A time to change: in ms below a second, otherwise in s. */
+/** A control for a duration, shown in ms below one second, and otherwise in s. */
 export function durationControl({ us, minUs = 0, maxUs, edit, ...setting }: DurationSetting): Control {
   const isShort = us < 1e6 && (us > 0 || maxUs <= 1e6);
   const scale = isShort ? 1e3 : 1e6;
@@ -43,7 +49,7 @@ interface CountSetting extends NumberSetting {
   /** What follows the number: `%`. */
   readonly unit?: string;
   readonly text?: string;
-  /** The finest change; 1 for whole numbers. */
+  /** The smallest step; default: 1. */
   readonly finest?: number;
   readonly edit: (value: number) => readonly Edit[];
 }
@@ -54,7 +60,7 @@ export function countControl(setting: CountSetting): Control {
   return { id, label, text, input };
 }
 
-/** `1,000`, `30 ms`, `5 %`; a narrow space keeps number and unit together. */
+/** `1000`, `10,000`, `30 ms`, `5%`. A no-break space keeps number and unit together. */
 export function numberText(value: number, unit = ''): string {
   const [whole = '', fraction] = String(Number(value.toPrecision(6))).split('.');
   const grouped = whole.length > 4 ? whole.replace(/\B(?=(\d{3})+$)/g, ',') : whole;

@@ -1,3 +1,9 @@
+/*
+ * Turns an option of a balancer, fault or workload into a control that suits its type: a number to drag, or a menu.
+ *
+ * The playground shows a scenario as an English *sentence* in which some words are *controls* that edit the YAML.
+ */
+
 import { sum } from 'd3-array';
 import { type OptionDeclaration, readValue } from '../../engine/index.js';
 import { listed } from '../../words/list.js';
@@ -5,7 +11,7 @@ import type { MenuChoice, SentencePart } from './control.js';
 import type { Edit } from './edit.js';
 import { countControl, durationControl, numberText } from './number-control.js';
 
-/** Where an option is set, and what it may name. */
+/** Connects an option to the scenario: its path (`id`), the members that it may name, and the edits that set it. */
 export interface OptionPlace {
   readonly id: string;
   readonly members: readonly string[];
@@ -16,9 +22,9 @@ export interface OptionPlace {
 
 const MAX_DRAGGED_US = 60e6;
 
-/** A word for the value of an option, which can be changed if its type has a control. */
-export function optionControl(option: OptionDeclaration, written: unknown, place: OptionPlace): SentencePart {
-  const { id, edit } = place;
+/** An option's value as a control, or as plain text if its type has no control. @param written the value as YAML has it */
+export function optionControl(option: OptionDeclaration, written: unknown, binding: OptionPlace): SentencePart {
+  const { id, edit } = binding;
   const label = option.help;
   const parsed = readValue(option, written).value;
   const number = typeof parsed === 'number' ? parsed : 0;
@@ -68,12 +74,12 @@ export function optionControl(option: OptionDeclaration, written: unknown, place
     case 'weights': {
       const mix = (parsed ?? {}) as Readonly<Record<string, number>>;
       const options = offeredMixes(option.words, mix).map((each) => choiceOfMix(each, mix, option, edit));
-      const text = place.isOne ? singular(mixText(mix, option)) : mixText(mix, option);
+      const text = binding.isOne ? singular(mixText(mix, option)) : mixText(mix, option);
       return { id, label, text, input: { kind: 'choice', options } };
     }
     case 'member': {
       const roles = option.roles ? ['leader', 'follower'] : [];
-      const options = [...roles, ...place.members].map((name) => ({
+      const options = [...roles, ...binding.members].map((name) => ({
         text: memberText(name),
         isChosen: name === written,
         edits: edit(name),

@@ -1,3 +1,11 @@
+/*
+ * Renders the *phrase* of a balancer, fault or workload as plain words and *controls* (words that the user can edit).
+ *
+ * A phrase is a template, such as `{target} [gets a one-way delay] of {delay}`. `{name}` is the value of an option, `[words]`
+ * open the menu of alternatives, and `(pod|pods)` is singular or plural, depending on the last count before it. In a phrase
+ * without brackets, all plain words open the menu.
+ */
+
 import { type NamedOptions, readValue, type WrittenOptions } from '../../engine/index.js';
 import type { ChoiceInput, Control, SentencePart } from './control.js';
 import { type OptionPlace, optionControl } from './option-control.js';
@@ -5,27 +13,25 @@ import { type OptionPlace, optionControl } from './option-control.js';
 /** What a phrase needs besides its words. */
 export interface PhraseContext {
   readonly id: string;
-  /** What choosing other words means: `what fails`. */
+  /** The label of the menu: `fault`. */
   readonly label: string;
+  /** The options that the scenario sets. */
   readonly written: WrittenOptions;
-  /** What may be chosen instead. */
+  /** The menu of alternatives. */
   readonly others: ChoiceInput;
   /** Stands for `{target}`. */
   readonly target?: Control;
-  /** Stands for `{length}`: how long it goes on. Without it, ` for {length}` is left out. */
+  /** Stands for `{length}`: the duration of the run. Without it, ` for {length}` is left out. */
   readonly length?: Control | undefined;
-  /** Without a phrase, the name is put into these words: `goes through NAME`. */
+  /** Makes a phrase from the name of a choice that declares none: `by [NAME]`. */
   readonly fallback: (name: string) => string;
-  readonly place: (option: string) => OptionPlace;
+  readonly bindOption: (option: string) => OptionPlace;
 }
 
 const LENGTH_CLAUSE = ' for {length}';
 const TOKENS = /\{([\w-]+)\}|\[([^\]]+)\]|[^{[]+/g;
 
-/**
- * Turns the phrase of a balancer, fault or workload into words and controls. A phrase is a template: `{name}` is the value
- * of an option, and `[words]` open the menu of alternatives. Without brackets, all its plain words open that menu.
- */
+/** The words and controls for `choice`, which is a balancer, fault or workload. */
 export function phraseParts(choice: NamedOptions, context: PhraseContext): readonly SentencePart[] {
   const phrase = phraseOf(choice, context.written) ?? context.fallback(choice.name);
   const text = resolvePlurals(
@@ -54,7 +60,7 @@ export function phraseText(choice: NamedOptions, context: PhraseContext): string
     .join('');
 }
 
-/** Whether the phrase itself says how long it goes on. */
+/** Whether the phrase itself gives the duration of the run. */
 export function saysLength(choice: NamedOptions, written: WrittenOptions): boolean {
   return phraseOf(choice, written)?.includes(LENGTH_CLAUSE) === true;
 }
@@ -106,14 +112,14 @@ interface NamedOption {
 function valuePart(
   { name, before }: NamedOption,
   choice: NamedOptions,
-  { written, place }: PhraseContext,
+  { written, bindOption }: PhraseContext,
 ): SentencePart {
   const option = choice.options?.[name];
   const value = written[name] ?? option?.default;
   if (option === undefined || value === undefined) return name;
   const counter = /\{([\w-]+)\} $/.exec(before)?.[1];
   const isOne = counter !== undefined && countOf(counter, choice, written) === 1;
-  return optionControl(option, value, { ...place(name), isOne });
+  return optionControl(option, value, { ...bindOption(name), isOne });
 }
 
 function menuControl(text: string, { id, label, others }: PhraseContext): Control {

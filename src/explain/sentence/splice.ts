@@ -1,3 +1,8 @@
+/*
+ * Sets and removes values in a scenario's YAML by splicing its text, so that comments and layout are kept. The parser only
+ * locates nodes: `range[0]` is the offset at which a node starts, and `range[1]` is where its value ends.
+ */
+
 import {
   isAlias,
   isMap,
@@ -37,7 +42,7 @@ export function withWritten(text: string, path: KeyPath, value: unknown): string
       parentEntry = undefined;
       node = item;
     } else {
-      // A name such as `balancer: pick-leader` makes room for a map, and an alias for a copy.
+      // The path continues below a leaf. A scalar, as in `balancer: pick-leader`, becomes a map, and an alias becomes a copy.
       const before: unknown = isAlias(node) ? node.toJS(document) : {};
       const changed = withValueAt(before, path.slice(depth), value);
       return replace(text, node, 'data' in changed ? changed.data : value, parentEntry);
@@ -85,7 +90,7 @@ function lineStart(text: string, offset: number): number {
   return text.lastIndexOf('\n', offset - 1) + 1;
 }
 
-/** The start of the line after a value, which may end with its own line. */
+/** The start of the line after a value that ends at `end`. The value may include its final newline. */
 function nextLine(text: string, end: number): number {
   if (text[end - 1] === '\n') return end;
   const at = text.indexOf('\n', end);
@@ -119,6 +124,8 @@ function insertEntry(text: string, map: MapNode, key: string, value: unknown): s
     const end = (last.value ?? last.key).range![1];
     return splice(text, [end, end], `, ${flowText({ [key]: value }).replace(/^\{ | \}$/g, '')}`);
   }
+
+  // In a block map, a top-level section is inserted in the order of `SECTIONS`, and any other key at the end.
   const indent = ' '.repeat(map.range![0] - lineStart(text, map.range![0]));
   const isSection = indent === '' && SECTIONS.includes(key);
   const sectionIndex = SECTIONS.indexOf(key);
@@ -143,7 +150,7 @@ function appendItem(text: string, list: ListNode, value: unknown): string {
   return splice(text, [at, at], `${text[at - 1] === '\n' ? '' : '\n'}${indent}- ${flowText(value)}\n`);
 }
 
-/** @param parentEntry the entry whose value the node is */
+/** Replaces a node's text with `value` in flow style. @param parentEntry the map entry whose value the node is */
 function replace(text: string, node: Node | null, value: unknown, parentEntry?: Entry): string {
   const written = flowText(value);
   const [from, to] = node?.range ?? [parentEntry!.key.range![1] + 1, parentEntry!.key.range![1] + 1];
@@ -156,6 +163,7 @@ function replace(text: string, node: Node | null, value: unknown, parentEntry?: 
   return splice(text, [colon, to], ` ${written}${comment}\n`);
 }
 
+/** Wraps a value in the maps and lists of a path: `['a', 0]` gives `{ a: [value] }`. */
 function nested(path: KeyPath, value: unknown): unknown {
   return path.reduceRight<unknown>((inner, key) => (typeof key === 'number' ? [inner] : { [key]: inner }), value);
 }

@@ -1,3 +1,10 @@
+/*
+ * The clause of a scenario's sentence that describes the workload, with the menu of other workloads.
+ *
+ * The playground shows a scenario as an English *sentence* in which some words are *controls* that edit the YAML. Each workload
+ * declares a *phrase*: a template for its words, which is filled in with its options.
+ */
+
 import type { OptionDeclaration, WrittenOptions } from '../../engine/index.js';
 import type { Control, MenuChoice, SentencePart } from './control.js';
 import { type DescribedScenario, memberNames, writtenAt, writtenTime } from './described.js';
@@ -37,7 +44,7 @@ function contextOf(
     written,
     others: { kind: 'choice', options },
     fallback: (name) => `the workload [${name}] runs`,
-    place: (option) => ({
+    bindOption: (option) => ({
       id: `workload.${option}`,
       members: memberNames(described),
       edit: (value) => [{ path: `workload.${option}`, value }],
@@ -56,6 +63,8 @@ function otherWorkload(described: DescribedScenario, workload: Workload, isChose
     else if (isRequired(declared) && !isChosen) return [];
   }
   const text = phraseText(workload, contextOf(described, written, []));
+
+  // Switching keeps the options that both workloads have, removes the others, and adds the required ones.
   const edits: Edit[] = [
     ...Object.keys(currentOptions).flatMap((option) => (option in written ? [] : [{ path: `workload.${option}` }])),
     { path: 'workload.kind', value: name },

@@ -1,3 +1,11 @@
+/*
+ * The clause of a scenario's sentence that says which zones the hosts are in, and the edits that assign zones.
+ *
+ * The playground shows a scenario as an English *sentence* in which some words are *controls* that edit the YAML. In the YAML,
+ * `network.zones.of` maps hosts to zones, and `network.zones.rtt` has the RTTs between zones. `network.hosts` of the resolved
+ * scenario lists the members first, and then the clients.
+ */
+
 import type { HostConfig } from '../../model/network/types.js';
 import { countWord } from '../../words/number.js';
 import { type Control, type MenuChoice, removal, type SentencePart } from './control.js';
@@ -6,10 +14,10 @@ import type { Edit } from './edit.js';
 import { durationControl } from './number-control.js';
 
 const ZONES = 'network.zones';
-/** Places with published round trips. */
+/** AWS regions, whose RTTs are published. */
 const REGIONS = ['us-east-1', 'us-west-2', 'eu-west-1'];
 const ONE_REGION = ['zone-a', 'zone-b', 'zone-c'] as const;
-/** Zones of one region are up to 100 km apart. Light in a fibre needs this long for the way there and back. */
+/** The RTT over 100 km of fibre, which is how far apart the zones of one region can be. */
 const ONE_REGION_RTT_US = 1000;
 
 /** The one-way delays that menus offer: to the next region, across a continent, and to another continent. */
@@ -44,8 +52,8 @@ export function zonesParts(described: DescribedScenario): readonly SentencePart[
     maxUs: 100e3,
     edit: (value) => [{ path: `${ZONES}.rtt`, value: oneRegionMatrix(value) }],
   });
-  const place: Control = { id: ZONES, label: 'where the members are', text, input: { kind: 'choice', options } };
-  return [place, ', with ', roundTrip, ' RTT between zones'];
+  const menu: Control = { id: ZONES, label: 'where the members are', text, input: { kind: 'choice', options } };
+  return [menu, ', with ', roundTrip, ' RTT between zones'];
 }
 
 /** Spreads the members over the zones of one region, as most clusters are; nothing for a single member. */
@@ -61,7 +69,7 @@ export function regionsEdits(described: DescribedScenario): readonly Edit[] {
   return spreadOver(described, REGIONS, 'aws-regions');
 }
 
-/** New members go to the zones that the others have, in turn. */
+/** Assigns new members round robin to the existing zones. */
 export function zonesOfMembers(described: DescribedScenario, added: readonly string[]): readonly Edit[] {
   if (writtenAt(described, `${ZONES}.of`) === undefined) return [];
   const memberCount = memberNames(described).length;
@@ -91,19 +99,19 @@ function oneRegionRttUs(described: DescribedScenario): number | undefined {
   return isSpread && isEven && !hasOwnZones(described) ? 2 * oneWayUs : undefined;
 }
 
-/** Whether a host's zone is written beside its other settings. */
+/** Whether any zone is set on the host or member itself, instead of in `network.zones.of`. */
 function hasOwnZones(described: DescribedScenario): boolean {
   return described.settings.network.hosts.some(({ name }) => !zonePath(described, name).startsWith(ZONES));
 }
 
-/** The members go to the zones in turn, and the clients to the first. */
+/** Assigns the members round robin to `zones`, and the clients to the first zone. */
 function spreadOver(described: DescribedScenario, zones: readonly string[], rtt: unknown): readonly Edit[] {
   const memberCount = memberNames(described).length;
-  const places = described.settings.network.hosts.map(({ name }, i) => [
+  const assignments = described.settings.network.hosts.map(({ name }, i) => [
     name,
     zones[i < memberCount ? i % zones.length : 0],
   ]);
-  const value = { rtt, of: Object.fromEntries(places) as unknown };
+  const value = { rtt, of: Object.fromEntries(assignments) as unknown };
   // The RTTs between zones replace the egress settings: an edit without a value removes its path.
   return [{ path: 'network.members.egress' }, { path: 'network.clients.egress' }, { path: ZONES, value }];
 }
@@ -144,7 +152,7 @@ function rttExplanation(other: HostConfig | undefined, latenciesUs: Readonly<Rec
   return { explanation: `${Math.round((2 * us) / 1000)} ms RTT to ${other.name}` };
 }
 
-/** Its path in the scenario, or the default path. */
+/** The path at which the scenario sets a host's zone, or else the default path for it. */
 function zonePath(described: DescribedScenario, host: string): string {
   const i = memberNames(described).indexOf(host);
   const usual = `network.zones.of.${host}`;

@@ -1,6 +1,7 @@
 /*
- * The line below the playground's verdict that offers one change: "With pick leader, it is up after 60 s." The playground runs each
- * *alternative* beside the scenario, in pairs with the same random numbers, and shows the one that makes the largest difference.
+ * The line below the playground's verdict (its summary of a run) that offers one change:
+ * "With pick leader, it is up after 60 s." The playground runs each *alternative* beside the scenario, in pairs
+ * with the same random numbers, and shows the one that makes the largest difference.
  */
 
 import { compareValues } from '../../run/judging/comparison.js';
@@ -44,7 +45,7 @@ export function alternativesOf(settings: ResolvedScenario, headline: VerdictMetr
 }
 
 /** Differences below this share are not worth a change. */
-const MIN_SHARE = 0.03;
+const MIN_CHANGE_RATIO = 0.03;
 
 /** How an alternative compares in several replications, each with the same random numbers. */
 export interface AlternativeComparison {
@@ -73,7 +74,7 @@ export function compare(
   const change = (value - values[0]!) / base;
   // The sentence gives the value of the first pair, so that one has to point the same way as the test.
   const isSignificant = outcome.kind === 'different' && outcome.direction === (change < 0 ? 'lower' : 'higher');
-  return { alternative, value, change, isChance: !isSignificant || Math.abs(change) < MIN_SHARE };
+  return { alternative, value, change, isChance: !isSignificant || Math.abs(change) < MIN_CHANGE_RATIO };
 }
 
 /** The most informative comparison: the largest significant difference, or else the first. */

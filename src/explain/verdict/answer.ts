@@ -3,11 +3,11 @@ import type { ResolvedScenario } from '../../scenario/config.js';
 
 /** The summary of a run, in words. */
 export interface Verdict {
-  /** The answer, short enough for the largest type on the page: `A write takes 31 ms.` */
+  /** The answer, short enough for the largest font on the page: `A write takes 31 ms.` */
   readonly answer: string;
   /** What else was observed; empty if there is nothing to add. */
   readonly reason: string;
-  /** Which faults caused the damage, as reruns without them show; undefined without faults, and until that is known. */
+  /** Which faults caused the outage or other damage, as reruns without them show; undefined without faults, and until that is known. */
   readonly cause?: string | undefined;
   /** The metric that the answer gives; undefined if there is none. */
   readonly figure: VerdictMetric | undefined;
@@ -25,7 +25,7 @@ export interface SummarizedRun {
   readonly summary: RunSummary;
 }
 
-/** What the callers of a run send. */
+/** The word for a run's requests: `API call` if users talk to Kubernetes, and `request` if they talk to etcd. */
 export function requestNoun({ isApi }: RunSummary): string {
   return isApi ? 'API call' : 'request';
 }

@@ -1,3 +1,11 @@
+/*
+ * The *verdict* (a headline `answer` and a `reason` with details) on a run without *damage*, such as an outage or failed
+ * requests, and on a run with a *goal*, such as finishing a start-up.
+ *
+ * A *route* is all successful requests of one kind that went through the leader, or through a follower. The metric `total` is
+ * the workload's duration in seconds, and `wait_*` is the request latency in ms.
+ */
+
 import { max, sum } from 'd3-array';
 import type { RunSummary } from '../../run/judging/experiments/summary.js';
 import { leadershipsOf } from '../../run/measuring/leaderships.js';
@@ -6,7 +14,6 @@ import { capital, sentences } from '../../words/list.js';
 import { counted, countText, countWord, roughSize } from '../../words/number.js';
 import type { SummarizedRun, Verdict } from './answer.js';
 
-/** The verdict on a run without damage, such as an outage or failed requests. */
 export function calmVerdict(run: SummarizedRun): Verdict {
   return run.summary.isApi ? kubernetesVerdict(run) : (speedVerdict(run) ?? quietVerdict(run));
 }
@@ -82,11 +89,12 @@ const KINDS: Readonly<Record<string, readonly [noun: string, metric: string]>> =
 /** With this many requests in flight, a run is about throughput, not about latency. */
 const THROUGHPUT_IN_FLIGHT = 16;
 
+/** Reports the throughput of a busy closed loop, and otherwise the mean latency; undefined if the run lacks these metrics. */
 function speedVerdict(run: SummarizedRun): Verdict | undefined {
   const { settings, summary } = run;
   const { metrics, routes } = summary;
-  const [waitMs, perSecond] = [metrics['wait_mean'], metrics['throughput']];
-  if (waitMs === undefined || perSecond === undefined) return undefined;
+  const [waitMs, ratePerSec] = [metrics['wait_mean'], metrics['throughput']];
+  if (waitMs === undefined || ratePerSec === undefined) return undefined;
   const all = [...new Set(routes.map(({ kind }) => kind))];
   // Serializable reads are much faster than all others: a mean of both says nothing.
   const kinds =
@@ -95,11 +103,11 @@ function speedVerdict(run: SummarizedRun): Verdict | undefined {
   const noun = nouns.length === 1 ? nouns[0]! : 'request';
   const unharmed = settings.faults.length > 0 ? 'No request failed.' : '';
   // Little's law.
-  const inFlight = Math.round((perSecond * waitMs) / 1000);
+  const inFlight = Math.round((ratePerSec * waitMs) / 1000);
   if (settings.workload.kind === 'closed-loop' && inFlight >= THROUGHPUT_IN_FLIGHT) {
     const each = `${capital(countWord(inFlight))} requests are in flight at any time, and each takes ${durationText(waitMs * 1000)}.`;
     return {
-      answer: `${countText(Number(perSecond.toPrecision(2)))} ${noun}s per second.`,
+      answer: `${countText(Number(ratePerSec.toPrecision(2)))} ${noun}s per second.`,
       reason: sentences(each, saturationText(run), unharmed),
       figure: { metric: 'throughput', unit: 'rate' },
     };

@@ -1,5 +1,5 @@
 /*
- * The playground's headline when a run is held against a pinned one: "30 ms more one-way delay costs 53 s at the start." That is one
+ * The playground's headline when a run is compared with a pinned one: "30 ms more one-way delay costs 53 s at the start." That is one
  * pair of runs, so it says what was observed. `chanceText` adds the test when the playground has made more pairs.
  */
 
@@ -16,7 +16,7 @@ import { spreadText } from './range.js';
 import { type JudgedRun, verdictOf } from './verdict.js';
 
 /** Smaller differences are not worth a sentence. */
-const MIN_SHARE = 0.03;
+const MIN_CHANGE_RATIO = 0.03;
 /** Safety violations are not compared. */
 const INCOMPARABLE = ['acknowledged_writes_lost'];
 
@@ -37,17 +37,17 @@ export function differenceVerdict(
   subject = 'The change',
 ): DifferenceVerdict | undefined {
   const verdict = verdictOf(run);
-  const { figure } = verdict;
-  if (figure === undefined || INCOMPARABLE.includes(figure.metric)) return undefined;
-  const [now, before] = [run, other].map(({ result }) => exactValue(result.metrics[figure.metric]));
+  const { figure: headline } = verdict;
+  if (headline === undefined || INCOMPARABLE.includes(headline.metric)) return undefined;
+  const [now, before] = [run, other].map(({ result }) => exactValue(result.metrics[headline.metric]));
   if (now === undefined || before === undefined) return undefined;
-  const isSame = Math.abs(now - before) <= MIN_SHARE * Math.max(Math.abs(before), 1e-9);
-  const was = metricText(other.result, figure.metric)!;
+  const isSame = Math.abs(now - before) <= MIN_CHANGE_RATIO * Math.max(Math.abs(before), 1e-9);
+  const was = metricText(other.result, headline.metric)!;
   const instead = `${verdict.answer.slice(0, -1)}, ${isSame ? 'and' : 'instead of'} ${was}${isSame ? ' without the change' : ''}.`;
   return {
-    answer: isSame ? `${subject} makes no difference.` : differenceText(now - before, figure, subject),
-    reason: `${instead}${writeLatencyText(run, other, figure)}`,
-    figure,
+    answer: isSame ? `${subject} makes no difference.` : differenceText(now - before, headline, subject),
+    reason: `${instead}${writeLatencyText(run, other, headline)}`,
+    figure: headline,
     difference: isSame ? 0 : now - before,
   };
 }
@@ -95,10 +95,10 @@ function meanWriteUs({ recording }: JudgedRun): number | undefined {
  * @param values of replications with the change, at least two
  * @param others without it, each with the same random numbers; as many
  */
-export function chanceText(values: readonly number[], others: readonly number[], figure: VerdictMetric): string {
-  const { outcome } = compareValues(figure.metric, values, others);
+export function chanceText(values: readonly number[], others: readonly number[], headline: VerdictMetric): string {
+  const { outcome } = compareValues(headline.metric, values, others);
   const pairs = `in ${counted(values.length, 'pair')} of runs`;
   if (outcome.kind !== 'different') return `${resultText(outcome)} ${pairs}`;
   const sizes = values.map((value, i) => Math.abs(value - others[i]!));
-  return `significant: ${spreadText(sizes, figure) ?? 'the same difference'} ${pairs}`;
+  return `significant: ${spreadText(sizes, headline) ?? 'the same difference'} ${pairs}`;
 }

@@ -1,3 +1,5 @@
+/* Chooses and formats the few metrics that the playground shows below a run's *verdict* (its summary in words). */
+
 import { boundText } from '../../report/numbers.js';
 import type { RunResult } from '../../run/result.js';
 import { durationText } from '../../words/duration.js';
@@ -26,7 +28,7 @@ const isAboveZero = (value: number): boolean => value > 0;
 const arePodsCreated = (_: number, metrics: RunResult['metrics']): boolean =>
   (metrics['without_controller_manager']?.value ?? 0) === 0;
 
-/** In the order in which they are offered. A run shows the first ones that it has. */
+/** The candidates by priority. A run shows the first `MAX_METRICS` that apply to it. */
 const KINDS: readonly MetricKind[] = [
   {
     metric: 'readyz',
@@ -83,7 +85,7 @@ const KINDS: readonly MetricKind[] = [
     metric: 'after_fault_new_leader',
     label: 'new leader after',
     help: 'From the fault until another member had been elected.',
-    // After several leader changes, it would be taken for that of the outage in the verdict.
+    // After several leader changes, this election may not be the one that ended the outage in the verdict.
     matters: (_, metrics) => metrics['leader_changes']?.value === 1,
   },
   {
@@ -155,7 +157,7 @@ export function metricText({ metrics }: Pick<RunResult, 'metrics'>, metric: stri
     case 'ratio':
       return `${Math.round(value * 100)} %`;
     default:
-      // A count is exact, and the verdict may name a part of it.
+      // Counts are not rounded, so that they agree with the counts in the verdict.
       return countText(value < 100 || unit === 'count' ? value : Number(value.toPrecision(3)));
   }
 }

@@ -1,3 +1,5 @@
+/* Describes a *lasting change*: after a fault, the mean latency settles at a different level than before. */
+
 import type { LastingChange } from '../../run/judging/lasting-change.js';
 import { durationText } from '../../words/duration.js';
 

@@ -2,7 +2,11 @@ import { durationRange, durationText } from '../../words/duration.js';
 import { counted, countText, countWord } from '../../words/number.js';
 import type { VerdictMetric } from './answer.js';
 
-/** How far apart several runs of one scenario were: `1.1 to 2.0 s in twenty runs`. A run without the metric is undefined. */
+/**
+ * The range of a metric over several runs of one scenario: `1.1 to 2.0 s in twenty runs`.
+ *
+ * @param values one per run; undefined if the run has no value, for example because its start-up did not finish
+ */
 export function rangeText(values: readonly (number | undefined)[], headline: VerdictMetric): string {
   const known = values.filter((value) => value !== undefined);
   const runs = counted(values.length, 'run');

@@ -2,6 +2,8 @@
  * The part of a verdict that says which of an operator's requests etcd refused, or never applied.
  *
  * Example: `At 15 s, etcd refused m2's membership change: "etcdserver: unhealthy cluster".`
+ *
+ * An operator's request is one of the scenario's faults, identified by its `index`. `moments` are the run's events, in order.
  */
 
 import { groupBy } from '../../engine/index.js';
@@ -18,17 +20,19 @@ type Refusal = Extract<FaultEvent, { kind: 'operation-refused' }>;
 
 /** One sentence for each fault and error; empty if nothing was refused. An error after which the operation succeeded is left out. */
 export function refusalsText({ settings, summary: { moments, metrics } }: SummarizedRun): string {
-  const isOvercome = (refusal: Refusal): boolean => {
+  const succeededLater = (refusal: Refusal): boolean => {
     const { step, index } = refusal;
     const later = moments.slice(moments.indexOf(refusal));
-    const own = later.filter(
+    const laterFaultEvents = later.filter(
       (each) => (each.kind === 'fault-struck' || each.kind === 'fault-ended') && each.index === index,
     );
     if (outcomeOfFault(metrics, index) !== 'done') return false;
-    // If the whole request has failed, only its own end counts, and not that of the fault's next turn.
-    return own.slice(0, step === undefined ? 1 : undefined).some(({ kind }) => kind === 'fault-ended');
+    // If the whole request was refused, and not just one step, the end of a later repetition of the fault does not count.
+    return laterFaultEvents.slice(0, step === undefined ? 1 : undefined).some(({ kind }) => kind === 'fault-ended');
   };
-  const refusals = moments.filter((moment) => moment.kind === 'operation-refused').filter((each) => !isOvercome(each));
+  const refusals = moments
+    .filter((moment) => moment.kind === 'operation-refused')
+    .filter((each) => !succeededLater(each));
   const groups = groupBy(refusals, ({ index, member, error }) => JSON.stringify([index, member, error]));
 
   // A request can also be lost without any error, as the second of two simultaneous membership changes is.

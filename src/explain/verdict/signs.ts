@@ -1,3 +1,11 @@
+/*
+ * The warnings in a run's *verdict* (its summary in words): limits of the model, known etcd bugs, a full quota, retry storms,
+ * and signs of overload. Each text is empty if it does not apply.
+ *
+ * In a run's summary, `moments` are notable events, `routes` count successful requests, `minorities` are times without a
+ * quorum, and `bounds` are lower bounds of durations that had not ended.
+ */
+
 import { greatest, max, sum } from 'd3-array';
 import { emptyReadsHint } from '../../run/measuring/meters/empty-reads.js';
 import { unconnectedMembers } from '../../run/measuring/metric-key.js';
@@ -12,17 +20,18 @@ import { NO_SPACE } from '../why/blocked-writes.js';
 import type { SummarizedRun } from './answer.js';
 import { secondsText } from './observed.js';
 
-/** A member in a retry storm receives this many times the requests that clients have issued to all members, and at least this many. */
-const STORM = { times: 5, least: 10_000 };
+/** In a retry storm, one member receives over `factor` times the requests that clients issued, and over `minRequests`. */
+const STORM = { factor: 5, minRequests: 10_000 };
 
 /** Requests per second from which the serial parts of a member limit it, however many cores it has. */
-const HEAVY_LOAD = 10_000;
+const HEAVY_LOAD_PER_SEC = 10_000;
 
 /** Where a run has left the range in which the model is accurate, or a start is too slow for kubeadm. */
 export function caveatText({ settings, summary: { metrics, bounds, members } }: SummarizedRun): string {
   const slowWatchStreams = metrics['slow_watch_streams'];
   const unconnected = unconnectedMembers(metrics);
-  const isSaturated = members.some(({ saturatedUs }) => saturatedUs > 0) || (metrics['throughput'] ?? 0) >= HEAVY_LOAD;
+  const isSaturated =
+    members.some(({ saturatedUs }) => saturatedUs > 0) || (metrics['throughput'] ?? 0) >= HEAVY_LOAD_PER_SEC;
   return sentences(
     slowWatchStreams === undefined
       ? ''
@@ -63,7 +72,7 @@ export function wrongForecastsText({ summary: { metrics } }: SummarizedRun): str
   return `${percentText(1 - right)} of the forecasts were wrong${mistakes.length > 0 ? `: ${listed(mistakes)}` : ''}.`;
 }
 
-/** What a run shows whatever its faults are: a full quota, a retry storm. */
+/** Reports an exceeded backend quota and a retry storm, with or without faults. */
 export function limitsText({ settings, summary }: SummarizedRun): string {
   const { errors, moments, members, routes } = summary;
   const refused = sum(Object.entries(errors), ([text, count]) => (NO_SPACE.test(text) ? count : 0));
@@ -74,7 +83,7 @@ export function limitsText({ settings, summary }: SummarizedRun): string {
   const isStorm =
     flooded !== undefined &&
     issued > 0 &&
-    flooded.received > Math.max(STORM.least, STORM.times * issued) &&
+    flooded.received > Math.max(STORM.minRequests, STORM.factor * issued) &&
     isRetrying(summary);
   return sentences(
     refused === 0
@@ -92,7 +101,7 @@ function isRetrying({ errors, minorities, moments }: SummarizedRun['summary']): 
 /** No healthy disk takes this long, µs. */
 const SLOW_FSYNC_US = 100_000;
 
-/** What may explain damage that no fault has caused: the CPU, the disks, the network, and timeouts that do not fit it. */
+/** Possible reasons for outages or errors without a fault: timeouts too short for the RTT, CPU, slow disks and packet loss. */
 export function strainText({ settings: { cluster, network, client }, summary }: SummarizedRun): string {
   const names = cluster.members.map(({ name }) => name);
   const maxRttToMembersUs = (hosts: readonly string[]): number =>

@@ -35,9 +35,11 @@ export function verdictOf(run: SummarizedRun, findings?: Findings): Verdict {
   const damages = damagesOf(summary);
   const observed = observationsOf(summary, damages);
   const goal = goalOf(settings, summary);
-  // A start-up is about its duration, unless something worse than waiting has happened.
-  const ofGoal = goal === undefined || observed[0]?.isGrave ? undefined : goalVerdict(run, goal, damages.length > 0);
-  const [headline = calmVerdict(run), ...others] = [...(ofGoal ? [ofGoal] : []), ...observed];
+  // If the workload has a goal, such as a start-up, its duration is the headline, unless there is grave damage such as lost
+  // writes.
+  const goalHeadline =
+    goal === undefined || observed[0]?.isGrave ? undefined : goalVerdict(run, goal, damages.length > 0);
+  const [headline = calmVerdict(run), ...others] = [...(goalHeadline ? [goalHeadline] : []), ...observed];
   const hasFaults = settings.faults.length > 0;
   return {
     answer: headline.answer,
@@ -83,7 +85,10 @@ export function verdictParagraphs({ answer, reason, cause }: Verdict): readonly 
 
 const DEFAULT_QUOTA_BYTES = 2 ** 31;
 
-/** A distant quota is only mentioned if the scenario is about growth: it sets the quota, or the size of the database. */
+/**
+ * Warnings from extrapolating the run's trends, such as the time until the database is full. A quota that is reached only in
+ * the distant future is mentioned only if the scenario sets the quota or the size of the database.
+ */
 function projectionsIn({ settings: { cluster }, summary }: Pick<JudgedRun, 'settings' | 'summary'>): readonly string[] {
   const metrics = Object.fromEntries(Object.entries(summary.metrics).map(([name, value]) => [name, { value }]));
   const isAboutGrowth =

@@ -1,3 +1,10 @@
+/*
+ * Finds when writes were blocked in a recorded run: by the NOSPACE alarm, or by a leader's loss of quorum.
+ *
+ * A recording stores requests as a table of columns. Each member's role and log indexes (`stored`, `committed`) are step
+ * functions of time, which `valueAt` reads.
+ */
+
 import { min } from 'd3-array';
 import { disablesMember } from '../../model/faults/index.js';
 import { type FaultSpan, faultSpans } from '../../run/recording/fault-spans.js';
@@ -32,7 +39,7 @@ export function votersAt({ members, states }: Recording, atUs: number): readonly
 }
 
 /** The voters that a fault had disabled at this time. */
-export function silencedAt(recording: Recording, atUs: number): readonly string[] {
+export function disabledVotersAt(recording: Recording, atUs: number): readonly string[] {
   const active = disablingFaults(recording).filter(({ fromUs, toUs }) => fromUs <= atUs && atUs < toUs);
   // A member that shuts down gracefully takes part until its process ends.
   const isDown = (name: string): boolean =>
@@ -51,7 +58,8 @@ export function stuckWritesOf(recording: Recording): readonly StuckWrites[] {
   const { members, states, startUs, endUs } = recording;
   const faults = disablingFaults(recording);
   return faults.flatMap(({ fromUs, member }): readonly StuckWrites[] => {
-    const missing = silencedAt(recording, fromUs);
+    // Only a fault that takes the quorum away, and does not disable the leader, counts.
+    const missing = disabledVotersAt(recording, fromUs);
     const voters = votersAt(recording, fromUs).length;
     const hadMajority = missing.filter((name) => name !== member).length * 2 < voters;
     const leader = states.findIndex(({ role }) => ROLES[valueAt(role, fromUs)] === 'leader');

@@ -1,3 +1,5 @@
+/* Labels and table rows for the *breakdown* of a control plane's start-up time (the metric `total`) along its critical path. */
+
 import type { BreakdownPart } from '../../run/recording/breakdown.js';
 import type { RunResult } from '../../run/result.js';
 import { counted } from '../../words/number.js';
@@ -29,7 +31,7 @@ export interface BreakdownRow {
   readonly seconds: number;
   /** Of the total, 0..1. */
   readonly share: number;
-  /** The two with their units. */
+  /** `seconds` and `share`, formatted with their units. */
   readonly texts: readonly [time: string, share: string];
 }
 

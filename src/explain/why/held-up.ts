@@ -1,3 +1,11 @@
+/*
+ * Explains from a run's recording why a request got no response, or why one *stage* of it (such as replication) was slow. The
+ * candidates are faults, a lost quorum, a slow disk, lost or late Raft messages, and the lack of a leader.
+ *
+ * The recording stores requests, messages and disk writes as tables of columns, indexed by `row`. Members are indexes into
+ * `recording.members`, with -1 for no leader. `say` has the sentence templates.
+ */
+
 import { groupBy } from '../../engine/index.js';
 import { disablesMember } from '../../model/faults/index.js';
 import { type FaultSpan, faultSpans } from '../../run/recording/fault-spans.js';
@@ -5,7 +13,7 @@ import { lastUntil, valueAt } from '../../run/recording/lookup.js';
 import type { Recording } from '../../run/recording/recording.js';
 import type { Stage } from '../../run/recording/stages.js';
 import * as say from '../words/why-words.js';
-import { silencedAt, votersAt } from './blocked-writes.js';
+import { disabledVotersAt, votersAt } from './blocked-writes.js';
 
 /** Upper bound on a normal response time, µs. Events this close to the client's timeout are ignored. */
 const LATE_US = 1_000_000;
@@ -20,7 +28,7 @@ interface Wait {
 }
 
 /**
- * Why a member that had a request never answered it: it was cut off, too few others were there, or something took too long.
+ * Why a member that had a request never answered it: it was partitioned, there was no quorum, or something took too long.
  *
  * @param row of the recording's request table, in which the time of a step that never happened is NaN
  * @returns undefined if the recording does not show it
@@ -46,7 +54,7 @@ export function whyUnanswered(recording: Recording, row: number): string | undef
   return recordedText(recording, wait) ?? (fault && say.waitedWhile(`${name} had it, but did not respond.`, fault));
 }
 
-/** A client's old connection leads nowhere for a while after its member is back, µs. */
+/** For how long after a member is back a client may still be using its dead connection. */
 const STALE_CONNECTION_US = 10_000_000;
 
 function recentlyEndedFault({ moments }: Recording, name: string, atUs: number): FaultSpan | undefined {
@@ -59,7 +67,7 @@ function recentlyEndedFault({ moments }: Recording, name: string, atUs: number):
 /**
  * Why one stage of a request took long, such as a slow disk or a lost message. Without a recorded cause, it says `took`.
  *
- * @param took says how long the stage took
+ * @param took a sentence that says how long the stage took
  */
 export function whyLong(recording: Recording, row: number, stage: Stage, took: string): string {
   const stageWait = waitOf(recording, row, stage);
@@ -94,7 +102,7 @@ function recordedText(recording: Recording, wait: Wait): string | undefined {
 /** Members may come back just before the client gives up, so the quorum is checked in the middle of the wait. */
 function majorityText(recording: Recording, { fromUs, toUs, involved }: Wait): string | undefined {
   const atUs = (fromUs + toUs) / 2;
-  const [missing, voters] = [silencedAt(recording, atUs), votersAt(recording, atUs)];
+  const [missing, voters] = [disabledVotersAt(recording, atUs), votersAt(recording, atUs)];
   const name = recording.members[involved[0]!]!;
   if (missing.length * 2 < voters.length || missing.includes(name)) return undefined;
   return say.waitedForMajority(name, missing.length, voters.length);
@@ -111,9 +119,11 @@ function faultAt({ members, moments }: Recording, { fromUs, toUs, involved }: Wa
     .sort((a, b) => rank(a) - rank(b))[0];
 }
 
-/** WAL writes that kept a member busy for most of the wait: it does one thing at a time. */
+/** Blames the disk if WAL writes took at least half of the wait, on an involved member or on at least half of all members. */
 function diskText({ disks, members }: Recording, { fromUs, toUs, involved }: Wait): string | undefined {
   const { askedUs, endedUs, isBackend, member: writers } = disks;
+
+  // Sum each member's time in WAL writes during the wait. `untilUs` keeps overlapping writes from counting twice.
   const busy = members.map(() => ({ us: 0, untilUs: fromUs, longestUs: 0 }));
   for (let row = 0; row < askedUs.length; row++) {
     const disk = busy[writers[row]!]!;
@@ -131,7 +141,7 @@ function diskText({ disks, members }: Recording, { fromUs, toUs, involved }: Wai
   return slow === undefined ? undefined : say.waitedForDisk(members[slow]!, busy[slow]!.us);
 }
 
-/** What a lost message was, after the name of its sender. */
+/** The Raft messages that a write or a read depends on, with their nouns, as in "m1's heartbeat got lost". */
 const MESSAGE_NOUNS: Readonly<Record<'read' | 'write', Readonly<Record<string, string>>>> = {
   write: { MsgApp: 'MsgApp', MsgAppResp: 'acknowledgement', MsgProp: 'proposal' },
   read: {
@@ -142,7 +152,7 @@ const MESSAGE_NOUNS: Readonly<Record<'read' | 'write', Readonly<Record<string, s
   },
 };
 
-/** Rows of the messages that members sent each other meanwhile, if the request waited for one of the two. */
+/** Rows of the messages sent during the wait between the involved members, or to or from the only involved member. */
 function messagesOf({ messages }: Recording, { fromUs, toUs, involved }: Wait): readonly number[] {
   const { sentUs, from, to } = messages.columns;
   const isInvolved = (row: number): boolean =>
@@ -156,7 +166,7 @@ function messagesOf({ messages }: Recording, { fromUs, toUs, involved }: Wait): 
   return rows;
 }
 
-/** Messages that got lost on a connection that works. Those to a member that is gone say nothing. */
+/** Names the most frequent message that a fault dropped on a working connection. Messages to a dead member do not count. */
 function lossText(recording: Recording, wait: Wait): string | undefined {
   const { messages, members } = recording;
   const { droppedUs, from, type, reason } = messages.columns;
@@ -165,10 +175,10 @@ function lossText(recording: Recording, wait: Wait): string | undefined {
     const isLost = !Number.isNaN(droppedUs[row]!) && messages.reasons[reason[row]!] === 'fault';
     return isLost && what !== undefined ? [{ sender: members[from[row]!]!, what }] : [];
   });
-  const [most] = [...groupBy(lost, ({ sender, what }) => `${sender} ${what}`).values()].sort(
+  const [mostFrequent] = [...groupBy(lost, ({ sender, what }) => `${sender} ${what}`).values()].sort(
     (a, b) => b.length - a.length,
   );
-  return most && say.messageLost(most[0]!.sender, most[0]!.what, most.length);
+  return mostFrequent && say.messageLost(mostFrequent[0]!.sender, mostFrequent[0]!.what, mostFrequent.length);
 }
 
 /** Delay above which a message counts as late, µs. */
@@ -183,14 +193,16 @@ function latenessText(recording: Recording, wait: Wait): string | undefined {
   return say.messageLate(recording.members[from[slowest]!]!, recording.members[to[slowest]!]!, tookUs(slowest));
 }
 
-/** A shorter part of a wait does not explain it. */
-const MIN_SHARE = 0.2;
+/** The fraction of a wait for which a member must have had no leader, for that to be the explanation. */
+const MIN_LEADERLESS_RATIO = 0.2;
 
 function leaderlessText({ states, members }: Recording, { fromUs, toUs, involved }: Wait): string | undefined {
   const { atUs, values } = states[involved[0]!]!.leader;
-  let withoutUs = 0;
+  let leaderlessUs = 0;
   for (const [i, sinceUs] of atUs.entries()) {
-    if (values[i] === -1) withoutUs += Math.max(0, Math.min(atUs[i + 1] ?? toUs, toUs) - Math.max(sinceUs, fromUs));
+    if (values[i] === -1) leaderlessUs += Math.max(0, Math.min(atUs[i + 1] ?? toUs, toUs) - Math.max(sinceUs, fromUs));
   }
-  return withoutUs > MIN_SHARE * (toUs - fromUs) ? say.hadNoLeader(members[involved[0]!]!, withoutUs) : undefined;
+  return leaderlessUs > MIN_LEADERLESS_RATIO * (toUs - fromUs)
+    ? say.hadNoLeader(members[involved[0]!]!, leaderlessUs)
+    : undefined;
 }

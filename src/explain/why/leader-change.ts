@@ -1,3 +1,5 @@
+/* Explains a leader change in a recorded run. The recording's `moments` are its notable events, such as campaigns and faults. */
+
 import { faultSpans } from '../../run/recording/fault-spans.js';
 import type { Recording } from '../../run/recording/recording.js';
 import { durationText } from '../../words/duration.js';
@@ -18,7 +20,7 @@ export interface LeaderChange {
 /**
  * Explains an election.
  *
- * @param story of the same recording
+ * @param story the recording's events in words, in chronological order
  * @param electedUs when the member became the leader
  */
 export function leaderChange(
@@ -47,6 +49,8 @@ export function leaderChange(
   if (cause?.kind !== 'leader-silent' || cause.leader === undefined) {
     return { title: `${member} was elected.`, reason: '', causes: between(story, sinceUs, electedUs).slice(-5) };
   }
+
+  // The election timer fired. Find out why the old leader was silent, and start the chain at that fault, if there is one.
   const { leader, silentUs } = cause;
   const silence = { member, leader, silentUs, atUs: campaign!.atUs };
   const why = new Silences(recording).causeOf(silence) ?? `it heard nothing from ${leader}`;

@@ -1,10 +1,16 @@
+/*
+ * Explains one request of a recorded run: a waterfall of its *stages* (such as forwarding or the WAL write), and why it was
+ * slow or failed. It is compared with the median request of its *route*: the successful requests of the same kind that also
+ * went through the leader, or also through a follower. `say` has the sentence templates.
+ */
+
 import { sum } from 'd3-array';
 import { valueAt } from '../../run/recording/lookup.js';
 import { type Recording, ROLES } from '../../run/recording/recording.js';
 import { type Stage, type StageName, stagesOf } from '../../run/recording/stages.js';
 import { sentences } from '../../words/list.js';
 import * as say from '../words/why-words.js';
-import { silencedAt } from './blocked-writes.js';
+import { disabledVotersAt } from './blocked-writes.js';
 import { whyLong, whyUnanswered } from './held-up.js';
 import { isThroughLeader, type Route } from './routes.js';
 
@@ -26,12 +32,12 @@ interface RequestStory {
   readonly rows: readonly StageRow[];
   readonly issuedUs: number;
   readonly tookUs: number;
-  /** The median of the same kind and way; undefined if none succeeded. */
+  /** The median latency of the route that the request is compared with; undefined if no request of its kind succeeded. */
   readonly usualUs: number | undefined;
 }
 
 /** Stages shorter than this share of the wait are not shown. */
-const MIN_SHARE = 0.01;
+const MIN_STAGE_RATIO = 0.01;
 /** A request counts as slow at this multiple of the usual latency. */
 const SLOW_FACTOR = 1.25;
 
@@ -49,17 +55,17 @@ export function requestStory(recording: Recording, routes: readonly Route[], row
   const route = usualRoute(routes, { kind, isThroughLeader: throughLeader });
   const stages = stagesOf(recording, row);
   const typicalStages = route === undefined ? [] : stagesOf(recording, route.typicalRow);
-  const usualOf = (name: StageName): number => durationOf(typicalStages.filter((stage) => stage.name === name));
+  const usualUsOf = (name: StageName): number => totalUs(typicalStages.filter((stage) => stage.name === name));
   const issuedUs = columns.issuedUs[row]!;
-  const tookUs = durationOf(stages);
-  const mostDelayed = [...stages].sort((a, b) => excess(b, usualOf) - excess(a, usualOf))[0]!;
+  const tookUs = totalUs(stages);
+  const mostDelayed = [...stages].sort((a, b) => excessUs(b, usualUsOf) - excessUs(a, usualUsOf))[0]!;
   const isSlow = route === undefined || tookUs > SLOW_FACTOR * route.medianUs;
   const member = members[columns.member[row]!];
   const noun = NOUNS[kind] ?? 'write';
   const outcome = columns.error[row] === -1 ? 'answered' : Number.isNaN(columns.endedUs[row]!) ? 'waiting' : 'failed';
   const answeredText = (): string => {
     if (!isSlow) return say.isNormal(noun, route.isThroughLeader);
-    const stage = say.stageTook(stageText(mostDelayed, members), durationOf([mostDelayed]), usualOf(mostDelayed.name));
+    const stage = say.stageTook(stageText(mostDelayed, members), totalUs([mostDelayed]), usualUsOf(mostDelayed.name));
     return whyLong(recording, row, mostDelayed, stage);
   };
   return {
@@ -69,11 +75,11 @@ export function requestStory(recording: Recording, routes: readonly Route[], row
         ? answeredText()
         : sentences(failureText(recording, row), outcome === 'waiting' ? say.stillWaiting() : ''),
     rows: stages
-      .filter((stage) => durationOf([stage]) >= MIN_SHARE * tookUs)
+      .filter((stage) => totalUs([stage]) >= MIN_STAGE_RATIO * tookUs)
       .map((stage) => ({
         ...stage,
         text: stageText(stage, members),
-        usualUs: usualOf(stage.name),
+        usualUs: usualUsOf(stage.name),
         isUnusual: isSlow && stage === mostDelayed,
       })),
     issuedUs,
@@ -85,7 +91,7 @@ export function requestStory(recording: Recording, routes: readonly Route[], row
 /** A route that is this much slower than the fastest is abnormal: a follower takes only 5/3 of the leader's time. */
 const ABNORMAL_ROUTE_FACTOR = 4;
 
-/** What is normal for requests of this kind: those that took the same way, unless all of them were affected. */
+/** The route to compare with: the request's own, or the fastest of its kind if its own is missing or abnormally slow. */
 function usualRoute(routes: readonly Route[], way: Pick<Route, 'kind' | 'isThroughLeader'>): Route | undefined {
   const known = routes.filter(({ kind }) => kind === way.kind).sort((a, b) => a.medianUs - b.medianUs);
   const same = known.find(({ isThroughLeader }) => isThroughLeader === way.isThroughLeader);
@@ -93,7 +99,7 @@ function usualRoute(routes: readonly Route[], way: Pick<Route, 'kind' | 'isThrou
   return same !== undefined && same.medianUs > ABNORMAL_ROUTE_FACTOR * best!.medianUs ? best : (same ?? best);
 }
 
-/** Why nothing came back; undefined if that is not known of a request that still waits. */
+/** Why a request failed or got no response; undefined if it is still in flight and no cause was recorded. */
 function failureText(recording: Recording, row: number): string | undefined {
   const { requests, members, states } = recording;
   const { member, receivedUs, begunUs, proposedUs, error, endedUs } = requests.columns;
@@ -106,9 +112,9 @@ function failureText(recording: Recording, row: number): string | undefined {
   const isGone = (index: number): boolean =>
     roleOf(index, endedUs[row]!) !== 'leader' ||
     valueAt(states[index]!.term, endedUs[row]!) !== valueAt(states[index]!.term, proposedUs[row]!) ||
-    silencedAt(recording, (proposedUs[row]! + endedUs[row]!) / 2).includes(members[index]!) ||
-    silencedAt(recording, proposedUs[row]!).includes(members[index]!);
-  if (leader !== undefined && isGone(leader) && !silencedAt(recording, proposedUs[row]!).includes(name)) {
+    disabledVotersAt(recording, (proposedUs[row]! + endedUs[row]!) / 2).includes(members[index]!) ||
+    disabledVotersAt(recording, proposedUs[row]!).includes(members[index]!);
+  if (leader !== undefined && isGone(leader) && !disabledVotersAt(recording, proposedUs[row]!).includes(name)) {
     return say.passedOn(name, members[leader]!, roleOf(leader, proposedUs[row]!) === 'down');
   }
   const isIgnored = !Number.isNaN(receivedUs[row]!) && Number.isNaN(begunUs[row]!);
@@ -129,15 +135,15 @@ function forwardedTo({ states, requests }: Recording, row: number): number | und
   return to === -1 || to === receiver ? undefined : to;
 }
 
-function excess(stage: Stage, usualOf: (name: StageName) => number): number {
-  return durationOf([stage]) - usualOf(stage.name);
+function excessUs(stage: Stage, usualUsOf: (name: StageName) => number): number {
+  return totalUs([stage]) - usualUsOf(stage.name);
 }
 
-function durationOf(stages: readonly Stage[]): number {
+function totalUs(stages: readonly Stage[]): number {
   return sum(stages, ({ fromUs, toUs }) => toUs - fromUs);
 }
 
-/** What happens in a stage, so that both "... took 15 ms" and a label can be made of it. */
+/** A stage as a noun phrase, which serves both as a label and as the subject of "... took 15 ms". */
 function stageText({ name, member }: Stage, members: readonly string[]): string {
   const who = member === undefined ? 'the client' : members[member]!;
   switch (name) {

@@ -1,3 +1,10 @@
+/*
+ * Groups the requests of a recorded run into *routes*, which show what latency is normal.
+ *
+ * The recording stores requests as a table of columns, indexed by `row`. An `error` of -1 means success, and NaN means that a
+ * step never happened.
+ */
+
 import { valueAt } from '../../run/recording/lookup.js';
 import { type Recording, ROLES } from '../../run/recording/recording.js';
 

@@ -1,3 +1,8 @@
+/*
+ * Explains from a run's recording why a member's election timer fired: the leader's WAL stalled, a fault hit one of the two
+ * members, or the leader was down. `recording.disks` is a table of columns, with one row per disk write.
+ */
+
 import { disablesMember } from '../../model/faults/index.js';
 import { type FaultSpan, faultSpans } from '../../run/recording/fault-spans.js';
 import { valueAt } from '../../run/recording/lookup.js';
@@ -46,7 +51,7 @@ export class Silences {
     return undefined;
   }
 
-  /** How long the longest write took that held up the leader's heartbeats for most of the silence, µs. */
+  /** The duration in µs of the leader's longest WAL write that covers at least half of the silence; undefined if none does. */
   stallOf({ leader, atUs, silentUs }: Silence): number | undefined {
     const { askedUs, endedUs, member, isBackend } = this.recording.disks;
     const leaderIndex = this.recording.members.indexOf(leader);

@@ -50,6 +50,7 @@ export function storyOf(recording: Recording): readonly NarratedEvent[] {
 class Narrator {
   private readonly recording: Recording;
   private readonly silences: Silences;
+  /** The sorted end times of all requests that ended, computed on first use. */
   private endsUs: Float64Array | undefined;
 
   constructor(recording: Recording) {
@@ -74,7 +75,7 @@ class Narrator {
         if (!isLeader) return momentText(moment);
         const text = wordsOfFault(moment).present;
         const { member } = moment;
-        // `m1, the leader, is killed.`; other sentences end with it: `The disk of m1 becomes slow. m1 leads.`
+        // `m1, the leader, is killed.` If the member is not the subject, `It leads.` is appended instead.
         if (text.startsWith(`${member} `)) return `${member}, the leader, ${text.slice(member.length + 1)}.`;
         return text.includes(member) ? `${momentText(moment)!.slice(0, -1)}. It leads.` : momentText(moment);
       }

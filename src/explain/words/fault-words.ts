@@ -1,11 +1,11 @@
 import { type FaultEffect, type FaultWords, faults, type Injection } from '../../model/faults/index.js';
 import { listed } from '../../words/list.js';
 
-/** As much of an injection as its words need. */
+/** The fields of an injected fault that are needed to describe it. */
 export type NamedFault = Pick<Injection, 'fault' | 'member'> &
   Partial<Pick<Injection, 'effect' | 'peer' | 'unreachable'>>;
 
-/** From whom a network fault cuts off its target, where that is not one peer. */
+/** The default text for `{others}`: those from whom a network fault cuts off its target. */
 const OTHERS: Readonly<Partial<Record<FaultEffect, string>>> = {
   'no-peers': 'its peers',
   'no-clients': 'the clients',

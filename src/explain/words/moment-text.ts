@@ -13,7 +13,7 @@ import { durationText } from '../../words/duration.js';
 import { capital } from '../../words/list.js';
 import { wordsOfFault } from './fault-words.js';
 
-/** What a control plane reaches while it starts. Texts of other workloads are shown as they are. */
+/** Sentences for the milestones of a control plane's start-up. Other milestones are shown with their own text. */
 const MILESTONES: Readonly<Record<string, string>> = {
   serving: 'The API server listens, but is not ready yet.',
   readyz: 'The API server is ready. The controllers start.',
@@ -46,7 +46,7 @@ export function momentText(moment: Moment): string | undefined {
     case 'started':
       return moment.isRestart ? `${moment.member} is back.` : `${moment.member} starts.`;
     case 'campaigned':
-      return reasonedCampaign(moment);
+      return campaignWithCauseText(moment);
     case 'became-leader':
       return `${moment.member} leads.`;
     case 'stepped-down':
@@ -69,14 +69,14 @@ export function momentText(moment: Moment): string | undefined {
       return `${moment.program} crashes: ${moment.text}.`;
     case 'crashed':
     case 'leader-changed':
-    // The workload says so itself.
+    // The workload reports these as milestones.
     case 'component-lost-lease':
     case 'component-began':
       return undefined;
   }
 }
 
-/** A sentence for any moment, even one that is too small for a list of what happens. */
+/** Like `momentText`, but also words the minor moments that it leaves out. */
 export function minorMomentText(moment: Moment): string | undefined {
   switch (moment.kind) {
     case 'crashed':
@@ -130,12 +130,12 @@ function markOf(injection: Injection, which: 'mark' | 'endMark'): string {
   return injection.isClusterWide ? mark : `${injection.member} ${mark}`;
 }
 
-/** What a member does that wants to lead, after its name. */
+/** The predicate for a member that campaigns, as in "m2 asks for votes". */
 export function campaignText(isPreVote: boolean): string {
   return isPreVote ? 'asks who would vote for it' : 'asks for votes';
 }
 
-function reasonedCampaign({ member, preVote, cause }: Extract<Moment, { kind: 'campaigned' }>): string {
+function campaignWithCauseText({ member, preVote, cause }: Extract<Moment, { kind: 'campaigned' }>): string {
   const asks = campaignText(preVote);
   switch (cause.kind) {
     case 'leader-silent':

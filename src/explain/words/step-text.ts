@@ -1,3 +1,7 @@
+/*
+ * Describes the steps of a *schedule*: the random sequence of client calls and faults that one run of `etcdsim check` executes.
+ */
+
 import { optionValues } from '../../engine/index.js';
 import { effectOf, faults } from '../../model/faults/index.js';
 import { coreStepTexts } from '../../run/check/core/schedule.js';
@@ -27,7 +31,8 @@ const CALLS: Readonly<Record<ClientOperation, string>> = {
   'idle-lease': 'takes a lease',
 };
 
-const WHO: Readonly<Record<string, string>> = {
+/** The roles by which a fault step can name its target. */
+const TARGETS: Readonly<Record<string, string>> = {
   leader: 'the leader',
   'old-leader': 'the former leader',
   follower: 'a follower',
@@ -37,7 +42,8 @@ const WHO: Readonly<Record<string, string>> = {
   subject: 'that member',
 };
 
-const MOMENTS: Readonly<Record<string, string>> = {
+/** The events that a step's time can be relative to, as in "5 ms after the 2nd election". */
+const TRIGGERS: Readonly<Record<string, string>> = {
   'became-leader': 'election',
   'vote-stored': 'persisted vote',
   'entries-stored': 'WAL write',
@@ -56,7 +62,7 @@ export function stepTexts(schedule: AnySchedule): readonly ReturnType<typeof ste
 /** A step of a checked schedule in words: when it happens, and what. */
 export function stepText(step: Step): { readonly when: string; readonly what: string } {
   const { atMs, after } = step;
-  const when = after ? `${seconds(atMs)} after the ${ordinal(after.count)} ${MOMENTS[after.step]}` : seconds(atMs);
+  const when = after ? `${seconds(atMs)} after the ${ordinal(after.count)} ${TRIGGERS[after.step]}` : seconds(atMs);
   return { when, what: step.kind === 'client' ? clientText(step) : faultText(step) };
 }
 
@@ -65,7 +71,7 @@ function clientText({ client, ask, key, calls = [] }: ClientStep): string {
 }
 
 function faultText({ action, target, forMs, lasting, options }: FaultStep): string {
-  const who = WHO[target] ?? target;
+  const who = TARGETS[target] ?? target;
   const fault = faults.find(({ name }) => name === action);
   const effect = fault && effectOf(fault, optionValues(fault.options ?? {}, lasting ? {} : options));
   const { present } = wordsOfFault({ fault: action, member: who, effect: effect ?? 'unknown' });

@@ -1,17 +1,17 @@
+/* Sentence templates that explain why a request ("it") was slow or failed. */
+
 import { durationText } from '../../words/duration.js';
 import { capital } from '../../words/list.js';
 import { timesText } from '../../words/number.js';
 import { missingClause } from './damage-words.js';
 import { type NamedFault, wordsOfFault } from './fault-words.js';
 
-/* Sentence templates that explain why a request ("it") was slow or failed; test/explain/words prints them all. */
-
 export type RequestState = 'answered' | 'failed' | 'waiting';
 
 /** An error within this time counts as an immediate rejection, µs. */
 const AT_ONCE_US = 1_000_000;
 
-/** @param member undefined if it never had one */
+/** `A write through m2 took 1.4 s.` @param member undefined if the client never picked a member */
 export function title(noun: string, member: string | undefined, outcome: RequestState, tookUs: number): string {
   const waited = outcome === 'failed' && tookUs < AT_ONCE_US ? 'failed after' : 'got no response for';
   const way = member === undefined ? '' : ` through ${member}`;
