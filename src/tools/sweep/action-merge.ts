@@ -2,7 +2,8 @@
  * What `etcdsim merge` does: it reads the journals of a sweep's shards, and publishes their runs as one sweep. It simulates nothing.
  *
  * A *part* is the folder of one shard (parts.ts). Each holds a copy of the scenario, so neither the file nor its plug-ins are needed.
- * action.ts defines *journal*, *identity* and *view*.
+ * A *journal* is the file of a shard's finished runs. A sweep's *identity* is everything that determines its results, and the
+ * *view* is how they are shown.
  *
  * Example: `merge parts` with only shard 1/2 in `parts` prints the command that runs shard 2/2, and exits with 1.
  */
@@ -27,7 +28,7 @@ import type { mergeCommand } from './command-merge.js';
 import { buildText, type SweepIdentity, uncheckedText } from './identity.js';
 import { JOURNAL } from './journal.js';
 import { type MissingRuns, missingRuns, missingText } from './missing-runs.js';
-import { joined, type Part, readParts } from './parts.js';
+import { mergeResults, type Part, readParts } from './parts.js';
 import { publish } from './publish.js';
 import { fromCopy } from './scenario-copy.js';
 import { SweepFolder } from './sweep-folder.js';
@@ -49,11 +50,11 @@ export default async function merge(
   const { source, valid: parsed } = await fromCopy(copy);
   const valid = withAxesOf(identity, parsed);
   checkMetricNames(options.metrics, valid.described.length > 0);
-  const results = joined(parts);
+  const results = mergeResults(parts);
   const { sweep } = valid.scenario;
   const view = resolveView(valid, options);
 
-  // Hold the results against the runs that the whole sweep has.
+  // Check the results against the planned runs of the whole sweep.
   const plan = { replications: identity.replications, until: identity.until?.map(readPrecision) };
   const runsOf = (shard?: { readonly index: number; readonly of: number }) =>
     plannedRuns(sweep, { ...plan, shard }, results);
@@ -68,7 +69,7 @@ export default async function merge(
 
   const cells = runsOf().flatMap(({ index }) => results.get(index) ?? []);
   checkDrawable(cells, view);
-  // A verdict would take new runs, and `merge` simulates nothing.
+  // Failed assertions get no explanation (verdict), since that needs new runs, and `merge` simulates nothing.
   const runs = repeatableRuns(source, valid, cells);
   const assertions = await assertionsOf(valid, {});
   const judged = [await checkAssertions(valid.scenario.name, assertions, runs, { ...options, hasVerdicts: false })];
@@ -98,6 +99,8 @@ function warnOfOtherVersion(identity: SweepIdentity): void {
 }
 
 /**
+ * Adapts the parsed axes to shards that an earlier release wrote.
+ *
  * Up to 1.0.0, a `--set` of a balancer's option did not become an axis. Such an axis is dropped unless the shards have it.
  * Up to 1.3.0, the case `3.10` was called `3.1`, so cases keep the names that the shards have.
  */

@@ -15,7 +15,7 @@ import {
   xOption,
 } from './view-options.js';
 
-/** `etcdsim merge DIR...`: joins the parts of a sweep. */
+/** `etcdsim merge DIR...`: joins the shards of a sweep. */
 export const mergeCommand = () =>
   newCommand('merge')
     .description(

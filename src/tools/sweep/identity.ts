@@ -1,19 +1,26 @@
+/*
+ * A sweep's *identity* is everything that determines its results: the build, the scenario, the options and the input files.
+ * `--resume` and `merge` combine runs only if their identities match. This file hashes identities, and says how two differ.
+ *
+ * An *axis* is a setting that the sweep varies, a *cell* is one combination of axis values, and a *shard* is the part of a
+ * sweep that one machine runs.
+ */
+
 import { isMap } from '../../engine/index.js';
 import { fingerprint } from '../../run/cache/fingerprints.js';
 import { contentsOf, type Input, withoutPaths } from '../../run/cache/identity.js';
 import type { CellResult } from '../../run/index.js';
 import type { SweepAxis } from '../../scenario/index.js';
 
-/** Everything that must be the same for one run of a sweep to continue another. */
 export interface SweepIdentity {
   readonly version: string;
   readonly seed: string;
-  /** Of each cell; with `until`, at most. */
+  /** Runs per cell; with `until`, the maximum. */
   readonly replications: number;
   /** The precision targets of `--until`, such as `total: 1%`. */
   readonly until?: readonly string[] | undefined;
   readonly axes: readonly SweepAxis[];
-  /** Conditions of the command line; the file's are in `scenario`. */
+  /** The conditions of `--where`. Those of the scenario file are in `scenario`. */
   readonly where?: readonly string[] | undefined;
   readonly shard: string | undefined;
   /** Fingerprints of the recordings, classifiers and plug-ins that the scenario names; undefined if there are none. */
@@ -31,7 +38,7 @@ export interface SweepProvenance {
   /** Only for messages. */
   readonly commit?: string | undefined;
   readonly inputs: readonly Input[];
-  /** How plug-ins may depend on more than these files. */
+  /** Reasons why plug-ins may depend on something besides `inputs`. */
   readonly unknown: readonly string[];
 }
 
@@ -65,7 +72,7 @@ export function differences(own: SweepIdentity, other: SweepIdentity): string[] 
   return [...(distinct.length > 0 ? distinct : all), ...(haveOrigins ? differingInputs(own.origin, other.origin) : [])];
 }
 
-/** @param origin with it, the paths of files are left out */
+/** The identity without shard and provenance. @param origin if given, file paths are removed too, so that files may move */
 function settingsOf(
   identity: SweepIdentity,
   origin: SweepProvenance | undefined,
@@ -86,14 +93,16 @@ function differingInputs(own: SweepProvenance, other: SweepProvenance): string[]
   return names?.map((name) => `${name}: its content differs`) ?? ['the order of its files and plug-ins'];
 }
 
-/** What cannot be checked when runs of this sweep from several processes are put together; undefined if all can. */
+/** A warning if it cannot be verified that runs from several processes had the same inputs; otherwise undefined. */
 export function uncheckedText({ version, origin }: SweepIdentity): string | undefined {
   const reasons = origin?.unknown ?? [`etcdsim ${version} recorded neither its build nor what plug-ins import`];
   if (reasons.length === 0) return undefined;
   return `cannot check that all runs had the same inputs:${reasons.map((reason) => `\n  ${reason}`).join('')}`;
 }
 
-/** Results of the same sweep, with the values of the axes as `to` has them. These differ if they are paths of files that have moved. */
+/**
+ * Replaces the axis values of `from` in the results with those of `to`. They differ if they are paths of files that have moved.
+ */
 export function relabelled(
   results: readonly CellResult[],
   from: SweepIdentity,

@@ -1,3 +1,9 @@
+/*
+ * Finds the runs that `etcdsim merge` lacks, and builds the commands that would produce them.
+ *
+ * A sweep can be split into *shards*: `--shard 2/8` is `{ index: 2, of: 8 }`. A *part* is the output folder of one shard.
+ */
+
 import { basename, dirname, join } from 'node:path';
 import type { CellResult } from '../../run/index.js';
 import type { PlannedRun } from '../../run/sweep/planned-runs.js';
@@ -20,6 +26,7 @@ export interface MissingRuns {
   readonly incomplete: readonly IncompleteShard[];
 }
 
+/** Returns the planned runs of a shard, or of the whole sweep. */
 type RunsOf = (shard?: { readonly index: number; readonly of: number }) => readonly PlannedRun[];
 
 /** Looks for runs without results, and for the shards to which they belong. @param parts the shards' folders that were found */
@@ -79,7 +86,7 @@ const REPLACED: Readonly<Record<string, boolean>> = { '--shard': true, '--out': 
 
 /** The command that runs a shard, or what is missing of it. */
 function commandFor(shard: { readonly index: number; readonly of: number }, parts: readonly Part[]): string {
-  const own = parts.find((part) => part.identity.shard === textOf(shard));
+  const own = parts.find((part) => part.identity.shard === shardText(shard));
   const originalArgs = own?.command ?? parts.find(({ command }) => command !== undefined)?.command ?? ['sweep', '...'];
   const kept: string[] = [];
   for (let i = 0; i < originalArgs.length; i++) {
@@ -87,12 +94,12 @@ function commandFor(shard: { readonly index: number; readonly of: number }, part
     if (!Object.hasOwn(REPLACED, name!)) kept.push(originalArgs[i]!);
     else if (REPLACED[name!] && originalArgs[i] === name) i++;
   }
-  const part = shard.of === 1 ? [] : ['--shard', textOf(shard)!];
+  const part = shard.of === 1 ? [] : ['--shard', shardText(shard)!];
   const args = [...kept, ...part, '--out', own?.folder ?? folderFor(shard.index, parts), '--resume'];
   return ['etcdsim', ...args.map(shellWord)].join(' ');
 }
 
-function textOf({ index, of }: { readonly index: number; readonly of: number }): string | undefined {
+function shardText({ index, of }: { readonly index: number; readonly of: number }): string | undefined {
   return of === 1 ? undefined : `${index}/${of}`;
 }
 

@@ -1,5 +1,6 @@
 /*
- * Finds the *parts* that `merge` puts together: the journals of a sweep's shards, or that of a whole sweep.
+ * Finds the *parts* that `merge` puts together: the journals of a sweep's shards, or that of a whole sweep. A *journal* is the
+ * file of finished runs. Its *identity* is everything that determines their results, and is shared by the shards of one sweep.
  *
  * A folder may hold more than one sweep, such as the result of an earlier merge beside new shards. Only the user knows which is meant,
  * so that is an error which names both.
@@ -18,15 +19,15 @@ import { type JournalContent, readJournal } from './read-journal.js';
 /** The folder of a sweep, or of one shard of it. */
 export interface Part extends JournalContent {
   readonly folder: string;
-  /** What was typed to make it, from `sweep` on; undefined if that is not known. */
+  /** The command-line arguments that produced the part, starting with `sweep`; undefined if they are not known. */
   readonly command: readonly string[] | undefined;
 }
 
 /**
  * Reads the parts of a sweep.
  *
- * @param folders of the parts; one that contains such folders stands for them, without `except`. The path of a journal stands
- *   for that journal alone.
+ * @param folders each is a part's folder, a folder of such folders, or the path of a single journal
+ * @param except a subfolder to skip: the output folder of the merge
  * @returns the parts, and a message for each folder without any: a task that was killed early may have left nothing
  * @throws UsageError if none is a part, or if they do not belong together
  */
@@ -90,7 +91,7 @@ async function furtherParts(own: Part, except: string | undefined): Promise<read
     ({ folder, identity }) => identity.shard !== undefined || basename(folder) === UNFINISHED,
   );
 
-  // Shards that were written into one folder, one after another, have moved each other into `kept-` folders. Those are never newer.
+  // A shard that is written over another moves the older one into a `kept-` folder. Such a folder is never the newer sweep.
   const rivals = inside.filter((part) => !isOfSameSweep(part) && !basename(part.folder).startsWith(KEPT));
   if (rivals.length > 0) throw twoSweepsError(own, rivals);
 
@@ -143,7 +144,7 @@ async function commandIn(folder: string): Promise<readonly string[] | undefined>
 function checkSameSweep(parts: readonly Part[]): void {
   const ids = parts.map(({ identity }) => sweepId(identity));
   const count = (id: string): number => ids.filter((each) => each === id).length;
-  const reference = parts[ids.indexOf(ids.reduce((most, id) => (count(id) > count(most) ? id : most)))]!;
+  const reference = parts[ids.indexOf(ids.reduce((commonest, id) => (count(id) > count(commonest) ? id : commonest)))]!;
   const others = parts.filter((_, i) => ids[i] !== sweepId(reference.identity));
   if (others.length === 0) return;
   const lines = others.map(
@@ -161,7 +162,7 @@ function checkSameSweep(parts: readonly Part[]): void {
  *
  * @throws UsageError if two parts disagree about a run that both have
  */
-export function joined(parts: readonly Part[]): ReadonlyMap<number, CellResult> {
+export function mergeResults(parts: readonly Part[]): ReadonlyMap<number, CellResult> {
   const results = new Map<number, CellResult>();
   const owners = new Map<number, Part>();
   for (const part of parts) {

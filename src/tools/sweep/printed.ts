@@ -1,6 +1,8 @@
 /*
  * What `sweep` and `merge` print for people: the summary, the table of the main metric, and the caveats. Another metric is printed only
  * if `--metrics` asks for it, or if it shows a harm that the main one hides. Files, JSON and CSV have everything.
+ *
+ * A *harm* is a metric of what users suffer, such as failed requests. A *cell* is one combination of the sweep's axis values.
  */
 
 import { rankingTables, sampledAxes } from '../../explain/report/sample-ranking.js';
@@ -57,12 +59,12 @@ function defaultMetrics(swept: SweptScenario): readonly string[] {
   const { metric } = analysisOf(swept).focus;
   if (comparisonsOf(swept).length > 0) return [metric, swept.layout?.xMetric ?? []].flat();
   const isOneCell = axes.every(({ values }) => values.length === 1);
-  const others = isOneCell ? headlinesOf(cells).filter((name) => isTelling(name, cells)) : harmMetricsOf(cells);
+  const others = isOneCell ? headlinesOf(cells).filter((name) => isInformative(name, cells)) : harmMetricsOf(cells);
   return [...new Set([metric, ...others])];
 }
 
 /** Leaves out quantiles, and metrics that only repeat the scenario or the request latency. */
-function isTelling(name: string, cells: SweptScenario['cells']): boolean {
+function isInformative(name: string, cells: SweptScenario['cells']): boolean {
   const { statistic } = parseMetric(name);
   if (name === 'longest_gap') return harmMetricsOf(cells).length > 0;
   if (statistic === undefined || name === 'wait_mean') return name !== 'operations';

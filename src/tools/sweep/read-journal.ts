@@ -1,3 +1,9 @@
+/*
+ * Reads and validates the *journal* of a sweep or shard. It is a JSON Lines file: a header with the sweep's *identity*
+ * (everything that determines its results) and a copy of its scenario, and then one line per finished run. A line with
+ * `finished` or `failed` marks the end.
+ */
+
 import { createReadStream } from 'node:fs';
 import { count, fitting, isObject, list, object, text } from '../../checking/history/shape.js';
 import { UsageError } from '../../cli/failure.js';
@@ -7,12 +13,11 @@ import type { CellResult } from '../../run/index.js';
 import { type SweepIdentity, sweepId } from './identity.js';
 import type { ScenarioCopy } from './scenario-copy.js';
 
-/** The journal of a sweep or shard is a JSON Lines file: a header, then one line per finished run. */
 export interface JournalContent {
   readonly identity: SweepIdentity;
   readonly source: ScenarioCopy;
   readonly completed: readonly CellResult[];
-  /** The numbers of lines that were left out. */
+  /** The line numbers of corrupt lines, which were skipped. */
   readonly damaged: readonly number[];
   /** Whether all runs are there; otherwise the sweep was interrupted, or is still running. */
   readonly finished: boolean;
@@ -74,6 +79,7 @@ export async function readJournal(path: string): Promise<JournalContent | undefi
   };
 }
 
+// Validators for the header. Each returns a list of problems. A key that ends in `?` is optional.
 const anObject = fitting<object>('an object', isObject);
 const axes = list(object({ path: text, values: list(text) }));
 const identityFields = { version: text, seed: text, replications: count, axes, scenario: anObject };
@@ -100,6 +106,7 @@ function isValid({ index, cell, replication, metrics, latencies, outcomes }: Lin
   );
 }
 
+/** Validates a run's `outcomes`: its metrics as time series, and the times of its faults. */
 function areOutcomes(value: unknown): boolean {
   if (!isObject(value)) return false;
   const { stepSec, endSec, series, faults } = value;
@@ -121,8 +128,8 @@ function isHistogram(value: unknown): boolean {
   return Array.isArray(value) && value.every(isPair);
 }
 
-/** Of a journal, the first line is the longest: it holds the scenario and the files that this names. */
-const MAX_LINE = 400e6;
+/** In characters. The header can be very long, since it embeds the scenario and the files that the scenario names. */
+const MAX_LINE_LENGTH = 400e6;
 
 /** Streams the lines, since a large journal exceeds the maximum string length. The last line may be truncated. */
 async function* linesIn(path: string): AsyncGenerator<string> {
@@ -134,9 +141,9 @@ async function* linesIn(path: string): AsyncGenerator<string> {
       yield partialLine;
       partialLine = line;
     }
-    if (partialLine.length > MAX_LINE) return;
+    if (partialLine.length > MAX_LINE_LENGTH) return;
   }
-  // An editor may have removed the last newline. Half an object is never JSON.
+  // An editor may have removed the last newline. A truncated line is safe to yield, since it cannot parse as JSON.
   if (partialLine !== '') yield partialLine;
 }
 

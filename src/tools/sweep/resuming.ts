@@ -1,5 +1,5 @@
 /*
- * Decides whether a sweep may go on from the runs in a journal (journal.ts), or may start afresh where that journal is.
+ * Decides whether a sweep may resume from an existing *journal* (the file of finished runs), or may overwrite it.
  * A sweep's *identity* is everything that determines its results (identity.ts).
  */
 
@@ -31,7 +31,7 @@ export function checkNothingUnfinished(folder: string, existing: JournalContent,
 }
 
 /**
- * The runs that a sweep goes on from.
+ * The finished runs that a resumed sweep reuses.
  *
  * @throws UsageError if they belong to another sweep, or if another build has made them and some are missing
  */
@@ -56,7 +56,7 @@ export function resumableRuns(
   throw otherBuildError(folder, existing, identity);
 }
 
-/** The runs of two builds do not go together, since the model changes. */
+/** Runs of two builds must not be mixed, since the model may have changed between them. */
 function otherBuildError(folder: string, { identity, completed }: JournalContent, now: SweepIdentity): UsageError {
   return new UsageError(
     [

@@ -25,16 +25,16 @@ import { checkNothingUnfinished, type ResumedSweep, resumableRuns } from './resu
 const MACHINE = 'machine.json';
 
 export class SweepFolder {
-  /** The runs that `start` has taken over. */
+  /** The finished runs that `start` has resumed from an existing journal. */
   completed: readonly CellResult[] = [];
   /** Set by `start` if another build has finished this sweep. Its files stay as they are, and there is no journal to add to. */
-  ofOtherBuild: SweepIdentity | undefined = undefined;
+  otherBuildIdentity: SweepIdentity | undefined = undefined;
   journal: SweepJournal | undefined = undefined;
   readonly path: string;
   private readonly out: OutFolder;
   private readonly header: JournalHeader;
   private readonly unlock: () => Promise<void>;
-  /** By their paths in the folder. */
+  /** The paths of the drafts, relative to the folder. */
   private drafts: readonly string[] = [];
 
   private constructor(out: OutFolder, header: JournalHeader, unlock: () => Promise<void>) {
@@ -75,7 +75,7 @@ export class SweepFolder {
       if (resume) this.completed = resumableRuns(folder, latest, { identity, isComplete });
       else checkNothingUnfinished(folder, latest, identity);
       if (this.completed.length > 0 && !isSameBuild(latest.identity, identity)) {
-        this.ofOtherBuild = latest.identity;
+        this.otherBuildIdentity = latest.identity;
         return;
       }
     }
@@ -93,7 +93,8 @@ export class SweepFolder {
   /** Replaces the earlier results by those of the sweep that `start` began. */
   async finish(files: ResultFiles, cells: readonly CellResult[]): Promise<void> {
     const owner = ownerOf(this.header.identity);
-    if (this.ofOtherBuild !== undefined) {
+    if (this.otherBuildIdentity !== undefined) {
+      // Keep the other build's files, and add only those that are missing.
       const all = Object.entries({ ...files, [MACHINE]: machineJson(Date.now()) });
       const lacking = all.filter(([name]) => !existsSync(join(this.path, name)));
       if (lacking.length > 0)
@@ -114,6 +115,8 @@ export class SweepFolder {
    */
   async finishMerge(files: ResultFiles, { cells, parts, isWhole }: MergedRuns): Promise<void> {
     const { identity } = this.header;
+
+    // Merging a folder into itself only rewrites the outputs, and keeps the journal.
     if (parts.length === 1 && (await realpath(parts[0]!.folder)) === (await realpath(this.path))) {
       const drafts = await draftsIn(this.path, '');
       const own = parts[0]!.identity;
@@ -152,7 +155,10 @@ interface MergedRuns {
   readonly isWhole: boolean;
 }
 
-/** Each shard is a kind of results of its own, so that it replaces neither another shard nor the whole sweep. */
+/**
+ * The *owner* under which results are written. Each shard has its own, so it replaces neither another shard nor the whole
+ * sweep.
+ */
 function ownerOf({ shard }: SweepIdentity): string {
   return shard === undefined ? 'sweep' : `shard-${shard.replace('/', '-of-')}`;
 }

@@ -1,3 +1,8 @@
+/*
+ * The *view* of a sweep is how its results are shown: the baseline, the layout of the figure and the metrics in it. It affects
+ * no run. This file derives the view from the options of `sweep` and `merge`, and checks that the runs have the data for it.
+ */
+
 import { requireBeside } from '../../cli/command.js';
 import { UsageError } from '../../cli/failure.js';
 import { checkLabels } from '../../cli/figure-labels.js';
@@ -65,7 +70,10 @@ export function checkDrawable(cells: readonly CellResult[], { layout }: SweepVie
   }
 }
 
-/** The parts of a stack, or else the metrics that fit on one scale with the headline's. Warns of the others, if the figure was to show them. */
+/**
+ * The metrics of `--metrics` (`names`) to draw: one for `--x time`, all for stacked bars, or, with metrics as series or panels,
+ * those that have the main metric's unit. Warns of metrics that do not fit. Empty for an ordinary figure of the main metric.
+ */
 export function drawnMetrics(
   { cells, metric, layout = {} }: SweptScenario,
   names: readonly string[] = [],
@@ -98,10 +106,11 @@ function metricOverTime(cells: readonly CellResult[], names: readonly string[]):
 }
 
 /**
- * The main metric, if the options decide it: the first of `--metrics` that varies. Against a metric on the x axis it is another one,
- * by default the latency.
+ * The main metric, if the options decide it: the first of `--metrics` that varies. With `--x METRIC`, that metric is excluded,
+ * and the default is the latency.
  *
- * @param names what `written` stands for, without wildcards
+ * @param written `--metrics` as typed
+ * @param names `written` with its wildcards expanded
  */
 export function chosenMetric(
   cells: readonly CellResult[],
