@@ -1,3 +1,8 @@
+/*
+ * The options of `etcdsim compare`. An *axis* is a setting that a sweep varies. A *design* is a scenario that is compared as a
+ * whole, and a *drill* is a standard failure under which designs can be compared.
+ */
+
 import { Option } from '@commander-js/extra-typings';
 import { positiveCount } from '../../cli/arguments.js';
 import { newCommand } from '../../cli/command.js';

@@ -1,3 +1,11 @@
+/*
+ * Computes the comparison of *designs* (whole scenarios, or cells of their sweeps): means, paired differences and the best
+ * design.
+ *
+ * A *drill* is a standard failure under which each design also runs. Metrics are ranked in *harm classes*, from lost writes
+ * down to latency, and the worst class that differs decides. A `Pair` is the difference between two designs in one metric.
+ */
+
 import { groupBy } from '../../engine/index.js';
 import { drills } from '../../run/drills/index.js';
 import { readTogether } from '../../run/index.js';
@@ -32,7 +40,7 @@ export interface Line {
 }
 
 export interface DesignEstimate extends Estimate {
-  /** From the first design; undefined for that one. */
+  /** The difference from the baseline design; undefined for the baseline itself. */
   readonly difference: Pair | undefined;
 }
 
@@ -41,7 +49,7 @@ export interface SideBySide {
   readonly outcomes: readonly DesignRuns[];
   /** Normal operation first, beginning with its main latency. */
   readonly lines: readonly Line[];
-  /** Between any two designs. */
+  /** The differences between every two designs, in every metric. */
   readonly pairs: readonly Pair[];
   readonly conclusion: Conclusion;
   /** The metrics in which the best design is worse than another. */
@@ -64,7 +72,7 @@ const DRILL_METRICS = [
 ];
 
 interface Chosen {
-  /** Of normal operation; default: the usual ones. */
+  /** The metrics of normal operation that the user asked for; undefined for the defaults. */
   readonly metrics: readonly string[] | undefined;
   readonly assertions: readonly Assertion[];
 }
@@ -78,6 +86,8 @@ export function sideBySide(outcomes: readonly DesignRuns[], { metrics: chosen = 
       runs.map((run, index) => ({ ...run, index, cell: { [DESIGN]: design.name } })),
     ),
   );
+
+  // Choose the metrics, in the order of the table.
   const mainLatencies = LATENCIES.filter((metric) => !isSecondaryIn(runs, metric));
   const sharedLatencies = mainLatencies.filter((metric) => runs.every(({ metrics }) => metric in metrics));
   // If a workload did not finish, its duration (`GOALS`) comes first: its other latencies cover only its beginning.
@@ -92,6 +102,8 @@ export function sideBySide(outcomes: readonly DesignRuns[], { metrics: chosen = 
     chosen.length > 0 ? [] : [...asserted, ...mainLatencies, ...SECONDARY_METRICS, `database_in_use_${member}`];
   const harms = harmMetricsOf(runs);
   const metrics = [...new Set([...latencies, ...harms, ...others, ...drillMetrics])];
+
+  // Compare every two designs. Only latencies, harms and drill metrics count towards the conclusion.
   const unadjusted = names.flatMap((baseline, i) =>
     pairedDifferences(scenario.name, runs, { axis: DESIGN, baseline, metrics })
       .filter(({ value }) => names.indexOf(value) > i)
@@ -102,6 +114,8 @@ export function sideBySide(outcomes: readonly DesignRuns[], { metrics: chosen = 
   const judgedPairs = [...judgedMetrics].flatMap((metric) => pairs.filter((pair) => pair.metric === metric));
   const conclusion = conclusionOf(names, judgedPairs);
   const costs = conclusion.best === undefined ? [] : costsOf(conclusion.best, judgedPairs).map(({ metric }) => metric);
+
+  // Build one line per metric. A metric that is 0 in every design is dropped, unless it is wanted anyway.
   const lines = metrics.flatMap((metric): readonly Line[] => {
     const unit = runs.find((run) => metric in run.metrics)?.metrics[metric]?.unit;
     if (unit === undefined) return [];

@@ -1,11 +1,12 @@
 /*
  * What `compare` says about designs, which are whole scenarios or cells of their sweeps: the summary, the table and the figure.
  * design-results.ts has the numbers and the conclusion. A *line* is one metric of all designs, and one row of the table.
+ * A *drill* is a standard failure under which each design also runs; a line's `failure` names its drill.
  *
  * Example: "Time without writes after a leader crash: 8.5 s with three and 8.7 s with five, which is no significant difference."
  */
 
-import { smallText } from '../../explain/report/comparison-answer.js';
+import { smallDifferenceText } from '../../explain/report/comparison-answer.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { amountText, metricTitle, yardstickOf } from '../../explain/report/metric-words.js';
 import { RunList } from '../../explain/report/run-list.js';
@@ -56,7 +57,7 @@ function drillOf({ failure }: Line) {
   return drills.find(({ name }) => name === failure);
 }
 
-/** Without the drill: `Time to full recovery`. */
+/** A line's title without its drill: `Time to full recovery`. */
 function titleOf({ metric, failure }: Line): string {
   if (failure !== undefined && isOfFamily(metric, 'failed_requests')) return 'Failed requests';
   return metricTitle(failure === undefined ? metric : parseMetric(metric).quantity);
@@ -66,6 +67,7 @@ function valueText(value: DesignEstimate | undefined, unit: string): string {
   return value === undefined ? '-' : boundText(value) + amountText(value.mean, unit) + starOf(value);
 }
 
+/** The signed difference from the baseline, in parentheses if it is not significant. */
 function differenceText(value: DesignEstimate | undefined, unit: string): string {
   const row = value?.difference;
   if (row === undefined || row.difference === 0) return '';
@@ -85,14 +87,14 @@ function comparisonText(line: Line, results: SideBySide): string {
   return `${fullTitleOf(line)}: ${listed(each)}`;
 }
 
-/** With the drill: `Time without writes after a leader crash`. */
+/** A line's title with its drill: `Time without writes after a leader crash`. */
 function fullTitleOf(line: Line): string {
   const noun = drillOf(line)?.noun.replace('{database}', 'the leader');
   return noun === undefined ? titleOf(line) : `${titleOf(line)} after ${noun}`;
 }
 
 /** The table's lines (one per metric) by their role in the conclusion. Each role is a list, which may be empty. */
-function linesOf({ lines, conclusion, costs }: SideBySide) {
+function linesByRole({ lines, conclusion, costs }: SideBySide) {
   const lineOf = (metric: string | undefined): readonly Line[] => lines.filter((line) => line.metric === metric);
   return {
     /** These rule designs out; the first is the headline. */
@@ -110,16 +112,16 @@ function linesOf({ lines, conclusion, costs }: SideBySide) {
 
 /** The headline is the most serious metric in which the designs differ. The reason adds the other differences, and caveats. */
 function designsAnswer(results: SideBySide): Headline {
-  const { deciding, mainLatency, contrary, uncertain, incomparable, drawbacks } = linesOf(results);
+  const { deciding, mainLatency, contrary, uncertain, incomparable, drawbacks } = linesByRole(results);
   const sentenceFor = (line: Line): string => {
     const pairs = results.pairs.filter(({ metric }) => metric === line.metric);
     const text = comparisonText(line, results);
     const outcomes = pairs.map(outcomeOf);
     if (!outcomes.some(isNotable)) return `${text}${caveatClause(outcomes)}.`;
     const yardstick = harmClassOf(line.metric) === 'latency' ? yardstickOf(line.metric, results.assertions) : undefined;
-    return sentences(`${text}.`, smallText(pairs, yardstick, ` ${line.unit}`));
+    return sentences(`${text}.`, smallDifferenceText(pairs, yardstick, ` ${line.unit}`));
   };
-  // The latency of a design that fails in normal operation is that of its errors.
+  // If a design fails in normal operation, its latency only measures how fast it fails, so latency gets no sentence of its own.
   const isBroken = deciding.some(({ metric, failure }) => !failure && harmClassOf(metric) !== 'latency');
   const worstFirst = [...deciding, ...incomparable].sort((a, b) => rankOf(a.metric) - rankOf(b.metric));
   const [first, ...others] = new Set([...worstFirst, ...(isBroken ? [] : mainLatency)]);
@@ -183,7 +185,7 @@ function lastingChangeTexts({ outcomes }: SideBySide): readonly string[] {
   );
 }
 
-/** No run of one failure shows what an even number of members costs. */
+/** Warns of an even number of members, since simulating single failures does not reveal that drawback. */
 function evenSizeText({ outcomes }: SideBySide): string {
   const sizes = new Set(
     outcomes.map(({ design }) => design.scenario.cluster.members.filter(({ spare }) => !spare).length),
@@ -200,7 +202,7 @@ function starNote({ lines }: SideBySide): string {
 
 /** The ratios in the first metric of normal operation. */
 function ratioNote(results: SideBySide): string {
-  const [line] = linesOf(results).mainLatency;
+  const [line] = linesByRole(results).mainLatency;
   const ratios = line?.values.map((value) => value?.difference?.ratio) ?? [];
   const names = namesOf(results);
   const texts = ratioTexts(ratios).flatMap((text, i) => (ratios[i] ? `${text} with ${names[i]}` : []));
@@ -216,7 +218,7 @@ function notesOf({ outcomes }: SideBySide): readonly string[] {
     ({ design }) => (design.scenario.workload.options['events'] ?? 'shared') !== 'shared',
   );
   const releases = new Set(outcomes.flatMap(({ design }) => releaseWithOrigin(design.scenario) ?? []));
-  const ofDrills = outcomes.flatMap(({ design, drills: output }) => [
+  const drillNotes = outcomes.flatMap(({ design, drills: output }) => [
     ...(output?.drilled.notes ?? []),
     ...(output?.rows ?? []).flatMap(({ note }) => (note ? `With ${design.label}: ${note}` : [])),
     ...(output?.leftOut ?? []).map(({ title, whyNot }) => `Left out for ${design.label}: ${title}, since ${whyNot}.`),
@@ -230,13 +232,13 @@ function notesOf({ outcomes }: SideBySide): readonly string[] {
       ? ['Assumed: the second etcd is ideal, so the API calls that go there lower the API latency.']
       : []),
     ...(releases.size === 0 ? [] : [`Simulated: ${listed([...releases])}.`]),
-    ...new Set(ofDrills),
+    ...new Set(drillNotes),
   ];
 }
 
 /** One panel per metric that the conclusion names, with one bar per design. */
 export function designsFigure(results: SideBySide): RankFigureSpec {
-  const { deciding, mainLatency, contrary, uncertain, incomparable, drawbacks } = linesOf(results);
+  const { deciding, mainLatency, contrary, uncertain, incomparable, drawbacks } = linesByRole(results);
   const panels = [
     ...new Set([...deciding, ...uncertain, ...contrary, ...incomparable, ...drawbacks, ...mainLatency]),
   ].map((line) => ({
@@ -254,6 +256,8 @@ export function designsReport(results: SideBySide): ReportOfCommand {
   const { outcomes, lines } = results;
   const content = new RunList();
   const names = namesOf(results);
+
+  // Each value links to its run. The values of the same design and drill share one run.
   const runIndexes = new Map<string, number>();
   const runIndexOf = (i: number, failure: string | undefined): number => {
     const { design, drills: output } = outcomes[i]!;
@@ -262,6 +266,8 @@ export function designsReport(results: SideBySide): ReportOfCommand {
     if (!runIndexes.has(key)) runIndexes.set(key, content.add(design.job.text, set));
     return runIndexes.get(key)!;
   };
+
+  // One row per line, with a heading row wherever a new drill begins.
   const rows = lines.flatMap((line, at): readonly SectionRow[] => {
     const values = line.values.flatMap((value, i): readonly SectionCell[] => [
       value === undefined ? '-' : { text: valueText(value, line.unit), run: runIndexOf(i, line.failure) },

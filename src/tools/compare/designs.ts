@@ -1,3 +1,10 @@
+/*
+ * Turns the arguments of `etcdsim compare` into *designs*, names them, and lists the settings in which they differ.
+ *
+ * A design is a scenario that is compared as a whole. A scenario with a sweep gives one design per *cell*: per combination of
+ * the values of its *axes* (the settings that it varies).
+ */
+
 import { UsageError } from '../../cli/failure.js';
 import { jobOf, type ScenarioSource, type ValidScenario } from '../../cli/scenario-file.js';
 import { labelOf, plainAxes, settingOf, type WordedAxis } from '../../explain/report/axis-words.js';
@@ -27,7 +34,7 @@ export interface Design extends Loaded {
   readonly document: Document;
 }
 
-/** More do not fit side by side. */
+/** The maximum number of designs that fit side by side in a table. */
 const MAX_DESIGNS = 12;
 
 /** Whether scenarios are compared with each other, rather than the values of an axis within each. */
@@ -85,7 +92,7 @@ export function designsOf(loaded: readonly Loaded[]): readonly Design[] {
   });
 }
 
-/** A value in the name of a design. Scripts rely on these forms. */
+/** An axis value as part of a design's name: `3 members`, `30 ms delay`, `no fault`. Scripts rely on these forms. */
 function axisValueName(axis: WordedAxis, key: string, cell: Cell): string {
   const value = cell[axis.path]!;
   if (axis.hasCases) return value;
@@ -115,7 +122,7 @@ export interface DifferingSetting {
   readonly values: readonly string[];
 }
 
-/** These keys change no run. Zones can be given in several places, so they have rows of their own. */
+/** Paths left out of the table of differing settings: those that do not affect a run, and zones, which get their own rows. */
 const UNSHOWN = /^(name|description|sweep|expect|measure|network\.zones\.(of|spread))\b|\.zone$/;
 
 export function differingSettings(designs: readonly Design[]): readonly DifferingSetting[] {

@@ -1,6 +1,9 @@
 /*
  * The figure of `compare` for one metric: its paired differences, with one panel per cell and one row per value. A row has a dot and its
  * interval, in grey if the interval contains 0. Each panel has its own scale. Cells without any difference are left out.
+ *
+ * A *value* is one of the compared alternatives, such as a balancer, and its difference is from the baseline value. A *cell* is
+ * a scenario with one combination of its other varied settings.
  */
 
 import { max } from 'd3-array';
@@ -21,9 +24,9 @@ import { isSignificant } from '../../run/sweep/many-comparisons.js';
 
 const PANEL_WIDTH = 290;
 const MAX_COLUMNS = 5;
-const LESS = COLORS['member-1'].light;
-const MORE = COLORS['member-2'].light;
-const LEGEND = { less: LESS, more: MORE, 'not significant: the interval includes 0': SOFT };
+const LOWER_COLOR = COLORS['member-1'].light;
+const HIGHER_COLOR = COLORS['member-2'].light;
+const LEGEND = { less: LOWER_COLOR, more: HIGHER_COLOR, 'not significant: the interval includes 0': SOFT };
 
 export function differenceFigure(rows: readonly DifferenceRow[], title: string): string {
   const all = [...groupBy(rows, cellLabel)];
@@ -64,7 +67,7 @@ function panelOf(
     const at = plot.y(values.indexOf(row.value));
     if (isIncomparable(row))
       return textAt(plot.left + 4, at + 4, whyIncomparable([row]), { ...TICK_FONT, color: SOFT });
-    let color: string = row.difference < 0 ? LESS : MORE;
+    let color: string = row.difference < 0 ? LOWER_COLOR : HIGHER_COLOR;
     if (!isSignificant(row)) color = SOFT;
     const bound = boundSign(row).trim();
     if (bound !== '') return textAt(plot.x(row.difference), at + 4, bound, { anchor: 'middle', bold: true, color });

@@ -1,6 +1,9 @@
 /*
  * `summary.svg` of `compare`: all differences on one page. Each metric has a panel, with one row per value and one box per cell. A box has
  * the difference in per cent of the baseline, or "=" on grey if it is not significant.
+ *
+ * A *value* is one of the compared alternatives, such as a balancer. A *cell* is a scenario with one combination of its other
+ * varied settings.
  */
 
 import { max, range } from 'd3-array';
@@ -26,9 +29,9 @@ const MAX_COLUMNS = 30;
 /** A figure of the usual width has room for this many boxes of a readable size. */
 const MIN_COLUMNS = 6;
 /** Room above the boxes for the names of groups of cells, px. */
-const GROUP_NAMES = 16;
-const LESS = COLORS['member-1'].light;
-const MORE = COLORS['member-2'].light;
+const GROUP_NAMES_HEIGHT = 16;
+const LOWER_COLOR = COLORS['member-1'].light;
+const HIGHER_COLOR = COLORS['member-2'].light;
 /** How strong the colour is, from small to large differences. */
 const OPACITIES = [0.1, 0.25, 0.48, 0.75, 1] as const;
 /** The smallest difference for each colour, as a share of the baseline. */
@@ -45,8 +48,8 @@ export function differenceMap(rows: readonly DifferenceRow[], title: string): st
     rows.some(hasMissedFault) ? STAR_NOTE : '',
   );
   const byMetric = [...groupBy(rows, ({ metric }) => metric).values()];
-  const mostCells = max(byMetric, (own) => new Set(own.map(cellLabel)).size) ?? 0;
-  const columns = Math.min(MAX_COLUMNS, Math.max(MIN_COLUMNS, mostCells));
+  const maxCells = max(byMetric, (own) => new Set(own.map(cellLabel)).size) ?? 0;
+  const columns = Math.min(MAX_COLUMNS, Math.max(MIN_COLUMNS, maxCells));
   const values = [...new Set(rows.map(({ value }) => value))];
   const names = readableLabels(values);
   const sheet = pageSheet(Math.max(WIDTH, 90 + (max(names, (name) => textWidth(name)) ?? 0) + columns * BOX.width));
@@ -66,7 +69,7 @@ export function differenceMap(rows: readonly DifferenceRow[], title: string): st
 
 /** The scenario's name that all others begin with; empty if there is none. */
 function commonPrefix(scenarios: readonly string[]): string {
-  const shortest = scenarios.reduce((least, name) => (name.length < least.length ? name : least), scenarios[0] ?? '');
+  const shortest = scenarios.reduce((best, name) => (name.length < best.length ? name : best), scenarios[0] ?? '');
   return scenarios.length > 1 && scenarios.every((name) => name.startsWith(shortest)) ? shortest : '';
 }
 
@@ -95,7 +98,7 @@ function panelOf(
       const left = plot.x(column - 0.5);
       parts.push(
         textAt(left + 4, plot.top - 5, group, { size: 11, bold: true }),
-        lineAt(left, plot.top - GROUP_NAMES, left, plot.bottom, GRID),
+        lineAt(left, plot.top - GROUP_NAMES_HEIGHT, left, plot.bottom, GRID),
       );
     }
     for (const row of rows) {
@@ -108,7 +111,7 @@ function panelOf(
     range(columns).map((column) => heads[column]?.leaf ?? ''),
     '',
   );
-  const above = heads.some(({ group }) => group !== '') ? GROUP_NAMES : 0;
+  const above = heads.some(({ group }) => group !== '') ? GROUP_NAMES_HEIGHT : 0;
   return { title: `${rows[0]!.metric} (${rows[0]!.unit})`, x, y, room: { above }, marks };
 }
 
@@ -120,7 +123,7 @@ function box(
   const ratio = row.baselineMean === 0 ? Number.NaN : row.difference / row.baselineMean;
   const differs = isSignificant(row) && row.difference !== 0;
   const shade = Number.isNaN(ratio) ? 2 : SHADE_THRESHOLDS.findLastIndex((step) => Math.abs(ratio) >= step);
-  const fill = differs ? (row.difference < 0 ? LESS : MORE) : FILL;
+  const fill = differs ? (row.difference < 0 ? LOWER_COLOR : HIGHER_COLOR) : FILL;
   const opacity = differs ? ` fill-opacity="${OPACITIES[shade]}"` : '';
   const color = differs && shade >= 3 ? CARD : differs ? INK : SOFT;
   const text = differs
@@ -128,13 +131,13 @@ function box(
     : isIncomparable(row)
       ? '?'
       : '=';
-  const place = {
+  const bounds = {
     x: [x(column - 0.5) + 0.5, x(column + 0.5) - 0.5],
     y: [y(line - 0.5) + 0.5, y(line + 0.5) - 0.5],
   } as const;
   const look = { anchor: 'middle', size: 10.5, color };
   return (
-    rectangleAt(place, `fill="${fill}"${opacity}`) +
+    rectangleAt(bounds, `fill="${fill}"${opacity}`) +
     textAt(x(column), y(line) + 4, hasMissedFault(row) ? `${text}*` : text, look)
   );
 }

@@ -1,3 +1,8 @@
+/*
+ * `summary.md` of `etcdsim compare`. A *value* is one of the compared alternatives, such as a balancer. A *cell* is a scenario
+ * with one combination of its other varied settings.
+ */
+
 import { readableLabel } from '../../report/cells.js';
 import { hasMissedFault } from '../../report/comparison-words.js';
 import { type ComparedWith, cellLabel, HOW_CERTAIN } from '../../report/difference-text.js';
@@ -6,16 +11,18 @@ import { boundText, significant } from '../../report/numbers.js';
 import type { DifferenceRow, LeastRow } from '../../run/result.js';
 import { isSignificant } from '../../run/sweep/many-comparisons.js';
 
-/** Further names are only counted. */
+/** The maximum number of tied values that the table names. The rest are counted. */
 const MAX_NAMES = 4;
 
 /**
- * A Markdown page that helps to choose: how often each value is better or worse than the baseline, and the best value in
- * each cell. Less must be better in all metrics of `rows` and `least`.
+ * Says how often each value is better or worse than the baseline, and which is best in each cell. Lower must be better in all
+ * metrics.
+ *
+ * @param lowest for each cell and metric, the lowest mean, and the values that are not significantly higher (`alike`)
  */
 export function differenceSummary(
   rows: readonly DifferenceRow[],
-  least: readonly LeastRow[],
+  lowest: readonly LeastRow[],
   { axis, baseline }: ComparedWith,
 ): string {
   const runs = Math.max(0, ...rows.map(({ n }) => n));
@@ -43,10 +50,10 @@ export function differenceSummary(
     `The value with the lowest mean, with ${base}'s mean in brackets; then those that are not significantly higher.`,
     `"=" where ${base} is among them: no policy is significantly better.`,
     '',
-    ...[...new Set(least.map(({ scenario }) => scenario))].flatMap((scenario) =>
+    ...[...new Set(lowest.map(({ scenario }) => scenario))].flatMap((scenario) =>
       bestTable(
         scenario,
-        least.filter((row) => row.scenario === scenario),
+        lowest.filter((row) => row.scenario === scenario),
         baseline,
       ),
     ),

@@ -11,7 +11,10 @@ import { counted } from '../../words/number.js';
 
 type Run = Pick<RunResult, 'metrics'>;
 
-/** What a comparison shows while it runs: its very first run, and then the mean of each row that is complete. */
+/**
+ * The interim results that `etcdsim compare` prints: the very first run, and then the mean of each *row* once all its
+ * replications have finished. A row is one compared configuration, such as `15ms, pick-leader`.
+ */
 export class InterimRows {
   private readonly runs = new Map<string, Run[]>();
   private readonly replications: number;
