@@ -1,3 +1,12 @@
+/*
+ * Reports what `import` did with each *source* (a file or an address that the user named), so that nothing is ignored silently.
+ * That report is the source's *account*, such as "etcd.yaml: election-timeout 1000ms; not used: flags that are not simulated:
+ * ...".
+ *
+ * A *setup* holds the flags with which one etcd is started, and a *claim* is a value that a setup gives to one flag
+ * (settings/). The *cast* lists the members with the logs that each wrote.
+ */
+
 import { groupBy } from '../../engine/index.js';
 import { spanText } from '../../words/duration.js';
 import { counted, countText } from '../../words/number.js';
@@ -20,7 +29,14 @@ import {
 } from './parsed-input.js';
 import { pingAccount } from './pings.js';
 import { claimsAbout, isPlaceholder, memberOf } from './settings/claims.js';
-import { flagCalled, isSimulated, missingEffect, sameValue, TIMEOUTS, writtenValue } from './settings/flags.js';
+import {
+  comparableValue,
+  isSimulated,
+  missingEffect,
+  stableFlagName,
+  TIMEOUTS,
+  writtenValue,
+} from './settings/flags.js';
 import { type Setup, setupsOf } from './settings/setups.js';
 
 /** What `import` took from one source (`told`) and what it ignored (`unused`), as phrases for the user. */
@@ -30,7 +46,7 @@ export interface Account extends ParseResult {
 
 const EMPTY_RESULT: ParseResult = { told: [], unused: [] };
 
-/** The findings of each source, in the order in which they were given. */
+/** One account per source, in the order in which the sources were given. */
 export function accountsOf(
   parsedInputs: readonly ParsedInput[],
   members: readonly MeasuredMember[],
@@ -40,7 +56,7 @@ export function accountsOf(
     const parts = [...groupBy(own, ({ kind }) => kind).values()].map((inputs) =>
       accountOf(inputs, { members, parsedInputs, cast }),
     );
-    return { source, ...joined(parts) };
+    return { source, ...mergeResults(parts) };
   });
 }
 
@@ -61,7 +77,7 @@ function accountOf(inputs: readonly ParsedInput[], { members, parsedInputs, cast
   const [first] = inputs;
   switch (first?.kind) {
     case 'member-scrape':
-      return joined(inputs.map((scrape) => scrapeAccount(scrape as MemberScrape, members)));
+      return mergeResults(inputs.map((scrape) => scrapeAccount(scrape as MemberScrape, members)));
     case 'recorded-metrics':
       return recordedAccount(inputs as readonly RecordedMetrics[], members);
     case 'apiserver-scrape': {
@@ -81,7 +97,7 @@ function accountOf(inputs: readonly ParsedInput[], { members, parsedInputs, cast
       return count === 0 ? EMPTY_RESULT : told(`${answered[0]!.name ? 'names' : 'ids'} of ${counted(count, 'member')}`);
     }
     case 'member-log':
-      return joined(inputs.map((log) => logAccount(log as MemberLog, cast)));
+      return mergeResults(inputs.map((log) => logAccount(log as MemberLog, cast)));
     case 'log-lines':
       return linesAccount(first);
     case 'endpoint-health':
@@ -95,13 +111,13 @@ function accountOf(inputs: readonly ParsedInput[], { members, parsedInputs, cast
     case 'round-trip':
       return told(counted(inputs.length, 'round-trip time'));
     case 'ping':
-      return joined(inputs.map((ping) => pingAccount(ping as Ping, { members, parsedInputs })));
+      return mergeResults(inputs.map((ping) => pingAccount(ping as Ping, { members, parsedInputs })));
     case 'disk-test':
-      return joined(inputs.map((test) => diskTestAccount(test as DiskTest, { members, parsedInputs })));
+      return mergeResults(inputs.map((test) => diskTestAccount(test as DiskTest, { members, parsedInputs })));
     case 'disk-history':
       return told('how its disk did over time');
     case 'settings':
-      return joined(inputs.map((each) => settingsAccount(each as Settings, { members, parsedInputs })));
+      return mergeResults(inputs.map((each) => settingsAccount(each as Settings, { members, parsedInputs })));
     case 'unused':
       return { told: [], unused: inputsOfKind(inputs, 'unused').map(({ why }) => why) };
     default:
@@ -109,7 +125,7 @@ function accountOf(inputs: readonly ParsedInput[], { members, parsedInputs, cast
   }
 }
 
-function joined(parts: readonly ParseResult[]): ParseResult {
+function mergeResults(parts: readonly ParseResult[]): ParseResult {
   // Also drops a phrase that another one extends: "metrics of m1" beside "metrics of m1, 60 s later".
   const withoutRepeats = (texts: readonly string[]): readonly string[] =>
     [...new Set(texts)].filter((text, _, own) => !own.some((other) => other.startsWith(`${text}, `)));
@@ -152,7 +168,7 @@ function diskTestAccount(test: DiskTest, cluster: Omit<Cluster, 'cast'>): ParseR
   return { told: [cluster.members.length === 0 ? 'a disk test' : `the disk of ${name}`], unused: [] };
 }
 
-/** Undefined if some member gets the disk of this test. */
+/** Why no member gets its disk model from this `fio` test; undefined if some member does. */
 function whyUnused(test: DiskTest, { members, parsedInputs }: Omit<Cluster, 'cast'>): string | undefined {
   if (members.length === 0) return undefined;
   const member = members.find(({ name }) => name === test.member);
@@ -180,13 +196,14 @@ export function omissionsIn(
   }
   for (const { flags } of setupsOf(inputsOfKind(parsedInputs, 'settings'))) {
     for (const [flag, { value, source }] of flags) {
-      const effect = missingEffect(flagCalled(flag), value);
+      const effect = missingEffect(stableFlagName(flag), value);
       if (effect !== undefined) warnings.push(`${source}: --${flag} is not simulated: ${effect}`);
     }
   }
   return warnings;
 }
 
+/** Only a member's first and last scrape are used. If it restarted in between, only the last is. */
 function scrapeAccount(scrape: MemberScrape, members: readonly MeasuredMember[]): ParseResult {
   const isSame = (other: MemberScrape): boolean => other === scrape || other.samples.equals(scrape.samples);
   const member = members.find(({ scrapes }) => scrapes.some(isSame));
@@ -195,16 +212,16 @@ function scrapeAccount(scrape: MemberScrape, members: readonly MeasuredMember[])
   const used = scrapes.find(isSame)!;
   const unused = (why: string): ParseResult => ({ told: [], unused: [`metrics of ${name}, ${why}`] });
   if (used !== scrape) return unused(`the same as in ${used.source}`);
-  const place = scrapes.indexOf(scrape);
-  if (place === scrapes.length - 1) {
+  const index = scrapes.indexOf(scrape);
+  if (index === scrapes.length - 1) {
     const span = seconds === undefined ? '' : `, ${spanText(seconds)} ${isSinceStart ? 'after its start' : 'later'}`;
     return { told: [`metrics of ${name}${span}`], unused: [] };
   }
   if (isSinceStart) return unused('which has been restarted since');
-  return place === 0 ? { told: [`metrics of ${name}`], unused: [] } : unused('between its first and its last scrape');
+  return index === 0 ? { told: [`metrics of ${name}`], unused: [] } : unused('between its first and its last scrape');
 }
 
-/** Flags that say which member it is, and where the others stand. */
+/** Flags that only identify the member, its peers or its configuration file. They are not reported as "not simulated". */
 const IDENTITY_FLAGS = new Set(['name', 'initial-cluster', 'initial-cluster-token', 'config-file']);
 
 interface FlagFacts {
@@ -235,20 +252,24 @@ function settingsAccount(settings: Settings, { members, parsedInputs }: FlagFact
   const ownSetup = setups.find((setup) => (isUnit ? setup.source === source : setup.settings === settings));
   if (isUnit && ownSetup === undefined)
     return { told: [], unused: ['the ExecStart of this unit, which a drop-in replaces'] };
+
+  // The claims that won among all sources: for this setup's member, or else for the whole cluster (the key `undefined`).
   const claims = claimsAbout(members, setups);
   const effectiveClaims = claims.get(ownSetup && memberOf(ownSetup, members)?.name) ?? claims.get(undefined)!;
   const told: string[] = [];
   const unused: string[] = [];
   const unsimulated: string[] = [];
   for (const [given, value] of flagsSetBy(settings, ownSetup)) {
-    const flag = flagCalled(given);
+    const flag = stableFlagName(given);
     const claim = effectiveClaims.get(flag);
     if (!isSimulated(flag)) unsimulated.push(given);
     else if (isPlaceholder(value)) unused.push(`${flag}, whose value ${value} stands elsewhere`);
-    else if (claim?.value === value || (sameValue(flag, value) ?? value) === sameValue(flag, claim?.value))
+    else if (claim?.value === value || (comparableValue(flag, value) ?? value) === comparableValue(flag, claim?.value))
       told.push(`${flag} ${shownValue(flag, value)}`);
     else unused.push(`${flag} ${value}, since ${claim?.source} has ${claim?.value ?? "etcd's default"}`);
   }
+
+  // A source can also show that a timeout has its default, by not setting it.
   for (const [flag, usual] of Object.entries(TIMEOUTS)) {
     const claim = effectiveClaims.get(flag);
     if (claim?.isDefault && claim.source === source) told.push(`${flag} ${claim.value ?? usual} by default`);

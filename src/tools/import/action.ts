@@ -64,6 +64,7 @@ export default async function importSources(
     });
   const parsedInputs = await readAll(session, sources, options);
   const settings = { name: nameFor(options), isAnonymous: options.anonymous === true, betweenSec: options.for };
+  // Only a diagnosis is wanted.
   if (explains && out === undefined) {
     const findings = findingsIn(parsedInputs, settings);
     const text = findingsText(findings);
@@ -73,6 +74,8 @@ export default async function importSources(
     if (!report?.isPrinted) await printText(text);
     return;
   }
+
+  // Build the scenario. Unless --no-run is given, simulations fit its CPU settings and replay the incident in the logs.
   const firstImport = await (options.run ? importOnBusyCores : importCluster)(parsedInputs, settings);
   const replayed = options.run && firstImport.replay ? await runReplay(firstImport) : undefined;
   // If it took another seed to reproduce the logged leader changes, import again so that the scenario has that seed.
@@ -86,7 +89,8 @@ export default async function importSources(
     printStderr(`wrote ${out}; next: etcdsim ${cluster.replay ? 'run' : 'drill'} ${shellWord(out)}`);
   }
   await writeReport(cluster);
-  // The scenario itself may be on stdout, which then holds nothing else.
+
+  // Print the diagnosis, the replay and the comparison. They go to stderr if the scenario itself is on stdout.
   const isStdoutFree = out !== undefined;
   const parts = [
     explains && findingsText(cluster),

@@ -1,5 +1,5 @@
 /*
- * Which member is at an address, as far as the sources show it. roster.ts and the diagnosis ask here.
+ * Finds out which member is at an address, as far as the imported files (the *sources*) show it.
  *
  * Two kinds of address identify nobody:
  * - A *shared* address was seen with several ids, as a Service that all members advertise is.
@@ -14,7 +14,7 @@ import { groupBy } from '../../engine/index.js';
 import { addressParts } from '../../words/address.js';
 import { inputsOfKind, type ParsedInput } from './parsed-input.js';
 
-/** A source has a member at an address. */
+/** One mention of a member's address (host and port) in a source. */
 interface Sighting {
   /** '' for a health check, and for a status that failed. */
   readonly memberId: string;
@@ -69,7 +69,7 @@ export class AddressBook {
     return onlyId(this.asked.filter((each) => each.source === source && isHere(each)));
   }
 
-  /** Metrics have a port of their own, so the host decides, unless several members share it. */
+  /** The id of the member that serves this metrics endpoint. Metrics have their own port, so a host with one member suffices. */
   idOnHost(endpoint = ''): string | undefined {
     const address = hostOf(endpoint);
     const known = [...this.advertised, ...this.asked].filter(hasId);

@@ -1,3 +1,9 @@
+/*
+ * Values that carry a note on where they come from, and a YAML writer that turns the notes into comments. A *source* is a file
+ * or an address that the user imports. Example: `{ disk: assumed('ssd', 'no metrics') }` is written as `disk: ssd # assumed: no
+ * metrics`.
+ */
+
 import { Document, isMap, isScalar, isSeq, type Node, Pair, Scalar, type YAMLMap } from 'yaml';
 
 /** How a value is known: a source has it, it follows from what sources have, or no source has it. */
@@ -8,7 +14,7 @@ export class Annotated {
   readonly value: unknown;
   readonly basis: Basis;
   readonly note: string;
-  /** For an assumption: how to do better, as a sentence. */
+  /** For an assumption: a sentence that tells the user how to supply the real value. */
   readonly advice: string | undefined;
   /** Members that get this value although no source is about them. */
   readonly unseen: readonly string[];
@@ -43,8 +49,8 @@ export const plain = (value: unknown): unknown => (value instanceof Annotated ? 
 const MAX_INLINE_KEYS = 3;
 
 /**
- * Writes a scenario file. Each noted value has its comment beside it, or above it if it takes several lines. What one comment has
- * said, the next ones do not repeat, unless it marks an assumption.
+ * Formats a scenario as YAML. The note of an `Annotated` becomes a comment beside the value, or above it if either takes
+ * several lines. A note is written only once, unless it marks an assumption.
  *
  * @param heading comment at the top
  */
@@ -111,6 +117,6 @@ class Writer {
 
 const isFlow = (node: unknown): boolean => (isMap(node) || isSeq(node)) && node.flow === true;
 
-/** Whether it fits into a map on one line. */
+/** Whether a node can be a value in a one-line map. */
 const fitsInline = (node: unknown): boolean =>
   (isScalar(node) && !node.comment) || (isFlow(node) && !(node as Node).comment);

@@ -1,3 +1,11 @@
+/*
+ * Calibrates the CPU settings of the *twin*, the scenario that models an imported cluster. Short simulations are repeated until
+ * the twin's members use about as much CPU time as the real ones. Three settings are fitted, in this order:
+ * - `busy`: the share of the cores used by *neighbours*, other programs on the same machine. Only if the members share cores.
+ * - `spinUs`: how long idle Go threads look for work before they sleep.
+ * - `speed`: how fast the cores are. Only if the real members use less CPU time than the twin does without any spinning.
+ */
+
 import { sum } from 'd3-array';
 import { CPU_COSTS } from '../../scenario/cluster.js';
 import type { Setting } from '../../scenario/settings.js';
@@ -11,8 +19,8 @@ import { runTwin } from './twin/twin.js';
 const CPU_TIME = 'process_cpu_seconds_total';
 const ENTRIES = 'etcd_server_proposals_committed_total';
 
-/** What members do differently when they have to wait for a core. */
-interface Effort {
+/** The metrics that change when members have to wait for a core. */
+interface CpuStats {
   /** CPU time of all members per second. */
   readonly cpu: number;
   /** Entries of the log that are written with one fsync, on average. */
@@ -21,10 +29,7 @@ interface Effort {
   readonly fsyncSec: number;
 }
 
-/**
- * Imports a cluster, and finds out why its members need more or less CPU time than those of a simulation: because other programs
- * keep the cores busy that they share, or because the cores are faster.
- */
+/** Imports a cluster, and calibrates its CPU settings if every member's CPU usage is known. */
 export async function importOnBusyCores(
   parsedInputs: readonly ParsedInput[],
   options: ImportOptions = {},
@@ -34,15 +39,14 @@ export async function importOnBusyCores(
   const seconds = members.map((member) => member.seconds);
   if (seconds.includes(undefined) || members.some(({ gained }) => !gained.has(CPU_TIME))) return cluster;
   const totalPerSec = (name: string) => sum(members, ({ gained }, i) => (gained.value(name) ?? 0) / seconds[i]!);
-  const real: Effort = {
+  const real: CpuStats = {
     cpu: totalPerSec(CPU_TIME),
     batch: totalPerSec(ENTRIES) / totalPerSec(`${FSYNC}_count`),
     fsyncSec: totalPerSec(`${FSYNC}_sum`) / totalPerSec(`${FSYNC}_count`),
   };
-  // The twin is the simulation of the imported cluster; `calm` is its effort before any neighbours (other programs) are fitted.
-  const calm = await measureTwin(cluster);
-  const busy = sharesCores ? await fitBusyShare(cluster, real, calm) : undefined;
-  const use = await cpuUse(cluster, real, { calm, busy });
+  const baseline = await measureTwin(cluster);
+  const busy = sharesCores ? await fitBusyShare(cluster, real, baseline) : undefined;
+  const use = await cpuUse(cluster, real, { baseline, busy });
   return use === undefined ? cluster : importCluster(parsedInputs, { ...options, cpuUse: use });
 }
 
@@ -55,20 +59,23 @@ const FIRST_GUESS = 0.2;
 const MAX_STEPS = 4;
 const TOLERANCE = 0.01;
 
-/** The twin's fsyncs include its own waits for a core, so they become longer. This is the maximum inflation. */
+/** Waiting for a core lengthens the twin's fsyncs. A fit may make them at most this many times as long as the real ones. */
 const MAX_FSYNC_FACTOR = 1.6;
 
 /**
  * How busy other programs keep the cores that the members share.
  *
- * While a member waits for a core, work piles up, and then it does more at a time. So it needs fewer fsyncs and less CPU time for
- * the same writes. If both are lower than those of the twin, this looks for the neighbours with which the twin needs as much CPU
- * time as the original. One of the two alone has other causes: a faster CPU, or a slower disk.
+ * While a member waits for a core, work piles up and is done in larger batches. So the same writes need fewer fsyncs and less
+ * CPU time. If the real cluster needs less of both than the twin, this searches for the share at which their CPU times match.
+ * Less CPU time alone points to a faster CPU, and fewer fsyncs alone to a slower disk.
+ *
+ * @param baseline the twin's metrics before any fitting
+ * @returns undefined if nothing points to busy neighbours
  */
-async function fitBusyShare(cluster: ImportedCluster, real: Effort, calm: Effort): Promise<number | undefined> {
-  if (!(calm.cpu > real.cpu * MIN_CLEAR_FACTOR && real.batch > calm.batch * MIN_CLEAR_FACTOR)) return undefined;
+async function fitBusyShare(cluster: ImportedCluster, real: CpuStats, baseline: CpuStats): Promise<number | undefined> {
+  if (!(baseline.cpu > real.cpu * MIN_CLEAR_FACTOR && real.batch > baseline.batch * MIN_CLEAR_FACTOR)) return undefined;
   // Secant method: CPU time falls about linearly as the neighbours' share grows.
-  let previous = { busy: 0, cpu: calm.cpu };
+  let previous = { busy: 0, cpu: baseline.cpu };
   let busy = FIRST_GUESS;
   let maxBusy = MAX_BUSY_SHARE;
   for (let step = 1; step <= MAX_STEPS; step++) {
@@ -95,18 +102,18 @@ const NO_SPIN = { path: 'cluster.cpu.costs.spin', value: '0us' };
 const SPIN_US = CPU_COSTS.spinUs;
 
 /**
- * What makes the members need as much CPU time as the real ones.
+ * Fits `spinUs` and `speed` to the difference in CPU time that `busy` leaves. Returns undefined if nothing needs to change.
  *
- * Idle threads of a Go program look for work before they sleep, unless other programs need their cores. That delays nothing. If
- * members need even less time than their work takes here, their cores are faster.
+ * Spinning uses CPU time but delays nothing, so it is adjusted first, linearly from a run with and a run without it. If the
+ * real members use less CPU time than even the run without spinning, their cores are faster.
  */
 async function cpuUse(
   cluster: ImportedCluster,
-  real: Effort,
-  { calm, busy }: { readonly calm: Effort; readonly busy: number | undefined },
+  real: CpuStats,
+  { baseline, busy }: { readonly baseline: CpuStats; readonly busy: number | undefined },
 ): Promise<CpuUse | undefined> {
   const set = busy === undefined ? [] : [neighbours(busy)];
-  const { cpu } = busy === undefined ? calm : await measureTwin(cluster, set);
+  const { cpu } = busy === undefined ? baseline : await measureTwin(cluster, set);
   if (Math.abs(cpu / real.cpu - 1) < CPU_TOLERANCE) return busy === undefined ? undefined : { busy };
   const { cpu: workCpu } = await measureTwin(cluster, [...set, NO_SPIN]);
   const spinUs = (SPIN_US * (real.cpu - workCpu)) / (cpu - workCpu);
@@ -118,7 +125,7 @@ const neighbours = (busy: number): Setting => ({ path: 'cluster.cpu.neighbours',
 /** In this time, a busy cluster shows its CPU time to within a percent or two. */
 const SHORT_RUN = { path: 'stop.after', value: '8s' };
 
-async function measureTwin(cluster: ImportedCluster, changes: readonly Setting[] = []): Promise<Effort> {
+async function measureTwin(cluster: ImportedCluster, changes: readonly Setting[] = []): Promise<CpuStats> {
   const { scrapes, seconds, entriesPerFsync } = await runTwin(cluster, [SHORT_RUN, ...changes]);
   const members = Object.values(scrapes).map(readExposition);
   const all = (name: string) => sum(members, (scrape) => scrape.value(name) ?? 0);

@@ -1,3 +1,11 @@
+/*
+ * Assembles the scenario of an imported cluster from the settings that facts/ derives. The result has the shape of a scenario
+ * file.
+ *
+ * `read`, `derived` and `assumed` wrap a value with a note on how it is known, which becomes a YAML comment. A *stream* is one
+ * kind of request in the workload, with its rate. A *replay* is an incident in the logs, expressed as faults to inject.
+ */
+
 import { Annotated, assumed, derived, read } from './annotated.js';
 import { apiserverRate, apiserverStreams } from './facts/apiserver-requests.js';
 import { copyCosts, databaseOf } from './facts/database.js';
@@ -9,9 +17,9 @@ import { leaderOf } from './facts/leader.js';
 import { linksOf } from './facts/links.js';
 import { type CpuUse, coresOf } from './facts/machine.js';
 import { QUOTA_FLAG, quotaBytes } from './facts/quota.js';
-import { inPerSec } from './facts/rates.js';
+import { rateSetting } from './facts/rates.js';
 import { releasesOf } from './facts/release.js';
-import { hasCounted, requestRate } from './facts/request-counts.js';
+import { hasRequestCounts, requestRate } from './facts/request-counts.js';
 import { requestStreams, type WrittenStream, writtenSize } from './facts/requests.js';
 import { topologyOf } from './facts/topology.js';
 import type { Replay } from './log/replay.js';
@@ -31,7 +39,7 @@ export interface ClusterFacts {
   readonly seed?: number | undefined;
 }
 
-/** The cluster as a scenario, with the origin of each value as a comment. */
+/** The scenario (`content`), and the RTT of each pair of members (`trips`). */
 export function clusterScenario(
   name: string,
   { members, parsedInputs, betweenSec, cpuUse, replay, seed }: ClusterFacts,
@@ -42,6 +50,7 @@ export function clusterScenario(
   const workload = workloadOf({ members, parsedInputs, betweenSec });
   const { disks, othersDisk } = disksOf(members, parsedInputs);
   const flags = flagsOf(members, parsedInputs);
+  // A member is listed by its name alone, unless it has settings of its own.
   const entries = members.map((member) => {
     const costs = defragCosts.get(member.name);
     const overrides = {
@@ -99,7 +108,10 @@ function withAddress({ name, addresses }: MeasuredMember): Annotated | string {
   return address === undefined || address.includes(name) ? name : read(name, address);
 }
 
-/** The disks of the members that have metrics, and that of all others, which is likely to be of the same kind. */
+/**
+ * The measured disks by member name, and `othersDisk` for the remaining members, which is assumed to be like the first measured
+ * disk.
+ */
 function disksOf(members: readonly MeasuredMember[], parsedInputs: readonly ParsedInput[]) {
   const histories = inputsOfKind(parsedInputs, 'disk-history');
   const disks = new Map<string, Annotated>();
@@ -115,11 +127,11 @@ function disksOf(members: readonly MeasuredMember[], parsedInputs: readonly Pars
   return { disks, othersDisk: assumed(disk.value, `all have a disk like that of ${name},\n${disk.note}`) };
 }
 
-/** If the members receive this much more than the apiservers send, by both measures, scrapes of apiservers are missing. */
+/** If the members' request rate exceeds the apiservers' by both this factor and this margin, an apiserver was not scraped. */
 const MIN_EXCESS_FACTOR = 1.5;
 const MIN_EXCESS_PER_SEC = 5;
 
-/** @returns a message if the members get many requests that the scenario does not have, since it has those of apiservers */
+/** A warning if the workload is taken from apiserver scrapes, but the members receive many more requests than those show. */
 export function missingRequests({ members, parsedInputs, betweenSec }: ClusterFacts): string | undefined {
   const sentPerSec = apiserverRate(inputsOfKind(parsedInputs, 'apiserver-scrape'), betweenScrapes(members, betweenSec));
   const receivedPerSec = requestRate(members);
@@ -129,7 +141,7 @@ export function missingRequests({ members, parsedInputs, betweenSec }: ClusterFa
     receivedPerSec < sentPerSec + MIN_EXCESS_PER_SEC
   )
     return undefined;
-  return `the members get ${inPerSec(receivedPerSec)} requests, and the apiservers send ${inPerSec(sentPerSec)}, which are those of the scenario; add a scrape of every kube-apiserver, or none to have all requests`;
+  return `the members get ${rateSetting(receivedPerSec)} requests, and the apiservers send ${rateSetting(sentPerSec)}, which are those of the scenario; add a scrape of every kube-apiserver, or none to have all requests`;
 }
 
 const betweenScrapes = (members: readonly MeasuredMember[], betweenSec: number | undefined): number | undefined =>
@@ -140,12 +152,13 @@ interface Workload {
   readonly streams?: Readonly<Record<string, WrittenStream>>;
 }
 
+/** Prefers the apiservers' request counters, which name resources, to the members'. Without either, a light load is assumed. */
 function workloadOf({ members, parsedInputs, betweenSec }: ClusterFacts): Workload {
   const valueSize = writtenSize(members);
   const apiservers = inputsOfKind(parsedInputs, 'apiserver-scrape');
   const ofApiservers = apiserverStreams(apiservers, { betweenSec: betweenScrapes(members, betweenSec), valueSize });
   const isFromApiserver = Object.keys(ofApiservers).length > 0;
-  const counting = members.filter(hasCounted);
+  const counting = members.filter(hasRequestCounts);
   if (!isFromApiserver && counting.every(({ seconds }) => seconds === undefined)) {
     const why = counting.length === 0 ? 'no source counts requests' : 'no source says how long requests were counted';
     const rate = assumed('10/s', why);

@@ -1,3 +1,9 @@
+/*
+ * Warnings about imported files (*sources*) that contradict each other, such as a manifest and a scrape with different quotas.
+ *
+ * A *setup* holds the flags with which one etcd is started. A setup that names no member applies to all members.
+ */
+
 import { groupBy } from '../../engine/index.js';
 import { durationText } from '../../words/duration.js';
 import { listed } from '../../words/list.js';
@@ -9,7 +15,7 @@ import { statedTopologies } from './facts/topology.js';
 import type { MeasuredMember } from './members.js';
 import { inputsOfKind, type ParsedInput } from './parsed-input.js';
 import { claimsOf, memberOf } from './settings/claims.js';
-import { sameValue } from './settings/flags.js';
+import { comparableValue } from './settings/flags.js';
 import { setupsOf } from './settings/setups.js';
 import { KUBEADM, RANCHER, TALOS } from './settings/start.js';
 
@@ -22,11 +28,11 @@ const DISTRIBUTIONS = new Map([
 
 /** What one source says about one thing. */
 interface Statement {
-  /** `the release of m1` */
+  /** The subject, such as `the release of m1`. Statements with the same subject are compared. */
   readonly about: string;
   readonly text: string;
   readonly source: string;
-  /** For a quantity: what it may be. Statements agree if these overlap; others, if their texts are the same. */
+  /** The bounds of a quantity. Two statements with bounds agree if these overlap; any others agree if their texts are equal. */
   readonly range?: readonly [low: number, high: number];
 }
 
@@ -37,7 +43,6 @@ export function removedFlagsIn(
 ): readonly string[] {
   const setups = setupsOf(inputsOfKind(parsedInputs, 'settings'));
   return setups.flatMap((setup) => {
-    // A setup is how etcd is started. One that names no member applies to all.
     const own = members.filter((member) => (memberOf(setup, members) ?? member) === member);
     const releases = own.flatMap((member) => statedReleases(member, members, setups));
     if (setup.form === 'log' || releases.every(({ full }) => simulatedRelease(full) < '3.7')) return [];
@@ -77,6 +82,7 @@ export function disagreementsIn(
       ? []
       : [{ about, said: conflict.map(({ source, text }) => `${source} has ${text}`).join(', but ') }];
   });
+  // Subjects with the same conflict, such as one flag of three members, share a warning.
   return [...groupBy(found, ({ said }) => said)].map(
     ([said, alike]) => `sources disagree about ${listed(alike.map(({ about }) => about))}: ${said}`,
   );
@@ -89,11 +95,12 @@ function agree(one: Statement, other: Statement): boolean {
 
 function statementsIn(members: readonly MeasuredMember[], parsedInputs: readonly ParsedInput[]): readonly Statement[] {
   const setups = setupsOf(inputsOfKind(parsedInputs, 'settings'));
+  // Per member: its release, flags, quota and database size.
   const ofMembers = members.flatMap((member): readonly Statement[] => {
     const own = setups.filter((setup) => (memberOf(setup, members) ?? member) === member);
     const flags = own.flatMap((setup) => [...claimsOf(setup)].filter(([flag]) => flag !== QUOTA_FLAG));
     // `slack` is the relative tolerance in each direction.
-    const sized = (about: string, bytes: number, source: string, slack: number): Statement => ({
+    const sizeStatement = (about: string, bytes: number, source: string, slack: number): Statement => ({
       about: `${about} of ${member.name}`,
       text: roughSize(bytes),
       source,
@@ -108,19 +115,21 @@ function statementsIn(members: readonly MeasuredMember[], parsedInputs: readonly
         source,
       })),
       ...flags.flatMap(([flag, { value, source }]) => {
-        const text = sameValue(flag, value);
+        const text = comparableValue(flag, value);
         return text === undefined ? [] : { about: `${flag} of ${member.name}`, text, source };
       }),
-      ...statedQuotas(member, own).map(({ bytes, source }) => sized('the quota', bytes, source, ROUNDING)),
+      ...statedQuotas(member, own).map(({ bytes, source }) => sizeStatement('the quota', bytes, source, ROUNDING)),
       // A database grows between two observations, but a large one rarely doubles.
       ...(status === undefined || size === undefined || Math.max(size, status.sizeBytes) < 1e8
         ? []
         : [
-            sized('the database', size, scrapes.at(-1)!.source, 1 / 3),
-            sized('the database', status.sizeBytes, status.source, 1 / 3),
+            sizeStatement('the database', size, scrapes.at(-1)!.source, 1 / 3),
+            sizeStatement('the database', status.sizeBytes, status.source, 1 / 3),
           ]),
     ];
   });
+
+  // For the cluster: RTTs, topology, number of members and Kubernetes distribution.
   const trips = statedTrips(members, parsedInputs).map(({ a, b, us, lowUs, highUs, source }): Statement => {
     return { about: `the RTT between ${a.name} and ${b.name}`, text: durationText(us), source, range: [lowUs, highUs] };
   });

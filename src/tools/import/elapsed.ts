@@ -1,3 +1,10 @@
+/*
+ * Estimates the time between two saved /metrics scrapes. They usually have no timestamps, but request rates need the interval.
+ *
+ * In order of preference, the estimate comes from Go's garbage collection metrics, the files' modification times, or the number
+ * of backend commits. Each estimate is checked against bounds that follow from the member's periodic work (`limitsOf`).
+ */
+
 import { median } from '../../run/sweep/statistics.js';
 import { spanText } from '../../words/duration.js';
 import { OBSERVE_SEC, PROBE } from './facts/probes.js';
@@ -11,7 +18,7 @@ const LAST_GC = 'go_memstats_last_gc_time_seconds';
 /** etcd, server/storage/backend/backend.go: defaultBatchInterval. */
 export const BATCH_INTERVAL_SEC = 0.1;
 
-/** The metrics of a process, and what its counters gained in the time that is asked for. */
+/** A process's latest scrape (`now`), and how much each metric rose (`gained`) since its first scrape or since its start. */
 export interface Gained {
   readonly now: Samples;
   readonly gained: Samples;
@@ -40,8 +47,8 @@ const TOLERANCE = 0.25;
  */
 export function elapsedBetween(members: readonly Untimed[], givenSec?: number): Elapsed {
   const limits = limitsOf(members);
-  const isPossible = (seconds: number): boolean => seconds >= limits.leastSec && seconds <= limits.mostSec;
-  const range = `${Math.round(limits.leastSec)} to ${spanText(limits.mostSec)}`;
+  const isPossible = (seconds: number): boolean => seconds >= limits.minSec && seconds <= limits.maxSec;
+  const range = `${Math.round(limits.minSec)} to ${spanText(limits.maxSec)}`;
   if (givenSec !== undefined) {
     const warning = isPossible(givenSec) ? undefined : `the scrapes seem to cover ${range}, not ${spanText(givenSec)}`;
     return { seconds: givenSec, warning };
@@ -57,7 +64,7 @@ export function elapsedBetween(members: readonly Untimed[], givenSec?: number): 
   if (hasUsableFileTimes) return { seconds: savedSec, warning: undefined };
   const roughSec = medianOf(members, ({ gained }) => byCommits(gained)) ?? byGcSec;
   if (roughSec === undefined || isPossible(roughSec)) return { seconds: roughSec, warning: undefined };
-  const seconds = Math.min(Math.max(roughSec, limits.leastSec), limits.mostSec);
+  const seconds = Math.min(Math.max(roughSec, limits.minSec), limits.maxSec);
   return {
     seconds,
     warning: `guessed that ${spanText(seconds)} passed between the scrapes; it may be ${range}. If you know the time, pass --for`,
@@ -81,8 +88,8 @@ function byFileTimes({ scrapes }: Untimed): number | undefined {
 const MAX_WITHOUT_COLLECTION_SEC = 120;
 
 interface Limits {
-  readonly leastSec: number;
-  readonly mostSec: number;
+  readonly minSec: number;
+  readonly maxSec: number;
 }
 
 /**
@@ -90,6 +97,7 @@ interface Limits {
  * minutes.
  */
 function limitsOf(members: readonly Untimed[]): Limits {
+  // Each entry is [estimate, margin of error], in seconds.
   const limits = members.flatMap(({ now, gained }) => {
     // A removed member is no longer probed, but its series remain.
     const observed = gained
@@ -100,23 +108,24 @@ function limitsOf(members: readonly Untimed[]): Limits {
     const isKnown = collectedSec !== undefined && collectedSec !== now.value(LAST_GC);
     return isKnown ? [...observed, [collectedSec, MAX_WITHOUT_COLLECTION_SEC] as const] : observed;
   });
-  const leastSec = Math.max(...limits.map(([seconds, marginSec]) => seconds - marginSec), 1);
-  const mostSec = Math.min(
+  const minSec = Math.max(...limits.map(([seconds, marginSec]) => seconds - marginSec), 1);
+  const maxSec = Math.min(
     ...limits.map(([seconds, marginSec]) => seconds * SLACK + marginSec),
     Number.POSITIVE_INFINITY,
   );
   // Damaged scrapes may contradict each other.
-  return leastSec < mostSec ? { leastSec, mostSec } : { leastSec: 0, mostSec: Number.POSITIVE_INFINITY };
+  return minSec < maxSec ? { minSec, maxSec } : { minSec: 0, maxSec: Number.POSITIVE_INFINITY };
 }
 
 /** Tolerance for the timers of a busy process, which fire late. */
 const SLACK = 1.05;
 
 /** With fewer garbage collections, the memory in use does not grow evenly enough between two. */
-const ENOUGH_COLLECTIONS = 8;
+const MIN_COLLECTIONS = 8;
 
 /**
- * A Go program says when it last collected its garbage. The memory that it has taken since tells how long ago that was.
+ * Estimates the interval from Go's time of the last garbage collection. The memory allocated since tells how long ago that was:
+ * interval = time up to the last collection / (1 - bytes allocated since that collection / all bytes allocated).
  *
  * The next collection begins when the memory in use has grown by GOGC percent, so that limit tells how much the last one left.
  * In six clusters (measurements/pairs/), this is right to within 0.5 %, by the number of requests that their clients counted.
@@ -128,7 +137,7 @@ function byCollections(now: Samples, gained: Samples, startSec = 0): number | un
   const value = (name: string): number => gained.value(name) ?? 0;
   const allocatedBytes = value('go_memstats_alloc_bytes_total');
   const toLastSec = value(LAST_GC) - startSec;
-  if (value('go_gc_duration_seconds_count') < ENOUGH_COLLECTIONS || allocatedBytes <= 0 || toLastSec <= 0)
+  if (value('go_gc_duration_seconds_count') < MIN_COLLECTIONS || allocatedBytes <= 0 || toLastSec <= 0)
     return undefined;
   const growth = 1 + (now.value('go_gc_gogc_percent') ?? 100) / 100;
   const bytesSinceGc = value('go_memstats_heap_alloc_bytes') - value('go_memstats_next_gc_bytes') / growth;
@@ -136,19 +145,19 @@ function byCollections(now: Samples, gained: Samples, startSec = 0): number | un
 }
 
 /** Minimum number of commits for an estimate. */
-const ENOUGH_COMMITS = 50;
+const MIN_COMMITS = 50;
 
 /**
  * After each commit, etcd's database waits for 100 ms, and then commits again if anything was written meanwhile. So the number and
- * the duration of the commits tell the time. With few writes, some of these intervals have none; how many follows from the
- * number of writes, which are assumed to come at random.
+ * the duration of the commits give the elapsed time. With few writes, some intervals have no commit; their share follows from
+ * the number of writes, which are assumed to be a Poisson process.
  */
 function byCommits(gained: Samples): number | undefined {
   const commits = gained.value(`${COMMITS}_count`) ?? 0;
   const committingSec = gained.value(`${COMMITS}_sum`) ?? 0;
   const writes = gained.value('etcd_server_proposals_applied_total') ?? 0;
-  if (commits < ENOUGH_COMMITS || writes < commits) return undefined;
-  // seconds = committing + 0.1 * commits / P(an interval has a write), and that depends on the seconds.
+  if (commits < MIN_COMMITS || writes < commits) return undefined;
+  // Fixed-point iteration of: seconds = committingSec + 0.1 * commits / P(an interval has a write).
   let seconds = committingSec + BATCH_INTERVAL_SEC * commits;
   for (let step = 0; step < 50; step++) {
     const perInterval = (writes * BATCH_INTERVAL_SEC) / seconds;

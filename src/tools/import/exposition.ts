@@ -5,7 +5,7 @@ const LINE =
   /^(?<name>[a-zA-Z_:][\w:]*)(?:\{(?<labels>(?:[^"}]|"(?:[^"\\]|\\.)*")*)\})?\s+(?<value>[^\s#]+)(?:\s+[^\s#]+)?(?:\s+#.*)?$/;
 const LABEL = /(?<name>[a-zA-Z_]\w*)\s*=\s*"(?<value>(?:[^"\\]|\\.)*)"/g;
 /**
- * Reads a /metrics page. Lines that are no metrics are skipped, such as what a terminal printed around them.
+ * Parses a /metrics scrape. Lines that are not metrics are skipped, such as what a terminal printed around them.
  *
  * Source: Prometheus, "Exposition formats".
  */
@@ -18,7 +18,7 @@ function* metricsIn(lines: readonly string[]): Generator<readonly [string, Label
     if (line.startsWith('#')) continue;
     const { name, labels = '', value = '' } = LINE.exec(line.trim())?.groups ?? {};
     const number = Number(value);
-    // Infinity and NaN are no valid counts.
+    // Infinity and NaN are not valid counts.
     if (name === undefined || !Number.isFinite(number)) continue;
     yield [name, labelsIn(labels), number];
   }

@@ -1,3 +1,10 @@
+/*
+ * The table in which `import` shows the main settings of the scenario that it wrote, and how each value is known. That *basis*
+ * is `read` from an imported file (a *source*), `derived` from sources, or `assumed`. An example of a row:
+ *
+ *     election-timeout  1 s  assumed  etcd's default
+ */
+
 import { sum } from 'd3-array';
 import { groupBy, meanUs } from '../../engine/index.js';
 import type { MemberSetting, ResolvedScenario } from '../../scenario/index.js';
@@ -7,7 +14,7 @@ import { listed } from '../../words/list.js';
 import { roughSize } from '../../words/number.js';
 import { Annotated, assumed, type Basis, plain } from './annotated.js';
 import type { Routing } from './facts/endpoints.js';
-import { inPerSec } from './facts/rates.js';
+import { rateSetting } from './facts/rates.js';
 
 /** One setting of the twin (the scenario that models the user's cluster), and how its value is known. */
 export interface Known {
@@ -15,19 +22,20 @@ export interface Known {
   readonly value: string;
   readonly basis: Basis;
   readonly source: string;
-  /** How to do better than an assumption, as a sentence. */
+  /** For an assumption: a sentence that tells the user how to supply the real value. */
   readonly advice: string | undefined;
 }
 
-/** A value of the twin, and the place in the imported file that says where it comes from. */
+/** One value of a setting, formatted for the table. */
 interface Entry {
-  /** Which members it is about; undefined: the cluster. */
+  /** The member, or pair of members, that has this value; undefined for the whole cluster. */
   readonly of?: string;
   readonly value: string;
+  /** The value in `Content`. Unless it is an `Annotated`, which has a basis and a note, it counts as assumed. */
   readonly annotated: unknown;
 }
 
-/** The imported file, with its notes. */
+/** The scenario before it is written as YAML, while its values still have their notes. */
 interface Content {
   readonly cluster: Readonly<Record<string, unknown>>;
   readonly client: Routing;
@@ -41,7 +49,7 @@ interface Content {
 
 interface Setting {
   readonly name: string;
-  /** For a value that no source has. */
+  /** Shown if the value is assumed, and has no advice of its own. */
   readonly advice: string;
   entries(scenario: ResolvedScenario, content: Content): readonly Entry[];
 }
@@ -53,8 +61,8 @@ const ADD_SCRAPES = 'Add two scrapes of every member.';
 const valueAt = (data: unknown, path: readonly (string | number)[]): unknown =>
   path.reduce((value, key) => (plain(value) as Record<string | number, unknown> | undefined)?.[key], data);
 
-/** A setting that each member may have for itself. */
-function ofMembers(name: string, path: string, advice: string, text: (member: MemberSetting) => string): Setting {
+/** A setting at `path` in the section `cluster`, which each member may override. */
+function perMember(name: string, path: string, advice: string, text: (member: MemberSetting) => string): Setting {
   const keys = path.split('.');
   return {
     name,
@@ -77,8 +85,8 @@ const SETTINGS: readonly Setting[] = [
   ofCluster('members', 'members', 'Add `etcdctl member list -w json`.', ({ cluster }) =>
     cluster.members.map(({ name }) => name).join(', '),
   ),
-  ofMembers('release', 'version', "Add a member's scrape, its status or its log.", ({ version }) => version),
-  ofMembers('patch', 'patch', "Add a member's scrape, its status or its log.", ({ patch }) =>
+  perMember('release', 'version', "Add a member's scrape, its status or its log.", ({ version }) => version),
+  perMember('patch', 'patch', "Add a member's scrape, its status or its log.", ({ patch }) =>
     String(patch ?? 'the newest'),
   ),
   ofCluster(
@@ -116,13 +124,13 @@ const SETTINGS: readonly Setting[] = [
     advice: 'If clients are far from the members, add network.clients.egress.delay.',
     entries: () => [{ value: LAN, annotated: undefined }],
   },
-  ofMembers('mean fsync', 'disk', ADD_SCRAPES, ({ disk }) => durationText(meanUs(disk.fsync) + disk.syncUs)),
-  ofMembers('heartbeat-interval', 'raft.heartbeat-interval', ADD_FLAGS, ({ raft }) =>
+  perMember('mean fsync', 'disk', ADD_SCRAPES, ({ disk }) => durationText(meanUs(disk.fsync) + disk.syncUs)),
+  perMember('heartbeat-interval', 'raft.heartbeat-interval', ADD_FLAGS, ({ raft }) =>
     durationText(raft.heartbeatIntervalUs),
   ),
-  ofMembers('election-timeout', 'raft.election-timeout', ADD_FLAGS, ({ raft }) => durationText(raft.electionTimeoutUs)),
-  ofMembers('pre-vote', 'raft.pre-vote', ADD_FLAGS, ({ raft }) => String(raft.preVote)),
-  ofMembers('quota', 'raft.quota-backend-bytes', ADD_FLAGS, ({ raft }) => roughSize(raft.quotaBackendBytes)),
+  perMember('election-timeout', 'raft.election-timeout', ADD_FLAGS, ({ raft }) => durationText(raft.electionTimeoutUs)),
+  perMember('pre-vote', 'raft.pre-vote', ADD_FLAGS, ({ raft }) => String(raft.preVote)),
+  perMember('quota', 'raft.quota-backend-bytes', ADD_FLAGS, ({ raft }) => roughSize(raft.quotaBackendBytes)),
   {
     name: 'machines',
     advice: '',
@@ -150,7 +158,9 @@ const SETTINGS: readonly Setting[] = [
     entries(_, { workload: { kind, streams = {} } }) {
       const rates = Object.values(streams).flatMap(({ rate }) => rate ?? []);
       if (rates.length === 0) return [{ value: 'no requests', annotated: kind }];
-      return [{ value: inPerSec(sum(rates, (rate) => Number.parseFloat(String(plain(rate))))), annotated: rates[0] }];
+      return [
+        { value: rateSetting(sum(rates, (rate) => Number.parseFloat(String(plain(rate))))), annotated: rates[0] },
+      ];
     },
   },
 ];
@@ -168,18 +178,19 @@ export function knowledgeOf(scenario: ResolvedScenario, content: Content): reado
       const source = `${known.note.replace(/\s+/g, ' ')}${others}`;
       return { of, value, basis, source, advice: basis === 'assumed' ? (known.advice ?? advice) : undefined };
     });
+    // Members with the same value from the same source share a row.
     const distinct = groupBy(all, ({ value, basis, source }) => `${value} ${basis} ${source}`);
     const groups = [...(distinct.size > MAX_ROWS ? groupBy(all, ({ basis }) => basis) : distinct).values()];
-    return groups.map((alike): Known => {
-      const { of: _, ...first } = alike[0]!;
-      const setting = groups.length === 1 ? name : `${name}, ${shortList(alike.map(({ of }) => of))}`;
-      if (alike.every(({ value }) => value === first.value)) return { ...first, setting };
-      return { ...first, setting, value: 'various', source: `${alike[0]!.of} has ${first.value}: ${first.source}` };
+    return groups.map((group): Known => {
+      const { of: _, ...first } = group[0]!;
+      const setting = groups.length === 1 ? name : `${name}, ${shortList(group.map(({ of }) => of))}`;
+      if (group.every(({ value }) => value === first.value)) return { ...first, setting };
+      return { ...first, setting, value: 'various', source: `${group[0]!.of} has ${first.value}: ${first.source}` };
     });
   });
 }
 
-/** A setting with more values gets one row for each way in which they are known. */
+/** A setting that would need more rows gets one row per basis instead. */
 const MAX_ROWS = 10;
 
 const shortList = (names: readonly string[]): string =>
@@ -190,7 +201,7 @@ const shortList = (names: readonly string[]): string =>
 /** The widest that the columns of settings and values get. */
 const MAX_COLUMN_WIDTH = 24;
 
-/** As a table that also fits into the comment of a file. */
+/** Formats the table with wrapped cells. It leaves two columns free for the `# ` of a YAML comment. */
 export function knowledgeLines(knowledge: readonly Known[]): readonly string[] {
   const rows = knowledge.map(({ setting, value, basis, source }) => [setting, value, basis, source]);
   const widths = [0, 1, 2].map((i) => Math.min(Math.max(...rows.map((row) => row[i]!.length)), MAX_COLUMN_WIDTH));
@@ -206,11 +217,11 @@ export function knowledgeLines(knowledge: readonly Known[]): readonly string[] {
   });
 }
 
-/** What would replace the assumptions. */
+/** One line per piece of advice, naming the assumed settings that the advice would supply. */
 export function adviceLines(knowledge: readonly Known[]): readonly string[] {
   const open = knowledge.filter(({ advice }) => advice);
-  return [...groupBy(open, ({ advice }) => advice)].map(([advice, alike]) => {
-    const settings = new Set(alike.map(({ setting }) => setting.split(',')[0]!));
+  return [...groupBy(open, ({ advice }) => advice)].map(([advice, group]) => {
+    const settings = new Set(group.map(({ setting }) => setting.split(',')[0]!));
     return `assumed ${listed([...settings])}. ${advice}`;
   });
 }

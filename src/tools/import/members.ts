@@ -1,3 +1,8 @@
+/*
+ * Builds one record per member of the real cluster from the imported files and addresses (the *sources*): chooses the member's
+ * name, orders its /metrics scrapes, and computes how much its counters increased over what time.
+ */
+
 import { basename, dirname } from 'node:path';
 import { AddressBook, hostOf } from './address-book.js';
 import { elapsedBetween, uptimeSec } from './elapsed.js';
@@ -16,20 +21,20 @@ export interface MeasuredMember {
   readonly knownAs: readonly string[];
   /** Where clients have reached it or may reach it, including addresses that it shares with other members. */
   readonly clientAddresses: readonly string[];
-  /** Hosts with their ports that no other member has; none of an anonymous member. */
+  /** Hosts with their ports that no other member has; empty with --anonymous. */
   readonly addresses: readonly string[];
   /** The latest scrape; without series if there is none. */
   readonly now: Samples;
-  /** What its counters gained in `seconds`. */
+  /** How much each metric increased during `seconds`. */
   readonly gained: Samples;
   /** Time between its two scrapes, or since its start if there is one scrape; undefined if there is none, or no source has it. */
   readonly seconds: number | undefined;
+  /** Whether `gained` counts from the start of the process, because there are not two scrapes without a restart in between. */
   readonly isSinceStart: boolean;
   readonly status: MemberStatus | undefined;
   readonly logs: readonly MemberLog[];
   /** All its different scrapes, the earliest first. Rates come from the first and the last. */
   readonly scrapes: readonly MemberScrape[];
-  /** Whether it gets all data, and has no vote. */
   readonly isLearner: boolean;
 }
 
@@ -45,7 +50,7 @@ export const STDIN = 'stdin';
 
 const NO_SAMPLES = Samples.of([]);
 
-/** Sorts the readings by member. Members come in the order of their names. */
+/** Groups the inputs by member. The result is sorted by name. */
 export function measuredMembers(
   parsedInputs: readonly ParsedInput[],
   { isAnonymous = false, betweenSec }: MemberOptions = {},
@@ -62,7 +67,7 @@ export function measuredMembers(
     const names = [
       [...entries, ...logs].find(({ name }) => name !== undefined)?.name,
       ownScrapes[0]?.name,
-      stemOfAll(files),
+      commonStem(files),
       folderOf(files),
       hostName(addresses[0]),
       logs.find(({ origin }) => origin !== STDIN)?.origin,
@@ -81,6 +86,8 @@ export function measuredMembers(
       isLearner: isLearner({ now: scrapes.now, status, entry: entries[0] }),
     };
   });
+
+  // Names, and the time between scrapes without timestamps, are decided for all members together.
   const names = chooseNames(found.map((member) => member.names));
   const { seconds: elapsed } = elapsedBetween(
     found.filter((each) => !each.isSinceStart),
@@ -117,7 +124,7 @@ interface MemberSources {
 
 type Increase = Pick<MeasuredMember, 'now' | 'gained' | 'isSinceStart' | 'seconds' | 'scrapes'>;
 
-/** The first and the last of a member's scrapes, in whatever order they were given. */
+/** The increase from the earliest to the latest of a member's scrapes, which may be given in any order. */
 function increaseOf(given: readonly MemberScrape[]): Increase {
   const sorted = [...given].sort(byTime);
   // The same scrape may have been saved under two names.
@@ -137,26 +144,31 @@ function increaseOf(given: readonly MemberScrape[]): Increase {
 
 export function isRestarted(before: Samples, now: Samples): boolean {
   const startOf = (samples: Samples) => samples.value('process_start_time_seconds') ?? 0;
-  // It is computed from the kernel's idea of when the machine started, which can change by a second.
+  // The start time is computed from the kernel's boot time, which can change by a second.
   return Math.abs(startOf(now) - startOf(before)) > 2;
 }
 
 /** Counters that are monotonic within one process. */
-const GROWING = [
+const MONOTONIC_COUNTERS = [
   'process_cpu_seconds_total',
   'go_memstats_alloc_bytes_total',
   'etcd_disk_wal_fsync_duration_seconds_count',
 ];
 
-/** Scrapes without a time are sorted by restarts, and by what the process has done since the last one. */
+/** Compares scrapes by timestamp, or else by the start time of the process and then by its counters. */
 function byTime(a: MemberScrape, b: MemberScrape): number {
   if (a.atSec !== undefined && b.atSec !== undefined) return a.atSec - b.atSec;
   const difference = (name: string): number => (a.samples.value(name) ?? 0) - (b.samples.value(name) ?? 0);
-  const names = ['process_start_time_seconds', ...GROWING];
+  const names = ['process_start_time_seconds', ...MONOTONIC_COUNTERS];
   return names.map(difference).find((each) => each !== 0) ?? 0;
 }
 
-/** The first kind of name that no two members share. Those without any name get numbers. */
+/**
+ * Names the members by the first kind of name (--name, pod, file, ...) that all named members have and no two share. Members
+ * that are left without a name become m1, m2, ...
+ *
+ * @param candidates indexed by member, then by kind of name
+ */
 function chooseNames(candidates: readonly (readonly (string | undefined)[])[]): readonly string[] {
   const named = candidates.filter((each) => each.some((name) => asName(name) !== ''));
   const kinds = Array.from({ length: named[0]?.length ?? 0 }, (_, kind) => kind);
@@ -171,7 +183,7 @@ function chooseNames(candidates: readonly (readonly (string | undefined)[])[]): 
 }
 
 /** What the names of a member's files have in common, such as `m1` of `m1-start.prom.gz` and `m1-end.prom.gz`. */
-function stemOfAll(scrapes: readonly MemberScrape[]): string | undefined {
+function commonStem(scrapes: readonly MemberScrape[]): string | undefined {
   if (scrapes.length === 0) return undefined;
   const stems = scrapes.map(({ source }) => stem(source));
   const [first = '', ...others] = stems;
@@ -185,7 +197,7 @@ function folderOf(scrapes: readonly MemberScrape[]): string | undefined {
   return folders.size === 1 ? [...folders][0] : undefined;
 }
 
-/** The first part of a host's name; a number says less than `m1` does. */
+/** The first label of a host name. Undefined for an IP address, which makes a worse name than `m1`. */
 function hostName(address = ''): string | undefined {
   return /^[a-zA-Z][\w-]*/.exec(address)?.[0];
 }

@@ -1,3 +1,9 @@
+/*
+ * Everything that `import` can parse, as one union: `ParsedInput`. A *source* is a file or an address that the user named. One
+ * source may yield several inputs: a log yields a `MemberLog` per member, its `LogLines`, and the `Settings` that etcd logged
+ * at startup.
+ */
+
 import type { HistogramBucket } from '../../engine/index.js';
 import type { LogLine } from './log/lines.js';
 import type { Meaning } from './log/messages.js';
@@ -56,7 +62,7 @@ export interface MemberStatus extends From<'member-status'> {
   readonly inUseBytes: number;
   /** Since 3.6. */
   readonly quotaBytes: number | undefined;
-  /** Alarms, and that it has no leader. */
+  /** Active alarms, and etcd's "no leader" error. */
   readonly errors: readonly string[];
   readonly clusterId: string | undefined;
   /** This and the next three fields are NaN if the output format lacks them. */
@@ -89,12 +95,12 @@ export interface MemberLog extends From<'member-log'> {
   readonly version: string | undefined;
   /** The host, pod or file that has these lines. */
   readonly origin: string;
-  /** False if the origin is only the name of the file. */
+  /** Whether `origin` comes from the lines themselves, such as from a journald prefix, and not from the file's name. */
   readonly isPrefixed: boolean;
-  /** After the last compaction or defragmentation. */
+  /** The sizes logged by the last compaction or defragmentation. */
   readonly database: Pick<MemberStatus, 'sizeBytes' | 'inUseBytes'> | undefined;
   readonly lines: number;
-  /** Of all its lines that have one, in order. Unix time. */
+  /** The Unix times of all lines that have a timestamp, in order. */
   readonly timesSec: readonly number[];
   readonly events: readonly LogEvent[];
 }
@@ -108,7 +114,10 @@ export interface LogEvent extends Meaning, Pick<LogLine, 'atSec' | 'damage'> {
   readonly message: string;
 }
 
-/** Line counts of a log. Each line is understood, routine or unread. */
+/**
+ * Line counts of a log. Each line is `understood` (a known event), `routine` (of no interest) or `unread` (not recognised).
+ * `cut` and `wrapped` count the lines that were truncated, or broken across several lines.
+ */
 export interface LogLines
   extends From<'log-lines'>,
     Readonly<Record<'understood' | 'routine' | 'unread' | 'cut' | 'wrapped', number>> {
@@ -165,14 +174,14 @@ export interface RoundTrip extends From<'round-trip'> {
 export interface Ping extends From<'ping'> {
   /** The member that sent them, if known. */
   readonly from: string | undefined;
-  /** Name and address of the other one. */
+  /** Name and address of the target. */
   readonly to: readonly string[];
-  /** Undefined if there was no answer. */
+  /** The RTT; undefined if there was no reply. */
   readonly us: number | undefined;
   readonly lossRatio: number;
 }
 
-/** What a source lacks. */
+/** A warning that a source is incomplete. */
 export interface Gap extends From<'gap'> {
   readonly warning: string;
 }
@@ -181,7 +190,7 @@ export interface Gap extends From<'gap'> {
 export interface DiskTest extends From<'disk-test'> {
   /** The name of the member that it is about, if `withTestedMembers` has found one. Otherwise it may be any member's. */
   readonly member?: string | undefined;
-  /** Of the host and the job, which may be those of a member. */
+  /** The names of the host and of the fio job, either of which may identify a member. */
   readonly names: readonly string[];
   readonly fsyncs: readonly HistogramBucket[];
   readonly meanUs: number;
@@ -207,8 +216,8 @@ export interface Settings extends From<'settings'> {
 }
 
 /**
- * Where flags come from, the surest first: what etcd logged as it started, the command that starts it, its configuration file or that
- * of a distribution, variables that some command reads, and the cluster's answers to a tool.
+ * Where flags come from, the most reliable first: what etcd logged at startup, the command that starts it, its configuration
+ * file or that of a distribution, and environment variables.
  */
 export type SettingsForm = 'log' | 'command' | 'file' | 'variables';
 
@@ -225,10 +234,10 @@ export interface DiskHistory extends From<'disk-history'> {
   readonly steps: readonly DiskStep[];
 }
 
-/** What a disk did in a short time. */
+/** The interval between two samples of a `DiskHistory`. */
 export interface DiskStep {
   readonly seconds: number;
-  /** What the histogram of fsyncs gained. */
+  /** The increase of the fsync histogram. */
   readonly gained: Samples;
 }
 
@@ -261,7 +270,7 @@ export type ParsedInput =
   | DiskHistory
   | DiskTest;
 
-/** All readings of one kind. */
+/** The inputs of one kind, with their type narrowed. */
 export function inputsOfKind<Kind extends ParsedInput['kind']>(
   parsedInputs: readonly ParsedInput[],
   kind: Kind,

@@ -1,3 +1,5 @@
+/* Turns parsed `ping` and `mtr` output into RTTs between members, by finding out which member pinged which. */
+
 import { basename } from 'node:path';
 import { durationText } from '../../words/duration.js';
 import { percentText } from '../../words/number.js';
@@ -35,8 +37,8 @@ export function pingAccount(ping: Ping, cluster: Cluster): ParseResult {
 }
 
 /**
- * `ping` says where its packets went, but not where they came from. That is the prompt before it, the name of the file, or the only
- * member that remains.
+ * `ping` prints its target, but not its sender. The sender is taken from the shell prompt before the output (`ping.from`), else
+ * from the file's name, else it is the only member that the file does not ping.
  */
 function endsOf(ping: Ping, { members, parsedInputs }: Cluster): Ends {
   const { source } = ping;

@@ -1,3 +1,7 @@
+/*
+ * Converts time series from Prometheus into the scrapes that `import` works with, and into a history of each member's fsyncs.
+ */
+
 import { groupBy } from '../../engine/index.js';
 import { scrapesOf } from './formats/scrape.js';
 import type { DiskHistory, DiskStep, ParsedInput, RecordedMetrics } from './parsed-input.js';
@@ -13,15 +17,15 @@ export interface RecordedSeries {
 type Value = readonly [name: string, labels: Labels, value: number];
 
 /**
- * What the series say about each process at their first and at their last moment, and how its disk did in between.
+ * For each process: its metrics at the first and at the last timestamp, and the history of its fsyncs in between.
  *
- * @param given the name of the source; by default each process's `instance` label
+ * @param sourceName what messages call this input; by default each process's `instance` label
  */
-export function recordedIn(all: readonly RecordedSeries[], given?: string): readonly ParsedInput[] {
+export function recordedIn(all: readonly RecordedSeries[], sourceName?: string): readonly ParsedInput[] {
   return [...groupBy(all, ({ metric }) => instanceOf(metric))].flatMap(([endpoint, series]) => {
-    const source = given ?? endpoint;
-    const at = valuesByTime(series);
-    const times = [...at.keys()].sort((a, b) => a - b);
+    const source = sourceName ?? endpoint;
+    const byTime = valuesByTime(series);
+    const times = [...byTime.keys()].sort((a, b) => a - b);
     // Kubernetes' service discovery knows the pod.
     const name = series[0]?.metric['pod'] ?? series[0]?.metric['node'];
     const metrics = [...new Set([times[0]!, times.at(-1)!])].map(
@@ -31,7 +35,7 @@ export function recordedIn(all: readonly RecordedSeries[], given?: string): read
         endpoint,
         name,
         atSec,
-        samples: Samples.of(at.get(atSec)!),
+        samples: Samples.of(byTime.get(atSec)!),
       }),
     );
     const steps = stepsIn(series);
@@ -41,14 +45,14 @@ export function recordedIn(all: readonly RecordedSeries[], given?: string): read
   });
 }
 
-/** People ask a Prometheus for one metric after the other. Together, the answers make scrapes. */
+/** Merges the `recorded-metrics` of each process into scrapes. Users query one metric at a time, so their timestamps differ. */
 export function withRecordedScrapes(parsedInputs: readonly ParsedInput[]): readonly ParsedInput[] {
   const parts = parsedInputs.filter((each): each is RecordedMetrics => each.kind === 'recorded-metrics');
   if (parts.length === 0) return parsedInputs;
   const scrapes = [...groupBy(parts, ({ endpoint }) => endpoint).values()].flatMap((own) => {
     const moments: RecordedMetrics[] = [];
     for (const part of [...own].sort((a, b) => a.atSec - b.atSec)) {
-      // A metric that is there already belongs to a later moment.
+      // Add the part to the earliest scrape that has none of its metrics yet.
       const i = moments.findIndex(({ samples }) => !samples.names.some((name) => part.samples.names.includes(name)));
       if (i < 0) moments.push(part);
       else moments[i] = { ...moments[i]!, samples: Samples.sum([moments[i]!.samples, part.samples]) };
@@ -60,13 +64,15 @@ export function withRecordedScrapes(parsedInputs: readonly ParsedInput[]): reado
   return [...parsedInputs.filter(({ kind }) => kind !== 'recorded-metrics'), ...scrapes];
 }
 
-/** What the histogram of fsyncs gained from each scrape to the next. Where one is missing or the process restarted, nothing is known. */
+/**
+ * The increase of the fsync histogram from each sample to the next. An interval in which the count fell (a restart) is skipped.
+ */
 export function stepsIn(series: readonly RecordedSeries[]): readonly DiskStep[] {
   const fsyncs = series.filter(({ metric }) => metric['__name__']?.startsWith(FSYNC));
   const snapshots = [...valuesByTime(fsyncs)]
     .sort(([a], [b]) => a - b)
     .map(([sec, values]) => ({ sec, samples: Samples.of(values) }))
-    .map((reading) => ({ ...reading, count: reading.samples.value(`${FSYNC}_count`) ?? 0 }))
+    .map((snapshot) => ({ ...snapshot, count: snapshot.samples.value(`${FSYNC}_count`) ?? 0 }))
     // Between two scrapes, Prometheus repeats the earlier one.
     .filter(({ count }, i, all) => i === 0 || count !== all[i - 1]!.count);
   return snapshots.slice(1).flatMap(({ sec, samples, count }, i) => {
@@ -78,17 +84,17 @@ export function stepsIn(series: readonly RecordedSeries[]): readonly DiskStep[] 
 const FSYNC = 'etcd_disk_wal_fsync_duration_seconds';
 
 function valuesByTime(series: readonly RecordedSeries[]): ReadonlyMap<number, readonly Value[]> {
-  const at = new Map<number, Value[]>();
+  const byTime = new Map<number, Value[]>();
   for (const { metric, values } of series) {
     // Prometheus adds these labels.
     const { __name__ = '', instance, job, ...labels } = metric;
     for (const [sec, value] of values) {
-      const all = at.get(sec) ?? [];
-      if (all.length === 0) at.set(sec, all);
+      const all = byTime.get(sec) ?? [];
+      if (all.length === 0) byTime.set(sec, all);
       all.push([__name__, labels, value]);
     }
   }
-  return at;
+  return byTime;
 }
 
 export const instanceOf = (labels: Labels): string => labels['instance'] ?? '';

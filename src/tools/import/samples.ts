@@ -8,7 +8,7 @@ interface Series {
   readonly value: number;
 }
 
-/** The metrics of one process at one moment, or what they gained between two. */
+/** The Prometheus metrics of one process: either one scrape, or the increase between two scrapes. */
 export class Samples {
   private readonly byName: ReadonlyMap<string, readonly Series[]>;
 
@@ -20,9 +20,9 @@ export class Samples {
   static of(series: Iterable<readonly [name: string, labels: Labels, value: number]>): Samples {
     const byName = new Map<string, Series[]>();
     for (const [name, labels, value] of series) {
-      const alike = byName.get(name) ?? [];
-      if (alike.length === 0) byName.set(name, alike);
-      alike.push({ labels, value });
+      const sameName = byName.get(name) ?? [];
+      if (sameName.length === 0) byName.set(name, sameName);
+      sameName.push({ labels, value });
     }
     return new Samples(byName);
   }
@@ -46,7 +46,7 @@ export class Samples {
   }
 
   series(name: string): readonly Series[] {
-    return this.byName.get(name) ?? this.byName.get(otherName(name)) ?? [];
+    return this.byName.get(name) ?? this.byName.get(alternativeName(name)) ?? [];
   }
 
   get names(): readonly string[] {
@@ -59,7 +59,7 @@ export class Samples {
 
   /** @returns the sum of all series with this name and these labels; undefined if there is none */
   value(name: string, labels: Labels = {}): number | undefined {
-    const found = this.series(name).filter((series) => fits(series.labels, labels));
+    const found = this.series(name).filter((series) => hasLabels(series.labels, labels));
     return found.length === 0 ? undefined : sum(found, ({ value }) => value);
   }
 
@@ -68,11 +68,14 @@ export class Samples {
     return this.series(name).find(({ value }) => value !== 0)?.labels[label];
   }
 
-  /** @returns the buckets of a histogram in seconds, those of all fitting series added up; none if there is no such histogram */
+  /**
+   * The buckets of a `_seconds` histogram, with bounds in µs, summed over the series with these labels; empty if there are
+   * none.
+   */
   histogram(name: string, labels: Labels = {}): readonly HistogramBucket[] {
     const counts = new Map<number, number>();
     for (const series of this.series(`${name}_bucket`)) {
-      if (!fits(series.labels, labels)) continue;
+      if (!hasLabels(series.labels, labels)) continue;
       const bound = series.labels['le'] ?? '+Inf';
       const upToUs = bound === '+Inf' ? Number.POSITIVE_INFINITY : Math.round(Number(bound) * 1e6);
       counts.set(upToUs, (counts.get(upToUs) ?? 0) + series.value);
@@ -105,7 +108,7 @@ export class Samples {
     return this.byName.size === other.byName.size && text(this) === text(other);
   }
 
-  /** @returns what each series gained since then; one that did not exist began at 0 */
+  /** The increase of each series since `earlier`. A series that `earlier` lacks counts from 0. */
   since(earlier: Samples): Samples {
     const gained = [...this.byName].map(([name, series]) => {
       const before = new Map(earlier.series(name).map(({ labels, value }) => [keyOf(labels), value]));
@@ -118,7 +121,7 @@ export class Samples {
   }
 }
 
-/** With all values of a bucket in its middle. */
+/** Estimates a histogram's sum by placing each observation in the middle of its bucket. */
 function sumSec(buckets: readonly HistogramBucket[]): number {
   let [sumUs, lowUs, below] = [0, 0, 0];
   for (const { upToUs, cumulativeCount } of buckets) {
@@ -129,14 +132,16 @@ function sumSec(buckets: readonly HistogramBucket[]): number {
   return sumUs / 1e6;
 }
 
-/** From release to release, metrics of etcd lose their `debugging`, such as `etcd_debugging_mvcc_put_total` did in 3.4. */
-function otherName(name: string): string {
+/**
+ * The name with `debugging_` added or removed. etcd drops it when a metric becomes stable, as for `etcd_mvcc_put_total` in 3.4.
+ */
+function alternativeName(name: string): string {
   return /^etcd_debugging_/.test(name)
     ? name.replace('etcd_debugging_', 'etcd_')
     : name.replace(/^etcd_/, 'etcd_debugging_');
 }
 
-function fits(labels: Labels, wanted: Labels): boolean {
+function hasLabels(labels: Labels, wanted: Labels): boolean {
   return Object.entries(wanted).every(([name, value]) => labels[name] === value);
 }
 

@@ -24,7 +24,7 @@ export function summary(cluster: ImportedCluster): string {
   return [...lines, '', ...knowledgeLines(knowledge), '', ...adviceLines(knowledge)].join('\n');
 }
 
-/** One paragraph per source, with its name at the left. */
+/** One paragraph per imported file or address, with its name at the left: what was used (`told`), then what was not. */
 export function accountLines(accounts: readonly Account[]): readonly string[] {
   const margin = Math.min(Math.max(...accounts.map(({ source }) => source.length)), MAX_NAME_WIDTH) + 4;
   return accounts.flatMap(({ source, told, unused }) => {

@@ -1,3 +1,5 @@
+/* Matches the names that users write in RTT tables and file names, such as `cp1` or `10.0.0.1`, to the cluster's members. */
+
 import { basename } from 'node:path';
 import { UsageError } from '../../cli/failure.js';
 import { groupBy } from '../../engine/index.js';
@@ -6,7 +8,7 @@ import type { MeasuredMember } from './members.js';
 import { inputsOfKind, type ParsedInput, type RoundTrip } from './parsed-input.js';
 
 interface NamedTables {
-  /** With the members' own names in tables of round trips, and without times to anybody else. */
+  /** The inputs, with each RTT's ends renamed to the members' names. RTTs to other hosts are dropped. */
   readonly parsedInputs: readonly ParsedInput[];
   /** Warnings about names in tables that match no member. */
   readonly warnings: readonly string[];
@@ -15,7 +17,7 @@ interface NamedTables {
 /**
  * Finds the members that tables of round-trip times are about. People call them by their hosts, addresses, or the first part of a name.
  *
- * @throws UsageError if a table has no time between two of them
+ * @throws UsageError if a table has no RTT between two members
  */
 export function withMemberNames(parsedInputs: readonly ParsedInput[], members: readonly MeasuredMember[]): NamedTables {
   const warnings: string[] = [];
@@ -41,11 +43,12 @@ export function withMemberNames(parsedInputs: readonly ParsedInput[], members: r
   return { parsedInputs: [...parsedInputs.filter(({ kind }) => kind !== 'round-trip'), ...named], warnings };
 }
 
-/** A table may name hundreds. */
+/** Joins names, and shortens a long list: a table may have hundreds. */
 function listOf(names: readonly string[]): string {
   return names.length > 8 ? `${names.slice(0, 7).join(', ')} and ${names.length - 7} more` : names.join(', ');
 }
 
+/** The member that a name or an address refers to: an exact match, or else a unique match by spelling or by prefix. */
 export function memberCalled(name: string, members: readonly MeasuredMember[]): MeasuredMember | undefined {
   const called = hostOf(name).toLowerCase();
   const matching = (fits: (own: string) => boolean) =>

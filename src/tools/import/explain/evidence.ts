@@ -1,3 +1,8 @@
+/*
+ * The evidence that `import --explain` shows beside its diagnosis: a timeline that cites log lines, groups of unexplained
+ * lines, and a list of what the logs cannot tell. The `cast` is the cluster's members, each with its logs.
+ */
+
 import { greatest } from 'd3-array';
 import { groupBy } from '../../../engine/index.js';
 import { spanText } from '../../../words/duration.js';
@@ -33,11 +38,11 @@ export function spanOf({ span }: Incident): string {
   return `${toSec - fromSec < 1 ? 'at' : `${spanText(toSec - fromSec)} from`} ${dateText(fromSec)} ${timeText(fromSec)} UTC`;
 }
 
-const placeOf = ({ source, line }: Logged): string => `${source}:${line}`;
+const locationOf = ({ source, line }: Logged): string => `${source}:${line}`;
 
 /** `file:line: message (duration)`, without the quotation marks. */
-const cited = (line: Logged): string =>
-  `${placeOf(line)}: ${quoted(line)
+const citation = (line: Logged): string =>
+  `${locationOf(line)}: ${quoted(line)
     .slice(1, -1)
     .replace(/; took too long.*/, '')}${line.tookSec ? ` (${secondsText(line.tookSec)})` : ''}`;
 
@@ -70,7 +75,7 @@ export function timelineOf({ episodes, changes, events, span }: Incident): reado
     .map(({ atSec, text, evidence }) => ({
       label: evidence[0]!.hasTime ? `${isOneDay ? '' : `${dateText(atSec)} `}${timeText(atSec)}` : 'no time',
       text: text(),
-      lines: evidence.map(cited),
+      lines: evidence.map(citation),
     }));
   return all.length > shown.length
     ? [...rows, { label: '', text: `and ${countText(all.length - shown.length)} shorter or further events` }]
@@ -84,7 +89,10 @@ function changeText({ from, to, term, isTransfer }: LeaderChange): string {
     : `the leader changes from ${from} to ${to} (term ${term})`;
 }
 
-/** Lines that differ only in numbers and ids, with their count and the first of them. The fatal and the frequent ones come first. */
+/**
+ * One row per group of lines that differ only in numbers and ids: the count and the first line. Fatal, then frequent groups
+ * first.
+ */
 export function grouped(lines: readonly Logged[]): readonly EvidenceRow[] {
   const keyOf = ({ message, damage }: Logged): string => damage ?? shapeOf(message.slice(0, 120));
   const groups = [...groupBy(lines, keyOf).values()].sort(
@@ -92,7 +100,7 @@ export function grouped(lines: readonly Logged[]): readonly EvidenceRow[] {
   );
   const rows = groups.slice(0, MAX_GROUPS).map(({ 0: first, length }) => ({
     label: `${countText(length)} ×`,
-    text: `${first!.damage ? `${DAMAGES[first!.damage]}, such as ` : ''}${placeOf(first!)}: ${quoted(first!)}`,
+    text: `${first!.damage ? `${DAMAGES[first!.damage]}, such as ` : ''}${locationOf(first!)}: ${quoted(first!)}`,
   }));
   const omitted = groups.slice(MAX_GROUPS);
   const text = `and ${counted(omitted.flat().length, 'line')} of ${counted(omitted.length, 'other kind')}`;
@@ -107,6 +115,7 @@ export function limitsOf(
   { findings, canSeeAlarms, state }: Diagnosis,
 ): readonly string[] {
   const missing = cast.filter(({ logs }) => logs.length === 0).map(({ name }) => name);
+  // `unsigned` counts the lines that could not be attributed to a member.
   const mixed = inputsOfKind(parsedInputs, 'log-lines').filter(({ unsigned }) => unsigned > 0);
   const isBlamed = (name: string): boolean => findings.some(({ member, peer }) => member === name || peer === name);
   const assumed = cast.flatMap(({ name, logs }) =>

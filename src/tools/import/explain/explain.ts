@@ -1,3 +1,8 @@
+/*
+ * Diagnoses a real cluster from its metrics. Each candidate cause (causes/) estimates `waitMs`, the latency that it adds to the
+ * average request. The *indicators* are the health metrics of each member, such as its fsync latency and pending proposals.
+ */
+
 import { sum } from 'd3-array';
 import { millisecondsText } from '../../../words/duration.js';
 import { percentText } from '../../../words/number.js';
@@ -29,11 +34,7 @@ export type MetricsDiagnosis =
 /** The estimates are rough, so latency counts as unexplained only if it is more than this many times their sum. */
 const MAX_UNDERESTIMATE = 2.5;
 
-/**
- * Names the most likely cause of a cluster's problems.
- *
- * Each cause says how much longer requests take because of it, from the metrics that it changes. The largest wins.
- */
+/** Ranks the causes of a cluster's problems by the latency that they add. */
 export function explain(members: readonly MeasuredMember[]): MetricsDiagnosis {
   const indicators = indicatorsOf(members);
   if (indicators === undefined) return { kind: 'no-metrics' };
@@ -43,12 +44,12 @@ export function explain(members: readonly MeasuredMember[]): MetricsDiagnosis {
       const matters = finding !== undefined && (finding.waitMs >= NOTICED_MS || finding.isSerious);
       return matters ? [{ name, ...finding }] : [];
     });
-  // `SHOWN` causes have metrics of their own; `LEFT` causes are blamed for the latency that remains.
-  const shown = findingsOf(SHOWN, 0);
-  const explainedMs = sum(shown, ({ waitMs }) => waitMs);
+  // Direct causes have metrics of their own. Residual causes are blamed for the latency that remains.
+  const direct = findingsOf(SHOWN, 0);
+  const explainedMs = sum(direct, ({ waitMs }) => waitMs);
   const observedMs = observedWaitMs(indicators, explainedMs);
   const unexplainedMs = observedMs > MAX_UNDERESTIMATE * explainedMs ? observedMs - explainedMs : 0;
-  const [first, ...others] = [...shown, ...findingsOf(LEFT, unexplainedMs)].sort((a, b) => b.waitMs - a.waitMs);
+  const [first, ...others] = [...direct, ...findingsOf(LEFT, unexplainedMs)].sort((a, b) => b.waitMs - a.waitMs);
   if (first !== undefined) return { kind: 'found', indicators, findings: [first, ...others] };
   if (unexplainedMs >= NOTICED_MS) return { kind: 'unknown', indicators, waitMs: unexplainedMs };
   const signs = signsIn(indicators);
@@ -56,20 +57,20 @@ export function explain(members: readonly MeasuredMember[]): MetricsDiagnosis {
 }
 
 /** Minimum number of pending writes for an estimate. */
-const ENOUGH_PENDING = 5;
+const MIN_PENDING = 5;
 
-/** etcd calls a request slow from 100 ms on. Those that are usually take several times as long. */
+/** The assumed latency of a request that etcd counts as slow. The threshold is 100 ms, but most take several times as long. */
 const SLOW_MS = 500;
 
 /** A known cause that adds this much to the mean latency also explains slow requests. */
 const EXPLAINS_SLOW_MS = 50;
 
-/** How long the average request takes, whatever the reason. */
+/** Estimates the mean latency, whatever its cause, from the pending writes or from the share of slow requests. */
 function observedWaitMs({ members, seconds }: ClusterIndicators, explainedMs: number): number {
   const pending = sumOf(members, (member) => member.pending);
   const writesPerMs = Math.max(...members.map(({ writes }) => writes)) / seconds / 1000;
   // Little's law: requests in flight = arrival rate x latency.
-  const writeMs = pending < ENOUGH_PENDING || writesPerMs === 0 ? 0 : pending / writesPerMs;
+  const writeMs = pending < MIN_PENDING || writesPerMs === 0 ? 0 : pending / writesPerMs;
   const slow = sumOf(members, ({ slowRequests }) => slowRequests);
   const all = sumOf(members, ({ requests }) => requests);
   const slowMs = all === 0 || explainedMs > EXPLAINS_SLOW_MS ? 0 : (slow / all) * SLOW_MS;
@@ -87,7 +88,7 @@ interface Sign {
 const UNEVEN_FACTOR = 2;
 const UNEVEN_MS = 10;
 
-/** Minimum count, since restarts and backups cause a few. */
+/** Minimum number of late heartbeats or slow requests for a warning, since restarts and backups cause a few. */
 const MIN_OCCURRENCES = 10;
 const HOUR_SEC = 3600;
 const SLOW_SHARE = 0.01;

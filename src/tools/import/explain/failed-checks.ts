@@ -1,10 +1,10 @@
 /*
- * At which members `etcdctl endpoint status` and `endpoint health` have failed. state.ts counts the quorum from that, and an operator
- * may restart the member that is named here. So a member is named only if the sources leave no doubt.
+ * Finds the members at which `etcdctl endpoint status` or `endpoint health` failed. The quorum is counted from the result, and
+ * an operator may restart a member that is named here. So a member is named only if the imported files leave no doubt.
  *
- * A failure at a shared or local address (address-book.ts) names nobody by itself. Each file with a failure at a loopback address
- * stands for one machine. If as many members lack a result of that command, they are the ones that failed. Otherwise the failures
- * count against the quorum without a member's name. Any other such failure is of the address alone, such as a load balancer's.
+ * Some addresses identify no member. A loopback address means another machine in each file: if two files have a failure there,
+ * and exactly two members lack a result, those two failed. Otherwise the failures count against the quorum without a member's
+ * name. A failure at an address that members share, such as a load balancer's, counts against no member.
  */
 
 import { hostOf, isLoopback, withoutPort } from '../address-book.js';
@@ -26,7 +26,7 @@ export interface FailedCheck extends Check {
   readonly why: 'unhealthy' | 'not responding';
 }
 
-/** Failed health checks, and then failed statuses. One without a `name` is not a member's. */
+/** Failed health checks, and then failed statuses. A failure without a `name` is not a member's. */
 export function failedChecks(sources: ImportedSources): readonly FailedCheck[] {
   const { parsedInputs, cast } = sources;
   const named = (check: Omit<Check, 'name'>): Check => ({ ...check, name: nameAt(sources, check) });
@@ -36,19 +36,19 @@ export function failedChecks(sources: ImportedSources): readonly FailedCheck[] {
   const checks = inputsOfKind(parsedInputs, 'endpoint-health').map(named);
   const members = cast.filter(({ member }) => member !== undefined);
   const withoutStatus = members.filter(({ member }) => member!.status === undefined).map(({ name }) => name);
-  // A learner is not in the cast, but its machine may be the one that failed.
+  // `cast` lists no learners, but a learner's machine may be the one that failed.
   const areLearnersUp = sources.learners.every(({ status }) => status !== undefined);
   const hasAllMembers =
     countBasis(parsedInputs).basis !== 'assumed' && sources.members.every(({ id }) => id !== undefined);
   const mayName = areLearnersUp && hasAllMembers;
 
-  const silent = identified(unanswered, { suspects: withoutStatus, hasAllMembers, mayName });
+  const silent = nameFailures(unanswered, { suspects: withoutStatus, hasAllMembers, mayName });
   // A member without a status fails its health check too, perhaps in another file, and must not count twice.
   const repeated = checks
     .filter(isOfUnknownMachine)
     .toSorted((a, b) => Number(hasFile(silent, b)) - Number(hasFile(silent, a)))
     .slice(0, unanswered.filter(isOfUnknownMachine).length);
-  const unhealthy = identified(
+  const unhealthy = nameFailures(
     checks.filter((each) => !repeated.includes(each)),
     {
       suspects: members.map(({ name }) => name).filter((name) => !silent.some((each) => each.name === name)),
@@ -89,18 +89,18 @@ interface Suspects {
   /** The known members at which a command may have failed. */
   readonly suspects: readonly string[];
   readonly hasAllMembers: boolean;
-  /** Whether nobody else can have failed. */
+  /** Whether only the suspects can have failed, so that they may be named. */
   readonly mayName: boolean;
 }
 
 /** The failures among the results of one command, named by elimination. */
-function identified(checks: readonly Check[], { suspects, hasAllMembers, mayName }: Suspects): readonly Failed[] {
-  const open = suspects.filter((name) => !checks.some((each) => each.name === name));
+function nameFailures(checks: readonly Check[], { suspects, hasAllMembers, mayName }: Suspects): readonly Failed[] {
+  const remaining = suspects.filter((name) => !checks.some((each) => each.name === name));
   const files = [...new Set(checks.filter(isOfUnknownMachine).map(({ source }) => source))];
-  const isCertain = mayName && files.length === open.length;
+  const isCertain = mayName && files.length === remaining.length;
   return checks.filter(hasFailed).map((check) => {
-    const place = files.indexOf(check.source);
-    if (!isOfUnknownMachine(check) || (hasAllMembers && place >= open.length)) return check;
-    return { ...check, name: isCertain ? open[place] : `the unidentified member of ${check.source}` };
+    const fileIndex = files.indexOf(check.source);
+    if (!isOfUnknownMachine(check) || (hasAllMembers && fileIndex >= remaining.length)) return check;
+    return { ...check, name: isCertain ? remaining[fileIndex] : `the unidentified member of ${check.source}` };
   });
 }

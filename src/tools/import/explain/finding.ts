@@ -2,7 +2,10 @@ import type { LogEpisode } from '../log/episodes.js';
 
 /** A problem that `import --explain` has found in a real cluster. */
 export interface Finding {
-  /** `sign`: from a status or a health check. `doubt`: only hashes can tell whether the data differ. */
+  /**
+   * The kind of event in the logs, or `sign` (from a status or a health check), `doubt` (the members' data may differ, which
+   * only hashes can tell) or `slow` (slow requests without a known cause).
+   */
   readonly kind: LogEpisode['kind'] | 'sign' | 'doubt' | 'slow';
   readonly member?: string | undefined;
   readonly peer?: string | undefined;

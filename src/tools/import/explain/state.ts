@@ -1,3 +1,11 @@
+/*
+ * Works out the current state of a real cluster (quorum, leader, absent members, alarms) from etcdctl output, scrapes and logs.
+ *
+ * The `cast` is the members with their logs. An *episode* is something that the logs show, such as "m1 was down", and a
+ * *search* is a period in which a member knew no leader. *Live evidence* of a leader is a status or a passed health check; it
+ * overrides the logs.
+ */
+
 import type { ImportedSources } from '../imported.js';
 import type { Actor } from '../log/cast.js';
 import type { LogEpisode } from '../log/episodes.js';
@@ -13,11 +21,11 @@ export type Absence = 'down' | 'cut off' | 'not responding' | 'unhealthy';
 export interface DiagnosedCluster {
   readonly quorum: 'held' | 'lost' | 'unknown';
   readonly leader: string | undefined;
-  /** All that some status or scrape takes for the leader. */
+  /** Every member that some status or scrape calls the leader. */
   readonly leaders: readonly string[];
   /** Members that have sent a status, or passed a health check. */
   readonly responding: readonly string[];
-  /** Members whose state is unknown: etcdctl reached none in the same way, or failed for a reason of its own. */
+  /** Members at which etcdctl failed, but perhaps for a reason on its own side, so that their state is unknown. */
   readonly unreached: readonly string[];
   /** Members that run, and know no leader. */
   readonly leaderless: readonly string[];
@@ -26,7 +34,7 @@ export interface DiagnosedCluster {
   readonly absent: ReadonlyMap<string, Absence>;
   /** The number of voting members. */
   readonly size: number;
-  /** Otherwise it is only that of the members that are named, and nothing follows from it or from `spare`. */
+  /** If false, `size` counts only the members that the sources name, and nothing follows from it or from `spare`. */
   readonly isSizeKnown: boolean;
   /** How many more members may fail; negative if too many are absent. */
   readonly spare: number;
@@ -50,17 +58,18 @@ const ETCDCTL_SIDE_ERROR =
 
 const schemeOf = (endpoint: string) => /^\w+:\/\//.exec(endpoint)?.[0];
 
-/** Works out quorum, leader and absent members. `cast` is the members with their logs; a search is a period without a known leader. */
 export function stateOf(sources: ImportedSources): DiagnosedCluster {
   const { cast, parsedInputs, incident } = sources;
   const { episodes, events, searches } = incident;
-  const lasting = episodes.filter(({ hasEnded }) => !hasEnded);
-  const removed = new Set(lasting.flatMap(({ kind, member }) => (kind === 'removed' ? (member ?? []) : [])));
+  const ongoing = episodes.filter(({ hasEnded }) => !hasEnded);
+  const removed = new Set(ongoing.flatMap(({ kind, member }) => (kind === 'removed' ? (member ?? []) : [])));
   const voters = cast.filter(({ name, member }) => member !== undefined && !removed.has(name));
   const checks = inputsOfKind(parsedInputs, 'endpoint-health');
   const healthy = checks.flatMap((check) => (check.failure ? [] : (nameAt(sources, check) ?? check.endpoint)));
   const statuses = statusesOf(sources);
   const responding = [...healthy, ...statuses.map(({ name }) => name)];
+
+  // Absent members: those at which etcdctl failed, unless etcdctl may be at fault, and those that are still away in the logs.
   // If health checks pass and no member that responds leads, the leader runs where etcdctl cannot reach it.
   const missesLeader = healthy.length > 0 && statuses.length > 0 && statuses.every((s) => s.leaderId !== s.memberId);
   const workingSchemes = [...statuses, ...checks.filter(({ failure }) => !failure)].map(({ endpoint }) =>
@@ -77,12 +86,13 @@ export function stateOf(sources: ImportedSources): DiagnosedCluster {
   const absent = new Map<string, Absence>(
     failures.flatMap(({ name, why, isEtcdctlSide }) => (isEtcdctlSide ? [] : [[name, why]])),
   );
-  for (const { kind, member } of lasting) {
+  for (const { kind, member } of ongoing) {
     const why = ABSENCES[kind];
     if (member && why && !(why === 'cut off' ? healthy : responding).includes(member)) absent.set(member, why);
   }
   for (const name of removed) absent.delete(name);
 
+  // Who is named as the leader, and who has none. The leader id 0 means "no leader".
   const leading = [
     ...statuses.flatMap(({ leaderId }) => (leaderId === '0' ? [] : leaderId || [])),
     ...cast.flatMap(({ name, member }) => (member?.now.value('etcd_server_is_leader') ? (member.id ?? name) : [])),
@@ -95,8 +105,10 @@ export function stateOf(sources: ImportedSources): DiagnosedCluster {
   const leaderless = [
     ...new Set([...ongoingSearches.map(({ member }) => member), ...cast.filter(lacksLeader).map(({ name }) => name)]),
   ].filter((name) => !absent.has(name));
+
+  // Count the voters against the majority.
   const isAlone = events.of('alone').length > 0;
-  const isSizeKnown = isAlone || isListed(sources);
+  const isSizeKnown = isAlone || knowsAllMembers(sources);
   const size = isAlone ? 1 : Math.max(voters.length, 1);
   // An absent name that matches no voter may be an absent voter without a log, so it is not counted twice.
   const absentVoters = voters.filter(({ name }) => absent.has(name));
@@ -105,11 +117,13 @@ export function stateOf(sources: ImportedSources): DiagnosedCluster {
     Math.min(absent.size - absentVoters.length, absentVoters.filter(({ logs }) => logs.length === 0).length);
   const spare = size - absentCount - (Math.floor(size / 2) + 1);
   const lacksMajority = isSizeKnown && spare < 0;
+
+  // Conclude the leader and the quorum. Failures of etcdctl alone never prove that the quorum is lost.
   const logged =
     lacksMajority || leaderless.length + failures.length > 0 ? undefined : loggedLeader(sources, absent, removed);
   const leader = leaders.length > 1 ? undefined : hasLiveEvidence ? leaders[0] : logged;
   const search = ongoingSearches.toSorted((a, b) => b.toSec - b.fromSec - (a.toSec - a.fromSec))[0];
-  const isAbsenceConfirmed = leaderless.length > 0 || lasting.some(({ kind, member }) => member && kind in ABSENCES);
+  const isAbsenceConfirmed = leaderless.length > 0 || ongoing.some(({ kind, member }) => member && kind in ABSENCES);
   const isLost =
     !hasLiveEvidence &&
     ((lacksMajority && isAbsenceConfirmed) || (isSizeKnown && !search && leaderless.length > size / 2));
@@ -118,7 +132,7 @@ export function stateOf(sources: ImportedSources): DiagnosedCluster {
     ? healthy.length === 0 && spare - leaderless.length < 0
     : !leader ||
       (!isSizeKnown && absentCount > 0) ||
-      lasting.some(({ kind, member }) => kind === 'closed' || (!member && kind in ABSENCES));
+      ongoing.some(({ kind, member }) => kind === 'closed' || (!member && kind in ABSENCES));
   return {
     quorum: isLost ? 'lost' : isDoubtful || leaders.length > 1 ? 'unknown' : 'held',
     leader,
@@ -137,7 +151,10 @@ export function stateOf(sources: ImportedSources): DiagnosedCluster {
   };
 }
 
-/** The last status from each endpoint, learners included. A shared address adds only members that have no other. */
+/**
+ * The last status from each endpoint, learners included. A status from a shared address, such as a Service's, is only a
+ * fallback.
+ */
 export function statusesOf({
   cast,
   parsedInputs,
@@ -160,8 +177,8 @@ function lacksLeader({ member }: Actor): boolean {
   );
 }
 
-/** Whether some source has all members. A log has them only if it has a start up to the first leader. */
-function isListed({ members, parsedInputs, incident: { events } }: ImportedSources): boolean {
+/** Whether some source lists all members. A log does only if it covers a start up to the first election. */
+function knowsAllMembers({ members, parsedInputs, incident: { events } }: ImportedSources): boolean {
   const logs = new Set(inputsOfKind(parsedInputs, 'member-log').map(({ source }) => source));
   const others = parsedInputs.filter((each) =>
     each.kind === 'listed-member' ? each.name !== undefined || !logs.has(each.source) : each.kind !== 'member-status',
@@ -185,7 +202,7 @@ function loggedLeader(
   const leader = leaderAt(Number.POSITIVE_INFINITY);
   const last = events.about(leader, 'leader').at(-1);
   if (leader === undefined || last === undefined || absent.has(leader) || removed.has(leader)) return undefined;
-  // It learns of its successor only after a stall.
+  // A leader that stalled up to the end of the logs may have been replaced without knowing it yet.
   const stalls = episodes.filter(
     ({ kind, member }) => member === leader && (kind === 'stall' || kind === 'disk-stall'),
   );

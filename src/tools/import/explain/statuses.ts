@@ -1,10 +1,15 @@
+/*
+ * Compares the members' `etcdctl endpoint status` and `endpoint health` output. Most results are *signs*: findings that are
+ * worth reporting, such as a lagging member, but are not causes. A `doubt` is a hint that the members' data may differ.
+ */
+
 import { extent, greatest, max, median } from 'd3-array';
 import { groupBy } from '../../../engine/index.js';
 import { listed } from '../../../words/list.js';
 import { countText, percentText, roughSize } from '../../../words/number.js';
 import { disputedLearners } from '../disagreements.js';
 import type { ImportedSources } from '../imported.js';
-import { helpFor, SCRAPES, secondsText } from '../log/words.js';
+import { ADD_SCRAPES_ADVICE, helpFor, secondsText } from '../log/words.js';
 import { inputsOfKind, type MemberStatus } from '../parsed-input.js';
 import { failedChecks, nameAt } from './failed-checks.js';
 import type { Finding } from './finding.js';
@@ -14,11 +19,11 @@ import { type DiagnosedCluster, statusesOf } from './state.js';
 const NEARLY_FULL = 0.8;
 /** A backlog of unapplied entries that is worth reporting. From 5,000 on, etcd refuses requests. */
 const MANY_UNAPPLIED = 1000;
-/** Members are asked in turn, so their indexes differ. One that is this far behind may need a snapshot. */
+/** Statuses are fetched one after another, so their indexes differ. A member that is this far behind may need a snapshot. */
 const FAR_BEHIND = 5000;
 /** A member may apply this many entries while it fills in its status. */
 const INDEX_TOLERANCE = 100;
-/** A health check includes the connection, so it is slow only from here on, s. */
+/** The threshold for a slow health check. It is generous, since a check includes connecting. */
 const SLOW_CHECK_SEC = 0.25;
 
 const sign = (text: string, more?: Partial<Finding>): Finding => ({ kind: 'sign', isCause: false, text, ...more });
@@ -27,7 +32,7 @@ const sign = (text: string, more?: Partial<Finding>): Finding => ({ kind: 'sign'
 export function signsIn(sources: ImportedSources, { alarms, leaders }: DiagnosedCluster): readonly Finding[] {
   const statuses = statusesOf(sources);
   const quotaShare = ({ sizeBytes, quotaBytes = 2 ** 31 }: MemberStatus): number => sizeBytes / quotaBytes;
-  // A status without a quota is held against etcd's default. A database well above that must have a larger quota.
+  // A status without a quota is compared with etcd's default. A database well above that must have a larger quota.
   const nearlyFull = statuses.filter(
     (each) => quotaShare(each) > NEARLY_FULL && (each.quotaBytes || quotaShare(each) < 1.05),
   );
@@ -53,7 +58,7 @@ export function signsIn(sources: ImportedSources, { alarms, leaders }: Diagnosed
     slow.length > 0 &&
       sign(
         `the health check of ${names} took ${slow.length > 1 ? 'up to ' : ''}${secondsText(max(slow, ({ tookSec }) => tookSec))}${usualSec ? `, and the others' ${secondsText(usualSec)}` : ''}.`,
-        { member: names, helps: `Add the log of ${names}. ${SCRAPES}` },
+        { member: names, helps: `Add the log of ${names}. ${ADD_SCRAPES_ADVICE}` },
       ),
     ...statuses.flatMap(({ name, errors, index, applied }) =>
       [
@@ -72,7 +77,10 @@ export function signsIn(sources: ImportedSources, { alarms, leaders }: Diagnosed
   ].flatMap((each) => each || []);
 }
 
-/** The first thing on which the members differ, since the others follow from it. */
+/**
+ * The first difference between the members, in this order: cluster id, leader, data, term, size. Later ones follow from earlier
+ * ones.
+ */
 function disagreementIn(all: ReturnType<typeof statusesOf>, leaders: DiagnosedCluster['leaders']): Finding | undefined {
   const membersByValue = (textOf: (status: MemberStatus) => string): string =>
     [...groupBy(all, textOf)].map(([text, own]) => `${text} at ${listed(own.map(({ name }) => name))}`).join('; ');
@@ -96,9 +104,9 @@ function disagreementIn(all: ReturnType<typeof statusesOf>, leaders: DiagnosedCl
   if (new Set(all.map(({ term }) => term)).size > 1) return sign(`the members' terms differ: ${terms}.`, { helps });
   if (gaps.some(({ entries, revisions }) => entries === 0 && revisions > 0))
     return sign(`the revisions differ slightly, as they may during a write: ${revisions}.`, { kind: 'doubt' });
-  // A table has no revisions, so sizes are its only sign of different data.
-  const [least = 0, most = 0] = extent(all, ({ inUseBytes }) => inUseBytes);
-  if (most < 1.2 * least + 1e7) return undefined;
+  // etcdctl's table output has no revisions, so sizes are its only sign of different data.
+  const [minBytes = 0, maxBytes = 0] = extent(all, ({ inUseBytes }) => inUseBytes);
+  if (maxBytes < 1.2 * minBytes + 1e7) return undefined;
   const sizes = membersByValue(({ inUseBytes }) => roughSize(inUseBytes));
   return sign(`the sizes differ, as they also do after a defragmentation: ${sizes}.`, { kind: 'doubt' });
 }

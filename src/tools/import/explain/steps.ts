@@ -1,3 +1,5 @@
+/* The "What to do now" list in the diagnosis of a real cluster: advice, some of it with an etcdctl script to run. */
+
 import { hashScript, moveLeaderScript, noSpaceScript, statusScript } from '../../../explain/etcdctl-scripts.js';
 import { eitherOf, listed } from '../../../words/list.js';
 import type { ImportedSources } from '../imported.js';
@@ -5,13 +7,16 @@ import type { Actor } from '../log/cast.js';
 import { DOCS } from '../log/words.js';
 import type { Diagnosis } from './diagnosis.js';
 
-/** Something to do, or to leave undone. No command deletes a key or a file, or changes the membership. */
+/** Something to do, or to avoid. No command deletes a key or a file, or changes the membership. */
 export interface RemedyStep {
   readonly text: string;
   readonly commands?: readonly string[];
 }
 
-/** What to do now: protect the data and the quorum, end what lasts, look into the causes, and get what is missing. */
+/**
+ * The steps in order of urgency: protect the data and the quorum, end ongoing problems, look into causes, collect missing
+ * evidence.
+ */
 export function stepsFor(diagnosis: Diagnosis, { cast, addressBook }: ImportedSources): readonly RemedyStep[] {
   const { verdict, state, findings } = diagnosis;
   const { quorum, absent, spare, leader, alarms, size, isSizeKnown, unreached } = state;
@@ -36,6 +41,8 @@ export function stepsFor(diagnosis: Diagnosis, { cast, addressBook }: ImportedSo
   const unlogged = cast
     .filter(({ name, logs }) => logs.length === 0 && (verdict !== 'cause' || absent.has(name)))
     .map(({ name }) => name);
+
+  // Each step follows the condition under which it applies.
   const steps: readonly (RemedyStep | false)[] = [
     isEndangered && {
       text: "Copy every member's data directory before you change anything, and keep your snapshots. Leave the alarms, the history and the database files as they are.",
@@ -66,7 +73,7 @@ export function stepsFor(diagnosis: Diagnosis, { cast, addressBook }: ImportedSo
         commands: [moveLeaderScript({ id: nextLeader.member!.id! }, cluster)],
       },
     ...[...new Set(advised.flatMap(({ helps }) => helps ?? []))].map((text) => ({ text })),
-    (unlogged.length > 0 || (verdict !== 'cause' && !diagnosis.isWhole)) && {
+    (unlogged.length > 0 || (verdict !== 'cause' && !diagnosis.hasCompleteLogs)) && {
       text: `Get the whole log of ${verdict === 'cause' ? listed(unlogged) : 'every member'} with one of these, and import it too. For a pod that has restarted, add --previous.`,
       commands: ['journalctl -u etcd --since -2h', 'kubectl -n kube-system logs etcd-NODE'],
     },

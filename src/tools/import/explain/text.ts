@@ -1,18 +1,18 @@
 import { millisecondsText } from '../../../words/duration.js';
 import { whatWasRead } from '../imported.js';
 import type { MeasuredMember } from '../members.js';
-import { changesOf } from './causes/elections.js';
+import { leaderChangeCount } from './causes/elections.js';
 import type { Diagnosis } from './diagnosis.js';
 import type { MetricsDiagnosis } from './explain.js';
 import type { ClusterIndicators } from './indicators.js';
 
-/** Further causes that are named. */
+/** How many causes are named besides the most likely one. */
 const MAX_FURTHER_CAUSES = 3;
 
 /**
  * The diagnosis from metrics, in at most a dozen lines.
  *
- * @param others that from logs and statuses, which can veto "nothing is wrong" and the advice
+ * @param others the diagnosis from logs and statuses, which can veto "nothing is wrong" and the advice
  */
 export function explanationText(
   explanation: MetricsDiagnosis,
@@ -59,11 +59,11 @@ export function explanationText(
   }
 }
 
-/** What was looked at, in half a sentence. */
+/** A clause with the leader changes and the worst fsync p99. */
 function keyMetricsText(cluster: ClusterIndicators): string {
   const { members } = cluster;
   const slowest = Math.max(...members.map(({ fsync }) => fsync.p99Ms));
-  const changes = changesOf(cluster);
+  const changes = leaderChangeCount(cluster);
   const leader =
     changes === 0 ? 'the leader stayed' : `the leader changed ${changes === 1 ? 'once' : `${changes} times`}`;
   return `${leader}, and the p99 of fsyncs is up to ${millisecondsText(slowest)}`;

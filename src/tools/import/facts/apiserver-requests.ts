@@ -1,10 +1,19 @@
+/*
+ * Derives a scenario's workload from the /metrics of kube-apiservers, which count their etcd requests by operation and
+ * resource.
+ *
+ * The workload consists of named *streams*, each one kind of request at one rate, such as
+ * `update-leases: { operation: update, prefix: /registry/leases/, rate: 12/s }`.
+ * `derived` and `assumed` attach a note to a value, which becomes a comment in the scenario file.
+ */
+
 import { sum } from 'd3-array';
 import { groupBy } from '../../../engine/index.js';
 import { type Annotated, assumed, derived } from '../annotated.js';
 import { uptimeSec } from '../elapsed.js';
 import type { ApiserverScrape } from '../parsed-input.js';
 import type { Samples } from '../samples.js';
-import { inPerSec, MIN_PER_SEC } from './rates.js';
+import { MIN_PER_SEC, rateSetting } from './rates.js';
 import type { WrittenStream } from './requests.js';
 
 const REQUESTS = 'etcd_request_duration_seconds_count';
@@ -34,17 +43,17 @@ const NAMES: Readonly<Record<string, string>> = {
   listOnlyKeys: 'list-keys',
 };
 
-/** Streams that together make up less than this share of all requests become one for each operation. */
+/** The rarest streams, which together have at most this share of all requests, are merged into one stream per operation. */
 const RARE_SHARE = 0.05;
 
-/** How long an object exists, of resources whose objects are created and deleted all the time. */
+/** The assumed lifetime of an object, for resources whose objects are both created and deleted. */
 const LIFETIME = '1m';
 
 interface Requests {
   readonly operation: string;
   readonly resource: string;
   readonly perSec: number;
-  /** Whether what is created is deleted again. */
+  /** For `create`: whether the stream also deletes its objects. */
   readonly isDeletedToo?: boolean;
 }
 
@@ -74,7 +83,7 @@ export function apiserverStreams(
       const stream = {
         ...OPERATIONS[operation],
         prefix: `/registry/${resource}/`,
-        rate: derived(inPerSec(perSec), `${REQUESTS}, of all apiservers`),
+        rate: derived(rateSetting(perSec), `${REQUESTS}, of all apiservers`),
         keys: count > 0 && operation !== 'create' ? derived(count, 'apiserver_storage_objects') : undefined,
         lifetime: isDeletedToo ? assumed(LIFETIME, 'as many are deleted') : undefined,
         'value-size':
@@ -100,13 +109,14 @@ export function apiserverRate(scrapes: readonly ApiserverScrape[], betweenSec: n
   return sum(servers.flatMap(requestsTo), ({ perSec }) => perSec);
 }
 
+/** One apiserver's latest scrape (`now`), and how much its counters rose (`gained`) during `seconds`. */
 interface Increase {
   readonly now: Samples;
   readonly gained: Samples;
   readonly seconds: number | undefined;
 }
 
-/** Scrapes of the same process have the same start. */
+/** Identifies an apiserver process by its start time, or else by the scrape's source. */
 const startOf = ({ samples, source }: ApiserverScrape) => samples.value('process_start_time_seconds') ?? source;
 
 function increaseOf(scrapes: readonly ApiserverScrape[], betweenSec: number | undefined): Increase {
@@ -130,39 +140,49 @@ function requestsTo({ gained, seconds }: Increase): readonly Requests[] {
 /** The resource that a request or a number of objects is about, without its group. */
 function resourceOf({ type = '', resource = type }: Readonly<Record<string, string>>): string {
   const goType = /^\*?\w+\.([A-Z]\w*)$/.exec(resource)?.[1];
-  const name = goType !== undefined ? pluralOf(goType.replace(/(?<=.)List$/, '').toLowerCase()) : inRegistry(resource);
+  const name =
+    goType !== undefined ? pluralOf(goType.replace(/(?<=.)List$/, '').toLowerCase()) : resourceOfKeyPrefix(resource);
   return name.replace(/\..*$/, '').replace(/[^\w-]+/g, '-') || 'others';
 }
 
-/** Up to 1.25, the label has the type in Go, such as `*core.Pod`. Source: apimachinery, UnsafeGuessKindToResource. */
+/**
+ * The resource name for a kind. Up to Kubernetes 1.25, labels have the Go type, such as `*core.Pod`.
+ * Source: apimachinery, UnsafeGuessKindToResource.
+ */
 function pluralOf(kind: string): string {
   if (kind === 'endpoints') return kind;
   if (kind.endsWith('s')) return `${kind}es`;
   return kind.endsWith('y') ? `${kind.slice(0, -1)}ies` : `${kind}s`;
 }
 
-/** Places in etcd that are not called after their resource. Source: Kubernetes, pkg/kubeapiserver/default_storage_factory_builder.go. */
+/**
+ * Key prefixes that are not named after their resource. Source: Kubernetes,
+ * pkg/kubeapiserver/default_storage_factory_builder.go.
+ */
 const RESOURCE_BY_KEY_PREFIX: Readonly<Record<string, string>> = {
   minions: 'nodes',
   specs: 'services',
   controllers: 'replicationcontrollers',
 };
 
-/** Up to 1.33, counts have the prefix of the keys, such as `/registry/pods/`. */
-function inRegistry(resource: string): string {
+/** `pods` for `/registry/pods/`. Up to Kubernetes 1.33, count requests are labelled with the key prefix. */
+function resourceOfKeyPrefix(resource: string): string {
   if (!resource.includes('/')) return resource;
   const last = resource.split('/').findLast((part) => part !== '') ?? '';
   return RESOURCE_BY_KEY_PREFIX[last] ?? last;
 }
 
-/** What is stored of a resource. */
+/** The number and total size of a resource's objects. */
 interface Objects {
   readonly count: number;
   /** 0 before 1.34. */
   readonly bytes: number;
 }
 
-/** All apiservers count the same objects. Two groups may have resources of the same name. What could not be counted is -1. */
+/**
+ * The stored objects by resource. All apiservers count the same objects, so the maximum is taken. Resources of the same name in
+ * different API groups are added up. An apiserver reports -1 if it could not count.
+ */
 function objectsIn(servers: readonly Samples[]): ReadonlyMap<string, Objects> {
   const objects = new Map<string, Objects>();
   for (const now of servers) {
@@ -209,7 +229,7 @@ function withRareMerged(requests: readonly Requests[], objects: ReadonlyMap<stri
   return [...[...frequent, ...merged].filter(({ perSec }) => perSec >= MIN_PER_SEC), ...ofLargeResources];
 }
 
-/** What is created is deleted by the same stream, since another one would not know its keys. */
+/** Folds each resource's `delete` stream into its `create` stream, since a separate stream would not know the created keys. */
 function withoutDeletions(requests: readonly Requests[]): readonly Requests[] {
   const having = (operation: string) =>
     new Set(requests.filter((each) => each.operation === operation).map(({ resource }) => resource));

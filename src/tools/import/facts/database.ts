@@ -1,3 +1,11 @@
+/*
+ * Derives two settings of an imported cluster's scenario: the initial content of the database, and the cost of defragmenting
+ * it.
+ *
+ * `member.now` is a member's latest scrape. A *stream* is one kind of request in the scenario's workload. `read`, `derived` and
+ * `assumed` attach a note to a value, which becomes a comment in the scenario file.
+ */
+
 import { sum } from 'd3-array';
 import { groupBy } from '../../../engine/index.js';
 import { DEFRAGMENTATION_BATCH } from '../../../model/etcd/database/database-file.js';
@@ -18,7 +26,7 @@ const MIN_BYTES = 1e6;
 /** Approximate overhead of one version of a key. */
 const VERSION_BYTES = 200;
 
-/** If the requests' own keys fill the database, this share is left for others. */
+/** The prefill gets at least this share of the bytes in use, even if the workload's keys alone would fill them. */
 const MIN_SHARE = 0.05;
 
 /**
@@ -30,27 +38,29 @@ const MIN_SHARE = 0.05;
 export function databaseOf(members: readonly MeasuredMember[], streams: readonly WrittenStream[], quotaBytes: number) {
   const largest = members.map(contentOf).reduce((a, b) => (b.bytes > a.bytes ? b : a));
   const { keys, history: fullHistory, source } = largest;
-  // Space may have been freed since the alarm.
+  // With a NOSPACE alarm, start just above the quota, unless the size is far from it: space may have been freed since.
   const isAtQuota = members.some(isFull) && (largest.bytes === 0 || Math.abs(largest.bytes / quotaBytes - 1) < 0.1);
   const bytes = isAtQuota ? 1.005 * quotaBytes : largest.bytes;
   const used = largest.usedBytes || bytes;
   if (bytes < MIN_BYTES) return bytes === 0 ? undefined : read(undefined, source);
   const size = `${Number((bytes / 1e6).toPrecision(3))}MB`;
-  const ofStreams = contentWrittenBy(streams);
-  const othersBytes = Math.max(used - ofStreams.bytes, MIN_SHARE * used);
-  const othersKeys = Math.max(Math.round((keys ?? bytes / 10_000) - ofStreams.keys), 1);
-  const maxHistory = Math.floor(othersBytes / VERSION_BYTES / 2) - othersKeys;
+
+  // Subtract what the workload writes. Old versions are capped so that the overhead of all versions takes half of the rest.
+  const workloadContent = contentWrittenBy(streams);
+  const prefillBytes = Math.max(used - workloadContent.bytes, MIN_SHARE * used);
+  const prefillKeys = Math.max(Math.round((keys ?? bytes / 10_000) - workloadContent.keys), 1);
+  const maxHistory = Math.floor(prefillBytes / VERSION_BYTES / 2) - prefillKeys;
   const history = Math.min(fullHistory, Math.max(maxHistory, 0));
   return {
     size: isAtQuota ? derived(size, 'the quota, since there is the alarm NOSPACE') : read(size, source),
     free: derived(
-      Number(Math.max(1 - othersBytes / bytes, 0).toFixed(2)),
+      Number(Math.max(1 - prefillBytes / bytes, 0).toFixed(2)),
       `the size in use, without the keys of the requests below`,
     ),
     keys:
       keys === undefined
-        ? assumed(othersKeys, '10 kB for each key')
-        : derived(othersKeys, `${KEYS}, without those of the requests`),
+        ? assumed(prefillKeys, '10 kB for each key')
+        : derived(prefillKeys, `${KEYS}, without those of the requests`),
     history: history > 0 ? derived(history, 'revisions since the last compaction') : undefined,
   };
 }
@@ -61,7 +71,7 @@ export function isFull({ status, logs }: MeasuredMember): boolean {
   return status === undefined ? isLogged : status.errors.some((error) => error.includes('NOSPACE'));
 }
 
-/** What a member's database has. */
+/** The size and key count of a member's database. Sizes come from its metrics, else its status, else its logs. */
 export function contentOf({ now, status, logs }: MeasuredMember) {
   const stated = status ?? logs.flatMap(({ database, source }) => (database ? [{ ...database, source }] : [])).at(-1);
   const bytes = now.value(SIZE) ?? stated?.sizeBytes ?? 0;
@@ -88,7 +98,7 @@ function contentWrittenBy(streams: readonly WrittenStream[]): { readonly keys: n
   return { keys: sum(contents, ({ keys }) => keys), bytes: sum(contents, ({ bytes }) => bytes) };
 }
 
-/** Sizes are written as `1554B` or `1kB` here. */
+/** Parses a stream's `value-size`, which `import` writes in only two units: `1554B` or `1kB`. */
 const bytesIn = (size: string): number => Number.parseFloat(size) * (size.endsWith('kB') ? 1000 : 1);
 
 const DEFRAG_DURATION = 'etcd_disk_backend_defrag_duration_seconds';
@@ -97,8 +107,8 @@ const DEFRAG_DURATION = 'etcd_disk_backend_defrag_duration_seconds';
 type CopyCosts = Readonly<Record<'copy' | 'copy-byte', unknown>>;
 
 /**
- * The costs with which a defragmentation lasts as long as those that the member has had. One that has had none is assumed to be like
- * the others.
+ * The CPU costs with which a simulated defragmentation lasts as long as each member's real ones did. A member that was never
+ * defragmented gets the costs of the first member that was.
  *
  * @returns by the names of the members; empty if there was no defragmentation since they started
  */
@@ -109,6 +119,7 @@ export function copyCosts(members: readonly MeasuredMember[]): ReadonlyMap<strin
   return new Map([...own].map(([name, costs]) => [name, costs ?? fallback]));
 }
 
+/** Scales the default costs by the real copying time (the mean defragmentation without its fsyncs) over the modelled one. */
 function ownCosts(member: MeasuredMember): CopyCosts | undefined {
   const { now } = member;
   const { usedBytes, keys = 0, history } = contentOf(member);

@@ -1,3 +1,10 @@
+/*
+ * Derives the disk model of an imported member from its fsync latencies. They come from a Prometheus history
+ * (`diskWithPhases`), from its scrapes (`diskOf`), or from a `fio` test (`testedDisk`).
+ *
+ * `gained` is the increase of the metrics over an interval. An `Annotated` is a scenario value with a note on how it is known.
+ */
+
 import { dirname } from 'node:path';
 import { greatest, sum } from 'd3-array';
 import type { HistogramBucket } from '../../../engine/index.js';
@@ -16,8 +23,8 @@ export const FSYNC = 'etcd_disk_wal_fsync_duration_seconds';
 const MIN_FSYNCS = 100;
 
 /**
- * Below this, an fsync is little more than a system call: the data are in memory, or in a protected cache. A virtual disk takes as
- * much CPU time alone. Where a member has to wait for a core, even an fsync in memory takes longer than usual.
+ * A mean fsync below this is little more than a system call: the data are in memory, or in a protected cache. A virtual disk
+ * needs this long in CPU time alone. The limit allows for in-memory fsyncs that have to wait for a core.
  */
 const IN_MEMORY_US = 250;
 
@@ -47,19 +54,19 @@ const SLOW_FACTOR = 3;
 const SLOW_MARGIN_SEC = 0.005;
 
 /** Minimum number of fsyncs per step, which is the interval between two samples of Prometheus. */
-const ENOUGH_IN_A_STEP = 20;
+const MIN_FSYNCS_PER_STEP = 20;
 
 /** Minimum number of slow steps that count as slow phases. */
 const MIN_SLOW_STEPS = 2;
 
 /**
- * The disk of a member that was slow for a time, again and again.
+ * A disk that alternates between normal and slow phases. A slow phase is a run of consecutive slow steps.
  *
- * @returns undefined if it never was, or most of the time
+ * @returns undefined if the history is too short, or if the disk was slow hardly ever or most of the time
  */
 export function diskWithPhases(member: MeasuredMember, histories: readonly DiskHistory[]): Annotated | undefined {
   const history = histories.find(({ endpoint }) => member.knownAs.includes(endpoint));
-  const steps = history?.steps.filter(({ gained }) => countOf(gained) >= ENOUGH_IN_A_STEP) ?? [];
+  const steps = history?.steps.filter(({ gained }) => fsyncCount(gained) >= MIN_FSYNCS_PER_STEP) ?? [];
   if (steps.length < 5) return undefined;
   const usualSec = median(steps.map(meanSec));
   const isSlow = (step: DiskStep) => meanSec(step) > Math.max(SLOW_FACTOR * usualSec, usualSec + SLOW_MARGIN_SEC);
@@ -74,13 +81,13 @@ export function diskWithPhases(member: MeasuredMember, histories: readonly DiskH
     fsync,
     'slow-phases': {
       fsync: measuredDisk(fsyncsIn(slow), 'virtual-disk').fsync,
-      between: { exponential: { mean: inSec(normalSec / phases) } },
-      lasting: { exponential: { mean: inSec(slowSec / phases) } },
+      between: { exponential: { mean: secondsText(normalSec / phases) } },
+      lasting: { exponential: { mean: secondsText(slowSec / phases) } },
     },
     ...cpu,
   };
   const times = phases === 1 ? 'once' : `${phases} times`;
-  const note = `${FSYNC}: ${inMs(mean(normal))} on average;\nslow ${times} in ${inSec(slowSec + normalSec)}, for ${inSec(slowSec)} altogether: ${inMs(mean(slow))}`;
+  const note = `${FSYNC}: ${millisecondsText(overallMeanSec(normal))} on average;\nslow ${times} in ${secondsText(slowSec + normalSec)}, for ${secondsText(slowSec)} altogether: ${millisecondsText(overallMeanSec(slow))}`;
   return derived(disk, note);
 }
 
@@ -88,13 +95,14 @@ export function hasSlowPhases(member: MeasuredMember, parsedInputs: readonly Par
   return diskWithPhases(member, inputsOfKind(parsedInputs, 'disk-history')) !== undefined;
 }
 
-const countOf = (gained: Samples): number => gained.value(`${FSYNC}_count`) ?? 0;
+const fsyncCount = (gained: Samples): number => gained.value(`${FSYNC}_count`) ?? 0;
 
-const meanSec = ({ gained }: DiskStep): number => (gained.value(`${FSYNC}_sum`) ?? 0) / countOf(gained);
+const meanSec = ({ gained }: DiskStep): number => (gained.value(`${FSYNC}_sum`) ?? 0) / fsyncCount(gained);
 
-function mean(steps: readonly DiskStep[]): number {
+function overallMeanSec(steps: readonly DiskStep[]): number {
   return (
-    sum(steps.map((step) => meanSec(step) * countOf(step.gained))) / sum(steps.map(({ gained }) => countOf(gained)))
+    sum(steps.map((step) => meanSec(step) * fsyncCount(step.gained))) /
+    sum(steps.map(({ gained }) => fsyncCount(gained)))
   );
 }
 
@@ -102,8 +110,8 @@ function fsyncsIn(steps: readonly DiskStep[]): readonly HistogramBucket[] {
   return trimmed(Samples.sum(steps.map(({ gained }) => gained)).histogram(FSYNC));
 }
 
-const inSec = (seconds: number): string => `${Math.max(Math.round(seconds), 1)}s`;
-const inMs = (seconds: number): string => `${Number((seconds * 1000).toPrecision(2))} ms`;
+const secondsText = (seconds: number): string => `${Math.max(Math.round(seconds), 1)}s`;
+const millisecondsText = (seconds: number): string => `${Number((seconds * 1000).toPrecision(2))} ms`;
 
 /** Finds the member that each disk test is about, by the name of its host, job, file or folder. */
 export function withTestedMembers(
@@ -127,7 +135,7 @@ export function withTestedMembers(
   });
 }
 
-/** The test that stands for a member's disk: its own, or one that may be any member's. Of several, the slowest counts. */
+/** The slowest of a member's own disk tests, or else the slowest of the tests that name no member. */
 export function diskTestOf({ name }: MeasuredMember, parsedInputs: readonly ParsedInput[]): DiskTest | undefined {
   const tests = inputsOfKind(parsedInputs, 'disk-test');
   const own = tests.filter(({ member }) => member === name);

@@ -13,8 +13,9 @@ const PATHS: readonly (readonly [Distribution, string])[] = [
   ['kubeadm', '/etc/kubernetes/pki/etcd/'],
 ];
 
-/** The Kubernetes distribution that runs etcd; undefined if no source shows it. */
+/** The Kubernetes distribution that runs etcd, with a note on the evidence; undefined if no imported file shows it. */
 export function distributionOf(parsedInputs: readonly ParsedInput[]): Annotated | undefined {
+  // A setup holds the flags with which one etcd is started. The paths in them are the best evidence.
   const setups = setupsOf(inputsOfKind(parsedInputs, 'settings'));
   for (const { source, flags } of setups) {
     const found = PATHS.find(([, path]) => [...flags.values()].some(({ value }) => value.startsWith(path)));
@@ -24,7 +25,7 @@ export function distributionOf(parsedInputs: readonly ParsedInput[]): Annotated 
   for (const { source, form, usual, settings } of setups) {
     if (usual === KUBEADM) return derived('kubeadm', `${source} is its configuration`);
     if (usual === TALOS) return derived('talos', `${source} is its configuration`);
-    // RKE has the same defaults, but its file says nothing of the topology.
+    // RKE 1 shares the defaults of K3s and RKE2, and is skipped. Unlike theirs, its configuration file implies no topology.
     const isStacked = inputsOfKind(parsedInputs, 'topology').some((each) => each.source === source);
     if (usual !== RANCHER || (form === 'file' && !isStacked)) continue;
     if (/rke2/.test(`${source} ${settings.command}`)) return derived('rke2', `${source} is its configuration`);

@@ -1,6 +1,8 @@
 /*
- * How the API servers reach etcd, from their `--etcd-servers`. A twin whose clients used all members would hide that a short list
- * is a single point of failure. Where the API servers run is another fact: see topology.ts.
+ * Derives from `--etcd-servers` how the API servers of an imported cluster reach etcd. A scenario whose clients used all
+ * members would hide that a short list is a single point of failure. For where the API servers run, see topology.ts.
+ *
+ * leader-proxy is this project's sidecar that routes requests to the leader. `read` and `assumed` note how a value is known.
  */
 
 import { listed } from '../../../words/list.js';
@@ -15,7 +17,7 @@ export type Destination = MeasuredMember | 'local member' | 'proxy' | 'unknown';
 /** The client ports of etcd itself, and of kops. */
 const USUAL_PORTS = ['2379', '4001'];
 
-/** Settings of the section `client`. */
+/** Settings of the scenario's section `client`. */
 export interface Routing {
   readonly endpoints?: Annotated;
   readonly balancer?: Annotated;
@@ -51,6 +53,7 @@ export function routingOf(members: readonly MeasuredMember[], parsedInputs: read
     };
   }
 
+  // From here on, every URL leads to a member.
   const names = destinations.flatMap((each) => (typeof each === 'string' ? [] : each.name));
   if (perList.some((own) => new Set(own).size < destinations.length)) {
     return { endpoints: assumed(names, `the lists of ${flag} differ, and a scenario has one for all API servers`) };
@@ -60,6 +63,7 @@ export function routingOf(members: readonly MeasuredMember[], parsedInputs: read
   return { endpoints: read(names, `${flag}, which names the local member twice; a scenario cannot`) };
 }
 
+/** The destination of each URL in one API server's list. */
 export function destinationsOf(
   { urls, ownAddress }: EtcdServers,
   members: readonly MeasuredMember[],
@@ -71,7 +75,7 @@ export function destinationsOf(
   return urls.map((url) => {
     if (url.startsWith('unix')) return url.includes('proxy') ? 'proxy' : 'local member';
     const isLocal = isLoopback(url) ? hasOneLoopback : urls.length === 1 && machineOf(url) === ownAddress;
-    // On another port of this machine listens something else, such as etcd gateway.
+    // Any other local port belongs to another program, such as etcd gateway.
     if (isLocal) return memberPorts.includes(portOf(hostOf(url))) ? 'local member' : 'unknown';
     return memberAt(url, members) ?? 'unknown';
   });

@@ -1,3 +1,11 @@
+/*
+ * Turns the etcd flags found in imported files (*sources*) into a scenario's `raft` settings, each noted as read, derived or
+ * assumed.
+ *
+ * A *setup* holds the flags with which one etcd is started; its `usual` are the defaults of its Kubernetes distribution, and
+ * `missing` the files that it refers to but that were not imported. A *claim* is the value that a setup gives to one flag.
+ */
+
 import { UsageError } from '../../../cli/failure.js';
 import { readDuration } from '../../../engine/options/units.js';
 import { type Annotated, assumed, derived, read } from '../annotated.js';
@@ -7,7 +15,7 @@ import { type Claim, type Claims, claimsAbout, memberOf } from '../settings/clai
 import { TIMEOUTS, writtenValue } from '../settings/flags.js';
 import { type Setup, setupsOf } from '../settings/setups.js';
 import { RANCHER } from '../settings/start.js';
-import { QUOTA_FLAG, quotaBesideFlags } from './quota.js';
+import { observedQuota, QUOTA_FLAG } from './quota.js';
 
 type RaftFlags = Readonly<Record<string, Annotated>>;
 
@@ -20,13 +28,13 @@ export interface ClusterFlags {
 
 const RETENTION = 'auto-compaction-retention';
 
-/** etcd's own flags, where a source names them. Metrics show only the quota, and override the flag for it. */
+/** The flags of the cluster, and each member's deviations. A quota that running members report overrides the flag. */
 export function flagsOf(members: readonly MeasuredMember[], parsedInputs: readonly ParsedInput[]): ClusterFlags {
   const setups = setupsOf(inputsOfKind(parsedInputs, 'settings'));
   const claims = claimsAbout(members, setups);
-  // A claim is what a source says about a flag. The key `undefined` holds the claims for the cluster as a whole.
+  // The key `undefined` holds the claims for the cluster as a whole.
   const commonClaims = claims.get(undefined)!;
-  const quota = quotaBesideFlags(members, commonClaims.get(QUOTA_FLAG));
+  const quota = observedQuota(members, commonClaims.get(QUOTA_FLAG));
   const quotaOverride = quota === undefined ? {} : { [QUOTA_FLAG]: quota };
   const isForAll = setups.some((setup) => memberOf(setup, members) === undefined);
   const unseen = members.map(({ name }) => name).filter((name) => !isForAll && !claims.has(name));
@@ -63,13 +71,13 @@ function raftOf(claims: Claims, unseen: readonly string[]): RaftFlags {
   return Object.fromEntries([...claims].map(([flag, claim]) => [flag, annotatedFlag(flag, claim).assumedFor(unseen)]));
 }
 
-/** The timeouts of most members, s. */
+/** The cluster-wide heartbeat interval and election timeout. */
 export function timeoutsIn({ raft }: ClusterFlags): { readonly heartbeatSec: number; readonly electionSec: number } {
   const seconds = (flag: string): number => inUs(raft[flag]?.value ?? TIMEOUTS[flag]) / 1e6;
   return { heartbeatSec: seconds('heartbeat-interval'), electionSec: seconds('election-timeout') };
 }
 
-/** Where no source is sure about the timeouts: what is likely, and how to find out. */
+/** Assumed values for the timeouts that have no claim, with advice on which file would show them. */
 function likelyTimeouts(claims: Claims, setups: readonly Setup[]): RaftFlags {
   const incomplete = setups.find(({ missing }) => missing.length > 0);
   const { missing = [], source = '' } = incomplete ?? {};
@@ -81,6 +89,7 @@ function likelyTimeouts(claims: Claims, setups: readonly Setup[]): RaftFlags {
     const value = usual[flag] === undefined ? own : `${usual[flag]}ms`;
     return [flag, assumed(value, whose, advice)];
   });
+  // The assumed election timeout has to be valid beside a heartbeat interval that a source does state.
   const heartbeatUs = inUs(claims.get('heartbeat-interval')?.value);
   return Object.fromEntries(
     likely.map(([flag, timeout]) => {
@@ -91,10 +100,10 @@ function likelyTimeouts(claims: Claims, setups: readonly Setup[]): RaftFlags {
   );
 }
 
-/** An election timeout has at least as many heartbeat intervals. Source: etcd, server/embed/config.go: Validate. */
+/** The minimum election timeout, in heartbeat intervals. Source: etcd, server/embed/config.go: Validate. */
 const MIN_TICKS = 5;
 
-/** @returns 0 for what is no duration */
+/** Parses a duration; a bare number means milliseconds. @returns 0 if the value is not a duration */
 function inUs(value: unknown): number {
   const read = readDuration(String(value).replace(/^\d+$/, '$&ms'));
   return read.ok ? read.value : 0;

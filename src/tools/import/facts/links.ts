@@ -1,10 +1,18 @@
+/*
+ * Derives the network of an imported cluster: the delay between each pair of members, and whether they use TLS.
+ *
+ * An RTT (a *trip*) comes from the user's table or `ping`, or else from etcd's peer *probes* (the histogram `PROBE`). Half of
+ * the probes open a new connection, so the RTT inferred from them depends on whether TLS is assumed. `read`, `derived` and
+ * `assumed` attach a note to a value, which becomes a comment in the scenario file.
+ */
+
 import { groupBy } from '../../../engine/index.js';
 import { durationText } from '../../../words/duration.js';
 import { type Annotated, assumed, derived, read } from '../annotated.js';
 import type { MeasuredMember } from '../members.js';
 import { inputsOfKind, type ParsedInput } from '../parsed-input.js';
 import { initialMembers } from '../settings/initial-cluster.js';
-import { oneMachine } from './machine.js';
+import { sharedMachineEvidence } from './machine.js';
 import { PROBE } from './probes.js';
 import { PROBE_OVERHEAD_US, type ProbedTrips, probedRoundTrips, probedUs } from './round-trips.js';
 
@@ -19,7 +27,7 @@ const RELATIVE_ERROR = 0.25;
 export interface Links {
   readonly links: Annotated | undefined;
   readonly tls: Annotated | undefined;
-  /** By pairs of members; undefined for those about which nothing is known. */
+  /** RTTs in µs, by keys such as `m1 to m2`: 0 within one site, and undefined if unknown. */
   readonly trips: ReadonlyMap<string, Annotated | undefined>;
 }
 
@@ -44,14 +52,18 @@ function isEncrypted(parsedInputs: readonly ParsedInput[]): boolean | undefined 
   return peerUrls.length === 0 ? undefined : peerUrls.some((url) => url.startsWith('https:'));
 }
 
-/** For each pair, what tables and pings say, and then the members' probes. @param parsedInputs with the members' own names in tables */
+/**
+ * All RTTs that are known for each pair, the most reliable first: from tables and pings, then from the members' probes.
+ *
+ * @param parsedInputs whose RTTs already refer to members by `name`
+ */
 export function statedTrips(
   members: readonly MeasuredMember[],
   parsedInputs: readonly ParsedInput[],
   probed: ProbedTrips = probedRoundTrips(members, isEncrypted(parsedInputs)),
 ): readonly StatedTrip[] {
   const table = groupBy(inputsOfKind(parsedInputs, 'round-trip'), ({ from, to }) => [from, to].sort().join(' '));
-  const waitUs = oneMachine(members) === undefined ? PROBE_OVERHEAD_US : ONE_MACHINE_US;
+  const waitUs = sharedMachineEvidence(members) === undefined ? PROBE_OVERHEAD_US : ONE_MACHINE_US;
   return pairsOf(members).flatMap(({ a, b }) => {
     const fromTables = (table.get([a.name, b.name].sort().join(' ')) ?? []).map(({ source, us }): StatedTrip => {
       return {
@@ -65,12 +77,12 @@ export function statedTrips(
       };
     });
     // The estimate and its upper bound; then both again under the opposite assumption about TLS.
-    const [us, mostUs, otherwiseUs = us, otherwiseMostUs = 0] = [probed, probed.otherwise].flatMap((trips) =>
-      [trips?.us, trips?.mostUs].map((times) => times && probedUs(a, b, times)),
+    const [us, maxUs, otherwiseUs = us, otherwiseMaxUs = 0] = [probed, probed.otherwise].flatMap((trips) =>
+      [trips?.us, trips?.maxUs].map((times) => times && probedUs(a, b, times)),
     );
     if (us === undefined) return fromTables;
     const lowUs = Math.max(Math.min(us, otherwiseUs!) * (1 - RELATIVE_ERROR) - waitUs, 0);
-    const highUs = Math.max(mostUs!, otherwiseMostUs) * (1 + RELATIVE_ERROR) + PROBE_OVERHEAD_US;
+    const highUs = Math.max(maxUs!, otherwiseMaxUs) * (1 + RELATIVE_ERROR) + PROBE_OVERHEAD_US;
     return [...fromTables, { a, b, source: PROBE, us, otherwiseUs: otherwiseUs!, lowUs, highUs }];
   });
 }
@@ -79,10 +91,10 @@ export function linksOf(members: readonly MeasuredMember[], parsedInputs: readon
   const hasTls = isEncrypted(parsedInputs);
   const probed = probedRoundTrips(members, hasTls);
   const nameOf = ({ a, b }: Pick<Pair, 'a' | 'b'>): string => `${a.name} to ${b.name}`;
-  const surest = new Map(
+  const bestByPair = new Map(
     [...groupBy(statedTrips(members, parsedInputs, probed), nameOf)].map(([name, all]) => [name, all[0]!]),
   );
-  const pairs = [...surest.values()].filter(({ us }) => us >= LOCAL_US);
+  const pairs = [...bestByPair.values()].filter(({ us }) => us >= LOCAL_US);
   const sources = [...new Set(pairs.map(({ source }) => source))];
   const links = pairs.flatMap(({ a, b, us }) => {
     const delay = delayText(us / 2);
@@ -99,7 +111,7 @@ export function linksOf(members: readonly MeasuredMember[], parsedInputs: readon
     trips: new Map(
       pairsOf(members)
         .map(nameOf)
-        .map((name) => [name, annotatedTrip(surest.get(name))]),
+        .map((name) => [name, annotatedTrip(bestByPair.get(name))]),
     ),
   };
 }
@@ -122,7 +134,7 @@ interface Pair {
   readonly otherwiseUs: number;
 }
 
-/** A status shows only the clients' side. A cluster that encrypts it is taken to encrypt the peers' side too, unless a source denies it. */
+/** Infers peer TLS from an https client endpoint in `etcdctl endpoint status`, unless peer URLs or probes contradict it. */
 function tlsOfClients(members: readonly MeasuredMember[], parsedInputs: readonly ParsedInput[]): Annotated | undefined {
   const status = inputsOfKind(parsedInputs, 'member-status').find(({ endpoint }) => endpoint.startsWith('https:'));
   if (status === undefined || isEncrypted(parsedInputs) === false) return undefined;
@@ -134,27 +146,27 @@ function tlsOfClients(members: readonly MeasuredMember[], parsedInputs: readonly
 
 /** Below this RTT, TLS cannot be told from CPU contention, and makes no difference. */
 const FAR_US = 5000;
-/** Smallest difference that matters. */
+/** If the assumption about TLS changes no RTT by this much, the user is not warned of it. */
 const NOTABLE_US = 1000;
 
 /** Whether the members talk over TLS. If the metrics are ambiguous, the inferred RTT depends on it. */
 function tlsOf({ connections: { tls } }: ProbedTrips, pairs: readonly Pair[]): Annotated | undefined {
   if (pairs.every(({ us }) => us < FAR_US)) return undefined;
   const difference = ({ us, otherwiseUs }: Pair) => Math.abs(us - otherwiseUs);
-  const [most] = [...pairs].sort((a, b) => difference(b) - difference(a));
-  if (most === undefined || difference(most) < NOTABLE_US) {
+  const [mostAffected] = [...pairs].sort((a, b) => difference(b) - difference(a));
+  if (mostAffected === undefined || difference(mostAffected) < NOTABLE_US) {
     return tls === 'off' ? undefined : derived(tls, `${PROBE}: new connections take that long`);
   }
-  const { a, b, us, otherwiseUs } = most;
+  const { a, b, us, otherwiseUs } = mostAffected;
   const [as, otherwise] = tls === 'off' ? ['without', 'with'] : ['with', 'without'];
   return assumed(
     tls,
     `${PROBE} does not tell`,
-    `${capital(as)} TLS, the RTT between ${a.name} and ${b.name} is ${durationText(us)}, and ${otherwise} it ${durationText(otherwiseUs)}. Add a \`ping\` between them.`,
+    `${capitalized(as)} TLS, the RTT between ${a.name} and ${b.name} is ${durationText(us)}, and ${otherwise} it ${durationText(otherwiseUs)}. Add a \`ping\` between them.`,
   );
 }
 
-const capital = (word: string): string => word.charAt(0).toUpperCase() + word.slice(1);
+const capitalized = (word: string): string => word.charAt(0).toUpperCase() + word.slice(1);
 
 /** A delay as a scenario writes it, with two to four significant digits. */
 function delayText(us: number): string {

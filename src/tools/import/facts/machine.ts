@@ -1,3 +1,10 @@
+/*
+ * Derives the CPU settings of an imported cluster, and detects test clusters whose members all run on one machine.
+ *
+ * *Neighbours* are other programs that compete for that machine's cores. A member's `now` is its latest scrape, and `gained`
+ * the increase of its counters. `derived` and `assumed` attach a note to a value, which becomes a comment in the scenario file.
+ */
+
 import { sum } from 'd3-array';
 import { type Annotated, assumed, derived } from '../annotated.js';
 import type { MeasuredMember } from '../members.js';
@@ -6,8 +13,8 @@ const CORES = 'go_sched_gomaxprocs_threads';
 const STARTED = 'process_start_time_seconds';
 
 /**
- * Members on machines of their own are started one after another, or by a tool that needs a different time for each. A script on one
- * machine starts two of them within a moment, even if another one has to wait for its disk.
+ * Members seem to share a machine if all started within `MAX_START_SPREAD_SEC`, and two within `SIMULTANEOUS_SEC`. A script on
+ * one machine does that, even if one member waits for its disk. On separate machines, start times lie further apart.
  */
 const MAX_START_SPREAD_SEC = 2;
 const SIMULTANEOUS_SEC = 0.05;
@@ -16,7 +23,7 @@ const SIMULTANEOUS_SEC = 0.05;
 const ADVICE = 'If each has a machine of its own, delete shared-cores and cpu.';
 
 /**
- * Beside a whole cluster, a machine runs what started it, what watches it, and the threads of its kernel.
+ * The default neighbours: whatever started the cluster, its monitoring, and kernel threads.
  *
  * These values were fitted to the slowest 1 % of the requests to five clusters together (measurements/pairs/).
  */
@@ -25,7 +32,7 @@ const USUAL_NEIGHBOURS = { busy: '5%', burst: '5ms' };
 /** Assumed for old releases, which lack the GOMAXPROCS metric: the smallest machine that etcd recommends. */
 const USUAL_CORES = 2;
 
-/** What a simulation has shown about the cores. See `busy-cores.ts`. */
+/** CPU settings that were fitted so that simulated members use as much CPU time as the real ones. See `busy-cores.ts`. */
 export interface CpuUse {
   /** Share of shared cores that other programs keep busy. */
   readonly busy?: number | undefined;
@@ -43,7 +50,7 @@ export interface Cores {
 /** How many cores the members have, and whether they share them. No metric says the latter. */
 export function coresOf(members: readonly MeasuredMember[], { busy, spinUs, speed }: CpuUse = {}): Cores {
   const coreCounts = members.map(({ now }) => now.value(CORES)).filter((each) => each !== undefined);
-  const evidence = oneMachine(members);
+  const evidence = sharedMachineEvidence(members);
   const fitted = {
     speed: speed && derived(Number(speed.toPrecision(2)), 'with this, members need as much CPU time as the real ones'),
     costs:
@@ -75,7 +82,7 @@ function coresUsed(members: readonly MeasuredMember[]): number {
 }
 
 /** @returns why the members seem to share one machine; undefined if they do not */
-export function oneMachine(members: readonly MeasuredMember[]): string | undefined {
+export function sharedMachineEvidence(members: readonly MeasuredMember[]): string | undefined {
   if (members.length < 2) return undefined;
   const hosts = members.map(({ addresses }) => addresses[0]?.replace(/:\d+$/, ''));
   if (hosts[0] !== undefined && hosts.every((host) => host === hosts[0])) return 'all members have the same address';

@@ -5,10 +5,11 @@ import type { Samples } from '../samples.js';
 /*
  * What `etcd_network_peer_round_trip_time_seconds` means.
  *
- * A member probes each peer twice every 4 s: over a connection that stays open, and with a new connection each time. It
- * smooths both times, and counts them after 5 s, and then every 30 s; or every 5 s while the peer does not answer. So one half of
- * the values is one round trip, and the other half is what a new connection takes. In the first minutes, all are too low, and a
- * peer that has not answered yet counts as 0.
+ * A member probes each peer twice every 4 s: over a connection that stays open, and over a new connection. It keeps an
+ * exponential moving average of each duration, and records both in the histogram after 5 s and then every 30 s (every 5 s while
+ * the peer does not respond). So half of the values are one RTT, and the other half the time for a request on a new connection.
+ * Before etcd 3.7 the averages start at 0, so they are too low in the first minutes. A peer that has not responded yet is
+ * recorded as 0.
  *
  * Source: etcd, rafthttp/probing_status.go, transport.go and peer.go; xiang90/probing, prober.go and status.go.
  */
@@ -27,13 +28,13 @@ export interface ProbedPeer {
   /** The bucket bounds of some observations, at evenly spaced ranks; empty if the histogram has no buckets. */
   readonly values: readonly (readonly [fromUs: number, toUs: number])[];
   /** What the observations should consist of, given etcd's smoothing; unordered. */
-  readonly expected: readonly Expected[];
+  readonly expected: readonly ExpectedValue[];
   /** An upper bound on the duration of the very first probe. */
   readonly firstUs: number;
 }
 
-/** A value as a sum: this share of what a new connection takes, and this share of a round trip. */
-export interface Expected {
+/** The two weights of a recorded value: value = connection * (time on a new connection) + trip * RTT. */
+export interface ExpectedValue {
   readonly connection: number;
   readonly trip: number;
 }
@@ -42,7 +43,7 @@ export interface Expected {
 const MAX_VALUES = 20;
 
 interface Process {
-  /** Everything since its start. */
+  /** The latest scrape, which counts from the start of the process. */
   readonly now: Samples;
   /** The increase between two scrapes; with a single scrape, the same as `now`. */
   readonly gained: Samples;
@@ -50,11 +51,11 @@ interface Process {
   readonly startsAtZero: boolean;
 }
 
-/** @returns undefined if the peer has not been reached in this time */
+/** Summarises the probes of the peer with the id `to`. @returns undefined if `gained` has no successful probe */
 export function probedPeer({ now, gained, startsAtZero }: Process, to: string): ProbedPeer | undefined {
   const all = now.histogram(PROBE, { To: to });
   const buckets = gained.histogram(PROBE, { To: to });
-  const missed = missedIn(all);
+  const missed = unansweredCount(all);
   const missedNow = Math.min(missed, buckets[0]?.cumulativeCount ?? 0);
   const count = (gained.value(`${PROBE}_count`, { To: to }) ?? 0) - missedNow;
   const sumUs = (gained.value(`${PROBE}_sum`, { To: to }) ?? 0) * 1e6;
@@ -65,7 +66,7 @@ export function probedPeer({ now, gained, startsAtZero }: Process, to: string): 
     meanUs: sumUs / count,
     count,
     values: valuesIn(buckets, missedNow),
-    // Each time, there is a value of either probe.
+    // Every 30 s two values are recorded, so half of a count is a number of moments.
     expected: expectedBetween(Math.max((counted - count) / 2, 0), counted / 2, { startsAtZero, isLate: missed > 0 }),
     firstUs: startsAtZero ? lowestUs / SMOOTHING : lowestUs,
   };
@@ -73,11 +74,11 @@ export function probedPeer({ now, gained, startsAtZero }: Process, to: string): 
 
 /** With more values than this, the lowest bucket holds the zeros of a peer that had not responded yet, not its first probes. */
 const MAX_FIRST_PROBES = 4;
-/** It also does if the next values are this many times as long: a smoothed time grows only fivefold in its first 30 s. */
+/** The lowest bucket also holds zeros if the next values are this many times as long: an average grows only fivefold in 30 s. */
 const MIN_JUMP_FACTOR = 8;
 
 /** How many values there are from before a peer first answered. */
-function missedIn([lowest, ...others]: readonly HistogramBucket[]): number {
+function unansweredCount([lowest, ...others]: readonly HistogramBucket[]): number {
   if (lowest === undefined || lowest.cumulativeCount <= 0) return 0;
   const next = others.findIndex(({ cumulativeCount }) => cumulativeCount > lowest.cumulativeCount);
   const nextUs = (next <= 0 ? lowest : others[next - 1]!).upToUs;
@@ -88,42 +89,48 @@ function missedIn([lowest, ...others]: readonly HistogramBucket[]): number {
 /** @param missed number of values from before the peer first responded */
 function valuesIn(buckets: readonly HistogramBucket[], missed: number): ProbedPeer['values'] {
   const count = (buckets.at(-1)?.cumulativeCount ?? 0) - missed;
-  const shown = Math.min(count, MAX_VALUES);
-  return Array.from({ length: Math.max(Math.round(shown), 0) }, (_, i) => {
-    const rank = missed + ((i + 0.5) / shown) * count;
-    const place = buckets.findIndex(({ cumulativeCount }) => cumulativeCount >= rank);
-    return [buckets[place - 1]?.upToUs ?? 0, buckets[place]!.upToUs];
+  const sampleCount = Math.min(count, MAX_VALUES);
+  return Array.from({ length: Math.max(Math.round(sampleCount), 0) }, (_, i) => {
+    const rank = missed + ((i + 0.5) / sampleCount) * count;
+    const index = buckets.findIndex(({ cumulativeCount }) => cumulativeCount >= rank);
+    return [buckets[index - 1]?.upToUs ?? 0, buckets[index]!.upToUs];
   });
 }
 
 /** Number of instants at which a long interval is sampled. */
 const MOMENTS = 60;
 
-/** A late peer answers one or two probes before it is counted. */
+/** A peer that was unreachable at first (`isLate`) has answered one or two probes when its first value is recorded. */
 const PROBES_OF_LATE = 1.6;
 
-/** What is counted from one moment to another, where moments are 30 s apart. */
+/**
+ * The values that etcd should record between two *moments*, which number its recordings from 0, 30 s apart.
+ *
+ * After n probes, an average that started at 0 has reached 1 - (1 - SMOOTHING)^n of the true duration.
+ */
 function expectedBetween(
   from: number,
   to: number,
   { startsAtZero, isLate }: { readonly startsAtZero: boolean; readonly isLate: boolean },
-): readonly Expected[] {
+): readonly ExpectedValue[] {
   const [first, count] = [Math.floor(from), Math.max(Math.ceil(to) - Math.floor(from), 1)];
-  const shown = Math.min(count, MOMENTS);
-  return Array.from({ length: shown }, (_, i) => first + Math.floor(((i + 0.5) / shown) * count)).flatMap((moment) => {
-    const probes = (isLate ? PROBES_OF_LATE : 1) + (moment * OBSERVE_SEC) / PROBE_SEC;
-    // The connection that stays open has to be opened first.
-    const firstProbeWeight = (1 - SMOOTHING) ** (probes - 1);
-    const convergedShare = startsAtZero ? 1 - (1 - SMOOTHING) ** probes : 1;
-    return [
-      { connection: convergedShare, trip: 0 },
-      { connection: firstProbeWeight * (startsAtZero ? SMOOTHING : 1), trip: 1 - firstProbeWeight },
-    ];
-  });
+  const sampleCount = Math.min(count, MOMENTS);
+  return Array.from({ length: sampleCount }, (_, i) => first + Math.floor(((i + 0.5) / sampleCount) * count)).flatMap(
+    (moment) => {
+      const probes = (isLate ? PROBES_OF_LATE : 1) + (moment * OBSERVE_SEC) / PROBE_SEC;
+      // The first probe on the lasting connection has to open it. That probe's weight fades with each later probe.
+      const firstProbeWeight = (1 - SMOOTHING) ** (probes - 1);
+      const convergedShare = startsAtZero ? 1 - (1 - SMOOTHING) ** probes : 1;
+      return [
+        { connection: convergedShare, trip: 0 },
+        { connection: firstProbeWeight * (startsAtZero ? SMOOTHING : 1), trip: 1 - firstProbeWeight },
+      ];
+    },
+  );
 }
 
-/** The mean of what is expected: its two weights. */
-export function meanOf(expected: readonly Expected[]): Expected {
+/** The mean of each weight. */
+export function meanOf(expected: readonly ExpectedValue[]): ExpectedValue {
   return {
     connection: sum(expected, ({ connection }) => connection) / expected.length,
     trip: sum(expected, ({ trip }) => trip) / expected.length,

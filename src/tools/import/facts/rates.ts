@@ -10,7 +10,7 @@ export interface Rate {
 /** Minimum request rate to import. Lower rates have no effect, and may come from the scraper. */
 export const MIN_PER_SEC = 0.05;
 
-/** Shares that differ by less count as equal. */
+/** The load counts as even if every member's rate is within this ratio of the mean. */
 const EVEN_TOLERANCE = 0.1;
 
 /**
@@ -18,6 +18,7 @@ const EVEN_TOLERANCE = 0.1;
  *
  * Members without metrics are assumed to get as many as the others.
  *
+ * @param countOf the number of requests that a member received during `member.seconds`
  * @returns one rate if all get about as many, as with round robin; otherwise one for each member; none if there are hardly any
  */
 export function ratesOf(
@@ -39,6 +40,6 @@ export function ratesOf(
   return measured.filter((each) => each.perSec >= MIN_PER_SEC);
 }
 
-export function inPerSec(rate: number): string {
+export function rateSetting(rate: number): string {
   return `${Number(rate.toPrecision(3))}/s`;
 }

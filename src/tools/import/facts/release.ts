@@ -1,3 +1,8 @@
+/*
+ * Finds the etcd release of each imported member, and the nearest release that can be simulated. `read` and `assumed` note how
+ * a value is known; `assumedFor(unseen)` adds the members that get the value although no imported file shows their release.
+ */
+
 import { greatest } from 'd3-array';
 import { groupBy } from '../../../engine/index.js';
 import type { EtcdVersion } from '../../../model/etcd/config.js';
@@ -12,13 +17,13 @@ import { type Setup, setupsOf } from '../settings/setups.js';
 /** Releases that can be simulated, the oldest first. */
 const SIMULATED = Object.keys(ETCD_RELEASES) as readonly EtcdVersion[];
 
-/** A release such as `3.5.9`, and who says so. */
+/** A release such as `3.5.9`, and the file or address that states it. */
 interface Stated {
   readonly full: string;
   readonly source: string;
 }
 
-/** What the sources say about the release of a member, the surest first. */
+/** A member's release according to its metrics, status, logs and image tag: the most reliable first. */
 export function statedReleases(
   member: MeasuredMember,
   members: readonly MeasuredMember[] = [],
@@ -57,7 +62,7 @@ interface Release {
   readonly patch?: Annotated;
 }
 
-/** The release of most members, and by name those that have another. */
+/** The most common release (`usual`), and the members that run another release, by name. */
 export function releasesOf(
   members: readonly MeasuredMember[],
   parsedInputs: readonly ParsedInput[],

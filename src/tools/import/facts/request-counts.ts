@@ -1,3 +1,9 @@
+/*
+ * Counts the client requests that each imported member received, by gRPC method. Where gRPC's counters are missing, the counts
+ * are estimated from etcd's apply and MVCC counters. A member's `now` is its latest scrape, and `gained` its increase during
+ * `seconds`.
+ */
+
 import { sum } from 'd3-array';
 import type { MeasuredMember } from '../members.js';
 import { releaseOf } from './release.js';
@@ -47,14 +53,14 @@ export function requestRate(members: readonly MeasuredMember[]): number {
 }
 
 /** Whether a member's metrics say how many calls it got. */
-export function hasCounted(member: MeasuredMember): boolean {
+export function hasRequestCounts(member: MeasuredMember): boolean {
   return member.now.has(STARTED) || METHODS.some((method) => requestCounts([member])(member, method) !== undefined);
 }
 
 /**
  * Whether a member that clients talk to has no counters of gRPC, or counters that count nothing.
  *
- * The former is so in K3s, the latter from 3.6.0 to 3.6.5. Source: etcd, api/v3rpc/grpc.go: serverMetrics.
+ * K3s has no such counters, and in etcd 3.6.0 to 3.6.5 they stay at 0. Source: etcd, api/v3rpc/grpc.go: serverMetrics.
  */
 function lacksGrpcCounts(member: MeasuredMember): boolean {
   const { now } = member;
@@ -72,7 +78,7 @@ function writesIn(member: MeasuredMember, method: Exclude<Method, 'Range'>): Cou
 
 function readsIn(member: MeasuredMember): Counted | undefined {
   const all = increaseOf(member, 'etcd_mvcc_range_total');
-  // Every member reads what a transaction compares.
+  // A transaction's comparison counts as a range on every member, so transactions are subtracted.
   const compared = writesIn(member, 'Txn')?.count ?? 0;
   return increaseOf(member, READ) ?? (all && { ...all, count: Math.max(all.count - compared, 0) });
 }

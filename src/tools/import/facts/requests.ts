@@ -1,8 +1,16 @@
+/*
+ * Derives a scenario's workload from the metrics of etcd's members. The workload consists of named *streams*, each one kind of
+ * request at one rate, such as `puts: { operation: put, rate: 50/s }`.
+ *
+ * A member's `now` is its latest scrape, and `gained` the increase of its counters. `derived` and `assumed` note how a value is
+ * known.
+ */
+
 import { sum } from 'd3-array';
 import { type Annotated, assumed, derived } from '../annotated.js';
 import type { MeasuredMember } from '../members.js';
 import type { Samples } from '../samples.js';
-import { inPerSec, ratesOf } from './rates.js';
+import { rateSetting, ratesOf } from './rates.js';
 import { requestCounts } from './request-counts.js';
 
 const PUT_BYTES = 'etcd_debugging_mvcc_total_put_size_in_bytes';
@@ -16,7 +24,8 @@ export type WrittenStream = Readonly<Record<string, unknown>>;
 /** Requests that the metrics count, and the operation that stands for them. */
 const KINDS = [
   { name: 'puts', method: 'Put', stream: { operation: 'put' }, writes: true },
-  // Nearly all transactions are Kubernetes' guarded updates. What its apiserver writes, it has in its cache.
+  // Nearly all transactions are Kubernetes' guarded updates. The apiserver has the old object cached, so it does not read
+  // first.
   { name: 'updates', method: 'Txn', stream: { operation: 'update', 'from-cache': true }, writes: true },
   { name: 'deletions', method: 'DeleteRange', stream: { operation: 'delete' }, writes: true },
   { name: 'reads', method: 'Range', stream: { operation: 'get' }, writes: false },
@@ -31,16 +40,17 @@ export function requestStreams(members: readonly MeasuredMember[]): Readonly<Rec
     const sources = members.flatMap((member) => counted(member, method)?.source ?? []);
     return ratesOf(members, (member) => counted(member, method)?.count).flatMap(
       ({ to, perSec }): [string, WrittenStream][] => {
-        const part = (suffix: string, share: number, prefix: string): [string, WrittenStream] => {
-          const rate = derived(inPerSec(perSec * share), [...new Set(sources)].join(', '));
+        const namedStream = (suffix: string, share: number, prefix: string): [string, WrittenStream] => {
+          const rate = derived(rateSetting(perSec * share), [...new Set(sources)].join(', '));
           return [
             [name, suffix, to].filter(Boolean).join('-'),
             { ...stream, client: 'shared', prefix, to, rate, ...sizes },
           ];
         };
+        // If only some writes trigger watch events, split them into a stream with and a stream without watchers.
         if (!writes || watched === 0 || watched === 1)
-          return [part('', 1, watched === 1 ? WATCHED_PREFIX : PLAIN_PREFIX)];
-        return [part('', 1 - watched, PLAIN_PREFIX), part('watched', watched, WATCHED_PREFIX)];
+          return [namedStream('', 1, watched === 1 ? WATCHED_PREFIX : PLAIN_PREFIX)];
+        return [namedStream('', 1 - watched, PLAIN_PREFIX), namedStream('watched', watched, WATCHED_PREFIX)];
       },
     );
   });
@@ -98,10 +108,11 @@ const putsIn = (members: readonly MeasuredMember[]): number =>
 const hasSizes = (members: readonly MeasuredMember[]): boolean =>
   members.some(({ gained }) => (gained.value(PUT_BYTES) ?? 0) > 0);
 
-/** @returns undefined if nothing was written, or that is unknown */
+/** Mean bytes per put; undefined if nothing was written, or no metric has the size. */
 function writtenBytes(members: readonly MeasuredMember[]): number | undefined {
   const puts = putsIn(members);
-  // Each member counts all writes, but only what it got from clients. That is mostly what they write.
+  // Without `PUT_BYTES`, use the bytes received from clients, which are mostly writes. Every member counts each put, but only
+  // one member receives it, hence the factor.
   const bytes = hasSizes(members)
     ? sum(members.map(({ gained }) => gained.value(PUT_BYTES) ?? 0))
     : sum(members.map(({ gained }) => gained.value(RECEIVED) ?? 0)) * members.length;

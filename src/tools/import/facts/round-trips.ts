@@ -1,9 +1,17 @@
+/*
+ * Estimates the RTTs (*trips*) between members from etcd's peer probes, `etcd_network_peer_round_trip_time_seconds`.
+ *
+ * Half of that histogram's values are one RTT. The other half open a new connection, and take `roundTrips * RTT + handshake`: 2
+ * round trips without TLS, 3 with TLS 1.3 and 4 with TLS 1.2, plus the handshake's CPU time. The RTT is fitted to the buckets
+ * with and without TLS, and the likelier fit wins. A *misfit* is a negative log likelihood.
+ */
+
 import { sum } from 'd3-array';
 import { ETCD_RELEASES } from '../../../model/etcd/index.js';
 import { median } from '../../../run/sweep/statistics.js';
 import { DEFAULT_VERSION } from '../../../scenario/cluster.js';
 import type { MeasuredMember } from '../members.js';
-import { type Expected, meanOf, PROBE, type ProbedPeer, probedPeer } from './probes.js';
+import { type ExpectedValue, meanOf, PROBE, type ProbedPeer, probedPeer } from './probes.js';
 import { releaseOf, simulatedRelease } from './release.js';
 
 /**
@@ -15,22 +23,22 @@ export const PROBE_OVERHEAD_US = 500;
 
 /** Round-trip times between members, as their probes saw them. */
 export interface ProbedTrips {
-  /** By the ids of both members, µs; without pairs whose probes failed. */
+  /** RTTs by the key `FROM_ID TO_ID`; without pairs whose probes failed. */
   readonly us: ReadonlyMap<string, number>;
-  /** What each may be at most, by the same keys. */
-  readonly mostUs: ReadonlyMap<string, number>;
+  /** An upper bound on each RTT, by the same keys. */
+  readonly maxUs: ReadonlyMap<string, number>;
   /** Pairs whose new connections take no longer than a request on an old one. Their delay is in a process, not in the network. */
   readonly waiting: ReadonlySet<string>;
   readonly connections: PeerConnections;
   /** The RTTs under the opposite assumption about TLS; undefined if the metrics leave no doubt. */
-  readonly otherwise: Pick<ProbedTrips, 'us' | 'mostUs' | 'connections'> | undefined;
+  readonly otherwise: Pick<ProbedTrips, 'us' | 'maxUs' | 'connections'> | undefined;
 }
 
-/** One member's probes of a peer: `always` since its start, and `lately` between its two scrapes. */
+/** One member's probes of a peer: all since the member's start, and the `recent` ones between its two scrapes. */
 interface Probed {
   readonly key: string;
-  readonly always: ProbedPeer;
-  readonly lately: ProbedPeer;
+  readonly sinceStart: ProbedPeer;
+  readonly recent: ProbedPeer;
 }
 
 /** Nearly all clusters use TLS between their members, so this is its prior, as a log likelihood ratio. */
@@ -39,31 +47,30 @@ const TLS_PRIOR = 5;
 const DECISIVE_LOG_RATIO = 10;
 
 /**
- * Finds the round trips, and with them the kind of connections, which is the same for all members.
- *
- * Without TLS, the values of a histogram lie around one and around two round trips. With TLS, the second group is higher. See
- * `probes.ts`.
+ * Estimates all RTTs, and whether the members use TLS, which is taken to be the same for all of them.
  *
  * @param isEncrypted whether members use TLS, if a source says so
  */
 export function probedRoundTrips(members: readonly MeasuredMember[], isEncrypted?: boolean): ProbedTrips {
   const probed = members.flatMap(probesOf);
   const withTls = members.some(hasOldTls) ? TLS_1_2 : TLS_1_3;
-  const misfit = (connections: PeerConnections) => sum(probed, ({ always }) => fitTrip(always, connections).misfit);
-  const hasBuckets = probed.some(({ always }) => always.values.length > 0);
+  const misfit = (connections: PeerConnections) =>
+    sum(probed, ({ sinceStart }) => fitTrip(sinceStart, connections).misfit);
+  const hasBuckets = probed.some(({ sinceStart }) => sinceStart.values.length > 0);
   const isPlain = isEncrypted === false || !hasBuckets;
+  // The log likelihood ratio of TLS to plain connections; infinite if there is nothing to decide.
   const evidenceForTls = isEncrypted ? Infinity : isPlain ? -Infinity : misfit(PLAIN) - misfit(withTls);
   const hasTls = evidenceForTls > -TLS_PRIOR;
   const tripsWith = (connections: PeerConnections) => {
     const handshake = handshakeIn(probed, connections);
     const trips = probed.map((pair) => ({ key: pair.key, ...tripOf(pair, connections, handshake) }));
-    const byPair = (name: 'us' | 'mostUs') => new Map(trips.map((trip) => [trip.key, trip[name]]));
-    return { connections, us: byPair('us'), mostUs: byPair('mostUs') };
+    const byPair = (name: 'us' | 'maxUs') => new Map(trips.map((trip) => [trip.key, trip[name]]));
+    return { connections, us: byPair('us'), maxUs: byPair('maxUs') };
   };
   const isClear = Math.abs(evidenceForTls) > DECISIVE_LOG_RATIO;
   return {
     ...tripsWith(hasTls ? withTls : PLAIN),
-    waiting: new Set(probed.filter(({ lately }) => isWaiting(lately)).map(({ key }) => key)),
+    waiting: new Set(probed.filter(({ recent }) => isWaiting(recent)).map(({ key }) => key)),
     otherwise: isClear || probed.length === 0 ? undefined : tripsWith(hasTls ? PLAIN : withTls),
   };
 }
@@ -74,11 +81,11 @@ function probesOf(member: MeasuredMember): readonly Probed[] {
   const { probesStartAtZero: startsAtZero } = ETCD_RELEASES[simulatedRelease(release ?? DEFAULT_VERSION)];
   const peers = new Set(now.series(`${PROBE}_sum`).map(({ labels }) => labels['To'] ?? ''));
   return [...peers].flatMap((to) => {
-    const always = probedPeer({ now, gained: now, startsAtZero }, to);
-    if (id === undefined || always === undefined) return [];
-    // In half a minute, nothing may have been counted.
-    const lately = now === gained ? always : (probedPeer({ now, gained, startsAtZero }, to) ?? always);
-    return [{ key: `${id} ${to}`, always, lately }];
+    const sinceStart = probedPeer({ now, gained: now, startsAtZero }, to);
+    if (id === undefined || sinceStart === undefined) return [];
+    // etcd records probes every 30 s, so there may be none between two scrapes.
+    const recent = now === gained ? sinceStart : (probedPeer({ now, gained, startsAtZero }, to) ?? sinceStart);
+    return [{ key: `${id} ${to}`, sinceStart, recent }];
   });
 }
 
@@ -87,9 +94,9 @@ const NEAR_US = 10_000;
 /** How much that CPU time varies between pairs of one cluster, as the sigma of a lognormal distribution. */
 const HANDSHAKE_SIGMA = 0.4;
 
-/** How long certificates take in this cluster, as close members show it. On busy machines, that can be ten times as long as usual. */
+/** The CPU time of a TLS handshake in this cluster, from its nearby pairs. On busy machines, it can be ten times the usual. */
 function handshakeIn(probed: readonly Probed[], connections: PeerConnections): Handshake {
-  const near = probed.map(({ lately }) => fitTrip(lately, connections)).filter(({ us }) => us < NEAR_US);
+  const near = probed.map(({ recent }) => fitTrip(recent, connections)).filter(({ us }) => us < NEAR_US);
   return near.length === 0
     ? USUAL_HANDSHAKE
     : { medianUs: Math.max(median(near.map(({ handshakeUs }) => handshakeUs)), 1000), sigma: HANDSHAKE_SIGMA };
@@ -98,7 +105,10 @@ function handshakeIn(probed: readonly Probed[], connections: PeerConnections): H
 /** Minimum sample size. */
 const MIN_VALUES = 4;
 
-/** A new connection takes two round trips or more, so its values lie in a higher bucket: the bounds are powers of two. */
+/**
+ * Whether both quartiles lie in one bucket, so that the probes wait for a process and not for the network. Otherwise new
+ * connections, which take at least two RTTs, would lie in a higher bucket: the bounds double.
+ */
 function isWaiting({ values }: ProbedPeer): boolean {
   const [low, high] = [values[Math.floor(values.length / 4)], values[Math.floor((3 * values.length) / 4)]];
   return values.length >= MIN_VALUES && low![1] === high![1];
@@ -110,12 +120,12 @@ function isWaiting({ values }: ProbedPeer): boolean {
  * A probe also waits for both processes to get a core. On a busy machine, this takes longer than a local network. The first probe
  * of all was sent before anybody used the cluster, so the network takes no longer than that.
  */
-function tripOf({ always, lately }: Probed, connections: PeerConnections, handshake: Handshake) {
-  const { us } = fitTrip(lately, connections, handshake);
+function tripOf({ sinceStart, recent }: Probed, connections: PeerConnections, handshake: Handshake) {
+  const { us } = fitTrip(recent, connections, handshake);
   // A longer delay cannot be CPU contention. The network may have changed since.
-  if (us <= always.firstUs || us > NEAR_US) return { us, mostUs: us };
+  if (us <= sinceStart.firstUs || us > NEAR_US) return { us, maxUs: us };
   // The first probe usually opens a connection. Bucket bounds double, so dividing by √2 gives the bucket's geometric middle.
-  return { us: always.firstUs / connections.roundTrips / Math.SQRT2, mostUs: always.firstUs };
+  return { us: sinceStart.firstUs / connections.roundTrips / Math.SQRT2, maxUs: sinceStart.firstUs };
 }
 
 /** Programs use TLS 1.3 by default if they were built with Go 1.13 or later. etcd's own 3.4 was built with 1.12. */
@@ -125,7 +135,7 @@ function hasOldTls(member: MeasuredMember): boolean {
   return simulatedRelease(releaseOf(member) ?? DEFAULT_VERSION) === '3.4';
 }
 
-/** The round trip that the probes between two members show: those of the one that waited less for a core. */
+/** The RTT between two members, without the probe's overhead. The faster direction is used, since it waited less for a core. */
 export function probedUs(
   a: MeasuredMember,
   b: MeasuredMember,
@@ -147,12 +157,12 @@ const TLS_1_3: PeerConnections = { tls: '1.3', roundTrips: 3 };
 const TLS_1_2: PeerConnections = { tls: '1.2', roundTrips: 4 };
 
 /**
- * Certificates take CPU time on both sides, each time. Source: 5 ms with RSA keys on one machine (measurements/tls/), 13 ms in a cluster
- * whose scrape is public, and up to 30 ms where the cores are busy. Elliptic curves take 1 or 2 ms.
+ * A TLS handshake takes CPU time on both sides. Source: 5 ms with RSA keys on one machine (measurements/tls/), 13 ms in a
+ * cluster whose scrape is public, and up to 30 ms where the cores are busy. Elliptic curves take 1 or 2 ms.
  */
 const USUAL_HANDSHAKE: Handshake = { medianUs: 6000, sigma: 0.9 };
 
-/** What is known about the time that certificates take: a lognormal distribution. */
+/** A lognormal prior for the CPU time of a TLS handshake. */
 interface Handshake {
   readonly medianUs: number;
   readonly sigma: number;
@@ -165,7 +175,12 @@ interface FittedTrip {
   readonly misfit: number;
 }
 
-/** The round trip that explains a histogram best if the members have connections of this kind. */
+/**
+ * The RTT that explains a histogram best if the members have connections of this kind.
+ *
+ * The histogram's mean is `mean.connection * connectionUs + mean.trip * RTT`, so each candidate RTT implies a handshake time.
+ * The search goes down from the RTT that implies none, and minimises the misfit plus a penalty for an unlikely handshake time.
+ */
 function fitTrip(
   peer: ProbedPeer,
   { tls, roundTrips }: PeerConnections,
@@ -205,11 +220,12 @@ const NOISE = [0.015, 0.06, 0.12, 0.24];
 const OUTLIER_SHARE = 0.05;
 const BUCKETS = 16;
 
+/** The negative log likelihood that each expected value falls into the bucket observed at its rank, at the best noise level. */
 function misfitOf(
   { values, expected }: ProbedPeer,
   { connectionUs, tripUs }: { readonly connectionUs: number; readonly tripUs: number },
 ): number {
-  const inUs = ({ connection, trip }: Expected) => connection * connectionUs + trip * tripUs;
+  const inUs = ({ connection, trip }: ExpectedValue) => connection * connectionUs + trip * tripUs;
   const wanted = expected.map(inUs).sort((a, b) => a - b);
   const misfits = NOISE.map((noise) =>
     sum(values, ([fromUs, toUs], i) => {
@@ -221,5 +237,5 @@ function misfitOf(
   return Math.min(...misfits);
 }
 
-/** Of a logistic distribution with the variance 1, which has more outliers than a normal one. */
+/** The CDF of a logistic distribution with variance 1, which has heavier tails than a normal distribution. */
 const logisticCdf = (z: number): number => 1 / (1 + Math.exp((-Math.PI / Math.sqrt(3)) * z));

@@ -1,4 +1,8 @@
-/* Where the API servers run. Which members they call is another fact: see endpoints.ts. */
+/*
+ * Finds out whether an imported cluster is `stacked` (API servers run on the members' machines) or `external`, in kubeadm's terms.
+ * A *source* is an imported file, and `read` and `derived` note how a value is known.
+ * For which members the API servers call, see endpoints.ts.
+ */
 
 import { isIP } from 'node:net';
 import { isLoopback } from '../address-book.js';
@@ -46,11 +50,12 @@ function placementOf(servers: EtcdServers, members: readonly MeasuredMember[]): 
   const machines = members.map(({ knownAs }) => knownAs.filter((each) => !isLoopback(each)).map(machineOf));
   const listedMachines = urls.length > 1 ? urls.map(machineOf) : [];
   if ([...machines.flat(), ...listedMachines].includes(ownAddress)) return read('stacked', `${flag} is a member's`);
-  // A member that is known only by its name may have that address.
+  // Conclude `external` only if every member has a known IP address of the same family: a host name might resolve to this one.
   const areComparable = machines.every((own) => own.some((each) => isIP(each) === isIP(ownAddress)));
   return areComparable ? derived('external', `${flag} is no member's`) : undefined;
 }
 
+/** Indirect evidence of a stacked cluster: the distribution that starts etcd, or an API server in etcd's own process. */
 function likelyTopology(
   members: readonly MeasuredMember[],
   parsedInputs: readonly ParsedInput[],

@@ -1,11 +1,12 @@
 import { fitting, isObject, list, number, object, type Shaped, text } from '../../../checking/history/shape.js';
 import { readExposition } from '../exposition.js';
 import type { ParsedInput } from '../parsed-input.js';
-import { statusReading, statusShape } from './endpoint-status.js';
+import { memberStatusOf, statusShape } from './endpoint-status.js';
 import type { InputFormat } from './format.js';
 import { checkShape, parseWithIds } from './json-text.js';
 import { listedMembers, memberListShape } from './member-list.js';
 
+// A "shape" validates parsed JSON, and returns a list of problems. A key that ends in `?` is optional.
 const linesByMetric = fitting<Readonly<Record<string, readonly string[]>>>(
   "lines of a scrape, by the metric's name",
   (value) => isObject(value) && Object.values(value).every((lines) => list(text)(lines, '').length === 0),
@@ -34,7 +35,7 @@ export const diagnosisReport: InputFormat = {
     const parsedInputs = report.results.flatMap(
       ({ memberList = {}, epStatusList = [], epMetricsList = [] }): readonly ParsedInput[] => [
         ...listedMembers(source, memberList),
-        ...epStatusList.map(({ endpoint = '', epStatus = {} }) => statusReading(source, endpoint, epStatus)),
+        ...epStatusList.map(({ endpoint = '', epStatus = {} }) => memberStatusOf(source, endpoint, epStatus)),
         ...epMetricsList.map(({ endpoint = '', epMetrics = {} }): ParsedInput => {
           const lines = Object.values(epMetrics).flat();
           return { kind: 'member-scrape', source, endpoint, samples: readExposition(lines.join('\n')).withTotals() };
@@ -42,6 +43,7 @@ export const diagnosisReport: InputFormat = {
       ],
     );
     const quota = report.input?.['db-quota-bytes'];
+    // `variables` is the form of settings that ranks lowest, and that implies nothing about the flags that it omits.
     if (quota !== undefined && quota > 0) {
       const flags = { 'quota-backend-bytes': String(quota) };
       return [...parsedInputs, { kind: 'settings', source, form: 'variables', flags }];

@@ -3,7 +3,7 @@ import { type ListedMember, type MemberStatus, unnamedMember } from '../parsed-i
 import type { InputFormat } from './format.js';
 import { checkShape, hexId, idShape, parseWithIds } from './json-text.js';
 
-/** The response to a Status request, in the names of etcd's API. */
+/** Validates the JSON of a Status response. A key that ends in `?` is optional. */
 export const statusShape = object({
   'header?': object({ 'member_id?': idShape, 'cluster_id?': idShape, 'revision?': idShape }),
   'version?': text,
@@ -17,11 +17,11 @@ export const statusShape = object({
   'raftIndex?': idShape,
   'raftAppliedIndex?': idShape,
 });
-export type StatusAnswer = Shaped<typeof statusShape>;
+export type StatusResponse = Shaped<typeof statusShape>;
 
 interface ListedStatus {
   readonly Endpoint?: string;
-  readonly Status?: StatusAnswer;
+  readonly Status?: StatusResponse;
 }
 
 export const endpointStatus: InputFormat = {
@@ -33,7 +33,7 @@ export const endpointStatus: InputFormat = {
     if (!Array.isArray(answers) || answers.length === 0 || !answers.every((each) => each?.Status?.header))
       return undefined;
     checkShape(source, list(object({ 'Endpoint?': text, Status: statusShape })), answers);
-    const statuses = answers.map(({ Endpoint = '', Status = {} }) => statusReading(source, Endpoint, Status));
+    const statuses = answers.map(({ Endpoint = '', Status = {} }) => memberStatusOf(source, Endpoint, Status));
     return [...statuses, ...failedEndpoints(content, source)];
   },
 };
@@ -41,7 +41,7 @@ export const endpointStatus: InputFormat = {
 /** What etcdctl writes to stderr for an endpoint that does not respond. */
 const FAILED = /^Failed to get the status of endpoint (\S+) \((.*)\)$/gm;
 
-/** With stderr in the same file, the client's own warnings stand there too. */
+/** Removes etcdctl's stderr (failures and the client's JSON warnings), which may have been saved in the same file. */
 function withoutFailures(text: string): string {
   return text.includes('Failed to get') ? text.replace(FAILED, '').replace(/^\{"level":.*$/gm, '') : text;
 }
@@ -52,7 +52,7 @@ export function failedEndpoints(text: string, source: string): readonly ListedMe
   );
 }
 
-export function statusReading(source: string, endpoint: string, answer: StatusAnswer): MemberStatus {
+export function memberStatusOf(source: string, endpoint: string, answer: StatusResponse): MemberStatus {
   const { header, version = '', dbSize = 0, dbSizeInUse = dbSize, leader, isLearner = false } = answer;
   return {
     kind: 'member-status',

@@ -1,3 +1,8 @@
+/*
+ * Parses the non-JSON output of `etcdctl endpoint status`, `member list` and `alarm list`, and any output of `endpoint health`.
+ * Each layout (`-w table`, `simple`, `fields`) is first reduced to rows. A row's columns then show which command printed it.
+ */
+
 import { durationSec } from '../log/lines.js';
 import { isPrompt } from '../log/prefixes.js';
 import type { ParsedInput } from '../parsed-input.js';
@@ -5,7 +10,7 @@ import { failedEndpoints } from './endpoint-status.js';
 import type { InputFormat } from './format.js';
 import { hexId } from './json-text.js';
 
-/** A row of a table, or a member's paragraph, by the names of columns or fields: `isleader`, `dbsize`. */
+/** One record of any layout. Keys are the column or field names in lower case, without spaces: `isleader`, `dbsize`. */
 type Row = Readonly<Partial<Record<string, string>>>;
 
 /** Source: etcd, etcdctl/ctlv3/command/printer.go and its neighbours. */
@@ -23,6 +28,8 @@ export const etcdctlText: InputFormat = {
     const found = [...latest.values()].map((row) => parseRow(row, source, leaders.at(-1)?.['id']));
     const parsedInputs = [...found.flatMap((each) => each ?? []), ...failedEndpoints(text, source)];
     if (parsedInputs.length === 0) return undefined;
+
+    // Tell the user which lines were not understood.
     const isRead = (line: string): boolean =>
       LAYOUT.test(line) || isPrompt(line) || simpleRows(line).length + healthRows(line).length > 0;
     const unreadLines = text.split('\n').flatMap((line) => (isRead(line) ? [] : `"${line.trim()}"`));
@@ -35,8 +42,11 @@ export const etcdctlText: InputFormat = {
 const LAYOUT =
   /^\W*$|^\s*(?:[|│]|"\w+" ?: |```|Error: unhealthy cluster|Failed to get the status of endpoint \S+ \(.*\)$)/;
 
-/** @param leading the id in the row that says "is leader" @returns undefined for a row of another command */
-function parseRow(row: Row, source: string, leading = ''): ParsedInput | undefined {
+/**
+ * @param leaderId the id in the last row whose IS LEADER is true
+ * @returns undefined for a row of another command
+ */
+function parseRow(row: Row, source: string, leaderId = ''): ParsedInput | undefined {
   const { endpoint = '', id: memberId = '', name, version, health, alarm, dbsize, inuse = dbsize, errors = '' } = row;
   const isLearner = row['islearner'] === 'true';
   if (alarm !== undefined) return { kind: 'alarm', source, name: alarm };
@@ -55,7 +65,7 @@ function parseRow(row: Row, source: string, leading = ''): ParsedInput | undefin
     source,
     endpoint,
     memberId,
-    leaderId: row['leader'] ?? (row['isleader'] === 'true' ? memberId : leading === memberId ? '' : leading),
+    leaderId: row['leader'] ?? (row['isleader'] === 'true' ? memberId : leaderId === memberId ? '' : leaderId),
     isLearner,
     version,
     sizeBytes: bytesIn(dbsize),
@@ -121,7 +131,7 @@ function simpleRows(text: string): readonly Row[] {
     const [endpoint = '', id = '', version = '', ...cells] = line.trim().split(/, ?(?! )/);
     // A line of `member list` has an id and a status in its first two columns.
     if (ID.test(endpoint) && /^(?:un)?started$/.test(id)) {
-      // Addresses of one kind have no blank between them.
+      // Only columns are separated by a comma and a space; the URLs within a column have no space between them.
       const [id, status, name = '', peeraddrs, clientaddrs, islearner] = line.trim().split(/, /);
       return [{ id, status, name, peeraddrs, clientaddrs, islearner }];
     }

@@ -1,3 +1,5 @@
+/* Reads the fdatasync latencies from the output of `fio`, and turns their percentiles into a histogram for the disk model. */
+
 import { isObject } from '../../../checking/history/shape.js';
 import type { HistogramBucket } from '../../../engine/index.js';
 import type { DiskTest, ParsedInput } from '../parsed-input.js';
@@ -33,7 +35,7 @@ export const fioResult: InputFormat = {
 
 type Test = Omit<DiskTest, 'kind' | 'source'>;
 
-/** Before the document, there may be lines of text. */
+/** One test per job. fio may print lines of text before the JSON. */
 function jsonTests(text: string): readonly Test[] {
   let result: unknown;
   try {

@@ -14,7 +14,10 @@ import { scrapeFormat } from './scrape.js';
 import { systemdUnit } from './systemd-unit.js';
 import { commandLine, variables } from './variables.js';
 
-/** All formats, in the order in which they are tried. A log may have others between its lines, so it comes first. A table can look like anything, so it comes last. */
+/**
+ * All formats, in the order in which they are tried. A log may have other formats pasted between its lines, so it comes first.
+ * Almost any text can look like a table, so the RTT table comes last.
+ */
 export const FORMATS: readonly InputFormat[] = [
   etcdLog,
   scrapeFormat,

@@ -1,10 +1,10 @@
 import { fitting, type Shape } from '../../../checking/history/shape.js';
 import { UsageError } from '../../../cli/failure.js';
 
-/** Member ids have up to 20 digits, more than a number keeps. */
+/** Member ids have up to 20 digits, more than a JavaScript number holds exactly. */
 const LONG_NUMBER = /(?<=[:[,]\s*)(\d{16,20})(?=\s*[,\]}])/g;
 
-/** Parses JSON in which ids stay texts of digits. @returns undefined for any other text */
+/** Parses a JSON object or array, and keeps long ids as strings. @returns undefined for any other text */
 export function parseWithIds(text: string): unknown {
   const start = text.trimStart()[0];
   if (start !== '{' && start !== '[') return undefined;
@@ -16,16 +16,16 @@ export function parseWithIds(text: string): unknown {
   }
 }
 
-/** Decimal, or hexadecimal as `etcdctl --hex` prints it. */
+/** Validates an id: decimal, or hexadecimal as `etcdctl --hex` prints it. */
 export const idShape = fitting<string | number>('an id', (id) => /^[0-9a-f]{1,20}$/i.test(String(id)));
 
-/** @throws UsageError if a value of a known kind has something unexpected in it */
+/** Validates parsed JSON from the file `source`. @throws UsageError with the first problem that `shape` reports */
 export function checkShape(source: string, shape: Shape, value: unknown): void {
   const [problem] = shape(value, 'answer');
   if (problem !== undefined) throw new UsageError(`${source}: ${problem}`, 'was it changed by hand, or saved in part?');
 }
 
-/** @param id as `idShape` has it; 0 if there is none @returns as metrics show it */
+/** An id in lower-case hexadecimal, as etcd's metrics show it. An id that has only digits is taken to be decimal. */
 export function hexId(id: string | number = 0): string {
   return /^\d+$/.test(String(id)) ? BigInt(id).toString(16) : String(id).toLowerCase();
 }

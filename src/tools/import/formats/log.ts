@@ -1,5 +1,13 @@
+/*
+ * Reads a text with etcd logs, as users paste it: it may mix several members, other programs, shell prompts and etcdctl output.
+ * The result has a `MemberLog` per member, the flags and peers that it logged, and whatever the pasted commands printed.
+ *
+ * A line is *understood* (a known message), *unread* (an unknown warning) or *routine*; the first two become *events*. A line's
+ * *origin* is the host, pod or file that its prefix or heading names. A *writer* is the member that wrote a group of lines.
+ */
+
 import { basename } from 'node:path';
-import { needRoom } from '../log/heap.js';
+import { requireHeapRoom } from '../log/heap.js';
 import { type LogLine, logLines } from '../log/lines.js';
 import { clusterOf, meaningOf, wordsOf, writerOf } from '../log/messages.js';
 import { isPrompt, originBelow } from '../log/prefixes.js';
@@ -34,21 +42,21 @@ export const etcdLog: InputFormat = {
     const sorter = new LineSorter(source);
     for (const line of logLines(text)) sorter.add(line);
     sorter.endOutput();
-    const { kept, strays, outputs, counts, clusterIds } = sorter;
-    if (kept.length === 0 && !sorter.hasClient && outputs.length < 2) return undefined;
+    const { etcdLines, otherEvents, outputs, counts, clusterIds } = sorter;
+    if (etcdLines.length === 0 && !sorter.hasClient && outputs.length < 2) return undefined;
     const isRancher = /\b(?:k3s|rke2)(?:\[\d+\])?: |\/var\/lib\/rancher\/(?:k3s|rke2)\//.test(text);
     const topology: ParsedInput = { kind: 'topology', source, topology: 'stacked', why: 'K3s or RKE2 runs etcd' };
-    const writers = writersOf(kept);
+    const writers = writersOf(etcdLines);
     // Lines that cannot be attributed to one member.
     const unsigned = writers.flatMap(({ isMixed, lines }) => (isMixed ? lines : []));
-    const events = [...strays, ...unsigned.flatMap(({ event }) => event ?? [])];
+    const events = [...otherEvents, ...unsigned.flatMap(({ event }) => event ?? [])];
     const counted = { ...counts, unsigned: unsigned.length };
     const lines: ParsedInput = { kind: 'log-lines', source, ...counted, events, clusterIds: [...clusterIds] };
     return [
       ...writers.flatMap((writer) => inputsOfWriter(writer, source, isRancher)),
-      ...(kept.length + events.length > 0 ? [lines] : []),
+      ...(etcdLines.length + events.length > 0 ? [lines] : []),
       ...latestOf(outputs.flat()),
-      ...(isRancher && kept.length > 0 ? [topology] : []),
+      ...(isRancher && etcdLines.length > 0 ? [topology] : []),
     ];
   },
 };
@@ -71,22 +79,22 @@ function withFatalMessage(line: LogLine, before: LogLine | undefined): LogLine {
 
 /** Sorts the lines of a text into etcd's, those of other programs, and the output of commands. */
 class LineSorter {
-  /** etcd's own lines. */
-  readonly kept: KeptLine[] = [];
-  /** What other programs complain of. */
-  readonly strays: LogEvent[] = [];
+  readonly etcdLines: KeptLine[] = [];
+  /** Warnings of clients and of other programs. */
+  readonly otherEvents: LogEvent[] = [];
+  /** The parsed output of each pasted command. */
   readonly outputs: (readonly ParsedInput[])[] = [];
   readonly counts = { understood: 0, routine: 0, unread: 0, cut: 0, wrapped: 0 };
   readonly clusterIds = new Set<string>();
   hasClient = false;
   private readonly source: string;
-  /** The latest lines, as long as they have no form of a log. */
+  /** Consecutive lines that are in no log format, buffered because they may be a command's output. */
   private output: LogLine[] = [];
   /** The hosts, pods or files that have already logged a late heartbeat. */
   private readonly lateOrigins = new Set<string>();
   /** The file or pod that the latest heading or prompt names. */
   private heading = '';
-  /** Whether the latest lines are etcdctl's, of which none is routine. */
+  /** Whether the latest prompt ran etcdctl. Output of etcdctl that cannot be parsed counts as unread, never as routine. */
   private isOfEtcdctl = false;
   private lastSec: number | undefined = undefined;
   private lines = 0;
@@ -97,12 +105,14 @@ class LineSorter {
   }
 
   add(line: LogLine): void {
-    if (++this.lines % 1024 === 0) needRoom(LINE_BYTES * this.lines, this.source);
+    if (++this.lines % 1024 === 0) requireHeapRoom(LINE_BYTES * this.lines, this.source);
     [line, this.previous] = [withFatalMessage(line, this.previous), line];
     const { message, program } = line;
     const heading = program === 'none' || isPrompt(message) ? originBelow(message) : undefined;
     const meaning = heading === undefined ? meaningOf(line) : undefined;
     const isKnown = meaning !== undefined && meaning.kind !== 'unread';
+
+    // Buffer what may be the output of a command.
     if (heading === undefined && program === 'none' && !isKnown && !message.startsWith('```')) {
       // etcdctl writes its JSON in one line.
       const isJson = /^\[?\{".*[\]}]$/.test(message);
@@ -111,17 +121,23 @@ class LineSorter {
       if (isJson) this.endOutput();
       return;
     }
+
+    // Any other line ends that output. A heading, prompt or code fence only sets the context for the lines below.
     this.endOutput();
     this.isOfEtcdctl = heading !== undefined && /\betcdctl .*(?:endpoint|alarm|member|check) /.test(message);
     this.heading = heading ?? this.heading;
     this.lastSec = line.atSec ?? this.lastSec;
     if (heading !== undefined || message.startsWith('```')) return;
+
+    // Count the line. Of another program's line, only the event is kept.
     const event = this.count(line, meaning);
     this.hasClient ||= program === 'client';
     if (program === 'client' || (program !== 'etcd' && !isKnown)) {
-      if (event !== undefined) this.strays.push(event);
+      if (event !== undefined) this.otherEvents.push(event);
       return;
     }
+
+    // The line is etcd's. To save memory, its fields are kept only if they may state a flag or the database size.
     const cluster = clusterOf(line);
     if (cluster !== undefined) this.clusterIds.add(cluster);
     const { fields } = line;
@@ -135,7 +151,7 @@ class LineSorter {
     // The first late heartbeat names the interval.
     const isFirstLate = meaning?.kind === 'late-heartbeat' && !this.lateOrigins.has(origin);
     if (isFirstLate) this.lateOrigins.add(origin);
-    this.kept.push({
+    this.etcdLines.push({
       atSec: this.lastSec,
       id: writerOf(line),
       origin,
@@ -155,18 +171,18 @@ class LineSorter {
       undefined,
     );
     if (parsedInputs !== undefined) this.outputs.push(parsedInputs);
-    else for (const line of lines) this.addStray(this.isOfEtcdctl ? { ...line, level: 'warn' } : line);
+    else for (const line of lines) this.addOtherLine(this.isOfEtcdctl ? { ...line, level: 'warn' } : line);
   }
 
-  private addStray(line: LogLine): void {
+  private addOtherLine(line: LogLine): void {
     const event = this.count(line, STACK_FRAME.test(line.message) ? undefined : meaningOf(line));
-    if (event !== undefined) this.strays.push(event);
+    if (event !== undefined) this.otherEvents.push(event);
   }
 
-  /** Accounts for a line. @returns undefined if it is routine */
+  /** Adds a line to `counts`. @returns its event; undefined if the line is routine */
   private count(line: LogLine, found: ReturnType<typeof meaningOf>): LogEvent | undefined {
     const { damage } = line;
-    // Without the rest of its fields, a line may mean something else.
+    // A truncated line that looks routine counts as unread: with its missing fields, it might mean something else.
     const meaning =
       damage === 'cut' && found === undefined ? meaningOf({ ...line, message: '', level: 'warn' }) : found;
     this.counts[meaning === undefined ? 'routine' : meaning.kind === 'unread' ? 'unread' : 'understood']++;
@@ -220,12 +236,13 @@ function inputsOfWriter(
   const own = [...(isMixed ? [] : [log]), ...addedMembers(events, source)];
   const settings = { kind: 'settings', source, memberId: id } as const;
   if (flags !== undefined) return [...own, { ...settings, form: 'log', flags, version: log.version }];
-  // Some warnings name a flag.
+  // The log lacks the startup lines, but some warnings state a flag. The form `variables` implies nothing about the other
+  // flags.
   const named = { 'heartbeat-interval': last('heartbeat-interval'), 'quota-backend-bytes': last('quota-size-bytes') };
   const known = Object.entries(named).flatMap(([flag, value]) => (value === undefined ? [] : [[flag, String(value)]]));
   const usual = isRancher ? RANCHER : {};
-  const some: ParsedInput = { ...settings, form: 'variables', flags: Object.fromEntries(known), usual };
-  return [...own, ...(known.length > 0 || isRancher ? [some] : [])];
+  const partialSettings: ParsedInput = { ...settings, form: 'variables', flags: Object.fromEntries(known), usual };
+  return [...own, ...(known.length > 0 || isRancher ? [partialSettings] : [])];
 }
 
 /** A member logs the others as it starts, and when they are added or removed. */
@@ -250,12 +267,12 @@ const FLAG_BY_LOGGED_NAME: Readonly<Record<string, string>> = {
   'quota-size-bytes': 'quota-backend-bytes',
 };
 
-/** The flags of the latest start, which says everything, defaults too. Source: etcd, server/embed/etcd.go: print. */
+/** The flags that etcd logged at its latest start, including defaults. Source: etcd, server/embed/etcd.go: print. */
 function flagsIn(lines: readonly KeptLine[]): Readonly<Record<string, string>> | undefined {
-  const place = lines.findLastIndex(({ event }) => event?.kind === 'started');
-  const start = lines[place]?.whole;
-  // The old text format has a line for each.
-  const old = lines.slice(place + 1).flatMap(({ whole }): readonly Pair[] => {
+  const startIndex = lines.findLastIndex(({ event }) => event?.kind === 'started');
+  const start = lines[startIndex]?.whole;
+  // In JSON, the flags are fields of the start line. The old text format starts with the version, and has one line per flag.
+  const old = lines.slice(startIndex + 1).flatMap(({ whole }): readonly Pair[] => {
     const { name, value } = OLD_FLAG.exec(whole?.message ?? '')?.groups ?? {};
     return name === undefined ? [] : [[name, value]];
   });

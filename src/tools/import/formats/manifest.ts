@@ -1,3 +1,5 @@
+/* Parses manifests and configuration files in YAML or JSON. settings/documents.ts finds etcd's settings in the result. */
+
 import { LineCounter, parseAllDocuments } from 'yaml';
 import { isObject } from '../../../checking/history/shape.js';
 import { UsageError } from '../../../cli/failure.js';
@@ -8,7 +10,7 @@ import type { InputFormat } from './format.js';
 import { systemdUnit } from './systemd-unit.js';
 import { variables } from './variables.js';
 
-/** Keys of the files that this format is about; other texts only look like YAML. */
+/** A syntax error is reported only for a text with one of these keys. Other texts may merely look like YAML. */
 const KNOWN_KEYS =
   /^[\s-]*["']?(?:apiVersion|kind|containers|command|etcd|etcd-arg|data-dir|services|cluster|env)["']?\s*:/m;
 
@@ -25,7 +27,7 @@ export const manifest: InputFormat = {
     const contents = jsonIn(text) ?? yamlIn(text, source);
     const found = contents.flatMap((content): readonly ParsedInput[] => {
       const chart = chartValues(content);
-      // Of a chart, only etcd's own variables have a certain meaning.
+      // In the values of a Helm chart, only ETCD_* variables have a known meaning.
       const settings = settingsIn(content).filter((each) => chart.length === 0 || 'variables' in each);
       const own = [...settings, ...chart].map((each): ParsedInput => {
         if ('urls' in each) return { kind: 'etcd-servers', source, ...each };
@@ -43,7 +45,7 @@ export const manifest: InputFormat = {
   },
 };
 
-/** With all values as texts, as in YAML. @returns undefined if it is no JSON */
+/** Parses JSON, with numbers and booleans as strings, as `yamlIn` has them. @returns undefined if the text is not JSON */
 function jsonIn(text: string): readonly unknown[] | undefined {
   if (!/^\s*[[{]/.test(text)) return undefined;
   try {
@@ -58,7 +60,7 @@ function jsonIn(text: string): readonly unknown[] | undefined {
 /** @throws UsageError if it was meant to be YAML */
 function yamlIn(text: string, source: string): readonly unknown[] {
   const lines = new LineCounter();
-  // Everything stays a text, such as 0500 and yes.
+  // The failsafe schema keeps every scalar a string, even 0500 and yes.
   const documents = parseAllDocuments(text, {
     schema: 'failsafe',
     uniqueKeys: false,

@@ -3,7 +3,7 @@ import type { ListedMember } from '../parsed-input.js';
 import type { InputFormat } from './format.js';
 import { checkShape, hexId, idShape, parseWithIds } from './json-text.js';
 
-/** The response to a MemberList request, in the names of etcd's API. */
+/** Validates the JSON of a MemberList response. A key that ends in `?` is optional. */
 export const memberListShape = object({
   'members?': list(
     object({
@@ -15,14 +15,14 @@ export const memberListShape = object({
     }),
   ),
 });
-export type MemberListAnswer = Shaped<typeof memberListShape>;
+export type MemberListResponse = Shaped<typeof memberListShape>;
 
 export const memberList: InputFormat = {
   summary: 'the list of members',
   get: '`etcdctl member list -w json`',
   tells: 'names and addresses of the members, and which are learners',
   read(content, source) {
-    const answer = parseWithIds(content) as MemberListAnswer | undefined;
+    const answer = parseWithIds(content) as MemberListResponse | undefined;
     const { members } = answer ?? {};
     if (!Array.isArray(members) || !members.every((member) => member?.ID !== undefined)) return undefined;
     checkShape(source, memberListShape, answer);
@@ -30,8 +30,8 @@ export const memberList: InputFormat = {
   },
 };
 
-/** Members that have not started yet have no name. */
-export function listedMembers(source: string, { members = [] }: MemberListAnswer): readonly ListedMember[] {
+/** Leaves out the members that have not started yet, which have no name. */
+export function listedMembers(source: string, { members = [] }: MemberListResponse): readonly ListedMember[] {
   return members
     .filter(({ name = '' }) => name !== '')
     .map(({ ID, name = '', clientURLs = [], peerURLs = [], isLearner = false }) => ({

@@ -1,3 +1,5 @@
+/* Reads reports of `mtr`. The last hop of each report gives the RTT and the packet loss to the target. */
+
 import { isObject } from '../../../checking/history/shape.js';
 import { UsageError } from '../../../cli/failure.js';
 import { isErrorValue, tablesIn } from '../../../cli/table.js';
@@ -9,7 +11,7 @@ import { timeUs } from './times.js';
 /** One line of a report: a router on the way, or the target. */
 interface Hop {
   readonly from: string | undefined;
-  /** What the user asked for, if the report says it. */
+  /** The host on mtr's command line, if the report names it. */
   readonly target: string | undefined;
   readonly host: string;
   readonly lossRatio: number;
@@ -27,7 +29,7 @@ export const mtrReport: InputFormat = {
     return reports.map((hops): Ping => {
       const { from, target, host, lossRatio, averageMs } = hops.at(-1)!;
       const hasAnswered = lossRatio < 1 && host !== '???';
-      // `m2 (192.0.2.2)` has both its names.
+      // A host such as `m2 (192.0.2.2)` gives both a name and an address.
       const to = [target, ...host.split(/[\s()]+/)].filter(
         (name) => name !== undefined && name !== '' && name !== '???',
       ) as string[];
@@ -90,7 +92,7 @@ function csvReports(text: string, source: string): readonly (readonly Hop[])[] {
     const names = rows[top]!.cells.map(nameOf);
     const hops = rows.slice(top + 1).flatMap(({ line, cells }) => {
       const cell = (name: string): string => cells[names.indexOf(name)] ?? '';
-      // Without this row, a router on the way could pass for the target.
+      // A spreadsheet error such as #REF! is refused: if the row were skipped, a router on the way could pass for the target.
       const broken = COLUMNS.find((name) => isErrorValue(cell(name)));
       if (broken !== undefined) {
         throw new UsageError(
@@ -102,10 +104,10 @@ function csvReports(text: string, source: string): readonly (readonly Hop[])[] {
       if (us === undefined) return [];
       const lossRatio = (timeUs(cell('loss').replace('%', ''), 1) ?? 0) / 100;
       const hop: Hop = { from: undefined, target: cell('host'), host: cell('ip'), lossRatio, averageMs: us / 1000 };
-      return [{ ...hop, place: Number(cell('hop')) }];
+      return [{ ...hop, hopNumber: Number(cell('hop')) }];
     });
-    return [...groupBy(hops, ({ target }) => target).values()].map((alike) =>
-      [...alike].sort((a, b) => a.place - b.place),
+    return [...groupBy(hops, ({ target }) => target).values()].map((ofTarget) =>
+      [...ofTarget].sort((a, b) => a.hopNumber - b.hopNumber),
     );
   }
   return [];

@@ -1,13 +1,16 @@
+/* Reads the output of `ping` and `fping`. One text may hold several runs; each gives a target, an RTT and a loss ratio. */
+
 import { median } from '../../../run/sweep/statistics.js';
 import type { Ping } from '../parsed-input.js';
 import type { InputFormat } from './format.js';
 
-/** `PING m2 (192.0.2.2) 56(84) bytes`, on Linux maybe with the own address; `Pinging m2 [192.0.2.2] with`, in any language. */
+/** The first line of a run: `PING m2 (192.0.2.2) 56(84) bytes`, possibly with the sender's address. */
 const UNIX =
   /^PING6?(?:\([^)]*\))? (?:(?<own>\S+) --> )?(?<host>[^\s(]+?):?(?: ?\((?:\S+ \()?(?<address>[^)]+)\)+| |$)(?:.*? from (?<from>[\w.:]+))?/;
+/** The first line of a run: `Pinging m2 [192.0.2.2] with 32 bytes of data:`, in any language. */
 const WINDOWS =
   /(?<host>[\w.-]+) \[(?<address>[\da-f.:]+)\]|(?<alone>\d+\.\d+\.\d+\.\d+|[\da-f]*:[\da-f]*:[\da-f:]+)(?= .*\b32\b.*:\s*$)/i;
-/** IPv6 has a hop limit instead of a time to live, and Windows shows neither. */
+/** Recognises a reply by its TTL or IPv6 hop limit. For IPv6, Windows prints neither, but only the address and the time. */
 const IS_REPLY = /\b(?:ttl|hlim)\b|[\da-f]*:[\da-f]*:[\da-f:]+: \S+[=<]\d+ ?ms\s*$/i;
 /** `root@m1:~# ping m2`, as it is copied from a terminal. */
 const PROMPT = /^\[?[\w.-]+@(?<from>[\w.-]+)\b.*[$#%>] *(?:sudo )?f?ping\b/;
@@ -43,7 +46,7 @@ export const pingOutput: InputFormat = {
     )
       return undefined;
     return runs.map(({ to, from, timesMs, averageMs, lossRatio }): Ping => {
-      // The first packet may have waited for a name or an address, so the average says less.
+      // Prefer the median: the first packet may have waited for a name or an address, which skews the average.
       const ms = timesMs.length > 0 ? median(timesMs) : averageMs;
       return { kind: 'ping', source, from, to, us: ms === undefined ? undefined : Math.round(ms * 1000), lossRatio };
     });
@@ -64,6 +67,7 @@ function runsIn(lines: readonly string[]): readonly Run[] {
   const latestRunTo = (words: readonly (string | undefined)[]) =>
     runs.findLast(({ to }) => to.some((name) => words.includes(name)));
   for (const line of lines) {
+    // Does this line begin a run, or the statistics of one?
     from = PROMPT.exec(line)?.groups?.['from'] ?? from;
     const fping = FPING.exec(line)?.groups;
     const unix = UNIX.exec(line)?.groups;
@@ -84,6 +88,8 @@ function runsIn(lines: readonly string[]): readonly Run[] {
       const unnamed = current?.averageMs === undefined && current?.to.length === 1 && current.to[0]!.includes(':');
       current = latestRunTo([statistics['host']]) ?? (unnamed ? current : begin(statistics['host']));
     }
+
+    // Add the line's RTT, average or loss to its run.
     const run = (isReply && latestRunTo(line.split(/[\s(),]+|: /))) || current;
     if (run === undefined || fping !== undefined) continue;
     const { sign, ms } = (isReply && REPLY.exec(line)?.groups) || {};

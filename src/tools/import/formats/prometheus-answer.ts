@@ -29,14 +29,14 @@ export function warningsIn(text: string, source: string): readonly Gap[] {
   return warnings.map((warning) => ({ kind: 'gap', source, warning: `${source}: Prometheus warns: ${warning}` }));
 }
 
-/** @returns undefined if this is no answer */
+/** Parses JSON from the HTTP API, promtool's output or /federate. @returns undefined if the text is none of these */
 export function seriesIn(text: string): readonly RecordedSeries[] | undefined {
   if (/^\s*[{[]/.test(text)) return jsonSeries(text);
   if (/^\S.* =>/m.test(text) && /@\[\d+(?:\.\d+)?\]/.test(text)) return promtoolSeries(text);
   return /^(?:etcd|grpc_server|process)_\w+\{.*\binstance="/m.test(text) ? federatedSeries(text) : undefined;
 }
 
-/** The API's answer, or promtool's, which is its inner part. */
+/** Parses the API's response, or promtool's JSON, which is only the response's `data.result`. */
 function jsonSeries(text: string): readonly RecordedSeries[] | undefined {
   let answer: unknown;
   try {
@@ -59,7 +59,7 @@ function jsonSeries(text: string): readonly RecordedSeries[] | undefined {
   return series.length < result.length ? undefined : series.filter(({ values }) => values.length > 0);
 }
 
-/** `name{label="value"} => 5 @[1700000000]`; of a range, with one line per moment below. */
+/** Parses `name{label="value"} => 5 @[1700000000]`. For a range query, the samples follow on lines of their own. */
 function promtoolSeries(text: string): readonly RecordedSeries[] {
   const found: { readonly metric: Record<string, string>; readonly values: (readonly [number, number])[] }[] = [];
   for (const line of text.split('\n')) {
@@ -74,7 +74,7 @@ function promtoolSeries(text: string): readonly RecordedSeries[] {
   return found.filter(({ values }) => values.length > 0);
 }
 
-/** Lines of a /metrics page that name the process, and the time: in ms, or in seconds as in OpenMetrics. */
+/** Parses `name{instance="..."} VALUE TIME`. The time is in ms, or in seconds in OpenMetrics, which ends with `# EOF`. */
 function federatedSeries(text: string): readonly RecordedSeries[] {
   const isInSeconds = /^# EOF\s*$/.test(text.slice(text.lastIndexOf('\n#') + 1));
   return text.split('\n').flatMap((line): RecordedSeries[] => {

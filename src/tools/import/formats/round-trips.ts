@@ -1,3 +1,12 @@
+/*
+ * Reads a table of RTTs that a person typed or exported from a spreadsheet. There are two layouts:
+ *
+ *     pair list:  m1,m2,10ms      matrix:    ,m1,m2
+ *                 m1,m3,25ms               m1, -,10
+ *
+ * Each plausible separator is tried. Titles above the table and remarks below it are skipped, but a damaged row is an error.
+ */
+
 import { UsageError } from '../../../cli/failure.js';
 import { isErrorValue, type Row, tablesIn } from '../../../cli/table.js';
 import { listed } from '../../../words/list.js';
@@ -5,10 +14,7 @@ import type { ParsedInput, RoundTrip } from '../parsed-input.js';
 import type { InputFormat } from './format.js';
 import { isMissing, otherUnitIn, timeUs, ungrouped, unitIn } from './times.js';
 
-/**
- * A table of round-trip times: a matrix with members at both edges, or one line per pair: `m1 m2 10ms`. There may be titles above it
- * and remarks below. Numbers without a unit are milliseconds, unless a title or a heading names another one.
- */
+/** Numbers without a unit are milliseconds, unless a title or a heading names another unit. */
 export const roundTripTable: InputFormat = {
   summary: 'a table of round-trip times between members: a matrix, or lines such as `m1,m2,10ms`',
   get: 'a spreadsheet saved as CSV, or typed',
@@ -20,12 +26,14 @@ export const roundTripTable: InputFormat = {
     for (const { rows: written, separator } of tablesIn(text)) {
       const rows = withPlainCells(written);
       try {
-        const isProse = separator === ' ';
-        const found = timesIn(rows, isProse) ?? (isProse ? undefined : timesIn(withNamesFirst(rows), isProse));
+        const isSpaceSeparated = separator === ' ';
+        const found =
+          timesIn(rows, isSpaceSeparated) ??
+          (isSpaceSeparated ? undefined : timesIn(withNamesFirst(rows), isSpaceSeparated));
         if (found !== undefined) return inputsOf(found, source);
-        if (!isProse) checkHeading(rows, separator);
+        if (!isSpaceSeparated) checkHeading(rows, separator);
       } catch (error) {
-        if (error instanceof OtherUnit) return [{ kind: 'unused', source, why: error.message }];
+        if (error instanceof OtherUnitError) return [{ kind: 'unused', source, why: error.message }];
         if (!(error instanceof TableError)) throw error;
         problem ??= new UsageError(`${source}:${error.line}: ${error.message}`, error.hint);
       }
@@ -44,8 +52,9 @@ function withPlainCells(written: readonly Row[]): readonly Row[] {
     rows.map(({ line, cells }) => ({ line, cells: cells.map(change) }));
   const rows = mapCells(written, (cell) => ungrouped(cell.replace(/^(\*{1,3}|_{1,3}|`)(.+)\1$/, '$2')));
 
-  // Unlike a title or a remark, a name stands in a pair before a time, before several times, or at both edges of a matrix.
-  const inColumns = new Set(rows.slice(0, MAX_ABOVE).flatMap(({ cells }) => cells.slice(1)));
+  // Find the names. Unlike a title or a remark, a name is in a pair before a time, before several times, or at both edges of a
+  // matrix.
+  const inColumns = new Set(rows.slice(0, MAX_HEADER_ROWS).flatMap(({ cells }) => cells.slice(1)));
   const names = new Set<string>();
   for (const {
     cells: [from = '', to = '', ...times],
@@ -58,7 +67,7 @@ function withPlainCells(written: readonly Row[]): readonly Row[] {
   }
   // A matrix may have columns without a row of their own.
   const heading = rows
-    .slice(0, MAX_ABOVE)
+    .slice(0, MAX_HEADER_ROWS)
     .find(({ cells }) => cells.slice(1).some((cell) => cell !== '' && names.has(cell)));
   for (const cell of heading?.cells.slice(1) ?? []) names.add(cell);
 
@@ -78,6 +87,7 @@ interface Pair extends Pick<RoundTrip, 'from' | 'to'> {
   readonly line: number;
 }
 
+/** The RTTs, and a warning (a `gap`) about the pairs that have no time in either direction. */
 function inputsOf(pairs: readonly Pair[], source: string): readonly ParsedInput[] {
   const known = pairs.flatMap(({ from, to, us }): RoundTrip[] =>
     us === undefined ? [] : [{ kind: 'round-trip', source, from, to, us }],
@@ -96,21 +106,21 @@ function inputsOf(pairs: readonly Pair[], source: string): readonly ParsedInput[
   return [...known, { kind: 'gap', source, warning: `${source}: has no time between ${listed([...shown, ...more])}` }];
 }
 
-function timesIn(rows: readonly Row[], isProse: boolean): readonly Pair[] | undefined {
-  return readPairList(rows, isProse) ?? readMatrix(rows);
+function timesIn(rows: readonly Row[], isSpaceSeparated: boolean): readonly Pair[] | undefined {
+  return readPairList(rows, isSpaceSeparated) ?? readMatrix(rows);
 }
 
-/** With the columns that mostly hold names before the others, as in `from;to;rtt`. */
+/** Moves the columns that mostly hold names to the front, as in `from;to;rtt`. Empty if they do not seem to name members. */
 function withNamesFirst(rows: readonly Row[]): readonly Row[] {
   const columns = Array.from(
-    { length: rows.reduce((most, { cells }) => Math.max(most, cells.length), 0) },
+    { length: rows.reduce((width, { cells }) => Math.max(width, cells.length), 0) },
     (_, i) => i,
   );
   const below = rows.slice(1);
   const hasNames = (i: number): boolean => below.filter(({ cells }) => isName(cells[i])).length > below.length / 2;
   const named = columns.filter(hasNames);
   const [from = [], to = []] = named.map((i) => below.map(({ cells }) => cells[i]));
-  // Any table may have two columns of words. Those of members share a name, unless the heading says what they are.
+  // Any table may have two columns of words. They count as members only if a name is in both, or if the headings say so.
   const isHeaded = named.filter((i) => MEMBER_HEADING.test(rows[0]!.cells[i] ?? '')).length >= 2;
   if (
     named.length > 1 &&
@@ -152,12 +162,13 @@ class TableError extends Error {
   }
 }
 
-class OtherUnit extends Error {}
+/** The table holds something other than times, such as bandwidths. */
+class OtherUnitError extends Error {}
 
-/** @returns the unit of numbers without one, µs @throws OtherUnit if the table is about something else */
+/** @returns the unit of numbers without one, µs @throws OtherUnitError if the table is about something else */
 function unitFromHeadings(above: readonly string[]): number | undefined {
   const other = otherUnitIn(above);
-  if (other !== undefined) throw new OtherUnit(`a table whose heading, "${other}", names no unit of time`);
+  if (other !== undefined) throw new OtherUnitError(`a table whose heading, "${other}", names no unit of time`);
   return unitIn(above);
 }
 
@@ -166,9 +177,9 @@ const isName = (text = ''): boolean => /^[a-zA-Z][\w.:/-]*$|^\d+(\.\d+){3}(:\d+)
 /**
  * Reads one pair per row.
  *
- * @param isProse whether spaces separate the cells; any text splits that way, so nearly all rows have to be pairs
+ * @param isSpaceSeparated any text splits at spaces, so then all rows but one have to be pairs
  */
-function readPairList(rows: readonly Row[], isProse: boolean): readonly Pair[] | undefined {
+function readPairList(rows: readonly Row[], isSpaceSeparated: boolean): readonly Pair[] | undefined {
   const isPair = ({ cells: [from, to, ...times] }: Row): boolean =>
     isName(from) && isName(to) && times.some((time) => timeUs(time) !== undefined);
   const found = rows.filter(isPair);
@@ -178,13 +189,15 @@ function readPairList(rows: readonly Row[], isProse: boolean): readonly Pair[] |
     isName(from) && isName(to) && (known.has(from) || known.has(to));
   // Nor is a line with a member and a time, even if its other name cannot be read.
   const isDamaged = ({ cells: [from, to, ...times] }: Row): boolean =>
-    !isProse && (known.has(from) || known.has(to)) && times.some((time) => timeUs(time) !== undefined);
+    !isSpaceSeparated && (known.has(from) || known.has(to)) && times.some((time) => timeUs(time) !== undefined);
   const first = rows.findIndex((row) => isPair(row) || hasMember(row) || isDamaged(row));
-  if (found.length === 0 || (isProse && found.length < rows.length - 1)) return undefined;
+  if (found.length === 0 || (isSpaceSeparated && found.length < rows.length - 1)) return undefined;
   // In a matrix, each row has one name and then times.
   const hasTime = ({ cells: [from, ...times] }: Row): boolean =>
     isName(from) && times.some((time) => timeUs(time) !== undefined);
   if (found.length < rows.filter(hasTime).length / 2) return undefined;
+
+  // It is a pair list. Find the column of the times and their unit, then read the rows.
   checkNames(rows, 2);
   const above = rows.slice(0, first);
   const heading = above.at(-1)?.cells ?? [];
@@ -230,11 +243,12 @@ function timeColumn(found: readonly Row[], heading: readonly string[]): number {
 const isSame = (name: string) => (other: string) => name.toLowerCase() === other.toLowerCase();
 
 /** The header of a matrix is looked for in this many rows. */
-const MAX_ABOVE = 50;
+const MAX_HEADER_ROWS = 50;
 
-/** The header names the columns. Each row below it that begins with a name has the times from there. */
+/** Reads a matrix: the header names the targets, and each row below has a member's name and its RTTs to them. */
 function readMatrix(rows: readonly Row[]): readonly Pair[] | undefined {
-  const top = rows.slice(0, MAX_ABOVE).findIndex(({ cells }, i) => {
+  // The header is the first row with a name that also begins a later row.
+  const top = rows.slice(0, MAX_HEADER_ROWS).findIndex(({ cells }, i) => {
     const names = cells.slice(1).filter(isName);
     return names.length > 0 && rows.slice(i + 1).some(({ cells: [name = ''] }) => names.some(isSame(name)));
   });
@@ -253,6 +267,8 @@ function readMatrix(rows: readonly Row[]): readonly Pair[] | undefined {
     rows.slice(0, top + 1).flatMap(({ cells }, i) => (i === top ? cells.slice(0, 1) : cells)),
   );
   checkDecimalSeparators(below);
+
+  // Read the cells. The diagonal is skipped, and 0 counts as missing.
   const hasTimes = names.map((_, i) =>
     below.some(({ times }) => !isMissing(times[i]) && timeUs(times[i]) !== undefined),
   );

@@ -1,3 +1,8 @@
+/*
+ * Reads saved /metrics scrapes of etcd and kube-apiserver. A file may hold several scrapes, the output of `grep` over several
+ * files, or a download that was cut off. A *heading* is a `# HELP` or `# TYPE` line.
+ */
+
 import { UsageError } from '../../../cli/failure.js';
 import { readExposition } from '../exposition.js';
 import type { ApiserverScrape, MemberScrape } from '../parsed-input.js';
@@ -30,7 +35,7 @@ export const scrapeFormat: InputFormat = {
   },
 };
 
-/** Behind a value, there may be the time of the scrape: in ms, or in seconds as in OpenMetrics. */
+/** The scrape's Unix time, from the optional timestamp after a value: in ms, or in seconds as in OpenMetrics. */
 function timeOf(scrape: string): number | undefined {
   const time = Number(/^(?:etcd|go|process)_\w+(?:\{.*\})? \S+ (\d{10,13}(?:\.\d+)?)$/m.exec(scrape)?.[1]);
   return Number.isNaN(time) ? undefined : time / (time > 1e11 ? 1000 : 1);
@@ -58,8 +63,8 @@ function byFile(text: string, source: string): readonly { readonly source: strin
 }
 
 /**
- * Somebody may have put the scrapes of all members into one file. The next one begins where a heading comes again, even in the middle of a
- * line; in a text without headings, where a series does.
+ * Splits concatenated scrapes. A new scrape begins where a heading repeats, even in the middle of a line. In a text without
+ * headings, it begins where a series repeats.
  */
 function splitScrapes(text: string): readonly string[] {
   const hasHeadings = /^# (?:HELP|TYPE) /m.test(text);
@@ -96,20 +101,21 @@ const TRUNCATED_LINE =
   /^(?:[a-zA-Z]\w*_\w*(?:\{[^}]*|\{.*\})? ?|# (?:HELP|TYPE) .*|# (?:H|HE|HEL|HELP|T|TY|TYP|TYPE))$/;
 /** A histogram ends with +Inf, its sum and its count, so a scrape that ends with such a line is truncated. */
 const FINITE_BUCKET = /_bucket\{.*le="[^+].*\} \S+$/;
-/** Go writes an exponent with two digits, and these metrics count whole things. */
+/** A number that was cut short: Go writes exponents with two digits, and bytes and counts have no fraction. */
 const TRUNCATED_NUMBER = / [\d.]+e[+-]?\d?$|^\w+_(?:bytes|count|bucket)(?:\{.*\})? \d+\.\d*$/;
-/** Metrics that `import` reads. The last ones of a whole scrape are others. */
+/** Metrics that `import` reads. A complete scrape does not end with one of them. */
 const USED_METRIC = /^(?:apiserver|etcd|go|grpc|process)_/;
 
-/** These are 0 or 1, so they have no further digits. */
+/** Metrics whose value is 0 or 1, and so cannot have lost digits. */
 const BOOLEAN_METRIC =
   /^(?:etcd_server_(?:has_leader|is_le\w+|id|version|go_version)|etcd_cluster_version|go_info)\b.* [01]$/;
-/** A whole scrape is sorted by name. */
+/** A scrape is sorted by name, so these two patterns show that its start and its end are there. */
 const FIRST_METRIC = /^# HELP (?:etcd_cluster_version|etcd_debugging_auth_revision|aggregator_\w+) /m;
 const LAST_METRIC = /^(?:process_start_time_seconds|promhttp_\w+)[{ ]/m;
 
 /**
- * Looks for a scrape whose end is missing, as a broken download leaves it. One without headings is a selection, which may end with any line.
+ * Checks whether the end of a scrape is missing, as after a broken download. A scrape without headings was filtered, and may
+ * end anywhere.
  *
  * @returns what can be trusted, and a warning if something may be missing
  * @throws UsageError if a scrape with headings is certainly cut off
@@ -117,7 +123,7 @@ const LAST_METRIC = /^(?:process_start_time_seconds|promhttp_\w+)[{ ]/m;
 function withoutTruncation(scrape: string, source: string): { readonly whole: string; readonly warning?: string } {
   const lines = scrape.trimEnd().split('\n');
   const last = lines.at(-1)!;
-  const place = `${source}:${lines.length}`;
+  const location = `${source}:${lines.length}`;
   const hasLineEnd = /\s$/.test(scrape);
   const endsEarly = FIRST_METRIC.test(scrape) && !LAST_METRIC.test(scrape);
   const isTruncated =
@@ -127,18 +133,19 @@ function withoutTruncation(scrape: string, source: string): { readonly whole: st
     (isTruncated || (endsEarly && scrapesOf(readExposition(scrape), source).length === 0))
   ) {
     throw new UsageError(
-      `${place}: the scrape is cut off here: "${last.slice(0, 100)}"`,
+      `${location}: the scrape is cut off here: "${last.slice(0, 100)}"`,
       'save it again; what is missing decides how the cluster is understood',
     );
   }
   if (!hasLineEnd && USED_METRIC.test(last) && !BOOLEAN_METRIC.test(last)) {
-    const warning = `${place}: the scrape ${isTruncated ? 'is' : 'may be'} cut off, since its last line has no end; not used: ${last.slice(0, 100)}`;
+    const warning = `${location}: the scrape ${isTruncated ? 'is' : 'may be'} cut off, since its last line has no end; not used: ${last.slice(0, 100)}`;
     return { whole: lines.slice(0, -1).join('\n'), warning };
   }
-  if (FINITE_BUCKET.test(last)) return { whole: scrape, warning: `${place}: the scrape is cut off inside a histogram` };
+  if (FINITE_BUCKET.test(last))
+    return { whole: scrape, warning: `${location}: the scrape is cut off inside a histogram` };
   if (!endsEarly) return { whole: scrape };
   return {
     whole: scrape,
-    warning: `${place}: the scrape is cut off here, or was filtered: it ends before process_start_time_seconds`,
+    warning: `${location}: the scrape is cut off here, or was filtered: it ends before process_start_time_seconds`,
   };
 }

@@ -53,7 +53,7 @@ function sinceLastReset(values: readonly string[]): readonly string[] {
   return values.slice(values.lastIndexOf('') + 1);
 }
 
-/** `NAME=value "OTHER=with blanks"`, in quotes as a shell has them. */
+/** Parses `NAME=value "OTHER=with spaces"`, which is quoted as in a shell. */
 function assignmentsIn(text: string): Variables {
   const words = invocationsIn(`set ${text}`).flatMap((each) => each.words.slice(1));
   return Object.fromEntries(

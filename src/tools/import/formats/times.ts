@@ -1,14 +1,18 @@
+/* Parses the cells and headings of a typed table of RTTs: times in any common notation, units, and marks for "no value". */
+
 const UNITS: Readonly<Record<string, number>> = { us: 1, usec: 1, ms: 1000, msec: 1000, s: 1e6, sec: 1e6 };
 const UNIT = String.raw`[uµμ\ufffd]s(?:ec)?|ms(?:ec)?|s(?:ec)?`;
-/** Such as `10`, `10ms`, `0.2 ms`, `10,5` or `350us`. Windows may save the µ as a byte that is no UTF-8. */
+/** Such as `10`, `10ms`, `0.2 ms`, `10,5` or `350us`. Windows may save the µ as a byte that is not valid UTF-8. */
 const TIME = new RegExp(String.raw`^(?<number>\d+(?:[.,]\d+)?(?:e[-+]?\d+)?)\s*(?<unit>${UNIT})?$`, 'i');
 /** In a title such as `Round trips in µs`, or a heading such as `rtt_us` or `rtt (ms)`. */
 const NAMED_UNIT = new RegExp(String.raw`(?:^|[\s([_,/])(${UNIT})(?:$|[\s)\],;.:])`, 'i');
 
-/** @param unit of a number without one, µs @returns µs; undefined if it is no time */
-export function timeUs(cell = '', unit = 1000): number | undefined {
+/** Parses a cell as a time; undefined if it is not one. A bare number is multiplied by `defaultUnitUs`. */
+export function timeUs(cell = '', defaultUnitUs = 1000): number | undefined {
   const { number, unit: own } = TIME.exec(cell)?.groups ?? {};
-  return number === undefined ? undefined : Math.round(Number(number.replace(',', '.')) * (usPerUnit(own) ?? unit));
+  return number === undefined
+    ? undefined
+    : Math.round(Number(number.replace(',', '.')) * (usPerUnit(own) ?? defaultUnitUs));
 }
 
 /** `1,200.25`, `1.200,25` or `1 200`. A single point or comma, as in `1,200`, may be a decimal sign. */
@@ -20,7 +24,7 @@ export function ungrouped(cell: string): string {
   return TIME.test(plain) ? plain : cell;
 }
 
-/** What people write where they have no time. */
+/** Whether a cell is empty or says "no value", such as `-` or `n/a`. */
 export function isMissing(cell = ''): boolean {
   return /^(?:[-–—x?]?|n\.?\/?a\.?|nan|[-+]?inf(?:inity)?|none|null)$/i.test(cell);
 }
@@ -41,7 +45,7 @@ export function otherUnitIn(above: readonly string[]): string | undefined {
   return last < 0 || (isTime(words[last]!) && !/\bloss\b/i.test(words[last]!)) ? undefined : above[last];
 }
 
-/** @param above what stands above a table @returns the unit that it names, µs; the last one counts */
+/** The unit, in µs, that the titles and headings `above` a table name. Of several units, the last one counts. */
 export function unitIn(above: readonly string[]): number | undefined {
   return usPerUnit(above.map((text) => NAMED_UNIT.exec(text)?.[1]).findLast((unit) => unit !== undefined));
 }

@@ -1,3 +1,5 @@
+/* Two input formats that give etcd's flags: a file of environment variables, and a command line or script. */
+
 import { parseEnv } from 'node:util';
 import { isOfEtcd } from '../settings/flags.js';
 import { flagsIn, flagsInVariables, startsIn } from '../settings/start.js';
@@ -12,7 +14,7 @@ export const variables: InputFormat = {
   read(text, source) {
     if (!ETCD_ASSIGNMENT.test(text)) return undefined;
     const found = parseEnv(text.replace(/^[ \t]+$/gm, '')) as Readonly<Record<string, string>>;
-    // Debian's unit passes DAEMON_ARGS on.
+    // A variable may also hold flags, such as DAEMON_ARGS, which Debian's unit passes to etcd.
     const args = Object.values(found).filter((value) => /^\s*--?[a-z]/.test(value));
     const flags = { ...flagsInVariables(found), ...flagsIn(args.flatMap((each) => each.trim().split(/\s+/))) };
     if (!Object.keys(flags).some(isOfEtcd)) return undefined;

@@ -1,16 +1,27 @@
+/*
+ * Infers which member was at fault from log lines about unreachable peers and lost leaders. A timeout does not say which end
+ * failed, so a member is blamed only if a second line rules out the other end.
+ *
+ * The results are *episodes*: periods in which a member was, for example, `silent` (did not respond) or `cut-off` (ran without
+ * a network). The kinds `link`, `isolated` and `replaced` leave the blame open. A *search* is a period in which a member knew
+ * no leader. In a log line, `member` is the writer (`events.by`), and `other` is the peer or leader that it names
+ * (`events.about`).
+ */
+
 import { bisectRight, greatest } from 'd3-array';
 import { groupBy } from '../../../engine/index.js';
 import { episodeOf, isContradicted, type LogEpisode, MOMENT_SEC, REDIAL_SEC } from './episodes.js';
-import { type Events, firstIn, type LeaderChange, type Logged, lastUpTo, overlapsOf, type Search } from './events.js';
+import {
+  type Events,
+  firstIn,
+  type LeaderChange,
+  type Logged,
+  lastUpTo,
+  overlapFinder,
+  type Search,
+} from './events.js';
 
-/*
- * Infers episodes (outages, partitions, stalls) from log lines in which a member cannot reach a peer.
- *
- * A timeout does not say which end is at fault, so a member is named only if a second
- * line rules out the other end. Otherwise the episode is of a kind that names both.
- */
-
-/** The inputs of these conclusions. */
+/** The merged logs, and what is already known from them. */
 export interface Scene {
   readonly events: Events;
   /** Periods in which a member knew no leader. */
@@ -28,7 +39,7 @@ const READ_TIMEOUT_SEC = 5;
 /** While a peer is missed, some line says so at least this often, s. */
 const REMINDER_SEC = 35;
 
-/** An absence that a peer has stopped complaining of is over, though the line that says so is missing. */
+/** Marks an episode as ended if the peer that complained has long since kept logging without complaining again. */
 export function withQuietEnd(episode: LogEpisode, { timesOf }: Scene): LogEpisode {
   const { member, kind, toSec, evidence } = episode;
   const witness = evidence.at(-1)!.member;
@@ -36,10 +47,10 @@ export function withQuietEnd(episode: LogEpisode, { timesOf }: Scene): LogEpisod
   return isOver ? { ...episode, hasEnded: true } : episode;
 }
 
-/** Members that their peers cannot reach. @param known episodes that explain a timeout at either end */
+/** Episodes of members that their peers cannot reach. Lines that a `known` episode of either end explains are skipped. */
 export function silencesIn(scene: Scene, known: readonly LogEpisode[]): readonly LogEpisode[] {
   const { events } = scene;
-  const episodeDuring = overlapsOf(known, ({ member }) => member);
+  const episodeDuring = overlapFinder(known, ({ member }) => member);
   const isExplained = (member: string | undefined, atSec: number): boolean =>
     member !== undefined && episodeDuring(member, atSec - REDIAL_SEC, atSec + MOMENT_SEC) !== undefined;
   // A storm is a burst of lines about unreachable peers. It may have longer gaps while some pair (`open`) has not reconnected.
@@ -59,16 +70,16 @@ export function silencesIn(scene: Scene, known: readonly LogEpisode[]): readonly
     storms.at(-1)!.push(event);
     open.add(`${member} ${other}`);
   }
-  const searching = overlapsOf(scene.searches, ({ member }) => member);
+  const searchDuring = overlapFinder(scene.searches, ({ member }) => member);
   return storms.flatMap((storm) => {
-    const signed = storm.filter(({ member }) => member !== undefined);
-    return blame(signed.length > 0 ? signed : storm, scene, searching);
+    const attributed = storm.filter(({ member }) => member !== undefined);
+    return blame(attributed.length > 0 ? attributed : storm, scene, searchDuring);
   });
 }
 
-type Searching = ReturnType<typeof overlapsOf<Search>>;
+type SearchLookup = ReturnType<typeof overlapFinder<Search>>;
 
-const distinct = (lines: readonly Logged[], key: 'member' | 'other'): number =>
+const countDistinct = (lines: readonly Logged[], key: 'member' | 'other'): number =>
   new Set(lines.map((line) => line[key])).size;
 
 /**
@@ -77,42 +88,48 @@ const distinct = (lines: readonly Logged[], key: 'member' | 'other'): number =>
  *
  * @param lines in each, `member` cannot reach `other`
  */
-function blame(lines: readonly Logged[], scene: Scene, searching: Searching): readonly LogEpisode[] {
+function blame(lines: readonly Logged[], scene: Scene, searchDuring: SearchLookup): readonly LogEpisode[] {
   if (lines.length === 0) return [];
   const { events, timesOf, size, electionSec } = scene;
   const blameWithout = (member: string | undefined) =>
     blame(
       lines.filter((line) => line.member !== member && line.other !== member),
       scene,
-      searching,
+      searchDuring,
     );
+
+  // 1. Several members cannot reach the same peer.
   const [missed, against] = greatest(
     groupBy(lines, ({ other }) => other),
-    ([, own]) => distinct(own, 'member'),
+    ([, own]) => countDistinct(own, 'member'),
   )!;
-  if (distinct(against, 'member') > 1) return [absenceOf(missed!, against, scene), ...blameWithout(missed)];
+  if (countDistinct(against, 'member') > 1) return [absenceOf(missed!, against, scene), ...blameWithout(missed)];
+
+  // 2. One member cannot reach at least half of the cluster.
   const [member, own] = greatest(
     groupBy(lines, (line) => line.member),
-    ([, some]) => distinct(some, 'other'),
+    ([, some]) => countDistinct(some, 'other'),
   )!;
   const [first] = own as [Logged];
   const reconnections = events.by(member, 'peer-back');
   const back = firstIn(reconnections, own.at(-1)!.atSec - REDIAL_SEC / 10);
   const episode = (kind: LogEpisode['kind']) =>
     episodeOf(kind, member, back === undefined ? own : [first, back], back !== undefined);
-  if (distinct(own, 'other') >= size / 2) {
+  if (countDistinct(own, 'other') >= size / 2) {
     const ofPeers = lines.filter(({ other }) => other === member);
     return [ofPeers.length > 0 ? absenceOf(member!, ofPeers, scene) : episode('isolated'), ...blameWithout(member)];
   }
+
+  // 3. A single link failed. Below, `from` is the witness, and `to` the suspect.
   const peer = first.other!;
   const between = lines.filter((line) => [line.member, line.other].every((each) => each === member || each === peer));
   const others = blame(
     lines.filter((line) => !between.includes(line)),
     scene,
-    searching,
+    searchDuring,
   );
   const searchOf = (one: string | undefined) =>
-    searching(one, first.atSec - READ_TIMEOUT_SEC, own.at(-1)!.atSec + 2 * electionSec);
+    searchDuring(one, first.atSec - READ_TIMEOUT_SEC, own.at(-1)!.atSec + 2 * electionSec);
   const isCutOff = (one: string | undefined): boolean => {
     const { fromSec = 0, toSec = 0 } = searchOf(one) ?? {};
     return toSec - fromSec > 2 * electionSec;
@@ -125,20 +142,23 @@ function blame(lines: readonly Logged[], scene: Scene, searching: Searching): re
     firstIn(events.by(from, 'peer-back'), sinceSec)?.atSec ?? Infinity,
     timesOf(from).at(-1) ?? 0,
   );
-  // One that has a leader meanwhile is not the one who is cut off, nor is one whose probes fail for a single peer.
-  const hasLeader = lastUpTo(events.by(from, 'leader'), untilSec) !== undefined && !searching(from, untilSec);
+  // The witness is not the one cut off if it has a leader meanwhile, or if its probes keep failing for this peer alone.
+  const hasLeader = lastUpTo(events.by(from, 'leader'), untilSec) !== undefined && !searchDuring(from, untilSec);
   const probes = seen.filter(({ kind }) => kind === 'probe-failed');
   const isProbed = probes.length > 0 && probes.at(-1)!.atSec - probes[0]!.atSec > 3 * electionSec;
   const lastSec = seen.at(-1)!.atSec;
   const isLasting =
     !isMutual &&
-    !searching(from, lastSec - electionSec, lastSec + 2 * electionSec) &&
+    !searchDuring(from, lastSec - electionSec, lastSec + 2 * electionSec) &&
     untilSec - sinceSec > 3 * electionSec;
   const isClear = !isCutOff(from) && ((hasLeader && isCutOff(to)) || (isLasting && (hasLeader || isProbed)));
   return [isClear ? absenceOf(to, seen, scene) : { ...episode('link'), peer }, ...others];
 }
 
-/** What a member's own log says about the time in which its peers missed it. */
+/**
+ * The episode of a member that its peers cannot reach in `lines`. The member's own log decides the kind: `cut-off` if it kept
+ * complaining, `stall` if it logged nothing until it was back, and otherwise `silent`.
+ */
 function absenceOf(member: string, lines: readonly Logged[], { events, timesOf }: Scene): LogEpisode {
   const [first, last] = [lines[0]!, lines.at(-1)!];
   // From 3.5 on, a silent stream is not closed, so no line says that it works again.
@@ -146,10 +166,12 @@ function absenceOf(member: string, lines: readonly Logged[], { events, timesOf }
     firstIn(events.about(member, 'peer-back'), Math.max(first.atSec, last.atSec - REDIAL_SEC)) ??
     firstIn(events.by(member, 'leader'), Math.max(first.atSec, last.atSec - READ_TIMEOUT_SEC));
   const sinceSec = first.atSec - READ_TIMEOUT_SEC;
-  // It had gone silent before the first timeout, and the loss of a leader shows that sooner.
+  // The member went silent before the first timeout. If it was the leader, its followers noticed sooner.
   const lost = firstIn(events.about(member, 'lost-leader'), sinceSec - READ_TIMEOUT_SEC, first.atSec);
   const episode = episodeOf('silent', member, [lost ?? first, back ?? last], back !== undefined);
-  // Only what it logged since it last had a leader counts. One that wakes up complains at once, and only once.
+
+  // Only complaints since the member last found a leader count. A member that wakes from a stall complains too, but only
+  // briefly.
   const ledSec =
     lastUpTo(events.by(member, 'leader'), Math.min(last.atSec, (back?.atSec ?? Infinity) - 1e-3))?.atSec ?? 0;
   const complaints = events.by(member, 'leaderless', 'stepped-down', 'peer-lost', 'probe-failed');
@@ -167,8 +189,8 @@ function absenceOf(member: string, lines: readonly Logged[], { events, timesOf }
     };
   }
   const times = timesOf(member);
-  const place = bisectRight(times, episode.fromSec);
-  const hasWoken = place > 0 && back !== undefined && Math.abs((times[place] ?? Infinity) - back.atSec) < REDIAL_SEC;
+  const index = bisectRight(times, episode.fromSec);
+  const hasWoken = index > 0 && back !== undefined && Math.abs((times[index] ?? Infinity) - back.atSec) < REDIAL_SEC;
   return hasWoken && back.atSec - first.atSec > MOMENT_SEC ? { ...episode, kind: 'stall' } : episode;
 }
 
@@ -177,33 +199,38 @@ const ABSENT: readonly LogEpisode['kind'][] = ['stop', 'exit', 'removed', 'down'
 /** Why members lost their leader, where no known episode says so. */
 export function electionsIn(scene: Scene, known: readonly LogEpisode[]): readonly LogEpisode[] {
   const { events, searches, changes, electionSec } = scene;
-  const episodeDuring = overlapsOf(known, ({ member }) => member);
-  const absenceDuring = overlapsOf(known, ({ kind }) => ABSENT.includes(kind));
-  const searching = overlapsOf(searches, ({ member }) => member);
-  const anySearchDuring = overlapsOf(searches, () => true);
+  const episodeDuring = overlapFinder(known, ({ member }) => member);
+  const absenceDuring = overlapFinder(known, ({ kind }) => ABSENT.includes(kind));
+  const searchDuring = overlapFinder(searches, ({ member }) => member);
+  const anySearchDuring = overlapFinder(searches, () => true);
+
+  // For each unexplained change of leader: what happened to the old leader?
   const ofLeaders = changes.flatMap(({ from, to, atSec, isTransfer, evidence }): readonly LogEpisode[] => {
-    const signSec = Math.min(anySearchDuring(true, atSec)?.fromSec ?? atSec, atSec);
-    const [fromSec, toSec] = [signSec - electionSec, atSec + MOMENT_SEC];
+    const firstSignSec = Math.min(anySearchDuring(true, atSec)?.fromSec ?? atSec, atSec);
+    const [fromSec, toSec] = [firstSignSec - electionSec, atSec + MOMENT_SEC];
     if (
       isTransfer ||
       episodeDuring(from, fromSec - electionSec, toSec) ||
       firstIn(events.of('deposed'), fromSec, toSec)
     )
       return [];
-    const own = searching(from, fromSec, toSec + 2 * electionSec);
+    const own = searchDuring(from, fromSec, toSec + 2 * electionSec);
     if (own?.first.kind === 'stepped-down') {
       // The others had a quorum without it.
       const isLeftOut = evidence.member !== from && own.toSec - atSec > REDIAL_SEC;
-      return isLeftOut ? [searchAs('cut-off', own)] : [];
+      return isLeftOut ? [toEpisode('cut-off', own)] : [];
     }
     // A leader that runs steps down within two election timeouts.
-    const woke = firstIn(events.by(from, 'leader', 'lost-leader'), signSec);
+    const woke = firstIn(events.by(from, 'leader', 'lost-leader'), firstSignSec);
     const hasSlept =
       woke && (woke.kind === 'leader' ? woke.former : woke.other) === from && woke.atSec - atSec > 1.5 * electionSec;
     if (hasSlept) return [{ ...episodeOf('stall', from, [evidence, woke], true), fromSec }];
     return [{ ...episodeOf('replaced', from, [evidence], true), peer: to }];
   });
-  const ofLeader = overlapsOf(ofLeaders, ({ member }) => member);
+
+  // For each unexplained search: the member was `cut-off` if its leader stayed healthy, and otherwise `isolated`. Brief
+  // searches and those of an ordinary election give no episode.
+  const ofLeader = overlapFinder(ofLeaders, ({ member }) => member);
   const elected = changes.map(({ evidence }) => evidence).sort((a, b) => a.atSec - b.atSec);
   const ofSearches = searches.flatMap((search): readonly LogEpisode[] => {
     const { member, first, found, fromSec, toSec } = search;
@@ -218,16 +245,16 @@ export function electionsIn(scene: Scene, known: readonly LogEpisode[]): readonl
     const isLeaderHealthy =
       lastUpTo(events.by(leader, 'started'), fromSec) && !hasEpisode(leader) && !absenceDuring(true, fromSec, toSec);
     const hasStayed = hasDeposed || (found?.other === leader && found?.term === first.term);
-    if (isLong && isLeaderHealthy && hasStayed) return [searchAs('cut-off', search)];
+    if (isLong && isLeaderHealthy && hasStayed) return [toEpisode('cut-off', search)];
     const isElection = first.kind !== 'stepped-down' && firstIn(elected, fromSec - electionSec, toSec) !== undefined;
     const isBrief = found !== undefined && first.kind !== 'stepped-down' && toSec - fromSec < electionSec;
     return isElection || isBrief || hasEpisode(leader) || absenceDuring(true, fromSec, toSec)
       ? []
-      : [searchAs('isolated', search)];
+      : [toEpisode('isolated', search)];
   });
   return [...ofLeaders, ...ofSearches];
 }
 
-function searchAs(kind: LogEpisode['kind'], { member, first, found, fromSec, toSec, hasEnded }: Search): LogEpisode {
+function toEpisode(kind: LogEpisode['kind'], { member, first, found, fromSec, toSec, hasEnded }: Search): LogEpisode {
   return { ...episodeOf(kind, member, found ? [first, found] : [first], hasEnded), fromSec, toSec };
 }

@@ -1,9 +1,11 @@
+/* Chooses the names by which a diagnosis calls the members, and pairs each name with the logs that the member wrote. */
+
 import { withoutPort } from '../address-book.js';
 import type { MeasuredMember } from '../members.js';
 import { inputsOfKind, type MemberLog, type ParsedInput } from '../parsed-input.js';
 import { dialedHosts } from '../roster.js';
 
-/** A member or client that a diagnosis mentions. */
+/** A member that a diagnosis mentions, or the unidentified writer of a log. */
 export interface Actor {
   /** A name that the user recognises: from etcd, a log prefix or a file, or else the host or the id. The scenario's may differ. */
   readonly name: string;
@@ -45,6 +47,7 @@ export function castOf(
       isSeen(member, i) ? [[member.name, { name: nameOf(member, i), member, logs: member.logs }]] : [],
     ),
   );
+  // Logs that were matched to no member get actors of their own.
   for (const log of logs.filter((each) => !members.some((member) => member.logs.includes(each)))) {
     const name = isAnonymous ? 'another member' : log.isPrefixed ? log.origin : `the member in ${log.source}`;
     // The leading space keeps this key apart from the members' names.

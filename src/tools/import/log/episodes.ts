@@ -1,6 +1,15 @@
+/*
+ * Finds the *episodes* that etcd's logs state directly: stalls, downtimes, alarms and errors. An episode is one thing that
+ * happened over a period, such as "the disk of m1 stalled for 6 s", with the log lines that show it. absences.ts infers further
+ * episodes.
+ *
+ * In a log line (`Logged`), `member` is the writer, and `other` the peer that it names. `events.of(kind)` selects lines by
+ * kind, and `events.by(member, kind)` also by writer.
+ */
+
 import { greatest } from 'd3-array';
 import { groupBy } from '../../../engine/index.js';
-import { type Events, firstIn, type Logged, overlapsOf } from './events.js';
+import { type Events, firstIn, type Logged, overlapFinder } from './events.js';
 
 /** Something that happened to a member, or to the cluster. words.ts says what each kind means. */
 export interface LogEpisode {
@@ -13,11 +22,11 @@ export interface LogEpisode {
   readonly member: string | undefined;
   /** The other end of a connection, or the next leader. */
   readonly peer?: string | undefined;
-  /** Unix time. Unless the length is measured, these are the first and the last evidence, and it may have lasted longer. */
+  /** Unix times. Unless `isMeasured`, these are the times of the first and the last evidence, and the episode may be longer. */
   readonly fromSec: number;
   readonly toSec: number;
   readonly isMeasured: boolean;
-  /** False if the logs end before it does. */
+  /** False if the logs end before the episode does. */
   readonly hasEnded: boolean;
   readonly evidence: readonly Logged[];
 }
@@ -63,7 +72,7 @@ export function stallsIn(events: Events, { heartbeatSec, electionSec }: Timeouts
     ...events.of('slow-fsync').map((event) => measured('disk-stall', event, event.tookSec ?? 0)),
     ...slower('defragmented', MOMENT_SEC).map((event) => measured('defragmentation', event, event.tookSec!)),
   ];
-  const during = overlapsOf(ofDisk, ({ member }) => member);
+  const during = overlapFinder(ofDisk, ({ member }) => member);
   const late = events.of('late-heartbeat');
   // A leader logs one line for each follower. On average, half an interval had passed since the last heartbeat.
   const stalls = slower('late-heartbeat', 0)
@@ -72,7 +81,7 @@ export function stallsIn(events: Events, { heartbeatSec, electionSec }: Timeouts
     .filter(
       ({ member, fromSec, toSec }) => !during(member, Math.max(fromSec, toSec - 2 * REDIAL_SEC), toSec + MOMENT_SEC),
     );
-  if (stalls.length > rareCount(late)) return [...ofDisk, ...stalls];
+  if (stalls.length > normalDelayCount(late)) return [...ofDisk, ...stalls];
   // With only a few late heartbeats, the brief ones are dropped, and those under the election timeout count as `late`, not as
   // stalls.
   const noticed = stalls.filter(({ fromSec, toSec }) => toSec - fromSec >= Math.min(MOMENT_SEC, electionSec));
@@ -82,15 +91,18 @@ export function stallsIn(events: Events, { heartbeatSec, electionSec }: Timeouts
   ];
 }
 
-/** The normal number of brief delays in the time that some lines cover: five, and one more for each hour. */
-export function rareCount(lines: readonly Logged[]): number {
+/** How many brief delays are still normal in the time that these lines span: five, plus one per hour. */
+export function normalDelayCount(lines: readonly Logged[]): number {
   return 5 + ((lines.at(-1)?.atSec ?? 0) - (lines[0]?.atSec ?? 0)) / 3600;
 }
 
 /** A member that cannot reach its peers logs that at least this often, s. */
 const COMPLAINT_SEC = 6;
 
-/** Whether a member ran, although a line says that it refused or closed a connection. A firewall can do that too. */
+/**
+ * Whether the peer's own log shows it running, although this line says that it refused or closed a connection, as a firewall
+ * can.
+ */
 export function isContradicted(events: Events, { other, atSec, failure }: Logged): boolean {
   const later = firstIn(
     events.by(other, 'leaderless', 'peer-lost', 'probe-failed'),
@@ -109,7 +121,10 @@ export function isContradicted(events: Events, { other, atSec, failure }: Logged
   );
 }
 
-/** A member's own log outranks its peers' observations. One that cannot start logs a shutdown before its fatal line. */
+/**
+ * How well a line explains a downtime; higher is better. A member's own log outranks its peers' observations. A fatal line
+ * outranks a shutdown, which a member that cannot start logs first.
+ */
 const rankOf = (kind: LogEpisode['kind'], { isFatal }: Logged): number =>
   ['closed', 'down', 'exit', 'stop', 'fatal', 'removed'].indexOf(isFatal ? 'fatal' : kind);
 const SELF_REPORTED: Partial<Record<Logged['kind'], LogEpisode['kind']>> = {
@@ -118,12 +133,17 @@ const SELF_REPORTED: Partial<Record<Logged['kind'], LogEpisode['kind']>> = {
   removed: 'removed',
 };
 
-/** The times in which a member's process did not run. @param endOf the time of the last line in a member's log */
+/**
+ * The periods in which a member's process did not run. Their kinds: `stop`, `exit` and `removed` as logged; `down` if it
+ * refused connections, stayed away or started again; `closed` if a closed connection is all that is known.
+ *
+ * @param endOf the time of the last line in a member's log
+ */
 export function downtimesIn(events: Events, endOf: (member: string | undefined) => number): readonly LogEpisode[] {
   const episodes: LogEpisode[] = [];
   const ongoing = new Map<string | undefined, LogEpisode>();
-  /** For a member that has run: the first line since its own last one in which a peer misses it. */
-  const missed = new Map<string | undefined, Logged | undefined>();
+  /** Has a key for each member that was seen running. The value is the first line since then in which a peer misses it. */
+  const firstMissedIn = new Map<string | undefined, Logged | undefined>();
   const extendDowntime = (member: string | undefined, kind: LogEpisode['kind'], event: Logged): void => {
     const known = ongoing.get(member) ?? episodeOf(kind, member, [event], false);
     const isBetter = rankOf(kind, event) > rankOf(known.kind, known.evidence[0]!);
@@ -147,14 +167,17 @@ export function downtimesIn(events: Events, endOf: (member: string | undefined) 
       evidence,
     });
   };
+
+  // Go through the lines in time order. Signs of absence begin or extend a downtime, and signs of life end it.
   for (const event of events.all) {
     const { kind, member, other, failure, atSec } = event;
     const own = SELF_REPORTED[kind];
     if (own !== undefined) extendDowntime(member, own, event);
     else if (kind === 'started') {
-      // Without names, nothing says that the one who starts is the one who stopped.
+      // If the writer is unknown, nothing says that the member that starts is the one that stopped.
       if (member === undefined) continue;
-      if (missed.has(member) && !ongoing.has(member)) extendDowntime(member, 'down', missed.get(member) ?? event);
+      if (firstMissedIn.has(member) && !ongoing.has(member))
+        extendDowntime(member, 'down', firstMissedIn.get(member) ?? event);
       endDowntime(member, event);
     } else if (other === undefined) continue;
     else if (kind === 'member-removed') extendDowntime(other, 'removed', event);
@@ -163,14 +186,16 @@ export function downtimesIn(events: Events, endOf: (member: string | undefined) 
       if (ongoing.get(other)?.evidence[0]?.member !== other || atSec > ongoing.get(other)!.toSec + 2 * REDIAL_SEC)
         endDowntime(other, event);
     } else if (kind === 'peer-lost' || kind === 'probe-failed' || kind === 'lost-leader') {
-      if (missed.has(other) && missed.get(other) === undefined) missed.set(other, event);
+      if (firstMissedIn.has(other) && firstMissedIn.get(other) === undefined) firstMissedIn.set(other, event);
       const isGone =
         (failure === 'refused' || failure === 'closed') && (ongoing.has(other) || !isContradicted(events, event));
       if (isGone) extendDowntime(other, failure === 'refused' ? 'down' : 'closed', event);
     } else if (kind === 'leader' && member !== undefined && ongoing.get(member)?.kind === 'down')
       endDowntime(member, event);
-    if (kind === 'started' || kind === 'leader' || kind === 'peer-back') missed.set(member, undefined);
+    if (kind === 'started' || kind === 'leader' || kind === 'peer-back') firstMissedIn.set(member, undefined);
   }
+
+  // Downtimes that outlast the logs. A closed connection means `down` if the witness logged on without reconnecting.
   const lasting = [...ongoing.values()].map((each): LogEpisode => {
     const isDown =
       each.kind === 'closed' && each.evidence.some(({ member, atSec }) => endOf(member) - atSec >= REDIAL_SEC);
@@ -181,9 +206,12 @@ export function downtimesIn(events: Events, endOf: (member: string | undefined) 
 
 /** A response of this size keeps a member busy for a noticeable time. */
 const LARGE_BYTES = 10e6;
+/** A clock offset up to this size, if it is reported only briefly, may be a pause of the process. */
 const MAX_PAUSE_SEC = 30;
 
-/** What lines state outright, and what cannot be replayed. */
+/**
+ * Episodes that lines state outright and that no simulated fault replays: alarms, TLS and DNS errors, clock drift and the like.
+ */
 export function noticesIn(events: Events): readonly LogEpisode[] {
   const episodesBy = (
     kind: LogEpisode['kind'],
@@ -211,7 +239,7 @@ export function noticesIn(events: Events): readonly LogEpisode[] {
       episodesBy(kind, events.of(kind), () => undefined),
     ),
     ...clocks,
-    // A member asks its peers in turn, so one that runs afterwards has got its answer.
+    // A joining member asks its peers in turn, so a failure does not count if the member runs afterwards.
     ...episodesBy(
       'join-failed',
       events.of('join-failed').filter(({ member, atSec }) => !firstIn(events.by(member, 'leader', 'serving'), atSec)),

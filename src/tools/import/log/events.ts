@@ -1,3 +1,9 @@
+/*
+ * The merged log lines of all members, indexed by kind, member and time, and two things that follow directly from them: the
+ * leader changes, and the periods in which a member knew no leader (*searches*). All lists of lines are sorted by time. A
+ * line's `kind`, such as `peer-lost`, names one of the etcd messages in messages.ts.
+ */
+
 import { bisector } from 'd3-array';
 import { groupBy } from '../../../engine/index.js';
 import type { LogEvent } from '../parsed-input.js';
@@ -7,7 +13,7 @@ export interface Logged extends LogEvent {
   readonly atSec: number;
   /** False if it has no timestamp. It is then sorted last. */
   readonly hasTime: boolean;
-  /** Who wrote it; undefined if no source has it, or if it is no member. */
+  /** The member that wrote the line; undefined if that is unknown, or if another program wrote it. */
   readonly member: string | undefined;
 }
 
@@ -25,7 +31,7 @@ export interface LeaderChange {
 export interface Search {
   readonly member: string;
   readonly fromSec: number;
-  /** Of its last line, if it has not ended. */
+  /** If no leader was found, the time of the last line that shows the member without one. */
   readonly toSec: number;
   readonly hasEnded: boolean;
   readonly first: Logged;
@@ -35,7 +41,7 @@ export interface Search {
 
 const byTime = bisector(({ atSec }: Logged) => atSec);
 
-/** Finds lines by kind, member and time, in a time that hardly depends on the length of the logs. */
+/** Selects lines by kind and member. Each selection is cached, so repeated queries do not scan the logs again. */
 export class Events {
   readonly all: readonly Logged[];
   private readonly lists = new Map<string, ReadonlyMap<string | undefined, readonly Logged[]>>();
@@ -44,16 +50,17 @@ export class Events {
     this.all = all;
   }
 
-  /** Those that a member wrote. */
+  /** The lines of these kinds that a member wrote. */
   by(member: string | undefined, ...kinds: readonly Logged['kind'][]): readonly Logged[] {
     return this.grouped('member', kinds).get(member) ?? [];
   }
 
-  /** Those that name a member as the peer or the leader. */
+  /** The lines of these kinds that name a member as the peer or the leader. */
   about(member: string | undefined, ...kinds: readonly Logged['kind'][]): readonly Logged[] {
     return this.grouped('other', kinds).get(member) ?? [];
   }
 
+  /** All lines of these kinds. */
   of(...kinds: readonly Logged['kind'][]): readonly Logged[] {
     return this.grouped(undefined, kinds).get(undefined) ?? [];
   }
@@ -85,9 +92,9 @@ export function lastUpTo(events: readonly Logged[], toSec: number): Logged | und
 /**
  * Indexes spans by key.
  *
- * @returns finds a span of a key that overlaps an interval; one that has not ended overlaps everything after it
+ * @returns a function that finds a span with a given key that overlaps an interval. A span that has not ended lasts forever.
  */
-export function overlapsOf<Span extends Pick<Search, 'fromSec' | 'toSec' | 'hasEnded'>>(
+export function overlapFinder<Span extends Pick<Search, 'fromSec' | 'toSec' | 'hasEnded'>>(
   spans: readonly Span[],
   keyOf: (span: Span) => unknown,
 ) {
@@ -112,7 +119,7 @@ export function overlapsOf<Span extends Pick<Search, 'fromSec' | 'toSec' | 'hasE
   };
 }
 
-/** Sorts lines by time. One that several sources have counts once. */
+/** Sorts lines by time, and drops the duplicates that overlapping files cause. */
 export function inOrder(events: readonly Logged[]): readonly Logged[] {
   const sorted = events.toSorted((a, b) => a.atSec - b.atSec);
   const seen = new Set<string>();
@@ -124,12 +131,15 @@ export function inOrder(events: readonly Logged[]): readonly Logged[] {
   });
 }
 
-/** Members that start within this time of each other form a cluster as usual, s. */
+/** Complaints after a start are routine if the member reaches its peer, or finds a leader, within this time. */
 const START_UP_SEC = 60;
 /** A member probes its peers every 5 s, and reports the result later. */
 const PROBE_SEC = 6;
 
-/** Without what healthy members log too: as they start and wait for each other, as a leader hands over, and from old probes. */
+/**
+ * Drops warnings that healthy members log too: while they start and wait for each other, in a leader transfer, and from old
+ * probes.
+ */
 export function withoutRoutine(events: Events): readonly Logged[] {
   const reconnections = groupBy(events.of('peer-back'), ({ member, other }) => `${member} ${other}`);
   return events.all.filter(({ kind, member, other, failure, atSec }) => {
@@ -165,7 +175,7 @@ export function withoutRoutine(events: Events): readonly Logged[] {
   });
 }
 
-/** Each term with a leader is one change, however many members log it. The first is none, unless a line names the leader before. */
+/** One leader change per term with a leader. The earliest term counts only if some line shows who led before it. */
 export function leadersIn(events: Events): {
   readonly changes: readonly LeaderChange[];
   readonly firstLeader: string | undefined;

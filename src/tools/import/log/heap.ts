@@ -2,11 +2,11 @@ import { getHeapStatistics } from 'node:v8';
 import { UsageError } from '../../../cli/failure.js';
 import { heapLimitBytes, liveHeapRatio } from '../../../run/jobs/memory.js';
 
-/** V8 loses the rest to fragmentation. */
+/** The share of the heap limit that can be filled; V8 loses the rest to fragmentation. */
 const USABLE_HEAP_SHARE = 0.85;
 
-/** V8 aborts when the heap is full, so ask before. @throws UsageError unless there is room for this many more bytes */
-export function needRoom(bytes: number, source: string): void {
+/** Call before allocating, since V8 aborts when the heap is full. @throws UsageError unless `bytes` more fit into the heap */
+export function requireHeapRoom(bytes: number, source: string): void {
   const limit = heapLimitBytes();
   const fits = (usedBytes: number): boolean => usedBytes + bytes < USABLE_HEAP_SHARE * limit;
   if (fits(getHeapStatistics().used_heap_size)) return;

@@ -1,3 +1,10 @@
+/*
+ * Reconstructs what happened to a cluster from the logs of its members.
+ *
+ * The result has the notable lines (`events`), the leader `changes`, the periods in which a member knew no leader (`searches`),
+ * and the *episodes*: conclusions such as "m1 was down from 10:04 to 10:06", each with the lines that show it.
+ */
+
 import { bisector, max, min } from 'd3-array';
 import { inputsOfKind, type LogEvent, type ParsedInput } from '../parsed-input.js';
 import { electionsIn, type Scene, silencesIn, withQuietEnd } from './absences.js';
@@ -10,13 +17,13 @@ import { NO_YEAR } from './lines.js';
 export interface Incident extends Pick<Scene, 'events' | 'searches' | 'changes'> {
   /** In chronological order. */
   readonly episodes: readonly LogEpisode[];
-  /** Of the first and the last line; undefined if none has a time. */
+  /** The times of the first and the last line; undefined if no line has a time. */
   readonly span: { readonly fromSec: number; readonly toSec: number } | undefined;
   /** Who led at a time; undefined if no line says. */
   readonly leaderAt: (atSec: number) => string | undefined;
 }
 
-/** Earlier times are syslog's, which have no year. */
+/** Syslog's timestamps have no year, and are parsed into the placeholder `NO_YEAR`. Times from this one on have a real year. */
 export const DATED_SEC = Date.UTC(NO_YEAR + 1) / 1000;
 
 const hasYear = (atSec: number): boolean => atSec >= DATED_SEC;
@@ -32,6 +39,8 @@ export function incidentOf(cast: Cast, parsedInputs: readonly ParsedInput[], tim
   // Times without a year cannot be compared with others.
   const isUsable = (atSec: number | undefined): atSec is number =>
     atSec !== undefined && hasYear(atSec) === hasYear(toSec!);
+
+  // Merge all lines into one timeline, with member names instead of ids.
   const names = new Map(cast.map(({ name, member }) => [member?.id, name]));
   const nameOf = (id: string | undefined): string | undefined => id && (names.get(id) ?? id);
   const loggedBy =
@@ -64,7 +73,9 @@ export function incidentOf(cast: Cast, parsedInputs: readonly ParsedInput[], tim
     electionSec: timeouts.electionSec,
     size,
   };
-  // What is measured comes first. Each further step explains only what is left.
+
+  // First the episodes that the logs state, then those inferred from lost peers and from elections. Each step explains only
+  // what is left.
   const stated = [
     ...stallsIn(events, timeouts),
     ...downtimesIn(events, (member) => timesOf(member).at(-1) ?? 0).map((each) => withQuietEnd(each, scene)),

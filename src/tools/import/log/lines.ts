@@ -1,3 +1,10 @@
+/*
+ * Parses log text into entries with a time, a level, a message and fields. It reads zap's JSON and the text formats in `FORMS`.
+ *
+ * A line may have a *prefix* from whatever collected it, such as journald's `Mar 01 10:04:14 cp1 etcd[812]: `. Pasted logs may
+ * be damaged: an entry is *wrapped* if it was broken across several lines, and *cut* if a part of it is missing.
+ */
+
 import { isObject } from '../../../checking/history/shape.js';
 import { prefixOf, SYSLOG } from './prefixes.js';
 
@@ -13,9 +20,9 @@ export interface LogLine {
   readonly fields: Readonly<Record<string, unknown>>;
   /** The host, pod or container in its prefix; '' without one. */
   readonly origin: string;
-  /** What its form says about who wrote it. `none`: it has no form of a log, and may be anything. */
+  /** Who wrote the line, judging by its format. `none`: the line is in no log format, and may be anything. */
   readonly program: 'etcd' | 'client' | 'other' | 'none';
-  /** A wrapped line has been joined again. Of a cut one, the complete fields are left. */
+  /** A wrapped line has been joined again. A cut line keeps only its complete fields. */
   readonly damage: 'cut' | 'wrapped' | undefined;
 }
 
@@ -30,7 +37,7 @@ const CRI_PREFIX = /^\S+ std(?:out|err) [PF] /;
 /** A terminal spreads an entry over this many lines at most. */
 const MAX_PIECES = 64;
 
-/** Every line of a text but the empty ones. */
+/** Yields the entries of a log, and skips empty lines. */
 export function* logLines(text: string): Generator<LogLine> {
   let [position, number] = [0, 0];
   const nextLine = (): string => {
@@ -39,7 +46,7 @@ export function* logLines(text: string): Generator<LogLine> {
     [position, number] = [position + line.length + 1, number + 1];
     return line;
   };
-  /** Takes the following lines too, if they complete the entry. */
+  /** Joins an incomplete line with the following ones. If they do not complete it, the position is restored. */
   const joined = (first: string): Entry | undefined => {
     const before = [position, number] as const;
     let line = first;
@@ -65,9 +72,11 @@ export function* logLines(text: string): Generator<LogLine> {
     const isIncomplete =
       alone.damage === 'cut' || (line === '{' && /^\s*"level"/.test(text.slice(position, position + 20)));
     const entry = (isIncomplete ? joined(line) : undefined) ?? alone;
+
+    // An entry without a timestamp gets that of its prefix.
     if (entry.atSec === undefined && entry.prefixSec !== undefined) offsetSec ??= offsetIn(text);
     const ownSec = entry.atSec ?? (entry.prefixSec && entry.prefixSec + offsetSec!);
-    // Syslog and Raft's text format have whole seconds, between lines with exact times.
+    // Syslog and Raft's text format have whole seconds. Such a line keeps its order by taking the previous line's exact time.
     const lastSec = lastSecByOrigin.get(entry.origin) ?? 0;
     const atSec = ownSec === Math.floor(lastSec) ? lastSec : ownSec;
     lastSecByOrigin.set(entry.origin, atSec ?? lastSec);
@@ -116,6 +125,9 @@ const OF_CLIENT = /retrying of unary invoker|grpc: addrConn|Server\.Dial|etcdser
 const ALARMING =
   /\b(?:warn(?:ing)?|error|fatal|panic|fail(?:ed|ure)|cannot|unable|refused|killed|mismatch|corrupted|timed out|too long|timeout \w+)\b/i;
 
+/**
+ * Parses one line. It tries k0s's, Docker's and journald's wrappers, zap's JSON, `FORMS`, truncated JSON, and last plain text.
+ */
 function entryIn(line: string): Entry {
   const ofK0s = line.includes('component=etcd') ? /time="[^"]+" level=\w+ msg=("(?:[^"\\]|\\.)*")/.exec(line) : null;
   if (ofK0s !== null) return entryIn(line.slice(0, ofK0s.index) + String(jsonIn(ofK0s[1]!) ?? ''));
@@ -148,7 +160,7 @@ function entryIn(line: string): Entry {
   return entryOf(prefix, { msg, level }, prefix === '' ? 'none' : /^etcd/.test(unit) ? 'etcd' : 'other');
 }
 
-/** @param form who writes lines of this form; for zap's, the caller field decides */
+/** @param form the program that the line's format implies; undefined for zap, where the `caller` field decides */
 function entryOf(prefix: string, fields: LogLine['fields'], form?: LogLine['program']): Entry {
   const [message, caller] = [String(fields['msg']), String(fields['caller'] ?? 'etcdserver/')];
   const { origin, time } = prefixOf(prefix);

@@ -1,3 +1,8 @@
+/*
+ * Finds the *origin* of a log line: the host, pod or file that it comes from. The origin is in a prefix that a collector such
+ * as journalctl or kubectl added, or in a heading or shell prompt above the line.
+ */
+
 /** ISO 8601, or syslog's form. */
 const TIME =
   /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:?\d\d)?|[A-Z][a-z]{2} +\d\d? \d\d:\d\d:\d\d(?:\.\d+)?/;
@@ -5,7 +10,7 @@ const TIME =
 /** What journalctl and syslog put before a message. */
 export const SYSLOG = new RegExp(`^(?<prefix>.{0,80}?(?:${TIME.source}) \\S+ (?<unit>[\\w.@()/-]+)(?:\\[\\d+\\])?: )`);
 
-/** What says nothing about the origin: times, CRI's marks, process ids, line numbers, and a quotation's `>`. */
+/** The parts of a prefix that do not name the origin: times, CRI's marks, process ids, line numbers, and a quotation's `>`. */
 const NOISE = new RegExp(
   `${TIME.source}|std(?:out|err) [PF]|\\[[ \\d.]+\\]|(?<![^\\s:])\\d+:|\\.(?:log|txt)\\b|[>|]|:(?=\\s|$)`,
   'g',
@@ -15,7 +20,7 @@ const NOISE = new RegExp(
  * Reads what a collector has put before a line.
  *
  * `kubectl logs --prefix` names the pod. In `HOST UNIT:` of syslog and `POD CONTAINER` of stern, the origin is the last word but one.
- * talosctl, pdsh, Compose and grep write only one.
+ * talosctl, pdsh, Compose and grep write only one word.
  */
 export function prefixOf(prefix: string): { readonly origin: string; readonly time: string | undefined } {
   if (prefix === '') return { origin: '', time: undefined };

@@ -1,32 +1,42 @@
+/*
+ * Turns the incident in a cluster's logs into the faults of a scenario, so that it can be simulated.
+ *
+ * An *episode* is one thing that the logs show, such as "m1 was down for 20 s". It becomes a fault such as `{ at: 10s, action:
+ * crash, target: m1, for: 20s }`, with a comment from `read` or `derived`. The *cast* maps the members' names in the logs to
+ * those in the scenario.
+ */
+
 import { exactDuration } from '../../../words/duration.js';
 import { type Annotated, derived, read } from '../annotated.js';
 import type { Cast } from './cast.js';
 import type { LogEpisode } from './episodes.js';
-import { overlapsOf } from './events.js';
+import { overlapFinder } from './events.js';
 import type { Incident } from './incident.js';
 import { episodeText, KINDS, timeText } from './words.js';
 
 /** An incident as the faults of a scenario. */
 export interface Replay {
   readonly faults: readonly Annotated[];
-  /** Who leads before the first of them; undefined if no line says. */
+  /** The leader before the first fault; undefined if the logs do not show it. */
   readonly leader: string | undefined;
   /** How long the run has to last. */
   readonly stopAfter: string;
   /** How often the leader changed in the time that is replayed. */
   readonly leaderChanges: number;
-  /** How it differs from the logs, as sentences. */
+  /** How the replay differs from the logs, as sentences. */
   readonly notes: readonly string[];
 }
 
 /** When the first fault is injected, s. */
 const START_SEC = 10;
-/** A cluster has settled after this many election timeouts, and at least after so long. Longer quiet times are shortened to that. */
-const QUIET = { timeouts: 6, leastSec: 30 } as const;
-/** Maximum replayed outage, in seconds. */
-const MAX_SEC = 300;
+/**
+ * A cluster has settled after `timeouts` election timeouts, and at least `minSec`. Longer gaps between faults are cut to that.
+ */
+const QUIET = { timeouts: 6, minSec: 30 } as const;
+const MAX_FAULT_SEC = 300;
 const MAX_FAULTS = 40;
 
+/** A fault with its period in log time. `fault` builds it once its scenario time `at` is known. */
 interface Step {
   readonly fromSec: number;
   readonly toSec: number;
@@ -40,7 +50,8 @@ export function replayOf(incident: Incident, cast: Cast, electionSec: number): R
   const episodes = incident.episodes.filter(({ kind, member }) => KINDS[kind].action && scenarioNameOf(member));
   if (episodes.length === 0) return undefined;
   const longest = episodes.toSorted((a, b) => b.toSec - b.fromSec - (a.toSec - a.fromSec)).slice(0, MAX_FAULTS);
-  const during = overlapsOf(episodes, ({ member }) => member);
+  const during = overlapFinder(episodes, ({ member }) => member);
+  // A leader transfer is replayed too, unless it is part of an episode of the old leader, such as its shutdown.
   const transfers = changes.filter(
     ({ isTransfer, from, to, atSec }) => isTransfer && scenarioNameOf(to) && !during(from, atSec),
   );
@@ -48,7 +59,7 @@ export function replayOf(incident: Incident, cast: Cast, electionSec: number): R
     ...longest.map((episode) => {
       const { member, fromSec, toSec, isMeasured } = episode;
       // An episode of unknown length lasts at least three election timeouts, so that the other members notice it.
-      const lengthSec = Math.min(Math.max(toSec - fromSec, isMeasured ? 0 : 3 * electionSec), MAX_SEC);
+      const lengthSec = Math.min(Math.max(toSec - fromSec, isMeasured ? 0 : 3 * electionSec), MAX_FAULT_SEC);
       const fault = (at: string): Annotated => {
         const value = {
           at,
@@ -70,13 +81,13 @@ export function replayOf(incident: Incident, cast: Cast, electionSec: number): R
         read({ at, action: 'move-leader', target: scenarioNameOf(to) }, `${timeText(atSec)}: the leader hands over`),
     })),
   ].sort((a, b) => a.fromSec - b.fromSec);
-  const quietSec = Math.max(QUIET.leastSec, QUIET.timeouts * electionSec);
+  const quietSec = Math.max(QUIET.minSec, QUIET.timeouts * electionSec);
   // Scenario time is log time minus `shiftSec`, which grows with each quiet period that is shortened.
   let [shiftSec, endSec] = [steps[0]!.fromSec - START_SEC, steps[0]!.fromSec];
   const faults = steps.map(({ fromSec, toSec, fault }) => {
     shiftSec += Math.max(0, fromSec - endSec - quietSec);
     endSec = Math.max(endSec, toSec);
-    return fault(inSec(fromSec - shiftSec));
+    return fault(durationSetting(fromSec - shiftSec));
   });
   const renamed = cast.filter(
     ({ name, member }) => member && member.name !== name && episodes.some((each) => each.member === name),
@@ -98,9 +109,10 @@ export function replayOf(incident: Incident, cast: Cast, electionSec: number): R
 }
 
 function optionsOf({ kind }: LogEpisode, lengthSec: number): Readonly<Record<string, string>> {
-  // The first fsync that begins in this time outlasts it, so there is only one.
-  if (kind === 'disk-stall') return { extra: inSec(lengthSec), for: inSec(0.9 * lengthSec) };
-  return kind === 'defragmentation' ? {} : { for: inSec(lengthSec) };
+  // The fault is shorter than the `extra` delay that it adds, so it slows down only one fsync.
+  if (kind === 'disk-stall') return { extra: durationSetting(lengthSec), for: durationSetting(0.9 * lengthSec) };
+  return kind === 'defragmentation' ? {} : { for: durationSetting(lengthSec) };
 }
 
-const inSec = (seconds: number): string => exactDuration(Math.max(1, Math.round(seconds * 100)) * 10_000);
+/** A duration as a scenario writes it, rounded to 10 ms, and at least that long. */
+const durationSetting = (seconds: number): string => exactDuration(Math.max(1, Math.round(seconds * 100)) * 10_000);

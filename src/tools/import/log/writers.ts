@@ -2,11 +2,12 @@ import { groupBy } from '../../../engine/index.js';
 import type { LogEvent } from '../parsed-input.js';
 import type { LogLine } from './lines.js';
 
-/** What is kept of a line of etcd's. */
+/** The parts of an etcd log line that are kept after parsing. */
 export interface KeptLine {
   readonly atSec: number | undefined;
-  /** Of its writer, if the line has it. */
+  /** The id of the member that wrote the line, if the line has it. */
   readonly id: string | undefined;
+  /** The host, pod or file that the line's prefix or heading names; '' if there is none. */
   readonly origin: string;
   /** Undefined for a routine line. */
   readonly event: LogEvent | undefined;
@@ -18,8 +19,9 @@ export interface KeptLine {
 export interface Writer {
   /** Undefined if none of its lines names it. */
   readonly id: string | undefined;
-  /** What the collector calls it; '' if nothing. */
+  /** The `origin` of its lines; '' if they have none, or if several writers share it. */
   readonly origin: string;
+  /** Whether the lines may be from several members. */
   readonly isMixed: boolean;
   readonly lines: readonly KeptLine[];
 }
@@ -52,7 +54,7 @@ export function writersOf(all: readonly KeptLine[]): readonly Writer[] {
 
 const idIn = (lines: readonly KeptLine[]): string | undefined => lines.find(({ id }) => id !== undefined)?.id;
 
-/** Whether nothing shows a second writer: another id or name, or a line that has the first one for its peer. */
+/** Whether nothing shows a second writer: another id or name, or a line that names the first writer as its peer. */
 function hasOneWriter(lines: readonly KeptLine[]): boolean {
   const first = idIn(lines);
   const names = new Set(lines.flatMap(({ whole }) => whole?.fields['name'] ?? []));
@@ -64,7 +66,7 @@ function hasOneWriter(lines: readonly KeptLine[]): boolean {
 
 const ABOUT_PEERS: readonly LogEvent['kind'][] = ['late-heartbeat', 'peer-lost', 'probe-failed', 'peer-back', 'clock'];
 
-/** A member that cannot have written the line. */
+/** The id of the peer that a line is about, which therefore cannot have written it. */
 export function peerIn(event: LogEvent | undefined): string | undefined {
   return event !== undefined && ABOUT_PEERS.includes(event.kind) ? event.other : undefined;
 }

@@ -1,3 +1,11 @@
+/*
+ * Decides which value each etcd flag has on each member, when several imported files (*sources*) state flags.
+ *
+ * A *setup* holds the flags with which one etcd is started. Its `form` says where they were found, `usual` has the defaults of
+ * its Kubernetes distribution, and `missing` the files that it reads but that were not imported. A *claim* is its value for one
+ * flag.
+ */
+
 import { groupBy } from '../../../engine/index.js';
 import type { MeasuredMember } from '../members.js';
 import type { SettingsForm } from '../parsed-input.js';
@@ -18,7 +26,7 @@ export interface Claim {
 export type Claims = ReadonlyMap<string, Claim>;
 
 /**
- * The effective flags by member name, from the setups (how etcd is started, according to each source).
+ * The effective flags by member name.
  *
  * The key `undefined` is for members that no setup names. They get the most common values among the named ones.
  */
@@ -35,6 +43,7 @@ export function claimsAbout(
   return found.set(undefined, named.length === 0 ? byPrecedence(forAll) : mostCommon([...found.values()]));
 }
 
+/** The member that a setup starts, by its id or `--name`; undefined if the setup matches none. */
 export function memberOf({ flags, memberId }: Setup, members: readonly MeasuredMember[]): MeasuredMember | undefined {
   const byId = memberId === undefined ? undefined : members.find(({ id }) => id === memberId);
   const name = flags.get('name')?.value;
@@ -46,8 +55,8 @@ const FORMS: readonly SettingsForm[] = ['variables', 'file', 'command', 'log'];
 
 /** Merges setups: the form with the highest precedence wins, and within one form the most common value. */
 function byPrecedence(setups: readonly Setup[]): Claims {
-  const bySureness = FORMS.map((form) => mostCommon(setups.filter((setup) => setup.form === form).map(claimsOf)));
-  return new Map(bySureness.flatMap((claims) => [...claims]));
+  const byForm = FORMS.map((form) => mostCommon(setups.filter((setup) => setup.form === form).map(claimsOf)));
+  return new Map(byForm.flatMap((claims) => [...claims]));
 }
 
 /** What one setup says about each flag. If it is complete, a flag that it does not set has its default. */
@@ -62,15 +71,15 @@ export function claimsOf({ form, source, flags, usual, missing }: Setup): Claims
   );
 }
 
-/** `$(HEARTBEAT)`, `{{ .Values.heartbeat }}` or `<heartbeat>`: the value stands elsewhere. */
+/** Whether a value is an unexpanded reference: `$(HEARTBEAT)`, `{{ .Values.heartbeat }}` or `<heartbeat>`. */
 export const isPlaceholder = (value: string): boolean => /\$|\{\{|^<.*>$/.test(value);
 
 function mostCommon(all: readonly Claims[]): Claims {
   return new Map(
     SIMULATED_FLAGS.flatMap((flag): [string, Claim][] => {
       const claims = all.flatMap((each) => each.get(flag) ?? []);
-      const alike = [...groupBy(claims, ({ value }) => value).values()].sort((a, b) => b.length - a.length);
-      return alike.length === 0 ? [] : [[flag, alike[0]![0]!]];
+      const byFrequency = [...groupBy(claims, ({ value }) => value).values()].sort((a, b) => b.length - a.length);
+      return byFrequency.length === 0 ? [] : [[flag, byFrequency[0]![0]!]];
     }),
   );
 }

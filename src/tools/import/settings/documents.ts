@@ -1,3 +1,11 @@
+/*
+ * Finds etcd's flags in parsed manifests and configuration files of all kinds. The document is walked from the top, and each
+ * mapping is offered to the `READERS`, each of which knows one layout, such as a pod or kubeadm's `etcd:` section.
+ *
+ * The `form` of a result says how etcd gets the flags. With `command` and `file`, all other flags have their defaults; with
+ * `variables`, they are unknown.
+ */
+
 import { isObject } from '../../../checking/history/shape.js';
 import type { EtcdServers, Settings, Topology, Unused } from '../parsed-input.js';
 import { isOfEtcd } from './flags.js';
@@ -10,11 +18,9 @@ import {
   pairsIn,
   RANCHER,
   type Start,
-  startsBy,
+  startsInWords,
   TALOS,
 } from './start.js';
-
-/* How etcd is started, in manifests and configuration files of all kinds. */
 
 type Content = Readonly<Record<string, unknown>>;
 /** etcd's flags (`usual`: the distribution's defaults), a reason to ignore the document, the topology, or the endpoints. */
@@ -30,9 +36,9 @@ const stacked = (why: string): Found => ({ topology: 'stacked', why });
 const MAX_DEPTH = 50;
 
 /**
- * @param content of a file, in which all values are texts
- * @param path keys from the top of the file
- * @returns nothing if it is about something else
+ * @param content a parsed file, or a part of it, in which all scalars are strings
+ * @param path the keys that lead to `content` from the top of the file
+ * @returns an empty list if the content is not about etcd
  */
 export function settingsIn(content: unknown, path: readonly string[] = []): readonly Found[] {
   if (Array.isArray(content)) return inList(content, path);
@@ -44,12 +50,12 @@ export function settingsIn(content: unknown, path: readonly string[] = []): read
   return Object.entries(content).flatMap(([key, value]) => settingsIn(value, [...path, key]));
 }
 
-/** A list of arguments alone is a part that somebody copied from a manifest. */
+/** A list of strings is read as a command. Bare flags at the top of a file are taken for etcd's, copied from a manifest. */
 function inList(content: readonly unknown[], path: readonly string[]): readonly Found[] {
-  const words = textsIn(content);
+  const words = stringItems(content);
   if (words.length < content.length || words.length === 0) return content.flatMap((each) => settingsIn(each, path));
   const isCopied = path.length === 0 && words[0]!.startsWith('-');
-  return startsBy(isCopied ? ['etcd', ...words] : words).map(asCommand);
+  return startsInWords(isCopied ? ['etcd', ...words] : words).map(asCommand);
 }
 
 /** The files inside a ConfigMap or the like: texts of several lines. */
@@ -76,7 +82,10 @@ const READERS: readonly Reader[] = [
   variablesAlone,
 ];
 
-/** `containers` of a pod, or of what creates pods. Others in the same pod have the same variables, as in OpenShift. */
+/**
+ * The `containers` of a pod or pod template. A command that starts etcd wins: sidecars may have the same variables, as in
+ * OpenShift.
+ */
 function pod({ containers }: Content): readonly Found[] | undefined {
   if (!Array.isArray(containers)) return undefined;
   const all = containers.filter(isObject);
@@ -87,7 +96,7 @@ function pod({ containers }: Content): readonly Found[] | undefined {
   return [{ why: `a pod with ${all.map(({ name }) => String(name ?? 'a container')).join(', ')}, but without etcd` }];
 }
 
-/** What an operator makes of its resource differs by release. */
+/** An operator's custom resource is not read, since the flags that it leads to differ by the operator's release. */
 function operator({ apiVersion, kind }: Content): readonly Found[] | undefined {
   if (apiVersion === undefined || (kind !== 'Etcd' && kind !== 'EtcdCluster')) return undefined;
   const group = String(apiVersion).split('/')[0];
@@ -101,7 +110,7 @@ function operator({ apiVersion, kind }: Content): readonly Found[] | undefined {
   ];
 }
 
-/** What the keys of Helm values mean is up to the chart. */
+/** Recognises Helm values, and returns the reason to ignore them: what their keys mean is up to the chart. */
 export function chartValues(content: unknown): readonly Found[] {
   if (!isObject(content) || 'apiVersion' in content) return [];
   const isChart = [content, content['etcd']].some(
@@ -122,17 +131,17 @@ function program(content: Content, _: readonly string[]): readonly Found[] | und
   const variables = variablesIn(environment);
   const reads = Array.isArray(content['envFrom']) ? ['envFrom'] : [];
   const filled = words.map((word) => word.replace(/\$\((\w+)\)/g, (all, name: string) => variables[name] ?? all));
-  const starts = startsBy(filled[0]?.startsWith('-') ? [image, ...filled] : filled, variables);
+  const starts = startsInWords(filled[0]?.startsWith('-') ? [image, ...filled] : filled, variables);
   const version = /etcd[\w-]*:v?(\d+\.\d+\.\d+)/.exec(image)?.[1];
   if (starts.length > 0) return starts.map((start) => ({ ...asCommand(start), reads, version }) as Found);
   const flags = flagsInVariables(variables);
   if (Object.keys(flags).length === 0) return undefined;
-  // An image that starts etcd itself, or a program that does.
+  // No command names etcd. Without a command, the image starts etcd itself; an unknown command may add flags.
   return [{ form: words.length === 0 ? 'command' : 'variables', flags, variables, reads, version }];
 }
 
 /** Keys that only K3s and RKE2 have. */
-const RANCHER_OWN =
+const RANCHER_ONLY_KEY =
   /^(?:cluster-init|write-kubeconfig-mode|etcd-(?:expose-metrics|snapshot-.+|disable-snapshots|s3.*)|tls-san|kube.*-arg|flannel-(?:backend|iface))$/;
 
 /** `talosctl get etcdspec -o yaml`. */
@@ -147,7 +156,7 @@ function rancherConfiguration(content: Content): readonly Found[] | undefined {
   const args = names.filter((name) => /^etcd-arg\+?$/.test(name));
   const isJoining =
     typeof content['token'] === 'string' && /^https:.*:(?:6443|9345)\/?$/.test(String(content['server']));
-  if (args.length === 0 && !isJoining && !names.some((name) => RANCHER_OWN.test(name))) return undefined;
+  if (args.length === 0 && !isJoining && !names.some((name) => RANCHER_ONLY_KEY.test(name))) return undefined;
   if ('datastore-endpoint' in content) return [{ why: 'K3s with an external datastore, whose flags stand elsewhere' }];
   const flags = pairsIn(args.flatMap((name) => [content[name]].flat().map(String)));
   return [{ form: 'file', flags, usual: RANCHER }, stacked('K3s or RKE2 runs etcd')];
@@ -162,7 +171,7 @@ function kops({ etcdClusters }: Content): readonly Found[] | undefined {
   const own = isObject(main['manager']) ? flagsInVariables(variablesIn(main['manager']['env'])) : {};
   const named = { 'heartbeat-interval': main['heartbeatInterval'], 'election-timeout': main['leaderElectionTimeout'] };
   const others = all.filter((each) => each !== main).map(({ name }) => String(name));
-  const found: Found = { form: 'file', flags: { ...textsOf(named), ...own } };
+  const found: Found = { form: 'file', flags: { ...stringFields(named), ...own } };
   return others.length === 0
     ? [found]
     : [found, { why: `${others.join(', ')}: other clusters of etcd than ${main['name']}` }];
@@ -175,7 +184,7 @@ function etcdSection(content: Content, path: readonly string[]): readonly Found[
   const localTopology = isKubeadm || path.at(-1) === 'clusterConfiguration' ? [stacked('kubeadm runs etcd')] : [];
   if (!isObject(etcd)) return isKubeadm ? [{ form: 'file', flags: {}, usual: KUBEADM }, ...localTopology] : undefined;
   if (isObject(etcd['external']) && 'endpoints' in etcd['external']) {
-    const urls = textsIn(etcd['external']['endpoints']);
+    const urls = stringItems(etcd['external']['endpoints']);
     const external: Found = { topology: 'external', why: 'etcd runs outside this cluster' };
     return urls.length === 0 ? [external] : [external, { setting: 'etcd.external.endpoints', urls }];
   }
@@ -202,7 +211,7 @@ const EXTRA_ARG_KEYS = ['extraArgs', 'extra_args', 'extraEnvs', 'extra_env'];
 /** etcd's own configuration file, whose keys are its flags. etcd then ignores all other flags. */
 function etcdConfiguration(content: Content): readonly Found[] | undefined {
   const hasOwn = Object.keys(content).some(isOfEtcd) || ('name' in content && 'data-dir' in content);
-  return hasOwn ? [{ form: 'file', flags: textsOf(content) }] : undefined;
+  return hasOwn ? [{ form: 'file', flags: stringFields(content) }] : undefined;
 }
 
 /** Variables without a program, as in a ConfigMap or the values of a chart. */
@@ -215,16 +224,16 @@ function variablesAlone(content: Content): readonly Found[] | undefined {
 
 /** A map, a list of `{ name, value }`, or a list of `--name=value`. */
 function argumentsIn(content: unknown): Flags {
-  if (isObject(content)) return textsOf(content);
+  if (isObject(content)) return stringFields(content);
   const named = variablesIn(content);
   if (Object.keys(named).length > 0) return named;
-  const words = textsIn(content);
+  const words = stringItems(content);
   return words.every((word) => word.includes('=')) ? pairsIn(words) : flagsIn(words);
 }
 
 /** A map, a list of `{ name, value }`, or a list of `NAME=value`. */
 function variablesIn(content: unknown): Variables {
-  if (isObject(content)) return textsOf(content);
+  if (isObject(content)) return stringFields(content);
   if (!Array.isArray(content)) return {};
   return Object.fromEntries(
     content.flatMap((each: unknown): [string, string][] => {
@@ -238,8 +247,8 @@ function variablesIn(content: unknown): Variables {
   );
 }
 
-/** Those values that are texts; of a list, its last one, since etcd takes that. */
-function textsOf(content: Content): Flags {
+/** The fields whose values are strings. A list counts as its last item, as a repeated flag does in etcd. */
+function stringFields(content: Content): Flags {
   return Object.fromEntries(
     Object.entries(content).flatMap(([name, value]): [string, string][] => {
       const last: unknown = Array.isArray(value) ? value.at(-1) : value;
@@ -248,12 +257,15 @@ function textsOf(content: Content): Flags {
   );
 }
 
-function textsIn(content: unknown): readonly string[] {
+function stringItems(content: unknown): readonly string[] {
   return Array.isArray(content) ? content.filter((each): each is string => typeof each === 'string') : [];
 }
 
-/** A list of words, or one text that a shell splits. Arguments alone are those of the image's program. */
+/**
+ * A command as a list of words. A single string is wrapped in `sh -c`; if it begins with a flag, the image stands for the
+ * program.
+ */
 function wordsOf(content: unknown, image: string): readonly string[] {
-  if (typeof content !== 'string') return textsIn(content);
+  if (typeof content !== 'string') return stringItems(content);
   return ['sh', '-c', content.trimStart().startsWith('-') ? `${image} ${content}` : content];
 }

@@ -1,3 +1,9 @@
+/*
+ * The etcd flags that `import` knows. For those that are simulated, it converts values from etcd's notation to that of a
+ * scenario file: `--election-timeout=500` is *written* as `500ms`. For other flags that matter, it says what the simulation
+ * lacks.
+ */
+
 import { readDuration } from '../../../engine/options/units.js';
 import { exactDuration } from '../../../words/duration.js';
 
@@ -21,7 +27,7 @@ const COUNT = 'a whole number';
 const DURATION = 'a duration, such as 100ms';
 const SIZE = 'a number of bytes, such as 8589934592';
 
-/** Flags that a simulated member has too. A scenario calls them the same. */
+/** The flags that are simulated. A scenario uses the same names. */
 const SIMULATED: Readonly<Record<string, SimulatedFlag>> = {
   'heartbeat-interval': { write: milliseconds, expected: MS },
   'election-timeout': { write: milliseconds, expected: MS },
@@ -81,14 +87,14 @@ const ETCD_ONLY_FLAG =
   /^(?:initial-cluster|initial-advertise-peer-urls|listen-(?:client|peer)-urls|advertise-client-urls)$/;
 
 /** Whether the flag's name is specific to etcd. */
-export const isOfEtcd = (name: string): boolean => ETCD_ONLY_FLAG.test(name) || isSimulated(flagCalled(name));
+export const isOfEtcd = (name: string): boolean => ETCD_ONLY_FLAG.test(name) || isSimulated(stableFlagName(name));
 
 export const SIMULATED_FLAGS: readonly string[] = Object.keys(SIMULATED);
 
 /** A flag's stable name, without `experimental-`. */
-export const flagCalled = (name: string): string => name.replace(/^experimental-/, '');
+export const stableFlagName = (name: string): string => name.replace(/^experimental-/, '');
 
-/** @returns what was expected, for a value that etcd would refuse */
+/** A simulated flag's value in a scenario's notation, or what was `expected` if the value is invalid. */
 export function writtenValue(flag: string, value: string): { readonly value: Written } | { readonly expected: string } {
   const { write, expected, usual } = SIMULATED[flag]!;
   const written = write(value.trim());
@@ -96,8 +102,10 @@ export function writtenValue(flag: string, value: string): { readonly value: Wri
   return written.value === usual ? { value: undefined } : written;
 }
 
-/** A value in a form in which two sources can be compared. @returns undefined if that depends on the release or on other flags */
-export function sameValue(flag: string, value: string | undefined): string | undefined {
+/**
+ * Normalises a value for comparison: `1000` and `1s` are equal. Undefined if its meaning depends on the release or other flags.
+ */
+export function comparableValue(flag: string, value: string | undefined): string | undefined {
   if (flag.startsWith('auto-compaction')) return undefined;
   const written = value === undefined ? TIMEOUTS[flag] : SIMULATED[flag]!.write(value.trim())?.value;
   const length = typeof written === 'string' ? readDuration(written) : undefined;
@@ -142,13 +150,13 @@ function bytes(value: string): { readonly value: Written } | undefined {
   if (number === undefined) return undefined;
   const power = 'kmgt'.indexOf(unit.charAt(0).toLowerCase()) + 1;
   const size = unit === '' ? Number(number) : Number(number) * (unit.length > 1 ? 1024 : 1000) ** power;
-  return { value: size === 0 ? undefined : inBytes(Math.round(size)) };
+  return { value: size === 0 ? undefined : sizeSetting(Math.round(size)) };
 }
 
 const UNITS = { GiB: 2 ** 30, MiB: 2 ** 20, GB: 1e9, MB: 1e6, KiB: 1024, B: 1 };
 
 /** `2GiB` rather than `2147483648B`. */
-export function inBytes(size: number): string {
+export function sizeSetting(size: number): string {
   if (size > 1e9 && size % 1e8 === 0) return `${size / 1e9}GB`;
   const [unit, each] = Object.entries(UNITS).find(([, one]) => size % one === 0)!;
   return `${size / each}${unit}`;

@@ -6,8 +6,8 @@ import { setupsOf } from './setups.js';
 /**
  * The members that `--initial-cluster` names.
  *
- * Their ids follow from their addresses, so metrics that only have ids get names. A member that joined later has another id. It is
- * only known from here if no other source lists all members.
+ * etcd computes their ids from their peer URLs, so this gives names to metrics that have only ids. A member that joined later
+ * has a different id. A member whose id no other input confirms is returned only if no other input lists all members.
  */
 export function initialMembers(parsedInputs: readonly ParsedInput[]): readonly ListedMember[] {
   const listed = setupsOf(inputsOfKind(parsedInputs, 'settings')).flatMap(({ flags }): ListedMember[] => {
@@ -28,6 +28,8 @@ export function initialMembers(parsedInputs: readonly ParsedInput[]): readonly L
       isLearner: false,
     }));
   });
+
+  // Prefer the id that a member list or a log gives for the same name or peer URL.
   const named = [...inputsOfKind(parsedInputs, 'listed-member'), ...inputsOfKind(parsedInputs, 'member-log')];
   const knownIds = new Set(parsedInputs.flatMap(idsIn).filter((id) => id !== ''));
   const all = [...new Map(listed.map((member) => [member.name, member])).values()].map((member) => {
@@ -51,8 +53,8 @@ function idOf(peerUrls: readonly string[], token: string): string {
   return hash.slice(0, 16).replace(/^0+/, '');
 }
 
-function idsIn(reading: ParsedInput): readonly string[] {
-  const own = reading.kind === 'member-scrape' ? reading.samples.label('etcd_server_id', 'server_id') : undefined;
-  const id = 'memberId' in reading && reading.kind !== 'settings' ? reading.memberId : own;
-  return [id ?? '', ...mentionedIn(reading)];
+function idsIn(input: ParsedInput): readonly string[] {
+  const own = input.kind === 'member-scrape' ? input.samples.label('etcd_server_id', 'server_id') : undefined;
+  const id = 'memberId' in input && input.kind !== 'settings' ? input.memberId : own;
+  return [id ?? '', ...mentionedIn(input)];
 }

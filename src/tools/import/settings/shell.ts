@@ -1,3 +1,5 @@
+/* Finds the commands in a shell script without running it, and expands their variables, so that etcd's flags can be read. */
+
 import { type Assignment, type Command, forEachChild, parse, type SyntaxNode, type Word, type WordPart } from 'unbash';
 
 export type Variables = Readonly<Record<string, string>>;
@@ -6,7 +8,7 @@ export type Variables = Readonly<Record<string, string>>;
 export interface Invocation {
   /** Its name and arguments, without their quotes. An unset variable is not expanded. */
   readonly words: readonly string[];
-  /** What is set when it starts. */
+  /** The variables that are set when the program starts. */
   readonly variables: Variables;
 }
 
@@ -16,7 +18,7 @@ const MAX_DEPTH = 5;
 /**
  * All programs that a script starts, in any branch, and those that `sh -c '...'` starts in it.
  *
- * @param variables what is set before
+ * @param variables the variables that are set before the script runs
  */
 export function invocationsIn(script: string, variables: Variables = {}, depth = 0): readonly Invocation[] {
   const known: Record<string, string> = { ...variables };
@@ -37,7 +39,7 @@ export function withScripts(invocation: Invocation): readonly Invocation[] {
   return [invocation, ...startedBy(invocation, 0)];
 }
 
-/** A command as it starts. Assignments alone, and exported ones, change the variables of those that follow. */
+/** Expands a command; undefined if it only assigns. Such assignments, and exported ones, update `known` for later commands. */
 function invocationOf({ name, prefix, args }: Command, known: Record<string, string>): Invocation | undefined {
   const own: Record<string, string> = { ...known };
   for (const each of prefix) if (each.type === 'Assignment') own[each.name] = assigned(each, own);

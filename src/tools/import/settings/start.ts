@@ -1,3 +1,5 @@
+/* Recognises the commands that start an etcd server, directly or through K3s or RKE2, and extracts etcd's flags from them. */
+
 import { type Invocation, invocationsIn, type Variables, withScripts } from './shell.js';
 
 /** Values of etcd's flags, by their names without dashes. */
@@ -13,20 +15,20 @@ export const RANCHER: Flags = { 'heartbeat-interval': '500', 'election-timeout':
 /** kubeadm's defaults. Source: Kubernetes, cmd/kubeadm/app/phases/etcd/local.go. */
 export const KUBEADM: Flags = { 'snapshot-count': '10000', 'watch-progress-notify-interval': '5s' };
 
-/** Stands for Talos, none of whose defaults is modelled. */
+/** Talos's defaults, none of which is modelled. A distribution is recognised by the identity of its table. */
 export const TALOS: Flags = {};
 
-/** A server of etcd that a command starts. */
+/** An etcd server that a command starts. */
 export interface Start {
   readonly flags: Flags;
   /** The default flags of the Kubernetes distribution, if any. */
   readonly usual: Flags;
 }
 
-/** Also inside the wrapper of CoreOS and Flatcar. */
+/** The etcd binary, its container image, or the etcd-wrapper of CoreOS and Flatcar. */
 const ETCD = /(?:^|\/)etcd(?:-wrapper)?(?:\.exe)?(?::[\w.-]+)?(?:@sha256:\w+)?$/;
 const RANCHER_SERVER = /(?:^|\/)(?:k3s|rke2)(?:\.exe)?$/;
-/** What follows these is a name, even if it is `etcd`. */
+/** The word after one of these flags is a name and not a program, even if it is `etcd`. */
 const FLAG_BEFORE_NAME = /^(?:--?name|--hostname|-h|--user|-u|--container|--network-alias|-t|--unit)$/;
 
 /** All starts of etcd in a shell's text. */
@@ -35,7 +37,7 @@ export function startsIn(script: string, variables: Variables = {}): readonly St
 }
 
 /** Like `startsIn`, for a command that is already split into words, as in a manifest. */
-export function startsBy(words: readonly string[], variables: Variables = {}): readonly Start[] {
+export function startsInWords(words: readonly string[], variables: Variables = {}): readonly Start[] {
   return withScripts({ words, variables }).flatMap(startOf);
 }
 
@@ -44,6 +46,7 @@ export function startsBy(words: readonly string[], variables: Variables = {}): r
  * `docker run ... quay.io/coreos/etcd:v3.5.0 --name=...`.
  */
 function startOf({ words, variables }: Invocation): readonly Start[] {
+  // A word is the server if a flag, a variable, `server` or the etcd binary follows, or if it is the whole command.
   const indexOfServer = (pattern: RegExp) =>
     words.findIndex((word, i) => {
       const [before = '', next] = [words[i - 1], words[i + 1]];
@@ -85,7 +88,7 @@ export function flagsIn(args: readonly string[]): Flags {
   return flags;
 }
 
-/** K3s and RKE2 take `--etcd-arg=name=value`, again and again. */
+/** K3s and RKE2 take one `--etcd-arg=name=value` per flag. */
 function rancherFlags(args: readonly string[]): Flags {
   const own = args.flatMap((arg, i) => {
     if (arg.startsWith('--etcd-arg=')) return [arg.slice('--etcd-arg='.length)];

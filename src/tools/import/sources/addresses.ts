@@ -7,20 +7,20 @@ import { Address } from './http.js';
 export const isAddress = (source: string): boolean => /^https?:\/\//i.test(source);
 
 interface Pause {
-  /** Time between the two readings; 0 reads once. */
+  /** Time between the two scrapes; 0 scrapes once. */
   readonly seconds: number;
   /** Called before the pause. */
   readonly begins: () => void;
 }
 
 /**
- * Reads /metrics pages of running processes, twice: what their counters gain in between is what happens now.
+ * Scrapes the /metrics of running processes twice, so that the increase of their counters shows the current load.
  *
  * @throws UsageError
  */
 export async function readAddresses(addresses: readonly string[], pause: Pause): Promise<readonly ParsedInput[]> {
   if (addresses.length === 0) return [];
-  const urls = addresses.map(scrapeAt);
+  const urls = addresses.map(metricsAddress);
   const first = await readAll(urls);
   if (pause.seconds === 0) return first;
   pause.begins();
@@ -29,7 +29,7 @@ export async function readAddresses(addresses: readonly string[], pause: Pause):
 }
 
 /** `http://10.0.0.1:2381` means its /metrics page. */
-function scrapeAt(text: string): Address {
+function metricsAddress(text: string): Address {
   const address = Address.read(text);
   if (address === undefined) {
     throw new UsageError(`${hiddenAddress(text)}: is no address`, 'an example of one: http://10.0.0.1:2381/metrics');
@@ -48,7 +48,7 @@ async function readAll(urls: readonly Address[]): Promise<readonly ParsedInput[]
         const hint = isPrometheus ? `for a Prometheus, say --prometheus ${url.origin}` : undefined;
         throw new UsageError(`${url}: is no /metrics endpoint of etcd or of a kube-apiserver`, hint);
       }
-      return parsedInputs.map((reading) => ({ ...reading, atSec, endpoint: url.host }) as ParsedInput);
+      return parsedInputs.map((input) => ({ ...input, atSec, endpoint: url.host }) as ParsedInput);
     }),
   );
   return all.flat();

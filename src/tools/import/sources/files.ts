@@ -1,3 +1,5 @@
+/* Reads the files, folders and stdin that are given to `import`, and parses each text with the first format that accepts it. */
+
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
@@ -7,11 +9,11 @@ import { jsonProblem } from '../../../words/json-problem.js';
 import { etcdServersIn } from '../formats/etcd-servers.js';
 import { FORMATS } from '../formats/index.js';
 import { otherOutput } from '../formats/others.js';
-import { needRoom } from '../log/heap.js';
+import { requireHeapRoom } from '../log/heap.js';
 import { STDIN as STDIN_NAME } from '../members.js';
 import type { ParsedInput } from '../parsed-input.js';
 
-/** A text that the user gave, and how to call it. */
+/** The content of a file, and its name in messages (`source`). */
 interface SourceText {
   readonly source: string;
   readonly text: string;
@@ -22,10 +24,11 @@ interface SourceText {
 }
 
 /**
- * Reads files of any format that `import` knows. Of a folder, it reads those, and skips the others.
+ * Reads and parses files. A file of an unknown format is an error if the user named it, and is skipped if it is inside a
+ * folder.
  *
  * @param paths files, folders, or `-` for stdin
- * @param skipped called for each file in a folder that is of another kind
+ * @param skipped called for each skipped file, with what the file is if that is known
  * @throws UsageError
  */
 export function readFiles(
@@ -49,6 +52,7 @@ export function readFiles(
 /** @returns undefined if the text is of no known format */
 export function readText(given: string, source: string): readonly ParsedInput[] | undefined {
   const text = withoutFormatting(given);
+  // kube-apiserver's --etcd-servers may be in a text of any format.
   const servers = etcdServersIn(text, source);
   // The last format, a table of RTTs, matches almost anything, so known unusable output is tried before it.
   for (const { longest = Number.POSITIVE_INFINITY, read } of [...FORMATS.slice(0, -1), otherOutput, FORMATS.at(-1)!]) {
@@ -66,7 +70,7 @@ function withoutFormatting(text: string): string {
   return /^\s*```.*\n(?<code>(?:(?!```).*\n)*)```\s*$/.exec(blanks)?.groups?.['code'] ?? blanks;
 }
 
-/** What a server sends that wants a login, or has no such page. */
+/** Detects HTML, such as a login or error page that was saved instead of metrics. */
 const isWebPage = (text: string): boolean => /^\s*<(?:!doctype|html|head)\b/i.test(text);
 
 function unknownFormat(text: string, source: string): UsageError {
@@ -148,6 +152,6 @@ function addressHint(path: string): string {
 function textIn(path: string | typeof STDIN): string {
   const bytes = readTextBytes(path, { expected: 'something to import' });
   // A text may take two bytes for each character, and is copied if it has carriage returns or colours.
-  needRoom(2 * bytes.length, path === STDIN ? STDIN_NAME : path);
+  requireHeapRoom(2 * bytes.length, path === STDIN ? STDIN_NAME : path);
   return textOf(bytes);
 }

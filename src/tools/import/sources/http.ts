@@ -4,7 +4,7 @@ import { addressParts, HIDDEN, hiddenAddress } from '../../../words/address.js';
 
 const TIMEOUT_MS = 30_000;
 
-/** A URL that the user gave. As a text, it is origin and path alone. */
+/** An HTTP URL that may contain credentials. They are sent, but never shown: `toString` has only the origin and the path. */
 export class Address {
   /** Without the login. */
   private readonly url: URL;
@@ -20,7 +20,7 @@ export class Address {
   }
 
   /**
-   * @returns undefined if the text is no HTTP or HTTPS URL
+   * @returns undefined if the text is not an HTTP or HTTPS URL
    * @throws UsageError if the end of its password is ambiguous
    */
   static read(text: string): Address | undefined {
@@ -31,17 +31,18 @@ export class Address {
         'in a password or a path, write @ as %40, / as %2F, ? as %3F and # as %23',
       );
     }
+    // `place` is the host, port and path; `tail` is the query and fragment.
     const { scheme, login, place, tail } = parts;
     if (!/^https?:/i.test(scheme) || !URL.canParse(scheme + place + tail)) return undefined;
     const url = new URL(scheme + place + tail);
-    const pair = login ? decoded(login.includes(':') ? login : `${login}:`) : undefined;
+    const pair = login ? percentDecoded(login.includes(':') ? login : `${login}:`) : undefined;
     const queryValues = tail.replace(/[?&#][^=&#]*=(?=[^=&])/g, ' ');
     const secretForms = [
       login,
       pair?.toString(),
       pair?.toString('base64'),
       queryValues,
-      decoded(queryValues).toString(),
+      percentDecoded(queryValues).toString(),
     ];
     // A server that repeats a secret may escape it, which leaves its letters and digits as they are.
     const words = secretForms.flatMap((form) => form?.match(/[\p{L}\d]{3,}/gu) ?? []);
@@ -81,23 +82,23 @@ export class Address {
     try {
       const { response, text } = await fetchText(this.url, { headers, signal: AbortSignal.timeout(TIMEOUT_MS) });
       if (response.ok) return text;
-      const status = `${response.status} ${this.quoted(response.statusText)}`.trim();
-      throw new UsageError(`${this}: answers ${status}`, this.quoted(text).slice(0, 300) || undefined);
+      const status = `${response.status} ${this.redacted(response.statusText)}`.trim();
+      throw new UsageError(`${this}: answers ${status}`, this.redacted(text).slice(0, 300) || undefined);
     } catch (error) {
       if (error instanceof UsageError) throw error;
-      const reason = this.quoted(reasonOf(error));
+      const reason = this.redacted(reasonOf(error));
       throw new UsageError(`${this}: ${reason}`, tlsHint(this, reason));
     }
   }
 
-  /** What a server said, without the words that repeat a secret. */
-  private quoted(text: string): string {
+  /** Masks each word of a server's message that contains a secret. */
+  private redacted(text: string): string {
     return text.replace(/\S+/g, (word) => (this.secrets.some((secret) => word.includes(secret)) ? HIDDEN : word));
   }
 }
 
 /** `%40` is `@`. A `%` without two hexadecimal digits stands for itself. */
-function decoded(text: string): Buffer {
+function percentDecoded(text: string): Buffer {
   const pieces = text.split(/%([\da-f]{2})/i);
   return Buffer.concat(pieces.map((piece, i) => Buffer.from(piece, i % 2 === 0 ? 'utf8' : 'hex')));
 }

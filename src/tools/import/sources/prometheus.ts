@@ -1,3 +1,5 @@
+/* `import --prometheus`: queries the HTTP API for the metrics of etcd and kube-apiserver, and returns them as scrapes. */
+
 import { UsageError } from '../../../cli/failure.js';
 import { groupBy } from '../../../engine/index.js';
 import { hiddenAddress } from '../../../words/address.js';
@@ -29,7 +31,7 @@ const FSYNCS = '__name__=~"etcd_disk_wal_fsync_duration_seconds_(bucket|sum|coun
 const EXAMPLE = 'an example of one: http://10.0.0.9:9090';
 
 /**
- * Reads the metrics of all members at the beginning and at the end of a time, and how their disks did in between.
+ * Reads the metrics of all members at the start and at the end of the range, and the history of their fsyncs in between.
  *
  * @throws UsageError if there is no such Prometheus, or it knows no member
  */
@@ -56,7 +58,7 @@ async function earliestScrapes(query: RunningQuery): Promise<readonly ParsedInpu
 async function scrapesAt(query: RunningQuery, atSec: number): Promise<readonly ParsedInput[]> {
   const [found, times] = await Promise.all([
     fetchSeries(query, 'query', { query: selector(query, NAMES), time: String(atSec) }),
-    // When the values were read, which is up to a scrape's interval earlier.
+    // When Prometheus scraped the values, which is up to one scrape interval before `atSec`.
     fetchSeries(query, 'query', {
       query: `timestamp(${selector(query, '__name__="process_start_time_seconds"')})`,
       time: String(atSec),
@@ -79,7 +81,9 @@ async function diskHistories(query: RunningQuery): Promise<readonly DiskHistory[
   }));
 }
 
-/** Enough steps to see phases of a minute in an hour. In shorter steps, a few slow fsyncs would look like a phase. */
+/**
+ * The query step in seconds: fine enough to see a disk's slow minute in an hour, but not to mistake a few slow fsyncs for one.
+ */
 const stepOf = ({ rangeSec }: PrometheusQuery): number => Math.max(Math.round(rangeSec / 240), 5);
 
 function selector({ match }: PrometheusQuery, names: string): string {

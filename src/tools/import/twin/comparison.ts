@@ -1,22 +1,25 @@
+/* Compares the metrics of a real cluster with those of its *twin*, the simulation that `import` built from it. */
+
 import { histogramQuantile } from '../../../model/metrics/histogram-quantile.js';
 import { readExposition } from '../exposition.js';
 import { SIZE } from '../facts/database.js';
 import { FSYNC } from '../facts/disk.js';
 import type { ImportedCluster } from '../imported.js';
 import type { Labels, Samples } from '../samples.js';
-import type { TwinAnswer } from './twin.js';
+import type { TwinResult } from './twin.js';
 
-/** What a member did in some time. */
+/** The metrics of a real or a simulated member. */
 interface Measured {
-  /** Everything at the end of that time. */
+  /** The latest scrape. */
   readonly now: Samples;
+  /** The increase of the counters during `seconds`. */
   readonly gained: Samples;
   readonly seconds: number | undefined;
 }
 
 /**
- * How the twin (the simulation of an imported cluster) comes by a metric. Only `predicted` ones validate it: `copied` and `fitted`
- * ones were its inputs, and no client sees the `internal` ones.
+ * What a match of this metric proves. Only `predicted` metrics validate the twin: `copied` and `fitted` ones were its inputs,
+ * and no client sees the `internal` ones.
  */
 export type Role = 'predicted' | 'copied' | 'fitted' | 'internal';
 
@@ -24,8 +27,8 @@ interface TwinMetric {
   readonly name: string;
   readonly role: Role;
   readonly unit: string;
-  /** Smallest difference that matters. */
-  readonly least: number;
+  /** A difference up to this, in `unit`, counts as alike even if it exceeds `RELATIVE_TOLERANCE`. */
+  readonly margin: number;
   readonly dependsOnDisk?: boolean;
   /** @returns undefined if it was not measured */
   of(measured: Measured): number | undefined;
@@ -40,7 +43,7 @@ const TWIN_METRICS: readonly TwinMetric[] = [
     name: 'fsync, mean',
     role: 'copied',
     unit: 'ms',
-    least: 0.2,
+    margin: 0.2,
     dependsOnDisk: true,
     of: ({ gained }) => meanMs(gained, FSYNC),
   },
@@ -48,7 +51,7 @@ const TWIN_METRICS: readonly TwinMetric[] = [
     name: 'fsync, p99',
     role: 'copied',
     unit: 'ms',
-    least: 1,
+    margin: 1,
     dependsOnDisk: true,
     of: ({ gained }) => quantileMs(gained, FSYNC, 0.99),
   },
@@ -56,7 +59,7 @@ const TWIN_METRICS: readonly TwinMetric[] = [
     name: 'backend commit, mean',
     role: 'internal',
     unit: 'ms',
-    least: 1,
+    margin: 1,
     dependsOnDisk: true,
     of: ({ gained }) => meanMs(gained, COMMIT),
   },
@@ -64,26 +67,26 @@ const TWIN_METRICS: readonly TwinMetric[] = [
     name: 'applying a write, mean',
     role: 'internal',
     unit: 'ms',
-    least: 0.3,
+    margin: 0.3,
     of: ({ gained }) => meanMs(gained, APPLY, { version: 'v3' }),
   },
   ...['Put', 'Txn', 'Range'].map((method) => ({
     name: `${method}, mean`,
     role: 'predicted' as const,
     unit: 'ms',
-    least: 0.3,
+    margin: 0.3,
     of: ({ gained }: Measured) => meanMs(gained, HANDLING, { grpc_method: method }),
   })),
   {
     name: 'CPU',
     role: 'fitted',
     unit: 'cores',
-    least: 0.03,
+    margin: 0.03,
     of: (measured) => perSec(measured, 'process_cpu_seconds_total'),
   },
-  // It grows during the run.
-  { name: 'database', role: 'copied', unit: 'MB', least: 20, of: ({ now }) => inMegabytes(now.value(SIZE)) },
-  { name: 'fsyncs', role: 'internal', unit: '1/s', least: 1, of: (measured) => perSec(measured, `${FSYNC}_count`) },
+  // The tolerance is wide, since the database grows during the run.
+  { name: 'database', role: 'copied', unit: 'MB', margin: 20, of: ({ now }) => inMegabytes(now.value(SIZE)) },
+  { name: 'fsyncs', role: 'internal', unit: '1/s', margin: 1, of: (measured) => perSec(measured, `${FSYNC}_count`) },
 ];
 
 /** A metric of every member, and of its twin. */
@@ -109,7 +112,7 @@ const RELATIVE_TOLERANCE = 0.25;
 /** Metrics that both the cluster and its twin have. */
 export function compareWithTwin(
   { members, slowAtTimes }: Pick<ImportedCluster, 'members' | 'slowAtTimes'>,
-  { scrapes, seconds }: TwinAnswer,
+  { scrapes, seconds }: TwinResult,
 ): readonly ComparedMetric[] {
   const twins = new Map(
     Object.entries(scrapes).map(([name, scrape]) => {
@@ -117,7 +120,7 @@ export function compareWithTwin(
       return [name, { now, gained: now, seconds }];
     }),
   );
-  return TWIN_METRICS.map(({ name, role, unit, least, dependsOnDisk = false, of }) => ({
+  return TWIN_METRICS.map(({ name, role, unit, margin, dependsOnDisk = false, of }) => ({
     name,
     role,
     unit,
@@ -127,7 +130,7 @@ export function compareWithTwin(
       const isIncomparable = dependsOnDisk && slowAtTimes.includes(member.name);
       if (own === undefined || twin === undefined || isIncomparable)
         return { member: member.name, own, twin, isAlike: undefined };
-      const isAlike = Math.abs(own - twin) <= Math.max(least, RELATIVE_TOLERANCE * own);
+      const isAlike = Math.abs(own - twin) <= Math.max(margin, RELATIVE_TOLERANCE * own);
       return { member: member.name, own, twin, isAlike };
     }),
   })).filter(({ values }) => values.some(({ isAlike }) => isAlike !== undefined));

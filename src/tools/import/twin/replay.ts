@@ -7,9 +7,9 @@ const MAX_SEEDS = 10;
 
 /** How a replay of the logs' incident went. */
 export interface Replayed {
-  /** The first with which the leader changes as often as in the logs; undefined if none does. */
+  /** The first seed with which the leader changes as often as in the logs; undefined if there is none. */
   readonly seed: number | undefined;
-  /** With each seed that was tried. */
+  /** The number of leader changes with each seed that was tried, from seed 1 on. */
   readonly leaderChanges: readonly number[];
 }
 
@@ -38,8 +38,8 @@ export async function runReplay({ text, replay }: ImportedCluster): Promise<Repl
 export function replayText({ seed, leaderChanges }: Replayed, loggedChanges: number): string {
   const often = (count: number): string => (count === 0 ? 'never' : timesText(count));
   if (seed === undefined) {
-    const [least, most] = [Math.min(...leaderChanges), Math.max(...leaderChanges)];
-    const replayed = least === most ? often(most) : `${least} to ${most} times`;
+    const [min, max] = [Math.min(...leaderChanges), Math.max(...leaderChanges)];
+    const replayed = min === max ? often(max) : `${min} to ${max} times`;
     return `The replay differs from the logs: the leader changes ${replayed} with ${MAX_SEEDS} seeds, and ${often(loggedChanges)} there. An assumption above may be wrong.`;
   }
   const chosen =

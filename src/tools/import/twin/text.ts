@@ -32,7 +32,9 @@ function shown(value: number | undefined): string {
   return value === undefined ? '-' : significant(Number(value.toPrecision(2)), 2);
 }
 
-/** Whether the twin predicts the latencies of the original, in words. */
+/**
+ * Says whether the twin predicts the real (`own`) latencies. Only `predicted` metrics count, not those that it was built from.
+ */
 export function verdict(metrics: readonly ComparedMetric[]): string {
   const compared = metrics
     .filter(({ role }) => role === 'predicted')
@@ -43,8 +45,8 @@ export function verdict(metrics: readonly ComparedMetric[]): string {
   const share = `${compared.length - misses.length} of ${compared.length} predicted latencies are within 25 % or 0.3 ms`;
   if (misses.length === 0) return `The twin looks like the original: ${share}.`;
   const worst = misses.reduce((a, b) => (ratio(b) > ratio(a) ? b : a));
-  const most = `The largest difference is in ${worst.name.replace(', mean', '')} at ${worst.member}: ${shown(worst.twin)} instead of ${shown(worst.own)} ${worst.unit}.`;
-  return `The twin differs from the original: ${share}.\n${most}`;
+  const worstText = `The largest difference is in ${worst.name.replace(', mean', '')} at ${worst.member}: ${shown(worst.twin)} instead of ${shown(worst.own)} ${worst.unit}.`;
+  return `The twin differs from the original: ${share}.\n${worstText}`;
 }
 
 /** The larger value divided by the smaller, at most 1000. */

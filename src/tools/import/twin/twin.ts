@@ -1,3 +1,8 @@
+/*
+ * Runs a *twin*, the scenario that models an imported cluster, without faults. The result has a /metrics scrape of each
+ * simulated member, so that the same code can evaluate the twin and the real cluster.
+ */
+
 import { sum } from 'd3-array';
 import type { Request } from '../../../model/api/index.js';
 import type { Observations } from '../../../model/observations.js';
@@ -6,12 +11,12 @@ import { commandCache, type RunOutput, type SimulationJob, simulate } from '../.
 import type { Setting } from '../../../scenario/settings.js';
 import type { ImportedCluster } from '../imported.js';
 
-/** The result of running a twin: the scenario that models an imported cluster. */
-export interface TwinAnswer {
+export interface TwinResult {
+  /** The simulated time. */
   readonly seconds: number;
   /** By member: its /metrics page at the end. */
   readonly scrapes: Readonly<Record<string, string>>;
-  /** Entries of the log that its members wrote with one fsync, on average, without those before the workload. */
+  /** The mean number of Raft entries per fsync, without the entries from before the workload. */
   readonly entriesPerFsync: number;
 }
 
@@ -30,7 +35,7 @@ const NO_FAULTS = { path: 'faults', value: '[]' };
 export function runTwin(
   { text, members, replay }: ImportedCluster,
   changes: readonly Setting[] = [],
-): Promise<TwinAnswer> {
+): Promise<TwinResult> {
   const perSec = sum(
     members.map(({ gained, seconds }) => (gained.value('grpc_server_started_total') ?? 0) / (seconds ?? MAX_SEC)),
   );
@@ -47,7 +52,7 @@ export function runTwin(
   return simulate(task, { about: ['twin'], observe }, { cache: commandCache() });
 }
 
-/** As gRPC calls them. */
+/** The gRPC method of each kind of request. */
 const METHODS: Partial<Record<Request['kind'], string>> = {
   put: 'Put',
   txn: 'Txn',
@@ -104,7 +109,7 @@ class HandlingTimes {
  */
 const MEASURED_HERE = /^(?:process_cpu_seconds_total|grpc_server_handling_seconds)/;
 
-function observe(observations: Observations): (output: RunOutput) => TwinAnswer {
+function observe(observations: Observations): (output: RunOutput) => TwinResult {
   const times = new HandlingTimes(observations);
   return ({ result, registries }) => {
     const batches = registries.map(({ member }) => result.metrics[`entries_per_fsync_${member}`]?.value ?? 1);

@@ -2,7 +2,7 @@ import type { ClusterIndicators } from '../indicators.js';
 
 /** What a cause would do to this cluster, judging by the metrics that it changes. */
 export interface CauseEstimate {
-  /** How much longer the average request takes because of it. One that fails counts as `FAILED_MS`. */
+  /** How much latency the cause adds to the average request. A failed request counts as `FAILED_MS`. */
   readonly waitMs: number;
   /** Whether it is reported even if it barely affects the mean latency. */
   readonly isSerious?: boolean;
@@ -16,7 +16,7 @@ export interface CauseEstimate {
 
 /** One possible cause of slow or failing requests, which `import --explain` tests against a real cluster's metrics. */
 export interface CandidateCause {
-  /** That of the scenario in `scenarios/incidents/` that reproduces it. */
+  /** The name of the scenario in `scenarios/incidents/` that reproduces this cause. */
   readonly name: string;
   /**
    * @param unexplainedMs how much longer requests take than all causes with metrics of their own explain

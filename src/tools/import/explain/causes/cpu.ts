@@ -1,3 +1,9 @@
+/*
+ * Two causes of latency that `import --explain` looks for in a real cluster's metrics: large lists, and a busy CPU. Each
+ * estimates `waitMs`, the latency that it adds to the average request. `unexplainedMs` is the latency that disks, RTTs and the
+ * like do not explain.
+ */
+
 import { millisecondsText } from '../../../../words/duration.js';
 import { percentText } from '../../../../words/number.js';
 import { type ClusterIndicators, type MemberIndicators, sumOf } from '../indicators.js';
@@ -10,7 +16,7 @@ const SLICE_MS = 10;
 /** CPU time for one byte of a response, as measured (measurements/etcd-3.4/overload.csv; docs/internals/parameters.md: `byte`, `send-byte`). */
 const SEC_PER_BYTE = 5e-9;
 
-/** Changing the database in memory usually takes less than a tenth of this. */
+/** Applying a put usually takes less than a tenth of this. */
 const SLOW_APPLY_MS = 0.3;
 
 /** Number of pending writes at every member that indicates a queue. */
@@ -20,14 +26,16 @@ const MIN_PENDING = 3;
 const MIN_ENTRIES_PER_FSYNC = 2.5;
 const MIN_DISK_IDLE_SHARE = 0.3;
 
-/** How long requests wait for the CPUs of the busiest member, as in a queue with one server. */
+/** The CPU wait at the busiest member, as in an M/M/1 queue: time slice * utilisation / (1 - utilisation). */
 function cpuWaitMs({ members }: ClusterIndicators): number {
   const share = Math.min(Math.max(...members.map(({ cpuShare }) => cpuShare)), 0.99);
   return (SLICE_MS * share) / (1 - share);
 }
 
-/** Whether members are slow at what needs nothing but a CPU. */
-export function isSlowInMemory({ members, leader }: ClusterIndicators): boolean {
+/**
+ * Whether there are signs of a CPU bottleneck: slow applies, pending writes everywhere, or large batches despite an idle disk.
+ */
+export function showsCpuBottleneck({ members, leader }: ClusterIndicators): boolean {
   // Elections make writes queue up too, whatever the CPU does.
   if (members.some(({ leaderChanges }) => leaderChanges > 1)) return false;
   return (
@@ -75,7 +83,7 @@ export const busyCpu: CandidateCause = {
     // Requests to a member that stalls pile up, too.
     if (largeLists.find(cluster, unexplainedMs) !== undefined || standstillOf(cluster) !== undefined) return undefined;
     const { members } = cluster;
-    const slowMs = isSlowInMemory(cluster) ? unexplainedMs : 0;
+    const slowMs = showsCpuBottleneck(cluster) ? unexplainedMs : 0;
     const pending = sumOf(members, (member) => member.pending);
     return {
       waitMs: Math.max(cpuWaitMs(cluster), slowMs),

@@ -1,3 +1,8 @@
+/*
+ * Causes of trouble in etcd's database that `import --explain` looks for in a real cluster's metrics. Each estimates `waitMs`,
+ * the latency that it adds to the average request; a failed request counts as `FAILED_MS`.
+ */
+
 import { millisecondsText } from '../../../../words/duration.js';
 import { percentText } from '../../../../words/number.js';
 import { type ClusterIndicators, sumOf } from '../indicators.js';

@@ -1,3 +1,8 @@
+/*
+ * Three kinds of slow disk that `import --explain` looks for in a real cluster's metrics. Each estimates the latency that it
+ * adds. `fsync.waitMs` is the mean time that a write spends on fsyncs: its own, and the rest of the one in flight.
+ */
+
 import { millisecondsText } from '../../../../words/duration.js';
 import type { ClusterIndicators, MemberIndicators } from '../indicators.js';
 import type { CandidateCause, CauseEstimate } from './cause.js';
@@ -13,17 +18,18 @@ interface SlowDisk {
   readonly member: MemberIndicators;
   readonly isLeader: boolean;
   /** Whether the disks of all members are slow. */
-  readonly isAll: boolean;
-  /** Whether it is only slow at times. */
-  readonly isChanging: boolean;
-  /** How much longer requests take that need it. */
+  readonly areAllSlow: boolean;
+  /** Whether the disk is slow only at times. */
+  readonly isIntermittent: boolean;
+  /** The latency that this disk adds to the requests that need it. */
   readonly waitMs: number;
 }
 
 /**
- * The slowest disk, if it is slow at all.
+ * The slowest disk, leaving out a member whose whole process stalls.
  *
- * If all members have the same fsync tail but a fast median, the cause is CPU contention.
+ * Unless all disks are slow, only its excess over the fastest disk counts: a tail that all members share points to CPU
+ * contention.
  */
 function slowestDisk(cluster: ClusterIndicators): SlowDisk | undefined {
   const { members, leader } = cluster;
@@ -32,25 +38,25 @@ function slowestDisk(cluster: ClusterIndicators): SlowDisk | undefined {
   const [member] = sorted;
   if (member === undefined) return undefined;
   const best = sorted.at(-1)!;
-  const isAll = sorted.length > 1 && best.fsync.medianMs > GOOD_MS;
-  const usualMs = isAll || sorted.length === 1 ? 0 : best.fsync.waitMs;
+  const areAllSlow = sorted.length > 1 && best.fsync.medianMs > GOOD_MS;
+  const usualMs = areAllSlow || sorted.length === 1 ? 0 : best.fsync.waitMs;
   // A leader that cannot send heartbeats soon loses its role, so it may be a follower by now.
   const isLeader = member === leader || member.heartbeatFailures > 0;
-  const isChanging =
+  const isIntermittent =
     member.fsync.medianMs < GOOD_MS && member.fsync.waitMs > INTERMITTENT_FACTOR * member.fsync.medianMs;
-  return { member, isLeader, isAll, isChanging, waitMs: member.fsync.waitMs - usualMs };
+  return { member, isLeader, areAllSlow, isIntermittent, waitMs: member.fsync.waitMs - usualMs };
 }
 
-function evidenceOf({ members }: ClusterIndicators, { member, isChanging }: SlowDisk): CauseEstimate['evidence'] {
+function evidenceOf({ members }: ClusterIndicators, { member, isIntermittent }: SlowDisk): CauseEstimate['evidence'] {
   const { meanMs, medianMs, longestMs } = member.fsync;
   const others = members
     .filter((other) => other !== member)
     .map(({ name, fsync }) => `${millisecondsText(fsync.meanMs)} at ${name}`);
-  const took = isChanging
+  const took = isIntermittent
     ? `Half of its fsyncs took less than ${millisecondsText(medianMs)}, and the slowest up to ${millisecondsText(longestMs)}`
     : `Its fsyncs took ${millisecondsText(meanMs)} on average`;
   const comparison =
-    others.length === 0 ? '' : `, against ${isChanging ? 'an average of ' : ''}${others.join(' and ')}`;
+    others.length === 0 ? '' : `, against ${isIntermittent ? 'an average of ' : ''}${others.join(' and ')}`;
   return [
     `${took}${comparison} (etcd_disk_wal_fsync_duration_seconds).`,
     ...(member.heartbeatFailures > 0
@@ -63,14 +69,14 @@ export const slowLeaderDisk: CandidateCause = {
   name: 'slow-leader-disk',
   find(cluster) {
     const disk = slowestDisk(cluster);
-    if (disk === undefined || !(disk.isLeader || disk.isAll) || disk.isChanging) return undefined;
+    if (disk === undefined || !(disk.isLeader || disk.areAllSlow) || disk.isIntermittent) return undefined;
     return {
       waitMs: disk.waitMs,
-      what: disk.isAll
+      what: disk.areAllSlow
         ? 'The disks of all members are slow, and every write waits for two of them.'
         : `The disk of the leader, ${disk.member.name}, is slow, and every write waits for it.`,
       evidence: evidenceOf(cluster, disk),
-      helps: disk.isAll
+      helps: disk.areAllSlow
         ? 'Give the members disks with faster fsyncs, such as SSDs of their own.'
         : 'Hand leadership to a member with a good disk (etcdctl move-leader), then replace the disk.',
     };
@@ -81,7 +87,7 @@ export const slowFollowerDisk: CandidateCause = {
   name: 'slow-follower-disk',
   find(cluster) {
     const disk = slowestDisk(cluster);
-    if (disk === undefined || disk.isLeader || disk.isAll || disk.isChanging) return undefined;
+    if (disk === undefined || disk.isLeader || disk.areAllSlow || disk.isIntermittent) return undefined;
     return {
       waitMs: disk.waitMs,
       what: `The disk of a follower, ${disk.member.name}, is slow. Only the clients that are connected to it wait.`,
@@ -95,7 +101,7 @@ export const noisyNeighbour: CandidateCause = {
   name: 'noisy-neighbour',
   find(cluster) {
     const disk = slowestDisk(cluster);
-    if (disk === undefined || !disk.isChanging) return undefined;
+    if (disk === undefined || !disk.isIntermittent) return undefined;
     return {
       waitMs: disk.waitMs,
       what: `The disk of ${disk.member.name} is good most of the time, and very slow at others.`,

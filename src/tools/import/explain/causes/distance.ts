@@ -1,3 +1,9 @@
+/*
+ * Finds high RTTs in a real cluster's peer probe metrics, as a cause of latency for `import --explain`. A member's
+ * `roundTripsMs` are the RTTs that it measures to its peers, and `incomingRttsMs` those that the peers measure to it. Both are
+ * in ascending order.
+ */
+
 import { median } from '../../../../run/sweep/statistics.js';
 import { millisecondsText } from '../../../../words/duration.js';
 import type { ClusterIndicators, MemberIndicators } from '../indicators.js';
@@ -14,13 +20,13 @@ const FAR_FACTOR = 3;
 
 interface FarMember {
   readonly member: MemberIndicators;
-  /** To the nearest other member. */
+  /** The RTT to its nearest peer. */
   readonly tripMs: number;
-  /** The same for the others. */
+  /** The median of the other members' RTTs to their nearest peers. */
   readonly usualMs: number;
 }
 
-/** The member that is away from all others while those are close to each other. */
+/** The member that is far from all others, while those are close to each other. */
 export function farMemberOf({ members }: ClusterIndicators): FarMember | undefined {
   const nearest = members
     .filter(({ answersMs }) => answersMs.length > 1)

@@ -1,3 +1,9 @@
+/*
+ * Causes that `import --explain` infers from a real cluster's count of leader changes: a short election timeout, a member that
+ * keeps losing contact, and a leader that keeps changing. Each estimates `waitMs`, the latency that it adds to the average
+ * request. A request without a leader counts as failed, and so as `FAILED_MS`.
+ */
+
 import { greatest } from 'd3-array';
 import { millisecondsText } from '../../../../words/duration.js';
 import { type ClusterIndicators, sumOf } from '../indicators.js';
@@ -13,7 +19,7 @@ const MIN_CHANGES = 2;
 export const shortElectionTimeout: CandidateCause = {
   name: 'short-election-timeout',
   find(cluster) {
-    const changes = changesOf(cluster);
+    const changes = leaderChangeCount(cluster);
     const tripMs = majorityTripMs(cluster);
     // A leader with a slow disk sends heartbeats too late.
     const isDisk = cluster.members.some(({ heartbeatFailures }) => heartbeatFailures > 0);
@@ -34,7 +40,7 @@ export const shortElectionTimeout: CandidateCause = {
  * How often the leader changed. A member also counts when it loses contact and finds the same leader again, so the smallest counter
  * is the closest. Members that were watched for a shorter time, such as one that has restarted, are left out.
  */
-export function changesOf({ members }: ClusterIndicators): number {
+export function leaderChangeCount({ members }: ClusterIndicators): number {
   const longestSec = Math.max(...members.map(({ seconds }) => seconds));
   const watchedThroughout = members.filter(({ seconds }) => seconds >= 0.9 * longestSec);
   return Math.min(...watchedThroughout.map(({ leaderChanges }) => leaderChanges));
@@ -43,8 +49,9 @@ export function changesOf({ members }: ClusterIndicators): number {
 /** With etcd's defaults, a cluster needs 1.3 s on average to notice that its leader is gone (measurements/pairs/). */
 const ELECTION_SEC = 1.3;
 
+/** The estimated share of the time without a leader. */
 export function leaderlessShare(cluster: ClusterIndicators): number {
-  return Math.min((changesOf(cluster) * ELECTION_SEC) / cluster.seconds, 1);
+  return Math.min((leaderChangeCount(cluster) * ELECTION_SEC) / cluster.seconds, 1);
 }
 
 /** Number of leader changes that restarts and upgrades cannot explain. */
@@ -55,7 +62,7 @@ const DAY_SEC = 86_400;
 export const lostContact: CandidateCause = {
   name: 'lossy-network',
   find(cluster) {
-    const changes = changesOf(cluster);
+    const changes = leaderChangeCount(cluster);
     const member = greatest(cluster.members, ({ leaderChanges }) => leaderChanges)!;
     const losses = member.leaderChanges - changes;
     if (losses < Math.max(MIN_RESTLESS_CHANGES, changes) || losses * DAY_SEC < cluster.seconds) return undefined;
@@ -76,7 +83,7 @@ export const restlessLeader: CandidateCause = {
   name: 'restless-leader',
   find(cluster) {
     const { members, seconds } = cluster;
-    const changes = changesOf(cluster);
+    const changes = leaderChangeCount(cluster);
     const isLessThanDaily = changes * DAY_SEC < seconds;
     if (changes < MIN_RESTLESS_CHANGES || isLessThanDaily) return undefined;
     if (shortElectionTimeout.find(cluster, 0) !== undefined) return undefined;
@@ -84,7 +91,7 @@ export const restlessLeader: CandidateCause = {
     const slowestFsyncMs = Math.max(...members.map(({ fsync }) => fsync.longestMs));
     return {
       waitMs: leaderlessShare(cluster) * FAILED_MS,
-      // Each one stops writes for a second or two, so even rare ones count.
+      // Each change stops writes for a second or two, so even rare changes count.
       isSerious: true,
       what: `The leader changes repeatedly: ${changes} times.`,
       evidence: [

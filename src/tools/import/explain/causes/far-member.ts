@@ -3,6 +3,7 @@ import type { CandidateCause } from './cause.js';
 import { farMemberOf } from './distance.js';
 import { standstillOf } from './standstill.js';
 
+/** A cause of latency for `import --explain`: one member has a much higher RTT to its peers than they have to each other. */
 export const farMember: CandidateCause = {
   name: 'far-member',
   find(cluster) {

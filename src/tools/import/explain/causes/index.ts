@@ -9,7 +9,7 @@ import { lossyNetwork } from './lossy-network.js';
 import { hangingMember } from './standstill.js';
 import { tooManyClients } from './too-many-clients.js';
 
-/** Causes of latency that have metrics of their own. `explain` estimates these first. */
+/** Causes of latency that have metrics of their own. `import --explain` estimates these first. */
 export const SHOWN: readonly CandidateCause[] = [
   fullQuota,
   tooManyClients,
@@ -26,5 +26,5 @@ export const SHOWN: readonly CandidateCause[] = [
   lostContact,
 ];
 
-/** Causes that are inferred from the latency that `SHOWN` leaves unexplained. */
+/** Causes that are inferred from the latency that the direct causes leave unexplained. */
 export const LEFT: readonly CandidateCause[] = [largeLists, busyCpu, lossyNetwork];

@@ -1,9 +1,9 @@
 import { percentText } from '../../../../words/number.js';
 import { sumOf } from '../indicators.js';
 import { type CandidateCause, FAILED_MS } from './cause.js';
-import { isSlowInMemory } from './cpu.js';
+import { showsCpuBottleneck } from './cpu.js';
 import { majorityTripMs } from './distance.js';
-import { changesOf, leaderlessShare, shortElectionTimeout } from './elections.js';
+import { leaderChangeCount, leaderlessShare, shortElectionTimeout } from './elections.js';
 import { standstillOf } from './standstill.js';
 
 /**
@@ -14,13 +14,13 @@ export const lossyNetwork: CandidateCause = {
   name: 'lossy-network',
   find(cluster, unexplainedMs) {
     if (
-      isSlowInMemory(cluster) ||
+      showsCpuBottleneck(cluster) ||
       standstillOf(cluster) !== undefined ||
       shortElectionTimeout.find(cluster, 0) !== undefined
     )
       return undefined;
     const { members } = cluster;
-    const changes = changesOf(cluster);
+    const changes = leaderChangeCount(cluster);
     const slow = sumOf(members, ({ slowRequests }) => slowRequests);
     const requestCount = sumOf(members, ({ requests }) => requests);
     const electionShare =

@@ -1,3 +1,11 @@
+/*
+ * Detects from a real cluster's metrics that a member's whole process pauses at times (a *standstill*), as under CPU
+ * throttling. No metric shows that directly, so three signs are tried: the member works for less of the time than its peers, it
+ * sends late heartbeats that its fsyncs do not explain, or it responds late to probes.
+ *
+ * A member's `activity` is the share of the time that its backend commits and their 100 ms intervals cover.
+ */
+
 import { millisecondsText } from '../../../../words/duration.js';
 import { percentText } from '../../../../words/number.js';
 import { type ClusterIndicators, type MemberIndicators, sumOf } from '../indicators.js';
@@ -16,9 +24,11 @@ export function standstillOf(cluster: ClusterIndicators): Standstill | undefined
   return idleMember(cluster) ?? lateLeader(cluster) ?? silentMember(cluster);
 }
 
-/** Members that apply the same writes are at work for the same time. With less than this share of it, one must have stalled. */
+/**
+ * Members apply the same writes, so they are about equally active. A member below this ratio to the next one must have stalled.
+ */
 const STALLED_BELOW_RATIO = 0.88;
-/** Maximum skew between their scrapes. */
+/** The maximum difference between the periods that two members' metrics cover. */
 const MAX_SKEW_SEC = 3;
 
 /** Minimum write load for this comparison: idle databases differ by chance. */

@@ -2,6 +2,10 @@ import { sumOf } from '../indicators.js';
 import { type CandidateCause, FAILED_MS } from './cause.js';
 import { fullQuota } from './database.js';
 
+/**
+ * A cause for `import --explain`: members refuse requests because applying lags behind. Each counts as a latency of
+ * `FAILED_MS`.
+ */
 export const tooManyClients: CandidateCause = {
   name: 'too-many-clients',
   find(cluster) {
