@@ -1,3 +1,8 @@
+<!--
+  The root of the browser app. The same app serves as the playground and as an HTML report; `content` is defined only in a
+  report. It shows the view for `place`, the route in the URL fragment. A *story* is a full-screen slide show of a run or
+  a lesson.
+-->
 <script setup lang="ts">
 import { computed } from 'vue';
 import AccuracyView from './accuracy/accuracy-view.vue';
@@ -27,7 +32,7 @@ else {
 
 const isReady = computed(() => {
   if (showsReport.value) return !content?.isOneRun;
-  // An embed sets the mark itself.
+  // An embed sets `data-ready` itself.
   if (place.value.kind === 'embed') return false;
   const needsRun = isPlayground(place.value) || place.value.kind === 'lesson' || place.value.kind === 'puzzle';
   return !needsRun || session.run.value !== undefined;
@@ -39,7 +44,7 @@ const isReady = computed(() => {
     <SiteHeader />
     <SharePanel />
   </template>
-  <!-- Tests and reports wait for this mark: there is something to see. -->
+  <!-- Tests and reports wait for `data-ready`, which means that the view has its content. -->
   <main :data-ready="isReady ? '' : undefined">
     <StoryView v-if="showsStory" />
     <ReportSections v-else-if="showsReport" />

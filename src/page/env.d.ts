@@ -1,6 +1,6 @@
 /** The version of etcdsim that the page was built from. */
 declare const __VERSION__: string;
-/** With the commit. */
+/** The version together with the git commit. */
 declare const __BUILD__: string;
 /** How close this version comes to measurements. */
 declare const __ACCURACY__: import('./accuracy/accuracy.js').Accuracy;
@@ -16,7 +16,7 @@ declare module 'gifenc' {
       width: number,
       height: number,
       options: {
-        /** Only the first frame needs one. */
+        /** Only the first frame needs a palette. */
         readonly palette?: Palette;
         readonly delay: number;
         readonly dispose?: number;

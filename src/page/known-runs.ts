@@ -1,3 +1,8 @@
+/*
+ * The page's in-memory cache of simulation results. Runs are deterministic, so the settings and the replication number
+ * (which selects the random numbers) identify a run. A run is cached with its *recording*, the events that playback and
+ * charts need, or with its metrics only.
+ */
 import { LRUCache } from 'lru-cache';
 import { type NamedOptions, optionValues, type WrittenOptions } from '../engine/index.js';
 import { NO_SUMMARY } from '../run/judging/experiments/summary.js';
@@ -19,7 +24,7 @@ export interface PlayableScenario {
 export interface WantedRun {
   readonly scenario: PlayableScenario;
   readonly replication: number;
-  /** Whether it is to be looked at; otherwise only its metrics count. */
+  /** Whether the run needs a recording; otherwise only its metrics are needed. */
   readonly record: boolean;
 }
 
@@ -33,15 +38,10 @@ export interface Limits {
 /** Cache limits that fit a phone: about a hundred runs of the default scenario, with their replications. */
 const LIMITS: Limits = { recordedBytes: 128e6, metricsBytes: 16e6 };
 
-/**
- * The runs that the page has computed. The same settings and replication always give the same run, however they were written.
- *
- * When the memory is full, those go that were not asked for for the longest time. Metrics have a memory of their own, so that
- * one large recording does not push out hundreds of them.
- */
-export class KnownRuns {
+/** Two LRU caches: metrics are kept apart from recordings, so that one large recording does not evict hundreds of results. */
+export class RunCache {
   private readonly recorded: LRUCache<string, FinishedRun>;
-  /** All replications of a scenario share one key, which is longer than their metrics. */
+  /** All replications of a scenario share one entry, because a key takes more memory than the metrics of a run. */
   private readonly metrics: LRUCache<string, Readonly<Record<number, RunMetrics>>>;
 
   constructor({ recordedBytes, metricsBytes }: Limits = LIMITS) {
@@ -53,7 +53,7 @@ export class KnownRuns {
     });
   }
 
-  /** About how much memory they take. */
+  /** The estimated size of both caches. */
   get bytes(): number {
     return this.recorded.calculatedSize + this.metrics.calculatedSize;
   }
@@ -83,11 +83,11 @@ export class KnownRuns {
   }
 }
 
-/** Everything that decides how a run goes. Names, comments, sweeps, assertions and the way to write a value do not. */
+/** The cache key: everything that affects the run. Names, comments, sweeps, assertions and the spelling of values do not. */
 export function keyOf({ scenario, replication }: Pick<WantedRun, 'scenario' | 'replication'>): string {
   const { name, description, sweep, expect, workload, client, faults, ...others } = scenario.settings;
   const { workloads, balancers, faults: knownFaults } = SHIPPED_CHOICES;
-  const understood = [
+  const normalized = [
     replication,
     others,
     { ...workload, options: valuesOf(workloads, workload.kind, workload.options) },
@@ -95,10 +95,10 @@ export function keyOf({ scenario, replication }: Pick<WantedRun, 'scenario' | 'r
     faults.map((fault) => ({ ...fault, options: valuesOf(knownFaults, fault.action, fault.options) })),
   ];
   // JSON would write infinity as null.
-  return JSON.stringify(understood, (_, value: unknown) => (value === Number.POSITIVE_INFINITY ? 'infinite' : value));
+  return JSON.stringify(normalized, (_, value: unknown) => (value === Number.POSITIVE_INFINITY ? 'infinite' : value));
 }
 
-/** Options as the model gets them; those of plug-ins as they are written. */
+/** The parsed values of options. A plug-in's options are not declared in `choices`, and stay as they are written. */
 function valuesOf(choices: readonly NamedOptions[], name: string, written: WrittenOptions): unknown {
   const declared = choices.find((choice) => choice.name === name)?.options;
   return declared === undefined ? written : optionValues(declared, written);
@@ -116,7 +116,7 @@ export function relabelled(run: FinishedRun, { settings, data }: PlayableScenari
 const BYTES_PER_OBJECT = 32;
 const BYTES_PER_VALUE = 16;
 
-/** An estimate on the high side. */
+/** Estimates the memory that a value takes, erring on the high side. */
 function bytesOf(value: unknown): number {
   if (typeof value === 'string') return BYTES_PER_VALUE + 2 * value.length;
   if (typeof value !== 'object' || value === null) return BYTES_PER_VALUE;

@@ -1,11 +1,11 @@
-const COLORS = 7;
+const COLOR_COUNT = 7;
 
 /** The colour of a member, the same everywhere on the page. */
-export function memberColor(number: number): string {
-  return `var(--member-${(number % COLORS) + 1})`;
+export function memberColor(memberIndex: number): string {
+  return `var(--member-${(memberIndex % COLOR_COUNT) + 1})`;
 }
 
-/** The same for small text, which needs more contrast. */
-export function memberTextColor(number: number): string {
-  return `color-mix(in srgb, ${memberColor(number)} 75%, var(--ink))`;
+/** A member's colour for small text, which needs more contrast. */
+export function memberTextColor(memberIndex: number): string {
+  return `color-mix(in srgb, ${memberColor(memberIndex)} 75%, var(--ink))`;
 }

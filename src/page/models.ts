@@ -1,14 +1,19 @@
+/*
+ * Loads the built-in forecast models in the browser. The build substitutes this file for `src/run/forecast/models.ts`,
+ * which reads the same models from disk.
+ */
 import type { Classifier } from '../model/forecast/classifier.js';
 import { BadModel } from '../model/forecast/model-node.js';
 import { readModel } from '../model/forecast/read-model.js';
 
-/** Stands in for `src/run/forecast/models.ts`, which reads the same files from the disk. */
+/** The JSON text of each model, by path. */
 const SHIPPED = import.meta.glob<string>('../../models/*-xgboost.json', {
   query: '?raw',
   import: 'default',
   eager: true,
 });
 
+/** The name of a classifier that knows the active faults, and so needs no model file. */
 export const ORACLE = 'oracle';
 
 export function loadModel(name: string): Classifier {

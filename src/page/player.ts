@@ -1,3 +1,7 @@
+/*
+ * Plays back the recording of the current run, like a video player. All views show the player's position, `nowUs`. Unless
+ * the user chooses a speed, playback slows down around elections and faults.
+ */
 import { computed, ref, watch } from 'vue';
 import { session } from './session.js';
 import { ways } from './shown-run.js';
@@ -5,7 +9,7 @@ import { type Election, electionsOf, openingUs } from './stage/elections.js';
 import { EventTimes } from './stage/event-times.js';
 import { Pace, SPEEDS } from './stage/pace.js';
 
-/** With reduced motion, playing goes from event to event instead, this often. */
+/** If the user prefers reduced motion, playback jumps from event to event at this interval. */
 const STEP_MS = 600;
 
 const nowUs = ref(0);
@@ -16,11 +20,11 @@ const elections = computed((): readonly Election[] => (recording.value ? electio
 const pace = computed(() => recording.value && new Pace(recording.value, elections.value, ways.value!.typicalUs));
 const eventTimes = computed(() => recording.value && new EventTimes(recording.value));
 
-/** The one moment that all of the page shows, as `Recording` counts time. */
+/** The playback state and its controls. Times in µs count from the start of the cluster, as in `Recording`. */
 export const player = {
   nowUs: computed(() => nowUs.value),
   /** Seconds since the workload started, as people see it. */
-  nowS: computed(() => (nowUs.value - (recording.value?.startUs ?? 0)) / 1e6),
+  nowSec: computed(() => (nowUs.value - (recording.value?.startUs ?? 0)) / 1e6),
   isPlaying,
   /** Simulated seconds per second of watching. */
   speed: computed({
@@ -30,11 +34,11 @@ export const player = {
     },
   }),
   /** Whether the speed changes by itself, so that elections can be followed. */
-  slowsDown: computed(() => chosenSpeed.value === undefined),
+  isSpeedAutomatic: computed(() => chosenSpeed.value === undefined),
   elections,
 
   /** Plays slowly around elections and faults, and in real time otherwise. */
-  slowDownByItself(): void {
+  setAutomaticSpeed(): void {
     chosenSpeed.value = undefined;
   },
 
@@ -80,18 +84,18 @@ function advance(frameMs: number): void {
   else requestAnimationFrame(advance);
 }
 
-function stepOn(): void {
+function advanceByEvent(): void {
   if (!isPlaying.value) return;
   const next = eventTimes.value?.after(nowUs.value) ?? 0;
   player.seek(next);
   if (next >= (recording.value?.endUs ?? 0)) isPlaying.value = false;
-  else setTimeout(stepOn, STEP_MS);
+  else setTimeout(advanceByEvent, STEP_MS);
 }
 
 watch(isPlaying, (plays) => {
   if (!plays) return;
   if (matchMedia('(prefers-reduced-motion: reduce)').matches) {
-    stepOn();
+    advanceByEvent();
     return;
   }
   lastFrameMs = performance.now();
@@ -101,47 +105,48 @@ watch(isPlaying, (plays) => {
 watch(session.run, (run, before) => {
   if (run === undefined) return;
   // A changed scenario keeps the moment that was shown, unless its run is shorter.
-  const isOther = run.settings.name !== before?.settings.name;
+  const isOtherScenario = run.settings.name !== before?.settings.name;
   const sinceStartUs = nowUs.value - (before?.recording.startUs ?? 0);
-  player.seek(isOther ? openingUs(run.recording, elections.value) : run.recording.startUs + sinceStartUs);
+  player.seek(isOtherScenario ? openingUs(run.recording, elections.value) : run.recording.startUs + sinceStartUs);
 });
 
-/** Minimum playback time until a stop, s. The next speed may take over twice as long. */
-const WATCHED_S = 1.6;
+/** The wall-clock duration that `playTo` aims for. Rounding down to one of `SPEEDS` can make it over twice as long. */
+const PLAY_TO_SEC = 1.6;
 
-const goalUs = ref<number>();
+/** Where `playTo` will pause; undefined at other times. */
+const targetUs = ref<number>();
 
-/** The moment at which the player stands, or at which it will stop by itself. */
-export const headingForUs = computed(() => goalUs.value ?? nowUs.value);
+/** The time at which `playTo` will pause, or else the current position. */
+export const headingForUs = computed(() => targetUs.value ?? nowUs.value);
 
-/** Plays from a little before a moment up to it, slowly enough to follow. With reduced motion, it goes there at once. */
+/** Plays the `leadUs` before `atUs`, slowly enough to follow, and pauses. With reduced motion, jumps straight to `atUs`. */
 export function playTo(atUs: number, leadUs: number): void {
   player.isPlaying.value = false;
-  goalUs.value = undefined;
+  targetUs.value = undefined;
   if (leadUs <= 0 || matchMedia('(prefers-reduced-motion: reduce)').matches) {
-    player.slowDownByItself();
+    player.setAutomaticSpeed();
     player.seek(atUs);
     return;
   }
-  const wanted = leadUs / 1e6 / WATCHED_S;
+  const wanted = leadUs / 1e6 / PLAY_TO_SEC;
   player.speed.value = SPEEDS.find((speed) => speed <= wanted) ?? SPEEDS.at(-1)!;
   player.seek(atUs - leadUs);
-  goalUs.value = atUs;
+  targetUs.value = atUs;
   player.isPlaying.value = true;
 }
 
 watch(player.nowUs, (nowUs) => {
-  if (goalUs.value === undefined || nowUs < goalUs.value) return;
-  const atUs = goalUs.value;
-  goalUs.value = undefined;
+  if (targetUs.value === undefined || nowUs < targetUs.value) return;
+  const atUs = targetUs.value;
+  targetUs.value = undefined;
   player.isPlaying.value = false;
   player.seek(atUs);
-  player.slowDownByItself();
+  player.setAutomaticSpeed();
 });
 
 // Pausing discards the target time.
 watch(player.isPlaying, (isPlaying) => {
-  if (isPlaying || goalUs.value === undefined) return;
-  goalUs.value = undefined;
-  player.slowDownByItself();
+  if (isPlaying || targetUs.value === undefined) return;
+  targetUs.value = undefined;
+  player.setAutomaticSpeed();
 });

@@ -1,3 +1,8 @@
+<!--
+  The playground's main view, from top to bottom: the menu of questions, the scenario as an editable sentence, the verdict
+  (the run's result in words), and then either a sweep or the time bar, cluster and charts of a single run. HTML reports
+  use this view too; `content` is defined only in a report.
+-->
 <script setup lang="ts">
 import { computed, nextTick, useTemplateRef } from 'vue';
 import ChartsCard from './charts/charts-card.vue';
@@ -24,18 +29,18 @@ import LeaderChangeDialog from './why/leader-change-dialog.vue';
 import RequestDialog from './why/request-dialog.vue';
 
 const { run, valid, failure } = session;
-/** The questions on top stand out by themselves. */
+/** The question to show as a heading; empty if the menu of questions already highlights it. */
 const question = computed(() => {
   const isOnTop = content === undefined && QUESTIONS.some(({ text }) => text === askedQuestion.value);
   return isOnTop ? '' : askedQuestion.value;
 });
-/** Of a scenario that ships with a sweep, since its question may be about all of that. */
+/** The name of the open built-in scenario if it defines a sweep, since one run may not answer its question. */
 const sweepName = computed(() => {
   const now = place.value;
   return now.kind === 'scenario' && /^ {2}axes:/m.test(session.text.value) ? now.name : undefined;
 });
 /** A sweep takes the place of the single run. */
-const sweeps = computed(() => isSweeping.value && !openedCounterexample.value);
+const showsSweep = computed(() => isSweeping.value && !openedCounterexample.value);
 const verdict = useTemplateRef('verdict');
 
 async function reveal(): Promise<void> {
@@ -56,17 +61,17 @@ async function reveal(): Promise<void> {
   <div v-else-if="valid" :class="{ beside: panel === 'yaml' }">
     <div>
       <p v-if="question" class="question">{{ question }}</p>
-      <p v-if="question && sweepName && !sweeps" class="sweep">
+      <p v-if="question && sweepName && !showsSweep" class="sweep">
         This is one run. <button type="button" class="plain" @click="toggleSweep">Vary a number</button>, or compare all of
         its settings with <code>etcdsim sweep {{ sweepName }}</code>.
       </p>
       <SentenceLine />
-      <button v-if="isAnswerHidden && !sweeps" type="button" class="main reveal" @click="reveal">Show the answer</button>
-      <VerdictLine v-else-if="run && !sweeps" ref="verdict" tabindex="-1" />
+      <button v-if="isAnswerHidden && !showsSweep" type="button" class="main reveal" @click="reveal">Show the answer</button>
+      <VerdictLine v-else-if="run && !showsSweep" ref="verdict" tabindex="-1" />
     </div>
     <EditorPanel />
   </div>
-  <SweepCard v-if="valid && sweeps" />
+  <SweepCard v-if="valid && showsSweep" />
   <template v-else-if="run">
     <template v-if="!isAnswerHidden">
       <RecordedLine />
@@ -82,7 +87,7 @@ async function reveal(): Promise<void> {
 </template>
 
 <style scoped>
-/* Above what it moves, and at the upper edge of the window once the answer has been scrolled away. */
+/* The time bar sticks to the top of the window, above the views that it controls. */
 .whole.card {
   top: 6px;
   bottom: auto;

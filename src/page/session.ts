@@ -1,3 +1,10 @@
+/*
+ * The page's central state: the scenario's YAML text and its latest run. Every valid edit starts a new run on a worker.
+ * The user can *pin* a run to compare later runs with it. A comparison is *paired* if it is about certain settings, such
+ * as the balancer: an edit of any other setting then changes both sides, and the pinned side (the *counterpart*) is run
+ * again.
+ * A *schedule* is a random test case of `etcdsim check`. It can be replayed, but has no scenario to edit.
+ */
 import { computed, ref, shallowRef } from 'vue';
 import { readScenario } from '../explain/read-scenario.js';
 import { applyEdits, type Edit } from '../explain/sentence/edit.js';
@@ -15,12 +22,12 @@ export interface PlayedRun extends Omit<FinishedRun, 'kind' | 'recording'> {
   readonly text: string;
   readonly schedule?: ReplayedSchedule;
   readonly recording: Recording;
-  /** What was known of the run before the page opened; undefined if it happened here. */
+  /** Set if the run was loaded from a report's recording; `tookMs` is how long it took to simulate. */
   readonly known?: { readonly tookMs: number };
 }
 
 export interface ScenarioEdit {
-  /** Whether this belongs to the change before it, as while a number is dragged. `previous` then stays. */
+  /** Whether the edit continues the previous one, as while a number is dragged. `session.previous` then stays unchanged. */
   readonly continues?: boolean;
 }
 
@@ -35,15 +42,15 @@ const previous = shallowRef<PlayedRun>();
 const pinned = shallowRef<PlayedRun>();
 const isRunning = ref(false);
 /** What was shown when the newest change began. */
-let before: PlayedRun | undefined;
-/** The texts before each change of the scenario, the newest last. */
-const past: string[] = [];
-/** A scenario that is to be pinned as soon as its run is there. */
+let runBeforeEdit: PlayedRun | undefined;
+/** The scenario's text before each edit, the newest last. */
+const undoStack: string[] = [];
+/** A scenario to pin as soon as its run has finished. */
 const toPin = shallowRef<PlayableScenario>();
 /** What a paired comparison is about (two-sides.ts); empty for a run that the user pinned. */
 const comparedSettings = shallowRef<readonly SettingDifference[]>([]);
 /** Counts the jobs, so that each knows whether it is still the newest. */
-let jobs = 0;
+let latestJob = 0;
 
 /** Undefined if the text has an error. */
 export function validScenario(written: string): PlayableScenario | undefined {
@@ -51,8 +58,8 @@ export function validScenario(written: string): PlayableScenario | undefined {
   return parsed.ok ? { text: written, settings: parsed.scenario, data: parsed.document } : undefined;
 }
 
-/** Takes a text as the present one. @returns undefined if it has an error */
-function read(written: string): PlayableScenario | undefined {
+/** Makes `written` the current text, and parses it. @returns undefined if it has an error */
+function setText(written: string): PlayableScenario | undefined {
   text.value = written;
   const parsed = readScenario(written);
   errors.value = parsed.ok ? [] : parsed.errors;
@@ -61,14 +68,17 @@ function read(written: string): PlayableScenario | undefined {
   return valid.value;
 }
 
-/** @returns undefined if the run failed, was stopped, or was replaced by a newer one */
-async function played(scenario: PlayableScenario): Promise<PlayedRun | undefined> {
-  const answer = await thread.run({ scenario, replication: 0, record: true });
-  if (answer === undefined) return undefined;
-  if (answer.kind === 'invalid') errors.value = answer.errors;
-  failure.value = answer.kind === 'failed' ? answer.message : undefined;
-  const { recording } = answer.kind === 'ran' ? answer : {};
-  const ran = answer.kind === 'ran' && recording ? { ...answer, recording, text: scenario.text } : undefined;
+/**
+ * Runs a scenario with a recording, and pins the run if the scenario is `toPin`.
+ * @returns undefined if the run failed, was stopped, or was replaced by a newer one
+ */
+async function runRecorded(scenario: PlayableScenario): Promise<PlayedRun | undefined> {
+  const reply = await thread.run({ scenario, replication: 0, record: true });
+  if (reply === undefined) return undefined;
+  if (reply.kind === 'invalid') errors.value = reply.errors;
+  failure.value = reply.kind === 'failed' ? reply.message : undefined;
+  const { recording } = reply.kind === 'ran' ? reply : {};
+  const ran = reply.kind === 'ran' && recording ? { ...reply, recording, text: scenario.text } : undefined;
   if (toPin.value === scenario) [pinned.value, toPin.value] = [ran, undefined];
   return ran;
 }
@@ -82,9 +92,10 @@ function counterpartOf(scenario: PlayableScenario): PlayableScenario | undefined
   return counterpart && settingDifferences(counterpart.data, unchanged?.data).length > 0 ? counterpart : unchanged;
 }
 
-function pair(presentText: string, other: PlayableScenario | undefined): void {
-  const present = validScenario(presentText);
-  comparedSettings.value = present && other ? comparedSettingsOf(present.data, other.data) : [];
+/** Starts a paired comparison of the settings in which the two scenarios differ. */
+function pair(currentText: string, other: PlayableScenario | undefined): void {
+  const current = validScenario(currentText);
+  comparedSettings.value = current && other ? comparedSettingsOf(current.data, other.data) : [];
 }
 
 /**
@@ -99,12 +110,12 @@ export const session = {
   valid,
   /** What is wrong with the text. The run is then still that of the last valid text. */
   errors,
-  /** Why the simulator itself gave up. */
+  /** The message of an internal error of the simulator. */
   failure,
   run,
   /** The run before the last change, for comparison. */
   previous,
-  /** A run that stays beside the current one until it is let go. */
+  /** The run that is shown beside the current one until it is unpinned. */
   pinned,
   /** Whether a run is pinned, or will be when it has been computed. */
   isComparing: computed(() => pinned.value !== undefined || toPin.value !== undefined),
@@ -126,38 +137,41 @@ export const session = {
     beside?: string,
     { isPaired = false }: { readonly isPaired?: boolean } = {},
   ): Promise<void> {
-    session.letGo();
-    past.length = 0;
+    session.unpin();
+    undoStack.length = 0;
     toPin.value = beside === undefined ? undefined : validScenario(beside);
     if (isPaired) pair(newText, toPin.value);
     await session.write(newText);
     if (text.value === newText) previous.value = undefined;
   },
 
+  /** Replaces the scenario's text and, if it is valid, runs it. */
   async write(newText: string, { continues = false }: ScenarioEdit = {}): Promise<void> {
-    const scenario = read(newText);
+    const scenario = setText(newText);
     if (scenario === undefined) return;
-    // A schedule of `check` has no figures to compare with.
-    if (!continues) before = run.value?.schedule === undefined ? run.value : undefined;
-    const job = ++jobs;
+    // A schedule of `check` has no metrics to compare with.
+    if (!continues) runBeforeEdit = run.value?.schedule === undefined ? run.value : undefined;
+    const job = ++latestJob;
     isRunning.value = true;
+
+    // Run the pinned side first, unless its run is up to date, and then the scenario itself.
     const counterpart: PlayableScenario | undefined = session.counterpart.value;
     if (toPin.value !== undefined) toPin.value = counterpart ?? toPin.value;
     const [other, pairing] = [counterpart ?? toPin.value, comparedSettings.value];
-    const otherRun = other === undefined || other.text === pinned.value?.text ? pinned.value : await played(other);
-    const ran = job === jobs ? await played(scenario) : undefined;
-    if (job === jobs) isRunning.value = false;
+    const otherRun = other === undefined || other.text === pinned.value?.text ? pinned.value : await runRecorded(other);
+    const ran = job === latestJob ? await runRecorded(scenario) : undefined;
+    if (job === latestJob) isRunning.value = false;
     // While a number is dragged, intermediate results are shown too.
     if (ran === undefined) return;
     // Both sides change at once, unless the user has ended that comparison meanwhile.
     if (counterpart && otherRun && pairing === comparedSettings.value) pinned.value = otherRun;
-    previous.value = before;
+    previous.value = runBeforeEdit;
     run.value = ran;
   },
 
-  /** Shows a run that happened elsewhere. */
+  /** Shows a recorded run without simulating it. */
   show(shown: Omit<PlayedRun, 'settings'>): void {
-    const scenario = read(shown.text);
+    const scenario = setText(shown.text);
     if (scenario === undefined) return;
     previous.value = undefined;
     run.value = { ...shown, settings: scenario.settings };
@@ -165,24 +179,25 @@ export const session = {
 
   /** Shows a run of `check`, which has no scenario that could be changed. */
   async replay(schedule: ReplayedSchedule): Promise<void> {
-    session.letGo();
-    jobs++;
+    session.unpin();
+    latestJob++;
     text.value = '';
     isRunning.value = true;
-    const answer = await thread.run({ counterexample: schedule });
+    const reply = await thread.run({ counterexample: schedule });
     // A newer job has replaced this one.
-    if (answer === undefined) return;
+    if (reply === undefined) return;
     isRunning.value = false;
-    if (answer.kind === 'failed') failure.value = answer.message;
-    if (answer.kind !== 'ran' || answer.recording === undefined) return;
+    if (reply.kind === 'failed') failure.value = reply.message;
+    if (reply.kind !== 'ran' || reply.recording === undefined) return;
     previous.value = undefined;
-    run.value = { ...answer, recording: answer.recording, text: '', schedule };
+    run.value = { ...reply, recording: reply.recording, text: '', schedule };
   },
 
+  /** Changes settings in the scenario's text, and runs the result. */
   edit(edits: readonly Edit[], change: ScenarioEdit = {}): Promise<void> {
     // Never overwrite text that is being edited.
     if (errors.value.length > 0) return Promise.resolve();
-    if (!change.continues) past.push(text.value);
+    if (!change.continues) undoStack.push(text.value);
     const changed = applyEdits(text.value, edits);
     // The sweep means nothing to this run, and checking it would hold up a number that is being dragged.
     return session.write(change.continues ? changed : withValidSweep(changed), change);
@@ -190,13 +205,13 @@ export const session = {
 
   /** Takes back the last change that was made with `edit`. */
   async undo(): Promise<void> {
-    const last = past.pop();
+    const last = undoStack.pop();
     if (last !== undefined) await session.write(last);
   },
 
   /** Ends the run in progress. The page keeps showing the one before. */
   stop(): void {
-    jobs++;
+    latestJob++;
     toPin.value = undefined;
     isRunning.value = false;
     thread.stop();
@@ -208,14 +223,14 @@ export const session = {
    * @param edits make the other side of a paired comparison
    */
   pin(edits: readonly Edit[] = []): void {
-    const isUnderWay = isRunning.value && valid.value?.text !== run.value?.text;
-    pinned.value = isUnderWay ? undefined : run.value;
-    toPin.value = isUnderWay ? valid.value : undefined;
+    const isRunPending = isRunning.value && valid.value?.text !== run.value?.text;
+    pinned.value = isRunPending ? undefined : run.value;
+    toPin.value = isRunPending ? valid.value : undefined;
     pair(applyEdits(text.value, edits), valid.value);
     if (edits.length > 0) void session.edit(edits);
   },
 
-  letGo(): void {
+  unpin(): void {
     comparedSettings.value = [];
     pinned.value = undefined;
     toPin.value = undefined;

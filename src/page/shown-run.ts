@@ -1,3 +1,7 @@
+/*
+ * Values that several views derive from the current run, and the selection of the "why?" dialogs.
+ * A *verdict* is a run's result in words. The *pinned* run is the one that the current run is compared with.
+ */
 import { computed, ref, watch } from 'vue';
 import { verdictOf } from '../explain/verdict/verdict.js';
 import { routesOf } from '../explain/why/routes.js';
@@ -9,11 +13,9 @@ import { differencesText, settingDifferences } from './two-sides.js';
 import { findings } from './verdict/experiments.js';
 import { headlineOf } from './verdict/headline.js';
 
-// What several parts of the page derive from the run that is shown, and what of it is explained right now.
-
 const recording = computed(() => session.run.value?.recording);
 
-/** The ways of all messages and requests. */
+/** Looks up the messages, requests and responses that are in flight at a given time. */
 export const ways = computed(() => recording.value && new Ways(recording.value));
 
 /** What happened, in plain words and in order. */
@@ -29,7 +31,7 @@ export const plainVerdict = computed(() => {
 });
 
 /** The answer to the scenario's question, or how the run differs from the pinned one, or else the plain verdict. */
-export const presentVerdict = computed(() => {
+export const currentVerdict = computed(() => {
   const [run, pinned] = [session.run.value, session.pinned.value];
   if (run === undefined) return undefined;
   if (pinned === undefined || pinned.text === run.text) return headlineOf(run, plainVerdict.value!);
@@ -41,7 +43,7 @@ export const presentVerdict = computed(() => {
   return { ...headline, reason: sentences(headline.reason, differencesText(present, other)) };
 });
 
-/** When the leader was elected whose election is explained; undefined: none. */
+/** The time of the election that the dialog explains; undefined if the dialog is closed. */
 export const openedElection = ref<number>();
 
 /** Explains why another member leads from this time on. */
@@ -49,7 +51,7 @@ export function openElection(atUs: number): void {
   openedElection.value = atUs;
 }
 
-/** The row of the request that is explained; undefined: none. */
+/** The request that the dialog explains, as a row of `Recording.requests`; undefined if the dialog is closed. */
 export const openedRequest = ref<number>();
 
 /** Explains why a request took as long as it did. */

@@ -1,3 +1,8 @@
+/*
+ * The three kinds of job that the page's worker runs. `simulate` runs a scenario, optionally with a *recording* of its
+ * events for playback. `experiment` runs it again with subsets of its faults, to find out which fault caused what.
+ * `replay` repeats a *schedule*, a random test case of `etcdsim check`.
+ */
 import { readScenario } from '../explain/read-scenario.js';
 import { readModel } from '../model/forecast/read-model.js';
 import { Observations } from '../model/observations.js';
@@ -28,9 +33,9 @@ export interface ScenarioJob {
   readonly set?: readonly Setting[];
   readonly replication: number;
   readonly version: string;
-  /** Whether the run is to be looked at; otherwise only its figures count. */
+  /** Whether to record the run for playback; otherwise only its metrics are needed. */
   readonly record: boolean;
-  /** The texts of recordings and classifiers that the scenario names, by their names in it. */
+  /** The contents of the trace and model files that the scenario refers to, by file name. */
   readonly files?: Readonly<Record<string, string>> | undefined;
   readonly plugIns?: readonly PlugIn[];
 }
@@ -42,13 +47,13 @@ export type RunReply =
       readonly result: RunResult;
       readonly settings: ResolvedScenario;
       readonly events: number;
-      /** Undefined unless it was asked for. */
+      /** Undefined unless the job has `record` set. */
       readonly recording: Recording | undefined;
       /** Empty unless a recording was asked for. */
       readonly summary: RunSummary;
     };
 
-/** Runs a scenario from its text. The figures are the same in a browser as in Node. */
+/** Runs a scenario from its text. The results are the same in a browser as in Node. */
 export function simulate(job: ScenarioJob): RunReply {
   const prepared = prepare(job);
   if (prepared.kind === 'invalid') return prepared;
@@ -63,7 +68,7 @@ export function simulate(job: ScenarioJob): RunReply {
   return { kind: 'ran', result, settings, events, summary, recording: recorder?.finish(output) };
 }
 
-/** A start-up that is looked at always says where its time goes, as its report does. */
+/** For a control plane's start-up, also measures the breakdown of the start-up time, as a report does. */
 function withBreakdown(settings: ResolvedScenario): ResolvedScenario {
   if (!startsControlPlane(settings.workload)) return settings;
   return { ...settings, measure: [...(settings.measure ?? []), 'breakdown'] };
@@ -72,7 +77,7 @@ function withBreakdown(settings: ResolvedScenario): ResolvedScenario {
 /** The experiments on a run that the page shows. */
 export interface ExperimentsJob extends Omit<ScenarioJob, 'record'> {
   readonly summary: RunSummary;
-  /** In events. */
+  /** The limit on the cost of the experiments, in simulated events. */
   readonly budget: number;
 }
 
@@ -92,6 +97,7 @@ export function experiment({ summary, budget, ...job }: ExperimentsJob): Experim
   return { kind: 'found', findings };
 }
 
+/** Parses a job's scenario. Returns its errors, or its settings and a function that runs them. */
 function prepare({ text, set = [], version, files = {}, plugIns = [] }: Omit<ScenarioJob, 'record'>) {
   const parsed = readScenario(text, { set });
   if (!parsed.ok) return { kind: 'invalid', errors: parsed.errors } as const;

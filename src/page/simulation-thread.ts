@@ -1,4 +1,4 @@
-import { KnownRuns, keyOf, relabelled, type WantedRun } from './known-runs.js';
+import { keyOf, RunCache, relabelled, type WantedRun } from './known-runs.js';
 import { content } from './report/content.js';
 import type { ExperimentsJob, ReplayJob, ScenarioJob } from './simulate.js';
 import type { WorkerJob, WorkerReply } from './worker.js';
@@ -6,11 +6,11 @@ import SimulationWorker from './worker.js?worker&inline';
 
 /** A superseded run may finish if it needs at most this long, which is the cost of restarting the worker. */
 const GRACE_MS = 1000;
-/** Even a long run gets this time, so that a number that is being dragged does not start a thread with every step. */
-const MIN_MS = 300;
+/** Even a long run gets this much time, so that dragging a number does not restart the worker at every step. */
+const MIN_RUN_MS = 300;
 
-/** What all threads have computed. */
-export const knownRuns = new KnownRuns();
+/** The results of all threads. */
+export const runCache = new RunCache();
 
 type Job =
   | WantedRun
@@ -24,38 +24,37 @@ interface PendingJob {
 }
 
 /**
- * Runs scenarios one after the other on a thread of its own, so that the page never waits for them.
- *
- * Only the newest job counts: it replaces one that waits, and ends one in progress unless that is nearly done. No run is
- * computed twice: one that is known is answered at once, and one that is in progress goes on for whoever asks again.
+ * Runs simulations one at a time in a Web Worker, so that they never block the page.
+ * Only the newest job counts: it replaces the waiting job, and aborts the running job unless that is nearly done. No run
+ * is computed twice: a cached run is returned at once, and a request for the run in progress takes over its reply.
  */
 export class SimulationThread {
   private worker: Worker | undefined;
-  private present: (PendingJob & { readonly sinceMs: number }) | undefined;
+  private running: (PendingJob & { readonly startedMs: number }) | undefined;
   private waiting: PendingJob | undefined;
-  private giveUp: ReturnType<typeof setTimeout> | undefined;
+  private abortTimer: ReturnType<typeof setTimeout> | undefined;
   /** How long the last run took, or at least took before it was ended. */
-  private lastMs = 0;
+  private lastRunMs = 0;
 
   /** @returns the reply, or undefined if a newer job or `stop` came first */
   run(job: Job): Promise<WorkerReply | undefined> {
     this.waiting?.reply(undefined);
     this.waiting = undefined;
     return new Promise((reply) => {
-      const { present } = this;
-      const known = 'scenario' in job ? knownRuns.find(job) : undefined;
-      if (present !== undefined && (known !== undefined || isSame(job, present.job))) {
-        // Its reply would come after the newer one.
-        present.reply(undefined);
+      const { running } = this;
+      const cached = 'scenario' in job ? runCache.find(job) : undefined;
+      if (running !== undefined && (cached !== undefined || isSame(job, running.job))) {
+        // The earlier caller gets no result, which would otherwise arrive after the newer one.
+        running.reply(undefined);
       }
-      if (known !== undefined) reply(known);
-      else if (present !== undefined && isSame(job, present.job)) {
-        this.present = { ...present, job, reply };
-        this.stopWaiting();
+      if (cached !== undefined) reply(cached);
+      else if (running !== undefined && isSame(job, running.job)) {
+        this.running = { ...running, job, reply };
+        this.clearAbortTimer();
         return;
       } else this.waiting = { job, reply };
-      if (present === undefined) this.begin();
-      else this.giveUp ??= setTimeout(() => this.abandon(), this.graceMs(present.sinceMs));
+      if (running === undefined) this.startWaitingJob();
+      else this.abortTimer ??= setTimeout(() => this.abort(), this.graceMs(running.startedMs));
     });
   }
 
@@ -63,46 +62,47 @@ export class SimulationThread {
   stop(): void {
     this.waiting?.reply(undefined);
     this.waiting = undefined;
-    if (this.present !== undefined) this.abandon();
+    if (this.running !== undefined) this.abort();
   }
 
-  private graceMs(sinceMs: number): number {
-    const goneMs = performance.now() - sinceMs;
-    const leftMs = this.lastMs - goneMs;
-    return leftMs > GRACE_MS ? Math.max(0, MIN_MS - goneMs) : Math.max(0, leftMs) + GRACE_MS;
+  /** How much longer a superseded run may continue, assuming that it takes as long as the last run. */
+  private graceMs(startedMs: number): number {
+    const elapsedMs = performance.now() - startedMs;
+    const leftMs = this.lastRunMs - elapsedMs;
+    return leftMs > GRACE_MS ? Math.max(0, MIN_RUN_MS - elapsedMs) : Math.max(0, leftMs) + GRACE_MS;
   }
 
-  private abandon(): void {
-    this.lastMs = Math.max(this.lastMs, performance.now() - (this.present?.sinceMs ?? 0));
+  private abort(): void {
+    this.lastRunMs = Math.max(this.lastRunMs, performance.now() - (this.running?.startedMs ?? 0));
     this.worker?.terminate();
-    // The next run finds a thread that is ready.
-    this.worker = this.start();
-    this.end(undefined);
+    // Start the new worker now, so that it is ready for the next run.
+    this.worker = this.createWorker();
+    this.finishJob(undefined);
   }
 
-  private stopWaiting(): void {
-    clearTimeout(this.giveUp);
-    this.giveUp = undefined;
+  private clearAbortTimer(): void {
+    clearTimeout(this.abortTimer);
+    this.abortTimer = undefined;
   }
 
-  private end(reply: WorkerReply | undefined): void {
-    this.stopWaiting();
-    const ended = this.present;
-    this.present = undefined;
-    this.begin();
+  private finishJob(reply: WorkerReply | undefined): void {
+    this.clearAbortTimer();
+    const ended = this.running;
+    this.running = undefined;
+    this.startWaitingJob();
     if (ended === undefined) return;
     if (reply?.kind === 'ran' && 'scenario' in ended.job) {
-      knownRuns.keep(ended.job, reply);
+      runCache.keep(ended.job, reply);
       ended.reply(relabelled(reply, ended.job.scenario));
     } else ended.reply(reply);
   }
 
-  private begin(): void {
+  private startWaitingJob(): void {
     const pending = this.waiting;
     if (pending === undefined) return;
     this.waiting = undefined;
-    this.present = { ...pending, sinceMs: performance.now() };
-    this.worker ??= this.start();
+    this.running = { ...pending, startedMs: performance.now() };
+    this.worker ??= this.createWorker();
     const { files, plugIns = [] } = content ?? {};
     const { job } = pending;
     const what =
@@ -110,13 +110,13 @@ export class SimulationThread {
     this.worker.postMessage({ ...what, version: __VERSION__, files, plugIns } satisfies WorkerJob);
   }
 
-  private start(): Worker {
+  private createWorker(): Worker {
     const worker = new SimulationWorker();
     const reply = (data: WorkerReply): void => {
-      // The last word of a thread that has been ended.
+      // Ignore a late message from a terminated worker.
       if (worker !== this.worker) return;
-      if (this.present !== undefined) this.lastMs = performance.now() - this.present.sinceMs;
-      this.end(data);
+      if (this.running !== undefined) this.lastRunMs = performance.now() - this.running.startedMs;
+      this.finishJob(data);
     };
     worker.onmessage = ({ data }: MessageEvent<WorkerReply>) => reply(data);
     worker.onerror = ({ message }) => reply({ kind: 'failed', message });

@@ -22,9 +22,9 @@ export interface SettingDifference {
   readonly pinned: unknown;
 }
 
-/** These do not change a run. */
+/** Keys that do not affect a run. */
 const IGNORED = ['name', 'description', 'sweep', 'expect', 'measure', 'allow-quorum-loss'];
-/** The keys inside these only make sense together. */
+/** Settings that are compared as a whole, because their keys only make sense together. */
 const WHOLE = ['client.balancer', 'network.zones'];
 
 /** Compares two scenarios as plain data. A default that only one of them writes out is no difference. */
@@ -66,7 +66,7 @@ export function differencesText(presentData: unknown, pinnedData: unknown): stri
   return texts.length === 0 ? '' : `The two runs differ in ${listed(texts)}.`;
 }
 
-/** The page has one control for both of these, so a comparison of either is about both. */
+/** The page has one control for both of these settings, so a comparison of either is about both. */
 const DISTANCE: readonly KeyPath[] = [
   ['network', 'members', 'egress', 'delay'],
   ['network', 'zones'],

@@ -1,3 +1,4 @@
+/* The entry point of the Web Worker that runs the page's simulations. It posts one reply for each job. */
 import { type EmbeddedPlugIn, loadEmbeddedPlugIn } from '../explain/plug-in-module.js';
 import { knowPlugIns } from '../explain/read-scenario.js';
 import { description, type PlugIn } from '../run/plug-ins/plug-in.js';
@@ -37,11 +38,11 @@ self.onmessage = async ({ data }: MessageEvent<WorkerJob>): Promise<void> => {
   self.postMessage(reply, { transfer: [...buffersIn(reply)] });
 };
 
-/** Memory that is handed over instead of being copied. */
+/** The buffers of all Float64Arrays in a value, which are transferred to the page instead of copied. */
 function* buffersIn(value: unknown): Generator<ArrayBuffer> {
   if (value instanceof Float64Array) yield value.buffer as ArrayBuffer;
   else if (Array.isArray(value)) {
-    // Lists of events hold no columns.
+    // Skip long arrays: they are lists of events, which hold no Float64Arrays.
     if (typeof value[0] === 'object' && value.length < 100) for (const each of value) yield* buffersIn(each);
   } else if (typeof value === 'object' && value !== null) {
     for (const each of Object.values(value)) yield* buffersIn(each);

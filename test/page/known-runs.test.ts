@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { KnownRuns, keyOf, type WantedRun } from '../../src/page/known-runs.js';
+import { keyOf, RunCache, type WantedRun } from '../../src/page/known-runs.js';
 import { read } from '../explain/sentence/shipped.js';
 import { recorded } from './recorded.js';
 
@@ -17,7 +17,7 @@ describe('the runs that the page knows', () => {
   const run = recorded(TEXT);
 
   test('are found however the scenario is written, and are then what a new run would be', () => {
-    const known = new KnownRuns();
+    const known = new RunCache();
     known.keep(wanted(TEXT), run);
     const other = `# The same.\ncluster: { members: 3 }\n${TEXT}`
       .replace('name: one', 'name: other')
@@ -42,7 +42,7 @@ describe('the runs that the page knows', () => {
   });
 
   test('need little room for the twenty more runs', () => {
-    const known = new KnownRuns();
+    const known = new RunCache();
     const more = wanted(TEXT, { record: false });
     for (let replication = 0; replication < 20; replication++)
       known.keep({ ...more, replication }, { ...run, events: replication });
@@ -51,11 +51,11 @@ describe('the runs that the page knows', () => {
   });
 
   test('stay within their memory: the one that was not asked for for the longest time goes', () => {
-    const one = new KnownRuns({ recordedBytes: 1e9, metricsBytes: 1 });
+    const one = new RunCache({ recordedBytes: 1e9, metricsBytes: 1 });
     one.keep(wanted(TEXT), run);
     expect(one.bytes).toBeGreaterThan(13 * run.recording.messages.columns.sentUs.byteLength);
     const limits = { recordedBytes: Math.round(2.5 * one.bytes), metricsBytes: 1e6 };
-    const known = new KnownRuns(limits);
+    const known = new RunCache(limits);
     const [first, second, third] = [0, 1, 2].map((replication) => wanted(TEXT, { replication }));
     known.keep(first!, run);
     known.keep(second!, run);

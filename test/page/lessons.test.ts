@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { applyEdits } from '../../src/explain/sentence/edit.js';
 import type { JudgedRun } from '../../src/explain/verdict/verdict.js';
-import { isFound, LESSONS } from '../../src/page/lessons/index.js';
+import { LESSONS, matchesSearch } from '../../src/page/lessons/index.js';
 import { type Lesson, stepsOf } from '../../src/page/lessons/lesson.js';
 import { QUESTIONS } from '../../src/page/lessons/questions.js';
 import { missingWrites, staleRead } from '../../src/page/lessons/stale-read.js';
@@ -110,7 +110,7 @@ test.each([
   ['pre-vote', ['partition']],
   ['paxos', []],
 ])('a search for "%s" finds %j', (search, names) => {
-  expect(LESSONS.filter((lesson) => isFound(search, lesson)).map(({ name }) => name)).toEqual(names);
+  expect(LESSONS.filter((lesson) => matchesSearch(search, lesson)).map(({ name }) => name)).toEqual(names);
 });
 
 describe('what the lessons claim', () => {

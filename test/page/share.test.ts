@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { storyOf } from '../../src/explain/why/story.js';
-import { addressOf, embedAt, embedCode } from '../../src/page/embed/embed.js';
+import { addressOf, embedCode, parseEmbed } from '../../src/page/embed/embed.js';
 import { topicsOf } from '../../src/page/navigation/topics.js';
 import { decisiveSeconds, framesOf } from '../../src/page/share/decisive-seconds.js';
 import { reachOf, webAddress } from '../../src/page/share/reach.js';
@@ -32,9 +32,9 @@ test('only an address of the web is taken for a copy of the page', () => {
 describe('an embed', () => {
   test('is read from the address that was written for it, and from one that was typed', () => {
     const embed = { shows: 'errors', source: '2a-_b', drag: 'faults[0].at', theme: 'dark' } as const;
-    expect(embedAt(addressOf(embed))).toEqual(embed);
-    expect(embedAt('errors/2a-_b?theme=dark&drag=faults[0].at')).toEqual(embed);
-    expect(addressOf(embedAt('cluster/hello?theme=pink'))).toBe('cluster/hello');
+    expect(parseEmbed(addressOf(embed))).toEqual(embed);
+    expect(parseEmbed('errors/2a-_b?theme=dark&drag=faults[0].at')).toEqual(embed);
+    expect(addressOf(parseEmbed('cluster/hello?theme=pink'))).toBe('cluster/hello');
   });
 
   test('has code in which a question stays text', () => {
@@ -59,26 +59,26 @@ stop: { after: 9s }
     const seconds = decisiveSeconds(run, { story: storyOf(recording), travelUs: 10_000, nowUs: recording.startUs });
     const framesS = framesOf(seconds, 30).map((atUs) => (atUs - recording.startUs) / 1e6);
     expect(framesS).toEqual([...new Set(framesS)].sort((a, b) => a - b));
-    return { kinds: seconds.events.map(({ moment }) => moment?.kind), fromS: framesS[0]!, toS: framesS.at(-1)! };
+    return { kinds: seconds.events.map(({ moment }) => moment?.kind), fromSec: framesS[0]!, toSec: framesS.at(-1)! };
   }
 
   test('go from the fault that did the damage to the new leader', () => {
-    const { kinds, fromS, toS } = secondsOf(
+    const { kinds, fromSec, toSec } = secondsOf(
       '[{ at: 1s, action: pause, target: m2, for: 200ms }, { at: 4s, action: crash, target: m1 }]',
     );
     expect([kinds[0], kinds.at(-1)]).toEqual(['fault-struck', 'became-leader']);
-    expect(fromS).toBeCloseTo(3.95);
-    expect(toS).toBeGreaterThan(5);
-    expect(toS).toBeLessThan(7);
+    expect(fromSec).toBeCloseTo(3.95);
+    expect(toSec).toBeGreaterThan(5);
+    expect(toSec).toBeLessThan(7);
   });
 
   test('last as long as a fault that causes no election', () => {
-    const { fromS, toS } = secondsOf('[{ at: 2s, action: slow-disk, target: m2, extra: 300ms, for: 3s }]');
-    expect([fromS, toS]).toEqual([expect.closeTo(1.95), expect.closeTo(5.05)]);
+    const { fromSec, toSec } = secondsOf('[{ at: 2s, action: slow-disk, target: m2, extra: 300ms, for: 3s }]');
+    expect([fromSec, toSec]).toEqual([expect.closeTo(1.95), expect.closeTo(5.05)]);
   });
 
   test('show a few requests of a run in which nothing fails', () => {
-    expect(secondsOf('[]')).toEqual({ kinds: [], fromS: expect.closeTo(4.5, 0), toS: expect.closeTo(4.7, 0) });
+    expect(secondsOf('[]')).toEqual({ kinds: [], fromSec: expect.closeTo(4.5, 0), toSec: expect.closeTo(4.7, 0) });
   });
 });
 

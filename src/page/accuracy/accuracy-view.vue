@@ -1,9 +1,13 @@
+<!--
+  The "How accurate?" page, which compares the simulator with measurements of real clusters. The build injects all of its
+  data as `__ACCURACY__` (see accuracy.ts). A *suite* is one group of such comparisons.
+-->
 <script setup lang="ts">
 import { capital } from '../../words/list.js';
 import { unbroken } from '../../words/number.js';
 
 const { chart, byQuestion, legend, roles, head, bySuite, conclusion, startUp, knownMisses } = __ACCURACY__;
-const asStart = (text: string): string => (text.startsWith('etcd') ? text : capital(text));
+const sentenceCase = (text: string): string => (text.startsWith('etcd') ? text : capital(text));
 const docs = __DOCS__;
 </script>
 
@@ -109,7 +113,7 @@ const docs = __DOCS__;
         </thead>
         <tbody>
           <tr v-for="(cells, row) in bySuite" :key="row">
-            <td v-for="(cell, i) in cells" :key="i">{{ i === 0 ? asStart(cell) : cell }}</td>
+            <td v-for="(cell, i) in cells" :key="i">{{ i === 0 ? sentenceCase(cell) : cell }}</td>
           </tr>
         </tbody>
       </table>

@@ -1,9 +1,9 @@
+<!-- The legend for the shaded bands behind the charts, such as "no leader". It lists only bands that these runs have. -->
 <script setup lang="ts">
 import { computed } from 'vue';
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { BANDS } from './draw.js';
 
-/** Names the bands that the charts of these runs have in their background. */
 const { runs } = defineProps<{ runs: readonly JudgedRun[] }>();
 
 const shown = computed(() => BANDS.filter(({ of }) => runs.some(({ recording }) => of(recording).length > 0)));

@@ -1,22 +1,25 @@
+<!--
+  The interactive overlay of a chart: the playback cursor, a tooltip, dragging to seek, and clicking a request's dot to
+  explain it. It is separate from the chart, so that the chart is not redrawn during playback.
+-->
 <script setup lang="ts">
 import { computed, ref } from 'vue';
 import { player } from '../player.js';
 import { session } from '../session.js';
 import { openRequest } from '../shown-run.js';
-import type { Chart, ChartPoint, Found, Scene } from './chart.js';
+import type { Chart, ChartPoint, HoverTarget, Scene } from './chart.js';
 import { MARGIN } from './draw.js';
 
-/** The cursor, and what pointer and keyboard do. It lies over a chart, which stays as it was drawn. */
 const props = defineProps<{ chart: Chart; scene: Scene }>();
 
-const { nowS } = player;
-const found = ref<Found>();
+const { nowSec } = player;
+const hovered = ref<HoverTarget>();
 const isDragging = ref(false);
 const find = computed(() => props.chart.finder?.(props.scene));
 const label = computed(() => `${props.chart.title}. ${props.chart.summary(props.scene.run)}`);
-const left = computed(() => (Math.min(nowS.value, props.scene.endS) / props.scene.endS) * props.scene.width);
+const left = computed(() => (Math.min(nowSec.value, props.scene.endSec) / props.scene.endSec) * props.scene.width);
 
-function placeOf(event: MouseEvent): ChartPoint {
+function pointerPosition(event: MouseEvent): ChartPoint {
   const box = (event.currentTarget as HTMLElement).getBoundingClientRect();
   // An embed on a slide is enlarged.
   const zoom = box.width / props.scene.width;
@@ -29,17 +32,17 @@ function seekTo(seconds: number): void {
 
 function press(event: PointerEvent): void {
   if (event.button !== 0) return;
-  const place = placeOf(event);
-  // A dot is for a click.
-  if (find.value?.(place)?.request !== undefined) return;
+  const point = pointerPosition(event);
+  // Pressing a request's dot starts a click, not a drag.
+  if (find.value?.(point)?.request !== undefined) return;
   isDragging.value = true;
   (event.currentTarget as HTMLElement).setPointerCapture(event.pointerId);
-  seekTo((place.x / props.scene.width) * props.scene.endS);
+  seekTo((point.x / props.scene.width) * props.scene.endSec);
 }
 
 function click(event: MouseEvent): void {
   const { recording } = props.scene.run;
-  const request = isDragging.value ? undefined : find.value?.(placeOf(event))?.request;
+  const request = isDragging.value ? undefined : find.value?.(pointerPosition(event))?.request;
   isDragging.value = false;
   if (request === undefined) return;
   seekTo((recording.requests.columns.issuedUs[request]! - recording.startUs) / 1e6);
@@ -50,17 +53,17 @@ function click(event: MouseEvent): void {
 function move(event: PointerEvent): void {
   // The button may have been released somewhere else.
   if (event.buttons === 0) isDragging.value = false;
-  const place = placeOf(event);
-  if (isDragging.value) seekTo((place.x / props.scene.width) * props.scene.endS);
-  found.value = isDragging.value ? undefined : find.value?.(place);
+  const point = pointerPosition(event);
+  if (isDragging.value) seekTo((point.x / props.scene.width) * props.scene.endSec);
+  hovered.value = isDragging.value ? undefined : find.value?.(point);
 }
 
-/** The other keys work all over the page. */
+/** Page Up and Page Down seek by 5 % of the time axis. The page handles all other keys globally. */
 function key(event: KeyboardEvent): void {
   const direction = { PageUp: 1, PageDown: -1 }[event.key];
   if (direction === undefined) return;
   event.preventDefault();
-  seekTo(nowS.value + direction * 0.05 * props.scene.endS);
+  seekTo(nowSec.value + direction * 0.05 * props.scene.endSec);
 }
 </script>
 
@@ -72,27 +75,27 @@ function key(event: KeyboardEvent): void {
     tabindex="0"
     :aria-label="label"
     aria-valuemin="0"
-    :aria-valuemax="scene.endS"
-    :aria-valuenow="Number(nowS.toFixed(3))"
-    :aria-valuetext="`${nowS.toFixed(2)} s`"
+    :aria-valuemax="scene.endSec"
+    :aria-valuenow="Number(nowSec.toFixed(3))"
+    :aria-valuetext="`${nowSec.toFixed(2)} s`"
     :style="{
       left: `${MARGIN.left}px`,
       top: `${MARGIN.top}px`,
       width: `${scene.width}px`,
       height: `${scene.height}px`,
-      cursor: found?.request === undefined ? 'ew-resize' : 'pointer',
+      cursor: hovered?.request === undefined ? 'ew-resize' : 'pointer',
     }"
     @pointerdown="press"
     @pointermove="move"
     @click="click"
     @pointercancel="isDragging = false"
-    @pointerleave="found = undefined"
+    @pointerleave="hovered = undefined"
     @keydown="key"
   >
     <i class="cursor" :style="{ transform: `translateX(${left}px)` }" />
-    <template v-if="found">
-      <i v-if="found.request !== undefined" class="ring" :style="{ left: `${found.x}px`, top: `${found.y}px` }" />
-      <span class="found" :class="{ late: found.x > scene.width / 2 }" :style="{ left: `${found.x}px`, top: `${found.y}px` }">{{ found.text }}</span>
+    <template v-if="hovered">
+      <i v-if="hovered.request !== undefined" class="ring" :style="{ left: `${hovered.x}px`, top: `${hovered.y}px` }" />
+      <span class="found" :class="{ late: hovered.x > scene.width / 2 }" :style="{ left: `${hovered.x}px`, top: `${hovered.y}px` }">{{ hovered.text }}</span>
     </template>
   </div>
 </template>

@@ -1,3 +1,4 @@
+<!-- Draws one chart of a run at the width of its container, with the interactive overlay on top. -->
 <script setup lang="ts">
 import { computed, onMounted, onUnmounted, ref, useTemplateRef, watchEffect } from 'vue';
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
@@ -8,9 +9,13 @@ import { drawChart, MARGIN } from './draw.js';
 const props = defineProps<{
   chart: Chart;
   run: JudgedRun;
+  /** The run before the last edit, which is drawn faintly. */
   before: JudgedRun | undefined;
-  endS: number;
+  /** The end of the time axis. */
+  endSec: number;
+  /** The top of the vertical axis. */
   limit: number;
+  /** Whether the time axis is labelled. */
   hasTime: boolean;
 }>();
 
@@ -21,7 +26,7 @@ const scene = computed(() => ({
   before: props.before,
   width: width.value - MARGIN.left - MARGIN.right,
   height: props.chart.height,
-  endS: props.endS,
+  endSec: props.endSec,
   limit: props.limit,
 }));
 

@@ -17,14 +17,15 @@ export interface Chart {
   /**
    * How high its axis must reach for this run; undefined for a chart without a vertical axis.
    *
-   * @param endS the end of the time axis, which may belong to a longer run beside this one
+   * @param endSec the end of the time axis, which may belong to a longer run beside this one
    */
-  highest(run: JudgedRun, endS: number): number | undefined;
+  axisMax(run: JudgedRun, endSec: number): number | undefined;
+  /** What to draw, as marks of Observable Plot. */
   marks(scene: Scene): readonly Markish[];
-  /** Its main values in a sentence, for people who cannot see it. */
+  /** The chart's main values in a sentence, for screen readers. */
   summary(run: JudgedRun): string;
-  /** What is at a place of the chart. Called while the pointer moves, so it must be quick. */
-  finder?(scene: Scene): (place: ChartPoint) => Found | undefined;
+  /** Creates the hit test for tooltips. The returned function is called on every pointer move, so it must be fast. */
+  finder?(scene: Scene): (point: ChartPoint) => HoverTarget | undefined;
 }
 
 /** A run to draw, and the axes to draw it on. */
@@ -35,8 +36,9 @@ export interface Scene {
   /** The plot area in pixels, without labels. */
   readonly width: number;
   readonly height: number;
-  /** The ends of the axes; both start at 0. */
-  readonly endS: number;
+  /** The end of the time axis, which starts at 0. */
+  readonly endSec: number;
+  /** The top of the vertical axis, which starts at 0. */
   readonly limit: number;
 }
 
@@ -46,7 +48,8 @@ export interface ChartPoint {
   readonly y: number;
 }
 
-export interface Found extends ChartPoint {
+/** What is under the pointer: the position and text of its tooltip. */
+export interface HoverTarget extends ChartPoint {
   readonly text: string;
   /** Set if a click opens this request: its row in the recording. */
   readonly request?: number;
@@ -67,7 +70,7 @@ export function roundUp(value: number): number {
  * The end of an axis that starts at 0. It stays as it was while the data still fit and fill most of it, so that an axis
  * does not jump while somebody drags a number.
  */
-export function calmLimit(before: number | undefined, needed: number): number {
+export function stableAxisLimit(before: number | undefined, needed: number): number {
   const fits = before !== undefined && needed <= before && needed >= before * 0.6;
   return fits ? before : roundUp(needed);
 }

@@ -1,3 +1,7 @@
+<!--
+  The card with all charts of the current run. If a run is *pinned* for comparison, each chart has two *panels* with the
+  same axes: the pinned run on the left and the current run on the right.
+-->
 <script setup lang="ts">
 import { computed, ref, shallowRef, watchEffect } from 'vue';
 import { differingWords } from '../../explain/sentence/comparison.js';
@@ -5,7 +9,7 @@ import { type JudgedRun, verdictOf } from '../../explain/verdict/verdict.js';
 import { memberTextColor } from '../member-color.js';
 import { session } from '../session.js';
 import BandLegend from './band-legend.vue';
-import { type Chart, calmLimit } from './chart.js';
+import { type Chart, stableAxisLimit } from './chart.js';
 import ChartPlot from './chart-plot.vue';
 import { charts } from './charts.js';
 import { EXPERIMENTS } from './experiments.js';
@@ -13,7 +17,7 @@ import { measuredWith } from './measured.js';
 import ReportCdf from './report-cdf.vue';
 import SaveMenu from './save-menu.vue';
 import StartBreakdown from './start-breakdown.vue';
-import { lengthS } from './time.js';
+import { lengthSec } from './time.js';
 import UsualSteps from './usual-steps.vue';
 
 const { previous, pinned } = session;
@@ -21,7 +25,7 @@ const run = computed(() => session.run.value!);
 /** A pinned run stands beside the newest one as soon as something has changed. */
 const isCompared = computed(() => pinned.value !== undefined && pinned.value !== run.value);
 const panels = computed(() => (isCompared.value ? [pinned.value!, run.value] : [run.value]));
-/** Another scenario's requests would say nothing about this one. */
+/** The run before the last edit, which is drawn faintly. Omitted in a comparison, and if it is of another scenario. */
 const before = computed(() => {
   const isSame = previous.value?.settings.name === run.value.settings.name;
   return !isCompared.value && isSame ? previous.value : undefined;
@@ -42,15 +46,17 @@ const shown = computed(() =>
     return relevance === 'first' || (relevance === 'more' && showsAll.value);
   }),
 );
-const rest = computed(() => charts.filter((chart) => chart.relevance(run.value) === 'more').length);
+const optionalCount = computed(() => charts.filter((chart) => chart.relevance(run.value) === 'more').length);
 
 /** The ends of the axes by chart, and of the common time axis. They outlive a run, so that nothing jumps. */
 const limits = shallowRef<Readonly<Record<string, number>>>({});
 watchEffect(() => {
-  const settled = (name: string, needed: (each: JudgedRun) => number | undefined): number =>
-    calmLimit(limits.value[name], Math.max(...panels.value.map((each) => needed(each) ?? 1)));
-  const time = settled('time', ({ recording }) => lengthS(recording));
-  const others = charts.map((chart) => [chart.name, settled(chart.name, (each) => chart.highest(each, time))] as const);
+  const axisLimit = (name: string, needed: (each: JudgedRun) => number | undefined): number =>
+    stableAxisLimit(limits.value[name], Math.max(...panels.value.map((each) => needed(each) ?? 1)));
+  const time = axisLimit('time', ({ recording }) => lengthSec(recording));
+  const others = charts.map(
+    (chart) => [chart.name, axisLimit(chart.name, (each) => chart.axisMax(each, time))] as const,
+  );
   const next = { time, ...Object.fromEntries(others) };
   if (Object.entries(next).some(([name, limit]) => limits.value[name] !== limit)) limits.value = next;
 });
@@ -62,7 +68,7 @@ function limitOf(chart: Chart): number {
 
 <template>
   <section class="card charts">
-    <section v-for="(chart, place) in shown" :key="chart.name">
+    <section v-for="(chart, index) in shown" :key="chart.name">
       <h2>
         {{ chart.title }}
         <small>
@@ -73,7 +79,7 @@ function limitOf(chart: Chart): number {
         </small>
         <SaveMenu :subject="chart.title" :charts="[chart]" />
       </h2>
-      <div v-if="place === 0 && captions.length > 0" class="panels captions">
+      <div v-if="index === 0 && captions.length > 0" class="panels captions">
         <p v-for="(caption, i) in captions" :key="i">
           <b>{{ caption.words }}</b> {{ caption.answer }}
         </p>
@@ -85,9 +91,9 @@ function limitOf(chart: Chart): number {
           :chart="chart"
           :run="panel"
           :before="before"
-          :end-s="limits['time']!"
+          :end-sec="limits['time']!"
           :limit="limitOf(chart)"
-          :has-time="place === 0 || (showsAll && place === shown.length - 1)"
+          :has-time="index === 0 || (showsAll && index === shown.length - 1)"
         />
       </div>
     </section>
@@ -99,7 +105,7 @@ function limitOf(chart: Chart): number {
       On a real cluster it took <b>{{ text }}</b> ({{ source }}).
     </p>
     <footer>
-      <button v-if="rest > 0" class="plain" type="button" :aria-expanded="showsAll" @click="showsAll = !showsAll">
+      <button v-if="optionalCount > 0" class="plain" type="button" :aria-expanded="showsAll" @click="showsAll = !showsAll">
         {{ showsAll ? 'fewer charts' : 'more charts' }}
       </button>
       <SaveMenu subject="these charts">save</SaveMenu>

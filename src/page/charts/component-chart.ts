@@ -1,3 +1,7 @@
+/*
+ * A Gantt chart of the leader election of two Kubernetes *components*, the controller manager and the scheduler.
+ * A *shift* is a period in which one machine held a component's lease. An *absence* is a period in which no machine did.
+ */
 import { rect, text } from '@observablehq/plot';
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { absencesOf, shiftsOf } from '../../run/measuring/component-shifts.js';
@@ -7,9 +11,9 @@ import { memberColor } from '../member-color.js';
 import type { Chart, Scene } from './chart.js';
 import { secondsAt } from './time.js';
 
-const CHARACTER = 6.4;
+const CHAR_WIDTH_PX = 6.4;
 
-/** Who held the leases of the controller manager and the scheduler, and the times when nobody did. One line for each. */
+/** One row per component, with a bar for each shift and each absence. */
 export const componentChart: Chart = {
   name: 'components',
   title: 'Active controller manager and scheduler',
@@ -20,21 +24,21 @@ export const componentChart: Chart = {
     if (shiftsOf(recording).length === 0) return 'none';
     return absencesOf(recording).length > 0 ? 'first' : 'more';
   },
-  highest: () => undefined,
+  axisMax: () => undefined,
 
   marks(scene) {
     const bars = barsOf(scene);
-    const named = bars.filter(
-      ({ x1, x2, words }) => ((x2 - x1) / scene.endS) * scene.width > words.length * CHARACTER + 12,
+    const labelled = bars.filter(
+      ({ x1, x2, words }) => ((x2 - x1) / scene.endSec) * scene.width > words.length * CHAR_WIDTH_PX + 12,
     );
-    const place = {
+    const labelPosition = {
       x: 'x1',
       y: (bar: Bar) => (bar.y1 + bar.y2) / 2,
       text: 'words',
       textAnchor: 'start',
       dx: 7,
     } as const;
-    const look = { fontWeight: 600, fontSize: 11.5 } as const;
+    const font = { fontWeight: 600, fontSize: 11.5 } as const;
     return [
       rect(bars, {
         x1: 'x1',
@@ -47,12 +51,12 @@ export const componentChart: Chart = {
         insetRight: 1,
       }),
       text(
-        named.filter(({ isAbsence }) => !isAbsence),
-        { ...place, ...look, fill: 'var(--card)' },
+        labelled.filter(({ isAbsence }) => !isAbsence),
+        { ...labelPosition, ...font, fill: 'var(--card)' },
       ),
       text(
-        named.filter(({ isAbsence }) => isAbsence),
-        { ...place, ...look, fill: 'var(--trouble)' },
+        labelled.filter(({ isAbsence }) => isAbsence),
+        { ...labelPosition, ...font, fill: 'var(--trouble)' },
       ),
     ];
   },
@@ -67,14 +71,15 @@ export const componentChart: Chart = {
   finder(scene) {
     const bars = barsOf(scene);
     return ({ x, y }) => {
-      const atS = (x / scene.width) * scene.endS;
+      const atSec = (x / scene.width) * scene.endSec;
       const height = (1 - y / scene.height) * scene.limit;
-      const bar = bars.find(({ x1, x2, y1, y2 }) => x1 <= atS && atS < x2 && y1 <= height && height <= y2);
+      const bar = bars.find(({ x1, x2, y1, y2 }) => x1 <= atSec && atSec < x2 && y1 <= height && height <= y2);
       return bar && { x, y, text: bar.words };
     };
   },
 };
 
+/** A rectangle in chart coordinates: x in seconds, and y from 0 to the scene's `limit`. */
 interface Bar {
   readonly x1: number;
   readonly x2: number;
@@ -90,7 +95,7 @@ function barsOf({ run, limit }: Pick<Scene, 'run' | 'limit'>): readonly Bar[] {
   const { recording } = run;
   const shifts = shiftsOf(recording);
   const components = [...new Set(shifts.map(({ component }) => component))].sort();
-  const line = (component: string, { fromUs, toUs }: { readonly fromUs: number; readonly toUs: number }) => {
+  const boundsOf = (component: string, { fromUs, toUs }: { readonly fromUs: number; readonly toUs: number }) => {
     const top = limit * (1 - components.indexOf(component) / components.length);
     const edge = 0.04 * limit;
     const y1 = top - limit / components.length + edge;
@@ -98,14 +103,14 @@ function barsOf({ run, limit }: Pick<Scene, 'run' | 'limit'>): readonly Bar[] {
   };
   return [
     ...shifts.map((shift) => ({
-      ...line(shift.component, shift),
-      words: `${capital(shift.component)}${hostOf(run, shift.machine)}`,
-      color: isBeside(run) ? memberColor(shift.machine) : 'var(--soft)',
+      ...boundsOf(shift.component, shift),
+      words: `${capital(shift.component)}${hostSuffix(run, shift.machine)}`,
+      color: isStacked(run) ? memberColor(shift.machine) : 'var(--soft)',
       opacity: 1,
       isAbsence: false,
     })),
     ...absencesOf(recording).map((absence) => ({
-      ...line(absence.component, absence),
+      ...boundsOf(absence.component, absence),
       words: `none for ${durationText(absence.toUs - absence.fromUs)}`,
       color: 'var(--trouble)',
       opacity: 0.14,
@@ -115,12 +120,12 @@ function barsOf({ run, limit }: Pick<Scene, 'run' | 'limit'>): readonly Bar[] {
 }
 
 /** Whether each machine of the control plane has a member of etcd too. */
-function isBeside({ settings }: JudgedRun): boolean {
+function isStacked({ settings }: JudgedRun): boolean {
   return settings.cluster.topology === 'stacked';
 }
 
 /** ` beside m1`; nothing if there is only one machine. */
-function hostOf(run: JudgedRun, machine: number): string {
-  if (isBeside(run)) return ` beside ${run.recording.members[machine]}`;
+function hostSuffix(run: JudgedRun, machine: number): string {
+  if (isStacked(run)) return ` beside ${run.recording.members[machine]}`;
   return run.settings.cluster.apiservers > 1 ? ` on machine ${machine + 1}` : '';
 }

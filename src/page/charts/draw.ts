@@ -1,9 +1,10 @@
+/* Renders a chart with Observable Plot, and adds what all charts share: margins, axes and shaded bands. */
 import { axisX, axisY, gridY, plot, rect } from '@observablehq/plot';
 import type { Chart, Scene } from './chart.js';
 import { leaderless } from './leadership.js';
 import { faultStretches } from './time.js';
 
-/** Room for labels around the plot area, in pixels. All charts have the same, so that their times are in line. */
+/** The margins in pixels, equal for all charts so that their time axes align. `time` replaces `bottom` under time labels. */
 export const MARGIN = { left: 34, right: 10, top: 8, bottom: 6, time: 22 } as const;
 const LABEL = { color: 'var(--soft)', fontSize: 12, tickSize: 0 } as const;
 
@@ -15,9 +16,9 @@ export const BANDS = [
 
 /** Draws a chart. @param hasTime whether times are written below it */
 export function drawChart(chart: Chart, scene: Scene, { hasTime }: { readonly hasTime: boolean }): SVGSVGElement {
-  const { run, width, height, endS, limit } = scene;
+  const { run, width, height, endSec, limit } = scene;
   const bottom = hasTime ? MARGIN.time : MARGIN.bottom;
-  const hasScale = chart.highest(run, endS) !== undefined;
+  const hasScale = chart.axisMax(run, endSec) !== undefined;
   const drawing = plot({
     width: width + MARGIN.left + MARGIN.right,
     height: height + MARGIN.top + bottom,
@@ -25,13 +26,13 @@ export function drawChart(chart: Chart, scene: Scene, { hasTime }: { readonly ha
     marginRight: MARGIN.right,
     marginTop: MARGIN.top,
     marginBottom: bottom,
-    x: { domain: [0, endS], axis: null },
+    x: { domain: [0, endSec], axis: null },
     y: { domain: [0, limit], axis: null },
     marks: [
       ...BANDS.map(({ of, fill, fillOpacity }) =>
-        rect(of(run.recording), { x1: 'fromS', x2: 'toS', fill, fillOpacity }),
+        rect(of(run.recording), { x1: 'fromSec', x2: 'toSec', fill, fillOpacity }),
       ),
-      ...(hasScale ? scale(height) : []),
+      ...(hasScale ? verticalAxis(height) : []),
       ...chart.marks(scene),
       hasTime ? axisX({ ...LABEL, ticks: Math.max(2, width / 110), tickFormat: timeText, label: null }) : null,
     ],
@@ -41,7 +42,7 @@ export function drawChart(chart: Chart, scene: Scene, { hasTime }: { readonly ha
   return drawing;
 }
 
-function scale(height: number) {
+function verticalAxis(height: number) {
   const ticks = Math.max(1, Math.floor(height / 36));
   return [
     gridY({ ticks, stroke: 'var(--line)', strokeOpacity: 1 }),
@@ -49,6 +50,6 @@ function scale(height: number) {
   ];
 }
 
-function timeText(seconds: number, place: number): string {
-  return place === 0 ? `${seconds} s` : String(Number(seconds.toPrecision(6)));
+function timeText(seconds: number, tickIndex: number): string {
+  return tickIndex === 0 ? `${seconds} s` : String(Number(seconds.toPrecision(6)));
 }

@@ -1,8 +1,8 @@
 import { sum } from 'd3-array';
 import type { Recording } from '../../run/recording/recording.js';
 import type { Chart } from './chart.js';
-import { rateText, stackedBars, stretchFinder } from './rate-chart.js';
-import { barWidthS, errorRates, totalRates } from './request-rates.js';
+import { bucketFinder, rateText, stackedBars } from './rate-chart.js';
+import { barWidthSec, errorRates, totalRates } from './request-rates.js';
 
 /** Failed requests per second, by the moment at which their client gave up. */
 export const errorChart: Chart = {
@@ -13,15 +13,15 @@ export const errorChart: Chart = {
   height: 48,
 
   relevance({ recording }) {
-    const failed = failures(recording);
+    const failed = failureCount(recording);
     if (failed === 0) return 'none';
     return failed >= 0.01 * recording.requests.columns.error.length ? 'first' : 'more';
   },
 
-  highest: ({ recording }, endS) => Math.max(0, ...totalRates(errorRates(recording, barWidthS(endS)))),
-  marks: ({ run, endS }) => [
+  axisMax: ({ recording }, endSec) => Math.max(0, ...totalRates(errorRates(recording, barWidthSec(endSec)))),
+  marks: ({ run, endSec }) => [
     stackedBars(
-      errorRates(run.recording, barWidthS(endS)),
+      errorRates(run.recording, barWidthSec(endSec)),
       run.recording.requests.errors.map(() => 'var(--trouble)'),
     ),
   ],
@@ -32,16 +32,16 @@ export const errorChart: Chart = {
       const count = sum(error, (each) => Number(each === kind));
       return `${count} with “${text}”`;
     });
-    return `${failures(recording)} requests failed: ${kinds.join(', ')}.`;
+    return `${failureCount(recording)} requests failed: ${kinds.join(', ')}.`;
   },
 
   finder({ run, ...scene }) {
     const { recording } = run;
-    const widthS = barWidthS(scene.endS);
-    const rates = errorRates(recording, widthS);
-    return stretchFinder(rates, scene, (place) => {
+    const widthSec = barWidthSec(scene.endSec);
+    const rates = errorRates(recording, widthSec);
+    return bucketFinder(rates, scene, (bucket) => {
       const parts = recording.requests.errors.flatMap((text, kind) => {
-        const count = Math.round(rates.perS[kind]![place]! * widthS);
+        const count = Math.round(rates.perS[kind]![bucket]! * widthSec);
         return count > 0 ? [`${count} with “${text}”`] : [];
       });
       return parts.length > 0 ? parts.join(', ') : `${rateText(0)} failed`;
@@ -49,6 +49,7 @@ export const errorChart: Chart = {
   },
 };
 
-function failures({ requests }: Recording): number {
+/** The `error` column has, for each request, an index into `requests.errors`, or -1 if the request succeeded. */
+function failureCount({ requests }: Recording): number {
   return sum(requests.columns.error, (error) => Number(error >= 0));
 }

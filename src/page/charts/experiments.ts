@@ -1,3 +1,7 @@
+/*
+ * Measurements of real clusters, bundled from results/reproduce/. The page shows a measured value beside a run that has
+ * the same settings. "The thesis" is the study of etcd load balancing whose experiment etcdsim reproduces.
+ */
 import type { ReproduceRow } from '../../run/result.js';
 import { SHIPPED } from '../navigation/shipped.js';
 import type { Experiment } from './measured.js';
@@ -18,7 +22,7 @@ const OPERATIONS: Readonly<Record<string, string>> = {
   sget: 'for a serializable read',
 };
 
-/** Measurements that a run on the page may repeat. */
+/** Each entry pairs a built-in scenario with the measurements of the experiment that it models. */
 export const EXPERIMENTS: readonly Experiment[] = [
   {
     text: SHIPPED.get('thesis-init-time')!,
@@ -31,7 +35,7 @@ export const EXPERIMENTS: readonly Experiment[] = [
     rows: rowsOf('latency'),
     describe({ name }) {
       const [operation = '', statistic] = name.split(' ');
-      // Others were measured with further settings.
+      // Only rows such as `put median` apply. The other rows were measured with additional settings.
       if (!(operation in OPERATIONS) || !/^\w+ (median|mean)$/.test(name)) return undefined;
       return `${OPERATIONS[operation]} (${statistic})`;
     },

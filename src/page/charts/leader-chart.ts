@@ -13,18 +13,20 @@ export const leaderChart: Chart = {
   byMember: undefined,
   height: 18,
   relevance: () => 'first',
-  highest: () => undefined,
+  axisMax: () => undefined,
 
-  marks({ run, width, endS }) {
+  marks({ run, width, endSec }) {
     const { recording } = run;
-    const stretches = leaderships(recording).map((each) => ({ ...each, color: memberColor(each.member) }));
-    const roomy = stretches.filter(({ fromS, toS }) => ((toS - fromS) / endS) * width > 26);
+    const bars = leaderships(recording).map((each) => ({ ...each, color: memberColor(each.member) }));
+
+    // A bar of over 26 px is labelled with the leader's name, and a bar of over 90 px with its term too.
+    const labelled = bars.filter(({ fromSec, toSec }) => ((toSec - fromSec) / endSec) * width > 26);
     return [
-      rect(stretches, { x1: 'fromS', x2: 'toS', fill: 'color', rx: 3, insetRight: 1 }),
-      text(roomy, {
-        x: 'fromS',
-        text: ({ member, term, fromS, toS }) =>
-          ((toS - fromS) / endS) * width > 90
+      rect(bars, { x1: 'fromSec', x2: 'toSec', fill: 'color', rx: 3, insetRight: 1 }),
+      text(labelled, {
+        x: 'fromSec',
+        text: ({ member, term, fromSec, toSec }) =>
+          ((toSec - fromSec) / endSec) * width > 90
             ? `${recording.members[member]}, term ${term}`
             : recording.members[member]!,
         textAnchor: 'start',
@@ -39,26 +41,26 @@ export const leaderChart: Chart = {
 
   summary({ recording }) {
     const parts = leaderships(recording).map(
-      ({ member, term, fromS, toS }) =>
-        `${recording.members[member]} led in term ${term} from ${fromS.toFixed(1)} to ${toS.toFixed(1)} s`,
+      ({ member, term, fromSec, toSec }) =>
+        `${recording.members[member]} led in term ${term} from ${fromSec.toFixed(1)} to ${toSec.toFixed(1)} s`,
     );
-    const withoutMs = sum(leaderless(recording), ({ fromS, toS }) => (toS - fromS) * 1000);
-    const without = withoutMs > 0 ? ` No member led for ${millisecondsText(withoutMs)}.` : '';
-    return `${parts.join('; ') || 'Nobody led'}.${without}`;
+    const leaderlessMs = sum(leaderless(recording), ({ fromSec, toSec }) => (toSec - fromSec) * 1000);
+    const leaderlessText = leaderlessMs > 0 ? ` No member led for ${millisecondsText(leaderlessMs)}.` : '';
+    return `${parts.join('; ') || 'Nobody led'}.${leaderlessText}`;
   },
 
-  finder({ run, width, endS }) {
+  finder({ run, width, endSec }) {
     const { recording } = run;
     const led = leaderships(recording);
     const gaps = leaderless(recording);
     return ({ x }) => {
-      const atS = (x / width) * endS;
-      const isHere = ({ fromS, toS }: { fromS: number; toS: number }) => fromS <= atS && atS < toS;
+      const atSec = (x / width) * endSec;
+      const isHere = ({ fromSec, toSec }: { fromSec: number; toSec: number }) => fromSec <= atSec && atSec < toSec;
       const leader = led.find(isHere);
       const gap = gaps.find(isHere);
       if (leader !== undefined)
         return { x, y: 0, text: `${recording.members[leader.member]} leads in term ${leader.term}` };
-      return gap && { x, y: 0, text: `no leader for ${millisecondsText((gap.toS - gap.fromS) * 1000)}` };
+      return gap && { x, y: 0, text: `no leader for ${millisecondsText((gap.toSec - gap.fromSec) * 1000)}` };
     };
   },
 };

@@ -3,7 +3,7 @@ import { type Recording, ROLES } from '../../run/recording/recording.js';
 import { type Stretch, secondsAt } from './time.js';
 
 export interface LedStretch extends Stretch {
-  /** Place in `Recording.members`. */
+  /** Index into `Recording.members`. */
   readonly member: number;
   readonly term: number;
 }
@@ -30,7 +30,7 @@ export function leaderships(recording: Recording): readonly LedStretch[] {
   return led.flatMap(({ member, term, fromUs, toUs }, i) => {
     const until = Math.min(toUs, led[i + 1]?.fromUs ?? endUs);
     return until > fromUs
-      ? [{ member, term, fromS: secondsAt(recording, fromUs), toS: secondsAt(recording, until) }]
+      ? [{ member, term, fromSec: secondsAt(recording, fromUs), toSec: secondsAt(recording, until) }]
       : [];
   });
 }
@@ -38,11 +38,11 @@ export function leaderships(recording: Recording): readonly LedStretch[] {
 /** The times at which no member led. */
 export function leaderless(recording: Recording): readonly Stretch[] {
   const gaps: Stretch[] = [];
-  let fromS = 0;
+  let fromSec = 0;
   for (const each of leaderships(recording)) {
-    if (each.fromS > fromS) gaps.push({ fromS, toS: each.fromS });
-    fromS = Math.max(fromS, each.toS);
+    if (each.fromSec > fromSec) gaps.push({ fromSec, toSec: each.fromSec });
+    fromSec = Math.max(fromSec, each.toSec);
   }
-  const endS = secondsAt(recording, recording.endUs);
-  return endS > fromS ? [...gaps, { fromS, toS: endS }] : gaps;
+  const endSec = secondsAt(recording, recording.endUs);
+  return endSec > fromSec ? [...gaps, { fromSec, toSec: endSec }] : gaps;
 }

@@ -1,3 +1,4 @@
+/* Finds measurements of real clusters that were taken with exactly the settings of a simulated run, to show beside it. */
 import { readScenario } from '../../explain/read-scenario.js';
 import type { ReproduceRow } from '../../run/result.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
@@ -5,10 +6,11 @@ import { millisecondsText } from '../../words/duration.js';
 
 /** An experiment on real clusters that a scenario repeats. */
 export interface Experiment {
-  /** The scenario as it ships. */
+  /** The YAML of the built-in scenario. */
   readonly text: string;
+  /** One row per measured value. A row's `cell` has the settings that it overrides in the scenario. */
   readonly rows: readonly ReproduceRow[];
-  /** What was measured, for each row that counts: `until it was up`. */
+  /** The words that follow a row's value, such as `to start`; undefined to skip the row. */
   readonly describe: (row: ReproduceRow) => string | undefined;
   /** `thesis, table 6.1` */
   readonly source: string;
@@ -20,7 +22,7 @@ export interface MeasuredOverlay {
   readonly source: string;
 }
 
-const known = new WeakMap<Experiment, ReadonlyMap<string, readonly MeasuredOverlay[]>>();
+const cache = new WeakMap<Experiment, ReadonlyMap<string, readonly MeasuredOverlay[]>>();
 
 /** What was measured with exactly these settings; empty if nothing was. */
 export function measuredWith(
@@ -29,22 +31,22 @@ export function measuredWith(
 ): readonly MeasuredOverlay[] {
   const conditions = conditionsOf(settings);
   return experiments.flatMap((experiment) => {
-    let figures = known.get(experiment);
-    if (figures === undefined) {
-      figures = figuresByConditions(experiment);
-      known.set(experiment, figures);
+    let overlays = cache.get(experiment);
+    if (overlays === undefined) {
+      overlays = overlaysByConditions(experiment);
+      cache.set(experiment, overlays);
     }
-    return figures.get(conditions) ?? [];
+    return overlays.get(conditions) ?? [];
   });
 }
 
-function figuresByConditions({
+function overlaysByConditions({
   text,
   rows,
   describe,
   source,
 }: Experiment): ReadonlyMap<string, readonly MeasuredOverlay[]> {
-  const figures = new Map<string, MeasuredOverlay[]>();
+  const overlays = new Map<string, MeasuredOverlay[]>();
   for (const row of rows) {
     const what = describe(row);
     if (what === undefined) continue;
@@ -53,9 +55,9 @@ function figuresByConditions({
     if (!parsed.ok) continue;
     const conditions = conditionsOf(parsed.scenario);
     const value = row.unit === 's' ? `${row.measured.toFixed(1)} s` : millisecondsText(row.measured);
-    figures.set(conditions, [...(figures.get(conditions) ?? []), { text: `${value} ${what}`, source }]);
+    overlays.set(conditions, [...(overlays.get(conditions) ?? []), { text: `${value} ${what}`, source }]);
   }
-  return figures;
+  return overlays;
 }
 
 /** The settings that must match those of the real experiment. */

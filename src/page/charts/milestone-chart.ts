@@ -3,52 +3,52 @@ import type { Recording } from '../../run/recording/recording.js';
 import type { Chart } from './chart.js';
 import { secondsAt } from './time.js';
 
-const LINE = 17;
+const ROW_HEIGHT_PX = 17;
 
-/** What has been reached, one line below the other. */
+/** When the workload reached each milestone, such as the apiserver becoming ready. Each milestone has its own row. */
 export const milestoneChart: Chart = {
   name: 'progress',
   title: 'Milestones',
   unit: '',
   byMember: undefined,
-  height: 7 * LINE,
+  height: 7 * ROW_HEIGHT_PX,
   relevance: ({ recording }) => (milestones(recording).length > 0 ? 'more' : 'none'),
-  highest: () => undefined,
+  axisMax: () => undefined,
 
-  marks({ run, endS, limit, height }) {
+  marks({ run, endSec, limit, height }) {
     const all = milestones(run.recording);
-    const y = (_: unknown, i: number): number => limit * (1 - ((i + 0.5) * LINE) / height);
-    const look = { x: 'atS', y, fontSize: 12, fill: 'var(--ink)' } as const;
-    const isLate = ({ atS }: { readonly atS: number }): boolean => atS > endS / 2;
+    const y = (_: unknown, i: number): number => limit * (1 - ((i + 0.5) * ROW_HEIGHT_PX) / height);
+    const look = { x: 'atSec', y, fontSize: 12, fill: 'var(--ink)' } as const;
+    const isInRightHalf = ({ atSec }: { readonly atSec: number }): boolean => atSec > endSec / 2;
     return [
-      ruleX(all, { x: 'atS', y1: 0, y2: y, stroke: 'var(--line)' }),
-      dot(all, { x: 'atS', y, r: 3.5, fill: 'var(--ink)' }),
-      text(all, { ...look, text: (each) => (isLate(each) ? nameOf(each) : ''), textAnchor: 'end', dx: -9 }),
-      text(all, { ...look, text: (each) => (isLate(each) ? '' : nameOf(each)), textAnchor: 'start', dx: 9 }),
+      ruleX(all, { x: 'atSec', y1: 0, y2: y, stroke: 'var(--line)' }),
+      dot(all, { x: 'atSec', y, r: 3.5, fill: 'var(--ink)' }),
+      text(all, { ...look, text: (each) => (isInRightHalf(each) ? labelOf(each) : ''), textAnchor: 'end', dx: -9 }),
+      text(all, { ...look, text: (each) => (isInRightHalf(each) ? '' : labelOf(each)), textAnchor: 'start', dx: 9 }),
     ];
   },
 
   summary: ({ recording }) =>
     `${milestones(recording)
-      .map(({ atS, text: reached }) => `${reached} after ${atS.toFixed(1)} s`)
+      .map(({ atSec, text: reached }) => `${reached} after ${atSec.toFixed(1)} s`)
       .join(', ')}.`,
 };
 
-function nameOf({ atS, text: reached }: { readonly atS: number; readonly text: string }): string {
-  return `${reached}, ${atS.toFixed(1)} s`;
+function labelOf({ atSec, text: reached }: { readonly atSec: number; readonly text: string }): string {
+  return `${reached}, ${atSec.toFixed(1)} s`;
 }
 
 interface Milestone {
-  readonly atS: number;
+  readonly atSec: number;
   readonly text: string;
 }
 
 /** What a workload has reached, such as the steps of a control plane that starts. */
 function milestones(recording: Recording): readonly Milestone[] {
   return recording.moments.flatMap((moment) =>
-    // The last one only says that all others have been reached.
+    // The milestone `total` only says that all others have been reached.
     moment.kind === 'milestone-reached' && moment.text !== 'total'
-      ? [{ atS: secondsAt(recording, moment.atUs), text: moment.text }]
+      ? [{ atSec: secondsAt(recording, moment.atUs), text: moment.text }]
       : [],
   );
 }

@@ -16,7 +16,7 @@ const chart = computed(() => {
 </script>
 
 <template>
-  <!-- The figure escapes every text. -->
+  <!-- `v-html` is safe here: `figureSvg` escapes all text. -->
   <figure v-if="chart" class="cdf" v-html="chart" />
 </template>
 

@@ -1,11 +1,15 @@
+/*
+ * The data of the latency scatter plot: which requests get a dot, and latency percentiles.
+ * `Recording.requests` is a table of columns with one row per request; `error` is 0 or more for a failed request.
+ */
 import type { Recording } from '../../run/recording/recording.js';
-import { lengthS, secondsAt } from './time.js';
+import { lengthSec, secondsAt } from './time.js';
 
 /** The plot area in pixels, and the values at its ends. */
 export interface DotArea {
   readonly width: number;
   readonly height: number;
-  readonly endS: number;
+  readonly endSec: number;
   /** Slower requests are drawn at the upper edge. */
   readonly limitMs: number;
 }
@@ -29,27 +33,29 @@ export interface Dot {
  *
  * So the number of dots depends on the size of the chart and not on the run, and no outlier is lost.
  */
-export function visibleRequests(recording: Recording, { width, height, endS, limitMs }: DotArea): readonly Dot[] {
+export function visibleRequests(recording: Recording, { width, height, endSec, limitMs }: DotArea): readonly Dot[] {
   const { issuedUs, endedUs, member, error } = recording.requests.columns;
+
+  // There is one cell per pixel and colour. The colours are the members', then "no member" and "failed".
   const lines = Math.ceil(height) + 1;
   const colors = recording.members.length + 2;
   const cells = (Math.ceil(width) + 1) * lines * colors;
-  const kept = new Int32Array(cells).fill(-1);
+  const slowestRows = new Int32Array(cells).fill(-1);
   const counts = new Uint32Array(cells);
-  const perS = width / endS;
-  const perMs = height / limitMs;
+  const pxPerSec = width / endSec;
+  const pxPerMs = height / limitMs;
   for (let row = 0; row < issuedUs.length; row++) {
     const ms = (endedUs[row]! - issuedUs[row]!) / 1000;
-    const atS = secondsAt(recording, issuedUs[row]!);
-    if (Number.isNaN(ms) || atS < 0 || atS > endS) continue;
+    const atSec = secondsAt(recording, issuedUs[row]!);
+    if (Number.isNaN(ms) || atSec < 0 || atSec > endSec) continue;
     const color = error[row]! >= 0 ? colors - 1 : Number.isNaN(member[row]!) ? colors - 2 : member[row]!;
-    const cell = (Math.round(atS * perS) * lines + Math.round(Math.min(ms, limitMs) * perMs)) * colors + color;
-    const other = kept[cell]!;
+    const cell = (Math.round(atSec * pxPerSec) * lines + Math.round(Math.min(ms, limitMs) * pxPerMs)) * colors + color;
+    const other = slowestRows[cell]!;
     counts[cell]!++;
-    if (other < 0 || ms > (endedUs[other]! - issuedUs[other]!) / 1000) kept[cell] = row;
+    if (other < 0 || ms > (endedUs[other]! - issuedUs[other]!) / 1000) slowestRows[cell] = row;
   }
   const dots: Dot[] = [];
-  kept.forEach((row, cell) => {
+  slowestRows.forEach((row, cell) => {
     if (row >= 0) dots.push({ row, count: counts[cell]! });
   });
   return dots;
@@ -75,28 +81,28 @@ function quantile(ascending: Float64Array, share: number): number {
 }
 
 export interface LatencyLines {
-  /** The middle of each stretch of time. */
-  readonly atS: readonly number[];
+  /** The middle of each bucket. */
+  readonly atSec: readonly number[];
   readonly medianMs: readonly number[];
   readonly p99Ms: readonly number[];
 }
 
-/** Median and 99th percentile in equal stretches of time. Stretches with fewer than `least` answers are left out. */
-export function latencyLines(recording: Recording, { stretches = 60, least = 20 } = {}): LatencyLines {
+/** Median and p99 in equal time buckets. Buckets with fewer than `minResponses` responses are left out. */
+export function latencyLines(recording: Recording, { bucketCount = 60, minResponses = 20 } = {}): LatencyLines {
   const { issuedUs, error } = recording.requests.columns;
   const latencies = latenciesMs(recording);
-  const width = lengthS(recording) / stretches;
-  const groups = Array.from({ length: stretches }, (): number[] => []);
+  const width = lengthSec(recording) / bucketCount;
+  const groups = Array.from({ length: bucketCount }, (): number[] => []);
   latencies.forEach((ms, row) => {
     if (Number.isNaN(ms) || error[row]! >= 0) return;
-    const place = Math.floor(secondsAt(recording, issuedUs[row]!) / width);
-    groups[Math.min(place, stretches - 1)]?.push(ms);
+    const bucket = Math.floor(secondsAt(recording, issuedUs[row]!) / width);
+    groups[Math.min(bucket, bucketCount - 1)]?.push(ms);
   });
-  const lines = { atS: [] as number[], medianMs: [] as number[], p99Ms: [] as number[] };
+  const lines = { atSec: [] as number[], medianMs: [] as number[], p99Ms: [] as number[] };
   groups.forEach((group, i) => {
-    if (group.length < least) return;
+    if (group.length < minResponses) return;
     const ascending = Float64Array.from(group).sort();
-    lines.atS.push((i + 0.5) * width);
+    lines.atSec.push((i + 0.5) * width);
     lines.medianMs.push(quantile(ascending, 0.5));
     lines.p99Ms.push(quantile(ascending, 0.99));
   });

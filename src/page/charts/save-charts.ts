@@ -1,3 +1,7 @@
+/*
+ * Exports the charts of the current run as an SVG or PNG file, laid out as a slide. If a run is pinned for comparison, the
+ * two runs are drawn side by side.
+ */
 import { differingWords } from '../../explain/sentence/comparison.js';
 import { plainText, sentenceOf } from '../../explain/sentence/sentence.js';
 import { type JudgedRun, verdictOf } from '../../explain/verdict/verdict.js';
@@ -7,12 +11,12 @@ import { memberColor } from '../member-color.js';
 import { session } from '../session.js';
 import { fileNameOf, saveFile } from '../share/save.js';
 import { imageOf, pageRules, pngOf } from '../share/svg-image.js';
-import { type Chart, calmLimit } from './chart.js';
+import { type Chart, stableAxisLimit } from './chart.js';
 import { charts } from './charts.js';
 import { drawChart, MARGIN } from './draw.js';
-import { lengthS } from './time.js';
+import { lengthSec } from './time.js';
 
-/** The charts that matter at first sight. */
+/** The charts that the page shows by default. */
 function mainCharts(): readonly Chart[] {
   const run = session.run.value;
   return run === undefined ? [] : charts.filter((chart) => chart.relevance(run) === 'first');
@@ -30,7 +34,7 @@ async function chartsFile(format: 'svg' | 'png', chosen = mainCharts()): Promise
     : new File([await rasterize(svg)], name, { type: 'image/png' });
 }
 
-/** Hands charts to the reader as a download. */
+/** Downloads the chosen charts, or else the default ones. */
 export async function saveCharts(format: 'svg' | 'png', chosen?: readonly Chart[]): Promise<void> {
   const file = await chartsFile(format, chosen);
   saveFile(file.name, file);
@@ -50,11 +54,13 @@ function chartsPicture(charts: readonly Chart[], runs: readonly JudgedRun[]): st
   const newest = runs.at(-1)!;
   const inner = SLIDE.width - 2 * SLIDE.edge;
   const panelWidth = (inner - GAP * (runs.length - 1)) / runs.length;
-  const endS = calmLimit(undefined, Math.max(...runs.map(({ recording }) => lengthS(recording))));
+  const endSec = stableAxisLimit(undefined, Math.max(...runs.map(({ recording }) => lengthSec(recording))));
   const parts: string[] = [];
   let y = 0;
+
+  // Above each run's column: its result as the title, then its scenario, or how it differs from the other run.
   runs.forEach((run, i) => {
-    const place = { x: SLIDE.edge + i * (panelWidth + GAP), y: SLIDE.edge + 14 };
+    const position = { x: SLIDE.edge + i * (panelWidth + GAP), y: SLIDE.edge + 14 };
     const words = runs.length > 1 ? differingWords(run.settings, runs[1 - i]!.settings) : '';
     const lines = [
       ...wrapText(verdictOf(run).answer, { width: panelWidth, size: 20 }).map((line) => ({ line, ...TITLE })),
@@ -63,27 +69,29 @@ function chartsPicture(charts: readonly Chart[], runs: readonly JudgedRun[]): st
         ...NOTE,
       })),
     ];
-    for (const { line, size, space, look } of lines) {
-      parts.push(textAt(escapeXml(line), { ...place, size, look }));
-      place.y += space;
+    for (const { line, size, lineHeight, attributes } of lines) {
+      parts.push(textAt(escapeXml(line), { ...position, size, attributes }));
+      position.y += lineHeight;
     }
-    y = Math.max(y, place.y);
+    y = Math.max(y, position.y);
   });
-  charts.forEach((chart, place) => {
+
+  // One row per chart: a heading, then a panel for each run.
+  charts.forEach((chart, index) => {
     y += 18;
-    parts.push(textAt(headingOf(chart, newest), { x: SLIDE.edge, y, size: 12, look: 'font-weight="600"' }));
+    parts.push(textAt(headingOf(chart, newest), { x: SLIDE.edge, y, size: 12, attributes: 'font-weight="600"' }));
     y += 6;
-    const limit = calmLimit(undefined, Math.max(...runs.map((run) => chart.highest(run, endS) ?? 1)));
-    const isLast = place === charts.length - 1;
+    const limit = stableAxisLimit(undefined, Math.max(...runs.map((run) => chart.axisMax(run, endSec) ?? 1)));
+    const isLast = index === charts.length - 1;
     // A single chart fills the slide.
     const room = SLIDE.height - SLIDE.edge - y - MARGIN.top - MARGIN.time;
-    const height = charts.length === 1 && chart.highest(newest, endS) !== undefined ? room : chart.height;
+    const height = charts.length === 1 && chart.axisMax(newest, endSec) !== undefined ? room : chart.height;
     runs.forEach((run, i) => {
       const width = panelWidth - MARGIN.left - MARGIN.right;
-      const drawing = drawChart(chart, { run, before: undefined, width, height, endS, limit }, { hasTime: isLast });
+      const drawing = drawChart(chart, { run, before: undefined, width, height, endSec, limit }, { hasTime: isLast });
       drawing.setAttribute('x', px(SLIDE.edge + i * (panelWidth + GAP)));
       drawing.setAttribute('y', px(y));
-      // Its rules are for pages.
+      // Plot's style sheet is meant for HTML pages.
       drawing.querySelector('style')?.remove();
       parts.push(new XMLSerializer().serializeToString(drawing));
     });
@@ -93,25 +101,25 @@ function chartsPicture(charts: readonly Chart[], runs: readonly JudgedRun[]): st
   const size = `width="${SLIDE.width * 2}" height="${px(height * 2)}" viewBox="0 0 ${SLIDE.width} ${px(height)}"`;
   const font =
     'font-family="\'Inter Variable\', Inter, Helvetica, Arial, sans-serif" style="font-feature-settings: \'tnum\'"';
-  return inLight(
+  return withLightColors(
     `<svg xmlns="http://www.w3.org/2000/svg" ${size} ${font} fill="var(--ink)" color="var(--ink)">` +
       `<rect width="100%" height="100%" fill="var(--card)"/>${parts.join('')}</svg>`,
   );
 }
 
-const TITLE = { size: 20, space: 22, look: 'font-weight="600" letter-spacing="-0.4"' } as const;
-const NOTE = { size: 12, space: 17, look: 'fill="var(--soft)"' } as const;
+const TITLE = { size: 20, lineHeight: 22, attributes: 'font-weight="600" letter-spacing="-0.4"' } as const;
+const NOTE = { size: 12, lineHeight: 17, attributes: 'fill="var(--soft)"' } as const;
 
-interface TextPlace {
+interface TextPlacement {
   readonly x: number;
   readonly y: number;
   readonly size: number;
-  readonly look: string;
+  readonly attributes: string;
 }
 
-/** @param markup escaped text, or text with parts of its own */
-function textAt(markup: string, { x, y, size, look }: TextPlace): string {
-  return `<text x="${px(x)}" y="${px(y)}" font-size="${size}" ${look}>${markup}</text>`;
+/** @param markup escaped text, or `<tspan>` elements */
+function textAt(markup: string, { x, y, size, attributes }: TextPlacement): string {
+  return `<text x="${px(x)}" y="${px(y)}" font-size="${size}" ${attributes}>${markup}</text>`;
 }
 
 /** Title, unit and the members' names in their colours. */
@@ -124,8 +132,8 @@ function headingOf(chart: Chart, { recording }: JudgedRun): string {
   return `${escapeXml(chart.title)}${unit}${chart.name === 'leader' ? '' : names.join('')}`;
 }
 
-/** The page's colours as they are on a light background. Other programs do not know its variables. */
-function inLight(svg: string): string {
+/** Replaces the page's CSS variables, which other programs do not know, with the colours of the light theme. */
+function withLightColors(svg: string): string {
   return svg.replace(/var\(--([\w-]+)\)/g, (_, name: keyof typeof COLORS) => COLORS[name].light);
 }
 

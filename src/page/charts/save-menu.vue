@@ -1,3 +1,4 @@
+<!-- A drop-down menu that saves charts as SVG or PNG. -->
 <script setup lang="ts">
 import { useTemplateRef } from 'vue';
 import type { Chart } from './chart.js';
@@ -6,7 +7,7 @@ import { saveCharts } from './save-charts.js';
 const props = defineProps<{
   /** What is saved, for screen readers: `Each request`. */
   subject: string;
-  /** Without it, the charts that matter at first sight. */
+  /** The charts to save; default: those that the page shows by default. */
   charts?: readonly Chart[] | undefined;
 }>();
 const menu = useTemplateRef<HTMLDetailsElement>('menu');

@@ -16,7 +16,7 @@ const columns = computed(() =>
     .map(({ result }, i) => ({ name: names[i], rows: breakdownRows(result.metrics) }))
     .filter(({ rows }) => rows.length > 0),
 );
-const longestS = computed(() => Math.max(...columns.value.flatMap(({ rows }) => rows.map(({ seconds }) => seconds))));
+const longestSec = computed(() => Math.max(...columns.value.flatMap(({ rows }) => rows.map(({ seconds }) => seconds))));
 </script>
 
 <template>
@@ -31,7 +31,7 @@ const longestS = computed(() => Math.max(...columns.value.flatMap(({ rows }) => 
           <th scope="row">{{ title }}</th>
           <td v-for="({ rows }, i) in columns" :key="i">
             <div>
-              <i :style="{ width: `${(100 * rows[part]!.seconds) / longestS}%` }"></i>
+              <i :style="{ width: `${(100 * rows[part]!.seconds) / longestSec}%` }"></i>
               <span v-for="text in rows[part]!.texts" :key="text">{{ text }}</span>
             </div>
           </td>

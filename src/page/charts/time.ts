@@ -6,14 +6,14 @@ export function secondsAt({ startUs }: Pick<Recording, 'startUs'>, atUs: number)
   return (atUs - startUs) / 1e6;
 }
 
-export function lengthS(recording: Pick<Recording, 'startUs' | 'endUs'>): number {
+export function lengthSec(recording: Pick<Recording, 'startUs' | 'endUs'>): number {
   return secondsAt(recording, recording.endUs);
 }
 
 /** A stretch of time in seconds since the workload started. */
 export interface Stretch {
-  readonly fromS: number;
-  readonly toS: number;
+  readonly fromSec: number;
+  readonly toSec: number;
 }
 
 /** The times at which faults lasted. One that is never repaired lasts until the end. */
@@ -21,7 +21,7 @@ export function faultStretches(recording: Recording): readonly Stretch[] {
   return faultSpans(recording.moments)
     .filter(({ fromUs, toUs }) => toUs > fromUs)
     .map(({ fromUs, toUs }) => ({
-      fromS: secondsAt(recording, fromUs),
-      toS: Math.min(secondsAt(recording, toUs), lengthS(recording)),
+      fromSec: secondsAt(recording, fromUs),
+      toSec: Math.min(secondsAt(recording, toUs), lengthSec(recording)),
     }));
 }

@@ -1,3 +1,9 @@
+/*
+ * Explains a run's median latency as a number of network hops (*steps*), for each route (*way*) that requests commonly
+ * take.
+ * Example: with 30 ms of one-way delay, a write takes 90 ms through the leader (append, ack, response) and 150 ms through
+ * a follower, which adds forward and commit.
+ */
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import type { HostConfig } from '../../model/network/types.js';
 import { valueAt } from '../../run/recording/lookup.js';
@@ -8,9 +14,9 @@ import { median } from '../../run/sweep/statistics.js';
 export interface UsualSteps {
   /** Which member was asked: `a follower`. */
   readonly asked: 'a follower' | 'the leader';
-  /** What crosses the distance, one after the other. Each takes `UsualWays.stepMs`. */
+  /** The names of the hops, in order. Each takes `UsualWays.stepMs`. */
   readonly steps: readonly string[];
-  /** The median of these requests. */
+  /** The median latency of the requests on this route. */
   readonly ms: number;
 }
 
@@ -24,34 +30,34 @@ export interface UsualWays {
 const ROUND_TRIP = ['round trip'] as const;
 const BY_LEADER = ['append', 'ack', 'response'] as const;
 const BY_FOLLOWER = ['forward', 'append', 'ack', 'commit', 'response'] as const;
-/** By how much the median may differ from the sum of its steps. */
-const CLOSE = 0.12;
-/** A way that a smaller share of the requests takes is not usual. With nine members, round robin still sends 11 % to the leader. */
+/** The relative error that is allowed between the median and the sum of its steps. */
+const TOLERANCE_RATIO = 0.12;
+/** A route is shown if more than this share of requests takes it. With nine members, round robin sends 11 % to the leader. */
 const MIN_SHARE = 0.1;
 const LEADER = ROLES.indexOf('leader');
 
 /**
  * The steps that make up most requests: three through the leader, five through a follower, or one if all members are at one site.
  *
- * @returns undefined if something else than one common distance decides how long they take
+ * @returns undefined unless a single network delay explains the latencies
  */
 export function usualWays({ recording, settings }: JudgedRun): UsualWays | undefined {
   const { hosts } = settings.network;
   const memberMs = commonDelayMs(hosts.slice(0, recording.members.length));
   const clientMs = commonDelayMs(hosts.slice(recording.members.length));
   // With co-located members, only the clients' RTT is high.
-  const areSideBySide = memberMs === 0 && clientMs !== undefined;
-  const stepMs = areSideBySide ? clientMs : memberMs;
-  if (stepMs === undefined || stepMs < 2 || (!areSideBySide && (clientMs ?? 0) > 0)) return undefined;
+  const areColocated = memberMs === 0 && clientMs !== undefined;
+  const stepMs = areColocated ? clientMs : memberMs;
+  if (stepMs === undefined || stepMs < 2 || (!areColocated && (clientMs ?? 0) > 0)) return undefined;
   const { leader, follower } = latenciesByRole(recording);
   const isUsual = ({ length }: readonly number[]) => length > MIN_SHARE * (leader.length + follower.length);
   const ways: UsualSteps[] = [];
   if (isUsual(follower))
-    ways.push({ asked: 'a follower', steps: areSideBySide ? ROUND_TRIP : BY_FOLLOWER, ms: median(follower) });
+    ways.push({ asked: 'a follower', steps: areColocated ? ROUND_TRIP : BY_FOLLOWER, ms: median(follower) });
   if (isUsual(leader))
-    ways.push({ asked: 'the leader', steps: areSideBySide ? ROUND_TRIP : BY_LEADER, ms: median(leader) });
-  const areExplained = ways.every(({ steps, ms }) => Math.abs(ms / (steps.length * stepMs) - 1) < CLOSE);
-  return ways.length > 0 && areExplained ? { stepMs, isRoundTrip: areSideBySide, ways } : undefined;
+    ways.push({ asked: 'the leader', steps: areColocated ? ROUND_TRIP : BY_LEADER, ms: median(leader) });
+  const areExplained = ways.every(({ steps, ms }) => Math.abs(ms / (steps.length * stepMs) - 1) < TOLERANCE_RATIO);
+  return ways.length > 0 && areExplained ? { stepMs, isRoundTrip: areColocated, ways } : undefined;
 }
 
 /** The delay of what these hosts send, if it is the same for all. */

@@ -1,3 +1,7 @@
+<!--
+  Shows why most requests take as long as they do: one row per route (via the leader or via a follower), with a box for
+  each network hop and the median latency. It is hidden if network delay does not explain the latency.
+-->
 <script setup lang="ts">
 import { computed } from 'vue';
 import { millisecondsText } from '../../words/duration.js';

@@ -7,7 +7,7 @@ export function useBox(name: string): Readonly<Ref<Size>> {
   const box = shallowRef<Size>({ width: 600, height: 340 });
   const observer = new ResizeObserver(([entry]) => {
     const { width, height } = entry!.contentRect;
-    // What is hidden has no size, and nothing could be laid out in that.
+    // A hidden element has size 0, which is useless for layout, so the last size is kept.
     if (width > 0) box.value = { width: Math.round(width), height: Math.round(height) };
   });
   onMounted(() => observer.observe(element.value!));

@@ -1,3 +1,7 @@
+<!--
+  The card that plays a run back. It shows either the animated cluster (the *stage*) or a space-time diagram of its
+  messages, with the playback controls and a list of events. Clicking a member opens a menu of faults to inject.
+-->
 <script setup lang="ts">
 import { onBeforeUnmount, onMounted, ref } from 'vue';
 import { player } from '../player.js';
@@ -14,13 +18,15 @@ import StagePicture from './stage-picture.vue';
 import { clusterView as view } from './view.js';
 
 defineProps<{
+  /** What a lesson hides or highlights on the stage. */
   look?: StageLook | undefined;
   /** Whether a lesson narrates the run, in which case the card hides its own event list. */
   isTold?: boolean;
 }>();
 
-const { nowS } = player;
+const { nowSec } = player;
 const menu = ref<InstanceType<typeof MemberMenu>>();
+/** The description of the message under the pointer. */
 const pointed = ref<string>();
 
 onMounted(() => addEventListener('keydown', onKey));
@@ -33,7 +39,7 @@ onBeforeUnmount(() => removeEventListener('keydown', onKey));
       <span class="views">
         <button type="button" :aria-pressed="view === 'cluster'" @click="view = 'cluster'">The cluster</button>
         <button type="button" :aria-pressed="view === 'messages'" @click="view = 'messages'">Its messages</button>
-        <span class="time">at {{ nowS.toFixed(2) }} s</span>
+        <span class="time">at {{ nowSec.toFixed(2) }} s</span>
       </span>
       <span class="ways">
         <SpeedChoice />
@@ -101,7 +107,7 @@ onBeforeUnmount(() => removeEventListener('keydown', onKey));
   font-weight: 600;
   color: var(--ink);
 }
-/* The time bar says the time there. */
+/* On a phone, the time bar shows the time. */
 @media (max-width: 560px) {
   .time {
     display: none;

@@ -1,3 +1,7 @@
+<!--
+  The status line beside the playback controls. It describes the message under the pointer, or else the event at which
+  playback is paused, or else gives a usage hint.
+-->
 <script setup lang="ts">
 import { computed } from 'vue';
 import { player } from '../player.js';
@@ -6,7 +10,7 @@ import { runStory, ways } from '../shown-run.js';
 import { happeningAt } from '../stage/happening.js';
 import { clusterView } from './view.js';
 
-/** `pointed`: what the pointer is at, in words. */
+/** `pointed` describes the message under the pointer. `isFixed` is true if the user cannot inject faults. */
 const props = defineProps<{ pointed: string | undefined; isFixed: boolean }>();
 const { nowUs, isPlaying } = player;
 const text = computed(() => {

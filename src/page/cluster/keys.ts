@@ -1,3 +1,4 @@
+/* The page's global keyboard shortcuts, for playback, full screen and undo. */
 import { player } from '../player.js';
 import { session } from '../session.js';
 import { beginStory, canBeStory } from '../story/full-screen.js';
@@ -15,11 +16,15 @@ export const KEYS: readonly { readonly keys: string; readonly text: string }[] =
 ];
 
 /** Elements that handle key presses themselves. */
-const TAKERS = 'input, textarea, select, [contenteditable], [role=menu], [role=dialog], [role=listbox], [role=tablist]';
+const HANDLES_KEYS =
+  'input, textarea, select, [contenteditable], [role=menu], [role=dialog], [role=listbox], [role=tablist]';
 /** Elements that the space bar activates. */
-const PRESSED = 'button, a, summary, [role=button]';
+const ACTIVATED_BY_SPACE = 'button, a, summary, [role=button]';
 
-/** Moves the cursor by keys, wherever the focus is, unless what has the focus takes them itself. */
+/**
+ * Handles a shortcut, unless the focused element uses the key itself. Sliders with `data-time` leave the keys to this
+ * handler.
+ */
 export function onKey(event: KeyboardEvent): void {
   const { key, shiftKey, target } = event;
   if (isUndo(event)) {
@@ -28,11 +33,11 @@ export function onKey(event: KeyboardEvent): void {
     return;
   }
   if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey || !(target instanceof Element)) return;
-  if (target.closest(TAKERS) !== null) return;
+  if (target.closest(HANDLES_KEYS) !== null) return;
   const slider = target.closest('[role=slider], [role=spinbutton]');
   if (slider !== null && !slider.hasAttribute('data-time')) return;
   const action = actionOf(key, shiftKey);
-  if (action === undefined || (key === ' ' && target.closest(PRESSED) !== null)) return;
+  if (action === undefined || (key === ' ' && target.closest(ACTIVATED_BY_SPACE) !== null)) return;
   event.preventDefault();
   action();
 }

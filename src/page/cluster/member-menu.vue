@@ -1,3 +1,7 @@
+<!--
+  The menu that opens when the user clicks a member. It offers *interventions*, such as "Kill it", which add a fault to
+  the scenario at the current playback time. It can also remove the member's faults. Either edit runs the scenario again.
+-->
 <script setup lang="ts">
 import { computed, nextTick, ref } from 'vue';
 import { valueAt } from '../../run/recording/lookup.js';
@@ -15,14 +19,14 @@ import {
 } from '../stage/interventions.js';
 
 /** How long a fault can last, s; 0: until the end of the run. */
-const DURATIONS = [1, 3, 10, 30, 0] as const;
+const DURATIONS_SEC = [1, 3, 10, 30, 0] as const;
 
 const menu = ref<HTMLElement>();
 const member = ref(0);
-const place = ref({ left: '0px', top: '0px' });
-const seconds = ref<number>(10);
+const position = ref({ left: '0px', top: '0px' });
+const durationSec = ref<number>(10);
 
-const { nowUs, nowS } = player;
+const { nowUs, nowSec } = player;
 const name = computed(() => session.run.value!.recording.members[member.value] ?? '');
 const offered = computed(() => {
   const state = session.run.value!.recording.states[member.value];
@@ -34,14 +38,14 @@ const activeFaults = computed(() => {
   return faultsOn(name.value, settings.faults, recording);
 });
 
-/** @param beside the member's picture */
-async function open(number: number, beside: DOMRect): Promise<void> {
+/** Pauses playback, and opens the menu. @param beside the bounds of the member's circle on the screen */
+async function open(memberIndex: number, beside: DOMRect): Promise<void> {
   player.isPlaying.value = false;
-  member.value = number;
+  member.value = memberIndex;
   menu.value!.showPopover();
   await nextTick();
   const { width, height } = menu.value!.getBoundingClientRect();
-  place.value = {
+  position.value = {
     left: `${Math.max(8, Math.min(beside.right + 8, innerWidth - width - 8))}px`,
     top: `${Math.max(8, Math.min(beside.top, innerHeight - height - 8))}px`,
   };
@@ -52,10 +56,10 @@ defineExpose({ open });
 async function inject(intervention: Intervention): Promise<void> {
   menu.value!.hidePopover();
   const { startUs, endUs } = session.run.value!.recording;
-  // The cursor is at the fault itself, so that it can be seen.
+  // Round the time up, and move the player there so that the fault is visible.
   const atUs = startUs + readableTimeUs(nowUs.value - startUs, endUs - startUs);
   player.seek(atUs);
-  const injection = { member: name.value, atUs: atUs - startUs, forUs: seconds.value * 1e6 };
+  const injection = { member: name.value, atUs: atUs - startUs, forUs: durationSec.value * 1e6 };
   await session.edit(addFault(session.text.value, intervention, injection));
 }
 async function undo(fault: InjectedFault): Promise<void> {
@@ -65,13 +69,13 @@ async function undo(fault: InjectedFault): Promise<void> {
 </script>
 
 <template>
-  <div ref="menu" popover class="menu" role="dialog" :aria-label="`change ${name}`" :style="place">
-    <p class="when">{{ name }} at {{ nowS.toFixed(2) }} s</p>
+  <div ref="menu" popover class="menu" role="dialog" :aria-label="`change ${name}`" :style="position">
+    <p class="when">{{ name }} at {{ nowSec.toFixed(2) }} s</p>
      <button v-for="each in offered" :key="each.action" type="button" @click="inject(each)">{{ each.text }}</button>
     <label>
       for
-      <select v-model="seconds">
-        <option v-for="each in DURATIONS" :key="each" :value="each">{{ each === 0 ? 'the rest of the run' : `${each} s` }}</option>
+      <select v-model="durationSec">
+        <option v-for="each in DURATIONS_SEC" :key="each" :value="each">{{ each === 0 ? 'the rest of the run' : `${each} s` }}</option>
       </select>
     </label>
     <template v-if="activeFaults.length > 0">

@@ -1,3 +1,9 @@
+<!--
+  A space-time diagram of the messages around the playback time, which stays in the middle. Dragging seeks, and the wheel
+  zooms.
+  Each member and apiserver (a `WayPoint`) has a horizontal line. Each trip of a message, request or response (a `Way`) is
+  a slanted line between two of them. If the user has `followed` a request, the messages that it caused are highlighted.
+-->
 <script setup lang="ts">
 import { computed, onBeforeUnmount, onMounted, ref, watch } from 'vue';
 import { MEMBER_LINES } from '../../report/colors.js';
@@ -13,10 +19,10 @@ import { followed, stopFollowing } from './view.js';
 const emit = defineEmits<{ point: [sentence: string | undefined] }>();
 
 const HEIGHT = 340;
-const PHONE = 560;
+const PHONE_WIDTH_PX = 560;
 const TOP = 26;
 const BOTTOM = 30;
-const lineOf = (role: Role) => MEMBER_LINES[role === 'pre-candidate' ? 'candidate' : role];
+const lineStyleOf = (role: Role) => MEMBER_LINES[role === 'pre-candidate' ? 'candidate' : role];
 
 const frame = ref<SVGSVGElement>();
 const width = ref(600);
@@ -28,8 +34,8 @@ const observer = new ResizeObserver(([entry]) => {
 const { nowUs } = player;
 const run = computed(() => session.run.value!);
 const recording = computed(() => run.value.recording);
-/** How long the stretch is that can be seen. */
-const spanUs = ref(readableSpanUs(ways.value!, nowUs.value) * (innerWidth < PHONE ? 0.5 : 1));
+/** The length of the visible time window. */
+const spanUs = ref(readableSpanUs(ways.value!, nowUs.value) * (innerWidth < PHONE_WIDTH_PX ? 0.5 : 1));
 watch(
   followed,
   (request) => {
@@ -38,29 +44,30 @@ watch(
   { immediate: true },
 );
 
-const names = computed(() => {
+const lanes = computed(() => {
   const { topology, apiservers } = run.value.settings.cluster;
   const clients = Array.from({ length: apiservers }, (_, number) => ({
-    place: { kind: 'client', number } as WayPoint,
+    endpoint: { kind: 'client', number } as WayPoint,
     name: apiservers === 1 ? 'apiserver' : `apiserver ${number + 1}`,
   }));
   const members = recording.value.members.map((name, number) => ({
-    place: { kind: 'member', number } as WayPoint,
+    endpoint: { kind: 'member', number } as WayPoint,
     name,
   }));
-  // On the same host, a request has no way to go.
+  // Stacked apiservers share the members' hosts, and get no lines of their own.
   return topology === 'stacked' ? members : [...clients, ...members];
 });
-const gutter = computed(() => (names.value[0]!.place.kind === 'client' ? 78 : 40));
+const gutter = computed(() => (lanes.value[0]!.endpoint.kind === 'client' ? 78 : 40));
 const plotWidth = computed(() => width.value - gutter.value);
-const rowHeight = computed(() => (HEIGHT - TOP - BOTTOM) / Math.max(1, names.value.length - 1));
+const rowHeight = computed(() => (HEIGHT - TOP - BOTTOM) / Math.max(1, lanes.value.length - 1));
 function yOf({ kind, number }: WayPoint): number {
-  const row = names.value.findIndex(({ place }) => place.kind === kind && place.number === number);
+  const row = lanes.value.findIndex(({ endpoint }) => endpoint.kind === kind && endpoint.number === number);
   return TOP + Math.max(0, row) * rowHeight.value;
 }
 
-/** What is drawn lasts twice as long as what is seen, so that most of the time it only has to be moved. */
+/** The diagram is drawn in chunks of twice the visible window, so that most frames only have to translate it. */
 const chunk = computed(() => Math.floor(nowUs.value / spanUs.value));
+/** Pixels per µs. */
 const scale = computed(() => plotWidth.value / spanUs.value);
 const fromUs = computed(() => (chunk.value - 0.5) * spanUs.value);
 const diagram = computed(() =>
@@ -69,15 +76,16 @@ const diagram = computed(() =>
     toUs: fromUs.value + 2 * spanUs.value,
     scale: scale.value,
     yOf,
-    isStressed: followed.value?.includes,
+    isHighlighted: followed.value?.includes,
   }),
 );
 const left = computed(() => gutter.value + plotWidth.value / 2 - (nowUs.value - fromUs.value) * scale.value);
 
+/** Time labels at round intervals, at least 90 px apart. */
 const ticks = computed(() => {
-  const least = 90 / scale.value;
-  const power = 10 ** Math.floor(Math.log10(least));
-  const step = power * ([1, 2, 5, 10].find((times) => times * power >= least) ?? 10);
+  const minStepUs = 90 / scale.value;
+  const power = 10 ** Math.floor(Math.log10(minStepUs));
+  const step = power * ([1, 2, 5, 10].find((times) => times * power >= minStepUs) ?? 10);
   const digits = Math.max(0, Math.min(6, 6 - Math.floor(Math.log10(step))));
   const { startUs } = recording.value;
   const first = Math.ceil((fromUs.value - startUs) / step);
@@ -96,12 +104,13 @@ function point(way: Way | undefined): void {
 }
 
 let lastPx: number | undefined;
-let isAimed = false;
+/** The wheel zooms only after the pointer has moved over the diagram, not when the page scrolls beneath it. */
+let hasPointerMoved = false;
 function press(event: PointerEvent): void {
   lastPx = event.clientX;
 }
 function move(event: PointerEvent): void {
-  isAimed = true;
+  hasPointerMoved = true;
   if (lastPx === undefined || event.buttons === 0) return;
   frame.value!.setPointerCapture(event.pointerId);
   player.isPlaying.value = false;
@@ -111,8 +120,8 @@ function move(event: PointerEvent): void {
 function release(): void {
   lastPx = undefined;
 }
-function turn(event: WheelEvent): void {
-  if (!isAimed) return;
+function onWheel(event: WheelEvent): void {
+  if (!hasPointerMoved) return;
   event.preventDefault();
   widen(1.002 ** Math.min(300, Math.max(-300, event.deltaY)));
 }
@@ -122,7 +131,7 @@ function widen(factor: number): void {
 }
 onMounted(() => {
   observer.observe(frame.value!);
-  frame.value!.addEventListener('wheel', turn, { passive: false });
+  frame.value!.addEventListener('wheel', onWheel, { passive: false });
 });
 onBeforeUnmount(() => observer.disconnect());
 </script>
@@ -139,7 +148,7 @@ onBeforeUnmount(() => observer.disconnect());
       @pointermove="move"
       @pointerup="release"
       @pointercancel="release"
-      @pointerleave="isAimed = false"
+      @pointerleave="hasPointerMoved = false"
     >
       <clipPath id="diagram">
         <rect :x="gutter" y="0" :width="plotWidth" :height="HEIGHT" />
@@ -151,12 +160,12 @@ onBeforeUnmount(() => observer.disconnect());
               {{ tick.text }}
             </text>
             <line
-              v-for="{ place } in names.filter((each) => each.place.kind === 'client')"
-              :key="place.number"
+              v-for="{ endpoint } in lanes.filter((each) => each.endpoint.kind === 'client')"
+              :key="endpoint.number"
               x1="0"
               :x2="2 * plotWidth"
-              :y1="yOf(place)"
-              :y2="yOf(place)"
+              :y1="yOf(endpoint)"
+              :y2="yOf(endpoint)"
               class="client"
             />
             <line
@@ -167,8 +176,8 @@ onBeforeUnmount(() => observer.disconnect());
               :y1="life.y"
               :y2="life.y"
               :stroke="memberColor(life.member)"
-              :stroke-width="lineOf(life.role).width"
-              :stroke-dasharray="lineOf(life.role).dashes"
+              :stroke-width="lineStyleOf(life.role).width"
+              :stroke-dasharray="lineStyleOf(life.role).dashes"
             />
             <g
               v-for="arrow in diagram.arrows"
@@ -195,7 +204,7 @@ onBeforeUnmount(() => observer.disconnect());
         </g>
         <line :x1="gutter + plotWidth / 2" :x2="gutter + plotWidth / 2" y1="0" :y2="HEIGHT - 20" class="now" />
       </g>
-      <text v-for="{ name, place } in names" :key="name" x="0" :y="yOf(place) + 4" class="name" :fill="place.kind === 'client' ? 'var(--soft)' : memberTextColor(place.number)">
+      <text v-for="{ name, endpoint } in lanes" :key="name" x="0" :y="yOf(endpoint) + 4" class="name" :fill="endpoint.kind === 'client' ? 'var(--soft)' : memberTextColor(endpoint.number)">
         {{ name }}
       </text>
     </svg>

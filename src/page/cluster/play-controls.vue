@@ -1,3 +1,4 @@
+<!-- The playback buttons below the cluster, with a status line and a popover that explains the keys and symbols. -->
 <script setup lang="ts">
 import { player } from '../player.js';
 import { LOG_WORDS } from '../stage/member-words.js';
@@ -5,7 +6,7 @@ import EventLine from './event-line.vue';
 import { KEYS } from './keys.js';
 
 defineProps<{
-  /** What the pointer is at, in words. */
+  /** The description of the message under the pointer. */
   pointed: string | undefined;
   /** Whether a click on a member offers no faults. */
   isFixed?: boolean;

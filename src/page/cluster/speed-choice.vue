@@ -1,14 +1,15 @@
+<!-- Shows the current playback speed, and lets the user choose a fixed speed or the automatic one. -->
 <script setup lang="ts">
 import { computed } from 'vue';
 import { player } from '../player.js';
 import { SPEEDS, speedText } from '../stage/pace.js';
 
 const AUTOMATIC = 'automatic';
-const { speed, slowsDown } = player;
+const { speed, isSpeedAutomatic } = player;
 const chosen = computed({
-  get: () => (slowsDown.value ? AUTOMATIC : String(speed.value)),
+  get: () => (isSpeedAutomatic.value ? AUTOMATIC : String(speed.value)),
   set: (value) => {
-    if (value === AUTOMATIC) player.slowDownByItself();
+    if (value === AUTOMATIC) player.setAutomaticSpeed();
     else speed.value = Number(value);
   },
 });
@@ -33,7 +34,7 @@ const chosen = computed({
 span {
   border-bottom: 1.5px dotted color-mix(in srgb, var(--control) 55%, transparent);
 }
-/* The list lies over the words, which say the speed of this moment. */
+/* An invisible select covers the label, which shows the current speed even in automatic mode. */
 select {
   position: absolute;
   inset: -6px 0;

@@ -1,3 +1,8 @@
+<!--
+  Draws the *flights* in the cluster's SVG: the messages, requests and responses that are in flight. Each is a dot with a
+  tail in its sender's colour, or a cross if it is lost. Heartbeats are *quiet*, and drawn paler. `flight.way` is the
+  message itself.
+-->
 <script setup lang="ts">
 import { computed } from 'vue';
 import { memberColor } from '../member-color.js';

@@ -1,3 +1,7 @@
+<!--
+  Draws one member in the cluster's SVG: a circle that fills up with CPU usage, a ring around it for the remaining
+  election timeout, a label with its role and term, and a row of squares for its newest log entries.
+-->
 <script setup lang="ts">
 import { computed, ref, useId } from 'vue';
 import { memberColor, memberTextColor } from '../member-color.js';
@@ -6,29 +10,34 @@ import { LOG_WORDS, type MemberWords } from '../stage/member-words.js';
 import type { MemberScene } from '../stage/scene.js';
 
 const props = defineProps<{
+  /** The member's state at the playback time. */
   scene: MemberScene;
   name: string;
+  /** The texts of its label. */
   words: MemberWords;
   /** Share of its cores that it keeps busy. */
   cpuShare: number;
+  /** The member's index. */
   number: number;
   layout: Layout;
   /** The time that a full ring stands for. */
   fullRingUs: number;
+  /** The details that a lesson hides. */
   hides: readonly Hidden[];
   hidesLog?: boolean;
+  /** Whether a lesson highlights the log. */
   pointsAtLog?: boolean;
 }>();
 const emit = defineEmits<{ pick: [beside: DOMRect] }>();
 
-const SQUARE = 10;
+const SQUARE_PITCH_PX = 10;
 const MAX_LETTERS = 18;
 
-const spot = computed(() => props.layout.members[props.number]!);
+const centre = computed(() => props.layout.members[props.number]!);
 const side = computed(() => props.layout.sides[props.number]!);
 const isBeside = computed(() => side.value === 'left' || side.value === 'right');
 const colors = computed(() => ({ '--member': memberColor(props.number), '--solid': memberTextColor(props.number) }));
-/** The election timer. A leader has none, and takes its room. */
+/** The ring of the election timer. A leader has no ring, and its circle is larger instead. */
 const ring = computed(() => {
   const width = props.layout.radius < 20 ? 3.5 : 5;
   const share = Math.min(1, (props.scene.timerLeftUs ?? 0) / props.fullRingUs);
@@ -46,10 +55,10 @@ const timerText = computed(() => {
   return `${(timerLeftUs / 1e6).toFixed(props.fullRingUs < 1e6 ? 2 : 1)} s`;
 });
 const hasLog = computed(() => !props.hidesLog && props.layout.isRoomy && props.scene.role !== 'down');
-/** Where the words begin, and how they are aligned. */
+/** The position and alignment of the label. */
 const text = computed(() => {
   const { radius } = props.layout;
-  const { x, y } = spot.value;
+  const { x, y } = centre.value;
   return {
     left: { x: x - radius - 11, y: y - 5, anchor: 'end' },
     right: { x: x + radius + 11, y: y - 5, anchor: 'start' },
@@ -59,33 +68,33 @@ const text = computed(() => {
 });
 const squares = computed(() => {
   if (!hasLog.value) return [];
-  const width = props.scene.log.length * SQUARE - 2;
+  const width = props.scene.log.length * SQUARE_PITCH_PX - 2;
   const left = text.value.x - { left: width, right: 0, above: width / 2, below: width / 2 }[side.value];
   const top = text.value.y + (isBeside.value ? 25 : 7);
-  return props.scene.log.map((entry, i) => ({ entry, x: left + i * SQUARE, y: top }));
+  return props.scene.log.map((entry, i) => ({ entry, x: left + i * SQUARE_PITCH_PX, y: top }));
 });
-/** The words, and how far below the first each line stands. With many members, only unusual states are labelled. */
+/** The label's lines, each with its CSS class and vertical offset. Small members are labelled only in unusual states. */
 const lines = computed(() => {
   const { role, detail, isStopped, trouble, busy } = props.words;
-  const look = isStopped ? 'trouble' : 'role';
-  const note = { text: trouble || busy, look: trouble ? 'trouble' : '' };
+  const cssClass = isStopped ? 'trouble' : 'role';
+  const note = { text: trouble || busy, cssClass: trouble ? 'trouble' : '' };
   const logHeight = hasLog.value ? 15 : 0;
   if (isBeside.value) {
     return [
-      { text: role, look, down: 0 },
-      { text: detail, look: '', down: 16 },
-      { ...note, down: trouble ? -16 : 33 + logHeight },
+      { text: role, cssClass, dy: 0 },
+      { text: detail, cssClass: '', dy: 16 },
+      { ...note, dy: trouble ? -16 : 33 + logHeight },
     ];
   }
   if (props.layout.isRoomy) {
-    // Neighbours stand too close for more letters than these.
+    // A longer line would run into the neighbours' labels.
     const both = [role, detail].filter(Boolean).join(isStopped ? ' ' : ', ');
     return [
-      { text: both.length > MAX_LETTERS ? role : both, look, down: 0 },
-      { ...note, down: side.value === 'above' ? -14 : 15 + logHeight },
+      { text: both.length > MAX_LETTERS ? role : both, cssClass, dy: 0 },
+      { ...note, dy: side.value === 'above' ? -14 : 15 + logHeight },
     ];
   }
-  return [trouble ? { ...note, down: 0 } : { text: role === 'follower' ? '' : role, look, down: 0 }];
+  return [trouble ? { ...note, dy: 0 } : { text: role === 'follower' ? '' : role, cssClass, dy: 0 }];
 });
 const description = computed(() => {
   const { words, scene } = props;
@@ -107,7 +116,7 @@ const clip = useId();
       tabindex="0"
       aria-haspopup="dialog"
       :aria-label="`${description} Change it.`"
-      :transform="`translate(${spot.x} ${spot.y})`"
+      :transform="`translate(${centre.x} ${centre.y})`"
       @keydown.enter.prevent.stop="pick"
       @keydown.space.prevent.stop="pick"
     >
@@ -126,19 +135,19 @@ const clip = useId();
       <text :y="timerText ? 1 : 5" text-anchor="middle" class="name" :class="{ small: layout.radius < 20 }">{{ name }}</text>
     </g>
     <g class="words" aria-hidden="true">
-      <text v-if="timerText" :x="spot.x" :y="spot.y + 14" text-anchor="middle" class="timerText">{{ timerText }}</text>
+      <text v-if="timerText" :x="centre.x" :y="centre.y + 14" text-anchor="middle" class="timerText">{{ timerText }}</text>
       <text
         v-for="(line, i) in lines"
         :key="i"
         :x="text.x"
-        :y="text.y + line.down"
+        :y="text.y + line.dy"
         :text-anchor="text.anchor"
         class="line"
-        :class="line.look"
+        :class="line.cssClass"
       >
         {{ line.text }}
       </text>
-      <rect v-if="pointsAtLog && squares.length > 0" class="pointer" :x="squares[0]!.x - 4" :y="squares[0]!.y - 3.5" :width="squares.length * SQUARE + 6" height="15" rx="5" />
+      <rect v-if="pointsAtLog && squares.length > 0" class="pointer" :x="squares[0]!.x - 4" :y="squares[0]!.y - 3.5" :width="squares.length * SQUARE_PITCH_PX + 6" height="15" rx="5" />
       <rect v-for="(square, i) in squares" :key="i" :x="square.x" :y="square.y" width="8" height="8" rx="2" :class="square.entry">
         <title>{{ LOG_WORDS[square.entry] }}</title>
       </rect>

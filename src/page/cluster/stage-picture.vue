@@ -1,3 +1,8 @@
+<!--
+  The *stage*: an SVG of the cluster at the playback time, with its zones, links, apiservers, members and messages.
+  The *layout* has the positions, which do not depend on time. The *scene* is the cluster's state at one moment, and its
+  *flights* are the messages in flight. Both are computed in ../stage/.
+-->
 <script setup lang="ts">
 import { computed, onBeforeUnmount, onMounted, ref, shallowRef, watch } from 'vue';
 import { isPlayground, place } from '../navigation/place.js';
@@ -6,7 +11,7 @@ import { session } from '../session.js';
 import { ways } from '../shown-run.js';
 import { arrange, zoomFor } from '../stage/arrange.js';
 import { drawFlights, endsOf } from '../stage/drawn-flights.js';
-import type { Spot, StageLook } from '../stage/layout.js';
+import type { Point, StageLook } from '../stage/layout.js';
 import { type Link, linksOf } from '../stage/links.js';
 import { memberWords } from '../stage/member-words.js';
 import { fullRingUs, Scenes } from '../stage/scene.js';
@@ -17,23 +22,24 @@ import StageMember from './stage-member.vue';
 const props = defineProps<{
   /** Whether it scales to fill its container. */
   fills?: boolean;
+  /** What a lesson hides or highlights. A *bare* stage has no apiservers and no logs. */
   look?: StageLook | undefined;
 }>();
 const emit = defineEmits<{ pick: [member: number, beside: DOMRect] }>();
 
-/** Heights of the stage, and of what surrounds it on the first screen of the playground, px. */
-const LOWEST = 270;
-const HIGHEST = 340;
-const AROUND = 616;
+const MIN_HEIGHT_PX = 270;
+const MAX_HEIGHT_PX = 340;
+/** The height that the rest of the playground's first screen needs. */
+const RESERVED_HEIGHT_PX = 616;
 /** The height for many members, px. */
-const TALL = 430;
+const TALL_HEIGHT_PX = 430;
 /** Duration of a motion trail, s. */
-const GLANCE_S = 0.12;
-/** What lasts a shorter time than this on the screen cannot be read, s. */
-const READABLE_S = 0.25;
+const TRAIL_SEC = 0.12;
+/** A label that would be on screen for less than this cannot be read, and is omitted. */
+const READABLE_SEC = 0.25;
 
 const box = useBox('frame');
-/** Without `fills`, the height of the box follows from the layout, and must not lead to a new one. */
+/** Tracked separately: without `fills`, the box's height follows from the layout, and must not trigger another layout. */
 const boxWidth = computed(() => box.value.width);
 const windowHeight = ref(innerHeight);
 const measure = (): void => {
@@ -44,7 +50,7 @@ onBeforeUnmount(() => removeEventListener('resize', measure));
 
 const { nowUs, isPlaying, speed } = player;
 const run = computed(() => session.run.value!);
-const stage = computed(() => new Scenes(run.value.recording, ways.value!));
+const scenes = computed(() => new Scenes(run.value.recording, ways.value!));
 /** A stage that fills its box is drawn small and then magnified, so that its words grow with it. */
 const zoom = computed(() => (props.fills ? zoomFor(run.value.settings, box.value) : 1));
 const width = computed(() => boxWidth.value / zoom.value);
@@ -52,16 +58,21 @@ const width = computed(() => boxWidth.value / zoom.value);
 const height = computed(() => {
   if (props.fills) return box.value.height / zoom.value;
   const { length } = run.value.settings.cluster.members;
-  if (length > 5 || props.look?.zones !== undefined) return TALL;
-  if (width.value < 480) return length > 3 ? TALL : 340;
-  return Math.round(Math.max(LOWEST, Math.min(HIGHEST, windowHeight.value - (isPlayground(place.value) ? AROUND : 0))));
+  if (length > 5 || props.look?.zones !== undefined) return TALL_HEIGHT_PX;
+  if (width.value < 480) return length > 3 ? TALL_HEIGHT_PX : 340;
+  return Math.round(
+    Math.max(
+      MIN_HEIGHT_PX,
+      Math.min(MAX_HEIGHT_PX, windowHeight.value - (isPlayground(place.value) ? RESERVED_HEIGHT_PX : 0)),
+    ),
+  );
 });
 const isBare = computed(() => props.look?.isBare === true);
 const layout = computed(() => arrange(run.value.settings, { width: width.value, height: height.value }, props.look));
-const shortestUs = computed(() => (isPlaying.value ? READABLE_S * 1e6 * speed.value : 0));
+const shortestUs = computed(() => (isPlaying.value ? READABLE_SEC * 1e6 * speed.value : 0));
 const scene = computed(() => {
-  const trailUs = isPlaying.value ? GLANCE_S * 1e6 * speed.value : 0;
-  return stage.value.at({ atUs: nowUs.value, sinceUs: nowUs.value - trailUs });
+  const trailUs = isPlaying.value ? TRAIL_SEC * 1e6 * speed.value : 0;
+  return scenes.value.at({ atUs: nowUs.value, sinceUs: nowUs.value - trailUs });
 });
 const flights = computed(() => {
   const all = scene.value.flights;
@@ -81,7 +92,7 @@ const members = computed(() =>
     return { scene: member, name, words, cpuShare: Math.min(1, member.cpu / cores) };
   }),
 );
-/** A low box has no room for its name. */
+/** Whether the apiservers' boxes are too low for their names. */
 const isLow = computed(() => layout.value.clientSize.height < 40);
 const clients = computed(() =>
   layout.value.clients.map((spot, i) => {
@@ -91,16 +102,16 @@ const clients = computed(() =>
   }),
 );
 
-/** The ways that messages take change only with roles and faults. */
-const situation = computed(() =>
+/** A key of the members' roles and active faults, so that the links are not recomputed on every frame. */
+const linksKey = computed(() =>
   scene.value.members.map(({ role, conditions }) => `${role} ${conditions.map(({ fromUs }) => fromUs)}`).join(),
 );
-const links = shallowRef<readonly (Link & { readonly a: Spot; readonly b: Spot })[]>([]);
+const links = shallowRef<readonly (Link & { readonly a: Point; readonly b: Point })[]>([]);
 watch(
-  [situation, layout, run],
+  [linksKey, layout, run],
   () => {
-    const apart = run.value.settings.cluster.topology === 'stacked' ? 0 : layout.value.clients.length;
-    links.value = linksOf(scene.value.members, apart).map((link) => {
+    const separateClients = run.value.settings.cluster.topology === 'stacked' ? 0 : layout.value.clients.length;
+    links.value = linksOf(scene.value.members, separateClients).map((link) => {
       const [a, b] = endsOf(link.from, link.to, layout.value);
       return { ...link, a, b };
     });

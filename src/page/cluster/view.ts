@@ -1,3 +1,4 @@
+/* The state of the cluster's card: which of its two views is shown, and which request's messages are highlighted. */
 import { computed, nextTick, ref, watch } from 'vue';
 import { player } from '../player.js';
 import { session } from '../session.js';
@@ -6,6 +7,7 @@ import { followRequest } from '../stage/followed-request.js';
 /** What the card of the cluster shows: the members with what moves between them, or the messages over time. */
 export const clusterView = ref<'cluster' | 'messages'>('cluster');
 
+/** The highlighted request, as a row of `Recording.requests`. */
 const row = ref<number>();
 /** The request whose messages stand out; undefined: none. */
 export const followed = computed(() => {

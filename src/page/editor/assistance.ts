@@ -1,3 +1,4 @@
+/* Autocompletion and hover help for the YAML editor. Both look up the key path at the cursor in the JSON Schema of scenarios. */
 import type { Completion, CompletionContext, CompletionResult } from '@codemirror/autocomplete';
 import { parseDocument } from 'yaml';
 import { type Choice, SHIPPED_CHOICES } from '../../scenario/index.js';
@@ -10,7 +11,7 @@ export function completions({ state, pos, explicit }: CompletionContext): Comple
   const text = state.doc.toString();
   const { path, expects, from } = cursorPlace(text, pos);
   if (from === pos && !explicit && expects === 'key') return null;
-  const data = readable(text);
+  const data = parseLeniently(text);
   const schemas = schemasAt(path, data);
   const options = [...(expects === 'key' ? keys(schemas, valueAt(data, path)) : []), ...values(schemas, path, data)];
   return options.length === 0 ? null : { from, options, validFor: /^[\w./%-]*$/ };
@@ -22,16 +23,18 @@ export function meaningOf(text: string, offset: number): { readonly key: string;
   const { path, expects, from } = cursorPlace(text, end);
   const key = text.slice(from, end);
   if (expects !== 'key' || key === '' || text[end] !== ':') return undefined;
-  const [schema] = schemasAt([...path, key], readable(text)).filter(({ description }) => description !== undefined);
+  const [schema] = schemasAt([...path, key], parseLeniently(text)).filter(
+    ({ description }) => description !== undefined,
+  );
   return schema && { key, help: helpOf(schema) };
 }
 
-function helpOf({ description = '', default: otherwise }: Schema): string {
-  return otherwise === undefined ? description : `${description} (default: ${String(otherwise)})`;
+function helpOf({ description = '', default: defaultValue }: Schema): string {
+  return defaultValue === undefined ? description : `${description} (default: ${String(defaultValue)})`;
 }
 
-/** The scenario as far as it can be read. */
-function readable(text: string): unknown {
+/** Parses YAML that may be incomplete; undefined if that fails. */
+function parseLeniently(text: string): unknown {
   try {
     return parseDocument(text).toJS();
   } catch {
@@ -78,7 +81,7 @@ function memberNames(data: unknown): readonly string[] {
   return ['leader', 'follower', ...names];
 }
 
-/** The parts of a JSON Schema that a scenario's has. */
+/** The subset of JSON Schema that the scenario schema uses. */
 interface Schema {
   readonly type?: string;
   readonly description?: string;
@@ -98,20 +101,20 @@ interface Schema {
 const SCENARIO = jsonSchema() as Schema;
 
 /**
- * What a scenario may have at a path.
+ * The schemas that apply at a key path.
  *
- * @param data the scenario as far as it can be read: which options fit depends on the name beside them
+ * @param data the scenario as parsed so far; the valid options depend on its values, such as a balancer's `name`
  */
 export function schemasAt(path: KeyPath, data: unknown): readonly Schema[] {
   let here = alternatives(SCENARIO, data);
   for (const [depth, segment] of path.entries()) {
     const inner = valueAt(data, path.slice(0, depth + 1));
-    here = here.flatMap((schema) => within(schema, segment)).flatMap((schema) => alternatives(schema, inner));
+    here = here.flatMap((schema) => childSchemas(schema, segment)).flatMap((schema) => alternatives(schema, inner));
   }
   return here;
 }
 
-/** The schema itself, its alternatives, and what applies only beside certain names. */
+/** The schema itself and, recursively, its `anyOf` branches and the `then` branches whose `if` matches the data. */
 function alternatives(schema: Schema, data: unknown): readonly Schema[] {
   const conditional = (schema.allOf ?? []).flatMap(({ if: condition, then }) =>
     then !== undefined && fits(condition, data) ? [then] : [],
@@ -126,7 +129,10 @@ function fits(condition: Schema | undefined, data: unknown): boolean {
   return wanted.every(([key, { const: value }]) => valueAt(data, [key]) === value);
 }
 
-function within({ properties = {}, additionalProperties, items }: Schema, segment: KeyPath[number]): readonly Schema[] {
+function childSchemas(
+  { properties = {}, additionalProperties, items }: Schema,
+  segment: KeyPath[number],
+): readonly Schema[] {
   if (typeof segment === 'number') return items === undefined ? [] : [items];
   if (Object.hasOwn(properties, segment)) return [properties[segment]!];
   return typeof additionalProperties === 'object' ? [additionalProperties] : [];

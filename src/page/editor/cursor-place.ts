@@ -1,3 +1,7 @@
+/*
+ * Finds the key path at the cursor in YAML text, for autocompletion.
+ * Example: at the end of `faults: [{ action: cr`, the path is ['faults', 0, 'action'], and a value is expected.
+ */
 import type { KeyPath, PathSegment } from '../../scenario/path.js';
 
 /** Where in a scenario the cursor is, found without a parser, since a text that is being written is seldom valid. */
@@ -9,6 +13,7 @@ export interface CursorPlace {
   readonly from: number;
 }
 
+/** Captures a line's indentation, its list dashes, and its key if it has one. */
 const LINE = /^(\s*)((?:- +)*)(?:([\w.[\]-]+):(?=\s|$))?/;
 
 export function cursorPlace(text: string, offset: number): CursorPlace {
@@ -40,6 +45,8 @@ function pathAbove(lines: readonly string[], { indent, dashes }: { readonly inde
     column = indent;
     isBelowDash = true;
   }
+
+  // Walk upwards. Each key or dash that is further left than the last one is an ancestor.
   for (const line of lines.toReversed()) {
     if (/^\s*(#|$)/.test(line)) continue;
     const [, itsIndent = '', itsDashes = '', key] = LINE.exec(line)!;
@@ -58,6 +65,7 @@ function pathAbove(lines: readonly string[], { indent, dashes }: { readonly inde
   return path;
 }
 
+/** An unclosed `{` or `[` at offset `from`, with the key of its current entry and the offset of the current word. */
 interface Bracket {
   readonly from: number;
   readonly isMap: boolean;
@@ -65,10 +73,12 @@ interface Bracket {
   wordFrom: number;
 }
 
-/** The place inside the braces and brackets that are open; undefined outside of them. */
+/** The cursor's path within flow-style YAML, from the outermost unclosed bracket on; undefined if there is none. */
 function openBrackets(before: string) {
   const open: Bracket[] = [];
   let quote = '';
+
+  // Keep a stack of open brackets, skipping quotes and comments. A comma starts an entry, and a colon ends its key.
   for (let i = 0; i < before.length; i++) {
     const char = before[i]!;
     const inner = open.at(-1);

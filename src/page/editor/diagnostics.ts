@@ -5,11 +5,11 @@ import { readScenario } from '../../explain/read-scenario.js';
 import type { ScenarioError } from '../../scenario/index.js';
 
 /** How long a person has to pause before a text is checked, ms. */
-const PAUSE = 250;
+const DEBOUNCE_MS = 250;
 
 /** Underlines errors in a scenario, and says beside each what is expected. */
 export function diagnostics(): Extension {
-  return [linter(({ state }) => diagnosticsOf(state), { delay: PAUSE, tooltipFilter: () => [] }), messages];
+  return [linter(({ state }) => diagnosticsOf(state), { delay: DEBOUNCE_MS, tooltipFilter: () => [] }), messages];
 }
 
 function diagnosticsOf(state: EditorState): Diagnostic[] {
@@ -18,9 +18,9 @@ function diagnosticsOf(state: EditorState): Diagnostic[] {
     if (place.kind !== 'file') return [];
     const line = state.doc.line(Math.min(place.line, state.doc.lines));
     const from = Math.min(line.from + place.column - 1, line.to);
-    const word = /^[^\s,}\]#]+/.exec(state.sliceDoc(from, line.to))?.[0].length ?? 0;
+    const wordLength = /^[^\s,}\]#]+/.exec(state.sliceDoc(from, line.to))?.[0].length ?? 0;
     const severity = isWarning ? 'warning' : 'error';
-    return [{ from, to: Math.min(from + Math.max(1, word), state.doc.length), severity, message: textOf(error) }];
+    return [{ from, to: Math.min(from + Math.max(1, wordLength), state.doc.length), severity, message: textOf(error) }];
   });
 }
 
@@ -54,7 +54,7 @@ class Message extends WidgetType {
   }
 }
 
-/** The messages, each behind its line. Only the first of a line has room there; the others are underlined. */
+/** Shows the first message of each line at the end of that line. Further errors on the line are only underlined. */
 const messages = StateField.define<DecorationSet>({
   create: () => Decoration.none,
   update(shown, { effects, changes, state }) {

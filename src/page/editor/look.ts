@@ -1,3 +1,4 @@
+/* The CodeMirror theme of the YAML editor. It uses the page's CSS variables, and so follows light and dark mode. */
 import { HighlightStyle, syntaxHighlighting } from '@codemirror/language';
 import type { Extension } from '@codemirror/state';
 import { EditorView } from '@codemirror/view';
@@ -43,7 +44,7 @@ const theme = EditorView.theme({
 });
 
 /** Few colours, so that errors stand out. */
-const words = HighlightStyle.define([
+const highlighting = HighlightStyle.define([
   { tag: [tags.propertyName, tags.definition(tags.propertyName)], color: 'var(--ink)' },
   { tag: [tags.string, tags.content, tags.literal], color: 'var(--ink)', fontWeight: '600' },
   { tag: tags.comment, color: 'var(--soft)' },
@@ -51,4 +52,4 @@ const words = HighlightStyle.define([
 ]);
 
 /** The colours of the page, light or dark. */
-export const look: Extension = [theme, syntaxHighlighting(words)];
+export const look: Extension = [theme, syntaxHighlighting(highlighting)];

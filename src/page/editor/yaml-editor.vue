@@ -1,3 +1,7 @@
+<!--
+  A CodeMirror editor for the scenario's YAML, synchronised with `session.text` in both directions: typing runs the
+  scenario after a pause, and edits from the page's other controls appear in the editor.
+-->
 <script setup lang="ts">
 import { autocompletion, closeBrackets, completionKeymap } from '@codemirror/autocomplete';
 import { defaultKeymap, history, historyKeymap } from '@codemirror/commands';
@@ -11,14 +15,12 @@ import { completions, meaningOf } from './assistance.js';
 import { diagnostics } from './diagnostics.js';
 import { look } from './look.js';
 
-/** The scenario's text. It follows the sentence, and the sentence follows it. */
-
 /** How long a person has to pause before the text is run, ms. */
-const PAUSE = 300;
+const DEBOUNCE_MS = 300;
 
 const box = ref<HTMLElement>();
 const { text } = session;
-/** Marks changes that come from the sentence. */
+/** Marks changes that come from other controls, so that they are not written back to the session. */
 const fromOutside = Annotation.define<boolean>();
 let editor: EditorView | undefined;
 let timer: ReturnType<typeof setTimeout> | undefined;
@@ -41,7 +43,7 @@ onMounted(() => {
   const changed = EditorView.updateListener.of(({ docChanged, transactions, state }) => {
     if (!docChanged || transactions.some((transaction) => transaction.annotation(fromOutside))) return;
     clearTimeout(timer);
-    timer = setTimeout(() => void session.write(state.doc.toString()), PAUSE);
+    timer = setTimeout(() => void session.write(state.doc.toString()), DEBOUNCE_MS);
   });
   editor = new EditorView({
     parent: box.value!,
@@ -66,7 +68,7 @@ onMounted(() => {
     }),
   });
   editor.focus();
-  // On a phone the text stands below the answer.
+  // On a phone, the editor opens below the run's result, and may be out of view.
   box.value!.scrollIntoView({ block: 'nearest' });
 });
 
@@ -82,11 +84,11 @@ watch(text, (now) => {
   const shorter = Math.min(before.length, now.length);
   let from = 0;
   while (from < shorter && before[from] === now[from]) from++;
-  let same = 0;
-  while (same < shorter - from && before.at(-1 - same) === now.at(-1 - same)) same++;
+  let suffixLength = 0;
+  while (suffixLength < shorter - from && before.at(-1 - suffixLength) === now.at(-1 - suffixLength)) suffixLength++;
   clearTimeout(timer);
   editor.dispatch({
-    changes: { from, to: before.length - same, insert: now.slice(from, now.length - same) },
+    changes: { from, to: before.length - suffixLength, insert: now.slice(from, now.length - suffixLength) },
     annotations: fromOutside.of(true),
     userEvent: 'input.sentence',
   });

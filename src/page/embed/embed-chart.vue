@@ -1,16 +1,19 @@
+<!--
+  One chart that fills an embed (the page in an iframe). If a run is pinned for comparison, the chart has two panels with
+  the same axes.
+-->
 <script setup lang="ts">
 import { computed } from 'vue';
 import { differingWords } from '../../explain/sentence/comparison.js';
 import BandLegend from '../charts/band-legend.vue';
-import { type Chart, calmLimit } from '../charts/chart.js';
+import { type Chart, stableAxisLimit } from '../charts/chart.js';
 import ChartPlot from '../charts/chart-plot.vue';
 import { MARGIN } from '../charts/draw.js';
-import { lengthS } from '../charts/time.js';
+import { lengthSec } from '../charts/time.js';
 import { useBox } from '../cluster/box.js';
 import { memberTextColor } from '../member-color.js';
 import { session } from '../session.js';
 
-/** One chart, as high as there is room for. */
 const { chart } = defineProps<{ chart: Chart }>();
 
 const { pinned, previous } = session;
@@ -20,20 +23,23 @@ const captions = computed(() => {
   const [one, other] = panels.value.map(({ settings }) => settings);
   return other === undefined ? [] : [differingWords(one!, other) || 'before', differingWords(other, one!) || 'now'];
 });
-const endS = computed<number>((before) =>
-  calmLimit(before, Math.max(...panels.value.map(({ recording }) => lengthS(recording)))),
+const endSec = computed<number>((before) =>
+  stableAxisLimit(before, Math.max(...panels.value.map(({ recording }) => lengthSec(recording)))),
 );
 const limit = computed<number>((before) =>
-  calmLimit(before, Math.max(...panels.value.map((each) => chart.highest(each, endS.value) ?? 1))),
+  stableAxisLimit(before, Math.max(...panels.value.map((each) => chart.axisMax(each, endSec.value) ?? 1))),
 );
 
 /** The size for which the chart's labels are made, px. In a larger frame, all of it is enlarged. */
-const USUAL = { width: 860, height: 240 };
+const BASE_SIZE = { width: 860, height: 240 };
 const size = useBox('room');
-const zoom = computed(() => Math.max(1, Math.min(size.value.width / USUAL.width, size.value.height / USUAL.height)));
+const zoom = computed(() =>
+  Math.max(1, Math.min(size.value.width / BASE_SIZE.width, size.value.height / BASE_SIZE.height)),
+);
 
+/** The chart at the available height. A chart without a vertical axis keeps its own height. */
 const sized = computed((): Chart => {
-  if (chart.highest(run.value, endS.value) === undefined) return chart;
+  if (chart.axisMax(run.value, endSec.value) === undefined) return chart;
   return { ...chart, height: Math.max(40, Math.floor(size.value.height / zoom.value) - MARGIN.top - MARGIN.time) };
 });
 </script>
@@ -57,7 +63,7 @@ const sized = computed((): Chart => {
         :chart="sized"
         :run="panel"
         :before="pinned ? undefined : previous"
-        :end-s="endS"
+        :end-sec="endSec"
         :limit="limit"
         has-time
       />

@@ -1,7 +1,8 @@
+<!-- The animated cluster in an embed (the page in an iframe), with the latest event, a play button and a time slider. -->
 <script setup lang="ts">
 import { computed, onBeforeUnmount, onMounted, useTemplateRef } from 'vue';
 import { unbroken } from '../../words/number.js';
-import { lengthS } from '../charts/time.js';
+import { lengthSec } from '../charts/time.js';
 import { onKey } from '../cluster/keys.js';
 import MemberMenu from '../cluster/member-menu.vue';
 import StagePicture from '../cluster/stage-picture.vue';
@@ -9,10 +10,9 @@ import { player } from '../player.js';
 import { session } from '../session.js';
 import { runStory } from '../shown-run.js';
 
-/** The cluster, what has just happened, and the least that is needed to play it. */
-const { isPlaying, nowUs, nowS } = player;
+const { isPlaying, nowUs, nowSec } = player;
 const recording = computed(() => session.run.value!.recording);
-const happened = computed(() => runStory.value.findLast(({ atUs }) => atUs <= nowUs.value)?.text ?? '');
+const latestEvent = computed(() => runStory.value.findLast(({ atUs }) => atUs <= nowUs.value)?.text ?? '');
 const menu = useTemplateRef('menu');
 
 onMounted(() => addEventListener('keydown', onKey));
@@ -27,20 +27,20 @@ function seek({ target }: Event): void {
   <div class="room">
     <StagePicture fills class="stage" @pick="(member, beside) => menu?.open(member, beside)" />
   </div>
-  <p class="happened" :aria-live="isPlaying ? 'off' : 'polite'">{{ unbroken(happened) }}</p>
+  <p class="happened" :aria-live="isPlaying ? 'off' : 'polite'">{{ unbroken(latestEvent) }}</p>
   <div class="controls">
     <button class="main" type="button" @click="player.toggle()">{{ isPlaying ? 'Pause' : 'Play' }}</button>
     <input
       type="range"
       aria-label="time"
       min="0"
-      :max="lengthS(recording)"
+      :max="lengthSec(recording)"
       step="any"
-      :value="nowS"
-      :aria-valuetext="`${nowS.toFixed(2)} s`"
+      :value="nowSec"
+      :aria-valuetext="`${nowSec.toFixed(2)} s`"
       @input="seek"
     >
-    <span>{{ nowS.toFixed(2) }} s</span>
+    <span>{{ nowSec.toFixed(2) }} s</span>
   </div>
   <MemberMenu ref="menu" />
 </template>

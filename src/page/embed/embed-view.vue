@@ -1,3 +1,8 @@
+<!--
+  An *embed*: a compact view of one run for an iframe in another site. It has the scenario as a sentence, in which at most
+  one number can be dragged, the result, and either a chart or the animated cluster.
+  Example of `address`: `requests/leader-dies?drag=distance` shows the chart `requests` for the question `leader-dies`.
+-->
 <script setup lang="ts">
 import { computed, onBeforeUnmount, ref, watchEffect } from 'vue';
 import { sentenceOf } from '../../explain/sentence/sentence.js';
@@ -9,16 +14,16 @@ import { hashOf } from '../navigation/place.js';
 import SentenceLine from '../sentence/sentence-line.vue';
 import { session } from '../session.js';
 import { askedQuestion, isAnswerHidden } from '../share/question.js';
-import { presentVerdict } from '../shown-run.js';
-import { followWithMoreRuns, presentAnswer } from '../verdict/more-runs.js';
-import { CLUSTER, embedAt } from './embed.js';
+import { currentVerdict } from '../shown-run.js';
+import { currentAnswer, useMoreRuns } from '../verdict/more-runs.js';
+import { CLUSTER, parseEmbed } from './embed.js';
 import EmbedChart from './embed-chart.vue';
 import EmbedCluster from './embed-cluster.vue';
 
 const props = defineProps<{ address: string }>();
 
 const { run, failure, valid } = session;
-const embed = computed(() => embedAt(props.address));
+const embed = computed(() => parseEmbed(props.address));
 const chart = computed(() => charts.find(({ name }) => name === embed.value.shows));
 
 /** The error message for an invalid address. */
@@ -41,7 +46,7 @@ const dragProblem = computed((): string | undefined => {
 });
 
 // An embed runs replications only to test a difference for significance.
-followWithMoreRuns({ isForDifferences: true });
+useMoreRuns({ isForDifferences: true });
 
 const { dataset } = document.documentElement;
 watchEffect(() => {
@@ -50,14 +55,14 @@ watchEffect(() => {
 });
 onBeforeUnmount(() => delete dataset['theme']);
 
-/** The same run in the whole page, as the reader has changed it. */
-const whole = ref('#/');
-async function updateWhole(): Promise<void> {
+/** The link that opens this run in the full playground, with the reader's changes. */
+const playgroundHref = ref('#/');
+async function updatePlaygroundHref(): Promise<void> {
   const packed = await packShown();
-  if (packed !== undefined) whole.value = hashOf({ kind: 'run', packed });
+  if (packed !== undefined) playgroundHref.value = hashOf({ kind: 'run', packed });
 }
 watchEffect(() => {
-  if (run.value !== undefined) queueMicrotask(updateWhole);
+  if (run.value !== undefined) queueMicrotask(updatePlaygroundHref);
 });
 </script>
 
@@ -71,8 +76,8 @@ watchEffect(() => {
       <button v-if="isAnswerHidden" type="button" class="main reveal" @click="isAnswerHidden = false">Show the answer</button>
       <template v-else-if="run">
         <p class="answer">
-          <strong aria-live="polite">{{ presentAnswer.answer }}</strong>
-          <span v-if="chart">{{ unbroken(presentVerdict?.isDifference ? presentAnswer.range : (presentVerdict?.reason ?? '')) }}</span>
+          <strong aria-live="polite">{{ currentAnswer.answer }}</strong>
+          <span v-if="chart">{{ unbroken(currentVerdict?.isDifference ? currentAnswer.range : (currentVerdict?.reason ?? '')) }}</span>
         </p>
         <EmbedChart v-if="chart" :chart="chart" />
         <EmbedCluster v-else />
@@ -81,7 +86,7 @@ watchEffect(() => {
     <footer>
       <span>{{ valid && embed.drag && !dragProblem ? 'Drag the blue number.' : '' }}</span>
       <button type="button" class="licences" popovertarget="licences">Licences</button>
-      <a :href="whole" target="_blank" rel="noopener" @focus="updateWhole" @pointerenter="updateWhole">Open in etcdsim</a>
+      <a :href="playgroundHref" target="_blank" rel="noopener" @focus="updatePlaygroundHref" @pointerenter="updatePlaygroundHref">Open in etcdsim</a>
     </footer>
   </article>
 </template>

@@ -4,18 +4,18 @@ import { escapeXml } from '../../report/figure-frame.js';
 export interface Embed {
   /** `cluster`, or the name of a chart. */
   readonly shows: string;
-  /** The name of a question or of a scenario that ships, or a packed run. */
+  /** What to run: the name of a built-in question or scenario, or a run that is encoded as in a shared link. */
   readonly source: string;
-  /** The id of the sentence's number that can be dragged. */
+  /** The id of the number that the reader can drag in the scenario's description, such as `distance`. */
   readonly drag?: string | undefined;
-  /** Default: as the reader's system says. */
+  /** Default: the reader's system setting. */
   readonly theme?: 'light' | 'dark' | undefined;
 }
 
 export const CLUSTER = 'cluster';
 
 /** @param address what follows `#/embed/`: `requests/leader-dies?drag=distance` */
-export function embedAt(address: string): Embed {
+export function parseEmbed(address: string): Embed {
   const [path = '', query] = address.split('?');
   const [shows = '', source = ''] = path.split('/');
   const options = new URLSearchParams(query);
@@ -33,11 +33,11 @@ export function addressOf({ shows, source, drag, theme }: Embed): string {
   return `${shows}/${source}${query && `?${query}`}`;
 }
 
-/** The HTML that shows an embed. @param title says what it is to those who cannot see it */
+/** The HTML that shows an embed. @param title for screen readers */
 export function embedCode(
   url: string,
   { title, heightPx }: { readonly title: string; readonly heightPx: number },
 ): string {
-  const look = `width="100%" height="${heightPx}" style="border: 0; max-width: 900px" loading="lazy"`;
-  return `<iframe src="${escapeXml(url)}" title="${escapeXml(title)}" ${look}></iframe>`;
+  const attributes = `width="100%" height="${heightPx}" style="border: 0; max-width: 900px" loading="lazy"`;
+  return `<iframe src="${escapeXml(url)}" title="${escapeXml(title)}" ${attributes}></iframe>`;
 }

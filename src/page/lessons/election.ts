@@ -1,3 +1,7 @@
+/*
+ * The lesson on leader election. Playback pauses at each of the `stops`, at `atUs`, after playing the `leadUs` before it.
+ * A `guess` is a quiz question that the run answers. In the final `attempt`, the reader restarts the dead leader.
+ */
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { durationText } from '../../words/duration.js';
 import { decisiveVoteUs, electionsOf } from '../stage/elections.js';
@@ -31,8 +35,9 @@ stop:
 
 const FOLLOWERS = ['m2', 'm3'];
 /** Hidden before the first guess: terms are not introduced yet, and the timers would reveal the answer. */
-const UNTOLD = ['term', 'countdown'] as const;
+const HIDDEN_AT_FIRST = ['term', 'countdown'] as const;
 
+/** Finds the time at which the first heartbeat after `sinceStartUs` is halfway to its receiver. */
 const heartbeatAfter =
   (sinceStartUs: number) =>
   ({ recording }: JudgedRun): number | undefined =>
@@ -48,27 +53,27 @@ export const election: ScenarioLesson = {
   stops: [
     {
       atUs: (run) => (heartbeatAfter(400_000)(run) ?? Number.NaN) + 60_000,
-      hides: UNTOLD,
+      hides: HIDDEN_AT_FIRST,
       text: () =>
         'Three computers, the *members*, keep copies of the same data. One of them, m1, is the *leader*: every change goes through it.',
     },
     {
       atUs: heartbeatAfter(600_000),
       leadUs: 130_000,
-      hides: UNTOLD,
+      hides: HIDDEN_AT_FIRST,
       text: () =>
         'Ten times a second, the leader tells its *followers* that it is still there. This is the *heartbeat*.',
     },
     {
       atUs: heartbeatAfter(1_100_000),
       leadUs: 450_000,
-      hides: UNTOLD,
+      hides: HIDDEN_AT_FIRST,
       text: () => 'The ring around a follower is its election timer. It runs down, and each heartbeat resets it.',
     },
     {
       atUs: afterInjection(400_000),
       leadUs: 800_000,
-      hides: UNTOLD,
+      hides: HIDDEN_AT_FIRST,
       text: () => 'Now m1 dies. Nobody announces that. The heartbeats just stop, and nothing tops up the rings.',
     },
     {

@@ -1,3 +1,8 @@
+/*
+ * The lesson on finding a Raft bug. It replays a *schedule* (a test case of `etcdsim check`) with a *mutant* (a deliberate
+ * bug). Playback pauses at each of the `stops`, at `atUs`, after playing the `leadUs` before it. A `guess` is a quiz
+ * question that the run answers. In the final `attempt`, the reader repeats the run without the bug.
+ */
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { type CheckLesson, estimate } from './lesson.js';
 import { firstMoment, halfWayUs } from './moments.js';
@@ -36,7 +41,7 @@ function rolesIn({ recording }: JudgedRun) {
 }
 
 /** The number of members that have been elected. There was one election. */
-function winnersOf({ recording }: JudgedRun): number {
+function winnerCount({ recording }: JudgedRun): number {
   return recording.moments.filter(({ kind }) => kind === 'became-leader').length;
 }
 
@@ -73,7 +78,7 @@ export const forgottenVote: CheckLesson = {
       },
     },
     {
-      guess: estimate('How many leaders will this term have?', LEADERS, winnersOf),
+      guess: estimate('How many leaders will this term have?', LEADERS, winnerCount),
       atUs: ({ recording }) => recording.endUs,
       leadUs: 6_000,
       text: (run) => {
@@ -86,11 +91,11 @@ export const forgottenVote: CheckLesson = {
     guess: estimate(
       'A simulated run can be repeated exactly. How many leaders does it have if the members remember their votes?',
       LEADERS,
-      winnersOf,
+      winnerCount,
     ),
     button: 'Repeat it without the bug',
     schedule: { schedule: SCHEDULE },
-    isDone: (run) => winnersOf(run) === 1,
+    isDone: (run) => winnerCount(run) === 1,
     atUs: (run) => {
       const { second } = rolesIn(run);
       return firstMoment(run, 'leader-changed', ({ member }) => member === second)?.atUs;

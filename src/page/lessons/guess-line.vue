@@ -1,8 +1,11 @@
+<!--
+  A lesson's quiz: one button per option while the question (`guess`) is open, and the correct answer (`solution`) in the
+  next step. It scales with the surrounding font size.
+-->
 <script setup lang="ts">
 import { type Guess, keysOf } from './lesson.js';
 import type { Solution } from './walk.js';
 
-/** The options of a question, and a step later how the guess came out. Its size follows the text around it. */
 defineProps<{ guess: Guess | undefined; solution: Solution | undefined }>();
 defineEmits<{ choose: [key: number] }>();
 </script>

@@ -1,3 +1,7 @@
+/*
+ * The lesson on round robin and pick leader. Playback pauses at each of the `stops`, at `atUs`, after playing the `leadUs`
+ * before it. In the final `attempt`, the reader guesses the effect of another balancer, and then runs it.
+ */
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { exactValue } from '../../run/measuring/bounds.js';
 import { durationText } from '../../words/duration.js';
@@ -34,7 +38,8 @@ function detourUs(run: JudgedRun): number | undefined {
   return request && halfWayUs(recording, { type: 'MsgProp', afterUs: request.proposedUs });
 }
 
-const startUs = ({ result }: JudgedRun): number => (exactValue(result.metrics['total']) ?? Number.NaN) * 1e6;
+/** How long the control plane took to start. */
+const startUpTimeUs = ({ result }: JudgedRun): number => (exactValue(result.metrics['total']) ?? Number.NaN) * 1e6;
 
 export const inTurn: ScenarioLesson = {
   name: 'in-turn',
@@ -67,20 +72,20 @@ export const inTurn: ScenarioLesson = {
       leadUs: 3e6,
       shows: 'charts',
       text: (run) =>
-        `There are hundreds of requests, and many wait for the one before. So the detours add up. The start takes ${durationText(startUs(run))}.`,
+        `There are hundreds of requests, and many wait for the one before. So the detours add up. The start takes ${durationText(startUpTimeUs(run))}.`,
     },
   ],
   attempt: {
     guess: estimate(
       'The apiserver can find out who leads, and send everything there. How long does the start take then?',
       { 'About 30 s': 30e6, 'About 50 s': 50e6, 'As long as before': 65e6 },
-      startUs,
+      startUpTimeUs,
     ),
     button: 'Send everything to the leader',
     edits: () => [{ path: 'client.balancer', value: 'pick-leader' }],
     isDone: ({ settings }) => settings.client.balancer.name !== 'round-robin',
     atUs: ({ recording }) => recording.endUs,
     outcome: (run) =>
-      `It takes ${durationText(startUs(run))}, and the upper line is almost gone. With many more clients that can change: then the leader has all the work to do alone.`,
+      `It takes ${durationText(startUpTimeUs(run))}, and the upper line is almost gone. With many more clients that can change: then the leader has all the work to do alone.`,
   },
 };

@@ -28,12 +28,14 @@ export const CHAPTERS: readonly Chapter[] = [
 export const LESSONS: readonly Lesson[] = CHAPTERS.flatMap(({ lessons }) => lessons);
 
 /** Whether each word of a search begins a word of the title, the summary or the topics. Case and hyphens do not count. */
-export function isFound(
+export function matchesSearch(
   search: string,
   { title, summary, topics }: Pick<Lesson, 'title' | 'summary' | 'topics'>,
 ): boolean {
   const wordsOf = (text: string): readonly string[] => text.toLowerCase().match(/[a-z\d]+/g) ?? [];
   const own = wordsOf([title, summary, ...topics].join(' '));
+
+  // Drop a plural "s", so that "votes" finds "vote".
   const wanted = wordsOf(search).map((word) => word.replace(/(?<=...)s$/, ''));
   const has = (word: string): boolean => own.some((each) => each.startsWith(word));
   return wanted.every(has) || has(wanted.join(''));

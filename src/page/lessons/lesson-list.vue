@@ -1,13 +1,14 @@
+<!-- The searchable index of lessons and puzzles. Each lesson can also be opened as a *story*, a full-screen slide show. -->
 <script setup lang="ts">
 import { computed, ref } from 'vue';
 import { type Place, storyHashOf } from '../navigation/place.js';
 import { PUZZLES } from '../puzzles/index.js';
 import { solved } from '../puzzles/solved.js';
 import { beginStory } from '../story/full-screen.js';
-import { CHAPTERS, isFound, LESSONS } from './index.js';
+import { CHAPTERS, LESSONS, matchesSearch } from './index.js';
 
 const search = ref('');
-const storyOf = (name: string): Place => ({ kind: 'lesson', name, stop: 1 });
+const firstStepOf = (name: string): Place => ({ kind: 'lesson', name, stop: 1 });
 
 const chapters = computed(() =>
   [
@@ -17,7 +18,10 @@ const chapters = computed(() =>
     })),
     { title: 'Puzzles', entries: PUZZLES.map((puzzle, i) => ({ ...puzzle, number: i + 1, kind: 'puzzles' })) },
   ]
-    .map(({ title, entries }) => ({ title, entries: [...entries].filter((entry) => isFound(search.value, entry)) }))
+    .map(({ title, entries }) => ({
+      title,
+      entries: [...entries].filter((entry) => matchesSearch(search.value, entry)),
+    }))
     .filter(({ entries }) => entries.length > 0),
 );
 </script>
@@ -30,7 +34,7 @@ const chapters = computed(() =>
       Each lesson lets you guess first, and then runs the real algorithm.
     </p>
     <div class="start">
-      <a class="begin" :href="storyHashOf(storyOf(LESSONS[0]!.name))" @click.exact.prevent="beginStory(storyOf(LESSONS[0]!.name))">
+      <a class="begin" :href="storyHashOf(firstStepOf(LESSONS[0]!.name))" @click.exact.prevent="beginStory(firstStepOf(LESSONS[0]!.name))">
         Begin in full screen
       </a>
       <input v-model="search" type="search" aria-label="Find a lesson" placeholder="Find: partition, quorum, stale read …">
@@ -49,9 +53,9 @@ const chapters = computed(() =>
           <a
             v-if="kind === 'lessons'"
             class="story"
-            :href="storyHashOf(storyOf(name))"
+            :href="storyHashOf(firstStepOf(name))"
             :aria-label="`Full screen: ${title}`"
-            @click.exact.prevent="beginStory(storyOf(name))"
+            @click.exact.prevent="beginStory(firstStepOf(name))"
             >Full screen</a
           >
           <span v-else-if="solved.has(name)" class="solved">Solved</span>

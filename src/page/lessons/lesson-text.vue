@@ -1,10 +1,10 @@
+<!-- Renders a lesson's text. `*word*` is highlighted as a new term, and names of members, such as m1, get their colours. -->
 <script setup lang="ts">
 import { computed } from 'vue';
 import { unbroken } from '../../words/number.js';
 import { memberTextColor } from '../member-color.js';
 import { session } from '../session.js';
 
-/** Text in which `*word*` is new to the reader, and members have their colours. */
 const { text } = defineProps<{ text: string }>();
 
 const parts = computed(() => {

@@ -1,3 +1,8 @@
+<!--
+  The page of one lesson: the current step's text, quiz and navigation, beside the cluster or the charts. `useWalk` runs
+  the lesson's simulation and provides the step's state; `reached` is its number, from 1, and `onward` the link to the
+  next step.
+-->
 <script setup lang="ts">
 import { onBeforeUnmount, onMounted, toRef, useTemplateRef, watch } from 'vue';
 import ChartsCard from '../charts/charts-card.vue';
@@ -27,7 +32,7 @@ function onDigit({ key, ctrlKey, metaKey, altKey, target }: KeyboardEvent): void
 onMounted(() => addEventListener('keydown', onDigit));
 onBeforeUnmount(() => removeEventListener('keydown', onDigit));
 
-// Enter leads on from here, again and again.
+// Keep the focus on the "next" link, so that Enter steps through the whole lesson.
 watch([next, reached], ([link]) => link?.focus({ preventScroll: true }), { flush: 'post' });
 </script>
 

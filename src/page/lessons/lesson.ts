@@ -1,3 +1,8 @@
+/*
+ * The types of the interactive Raft lessons. A lesson plays one simulated run, and pauses at *stops* to explain it. A
+ * *guess* is a multiple-choice question whose answer is read from the run. Each lesson ends with an *attempt*: the reader
+ * guesses the effect of a change, and then sees the changed run.
+ */
 import type { Edit } from '../../explain/sentence/edit.js';
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import type { ReplayedSchedule } from '../simulate.js';
@@ -7,12 +12,12 @@ import type { StageLook } from '../stage/layout.js';
 export type Lesson = ScenarioLesson | CheckLesson;
 
 interface Narration {
-  /** In links. */
+  /** Identifies the lesson in URLs. */
   readonly name: string;
   readonly title: string;
   /** What the reader will know afterwards, for the list of lessons. */
   readonly summary: string;
-  /** The words of the field that it explains. The list shows them, and finds the lesson by them. */
+  /** The technical terms that the lesson explains. The list of lessons shows and searches them. */
   readonly topics: readonly string[];
   /** Whether the picture has only the members, without apiserver and logs. */
   readonly isBare?: boolean;
@@ -64,31 +69,31 @@ export interface Attempt {
   readonly guess: Guess;
   /** Says what the button does. In a scenario, the reader may also do it by hand. */
   readonly button: string;
-  /** Whether doing it again gives yet another run. */
+  /** Whether the attempt can be repeated for a different run, as with a new seed. */
   readonly repeats?: boolean;
-  /** Whether a run shows that the reader has done it. */
+  /** Whether a run includes the change. */
   readonly isDone: (run: JudgedRun) => boolean;
-  /** What came of it. */
+  /** Describes the result of the change. */
   readonly outcome: (run: JudgedRun) => string;
-  /** The moment that shows it. */
+  /** The moment of the changed run that shows the result. */
   readonly atUs: (run: JudgedRun) => number | undefined;
   /** How long before that moment the picture begins to move, µs; default 1 s. */
   readonly leadUs?: number;
 }
 
-/** What is on the screen between two presses of "next". `stop` has the picture: while a question is asked, the last one. */
+/** One screen of a lesson. During a question or the outcome, `stop` is the preceding stop, whose display options stay. */
 export type LessonStep =
   | { readonly kind: 'stop'; readonly stop: Stop }
   | { readonly kind: 'question'; readonly stop: Stop; readonly guess: Guess }
   | { readonly kind: 'outcome'; readonly stop: Stop };
 
 export function stepsOf({ stops, attempt }: Lesson): readonly LessonStep[] {
-  const told = stops.flatMap((stop, i): readonly LessonStep[] => [
+  const steps = stops.flatMap((stop, i): readonly LessonStep[] => [
     ...(stop.guess === undefined ? [] : [{ kind: 'question', stop: stops[i - 1]!, guess: stop.guess } as const]),
     { kind: 'stop', stop },
   ]);
   const stop = stops.at(-1)!;
-  return [...told, { kind: 'question', stop, guess: attempt.guess }, { kind: 'outcome', stop }];
+  return [...steps, { kind: 'question', stop, guess: attempt.guess }, { kind: 'outcome', stop }];
 }
 
 /** The digit keys that choose the options, in their order. */
@@ -108,8 +113,8 @@ export function estimate(
   measure: (run: JudgedRun) => number,
 ): Guess {
   const answer = (run: JudgedRun): number => {
-    const misses = Object.values(options).map((value) => Math.abs(value - measure(run)));
-    return misses.indexOf(Math.min(...misses));
+    const distances = Object.values(options).map((value) => Math.abs(value - measure(run)));
+    return distances.indexOf(Math.min(...distances));
   };
   return { question, options: Object.keys(options), answer };
 }

@@ -1,7 +1,12 @@
+/*
+ * The lesson on a write that is forwarded to a dead leader. Playback pauses at each of the `stops`, at `atUs`, after
+ * playing the `leadUs` before it. A `guess` is a quiz question that the run answers. In the final `attempt`, the reader
+ * changes the balancer.
+ */
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { durationText } from '../../words/duration.js';
 import { estimate, type ScenarioLesson, yesOrNo } from './lesson.js';
-import { electedUs, firstRequest, injectedUs, newLeader, type SeenRequest, tookUs } from './moments.js';
+import { electedUs, firstRequest, injectedUs, newLeader, type RecordedRequest, tookUs } from './moments.js';
 
 const SCENARIO = `\
 name: lost-write
@@ -33,7 +38,7 @@ stop:
 `;
 
 /** The first write that never got an answer. */
-const lost = (run: JudgedRun): SeenRequest | undefined => firstRequest(run, ({ error }) => error >= 0);
+const lost = (run: JudgedRun): RecordedRequest | undefined => firstRequest(run, ({ error }) => error >= 0);
 
 /** How long after the crash the client learnt of it. */
 const noticedUs = (run: JudgedRun): number => (lost(run)?.endedUs ?? Number.NaN) - (injectedUs(run) ?? Number.NaN);

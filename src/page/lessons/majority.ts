@@ -1,13 +1,17 @@
+/*
+ * The lesson on quorums. Playback pauses at each of the `stops`, at `atUs`, after playing the `leadUs` before it. A
+ * `guess` is a quiz question that the run answers. In the final `attempt`, the reader kills a third member.
+ */
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { durationText } from '../../words/duration.js';
 import { type ScenarioLesson, yesOrNo } from './lesson.js';
 import {
-  answeringUs,
   firstRequest,
   halfWayUs,
   injectedUs,
   lastInjectedUs,
-  type SeenRequest,
+  type RecordedRequest,
+  responseHalfWayUs,
   tookUs,
   writesAfter,
 } from './moments.js';
@@ -44,13 +48,14 @@ stop:
 `;
 
 /** A write while all is well. */
-const earlyWrite = (run: JudgedRun): SeenRequest | undefined =>
+const earlyWrite = (run: JudgedRun): RecordedRequest | undefined =>
   firstRequest(run, ({ issuedUs }) => issuedUs > run.recording.startUs + 1e6);
 
 /** The first write after two members died. */
-const lateWrite = (run: JudgedRun): SeenRequest | undefined =>
+const lateWrite = (run: JudgedRun): RecordedRequest | undefined =>
   firstRequest(run, ({ issuedUs }) => issuedUs > (injectedUs(run) ?? Number.NaN));
 
+/** When the first message of this type after the request's proposal is halfway to its receiver. */
 const halfWay = (run: JudgedRun, type: string, request = earlyWrite(run)): number | undefined =>
   halfWayUs(run.recording, { type, afterUs: request?.proposedUs ?? Number.NaN });
 
@@ -82,7 +87,7 @@ export const majority: ScenarioLesson = {
         'The others store their copies and say so. m1 needs only two answers: three of five are a majority, also called a *quorum*.',
     },
     {
-      atUs: (run) => answeringUs(earlyWrite(run)),
+      atUs: (run) => responseHalfWayUs(earlyWrite(run)),
       text: () => 'Now the change is *committed*: m1 fills its square, and answers "saved".',
     },
     {
@@ -92,7 +97,7 @@ export const majority: ScenarioLesson = {
     },
     {
       guess: yesOrNo('Five members, two die. Can one still write?', stillWrites),
-      atUs: (run) => answeringUs(lateWrite(run)),
+      atUs: (run) => responseHalfWayUs(lateWrite(run)),
       leadUs: 900_000,
       text: (run) =>
         `m1, m2 and m3 are still a quorum. The apiserver notices nothing: this write takes ${durationText(tookUs(lateWrite(run)))}, as before.`,

@@ -1,21 +1,25 @@
+/*
+ * Queries with which lessons find points in time in a recorded run by what happens there, so that they need no fixed
+ * times.
+ * A `Moment` is a notable event, such as a campaign or the injection of a fault. If the event never happened, its time is
+ * undefined or NaN.
+ */
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { valueAt } from '../../run/recording/lookup.js';
 import type { Moment, Recording, RequestColumn } from '../../run/recording/recording.js';
 
-/** Finds moments by what happens in them. All of them lie after the start of the workload. */
-
 type MomentOf<Kind extends Moment['kind']> = Extract<Moment, { kind: Kind }>;
 
-/** The first moment of a kind after `afterUs` for which `fits` holds. */
+/** The first moment of a kind after `afterUs` for which `matches` holds. */
 export function firstMoment<Kind extends Moment['kind']>(
   { recording }: JudgedRun,
   kind: Kind,
-  fits: (moment: MomentOf<Kind>) => boolean = () => true,
+  matches: (moment: MomentOf<Kind>) => boolean = () => true,
   afterUs = recording.startUs,
 ): MomentOf<Kind> | undefined {
   return recording.moments.find(
     (moment): moment is MomentOf<Kind> =>
-      moment.atUs >= afterUs && moment.kind === kind && fits(moment as MomentOf<Kind>),
+      moment.atUs >= afterUs && moment.kind === kind && matches(moment as MomentOf<Kind>),
   );
 }
 
@@ -24,7 +28,7 @@ export function injectedUs(run: JudgedRun): number | undefined {
   return firstMoment(run, 'fault-struck')?.atUs;
 }
 
-/** A time, relative to the first fault. */
+/** Returns a query for the time `laterUs` after the first fault. */
 export function afterInjection(laterUs: number): (run: JudgedRun) => number {
   return (run) => (injectedUs(run) ?? Number.NaN) + laterUs;
 }
@@ -44,35 +48,36 @@ export function newLeader(run: JudgedRun): string {
   return firstMoment(run, 'became-leader')?.member ?? leaderAt(run, run.recording.endUs);
 }
 
+/** The leader that the members know of. If they disagree, the one with the highest member index. */
 export function leaderAt({ recording: { members, states } }: JudgedRun, atUs: number): string {
-  const votes = states.map(({ leader }) => valueAt(leader, atUs, -1));
-  return members[Math.max(...votes)] ?? 'nobody';
+  const knownLeaders = states.map(({ leader }) => valueAt(leader, atUs, -1));
+  return members[Math.max(...knownLeaders)] ?? 'nobody';
 }
 
-/** A call of a client: times in µs, NaN where something never happened. */
-export type SeenRequest = Readonly<Record<RequestColumn, number>>;
+/** One client request. Times are in µs, and NaN for a stage that it never reached. `error` is -1 on success. */
+export type RecordedRequest = Readonly<Record<RequestColumn, number>>;
 
 export function firstRequest(
   { recording }: JudgedRun,
-  fits: (request: SeenRequest) => boolean,
-): SeenRequest | undefined {
+  matches: (request: RecordedRequest) => boolean,
+): RecordedRequest | undefined {
   const { columns } = recording.requests;
   for (let row = 0; row < columns.issuedUs.length; row++) {
     const request = Object.fromEntries(
       Object.entries(columns).map(([name, column]) => [name, column[row]!]),
-    ) as SeenRequest;
-    if (fits(request)) return request;
+    ) as RecordedRequest;
+    if (matches(request)) return request;
   }
   return undefined;
 }
 
 /** How long a client waited for the end of a request, µs. */
-export function tookUs(request: SeenRequest | undefined): number {
+export function tookUs(request: RecordedRequest | undefined): number {
   return (request?.endedUs ?? Number.NaN) - (request?.issuedUs ?? Number.NaN);
 }
 
 /** When the answer to a request was half way back. */
-export function answeringUs(request: SeenRequest | undefined): number | undefined {
+export function responseHalfWayUs(request: RecordedRequest | undefined): number | undefined {
   return request && Math.round((request.executedUs + request.endedUs) / 2);
 }
 
@@ -83,7 +88,7 @@ export function writesAfter(run: JudgedRun, afterUs: number): boolean {
   );
 }
 
-/** When a message was half way: the first one of these types sent after `afterUs`. */
+/** When the first matching message that was sent from `afterUs` on, and not lost, was halfway to its receiver. */
 export function halfWayUs(
   { members, messages }: Recording,
   wanted: { readonly type: string; readonly afterUs: number; readonly from?: string; readonly to?: string },

@@ -1,3 +1,7 @@
+/*
+ * The lesson on a disruptive follower. Playback pauses at each of the `stops`, at `atUs`, after playing the `leadUs`
+ * before it. A `guess` is a quiz question that the run answers. In the final `attempt`, the reader turns on PreVote.
+ */
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { durationText } from '../../words/duration.js';
 import { type ScenarioLesson, yesOrNo } from './lesson.js';

@@ -1,11 +1,13 @@
+/* The example questions at the top of the playground. Choosing a question runs its scenario. */
+
 /** A question that people have, with a scenario that answers it. */
 export interface Question {
-  /** In links. */
+  /** Identifies the question in URLs. */
   readonly name: string;
   readonly text: string;
   /** The scenario as YAML. */
   readonly scenario: string;
-  /** A scenario to stand beside it. */
+  /** A second scenario, as YAML, that the first is compared with. */
   readonly pinned?: string;
 }
 

@@ -1,3 +1,8 @@
+/*
+ * The lesson on a leader with a slow disk. Playback pauses at each of the `stops`, at `atUs`, after playing the `leadUs`
+ * before it. A `guess` is a quiz question that the run answers. In the final `attempt`, the reader makes the disk less
+ * slow. The "rings" are the election timers, as the page draws them.
+ */
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { durationText } from '../../words/duration.js';
 import { type ScenarioLesson, yesOrNo } from './lesson.js';

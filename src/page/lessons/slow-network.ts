@@ -1,3 +1,8 @@
+/*
+ * The lesson on delay and the election timeout. Playback pauses at each of the `stops`, at `atUs`, after playing the
+ * `leadUs` before it. A `guess` is a quiz question that the run answers. In the final `attempt`, the reader raises the
+ * delay. The "rings" are the election timers, as the page draws them.
+ */
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { type ScenarioLesson, yesOrNo } from './lesson.js';
 import { afterInjection, electedUs, halfWayUs, newLeader } from './moments.js';

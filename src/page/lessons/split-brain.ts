@@ -1,3 +1,8 @@
+/*
+ * The lesson on a partitioned leader. Playback pauses at each of the `stops`, at `atUs`, after playing the `leadUs` before
+ * it. A `guess` is a quiz question that the run answers. In the final `attempt`, the reader turns on CheckQuorum. The page
+ * draws log entries as "squares", which are hollow until they are committed.
+ */
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { durationText } from '../../words/duration.js';
 import type { ScenarioLesson } from './lesson.js';
@@ -34,7 +39,7 @@ stop:
 `;
 
 const healedUs = (run: JudgedRun): number => firstMoment(run, 'fault-ended')?.atUs ?? Number.NaN;
-const givenUpUs = (run: JudgedRun): number =>
+const steppedDownUs = (run: JudgedRun): number =>
   firstMoment(run, 'stepped-down', ({ member }) => member === 'm1')?.atUs ?? Number.NaN;
 
 /** When m1 has got the new leader's log. */
@@ -43,7 +48,7 @@ function caughtUpUs(run: JudgedRun): number {
   return run.recording.states[0]!.committed.atUs.find((atUs) => atUs > fromUs) ?? Number.NaN;
 }
 
-/** Whether m1, or else one of the others, confirmed a write that was made during the partition, before its end. */
+/** Whether a write began and succeeded during the partition, through m1 (`old`) or through another member (`new`). */
 function confirms(run: JudgedRun, side: 'old' | 'new'): boolean {
   const [fromUs, toUs] = [injectedUs(run) ?? Number.NaN, healedUs(run)];
   const confirmed = firstRequest(
@@ -98,14 +103,14 @@ export const splitBrain: ScenarioLesson = {
       question:
         'We had turned off *CheckQuorum*, which makes a leader count who still answers. With it, when does m1 give up?',
       options: ['During the partition', 'Only afterwards'],
-      answer: (run) => (givenUpUs(run) < healedUs(run) ? 0 : 1),
+      answer: (run) => (steppedDownUs(run) < healedUs(run) ? 0 : 1),
     },
     button: 'Turn on CheckQuorum',
     edits: () => [{ path: 'cluster.raft.check-quorum', value: true }],
     isDone: ({ settings }) => settings.cluster.members.every(({ raft }) => raft.checkQuorum),
-    atUs: (run) => givenUpUs(run) + 100_000,
+    atUs: (run) => steppedDownUs(run) + 100_000,
     leadUs: 2_400_000,
     outcome: (run) =>
-      `m1 gives up by itself after ${durationText(givenUpUs(run) - (injectedUs(run) ?? 0))}, as it does in etcd. The data was safe without that. But now m1 knows that it is of no use to clients.`,
+      `m1 gives up by itself after ${durationText(steppedDownUs(run) - (injectedUs(run) ?? 0))}, as it does in etcd. The data was safe without that. But now m1 knows that it is of no use to clients.`,
   },
 };

@@ -1,3 +1,8 @@
+/*
+ * The lesson on a split vote, which the scenario's seed produces. Playback pauses at each of the `stops`, at `atUs`, after
+ * playing the `leadUs` before it. A `guess` is a quiz question that the run answers. In the final `attempt`, the reader
+ * tries other seeds. The "rings" are the election timers, as the page draws them.
+ */
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { durationText } from '../../words/duration.js';
 import { countWord } from '../../words/number.js';

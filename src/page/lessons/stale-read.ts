@@ -1,8 +1,20 @@
+/*
+ * The lesson on stale reads. Playback pauses at each of the `stops`, at `atUs`, after playing the `leadUs` before it. A
+ * `guess` is a quiz question that the run answers. In the final `attempt`, the reader switches from serializable reads
+ * (`sget`) to linearizable ones (`lget`).
+ */
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { valueAt } from '../../run/recording/lookup.js';
 import { counted, countWord } from '../../words/number.js';
 import { type ScenarioLesson, yesOrNo } from './lesson.js';
-import { afterInjection, answeringUs, firstMoment, firstRequest, injectedUs, type SeenRequest } from './moments.js';
+import {
+  afterInjection,
+  firstMoment,
+  firstRequest,
+  injectedUs,
+  type RecordedRequest,
+  responseHalfWayUs,
+} from './moments.js';
 
 const SCENARIO = `\
 name: stale-read
@@ -33,19 +45,20 @@ stop:
   after: 8s
 `;
 
+/** The index of m3, the partitioned member. */
 const CUT_OFF = 2;
 
 /** How many confirmed writes the member did not have when it answered a read. */
 export function missingWrites(
   { recording: { states } }: JudgedRun,
-  { member, executedUs, issuedUs }: SeenRequest,
+  { member, executedUs, issuedUs }: RecordedRequest,
 ): number {
   const confirmed = Math.max(...states.map(({ applied }) => valueAt(applied, issuedUs)));
   return confirmed - valueAt(states[member]!.applied, executedUs);
 }
 
-/** The first answer of the member without contact that lacks a few writes. */
-export function staleRead(run: JudgedRun): SeenRequest | undefined {
+/** The first serializable read that the partitioned member served while it lacked at least three writes. */
+export function staleRead(run: JudgedRun): RecordedRequest | undefined {
   const { kinds } = run.recording.requests;
   return firstRequest(
     run,
@@ -57,10 +70,10 @@ export function staleRead(run: JudgedRun): SeenRequest | undefined {
   );
 }
 
-/** Whether the member without contact answered a read before it was connected again. */
+/** Whether the partitioned member answered a read before it was connected again. */
 function answersAlone(run: JudgedRun): boolean {
   const [fromUs, toUs] = [injectedUs(run) ?? Number.NaN, firstMoment(run, 'fault-ended')?.atUs ?? Number.NaN];
-  const isAnswered = ({ member, issuedUs, endedUs, error }: SeenRequest): boolean =>
+  const isAnswered = ({ member, issuedUs, endedUs, error }: RecordedRequest): boolean =>
     member === CUT_OFF && error < 0 && issuedUs > fromUs && endedUs < toUs;
   return firstRequest(run, isAnswered) !== undefined;
 }
@@ -81,7 +94,7 @@ export const staleReadLesson: ScenarioLesson = {
     },
     {
       guess: yesOrNo('The apiserver asks m3 for a value, with the quick kind of read. Does m3 answer?', answersAlone),
-      atUs: (run) => answeringUs(staleRead(run)),
+      atUs: (run) => responseHalfWayUs(staleRead(run)),
       leadUs: 40_000,
       text: (run) => {
         const read = staleRead(run);

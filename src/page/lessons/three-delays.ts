@@ -1,7 +1,11 @@
+/*
+ * The lesson on write latency. Playback pauses at each of the `stops`, at `atUs`, after playing the `leadUs` before it. A
+ * `guess` is a quiz question that the run answers. In the final `attempt`, the reader changes the balancer.
+ */
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { durationText } from '../../words/duration.js';
 import { estimate, type ScenarioLesson } from './lesson.js';
-import { answeringUs, firstRequest, halfWayUs, type SeenRequest, tookUs } from './moments.js';
+import { firstRequest, halfWayUs, type RecordedRequest, responseHalfWayUs, tookUs } from './moments.js';
 
 const SCENARIO = `\
 name: three-delays
@@ -26,14 +30,14 @@ workload:
   count: 12
 `;
 
-/** The first write that went to the leader, and the first one that did not. */
-const through = (run: JudgedRun, member: 'leader' | 'follower'): SeenRequest | undefined =>
+/** The first write that was sent to the leader (member 0), or to a follower. */
+const firstWriteVia = (run: JudgedRun, member: 'leader' | 'follower'): RecordedRequest | undefined =>
   firstRequest(run, (request) => (request.member === 0) === (member === 'leader'));
 
 const meanUs = ({ result }: JudgedRun): number => (result.metrics['wait_mean']?.value ?? Number.NaN) * 1000;
 
-const SHORT = { '100 ms': 100_000, '200 ms': 200_000, '300 ms': 300_000 };
-const LONG = { '300 ms': 300_000, '400 ms': 400_000, '500 ms': 500_000 };
+const SHORT_OPTIONS_US = { '100 ms': 100_000, '200 ms': 200_000, '300 ms': 300_000 };
+const LONG_OPTIONS_US = { '300 ms': 300_000, '400 ms': 400_000, '500 ms': 500_000 };
 
 export const threeDelays: ScenarioLesson = {
   name: 'three-delays',
@@ -43,37 +47,42 @@ export const threeDelays: ScenarioLesson = {
   scenario: SCENARIO,
   stops: [
     {
-      atUs: (run) => (through(run, 'leader')?.proposedUs ?? Number.NaN) + 15_000,
+      atUs: (run) => (firstWriteVia(run, 'leader')?.proposedUs ?? Number.NaN) + 15_000,
       leadUs: 15_000,
       text: () =>
         'These members are far away: whatever they send takes 100 ms to arrive. A write has just reached m1, the leader.',
     },
     {
-      guess: estimate('How long until the apiserver has its answer?', SHORT, (run) => tookUs(through(run, 'leader'))),
-      atUs: (run) => answeringUs(through(run, 'leader')),
+      guess: estimate('How long until the apiserver has its answer?', SHORT_OPTIONS_US, (run) =>
+        tookUs(firstWriteVia(run, 'leader')),
+      ),
+      atUs: (run) => responseHalfWayUs(firstWriteVia(run, 'leader')),
       text: (run) =>
-        `The copy, the reply to it, and the answer: three messages, one after another. That makes ${durationText(tookUs(through(run, 'leader')))}.`,
+        `The copy, the reply to it, and the answer: three messages, one after another. That makes ${durationText(tookUs(firstWriteVia(run, 'leader')))}.`,
     },
     {
-      guess: estimate('The next write goes to m2, a follower. How long will that one take?', LONG, (run) =>
-        tookUs(through(run, 'follower')),
+      guess: estimate('The next write goes to m2, a follower. How long will that one take?', LONG_OPTIONS_US, (run) =>
+        tookUs(firstWriteVia(run, 'follower')),
       ),
       atUs: (run) =>
-        halfWayUs(run.recording, { type: 'MsgProp', afterUs: through(run, 'follower')?.proposedUs ?? Number.NaN }),
+        halfWayUs(run.recording, {
+          type: 'MsgProp',
+          afterUs: firstWriteVia(run, 'follower')?.proposedUs ?? Number.NaN,
+        }),
       leadUs: 50_000,
       text: () => 'A follower may not decide anything, so m2 *forwards* the write to m1. That is one message more.',
     },
     {
-      atUs: (run) => answeringUs(through(run, 'follower')),
+      atUs: (run) => responseHalfWayUs(firstWriteVia(run, 'follower')),
       leadUs: 400_000,
       text: (run) =>
-        `And m2 may only answer when m1 has told it that the write is committed. Five messages instead of three: ${durationText(tookUs(through(run, 'follower')))}.`,
+        `And m2 may only answer when m1 has told it that the write is committed. Five messages instead of three: ${durationText(tookUs(firstWriteVia(run, 'follower')))}.`,
     },
   ],
   attempt: {
     guess: estimate(
       'Two writes in three take this detour, so the average is 430 ms. What is it if all go straight to the leader?',
-      SHORT,
+      SHORT_OPTIONS_US,
       meanUs,
     ),
     button: 'Send everything to the leader',

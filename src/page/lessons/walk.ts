@@ -1,3 +1,9 @@
+/*
+ * Drives a lesson (a *walk* through its steps): simulates its run, moves the player, and provides the texts and links to
+ * show.
+ * A step is a *stop* (a moment of the run with an explanation), a quiz question (`Guess`), or the final outcome. The
+ * outcome shows the *attempt*, a second run with one change. The current step is in the URL, so navigation is by links.
+ */
 import { type ComputedRef, computed, type Ref, shallowRef, watch } from 'vue';
 import { asksForStory, hashOf, type Place, storyHashOf } from '../navigation/place.js';
 import { playTo } from '../player.js';
@@ -14,15 +20,15 @@ export interface Solution {
   readonly guessed: string | undefined;
 }
 
-/** The way through a lesson. Its page and its story in full screen show the same steps. */
+/** The state of a lesson, for its page and for its full-screen slide show (*story*). */
 export interface Walk {
   readonly lesson: ComputedRef<Lesson>;
   readonly steps: ComputedRef<readonly LessonStep[]>;
-  /** From 1. */
+  /** The number of the current step, from 1. */
   readonly reached: ComputedRef<number>;
-  /** Whether there is a run to show. Just after a change of the lesson, it is still that of the last one. */
+  /** Whether there is a run to show. Just after switching lessons, it is still the previous lesson's run. */
   readonly hasRun: ComputedRef<boolean>;
-  /** While the lesson's run is simulated, this is the lesson's summary. */
+  /** The step's text, or the lesson's summary while its run is being simulated. */
   readonly text: ComputedRef<string>;
   /** What the reader is asked now. */
   readonly guess: ComputedRef<Guess | undefined>;
@@ -30,12 +36,13 @@ export interface Walk {
   readonly solution: ComputedRef<Solution | undefined>;
   readonly shows: ComputedRef<'cluster' | 'charts'>;
   readonly look: ComputedRef<StageLook>;
+  /** The label and target of the "next" button. */
   readonly onward: ComputedRef<{ readonly text: string; readonly href: string }>;
   /** Undefined at the beginning of the first lesson. */
   readonly backHref: ComputedRef<string | undefined>;
   /** Chooses the option that has this digit key, if there is one. */
   readonly choose: (key: number) => void;
-  /** Does what the lesson ends with once more. */
+  /** Runs the attempt again. */
   readonly repeat: () => void;
 }
 
@@ -50,48 +57,52 @@ const ATTEMPT_LEAD_US = 1_000_000;
 /** Shows the run and the moment of the step that the address names. Call it in a component. */
 export function useWalk(address: Readonly<Ref<{ readonly name: string; readonly step: number }>>): Walk {
   const { run } = session;
-  const number = computed(() =>
+  const lessonIndex = computed(() =>
     Math.max(
       0,
       LESSONS.findIndex(({ name }) => name === address.value.name),
     ),
   );
-  const lesson = computed(() => LESSONS[number.value]!);
+  const lesson = computed(() => LESSONS[lessonIndex.value]!);
   const steps = computed(() => stepsOf(lesson.value));
   const reached = computed(() => Math.min(address.value.step, steps.value.length));
   const step = computed(() => steps.value[reached.value - 1]!);
-  const told = computed(() => (original.value?.lesson === lesson.value ? original.value.run : undefined));
-  /** The reader's own run, once it shows the attempt. */
-  const tried = computed(() => {
-    const isOwn = told.value !== undefined && run.value?.settings.name === told.value.settings.name;
+  const originalRun = computed(() => (original.value?.lesson === lesson.value ? original.value.run : undefined));
+  /** The current run, if it is the lesson's run with the attempt's change. */
+  const attemptRun = computed(() => {
+    const isOwn = originalRun.value !== undefined && run.value?.settings.name === originalRun.value.settings.name;
     return isOwn && !isOriginal(lesson.value) && lesson.value.attempt.isDone(run.value!) ? run.value : undefined;
   });
-  const subject = computed(() => (step.value.kind === 'outcome' ? tried.value : told.value));
+  const stepRun = computed(() => (step.value.kind === 'outcome' ? attemptRun.value : originalRun.value));
   const guess = computed(() => (step.value.kind === 'question' ? step.value.guess : undefined));
   const hasBegun = shallowRef(false);
   const hrefOf = (place: Place): string => (asksForStory.value ? storyHashOf(place) : hashOf(place));
   const hrefOfStep = (stop: number, { name } = lesson.value): string => hrefOf({ kind: 'lesson', name, stop });
 
+  /** Loads the run that the current step needs, and plays up to the step's moment. */
   async function show(isBackwards: boolean): Promise<void> {
     const [shownLesson, shownStep] = [lesson.value, step.value];
-    const isStill = (): boolean => step.value === shownStep;
-    if (shownStep.kind === 'outcome' && tried.value !== undefined) {
+    const isStepCurrent = (): boolean => step.value === shownStep;
+    if (shownStep.kind === 'outcome' && attemptRun.value !== undefined) {
       hasBegun.value = true;
       return playAttempt();
     }
     if (!isOriginal(shownLesson)) {
       await ('schedule' in shownLesson ? session.replay(shownLesson.schedule) : session.open(shownLesson.scenario));
     }
-    if (!isStill() || !isOriginal(shownLesson)) return;
+    if (!isStepCurrent() || !isOriginal(shownLesson)) return;
     const shown = run.value!;
     original.value = { lesson: shownLesson, run: shown };
     hasBegun.value = true;
     if (shownStep.kind === 'outcome') return attempt();
+
+    // Play the lead-in, which starts no earlier than the previous stop. Going back or asking a question jumps instead.
     const { stop } = shownStep;
     const atUs = stop.atUs(shown) ?? shown.recording.startUs;
-    const lastUs = shownLesson.stops[shownLesson.stops.indexOf(stop) - 1]?.atUs(shown) ?? shown.recording.startUs;
-    const stands = isBackwards || shownStep.kind === 'question';
-    playTo(atUs, stands ? 0 : Math.min(stop.leadUs ?? DEFAULT_LEAD_US, atUs - lastUs));
+    const previousStopUs =
+      shownLesson.stops[shownLesson.stops.indexOf(stop) - 1]?.atUs(shown) ?? shown.recording.startUs;
+    const jumps = isBackwards || shownStep.kind === 'question';
+    playTo(atUs, jumps ? 0 : Math.min(stop.leadUs ?? DEFAULT_LEAD_US, atUs - previousStopUs));
   }
 
   function attempt(): void {
@@ -101,7 +112,7 @@ export function useWalk(address: Readonly<Ref<{ readonly name: string; readonly 
 
   function playAttempt(): void {
     const { atUs, leadUs = ATTEMPT_LEAD_US } = lesson.value.attempt;
-    playTo(atUs(tried.value!) ?? tried.value!.recording.endUs, leadUs);
+    playTo(atUs(attemptRun.value!) ?? attemptRun.value!.recording.endUs, leadUs);
   }
 
   watch([lesson, reached], ([now, to], [before, from = 0]) => void show(now === before && to < from), {
@@ -110,13 +121,13 @@ export function useWalk(address: Readonly<Ref<{ readonly name: string; readonly 
   watch(guess, (asked) => {
     if (asked !== undefined) chosen.value = undefined;
   });
-  // After the player has followed the new run.
+  // Shows the attempt's run when it arrives. `flush: 'post'` lets the player react to the new run first.
   watch(
-    tried,
+    attemptRun,
     (done) => {
       if (done === undefined) return;
       if (step.value.kind === 'outcome') playAttempt();
-      // The reader has done it by hand.
+      // The reader has made the change without the button, so go to the outcome.
       else if (guess.value === lesson.value.attempt.guess) location.hash = hrefOfStep(steps.value.length);
     },
     { flush: 'post' },
@@ -131,15 +142,15 @@ export function useWalk(address: Readonly<Ref<{ readonly name: string; readonly 
     text: computed(() => {
       const { kind, stop } = step.value;
       if (guess.value !== undefined) return guess.value.question;
-      if (subject.value === undefined) return told.value === undefined ? lesson.value.summary : '…';
-      return (kind === 'outcome' ? lesson.value.attempt.outcome : stop.text)(subject.value);
+      if (stepRun.value === undefined) return originalRun.value === undefined ? lesson.value.summary : '…';
+      return (kind === 'outcome' ? lesson.value.attempt.outcome : stop.text)(stepRun.value);
     }),
     solution: computed(() => {
       const before = steps.value[reached.value - 2];
-      if (before?.kind !== 'question' || subject.value === undefined) return undefined;
+      if (before?.kind !== 'question' || stepRun.value === undefined) return undefined;
       const { options, answer } = before.guess;
       const guessed = chosen.value?.guess === before.guess ? options[chosen.value.option] : undefined;
-      return { answer: options[answer(subject.value)] ?? 'None of these', guessed };
+      return { answer: options[answer(stepRun.value)] ?? 'None of these', guessed };
     }),
     shows: computed(() => step.value.stop.shows ?? 'cluster'),
     look: computed(() => ({
@@ -149,7 +160,7 @@ export function useWalk(address: Readonly<Ref<{ readonly name: string; readonly 
       hides: [...(step.value.stop.hides ?? []), ...(guess.value?.hides ?? [])],
     })),
     onward: computed(() => {
-      const following = LESSONS[number.value + 1];
+      const following = LESSONS[lessonIndex.value + 1];
       const href = hrefOfStep(reached.value + 1);
       if (guess.value !== undefined)
         return { text: guess.value === lesson.value.attempt.guess ? lesson.value.attempt.button : 'Show me', href };
@@ -160,7 +171,7 @@ export function useWalk(address: Readonly<Ref<{ readonly name: string; readonly 
     }),
     backHref: computed(() => {
       if (reached.value > 1) return hrefOfStep(reached.value - 1);
-      const earlier = LESSONS[number.value - 1];
+      const earlier = LESSONS[lessonIndex.value - 1];
       return earlier && hrefOfStep(stepsOf(earlier).length, earlier);
     }),
     choose(key) {
@@ -168,14 +179,17 @@ export function useWalk(address: Readonly<Ref<{ readonly name: string; readonly 
       const option = keysOf(guess.value).indexOf(key);
       if (option < 0) return;
       chosen.value = { guess: guess.value, option };
-      goAtOnce(hrefOfStep(reached.value + 1));
+      navigateNow(hrefOfStep(reached.value + 1));
     },
     repeat: attempt,
   };
 }
 
-/** Browsers announce a new address a little later, and a second press of a key before that would take the same step again. */
-export function goAtOnce(href: string | undefined): void {
+/**
+ * Navigates synchronously. Browsers fire `hashchange` a little later, and a second key press before then would repeat the
+ * step.
+ */
+export function navigateNow(href: string | undefined): void {
   if (href === undefined) return;
   location.hash = href;
   dispatchEvent(new HashChangeEvent('hashchange'));

@@ -1,3 +1,7 @@
+/*
+ * The lesson on losing a data centre. Playback pauses at each of the `stops`, at `atUs`, after playing the `leadUs` before
+ * it. A `guess` is a quiz question that the run answers. In the final `attempt`, the reader removes the witness.
+ */
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { durationText } from '../../words/duration.js';
 import { type ScenarioLesson, yesOrNo } from './lesson.js';

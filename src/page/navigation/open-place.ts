@@ -1,31 +1,37 @@
+/*
+ * Keeps the URL (the *address*) and the playground in sync: navigating opens the scenario that the URL names, and editing
+ * the scenario writes it back into the URL.
+ * A `Place` is a route, parsed from the URL fragment. A *packed* run is a scenario and a playback time, compressed for a
+ * URL. The *pinned* scenario is the one that it is compared with.
+ */
 import { ref, watch } from 'vue';
-import { embedAt } from '../embed/embed.js';
+import { parseEmbed } from '../embed/embed.js';
 import { QUESTIONS } from '../lessons/questions.js';
 import { player } from '../player.js';
 import { session } from '../session.js';
 import { BadLink, packRun, type SharedRun, unpackRun } from '../share/link.js';
-import { shownRun, takeQuestion } from '../share/question.js';
+import { restoreQuestion, shownRun } from '../share/question.js';
 import { openingUs } from '../stage/elections.js';
-import { sharedSweep, takeSweep } from '../sweep/shown-sweep.js';
+import { restoreSweep, sharedSweep } from '../sweep/shown-sweep.js';
 import { panel } from './panel.js';
-import { isPlayground, type Place, place, rename } from './place.js';
+import { isPlayground, type Place, place, updateUrl } from './place.js';
 import { SHIPPED } from './shipped.js';
 
 /** What the reader should know about the link that was opened; empty if nothing. */
 export const notice = ref('');
 
-/** The scenario texts that the URL already encodes. */
-let opened = '';
+/** The `contentKey` of what was last opened from the URL. */
+let openedKey = '';
 /** The packed run that this page wrote into the address itself. */
 let written = '';
 
-/** How many texts are being opened. Until all are there, the address stays as it is. */
-let openings = 0;
+/** The number of `open` calls in progress. The URL is not rewritten until all have finished. */
+let pendingOpens = 0;
 
-/** Keeps the playground and the address together. Call it once. */
+/** Starts the synchronisation. Call it once. */
 export function followAddress(): void {
   watch(place, open, { immediate: true });
-  // A question is typed while the panel is open.
+  // `panel` is watched because the user may have typed a question into the share panel before closing it.
   watch([session.run, session.pinned, session.isRunning, player.isPlaying, panel, sharedSweep], writeAddress);
 }
 
@@ -37,15 +43,15 @@ export function placeOfSource(source: string): Place | undefined {
 }
 
 async function open(wanted: Place): Promise<void> {
-  const next = wanted.kind === 'embed' ? placeOfSource(embedAt(wanted.address).source) : wanted;
+  const next = wanted.kind === 'embed' ? placeOfSource(parseEmbed(wanted.address).source) : wanted;
   if (wanted.kind === 'run' && wanted.packed === written) return;
   // A lesson shows runs of its own, so the way back from it has to open the address again.
   written = '';
-  takeQuestion({});
-  takeSweep(undefined);
+  restoreQuestion({});
+  restoreSweep(undefined);
   if (next === undefined || !isPlayground(next)) return;
   notice.value = '';
-  openings++;
+  pendingOpens++;
   try {
     await (next.kind === 'run' ? openLink(next.packed) : openNamed(next));
   } catch (error) {
@@ -55,7 +61,7 @@ async function open(wanted: Place): Promise<void> {
     if (wanted.kind === 'embed') session.run.value = undefined;
     else await openNamed({ kind: 'question', name: undefined });
   } finally {
-    openings--;
+    pendingOpens--;
   }
 }
 
@@ -64,8 +70,8 @@ async function openNamed(next: Place): Promise<void> {
   const question = name === undefined ? QUESTIONS[0] : QUESTIONS.find((each) => each.name === name);
   const [text, pinned] = next.kind === 'scenario' ? [SHIPPED.get(next.name)] : [question?.scenario, question?.pinned];
   if (text === undefined) throw new BadLink(`This version of etcdsim has no ${next.kind} called "${name}".`);
-  takeQuestion({});
-  opened = textsOf({ text, pinned });
+  restoreQuestion({});
+  openedKey = contentKey({ text, pinned });
   await session.open(text, pinned, { isPaired: true });
   const run = session.run.value;
   if (run?.text === text) player.seek(openingUs(run.recording, player.elections.value));
@@ -74,7 +80,7 @@ async function openNamed(next: Place): Promise<void> {
 async function openLink(packed: string): Promise<void> {
   const shared = await unpackRun(packed);
   const { text, pinned, atS, version } = shared;
-  takeQuestion(shared);
+  restoreQuestion(shared);
   if (version !== __VERSION__) {
     notice.value = `This link was made by version ${version} of etcdsim. This is version ${__VERSION__}, so some results may differ.`;
   }
@@ -84,10 +90,10 @@ async function openLink(packed: string): Promise<void> {
   const problem = errors.value[0];
   if (problem !== undefined) throw new BadLink(`The scenario in this link has an error: ${problem.message}`);
 
-  const sweepProblem = takeSweep(shared.sweep, { isExercise: shared.hidesAnswer });
+  const sweepProblem = restoreSweep(shared.sweep, { isExercise: shared.hidesAnswer });
   if (sweepProblem !== '')
     notice.value = `The sweep in this link has an error, so this is a single run. ${sweepProblem}`;
-  opened = textsOf({ ...shared, sweep: sharedSweep.value });
+  openedKey = contentKey({ ...shared, sweep: sharedSweep.value });
   await played;
   if (run.value?.text === text) player.seek(run.value.recording.startUs + atS * 1e6);
 }
@@ -101,18 +107,19 @@ export async function packShown(): Promise<string | undefined> {
 /** After a change of the scenario, and while a sweep is open, the address holds the run itself. */
 async function writeAddress(): Promise<void> {
   const [run, shown] = [session.run.value, shownRun()];
-  if (shown === undefined || openings > 0 || session.isRunning.value || !isPlayground(place.value)) return;
-  if (written === '' && textsOf(shown) === opened) return;
+  if (shown === undefined || pendingOpens > 0 || session.isRunning.value || !isPlayground(place.value)) return;
+  if (written === '' && contentKey(shown) === openedKey) return;
   const packed = await packRun(shown);
   const isOutdated = run !== session.run.value || shown.sweep !== sharedSweep.value;
-  if (isOutdated || openings > 0 || !isPlayground(place.value)) return;
-  // The first change gets an entry of its own, so that the back button undoes all of them.
+  if (isOutdated || pendingOpens > 0 || !isPlayground(place.value)) return;
+  // The first change gets a history entry of its own, so that the back button undoes all of them.
   const newEntry = written === '';
   written = packed;
   notice.value = '';
-  rename({ kind: 'run', packed }, { newEntry });
+  updateUrl({ kind: 'run', packed }, { newEntry });
 }
 
-function textsOf({ text, pinned, question, hidesAnswer, sweep }: Omit<SharedRun, 'atS' | 'version'>): string {
+/** A string that changes whenever the content of a link does, apart from its playback time. */
+function contentKey({ text, pinned, question, hidesAnswer, sweep }: Omit<SharedRun, 'atS' | 'version'>): string {
   return JSON.stringify([text, pinned, question, hidesAnswer, sweep]);
 }

@@ -1,6 +1,6 @@
 import { ref } from 'vue';
 
-/** A panel that the header opens beside the playground: the scenario's text, or ways to take the run along. */
+/** A panel that the header opens beside the playground: the YAML editor, or the options for sharing and export. */
 export type Panel = 'yaml' | 'share';
 
 export const panel = ref<Panel>();

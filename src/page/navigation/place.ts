@@ -1,10 +1,11 @@
+/* The page's hash router. A `Place` is a route: `#/lessons/election/3` is { kind: 'lesson', name: 'election', stop: 3 }. */
 import { computed, ref, watch } from 'vue';
 
 /** What the page shows. It is stored in the URL fragment, so that reloading, bookmarks and the back button work. */
 export type Place =
-  /** Without a name: the first question. */
+  /** One of the playground's example questions; the first one if there is no name. */
   | { readonly kind: 'question'; readonly name: string | undefined }
-  /** A run of the reader's own, or one that somebody shared. */
+  /** An edited or shared scenario, compressed into the URL. */
   | { readonly kind: 'run'; readonly packed: string }
   /** A scenario that ships. */
   | { readonly kind: 'scenario'; readonly name: string }
@@ -16,18 +17,18 @@ export type Place =
   | { readonly kind: 'accuracy' };
 
 function placeOf(hash: string): Place {
-  const [kind, name = '', more] = hash.replace(/^#\/?/, '').split('/');
+  const [kind, name = '', step] = hash.replace(/^#\/?/, '').split('/');
   switch (kind) {
     case 'run':
       return { kind, packed: name };
     case 'scenario':
       return { kind, name };
     case 'lessons':
-      return name === '' ? { kind } : { kind: 'lesson', name, stop: Math.max(1, Math.trunc(Number(more)) || 1) };
+      return name === '' ? { kind } : { kind: 'lesson', name, stop: Math.max(1, Math.trunc(Number(step)) || 1) };
     case 'puzzles':
       return name === '' ? { kind: 'lessons' } : { kind: 'puzzle', name };
     case 'embed':
-    case 'piece': // Its name up to 1.0.0.
+    case 'piece': // The name of `embed` up to version 1.0.0.
       return { kind: 'embed', address: hash.replace(/^#\/?\w+\/?/, '') };
     case 'accuracy':
       return { kind };
@@ -60,7 +61,7 @@ addEventListener('hashchange', () => {
   hash.value = location.hash;
 });
 
-/** Before the address of a run or a lesson, this shows it as a story in full screen: `#/story/lessons/election/1`. */
+/** This prefix shows a run or a lesson as a *story*, a full-screen slide show: `#/story/lessons/election/1`. */
 const STORY = /^#\/story(\/|$)/;
 
 /** The place stays the same when a story begins or ends, so that its run stays open. */
@@ -71,8 +72,8 @@ export const place = computed(() => placeOf(plainHash.value));
 /** Whether the address asks for a story. */
 export const asksForStory = computed(() => STORY.test(hash.value));
 
-export function storyHashOf(told: Place): string {
-  return hashOf(told).replace('#/', '#/story/');
+export function storyHashOf(target: Place): string {
+  return hashOf(target).replace('#/', '#/story/');
 }
 
 /** Where the playground was left, for the way back from another page. */
@@ -90,7 +91,7 @@ export function goTo(next: Place): void {
 }
 
 /** Writes into the address what the page already shows. */
-export function rename(next: Place, { newEntry }: { readonly newEntry: boolean }): void {
+export function updateUrl(next: Place, { newEntry }: { readonly newEntry: boolean }): void {
   const address = asksForStory.value ? storyHashOf(next) : hashOf(next);
   if (newEntry) history.pushState(null, '', address);
   else history.replaceState(null, '', address);

@@ -1,3 +1,4 @@
+<!-- The menu above the playground: a few example questions, and a "More" drop-down with those of all built-in scenarios. -->
 <script setup lang="ts">
 import { onBeforeUnmount, onMounted, useTemplateRef, watch } from 'vue';
 import { unbroken } from '../../words/number.js';
@@ -12,22 +13,22 @@ function close(): void {
   if (more.value) more.value.open = false;
 }
 
-function giveUp(): void {
+function closeAndRefocus(): void {
   close();
   more.value?.querySelector('summary')?.focus();
 }
 
-function leave(event: FocusEvent): void {
+function onFocusOut(event: FocusEvent): void {
   if (event.relatedTarget !== null && !more.value?.contains(event.relatedTarget as Node)) close();
 }
 
-function pressed({ target }: PointerEvent): void {
+function closeIfOutside({ target }: PointerEvent): void {
   if (!more.value?.contains(target as Node)) close();
 }
 
 watch(place, close);
-onMounted(() => addEventListener('pointerdown', pressed));
-onBeforeUnmount(() => removeEventListener('pointerdown', pressed));
+onMounted(() => addEventListener('pointerdown', closeIfOutside));
+onBeforeUnmount(() => removeEventListener('pointerdown', closeIfOutside));
 </script>
 
 <template>
@@ -41,11 +42,11 @@ onBeforeUnmount(() => removeEventListener('pointerdown', pressed));
         >{{ text }}</a
       >
     </div>
-    <details ref="more" @focusout="leave" @keydown.esc="giveUp">
+    <details ref="more" @focusout="onFocusOut" @keydown.esc="closeAndRefocus">
       <summary>More<span class="first"> questions</span></summary>
       <div class="card">
         <div class="topics">
-          <!-- A phone has no room for them outside. -->
+          <!-- On a phone, the example questions move into the drop-down. -->
           <ul class="first">
             <li v-for="{ name, text } in QUESTIONS" :key="name">
               <a :href="`#/ask/${name}`">{{ text }}</a>

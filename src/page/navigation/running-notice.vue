@@ -1,10 +1,11 @@
+<!-- A bar with a Stop button that appears while a slow simulation runs. It also stops a run that exceeds the time limit. -->
 <script setup lang="ts">
 import { onBeforeUnmount, ref, watch } from 'vue';
 import { session } from '../session.js';
 import { place } from './place.js';
 
 /** A run that takes longer than this gets a notice, ms. */
-const LONG = 800;
+const NOTICE_AFTER_MS = 800;
 /** Time limit of a run, since links are untrusted. */
 const TIME_LIMIT_MS = 60_000;
 /** Time limit of a report's long run, as a multiple of its recorded duration. */
@@ -31,8 +32,8 @@ watch(
     clear();
     if (!isRunning) return;
     wasStopped.value = false;
-    const longest = Math.max(TIME_LIMIT_MS, TIMEOUT_FACTOR * (session.run.value?.known?.tookMs ?? 0));
-    timers = [setTimeout(() => (isLong.value = true), LONG), setTimeout(stop, longest)];
+    const limitMs = Math.max(TIME_LIMIT_MS, TIMEOUT_FACTOR * (session.run.value?.known?.tookMs ?? 0));
+    timers = [setTimeout(() => (isLong.value = true), NOTICE_AFTER_MS), setTimeout(stop, limitMs)];
   },
   { immediate: true },
 );

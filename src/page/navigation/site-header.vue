@@ -1,3 +1,4 @@
+<!-- The page's header: links to the main views, and the playground's Sweep, YAML and Share buttons. -->
 <script setup lang="ts">
 import { computed } from 'vue';
 import { content } from '../report/content.js';
@@ -17,7 +18,7 @@ const pages = computed(() => [
 <template>
   <header class="screen-only">
     <a class="name" href="#/">etcdsim</a>
-    <!-- A report is about its own runs. -->
+    <!-- An HTML report, in which `content` is defined, shows only its own runs and has no such links. -->
     <nav v-if="content === undefined" aria-label="pages">
       <a v-for="{ hash, text, isShown } in pages" :key="text" :href="hash" :aria-current="isShown ? 'page' : undefined">
         {{ text }}

@@ -1,3 +1,4 @@
+/* Groups the built-in scenarios by topic, for the playground's menu of questions. */
 import { byHeading, type Groups, headingIn, OTHERS } from '../../explain/sentence/menus.js';
 
 export interface Topic {
@@ -5,7 +6,7 @@ export interface Topic {
   readonly questions: readonly { readonly name: string; readonly text: string }[];
 }
 
-/** The scenarios that ship, by what people ask, the most common first. */
+/** Scenario names by heading, the most commonly asked first. Scenarios that are not listed go under `OTHERS`. */
 const TOPICS: Groups = {
   'When something fails': [
     'leader-crash',
@@ -68,7 +69,7 @@ const TOPICS: Groups = {
 };
 
 /**
- * The questions that scenarios ask: the first sentence of their descriptions. Of two that ask the same, the first.
+ * Lists each scenario whose description begins with a question under its topic. A repeated question is listed once.
  *
  * @param scenarios their texts by name
  */

@@ -1,3 +1,7 @@
+/*
+ * The playground's puzzles. The reader sets a puzzle's `knobs` (its controls), `trials` turns that choice into scenarios,
+ * and `judge` passes or fails the run of each. If a puzzle has a `cost`, only a choice with the minimum cost solves it.
+ */
 import type { JudgedRun } from '../../explain/verdict/verdict.js';
 import { durationText } from '../../words/duration.js';
 import { capital } from '../../words/list.js';
@@ -5,7 +9,7 @@ import { counted } from '../../words/number.js';
 import { firstRequest } from '../lessons/moments.js';
 import { type Choice, type Puzzle, type PuzzleOutcome, plainOptions } from './puzzle.js';
 
-/** When members are killed, and how long the others then get: enough for several elections. */
+/** When members are killed. The rest of the run is long enough for several elections. */
 const INJECTION_US = 1_000_000;
 const STEADY_WRITES = `\
 client:
@@ -23,13 +27,13 @@ stop:
   after: 9s
 `;
 
-function killing(members: readonly string[]): string {
+function crashFaultsYaml(members: readonly string[]): string {
   const faults = members.map((name) => `  - { at: ${INJECTION_US / 1e6}s, action: crash, target: ${name} }\n`);
   return members.length === 0 ? '' : `\nfaults:\n${faults.join('')}`;
 }
 
 /** Passed if writes work again after the fault. */
-function recovery(run: JudgedRun): PuzzleOutcome {
+function judgeRecovery(run: JudgedRun): PuzzleOutcome {
   const injectedUs = run.recording.startUs + INJECTION_US;
   const write = firstRequest(run, ({ issuedUs, error }) => issuedUs > injectedUs && error === -1);
   const fromUs = injectedUs - 300_000;
@@ -74,14 +78,14 @@ network:
   members:
     egress: { delay: 20ms }
 
-${STEADY_WRITES}${killing(killed)}`,
+${STEADY_WRITES}${crashFaultsYaml(killed)}`,
     },
   ],
   judge(run) {
-    const finding = recovery(run);
-    return { ...finding, isPassed: !finding.isPassed };
+    const outcome = judgeRecovery(run);
+    return { ...outcome, isPassed: !outcome.isPassed };
   },
-  cost: { of: ({ killed = [] }) => killed.length, least: 3, unit: 'death' },
+  cost: { of: ({ killed = [] }) => killed.length, min: 3, unit: 'death' },
 };
 
 const ZONES = ['a', 'b', 'c'];
@@ -126,11 +130,11 @@ network:
       b: { c: 20ms }
     of: { ${members.map((name) => `${name}: ${name[0]}`).join(', ')}, client1: ${used.find((zone) => zone !== lost) ?? lost} }
 
-${STEADY_WRITES}${killing(membersIn(lost, choice))}`,
+${STEADY_WRITES}${crashFaultsYaml(membersIn(lost, choice))}`,
     }));
   },
-  judge: recovery,
-  cost: { of: (choice) => ZONES.flatMap((zone) => membersIn(zone, choice)).length, least: 3, unit: 'member' },
+  judge: judgeRecovery,
+  cost: { of: (choice) => ZONES.flatMap((zone) => membersIn(zone, choice)).length, min: 3, unit: 'member' },
 };
 
 const fastApi: Puzzle = {
@@ -191,12 +195,12 @@ stop:
     },
   ],
   judge({ result: { metrics }, recording: { startUs, endUs } }) {
-    const figure = (name: string): number => metrics[name]?.value ?? Number.NaN;
-    const [slow, failed] = [figure('api_calls_over_1s'), figure('api_calls_failed')];
-    const longest = durationText(figure('api_latency_max') * 1000);
+    const metric = (name: string): number => metrics[name]?.value ?? Number.NaN;
+    const [slow, failed] = [metric('api_calls_over_1s'), metric('api_calls_failed')];
+    const longest = durationText(metric('api_latency_max') * 1000);
     const sentences = [
       slow === 0
-        ? `The slowest of ${figure('api_calls')} API calls took ${longest}.`
+        ? `The slowest of ${metric('api_calls')} API calls took ${longest}.`
         : `${counted(slow, 'API call')} took over a second, up to ${longest}.`,
       ...(failed === 0 ? [] : [`${counted(failed, 'call')} failed.`]),
     ];

@@ -1,3 +1,4 @@
+<!-- One control (*knob*) of a puzzle: checkboxes if it selects members, otherwise radio buttons. -->
 <script setup lang="ts">
 import type { Knob } from './puzzle.js';
 

@@ -1,3 +1,8 @@
+<!--
+  The page of one puzzle. The reader sets its *knobs* (controls), and the resulting *choice* is previewed as a cluster.
+  "Run it" simulates each of the choice's *trials* (scenarios that must all pass), grades the choice, and plays back the
+  first failed trial, or else the first trial.
+-->
 <script setup lang="ts">
 import { computed, onBeforeUnmount, onMounted, ref, shallowRef, watch } from 'vue';
 import { counted } from '../../words/number.js';
@@ -9,24 +14,24 @@ import { player, playTo } from '../player.js';
 import { type PlayedRun, session } from '../session.js';
 import TimeCard from '../time/time-card.vue';
 import { PUZZLES } from './index.js';
-import { type Attempt, type Choice, firstChoice, gradeOf, type Knob, type PuzzleOutcome } from './puzzle.js';
+import { type Choice, firstChoice, gradeOf, type Knob, type PuzzleOutcome, type PuzzleTrial } from './puzzle.js';
 import PuzzleKnob from './puzzle-knob.vue';
 import { markSolved } from './solved.js';
 
 const props = defineProps<{ name: string }>();
 
-const number = computed(() =>
+const puzzleIndex = computed(() =>
   Math.max(
     0,
     PUZZLES.findIndex(({ name }) => name === props.name),
   ),
 );
-const puzzle = computed(() => PUZZLES[number.value]!);
-const following = computed(() => PUZZLES[number.value + 1]);
+const puzzle = computed(() => PUZZLES[puzzleIndex.value]!);
+const nextPuzzle = computed(() => PUZZLES[puzzleIndex.value + 1]);
 const choice = shallowRef<Choice>(firstChoice(puzzle.value));
 const trials = computed(() => puzzle.value.trials(choice.value));
 /** Undefined until the present choice has been run. */
-const results = shallowRef<readonly (Attempt & PuzzleOutcome)[]>();
+const results = shallowRef<readonly (PuzzleTrial & PuzzleOutcome)[]>();
 const isJudging = ref(false);
 const grade = computed(() => results.value && gradeOf(puzzle.value, choice.value, results.value));
 const headline = computed(() => {
@@ -38,33 +43,33 @@ const headline = computed(() => {
 const hasStage = computed(() => session.run.value?.settings.name === puzzle.value.name && trials.value.length > 0);
 
 /** A generation counter, by which superseded attempts detect that they are stale. */
-let turn = 0;
+let generation = 0;
 
-/** @returns undefined if something else has been opened meanwhile */
-async function open({ scenario }: Attempt, own: number): Promise<PlayedRun | undefined> {
+/** Simulates a trial, unless it is already shown. @returns undefined if something else has been opened meanwhile */
+async function open({ scenario }: PuzzleTrial, ownGeneration: number): Promise<PlayedRun | undefined> {
   player.isPlaying.value = false;
   if (session.run.value?.text !== scenario || session.text.value !== scenario) await session.open(scenario);
-  return own === turn && session.run.value?.text === scenario ? session.run.value : undefined;
+  return ownGeneration === generation && session.run.value?.text === scenario ? session.run.value : undefined;
 }
 
 async function preview(): Promise<void> {
-  const own = ++turn;
+  const ownGeneration = ++generation;
   results.value = undefined;
   isJudging.value = false;
-  const run = trials.value[0] && (await open(trials.value[0], own));
+  const run = trials.value[0] && (await open(trials.value[0], ownGeneration));
   if (run !== undefined) playTo(run.recording.startUs + puzzle.value.previewUs, 0);
 }
 
 async function judge(): Promise<void> {
-  const own = ++turn;
+  const ownGeneration = ++generation;
   isJudging.value = true;
-  const found: (Attempt & PuzzleOutcome)[] = [];
+  const found: (PuzzleTrial & PuzzleOutcome)[] = [];
   for (const trial of trials.value) {
-    const run = await open(trial, own);
+    const run = await open(trial, ownGeneration);
     if (run === undefined) break;
     found.push({ ...trial, ...puzzle.value.judge(run) });
   }
-  if (own !== turn) return;
+  if (ownGeneration !== generation) return;
   isJudging.value = false;
   if (found.length < trials.value.length) return;
   results.value = found;
@@ -72,8 +77,8 @@ async function judge(): Promise<void> {
   await watchTrial(found.find(({ isPassed }) => !isPassed) ?? found[0]!);
 }
 
-async function watchTrial(result: Attempt & PuzzleOutcome): Promise<void> {
-  if ((await open(result, ++turn)) !== undefined) playTo(result.toUs, result.toUs - result.fromUs);
+async function watchTrial(result: PuzzleTrial & PuzzleOutcome): Promise<void> {
+  if ((await open(result, ++generation)) !== undefined) playTo(result.toUs, result.toUs - result.fromUs);
 }
 
 function pick({ name, options, picksMembers }: Knob, value: string): void {
@@ -91,7 +96,7 @@ watch(puzzle, (now) => (choice.value = firstChoice(now)), { flush: 'sync' });
 watch(choice, preview, { immediate: true });
 onMounted(() => addEventListener('keydown', onKey));
 onBeforeUnmount(() => {
-  turn++;
+  generation++;
   removeEventListener('keydown', onKey);
 });
 </script>
@@ -101,7 +106,7 @@ onBeforeUnmount(() => {
     <section class="task">
       <p class="where">
         <a href="#/lessons">Lessons</a>
-        <span>Puzzle {{ number + 1 }} of {{ PUZZLES.length }}: {{ puzzle.title }}</span>
+        <span>Puzzle {{ puzzleIndex + 1 }} of {{ PUZZLES.length }}: {{ puzzle.title }}</span>
       </p>
       <h1><LessonText :text="puzzle.task" /></h1>
       <form :key="puzzle.name" @submit.prevent="judge">
@@ -128,7 +133,7 @@ onBeforeUnmount(() => {
           </ul>
           <template v-if="grade === 'solved'">
             <p>{{ puzzle.moral }}</p>
-            <a v-if="following" :href="`#/puzzles/${following.name}`">Next puzzle: {{ following.title }}</a>
+            <a v-if="nextPuzzle" :href="`#/puzzles/${nextPuzzle.name}`">Next puzzle: {{ nextPuzzle.title }}</a>
             <a v-else href="#/">That was the last one. Now ask your own questions in the playground</a>
           </template>
         </template>

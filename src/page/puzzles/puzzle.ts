@@ -2,7 +2,7 @@ import type { JudgedRun } from '../../explain/verdict/verdict.js';
 
 /** A task with a few things to choose. Whether a choice solves it is found out by simulating it. */
 export interface Puzzle {
-  /** In links. */
+  /** Identifies the puzzle in URLs. */
   readonly name: string;
   readonly title: string;
   /** For the list of lessons. */
@@ -10,7 +10,7 @@ export interface Puzzle {
   readonly topics: readonly string[];
   readonly task: string;
   readonly hint: string;
-  /** What the solution shows. */
+  /** The lesson to learn, shown once the puzzle is solved. */
   readonly moral: string;
   readonly knobs: readonly Knob[];
   /** Whether the picture has only the members. */
@@ -19,18 +19,20 @@ export interface Puzzle {
   readonly zones?: readonly string[];
   /** The moment that is shown while the reader chooses, from the start of the workload. */
   readonly previewUs: number;
-  /** The runs that a choice has to pass, all of them. None: the choice makes no cluster. */
-  readonly trials: (choice: Choice) => readonly Attempt[];
+  /** The scenarios that a choice must all pass; empty if the choice leaves no members. */
+  readonly trials: (choice: Choice) => readonly PuzzleTrial[];
   readonly judge: (run: JudgedRun) => PuzzleOutcome;
-  /** What has to be as small as possible. No choice passes with less than `least`. */
-  readonly cost?: { readonly of: (choice: Choice) => number; readonly least: number; readonly unit: string };
+  /** What has to be as small as possible. No choice passes with less than `min`. */
+  readonly cost?: { readonly of: (choice: Choice) => number; readonly min: number; readonly unit: string };
 }
 
+/** One control of a puzzle, with which the reader chooses among options. */
 export interface Knob {
   readonly name: string;
   readonly label: string;
-  /** Values, and what the reader sees of them. */
+  /** The label of each value. */
   readonly options: Readonly<Record<string, string>>;
+  /** The values that are selected at first. */
   readonly start: readonly string[];
   /** Whether its options are members, of which any number can be chosen, also by a click on the stage. */
   readonly picksMembers?: boolean;
@@ -39,8 +41,8 @@ export interface Knob {
 /** The chosen values, by knob. */
 export type Choice = Readonly<Record<string, readonly string[]>>;
 
-export interface Attempt {
-  /** Distinguishes it from the other candidates of the choice; empty if there are none. */
+export interface PuzzleTrial {
+  /** Distinguishes the trials of one choice, such as `Zone a fails`; empty if there is only one trial. */
   readonly name: string;
   /** The scenario as YAML. */
   readonly scenario: string;
@@ -49,17 +51,17 @@ export interface Attempt {
 export interface PuzzleOutcome {
   readonly isPassed: boolean;
   readonly text: string;
-  /** The stretch of the run that shows it. */
+  /** The part of the run to play back as evidence. */
   readonly fromUs: number;
   readonly toUs: number;
 }
 
-/** `wasteful`: it works, but less would do. */
+/** `wasteful`: all trials pass, but the cost is above the minimum. */
 export type Grade = 'failed' | 'wasteful' | 'solved';
 
-export function gradeOf({ cost }: Puzzle, choice: Choice, findings: readonly PuzzleOutcome[]): Grade {
-  if (findings.length === 0 || findings.some(({ isPassed }) => !isPassed)) return 'failed';
-  return cost !== undefined && cost.of(choice) > cost.least ? 'wasteful' : 'solved';
+export function gradeOf({ cost }: Puzzle, choice: Choice, outcomes: readonly PuzzleOutcome[]): Grade {
+  if (outcomes.length === 0 || outcomes.some(({ isPassed }) => !isPassed)) return 'failed';
+  return cost !== undefined && cost.of(choice) > cost.min ? 'wasteful' : 'solved';
 }
 
 export function firstChoice({ knobs }: Puzzle): Choice {

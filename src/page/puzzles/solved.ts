@@ -5,7 +5,7 @@ const KEY = 'etcdsim solved puzzles';
 /** The names of the puzzles that have been solved in this browser. */
 export const solved = shallowRef<ReadonlySet<string>>(new Set(stored()));
 
-// Some browsers refuse storage to a file from the disk. The marks then last as long as the page is open.
+// Some browsers deny localStorage to file: URLs. Solved puzzles are then remembered only while the page is open.
 
 function stored(): readonly string[] {
   try {

@@ -1,3 +1,4 @@
+<!-- In an HTML report of several runs, the link from an opened run back to the report's text. -->
 <script setup lang="ts">
 import { content } from './content.js';
 </script>

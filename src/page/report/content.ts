@@ -1,9 +1,10 @@
+/* An HTML report is the playground's page with two more elements: its data as JSON, and its text as static HTML. */
 import { CONTENT_ID, REPORT_ID, type ReportContent } from '../../explain/report/content.js';
 
-/** What this file reports; undefined if it is the playground. */
+/** The report's data; undefined if this page is the playground. */
 export const content = contentIn(document.getElementById(CONTENT_ID));
 
-/** The part of the report that reads without scripts. */
+/** The report's static HTML, which is readable without JavaScript; null in the playground. */
 export const section = document.getElementById(REPORT_ID);
 
 function contentIn(element: HTMLElement | null): ReportContent | undefined {

@@ -1,12 +1,18 @@
+/*
+ * Navigation within an HTML report, whose data is `content`. The URL fragment selects the report's text or one of its
+ * runs.
+ * A run is a counterexample of `etcdsim check` to replay, a stored recording, or a scenario to simulate. Its *findings*,
+ * if stored, say which fault caused what, and save the page from computing that again.
+ */
 import { computed, ref } from 'vue';
 import { knowPlugIns } from '../../explain/read-scenario.js';
 import { unpackRecording } from '../../explain/recording/packed.js';
 import { textOfRun } from '../../explain/report/run-list.js';
 import { session, validScenario } from '../session.js';
-import { knowFindings } from '../verdict/experiments.js';
+import { cacheFindings } from '../verdict/experiments.js';
 import { content } from './content.js';
 
-/** The run that is open: its place in `content.runs`. */
+/** The run that is open: its index in `content.runs`. */
 const opened = ref<number>();
 
 /** Whether the report's own text is shown, and not one of its runs. */
@@ -19,18 +25,18 @@ export const openedCounterexample = computed(() => {
 });
 
 /** Shows what the address names: `#run=3` is a run, anything else the report's text. */
-async function follow(): Promise<void> {
+async function openFromUrl(): Promise<void> {
   if (content === undefined) return;
   const named = /^#run=(\d+)$/.exec(location.hash)?.[1];
-  const place = content.isOneRun ? 0 : Number(named ?? Number.NaN);
-  if (!(place < content.runs.length)) {
+  const index = content.isOneRun ? 0 : Number(named ?? Number.NaN);
+  if (!(index < content.runs.length)) {
     opened.value = undefined;
     return;
   }
-  const run = content.runs[place]!;
+  const run = content.runs[index]!;
   if ('scenario' in run && run.findings !== undefined) {
     const settings = validScenario(textOfRun(content, run))?.settings;
-    if (settings !== undefined) knowFindings(settings, run.findings);
+    if (settings !== undefined) cacheFindings(settings, run.findings);
   }
   if ('counterexample' in run) await session.replay(run.counterexample);
   else if (run.recorded !== undefined) {
@@ -45,13 +51,13 @@ async function follow(): Promise<void> {
     });
   } else await session.open(textOfRun(content, run));
   if (session.run.value === undefined) return;
-  opened.value = place;
+  opened.value = index;
   scrollTo({ top: 0 });
 }
 
-/** Opens the report of this file. */
+/** Registers the report's plug-ins, and starts following the URL. */
 export function startReport(): void {
   knowPlugIns((content?.plugIns ?? []).map(({ description }) => description));
-  void follow();
-  if (!content?.isOneRun) addEventListener('hashchange', follow);
+  void openFromUrl();
+  if (!content?.isOneRun) addEventListener('hashchange', openFromUrl);
 }

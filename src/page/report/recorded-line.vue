@@ -1,10 +1,15 @@
+<!--
+  Tells the reader that a report shows a stored recording of a slow run (`run.known` is set), and offers to simulate it
+  again.
+-->
 <script setup lang="ts">
 import { computed } from 'vue';
 import { durationText } from '../../words/duration.js';
 import { session } from '../session.js';
 
 const { run, isRunning } = session;
-const missing = computed(() => {
+/** Says what a *thinned* recording, which omits messages and requests to save space, still contains. */
+const thinningNote = computed(() => {
   const { isThinned, requests } = run.value!.recording;
   if (!isThinned) return '';
   const share = requests.eachStandsFor === 1 ? '' : `, one of ${requests.eachStandsFor} requests`;
@@ -14,7 +19,7 @@ const missing = computed(() => {
 
 <template>
   <p v-if="run?.known">
-    This run took {{ durationText(run.known.tookMs * 1000) }} to simulate, so you see a recording.{{ missing }}
+    This run took {{ durationText(run.known.tookMs * 1000) }} to simulate, so you see a recording.{{ thinningNote }}
     <button class="plain" type="button" :disabled="isRunning" @click="session.write(run.text)">Run it again here</button>
   </p>
 </template>

@@ -1,8 +1,9 @@
+<!-- Shows the text of an HTML report. -->
 <script setup lang="ts">
 import { onMounted, useTemplateRef } from 'vue';
 import { section } from './content.js';
 
-// The text is in the file already, so that it reads without scripts. Here it only moves to its place.
+// The text is already in the document as static HTML, for readers without JavaScript. It is only moved into the app.
 const place = useTemplateRef<HTMLElement>('place');
 onMounted(() => {
   if (section !== null) place.value?.append(section);

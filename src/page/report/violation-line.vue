@@ -1,3 +1,7 @@
+<!--
+  The heading of a counterexample that `etcdsim check` found: the violated property, and the steps that lead to the
+  violation. It moves the player to the time of the violation.
+-->
 <script setup lang="ts">
 import { computed, watch } from 'vue';
 import { violationSection } from '../../explain/report/violation-section.js';

@@ -1,9 +1,9 @@
+<!-- An inline button that opens a listbox of grouped choices in a popover, with arrow-key navigation and type-ahead. -->
 <script setup lang="ts">
 import { least } from 'd3-array';
 import { computed, nextTick, ref, shallowRef } from 'vue';
 import type { MenuChoice } from '../../explain/sentence/control.js';
 
-/** A word that opens a list of others. */
 defineOptions({ inheritAttrs: false });
 const { choices } = defineProps<{ label: string; choices: readonly MenuChoice[] }>();
 const emit = defineEmits<{ choose: [choice: MenuChoice] }>();
@@ -20,7 +20,7 @@ const groups = computed(() => {
 
 /** Longer lists are laid out in columns, so that they need no scrolling. */
 const MAX_IN_A_COLUMN = 10;
-/** In still longer ones, only the entry that is pointed at is explained, below them. */
+/** With more choices than this, only the hovered or focused choice is explained, below the list. */
 const MAX_EXPLAINED = 20;
 const isWide = computed(() => choices.length > MAX_IN_A_COLUMN && groups.value.length > 1);
 const isDense = computed(() => choices.length > MAX_EXPLAINED);
@@ -29,19 +29,23 @@ const focused = shallowRef<MenuChoice>();
 
 const MARGIN_PX = 12;
 
-function place(): void {
-  const word = button.value!.getBoundingClientRect();
+/** Puts the list below the button, or above it if it does not fit and there is more room above. */
+function positionList(): void {
+  const anchor = button.value!.getBoundingClientRect();
   const { style } = list.value!;
   const { offsetWidth: width, offsetHeight: height } = list.value!;
   const left = Math.max(
     MARGIN_PX,
-    Math.min(word.left - MARGIN_PX, document.documentElement.clientWidth - width - MARGIN_PX),
+    Math.min(anchor.left - MARGIN_PX, document.documentElement.clientWidth - width - MARGIN_PX),
   );
-  const [below, above] = [innerHeight - word.bottom, word.top].map((room) => room - MARGIN_PX - 6) as [number, number];
+  const [below, above] = [innerHeight - anchor.bottom, anchor.top].map((room) => room - MARGIN_PX - 6) as [
+    number,
+    number,
+  ];
   const isBelow = height <= below || below >= above;
   const shownHeight = Math.min(height, isBelow ? below : above);
   style.left = `${left + scrollX}px`;
-  style.top = `${(isBelow ? word.bottom + 6 : word.top - shownHeight - 6) + scrollY}px`;
+  style.top = `${(isBelow ? anchor.bottom + 6 : anchor.top - shownHeight - 6) + scrollY}px`;
   style.maxHeight = `${shownHeight + 1}px`;
 }
 
@@ -50,12 +54,12 @@ function items(): HTMLElement[] {
 }
 
 async function open(): Promise<void> {
-  // The press that led to this click has closed the list.
+  // If the list was open, this click's pointer press has already dismissed it, and must not reopen it.
   if (isOpen.value) return;
   isOpen.value = true;
   await nextTick();
   list.value!.showPopover();
-  place();
+  positionList();
   const all = items();
   (all.find((item) => item.ariaSelected === 'true') ?? all[0])?.focus();
 }
@@ -66,8 +70,8 @@ function choose(choice: MenuChoice): void {
   if (!choice.isChosen) emit('choose', choice);
 }
 
-/** The nearest entry of the next column; the same one if there is none. */
-function beside(all: readonly HTMLElement[], at: number, direction: 1 | -1): number {
+/** The index of the nearest entry in the column to the right (1) or left (-1) of entry `at`; `at` if there is none. */
+function indexInNextColumn(all: readonly HTMLElement[], at: number, direction: 1 | -1): number {
   const boxes = all.map((item) => item.getBoundingClientRect());
   const { left, top } = boxes[Math.max(0, at)]!;
   const distance = (i: number): number => 10 * Math.abs(boxes[i]!.left - left) + Math.abs(boxes[i]!.top - top);
@@ -79,13 +83,13 @@ function beside(all: readonly HTMLElement[], at: number, direction: 1 | -1): num
   );
 }
 
-function move(event: KeyboardEvent): void {
+function moveFocus(event: KeyboardEvent): void {
   const all = items();
   const at = all.indexOf(document.activeElement as HTMLElement);
   const steps: Record<string, number> = { ArrowDown: at + 1, ArrowUp: at - 1, Home: 0, End: all.length - 1 };
   let to = steps[event.key];
   if (event.key === 'ArrowRight' || event.key === 'ArrowLeft')
-    to = beside(all, at, event.key === 'ArrowRight' ? 1 : -1);
+    to = indexInNextColumn(all, at, event.key === 'ArrowRight' ? 1 : -1);
   if (to === undefined && event.key.length === 1 && event.key !== ' ') {
     const starts = (item: HTMLElement) => item.textContent!.trim().toLowerCase().startsWith(event.key.toLowerCase());
     to = [...all.keys()].find((i) => i > at && starts(all[i]!)) ?? all.findIndex(starts);
@@ -113,7 +117,7 @@ function move(event: KeyboardEvent): void {
     :class="{ wide: isWide, dense: isDense }"
     @toggle="isOpen = ($event as ToggleEvent).newState === 'open'"
   >
-    <span role="listbox" :aria-label="label" @keydown="move">
+    <span role="listbox" :aria-label="label" @keydown="moveFocus">
       <span v-for="[heading, group] in groups" :key="heading" role="group" :class="{ long: group.length > MAX_IN_A_COLUMN }" :aria-label="heading || label">
         <span v-if="heading" class="heading" aria-hidden="true">{{ heading }}</span>
         <span

@@ -1,11 +1,12 @@
+<!-- An inline number that can be dragged sideways, typed, or changed with the arrow keys. -->
 <script setup lang="ts">
 import { nextTick, ref } from 'vue';
 import type { NumberInput } from '../../explain/sentence/control.js';
 import { typedValue, valueAfter } from '../../explain/sentence/number-control.js';
 
-/** A number that can be dragged sideways, typed, or changed with the arrow keys. */
 const { input, text } = defineProps<{ label: string; text: string; input: NumberInput }>();
 const emit = defineEmits<{
+  /** `continues` is true for every change after the first of one drag or one held key. */
   change: [value: number, input: NumberInput, continues: boolean];
   /** Whether the number is being dragged. */
   hold: [isHeld: boolean];
@@ -15,6 +16,7 @@ const STEP_PX = 4;
 
 const word = ref<HTMLElement>();
 const field = ref<HTMLInputElement>();
+/** The content of the text field; undefined unless the user is typing. */
 const typed = ref<string>();
 const widthPx = ref<number>();
 let drag: { readonly x: number; readonly input: NumberInput; value: number; hasMoved: boolean } | undefined;
@@ -25,12 +27,12 @@ function press(event: PointerEvent): void {
   drag = { x: event.clientX, input, value: input.value, hasMoved: false };
 }
 
-function pull({ clientX }: PointerEvent): void {
+function onDrag({ clientX }: PointerEvent): void {
   if (drag === undefined) return;
   const steps = Math.trunc((clientX - drag.x) / STEP_PX);
   const value = valueAfter(drag.input, steps);
   if (value === drag.value) return;
-  // What follows stays where it is when the number gets shorter.
+  // Keep the width during a drag, so that the following text does not move when the number gets shorter.
   if (widthPx.value === undefined) emit('hold', true);
   widthPx.value ??= word.value!.offsetWidth;
   const continues = drag.hasMoved;
@@ -44,21 +46,21 @@ function release(): void {
   drag = undefined;
   if (widthPx.value !== undefined) emit('hold', false);
   widthPx.value = undefined;
-  if (wasClick) void type(String(input.value));
+  if (wasClick) void startTyping(String(input.value));
 }
 
-async function type(start: string): Promise<void> {
+async function startTyping(start: string): Promise<void> {
   typed.value = start;
   await nextTick();
   field.value?.focus();
   if (start === String(input.value)) field.value?.select();
 }
 
-async function finish(isWanted: boolean): Promise<void> {
+async function finishTyping(shouldApply: boolean): Promise<void> {
   if (typed.value === undefined) return;
   const value = typedValue(input, typed.value);
   typed.value = undefined;
-  if (isWanted && value !== undefined && value !== input.value) emit('change', value, input, false);
+  if (shouldApply && value !== undefined && value !== input.value) emit('change', value, input, false);
   await nextTick();
   word.value?.focus();
 }
@@ -75,8 +77,8 @@ const STEPS: Readonly<Record<string, number>> = {
 function key(event: KeyboardEvent): void {
   if (event.ctrlKey || event.metaKey || event.altKey) return;
   const steps = STEPS[event.key];
-  if (event.key === 'Enter') void type(String(input.value));
-  else if (/^[\d.]$/.test(event.key)) void type(event.key);
+  if (event.key === 'Enter') void startTyping(String(input.value));
+  else if (/^[\d.]$/.test(event.key)) void startTyping(event.key);
   else if (steps !== undefined) {
     const value = valueAfter(input, steps * (event.shiftKey ? 10 : 1));
     if (value !== input.value) emit('change', value, input, event.repeat);
@@ -93,9 +95,9 @@ function key(event: KeyboardEvent): void {
     inputmode="decimal"
     :aria-label="label"
     :style="{ width: `${Math.max(2, typed.length) + 1}ch` }"
-    @keydown.enter.prevent="finish(true)"
-    @keydown.esc.prevent="finish(false)"
-    @blur="finish(true)"
+    @keydown.enter.prevent="finishTyping(true)"
+    @keydown.esc.prevent="finishTyping(false)"
+    @blur="finishTyping(true)"
   >
   <span
     v-else
@@ -110,7 +112,7 @@ function key(event: KeyboardEvent): void {
     :title="`${label}: drag sideways, or click to type`"
     :style="{ minWidth: widthPx === undefined ? undefined : `${widthPx}px` }"
     @pointerdown="press"
-    @pointermove="pull"
+    @pointermove="onDrag"
     @pointerup="release"
     @pointercancel="release"
     @keydown="key"

@@ -1,3 +1,8 @@
+<!--
+  Shows the scenario as an English sentence that the user can edit. The sentence is a list of plain strings and
+  *controls*: numbers to drag, words with a menu, and buttons that remove a clause. Each control edits the scenario's
+  YAML. If a run is *pinned* for comparison, its differing values appear before the controls.
+-->
 <script setup lang="ts">
 import { computed, onBeforeUpdate, onUpdated, ref, shallowRef } from 'vue';
 import { additionsTo } from '../../explain/sentence/additions.js';
@@ -17,7 +22,7 @@ const { only } = defineProps<{
 }>();
 
 const { pinned, errors, isComparing } = session;
-/** While a time is dragged past another, its clause stays under the pointer. */
+/** The order of the fault clauses, frozen during a drag so that a clause stays under the pointer when its time passes another. */
 const heldOrder = shallowRef<readonly number[]>();
 
 const described = computed(() => {
@@ -30,28 +35,29 @@ const sentence = computed(() => sentenceOf(described.value.settings, described.v
 const pieces = computed(() => {
   const [opening, closing] = [/\($/, /^[.,)]+/];
   const isControl = (i: number): boolean => typeof sentence.value[i] === 'object';
-  const markOf = (i: number, mark: RegExp): string => {
+  const punctuationAt = (i: number, mark: RegExp): string => {
     const part = sentence.value[i];
     return typeof part === 'string' ? (mark.exec(part)?.[0] ?? '') : '';
   };
   return sentence.value.map((part, i) => {
-    if (typeof part !== 'string') return { part, before: markOf(i - 1, opening), after: markOf(i + 1, closing) };
+    if (typeof part !== 'string')
+      return { part, before: punctuationAt(i - 1, opening), after: punctuationAt(i + 1, closing) };
     const rest = isControl(i - 1) ? part.replace(closing, '') : part;
     return { part: isControl(i + 1) ? rest.replace(opening, '') : rest, before: '', after: '' };
   });
 });
-/** Many clauses are easier to take in when they are smaller. */
+/** A long sentence is set in a smaller font. */
 const isLong = computed(() => plainText(sentence.value).length > 280);
 const additions = computed(() => additionsTo(described.value));
 const comparisons = computed(() => comparisonsOf(described.value));
 
-/** The sentence of the run that is kept beside this one. */
-const other = computed(() => {
+/** The sentence of the pinned run. */
+const pinnedSentence = computed(() => {
   if (pinned.value === undefined) return undefined;
   const scenario = session.counterpart.value ?? validScenario(pinned.value.text);
   return sentenceOf((scenario ?? pinned.value).settings, { data: scenario?.data ?? {} });
 });
-const differences = computed(() => other.value && differencesOf(sentence.value, other.value));
+const differences = computed(() => pinnedSentence.value && differencesOf(sentence.value, pinnedSentence.value));
 
 function compare({ edits }: MenuChoice): void {
   session.pin(edits);
@@ -64,7 +70,7 @@ function setNumber(value: number, input: NumberInput, continues: boolean): void 
 const line = ref<HTMLElement>();
 const heightPx = ref<number>();
 
-/** What stands below keeps its place while a number is dragged, even if the sentence gets shorter by a line. */
+/** Freezes the minimum height and the clause order during a drag, so that the page does not shift. */
 function hold(isHeld: boolean): void {
   heightPx.value = isHeld ? line.value!.offsetHeight : undefined;
   heldOrder.value = isHeld ? inOrderOfTime(described.value.settings.faults) : undefined;
@@ -134,13 +140,13 @@ function choose({ edits }: MenuChoice): void {
           @choose="compare"
           >compare with …</ChoiceMenu
         >
-        <button v-else class="add screen-only" type="button" @click="session.letGo()">stop comparing</button>
+        <button v-else class="add screen-only" type="button" @click="session.unpin()">stop comparing</button>
       </template>
     </h1>
     <p v-if="errors.length > 0" class="note" role="status">
       The YAML has an error. Until it is fixed, this is the last valid scenario.
     </p>
-    <p v-else-if="other && !differences?.isAll" class="note">Compared with: {{ plainText(other) }}</p>
+    <p v-else-if="pinnedSentence && !differences?.isAll" class="note">Compared with: {{ plainText(pinnedSentence) }}</p>
   </div>
 </template>
 
@@ -225,7 +231,7 @@ h1:hover .removal button,
 .removal button:hover {
   color: var(--trouble);
 }
-/* Without a pointer it is always there, so it stands in the line. */
+/* Touch screens have no hover, so the button is always visible, and inline. */
 @media (hover: none) {
   h1 .removal button {
     position: static;

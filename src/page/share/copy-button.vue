@@ -1,10 +1,11 @@
+<!-- A button that copies text to the clipboard, and briefly shows whether that worked. -->
 <script setup lang="ts">
 import { ref } from 'vue';
 
 const { text, what } = defineProps<{
   /** Gives the text when it is needed. */
   text: () => string | Promise<string>;
-  /** `the link`, for the confirmation. */
+  /** Names what is copied, such as `the link`, in the confirmation for screen readers. */
   what: string;
 }>();
 
@@ -49,7 +50,7 @@ async function copy(): Promise<void> {
 </template>
 
 <style scoped>
-/* The answer takes the place of the label, so that the button keeps its size. */
+/* The confirmation takes the place of the label, so that the button keeps its size. */
 button {
   display: inline-grid;
   place-items: center;

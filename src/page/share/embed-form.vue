@@ -1,3 +1,7 @@
+<!--
+  The form that generates the iframe code for embedding the current run in another site. The user chooses what it shows (a
+  chart or the cluster), which number of the scenario readers can drag, and the theme.
+-->
 <script setup lang="ts">
 import { computed, ref, watchEffect } from 'vue';
 import type { Control } from '../../explain/sentence/control.js';
@@ -24,25 +28,26 @@ const numbers = computed(() => {
 const shows = ref(relevant.value[0]?.name ?? CLUSTER);
 const drag = ref((numbers.value.find(({ id }) => id === 'distance') ?? numbers.value[0])?.id ?? '');
 const theme = ref<Embed['theme']>();
+/** The current run, encoded for a URL. */
 const source = ref('');
 
 watchEffect(async (onCleanup) => {
   // While the run plays, the code would change with every frame.
   if (player.isPlaying.value && source.value !== '') return;
-  let isOld = false;
+  let isStale = false;
   onCleanup(() => {
-    isOld = true;
+    isStale = true;
   });
   const packed = await packRun({ ...shownRun()!, sweep: undefined });
-  if (!isOld) source.value = packed;
+  if (!isStale) source.value = packed;
 });
 
 const url = computed(() => {
-  const isThere = numbers.value.some(({ id }) => id === drag.value);
+  const isDraggable = numbers.value.some(({ id }) => id === drag.value);
   const embed = {
     shows: shows.value,
     source: source.value,
-    drag: isThere ? drag.value : undefined,
+    drag: isDraggable ? drag.value : undefined,
     theme: theme.value,
   };
   return `${pageAddress.value}${hashOf({ kind: 'embed', address: addressOf(embed) })}`;

@@ -1,3 +1,7 @@
+/*
+ * Encodes a run for a shareable URL, and decodes such links, which are untrusted. The *packed* form is a format digit,
+ * followed by base64url(deflate(JSON)) of [version, atS, text, pinned?, question?, hidesAnswer?, sweep?].
+ */
 import { fromBase64Url, toBase64Url } from '../../explain/recording/base64-url.js';
 import { withWritten } from '../../explain/sentence/splice.js';
 import { namedFiles, parseScenario } from '../../scenario/parse.js';
@@ -8,7 +12,7 @@ import { readForm, type SweepForm } from '../sweep/form.js';
 export interface SharedRun {
   /** The scenario as YAML. */
   readonly text: string;
-  /** Seconds since the workload started. */
+  /** The playback position, in seconds since the workload started. Saved reports store this field by name. */
   readonly atS: number;
   /** The scenario that it is compared with, if one was pinned. */
   readonly pinned?: string | undefined;
@@ -18,13 +22,13 @@ export interface SharedRun {
   readonly version: string;
   /** The sender's question. */
   readonly question?: string;
-  /** With a question: whether the reader is to think first. */
+  /** Whether the answer to the question is hidden until the reader asks for it. */
   readonly hidesAnswer?: boolean;
   /** The sweep that is shown in place of the run. Only its types have been checked: `planOf` checks its values. */
   readonly sweep?: SweepForm | undefined;
 }
 
-/** Characters of a question. */
+/** The maximum length of a question. */
 export const MAX_QUESTION = 200;
 
 /** A link that cannot be opened. The message is meant for whoever clicked it. */
@@ -32,10 +36,10 @@ export class BadLink extends Error {
   override readonly name = 'BadLink';
 }
 
-/** Characters of a link's packed part. Browsers and chats cut longer ones anyway. */
+/** The maximum length of a link's packed part. Browsers and chats cut longer ones anyway. */
 const MAX_LINK = 32_000;
-/** Of the unpacked text, bytes. The longest scenario that ships has a tenth of it. */
-const LARGEST_CONTENT = 64_000;
+/** The limit for the unpacked text: ten times the longest built-in scenario. */
+const MAX_CONTENT_BYTES = 64_000;
 /** Every packed part begins with it, so that later formats can be told apart. */
 const FORMAT = '2';
 /** In this format, scenarios without a version meant etcd 3.5. */
@@ -82,7 +86,7 @@ const DAMAGED = 'This link is damaged. Perhaps its end was cut off when it was c
 async function unpackText(base64: string): Promise<string> {
   try {
     const stream = through(fromBase64Url(base64), new DecompressionStream('deflate'));
-    return new TextDecoder('utf-8', { fatal: true }).decode(await readAll(stream, LARGEST_CONTENT));
+    return new TextDecoder('utf-8', { fatal: true }).decode(await readAll(stream, MAX_CONTENT_BYTES));
   } catch (error) {
     throw error instanceof BadLink ? error : new BadLink(DAMAGED);
   }
@@ -136,14 +140,14 @@ function through(bytes: Uint8Array, transform: CompressionStream | Decompression
   return source.pipeThrough(transform);
 }
 
-/** Reads no more than `most` bytes, however large the whole would be. */
-async function readAll(stream: ReadableStream<Uint8Array>, most: number): Promise<Uint8Array> {
+/** Reads no more than `maxBytes` bytes, however large the whole would be. */
+async function readAll(stream: ReadableStream<Uint8Array>, maxBytes: number): Promise<Uint8Array> {
   const parts: Uint8Array[] = [];
   let length = 0;
   const reader = stream.getReader();
   for (let next = await reader.read(); !next.done; next = await reader.read()) {
     length += next.value.length;
-    if (length > most) {
+    if (length > maxBytes) {
       await reader.cancel();
       throw new BadLink('The scenario in this link is too large to be opened.');
     }

@@ -1,13 +1,17 @@
+/*
+ * The base URL of shared links. It is this page's own URL, unless that works only on this computer and the user has
+ * entered the URL of a hosted copy. A URL's *reach* says who can open it: this computer, its network, or the web.
+ */
 import { computed, ref, watch } from 'vue';
 import { isPrivate, type Reach, reachOf, webAddress } from './reach.js';
 
-const STORED = 'etcdsim-web-copy';
+const STORAGE_KEY = 'etcdsim-web-copy';
 
-/** Where the reader says that another copy of the page is, as typed. The browser remembers it, if it may. */
+/** The URL of a hosted copy of the page, as the user typed it. It is kept in localStorage if possible. */
 export const webCopy = ref('');
 try {
-  webCopy.value = localStorage.getItem(STORED) ?? '';
-  watch(webCopy, (typed) => localStorage.setItem(STORED, typed));
+  webCopy.value = localStorage.getItem(STORAGE_KEY) ?? '';
+  watch(webCopy, (typed) => localStorage.setItem(STORAGE_KEY, typed));
 } catch {
   // Pages in a sandbox have no storage.
 }

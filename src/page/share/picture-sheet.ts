@@ -1,3 +1,9 @@
+/*
+ * Lays out the shareable image of a run on a canvas. The question and its answer are on top. Below them, the left column
+ * has the drawing of the cluster (the *stage*), the scenario and a credit line; the right column has events or metrics,
+ * and a QR code of the link.
+ * Lengths are in layout units: the sheet is `WIDTH` units wide, and each unit is `scale` pixels.
+ */
 import { encode } from 'uqr';
 import { COLORS } from '../../report/colors.js';
 import { unbroken } from '../../words/number.js';
@@ -11,36 +17,36 @@ export interface PictureWords {
   readonly range: string;
   readonly reason: string;
   readonly scenario: string;
-  readonly events: readonly { readonly atS: number; readonly text: string }[];
-  /** They stand where events and link leave room. */
-  readonly figures: readonly { readonly label: string; readonly text: string }[];
-  /** Undefined if there is none that others could open. */
+  readonly events: readonly { readonly atSec: number; readonly text: string }[];
+  /** Key metrics. They are left out if the right column has both events and a QR code. */
+  readonly metrics: readonly { readonly label: string; readonly text: string }[];
+  /** The URL of the run; undefined if other people could not open it. */
   readonly link: string | undefined;
   readonly version: string;
 }
 
-/** In the units of the sheet. */
+/** The size of the cluster's drawing. */
 export const STAGE = { width: 660, height: 340 } as const;
 /** Labels of the cluster may reach this far beyond its size. */
 export const BLEED = 16;
 const WIDTH = 1200;
-const EDGE = 48;
-const RIGHT = EDGE + STAGE.width + 44;
-/** Longer links would need a code that no phone reads from a screen. */
-const MAX_CODED = 1000;
-const MAX_PRINTED = 90;
+const MARGIN = 48;
+const RIGHT_X = MARGIN + STAGE.width + 44;
+/** Longer links would need a QR code that no phone reads from a screen. */
+const MAX_QR_LINK_LENGTH = 1000;
+const MAX_PRINTED_LINK_LENGTH = 90;
 
-interface Type {
+interface TextStyle {
   readonly size: number;
   readonly weight?: number;
   readonly color: 'ink' | 'soft';
 }
 
-const QUESTION: Type = { size: 24, weight: 500, color: 'soft' };
-const ANSWER: Type = { size: 50, weight: 600, color: 'ink' };
-const REASON: Type = { size: 19, color: 'soft' };
-const EVENT: Type = { size: 17, color: 'ink' };
-const NOTE: Type = { size: 15, color: 'soft' };
+const QUESTION: TextStyle = { size: 24, weight: 500, color: 'soft' };
+const ANSWER: TextStyle = { size: 50, weight: 600, color: 'ink' };
+const REASON: TextStyle = { size: 19, color: 'soft' };
+const EVENT: TextStyle = { size: 17, color: 'ink' };
+const NOTE: TextStyle = { size: 15, color: 'soft' };
 
 /** Where a text goes: its upper left corner, and the width of its lines. */
 interface Box {
@@ -49,22 +55,24 @@ interface Box {
   readonly width: number;
 }
 
-/** A picture to forward: question and answer on top, the cluster beside what happens, and below them scenario and link. */
+/** The canvas of the image. `draw` repaints it for each frame. */
 export class PictureSheet {
   readonly canvas = document.createElement('canvas');
   private readonly context = this.canvas.getContext('2d', { willReadFrequently: true })!;
   private readonly words: PictureWords;
   private readonly scale: number;
-  private readonly code: readonly (readonly boolean[])[];
+  /** The QR code's modules by row, true for dark; empty if there is no QR code. */
+  private readonly qrCode: readonly (readonly boolean[])[];
 
-  /** @param scale pixels per unit; a whole number keeps the code sharp */
+  /** @param scale pixels per unit; a whole number keeps the QR code sharp */
   constructor(words: PictureWords, scale: number) {
     this.words = words;
     this.scale = scale;
     const { link } = words;
-    this.code = link === undefined || link.length > MAX_CODED ? [] : encode(link, { ecc: 'L', border: 0 }).data;
+    this.qrCode =
+      link === undefined || link.length > MAX_QR_LINK_LENGTH ? [] : encode(link, { ecc: 'L', border: 0 }).data;
     this.canvas.width = WIDTH * scale;
-    // The words decide how high it is.
+    // The height depends on how the text wraps, so a first drawing measures it.
     this.canvas.height = Math.ceil(this.draw(0)) * scale;
   }
 
@@ -72,80 +80,91 @@ export class PictureSheet {
     return this.context.getImageData(0, 0, this.canvas.width, this.canvas.height).data;
   }
 
-  /** Draws one moment. @returns the height of it all */
-  draw(nowS: number, stage?: CanvasImageSource): number {
+  /** Draws the image for one moment of the run. @returns the height that the image needs */
+  draw(nowSec: number, stage?: CanvasImageSource): number {
     const { context, canvas, scale, words } = this;
     context.setTransform(scale, 0, 0, scale, 0, 0);
     context.fillStyle = COLORS.card.light;
     context.fillRect(0, 0, WIDTH, canvas.height);
-    const whole = { x: EDGE, width: WIDTH - 2 * EDGE };
-    let y = this.write(words.question, QUESTION, { ...whole, y: EDGE - 12 });
+
+    // The heading, with a rule below it.
+    const whole = { x: MARGIN, width: WIDTH - 2 * MARGIN };
+    let y = this.write(words.question, QUESTION, { ...whole, y: MARGIN - 12 });
     y = this.write(words.answer, ANSWER, { ...whole, y });
     y = this.write(words.range, REASON, { ...whole, y });
     y = this.write(words.reason, REASON, { ...whole, y: y + 2 }) + 18;
     context.fillStyle = COLORS.line.light;
-    context.fillRect(EDGE, y, whole.width, 1);
+    context.fillRect(MARGIN, y, whole.width, 1);
+
+    // The two columns.
     const top = y + 20;
-    const left = { x: EDGE, width: STAGE.width };
+    const left = { x: MARGIN, width: STAGE.width };
     if (stage !== undefined)
-      context.drawImage(stage, EDGE - BLEED, top - BLEED, STAGE.width + 2 * BLEED, STAGE.height + 2 * BLEED);
-    this.write(`${nowS.toFixed(2)} s`, { ...EVENT, weight: 600 }, { ...left, y: top });
-    let right = this.drawEvents(nowS, top);
-    if (words.events.length === 0) right = this.drawFigures(top);
-    else if (this.code.length === 0) right = this.drawFigures(right + 20);
+      context.drawImage(stage, MARGIN - BLEED, top - BLEED, STAGE.width + 2 * BLEED, STAGE.height + 2 * BLEED);
+    this.write(`${nowSec.toFixed(2)} s`, { ...EVENT, weight: 600 }, { ...left, y: top });
+    let rightBottom = this.drawEvents(nowSec, top);
+    if (words.events.length === 0) rightBottom = this.drawMetrics(top);
+    else if (this.qrCode.length === 0) rightBottom = this.drawMetrics(rightBottom + 20);
     y = this.write(words.scenario, NOTE, { ...left, y: top + STAGE.height + 18 });
-    y = this.write(this.source, { ...NOTE, color: 'ink', weight: 600 }, { ...left, y: y + 8 });
-    const module = Math.max(2, Math.min(4, Math.floor(230 / this.code.length)));
-    const side = this.code.length * module;
-    const bottom = Math.ceil(Math.max(y, right + 20 + side));
+    y = this.write(this.creditLine, { ...NOTE, color: 'ink', weight: 600 }, { ...left, y: y + 8 });
+
+    // The QR code, in the bottom right corner.
+    const moduleSize = Math.max(2, Math.min(4, Math.floor(230 / this.qrCode.length)));
+    const qrSize = this.qrCode.length * moduleSize;
+    const bottom = Math.ceil(Math.max(y, rightBottom + 20 + qrSize));
     context.fillStyle = COLORS.ink.light;
-    for (const [row, cells] of this.code.entries()) {
+    for (const [row, cells] of this.qrCode.entries()) {
       for (const [column, isDark] of cells.entries()) {
         if (isDark)
-          context.fillRect(WIDTH - EDGE - side + column * module, bottom - side + row * module, module, module);
+          context.fillRect(
+            WIDTH - MARGIN - qrSize + column * moduleSize,
+            bottom - qrSize + row * moduleSize,
+            moduleSize,
+            moduleSize,
+          );
       }
     }
-    return bottom + EDGE - 12;
+    return bottom + MARGIN - 12;
   }
 
-  private get source(): string {
+  private get creditLine(): string {
     const { link, version } = this.words;
     const made = `Simulated with etcdsim ${version}`;
     if (link === undefined) return `${made}.`;
-    if (link.length <= MAX_PRINTED) return `${made}. Try it: ${link}`;
+    if (link.length <= MAX_PRINTED_LINK_LENGTH) return `${made}. Try it: ${link}`;
     const page = link.replace(/#.*/, '');
-    return this.code.length === 0 ? `${made}: ${page}` : `${made}. The code opens this run at ${page}`;
+    return this.qrCode.length === 0 ? `${made}: ${page}` : `${made}. The code opens this run at ${page}`;
   }
 
-  /** What has happened is black, and the newest of it has a mark. @returns where it ends */
-  private drawEvents(nowS: number, top: number): number {
+  /** Lists the events: past ones in black, the latest with a marker, and future ones in grey. @returns the y below the list */
+  private drawEvents(nowSec: number, top: number): number {
     const { events } = this.words;
-    const column = { x: RIGHT + 84, width: WIDTH - EDGE - RIGHT - 84 };
+    const column = { x: RIGHT_X + 84, width: WIDTH - MARGIN - RIGHT_X - 84 };
     let y = top;
-    for (const [i, { atS, text }] of events.entries()) {
-      const isPresent = i === events.findLastIndex((event) => event.atS <= nowS);
-      if (isPresent) {
+    for (const [i, { atSec, text }] of events.entries()) {
+      const isLatest = i === events.findLastIndex((event) => event.atSec <= nowSec);
+      if (isLatest) {
         this.context.fillStyle = COLORS.ink.light;
-        this.context.fillRect(RIGHT - 14, y + 3, 3, 18);
+        this.context.fillRect(RIGHT_X - 14, y + 3, 3, 18);
       }
-      this.write(`${atS.toFixed(2)} s`, { ...EVENT, color: 'soft' }, { x: RIGHT, width: 200, y });
-      y = this.write(text, { ...EVENT, color: atS <= nowS ? 'ink' : 'soft' }, { ...column, y }) + 8;
+      this.write(`${atSec.toFixed(2)} s`, { ...EVENT, color: 'soft' }, { x: RIGHT_X, width: 200, y });
+      y = this.write(text, { ...EVENT, color: atSec <= nowSec ? 'ink' : 'soft' }, { ...column, y }) + 8;
     }
     return y;
   }
 
-  /** @returns where they end */
-  private drawFigures(top: number): number {
+  /** Lists the metrics. @returns the y below the list */
+  private drawMetrics(top: number): number {
     let y = top;
-    for (const { label, text } of this.words.figures) {
-      this.write(text, { ...EVENT, weight: 600 }, { x: WIDTH - EDGE - 110, width: 110, y });
-      y = this.write(label, { ...EVENT, color: 'soft' }, { x: RIGHT, width: WIDTH - EDGE - RIGHT - 126, y }) + 8;
+    for (const { label, text } of this.words.metrics) {
+      this.write(text, { ...EVENT, weight: 600 }, { x: WIDTH - MARGIN - 110, width: 110, y });
+      y = this.write(label, { ...EVENT, color: 'soft' }, { x: RIGHT_X, width: WIDTH - MARGIN - RIGHT_X - 126, y }) + 8;
     }
     return y;
   }
 
-  /** @returns where the text ends */
-  private write(text: string, { size, weight = 400, color }: Type, { x, y, width }: Box): number {
+  /** Draws text with word wrapping. @returns the y below its last line */
+  private write(text: string, { size, weight = 400, color }: TextStyle, { x, y, width }: Box): number {
     const { context } = this;
     context.font = `${weight} ${size}px "Inter Variable", system-ui, sans-serif`;
     context.letterSpacing = size > 30 ? '-1.4px' : '0px';
@@ -156,8 +175,8 @@ export class PictureSheet {
       if (lines.length > 0 && context.measureText(longer).width <= width) lines[lines.length - 1] = longer;
       else lines.push(word);
     }
-    const step = Math.round(size * (size > 30 ? 1.25 : 1.42));
-    for (const [i, line] of lines.entries()) context.fillText(line, x, y + size + i * step, width);
-    return y + lines.length * step;
+    const lineHeight = Math.round(size * (size > 30 ? 1.25 : 1.42));
+    for (const [i, line] of lines.entries()) context.fillText(line, x, y + size + i * lineHeight, width);
+    return y + lines.length * lineHeight;
   }
 }

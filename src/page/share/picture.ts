@@ -1,3 +1,8 @@
+/*
+ * Exports the current run as a PNG or an animated GIF to share. The image shows the *decisive seconds*, the excerpt of the
+ * run that explains its result. For each frame, an off-screen *stage* (the SVG of the cluster) is copied onto the *sheet*,
+ * a canvas that also has the texts and a QR code.
+ */
 import { applyPalette, GIFEncoder } from 'gifenc';
 import { createApp, nextTick } from 'vue';
 import { parse, stringify } from 'yaml';
@@ -12,8 +17,8 @@ import { hashOf, place } from '../navigation/place.js';
 import { player } from '../player.js';
 import { content } from '../report/content.js';
 import { session } from '../session.js';
-import { presentVerdict, runStory, ways } from '../shown-run.js';
-import { presentAnswer } from '../verdict/more-runs.js';
+import { currentVerdict, runStory, ways } from '../shown-run.js';
+import { currentAnswer } from '../verdict/more-runs.js';
 import { type DecisiveSeconds, decisiveSeconds, framesOf } from './decisive-seconds.js';
 import { packRun } from './link.js';
 import { linkReach, pageAddress } from './page-address.js';
@@ -26,11 +31,11 @@ export type PictureFormat = 'gif' | 'png';
 
 const FRAMES = 90;
 const FRAME_MS = 80;
-/** The end stays for a while before it all begins again. */
+/** The last frame is held before the GIF loops. */
 const LAST_FRAME_MS = 2500;
 
 /**
- * Draws one picture to forward: question, answer, the decisive seconds and the link. In a GIF, the seconds play.
+ * Renders the image: one moment of the excerpt as a PNG, or all of it as a GIF.
  *
  * @param progress receives the completed fraction
  * @returns undefined if the scenario was changed meanwhile
@@ -38,23 +43,23 @@ const LAST_FRAME_MS = 2500;
 export async function pictureOf(format: PictureFormat, progress: (share: number) => void): Promise<Blob | undefined> {
   const run = session.run.value!;
   const nowUs = player.nowUs.value;
-  const seconds = decisiveSeconds(run, { story: runStory.value, travelUs: ways.value!.typicalUs, nowUs });
+  const excerpt = decisiveSeconds(run, { story: runStory.value, travelUs: ways.value!.typicalUs, nowUs });
   const scale = format === 'png' ? 2 : 1;
-  const sheet = new PictureSheet(await wordsOf(seconds), scale);
+  const sheet = new PictureSheet(await wordsOf(excerpt), scale);
   player.isPlaying.value = false;
   const stage = await hiddenStage(scale);
   const draw = async (atUs: number): Promise<void> => {
     player.seek(atUs);
     await nextTick();
-    sheet.draw(player.nowS.value, await stage.image());
+    sheet.draw(player.nowSec.value, await stage.image());
   };
   try {
     if (format === 'png') {
-      await draw(seconds.stillUs);
+      await draw(excerpt.stillUs);
       return await pngOf(sheet.canvas);
     }
     const gif = new Animation(sheet);
-    for (const [frame, atUs] of framesOf(seconds, FRAMES).entries()) {
+    for (const [frame, atUs] of framesOf(excerpt, FRAMES).entries()) {
       if (session.run.value !== run) return undefined;
       await draw(atUs);
       gif.add(frame === FRAMES - 1 ? LAST_FRAME_MS : FRAME_MS);
@@ -73,11 +78,11 @@ async function wordsOf({ events, stopsUs }: DecisiveSeconds): Promise<PictureWor
   const instead = other === undefined ? '' : differingWords(other, settings);
   return {
     question: askedQuestion.value,
-    ...presentAnswer.value,
-    reason: sentences(presentVerdict.value!.reason, presentVerdict.value!.cause),
+    ...currentAnswer.value,
+    reason: sentences(currentVerdict.value!.reason, currentVerdict.value!.cause),
     scenario: `${plainText(sentenceOf(settings, { data: session.valid.value?.data }))}${instead && ` Compared with: ${instead}.`}`,
-    events: events.map(({ atUs, text }) => ({ atS: secondsAt(recording, atUs), text })),
-    figures: keyMetricsOf(result, presentVerdict.value!.figure?.metric),
+    events: events.map(({ atUs, text }) => ({ atSec: secondsAt(recording, atUs), text })),
+    metrics: keyMetricsOf(result, currentVerdict.value!.figure?.metric),
     link: await shortLink(secondsAt(recording, stopsUs[0]!)),
     version: __VERSION__,
   };
@@ -88,18 +93,18 @@ async function shortLink(atS: number): Promise<string | undefined> {
   if (content !== undefined || isPrivate(linkReach.value)) return undefined;
   const shown = shownRun()!;
   if (place.value.kind !== 'run' && shown.question === undefined) return `${pageAddress.value}${hashOf(place.value)}`;
-  const bare = (text: string): string => stringify({ ...parse(text), description: undefined, sweep: undefined });
+  const minified = (text: string): string => stringify({ ...parse(text), description: undefined, sweep: undefined });
   const packed = await packRun({
     ...shown,
     atS,
     hidesAnswer: false,
-    text: bare(shown.text),
-    pinned: shown.pinned && bare(shown.pinned),
+    text: minified(shown.text),
+    pinned: shown.pinned && minified(shown.pinned),
   });
   return `${pageAddress.value}${hashOf({ kind: 'run', packed })}`;
 }
 
-/** A cluster of its own, out of sight, so that the picture is the same on every screen and whatever the page shows. */
+/** Mounts an off-screen stage of a fixed size, so that the image depends neither on the screen nor on the current view. */
 async function hiddenStage(scale: number): Promise<{ image(): Promise<HTMLImageElement>; remove(): void }> {
   const host = document.createElement('div');
   host.style.cssText = `position: fixed; top: 0; left: -9999px; width: ${STAGE.width}px; height: ${STAGE.height}px`;
@@ -107,7 +112,7 @@ async function hiddenStage(scale: number): Promise<{ image(): Promise<HTMLImageE
   document.body.append(host);
   const app = createApp(StagePicture, { fills: true });
   app.mount(host);
-  // It has measured its size after one frame.
+  // Wait one frame, until the stage has measured its size.
   await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
   const rules = document.createElementNS('http://www.w3.org/2000/svg', 'style');
   rules.textContent = pageRules();
@@ -130,9 +135,9 @@ async function hiddenStage(scale: number): Promise<{ image(): Promise<HTMLImageE
   };
 }
 
-/** The last of a GIF's 256 colours, which the palette leaves free, means: as in the frame before. */
+/** The transparent colour index, for pixels that are the same as in the previous frame. The palette leaves it free. */
 const UNCHANGED = 255;
-/** Keeps a frame beneath the next one. */
+/** The GIF disposal method that leaves a frame in place beneath the next one. */
 const KEEP = 1;
 
 /** Steps from white to a colour, for smooth edges. */
@@ -153,20 +158,20 @@ const PALETTE: readonly (readonly number[])[] = [
 class Animation {
   private readonly gif = GIFEncoder();
   private readonly sheet: PictureSheet;
-  private before: Uint8Array | undefined;
+  private previousFrame: Uint8Array | undefined;
 
   constructor(sheet: PictureSheet) {
     this.sheet = sheet;
   }
 
   add(delay: number): void {
-    const { before, sheet } = this;
+    const { previousFrame, sheet } = this;
     const colors = applyPalette(sheet.pixels, PALETTE);
     const { width, height } = sheet.canvas;
-    if (before === undefined) {
+    if (previousFrame === undefined) {
       this.gif.writeFrame(colors, width, height, { palette: PALETTE, delay, dispose: KEEP });
     } else {
-      const changes = colors.map((color, i) => (color === before[i] ? UNCHANGED : color));
+      const changes = colors.map((color, i) => (color === previousFrame[i] ? UNCHANGED : color));
       this.gif.writeFrame(changes, width, height, {
         delay,
         dispose: KEEP,
@@ -174,7 +179,7 @@ class Animation {
         transparentIndex: UNCHANGED,
       });
     }
-    this.before = colors;
+    this.previousFrame = colors;
   }
 
   finish(): Blob {

@@ -1,10 +1,15 @@
+/*
+ * The question that the page shows as the title of a run, and the state that goes into a shared link or a saved report.
+ * The question is the user's own, or else one of the playground's examples (`QUESTIONS`), or else that of a built-in
+ * scenario.
+ */
 import { computed, ref } from 'vue';
 import { QUESTIONS } from '../lessons/questions.js';
 import { place } from '../navigation/place.js';
 import { SHIPPED, SHIPPED_QUESTIONS } from '../navigation/shipped.js';
 import { player } from '../player.js';
 import { session } from '../session.js';
-import { presentVerdict } from '../shown-run.js';
+import { currentVerdict } from '../shown-run.js';
 import { sharedSweep } from '../sweep/shown-sweep.js';
 import type { SharedRun } from './link.js';
 
@@ -18,7 +23,7 @@ export const isExercise = ref(false);
 export const isAnswerHidden = ref(false);
 
 /** Shows the question that came with a link or a file, or none. */
-export function takeQuestion({
+export function restoreQuestion({
   question = '',
   hidesAnswer = false,
 }: Pick<SharedRun, 'question' | 'hidesAnswer'>): void {
@@ -30,14 +35,14 @@ export function takeQuestion({
 /** The question that the run answers; empty if there is none. */
 export const askedQuestion = computed((): string => {
   const text = session.text.value;
-  // Until its run is there, a question is recognised by its scenario.
+  // Until the run has finished, an example question is recognised by its scenario's text.
   const pending = session.run.value?.text === text ? undefined : QUESTIONS.find(({ scenario }) => scenario === text);
-  const top = pending ?? QUESTIONS.find(({ name }) => name === presentVerdict.value?.question);
-  const now = place.value;
+  const example = pending ?? QUESTIONS.find(({ name }) => name === currentVerdict.value?.question);
+  const route = place.value;
   // The address of a sweep holds the scenario's text instead of its name.
-  const name = now.kind === 'scenario' ? now.name : [...SHIPPED].find(([, own]) => own === text)?.[0];
+  const name = route.kind === 'scenario' ? route.name : [...SHIPPED].find(([, own]) => own === text)?.[0];
   const shipped = name === undefined ? undefined : SHIPPED_QUESTIONS.get(name);
-  return ownQuestion.value.trim() || (top?.text ?? shipped ?? '');
+  return ownQuestion.value.trim() || (example?.text ?? shipped ?? '');
 });
 
 /** The run and the moment that are shown, with the reader's question and sweep. */
@@ -50,7 +55,7 @@ export function shownRun(): SharedRun | undefined {
     // A sweep follows an edit at once, without waiting for the single run.
     text: sweep === undefined ? run.text : session.valid.value!.text,
     sweep,
-    atS: player.nowS.value,
+    atS: player.nowSec.value,
     pinned: ((sweep && session.counterpart.value) ?? session.pinned.value)?.text,
     ...(session.isPaired.value && { isPaired: true }),
     version: __VERSION__,

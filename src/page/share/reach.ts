@@ -1,4 +1,9 @@
-/** Who can open an address: nobody else, those in the same network, or everybody who is allowed to. */
+/*
+ * Classifies the page's URL by who can open it, so that the page can warn before a user shares a link that only works
+ * locally.
+ */
+
+/** `disk`: not HTTP, such as a file: URL. `computer`: loopback. `network`: a private network. `web`: any other host. */
 export type Reach = 'disk' | 'computer' | 'network' | 'web';
 
 const LOOPBACK = /^(127\.\d+\.\d+\.\d+|0\.0\.0\.0|\[::1?\]|(.+\.)?localhost)$/;
@@ -11,7 +16,7 @@ export function reachOf(address: string): Reach {
   return PRIVATE.test(hostname) ? 'network' : 'web';
 }
 
-/** An address as somebody types or pastes it, without what follows `#`; undefined if it is none of the web. */
+/** Normalises a typed URL and drops its fragment; undefined unless it is a valid HTTP or HTTPS URL. */
 export function webAddress(typed: string): string | undefined {
   const text = typed.trim().replace(/#.*/s, '');
   if (!/^https?:\/\/\S+$/i.test(text)) return undefined;

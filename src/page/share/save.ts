@@ -1,3 +1,7 @@
+/*
+ * Downloads from the page. A saved *report* is a copy of this single-file page with the scenario embedded as JSON.
+ * `content` is that JSON if the running page is itself a report.
+ */
 import { watch } from 'vue';
 import { CONTENT_ID, REPORT_ID, type ReportContent } from '../../explain/report/content.js';
 import { reportDocument } from '../../explain/report/document.js';
@@ -6,11 +10,11 @@ import { player } from '../player.js';
 import { content } from '../report/content.js';
 import { type PlayedRun, session } from '../session.js';
 import { plainVerdict } from '../shown-run.js';
-import { takeSweep } from '../sweep/shown-sweep.js';
+import { restoreSweep } from '../sweep/shown-sweep.js';
 import { findings } from '../verdict/experiments.js';
 import { headlineOf } from '../verdict/headline.js';
 import type { SharedRun } from './link.js';
-import { shownRun, takeQuestion } from './question.js';
+import { restoreQuestion, shownRun } from './question.js';
 
 /** A report that the page saves has all that a link would have. */
 interface SavedContent extends ReportContent {
@@ -50,7 +54,7 @@ export function saveReport(run: PlayedRun): void {
   const title = `${shared?.question ?? run.settings.name}: etcdsim`;
   const html = reportDocument(emptyPage(), {
     title,
-    // The article is seen before the page has started, which would give an exercise away.
+    // The static text is visible before the app starts, so it is left out if the answer is to be hidden.
     sections: shared?.hidesAnswer || !isOfThisRun ? [] : [runSection(run, headlineOf(run, plainVerdict.value!))],
     content: own,
   });
@@ -61,9 +65,9 @@ export function saveReport(run: PlayedRun): void {
 export function restoreSaved(): void {
   const shared = (content as SavedContent | undefined)?.shared;
   if (shared === undefined) return;
-  takeQuestion(shared);
+  restoreQuestion(shared);
   const restore = async (): Promise<void> => {
-    takeSweep(shared.sweep, { isExercise: shared.hidesAnswer });
+    restoreSweep(shared.sweep, { isExercise: shared.hidesAnswer });
     if (shared.pinned !== undefined) await session.open(shared.text, shared.pinned, shared);
     player.seek(session.run.value!.recording.startUs + shared.atS * 1e6);
   };

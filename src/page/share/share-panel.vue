@@ -1,3 +1,8 @@
+<!--
+  The Share panel: exports the current run or sweep as a link, an HTML report, an image, YAML, a command or an iframe.
+  A URL's *reach* says who can open it. If links would work only on this computer, the panel recommends the report, and
+  lets the user enter the URL of a hosted copy of the page (`webCopy`). `plan` is defined while a valid sweep is open.
+-->
 <script setup lang="ts">
 import { computed, nextTick, ref, useTemplateRef, watch } from 'vue';
 import { saveCharts } from '../charts/save-charts.js';
@@ -32,35 +37,35 @@ async function link(): Promise<string> {
   return `${pageAddress.value}${packed === undefined ? '' : hashOf({ kind: 'run', packed })}`;
 }
 
-/** A report is a file of its own already. */
+/** A page that is itself a report (`content` is defined) is shared as a file, and offers no links. */
 const hasLinks = content === undefined;
-const linksArrive = computed(() => hasLinks && !isPrivate(linkReach.value));
+const linksWorkElsewhere = computed(() => hasLinks && !isPrivate(linkReach.value));
 const isMistyped = computed(() => webCopy.value.trim() !== '' && webAddress(webCopy.value) === undefined);
-const embeds = ref(false);
+const showsEmbedForm = ref(false);
 
 /** How long the animation of the cluster lasts, s. */
-const ANIMATED_S = 6;
-/** What is being drawn, and the share of it that is done. */
-const drawing = ref<{ readonly what: string; readonly share: number }>();
-const trouble = ref('');
+const ANIMATION_SEC = 6;
+/** The image that is being rendered, identified by the suffix of its file name, and its progress from 0 to 1. */
+const drawing = ref<{ readonly suffix: string; readonly share: number }>();
+const drawError = ref('');
 
 async function saveDrawn(
-  what: string,
+  suffix: string,
   draw: (progress: (share: number) => void) => Promise<Blob | undefined>,
 ): Promise<void> {
   if (drawing.value !== undefined) return;
-  const name = `${fileNameOf(run.value!.settings.name)}${what}`;
-  trouble.value = '';
-  drawing.value = { what, share: 0 };
+  const name = `${fileNameOf(run.value!.settings.name)}${suffix}`;
+  drawError.value = '';
+  drawing.value = { suffix, share: 0 };
   try {
     const picture = await draw((share) => {
-      drawing.value = { what, share };
+      drawing.value = { suffix, share };
     });
     if (picture === undefined)
-      trouble.value = 'The scenario was changed while the picture was drawn. Please try again.';
+      drawError.value = 'The scenario was changed while the picture was drawn. Please try again.';
     else saveFile(name, picture);
   } catch (error) {
-    trouble.value = `The picture could not be drawn: ${error instanceof Error ? error.message : String(error)}`;
+    drawError.value = `The picture could not be drawn: ${error instanceof Error ? error.message : String(error)}`;
   } finally {
     drawing.value = undefined;
   }
@@ -68,10 +73,10 @@ async function saveDrawn(
 
 const savePicture = (format: PictureFormat) =>
   saveDrawn(`-answer.${format}`, (progress) => pictureOf(format, progress));
-const saveAnimation = () => saveDrawn('.gif', (progress) => animationOf(ANIMATED_S, progress));
+const saveAnimation = () => saveDrawn('.gif', (progress) => animationOf(ANIMATION_SEC, progress));
 
-function labelOf(what: string, idle: string): string {
-  return drawing.value?.what === what ? `Drawing: ${Math.round(100 * drawing.value.share)} %` : idle;
+function labelOf(suffix: string, idle: string): string {
+  return drawing.value?.suffix === suffix ? `Drawing: ${Math.round(100 * drawing.value.share)} %` : idle;
 }
 
 let opener: Element | null = null;
@@ -109,18 +114,18 @@ watch(place, (now) => {
         <input v-model="isExercise" type="checkbox"> Hide the answer until the reader asks for it
       </label>
     </div>
-    <CopyButton v-if="linksArrive" class="main" :text="link" what="the link">Copy a link to this {{ plan ? 'sweep' : 'run and moment' }}</CopyButton>
+    <CopyButton v-if="linksWorkElsewhere" class="main" :text="link" what="the link">Copy a link to this {{ plan ? 'sweep' : 'run and moment' }}</CopyButton>
     <button v-else type="button" class="main" @click="saveReport(run)">Save as an interactive report</button>
     <p v-if="hasLinks && linkReach === 'network'">The link works only in this network, and as long as the playground is served.</p>
     <div v-if="hasLinks && isPrivate(ownReach)" class="field reach">
-      <p v-if="!linksArrive">
+      <p v-if="!linksWorkElsewhere">
         The playground {{ ownReach === 'disk' ? 'was opened from a disk' : 'is served to this computer only' }}, so a link
         would work only here. Send the report instead: it opens in any browser.
       </p>
       <details :open="webCopy !== ''">
-        <summary>{{ linksArrive ? 'Links lead to another copy of the playground' : 'How to get links that work elsewhere' }}</summary>
+        <summary>{{ linksWorkElsewhere ? 'Links lead to another copy of the playground' : 'How to get links that work elsewhere' }}</summary>
         <div class="field">
-          <p v-if="!linksArrive">
+          <p v-if="!linksWorkElsewhere">
             For your own network: <code class="own-line">etcdsim playground --serve --host 0.0.0.0</code> For
             everybody: put this one file on any web server.
           </p>
@@ -131,7 +136,7 @@ watch(place, (now) => {
       </details>
     </div>
     <dl>
-      <template v-if="linksArrive">
+      <template v-if="linksWorkElsewhere">
         <dt>Report</dt>
         <dd><button type="button" @click="saveReport(run)">Save as an interactive report</button></dd>
       </template>
@@ -153,7 +158,7 @@ watch(place, (now) => {
         <template v-if="clusterView === 'cluster'">
           <dt>Cluster</dt>
           <dd>
-            <button type="button" @click="saveAnimation">{{ labelOf('.gif', `The next ${ANIMATED_S} seconds as a GIF`) }}</button>
+            <button type="button" @click="saveAnimation">{{ labelOf('.gif', `The next ${ANIMATION_SEC} seconds as a GIF`) }}</button>
           </dd>
         </template>
       </template>
@@ -163,7 +168,7 @@ watch(place, (now) => {
         <CopyButton :text="text" what="the scenario">Copy</CopyButton>
       </dd>
     </dl>
-    <p v-if="trouble" class="trouble" role="alert">{{ trouble }}</p>
+    <p v-if="drawError" class="trouble" role="alert">{{ drawError }}</p>
     <div>
       <p>With that file, the command line gives the same results:</p>
       <div class="command">
@@ -171,10 +176,10 @@ watch(place, (now) => {
         <CopyButton :text="() => command" what="the command">Copy</CopyButton>
       </div>
     </div>
-    <details v-if="hasLinks && !isSweeping" class="embedding" :open="embeds" @toggle="embeds = ($event.target as HTMLDetailsElement).open">
+    <details v-if="hasLinks && !isSweeping" class="embedding" :open="showsEmbedForm" @toggle="showsEmbedForm = ($event.target as HTMLDetailsElement).open">
       <summary>Embed in a wiki or in slides</summary>
-      <div v-if="embeds" class="field">
-        <p v-if="!linksArrive">Like a link, this code works only on this computer.</p>
+      <div v-if="showsEmbedForm" class="field">
+        <p v-if="!linksWorkElsewhere">Like a link, this code works only on this computer.</p>
         <EmbedForm />
       </div>
     </details>

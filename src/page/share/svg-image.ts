@@ -1,4 +1,4 @@
-/** The rules of the page, as text. An image cannot use the styles and fonts around it, so it brings its own. */
+/** The page's CSS rules as text. An SVG that is loaded as an image cannot use the page's styles and fonts, so it needs a copy. */
 export function pageRules(isWanted: (rule: CSSRule) => boolean = () => true): string {
   const rules = [...document.styleSheets].flatMap((sheet) => [...sheet.cssRules]);
   return rules

@@ -1,3 +1,8 @@
+/*
+ * Computes the geometry of the space-time diagram of a run's messages, in pixels.
+ * Each `Way` (one trip of a message, request or response) becomes an arrow. Labels are placed greedily, by descending
+ * `rank` (priority), and are dropped where they would overlap.
+ */
 import { momentMark } from '../../explain/words/moment-text.js';
 import { lastUntil } from '../../run/recording/lookup.js';
 import { type Recording, ROLES, type Role } from '../../run/recording/recording.js';
@@ -5,13 +10,13 @@ import type { Way, WayPoint, Ways } from './ways.js';
 
 /** A space-time diagram (Lamport 1978) of a stretch of a run: time to the right, one line per member and apiserver. */
 export interface Diagram {
-  readonly lives: readonly Life[];
+  readonly lives: readonly Lifeline[];
   readonly arrows: readonly Arrow[];
   readonly notes: readonly Note[];
 }
 
 /** A member's line while it has one role. */
-export interface Life {
+export interface Lifeline {
   readonly member: number;
   readonly y: number;
   readonly x1: number;
@@ -25,7 +30,7 @@ export interface Arrow {
   readonly y1: number;
   readonly x2: number;
   readonly y2: number;
-  /** Where its words stand, if there is room. */
+  /** The position of the arrow's label; undefined if it has none. */
   readonly label: { readonly x: number; readonly y: number } | undefined;
 }
 
@@ -44,75 +49,80 @@ export interface DiagramFrame {
   readonly toUs: number;
   /** Pixels per µs. */
   readonly scale: number;
-  readonly yOf: (place: WayPoint) => number;
+  readonly yOf: (endpoint: WayPoint) => number;
   /** If given, only these ways are labelled. */
-  readonly isStressed?: ((way: Way) => boolean) | undefined;
+  readonly isHighlighted?: ((way: Way) => boolean) | undefined;
 }
 
 /** Maximum number of arrows to draw. */
 const MAX_ARROWS = 300;
-/** Among more lines than this, only words of this rank are written: votes and snapshots. */
+/** A window with fewer arrows than this is easy to read. */
 const FEW_ARROWS = 70;
+/** With over twice `FEW_ARROWS`, only messages of at least this rank are labelled, such as votes and snapshots. */
 const RANK_IN_CROWD = 6;
-const CHARACTER = 6.4;
+const CHAR_WIDTH_PX = 6.4;
 const LINE_HEIGHT = 13;
 
 /** The longest window around a moment in which messages are still distinguishable, µs. */
 export function readableSpanUs(ways: Ways, atUs: number): number {
   const { typicalUs } = ways;
-  for (const travels of [9, 6, 4]) {
-    const half = (travels * typicalUs) / 2;
+  for (const delays of [9, 6, 4]) {
+    const half = (delays * typicalUs) / 2;
     const clients = ways.ofClients(atUs - half, atUs + half, FEW_ARROWS).ways.length;
     const found = ways.between(atUs - half, atUs + half, FEW_ARROWS).length + clients;
-    if (found < FEW_ARROWS) return travels * typicalUs;
+    if (found < FEW_ARROWS) return delays * typicalUs;
   }
   return 2.5 * typicalUs;
 }
 
 /** Draws a stretch of a run. x = 0 is at `fromUs`. */
 export function diagramOf(recording: Recording, ways: Ways, frame: DiagramFrame): Diagram {
-  const { fromUs, toUs, scale, yOf, isStressed } = frame;
+  const { fromUs, toUs, scale, yOf, isHighlighted } = frame;
   const x = (atUs: number): number => (atUs - fromUs) * scale;
   const shown = [...ways.between(fromUs, toUs, MAX_ARROWS), ...ways.ofClients(fromUs, toUs, MAX_ARROWS / 2).ways];
-  const room = new Room();
-  const notes = notesOf(recording, frame, room);
+  const space = new LabelSpace();
+  const notes = notesOf(recording, frame, space);
   const labels = new Map<Way, Arrow['label']>();
+
+  // The arrow of a lost message ends halfway.
   const arrows = shown.map((way): Arrow => {
     const [y1, y2] = [yOf(way.from), yOf(way.to)];
     const isLost = Number.isNaN(way.arrivedUs);
     const endUs = isLost ? way.sentUs + way.usualUs / 2 : way.arrivedUs;
     return { way, x1: x(way.sentUs), y1, x2: x(endUs), y2: isLost ? (y1 + y2) / 2 : y2, label: undefined };
   });
-  const least = shown.length > 2 * FEW_ARROWS ? RANK_IN_CROWD : 2;
-  const hasWords = isStressed ?? ((way: Way) => way.rank >= least);
-  const said = new Set<string>();
+
+  // Try three positions along each arrow for its label.
+  const minRank = shown.length > 2 * FEW_ARROWS ? RANK_IN_CROWD : 2;
+  const wantsLabel = isHighlighted ?? ((way: Way) => way.rank >= minRank);
+  const labelled = new Set<string>();
   for (const arrow of arrows.toSorted((a, b) => b.way.rank - a.way.rank || a.way.sentUs - b.way.sentUs)) {
     const { way, x1, x2, y1, y2 } = arrow;
-    // The same words to several members at once are read once.
-    const words = `${way.from.kind} ${way.from.number} ${way.label} ${Math.round(way.sentUs / way.usualUs)}`;
-    if (!hasWords(way) || said.has(words)) continue;
+    // A broadcast is labelled only once.
+    const labelKey = `${way.from.kind} ${way.from.number} ${way.label} ${Math.round(way.sentUs / way.usualUs)}`;
+    if (!wantsLabel(way) || labelled.has(labelKey)) continue;
     for (const share of [0.5, 0.35, 0.65]) {
       const label = { x: x1 + share * (x2 - x1) + 6, y: y1 + share * (y2 - y1) + 4 };
-      if (!room.take(label.x, label.y, way.label)) continue;
-      said.add(words);
+      if (!space.take(label.x, label.y, way.label)) continue;
+      labelled.add(labelKey);
       labels.set(way, label);
       break;
     }
   }
   return {
-    lives: livesOf(recording, frame),
+    lives: lifelinesOf(recording, frame),
     arrows: arrows.map((arrow) => ({ ...arrow, label: labels.get(arrow.way) })),
     notes,
   };
 }
 
-/** Keeps words from covering each other. */
-class Room {
+/** Tracks the space that labels occupy. */
+class LabelSpace {
   private readonly taken: { readonly x: number; readonly y: number; readonly width: number }[] = [];
 
-  /** @returns false if other words stand there already */
+  /** Reserves the space for a label. @returns false if another label is in the way */
   take(x: number, y: number, text: string): boolean {
-    const width = text.length * CHARACTER + 8;
+    const width = text.length * CHAR_WIDTH_PX + 8;
     const isTaken = this.taken.some(
       (other) => x < other.x + other.width && x + width > other.x && Math.abs(y - other.y) < LINE_HEIGHT,
     );
@@ -121,9 +131,9 @@ class Room {
   }
 }
 
-function livesOf({ states }: Recording, { fromUs, toUs, scale, yOf }: DiagramFrame): readonly Life[] {
+function lifelinesOf({ states }: Recording, { fromUs, toUs, scale, yOf }: DiagramFrame): readonly Lifeline[] {
   return states.flatMap(({ role }, member) => {
-    const lives: Life[] = [];
+    const lives: Lifeline[] = [];
     const first = Math.max(0, lastUntil(role.atUs, fromUs));
     for (let i = first; i < role.atUs.length && role.atUs[i]! < toUs; i++) {
       const begin = Math.max(fromUs, role.atUs[i]!);
@@ -144,7 +154,7 @@ function livesOf({ states }: Recording, { fromUs, toUs, scale, yOf }: DiagramFra
 function notesOf(
   { moments, members }: Recording,
   { fromUs, toUs, scale, yOf }: DiagramFrame,
-  room: Room,
+  space: LabelSpace,
 ): readonly Note[] {
   const notes: Note[] = [];
   for (const moment of moments) {
@@ -153,7 +163,7 @@ function notesOf(
     if (text === undefined) continue;
     const member = members.indexOf(moment.member);
     const at = { x: (moment.atUs - fromUs) * scale, y: yOf({ kind: 'member', number: member }) };
-    const hasRoom = room.take(at.x + 6, at.y - 9, text);
+    const hasRoom = space.take(at.x + 6, at.y - 9, text);
     notes.push({ member, ...at, text, isTrouble: moment.kind === 'fault-struck', hasRoom });
   }
   return notes;

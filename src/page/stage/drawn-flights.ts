@@ -1,60 +1,73 @@
-import type { Layout, Spot } from './layout.js';
+/*
+ * Turns *flights*, the messages that are in flight at one moment, into positions, labels and SVG paths for the cluster's
+ * drawing.
+ * A flight's `way` describes the message and its two endpoints (`WayPoint`). Its `progress` goes from 0 at the sender to 1
+ * at the receiver.
+ */
+import type { Layout, Point } from './layout.js';
 import type { Flight } from './scene.js';
 import type { WayPoint } from './ways.js';
 
-/** A flight as it is drawn: a dot with a tail, and words if there is room for them. */
+/** A flight as it is drawn: a dot with a tail, and a label if there is room. */
 export interface DrawnFlight {
   readonly flight: Flight;
-  readonly head: Spot;
-  readonly tail: Spot;
-  readonly label: (Spot & { readonly anchor: 'start' | 'end' }) | undefined;
+  readonly head: Point;
+  readonly tail: Point;
+  readonly label: (Point & { readonly anchor: 'start' | 'end' }) | undefined;
 }
 
-/** Length of the tail of something that stalls, as a share of its way. */
-const TAIL = 0.13;
+/** The minimum length of a tail, as a fraction of the distance from sender to receiver. */
+const MIN_TAIL_RATIO = 0.13;
 const LABEL_HEIGHT = 16;
-const CHARACTER = 6.7;
+const CHAR_WIDTH_PX = 6.7;
 const MAX_LABELS = 5;
 const ROUTINE: readonly Flight['way']['kind'][] = ['heartbeat', 'other'];
 
 /**
- * Places what is on its way.
+ * Positions all flights, and labels the most important ones where there is room.
  *
  * @param shortestUs flights that take less time than this are too quick to be read, and get no label
  */
 export function drawFlights(flights: readonly Flight[], layout: Layout, shortestUs: number): readonly DrawnFlight[] {
   const drawn = flights.map((flight): DrawnFlight => {
     const [start, end] = endsOf(flight.way.from, flight.way.to, layout);
-    const on = (share: number): Spot => ({
+    const pointAt = (share: number): Point => ({
       x: start.x + share * (end.x - start.x),
       y: start.y + share * (end.y - start.y),
     });
     const { progress, before } = flight;
-    return { flight, head: on(progress), tail: on(Math.max(0, Math.min(before, progress - TAIL))), label: undefined };
+    return {
+      flight,
+      head: pointAt(progress),
+      tail: pointAt(Math.max(0, Math.min(before, progress - MIN_TAIL_RATIO))),
+      label: undefined,
+    };
   });
   const taken = obstacles(layout);
-  const said = new Set<string>();
+  const labelled = new Set<string>();
   const labels = new Map<DrawnFlight, DrawnFlight['label']>();
-  // What is held up lies in one heap, and what is routine would hide what is news.
+  // Stalled messages pile up at one point, and get no label. Routine messages get one only if nothing else is moving.
   const moving = drawn.filter(({ flight }) => flight.travelUs >= shortestUs && flight.progress < 1 && !flight.isHeldUp);
-  const hasNews = moving.some(({ flight }) => !ROUTINE.includes(flight.way.kind));
+  const hasNonRoutine = moving.some(({ flight }) => !ROUTINE.includes(flight.way.kind));
   const readable = moving
-    .filter(({ flight }) => !hasNews || !ROUTINE.includes(flight.way.kind))
+    .filter(({ flight }) => !hasNonRoutine || !ROUTINE.includes(flight.way.kind))
     .sort(
       (a, b) =>
         b.flight.way.rank - a.flight.way.rank ||
         Number(a.flight.isLost) - Number(b.flight.isLost) ||
         (a.flight.way.key < b.flight.way.key ? -1 : 1),
     );
+
+  // Place labels greedily in order of priority. A broadcast is labelled only once.
   for (const each of readable) {
     if (labels.size === MAX_LABELS) break;
     const { head } = each;
     const { way } = each.flight;
     const name = `${way.from.kind} ${way.from.number} ${way.label}`;
-    if (said.has(name)) continue;
+    if (labelled.has(name)) continue;
     const label = labelFor(each, taken, layout);
     if (label === undefined) continue;
-    said.add(name);
+    labelled.add(name);
     labels.set(each, label);
     taken.push(boxOf(label, way.label));
     taken.push({ left: head.x - 6, right: head.x + 6, top: head.y - 6, bottom: head.y + 6 });
@@ -62,17 +75,18 @@ export function drawFlights(flights: readonly Flight[], layout: Layout, shortest
   return drawn.map((each) => ({ ...each, label: labels.get(each) }));
 }
 
-/** Where a way leaves one thing and reaches the other. */
-export function endsOf(from: WayPoint, to: WayPoint, layout: Layout): readonly [Spot, Spot] {
-  const [one, other] = [spotOf(from, layout), spotOf(to, layout)];
+/** The ends of the line between two endpoints, on their outlines. */
+export function endsOf(from: WayPoint, to: WayPoint, layout: Layout): readonly [Point, Point] {
+  const [one, other] = [centreOf(from, layout), centreOf(to, layout)];
   return [edge(one, other, from, layout), edge(other, one, to, layout)];
 }
 
-function spotOf({ kind, number }: WayPoint, { members, clients }: Layout): Spot {
+function centreOf({ kind, number }: WayPoint, { members, clients }: Layout): Point {
   return (kind === 'member' ? members : clients)[number] ?? { x: 0, y: 0 };
 }
 
-function edge(at: Spot, towards: Spot, { kind }: WayPoint, { radius, clientSize }: Layout): Spot {
+/** Where the line from `at` to `towards` leaves the member's circle or the apiserver's box; at most halfway. */
+function edge(at: Point, towards: Point, { kind }: WayPoint, { radius, clientSize }: Layout): Point {
   const [x, y] = [towards.x - at.x, towards.y - at.y];
   const length = Math.hypot(x, y) || 1;
   const away =
@@ -93,6 +107,7 @@ interface Box {
   readonly bottom: number;
 }
 
+/** What a label must not cover: members and their labels, zone names, RTT labels and apiservers. */
 function obstacles({ members, clients, radius, clientSize, sides, zones, distances }: Layout): Box[] {
   return [
     ...members.map(({ x, y }) => ({ left: x - radius, right: x + radius, top: y - radius, bottom: y + radius })),
@@ -118,19 +133,20 @@ function obstacles({ members, clients, radius, clientSize, sides, zones, distanc
   ];
 }
 
+/** The first of four positions around the dot at which the label fits. */
 function labelFor(
   { flight, head }: DrawnFlight,
   taken: readonly Box[],
   { width, height }: Layout,
 ): DrawnFlight['label'] {
-  const places = [
+  const candidates = [
     { x: head.x + 10, y: head.y + 18, anchor: 'start' },
     { x: head.x + 10, y: head.y - 9, anchor: 'start' },
     { x: head.x - 10, y: head.y + 18, anchor: 'end' },
     { x: head.x - 10, y: head.y - 9, anchor: 'end' },
   ] as const;
-  return places.find((place) => {
-    const box = boxOf(place, flight.way.label);
+  return candidates.find((candidate) => {
+    const box = boxOf(candidate, flight.way.label);
     if (box.left < 0 || box.right > width || box.top < 0 || box.bottom > height) return false;
     return !taken.some(
       (other) => box.left < other.right && box.right > other.left && box.top < other.bottom && box.bottom > other.top,
@@ -139,19 +155,19 @@ function labelFor(
 }
 
 function boxOf({ x, y, anchor }: NonNullable<DrawnFlight['label']>, text: string): Box {
-  const width = text.length * CHARACTER;
+  const width = text.length * CHAR_WIDTH_PX;
   const left = anchor === 'start' ? x : x - width;
   return { left, right: left + width, top: y - LABEL_HEIGHT + 4, bottom: y + 4 };
 }
 
-function centredBox({ x, y }: Spot, text: string): Box {
-  return boxOf({ x: x - (text.length * CHARACTER) / 2, y, anchor: 'start' }, text);
+function centredBox({ x, y }: Point, text: string): Box {
+  return boxOf({ x: x - (text.length * CHAR_WIDTH_PX) / 2, y, anchor: 'start' }, text);
 }
 
 /** All dots of one colour, as two paths: browsers draw a few large shapes much faster than hundreds of small ones. */
 interface FlightShape {
   readonly key: string;
-  /** Whose colour it has. */
+  /** The sender, which determines the colour. */
   readonly from: WayPoint;
   /** Heartbeats are paler than the rest. */
   readonly isQuiet: boolean;
@@ -161,7 +177,7 @@ interface FlightShape {
 
 const RADII = { vote: 6, entries: 5, client: 4, other: 3, heartbeat: 3.2, request: 4, answer: 4 } as const;
 
-/** Dots with tails that grow towards them. Lost messages have none. */
+/** The SVG paths of the dots and their triangular tails, grouped by colour. Lost messages are left out. */
 export function flightShapes(drawn: readonly DrawnFlight[]): readonly FlightShape[] {
   const shapes = new Map<string, { -readonly [Key in keyof FlightShape]: FlightShape[Key] }>();
   for (const { flight, head, tail } of drawn) {
@@ -187,7 +203,7 @@ export function flightShapes(drawn: readonly DrawnFlight[]): readonly FlightShap
   return [...shapes.values()];
 }
 
-/** A tenth of a pixel is all that can be seen. */
+/** Formats a point for an SVG path, rounded to a tenth of a pixel. */
 function at(x: number, y: number): string {
   return `${Math.round(x * 10) / 10},${Math.round(y * 10) / 10}`;
 }

@@ -1,9 +1,10 @@
+/* Finds the elections in a recorded run, and the points in time around them that the player jumps to. */
 import { lastUntil } from '../../run/recording/lookup.js';
 import type { Recording } from '../../run/recording/recording.js';
 
 /** A stretch of time in which members ask for votes. */
 export interface Election {
-  /** When the first member asked whether it would get votes. */
+  /** When the first campaign began, including pre-votes. */
   readonly fromUs: number;
   /** When the new leader was elected; the end of the run if none was. */
   readonly toUs: number;
@@ -32,13 +33,13 @@ export function electionsOf({ moments, startUs, endUs }: Recording): readonly El
   return elections;
 }
 
-/** How far the decisive vote has come. */
-const SHARE = 0.6;
+/** The deciding vote is shown when it has covered this fraction of its trip. */
+const VOTE_PROGRESS_RATIO = 0.6;
 
 /** How long before the first fault a run opens, so that playing shows it at once, µs. */
 const LEAD_US = 50_000;
 
-/** The moment that a run opens at: just before the first fault or election. Without any, the start. */
+/** The initial playback position: just before the first fault or election, or else the start of the workload. */
 export function openingUs({ startUs, moments }: Recording, elections: readonly Election[]): number {
   const injection = moments.find(({ kind, atUs }) => kind === 'fault-struck' && atUs >= startUs);
   const election = elections.find(({ fromUs }) => fromUs > startUs);
@@ -56,7 +57,7 @@ export function decisiveVoteUs({ startUs, members, messages }: Recording, electi
     const isVote = messages.types[type[row]!] === 'MsgVoteResp' && to[row] === winner && reject[row] === 0;
     // The vote that decides is the last one that arrives in time.
     if (isVote && arrivedUs[row]! <= election.toUs)
-      return Math.round(sentUs[row]! + SHARE * (arrivedUs[row]! - sentUs[row]!));
+      return Math.round(sentUs[row]! + VOTE_PROGRESS_RATIO * (arrivedUs[row]! - sentUs[row]!));
   }
   return election.fromUs;
 }

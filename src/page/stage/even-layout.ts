@@ -1,25 +1,34 @@
+/*
+ * Lays out the cluster's drawing when all RTTs are about equal. Members are circles on an ellipse (the *ring*), each with
+ * a label. The ring is rotated until the links between hosts keep clear of the circles and labels. All lengths are in
+ * pixels.
+ * `isNarrow` means a phone, `isRoomy` means large members with full labels, and `isStacked` that apiservers run on the
+ * members' hosts.
+ */
 import { durationText } from '../../words/duration.js';
-import type { Cast, Layout, Side, Size, Spot } from './layout.js';
+import type { Layout, LayoutInput, Point, Side, Size } from './layout.js';
 
-/** From this height on, there is room for words above the highest members, px. */
+/** From this height on, there is room for labels above the highest members, px. */
 const TALL = 300;
 
-/** Members on a ring, apiservers in a column before it, or above it on a phone. */
-export function evenLayout(cast: Cast): Layout {
-  const { members, clients, isStacked, roundTrip, size, isNarrow } = cast;
-  const look = lookOf(cast);
-  const { radius, clientSize } = look;
-  const words = members.length <= 3 && !isNarrow && !isStacked ? 'beside' : 'below';
-  // Words stand on the outside of the ring, where no way crosses them, if there is room and no apiserver.
-  const goesLeft = words === 'beside' && clients.length === 0;
-  const goesAbove =
-    words === 'below' && look.isRoomy && !isStacked && size.height >= TALL && (!isNarrow || clients.length === 0);
+/** Members on a ring, apiservers in a column to its left, or above it on a phone. */
+export function evenLayout(input: LayoutInput): Layout {
+  const { members, clients, isStacked, roundTrip, size, isNarrow } = input;
+  const sizes = shapeSizesOf(input);
+  const { radius, clientSize } = sizes;
+  const labels = members.length <= 3 && !isNarrow && !isStacked ? 'beside' : 'below';
+  // Labels go on the outside of the ring, where no link crosses them, if there is room and no apiserver.
+  const allowsLeftLabels = labels === 'beside' && clients.length === 0;
+  const allowsTopLabels =
+    labels === 'below' && sizes.isRoomy && !isStacked && size.height >= TALL && (!isNarrow || clients.length === 0);
+
+  // Place the apiservers that have hosts of their own, and leave the remaining room to the ring.
   const room = { left: 0, right: size.width, top: 4, bottom: size.height };
-  const standing: Spot[] = [];
+  const separateClients: Point[] = [];
   if (!isStacked && clients.length > 0) {
     const middle = (i: number, length: number): number => ((i + 0.5) * length) / clients.length;
     for (const i of clients.keys()) {
-      standing.push(
+      separateClients.push(
         isNarrow
           ? { x: middle(i, size.width), y: clientSize.height / 2 + 2 }
           : { x: clientSize.width / 2 + 2, y: middle(i, size.height) },
@@ -28,6 +37,8 @@ export function evenLayout(cast: Cast): Layout {
     if (isNarrow) room.top += clientSize.height + 24;
     else room.left += clientSize.width + 60;
   }
+
+  // The captions with the delays, for the bottom left corner.
   const [first, second] = members;
   const [client] = isStacked ? [] : clients;
   const distances =
@@ -37,53 +48,57 @@ export function evenLayout(cast: Cast): Layout {
           client === undefined ? 0 : roundTrip(client, first!),
           second === undefined ? undefined : roundTrip(first!, second),
         );
-  // What stands around each circle needs room, too.
-  const wordsHalf = look.isRoomy ? 62 : 30;
-  const around = {
+  // Size the ring, with margins for the circles, their labels and stacked apiservers.
+  const halfLabelWidth = sizes.isRoomy ? 62 : 30;
+  const margin = {
     left: Math.max(
-      radius + (goesLeft ? 104 : 0),
+      radius + (allowsLeftLabels ? 104 : 0),
       isStacked ? clientSize.width / 2 : 0,
-      words === 'below' ? wordsHalf : 0,
+      labels === 'below' ? halfLabelWidth : 0,
     ),
-    right: words === 'beside' ? radius + 104 : wordsHalf,
-    top: radius + (isStacked ? clientSize.height + 8 : 0) + (goesAbove ? 34 : 0),
+    right: labels === 'beside' ? radius + 104 : halfLabelWidth,
+    top: radius + (isStacked ? clientSize.height + 8 : 0) + (allowsTopLabels ? 34 : 0),
     bottom:
-      radius + (words === 'below' ? (look.isRoomy ? 46 : 20) : 2) + (isNarrow ? 16 * Math.max(1, distances.length) : 0),
+      radius +
+      (labels === 'below' ? (sizes.isRoomy ? 46 : 20) : 2) +
+      (isNarrow ? 16 * Math.max(1, distances.length) : 0),
   };
   const ring = {
-    x: (room.left + around.left + room.right - around.right) / 2,
-    y: (room.top + around.top + room.bottom - around.bottom) / 2,
-    width: Math.min((room.right - around.right - room.left - around.left) / 2, members.length <= 3 ? 150 : 250),
-    height: (room.bottom - around.bottom - room.top - around.top) / 2,
+    x: (room.left + margin.left + room.right - margin.right) / 2,
+    y: (room.top + margin.top + room.bottom - margin.bottom) / 2,
+    width: Math.min((room.right - margin.right - room.left - margin.left) / 2, members.length <= 3 ? 150 : 250),
+    height: (room.bottom - margin.bottom - room.top - margin.top) / 2,
   };
-  const sideOf = ({ x, y }: Spot): Side => {
-    if (words === 'beside') return goesLeft && x < ring.x - 1 ? 'left' : 'right';
-    return goesAbove && y < ring.y - 1 ? 'above' : 'below';
+
+  // Place the members on the ring.
+  const sideOf = ({ x, y }: Point): Side => {
+    if (labels === 'beside') return allowsLeftLabels && x < ring.x - 1 ? 'left' : 'right';
+    return allowsTopLabels && y < ring.y - 1 ? 'above' : 'below';
   };
   const clockwise = onRing(members.length, ring, {
-    clients: standing,
+    clients: separateClients,
     areLinked: members.length <= 5,
     circle: radius + 10,
-    wordsAt: ({ x, y }) =>
+    labelAt: ({ x, y }) =>
       ({
-        left: { x: x - radius - 42, y: y + 3, clear: 0 },
-        right: { x: x + radius + 42, y: y + 3, clear: goesLeft ? 0 : 24 },
-        above: { x, y: y - radius - 22, clear: 18 },
-        below: { x, y: y + radius + 22, clear: 18 },
+        left: { x: x - radius - 42, y: y + 3, minDistance: 0 },
+        right: { x: x + radius + 42, y: y + 3, minDistance: allowsLeftLabels ? 0 : 24 },
+        above: { x, y: y - radius - 22, minDistance: 18 },
+        below: { x, y: y + radius + 22, minDistance: 18 },
       })[sideOf({ x, y })],
   });
   // Three members alone are in reading order: the first on top, the second left and the third right.
   const isTriangle = members.length === 3 && clients.length === 0;
-  const places = isTriangle ? [clockwise[0]!, clockwise[2]!, clockwise[1]!] : clockwise;
-  const placesOfClients = isStacked
-    ? places.slice(0, clients.length).map(({ x, y }) => ({ x, y: y - radius - clientSize.height / 2 - 6 }))
-    : standing;
+  const positions = isTriangle ? [clockwise[0]!, clockwise[2]!, clockwise[1]!] : clockwise;
+  const clientPositions = isStacked
+    ? positions.slice(0, clients.length).map(({ x, y }) => ({ x, y: y - radius - clientSize.height / 2 - 6 }))
+    : separateClients;
   return {
     ...size,
-    ...look,
-    members: places,
-    sides: places.map(sideOf),
-    clients: placesOfClients,
+    ...sizes,
+    members: positions,
+    sides: positions.map(sideOf),
+    clients: clientPositions,
     zones: [],
     distances: distances.map((text, i, { length }) => ({
       x: 4,
@@ -103,9 +118,9 @@ function distanceTexts(toMemberUs: number, amongUs: number | undefined): readonl
 }
 
 /** Sizes that keep many members readable. */
-export function lookOf({ members, clients, isStacked, isNarrow, isRoomy }: Cast) {
-  const few = isNarrow ? 24 : members.length <= 3 ? 33 : 28;
-  const radius = isRoomy ? few : isNarrow ? 15 : 19;
+export function shapeSizesOf({ members, clients, isStacked, isNarrow, isRoomy }: LayoutInput) {
+  const largeRadius = isNarrow ? 24 : members.length <= 3 ? 33 : 28;
+  const radius = isRoomy ? largeRadius : isNarrow ? 15 : 19;
   if (isStacked) return { isRoomy, radius, clientSize: { width: isRoomy ? 92 : 58, height: 22 } };
   const isCrowded = clients.length > (isNarrow ? 2 : 4);
   const width = isNarrow ? Math.min(120, 300 / clients.length - 6) : 122;
@@ -113,38 +128,40 @@ export function lookOf({ members, clients, isStacked, isNarrow, isRoomy }: Cast)
 }
 
 /** The middle of a ring, and the half of its width and height. */
-interface Ring extends Spot, Size {}
+interface Ring extends Point, Size {}
 
-/** What a way should not come close to. */
-interface Obstacle extends Spot {
-  /** The distance that leaves it readable, px. */
-  readonly clear: number;
+/** A point that links should keep away from. */
+interface Obstacle extends Point {
+  /** The minimum distance from any link. */
+  readonly minDistance: number;
 }
 
 /** What surrounds a ring of members, as far as it matters for their places. */
 interface Surroundings {
   /** Where requests come from. */
-  readonly clients: readonly Spot[];
-  /** Whether ways lead from each member to each other. */
+  readonly clients: readonly Point[];
+  /** Whether a link is drawn between every pair of members. */
   readonly areLinked: boolean;
+  /** The minimum distance from a member's centre to a link between other hosts. */
   readonly circle: number;
-  /** The words of a member that stands here. */
-  readonly wordsAt: (member: Spot) => Obstacle;
+  /** The label of a member at this position. */
+  readonly labelAt: (member: Point) => Obstacle;
 }
 
+/** The number of rotations to try in each direction, up to half the distance between two members. */
 const TURNS = 30;
 
-/** Places the first member on top, and turns the ring just as far as the ways need to pass members and words at a distance. */
-function onRing(count: number, ring: Ring, surroundings: Surroundings): readonly Spot[] {
+/** Puts the first member on top, and rotates the ring until all links are clear, or else takes the best rotation. */
+function onRing(count: number, ring: Ring, surroundings: Surroundings): readonly Point[] {
   let best = turnedRing(count, ring, 0);
-  let widest = clearance(best, surroundings);
-  for (let turn = 1; turn <= TURNS && widest < 0; turn++) {
+  let bestClearance = clearance(best, surroundings);
+  for (let turn = 1; turn <= TURNS && bestClearance < 0; turn++) {
     for (const share of [-turn / TURNS / 2, turn / TURNS / 2]) {
-      const places = turnedRing(count, ring, share);
-      const found = clearance(places, surroundings);
-      if (found <= widest) continue;
-      best = places;
-      widest = found;
+      const positions = turnedRing(count, ring, share);
+      const found = clearance(positions, surroundings);
+      if (found <= bestClearance) continue;
+      best = positions;
+      bestClearance = found;
     }
   }
   return best;
@@ -155,35 +172,35 @@ function onRing(count: number, ring: Ring, surroundings: Surroundings): readonly
  *
  * @param turn as a share of the distance between two points
  */
-function turnedRing(count: number, { x, y, width, height }: Ring, turn: number): readonly Spot[] {
+function turnedRing(count: number, { x, y, width, height }: Ring, turn: number): readonly Point[] {
   const shares = arcShares(width, height);
-  const spots = Array.from({ length: count }, (_, i) => {
+  const points = Array.from({ length: count }, (_, i) => {
     const share = ((i + turn) / count + 1) % 1;
-    // The shares ascend, so the first one that is large enough is the point.
+    // Find the angle at which this fraction of the circumference is reached.
     const angle = 2 * Math.PI * (shares.findIndex((each) => each >= share) / ARCS - 0.25);
     return { x: Math.cos(angle), y: Math.sin(angle) };
   });
   const xs = stretched(
-    spots.map((spot) => spot.x),
+    points.map((point) => point.x),
     width,
   );
   const ys = stretched(
-    spots.map((spot) => spot.y),
+    points.map((point) => point.y),
     height,
   );
-  return spots.map((_, i) => ({ x: x + xs[i]!, y: y + ys[i]! }));
+  return points.map((_, i) => ({ x: x + xs[i]!, y: y + ys[i]! }));
 }
 
 /** The values scaled and moved so that they reach from -half to half. */
 function stretched(values: readonly number[], half: number): readonly number[] {
-  const [least, most] = [Math.min(...values), Math.max(...values)];
-  if (most - least < 0.5) return values.map((value) => value * half);
-  return values.map((value) => ((2 * (value - least)) / (most - least) - 1) * half);
+  const [min, max] = [Math.min(...values), Math.max(...values)];
+  if (max - min < 0.5) return values.map((value) => value * half);
+  return values.map((value) => ((2 * (value - min)) / (max - min) - 1) * half);
 }
 
 const ARCS = 720;
 
-/** How much of an ellipse's length lies before each of its angles, from the top on. */
+/** The cumulative fraction of an ellipse's circumference at each of `ARCS` equal steps of the angle, from the top. */
 function arcShares(width: number, height: number): readonly number[] {
   const lengths = [0];
   for (let i = 1; i <= ARCS; i++) {
@@ -193,26 +210,26 @@ function arcShares(width: number, height: number): readonly number[] {
   return lengths.map((length) => length / lengths[ARCS]!);
 }
 
-/** How much room the tightest place has, px; negative if something is too close. */
-function clearance(members: readonly Spot[], { clients, areLinked, circle, wordsAt }: Surroundings): number {
-  const ways = [
+/** The smallest spare distance between a link and a circle or label; negative if they are too close. */
+function clearance(members: readonly Point[], { clients, areLinked, circle, labelAt }: Surroundings): number {
+  const links = [
     ...clients.flatMap((client) => members.map((member) => [client, member] as const)),
     ...(areLinked ? members.flatMap((one, i) => members.slice(i + 1).map((other) => [one, other] as const)) : []),
   ];
-  const words = members.map(wordsAt);
-  let least = Number.POSITIVE_INFINITY;
-  for (const [from, to] of ways) {
+  const labels = members.map(labelAt);
+  let min = Number.POSITIVE_INFINITY;
+  for (const [from, to] of links) {
     for (const member of members) {
-      if (member !== from && member !== to) least = Math.min(least, distanceToWay(member, from, to) - circle);
+      if (member !== from && member !== to) min = Math.min(min, distanceToSegment(member, from, to) - circle);
     }
-    for (const each of words) least = Math.min(least, distanceToWay(each, from, to) - each.clear);
+    for (const each of labels) min = Math.min(min, distanceToSegment(each, from, to) - each.minDistance);
   }
-  return least;
+  return min;
 }
 
-function distanceToWay(spot: Spot, from: Spot, to: Spot): number {
+function distanceToSegment(point: Point, from: Point, to: Point): number {
   const [x, y] = [to.x - from.x, to.y - from.y];
-  const share = ((spot.x - from.x) * x + (spot.y - from.y) * y) / (x * x + y * y);
+  const share = ((point.x - from.x) * x + (point.y - from.y) * y) / (x * x + y * y);
   const near = Math.min(1, Math.max(0, share));
-  return Math.hypot(from.x + near * x - spot.x, from.y + near * y - spot.y);
+  return Math.hypot(from.x + near * x - point.x, from.y + near * y - point.y);
 }

@@ -1,3 +1,4 @@
+/* The points in time that the player's "one event back" and "one event forward" buttons step through. */
 import { lastUntil } from '../../run/recording/lookup.js';
 import type { Recording } from '../../run/recording/recording.js';
 import { isHeartbeat } from './message-words.js';
@@ -12,16 +13,16 @@ export class EventTimes {
 
   constructor({ startUs, endUs, moments, messages, requests }: Recording) {
     const { type, sentUs, arrivedUs, droppedUs } = messages.columns;
-    const quiet = messages.types.map(isHeartbeat);
+    const isHeartbeatType = messages.types.map(isHeartbeat);
     const { issuedUs, receivedUs, endedUs } = requests.columns;
     const times = new Float64Array(3 * sentUs.length + 3 * issuedUs.length + moments.length + 2);
     let count = 0;
     const add = (atUs: number): void => {
-      // Not true for NaN either.
+      // This also skips NaN, which marks something that never happened.
       if (atUs >= startUs && atUs <= endUs) times[count++] = atUs;
     };
     for (let row = 0; row < sentUs.length; row++) {
-      if (quiet[type[row]!]) continue;
+      if (isHeartbeatType[type[row]!]) continue;
       add(sentUs[row]!);
       add(arrivedUs[row]!);
       add(droppedUs[row]!);
@@ -30,6 +31,8 @@ export class EventTimes {
     for (const { atUs } of moments) add(atUs);
     add(startUs);
     add(endUs);
+
+    // Sort, and remove duplicates in place.
     const sorted = times.subarray(0, count).sort();
     let kept = 0;
     for (const atUs of sorted) if (kept === 0 || atUs > sorted[kept - 1]!) sorted[kept++] = atUs;

@@ -1,3 +1,9 @@
+/*
+ * Finds the Raft messages that one client request caused, so that the diagram can highlight them. Recorded messages have
+ * no request id, so they are matched by type, members, time and log index.
+ * `row` is the request's index in `Recording.requests`, where NaN marks a stage that was never reached. A `Way` is one
+ * drawn trip; its key is `r<row>` for a request, `a<row>` for its response, and begins with `m` for a Raft message.
+ */
 import { lastUntil } from '../../run/recording/lookup.js';
 import { type FoundMessage, MessageSearch } from '../../run/recording/message-search.js';
 import type { Recording } from '../../run/recording/recording.js';
@@ -39,16 +45,17 @@ export function followRequest(recording: Recording, row: number): FollowedReques
   };
 }
 
-interface Caused extends Pick<FoundMessage, 'from' | 'to' | 'sentUs'> {
+interface CausedMessage extends Pick<FoundMessage, 'from' | 'to' | 'sentUs'> {
   readonly isHeartbeat?: boolean;
 }
 
-/** A heartbeat may leave together with another message. */
-function keyOf({ from, to, sentUs, isHeartbeat = false }: Caused): string {
+/** Identifies a message. `isHeartbeat` is needed because a heartbeat may be sent at the same time as another message. */
+function keyOf({ from, to, sentUs, isHeartbeat = false }: CausedMessage): string {
   return `${from} ${to} ${sentUs} ${isHeartbeat}`;
 }
 
-function writeMessages(recording: Recording, row: number): readonly Caused[] {
+/** The messages of a write: MsgProp from a follower, each MsgApp and MsgAppResp, and the MsgApp that announces the commit. */
+function writeMessages(recording: Recording, row: number): readonly CausedMessage[] {
   const { columns } = recording.requests;
   const [member, entry, sinceUs] = [columns.member[row]!, columns.entry[row]!, columns.proposedUs[row]!];
   const search = new MessageSearch(recording);
@@ -59,40 +66,46 @@ function writeMessages(recording: Recording, row: number): readonly Caused[] {
   if (Number.isNaN(entry)) return found;
   const confirmedUs: number[] = [];
   for (const to of recording.members.keys()) {
-    const copy = to === leader ? undefined : search.first({ type: 'MsgApp', from: leader, to, sinceUs, covers: entry });
-    if (copy === undefined) continue;
-    found.push(copy);
-    if (Number.isNaN(copy.processedUs)) continue;
-    const stored = { type: 'MsgAppResp', from: to, to: leader, sinceUs: copy.processedUs, reaches: entry };
-    const confirmation = search.first(stored);
+    const append =
+      to === leader ? undefined : search.first({ type: 'MsgApp', from: leader, to, sinceUs, covers: entry });
+    if (append === undefined) continue;
+    found.push(append);
+    if (Number.isNaN(append.processedUs)) continue;
+    const ackQuery = { type: 'MsgAppResp', from: to, to: leader, sinceUs: append.processedUs, reaches: entry };
+    const confirmation = search.first(ackQuery);
     if (confirmation === undefined) continue;
     found.push(confirmation);
     if (confirmation.processedUs > 0) confirmedUs.push(confirmation.processedUs);
   }
   // With the leader itself, this many confirmations are a majority.
-  const decisiveUs = confirmedUs.sort((a, b) => a - b)[Math.floor(recording.members.length / 2) - 1];
-  if (member === leader || decisiveUs === undefined) return found;
-  const told = search.first({ type: 'MsgApp', from: leader, to: member, sinceUs: decisiveUs });
-  return told === undefined ? found : [...found, told];
+  const quorumUs = confirmedUs.sort((a, b) => a - b)[Math.floor(recording.members.length / 2) - 1];
+  if (member === leader || quorumUs === undefined) return found;
+  const commitNotice = search.first({ type: 'MsgApp', from: leader, to: member, sinceUs: quorumUs });
+  return commitNotice === undefined ? found : [...found, commitNotice];
 }
 
-/** The leader confirms with heartbeats that it still leads. One such round serves all reads that arrived before it. */
-function readMessages(recording: Recording, row: number): readonly Caused[] {
+/**
+ * The messages of a linearizable read, traced backwards from its execution: the ReadIndex exchange if a follower served
+ * it, and the round of heartbeats with which the leader confirmed its leadership.
+ */
+function readMessages(recording: Recording, row: number): readonly CausedMessage[] {
   const { columns, kinds } = recording.requests;
   const [member, sinceUs, executedUs] = [columns.member[row]!, columns.begunUs[row]!, columns.executedUs[row]!];
   if (kinds[columns.kind[row]!] !== 'read' || Number.isNaN(sinceUs) || Number.isNaN(executedUs)) return [];
   const search = new MessageSearch(recording);
-  const found: Caused[] = [];
+  const found: CausedMessage[] = [];
   let leader = member;
   let confirmedUs = executedUs;
   if (leaderAt(recording, member, executedUs) !== member) {
-    const allowed = search.lastProcessed({ type: 'MsgReadIndexResp', to: member, sinceUs, untilUs: executedUs });
-    if (allowed === undefined) return [];
-    leader = allowed.from;
-    confirmedUs = allowed.sentUs;
-    const asked = search.lastProcessed({ type: 'MsgReadIndex', from: member, sinceUs, untilUs: confirmedUs });
-    found.push(allowed, ...(asked === undefined ? [] : [asked]));
+    const readIndexResp = search.lastProcessed({ type: 'MsgReadIndexResp', to: member, sinceUs, untilUs: executedUs });
+    if (readIndexResp === undefined) return [];
+    leader = readIndexResp.from;
+    confirmedUs = readIndexResp.sentUs;
+    const readIndex = search.lastProcessed({ type: 'MsgReadIndex', from: member, sinceUs, untilUs: confirmedUs });
+    found.push(readIndexResp, ...(readIndex === undefined ? [] : [readIndex]));
   }
+
+  // The last heartbeat response before the confirmation identifies the round.
   const decisive = search.lastProcessed({ type: 'MsgHeartbeatResp', to: leader, sinceUs, untilUs: confirmedUs });
   if (decisive === undefined) return found;
   const { from: follower, sentUs: answeredUs } = decisive;
@@ -104,8 +117,8 @@ function readMessages(recording: Recording, row: number): readonly Caused[] {
     if (check === undefined) continue;
     found.push({ ...check, isHeartbeat: true });
     if (Number.isNaN(check.processedUs)) continue;
-    const answer = search.first({ type: 'MsgHeartbeatResp', from: to, to: leader, sinceUs: check.processedUs });
-    if (answer !== undefined) found.push({ ...answer, isHeartbeat: true });
+    const response = search.first({ type: 'MsgHeartbeatResp', from: to, to: leader, sinceUs: check.processedUs });
+    if (response !== undefined) found.push({ ...response, isHeartbeat: true });
   }
   return found;
 }

@@ -1,3 +1,7 @@
+/*
+ * The faults that a user can inject by clicking a member (*interventions*), and the edits that add them to the scenario's
+ * YAML or remove them from it.
+ */
 import { parseDocument } from 'yaml';
 import type { Edit } from '../../explain/sentence/edit.js';
 import { wordsOfFault } from '../../explain/words/fault-words.js';
@@ -12,9 +16,9 @@ export interface Intervention {
   /** Name of the fault. */
   readonly action: string;
   readonly options: Readonly<Record<string, string>>;
-  /** Whether it lasts for a while. */
+  /** Whether the fault has a duration. */
   readonly lasts: boolean;
-  /** Whether the others lose the member, so that a majority may be missing. */
+  /** Whether the fault makes the member unavailable, which may cost the quorum. */
   readonly silences: boolean;
 }
 
@@ -43,9 +47,9 @@ interface Injection {
 }
 
 /**
- * The next time that reads well, such as 2.9 s for 2.8995 s. It is never earlier, so that the past stays the same.
+ * Rounds a fault's time up to 10 ms, such as 2.8995 s to 2.9 s. Rounding down would change what was already played.
  *
- * @param endUs of the run: a later fault is never injected
+ * @param endUs the length of the run; a time that would be rounded to or past it is only rounded to whole µs
  */
 export function readableTimeUs(sinceStartUs: number, endUs: number): number {
   const roundUs = Math.ceil(sinceStartUs / 10_000) * 10_000;
@@ -63,16 +67,16 @@ export function addFault(
   const faults = parseDocument(text).toJS()?.faults;
   const count = Array.isArray(faults) ? faults.length : 0;
   const edits: Edit[] = [{ path: count === 0 ? 'faults' : `faults[${count}]`, value: count === 0 ? [fault] : fault }];
-  // Otherwise, the scenario would be refused as an error.
+  // Without this setting, validation rejects a scenario that loses its quorum for good.
   if (silences && forUs === 0) edits.push({ path: 'allow-quorum-loss', value: true });
   return edits;
 }
 
 /** A fault of the scenario that was injected into a member. */
 export interface InjectedFault {
-  /** Place in the scenario's list of faults. */
+  /** Index in the scenario's list of faults. */
   readonly number: number;
-  /** `killed` */
+  /** A short label, such as `killed`. */
   readonly text: string;
   readonly atUs: number;
 }

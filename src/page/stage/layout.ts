@@ -1,5 +1,10 @@
+/*
+ * The types for laying out the *stage*, the page's drawing of the cluster: members as labelled circles, apiservers
+ * (*clients*) as boxes, and zones as rectangles around them.
+ */
+
 /** A point or a vector, in pixels. */
-export interface Spot {
+export interface Point {
   readonly x: number;
   readonly y: number;
 }
@@ -9,20 +14,20 @@ export interface Size {
   readonly height: number;
 }
 
-/** Something with an area around its middle. */
-export interface Area extends Spot, Size {}
+/** A rectangle whose x and y are its centre. */
+export interface Area extends Point, Size {}
 
 /** Where everything stands on the stage, in pixels. */
 export interface Layout extends Size {
   /** Radius of a member's circle. */
   readonly radius: number;
-  readonly members: readonly Spot[];
+  readonly members: readonly Point[];
   /** On which side of its circle the description of each member stands. */
   readonly sides: readonly Side[];
-  /** Whether there is room for everything about a member. */
+  /** Whether members are drawn large, with their terms and logs. */
   readonly isRoomy: boolean;
   /** The middle of each apiserver's box. */
-  readonly clients: readonly Spot[];
+  readonly clients: readonly Point[];
   readonly clientSize: Size;
   readonly zones: readonly ZoneArea[];
   readonly distances: readonly DistanceText[];
@@ -34,13 +39,13 @@ interface ZoneArea extends Area {
   readonly name: string;
 }
 
-/** How long a message and its response take between two places. */
-export interface DistanceText extends Spot {
+/** A label that gives the network delay between hosts, such as `40 ms RTT`. */
+export interface DistanceText extends Point {
   readonly text: string;
   readonly anchor: 'start' | 'middle';
 }
 
-/** What a lesson wants of the stage. */
+/** Display options with which a lesson simplifies the stage or highlights a part of it. */
 export interface StageLook {
   /** Whether there are only the members: no apiserver, and no squares for their logs. */
   readonly isBare?: boolean | undefined;
@@ -57,23 +62,23 @@ export interface StageLook {
 /** `countdown` is the election timer as a number, and `ring` is the same timer as an arc. */
 export type Hidden = 'term' | 'countdown' | 'ring';
 
-/** What has to be placed. */
-export interface Cast {
+/** The hosts to lay out, and the available space. */
+export interface LayoutInput {
   /** Names of the members' hosts. */
   readonly members: readonly string[];
   /** Names of the apiservers' hosts. If they are `stacked`, each apiserver shares the host of a member. */
   readonly clients: readonly string[];
   readonly isStacked: boolean;
-  /** By host names, µs. */
+  /** The RTT between two hosts, µs. */
   readonly roundTrip: (one: string, other: string) => number;
   /** Undefined for a host outside all zones. */
   readonly zoneOf: (host: string) => string | undefined;
   /** Zones that are drawn even if they have no host. */
   readonly zones: readonly string[];
-  /** By zone names, µs. */
+  /** The RTT between two zones, µs. */
   readonly zoneRoundTrip: (one: string, other: string) => number;
   readonly size: Size;
-  /** Whether the stage stands on a phone. */
+  /** Whether to use the layout for phones. */
   readonly isNarrow: boolean;
   /** Whether members are large, with their terms and logs. */
   readonly isRoomy: boolean;

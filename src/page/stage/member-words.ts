@@ -1,3 +1,4 @@
+/* The label of a member in the cluster's drawing, from its state at one moment. Its `conditions` are its active faults. */
 import type { FaultEffect } from '../../model/faults/index.js';
 import { durationText } from '../../words/duration.js';
 import type { MemberScene } from './scene.js';
@@ -24,9 +25,9 @@ const ROLE_WORDS: Readonly<Record<MemberScene['role'], string>> = {
 };
 
 /** From this share of its cores on, a member counts as busy. */
-const BUSY = 0.5;
+const BUSY_CPU_RATIO = 0.5;
 
-interface Circumstances {
+interface LabelOptions {
   readonly atUs: number;
   /** Writes to the disk that take less time than this are too quick to be seen. */
   readonly shortestUs: number;
@@ -37,9 +38,9 @@ interface Circumstances {
 /** Describes a member in a few words. */
 export function memberWords(
   { role, term, conditions, downSinceUs, writeUs, cpu }: MemberScene,
-  { atUs, shortestUs, cores, hidesTerm = false }: Circumstances,
+  { atUs, shortestUs, cores, hidesTerm = false }: LabelOptions,
 ): MemberWords {
-  const worst = conditions.find(({ effect }) => STOPS.includes(effect)) ?? conditions[0];
+  const worst = conditions.find(({ effect }) => STOPPING_EFFECTS.includes(effect)) ?? conditions[0];
   const stoppedUs = downSinceUs ?? (worst?.effect === 'frozen' ? worst.fromUs : undefined);
   if (stoppedUs !== undefined) {
     const detail = atUs === stoppedUs ? 'just now' : `${durationText(atUs - stoppedUs)} ago`;
@@ -47,7 +48,7 @@ export function memberWords(
   }
   const busy = [
     ...(writeUs > 0 && writeUs >= shortestUs ? ['writes to disk'] : []),
-    ...(cpu >= BUSY * cores ? [`CPU ${Math.min(100, Math.round((100 * cpu) / cores))} %`] : []),
+    ...(cpu >= BUSY_CPU_RATIO * cores ? [`CPU ${Math.min(100, Math.round((100 * cpu) / cores))} %`] : []),
   ].join(', ');
   return {
     role: ROLE_WORDS[role],
@@ -58,8 +59,8 @@ export function memberWords(
   };
 }
 
-/** The effects with which a member does nothing. */
-const STOPS: readonly FaultEffect[] = ['down', 'powered-off', 'frozen'];
+/** The fault effects that stop a member completely. */
+const STOPPING_EFFECTS: readonly FaultEffect[] = ['down', 'powered-off', 'frozen'];
 
 /** What the small squares beside a member mean. Each is one of the newest changes that clients asked for. */
 export const LOG_WORDS = {

@@ -1,3 +1,4 @@
+/* Plain-English labels and descriptions of Raft messages, for the cluster's animation and the message diagram. */
 import type { Recording } from '../../run/recording/recording.js';
 
 /** What a Raft message between members is about. */
@@ -13,7 +14,7 @@ export interface MessageWords {
   readonly rank: number;
 }
 
-interface Facts {
+interface MessageFields {
   readonly from: string;
   readonly to: string;
   readonly term: number;
@@ -23,7 +24,7 @@ interface Facts {
   readonly isRefusal: boolean;
 }
 
-type Wording = (facts: Facts) => readonly [kind: MessageKind, label: string, sentence: string, rank: number];
+type Wording = (facts: MessageFields) => readonly [kind: MessageKind, label: string, sentence: string, rank: number];
 
 const WORDINGS: Readonly<Record<string, Wording>> = {
   MsgPreVote: ({ from, to, term }) => [
@@ -67,7 +68,7 @@ const WORDINGS: Readonly<Record<string, Wording>> = {
   MsgHeartbeatResp: ({ from, to }) => ['heartbeat', 'heard', `${from} responds to the heartbeat of ${to}.`, 0],
 };
 
-/** Puts a message into words. */
+/** Describes the message in this row of the recording's message table. */
 export function messageWords({ messages, members }: Recording, row: number): MessageWords {
   const { columns, types } = messages;
   const type = types[columns.type[row]!]!;

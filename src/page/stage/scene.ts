@@ -1,3 +1,9 @@
+/*
+ * Reads a *scene* from a run's recording: the state that the cluster's drawing (the *stage*) shows at one moment.
+ * A *condition* is a fault that is active on a member. A `Way` is the whole trip of a message, request or response, and a
+ * *flight* is its position at that moment. A message that takes far longer than usual is *held up*, and is drawn waiting
+ * halfway.
+ */
 import { wordsOfFault } from '../../explain/words/fault-words.js';
 import type { FaultEffect } from '../../model/faults/index.js';
 import { faultSpans } from '../../run/recording/fault-spans.js';
@@ -9,7 +15,7 @@ import type { Way, Ways } from './ways.js';
 /** Everything that the stage shows at one moment. */
 interface Scene {
   readonly members: readonly MemberScene[];
-  /** By apiserver. */
+  /** The number of requests in flight, by apiserver. */
   readonly waiting: readonly number[];
   readonly flights: readonly Flight[];
 }
@@ -19,6 +25,7 @@ export interface MemberScene {
   readonly term: number;
   /** The newest entries of the cluster, oldest first, as this member has them. */
   readonly log: readonly LogEntry[];
+  /** The index of the last log entry on its disk. */
   readonly stored: number;
   readonly committed: number;
   readonly applied: number;
@@ -54,21 +61,21 @@ export class Scenes {
     this.disks = new Spans(recording.disks.begunUs, recording.disks.endedUs);
   }
 
-  at(glance: Glance): Scene {
-    const { atUs } = glance;
+  at(frame: FrameTime): Scene {
+    const { atUs } = frame;
     const { states } = this.recording;
     const newest = Math.max(...states.map(({ stored }) => valueAt(stored, atUs)));
     const writes = this.writesAt(atUs);
-    const messages = this.ways.between(glance.sinceUs, atUs, MAX_SHOWN);
-    const { ways: requests, waiting } = this.ways.ofClients(glance.sinceUs, atUs, MAX_SHOWN);
+    const messages = this.ways.between(frame.sinceUs, atUs, MAX_SHOWN);
+    const { ways: requests, waiting } = this.ways.ofClients(frame.sinceUs, atUs, MAX_SHOWN);
     return {
       members: states.map((_, i) => this.memberAt(i, atUs, { newest, writeUs: writes[i]! })),
       waiting,
-      flights: [...messages, ...requests].map((way) => flightAt(this.slowed(way), glance)),
+      flights: [...messages, ...requests].map((way) => flightAt(this.slowed(way), frame)),
     };
   }
 
-  /** What a member sends over a slow network is not held up: it is slow all along its way. */
+  /** Under a delay fault, takes a message's actual travel time as the usual one, so that it moves evenly and is not held up. */
   private slowed(way: Way): Way {
     const { from, sentUs, arrivedUs } = way;
     const isSlow = ({ effect, member, fromUs, toUs }: Condition): boolean =>
@@ -81,8 +88,8 @@ export class Scenes {
     const stored = valueAt(state.stored, atUs);
     const committed = valueAt(state.committed, atUs);
     const role = ROLES[valueAt(state.role, atUs)]!;
-    const log = Array.from({ length: Math.min(newest, LOG_LENGTH) }, (_, place): LogEntry => {
-      const index = newest - Math.min(newest, LOG_LENGTH) + 1 + place;
+    const log = Array.from({ length: Math.min(newest, LOG_LENGTH) }, (_, offset): LogEntry => {
+      const index = newest - Math.min(newest, LOG_LENGTH) + 1 + offset;
       if (index > stored) return 'missing';
       return index <= committed ? 'committed' : 'waiting';
     });
@@ -119,7 +126,10 @@ export class Scenes {
   }
 }
 
-/** The longest time that any member may wait for a leader. It is a full ring for all, so that their rings can be compared. */
+/**
+ * The longest possible election timeout of any member. All timers are drawn as rings on this scale, so that they can be
+ * compared.
+ */
 export function fullRingUs({ cluster }: ResolvedScenario): number {
   return Math.max(
     ...cluster.members.map(({ raft }) =>
@@ -130,23 +140,23 @@ export function fullRingUs({ cluster }: ResolvedScenario): number {
 
 /** A fault that acts on a member for a while. */
 export interface Condition {
-  /** Place in `Recording.members`. */
+  /** Index into `Recording.members`. */
   readonly member: number;
   /** Name of the fault: `slow-disk`. */
   readonly fault: string;
   readonly effect: FaultEffect;
-  /** The place of the member at the other end of a link; -1 if there is none. */
+  /** The index of the member at the other end of a link; -1 if there is none. */
   readonly peer: number;
-  /** If the fault splits the cluster: the places of the members, and the numbers of the clients, on the other side. */
+  /** If the fault splits the cluster: the indexes of the members and clients on the other side. */
   readonly otherSide?: { readonly members: readonly number[]; readonly clients: readonly number[] };
-  /** What it makes of the member, in words: `writes slowly`. */
+  /** The label for the affected member, such as `writes slowly`. */
   readonly text: string;
   readonly fromUs: number;
   readonly toUs: number;
 }
 
-/** The hosts of clients are called `client1`, `client2` and so on. */
-function placesOf(hosts: readonly string[], members: readonly string[]): NonNullable<Condition['otherSide']> {
+/** Turns host names into indexes of members and clients. Clients' hosts are called `client1`, `client2` and so on. */
+function hostIndexes(hosts: readonly string[], members: readonly string[]): NonNullable<Condition['otherSide']> {
   const clients = hosts.filter((host) => !members.includes(host));
   return {
     members: [...members.keys()].filter((i) => hosts.includes(members[i]!)),
@@ -166,7 +176,7 @@ function conditionsOf({ moments, members, endUs }: Recording): readonly Conditio
             fault,
             effect,
             peer: members.indexOf(peer),
-            ...(unreachable && { otherSide: placesOf(unreachable, members) }),
+            ...(unreachable && { otherSide: hostIndexes(unreachable, members) }),
             text: wordsOfFault({ fault, member }).mark,
             fromUs,
             toUs: Math.min(toUs, endUs + 1),
@@ -175,12 +185,12 @@ function conditionsOf({ moments, members, endUs }: Recording): readonly Conditio
   );
 }
 
-/** Something on its way, or just lost, as it is at one moment. */
+/** A message that is in flight, or was just lost, at one moment. */
 export interface Flight {
   readonly way: Way;
   /** 0 at its sender, 1 at its receiver. */
   readonly progress: number;
-  /** Where it was a glance ago. */
+  /** The progress at the start of the motion trail. */
   readonly before: number;
   /** How long the whole way takes, µs. */
   readonly travelUs: number;
@@ -189,16 +199,16 @@ export interface Flight {
   readonly isHeldUp: boolean;
 }
 
-/** A moment, and how far back the eye still sees what moved. */
-interface Glance {
+/** The time to draw, and the earlier time at which motion trails start. */
+interface FrameTime {
   readonly atUs: number;
   readonly sinceUs: number;
 }
 
 /** A message that takes this many times as long as usual is held up on its way. */
-const HELD_UP = 3;
+const HELD_UP_FACTOR = 3;
 
-function flightAt(way: Way, { atUs, sinceUs }: Glance): Flight {
+function flightAt(way: Way, { atUs, sinceUs }: FrameTime): Flight {
   const travelUs = way.arrivedUs - way.sentUs;
   const progress = progressAt(way, atUs);
   return {
@@ -211,12 +221,15 @@ function flightAt(way: Way, { atUs, sinceUs }: Glance): Flight {
   };
 }
 
-/** How far something has come. What is held up waits half-way, and then goes on at its usual pace. */
+/**
+ * A message's progress, 0..1. If it is held up, it waits halfway, and covers the rest at its usual speed just before it
+ * arrives.
+ */
 function progressAt({ sentUs, arrivedUs, usualUs }: Way, atUs: number): number {
   if (atUs <= sentUs) return 0;
   if (atUs >= arrivedUs) return 1;
   const travelUs = arrivedUs - sentUs;
-  if (travelUs <= HELD_UP * usualUs) return (atUs - sentUs) / travelUs;
+  if (travelUs <= HELD_UP_FACTOR * usualUs) return (atUs - sentUs) / travelUs;
   const leftUs = arrivedUs - atUs;
   return leftUs < usualUs / 2 ? 1 - leftUs / usualUs : Math.min(0.5, (atUs - sentUs) / usualUs);
 }

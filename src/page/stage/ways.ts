@@ -1,16 +1,23 @@
+/*
+ * Looks up the traffic that is in flight in any time window of a recorded run, fast enough for every frame of an
+ * animation.
+ * A *way* is one trip across the network: of a Raft message, of a client's request, or of its response. The recording
+ * stores messages and requests as tables of columns, in which NaN is the time of something that never happened.
+ */
 import { Spans } from '../../run/recording/lookup.js';
 import type { Recording } from '../../run/recording/recording.js';
 import { type MessageKind, messageWords } from './message-words.js';
 
+/** A sender or receiver. */
 export interface WayPoint {
   readonly kind: 'member' | 'client';
-  /** Place among the members or apiservers. */
+  /** Index among the members or apiservers. */
   readonly number: number;
 }
 
-/** The way of a message, a request or a response from one place to another. */
+/** One trip of a Raft message, a request or a response. */
 export interface Way {
-  /** Differs between all ways of a run. */
+  /** Unique within a run: `m` (message), `r` (request) or `a` (response), followed by the row in the recording. */
   readonly key: string;
   readonly from: WayPoint;
   readonly to: WayPoint;
@@ -22,57 +29,60 @@ export interface Way {
   /** How long this way takes if nothing holds it up. */
   readonly usualUs: number;
   readonly kind: MessageKind | 'request' | 'answer';
-  /** Short enough to stand beside it. */
+  /** A few words to show beside the moving dot; `sentence` is the full description. */
   readonly label: string;
   readonly sentence: string;
   /** Ways of a higher rank are labelled first. */
   readonly rank: number;
 }
 
-const MAX_KNOWN = 3000;
+const MAX_CACHED = 3000;
 
-/** Finds the ways that something is on, without walking over the whole run. */
+/** An interval index over a run's messages and requests. */
 export class Ways {
   private readonly recording: Recording;
   private readonly messages: Spans;
   private readonly requests: Spans;
-  private readonly usual: UsualTimes;
-  /** The apiserver of each client by its place in `requests.clients`; -1 for others. */
+  private readonly delays: LinkDelays;
+  /** The apiserver of each client by its index in `requests.clients`; -1 for others. */
   private readonly apiservers: readonly number[];
 
-  /** Ways that were asked for lately. While a run plays, most are the same from one picture to the next. */
-  private readonly known = new Map<string, Way>();
+  /** Recently built ways, by key. During playback, most are needed again in the next frame. */
+  private readonly cache = new Map<string, Way>();
 
   constructor(recording: Recording) {
     this.recording = recording;
     const { messages, requests } = recording;
     this.apiservers = requests.clients.map((name) => Number(/^apiserver(\d+)/.exec(name)?.[1] ?? 0) - 1);
-    this.usual = new UsualTimes(recording, this.apiservers);
+    this.delays = new LinkDelays(recording, this.apiservers);
     const { sentUs, arrivedUs, droppedUs, from, to } = messages.columns;
-    const gone = arrivedUs.map((arrived, row) => {
+    const visibleUntilUs = arrivedUs.map((arrived, row) => {
       if (!Number.isNaN(arrived)) return arrived;
-      const half = this.usual.between(from[row]!, to[row]!) / 2;
+      const half = this.delays.between(from[row]!, to[row]!) / 2;
       // A lost message is seen to stop half-way, and its mark stays for as long again.
       return Math.max(droppedUs[row]!, sentUs[row]! + half) + half;
     });
-    this.messages = new Spans(sentUs, gone);
+    this.messages = new Spans(sentUs, visibleUntilUs);
     this.requests = new Spans(requests.columns.issuedUs, requests.columns.endedUs);
   }
 
-  /** The time that most messages between members need at least, µs. */
+  /** The typical one-way delay between members. */
   get typicalUs(): number {
-    return this.usual.typicalUs;
+    return this.delays.typicalUs;
   }
 
   /** The messages between members that are on their way at some time from `sinceUs` to `untilUs`, the latest first. */
-  between(sinceUs: number, untilUs: number, most: number): Way[] {
+  between(sinceUs: number, untilUs: number, maxCount: number): Way[] {
     return this.messages
-      .during(sinceUs, untilUs, most)
-      .map((row) => this.known.get(`m${row}`) ?? this.keep(this.message(row)));
+      .during(sinceUs, untilUs, maxCount)
+      .map((row) => this.cache.get(`m${row}`) ?? this.addToCache(this.message(row)));
   }
 
-  /** The same for requests and their responses, and the number of requests that each apiserver waits for at `untilUs`. */
-  ofClients(sinceUs: number, untilUs: number, most: number): { readonly ways: Way[]; readonly waiting: number[] } {
+  /**
+   * The requests and responses in flight from `sinceUs` to `untilUs`, and each apiserver's number of open requests at
+   * `untilUs`.
+   */
+  ofClients(sinceUs: number, untilUs: number, maxCount: number): { readonly ways: Way[]; readonly waiting: number[] } {
     const { columns, eachStandsFor = 1 } = this.recording.requests;
     const waiting = Array.from({ length: Math.max(0, ...this.apiservers) + 1 }, () => 0);
     const ways: Way[] = [];
@@ -80,24 +90,24 @@ export class Ways {
       const client = this.apiservers[columns.client[row]!]!;
       if (client < 0) continue;
       if (!(columns.endedUs[row]! <= untilUs)) waiting[client]! += columns.error[row] === -1 ? eachStandsFor : 1;
-      if (ways.length >= most) continue;
-      // Not true for NaN: a request without `sentUs` waits for a connection, and one without `executedUs` for its response.
+      if (ways.length >= maxCount) continue;
+      // Both tests below fail for NaN: an unsent request is not drawn, and an unexecuted one has no response.
       if (columns.sentUs[row]! <= untilUs) {
-        const way = this.known.get(`r${row}`) ?? this.keep(this.request(row, client));
+        const way = this.cache.get(`r${row}`) ?? this.addToCache(this.request(row, client));
         const goneUs = Number.isNaN(way.arrivedUs) ? way.lostUs + way.usualUs / 2 : way.arrivedUs;
         if (goneUs > sinceUs) ways.push(way);
       }
       const executedUs = columns.executedUs[row]!;
       if (executedUs >= columns.receivedUs[row]! && executedUs <= untilUs) {
-        ways.push(this.known.get(`a${row}`) ?? this.keep(this.answer(row, client)));
+        ways.push(this.cache.get(`a${row}`) ?? this.addToCache(this.response(row, client)));
       }
     }
     return { ways, waiting };
   }
 
-  private keep(way: Way): Way {
-    if (this.known.size === MAX_KNOWN) this.known.clear();
-    this.known.set(way.key, way);
+  private addToCache(way: Way): Way {
+    if (this.cache.size === MAX_CACHED) this.cache.clear();
+    this.cache.set(way.key, way);
     return way;
   }
 
@@ -109,7 +119,7 @@ export class Ways {
       columns.sentUs[row]!,
       columns.arrivedUs[row]!,
     ];
-    const usualUs = this.usual.between(from, to);
+    const usualUs = this.delays.between(from, to);
     return {
       key: `m${row}`,
       from: { kind: 'member', number: from },
@@ -126,7 +136,7 @@ export class Ways {
     const { columns, kinds } = this.recording.requests;
     const member = columns.member[row]!;
     const sentUs = columns.sentUs[row]!;
-    const usualUs = this.usual.toMember(client, member);
+    const usualUs = this.delays.toMember(client, member);
     // An earlier attempt may have reached another member.
     const hasArrived = columns.receivedUs[row]! >= sentUs;
     const kind = kinds[columns.kind[row]!]!;
@@ -145,7 +155,7 @@ export class Ways {
     };
   }
 
-  private answer(row: number, client: number): Way {
+  private response(row: number, client: number): Way {
     const { columns, kinds } = this.recording.requests;
     const member = columns.member[row]!;
     return {
@@ -155,7 +165,7 @@ export class Ways {
       sentUs: columns.executedUs[row]!,
       arrivedUs: columns.endedUs[row]!,
       lostUs: Number.NaN,
-      usualUs: this.usual.toClient(client, member),
+      usualUs: this.delays.toClient(client, member),
       kind: 'answer',
       label: 'response',
       sentence: `${this.recording.members[member]} responds to a request (${kinds[columns.kind[row]!]}).`,
@@ -164,58 +174,60 @@ export class Ways {
   }
 }
 
-/** For a way that nothing has travelled, µs. */
+/** The delay that is assumed if the run has no traffic to measure it from. */
 const UNKNOWN_US = 1000;
 
-/** The shortest time that anything took on each way. What takes much longer was held up. */
-class UsualTimes {
-  private readonly count: number;
+/** The shortest observed one-way delay of each link. A link's key is (sending member or apiserver) * memberCount + member. */
+class LinkDelays {
+  private readonly memberCount: number;
   private readonly members: Float64Array;
-  private readonly there = new Map<number, number>();
-  private readonly back = new Map<number, number>();
+  private readonly requestUs = new Map<number, number>();
+  private readonly responseUs = new Map<number, number>();
 
   /** @param apiservers the apiserver of each client, or -1 */
   constructor({ members, messages, requests }: Recording, apiservers: readonly number[]) {
-    this.count = members.length;
+    this.memberCount = members.length;
     const { sentUs, arrivedUs, from, to } = messages.columns;
-    const shortest = new Float64Array(this.count ** 2).fill(Number.POSITIVE_INFINITY);
+    const shortest = new Float64Array(this.memberCount ** 2).fill(Number.POSITIVE_INFINITY);
     for (let row = 0; row < sentUs.length; row++) {
-      const way = from[row]! * this.count + to[row]!;
+      const way = from[row]! * this.memberCount + to[row]!;
       const travelUs = arrivedUs[row]! - sentUs[row]!;
       if (travelUs < shortest[way]!) shortest[way] = travelUs;
     }
-    const least = Math.min(...shortest);
-    const instead = least === Number.POSITIVE_INFINITY ? UNKNOWN_US : least;
-    this.members = shortest.map((us) => Math.max(1, us === Number.POSITIVE_INFINITY ? instead : us));
+
+    // A link without traffic gets the shortest delay of any link.
+    const minUs = Math.min(...shortest);
+    const fallbackUs = minUs === Number.POSITIVE_INFINITY ? UNKNOWN_US : minUs;
+    this.members = shortest.map((us) => Math.max(1, us === Number.POSITIVE_INFINITY ? fallbackUs : us));
     const { columns } = requests;
     for (let row = 0; row < columns.sentUs.length; row++) {
-      const way = apiservers[columns.client[row]!]! * this.count + columns.member[row]!;
-      shorten(this.there, way, columns.receivedUs[row]! - columns.sentUs[row]!);
-      shorten(this.back, way, columns.endedUs[row]! - columns.executedUs[row]!);
+      const way = apiservers[columns.client[row]!]! * this.memberCount + columns.member[row]!;
+      keepMinimum(this.requestUs, way, columns.receivedUs[row]! - columns.sentUs[row]!);
+      keepMinimum(this.responseUs, way, columns.endedUs[row]! - columns.executedUs[row]!);
     }
   }
 
   /** From one member to another, µs. */
   between(from: number, to: number): number {
-    return this.members[from * this.count + to]!;
+    return this.members[from * this.memberCount + to]!;
   }
 
-  /** The time that most messages between members need at least, µs. */
+  /** The median, over all pairs of different members, of the shortest one-way delay. */
   get typicalUs(): number {
-    const times = this.members.filter((_, way) => way % this.count !== Math.floor(way / this.count)).sort();
+    const times = this.members.filter((_, way) => way % this.memberCount !== Math.floor(way / this.memberCount)).sort();
     return times[Math.floor(times.length / 2)] ?? UNKNOWN_US;
   }
 
   toMember(client: number, member: number): number {
-    return this.there.get(client * this.count + member) ?? UNKNOWN_US;
+    return this.requestUs.get(client * this.memberCount + member) ?? UNKNOWN_US;
   }
 
   toClient(client: number, member: number): number {
-    return this.back.get(client * this.count + member) ?? UNKNOWN_US;
+    return this.responseUs.get(client * this.memberCount + member) ?? UNKNOWN_US;
   }
 }
 
-function shorten(times: Map<number, number>, way: number, travelUs: number): void {
+function keepMinimum(times: Map<number, number>, way: number, travelUs: number): void {
   // Times of different attempts do not belong together, and may even be negative.
   if (travelUs > 0 && !(travelUs >= (times.get(way) ?? Number.POSITIVE_INFINITY))) times.set(way, travelUs);
 }

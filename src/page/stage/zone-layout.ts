@@ -1,9 +1,16 @@
+/*
+ * Lays out the cluster's drawing when RTTs differ. Hosts are grouped into *sites* (a zone, or a single host outside all
+ * zones). Each site is a grid of its hosts, and the distances between sites approximate their RTTs. All lengths are in
+ * pixels.
+ * `isNarrow` means a phone, `isRoomy` means large members with full labels, and `isStacked` that apiservers run on the
+ * members' hosts.
+ */
 import { sum } from 'd3-array';
 import { durationText } from '../../words/duration.js';
-import { lookOf } from './even-layout.js';
-import type { Area, Cast, DistanceText, Layout, Size, Spot } from './layout.js';
+import { shapeSizesOf } from './even-layout.js';
+import type { Area, DistanceText, Layout, LayoutInput, Point, Size } from './layout.js';
 
-/** Hosts at one place. */
+/** The hosts of one zone, or a single host outside all zones. */
 interface Site {
   /** Undefined for a host outside all zones. */
   readonly zone: string | undefined;
@@ -19,35 +26,38 @@ const TITLE = 18;
 /** The height of a zone without hosts, px. */
 const EMPTY_ZONE = 60;
 
-/** Zones and single hosts, as far apart as their round trips say. */
-export function zoneLayout(cast: Cast): Layout {
-  const { members, clients, isStacked, size, isNarrow } = cast;
-  const look = lookOf(cast);
-  const isRoomy = look.isRoomy && !isNarrow;
-  const radius = Math.min(look.radius, isRoomy ? 27 : 17);
-  const clientSize = isStacked ? look.clientSize : { width: isNarrow ? 72 : 104, height: isNarrow ? 24 : 42 };
+export function zoneLayout(input: LayoutInput): Layout {
+  const { members, clients, isStacked, size, isNarrow } = input;
+
+  // Size the grid cell of a member and of an apiserver.
+  const shapeSizes = shapeSizesOf(input);
+  const isRoomy = shapeSizes.isRoomy && !isNarrow;
+  const radius = Math.min(shapeSizes.radius, isRoomy ? 27 : 17);
+  const clientSize = isStacked ? shapeSizes.clientSize : { width: isNarrow ? 72 : 104, height: isNarrow ? 24 : 42 };
   const memberCell: Size = {
     width: Math.max(2 * radius + 8, isRoomy ? 106 : 46, isStacked ? clientSize.width + 6 : 0),
     height: 2 * radius + (isRoomy ? 52 : 20) + (isStacked ? clientSize.height + 8 : 0),
   };
   const clientCell: Size = { width: clientSize.width + 8, height: clientSize.height + 10 };
-  const sites = sitesOf(cast);
+
+  // Position the sites, and then each host within its site.
+  const sites = sitesOf(input);
   const grids = sites.map((site) => gridOf(site, memberCell, clientCell));
-  const wanted = sites.map((one) => sites.map((other) => roundTripBetween(one, other, cast)));
+  const wanted = sites.map((one) => sites.map((other) => roundTripBetween(one, other, input)));
   const areas = spread(
     wanted,
     grids.map((grid) => grid.size),
     size,
   );
-  const spots = new Map<string, Spot>();
+  const points = new Map<string, Point>();
   for (const [i, { cells, size: own }] of grids.entries()) {
     const { x, y } = areas[i]!;
     for (const [host, cell] of cells)
-      spots.set(host, { x: x - own.width / 2 + cell.x, y: y - own.height / 2 + cell.y });
+      points.set(host, { x: x - own.width / 2 + cell.x, y: y - own.height / 2 + cell.y });
   }
-  // The words stand below a circle, and the box of a stacked apiserver above it.
-  const circleUp = (isStacked ? clientSize.height + 8 : 0) / 2 - (isRoomy ? 24 : 9);
-  const circles = members.map((host) => ({ x: spots.get(host)!.x, y: spots.get(host)!.y + circleUp }));
+  // A circle is off the centre of its cell, because its label is below it and a stacked apiserver above it.
+  const circleOffsetY = (isStacked ? clientSize.height + 8 : 0) / 2 - (isRoomy ? 24 : 9);
+  const circles = members.map((host) => ({ x: points.get(host)!.x, y: points.get(host)!.y + circleOffsetY }));
   return {
     ...size,
     radius,
@@ -57,13 +67,13 @@ export function zoneLayout(cast: Cast): Layout {
     members: circles,
     clients: isStacked
       ? circles.slice(0, clients.length).map(({ x, y }) => ({ x, y: y - radius - clientSize.height / 2 - 6 }))
-      : clients.map((host) => spots.get(host)!),
+      : clients.map((host) => points.get(host)!),
     zones: sites.flatMap(({ zone }, i) => (zone === undefined ? [] : [{ ...areas[i]!, name: zone }])),
-    distances: sites.length > MAX_LABELLED ? [] : distancesBetween(areas, wanted),
+    distances: sites.length > MAX_LABELLED ? [] : rttLabels(areas, wanted),
   };
 }
 
-function sitesOf({ members, clients, isStacked, zoneOf, zones }: Cast): readonly Site[] {
+function sitesOf({ members, clients, isStacked, zoneOf, zones }: LayoutInput): readonly Site[] {
   const sites = new Map<string, Site>(zones.map((zone) => [`zone ${zone}`, { zone, members: [], clients: [] }]));
   const siteOf = (host: string): Site => {
     const zone = zoneOf(host);
@@ -77,7 +87,7 @@ function sitesOf({ members, clients, isStacked, zoneOf, zones }: Cast): readonly
   return [...sites.values()];
 }
 
-function roundTripBetween(one: Site, other: Site, { roundTrip, zoneRoundTrip }: Cast): number {
+function roundTripBetween(one: Site, other: Site, { roundTrip, zoneRoundTrip }: LayoutInput): number {
   const [from, to] = [one, other].map(({ members, clients }) => members[0] ?? clients[0]);
   return from === undefined || to === undefined ? zoneRoundTrip(one.zone ?? '', other.zone ?? '') : roundTrip(from, to);
 }
@@ -85,7 +95,7 @@ function roundTripBetween(one: Site, other: Site, { roundTrip, zoneRoundTrip }: 
 interface Grid {
   readonly size: Size;
   /** The middle of each host's cell, from the upper left corner. */
-  readonly cells: ReadonlyMap<string, Spot>;
+  readonly cells: ReadonlyMap<string, Point>;
 }
 
 /** Members in rows, with the apiservers of the same site below them. */
@@ -95,7 +105,7 @@ function gridOf({ zone, members, clients }: Site, member: Size, client: Size): G
   const title = zone === undefined ? 0 : TITLE;
   const width = Math.max(columns * member.width, clients.length === 0 ? 0 : client.width, 60);
   const clientColumns = Math.max(1, Math.floor(width / client.width));
-  const cells = new Map<string, Spot>();
+  const cells = new Map<string, Point>();
   for (const [i, host] of members.entries()) {
     const row = Math.floor(i / columns);
     const inRow = Math.min(columns, members.length - row * columns);
@@ -116,16 +126,16 @@ function gridOf({ zone, members, clients }: Site, member: Size, client: Size): G
   return { size: { width, height: cells.size === 0 ? EMPTY_ZONE : height }, cells };
 }
 
-/** The round trips, in the middle of the free part of each way. */
-function distancesBetween(areas: readonly Area[], wanted: readonly (readonly number[])[]): readonly DistanceText[] {
+/** An RTT label for each pair of sites, in the middle of the gap between them. */
+function rttLabels(areas: readonly Area[], wanted: readonly (readonly number[])[]): readonly DistanceText[] {
   const longestUs = Math.max(...wanted.flat());
   return areas.flatMap((one, i) =>
     areas.slice(i + 1).map((other, j) => {
       const [from, to] = [edgeShare(one, other), 1 - edgeShare(other, one)];
       const share = (from + to) / 2;
       const us = wanted[i]![i + 1 + j]!;
-      // Between close neighbours there is room only for the number. The longest way always says what the numbers are.
-      const hasRoom = (to - from) * Math.hypot(other.x - one.x, other.y - one.y) >= VISIBLE_WAY || us === longestUs;
+      // Between close neighbours there is room only for the number. The longest RTT always gets the suffix.
+      const hasRoom = (to - from) * Math.hypot(other.x - one.x, other.y - one.y) >= MIN_LINK_PX || us === longestUs;
       return {
         x: one.x + share * (other.x - one.x),
         y: one.y + share * (other.y - one.y) + 4,
@@ -136,43 +146,45 @@ function distancesBetween(areas: readonly Area[], wanted: readonly (readonly num
   );
 }
 
-/** The share of the way to another area that lies inside this one. */
-function edgeShare({ x, y, width, height }: Area, other: Spot): number {
+/** The fraction of the line from an area's centre to `other` that lies inside the area. */
+function edgeShare({ x, y, width, height }: Area, other: Point): number {
   return Math.min(1, width / 2 / Math.abs(other.x - x || 1e-9), height / 2 / Math.abs(other.y - y || 1e-9));
 }
 
 const ROUNDS = 300;
 
 /**
- * Places things so that their distances are as close as possible to the wanted ones (multidimensional scaling, SMACOF), and
- * fits them into a box. The longest way lies along the longer side of the box. Things that would cover each other are pushed
+ * Places sites so that their distances are as close as possible to the wanted ones (multidimensional scaling, SMACOF), and
+ * fits them into a box. Their main axis lies along the longer side of the box. Sites that would overlap are pushed
  * apart.
  *
  * @param wanted distance of each pair, in any unit
- * @param sizes of the things, px
+ * @param sizes of the sites, px
  */
 function spread(wanted: readonly (readonly number[])[], sizes: readonly Size[], box: Size): readonly Area[] {
   const longest = Math.max(...wanted.flat());
-  let spots: Spot[] = wanted.map((_, i) => {
+
+  // Start on a circle. Each round sets p[i] to the mean over j of p[j] + wanted[i][j] * (p[i] - p[j]) / |p[i] - p[j]|.
+  let points: Point[] = wanted.map((_, i) => {
     const angle = (2 * Math.PI * i) / wanted.length;
     return { x: longest * Math.cos(angle), y: longest * Math.sin(angle) };
   });
   for (let round = 0; round < ROUNDS; round++) {
-    spots = spots.map((spot, i) => {
+    points = points.map((point, i) => {
       let x = 0;
       let y = 0;
-      for (const [j, other] of spots.entries()) {
-        const distance = Math.hypot(spot.x - other.x, spot.y - other.y);
+      for (const [j, other] of points.entries()) {
+        const distance = Math.hypot(point.x - other.x, point.y - other.y);
         const pull = distance === 0 ? 0 : wanted[i]![j]! / distance;
-        x += other.x + pull * (spot.x - other.x);
-        y += other.y + pull * (spot.y - other.y);
+        x += other.x + pull * (point.x - other.x);
+        y += other.y + pull * (point.y - other.y);
       }
-      return { x: x / spots.length, y: y / spots.length };
+      return { x: x / points.length, y: y / points.length };
     });
   }
-  const places = fitted(turned(spots, box.width >= box.height), sizes, box);
+  const positions = fitted(rotated(points, box.width >= box.height), sizes, box);
   return separated(
-    places.map((spot, i) => ({ ...spot, ...sizes[i]! })),
+    positions.map((point, i) => ({ ...point, ...sizes[i]! })),
     box,
   );
 }
@@ -180,11 +192,11 @@ function spread(wanted: readonly (readonly number[])[], sizes: readonly Size[], 
 /** The angle that puts an equilateral triangle on its base, with its first corner on top. */
 const UPRIGHT = Math.PI / 2;
 
-/** Turns the points so that they spread most along one side. */
-function turned(spots: readonly Spot[], alongWidth: boolean): Spot[] {
-  const middle = { x: mean(spots.map(({ x }) => x)), y: mean(spots.map(({ y }) => y)) };
+/** Centres the points, and rotates their principal axis (from the covariances xx, xy, yy) onto the width or the height. */
+function rotated(points: readonly Point[], alongWidth: boolean): Point[] {
+  const middle = { x: mean(points.map(({ x }) => x)), y: mean(points.map(({ y }) => y)) };
   let [xx, xy, yy] = [0, 0, 0];
-  for (const { x, y } of spots) {
+  for (const { x, y } of points) {
     xx += (x - middle.x) ** 2;
     xy += (x - middle.x) * (y - middle.y);
     yy += (y - middle.y) ** 2;
@@ -192,59 +204,59 @@ function turned(spots: readonly Spot[], alongWidth: boolean): Spot[] {
   const hasLongSide = Math.hypot(2 * xy, xx - yy) > 1e-6 * (xx + yy);
   const angle = hasLongSide ? 0.5 * Math.atan2(2 * xy, xx - yy) - (alongWidth ? 0 : Math.PI / 2) : UPRIGHT;
   const [cos, sin] = [Math.cos(-angle), Math.sin(-angle)];
-  return spots.map((spot) => {
-    const [x, y] = [spot.x - middle.x, spot.y - middle.y];
+  return points.map((point) => {
+    const [x, y] = [point.x - middle.x, point.y - middle.y];
     return { x: x * cos - y * sin, y: x * sin + y * cos };
   });
 }
 
-/** Moves and scales the points into a box, with room for the largest thing at its edges. */
-function fitted(spots: readonly Spot[], sizes: readonly Size[], { width, height }: Size): Spot[] {
-  const [left, right] = [Math.min(...spots.map(({ x }) => x)), Math.max(...spots.map(({ x }) => x))];
-  const [top, bottom] = [Math.min(...spots.map(({ y }) => y)), Math.max(...spots.map(({ y }) => y))];
+/** Moves and scales the points into a box, with room for the largest site at its edges. */
+function fitted(points: readonly Point[], sizes: readonly Size[], { width, height }: Size): Point[] {
+  const [left, right] = [Math.min(...points.map(({ x }) => x)), Math.max(...points.map(({ x }) => x))];
+  const [top, bottom] = [Math.min(...points.map(({ y }) => y)), Math.max(...points.map(({ y }) => y))];
   const roomX = width - Math.max(...sizes.map((size) => size.width));
   const roomY = height - Math.max(...sizes.map((size) => size.height));
-  const [mostX, mostY] = [roomX / (right - left || 1e-9), roomY / (bottom - top || 1e-9)];
-  const scale = Math.max(0, Math.min(mostX, mostY));
-  const placed = (scaleX: number): Spot[] =>
-    spots.map(({ x, y }) => ({
+  const [maxScaleX, maxScaleY] = [roomX / (right - left || 1e-9), roomY / (bottom - top || 1e-9)];
+  const scale = Math.max(0, Math.min(maxScaleX, maxScaleY));
+  const placed = (scaleX: number): Point[] =>
+    points.map(({ x, y }) => ({
       x: width / 2 + scaleX * (x - (left + right) / 2),
       y: height / 2 + scale * (y - (top + bottom) / 2),
     }));
   const toScale = placed(scale);
-  // Where things would stand close together, seeing the ways between them matters more than the exact proportions.
-  return areClose(toScale, sizes) ? placed(Math.max(scale, Math.min(mostX, MAX_STRETCH * scale))) : toScale;
+  // If sites would be close together, stretch the width: visible links matter more than exact proportions.
+  return areClose(toScale, sizes) ? placed(Math.max(scale, Math.min(maxScaleX, MAX_STRETCH * scale))) : toScale;
 }
 
-/** Ways between things should be at least this long, px. */
-const VISIBLE_WAY = 70;
+/** Links between sites should be at least this long. */
+const MIN_LINK_PX = 70;
 const MAX_STRETCH = 4;
 
-function areClose(spots: readonly Spot[], sizes: readonly Size[]): boolean {
-  return spots.some((one, i) =>
-    spots.slice(i + 1).some((other, j) => {
+function areClose(points: readonly Point[], sizes: readonly Size[]): boolean {
+  return points.some((one, i) =>
+    points.slice(i + 1).some((other, j) => {
       const [size, otherSize] = [sizes[i]!, sizes[i + 1 + j]!];
       const freeX = Math.abs(one.x - other.x) - (size.width + otherSize.width) / 2;
       const freeY = Math.abs(one.y - other.y) - (size.height + otherSize.height) / 2;
-      return Math.max(freeX, freeY) < VISIBLE_WAY;
+      return Math.max(freeX, freeY) < MIN_LINK_PX;
     }),
   );
 }
 
-/** Things keep at least this distance, px. */
+/** Sites keep at least this distance, px. */
 const GAP = 14;
 
-/** Pushes things apart that cover each other, the shorter way, and keeps them inside the box. */
+/** Pushes overlapping sites apart along the axis with the smaller overlap, and keeps them inside the box. */
 function separated(areas: readonly Area[], { width, height }: Size): readonly Area[] {
   const moved = areas.map((area) => ({ ...area }));
   for (let round = 0; round < ROUNDS; round++) {
     for (const [i, one] of moved.entries()) {
       for (const other of moved.slice(i + 1)) {
-        const missingX = (one.width + other.width) / 2 + GAP - Math.abs(one.x - other.x);
-        const missingY = (one.height + other.height) / 2 + GAP - Math.abs(one.y - other.y);
-        if (missingX <= 0 || missingY <= 0) continue;
-        const axis = missingX < missingY ? 'x' : 'y';
-        const push = (one[axis] <= other[axis] ? -1 : 1) * (Math.min(missingX, missingY) / 2);
+        const overlapX = (one.width + other.width) / 2 + GAP - Math.abs(one.x - other.x);
+        const overlapY = (one.height + other.height) / 2 + GAP - Math.abs(one.y - other.y);
+        if (overlapX <= 0 || overlapY <= 0) continue;
+        const axis = overlapX < overlapY ? 'x' : 'y';
+        const push = (one[axis] <= other[axis] ? -1 : 1) * (Math.min(overlapX, overlapY) / 2);
         one[axis] += push;
         other[axis] -= push;
       }

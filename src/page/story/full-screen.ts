@@ -1,10 +1,14 @@
+/*
+ * Starts and ends a *story*: a full-screen slide show of a run or a lesson. In the playground, the URL says whether a
+ * story is shown (`place` is the current route). In an HTML report, where `content` is defined, a flag does.
+ */
 import { computed, ref, watch } from 'vue';
 import { asksForStory, hashOf, isPlayground, type Place, place, storyHashOf } from '../navigation/place.js';
 import { content } from '../report/content.js';
 import { showsReport } from '../report/opened.js';
 
-/** A report has addresses of its own, so a story of one of its runs has none. */
-const isToldInReport = ref(false);
+/** A report uses the URL fragment to select its runs, so its story is not part of the URL. */
+const showsStoryInReport = ref(false);
 
 /** Runs and lessons can be shown as stories. */
 export const canBeStory = computed((): boolean =>
@@ -12,29 +16,32 @@ export const canBeStory = computed((): boolean =>
 );
 
 /** Whether a story fills the window. */
-export const showsStory = computed((): boolean => canBeStory.value && (asksForStory.value || isToldInReport.value));
+export const showsStory = computed((): boolean => canBeStory.value && (asksForStory.value || showsStoryInReport.value));
 
 /** Whether the browser has given the page the whole screen. */
 export const fillsScreen = ref(false);
 
-/** Browsers allow this only after a click or a key, and some never. The story then fills the window. */
+/**
+ * Requests full screen. Browsers allow that only after a click or a key, and some never; the story then just fills the
+ * window.
+ */
 export function fillScreen(): void {
   if (document.fullscreenEnabled) document.documentElement.requestFullscreen().catch(() => undefined);
 }
 
-export function beginStory(told: Place = place.value): void {
+export function beginStory(target: Place = place.value): void {
   fillScreen();
-  if (content === undefined) location.hash = storyHashOf(told);
-  else isToldInReport.value = true;
+  if (content === undefined) location.hash = storyHashOf(target);
+  else showsStoryInReport.value = true;
 }
 
 /** Shows the same run or lesson on its ordinary page. */
 export function endStory(): void {
   if (content === undefined) location.hash = hashOf(place.value);
-  else isToldInReport.value = false;
+  else showsStoryInReport.value = false;
 }
 
-// In full screen the browser keeps the Escape key to itself, and this is all that the page hears of it.
+// In full screen, the browser consumes the Escape key, so leaving full screen is what ends the story.
 document.addEventListener('fullscreenchange', () => {
   fillsScreen.value = document.fullscreenElement !== null;
   if (!fillsScreen.value && showsStory.value) endStory();

@@ -1,7 +1,11 @@
+<!--
+  A lesson as a *story*, a full-screen slide show. `useWalk` provides the current step: its number (`reached`), its text,
+  its quiz (`guess`, `solution`), and the link to the next step (`onward`).
+-->
 <script setup lang="ts">
 import { toRef } from 'vue';
 import GuessLine from '../lessons/guess-line.vue';
-import { goAtOnce, useWalk } from '../lessons/walk.js';
+import { navigateNow, useWalk } from '../lessons/walk.js';
 import StoryChart from './story-chart.vue';
 import StoryFrame from './story-frame.vue';
 
@@ -21,8 +25,8 @@ const { lesson, steps, reached, text, guess, solution, shows, look, onward, back
     :onward="onward.text"
     :goes-back="backHref !== undefined"
     :look="look"
-    @next="goAtOnce(onward.href)"
-    @back="goAtOnce(backHref)"
+    @next="navigateNow(onward.href)"
+    @back="navigateNow(backHref)"
     @digit="choose"
   >
     <template v-if="!hasRun || shows === 'charts'" #picture><StoryChart v-if="hasRun" /><span v-else /></template>

@@ -1,3 +1,4 @@
+<!-- The placeholder of a *story* (a full-screen slide show) while its run is being simulated: the question and the scenario. -->
 <script setup lang="ts">
 import { computed } from 'vue';
 import { plainText, sentenceOf } from '../../explain/sentence/sentence.js';
@@ -6,7 +7,6 @@ import { session } from '../session.js';
 import { askedQuestion } from '../share/question.js';
 import StoryFrame from './story-frame.vue';
 
-/** The question and the scenario of a story whose run is still being simulated. */
 const { scenario } = defineProps<{ scenario: PlayableScenario }>();
 
 const { isRunning, failure } = session;

@@ -1,3 +1,7 @@
+<!--
+  The current run as a *story*: a full-screen slide show of its major events, which ends with its result. "Next" plays the
+  run up to the following slide.
+-->
 <script setup lang="ts">
 import { computed } from 'vue';
 import { violationSection } from '../../explain/report/violation-section.js';
@@ -5,51 +9,52 @@ import { headingForUs, playTo } from '../player.js';
 import { openedCounterexample } from '../report/opened.js';
 import { session } from '../session.js';
 import { askedQuestion } from '../share/question.js';
-import { presentVerdict, runStory, ways } from '../shown-run.js';
+import { currentVerdict, runStory, ways } from '../shown-run.js';
 import { slidesOf } from './slides.js';
 import StoryFrame from './story-frame.vue';
 
-/** Of a long way to the next slide, only the end is played, µs. It has room for a whole election timeout of etcd. */
+/** At most this much of the run is played before a slide. It is enough for a whole election timeout of etcd. */
 const MAX_LEAD_US = 2_000_000;
 
 const run = computed(() => session.run.value!);
+/** The text of the last slide: the run's result, or the violation if the run is a counterexample. */
 const ending = computed(() => {
-  const found = openedCounterexample.value;
-  if (found === undefined) return presentVerdict.value!;
-  // The first sentence of a violation is the one for everybody.
-  const { answer = '', reason = '' } = violationSection(found);
+  const counterexample = openedCounterexample.value;
+  if (counterexample === undefined) return currentVerdict.value!;
+  // Only the first sentence of the reason is shown; the rest is technical detail.
+  const { answer = '', reason = '' } = violationSection(counterexample);
   return { answer, reason: reason.split(/(?<=\.) /)[0] };
 });
 const slides = computed(() =>
   slidesOf(run.value.recording, runStory.value, { ending: ending.value.answer, travelUs: ways.value!.typicalUs }),
 );
-/** The story has no place of its own: it is where the player is, so that the reader can also play, or inject a fault. */
-const place = computed(() =>
+/** The current slide follows from the playback position, so that the reader can also play the run or inject a fault. */
+const slideIndex = computed(() =>
   Math.max(
     0,
     slides.value.findLastIndex(({ atUs }) => atUs <= headingForUs.value),
   ),
 );
-const isLast = computed(() => place.value === slides.value.length - 1);
+const isLast = computed(() => slideIndex.value === slides.value.length - 1);
 
 function next(): void {
-  const following = slides.value[place.value + 1];
+  const following = slides.value[slideIndex.value + 1];
   if (following !== undefined) playTo(following.atUs, Math.min(MAX_LEAD_US, following.atUs - headingForUs.value));
 }
 
 function back(): void {
-  playTo(slides.value[Math.max(0, place.value - 1)]!.atUs, 0);
+  playTo(slides.value[Math.max(0, slideIndex.value - 1)]!.atUs, 0);
 }
 </script>
 
 <template>
   <StoryFrame
     :title="askedQuestion || run.settings.name"
-    :text="slides[place]!.text"
-    :reached="place + 1"
+    :text="slides[slideIndex]!.text"
+    :reached="slideIndex + 1"
     :count="slides.length"
     :onward="isLast ? undefined : 'Next'"
-    :goes-back="place > 0"
+    :goes-back="slideIndex > 0"
     @next="next"
     @back="back"
   >

@@ -1,22 +1,28 @@
+<!-- The request latency chart for a full-screen slide. It is drawn small and scaled up, so that its labels grow with it. -->
 <script setup lang="ts">
 import { computed } from 'vue';
 import ChartPlot from '../charts/chart-plot.vue';
 import { requestChart } from '../charts/request-chart.js';
-import { lengthS } from '../charts/time.js';
+import { lengthSec } from '../charts/time.js';
 import { useBox } from '../cluster/box.js';
 import { memberTextColor } from '../member-color.js';
 import { session } from '../session.js';
 
 /** The chart is drawn at about this size, px, and then magnified. */
-const SMALL = { width: 560, height: 250 };
-/** What its heading and its axis of time take of the height, px. */
-const AROUND = 64;
+const BASE_SIZE = { width: 560, height: 250 };
+/** The height of the heading and the time axis together. */
+const RESERVED_HEIGHT_PX = 64;
 
 const box = useBox('frame');
 const run = computed(() => session.run.value!);
-const zoom = computed(() => Math.max(1, Math.min(box.value.width / SMALL.width, box.value.height / SMALL.height)));
-const chart = computed(() => ({ ...requestChart, height: Math.round(box.value.height / zoom.value) - AROUND }));
-const endS = computed(() => lengthS(run.value.recording));
+const zoom = computed(() =>
+  Math.max(1, Math.min(box.value.width / BASE_SIZE.width, box.value.height / BASE_SIZE.height)),
+);
+const chart = computed(() => ({
+  ...requestChart,
+  height: Math.round(box.value.height / zoom.value) - RESERVED_HEIGHT_PX,
+}));
+const endSec = computed(() => lengthSec(run.value.recording));
 </script>
 
 <template>
@@ -26,7 +32,7 @@ const endS = computed(() => lengthS(run.value.recording));
         How long each request took (its latency), in ms, by member:
         <b v-for="(name, i) in run.recording.members" :key="name" :style="{ color: memberTextColor(i) }">{{ name }}</b>
       </p>
-      <ChartPlot :chart="chart" :run="run" :before="undefined" :end-s="endS" :limit="chart.highest(run, endS) ?? 1" has-time />
+      <ChartPlot :chart="chart" :run="run" :before="undefined" :end-sec="endSec" :limit="chart.axisMax(run, endSec) ?? 1" has-time />
     </div>
   </div>
 </template>

@@ -1,3 +1,4 @@
+<!-- The link in the playground's header that starts the first lesson as a *story*, a full-screen slide show. -->
 <script setup lang="ts">
 import { LESSONS } from '../lessons/index.js';
 import { isPlayground, type Place, place, storyHashOf } from '../navigation/place.js';

@@ -1,3 +1,7 @@
+<!--
+  The layout and keyboard handling of a *story*, a full-screen slide show: the cluster (or the `picture` slot), one
+  sentence, the default slot below it, and the navigation buttons.
+-->
 <script setup lang="ts">
 import { onBeforeUnmount, onMounted, ref, useTemplateRef } from 'vue';
 import MemberMenu from '../cluster/member-menu.vue';
@@ -9,21 +13,21 @@ import type { StageLook } from '../stage/layout.js';
 import { speedText } from '../stage/pace.js';
 import { endStory, fillScreen, fillsScreen } from './full-screen.js';
 
-/** A story fills the window: the cluster, one sentence, and below it whatever goes with the sentence. */
 defineProps<{
   title: string;
   text: string;
   /** The step that is shown, from 1, and how many there are; 0 if that is not known yet. */
   reached: number;
   count: number;
-  /** What "next" does; undefined at the end. */
+  /** The label of the "next" button; undefined on the last slide. */
   onward: string | undefined;
   goesBack: boolean;
+  /** What to hide or highlight in the cluster's drawing. */
   look?: StageLook;
 }>();
 const emit = defineEmits<{ next: []; back: []; digit: [digit: number] }>();
 
-const { nowS, isPlaying, speed } = player;
+const { nowSec, isPlaying, speed } = player;
 const frame = useTemplateRef('frame');
 const menu = useTemplateRef('menu');
 const isBlank = ref(false);
@@ -89,7 +93,7 @@ onBeforeUnmount(() => removeEventListener('keydown', onKey));
       <h1>{{ title }}</h1>
       <p class="clock">
         <span v-if="isPlaying && speed < 1">{{ speedText(speed) }}</span>
-        <b>{{ nowS.toFixed(2) }} s</b>
+        <b>{{ nowSec.toFixed(2) }} s</b>
       </p>
     </div>
     <div class="picture">
@@ -121,7 +125,7 @@ onBeforeUnmount(() => removeEventListener('keydown', onKey));
 </template>
 
 <style scoped>
-/* Everything is measured by the sentence, which has room for 160 letters in three lines. */
+/* All sizes are relative to the sentence's font, which leaves room for 160 letters in three lines. */
 .story {
   position: fixed;
   inset: 0 0 var(--notice-height);

@@ -1,3 +1,4 @@
+<!-- Chooses the full-screen slide show (*story*) for the current route: of a lesson, of a run, or a placeholder while it runs. -->
 <script setup lang="ts">
 import { computed } from 'vue';
 import { place } from '../navigation/place.js';
@@ -7,7 +8,7 @@ import PendingStory from './pending-story.vue';
 import RunStory from './run-story.vue';
 
 const { run, valid } = session;
-/** The run of a scenario that is being changed stays on screen. The run of another scenario does not. */
+/** Whether there is a run to show: a replay of `etcdsim check`, or a run of this scenario, even from before the latest edit. */
 const hasRun = computed(
   () =>
     run.value !== undefined &&

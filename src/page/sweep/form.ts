@@ -36,7 +36,7 @@ export const BLANK_FORM: SweepForm = {
   showsRatios: false,
 };
 
-/** Characters of a field. */
+/** The maximum length of a field. */
 export const MAX_FIELD = 200;
 
 /**

@@ -35,7 +35,10 @@ export function offeredMetrics(names: Iterable<string>, asked: string | undefine
   });
 }
 
-/** Tables call a count, and a metric of one stream or member, by its name. The menu has room for its help text. */
+/**
+ * A metric's title in the menu. Where tables use the raw name (counts, and metrics of one stream or member), it is spelled
+ * out.
+ */
 function titleOf(name: string): string {
   const declared = declarationOf(name);
   const { quantity, labels, statistic } = parseMetric(name);

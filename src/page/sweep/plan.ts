@@ -26,7 +26,7 @@ import type { SweepForm } from './form.js';
 import { isMetricName } from './metrics.js';
 import { SweepSettings } from './settings.js';
 
-/** More is a job for the command line. */
+/** The limits of a sweep in the browser. Larger sweeps need the command line. */
 export const MAX_POINTS = 50;
 export const MAX_REPLICATIONS = 100;
 
@@ -57,7 +57,7 @@ export interface SweepPlan {
 }
 
 export function errorText({ path, message, hint, examples }: ScenarioError): string {
-  // Lines to paste are of no use in a form.
+  // A hint that introduces YAML examples is of no use in a form.
   return `${path && `${path}: `}${message}${hint && !examples ? ` (${hint})` : ''}`;
 }
 
@@ -92,7 +92,8 @@ export function planOf(
   ];
   const baseline = baselines.find(({ name }) => name === form.baseline) ?? baselines[0]!;
 
-  const words = [
+  // The arguments of the equivalent command.
+  const args = [
     ...withoutOwnSweep.flatMap((each) => ['--set', `${each.path}=${each.value}`]),
     ...vary.flatMap((axis) => ['--vary', `${shortPath(axis.path, text)}=${axis.values}`]),
     ...['--baseline', `${shortPath(baseline.axis, text)}=${baseline.name}`],
@@ -110,7 +111,7 @@ export function planOf(
     baseline,
     metric: form.metric || undefined,
     warnings: [...new Set(parsed.warnings.filter(({ place }) => place.kind === 'flag').map(errorText))],
-    options: words.map(shellWord).join(' '),
+    options: args.map(shellWord).join(' '),
   };
 }
 
@@ -150,8 +151,8 @@ function shortPath(path: string, text: string): string {
   return fullPath(lastKey, text) === path ? lastKey : path;
 }
 
-/** What the answer, the chart and the tables are made of. */
-export function sweptOf(
+/** Combines a plan with its results, as the input for the sweep's summary, chart and tables. */
+export function toSweptScenario(
   { text, set, scenario, baseline, metric }: SweepPlan,
   cells: readonly CellResult[],
 ): SweptScenario {

@@ -20,7 +20,7 @@ const SHOW_MS = 250;
 /** The runs of one plan. After a stop, it resumes with those that are missing. */
 export class RunningSweep {
   private readonly plan: SweepPlan;
-  /** In the order of the command's results. */
+  /** The results of the finished runs, in the same order as `etcdsim sweep` has them. */
   readonly cells = shallowRef<readonly CellResult[]>([]);
   readonly isRunning = ref(false);
   readonly failure = ref('');
@@ -33,20 +33,25 @@ export class RunningSweep {
 
   async start(): Promise<void> {
     const { text, set, runs } = this.plan;
-    const open = runs.filter(({ index }) => !this.results.has(index));
+    const pending = runs.filter(({ index }) => !this.results.has(index));
     this.isRunning.value = true;
     this.failure.value = '';
     const work = async (thread: SimulationThread): Promise<void> => {
-      for (let run = open.shift(); run !== undefined; run = open.shift()) {
-        const own = Object.entries(run.cell).map(([path, value]) => ({ path, value }));
-        const answer = await thread.run({ text, set: [...set, ...own], replication: run.replication, record: false });
-        if (answer?.kind === 'failed' || answer?.kind === 'invalid') {
-          const why = answer.kind === 'failed' ? answer.message : errorText(answer.errors[0]!);
+      for (let run = pending.shift(); run !== undefined; run = pending.shift()) {
+        const cellSettings = Object.entries(run.cell).map(([path, value]) => ({ path, value }));
+        const reply = await thread.run({
+          text,
+          set: [...set, ...cellSettings],
+          replication: run.replication,
+          record: false,
+        });
+        if (reply?.kind === 'failed' || reply?.kind === 'invalid') {
+          const why = reply.kind === 'failed' ? reply.message : errorText(reply.errors[0]!);
           this.failure.value = `The run with ${Object.values(run.cell).join(' and ')} failed: ${why}`;
           this.stop();
         }
-        if (answer?.kind !== 'ran') return;
-        this.results.set(run.index, { ...run, metrics: answer.result.metrics });
+        if (reply?.kind !== 'ran') return;
+        this.results.set(run.index, { ...run, metrics: reply.result.metrics });
         this.timer ??= setTimeout(() => this.show(), SHOW_MS);
       }
     };

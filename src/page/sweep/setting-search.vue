@@ -9,7 +9,7 @@ const emit = defineEmits<{ choose: [setting: OfferedSetting]; close: [] }>();
 const MAX_SHOWN = 6;
 
 const query = ref('');
-/** One more than are shown, which tells whether there are others. */
+/** The matches. One more than `MAX_SHOWN` is fetched, to tell whether there are others. */
 const found = computed(() => {
   const settings: OfferedSetting[] = [];
   for (const setting of sweepSettings.value.search(query.value)) {

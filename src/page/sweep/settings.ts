@@ -135,7 +135,7 @@ export class SweepSettings {
   private accepts({ path, rank }: Candidate, value: string): boolean {
     const changed = applySetting(this.data, { path, value });
     if ('problem' in changed) return false;
-    // A setting inside `disk: slow` replaces all of it. That is what a sweep of the fsync is for, but not one of a detail.
+    // Setting a key inside a preset such as `disk: slow` replaces the whole preset. Only the short list may do that.
     if (changed.replaced !== undefined && rank === undefined) return false;
     return checkData(changed.data, { choices: knownChoices() }).problems.every(({ isWarning }) => isWarning);
   }
@@ -151,7 +151,7 @@ function numberType(type: OptionType): OptionType['type'] | undefined {
   return type.type in RANGES_BY_TYPE ? type.type : undefined;
 }
 
-/** A number in place of a list, such as that of the members, would drop what the list says. A patch release is only a name. */
+/** Whether a setting can be swept as a number. Lists, such as named members, and etcd's patch version cannot. */
 function holdsNumber({ path, type, written }: PlacedOption): boolean {
   return numberType(type) !== undefined && !Array.isArray(written) && path[0] !== 'sweep' && path.at(-1) !== 'patch';
 }

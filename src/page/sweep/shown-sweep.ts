@@ -1,19 +1,19 @@
 /*
  * The sweep that the playground shows in place of the single run: whether it is open, its form, and the plan that follows from the form.
- * The sweep's card edits it. Links, saved reports and the address of the page hold it (`sharedSweep`) and restore it (`takeSweep`).
+ * The sweep's card edits it. Links, saved reports and the address of the page hold it (`sharedSweep`) and restore it (`restoreSweep`).
  */
 
 import { computed, ref, shallowRef, watch } from 'vue';
 import { focusOf } from '../../report/sweep-focus.js';
 import { session } from '../session.js';
-import { presentVerdict } from '../shown-run.js';
+import { currentVerdict } from '../shown-run.js';
 import { BLANK_FORM, type SweepForm } from './form.js';
 import { planOf } from './plan.js';
 import { type OfferedSetting, SweepSettings } from './settings.js';
 
 export const isSweeping = ref(false);
 
-/** Set when a sweep came with a link or a file. The card takes it as a press of Run. */
+/** Tells the sweep's card to start without a click on Run, for a sweep that came with a link or a file. */
 export const startsByItself = ref(false);
 
 export const form = shallowRef(BLANK_FORM);
@@ -32,7 +32,7 @@ export const sweepSettings = computed(() => new SweepSettings(session.valid.valu
 export const askedMetric = computed((): string | undefined => {
   const metrics = session.run.value?.result.metrics;
   if (metrics === undefined) return undefined;
-  const ofHeadline = presentVerdict.value?.figure?.metric;
+  const ofHeadline = currentVerdict.value?.figure?.metric;
   if (ofHeadline !== undefined && ofHeadline in metrics) return ofHeadline;
   return focusOf({ axes: [], cells: [{ index: 0, cell: {}, replication: 0, metrics }] }).metric;
 });
@@ -73,16 +73,16 @@ function fitFormToScenario(): void {
 
 watch(session.valid, () => isSweeping.value && fitFormToScenario(), { flush: 'sync' });
 
-/** More runs than this wait for the reader, whose computer a link should not keep busy unasked. */
+/** A larger sweep does not start automatically, so that a link cannot keep the reader's computer busy. */
 const MAX_UNASKED_RUNS = 200;
 
 /**
  * Shows the sweep that came with a link or a file, or none. The session has to have its scenario already.
  *
- * @param isExercise whether the reader is to think before the sweep runs
+ * @param isExercise whether the sender has hidden the answer, in which case the sweep does not start automatically
  * @returns why the sweep cannot be shown; empty if it can
  */
-export function takeSweep(
+export function restoreSweep(
   shared: SweepForm | undefined,
   { isExercise }: { readonly isExercise?: boolean | undefined } = {},
 ): string {
@@ -90,6 +90,6 @@ export function takeSweep(
   isSweeping.value = shared !== undefined;
   startsByItself.value = plan.value !== undefined && plan.value.runs.length <= MAX_UNASKED_RUNS && !isExercise;
   const problem = formProblem.value;
-  if (problem !== '') takeSweep(undefined);
+  if (problem !== '') restoreSweep(undefined);
   return problem;
 }

@@ -1,4 +1,4 @@
-<!-- The playground's sweep: the form and the equal command on one side, the chart and the answer on the other, and the tables below. -->
+<!-- The playground's sweep: the form and the equivalent command on one side, the chart and the answer on the other, and the tables below. -->
 <script setup lang="ts">
 import { computed, onMounted, onUnmounted, ref, useTemplateRef, watch } from 'vue';
 import { comparisonTable } from '../../explain/report/comparison-table.js';
@@ -12,7 +12,7 @@ import CommandLine from '../share/command-line.vue';
 import CopyButton from '../share/copy-button.vue';
 import { fileNameOf, saveFile } from '../share/save.js';
 import ComparedTable from './compared-table.vue';
-import { csvOf, sweptOf } from './plan.js';
+import { csvOf, toSweptScenario } from './plan.js';
 import { type RunningSweep, runningSweepOf } from './running-sweep.js';
 import { changeForm, form, formProblem, plan, startsByItself, toggleSweep } from './shown-sweep.js';
 import SweepFields from './sweep-form.vue';
@@ -54,7 +54,7 @@ watch(
 );
 onUnmounted(() => latest?.stop());
 
-// What is shown of them.
+// The results: summary, chart and tables.
 
 const measured = computed(() => new Set(cells.value.flatMap(({ metrics }) => Object.keys(metrics))));
 const metricNames = computed(
@@ -67,9 +67,9 @@ const problem = computed(() => {
 });
 
 const swept = computed(() =>
-  cells.value.length === 0 || lacksMetric.value ? undefined : sweptOf(plan.value!, cells.value),
+  cells.value.length === 0 || lacksMetric.value ? undefined : toSweptScenario(plan.value!, cells.value),
 );
-/** A part of the runs supports no conclusion. */
+/** The results once all runs are done. Partial results are plotted, but no conclusion is drawn from them. */
 const finished = computed(() => (isDone.value ? swept.value : undefined));
 const answer = computed(() => finished.value && sweepAnswer(finished.value));
 const tables = computed(() => (finished.value ? comparisonsOf(finished.value).map(comparisonTable) : []));
@@ -108,7 +108,7 @@ const saveScenario = (): void => saveFile(`${name.value}.yaml`, plan.value!.text
     </form>
     <div :class="{ first: isShared }">
       <div ref="frame" class="frame">
-        <!-- The figure escapes every text. -->
+        <!-- `v-html` is safe here: `figureSvg` escapes all text. -->
         <figure v-if="chart" v-html="chart" />
       </div>
       <p v-if="!chart" class="empty">The curves fill in as the runs finish.</p>

@@ -32,7 +32,7 @@ const settings = computed(() => {
 });
 const balancers = knownChoices().balancers.map(({ name }) => name);
 
-/** Options under two headings, without a heading that has none. */
+/** Splits options into two labelled groups, and drops a group that is empty. */
 function inTwoGroups<Item>(
   items: readonly Item[],
   isFirst: (item: Item) => boolean,

@@ -1,3 +1,8 @@
+/*
+ * The data and geometry of the *time bar*, the player's timeline of a run. It has *marks* (events such as a fault or a new
+ * leader), *phases* (named segments of the bar), and the periods in which requests failed. The *view* is the time range
+ * that is visible after zooming and panning.
+ */
 import { momentMark } from '../../explain/words/moment-text.js';
 import { faults } from '../../model/faults/index.js';
 import type { Moment, Recording } from '../../run/recording/recording.js';
@@ -21,11 +26,12 @@ const RANKS: Readonly<Partial<Record<Moment['kind'], number>>> = {
   'became-leader': 3,
   'fault-ended': 1,
 };
-const TROUBLE = 4;
+/** The rank of faults and crashes, which are not drawn in a member's colour. */
+const FAULT_RANK = 4;
 /** From this rank on, a mark should not go without its label. */
-export const NEWS = 3;
-/** The same rank for an operator's action, which is not drawn as a fault. */
-const OPERATION = 3.5;
+export const IMPORTANT_RANK = 3;
+/** The rank of a planned action of an operator: just below a fault's, so that it is not drawn as a fault. */
+const OPERATION_RANK = 3.5;
 const OPERATIONS: ReadonlySet<string> = new Set(
   faults.filter(({ isOperation }) => isOperation).map(({ name }) => name),
 );
@@ -36,20 +42,20 @@ export function marksOf({ moments, members, startUs }: Recording): readonly Time
     const text = momentMark(moment);
     if (moment.atUs < startUs || text === undefined) return [];
     const isOperation = moment.kind === 'fault-struck' && OPERATIONS.has(moment.fault);
-    const rank = isOperation ? OPERATION : (RANKS[moment.kind] ?? 2);
-    const member = rank === TROUBLE || !('member' in moment) ? undefined : members.indexOf(moment.member);
+    const rank = isOperation ? OPERATION_RANK : (RANKS[moment.kind] ?? 2);
+    const member = rank === FAULT_RANK || !('member' in moment) ? undefined : members.indexOf(moment.member);
     return [{ atUs: moment.atUs, text, member, rank }];
   });
 }
 
-/** A mark with the place of its label; without one, there is no room for it. */
+/** A mark with its position in pixels. `label` is undefined if there is no room for it. */
 export interface PlacedMark {
   readonly mark: TimeMark;
   readonly x: number;
   readonly label: { readonly x: number; readonly anchor: 'start' | 'end'; readonly row: number } | undefined;
 }
 
-const CHARACTER = 6.9;
+const CHAR_WIDTH_PX = 6.9;
 const GAP = 10;
 const MAX_JOINED = 3;
 
@@ -61,7 +67,7 @@ export function placeMarks(
   const taken: { readonly row: number; readonly left: number; readonly right: number }[] = [];
   const labels = new Map<TimeMark, PlacedMark['label']>();
   const shown = marks.filter(({ atUs }) => x(atUs) >= 0 && x(atUs) <= width);
-  // Two marks on the same pixel look like one.
+  // Merge marks of the same colour that fall into the same 3 px.
   const seen = new Map<string, TimeMark[]>();
   for (const mark of shown) {
     const key = `${Math.round(x(mark.atUs) / 3)} ${mark.member}`;
@@ -69,11 +75,13 @@ export function placeMarks(
     else seen.set(key, [mark]);
   }
   const visible = [...seen.values()].map(joined);
+
+  // In order of rank, give each label the first free position: row by row, on either side of its mark.
   for (const mark of visible.toSorted((a, b) => b.rank - a.rank || a.atUs - b.atUs)) {
     const at = x(mark.atUs);
-    const length = mark.text.length * CHARACTER;
+    const length = mark.text.length * CHAR_WIDTH_PX;
     search: for (let row = 0; row < rows; row++) {
-      for (const anchor of mark.rank === TROUBLE ? (['end', 'start'] as const) : (['start', 'end'] as const)) {
+      for (const anchor of mark.rank === FAULT_RANK ? (['end', 'start'] as const) : (['start', 'end'] as const)) {
         const left = anchor === 'start' ? at - 5 : at + 5 - length;
         const right = left + length;
         if (left < 0 || right > width) continue;
@@ -90,10 +98,10 @@ export function placeMarks(
 /** One mark for several at the same place. It names those that matter most: `m2 killed, m1 killed`. */
 function joined(marks: readonly TimeMark[]): TimeMark {
   const rank = marks.reduce((highest, mark) => Math.max(highest, mark.rank), 0);
-  const chief = marks.filter((mark) => mark.rank === rank);
-  const texts = [...new Set(chief.map(({ text }) => text))];
+  const topRanked = marks.filter((mark) => mark.rank === rank);
+  const texts = [...new Set(topRanked.map(({ text }) => text))];
   const named = texts.length > MAX_JOINED ? [texts[0], `${texts.length - 1} more`] : texts;
-  return { ...chief[0]!, text: named.join(', ') };
+  return { ...topRanked[0]!, text: named.join(', ') };
 }
 
 /** Requests that failed, and the stretches of time in which at least one of them was in flight. */
@@ -103,10 +111,7 @@ export interface Failures {
   readonly stretches: readonly TimeView[];
 }
 
-/**
- * The requests that had failed by a moment. A stretch begins where the chart of latencies has a request, which is when it was sent, and ends
- * where the chart of errors has it.
- */
+/** The requests that had failed by `byUs`. Each covers the time from when it was issued until its error. */
 export function failuresOf({ requests, startUs }: Recording, byUs: number): Failures {
   const { issuedUs, endedUs, error } = requests.columns;
   const stretches: { fromUs: number; toUs: number }[] = [];
@@ -131,8 +136,8 @@ export interface Phase {
   readonly text: string;
 }
 
-/** What a control plane does until it reaches each of these milestones, in their order. */
-const UNTIL: Readonly<Record<string, string>> = {
+/** The name of the start-up phase that ends at each milestone. */
+const PHASE_BEFORE: Readonly<Record<string, string>> = {
   serving: 'the API server starts',
   readyz: 'the API server creates its default objects',
   'controllers started': 'controllers start',
@@ -146,17 +151,18 @@ export function phasesOf(recording: Recording): readonly Phase[] {
   let fromUs = startUs;
   for (const moment of moments) {
     if (moment.kind !== 'milestone-reached') continue;
-    const text = UNTIL[moment.text];
+    const text = PHASE_BEFORE[moment.text];
     if (text === undefined || phases.some((phase) => phase.text === text)) continue;
     phases.push({ fromUs, toUs: moment.atUs, text });
     fromUs = moment.atUs;
   }
-  if (phases.length === 0) return leadersOf(recording);
+  if (phases.length === 0) return leaderPhases(recording);
   if (endUs - fromUs > 0.005 * (endUs - startUs)) phases.push({ fromUs, toUs: endUs, text: 'it runs' });
   return phases;
 }
 
-function leadersOf({ moments, startUs, endUs }: Recording): readonly Phase[] {
+/** One phase for each leader, and for each period without one. */
+function leaderPhases({ moments, startUs, endUs }: Recording): readonly Phase[] {
   const phases: { fromUs: number; toUs: number; text: string }[] = [{ fromUs: startUs, toUs: endUs, text: '' }];
   let leader: string | undefined;
   for (const moment of moments) {
@@ -182,27 +188,31 @@ export interface TimeView {
   readonly toUs: number;
 }
 
-/** The shortest stretch that can be looked at, µs. */
-const MIN_US = 2000;
+/** The length of the view at maximum zoom. */
+const MIN_VIEW_US = 2000;
 
 /** The view made longer or shorter by a factor, around a moment that keeps its place. */
-export function zoomed(view: TimeView, whole: TimeView, { factor, atUs }: { factor: number; atUs: number }): TimeView {
+export function zoomView(
+  view: TimeView,
+  whole: TimeView,
+  { factor, atUs }: { factor: number; atUs: number },
+): TimeView {
   const length = view.toUs - view.fromUs;
-  const wanted = Math.min(whole.toUs - whole.fromUs, Math.max(MIN_US, length * factor));
+  const wanted = Math.min(whole.toUs - whole.fromUs, Math.max(MIN_VIEW_US, length * factor));
   const share = (atUs - view.fromUs) / length;
-  return moved({ fromUs: atUs - share * wanted, toUs: atUs + (1 - share) * wanted }, whole, 0);
+  return panView({ fromUs: atUs - share * wanted, toUs: atUs + (1 - share) * wanted }, whole, 0);
 }
 
 /** The view moved along, but not beyond the run. */
-export function moved({ fromUs, toUs }: TimeView, whole: TimeView, byUs: number): TimeView {
+export function panView({ fromUs, toUs }: TimeView, whole: TimeView, byUs: number): TimeView {
   const by = Math.min(whole.toUs - toUs, Math.max(whole.fromUs - fromUs, byUs));
   return { fromUs: Math.max(whole.fromUs, fromUs + by), toUs: Math.min(whole.toUs, toUs + by) };
 }
 
 /** The view moved so that it contains a moment; the same view if it does already. */
-export function showing(view: TimeView, whole: TimeView, atUs: number): TimeView {
+export function panToInclude(view: TimeView, whole: TimeView, atUs: number): TimeView {
   if (atUs >= view.fromUs && atUs <= view.toUs) return view;
   const length = view.toUs - view.fromUs;
-  // The moment stands near the side from which time comes.
-  return moved(view, whole, atUs - view.fromUs - 0.1 * length);
+  // Put the moment 10 % from the left edge, which leaves room to play on.
+  return panView(view, whole, atUs - view.fromUs - 0.1 * length);
 }

@@ -1,21 +1,36 @@
+<!--
+  The player's timeline of a run. The bar is divided into *phases*, such as "m1 leads". Above it are *marks* for events
+  such as faults, and below it red lines where requests failed. Dragging on the bar seeks, the wheel zooms, and dragging
+  beside a zoomed bar pans. `view` is the visible time range, and `whole` that of the entire run.
+-->
 <script setup lang="ts">
 import { computed, onBeforeUnmount, onMounted, ref, watch } from 'vue';
 import { counted } from '../../words/number.js';
 import { memberColor, memberTextColor } from '../member-color.js';
 import { headingForUs, player } from '../player.js';
 import { session } from '../session.js';
-import { failuresOf, marksOf, moved, NEWS, phasesOf, placeMarks, showing, type TimeView, zoomed } from './time-bar.js';
+import {
+  failuresOf,
+  IMPORTANT_RANK,
+  marksOf,
+  panToInclude,
+  panView,
+  phasesOf,
+  placeMarks,
+  type TimeView,
+  zoomView,
+} from './time-bar.js';
 import TimeCursor from './time-cursor.vue';
 
 const props = defineProps<{
-  /** Whether it names only what has happened by now, for a reader who is to guess the rest. */
+  /** Whether events after the playback position are hidden, so that they do not give away a lesson's quiz. */
   hidesFuture?: boolean;
 }>();
 
 /** Room for the cursor at both ends, px. */
-const EDGE = 11;
-const CHARACTER = 6.9;
-const PHONE = 560;
+const MARGIN_PX = 11;
+const CHAR_WIDTH_PX = 6.9;
+const PHONE_WIDTH_PX = 560;
 const MIN_FAILED_PX = 3;
 
 const frame = ref<SVGSVGElement>();
@@ -27,26 +42,26 @@ const observer = new ResizeObserver(([entry]) => {
 const { nowUs } = player;
 const recording = computed(() => session.run.value!.recording);
 const whole = computed((): TimeView => ({ fromUs: recording.value.startUs, toUs: recording.value.endUs }));
-const chosen = ref<TimeView>();
-const view = computed(() => chosen.value ?? whole.value);
-const isZoomed = computed(() => chosen.value !== undefined);
+const zoomedRange = ref<TimeView>();
+const view = computed(() => zoomedRange.value ?? whole.value);
+const isZoomed = computed(() => zoomedRange.value !== undefined);
 function show(next: TimeView): void {
   const isAll = next.toUs - next.fromUs > 0.999 * (whole.value.toUs - whole.value.fromUs);
-  chosen.value = isAll ? undefined : next;
+  zoomedRange.value = isAll ? undefined : next;
 }
 watch(recording, () => {
-  // A run with another length starts again with its whole.
-  if (chosen.value !== undefined && chosen.value.toUs > whole.value.toUs) chosen.value = undefined;
+  // Reset the zoom if the new run ends before the zoomed range does.
+  if (zoomedRange.value !== undefined && zoomedRange.value.toUs > whole.value.toUs) zoomedRange.value = undefined;
 });
 watch(nowUs, (atUs) => {
-  if (chosen.value !== undefined) chosen.value = showing(chosen.value, whole.value, atUs);
+  if (zoomedRange.value !== undefined) zoomedRange.value = panToInclude(zoomedRange.value, whole.value, atUs);
 });
 
-const isPhone = computed(() => width.value < PHONE);
+const isPhone = computed(() => width.value < PHONE_WIDTH_PX);
 /** A second row of labels is there only if one is not enough for the faults and new leaders. */
 const rows = computed(() => {
   const inOne = placeMarks(allMarks.value, { x, width: width.value, rows: 1 });
-  return isPhone.value || inOne.some(({ mark, label }) => label === undefined && mark.rank >= NEWS) ? 2 : 1;
+  return isPhone.value || inOne.some(({ mark, label }) => label === undefined && mark.rank >= IMPORTANT_RANK) ? 2 : 1;
 });
 const bar = computed(() => ({ y: 12 + 16 * rows.value, height: isPhone.value ? 18 : 12 }));
 /** On a phone, the cursor's caption is below the bar too, so the failures' label needs a row of its own. */
@@ -55,22 +70,22 @@ const belowBar = computed(() => {
   return failures.value.count > 0 ? 42 : 26;
 });
 const height = computed(() => bar.value.y + bar.value.height + belowBar.value);
-const pxPerUs = computed(() => (width.value - 2 * EDGE) / (view.value.toUs - view.value.fromUs));
-/** A new function for each view, so that everything that uses it follows. */
+const pxPerUs = computed(() => (width.value - 2 * MARGIN_PX) / (view.value.toUs - view.value.fromUs));
+/** Maps a time to an x position. It is a new function for each view, so that components that get it as a prop update. */
 const scale = computed(() => {
   const [{ fromUs }, factor] = [view.value, pxPerUs.value];
-  return (atUs: number): number => EDGE + (atUs - fromUs) * factor;
+  return (atUs: number): number => MARGIN_PX + (atUs - fromUs) * factor;
 });
 const x = (atUs: number): number => scale.value(atUs);
-const timeAt = (px: number): number => view.value.fromUs + (px - EDGE) / pxPerUs.value;
+const timeAt = (px: number): number => view.value.fromUs + (px - MARGIN_PX) / pxPerUs.value;
 
-const knownUs = computed(() => (props.hidesFuture ? headingForUs.value : Number.POSITIVE_INFINITY));
+const revealedUntilUs = computed(() => (props.hidesFuture ? headingForUs.value : Number.POSITIVE_INFINITY));
 const allMarks = computed(() => marksOf(recording.value));
-const marks = computed(() => allMarks.value.filter(({ atUs }) => atUs <= knownUs.value));
+const marks = computed(() => allMarks.value.filter(({ atUs }) => atUs <= revealedUntilUs.value));
 const placed = computed(() => placeMarks(marks.value, { x, width: width.value, rows: rows.value }));
 const allPhases = computed(() => phasesOf(recording.value));
 const phases = computed(() => {
-  const begun = allPhases.value.filter(({ fromUs }) => fromUs <= knownUs.value);
+  const begun = allPhases.value.filter(({ fromUs }) => fromUs <= revealedUntilUs.value);
   const shown = begun.map((phase, i) => {
     const left = Math.max(0, x(phase.fromUs));
     const right = Math.min(width.value, x(i === begun.length - 1 ? allPhases.value.at(-1)!.toUs : phase.toUs));
@@ -78,9 +93,9 @@ const phases = computed(() => {
   });
   return shown.filter(({ left, right }) => right > left);
 });
-const failures = computed(() => failuresOf(recording.value, knownUs.value));
+const failures = computed(() => failuresOf(recording.value, revealedUntilUs.value));
 /** The failures' stretches that are in view, in pixels. Those that would touch are joined. */
-const failed = computed(() => {
+const failureLines = computed(() => {
   const lines: { left: number; right: number }[] = [];
   for (const { fromUs, toUs } of failures.value.stretches) {
     if (toUs < view.value.fromUs || fromUs > view.value.toUs) continue;
@@ -92,19 +107,19 @@ const failed = computed(() => {
   }
   return lines;
 });
-/** Names the red lines, below the end of the first. Its beginning usually has a phase of its own, such as `no leader`. */
+/** The label of the red lines. It is aligned with the first line's end, since a phase name is usually at its start. */
 const failedLabel = computed(() => {
-  const [first] = failed.value;
+  const [first] = failureLines.value;
   if (first === undefined) return undefined;
   const text = `${counted(failures.value.count, 'failed request')}, from send to error`;
-  const length = text.length * CHARACTER;
+  const length = text.length * CHAR_WIDTH_PX;
   const left = Math.max(first.left, first.right - length);
   return { text, left: Math.max(0, Math.min(left, width.value - length)), length };
 });
 
 /** Where the name of a phase begins: at its start, or after the failures' label if that is in the way. Undefined if it has no room. */
 function nameX({ text, left, right }: { text: string; left: number; right: number }): number | undefined {
-  const length = text.length * CHARACTER;
+  const length = text.length * CHAR_WIDTH_PX;
   const label = failedLabel.value;
   const isCovered = label !== undefined && left < label.left + label.length && left + length > label.left;
   const start = isCovered ? label.left + label.length : left;
@@ -117,7 +132,7 @@ const seconds = (atUs: number): string => {
 };
 let drag: { readonly kind: 'cursor' | 'view'; lastPx: number } | undefined;
 /** The wheel zooms only after the pointer was moved here, not when the page scrolls beneath it. */
-let isAimed = false;
+let hasPointerMoved = false;
 
 function pxOf(event: MouseEvent): number {
   return event.clientX - frame.value!.getBoundingClientRect().left;
@@ -131,28 +146,28 @@ function press(event: PointerEvent): void {
   if (drag.kind === 'cursor') player.seek(timeAt(px));
 }
 function move(event: PointerEvent): void {
-  isAimed = true;
+  hasPointerMoved = true;
   if (drag === undefined) return;
   const px = pxOf(event);
   if (drag.kind === 'cursor') player.seek(Math.min(view.value.toUs, Math.max(view.value.fromUs, timeAt(px))));
-  else show(moved(view.value, whole.value, (drag.lastPx - px) / pxPerUs.value));
+  else show(panView(view.value, whole.value, (drag.lastPx - px) / pxPerUs.value));
   drag.lastPx = px;
 }
 function release(): void {
   drag = undefined;
 }
-function turn(event: WheelEvent): void {
+function onWheel(event: WheelEvent): void {
   const isSideways = Math.abs(event.deltaX) > Math.abs(event.deltaY);
-  if (!isAimed || (!isZoomed.value && (isSideways || event.deltaY > 0))) return;
+  if (!hasPointerMoved || (!isZoomed.value && (isSideways || event.deltaY > 0))) return;
   event.preventDefault();
-  if (isSideways) show(moved(view.value, whole.value, event.deltaX / pxPerUs.value));
+  if (isSideways) show(panView(view.value, whole.value, event.deltaX / pxPerUs.value));
   else zoom(1.002 ** Math.min(300, Math.max(-300, event.deltaY)), timeAt(pxOf(event)));
 }
 function zoom(factor: number, atUs = nowUs.value): void {
-  show(zoomed(view.value, whole.value, { factor, atUs }));
+  show(zoomView(view.value, whole.value, { factor, atUs }));
 }
 function reset(): void {
-  chosen.value = undefined;
+  zoomedRange.value = undefined;
 }
 /** Keys that work while the cursor has the focus, beside those of the whole page. */
 function onZoomKey(event: KeyboardEvent): void {
@@ -173,7 +188,7 @@ function onZoomKey(event: KeyboardEvent): void {
 onMounted(() => {
   observer.observe(frame.value!);
   // Vue's listeners are passive where browsers want them to be, and could not stop the page from scrolling.
-  frame.value!.addEventListener('wheel', turn, { passive: false });
+  frame.value!.addEventListener('wheel', onWheel, { passive: false });
 });
 onBeforeUnmount(() => observer.disconnect());
 </script>
@@ -188,7 +203,7 @@ onBeforeUnmount(() => observer.disconnect());
       @pointermove="move"
       @pointerup="release"
       @pointercancel="release"
-      @pointerleave="isAimed = false"
+      @pointerleave="hasPointerMoved = false"
       @dblclick="reset"
     >
       <g v-for="each in phases" :key="each.fromUs">
@@ -203,7 +218,7 @@ onBeforeUnmount(() => observer.disconnect());
         />
         <text v-if="!isPhone && nameX(each) !== undefined" :x="nameX(each)" :y="bar.y + bar.height + 19">{{ each.text }}</text>
       </g>
-      <rect v-for="{ left, right } in failed" :key="left" :x="left" :y="bar.y + bar.height + 1" :width="right - left" height="3" class="failed" />
+      <rect v-for="{ left, right } in failureLines" :key="left" :x="left" :y="bar.y + bar.height + 1" :width="right - left" height="3" class="failed" />
       <text v-if="failedLabel" :x="failedLabel.left" :y="bar.y + bar.height + 19" class="failed">{{ failedLabel.text }}</text>
       <g
         v-for="{ mark, x: at, label } in placed"
@@ -221,7 +236,7 @@ onBeforeUnmount(() => observer.disconnect());
         :y="bar.y + bar.height / 2"
         :radius="isPhone ? 13 : 10"
         :caption-y="isPhone ? height - 4 : undefined"
-        :length-s="(whole.toUs - whole.fromUs) / 1e6"
+        :length-sec="(whole.toUs - whole.fromUs) / 1e6"
         :phases="allPhases"
         :marks="marks"
         @keydown="onZoomKey"

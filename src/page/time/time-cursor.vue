@@ -1,30 +1,31 @@
+<!-- The handle on the player's timeline. It is a component of its own, so that playback does not re-render the whole timeline. -->
 <script setup lang="ts">
 import { computed } from 'vue';
 import { durationText } from '../../words/duration.js';
 import { player } from '../player.js';
 import type { Phase, TimeMark } from './time-bar.js';
 
-/** The part of the time bar that moves while the run plays, so that nothing else has to be drawn again. */
 const props = defineProps<{
+  /** Maps a time to its position in pixels. */
   x: (atUs: number) => number;
   y: number;
   radius: number;
   /** Where the time is written, on a phone. */
   captionY: number | undefined;
-  /** Of the whole run, s. */
-  lengthS: number;
+  /** The length of the whole run. */
+  lengthSec: number;
   phases: readonly Phase[];
   marks: readonly TimeMark[];
 }>();
 
-const { nowUs, nowS } = player;
+const { nowUs, nowSec } = player;
 const latest = computed(() => {
   const mark = props.marks.findLast(({ atUs }) => atUs <= nowUs.value);
   return mark && `${mark.text} ${durationText(nowUs.value - mark.atUs)} ago`;
 });
 const valueText = computed(() => {
   const phase = props.phases.find(({ toUs }) => nowUs.value < toUs)?.text;
-  return [`${nowS.value.toFixed(2)} s`, phase, latest.value].filter(Boolean).join(', ');
+  return [`${nowSec.value.toFixed(2)} s`, phase, latest.value].filter(Boolean).join(', ');
 });
 </script>
 
@@ -36,13 +37,13 @@ const valueText = computed(() => {
     tabindex="0"
     aria-label="time"
     :aria-valuemin="0"
-    :aria-valuemax="lengthS"
-    :aria-valuenow="nowS"
+    :aria-valuemax="lengthSec"
+    :aria-valuenow="nowSec"
     :aria-valuetext="valueText"
   >
     <circle :cx="x(nowUs)" :cy="y" :r="radius" />
     <text v-if="captionY !== undefined" x="2" :y="captionY">
-      {{ nowS.toFixed(2) }} s{{ latest === undefined ? '' : `, ${latest}` }}
+      {{ nowSec.toFixed(2) }} s{{ latest === undefined ? '' : `, ${latest}` }}
     </text>
   </g>
 </template>

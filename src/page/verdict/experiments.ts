@@ -1,3 +1,7 @@
+/*
+ * Finds out in the background which fault caused what in the current run. An *experiment* repeats the run with only some
+ * of its faults, and the *findings* are the conclusions. By default, the experiments have a budget of simulated events.
+ */
 import { LRUCache } from 'lru-cache';
 import { shallowRef, watch } from 'vue';
 import { BUDGET_EVENTS, type Findings } from '../../run/judging/experiments/findings.js';
@@ -6,11 +10,11 @@ import { keyOf } from '../known-runs.js';
 import { type PlayedRun, session } from '../session.js';
 import { SimulationThread } from '../simulation-thread.js';
 
-/** While somebody drags a number, nothing is computed. */
-const PAUSE_MS = 300;
+/** The delay before experiments start, so that none run while the user drags a number. */
+const DEBOUNCE_MS = 300;
 
 const thread = new SimulationThread();
-const known = new LRUCache<string, Findings>({ max: 100 });
+const cache = new LRUCache<string, Findings>({ max: 100 });
 
 /** What the experiments on the run that is shown have found; undefined until that is known. */
 export const findings = shallowRef<Findings>();
@@ -19,27 +23,27 @@ function keyFor(settings: ResolvedScenario): string {
   return keyOf({ scenario: { text: '', settings, data: undefined }, replication: 0 });
 }
 
-/** Takes the findings that a report brings along. */
-export function knowFindings(settings: ResolvedScenario, found: Findings): void {
-  known.set(keyFor(settings), found);
+/** Caches the findings for a scenario, whether they were computed here or stored in a report. */
+export function cacheFindings(settings: ResolvedScenario, found: Findings): void {
+  cache.set(keyFor(settings), found);
 }
 
 watch(
   session.run,
   (run) => {
     thread.stop();
-    findings.value = run && known.get(keyFor(run.settings));
+    findings.value = run && cache.get(keyFor(run.settings));
   },
   { flush: 'sync' },
 );
 
-/** Does the experiments on every run that is shown, as long as the component lives that calls it. */
-export function followWithExperiments(): void {
+/** Runs the experiments for each new run that has faults, until the calling component is unmounted. */
+export function useExperiments(): void {
   watch(
     session.run,
     (run, _, onCleanup) => {
       if (run === undefined || run.settings.faults.length === 0 || findings.value !== undefined) return;
-      const timer = setTimeout(() => void investigate(run, BUDGET_EVENTS), PAUSE_MS);
+      const timer = setTimeout(() => void investigate(run, BUDGET_EVENTS), DEBOUNCE_MS);
       onCleanup(() => {
         clearTimeout(timer);
         thread.stop();
@@ -49,16 +53,16 @@ export function followWithExperiments(): void {
   );
 }
 
-/** Does the experiments however long they take, as `etcdsim run --explain` does. */
+/** Runs the experiments without a budget, as `etcdsim run --explain` does. */
 export function explainFully(): Promise<void> {
   findings.value = undefined;
   return investigate(session.run.value!, Number.POSITIVE_INFINITY);
 }
 
 async function investigate(run: PlayedRun, budget: number): Promise<void> {
-  const answer = await thread.run({ text: run.text, replication: 0, summary: run.summary, budget });
-  if (answer?.kind === 'found') knowFindings(run.settings, answer.findings);
+  const reply = await thread.run({ text: run.text, replication: 0, summary: run.summary, budget });
+  if (reply?.kind === 'found') cacheFindings(run.settings, reply.findings);
   if (session.run.value !== run) return;
-  if (answer?.kind === 'found') findings.value = answer.findings;
-  else if (answer?.kind === 'failed') findings.value = answer;
+  if (reply?.kind === 'found') findings.value = reply.findings;
+  else if (reply?.kind === 'failed') findings.value = reply;
 }

@@ -1,3 +1,8 @@
+/*
+ * Chooses the headline above a run. By default it is the run's *verdict*: its result in words (`answer`, `reason`), and
+ * the metric that they are about. The playground's example questions, which are recognised by the scenario's name, get a
+ * direct answer instead, such as "m2 takes over after 1.3 s." A comparison with a *pinned* run gets the difference.
+ */
 import { distanceChange } from '../../explain/sentence/comparison.js';
 import type { Verdict } from '../../explain/verdict/answer.js';
 import { differenceVerdict } from '../../explain/verdict/difference.js';
@@ -10,7 +15,7 @@ import { capital } from '../../words/list.js';
 import { ASKED_DELAY_US } from '../lessons/questions.js';
 import { electionsOf } from '../stage/elections.js';
 
-/** The verdict that stands on the page. */
+/** The verdict that the page shows. */
 export interface Headline extends Verdict {
   /** The name of the question on top of the page that it answers, if any. */
   readonly question?: string;
@@ -19,7 +24,7 @@ export interface Headline extends Verdict {
 }
 
 /**
- * Answers the question that a scenario is named after, for as long as it still asks it. Otherwise the verdict stays.
+ * The headline of a run. An example question is answered only if it still applies after the user's edits.
  *
  * @param verdict what would be said of the run without any question
  * @param pinned another run that it is compared with
@@ -30,7 +35,7 @@ export function headlineOf(run: JudgedRun, verdict: Verdict, pinned?: JudgedRun)
     const change = distanceChange(run.settings, pinned.settings);
     const difference = differenceVerdict(run, pinned, change?.subject);
     if (difference === undefined) return verdict;
-    const answer = question === 'leader-only' ? isLeaderBetter(run, pinned) : undefined;
+    const answer = question === 'leader-only' ? pickLeaderAnswer(run, pinned) : undefined;
     const isAsked = answer !== undefined || (question === 'distance' && change?.byUs === ASKED_DELAY_US);
     return { ...difference, ...(answer && { answer }), ...(isAsked && { question }), isDifference: true };
   }
@@ -38,7 +43,7 @@ export function headlineOf(run: JudgedRun, verdict: Verdict, pinned?: JudgedRun)
   return own === undefined ? withLateFault(run, verdict) : { ...own, cause: verdict.cause, question };
 }
 
-/** The sentence says that something fails, so the reader should know if the run never got there. */
+/** Adds a note if the run ended before one of the scenario's faults was due. */
 function withLateFault({ settings, recording, result }: JudgedRun, verdict: Verdict): Verdict {
   const { faults } = withDrawnTimes(settings, result.manifest.replication);
   const lateUs = faults.map(({ atUs }) => atUs).filter((atUs) => atUs > recording.endUs - recording.startUs);
@@ -47,21 +52,22 @@ function withLateFault({ settings, recording, result }: JudgedRun, verdict: Verd
   return { ...verdict, reason: `${verdict.reason} ${late}`.trim() };
 }
 
+/** Answers by scenario name. Each function returns undefined if its question does not apply to the run. */
 const ANSWERS = new Map<string, (run: JudgedRun, verdict: Verdict) => Verdict | undefined>([
-  ['leader-dies', whatHappens],
-  ['election', howLong],
+  ['leader-dies', leaderDiesAnswer],
+  ['election', electionAnswer],
 ]);
 
 const NEW_LEADER = { metric: 'after_fault_new_leader', unit: 'time' } as const;
 
 /** What happens when the leader dies? */
-function whatHappens(run: JudgedRun, verdict: Verdict): Verdict | undefined {
-  const succession = successionIn(run);
-  const totalS = run.result.metrics['total']?.value;
+function leaderDiesAnswer(run: JudgedRun, verdict: Verdict): Verdict | undefined {
+  const failover = failoverIn(run);
+  const totalSec = run.result.metrics['total']?.value;
   // Any other verdict reports worse damage than a late start, and takes precedence.
-  const isStart = verdict.figure?.metric === 'total' && totalS !== undefined;
-  if (succession === undefined || !isStart) return undefined;
-  const { faultText, winner, injectedUs, electedUs } = succession;
+  const isAboutStartUp = verdict.figure?.metric === 'total' && totalSec !== undefined;
+  if (failover === undefined || !isAboutStartUp) return undefined;
+  const { faultText, winner, injectedUs, electedUs } = failover;
   const failed = run.result.metrics['errors']?.value ?? 0;
   const failures =
     failed === 0 ? 'Requests only wait' : failed === 1 ? 'One request failed' : `${failed} requests failed`;
@@ -69,38 +75,39 @@ function whatHappens(run: JudgedRun, verdict: Verdict): Verdict | undefined {
     answer: `${winner} takes over after ${durationText(electedUs - injectedUs)}.`,
     reason:
       `${capital(faultText)} at ${clockText(injectedUs - run.recording.startUs)}. ` +
-      `${failures}, and the control plane is up after ${durationText(totalS * 1e6)}.`,
+      `${failures}, and the control plane is up after ${durationText(totalSec * 1e6)}.`,
     figure: NEW_LEADER,
   };
 }
 
 /** How long does an election take? */
-function howLong(run: JudgedRun, verdict: Verdict): Verdict | undefined {
-  const succession = successionIn(run);
-  if (succession === undefined || verdict.figure?.metric === 'acknowledged_writes_lost') return undefined;
-  const { lost, winner, injectedUs, askedUs, electedUs } = succession;
+function electionAnswer(run: JudgedRun, verdict: Verdict): Verdict | undefined {
+  const failover = failoverIn(run);
+  if (failover === undefined || verdict.figure?.metric === 'acknowledged_writes_lost') return undefined;
+  const { lost, winner, injectedUs, campaignedUs, electedUs } = failover;
   return {
     answer: `The election takes ${durationText(electedUs - injectedUs)}.`,
     reason:
-      `The others waited ${durationText(askedUs - injectedUs)} to hear from ${lost}, ` +
-      `and then needed ${durationText(electedUs - askedUs)} to elect ${winner}. ${verdict.answer}`,
+      `The others waited ${durationText(campaignedUs - injectedUs)} to hear from ${lost}, ` +
+      `and then needed ${durationText(electedUs - campaignedUs)} to elect ${winner}. ${verdict.answer}`,
     figure: NEW_LEADER,
   };
 }
 
-interface Succession {
+interface Failover {
+  /** The old leader. */
   readonly lost: string;
   /** `m1 was killed` */
   readonly faultText: string;
   readonly winner: string;
   readonly injectedUs: number;
   /** When the first member asked for votes. */
-  readonly askedUs: number;
+  readonly campaignedUs: number;
   readonly electedUs: number;
 }
 
 /** How the leader was replaced, if the only fault of the run silenced it. */
-function successionIn({ recording }: JudgedRun): Succession | undefined {
+function failoverIn({ recording }: JudgedRun): Failover | undefined {
   const [injection, second] = recording.moments.filter((moment) => moment.kind === 'fault-struck');
   if (injection?.kind !== 'fault-struck' || second !== undefined || !disablesMember(injection.effect)) return undefined;
   const leader = recording.moments.findLast(({ kind, atUs }) => kind === 'became-leader' && atUs <= injection.atUs);
@@ -108,19 +115,19 @@ function successionIn({ recording }: JudgedRun): Succession | undefined {
   const election = electionsOf(recording).find(({ toUs }) => toUs > injection.atUs);
   if (election?.winner === undefined || election.winner === leader.member || election.fromUs < injection.atUs)
     return undefined;
-  const { winner, fromUs: askedUs, toUs: electedUs } = election;
+  const { winner, fromUs: campaignedUs, toUs: electedUs } = election;
   return {
     lost: leader.member,
     faultText: wordsOfFault(injection).past,
     winner,
     injectedUs: injection.atUs,
-    askedUs,
+    campaignedUs,
     electedUs,
   };
 }
 
 /** Is pick leader faster than round robin? Undefined if anything else differs too. */
-function isLeaderBetter(run: JudgedRun, pinned: JudgedRun): string | undefined {
+function pickLeaderAnswer(run: JudgedRun, pinned: JudgedRun): string | undefined {
   const [own, other] = [run, pinned].map(({ settings: { cluster, network, client, workload, faults, stop } }) =>
     JSON.stringify([cluster, network, { ...client, balancer: undefined }, workload, faults, stop]),
   );

@@ -1,14 +1,18 @@
+<!--
+  The row of key metrics below a run's headline. Each also shows the value of the pinned or previous run (`was`), if that
+  differs. The maximum latency has a button that explains the slowest request.
+-->
 <script setup lang="ts">
 import { computed } from 'vue';
 import { keyMetricsOf, metricText } from '../../explain/verdict/key-metrics.js';
 import { slowestRequest } from '../../explain/why/routes.js';
 import { durationText } from '../../words/duration.js';
 import { session } from '../session.js';
-import { openRequest, presentVerdict } from '../shown-run.js';
+import { currentVerdict, openRequest } from '../shown-run.js';
 
 const metrics = computed(() => {
   const before = session.compared.value?.result;
-  return keyMetricsOf(session.run.value!.result, presentVerdict.value?.figure?.metric).map((key) => {
+  return keyMetricsOf(session.run.value!.result, currentVerdict.value?.figure?.metric).map((key) => {
     const was = before && metricText(before, key.metric);
     return { ...key, was: was === key.text ? undefined : was };
   });

@@ -1,3 +1,10 @@
+/*
+ * Runs more replications (the same scenario with other random numbers) in the background, to qualify the headline of a
+ * run.
+ * If a run is *pinned* for comparison, they test whether the difference is significant. Otherwise they try *alternatives*
+ * (small changes, such as another balancer), and give the *range* of the headline's metric. A *pair* is one run of each of
+ * two scenarios with the same replication number.
+ */
 import { computed, onScopeDispose, ref, shallowRef, watch } from 'vue';
 import { applyEdits } from '../../explain/sentence/edit.js';
 import {
@@ -15,8 +22,8 @@ import type { RunResult } from '../../run/result.js';
 import { counted } from '../../words/number.js';
 import type { PlayableScenario } from '../known-runs.js';
 import { type PlayedRun, session, validScenario } from '../session.js';
-import { plainVerdict, presentVerdict } from '../shown-run.js';
-import { knownRuns, SimulationThread } from '../simulation-thread.js';
+import { currentVerdict, plainVerdict } from '../shown-run.js';
+import { runCache, SimulationThread } from '../simulation-thread.js';
 
 /** Number of runs behind the range, including the one on the page. */
 const RUNS = 20;
@@ -24,11 +31,12 @@ const RUNS = 20;
 const MIN_RUNS = 5;
 /** Runs of an alternative, each beside a run of the scenario with the same random numbers. */
 const PAIRS = 5;
-/** Longer scenarios get fewer runs, and very long ones none, on every machine alike. */
+/** A run with more events gets no replications. The limits are in events, not time, so that all machines show the same. */
 const MAX_EVENTS = 500_000;
-const MAX_EVENTS_OF_ALL = 5_000_000;
-/** While somebody drags a number, nothing is computed. */
-const PAUSE_MS = 400;
+/** The budget for all runs behind the range, so that longer scenarios get fewer runs. */
+const MAX_TOTAL_EVENTS = 5_000_000;
+/** The delay before the first uncached run, so that none starts while the user drags a number. */
+const DEBOUNCE_MS = 400;
 
 const thread = new SimulationThread();
 const range = ref('');
@@ -37,23 +45,23 @@ export const comparison = shallowRef<AlternativeComparison>();
 /** Whether the difference from the pinned run may be chance. */
 const isChance = ref(false);
 
-/** The headline, as sure as the runs so far allow, and the line below it: how far apart they were. */
-export const presentAnswer = computed((): { readonly answer: string; readonly range: string } => {
-  const { answer = '', isDifference = false } = presentVerdict.value ?? {};
+/** The headline, corrected by the replications so far, and the line below it, which gives their spread. */
+export const currentAnswer = computed((): { readonly answer: string; readonly range: string } => {
+  const { answer = '', isDifference = false } = currentVerdict.value ?? {};
   if (!isDifference) return { answer, range: range.value };
   if (isChance.value) return { answer: 'No significant difference.', range: range.value };
   return { answer, range: range.value || 'in this one run; others may differ' };
 });
 
-let present: MoreRuns | undefined;
+let current: MoreRuns | undefined;
 
 /**
- * Computes more runs in the background for every run that is shown, as long as the component lives that calls it. They end at
+ * Computes more runs in the background for every run that is shown, until the calling component is unmounted. They end at
  * once when the scenario changes.
  *
- * @param isForDifferences whether only a comparison with a pinned run gets any
+ * @param isForDifferences whether to run replications only when a run is pinned
  */
-export function followWithMoreRuns({ isForDifferences = false } = {}): void {
+export function useMoreRuns({ isForDifferences = false } = {}): void {
   watch(session.text, stop, { flush: 'sync' });
   watch(
     [session.run, session.pinned],
@@ -66,8 +74,8 @@ export function followWithMoreRuns({ isForDifferences = false } = {}): void {
       // A report stores a recording because its run takes long. It is simulated again only when the reader asks.
       if (run.known !== undefined) return;
       if (isForDifferences && pinned === undefined) return;
-      present = new MoreRuns(run);
-      void present.go();
+      current = new MoreRuns(run);
+      void current.start();
     },
     { immediate: true },
   );
@@ -75,39 +83,40 @@ export function followWithMoreRuns({ isForDifferences = false } = {}): void {
 }
 
 function stop(): void {
-  present = undefined;
+  current = undefined;
   thread.stop();
 }
 
-/** All runs that belong to one run of the page. */
+/** The background work for one displayed run. It ends early once it is no longer `current`. */
 class MoreRuns {
   private readonly run: PlayedRun;
-  /** Of the scenario itself, by replication. */
+  /** The results of the unchanged scenario, by replication. */
   private readonly results: RunResult[];
-  private mostEvents: number;
+  /** The event count of the largest run so far. */
+  private peakEvents: number;
   private pause: Promise<void> | undefined;
 
   constructor(run: PlayedRun) {
     this.run = run;
     this.results = [run.result];
-    this.mostEvents = run.events;
+    this.peakEvents = run.events;
   }
 
-  async go(): Promise<void> {
-    const { figure } = presentVerdict.value ?? {};
+  async start(): Promise<void> {
+    const { figure } = currentVerdict.value ?? {};
     const pinned = session.pinned.value;
     if (figure === undefined) return;
     if (pinned !== undefined && pinned.text !== this.run.text) {
-      await this.holdAgainst(pinned, figure);
+      await this.testSignificance(pinned, figure);
       return;
     }
     await this.tryAlternatives();
-    const runs = Math.min(RUNS, Math.floor(MAX_EVENTS_OF_ALL / this.mostEvents));
-    if (runs >= MIN_RUNS && (await this.fill(runs))) range.value = rangeText(this.values(figure), figure);
+    const runs = Math.min(RUNS, Math.floor(MAX_TOTAL_EVENTS / this.peakEvents));
+    if (runs >= MIN_RUNS && (await this.replicateUpTo(runs))) range.value = rangeText(this.values(figure), figure);
   }
 
-  private get isWanted(): boolean {
-    return present === this;
+  private get isCurrent(): boolean {
+    return current === this;
   }
 
   private values({ metric }: VerdictMetric): readonly (number | undefined)[] {
@@ -115,7 +124,7 @@ class MoreRuns {
   }
 
   /** Finds out whether the difference from the pinned run is significant. */
-  private async holdAgainst(pinned: PlayedRun, figure: VerdictMetric): Promise<void> {
+  private async testSignificance(pinned: PlayedRun, figure: VerdictMetric): Promise<void> {
     const pairs = await this.pairsWith(pinned.text, figure);
     if (pairs === undefined) return;
     isChance.value = compareValues(figure.metric, pairs.own, pairs.others).outcome.kind === 'no-significant-difference';
@@ -127,58 +136,58 @@ class MoreRuns {
     if (figure === undefined) return;
     const comparisons: AlternativeComparison[] = [];
     for (const alternative of alternativesOf(this.run.settings, figure)) {
-      // Working out the other scenario would hold up a number that is being dragged.
-      if (!this.isKnown(PAIRS - 1)) await this.paused();
-      if (!this.isWanted) return;
+      // Building the alternative's scenario blocks the page, so wait in case the user is dragging a number.
+      if (!this.isCached(PAIRS - 1)) await this.debounce();
+      if (!this.isCurrent) return;
       const pairs = await this.pairsWith(applyEdits(this.run.text, alternative.edits), figure);
       if (pairs !== undefined) comparisons.push(compare(alternative, pairs, figure));
     }
-    if (this.isWanted) comparison.value = mostTelling(comparisons);
+    if (this.isCurrent) comparison.value = mostTelling(comparisons);
   }
 
-  /** The first values of the scenario and of another; undefined if one did not always get there, or takes too long. */
+  /** The metric in `PAIRS` runs of this scenario and of `text`; undefined if a run has no exact value, or is too long. */
   private async pairsWith(text: string, figure: VerdictMetric) {
     const other = validScenario(text);
     const others: number[] = [];
     for (let replication = 0; replication < PAIRS; replication++) {
       const value = exactValue((await this.resultOf(other, replication))?.metrics[figure.metric]);
-      if (value === undefined || this.mostEvents > 2 * MAX_EVENTS) return undefined;
+      if (value === undefined || this.peakEvents > 2 * MAX_EVENTS) return undefined;
       others.push(value);
     }
-    if (!(await this.fill(PAIRS))) return undefined;
+    if (!(await this.replicateUpTo(PAIRS))) return undefined;
     const own = this.values(figure)
       .slice(0, PAIRS)
       .filter((value) => value !== undefined);
     return own.length < PAIRS ? undefined : { own, others };
   }
 
-  /** Runs the scenario itself until this many results are there. @returns whether they are */
-  private async fill(count: number): Promise<boolean> {
+  /** Runs the unchanged scenario until there are `count` results. @returns false if a run failed or the work was cancelled */
+  private async replicateUpTo(count: number): Promise<boolean> {
     while (this.results.length < count) {
       const result = await this.resultOf(session.valid.value, this.results.length);
       if (result === undefined) return false;
       this.results.push(result);
     }
-    return this.isWanted;
+    return this.isCurrent;
   }
 
-  private isKnown(replication: number, scenario = session.valid.value): boolean {
-    return scenario !== undefined && knownRuns.find({ scenario, replication, record: false }) !== undefined;
+  private isCached(replication: number, scenario = session.valid.value): boolean {
+    return scenario !== undefined && runCache.find({ scenario, replication, record: false }) !== undefined;
   }
 
-  private paused(): Promise<void> {
-    this.pause ??= new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+  private debounce(): Promise<void> {
+    this.pause ??= new Promise((resolve) => setTimeout(resolve, DEBOUNCE_MS));
     return this.pause;
   }
 
   /** Undefined if the run failed, or is no longer wanted. */
   private async resultOf(scenario: PlayableScenario | undefined, replication: number): Promise<RunResult | undefined> {
     if (scenario === undefined) return undefined;
-    if (!this.isKnown(replication, scenario)) await this.paused();
-    if (!this.isWanted) return undefined;
+    if (!this.isCached(replication, scenario)) await this.debounce();
+    if (!this.isCurrent) return undefined;
     const answer = await thread.run({ scenario, replication, record: false });
-    if (answer?.kind !== 'ran' || !this.isWanted) return undefined;
-    this.mostEvents = Math.max(this.mostEvents, answer.events);
+    if (answer?.kind !== 'ran' || !this.isCurrent) return undefined;
+    this.peakEvents = Math.max(this.peakEvents, answer.events);
     return answer.result;
   }
 }

@@ -1,3 +1,4 @@
+<!-- Explains the election that the user selected (`openedElection`, its time) with the chain of events that led to it. -->
 <script setup lang="ts">
 import { computed } from 'vue';
 import { leaderChange } from '../../explain/why/leader-change.js';

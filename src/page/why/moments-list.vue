@@ -1,3 +1,7 @@
+<!--
+  A window of four of the run's major events (`runStory`) around the playback position. Clicking an event seeks to it, and
+  an election has a button that explains it.
+-->
 <script setup lang="ts">
 import { computed } from 'vue';
 import { lastUntil } from '../../run/recording/lookup.js';
@@ -6,28 +10,28 @@ import { player } from '../player.js';
 import { session } from '../session.js';
 import { openElection, runStory } from '../shown-run.js';
 
-/** Two events before the present one, and the next. */
+/** The list has two events before the current one, the current one, and the next. */
 const BEFORE = 2;
 const SHOWN = 4;
 
 const { nowUs } = player;
 const startUs = computed(() => session.run.value!.recording.startUs);
 const times = computed(() => Float64Array.from(runStory.value, ({ atUs }) => atUs));
-/** The place of the last event that has happened. */
+/** The index of the last event that has happened. */
 const present = computed(() => lastUntil(times.value, nowUs.value));
 const first = computed(() => Math.max(0, Math.min(present.value - BEFORE, runStory.value.length - SHOWN)));
 const shown = computed(() =>
-  runStory.value.slice(first.value, first.value + SHOWN).map((told, i) => ({ ...told, place: first.value + i })),
+  runStory.value.slice(first.value, first.value + SHOWN).map((event, i) => ({ ...event, index: first.value + i })),
 );
 </script>
 
 <template>
   <ol aria-label="What happens">
-    <li v-for="{ atUs, text, place, moment } in shown" :key="place">
+    <li v-for="{ atUs, text, index, moment } in shown" :key="index">
       <button
         type="button"
-        :class="{ present: place === present, ahead: place > present }"
-        :aria-current="place === present ? 'time' : undefined"
+        :class="{ present: index === present, ahead: index > present }"
+        :aria-current="index === present ? 'time' : undefined"
         :title="text"
         @click="player.seek(atUs)"
       >

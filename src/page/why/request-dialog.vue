@@ -1,3 +1,7 @@
+<!--
+  Explains the latency of the request that the user selected, as a waterfall chart: one row per stage of the request, with
+  its duration and the typical duration of that stage.
+-->
 <script setup lang="ts">
 import { computed } from 'vue';
 import { requestStory } from '../../explain/why/request-story.js';

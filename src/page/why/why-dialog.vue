@@ -1,10 +1,13 @@
+<!--
+  The modal dialog for a "why?" explanation. It opens when it is mounted, and emits `close` when the parent should remove
+  it. "Watch it" plays the run from `atUs`.
+-->
 <script setup lang="ts">
 import { onMounted, useId, useTemplateRef } from 'vue';
 import { unbroken } from '../../words/number.js';
 import { showCluster } from '../cluster/view.js';
 import { player } from '../player.js';
 
-/** An explanation that lies over the page. It opens when it is created, and asks to be removed with `close`. */
 const { atUs } = defineProps<{ title: string; reason: string; atUs: number }>();
 const emit = defineEmits<{ close: [] }>();
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { calmLimit, roundUp } from '../../../src/page/charts/chart.js';
+import { roundUp, stableAxisLimit } from '../../../src/page/charts/chart.js';
 
 test.each([
   [0, 1],
@@ -17,7 +17,7 @@ test.each([
 test('an axis stays while a number is dragged a little, and follows when it must', () => {
   let limit: number | undefined;
   const limits = [65, 67, 69, 66, 55, 45, 71, 100, 40].map((needed) => {
-    limit = calmLimit(limit, needed);
+    limit = stableAxisLimit(limit, needed);
     return limit;
   });
   expect(limits).toEqual([70, 70, 70, 70, 70, 70, 80, 100, 40]);

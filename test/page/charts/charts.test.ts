@@ -50,11 +50,11 @@ describe('charts in Chromium', { tags: 'chromium' }, () => {
 
     const leader = chart(page, 'Leader');
     const { width, height } = (await leader.boundingBox())!;
-    const endS = Number(await leader.getAttribute('aria-valuemax'));
+    const endSec = Number(await leader.getAttribute('aria-valuemax'));
     await leader.click({ position: { x: width / 4, y: height / 2 } });
-    expect(await nowOf(page)).toBeCloseTo(endS / 4, 0);
+    expect(await nowOf(page)).toBeCloseTo(endSec / 4, 0);
     await leader.press('PageUp');
-    expect(await nowOf(page)).toBeCloseTo(endS * 0.3, 0);
+    expect(await nowOf(page)).toBeCloseTo(endSec * 0.3, 0);
     expect(troubles).toEqual([]);
   });
 

@@ -4,7 +4,7 @@ import { cpuBusy, diskBusy } from '../../../src/page/charts/busy-chart.js';
 import { leaderless, leaderships } from '../../../src/page/charts/leadership.js';
 import { latencyLines, latencyQuantile, visibleRequests } from '../../../src/page/charts/request-dots.js';
 import { errorRates, requestRates, totalRates } from '../../../src/page/charts/request-rates.js';
-import { faultStretches, lengthS, secondsAt } from '../../../src/page/charts/time.js';
+import { faultStretches, lengthSec, secondsAt } from '../../../src/page/charts/time.js';
 import { usualWays } from '../../../src/page/charts/usual-steps.js';
 import { QUESTIONS } from '../../../src/page/lessons/questions.js';
 import { simulate } from '../../../src/page/simulate.js';
@@ -24,11 +24,11 @@ const crash = shipped('leader-crash');
 const sumOf = (values: Iterable<number>) => [...values].reduce((sum, value) => sum + value, 0);
 
 describe('requests as dots', () => {
-  const area = { width: 60, height: 20, endS: lengthS(crash.recording), limitMs: 200 };
+  const area = { width: 60, height: 20, endSec: lengthSec(crash.recording), limitMs: 200 };
   const dots = visibleRequests(crash.recording, area);
   const { issuedUs, endedUs, member } = crash.recording.requests.columns;
   const placeOf = (row: number) => ({
-    x: (secondsAt(crash.recording, issuedUs[row]!) / area.endS) * area.width,
+    x: (secondsAt(crash.recording, issuedUs[row]!) / area.endSec) * area.width,
     y: (Math.min((endedUs[row]! - issuedUs[row]!) / 1000, area.limitMs) / area.limitMs) * area.height,
   });
 
@@ -83,7 +83,7 @@ describe('series of a run', () => {
       }
     });
     const halves = requestRates(recording, 0.5);
-    expect(sumOf(totalRates(halves)) * 0.5).toBeCloseTo(sumOf(totalRates({ widthS: 1, perS })), 6);
+    expect(sumOf(totalRates(halves)) * 0.5).toBeCloseTo(sumOf(totalRates({ widthSec: 1, perS })), 6);
   });
 
   test('count every error once', () => {
@@ -103,7 +103,7 @@ describe('series of a run', () => {
   });
 
   test('have a median and a 99th percentile in order', () => {
-    const { medianMs, p99Ms } = latencyLines(hello.recording, { stretches: 5 });
+    const { medianMs, p99Ms } = latencyLines(hello.recording, { bucketCount: 5 });
     expect(medianMs).toHaveLength(5);
     expect(medianMs.every((ms, i) => ms <= p99Ms[i]!)).toBe(true);
   });
@@ -114,14 +114,14 @@ describe('who leads', () => {
 
   test('fills the run together with the times without a leader', () => {
     const stretches = [...leaderships(recording), ...leaderless(recording)];
-    expect(sumOf(stretches.map(({ fromS, toS }) => toS - fromS))).toBeCloseTo(lengthS(recording), 6);
+    expect(sumOf(stretches.map(({ fromSec, toSec }) => toSec - fromSec))).toBeCloseTo(lengthSec(recording), 6);
   });
 
   test('changes after the crash, as late as the metric says', () => {
-    expect(faultStretches(recording)).toEqual([{ fromS: 12, toS: 22 }]);
+    expect(faultStretches(recording)).toEqual([{ fromSec: 12, toSec: 22 }]);
     const [gap, ...others] = leaderless(recording);
     expect(others).toEqual([]);
-    expect((gap!.toS - gap!.fromS) * 1000).toBeCloseTo(result.metrics['after_fault_new_leader']!.value, 3);
+    expect((gap!.toSec - gap!.fromSec) * 1000).toBeCloseTo(result.metrics['after_fault_new_leader']!.value, 3);
     const [first, second] = leaderships(recording);
     expect([first!.member, second!.member === first!.member, second!.term > first!.term]).toEqual([0, false, true]);
   });
@@ -149,8 +149,8 @@ describe('who leads', () => {
     ];
     const split = { startUs: 0, endUs: 10e6, members: ['m1', 'm2'], states } as unknown as Recording;
     expect(leaderships(split)).toEqual([
-      { member: 0, term: 1, fromS: 0, toS: 5 },
-      { member: 1, term: 2, fromS: 5, toS: 10 },
+      { member: 0, term: 1, fromSec: 0, toSec: 5 },
+      { member: 1, term: 2, fromSec: 5, toSec: 10 },
     ]);
   });
 });

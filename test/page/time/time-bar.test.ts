@@ -1,5 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { failuresOf, moved, placeMarks, showing, type TimeMark, zoomed } from '../../../src/page/time/time-bar.js';
+import {
+  failuresOf,
+  panToInclude,
+  panView,
+  placeMarks,
+  type TimeMark,
+  zoomView,
+} from '../../../src/page/time/time-bar.js';
 import { recorded } from '../recorded.js';
 
 const WHOLE = { fromUs: 1e6, toUs: 61e6 };
@@ -22,21 +29,21 @@ faults: [{ at: 1s, action: pause, target: follower }]`);
 
 describe('the stretch of time that is looked at', () => {
   test('keeps the moment under the pointer in its place when it is zoomed', () => {
-    const view = zoomed(WHOLE, WHOLE, { factor: 0.1, atUs: 31e6 });
+    const view = zoomView(WHOLE, WHOLE, { factor: 0.1, atUs: 31e6 });
     expect(view).toEqual({ fromUs: 28e6, toUs: 34e6 });
   });
 
   test('never leaves the run', () => {
-    const view = zoomed(WHOLE, WHOLE, { factor: 0.5, atUs: 2e6 });
-    expect(moved(view, WHOLE, -1e9).fromUs).toBe(WHOLE.fromUs);
-    expect(moved(view, WHOLE, 1e9).toUs).toBe(WHOLE.toUs);
-    expect(zoomed(view, WHOLE, { factor: 100, atUs: 5e6 })).toEqual(WHOLE);
+    const view = zoomView(WHOLE, WHOLE, { factor: 0.5, atUs: 2e6 });
+    expect(panView(view, WHOLE, -1e9).fromUs).toBe(WHOLE.fromUs);
+    expect(panView(view, WHOLE, 1e9).toUs).toBe(WHOLE.toUs);
+    expect(zoomView(view, WHOLE, { factor: 100, atUs: 5e6 })).toEqual(WHOLE);
   });
 
   test('follows the cursor', () => {
     const view = { fromUs: 10e6, toUs: 20e6 };
-    expect(showing(view, WHOLE, 15e6)).toBe(view);
-    expect(showing(view, WHOLE, 20.5e6)).toEqual({ fromUs: 19.5e6, toUs: 29.5e6 });
+    expect(panToInclude(view, WHOLE, 15e6)).toBe(view);
+    expect(panToInclude(view, WHOLE, 20.5e6)).toEqual({ fromUs: 19.5e6, toUs: 29.5e6 });
   });
 });
 
