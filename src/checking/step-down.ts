@@ -1,7 +1,7 @@
 /*
  * The property "Leader Steps Down": with CheckQuorum, a leader that no quorum of voters answers gives up its role in bounded time.
  * Raft's safety does not need this, but etcd does, since a deposed leader renews leases and holds its clients until it steps down.
- * Both levels of `check` report to one `StepDownRule` per run.
+ * The caller reports every member's ticks, messages and state changes to one `StepDownRule` per run.
  *
  * Time is counted in the leader's own ticks, so pauses, slow disks and drifting clocks raise no alarm. A leader looks for a quorum once
  * per election timeout, and counts the answers since its previous look. An answer can therefore keep it in office for two timeouts.
@@ -47,7 +47,7 @@ export class StepDownRule {
 
   /** Call this whenever the member's Raft has done anything. */
   update(name: string, { state, term, leadTransferee: transferee }: LeadershipState): void {
-    const member = this.named(name);
+    const member = this.memberNamed(name);
     const leadsTerm = state === 'StateLeader' ? term : 0;
     const startsTransfer = transferee !== NONE && transferee !== member.transferee;
     if (leadsTerm !== member.leadsTerm || startsTransfer) member.countsFrom = member.ticks;
@@ -56,14 +56,14 @@ export class StepDownRule {
   }
 
   configured(name: string, voters: VoterSet): void {
-    const member = this.named(name);
+    const member = this.memberNamed(name);
     member.voters = voters;
     member.countsFrom = member.ticks;
   }
 
   /** The member's Raft is given a message. Any message in the leader's own term counts as an answer. */
   received(name: string, { from, term }: { readonly from: string; readonly term: number }): void {
-    const member = this.named(name);
+    const member = this.memberNamed(name);
     if (term !== 0 && term === member.leadsTerm) member.answeredAt.set(from, member.ticks);
   }
 
@@ -73,7 +73,7 @@ export class StepDownRule {
    * @returns the text of the violation, if the member should have stepped down by now
    */
   ticked(name: string, state: LeadershipState): string | undefined {
-    const member = this.named(name);
+    const member = this.memberNamed(name);
     member.ticks++;
     if (member.leadsTerm !== 0 && !this.hasQuorum(name, this.electionTicks)) this.occasions++;
     this.update(name, state);
@@ -89,7 +89,7 @@ export class StepDownRule {
 
   /** Whether a quorum has answered within so many ticks, or the count has started again since then. */
   private hasQuorum(name: string, withinTicks: number): boolean {
-    const member = this.named(name);
+    const member = this.memberNamed(name);
     if (member.ticks - member.countsFrom < withinTicks) return true;
     return isQuorum(member.voters, (voter) => voter === name || this.hasAnswered(member, voter, withinTicks));
   }
@@ -98,7 +98,7 @@ export class StepDownRule {
     return ticks - (answeredAt.get(peer) ?? Number.NEGATIVE_INFINITY) < withinTicks;
   }
 
-  private named(name: string): WatchedMember {
+  private memberNamed(name: string): WatchedMember {
     let member = this.members.get(name);
     if (member === undefined) {
       const voters = { voters: [], votersOutgoing: [] };

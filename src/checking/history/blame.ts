@@ -4,6 +4,9 @@
  * The search is *stuck* at the first return that no order gets past. That operation is not always the wrong one: a read of revision 9
  * is stuck if the write of revision 8 has a wrong response, or if a watch saw revision 8 otherwise. So the blame goes to whatever keeps
  * the store from its next revision.
+ *
+ * `model.furthest` is the state with the highest revision that the search reached. A *sighting* is what a watch or a read showed
+ * of a revision, its *witness* is the response that showed it, and an *objection* says why a state contradicts it.
  */
 import { ETCD_ERRORS } from '../../model/api/index.js';
 import type { EtcdModel } from './etcd-model.js';
@@ -13,46 +16,55 @@ import { LEASE_LIVES, type LeaseLives } from './lease-lives.js';
 import type { Objection } from './sightings.js';
 import type { Contradiction, ExplainedOperation } from './verdict.js';
 
-/** So many earlier operations are shown beside the one that is blamed. */
+/** The maximum number of earlier writes to show beside the blamed operation. */
 const MAX_RELATED = 3;
 
-/** @param model as the failed search has left it */
+/** Explains a failed search. @param model the model that the search used, with its notes on what did not fit */
 export function blame(model: EtcdModel, stuck: TimedEtcdOperation, leases: LeaseLives): Contradiction {
   const { op } = stuck;
   const { closestMiss, furthest } = model;
-  const next = furthest.store.revision + 1;
+  const nextRevision = furthest.store.revision + 1;
+
+  // A response of a revision that the search reached, but which matched no state.
   const misfit = model.input.operations.find(
     ({ op }) =>
       op.kind === 'answered' &&
       op.revision > 0 &&
-      op.revision < next &&
+      op.revision < nextRevision &&
       model.mismatches.has(op) &&
       !model.fitted.has(op),
   );
   if (misfit !== undefined) return blameEarlyExpiry(model, misfit, leases) ?? blameResponse(model, misfit);
-  if (!('revision' in op) || op.revision < next)
+  // The stuck operation needs no further revision, so its own response is at fault.
+  if (!('revision' in op) || op.revision < nextRevision)
     return blameEarlyExpiry(model, stuck, leases) ?? blameResponse(model, stuck);
 
-  const maker = model.input.operations.find(
-    ({ op }) => op.kind === 'answered' && op.revision === next && makesRevision(op),
+  // The next revision could not be made. Blame a lease expiry, a sighting or that revision's write; or else report that no write
+  // fits.
+  const writer = model.input.operations.find(
+    ({ op }) => op.kind === 'answered' && op.revision === nextRevision && makesRevision(op),
   );
-  const expiry = maker === undefined ? blameEarlyExpiry(model, stuck, leases) : undefined;
+  const expiry = writer === undefined ? blameEarlyExpiry(model, stuck, leases) : undefined;
   if (expiry !== undefined) return expiry;
-  if (closestMiss !== undefined) return blameSighting(closestMiss.objections[0]!, next, closestMiss.op);
-  if (maker !== undefined && maker.invoked <= stuck.returned) return blameResponse(model, maker);
+  if (closestMiss !== undefined) return blameSighting(closestMiss.objections[0]!, nextRevision, closestMiss.op);
+  if (writer !== undefined && writer.invoked <= stuck.returned) return blameResponse(model, writer);
   return {
     property: op.kind === 'reached' ? op.witness.property : 'Linearizability',
-    reason: `this response needs revision ${next}, which no operation that had begun can have made`,
-    operations: [...rowsOf(op), ...rowsOf(maker?.op)],
+    reason: `this response needs revision ${nextRevision}, which no operation that had begun can have made`,
+    operations: [...explanationRows(op), ...explanationRows(writer?.op)],
   };
 }
 
-/** @param maker the operation that made the revision, or that comes closest to what was seen of it */
-export function blameSighting({ witness, reason }: Objection, revision?: number, maker?: EtcdOperation): Contradiction {
+/** @param writer the operation that made the revision, or that comes closest to what was seen of it */
+export function blameSighting(
+  { witness, reason }: Objection,
+  revision?: number,
+  writer?: EtcdOperation,
+): Contradiction {
   return {
     property: witness.property,
     reason: revision === undefined ? reason : `no order explains the last response at revision ${revision}: ${reason}`,
-    operations: [...rowsOf(maker), witness.describe()],
+    operations: [...explanationRows(writer), witness.describe()],
   };
 }
 
@@ -60,16 +72,16 @@ function blameResponse(model: EtcdModel, blamed: TimedEtcdOperation): Contradict
   const { op } = blamed;
   const isCompacted = op.kind === 'refused' && op.error === ETCD_ERRORS.compacted.text;
   const hint = isCompacted ? '; if others compacted the store, add their compactions without an outcome' : '';
-  const otherwise =
+  const defaultReason =
     op.kind === 'refused' ? 'nothing in the history causes this error' : 'the store had moved on when it began';
   return {
     property: 'Linearizability',
-    reason: `no order explains the last response: ${model.mismatches.get(op) ?? otherwise}${hint}`,
-    operations: [...relatedWrites(model.input.operations, blamed), blamed].flatMap((each) => rowsOf(each.op)),
+    reason: `no order explains the last response: ${model.mismatches.get(op) ?? defaultReason}${hint}`,
+    operations: [...relatedWrites(model.input.operations, blamed), blamed].flatMap((each) => explanationRows(each.op)),
   };
 }
 
-/** The lease, if there is one, whose expiry would let the search go on although its time has not come. */
+/** Blames a lease if the operation would fit had that lease expired before its TTL; undefined if there is no such lease. */
 function blameEarlyExpiry(
   model: EtcdModel,
   { op, returned }: TimedEtcdOperation,
@@ -87,7 +99,7 @@ function blameEarlyExpiry(
     return {
       property: LEASE_LIVES,
       reason: broken.reason,
-      operations: [describeRecord(broken.promise), ...rowsOf(op)],
+      operations: [describeRecord(broken.promise), ...explanationRows(op)],
     };
   }
   return undefined;
@@ -100,7 +112,7 @@ function relatedWrites(
 ): TimedEtcdOperation[] {
   if (!('request' in blamed)) return [];
   const { request } = blamed;
-  const named = [
+  const requestParts = [
     request,
     ...partsOf(request, undefined).map(({ operation }) => operation),
     ...(request.kind === 'txn' ? request.compares : []),
@@ -111,13 +123,15 @@ function relatedWrites(
     if (op === blamed || op.kind !== 'answered' || op.isReadOnly || invoked > returned || op.revision > upToRevision)
       return false;
     const write = op.request;
-    if (write.kind === 'compact') return named.some((each) => 'revision' in each && each.revision);
+    if (write.kind === 'compact') return requestParts.some((each) => 'revision' in each && each.revision);
     if (write.kind === 'lease-grant' || write.kind === 'lease-revoke')
-      return named.some((each) => 'leaseId' in each && each.leaseId === write.leaseId);
+      return requestParts.some((each) => 'leaseId' in each && each.leaseId === write.leaseId);
     return partsOf(write, op.response).some(
       ({ operation }) =>
         operation.kind !== 'range' &&
-        named.some((each) => 'key' in each && (coversKey(operation.key, each) || coversKey(each.key, operation))),
+        requestParts.some(
+          (each) => 'key' in each && (coversKey(operation.key, each) || coversKey(each.key, operation)),
+        ),
     );
   };
   return operations
@@ -126,7 +140,7 @@ function relatedWrites(
     .slice(-MAX_RELATED);
 }
 
-function rowsOf(op: EtcdOperation | undefined): ExplainedOperation[] {
+function explanationRows(op: EtcdOperation | undefined): ExplainedOperation[] {
   if (op === undefined || op.kind === 'outside-write') return [];
   if (op.kind === 'reached') return [op.witness.describe()];
   return op.record === undefined ? [] : [describeRecord(op.record)];

@@ -44,7 +44,7 @@ export class Compactions {
     return lowest <= this.outsideLimit;
   }
 
-  /** The highest acknowledged compaction that a member must have applied if it has reached this revision; 0 if there is none. */
+  /** The highest acknowledged compaction that a member at `memberRevision` must have applied; 0 if there is none. */
   certainAt(memberRevision: number): number {
     let highest = 0;
     for (const { revision, record } of this.requested) {
@@ -54,7 +54,7 @@ export class Compactions {
     return highest;
   }
 
-  /** The outside compactions that would explain the errors among these operations. */
+  /** The outside compactions that would explain "compacted" errors, as operations that may take effect at any time. */
   outsideOperations(operations: readonly TimedEtcdOperation[]): TimedEtcdOperation[] {
     const revisions = new Set<number>();
     for (const { op, returned } of operations) {

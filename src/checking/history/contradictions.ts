@@ -1,3 +1,9 @@
+/*
+ * A quick check before the linearizability search: finds responses that contradict each other by their revisions alone, such as
+ * two writes with the same revision, or a read of a value that its mod revision did not write.
+ *
+ * An *answered* operation has a successful response. A write *makes* the revision in its response header.
+ */
 import type { KeyValue } from '../../model/api/index.js';
 import {
   type AnsweredOperation,
@@ -60,52 +66,54 @@ function findRevisionGoingBack(answered: readonly Answered[]): Contradiction | u
 /** Checks each key in a response against the write that made its revision, against later writes, and against other responses. */
 class Writers {
   /** By revision: the write that made it. */
-  private readonly makers = new Map<number, Answered>();
+  private readonly writeByRevision = new Map<number, Answered>();
   /** By key: operations that certainly put it, sorted by revision. */
-  private readonly putters = new Map<string, Answered[]>();
+  private readonly putsByKey = new Map<string, Answered[]>();
   /** By mod revision and key: the first operation whose response showed that version. */
-  private readonly witnesses = new Map<string, { readonly kv: KeyValue; readonly by: Answered }>();
-  private madeTwice: Contradiction | undefined;
+  private readonly firstShown = new Map<string, { readonly kv: KeyValue; readonly by: Answered }>();
+  private duplicateRevision: Contradiction | undefined;
 
   constructor(answered: readonly Answered[]) {
-    for (const maker of answered
+    for (const write of answered
       .filter(({ op }) => makesRevision(op))
       .sort((a, b) => headerRevision(a) - headerRevision(b))) {
-      const revision = headerRevision(maker);
-      const other = this.makers.get(revision);
+      const revision = headerRevision(write);
+      const other = this.writeByRevision.get(revision);
       if (other !== undefined) {
-        this.madeTwice ??= { reason: `both made revision ${revision}`, operations: [other, maker] };
+        this.duplicateRevision ??= { reason: `both made revision ${revision}`, operations: [other, write] };
       }
-      this.makers.set(revision, maker);
-      for (const { operation } of partsOf(maker.op.request, maker.op.response)) {
-        if (operation.kind === 'put') addTo(this.putters, operation.key, maker);
+      this.writeByRevision.set(revision, write);
+      for (const { operation } of partsOf(write.op.request, write.op.response)) {
+        if (operation.kind === 'put') addTo(this.putsByKey, operation.key, write);
       }
     }
   }
 
   findContradiction(answered: readonly Answered[]): Contradiction | undefined {
-    if (this.madeTwice !== undefined) return this.madeTwice;
+    if (this.duplicateRevision !== undefined) return this.duplicateRevision;
     for (const operation of answered) {
       for (const kv of partsOf(operation.op.request, operation.op.response).flatMap(shownKeys)) {
         if (kv.modRevision === UNKNOWN) continue;
         const found =
-          this.againstMaker(operation, kv) ?? this.againstNewer(operation, kv) ?? this.againstWitness(operation, kv);
+          this.checkAgainstWrite(operation, kv) ??
+          this.checkAgainstNewerPut(operation, kv) ??
+          this.checkAgainstOtherResponse(operation, kv);
         if (found !== undefined) return found;
       }
     }
     return undefined;
   }
 
-  private againstMaker(operation: Answered, kv: KeyValue): Contradiction | undefined {
+  private checkAgainstWrite(operation: Answered, kv: KeyValue): Contradiction | undefined {
     const { key, modRevision, value } = kv;
     if (modRevision > headerRevision(operation)) {
       const reason = `${key} has revision ${modRevision} in an answer of revision ${headerRevision(operation)}`;
       return { reason, operations: [operation] };
     }
-    const maker = this.makers.get(modRevision);
-    if (maker === undefined) return undefined;
-    const operations = maker === operation ? [operation] : [maker, operation];
-    const put = partsOf(maker.op.request, maker.op.response).find(
+    const write = this.writeByRevision.get(modRevision);
+    if (write === undefined) return undefined;
+    const operations = write === operation ? [operation] : [write, operation];
+    const put = partsOf(write.op.request, write.op.response).find(
       (part) => part.operation.kind === 'put' && part.operation.key === key,
     )?.operation;
     if (put?.kind !== 'put') return { reason: `revision ${modRevision} did not write ${key}`, operations };
@@ -115,23 +123,23 @@ class Writers {
   }
 
   /** A newer value that the response should have shown. */
-  private againstNewer(operation: Answered, kv: KeyValue): Contradiction | undefined {
+  private checkAgainstNewerPut(operation: Answered, kv: KeyValue): Contradiction | undefined {
     const { request } = operation.op;
-    // Other requests may read an older state, or what they wrote themselves.
+    // A range with a revision reads an older state, and a transaction may read a key before it writes the key.
     if (request.kind === 'txn' || (request.kind === 'range' && request.revision)) return undefined;
     const upTo = headerRevision(operation) - (makesRevision(operation.op) ? 1 : 0);
-    const putters = this.putters.get(kv.key) ?? [];
-    const newest = putters[countWhile(putters, (putter) => headerRevision(putter) <= upTo) - 1];
+    const puts = this.putsByKey.get(kv.key) ?? [];
+    const newest = puts[countWhile(puts, (put) => headerRevision(put) <= upTo) - 1];
     if (newest === undefined || headerRevision(newest) <= kv.modRevision) return undefined;
     const shown = `an answer of revision ${headerRevision(operation)} shows ${kv.key} of revision ${kv.modRevision}`;
     return { reason: `${shown}, but revision ${headerRevision(newest)} wrote it`, operations: [newest, operation] };
   }
 
-  private againstWitness(operation: Answered, kv: KeyValue): Contradiction | undefined {
+  private checkAgainstOtherResponse(operation: Answered, kv: KeyValue): Contradiction | undefined {
     const id = `${kv.modRevision} ${kv.key}`;
-    const seen = this.witnesses.get(id);
+    const seen = this.firstShown.get(id);
     if (seen === undefined) {
-      this.witnesses.set(id, { kv, by: operation });
+      this.firstShown.set(id, { kv, by: operation });
       return undefined;
     }
     const mismatch = keyMismatch(kv, seen.kv);

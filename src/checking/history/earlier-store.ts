@@ -34,7 +34,7 @@ export class EarlierStore implements HiddenKeys {
   private readonly keys = new Map<string, KeyValue>();
   /** The keys that were written later, by revision and key. */
   private readonly laterKeys = new Map<string, KeyValue>();
-  /** The revision from which a key, or a range, hides nothing. */
+  /** For each key or range: the revision from which it is known to contain no hidden key. */
   private readonly revealedKeys = new Map<string, number>();
   private readonly revealedRanges = new Map<string, { readonly range: KeyRange; readonly revision: number }>();
 
@@ -72,6 +72,7 @@ export class EarlierStore implements HiddenKeys {
     return new Set([...this.keys.values()].flatMap(({ leaseId }) => leaseId || []));
   }
 
+  /** Whether the range may contain a hidden key at this revision. */
   mayBeIn(range: KeyRange, revision: number): boolean {
     if (!range.rangeEnd && (this.keys.has(range.key) || this.revealedKeys.get(range.key)! <= revision)) return false;
     for (const revealed of this.revealedRanges.values()) {
@@ -80,10 +81,12 @@ export class EarlierStore implements HiddenKeys {
     return true;
   }
 
+  /** The key with this mod revision, as far as responses and events show it. */
   writtenAt(key: string, revision: number): KeyValue | undefined {
     return this.laterKeys.get(`${revision} ${key}`);
   }
 
+  /** Learns from one range, put or delete and its response. Afterwards its range has no hidden keys, unless the read was partial. */
   private learnFrom(part: Part, headerRevision: number): void {
     const { operation } = part;
     const revision = (operation.kind === 'range' && operation.revision) || headerRevision;

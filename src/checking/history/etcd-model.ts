@@ -6,6 +6,10 @@
  *
  * A grant, a compaction and the end of a lease without keys are *silent*: they make no revision. Without a response, a silent operation
  * takes effect only right before an operation that needs it. That loses no order, since nothing in between could notice it.
+ *
+ * An operation is `answered` (it succeeded), `refused` (it got an error about revisions or leases), `unanswered` (it may have
+ * taken effect), `reached` (a member showed a revision) or an `outside-write` (by an unrecorded client). Unanswered operations
+ * with the same *input key* are interchangeable.
  */
 import { ETCD_ERRORS, type Request } from '../../model/api/index.js';
 import { compactionsAgainst } from './compactions.js';
@@ -44,7 +48,7 @@ export interface EtcdModelInput {
   /** The store and the leases before the first operation. */
   readonly store: EtcdState;
   readonly leaseIds?: Iterable<number> | undefined;
-  /** These three are left out for a history without revisions. */
+  /** `lostWrites`, `lookAhead` and `sightings` rule out orders. They are omitted for a history without revisions. */
   readonly lostWrites?: LostWrites;
   readonly lookAhead?: LookAhead;
   readonly sightings?: Sightings;
@@ -68,6 +72,7 @@ export class EtcdModel implements SequentialModel<EtcdOperation, ServerState> {
   readonly mismatches = new Map<EtcdOperation, string>();
   /** For explanations: the operations whose response has fitted some state. */
   readonly fitted = new Set<EtcdOperation>();
+  /** Each unanswered operation, without the details that no client observed. */
   private readonly simplified = new Map<EtcdOperation, UnansweredOperation>();
   private readonly inputKeys = new Map<EtcdOperation, string>();
   /** The grants and ends without a response, by lease; one for each input key. */
@@ -98,12 +103,14 @@ export class EtcdModel implements SequentialModel<EtcdOperation, ServerState> {
     this.compactions.sort((a, b) => a.revision - b.revision);
   }
 
+  /** The state after `op`; undefined if `op` cannot come next, or if the new revision contradicts what clients saw. */
   step(state: ServerState, op: EtcdOperation): ServerState | undefined {
     const next = this.execute(state, op);
     if (next === undefined || next.store === state.store) return next;
     const objections = this.input.sightings?.objectionsTo(next.store) ?? [];
-    const later = op.kind !== 'answered' && objections.length === 0 && this.input.lookAhead?.objectionTo(next.store);
-    if (later) objections.push(later);
+    const laterObjection =
+      op.kind !== 'answered' && objections.length === 0 && this.input.lookAhead?.objectionTo(next.store);
+    if (laterObjection) objections.push(laterObjection);
     if (next.store.revision > this.furthest.store.revision) this.noteProgress(next, op, objections);
     return objections.length === 0 ? next : undefined;
   }
@@ -131,22 +138,24 @@ export class EtcdModel implements SequentialModel<EtcdOperation, ServerState> {
     return op.kind === 'answered' && op.revision > 0 && op.revision < store.revision;
   }
 
+  /** Whether an unanswered write may make the next revision. */
   admitsUnknown({ store }: ServerState): boolean {
     return this.input.lostWrites?.isMissing(store.revision + 1) ?? true;
   }
 
+  /** The silent operations that would let `op` have its recorded outcome, each with the state after it. */
   prerequisites(
     state: ServerState,
     op: EtcdOperation,
     isAvailable: (inputKey: string) => boolean,
   ): Prerequisite<ServerState>[] {
-    if (!('request' in op) || (op.kind === 'answered' && !isDue(op, state))) return [];
+    if (!('request' in op) || (op.kind === 'answered' && !mayComeNext(op, state))) return [];
     if (op.kind === 'unanswered' && op.request.kind !== 'put' && op.request.kind !== 'txn') return [];
-    const requests = this.requestsRun(state, op);
-    const wanted = op.kind === 'refused' ? op.error : undefined;
+    const requests = this.executedRequests(state, op);
+    const recordedError = op.kind === 'refused' ? op.error : undefined;
 
     // Of the compactions that suffice, the lowest leaves the most room for other operations.
-    if (wanted === compacted.text) {
+    if (recordedError === compacted.text) {
       const lowest = Math.min(...requests.flatMap(compactionsAgainst));
       const found = this.compactions.find(({ revision, inputKey }) => revision >= lowest && isAvailable(inputKey));
       if (found === undefined || found.revision > state.store.revision) return [];
@@ -156,8 +165,11 @@ export class EtcdModel implements SequentialModel<EtcdOperation, ServerState> {
     // A lease that is in the way ends, and one that is lacking is granted.
     const found: Prerequisite<ServerState>[] = [];
     for (const request of requests) {
-      if (!('leaseId' in request) || !request.leaseId || refusalOf(request, state) === wanted) continue;
-      if (wanted !== undefined && wanted !== (request.kind === 'lease-grant' ? leaseExists : leaseNotFound).text)
+      if (!('leaseId' in request) || !request.leaseId || refusalOf(request, state) === recordedError) continue;
+      if (
+        recordedError !== undefined &&
+        recordedError !== (request.kind === 'lease-grant' ? leaseExists : leaseNotFound).text
+      )
         continue;
       for (const change of this.leaseChanges.get(request.leaseId) ?? []) {
         const inputKey = this.inputKey(change);
@@ -188,13 +200,14 @@ export class EtcdModel implements SequentialModel<EtcdOperation, ServerState> {
     if (op.kind === 'refused') return this.refusals(state, op).includes(op.error) ? state : undefined;
     if (op.kind === 'answered') {
       // The quick check comes first: most operations fail it.
-      const next = isDue(op, state) ? this.afterAnswered(state, op) : undefined;
+      const next = mayComeNext(op, state) ? this.afterAnswered(state, op) : undefined;
       if (typeof next === 'object') this.fitted.add(op);
       if (typeof next !== 'string') return next;
       if (!this.mismatches.has(op)) this.mismatches.set(op, next);
       return undefined;
     }
 
+    // An unanswered write must make the next revision here. Silent operations take effect through `prerequisites`.
     const revision = store.revision + 1;
     if (op.kind === 'outside-write' || this.inputKey(op) === UNREAD_WRITE) {
       return { ...state, store: { revision, keys: store.keys, before: store, events: [], mayHaveDeletedMore: true } };
@@ -218,7 +231,7 @@ export class EtcdModel implements SequentialModel<EtcdOperation, ServerState> {
   /** The errors that an operation may get in this state. Releases differ in which of several a transaction gets. */
   private refusals(state: ServerState, op: RequestOperation): string[] {
     const errors: string[] = [];
-    for (const request of this.requestsRun(state, op)) {
+    for (const request of this.executedRequests(state, op)) {
       const error = request.kind === 'range' && !this.input.mode.hasRevisions ? undefined : refusalOf(request, state);
       if (error !== undefined) errors.push(error);
     }
@@ -226,7 +239,7 @@ export class EtcdModel implements SequentialModel<EtcdOperation, ServerState> {
   }
 
   /** The request itself, or the branch that a transaction takes; both branches if that is unknown. */
-  private requestsRun({ store }: ServerState, op: RequestOperation): readonly Request[] {
+  private executedRequests({ store }: ServerState, op: RequestOperation): readonly Request[] {
     const { request } = op;
     if (request.kind !== 'txn') return [request];
     let succeeded = op.kind === 'unanswered' ? op.succeeded : undefined;
@@ -247,7 +260,7 @@ export class EtcdModel implements SequentialModel<EtcdOperation, ServerState> {
 }
 
 /** Whether the revision of a response allows its operation to come next. */
-function isDue(op: AnsweredOperation, { store }: ServerState): boolean {
+function mayComeNext(op: AnsweredOperation, { store }: ServerState): boolean {
   const ahead = op.revision - store.revision;
   if (op.revision === 0 || (ahead === 1 && op.request.kind === 'lease-revoke')) return true;
   return ahead === 0 ? !makesRevision(op) : ahead === 1 && makesRevision(op);

@@ -1,3 +1,9 @@
+/*
+ * etcd operations as the linearizability checker sees them, and functions to inspect requests and responses.
+ *
+ * The checker searches for one *order* of the operations that explains every response. A *record* is a call as its client logged
+ * it. A write *makes* a revision if it increments the revision of the store.
+ */
 import {
   ALL_KEYS_END,
   isReadOnlyTxn,
@@ -21,7 +27,7 @@ export type KeyResponse = Extract<Outcome, { kind: 'range' | 'put' | 'delete-ran
 /** A request that has a place in the order: it goes through the log or through ReadIndex. */
 export type OrderedRequest = KeyRequest | Extract<Request, { kind: 'compact' | 'lease-grant' }>;
 
-/** Who saw something, for the explanation if it cannot be true. */
+/** The response or watch notification in which a client saw something. It is cited if no order can explain what it shows. */
 export interface Witness {
   /** The property that is then violated. */
   readonly property: string;
@@ -48,7 +54,7 @@ export interface UnansweredOperation {
   readonly record?: RecordedOperation;
   /** For a transaction whose comparisons cannot always be evaluated: whether this is its success branch. */
   readonly succeeded?: boolean;
-  /** For an expiry, if the id was granted several times: when the grant was invoked whose lease it ends. */
+  /** For the expiry of a lease whose id was granted several times: when the grant of this particular lease was invoked. */
   readonly grantedUs?: number;
 }
 
@@ -56,7 +62,7 @@ export interface UnansweredOperation {
 export type EtcdOperation =
   | AnsweredOperation
   | UnansweredOperation
-  /** A request that failed with one of the `STATE_ERRORS`. */
+  /** A request that failed because of the store's state: a compacted or future revision, or a missing or existing lease. */
   | {
       readonly kind: 'refused';
       readonly request: OrderedRequest;
@@ -75,12 +81,12 @@ export function possibleFrom(invoked: number, op: EtcdOperation): TimedEtcdOpera
   return { op, invoked, returned: Number.POSITIVE_INFINITY };
 }
 
-/** Whether the response proves that the operation made a revision. That of a revocation does not tell. */
+/** Whether the response proves that the operation made a revision. The response to a lease revocation does not tell. */
 export function makesRevision({ request, isReadOnly }: AnsweredOperation): boolean {
   return !isReadOnly && isKeyRequest(request) && request.kind !== 'lease-revoke';
 }
 
-/** Whether a read may be answered from an older state, so that real time does not restrict it. */
+/** Whether a request is a serializable read, which may be answered from an older state. */
 export function isStale(request: Request): boolean {
   if (request.kind === 'range') return request.serializable === true;
   if (request.kind !== 'txn' || !isReadOnlyTxn(request)) return false;
@@ -93,6 +99,7 @@ export function isKeyRequest(request: Request): request is KeyRequest {
   return (KEY_REQUESTS as readonly string[]).includes(request.kind);
 }
 
+/** One range, put or delete, on its own or inside a transaction, with its response. */
 export interface Part {
   readonly operation: TxnOperation;
   readonly answer?: TxnOperationResponse | undefined;

@@ -1,3 +1,10 @@
+/*
+ * The checker's reference model of etcd's key-value store: immutable states, each linked to the one before, and the execution of
+ * requests on them.
+ *
+ * A recorded history may start on a store that is not empty, and may omit fields of keys. The model therefore allows for
+ * `HiddenKeys`, and for fields that are `UNKNOWN`.
+ */
 import {
   ALL_KEYS_END,
   type Compare,
@@ -40,6 +47,7 @@ export interface Effect {
 
 /** *Hidden keys* were in the store before a history began, and no response shows them. */
 export interface HiddenKeys {
+  /** Whether the range may contain a hidden key at this revision. */
   mayBeIn(range: KeyRange, revision: number): boolean;
   /** What responses show of the key that a put wrote at this revision, perhaps over a hidden one. */
   writtenAt(key: string, revision: number): KeyValue | undefined;
@@ -115,6 +123,7 @@ export class Draft {
     let createRevision = previous?.createRevision ?? modRevision;
     let version = (previous?.version ?? 0) + 1;
     const mayBeMore = previous === undefined && this.mayHide({ key }, this.start.revision);
+    // The key's past is unknown, so its version and creation revision are taken from what responses show.
     if (mayBeMore || previous?.version === UNKNOWN) {
       const shown = this.mode.hidden?.writtenAt(key, modRevision);
       createRevision = shown?.createRevision ?? UNKNOWN;
@@ -147,6 +156,7 @@ export class Draft {
     return { kvs, mayBeMore: this.mayHideBeside(kvs, request, request.revision || this.start.revision) };
   }
 
+  /** Whether the range may contain hidden keys besides those found. */
   private mayHideBeside(found: readonly KeyValue[], range: KeyRange, revision: number): boolean {
     return (Boolean(range.rangeEnd) || found.length === 0) && this.mayHide(range, revision);
   }
@@ -198,6 +208,7 @@ export function compareValues<T extends number | string>(left: T, result: Compar
   return result === '<' ? left < right : left > right;
 }
 
+/** Adds a 64-bit hash of all fields, in two halves, by which states are compared. */
 export function withFingerprint(kv: KeyValue): StoredKey {
   const numbers = `${kv.createRevision} ${kv.modRevision} ${kv.version} ${kv.leaseId} `;
   const high = textHash(kv.value.text, textHash(kv.key, textHash(numbers)));

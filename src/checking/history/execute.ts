@@ -3,6 +3,9 @@
  * (etcd-model.ts) and the replay of a committed log (../replay/) share it.
  *
  * A *mismatch* says in words how a response differs, such as `the count is 2, expected 3`.
+ *
+ * A *part* is one range, put or delete of a request. Its `Effect` has the keys that the model expects; `mayBeMore` is set if
+ * there may be further keys, which are older than the history and which no response shows.
  */
 import type { KeyValue, RangeRequest, RangeResponse, Request, Response } from '../../model/api/index.js';
 import { type Part, partsOf, shownKeys, type UnansweredOperation } from './etcd-operation.js';
@@ -61,7 +64,7 @@ function partMismatch(part: Part, effect: Effect, mode: RevisionMode): string | 
   }
   if (answer.kind === 'delete-range') {
     const mayBeMore = effect.mayBeMore && !operation.previousKv;
-    if (!isCountOf(answer.deleted, { ...effect, mayBeMore }, operation))
+    if (!isPossibleCount(answer.deleted, { ...effect, mayBeMore }, operation))
       return `${describeRequest(operation)} has deleted ${answer.deleted}, expected ${effect.kvs.length}`;
   }
   if (operation.previousKv) return keysMismatch(shown, effect.kvs, mode);
@@ -73,12 +76,14 @@ function rangeMismatch(range: RangeRequest, { kvs, count, more }: RangeResponse,
   if (range.keysOnly && kvs.some(({ value }) => value.text !== '')) return 'it asked for keys only';
   if (count === UNKNOWN) return undefined;
   const mayBeMore = effect.mayBeMore && (range.countOnly === true || kvs.length === (range.limit || undefined));
-  if (!isCountOf(count, { ...effect, mayBeMore }, range)) return `the count is ${count}, expected ${effect.kvs.length}`;
+  if (!isPossibleCount(count, { ...effect, mayBeMore }, range))
+    return `the count is ${count}, expected ${effect.kvs.length}`;
   const hasMore = !range.countOnly && kvs.length < count;
   return more === !hasMore ? `"more" is ${more}, expected ${hasMore}` : undefined;
 }
 
-function isCountOf(
+/** Whether a reported count agrees with the expected keys. With `mayBeMore` it may be higher, but at most 1 for a single key. */
+function isPossibleCount(
   count: number,
   { kvs, mayBeMore }: Effect,
   range: { readonly key: string; readonly rangeEnd?: string },

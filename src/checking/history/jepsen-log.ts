@@ -1,3 +1,7 @@
+/*
+ * Parses the log of a Jepsen register test into operations. Each operation is a pair of lines with the same process number, such
+ * as `3 :invoke :cas [1 2]` and, later, `3 :ok :cas [1 2]`.
+ */
 import { HistoryError, type HistoryProblem } from './history-error.js';
 import type { RegisterOperation } from './register-model.js';
 import type { TimedOperation } from './sequential-model.js';
@@ -19,7 +23,7 @@ const OTHER_LOGGER = /^.{0,40}\b(?:INFO|WARN)\b.*\sjepsen\.(?!util\b|print\b)/m;
 /** In a whole `jepsen.log`, the lines that are meant as events of a client, even if they are malformed. */
 const EVENT_START = /(?:^|\sjepsen\.\S+\s+(?:- )?)\d+\s+:|\s\d+\s+:(?:invoke|ok|fail|info)\s/;
 
-/** `key` is empty for a single register. */
+/** The value field of an event: one value, or the old and new value of a cas. `key` is empty for a single register. */
 interface Value {
   readonly key: string;
   readonly values: readonly string[];
@@ -75,6 +79,8 @@ export function readJepsenLog(text: string, file = 'history'): RegisterRecord[] 
     addRecord(client, openCall, line, answer.values);
     return undefined;
   };
+
+  // Read every line. Operations that are still open at the end have an unknown outcome.
   const hasOtherMessages = OTHER_LOGGER.test(text);
   text.split('\n').forEach((raw, i) => {
     const content = raw.trimEnd();

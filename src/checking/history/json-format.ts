@@ -1,3 +1,9 @@
+/*
+ * Reads and validates a history in etcdsim's JSON format: the etcd calls and watches that clients recorded.
+ *
+ * The constants below are validators (shape.ts), which return a list of problems. `count` accepts a non-negative integer, `words`
+ * one of the given strings, and `oneOf` an object selected by its `kind`. A field whose name ends in `?` is optional.
+ */
 import { jsonProblem } from '../../words/json-problem.js';
 import { HistoryError, type HistoryProblem } from './history-error.js';
 import { LeaseIds } from './lease-ids.js';
@@ -11,7 +17,7 @@ import type { RecordedWatch } from './watch-guarantees.js';
 export interface OperationHistory {
   readonly operations: readonly RecordedOperation[];
   readonly watches: readonly RecordedWatch[];
-  /** The aliases that stand for long lease ids. */
+  /** Lease ids too long for a JavaScript number are replaced by aliases; this maps them back. */
   readonly leaseIds?: LeaseIds;
   /** Whether the recorder is known to have seen every lease grant. */
   readonly hasAllGrants?: boolean;
@@ -115,7 +121,7 @@ export function readJsonHistory(content: string, file = 'history'): OperationHis
   return { operations, watches, leaseIds };
 }
 
-/** @param json a text that is not JSON, and begins in this line of its file */
+/** Locates the syntax error in `json`, an invalid text that begins at `line` of its file. */
 export function syntaxProblem(json: string, line: number): HistoryProblem {
   const problem = jsonProblem(json);
   const hint = /[}\]]$/.test(json.trimEnd()) ? '' : '; is the file cut off?';

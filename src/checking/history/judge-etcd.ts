@@ -1,10 +1,13 @@
 /*
  * Judges whether one order of the operations explains everything in a history of etcd: responses, errors about revisions and leases,
- * serializable reads, and the events of watches. `check`, `verify` and the library call it.
+ * serializable reads, and the events of watches.
  *
  * A history does not say under which *premises* it was recorded. The strictest are tried first: the store was empty, and every lease
  * lived its time. If no order fits, the excuses of lease-lives.ts are allowed, and then a store with earlier content (earlier-store.ts).
  * The history is rejected only if the most lenient premises fail too, and a pass says which it needed.
+ *
+ * An *excuse* lets a lease expire early around a leader change, as it can in real etcd. An *outside* write or compaction is one
+ * that no recorded client requested.
  */
 import { blame, blameSighting } from './blame.js';
 import { Compactions } from './compactions.js';
@@ -59,10 +62,13 @@ export function judgeWithWatches(
 
 type Finding = 'linearizable' | 'undecided' | Contradiction;
 
-/** The search takes a step for each revision, so a history is undecided if others have made more than this. */
+/** The search takes a step for each revision, so a history is undecided if it needs more outside writes than this. */
 const MAX_OUTSIDE_WRITES = 200_000;
 
-/** With revisions, a search state takes long, and most operations need only one. The base takes about ten seconds. */
+/**
+ * The default limit of search states for a history with revisions is BASE_LIMIT + LIMIT_PER_OPERATION * operations. Such a state
+ * is slow to try, and most operations need only one. BASE_LIMIT states take about ten seconds.
+ */
 const BASE_LIMIT = 100_000;
 const LIMIT_PER_OPERATION = 20;
 
@@ -72,7 +78,7 @@ class EtcdJudge {
   private readonly options: HistoryOptions;
   private readonly leases: LeaseLives;
   private partitions = 1;
-  /** These two describe the premises that were tried last. */
+  /** `notJudged` and `excused` are notes for the verdict, about the premises that were tried last. */
   private notJudged: string[] = [];
   private excused: string[] = [];
 
@@ -107,6 +113,7 @@ class EtcdJudge {
       return { property: 'Linearizability', reason: contradiction.reason, operations: rows };
     }
 
+    // Assume an empty store first, and then a store with earlier content.
     const fromEmpty = this.strictlyFirst((withExcuses) => this.judgeWholeStore(withExcuses, undefined));
     if (fromEmpty === 'linearizable' || this.options.startsEmpty) return fromEmpty;
     const earlier = new EarlierStore(this.records, this.watches, operations);
@@ -117,6 +124,7 @@ class EtcdJudge {
     return 'linearizable';
   }
 
+  /** Judges without excuses, and again with them if that does not pass. */
   private strictlyFirst(judge: (withExcuses: boolean) => Finding): Finding {
     this.excused = [];
     const strict = judge(false);
@@ -165,6 +173,7 @@ class EtcdJudge {
     const outsideWrite = possibleFrom(Number.MIN_SAFE_INTEGER, { kind: 'outside-write' });
     for (let i = 0; i < outsideWrites; i++) operations.push(outsideWrite);
 
+    // Search for an order. A failure proves nothing if too little is known about the store's earlier keys.
     const finding = this.searchOrder({
       operations,
       mode,

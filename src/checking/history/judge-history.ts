@@ -1,3 +1,7 @@
+/*
+ * The entry point for checking a history, the recorded calls of clients with their times and responses: detects the file's
+ * format, and runs every check that applies to it.
+ */
 import type { WatchEvent } from '../../model/api/index.js';
 import type { Violation } from '../invariants/index.js';
 import { partsOf, revisionOf } from './etcd-operation.js';
@@ -18,6 +22,7 @@ export type History =
   | ({ readonly format: 'operations' } & OperationHistory);
 
 export interface HistoryJudgement extends HistoryVerdict {
+  /** The unit of the times in the explanation. */
   readonly time: HistoryTime;
   /** Violated properties of sessions and watches. */
   readonly violations: readonly Violation[];

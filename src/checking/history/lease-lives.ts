@@ -1,5 +1,5 @@
 /*
- * When the leases of a history may expire, and whether the responses about them are right. judge-etcd.ts calls it.
+ * When the leases of a history may expire, and whether the responses about them are right.
  *
  * An acknowledged grant or renewal *promises* that the lease lives for its TTL from the start of the call. An expiry is an operation
  * that may take effect once all promises have run out.
@@ -82,6 +82,7 @@ export class LeaseLives {
       const expiry = { kind: 'unanswered', request: { kind: 'lease-revoke', leaseId } } as const;
       const acknowledged = calls.grants.filter(responseOf);
       const isNamedBeforeGrant = acknowledged.every(({ returnedUs }) => calls.firstNamedUs < returnedUs!);
+      // A lease from before the history may have been granted, and may expire, at any time.
       const mayBeOlder =
         earlierIds === undefined
           ? acknowledged.length === 0 && !this.hasAllGrants
@@ -100,7 +101,7 @@ export class LeaseLives {
     return operations;
   }
 
-  /** The call whose promise is broken, without an excuse, if this lease is gone by `atUs`; and that in words. */
+  /** The grant or renewal whose promise is broken, without an excuse, if the lease is gone by `atUs`, and a message that says so. */
   brokenPromise(
     leaseId: number,
     atUs: number,
@@ -126,7 +127,10 @@ export class LeaseLives {
     return undefined;
   }
 
-  /** clientv3 repeats grants and revocations. So an acknowledged one took effect twice, if something undid its first attempt in time. */
+  /**
+   * clientv3 retries grants and revocations, so an acknowledged call may have taken effect twice if its first attempt was undone
+   * before the call returned. Adds each such first attempt as an operation without a response.
+   */
   private addEarlierAttempts({ grants, revocations }: LeaseCalls): void {
     for (const record of [...grants, ...revocations].filter(responseOf)) {
       const { client, request, invokedUs, returnedUs = invokedUs } = record;
@@ -168,9 +172,11 @@ export class LeaseLives {
     return this.brokenPromise(leaseId, returnedUs)?.reason;
   }
 
+  /** The earliest time at which the lease of this grant may expire. */
   private earliestEndUs(calls: LeaseCalls, grant: RecordedOperation, withExcuses: boolean): number {
     let endUs = promisedUntilUs(this.longestPromise(calls, grant, withExcuses));
     if (!withExcuses || calls.grants.length === 1) return endUs;
+    // The id was reused: after a leader change, the revocation of an earlier lease may hit this one.
     for (const other of [...calls.grants, ...calls.revocations]) {
       if (other === grant || other.invokedUs > (grant.returnedUs ?? endUs)) continue;
       if (this.terms.mayChange(other.invokedUs, endUs)) endUs = Math.min(endUs, promisedUntilUs(other));
@@ -195,7 +201,7 @@ export class LeaseLives {
     return longest;
   }
 
-  /** @param naming a call that names the lease */
+  /** The calls about a lease id, created on first use. @param naming a put or revocation that uses the id */
   private callsOf(leaseId: number, naming?: RecordedOperation): LeaseCalls {
     const calls = this.leases.get(leaseId) ?? {
       firstNamedUs: Number.POSITIVE_INFINITY,

@@ -1,3 +1,7 @@
+/*
+ * Detects leases that expired early, from the recorded calls of clients: a linearizable range misses a leased key although the
+ * lease's TTL cannot have passed yet.
+ */
 import { milliseconds, type Violation } from '../invariants/index.js';
 import { coversKey, isKeyRequest, isStale, type KeyRange, type KeyResponse, partsOf } from './etcd-operation.js';
 import { certaintyOf, type RecordedOperation } from './recorded-operation.js';
@@ -28,6 +32,7 @@ export function judgeLeases(records: readonly RecordedOperation[], options: Leas
   const found: Violation[] = [];
   const keys = leasedKeys(records);
   for (const { request, outcome, invokedUs, returnedUs } of records) {
+    // Only a complete, linearizable read of the current revision proves that a key is gone.
     if (request.kind !== 'range' || request.revision || request.limit || request.countOnly) continue;
     if (isStale(request) || outcome?.kind !== 'range' || returnedUs === undefined) continue;
     const shown = new Set(outcome.kvs.map(({ key }) => key));

@@ -14,11 +14,11 @@ import type { LostWritesInput } from './lost-writes.js';
 import { UNKNOWN } from './recorded-operation.js';
 import type { Objection, ShownKey } from './sightings.js';
 
-/** With more keys than this, only those that a write changes are looked at. */
+/** If responses show more keys than this, only the keys that a write changes are checked after it. */
 const FEW_KEYS = 32;
 
 export class LookAhead {
-  /** By key, in the order of the revisions at which it was shown. */
+  /** By key: what responses show of it, sorted by the revision at which it was shown. */
   private readonly shown: ReadonlyMap<string, readonly ShownKey[]>;
   /** The revisions of all acknowledged writes, and by key those of the puts; ascending. */
   private readonly writes: number[] = [];
@@ -37,7 +37,7 @@ export class LookAhead {
     }
   }
 
-  /** A later response that no way on from this state can give. */
+  /** A later response (the `witness`) that no sequence of writes from this state can produce, if there is one. */
   objectionTo(state: EtcdState): Objection | undefined {
     const keys = this.shown.size <= FEW_KEYS ? this.shown.keys() : (state.events ?? []).map(({ kv }) => kv.key);
     for (const key of keys) {
@@ -49,18 +49,20 @@ export class LookAhead {
     return undefined;
   }
 
+  /** Whether further writes can turn the key in this state into the key that a later response shows. */
   private canLeadTo({ revision, keys }: EtcdState, { kv }: ShownKey): boolean {
-    const own = keys.get(kv.key)?.kv;
-    if (kv.modRevision <= revision) return own?.modRevision === kv.modRevision;
+    const current = keys.get(kv.key)?.kv;
+    if (kv.modRevision <= revision) return current?.modRevision === kv.modRevision;
     if (kv.createRevision === UNKNOWN || kv.createRevision > revision) return true;
     // A key that is older than the history may be hidden.
-    if (own === undefined) return kv.createRevision <= this.firstRevision;
-    if ([own.createRevision, own.version, kv.version].includes(UNKNOWN)) return true;
+    if (current === undefined) return kv.createRevision <= this.firstRevision;
+    if ([current.createRevision, current.version, kv.version].includes(UNKNOWN)) return true;
 
-    const countToCome = (revisions: readonly number[]): number =>
+    // Each version that no acknowledged put accounts for needs a revision that no acknowledged write has taken.
+    const countUpcoming = (revisions: readonly number[]): number =>
       countWhile(revisions, (each) => each <= kv.modRevision) - countWhile(revisions, (each) => each <= revision);
-    const lackingPuts = kv.version - own.version - countToCome(this.puts.get(kv.key) ?? []);
-    const freeRevisions = kv.modRevision - revision - countToCome(this.writes);
-    return own.createRevision === kv.createRevision && lackingPuts >= 0 && lackingPuts <= freeRevisions;
+    const missingPuts = kv.version - current.version - countUpcoming(this.puts.get(kv.key) ?? []);
+    const freeRevisions = kv.modRevision - revision - countUpcoming(this.writes);
+    return current.createRevision === kv.createRevision && missingPuts >= 0 && missingPuts <= freeRevisions;
   }
 }

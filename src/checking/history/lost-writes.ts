@@ -2,6 +2,9 @@
  * Narrows down which revisions the writes without a response can have made, so that the search of etcd-model.ts hardly branches.
  *
  * A *missing revision* is one that no acknowledged write has made. Only these are left for the writes without a response.
+ *
+ * Example: acknowledged writes made revisions 2 and 4, and a read shows `a = "x"` with mod revision 3. If only one unanswered put
+ * wrote that value, the put is *pinned* to revision 3.
  */
 import type { Compare, Request, TxnOperation, Value } from '../../model/api/index.js';
 import {
@@ -37,18 +40,20 @@ export class LostWrites {
   private readonly lastRevision: number;
   /** Operations that must have made a certain revision. */
   private readonly pinnedRevisions = new Map<EtcdOperation, number>();
+  /** The single keys and the ranges that any request or watch reads. */
   private readonly readKeys = new Set<string>();
   private readonly readRanges = new Map<string, KeyRange>();
-  /** By key and value. */
+  /** The values that responses and events show, as key and value joined by NUL. */
   private readonly shownValues = new Set<string>();
-  /** By key. */
+  /** By key: the transaction comparisons of its value. */
   private readonly valueCompares = new Map<string, Compare[]>();
-  /** For the values that nobody saw: one for each key and result of the comparisons. */
+  /** Values of a key that nobody saw are equivalent if they pass the same comparisons. This holds one value for each such group. */
   private readonly standIns = new Map<string, Value>();
 
   constructor(input: LostWritesInput) {
     const { records, operations, watches, firstRevision } = input;
     let newest = firstRevision;
+    // An outcome is dated if it has a revision. Find the last invocation of a dated one, and the last return of an undated one.
     let lastDatedUs = Number.NEGATIVE_INFINITY;
     let lastUndatedUs = Number.NEGATIVE_INFINITY;
     for (const { op, invoked, returned } of operations) {
@@ -84,7 +89,7 @@ export class LostWrites {
     return ![...this.readRanges.values()].some((range) => coversKey(request.key, range));
   }
 
-  /** The operation without what nobody can tell apart, so that more operations are interchangeable: reads, and values that nobody saw. */
+  /** Drops the reads of an operation and replaces values that nobody saw, so that more operations become interchangeable. */
   simplified(op: UnansweredOperation): UnansweredOperation {
     const { request } = op;
     if (request.kind === 'put' || request.kind === 'delete-range')
@@ -96,6 +101,7 @@ export class LostWrites {
     return { ...op, request: isPlain ? success[0]! : { ...request, success, failure } };
   }
 
+  /** The simplified form of one range, put or delete; empty if it has no effect. */
   private effectOf(operation: TxnOperation): TxnOperation[] {
     const { kind, key } = operation;
     // A read of a revision can make its transaction fail.

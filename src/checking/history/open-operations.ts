@@ -2,6 +2,7 @@ import type { TimedOperation } from './sequential-model.js';
 
 /** The invocation or the return of an operation. */
 interface Edge {
+  /** The index of the operation in the history. */
   readonly operation: number;
   readonly time: number;
   readonly isReturn: boolean;

@@ -3,7 +3,7 @@
  * as the expiry of a lease.
  *
  * Left out are requests that were turned away before the proposal, reads without a response, and whatever a member answers from its own
- * state. sightings.ts judges the last kind.
+ * state. sightings.ts checks those local responses.
  */
 import { ETCD_ERRORS, isMutation, type Request } from '../../model/api/index.js';
 import {
@@ -20,7 +20,13 @@ import { certaintyOf, type RecordedOperation, STATE_ERRORS } from './recorded-op
 
 const LEASE_ERRORS: readonly string[] = [ETCD_ERRORS.leaseNotFound.text, ETCD_ERRORS.leaseExists.text];
 
-/** @param unplacedUntilUs an operation that began by then, and whose outcome has no revision, counts as unanswered */
+/**
+ * A success becomes an `answered` operation, and an error about revisions or leases a `refused` one. A write that may have taken
+ * effect without a response becomes `unanswered`.
+ *
+ * @param unplacedUntilUs an operation that began by then, and whose outcome has no revision, counts as unanswered: it may have
+ * run before the state from which the check starts
+ */
 export function orderedOperations(
   records: readonly RecordedOperation[],
   mode: RevisionMode,
@@ -65,7 +71,7 @@ function orderedRequestOf({ request, outcome }: RecordedOperation, mode: Revisio
   return leaseId === 0 ? undefined : { ...request, leaseId };
 }
 
-/** clientv3 repeats these by itself. An error is that of the last attempt, and an earlier one may have taken effect. */
+/** Whether clientv3 retries the request by itself. An error is then the last attempt's, and an earlier one may have taken effect. */
 function isRetried({ kind }: Request): boolean {
   return kind === 'lease-grant' || kind === 'lease-revoke';
 }
@@ -75,6 +81,8 @@ function isRetried({ kind }: Request): boolean {
  * that would be possible only if both had run.
  */
 function branchesOf(request: Request, { hasRevisions, hidden }: RevisionMode): { readonly succeeded?: boolean }[] {
+  // A comparison cannot be evaluated if the store may have keys that no response shows (`hidden`), or if it needs missing
+  // revisions.
   const isUncertain =
     request.kind === 'txn' &&
     request.compares.some(

@@ -1,3 +1,7 @@
+/*
+ * The schema of an etcd request, built from the validators of shape.ts. `count` is a non-negative integer, `words` an enum,
+ * `fitting` a custom condition, and `oneOf` a union selected by `kind`. A field whose name ends in `?` is optional.
+ */
 import { count, type Fields, fitting, flag, list, object, oneOf, text, words } from './shape.js';
 
 /** An object that rejects unknown fields, so that a misspelt option of a request is not ignored. */

@@ -2,7 +2,8 @@
  * Reads the clients' part of a report of etcd's robustness tests: `client-N/operations.json` and `client-N/watch.json`. Each file is a
  * sequence of JSON objects, with times in nanoseconds.
  *
- * A report lacks the terms, and the leases and creation revisions of keys. It has every put and delete as a transaction, and a long
+ * A report lacks Raft terms, and the leases and creation revisions of keys. It has every put and delete as a transaction, and a
+ * long
  * value as its hash. Source: etcd 3.7, tests/robustness/model and tests/robustness/report.
  */
 import {
@@ -39,6 +40,7 @@ const TTL_SEC = 7200;
 /** A value of this many bytes or more is reported as its hash. */
 const HASHED_BYTES = 20;
 
+// Validators (shape.ts) for the report's Go structs. A field whose name ends in `?` is optional, and `words` is an enum.
 const value = object({ 'Value?': text, 'Hash?': count });
 const VERSION_FIELDS = { 'Value?': value, 'ModRevision?': count, 'Version?': count };
 const keyVersion = object(VERSION_FIELDS);
@@ -117,6 +119,7 @@ export function readRobustnessReport(files: readonly ReportFile[]): OperationHis
   return { operations, watches, leaseIds, hasAllGrants: true };
 }
 
+/** Validates an operation's fields, and then that its output matches its input. */
 const consistentOperation: typeof operation = (element, path) => {
   const problems = operation(element, path);
   if (problems.length > 0) return problems;
@@ -133,7 +136,7 @@ const consistentOperation: typeof operation = (element, path) => {
   return found === expected ? [] : [`${path}.Output.Txn.Results: expected ${expected}, found ${found}`];
 };
 
-/** Each object begins in the first column, whether it has one line or is indented. */
+/** Parses and validates the objects of a file. Each begins in the first column, whether it has one line or is pretty-printed. */
 function objectsOf<Element>({ path, kind, content }: ReportFile, shape: Shape<Element>, leaseIds: LeaseIds): Element[] {
   const elements: Element[] = [];
   const problems: HistoryProblem[] = [];
@@ -239,10 +242,16 @@ function errorOf(reported: Shaped<typeof output>): ErrorResponse | undefined {
 }
 
 function rangeResponseOf({ KVs = [], Count = 0 }: Shaped<typeof result>, header: ResponseHeader): RangeResponse {
-  return { kind: 'range', header, kvs: KVs.map((kv) => keyOf(kv.Key, kv)), count: Count, more: KVs.length < Count };
+  return {
+    kind: 'range',
+    header,
+    kvs: KVs.map((kv) => keyValueOf(kv.Key, kv)),
+    count: Count,
+    more: KVs.length < Count,
+  };
 }
 
-function keyOf(key: string, { Value, ModRevision = 0, Version }: Shaped<typeof keyVersion>): KeyValue {
+function keyValueOf(key: string, { Value, ModRevision = 0, Version }: Shaped<typeof keyVersion>): KeyValue {
   return {
     key,
     value: storedValueOf(Value),
@@ -289,8 +298,8 @@ function eventOf({
 }: Shaped<typeof event>): RecordedEvent {
   return {
     type: Type === 'put-operation' ? 'put' : 'delete',
-    kv: keyOf(Key, { Value, ModRevision: Revision }),
-    previous: PrevValue && keyOf(Key, PrevValue),
+    kv: keyValueOf(Key, { Value, ModRevision: Revision }),
+    previous: PrevValue && keyValueOf(Key, PrevValue),
     isCreate: IsCreate,
   };
 }

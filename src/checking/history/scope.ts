@@ -1,5 +1,5 @@
 /*
- * Says what a history of etcd operations gave the judge to look at, so that a pass claims no more than that.
+ * Lists what the check of a recorded etcd history covered and what it could not, so that a pass claims no more than was checked.
  */
 import { isKeyRequest, isStale, partsOf, responseOf, revisionOf, shownKeys } from './etcd-operation.js';
 import type { OperationHistory } from './json-format.js';
@@ -31,7 +31,7 @@ function kindOf({ request, outcome }: RecordedOperation, hasRevisions: boolean):
   return isKeyRequest(request) ? 'reads and writes' : undefined;
 }
 
-/** What the history leaves out, and what it has but etcd makes no promise about. */
+/** Phrases for what was not checked: data that the history omits, and responses about which etcd guarantees nothing. */
 export function unjudgedParts({ operations, watches }: OperationHistory): string[] {
   const parts: string[] = [];
   const unanswered = operations.filter((record) => certaintyOf(record) === 'unknown').length;

@@ -1,3 +1,9 @@
+/*
+ * The linearizability search, for any sequential model. It walks through a history's *edges* (invocations and returns) in time
+ * order. At each return, it tries the orders in which *open* (in-flight) operations can take effect, and backtracks if none fits.
+ *
+ * Operations without a response stay open for ever. Those with equal input form a *class*, and are only counted.
+ */
 import { OpenOperations } from './open-operations.js';
 import type { SequentialModel, TimedOperation } from './sequential-model.js';
 
@@ -28,10 +34,13 @@ interface Configuration<State> {
 interface Frame<State> {
   /** The position of that return among the edges: all invocations and returns, in the order of time. */
   readonly edge: number;
-  /** Not tried yet. First in, first out, so that short chains come first, unless the model is depth-first. */
+  /** The configurations to expand, from `head` on. FIFO, so that short chains come first, unless the model is depth-first. */
   readonly queue: Configuration<State>[];
   head: number;
-  /** In these, the returning operation has taken effect, so the search can pass the edge. */
+  /**
+   * Configurations in which the returning operation has taken effect, so the search can pass the edge. Untried from `nextReady`
+   * on.
+   */
   readonly ready: Configuration<State>[];
   nextReady: number;
 }
@@ -76,7 +85,7 @@ class Search<Op, State> {
   private readonly limit: number;
   private steps = 0;
   /** By edge, then by state and done operations: `used` of each configuration tried there. */
-  private readonly visited = new Map<number, Map<string, Use[]>>();
+  private readonly visited = new Map<number, Map<string, ClassUsage[]>>();
   private readonly frames: Frame<State>[] = [];
   private deepestEdge = -1;
 
@@ -146,6 +155,8 @@ class Search<Op, State> {
     const returning = open.returningAt(frame.edge);
     const next: Configuration<State>[] = [];
     this.steps++;
+
+    // Try the returning operation, then the other open operations with a response, then one of each class.
     this.tryNext(next, configuration, returning);
     const { done } = configuration;
     let i = 0;
@@ -163,17 +174,18 @@ class Search<Op, State> {
         if (used < open.available[classId]!) this.tryNext(next, configuration, open.membersOf[classId]![used]!);
       }
     }
-    // If there is only one way on, the search cannot reach it again.
+    // The only successor in the only frame cannot be reached again, so it need not be remembered as visited.
     const isOnlySuccessor = next.length === 1 && this.frames.length === 1 && isExhausted(frame);
     const queued: Configuration<State>[] = [];
     for (const successor of next) {
       if (successor.done.includes(returning)) frame.ready.push(successor);
       else if (isOnlySuccessor || !this.checkVisited(frame.edge, successor)) queued.push(successor);
     }
-    // Either way, the operation that was invoked first is tried first.
+    // Whether depth-first or not, the operation that was invoked first is tried first.
     for (const successor of model.isDepthFirst ? queued.reverse() : queued) frame.queue.push(successor);
   }
 
+  /** Adds to `into` the configurations in which `operation` takes effect next, if the model allows any. */
   private tryNext(into: Configuration<State>[], configuration: Configuration<State>, operation: number): void {
     this.steps += TRIAL_COST;
     const state = this.model.step(configuration.state, this.operations[operation]!.op);
@@ -205,6 +217,7 @@ class Search<Op, State> {
     return false;
   }
 
+  /** Tries `operation` after each unanswered operation that could enable it, as a lease grant enables a put with that lease. */
   private tryAfterPrerequisites(
     into: Configuration<State>[],
     configuration: Configuration<State>,
@@ -246,11 +259,11 @@ class Search<Op, State> {
 
   /** Whether a configuration that covers this one was tried at this edge. If not, this one is remembered. */
   private checkVisited(edge: number, { state, done, used }: Configuration<State>): boolean {
-    const here = this.visited.get(edge) ?? new Map<string, Use[]>();
+    const here = this.visited.get(edge) ?? new Map<string, ClassUsage[]>();
     this.visited.set(edge, here);
     const key = `${this.model.stateKey(state)}|${done.join(' ')}`;
     const earlierUses = here.get(key) ?? [];
-    const use = useOf(used);
+    const use = classUsageOf(used);
     this.steps += earlierUses.length * COMPARISON_COST;
     if (earlierUses.some((other) => usesNoMoreThan(other, use))) return true;
     here.set(key, [...earlierUses.filter((other) => !usesNoMoreThan(use, other)), use]);
@@ -274,20 +287,20 @@ function orderOf(trail: Trail | undefined): number[] {
 }
 
 /** A configuration's `used`, with a bit mask that rejects most comparisons early. */
-interface Use {
+interface ClassUsage {
   readonly used: readonly number[];
   /** Each count in unary, capped at 3, in one of ten 3-bit slots. So a higher count has all the bits of a lower one. */
   readonly bits: number;
 }
 
-function useOf(used: readonly number[]): Use {
+function classUsageOf(used: readonly number[]): ClassUsage {
   let bits = 0;
   for (let classId = 0; classId < used.length; classId++)
     bits |= ((1 << Math.min(used[classId]!, 3)) - 1) << (3 * (classId % 10));
   return { used, bits };
 }
 
-function usesNoMoreThan(small: Use, large: Use): boolean {
+function usesNoMoreThan(small: ClassUsage, large: ClassUsage): boolean {
   if ((small.bits & ~large.bits) !== 0) return false;
   for (let classId = 0; classId < small.used.length; classId++)
     if (small.used[classId]! > (large.used[classId] ?? 0)) return false;
@@ -301,7 +314,7 @@ function increment(used: readonly number[], classId: number): number[] {
   return next;
 }
 
-/** The list is short, since few operations are open at once. */
+/** A copy of the sorted list with `operation` inserted. The list is short, since few operations are open at once. */
 function insert(ascending: readonly number[], operation: number): number[] {
   const next = ascending.slice();
   let i = next.length;

@@ -1,5 +1,6 @@
 /**
- * What an object does when operations happen one at a time: a history is linearizable if it agrees with this.
+ * The specification of an object whose operations happen one at a time. A history is linearizable if some order of its operations
+ * agrees with both real time and this model.
  *
  * Each operation carries its response, or says that the response is unknown.
  */
@@ -11,13 +12,13 @@ export interface SequentialModel<Op, State> {
   step(state: State, op: Op): State | undefined;
   /** Equal for equal states, and different for different ones. */
   stateKey(state: State): string;
-  /** Operations with unknown answers are interchangeable if they are equal here. */
+  /** Operations with unknown answers are interchangeable if their input keys are equal. */
   inputKey(op: Op): string;
   /** Whether the operation never changes the state. */
   isReadOnly(op: Op): boolean;
-  /** Whether neither this state nor any later one can give the operation's response. This is a shortcut. */
+  /** Whether neither this state nor any later one can give the operation's response. It only prunes the search. */
   isTooLate?(state: State, op: Op): boolean;
-  /** Whether an operation with an unknown answer may come next. This is a shortcut for `step`. */
+  /** Whether an operation with an unknown answer may come next. If not, the search does not try any. */
   admitsUnknown?(state: State): boolean;
   /**
    * The operations with an unknown answer that would remove an obstacle to `op`, as the grant of a lease does for a put with it.

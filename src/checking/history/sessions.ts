@@ -45,18 +45,19 @@ function judgeSession(client: string, session: Answered[], restarts: readonly Me
   const byEnd = [...byStart].sort((a, b) => a.returnedUs - b.returnedUs);
   /** The newest response so far, of any member and of each. */
   let newest: Answered | undefined;
-  const newestOf = new Map<string, Answered>();
+  const newestByMember = new Map<string, Answered>();
   let ended = 0;
   for (const record of byStart) {
     for (; byEnd[ended] !== undefined && byEnd[ended]!.returnedUs < record.invokedUs; ended++) {
       const before = byEnd[ended]!;
       newest = newer(newest, before);
-      newestOf.set(before.member, newer(newestOf.get(before.member), before));
+      newestByMember.set(before.member, newer(newestByMember.get(before.member), before));
     }
     const { member, revision, request, returnedUs } = record;
     const isLocal = isAnsweredLocally(record);
+    // The history does not say which member answered.
     if (isLocal && member === '') continue;
-    const bound = isLocal ? newestOf.get(member) : newest;
+    const bound = isLocal ? newestByMember.get(member) : newest;
     if (bound === undefined || revision >= bound.revision) continue;
     const isBetween = (atUs: number): boolean => atUs >= bound.invokedUs && atUs <= returnedUs;
     if (isLocal && restarts.some((restart) => restart.member === member && isBetween(restart.atUs))) continue;

@@ -1,3 +1,9 @@
+/*
+ * A small schema library for JSON values. A *shape* validates a value, and also gives its TypeScript type.
+ *
+ * Example: `object({ key: text, 'limit?': count })({ key: 1 }, 'range')` returns `['range.key: expected a text, found 1']`.
+ */
+
 /** A validator: lists what is wrong with a value, as `path: expectation`. `type` is never set; it is for type inference. */
 export interface Shape<Value = unknown> {
   (value: unknown, path: string): string[];
@@ -57,6 +63,7 @@ export function fitting<Value>(expected: string, fits: (value: unknown) => boole
   return (value, path) => (fits(value) ? [] : [mismatch(path, expected, value)]);
 }
 
+/** One of the allowed strings. */
 export function words<const Word extends string>(allowed: readonly Word[]): Shape<Word> {
   return fitting(`one of ${allowed.join(', ')}`, (value) => (allowed as readonly unknown[]).includes(value));
 }

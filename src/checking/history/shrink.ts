@@ -1,9 +1,9 @@
 import { search } from './search.js';
 import type { SequentialModel, TimedOperation } from './sequential-model.js';
 
-/** How to search a history, and how to weaken it. */
+/** What shrinking needs to know about a type of operation. */
 export interface Judge<Op> {
-  /** Called for each part of the history, since a model may look ahead in it. */
+  /** The model against which to check these operations. Called for each attempt, since a model may look ahead in them. */
   model(operations: readonly TimedOperation<Op>[]): SequentialModel<Op, unknown>;
   /** The operation without its response; undefined if it then says nothing. */
   withoutAnswer(op: Op): Op | undefined;
@@ -69,6 +69,7 @@ function minimal<T>(
   return kept;
 }
 
+/** The operation itself if it is kept; otherwise the operation without its response, or nothing for a read. */
 function weakened<Op>(operation: TimedOperation<Op>, isKept: boolean, judge: Judge<Op>): TimedOperation<Op>[] {
   if (isKept || operation.returned === Number.POSITIVE_INFINITY) return [operation];
   const op = judge.withoutAnswer(operation.op);

@@ -5,6 +5,8 @@
  * no place in the order of the operations, but it restricts that order. Example: `delete a` and `delete b` got no response, and made the
  * revisions 4 and 5. A read that shows `a` at revision 4 is right, and says that `b` went first. So etcd-model.ts asks for *objections*
  * whenever the search makes a revision, and nothing is judged against the one order that a search happens to find.
+ *
+ * A *witness* is the response or watch notification that contains a sighting. It is cited if the check fails.
  */
 import { groupBy } from '../../engine/index.js';
 import { ETCD_ERRORS, isMutation, type KeyValue } from '../../model/api/index.js';
@@ -49,6 +51,7 @@ export interface ShownKey {
 
 interface Sighting {
   readonly witness: Witness;
+  /** How the state differs from what was seen; undefined if they agree. */
   mismatch(state: EtcdState): string | undefined;
 }
 
@@ -69,6 +72,7 @@ export class Sightings {
   private readonly byRevision = new Map<number, Sighting[]>();
   /** For each watch, in ascending order. */
   private readonly silences: Silence[][] = [];
+  /** The revisions that members showed outside linearizable key operations, and when. */
   private readonly headers: { readonly revision: number; readonly atUs: number; readonly witness: Witness }[] = [];
   private readonly mode: RevisionMode;
   private readonly compactions: Compactions;
@@ -78,7 +82,7 @@ export class Sightings {
     this.compactions = compactions;
   }
 
-  /** What speaks against this state, or against the write that made it. */
+  /** The sightings that contradict this state, or the write that made it. */
   objectionsTo(state: EtcdState): Objection[] {
     const { revision, events = [] } = state;
     const objections: Objection[] = [];
@@ -95,7 +99,10 @@ export class Sightings {
     return objections;
   }
 
-  /** A member shows only what is committed. So each revision that was seen for the first time must have been reached by then. */
+  /**
+   * Pseudo-operations that require the store to have reached each revision when it was first seen: members show only committed
+   * data.
+   */
   reachedOperations(): TimedEtcdOperation[] {
     const operations: TimedEtcdOperation[] = [];
     let newest = 0;
@@ -140,7 +147,7 @@ export class Sightings {
       if (observation.kind === 'resumed') continue;
       const witness = watchWitness(watch, observation);
       const atUs = observation.atUs || Number.MAX_SAFE_INTEGER;
-      const passSilently = (last: number): void => {
+      const addSilenceUpTo = (last: number): void => {
         if (next !== undefined && next <= last) silences.push({ watch, witness, first: next, last });
         next = Math.max(next ?? 0, last + 1);
       };
@@ -151,10 +158,10 @@ export class Sightings {
       }
       this.headers.push({ revision: observation.revision, atUs, witness });
       if (observation.kind === 'created') next ??= observation.revision + 1;
-      if (observation.kind === 'progress') passSilently(observation.revision);
+      if (observation.kind === 'progress') addSilenceUpTo(observation.revision);
       if (observation.kind !== 'events') continue;
       for (const [revision, events] of groupBy(observation.events, ({ kv }) => kv.modRevision)) {
-        passSilently(revision - 1);
+        addSilenceUpTo(revision - 1);
         next = revision + 1;
         this.headers.push({ revision, atUs, witness });
         addTo(this.byRevision, revision, {
@@ -178,7 +185,10 @@ export class Sightings {
     addTo(this.byRevision, revision, { witness, mismatch });
   }
 
-  /** The response itself is judged elsewhere. This only lets the search drop a wrong order at once. */
+  /**
+   * Requires the write at a key's mod revision to have put that key. This only prunes the search; the response is checked
+   * elsewhere.
+   */
   private addKey(shown: ShownKey): void {
     const { kv, witness } = shown;
     this.shown.push(shown);
@@ -190,7 +200,7 @@ export class Sightings {
     addTo(this.byRevision, kv.modRevision, { witness, mismatch });
   }
 
-  /** Whether a serializable read fails without a compaction, or succeeds although its member must have applied one. */
+  /** What is wrong if a serializable read fails without a compaction, or succeeds although its member must have applied one. */
   private compactionMismatch(record: RecordedOperation, atUs: number): string | undefined {
     const { request, outcome } = record;
     if (outcome === undefined) return undefined;
@@ -225,23 +235,24 @@ export class Sightings {
     const { revision, events: changes } = state;
     if (changes === undefined) return this.mode.hidden ? undefined : 'an empty store has no events';
     const unmatched = new Map(
-      changes.filter(({ kv }) => coversKey(kv.key, watch)).map((own) => [describeEvent(own), own]),
+      changes.filter(({ kv }) => coversKey(kv.key, watch)).map((expected) => [describeEvent(expected), expected]),
     );
     for (const event of events) {
       const name = describeEvent(event);
-      const own = unmatched.get(name);
+      const expected = unmatched.get(name);
       unmatched.delete(name);
-      if (own === undefined) {
+      if (expected === undefined) {
+        // The write may have deleted a key that is older than the history, and so is unknown to the model.
         const mayBeHidden = !state.before?.keys.get(event.kv.key) && this.mode.hidden?.mayBeIn(event.kv, revision - 1);
         if (event.type === 'delete' && state.mayHaveDeletedMore && mayBeHidden) continue;
         return `${name} did not happen`;
       }
-      const mismatch = event.type === 'put' ? keyMismatch(event.kv, own.kv) : undefined;
+      const mismatch = event.type === 'put' ? keyMismatch(event.kv, expected.kv) : undefined;
       if (mismatch !== undefined) return mismatch;
-      if (own.kv.version !== UNKNOWN && event.isCreate === (own.kv.version !== 1))
+      if (expected.kv.version !== UNKNOWN && event.isCreate === (expected.kv.version !== 1))
         return `${name} ${event.isCreate ? 'does not create' : 'creates'} its key`;
 
-      const wrongPrevious = keyMismatch(event.previous, watch.previousKv ? own.previous : undefined);
+      const wrongPrevious = keyMismatch(event.previous, watch.previousKv ? expected.previous : undefined);
       if (wrongPrevious === undefined) continue;
       // etcd reads the previous value when it sends the event, and leaves it out if it was compacted by then.
       if (event.previous === undefined && this.compactions.mayHaveHappened(atUs, { lowest: revision })) continue;

@@ -1,3 +1,6 @@
+/*
+ * The result of a linearizability check of a history, and the text that explains a violation.
+ */
 import { milliseconds } from '../invariants/index.js';
 
 /** One operation of an explanation, in words. Times are in the unit of the history. */

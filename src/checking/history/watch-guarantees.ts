@@ -1,3 +1,7 @@
+/*
+ * What a client recorded of a watch, and the check of these records against etcd's watch guarantees. The check needs no model of
+ * the store: it compares each watch with the events known from the caller and from all watches.
+ */
 import type { WatchEvent } from '../../model/api/index.js';
 import type { Violation } from '../invariants/index.js';
 import { coversKey } from './etcd-operation.js';
@@ -58,11 +62,11 @@ export function judgeWatches(watches: readonly RecordedWatch[], committed: reado
 
 class WatchJudge {
   /** All events up to this revision have come, or are from before the watch. Undefined until that is known. */
-  private seenTo: number | undefined;
+  private seenUpTo: number | undefined;
   private progressRevision = 0;
-  /** The newest revision with an event, and the `changeOf` its events so far. */
+  /** The newest revision with an event, and the ids of that revision's events so far. */
   private lastRevision = 0;
-  private lastChanges = new Set<string>();
+  private lastEventIds = new Set<string>();
   private atUs = 0;
   private readonly watch: RecordedWatch;
   private readonly known: KnownEvents;
@@ -72,7 +76,7 @@ class WatchJudge {
     this.watch = watch;
     this.known = known;
     this.found = found;
-    this.seenTo = watch.startRevision ? watch.startRevision - 1 : undefined;
+    this.seenUpTo = watch.startRevision ? watch.startRevision - 1 : undefined;
   }
 
   /** Adds all events of the watch to the known ones, and reports those that conflict with one. */
@@ -95,7 +99,7 @@ class WatchJudge {
       this.atUs = observation.atUs;
       switch (observation.kind) {
         case 'created':
-          this.seenTo ??= observation.revision;
+          this.seenUpTo ??= observation.revision;
           break;
         case 'resumed':
           this.checkResumption(observation.fromRevision);
@@ -117,8 +121,8 @@ class WatchJudge {
   }
 
   private checkResumption(fromRevision: number): void {
-    if (this.seenTo === undefined || fromRevision === this.seenTo + 1) return;
-    this.report('Watch Resumable', `continues from revision ${fromRevision}, not ${this.seenTo + 1}`);
+    if (this.seenUpTo === undefined || fromRevision === this.seenUpTo + 1) return;
+    this.report('Watch Resumable', `continues from revision ${fromRevision}, not ${this.seenUpTo + 1}`);
   }
 
   private checkProgress(revision: number): void {
@@ -132,7 +136,7 @@ class WatchJudge {
       this.report('Watch Bookmarkable', `progress goes back from revision ${reached} to ${revision}`);
     }
     this.progressRevision = Math.max(this.progressRevision, revision);
-    this.sawAllTo(revision);
+    this.markSeenUpTo(revision);
   }
 
   /** Judges the events of one response. */
@@ -158,19 +162,19 @@ class WatchJudge {
         'Watch Bookmarkable',
         `${describeEvent(event)} comes after progress to revision ${this.progressRevision}`,
       );
-    } else if (this.seenTo !== undefined && modRevision <= this.seenTo) {
+    } else if (this.seenUpTo !== undefined && modRevision <= this.seenUpTo) {
       this.report(
         'Watch Ordered',
-        `${describeEvent(event)} is from before revision ${this.seenTo + 1}, where the watch starts`,
+        `${describeEvent(event)} is from before revision ${this.seenUpTo + 1}, where the watch starts`,
       );
     }
     const missed = this.missedUpTo(modRevision - 1);
     if (missed !== undefined) {
       this.report('Watch Reliable', `${describeEvent(missed)} is left out before revision ${modRevision}`);
     }
-    this.sawAllTo(modRevision - 1);
+    this.markSeenUpTo(modRevision - 1);
     this.lastRevision = modRevision;
-    this.lastChanges = new Set([changeOf(event)]);
+    this.lastEventIds = new Set([eventIdOf(event)]);
     this.checkKey(event);
   }
 
@@ -178,10 +182,10 @@ class WatchJudge {
     const { modRevision } = event.kv;
     if (modRevision < this.lastRevision) {
       this.report('Watch Ordered', `${describeEvent(event)} comes after revision ${this.lastRevision}`);
-    } else if (this.lastChanges.has(changeOf(event))) {
+    } else if (this.lastEventIds.has(eventIdOf(event))) {
       this.report('Watch Unique', `${describeEvent(event)} comes twice`);
     } else {
-      this.lastChanges.add(changeOf(event));
+      this.lastEventIds.add(eventIdOf(event));
       this.checkKey(event);
     }
   }
@@ -194,20 +198,20 @@ class WatchJudge {
   private endRevision(): void {
     const lacking = this.known
       .at(this.lastRevision, this.watch)
-      .find((event) => !this.lastChanges.has(changeOf(event)));
+      .find((event) => !this.lastEventIds.has(eventIdOf(event)));
     if (lacking !== undefined) {
       this.report('Watch Atomic', `revision ${this.lastRevision} comes without ${describeEvent(lacking)}`);
     }
-    this.sawAllTo(this.lastRevision);
+    this.markSeenUpTo(this.lastRevision);
   }
 
   private missedUpTo(revision: number): WatchEvent | undefined {
-    return this.seenTo === undefined ? undefined : this.known.firstBetween(this.seenTo + 1, revision, this.watch);
+    return this.seenUpTo === undefined ? undefined : this.known.firstBetween(this.seenUpTo + 1, revision, this.watch);
   }
 
   /** Called after a missing event was reported too, so that it is reported only once. */
-  private sawAllTo(revision: number): void {
-    this.seenTo = Math.max(this.seenTo ?? 0, revision);
+  private markSeenUpTo(revision: number): void {
+    this.seenUpTo = Math.max(this.seenUpTo ?? 0, revision);
   }
 }
 
@@ -221,8 +225,8 @@ class KnownEvents {
     const { modRevision } = event.kv;
     const events = this.byRevision.get(modRevision) ?? new Map<string, WatchEvent>();
     this.byRevision.set(modRevision, events);
-    const other = events.get(changeOf(event));
-    if (other === undefined) events.set(changeOf(event), event);
+    const other = events.get(eventIdOf(event));
+    if (other === undefined) events.set(eventIdOf(event), event);
     return other === undefined || isSame(other, event) ? undefined : other;
   }
 
@@ -246,11 +250,11 @@ class KnownEvents {
 }
 
 /** Tells the events of one revision apart. etcd lets a transaction both put and delete a key, if the deleted range has no end. */
-function changeOf({ type, kv }: WatchEvent): string {
+function eventIdOf({ type, kv }: WatchEvent): string {
   return `${type} ${kv.key}`;
 }
 
-/** A version below 1 is unknown. */
+/** Whether two events of the same type, key and revision agree. A version below 1 is unknown. */
 function isSame(a: WatchEvent, b: WatchEvent): boolean {
   if (a.type === 'delete') return true;
   const isSameVersion = a.kv.version === b.kv.version || a.kv.version < 1 || b.kv.version < 1;

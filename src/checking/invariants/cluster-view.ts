@@ -1,3 +1,9 @@
+/*
+ * Rebuilds the Raft state of a simulated cluster from the events of its members, for the safety invariants to inspect.
+ *
+ * Logs are compared by hash. A *digest* stands for the content of one entry, and a *running hash* for a whole log prefix: hash(i)
+ * = logHash(hash(i - 1), term(i), digest(i)).
+ */
 import type { MemberEvent, MessageEvent, VoterSet } from '../../model/etcd/index.js';
 import { describeConfChange } from '../../model/raft/confchange/conf-change.js';
 import type { Entry } from '../../model/raft/types.js';
@@ -30,7 +36,7 @@ interface Prefix {
 export class ClusterView {
   /** The end of the committed log, according to the first member that committed it. Earlier entries are not kept. */
   readonly committed = new LogView();
-  /** The term that this member was in. A leader may commit an entry of an earlier term than its own. */
+  /** The term of the member that first committed the end of `committed`. A leader may commit an entry of an earlier term. */
   committedInTerm = 0;
   /** Every configuration that took effect, sorted by index. */
   readonly configs: { readonly index: number; readonly config: VoterSet; readonly member: string }[] = [];
@@ -83,6 +89,7 @@ export class ClusterView {
     return change;
   }
 
+  /** Updates the view with an event. */
   takeIn(event: MemberEvent | MessageEvent): void {
     const member = this.member(event.member);
     switch (event.kind) {
@@ -144,6 +151,7 @@ export class ClusterView {
     this.committedInTerm = Math.max(term, memberTerm);
   }
 
+  /** Inserts a configuration into `configs`, at the lowest log index at which it has been seen. */
   private configure(index: number, config: VoterSet, member: string): void {
     const { configs } = this;
     let at = configs.length;

@@ -14,6 +14,8 @@ export const configIntersection: Invariant = {
       isOccasion: () => view.configs.length > 1,
       after(event) {
         if (event.kind !== 'configured') return undefined;
+
+        // The member must agree with the configuration that is known for this log index.
         const { configs } = view;
         let at = configs.length - 1;
         while (at > 0 && configs[at]!.index > event.index) at--;
@@ -21,6 +23,8 @@ export const configIntersection: Invariant = {
         if (!haveSameVoters(event.config, inEffect.config)) {
           return `at index ${event.index}, ${event.member} has the voters ${describeVoters(event.config)}; ${inEffect.member} has ${describeVoters(inEffect.config)}`;
         }
+
+        // If the configuration is new, its quorums must intersect those of the previous and of the next one.
         if (configs.length === checkedConfigs) return undefined;
         checkedConfigs = configs.length;
         for (const [earlier, later] of [

@@ -8,10 +8,12 @@ export const leaderAppendOnly: Invariant = {
   levels: ['core', 'members'],
   start(view): CountingCheck {
     return {
+      // Counts as exercised only when a leader writes.
       isOccasion: ({ member }) => view.member(member).leads !== undefined,
       before(event) {
         const { leads, log, durableTerm } = view.member(event.member);
-        // `leads` is the term that it leads. Until that term is stored, the disk still completes its writes as a follower.
+        // `leads` is the term that the member leads. Until that term is stored, its disk still completes writes from its time as
+        // a follower.
         if (leads === undefined || durableTerm < leads) return undefined;
         const who = (): string => `${event.member}, leader of term ${leads},`;
         if (event.kind === 'snapshot-stored') {

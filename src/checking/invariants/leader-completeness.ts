@@ -17,6 +17,7 @@ export const leaderCompleteness: Invariant = {
         const { log } = view.member(event.member);
         // The property is about the terms after that of the commit. A leader of an older term may only now learn that it was elected.
         if (view.committedInTerm > event.term) return undefined;
+        // `log` is what is on disk. Entries that are still only in memory take precedence.
         const { unstored = [] } = event;
         const isInMemory = unstored.length > 0 && unstored[0]!.index <= index;
         const ownTerm = isInMemory ? unstored.find((entry) => entry.index === index)?.term : log.termAt(index);

@@ -9,6 +9,7 @@ export const oneVotePerTerm: Invariant = {
   start(): CountingCheck {
     const votes = new Map<string, { readonly term: number; readonly candidate: string | undefined }>();
     return {
+      // Counts as exercised only if the member has a stored vote.
       isOccasion: ({ member }) => votes.get(member)?.candidate !== undefined,
       after(event) {
         if (event.kind !== 'vote-stored') return undefined;

@@ -1,3 +1,8 @@
+/*
+ * Mutants: bugs that can be switched on, to test that `etcdsim check` finds them. `source` cites the broken rule or the real bug,
+ * and `property` is the expected violation. `withRules` replaces rules of the Raft library, and `withDecisions` hooks of the etcd
+ * server (`step` hands a message to `raw`, the RawNode).
+ */
 import { majorityIndex } from '../../model/raft/quorum/majority.js';
 import { etcdRules } from '../../model/raft/rules.js';
 import { type MemberId, NONE } from '../../model/raft/types.js';
@@ -61,7 +66,8 @@ export const membershipMutants: readonly Mutant[] = [
     }),
   },
   {
-    // No further acknowledgement comes by itself, and MaxUncommittedEntriesSize may refuse every proposal that would bring one.
+    // The commit then waits for the next MsgAppResp, and MaxUncommittedEntriesSize may refuse every proposal that would cause
+    // one.
     name: 'commit-not-checked-after-a-change',
     source: 'etcd-io/raft, switchToConfig: a smaller quorum may have committed more',
     property: 'Every Client Gets Through',

@@ -1,3 +1,7 @@
+/*
+ * A *mutant* is a bug that can be switched on, to test that `etcdsim check` finds it. Most mutants override hooks of the
+ * simulated members: *rules* are the hooks of the Raft library, and *decisions* those of the etcd server around it.
+ */
 import { etcdDecisions, type MemberDecisions, type MemberOverrides } from '../../model/etcd/index.js';
 import type { PatchingOverrides } from '../../model/etcd/member.js';
 import type { MemberProcess } from '../../model/etcd/member-process.js';
@@ -7,10 +11,10 @@ import { etcdRules, type RaftRules } from '../../model/raft/rules.js';
 
 /** Replaces a client's choice of a member. */
 export interface ClientMutation {
-  /** @param before the last endpoint; @param offered the endpoint that the client's policy chooses now */
-  pick(before: string | undefined, offered: string): string;
+  /** @param previous the last endpoint; @param offered the endpoint that the client's policy chooses now */
+  pick(previous: string | undefined, offered: string): string;
   /** Called when a response names the leader. @returns the endpoint to use from now on; undefined to change nothing */
-  heard?(before: string | undefined, leader: string | undefined): string | undefined;
+  heard?(previous: string | undefined, leader: string | undefined): string | undefined;
 }
 
 /** A seeded bug, taken from a real Raft or etcd implementation; or an equivalent change, which is not a bug. */
@@ -43,7 +47,7 @@ export function withDecisions(decisions: () => Partial<MemberDecisions>): Member
 
 type Parts = MemberProcess['parts'];
 
-/** Replaces one method of a part of each process. `replace` gets the original. */
+/** Patches one method of a component, such as the store or the lessor, in each etcd process. `replace` gets the original method. */
 export function withMethod<Part extends Exclude<keyof Parts, 'reporter'>, Name extends keyof Parts[Part]>(
   part: Part,
   name: Name,

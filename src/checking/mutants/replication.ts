@@ -1,3 +1,8 @@
+/*
+ * Mutants: bugs that can be switched on, to test that `etcdsim check` finds them. `source` cites the broken rule or the real bug,
+ * and `property` is the expected violation. `withRules` replaces rules of the Raft library, `withDecisions` hooks of the etcd
+ * server (`step` hands a message to `raw`, the RawNode), and `withVariant` hooks of the public plug-in interface.
+ */
 import type { MemberState } from '../../model/raft/member-state.js';
 import { majorityIndex } from '../../model/raft/quorum/majority.js';
 import { normalEntry } from '../../model/raft/replication.js';

@@ -1,3 +1,10 @@
+/*
+ * Mutants: bugs that can be switched on, to test that `etcdsim check` finds them. `source` cites the broken rule or the real bug,
+ * and `property` is the expected violation.
+ *
+ * `withMethod('store', 'range', (original, process) => replacement)` patches `process.parts.store.range` in every simulated etcd
+ * process. `withDecisions` replaces hooks that the server provides.
+ */
 import type { Outcome, TxnRequest } from '../../model/api/index.js';
 import type { PatchingOverrides } from '../../model/etcd/member.js';
 import { type Mutant, withDecisions, withMethod } from './mutant.js';
@@ -195,6 +202,7 @@ export const serverMutants: readonly Mutant[] = [
     name: 'no-restart-from-a-snapshot',
     source: 'Raft paper §7: a member restarts from its snapshot',
     property: 'Every Member Is Back',
+    // A member that starts with a snapshot shuts down, as if it had been removed from the cluster.
     overrides: withMethod('keeper', 'start', (start, process) => () => {
       const { snapshotter, driver } = process.parts;
       if (snapshotter.snapshotIndex === 0) start();

@@ -1,3 +1,8 @@
+/*
+ * Mutants: bugs that can be switched on, to test that `etcdsim check` finds them. `source` cites the broken rule or the real bug,
+ * and `property` is the expected violation. `withRules` replaces rules of the Raft library, `withDecisions` hooks of the etcd
+ * server, `withVariant` hooks of the public plug-in interface, and `client` a client's choice of endpoint.
+ */
 import type { WatchResponse } from '../../model/api/index.js';
 import { type Mutant, withDecisions, withRules, withVariant } from './mutant.js';
 
@@ -104,20 +109,20 @@ export const serviceMutants: readonly Mutant[] = [
     name: 'client-pinned-to-a-partitioned-member',
     source: 'etcd issue 9212 and clientv3 before 3.4: a balancer that stays with a partitioned endpoint',
     property: 'Every Client Gets Through',
-    client: { pick: (before, offered) => before ?? offered },
+    client: { pick: (previous, offered) => previous ?? offered },
   },
   {
     name: 'leader-hint-never-invalidated',
     source: 'etcd issue 22268: a client that remembers the first leader for ever',
     property: 'Every Client Gets Through',
     client: {
-      pick: (before, offered) => before ?? offered,
-      heard: (before, leader) => (before === undefined ? leader : undefined),
+      pick: (previous, offered) => previous ?? offered,
+      heard: (previous, leader) => (previous === undefined ? leader : undefined),
     },
   },
 ];
 
-/** Passes every third watch response of a process through `spoil`. */
+/** Passes every third watch response with events through `spoil`. */
 function everyThird(spoil: (response: WatchResponse) => readonly WatchResponse[]) {
   let count = 0;
   return {

@@ -12,7 +12,7 @@ import { branchTaken, type EtcdState, WITH_REVISIONS } from '../history/etcd-sta
 import { executeUnanswered } from '../history/execute.js';
 import { PersistentMap } from '../history/persistent-map.js';
 
-/** What etcd's API defines after some entries of the log. Immutable. */
+/** The state that etcd must have after a prefix of the log. Immutable. */
 export interface ReplayedState {
   readonly store: EtcdState;
   readonly compactRevision: number;
@@ -24,7 +24,7 @@ export interface ReplayedState {
 export interface ReplayedEntry extends Proposal, Pick<Entry, 'index' | 'term'> {
   /** When the first member applied it. */
   readonly atUs: number;
-  /** Why it changed nothing. */
+  /** The error with which the command must fail; undefined if it succeeds. */
   readonly error: ErrorResponse | undefined;
 }
 
@@ -45,7 +45,7 @@ export class ReplayedLog {
       alarms: [],
     },
   ];
-  /** In the order of their revisions. */
+  /** The watch events of all entries, in the order of their revisions. */
   readonly events: WatchEvent[] = [];
   private lastIndex = 0;
 
@@ -102,6 +102,7 @@ function needsSpace(request: Command | TxnOperation): boolean {
   return request.kind === 'put' || request.kind === 'lease-grant';
 }
 
+/** The state after a command that succeeds. `executeUnanswered` applies a write without comparing it to any response. */
 function execute(request: Command, state: ReplayedState): ReplayedState {
   switch (request.kind) {
     case 'put':

@@ -1,3 +1,7 @@
+/*
+ * Checks what clients recorded of their watches in a simulated run against the events of the committed log. `occasions` counts
+ * how often each guarantee could have failed, so that an untested one is not reported as passed.
+ */
 import type { KeyValue, WatchEvent } from '../../model/api/index.js';
 import { coversKey } from '../history/etcd-operation.js';
 import { describeKeys } from '../history/etcd-words.js';
@@ -41,6 +45,8 @@ function judgeWatch(watch: RecordedWatch, log: ReplayedLog, occasions: Occasions
       }
     }
     if (observation.kind !== 'events') continue;
+
+    // After a reconnection, the first event must be the log's next one for this watch.
     if (resumedFrom !== undefined) {
       countOccasions(occasions, 'Watch Resumable');
       const expected = watchedEvents.find(({ kv }) => kv.modRevision >= resumedFrom!);
@@ -51,6 +57,8 @@ function judgeWatch(watch: RecordedWatch, log: ReplayedLog, occasions: Occasions
         );
       resumedFrom = undefined;
     }
+
+    // Each event must be in the log, with the same previous value.
     for (const property of ['Watch Ordered', 'Watch Unique', 'Watch Reliable'])
       countOccasions(occasions, property, observation.events.length);
     for (const event of observation.events) {
@@ -94,7 +102,7 @@ function isSame(a: KeyValue | undefined, b: KeyValue | undefined): boolean {
   );
 }
 
-/** The last event up to `revision` that a watch is still owed. */
+/** The last event on the watched keys up to `revision`, if the watch has yet to receive it. */
 export function owedEvent(watch: RecordedWatch, { events }: ReplayedLog, revision: number): WatchEvent | undefined {
   const last = events.findLast(({ kv }) => kv.modRevision <= revision && coversKey(kv.key, watch));
   return last !== undefined && last.kv.modRevision >= nextRevisionOf(watch) ? last : undefined;
