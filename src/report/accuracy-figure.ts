@@ -2,6 +2,9 @@
  * The figure of the page "Accuracy": every row's simulated value against its measured one, on log axes, by role. Over twelve decades, a
  * factor of two is invisible, so a second panel shows the ratio of the two. Values beyond an axis are drawn at its end, and rows that were
  * measured as 0 are left out.
+ *
+ * A *row* compares one simulated value with its reference. Its *role* is `validation` (a held-out measurement), `calibration` (a
+ * measurement that may have shaped the model) or `analytic` (a formula or another simulator).
  */
 
 import type { ReproduceRow, Role } from '../run/result.js';

@@ -1,8 +1,14 @@
+/*
+ * Summarises how well the simulator agrees with real clusters, and formats the summary.
+ *
+ * A *row* compares one simulated value with a reference. A *suite* is a set of related rows, and a row's *cell* has the settings
+ * under which it was measured. The relative error is |simulated / measured - 1|.
+ */
 import type { ReproduceRow, Role } from '../run/result.js';
 import { quantile } from '../run/sweep/statistics.js';
 import { shortNames } from './cells.js';
 
-/** A row sets a simulated value against a reference. Its role says how strong that evidence is; the strongest is first. */
+/** The role of a row says how strong its evidence is; the strongest comes first. */
 export const ROLES: Readonly<Record<Role, string>> = {
   validation: 'The measurement was held out: nothing was adjusted after seeing it.',
   calibration:
@@ -14,7 +20,7 @@ export const ROLES: Readonly<Record<Role, string>> = {
 export interface Agreement {
   readonly role: Role;
   readonly rows: number;
-  /** Within their tolerance, apart from those that are 0 on both sides. */
+  /** The number of rows within their tolerance, not counting those in `zero`. */
   readonly ok: number;
   /** Rows in which both the measured and the simulated value are 0. */
   readonly zero: number;

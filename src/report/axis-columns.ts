@@ -1,3 +1,10 @@
+/*
+ * Turns the axes of a sweep into typed columns for CSV and Parquet files. An *axis* is a scenario setting that the sweep varies,
+ * and a *cell* has one value of each axis, as YAML text.
+ *
+ * Example: the axis `network.members.egress.delay` with the values `15ms` and `1s` becomes the column `delay_ms`, with 15 and
+ * 1000.
+ */
 import type { Choices } from '../scenario/choices.js';
 import type { SweepAxis } from '../scenario/config.js';
 import { quantitiesIn } from '../scenario/option-at.js';
@@ -15,6 +22,7 @@ interface SweptAxes {
   readonly axes: readonly SweepAxis[];
   /** The scenario file's content after `--set`. */
   readonly document: unknown;
+  /** The available workloads, balancers and faults, whose declarations give the types and units of their options. */
   readonly choices: Choices;
 }
 
@@ -22,7 +30,7 @@ interface SweptAxes {
 const RESERVED_NAMES = ['replication', 'metric', 'unit', 'value', 'mean', 'n', 'median', 'p25', 'p75'];
 
 /**
- * One column per axis. It has numbers in one unit, with which its name ends, or else text.
+ * One column per axis. A numeric column has a single unit, which is the suffix of its name.
  *
  * If the values of an axis are maps, such as `{ size: 1GiB, keys: 200000 }`, the numbers in which they differ have columns
  * of their own after that.
@@ -61,9 +69,13 @@ function columnsOf(
   { path: axis, values: written, cases }: SweepAxis,
   { document, choices }: SweptAxes,
 ): readonly UnnamedColumn[] {
+  // The values of this axis are the names of cases, each of which may set several settings.
   if (cases !== undefined) {
     return [{ axis, path: axis, unit: '', type: 'text', values: new Map(written.map((name) => [name, name])) }];
   }
+
+  // The numbers and flags in each value, by their path inside it; '' is the value itself. A path with one type and unit gives a
+  // column.
   const quantities = written.map((value) => {
     const found = quantitiesIn({ path: axis, value }, document, choices);
     return new Map(found.map(({ path, ...quantity }) => [formatPath(path), quantity]));
@@ -82,6 +94,8 @@ function columnsOf(
       values: new Map(written.map((text, i) => [text, perValue[i]?.value])),
     };
   };
+
+  // An axis of plain numbers or flags needs one column. Any other gets a text column, followed by its inner numbers and flags.
   const whole = columnOf('');
   if (whole !== undefined && ![...whole.values.values()].includes(undefined)) return [whole];
   const labels = axisLabels(written);

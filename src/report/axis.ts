@@ -3,7 +3,7 @@
  * chart.ts draws them.
  *
  * - `valueAxis` is for results. It includes 0, or 1 for ratios, and holds every confidence interval (see whisker.ts).
- * - `spanAxis` is for a setting or for time. It goes from the least value to the greatest.
+ * - `spanAxis` is for a setting or for time. It goes from the minimum to the maximum.
  * - `columnAxis`, `rowAxis` and `tileAxis` are for categories. The middle of category i is at the value i.
  */
 
@@ -17,7 +17,7 @@ import { clampTo, type Ends, furthestShown } from './whisker.js';
 export interface Axis {
   /** The values at the left and the right end, or at the bottom and the top. */
   readonly ends: Ends;
-  /** Stands beside the ticks; empty: nothing. */
+  /** The title of the axis; empty for none. */
   readonly label: string;
   /** The ticks that fit. */
   ticks(room: TickRoom): readonly Tick[];
@@ -41,7 +41,7 @@ export interface Tick {
 }
 
 export interface TickRoom {
-  /** Of the axis, px. */
+  /** The length of the axis, px. */
   readonly length: number;
   /** The room along the axis that a tick with this text needs, px. */
   sizeOf(text: string): number;
@@ -55,7 +55,7 @@ export type Estimated = readonly [value: number, low?: number | undefined, high?
 
 export const TICK_FONT = { size: 12 } as const;
 
-/** A value beyond the axis stands at its end. @param positions of the axis's two ends */
+/** Maps values to pixels, clamped to the axis. @param positions the pixel positions of the axis's two ends */
 export function scaleOf({ ends, isLogarithmic }: Pick<Axis, 'ends' | 'isLogarithmic'>, positions: Ends): Scale {
   // d3's logarithm differs between engines.
   const transform = isLogarithmic ? log : (value: number) => value;
@@ -69,13 +69,13 @@ export function intervalOf([value, low = value, high = value]: Estimated): Ends 
   return Number.isFinite(low) && Number.isFinite(high) ? [low, high] : [value, value];
 }
 
-/** `s` of `time until all is up (s)`. */
+/** The unit in a label: `s` for `time until all is up (s)`. */
 export function unitOf(label: string): string {
   return /\(([^)]+)\)$/.exec(label)?.[1] ?? '';
 }
 
 export interface AxisCaption {
-  /** With its unit in brackets. */
+  /** The quantity, with its unit in parentheses. */
   readonly label: string;
   /** Whether the figure's heading names the quantity. The label is then left out, and the last tick has the unit. */
   readonly isInHeading?: boolean;
@@ -116,7 +116,7 @@ export function valueAxis(estimates: readonly Estimated[], options: ValueOptions
     .flatMap(intervalOf)
     .map((end) => (isPositive ? clampTo([0, furthestShown(highest)], end) : end));
   const [low, high] = extent([...shown, ...includes, origin]) as Ends;
-  // The line at 1 must not be taken for the edge of the plot, and a difference of under a percent must not fill it.
+  // Pad a ratio axis, so that the line at 1 is not mistaken for the plot's edge, and a tiny difference does not fill the plot.
   const margin = origin === 0 ? 0 : Math.max(0.02 * (high - low), 0.05 * origin - (high - low) / 2);
   const ends = [Math.min(low, origin - margin), Math.max(high, origin + margin)] as const;
   const linear = scaleLinear([ends[0], ends[1] > ends[0] ? ends[1] : ends[0] + 1], [0, 1]).nice(VALUE_STEPS);
@@ -140,7 +140,7 @@ function logValueAxis(estimates: readonly Estimated[], [lowestValue, highestValu
   const low = ROUND_NUMBERS.findLast((each) => each <= lowest) ?? lowest;
   const high = ROUND_NUMBERS.find((each) => each > highest) ?? highest;
   const axis = { ends: [low, high], isLogarithmic: true, label: labelOf(options), hasGrid: true, origin } as const;
-  const all = withUnit(powersBetween(low, high).map(plainTick), options);
+  const all = withUnit(logTicksBetween(low, high).map(plainTick), options);
   return { ...axis, ticks: (room) => withoutOverlaps(all, axis, room) };
 }
 
@@ -157,19 +157,20 @@ const TICK_DISTANCE = 60;
 /** The axis of a setting, or of time. */
 export function spanAxis(values: readonly number[], options: SpanOptions): Axis {
   const { isLogarithmic = false, hasOwnTicks = false } = options;
-  const own = distinct(values);
-  const [low = 1, high = 1] = [own[0], own.at(-1)];
+  const distinctValues = distinct(values);
+  const [low = 1, high = 1] = [distinctValues[0], distinctValues.at(-1)];
   const axis = { ends: [low, high], isLogarithmic, label: labelOf(options) } as const;
-  // Points that are spaced by factors, such as 0.316, make poor ticks.
+  // Log-spaced values, such as 0.316, make poor ticks.
   const isRound = (value: number): boolean => Number.isInteger(value) || Number(value.toPrecision(2)) === value;
-  const areOwnTicks = hasOwnTicks && own.length <= MAX_OWN_TICKS && (!isLogarithmic || own.every(isRound));
+  const ticksAtValues =
+    hasOwnTicks && distinctValues.length <= MAX_OWN_TICKS && (!isLogarithmic || distinctValues.every(isRound));
   return {
     ...axis,
     ticks(room) {
       const count = clampTo([3, 8], Math.round(room.length / TICK_DISTANCE));
-      const round = isLogarithmic ? powersBetween(low, high) : scaleLinear([low, high], [0, 1]).ticks(count);
+      const round = isLogarithmic ? logTicksBetween(low, high) : scaleLinear([low, high], [0, 1]).ticks(count);
       let chosen = round.length < 2 ? distinct([low, high]) : round;
-      if (areOwnTicks) chosen = own;
+      if (ticksAtValues) chosen = distinctValues;
       return withoutOverlaps(withUnit(chosen.map(plainTick), options), axis, room);
     },
   };
@@ -183,9 +184,9 @@ export function spansFactors(values: readonly number[]): boolean {
 
 /** Whether values span a factor of 30 or more, and are spread more evenly on a log axis than on a linear one. */
 export function isSpreadByFactors(values: readonly number[]): boolean {
-  const own = distinct(values);
-  if (own.length < 3 || !spansFactors(own)) return false;
-  return widestGap(own.map((value) => log(value))) < widestGap(own);
+  const distinctValues = distinct(values);
+  if (distinctValues.length < 3 || !spansFactors(distinctValues)) return false;
+  return widestGap(distinctValues.map((value) => log(value))) < widestGap(distinctValues);
 }
 
 /** Categories from left to right. Their names are wrapped, or slanted if a word is wider than its column. */
@@ -207,7 +208,7 @@ export const MAX_NAME_SHARE = 0.42;
 
 interface RowOptions {
   readonly label?: string | undefined;
-  /** What the marks of a row need, px. A name with several lines may need more. */
+  /** The minimum height of a row, px. A name with several lines may need more. */
   readonly rowHeight: number;
 }
 
@@ -279,7 +280,7 @@ function widestGap(sorted: readonly number[]): number {
 const ROUND_NUMBERS = range(-20, 21).flatMap((power) => [1, 2, 5].map((digit) => Number(`${digit}e${power}`)));
 
 /** Powers of ten; where there are few, also their doubles and halves; and within less than a decade, evenly spaced numbers. */
-function powersBetween(low: number, high: number): readonly number[] {
+function logTicksBetween(low: number, high: number): readonly number[] {
   const round = ROUND_NUMBERS.filter((value) => value >= low && value <= high);
   const powers = round.filter((value) => value.toExponential().startsWith('1'));
   if (powers.length > 2) return powers;
@@ -288,7 +289,7 @@ function powersBetween(low: number, high: number): readonly number[] {
 
 export const OWN_SCALES = 'Each panel has its own scale.';
 
-/** Panels whose highest values are further apart than this get scales of their own: on one, the small ones would lie flat. */
+/** Panels whose maxima differ by more than this factor get separate scales, since a shared one would flatten the small values. */
 const MAX_SCALE_RATIO = 6;
 
 /** Whether panels can share a scale. @param highest the highest value of each */

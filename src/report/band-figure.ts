@@ -1,4 +1,8 @@
-/* The figure of `drill`: what became of requests over time, as one horizontal band per failure. figure.ts calls it. */
+/*
+ * The figure of `etcdsim drill`: the outcomes of requests over time, as one horizontal band per simulated failure.
+ *
+ * A *share* is one kind of outcome, with its colours for the light and dark themes. *Marks* are the SVG elements that show data.
+ */
 
 import { max, sum } from 'd3-array';
 import { rowAxis, spanAxis } from './axis.js';
@@ -30,11 +34,11 @@ interface Band {
   readonly aside: string;
   readonly fromSec: number;
   readonly stepSec: number;
-  /** One number for each of the `shares`; they are scaled to fill the height of the band. */
+  /** For each interval of `stepSec` from `fromSec` on: one number per share. They are scaled to fill the height of the band. */
   readonly intervals: readonly (readonly number[])[];
 }
 
-/** A band that ends early is extended in a paler colour, with the shares of its last seconds: this many. */
+/** A band that ends early is extended in a paler colour, with the shares of its last TAIL_SEC seconds. */
 const TAIL_SEC = 2;
 const BAND_HEIGHT = 22;
 
@@ -67,6 +71,7 @@ export function bandChart({ title, subtitle, shares, bands, endSec }: BandFigure
   };
 }
 
+/** The SVG paths of one band: one path per share, with a rectangle for each interval. */
 function bandParts(
   { fromSec, stepSec, intervals }: Band,
   shares: readonly BandShare[],
@@ -87,6 +92,8 @@ function bandParts(
       });
       return path.length === 0 ? '' : `<path d="${path.join('')}" fill="${light}"${opacity}/>`;
     });
+
+  // Extend the band to the end of the axis.
   const tail = columns.slice(-Math.ceil(TAIL_SEC / stepSec));
   const from = columns.at(-1)?.to ?? endSec;
   const values = shares.map((_, share) => sum(tail, (column) => column.values[share]!));

@@ -1,9 +1,13 @@
 /*
- * Values by category, as bars that stand or lie. Several series form a group of bars in each category. figure.ts calls it.
+ * Bar charts, vertical (*upright*) or horizontal. Several series form a group of bars in each category.
  *
  * A bar says that its length matters, so it starts at 0. Ratios and values on a log scale have no such start, and are dots instead.
  *
  * Example: the categories are five releases of Kubernetes, and the series are two balancers. That gives five pairs of bars.
+ *
+ * A *sheet* is the output medium: a web *page* or a printed *paper*. *Marks* are the SVG elements that show data, *keys* are
+ * legend entries, and a *look* is a series' colour and pattern. A *lower bound* is a duration that had not ended when its run
+ * did.
  */
 
 import { max } from 'd3-array';
@@ -42,6 +46,7 @@ import { whisker } from './whisker.js';
 
 export interface CategoryFigureSpec {
   readonly title: string;
+  /** A short text beside the title. */
   readonly aside?: string | undefined;
   readonly note?: string | undefined;
   readonly categories: readonly string[];
@@ -59,7 +64,7 @@ export interface CategoryFigureSpec {
 }
 
 export interface BarPanel {
-  /** Above it; empty: nothing. */
+  /** Shown above the panel, unless empty. */
   readonly title: string;
   /** What the bars show, with its unit in brackets. */
   readonly label: string;
@@ -69,20 +74,20 @@ export interface BarPanel {
 }
 
 export interface BarSeries {
-  /** Has the same look in all panels. A series without a name needs no key. */
+  /** Series with the same name look alike in all panels. A series with an empty name has no legend entry. */
   readonly name: string;
   /** Bars of measured values are outlined, and those of simulated values are filled. */
   readonly measured?: boolean;
-  /** One for each category. `missing` says "not measured", and undefined leaves the place empty. A series without any takes no room. */
+  /** One per category. `missing` prints "not measured", and undefined leaves a gap. A series without bars takes no room. */
   readonly bars: readonly (Bar | 'missing' | undefined)[];
 }
 
 export interface Bar {
   readonly estimate: Estimated;
   readonly isLowerBound?: boolean | undefined;
-  /** Whether its runs never met a fault. */
+  /** Whether the bar gets an asterisk, since a planned fault was not injected in its runs. */
   readonly isStarred?: boolean | undefined;
-  /** Whether it stands out on a page. */
+  /** Whether the bar is highlighted on a page. */
   readonly isBest?: boolean | undefined;
   /** The values of single runs, which are drawn as small dots. */
   readonly runs?: readonly number[] | undefined;
@@ -109,7 +114,7 @@ interface BarStyle {
   readonly looks: ReadonlyMap<string, SeriesLook>;
   readonly isUpright: boolean;
   readonly areDots: boolean;
-  /** Of the values above upright bars: enough for three digits of the highest. */
+  /** The decimals of the values above upright bars: enough for three significant digits of the highest. */
   readonly decimals: number;
 }
 
@@ -130,7 +135,7 @@ export function barChart(figure: CategoryFigureSpec, sheet: Sheet): Chart {
     title: figure.title,
     aside: figure.aside,
     note: sentences(hasOneQuantity && !isShared ? OWN_SCALES : '', figure.note),
-    keys: [...keysOf(all, style), ...(panels.flatMap(barsOf).some(({ runs }) => runs?.length) ? [RUN_KEY] : [])],
+    keys: [...legendKeysOf(all, style), ...(panels.flatMap(barsOf).some(({ runs }) => runs?.length) ? [RUN_KEY] : [])],
     maxColumns: maxColumnsOf(figure, sheet),
     panels: panels.map((panel): Panel => {
       const values = shared ?? valueAxisOf([panel], figure, sheet);
@@ -148,10 +153,10 @@ const MIN_BAR_ROOM = 16;
 
 function maxColumnsOf({ panels, categories, isUpright }: CategoryFigureSpec, sheet: Sheet): number {
   if (sheet.isNarrow) return 1;
-  const most = sheet.isPaper ? 4 : 3;
-  if (!isUpright) return most;
+  const maxColumnCount = sheet.isPaper ? 4 : 3;
+  if (!isUpright) return maxColumnCount;
   const panelWidth = 50 + MIN_BAR_ROOM * categories.length * (max(panels, ({ series }) => series.length) ?? 1);
-  return Math.max(1, Math.min(most, Math.floor(sheet.width / panelWidth)));
+  return Math.max(1, Math.min(maxColumnCount, Math.floor(sheet.width / panelWidth)));
 }
 
 function barsOf({ series }: BarPanel): readonly Bar[] {
@@ -170,7 +175,7 @@ function categoryAxisOf(figure: CategoryFigureSpec, sheet: Sheet): Axis {
 }
 
 function valueAxisOf(panels: readonly BarPanel[], figure: CategoryFigureSpec, { isPaper }: Sheet): Axis {
-  // A lower bound far above all else only says how long its run was. Its lying bar ends with the axis, and its text has the value.
+  // A lower bound far above the rest only says how long its run was. Its horizontal bar is cut off, and its text has the value.
   const highest = max(panels.flatMap(barsOf), ({ estimate, isLowerBound }) => (isLowerBound ? 0 : estimate[0])) ?? 0;
   const fits = (bar: Bar): boolean =>
     !bar.isLowerBound ||
@@ -199,7 +204,7 @@ function valueAxisOf(panels: readonly BarPanel[], figure: CategoryFigureSpec, { 
   );
 }
 
-function keysOf(all: readonly BarSeries[], style: BarStyle): readonly LegendKey[] {
+function legendKeysOf(all: readonly BarSeries[], style: BarStyle): readonly LegendKey[] {
   const byName = new Map(
     all.filter(({ name, bars }) => name !== '' && bars.length > 0).map((each) => [each.name, each]),
   );
@@ -216,7 +221,7 @@ function shapeOf(box: Box, { name, measured }: BarSeries, { looks, sheet }: BarS
   return barAt(box, look, sheet, opacity);
 }
 
-/** The text at the end of a bar. In a paper, values are read off the axis, unless a lying bar is only a lower bound. */
+/** The text at the end of a bar. In a paper, values are read off the axis, unless a horizontal bar is only a lower bound. */
 function textOf(bar: Bar, { sheet, isUpright, decimals }: BarStyle): string {
   const star = bar.isStarred ? '*' : '';
   if (isUpright) return (sheet.isPaper || bar.isLowerBound ? '' : bar.estimate[0].toFixed(decimals)) + star;
@@ -229,7 +234,7 @@ interface BarPlot extends Plot {
 
 /** The bars of a category take this share of its room. */
 const GROUP_SHARE = 0.76;
-const MAX_THICKNESS = { upright: 80, lying: 22 } as const;
+const MAX_THICKNESS = { upright: 80, horizontal: 22 } as const;
 
 function panelMarks(panel: BarPanel, plot: BarPlot, style: BarStyle): readonly string[] {
   const series = panel.series.filter(({ bars }) => bars.length > 0);
@@ -237,7 +242,7 @@ function panelMarks(panel: BarPanel, plot: BarPlot, style: BarStyle): readonly s
   const across = isUpright ? plot.x : plot.y;
   const categoryRoom = Math.abs(across(0.5) - across(-0.5));
   const thickness = Math.min(
-    MAX_THICKNESS[isUpright ? 'upright' : 'lying'],
+    MAX_THICKNESS[isUpright ? 'upright' : 'horizontal'],
     (GROUP_SHARE * categoryRoom) / series.length,
   );
   const bars = barsOf(panel);
@@ -267,7 +272,7 @@ function panelMarks(panel: BarPanel, plot: BarPlot, style: BarStyle): readonly s
   return parts;
 }
 
-interface BarPlace {
+interface BarPlacement {
   readonly series: BarSeries;
   /** The position of the bar's middle, across the axis of values. */
   readonly at: number;
@@ -279,7 +284,7 @@ interface BarPlace {
 /** One bar or dot, with its whisker, its single runs and its text. */
 function barMarks(
   bar: Bar,
-  { series, at, thickness, opacity, text }: BarPlace,
+  { series, at, thickness, opacity, text }: BarPlacement,
   plot: BarPlot,
   style: BarStyle,
 ): string {

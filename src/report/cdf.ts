@@ -1,6 +1,5 @@
 /*
  * The cumulative distribution (CDF) of request latencies as a figure: for each latency, the share of requests that took at most that long.
- * explain/report/latency-cdf.ts calls it for a sweep and for a run.
  *
  * A line *pools* the requests of several runs. Requests of one run are not independent of each other, so no confidence interval can be
  * computed from their number. The band around a line therefore reaches from the lowest single run to the highest.
@@ -27,7 +26,7 @@ interface CdfLine {
 }
 
 interface CdfOptions {
-  /** `Request latency` */
+  /** The name of what is measured, such as `Request latency`. */
   readonly quantity: string;
   /** Default: if the latencies span a factor of 30 or more. */
   readonly isLogarithmic?: boolean | undefined;
@@ -43,26 +42,26 @@ export function cdfOf(histograms: readonly Histogram[]): readonly CdfPoint[] {
   const states = runs.map((histogram) => ({
     histogram,
     next: 0,
-    upTo: 0,
+    cumulativeCount: 0,
     total: sum(histogram, ([, count]) => count),
   }));
   const total = sum(states, (state) => state.total);
   return pooled(runs).map(([latencyMs]) => {
     for (const state of states) {
-      if (state.histogram[state.next]?.[0] === latencyMs) state.upTo += state.histogram[state.next++]![1];
+      if (state.histogram[state.next]?.[0] === latencyMs) state.cumulativeCount += state.histogram[state.next++]![1];
     }
-    const [low, high] = extent(states, (state) => state.upTo / state.total) as [number, number];
-    return [latencyMs, sum(states, ({ upTo }) => upTo) / total, low, high];
+    const [low, high] = extent(states, (state) => state.cumulativeCount / state.total) as [number, number];
+    return [latencyMs, sum(states, ({ cumulativeCount }) => cumulativeCount) / total, low, high];
   });
 }
 
-/** The least latency that this share of the requests did not exceed. @param cdf not empty */
+/** The lowest latency that this share of the requests did not exceed. @param cdf not empty */
 export function quantileOf(cdf: readonly CdfPoint[], share: number): number {
   return cdf.find((point) => point[1] >= share)![0];
 }
 
-/** A linear axis holds at least this share of each line, and the rest too unless that would make it half as long again. */
-const SHOWN_SHARE = 0.99;
+/** A linear axis ends at the highest p99 of any line if the maximum latency is more than MAX_STRETCH times that. */
+const SHOWN_QUANTILE = 0.99;
 const MAX_STRETCH = 1.5;
 /** A band that spans a smaller share is hidden by its line, and needs no explanation. */
 const VISIBLE_BAND = 0.01;
@@ -82,7 +81,7 @@ export function cdfFigure(given: readonly CdfPanel[], options: CdfOptions): Pane
 
   // A few slow requests must not squeeze all others against the axis.
   const slowest = max(all, (cdf) => cdf.at(-1)![0])!;
-  const bulkEnd = max(all, (cdf) => quantileOf(cdf, SHOWN_SHARE))!;
+  const bulkEnd = max(all, (cdf) => quantileOf(cdf, SHOWN_QUANTILE))!;
   const bulk = all.flatMap((cdf) => cdf.map(([latencyMs]) => latencyMs).filter((latencyMs) => latencyMs <= bulkEnd));
   const isLogarithmic = (options.isLogarithmic ?? isSpreadByFactors(bulk)) && !bulk.includes(0);
   const isCut = !isLogarithmic && slowest > MAX_STRETCH * bulkEnd;

@@ -1,3 +1,11 @@
+/*
+ * Short labels for the axes of a sweep and for their values. An *axis* is a scenario setting that a sweep varies, named by its
+ * path. Its values are YAML text, from `15ms` to whole maps and lists. A *leaf* is a scalar inside a value, with its keys:
+ * `median 3ms`.
+ *
+ * There are three kinds of label: `axisLabels` only abbreviates faults and named maps, `valueNames` gives stable names for data
+ * files, and `readableLabels` shortens those further for tables and figures.
+ */
 import { groupBy } from '../engine/index.js';
 import { readYamlValue } from '../scenario/document.js';
 import { isMap } from '../scenario/path.js';
@@ -50,7 +58,8 @@ export function axisLabels(values: readonly string[]): readonly string[] {
   return values.map((value, i) => (short.indexOf(short[i]!) === short.lastIndexOf(short[i]!) ? short[i]! : value));
 }
 
-function dataOf(text: string): unknown {
+/** Parses a YAML map, list or quoted string. Any other text is returned as it is. */
+function parseValue(text: string): unknown {
   const read = /^[{["']/.test(text) ? readYamlValue(text, []) : undefined;
   return read !== undefined && 'value' in read ? read.value : text;
 }
@@ -61,30 +70,32 @@ function dataOf(text: string): unknown {
  */
 export function readableLabels(values: readonly string[]): readonly string[] {
   const names = valueNames(values);
-  const data = values.map(dataOf);
+  const data = values.map(parseValue);
   const isShared = (key: string, value: unknown): boolean =>
     data.every((other) => isMap(other) && JSON.stringify(other[key]) === JSON.stringify(value));
   const labelOf = (each: unknown, i: number, isShortened: boolean): string => {
     if (!isMap(each) || briefLabel(each) !== '') return names[i]!;
     if (isShortened && typeof each['kind'] === 'string') return each['kind'];
     const entries = Object.entries(each);
-    // The name of a single nested map leaves out more: the inner values that all share.
+    // For a single nested map, `valueNames` is shorter, since it also drops the inner values that all share.
     if (entries.length === 1 && briefLabel(entries[0]![1]) === '') return names[i]!;
     const own = entries.filter(([key, value]) => !isShared(key, value));
     const label = entriesLabel(own.length > 0 ? own : entries);
-    if (!isShortened || label.length <= LONG_LABEL) return label;
+    if (!isShortened || label.length <= MAX_LABEL_LENGTH) return label;
     // After the first nested map, the others go by their key alone.
     return entriesLabel(
       (own.length > 0 ? own : entries).map(([key, value], at) => [key, at > 0 && isMap(value) ? true : value]),
     );
   };
+
+  // Take the first set of labels that has no duplicates.
   const [short, full] = [true, false].map((isShortened) => data.map((each, i) => labelOf(each, i, isShortened)));
   return [short!, full!, names].find((all) => new Set(all).size === all.length) ?? values;
 }
 
-const LONG_LABEL = 50;
+const MAX_LABEL_LENGTH = 50;
 
-/** The values of these keys speak for themselves. */
+/** A label omits these keys, since their values are clear alone. */
 const CHOICE_KEYS: readonly string[] = ['balancer', 'kind', 'variant'];
 
 /** Keys with the same nested map are named together: `m2 and m3 delay 50ms`. */
@@ -102,11 +113,11 @@ function entriesLabel(entries: readonly (readonly [string, unknown])[]): string 
 /**
  * The values of an axis in words. The JSON and CSV of `compare` name designs by them, so they must not change.
  *
- * Of a map, they have the first key and the innermost ones, without those that all values share:
+ * A map is named by its first key and its leaves, without the leaves that all values share:
  * `{ fsync: { lognormal: { median: 3ms, sigma: 0.6 } } }` is `fsync median 3ms, sigma 0.6`. A list of members is `5 members`.
  */
 export function valueNames(values: readonly string[]): readonly string[] {
-  const data = values.map(dataOf);
+  const data = values.map(parseValue);
   // An ambiguous label gets the leaves that set it apart, with more of their keys in each round.
   let labels = data.map(briefLabel);
   for (const depth of [1, 2, Number.POSITIVE_INFINITY]) {
@@ -116,12 +127,14 @@ export function valueNames(values: readonly string[]): readonly string[] {
     const ambiguous = [...data.keys()].filter((i) => isAmbiguous(i) && typeof data[i] === 'object');
     const leaves = new Map(ambiguous.map((i) => [i, leavesOf(data[i], depth)]));
     labels = labels.map((label, i) => {
+      // Drop the leaves that this value shares with all others of the same brief label.
       const lookalikes = ambiguous.filter((other) => other !== i && briefLabel(data[other]) === briefLabel(data[i]));
       const distinguishing = leaves
         .get(i)
         ?.filter((leaf) => lookalikes.length === 0 || !lookalikes.every((j) => leaves.get(j)!.includes(leaf)));
       if (distinguishing === undefined) return label;
       if (!isUnnamedMap(i)) return withDetails(briefLabel(data[i]), distinguishing);
+      // A map without a name is described by its leaves, in the first round after its first key.
       const [[key, first]] = Object.entries(data[i] as object) as [[string, unknown]];
       const all = distinguishing.length === 0 ? leaves.get(i)! : distinguishing;
       return `${depth === 1 && isMap(first) ? `${key} ` : ''}${all.join(', ')}`;
@@ -137,7 +150,7 @@ function withDetails(label: string, leaves: readonly string[]): string {
   return `${label} (${details.join(', ')})`;
 }
 
-/** @returns '' for a map that only its keys can describe */
+/** A value's name, action and target, length or text. @returns '' for a map that only its keys can describe */
 function briefLabel(data: unknown): string {
   if (isMap(data)) {
     if (Object.keys(data).length === 0) return 'default';
@@ -151,7 +164,7 @@ function briefLabel(data: unknown): string {
   return names.includes('') ? count('item') : names.join(', ');
 }
 
-/** The single values inside of maps and lists, each with its last keys: `median 3ms`. Elements with a name go by it. */
+/** The leaves of a value, each with its last `depth` keys: `median 3ms`. A named list element prefixes its leaves with its name. */
 function leavesOf(data: unknown, depth: number, keys: readonly string[] = []): readonly string[] {
   if (Array.isArray(data)) {
     return data.flatMap((each, i) => {

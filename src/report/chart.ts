@@ -5,7 +5,8 @@
  * Terms:
  * - A *panel* is one plot with its title and its axes. The *plot* is the rectangle for the data.
  * - Panels *share* an axis if they have the same object. Only the first panel of each row then shows the y axis's ticks.
- * - The *gutter* is the room at the left of a plot, for those ticks.
+ * - The *sheet* is the output medium: a web *page* or a printed *paper*. *Marks* are the SVG elements that show data.
+ * - The *gutter* is the room at the left of a plot, for the y axis's ticks.
  *
  * Example: one dot at (2, 5).
  *
@@ -23,7 +24,7 @@ import { type Drawn, documentOf, drawHeading, type FigureWords, LINE, type Sheet
 export interface Chart extends FigureWords {
   readonly keys: readonly LegendKey[];
   readonly panels: readonly Panel[];
-  /** The most panels side by side; default: 1. */
+  /** The maximum number of panels side by side; default: 1. */
   readonly maxColumns?: number;
   /** The height of a plot of this width, px. Plots with rows are as high as their rows; others have a default. */
   readonly plotHeight?: (width: number) => number;
@@ -71,12 +72,12 @@ function drawLegend(keys: readonly LegendKey[], top: number, { left, right, isPa
   const parts: string[] = [];
   let [x, rowTop, bottom] = [left, top, top];
   for (const { name, color = INK, sampleWidth, sample } of keys) {
-    const look = { size: 13, bold: !isPaper && color !== INK, color: isPaper ? INK : color };
+    const style = { size: 13, bold: !isPaper && color !== INK, color: isPaper ? INK : color };
     const indent = sampleWidth === 0 ? 0 : sampleWidth + 5;
-    const lines = wrapText(name, { width: right - left - indent, ...look });
-    const width = indent + widestOf(lines, look);
+    const lines = wrapText(name, { width: right - left - indent, ...style });
+    const width = indent + maxLineWidth(lines, style);
     if (x > left && x + width > right) [x, rowTop] = [left, bottom];
-    parts.push(sample(x, rowTop + 9) + linesAt(x + indent, rowTop + 13.5, lines, look));
+    parts.push(sample(x, rowTop + 9) + linesAt(x + indent, rowTop + 13.5, lines, style));
     bottom = Math.max(bottom, rowTop + Math.max(1, lines.length) * LINE + (isPaper ? 2 : 6));
     x += width + (isPaper ? 14 : 20);
   }
@@ -128,6 +129,8 @@ function drawPanels(chart: Chart, top: number, sheet: Sheet): Drawn {
   }
 
   const [first, last] = [columns.lefts[0]!, columns.lefts.at(-1)! + columns.plotWidth];
+
+  // Draw the shared labels, centred on all plots.
   const below = drawXLabel(xLabel, { middle: (first + last) / 2, top: bottom }, sheet);
   parts.push(...below.parts, drawYLabel(yLabelLines, sheet.left, (middles[0]! + middles.at(-1)!) / 2, sheet));
   return { parts, bottom: below.bottom };
@@ -144,7 +147,7 @@ function plotHeightOf({ panels, plotHeight }: Chart, width: number, { isPaper, i
 /** The last tick of an x axis reaches beyond its plot by about this much. */
 const OVERHANG = { paper: 13, page: 18 } as const;
 
-/** What is known of the layout before the columns are. */
+/** A first estimate of the layout, from which the columns are computed. */
 interface RoughLayout {
   /** Where the first gutter begins. */
   readonly start: number;
@@ -155,12 +158,13 @@ interface RoughLayout {
   readonly yLabel: string;
 }
 
+/** Sizes each column's gutter and the right margin for the widest ticks, and divides the remaining width equally among the plots. */
 function columnsOf(rows: readonly (readonly Panel[])[], rough: RoughLayout, sheet: Sheet): Columns {
   const { start } = rough;
   const gutters = rows[0]!.map(() => 0);
   for (const row of rows) {
     for (const [column, { x, y }] of row.entries()) {
-      const ticksRoom = showsYTicks(row, column) ? gutterOf(y, rough, sheet) : 0;
+      const ticksRoom = showsYTicks(row, column) ? gutterWidthOf(y, rough, sheet) : 0;
       gutters[column] = Math.max(
         gutters[column]!,
         ticksRoom,
@@ -185,11 +189,11 @@ function showsYTicks(row: readonly Panel[], column: number): boolean {
   return row[column]!.y !== row[column - 1]?.y;
 }
 
-function gutterOf(y: Axis, { height, yLabel }: Pick<RoughLayout, 'height' | 'yLabel'>, sheet: Sheet): number {
+function gutterWidthOf(y: Axis, { height, yLabel }: Pick<RoughLayout, 'height' | 'yLabel'>, sheet: Sheet): number {
   const tickLines = yTicksOf(y, height).flatMap(({ text }) => text.split('\n'));
-  const ticksWidth = widestOf(tickLines, TICK_FONT);
+  const ticksWidth = maxLineWidth(tickLines, TICK_FONT);
   if (y.rowHeight !== undefined)
-    return Math.max(ticksWidth, 1.08 * widestOf(rowsTitleOf(y, sheet), BOLD)) + TICK_GAP + 2;
+    return Math.max(ticksWidth, 1.08 * maxLineWidth(rowsTitleOf(y, sheet), BOLD)) + TICK_GAP + 2;
   return ticksWidth + TICK_GAP + 2 + (y.label === yLabel ? 0 : LINE + 2);
 }
 
@@ -204,18 +208,18 @@ function rowsTitleOf({ rowHeight, label }: Axis, { left, right }: Sheet): readon
 
 interface RowLayout extends Columns {
   readonly top: number;
-  /** Of each plot. */
+  /** The height of each plot. */
   readonly height: number;
   /** The labels that all panels have in common; empty: there is none. */
   readonly xLabel: string;
   readonly yLabel: string;
 }
 
-/** @returns also the height of the plots' middle */
+/** Draws one row of panels. `middle` is the y coordinate of the plots' centre. */
 function drawRow(row: readonly Panel[], layout: RowLayout, sheet: Sheet): Drawn & { readonly middle: number } {
   const { lefts, plotWidth, rightRoom, height, xLabel, yLabel } = layout;
-  const titleLook = sheet.isPaper ? { size: 13, anchor: 'middle' } : BOLD;
-  const titles = row.map(({ title = '' }) => wrapTitle(title, { width: plotWidth + rightRoom + 8, ...titleLook }));
+  const titleStyle = sheet.isPaper ? { size: 13, anchor: 'middle' } : BOLD;
+  const titles = row.map(({ title = '' }) => wrapTitle(title, { width: plotWidth + rightRoom + 8, ...titleStyle }));
   const rowsTitle = rowsTitleOf(row[0]!.y, sheet);
   const above = max(row, ({ room }) => room?.above ?? 0)!;
   const titlesHeight = max(titles, (lines) => lines.length)! * LINE + above;
@@ -236,10 +240,10 @@ function drawRow(row: readonly Panel[], layout: RowLayout, sheet: Sheet): Drawn 
       sheet,
     );
     if (hasYTicks && panel.y.rowHeight === undefined && panel.y.label !== yLabel) {
-      parts.push(drawYLabel([panel.y.label], left - gutterOf(panel.y, layout, sheet), middle, sheet));
+      parts.push(drawYLabel([panel.y.label], left - gutterWidthOf(panel.y, layout, sheet), middle, sheet));
     }
     parts.push(
-      linesAbove(sheet.isPaper ? centre : left, top - above - 8, titles[column]!, titleLook),
+      linesAbove(sheet.isPaper ? centre : left, top - above - 8, titles[column]!, titleStyle),
       ...drawYAxis(panel.y, { ...plot, hasYTicks }, sheet),
       ...xAxis.parts,
       ...below.parts,
@@ -262,11 +266,11 @@ function yTicksOf(y: Axis, length: number): readonly Tick[] {
 function drawYAxis(axis: Axis, plot: Plot & { readonly hasYTicks: boolean }, sheet: Sheet): readonly string[] {
   const { left, right, top, bottom, y } = plot;
   const across = (value: number): string => `d="M${px(left)},${px(y(value))}H${px(right)}"`;
-  const look = { ...TICK_FONT, anchor: 'end', color: axis.rowHeight === undefined ? sheet.soft : INK };
+  const style = { ...TICK_FONT, anchor: 'end', color: axis.rowHeight === undefined ? sheet.soft : INK };
   const parts = yTicksOf(axis, bottom - top).map(({ value, text }) => {
     const lines = plot.hasYTicks ? text.split('\n') : [];
     const grid = axis.hasGrid ? `<path ${across(value)} stroke="${GRID}"/>` : '';
-    return grid + linesAt(left - TICK_GAP, y(value) + 4 - ((lines.length - 1) * LINE) / 2, lines, look);
+    return grid + linesAt(left - TICK_GAP, y(value) + 4 - ((lines.length - 1) * LINE) / 2, lines, style);
   });
   if (axis.origin) parts.push(`<path class="origin" ${across(axis.origin)} stroke="${INK}"/>`);
   if (sheet.isPaper) parts.push(`<path d="M${px(left)},${px(top)}V${px(bottom)}" stroke="${INK}"/>`);
@@ -287,7 +291,7 @@ function tickOverhang(x: Axis, plotWidth: number, edge: 'left' | 'right'): numbe
   // Which ticks fit depends on the final width, so all that may be drawn count.
   const ticks = x.hasGrid ? x.ticks({ length: plotWidth, sizeOf: () => 0 }) : xTicksOf(x, plotWidth);
   const upright = ticks.filter(({ isSlanted }) => !isSlanted);
-  return max(upright, ({ value, text }) => widestOf(text.split('\n'), TICK_FONT) / 2 - scale(value)) ?? 0;
+  return max(upright, ({ value, text }) => maxLineWidth(text.split('\n'), TICK_FONT) / 2 - scale(value)) ?? 0;
 }
 
 /** How far slanted ticks reach beyond the left edge of their plot. */
@@ -300,15 +304,16 @@ function slantOverhang(x: Axis, plotWidth: number): number {
 function drawXAxis(axis: Axis, { left, right, top, bottom, x }: Plot, sheet: Sheet): Drawn {
   const ticks = xTicksOf(axis, right - left);
   const upright = (value: number): string => `d="M${px(x(value))},${px(top)}V${px(bottom)}"`;
-  const look = { ...TICK_FONT, color: sheet.soft };
+  const style = { ...TICK_FONT, color: sheet.soft };
 
   const parts: string[] = [];
   let depth = LINE;
   for (const { value, text, isSlanted } of ticks) {
     if (axis.hasGrid) parts.push(`<path ${upright(value)} stroke="${value === 0 ? sheet.soft : GRID}"/>`);
     const lines = text.split('\n');
-    if (isSlanted) parts.push(textAt(x(value) + 4, bottom + 14, text, { ...look, anchor: 'end', turn: SLANT.degrees }));
-    else parts.push(linesAt(x(value), bottom + 17, lines, { ...look, anchor: 'middle' }));
+    if (isSlanted)
+      parts.push(textAt(x(value) + 4, bottom + 14, text, { ...style, anchor: 'end', turn: SLANT.degrees }));
+    else parts.push(linesAt(x(value), bottom + 17, lines, { ...style, anchor: 'middle' }));
     depth = Math.max(depth, isSlanted ? 12 + SLANT.sine * textWidth(text, TICK_FONT) : lines.length * LINE);
   }
   if (axis.origin) parts.push(`<path class="origin" ${upright(axis.origin)} stroke="${INK}"/>`);
@@ -331,24 +336,24 @@ function drawXLabel(
 }
 
 function drawYLabel(lines: readonly string[], left: number, middle: number, { soft }: Sheet): string {
-  const look = { anchor: 'middle', turn: -90, color: soft };
-  return lines.map((line, i) => textAt(left + 11 + i * LINE, middle, line, look)).join('');
+  const style = { anchor: 'middle', turn: -90, color: soft };
+  return lines.map((line, i) => textAt(left + 11 + i * LINE, middle, line, style)).join('');
 }
 
-type TextLook = NonNullable<Parameters<typeof textAt>[3]>;
+type TextStyle = NonNullable<Parameters<typeof textAt>[3]>;
 
 /** @param y the baseline of the first line */
-function linesAt(x: number, y: number, lines: readonly string[], look: TextLook): string {
-  return lines.map((line, i) => (line === '' ? '' : textAt(x, y + i * LINE, line, look))).join('');
+function linesAt(x: number, y: number, lines: readonly string[], style: TextStyle): string {
+  return lines.map((line, i) => (line === '' ? '' : textAt(x, y + i * LINE, line, style))).join('');
 }
 
 /** @param y the baseline of the last line */
-function linesAbove(x: number, y: number, lines: readonly string[], look: TextLook): string {
-  return linesAt(x, y - (lines.length - 1) * LINE, lines, look);
+function linesAbove(x: number, y: number, lines: readonly string[], style: TextStyle): string {
+  return linesAt(x, y - (lines.length - 1) * LINE, lines, style);
 }
 
-function widestOf(lines: readonly string[], look: TextLook): number {
-  return max(lines, (line) => textWidth(line, look)) ?? 0;
+function maxLineWidth(lines: readonly string[], style: TextStyle): number {
+  return max(lines, (line) => textWidth(line, style)) ?? 0;
 }
 
 /** The lines of a panel's title. One with several settings breaks between them. */

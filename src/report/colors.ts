@@ -27,9 +27,9 @@ export const COLORS = {
 
 const NUMBER_OF_COLORS = Object.keys(COLORS).filter((name) => name.startsWith('member-')).length;
 
-/** The colour of a member, the same in all figures and on the page. @param number its place among the members, from 0 */
-export function colorOfMember(number: number): Color {
-  return COLORS[`member-${(number % NUMBER_OF_COLORS) + 1}` as 'member-1'];
+/** The colour of a member, the same in all figures and on the page. @param index among the members, from 0 */
+export function colorOfMember(index: number): Color {
+  return COLORS[`member-${(index % NUMBER_OF_COLORS) + 1}` as 'member-1'];
 }
 
 /**

@@ -1,4 +1,4 @@
-/** A column of a table for programs. */
+/** A column of a machine-readable table, as written to CSV or Parquet. */
 export interface Column {
   readonly name: string;
   readonly type: 'text' | 'number' | 'whole-number' | 'flag';
@@ -11,6 +11,6 @@ export type ColumnValue = string | number | boolean | undefined;
 
 export interface Table {
   readonly columns: readonly Column[];
-  /** Values in the order of the columns. Large tables make them one by one. */
+  /** Values in the order of the columns. Large tables generate their rows lazily. */
   readonly rows: Iterable<readonly ColumnValue[]>;
 }

@@ -1,3 +1,7 @@
+/*
+ * Writes tables as CSV: any table, the summary of a sweep, and the metrics and time series of a run. A *sweep* runs a scenario
+ * for each *cell*, a combination of values of the varied settings (its *axes*).
+ */
 import { stringify } from 'csv-stringify/sync';
 import type { Ratios, RunResult, SweepRow } from '../run/result.js';
 import type { AxisColumn } from './axis-columns.js';
@@ -15,7 +19,7 @@ const STYLE = {
   escape_formulas: true,
 };
 
-/** Of the spellings of infinity, most readers know this one. NaN becomes an empty field. */
+/** Infinity becomes `inf`, which most CSV readers understand. NaN becomes an empty field. */
 function numberText(value: number): string {
   if (Number.isNaN(value)) return '';
   return value === Number.POSITIVE_INFINITY ? 'inf' : String(value);
@@ -27,7 +31,7 @@ interface NamedColumnsTable extends Pick<Table, 'rows'> {
   readonly columns: readonly Pick<Column, 'name'>[];
 }
 
-/** A table as CSV in pieces, for one that is too large to be a single text. */
+/** Yields CSV in chunks of about PIECE_LENGTH characters, for tables that are too large for one string. */
 export function* csvPieces({ columns, rows }: NamedColumnsTable): Iterable<string> {
   // Most texts recur in many rows, so each is escaped only once.
   const escapedFields = new Map<ColumnValue, string>();
@@ -64,6 +68,7 @@ export function cellColumns<Row extends { readonly cell: Cell }>(rows: readonly 
   return Object.fromEntries(axesOf(rows).map((axis) => [axis, ({ cell }: Row) => cell[axis] ?? '']));
 }
 
+/** The ratio to the baseline and the speedup, each with its confidence interval and whether it is only a bound. */
 export const RATIO_COLUMNS: Columns<Ratios> = Object.assign(
   {},
   ...(['ratio', 'speedup'] as const).map(
@@ -92,7 +97,7 @@ const SUMMARY_COLUMNS: Columns<SweepRow> = {
   missing: (row) => row.missing ?? 0,
 };
 
-/** The summary of a sweep, with one row per cell and metric. @param rows can be read more than once */
+/** The summary of a sweep, with one row per cell and metric. @param rows must be iterable more than once */
 export function sweepCsv(rows: Iterable<SweepRow>, axes: readonly AxisColumn[]): Iterable<string> {
   const [first] = rows;
   let hasMissedFault = false;

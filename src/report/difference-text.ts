@@ -1,4 +1,9 @@
-/* The differences of several metrics from a baseline, as the tables and the CSV file of `compare`. */
+/*
+ * The differences of several metrics from a baseline, as the tables and the CSV file of `etcdsim compare`.
+ *
+ * The *axis* is the setting that is compared, such as the balancer, and the *baseline* is one of its values. A *cell* is one
+ * combination of the other varied settings. Each row compares one value with the baseline, in one metric and one cell.
+ */
 
 import { groupBy } from '../engine/index.js';
 import { outcomeOf } from '../run/judging/comparison.js';
@@ -19,7 +24,7 @@ export interface ComparedWith {
   readonly baseline: string;
 }
 
-/** Says what the intervals of `errorForAll` mean. */
+/** The note for confidence intervals that were widened to hold for all comparisons together. */
 export const HOW_CERTAIN = 'The intervals are adjusted for multiple comparisons.';
 
 /** A short description of a cell: `balancers, delay 15ms, faults crash leader`. */
@@ -42,6 +47,9 @@ export function differenceText(
     const rowFor = (value: string, metric: string) =>
       cellRows.find((row) => row.value === value && row.metric === metric);
     const metricHeads = metrics.map((metric) => `${metric} (${cellRows.find((row) => row.metric === metric)!.unit})`);
+
+    // The first line has the baseline's means, and the others the differences. An asterisk marks runs that missed a planned
+    // fault.
     const baselineTexts = metrics
       .map((metric) => cellRows.find((row) => row.metric === metric)!)
       .map(
@@ -63,7 +71,9 @@ export function differenceText(
     };
     parts.push(`${color.bold(label)}\n${renderTable(table, color)}\n`);
   }
-  const runs = rows.reduce((most, { n }) => Math.max(most, n), 0);
+
+  // One legend for all tables.
+  const runs = rows.reduce((maxRuns, { n }) => Math.max(maxRuns, n), 0);
   const tested = `means over ${runs} paired runs, with confidence intervals. "=": no significant difference. ${HOW_CERTAIN}`;
   const why = whyIncomparable(rows);
   const legend = sentences(

@@ -1,12 +1,15 @@
+/*
+ * The SVG primitives of all figures: text, lines, and a document with a light and a dark theme. SVG is built as text, without a
+ * DOM.
+ */
 import { unbreakablePieces } from '../words/lines.js';
 import { cleanText } from './clean-text.js';
 import { COLORS } from './colors.js';
 
-/** What all figures are made of: text, lines, and a document in the page's colours. The SVG is built as text, without a DOM. */
-
 const FONT = 'Inter, "Segoe UI", Helvetica, Arial, "DejaVu Sans", sans-serif';
 const FONT_SIZE = 13;
 
+// The light theme's colours for text, secondary text, grid lines, the background, shaded areas and failures.
 export const INK: string = COLORS.ink.light;
 export const SOFT: string = COLORS.soft.light;
 export const GRID: string = COLORS.line.light;
@@ -35,6 +38,7 @@ export function textWidth(text: string, { size = FONT_SIZE, bold = false } = {})
   return text.length * size * (bold ? 0.6 : 0.56);
 }
 
+/** A text element. `turn` rotates it, in degrees, and `halo` outlines it in the background colour. */
 export function textAt(
   x: number,
   y: number,
@@ -53,7 +57,7 @@ export function lineAt(x1: number, y1: number, x2: number, y2: number, color = I
   return `<line x1="${px(x1)}" y1="${px(y1)}" x2="${px(x2)}" y2="${px(y2)}" stroke="${color}" stroke-width="${width}"/>`;
 }
 
-interface Sheet {
+interface DocumentOptions {
   readonly width: number;
   readonly height: number;
   /** For screen readers, and when the pointer rests on the figure. */
@@ -68,7 +72,7 @@ interface Sheet {
  * Its colours are those for a light background, which every program understands. Browsers replace them in a dark theme, also
  * if the figure stands inside a page.
  */
-export function svgDocument({ width, height, title, colors = [] }: Sheet, parts: readonly string[]): string {
+export function svgDocument({ width, height, title, colors = [] }: DocumentOptions, parts: readonly string[]): string {
   const body = [`<rect width="${px(width)}" height="${px(height)}" rx="12" fill="${CARD}"/>`, ...parts].join('\n');
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${px(width)}" height="${px(height)}" viewBox="0 0 ${px(width)} ${px(height)}" role="img" class="figure" font-family="${escapeXml(FONT)}" fill="${INK}">`,
@@ -93,18 +97,18 @@ function darkStyle(body: string, colors: readonly { readonly light: string; read
   return `<style>@supports (color:light-dark(red,red)){svg:root{color-scheme:light dark}${rules.join('')}}</style>`;
 }
 
-interface Room {
+interface WrapOptions {
   readonly width: number;
   readonly size: number;
   readonly bold?: boolean;
 }
 
 /** Breaks a text into lines for an SVG, which cannot do it itself. */
-export function wrapText(text: string, { width, ...look }: Room): string[] {
+export function wrapText(text: string, { width, ...font }: WrapOptions): string[] {
   const lines: string[] = [];
   for (const word of unbreakablePieces(text.replace(/\s+/g, ' '))) {
     const longer = `${lines.at(-1) ?? ''} ${word}`.trim();
-    if (lines.length > 0 && textWidth(longer, look) <= width) lines[lines.length - 1] = longer;
+    if (lines.length > 0 && textWidth(longer, font) <= width) lines[lines.length - 1] = longer;
     else lines.push(word);
   }
   return lines;

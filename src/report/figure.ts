@@ -1,5 +1,5 @@
 /*
- * Turns the description of a figure into SVG, for a page or for a paper. Commands, reports and the playground call it.
+ * Turns the description of a figure into SVG, for a web page or for a printed paper. A `Sheet` has the size and style of either.
  *
  * A description is plain data. The file of its kind turns it into a `Chart`, and chart.ts draws that.
  */
@@ -35,6 +35,7 @@ export interface OwnLabels {
   readonly yLabel?: string | undefined;
 }
 
+/** A figure with the user's own labels, if any. */
 export type Labelled<Of> = Of & { readonly own?: OwnLabels };
 
 /** @param width px; default: that of a page or a slide */
@@ -43,13 +44,13 @@ export function figureSvg(figure: Labelled<Figure>, width?: number): string {
   return drawChart(relabelled(chartOf(figure, sheet), figure.own), sheet);
 }
 
-/** As wide as a column of a paper, or as two if it has many panels or bars; with texts of 8 pt, and without a title but the user's. */
+/** A figure for print: one column wide, or two if it has many panels or bars. Text is 8 pt, and only a user's own title is shown. */
 export function paperSvg(figure: Labelled<PaperFigure | RunFigureSpec>): string {
   const sheet = paperSheet({ isWide: needsTwoColumns(figure) });
   return drawChart(relabelled(chartOf(figure, sheet), figure.own), sheet);
 }
 
-/** If panels show different quantities, a label replaces that of the first. */
+/** Applies the user's labels. An axis is relabelled only where it has the same label as in the first panel. */
 function relabelled(chart: Chart, { title, xLabel, yLabel }: OwnLabels = {}): Chart {
   // Panels that share an axis have to go on sharing one object.
   const copies = new Map<Axis, Axis>();
@@ -69,6 +70,7 @@ function relabelled(chart: Chart, { title, xLabel, yLabel }: OwnLabels = {}): Ch
   return { ...chart, panels, title, hasOwnTitle: true, aside: [chart.title, chart.aside].filter(Boolean).join(' ') };
 }
 
+/** Tells the kind of a figure by its fields, and builds its chart. */
 export function chartOf(figure: Figure, sheet: Sheet): Chart {
   if ('leaderships' in figure) return runChart(figure, sheet);
   if ('maps' in figure) return heatMapChart(figure, sheet);

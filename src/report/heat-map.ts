@@ -1,4 +1,4 @@
-/* A metric over two axes, with one tile per cell. All maps of a figure share one colour scale. figure.ts calls it. */
+/* Heat maps of a metric over two settings, with one tile per combination. All maps of a figure share one colour scale. */
 
 import { extent, range } from 'd3-array';
 import type { Estimate } from '../run/measuring/bounds.js';
@@ -18,7 +18,7 @@ export interface HeatMapSpec {
   /** From the bottom up. */
   readonly y: TileNames;
   readonly maps: readonly { readonly title: string; readonly tiles: readonly Tile[] }[];
-  /** Spaces the colours by factors. All values must be above 0. */
+  /** Whether the colour scale is logarithmic. All values must then be above 0. */
   readonly isLogarithmic: boolean;
   readonly note?: string | undefined;
 }
@@ -37,7 +37,7 @@ interface ColorScale {
   /** The lowest and the highest value, as text. */
   readonly ends: readonly string[];
   /** The intensity of a value's colour, 0..1. */
-  readonly depth: Scale;
+  readonly intensity: Scale;
   text(value: number): string;
 }
 
@@ -61,12 +61,12 @@ function colorScale({ maps, isLogarithmic }: HeatMapSpec): ColorScale {
   const [low = 1, high = 1] = extent(values);
   const decimals = values.every(Number.isInteger) ? 0 : Math.max(decimalsFor(high, 3), decimalsFor(low, 2));
   const text = (value: number): string => value.toFixed(decimals);
-  return { ends: [low, high].map(text), depth: scaleOf({ ends: [low, high], isLogarithmic }, [0, 1]), text };
+  return { ends: [low, high].map(text), intensity: scaleOf({ ends: [low, high], isLogarithmic }, [0, 1]), text };
 }
 
 const RAMP = { steps: 10, stepWidth: 12 } as const;
 
-/** The colours from the lowest value to the highest. */
+/** The legend entry: a colour ramp from the lowest value to the highest. */
 function rampKey({ ends: [low = '', high = ''] }: ColorScale): LegendKey {
   const { steps, stepWidth } = RAMP;
   const indent = textWidth(low) + 6;
@@ -78,24 +78,26 @@ function rampKey({ ends: [low = '', high = ''] }: ColorScale): LegendKey {
   return { name: high, sampleWidth: indent + steps * stepWidth, sample };
 }
 
-/** Tiles have their values if all of them fit, and their marks in any case. */
+/**
+ * Draws the tiles, with their values if all fit. `>` (a lower bound) and `*` (a planned fault was not injected) are always shown.
+ */
 function tileMarks(tiles: readonly Tile[], scale: ColorScale, { x, y }: Plot): readonly string[] {
   const marked = (tile: Tile, value: string): string => (tile.isLowerBound ? '>' : '') + value + starOf(tile);
   const fits = (tile: Tile): boolean => textWidth(marked(tile, scale.text(tile.mean)), TICK_FONT) < x(0.5) - x(-0.5);
   const doValuesFit = y(-0.5) - y(0.5) >= LINE && tiles.every(fits);
   return tiles.map((tile) => {
     const { column, row, mean } = tile;
-    const depth = scale.depth(mean);
+    const intensity = scale.intensity(mean);
     const text = marked(tile, doValuesFit ? scale.text(mean) : '');
-    const look = { ...TICK_FONT, anchor: 'middle', color: depth > 0.75 ? CARD : INK };
+    const look = { ...TICK_FONT, anchor: 'middle', color: intensity > 0.75 ? CARD : INK };
     const box: Box = { x: [x(column - 0.5), x(column + 0.5)], y: [y(row - 0.5), y(row + 0.5)] };
-    return tileAt(box, depth) + (text && textAt(x(column), y(row) + 4, text, look));
+    return tileAt(box, intensity) + (text && textAt(x(column), y(row) + 4, text, look));
   });
 }
 
 /** One hue, so that the order survives in greyscale. */
-function tileAt(box: Box, depth: number): string {
-  const opacity = (0.08 + 0.92 * depth).toFixed(2);
+function tileAt(box: Box, intensity: number): string {
+  const opacity = (0.08 + 0.92 * intensity).toFixed(2);
   return rectangleAt(
     box,
     `fill="${COLORS['member-1'].light}" fill-opacity="${opacity}" stroke="${CARD}" stroke-width="0.5"`,

@@ -13,7 +13,7 @@ export interface JunitSuite {
   }[];
 }
 
-/** Results as build servers read them: JUnit's XML, as far as its many readers agree. */
+/** Test results as JUnit XML, in the subset on which CI servers agree. */
 export function junitXml(suites: readonly JunitSuite[]): string {
   const countsOf = (cases: JunitSuite['cases']): string => {
     const failures = cases.filter(({ failure }) => failure !== undefined).length;

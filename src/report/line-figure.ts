@@ -1,8 +1,12 @@
 /*
- * Lines or dots along an axis of numbers, in one panel or several. figure.ts calls it.
+ * Lines or dots along an axis of numbers, in one panel or several.
  *
  * A simulated series is a line with its confidence intervals: a band on a page, and whiskers in a paper. A measured series is drawn as
  * rings, in the colour of the line that simulates it. On a page with one panel, each line has its name at its end instead of in a legend.
+ *
+ * A *sheet* is the output medium: a web *page* or a printed *paper*. *Marks* are the SVG elements that show data, *keys* are
+ * legend entries, and a *look* is a series' colour, marker and dashes. A measured series' *counterpart* is the line that
+ * simulates it.
  */
 
 import { cross, max, sum } from 'd3-array';
@@ -16,10 +20,10 @@ import type { Chart, LegendKey, Panel, Plot } from './chart.js';
 import { px, SOFT, textAt, textWidth } from './figure-frame.js';
 import {
   boundArrowAt,
-  FAULT_NAMES,
+  FAULT_NAMES_PX,
   faultShades,
   jitterOf,
-  LEADER_STRIP,
+  LEADER_STRIP_PX,
   leaderStrip,
   markerAt,
   pointKey,
@@ -44,11 +48,11 @@ export interface PanelFigureSpec extends Omit<FigureSpec, 'series'> {
 }
 
 export interface LinePanel {
-  /** Above it; empty: nothing. */
+  /** Shown above the panel, unless empty. */
   readonly title: string;
-  /** A name has the same look in all panels. A series without one needs no key. */
+  /** Series with the same name look alike in all panels. A series with an empty name has no legend entry. */
   readonly series: readonly FigureSeries[];
-  /** Drawn behind them in grey, for comparison. */
+  /** Drawn in grey behind `series`, for comparison. */
   readonly others?: readonly FigureSeries[];
   /** For series over time that are named after members: who led. */
   readonly leaders?: Leaders | undefined;
@@ -66,16 +70,16 @@ interface LineStyle {
   readonly isMarked: boolean;
 }
 
-/** The markers of more points would merge into a thick line. */
+/** The maximum number of points per line that get markers. More would merge into a thick line. */
 const MAX_MARKED = { smallPlot: 15, largePlot: 61 } as const;
 
 export function lineChart(figure: PanelFigureSpec, sheet: Sheet): Chart {
   const { panels, threshold } = figure;
   const all = panels.flatMap(({ series }) => series);
   const isLarge = !sheet.isPaper && panels.length === 1;
-  const mostPoints = max(all, ({ points, measured, hasDots }) => (measured || hasDots ? 0 : points.length)) ?? 0;
+  const maxPoints = max(all, ({ points, measured, hasDots }) => (measured || hasDots ? 0 : points.length)) ?? 0;
   const isMarked =
-    mostPoints <= MAX_MARKED[isLarge ? 'largePlot' : 'smallPlot'] && !all.some(({ isStepped }) => isStepped);
+    maxPoints <= MAX_MARKED[isLarge ? 'largePlot' : 'smallPlot'] && !all.some(({ isStepped }) => isStepped);
   const style = { sheet, looks: looksByName(all), isMarked };
 
   // Names stand beside the lines if they fit. Dots have no end at which a name could stand, and steps all end at the same height.
@@ -113,8 +117,8 @@ export function lineChart(figure: PanelFigureSpec, sheet: Sheet): Chart {
 }
 
 function roomAbove({ leaders, faults = [] }: LinePanel): number {
-  if (leaders) return LEADER_STRIP;
-  return faults.length > 0 ? FAULT_NAMES : 0;
+  if (leaders) return LEADER_STRIP_PX;
+  return faults.length > 0 ? FAULT_NAMES_PX : 0;
 }
 
 function maxColumnsOf(panelCount: number, { isPaper, isNarrow }: Sheet): number {
@@ -143,7 +147,7 @@ function axesOf(figure: PanelFigureSpec, { sheet, isMarked }: LineStyle) {
     label: xUnit === '' ? xLabel : `${xLabel} (${xUnit})`,
     isInHeading,
     isLogarithmic: figure.isLogarithmic,
-    // The points of a search for a threshold are uneven.
+    // A search for a threshold tries unevenly spaced values, which make poor ticks.
     hasOwnTicks: threshold === undefined && xEnds.length === 0,
   });
   const highest = panels.map((panel) => max(pointsOf(panel), ([, y]) => y) ?? 0);
@@ -204,14 +208,20 @@ function panelMarks({ series, others = [], leaders }: LinePanel, plot: LinePlot,
   const parts = others.map(
     (each) => `<path d="${pathOf(each, plot)}" fill="none" stroke="${SOFT}" stroke-opacity="0.25"/>`,
   );
+
+  // Simulated series, shifted sideways if their whiskers would overlap.
   const simulated = series.filter(({ measured }) => !measured);
-  const dodge = style.sheet.isPaper && style.isMarked && doWhiskersOverlap(simulated, plot) ? DODGE : 0;
+  const dodge = style.sheet.isPaper && style.isMarked && doWhiskersOverlap(simulated, plot) ? DODGE_PX : 0;
   for (const [i, each] of simulated.entries()) {
-    const own = { ...plot, x: (value: number) => x(value) + dodge * ((i + 0.5) / simulated.length - 0.5) };
+    const shiftedPlot = { ...plot, x: (value: number) => x(value) + dodge * ((i + 0.5) / simulated.length - 0.5) };
     const color = colorOf(each.name);
-    const runs = (each.runs ?? []).map(([at, value], run) => runDotAt(own.x(at) + 12 * jitterOf(run), y(value), color));
-    parts.push(simulatedMarks(each, own, style), runs.join(''), ...caveatMarks(each, color, own));
+    const runs = (each.runs ?? []).map(([at, value], run) =>
+      runDotAt(shiftedPlot.x(at) + 12 * jitterOf(run), y(value), color),
+    );
+    parts.push(simulatedMarks(each, shiftedPlot, style), runs.join(''), ...caveatMarks(each, color, shiftedPlot));
   }
+
+  // Measured series, as rings on top.
   for (const { name, points, hasDots = false } of series.filter(({ measured }) => measured)) {
     const rings = points
       .filter(isFinitePoint)
@@ -222,7 +232,7 @@ function panelMarks({ series, others = [], leaders }: LinePanel, plot: LinePlot,
 }
 
 /** Series whose whiskers would hide each other are spread over this width, px. */
-const DODGE = 12;
+const DODGE_PX = 12;
 
 /** Whether two whiskers at the same x have more than a marker's height in common. */
 function doWhiskersOverlap(series: readonly FigureSeries[], { y }: Plot): boolean {
@@ -272,7 +282,7 @@ function simulatedMarks(series: FigureSeries, plot: LinePlot, { looks, isMarked,
   ].join('');
 }
 
-/** An arrow upwards from each point that is a lower bound, and an asterisk beside each whose runs never met a fault. */
+/** An up arrow on each point that is a lower bound, and an asterisk on each in whose runs a planned fault was not injected. */
 function caveatMarks({ points, bounds = [], starred = [] }: FigureSeries, color: string, { x, y }: Plot): string[] {
   const marks: string[] = [];
   for (const [at, value] of points) {
@@ -302,9 +312,9 @@ function namesBeside(
     .sort((a, b) => a.at - b.at);
   const isRoomy = ends.every(({ at }, i) => i === 0 || at - ends[i - 1]!.at >= 2 * NAME_LINE);
   const hasValues = isRoomy && ends.length > 1 && unit !== '';
-  const places = spreadApart(ends.map(({ at }) => at));
+  const labelYs = spreadApart(ends.map(({ at }) => at));
   return ends.map((end, i) => {
-    const [x, y] = [plot.right + 10, places[i]! + 4.5];
+    const [x, y] = [plot.right + 10, labelYs[i]! + 4.5];
     const name = textAt(x, y, end.name, { ...NAME_FONT, color: looks.get(end.name)!.color });
     const value = `${boundText(end)}${significant(end.value, 3)} ${unit}`;
     return hasValues ? name + textAt(x, y + NAME_LINE, value, { color: SOFT }) : name;

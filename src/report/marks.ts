@@ -14,7 +14,7 @@ import { hatchOf, type Sheet } from './plot-frame.js';
 
 export interface SeriesLook {
   readonly color: string;
-  /** The place of the series among all, which selects its marker, dashes and hatching. */
+  /** The index of the series, which selects its marker, dashes and hatching. */
   readonly index: number;
 }
 
@@ -99,11 +99,11 @@ export function pointKey(name: string, color: string, draw: LegendKey['sample'])
 }
 
 /** The room above a plot that `leaderStrip` needs, px. */
-export const LEADER_STRIP = 22;
+export const LEADER_STRIP_PX = 22;
 
-/** Says above a plot over time who led. A thin red line shows where nobody did. */
+/** A strip above a time plot that shows which member was the leader. A thin red line shows where there was none. */
 export function leaderStrip({ spans, endSec }: Leaders, colorOf: (member: string) => string, plot: Plot): string {
-  const [top, bottom] = [plot.top - LEADER_STRIP, plot.top - 6];
+  const [top, bottom] = [plot.top - LEADER_STRIP_PX, plot.top - 6];
   const middle = (top + bottom) / 2;
   const font = { size: 12, bold: true };
   const strips = spans.map(({ member, fromSec, toSec }) => {
@@ -117,7 +117,7 @@ export function leaderStrip({ spans, endSec }: Leaders, colorOf: (member: string
 }
 
 /** The room above a plot that the names of faults need, px. */
-export const FAULT_NAMES = 12;
+export const FAULT_NAMES_PX = 12;
 
 const FAULT_FONT = { size: 12, color: TROUBLE };
 

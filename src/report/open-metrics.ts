@@ -12,7 +12,7 @@ const START_TIME_METRIC = 'process_start_time_seconds';
 /**
  * Writes scraped metrics as OpenMetrics text, as `promtool tsdb create-blocks-from openmetrics` reads it.
  *
- * It comes in pieces of one series each, since that of a long run is larger than a string can be.
+ * Yields one series at a time, since the text of a long run can exceed the maximum length of a string.
  *
  * Source: OpenMetrics 1.0, "Text format".
  *
@@ -23,6 +23,7 @@ export function* openMetrics({ timesMs, leadMs, families }: ScrapedMetrics, star
   const times = timesMs.map((ms) => timeText(startSec + ms / 1000));
   for (const family of families) {
     yield `# TYPE ${family.name} ${family.type}\n# HELP ${family.name} ${escapeText(family.help)}\n`;
+    // Virtual time starts `leadMs` before the run does.
     const offset = family.name === START_TIME_METRIC ? startSec - leadMs / 1000 : 0;
     for (const series of family.series) yield seriesText(family, series, { times, offset });
   }

@@ -7,7 +7,7 @@ const TYPES = { text: 'STRING', number: 'DOUBLE', 'whole-number': 'INT32', flag:
 const ROWS_PER_GROUP = 20_000;
 
 interface ParquetTable extends Table {
-  /** Stands in the file beside the data. */
+  /** The file's key-value metadata. */
   readonly about: Readonly<Record<string, string>> & { readonly version: string };
 }
 

@@ -20,7 +20,7 @@ export interface Sheet {
   readonly isNarrow: boolean;
   /** In px, as all positions are. */
   readonly width: number;
-  /** The room between the margins. */
+  /** The x coordinates of the left and right margins. */
   readonly left: number;
   readonly right: number;
   /** The colour of ticks and labels. */
@@ -31,16 +31,16 @@ export interface FigureWords {
   readonly title: string;
   /** Whether the user has given the title, so that a paper shows it too. */
   readonly hasOwnTitle?: boolean;
-  /** Stands at the other end of the title's line, or else below it: `by one-way delay`. */
+  /** Shown at the right end of the title's line, or below the title if it does not fit: `by one-way delay`. */
   readonly aside?: string | undefined;
   readonly subtitle?: string | undefined;
-  /** Stands below the figure, in a paper too: what it leaves out, or how to read it. */
+  /** Shown below the figure, in a paper too: what the figure leaves out, or how to read it. */
   readonly note?: string | undefined;
   /** Colours of its own that have another shade on a dark page. */
   readonly colors?: readonly { readonly light: string; readonly dark: string }[];
 }
 
-/** SVG elements, and the height at which they end. */
+/** SVG elements, and the y coordinate at which they end. */
 export interface Drawn {
   readonly parts: readonly string[];
   readonly bottom: number;

@@ -1,4 +1,4 @@
-/* The short form in which `drill`, `advise` and `compare` describe lying bars with one series. bar-figure.ts draws them. */
+/* A short description of a horizontal bar chart with one series, and its conversion to the general form of bar-figure.ts. */
 
 import type { Estimated } from './axis.js';
 import type { BarPanel, CategoryFigureSpec } from './bar-figure.js';
@@ -15,11 +15,11 @@ export interface RankFigureSpec {
 export interface RankPanel extends Omit<BarPanel, 'series'> {
   /** One for each row, with the ends of its whisker; undefined where nothing was measured. */
   readonly values: readonly (Estimated | undefined)[];
-  /** The rows whose values are lower bounds. */
+  /** The indexes of the rows whose values are only lower bounds. */
   readonly bounds?: readonly number[];
-  /** The rows whose runs never met a fault. */
+  /** The indexes of the rows that get an asterisk, since a planned fault was not injected in their runs. */
   readonly starred?: readonly number[];
-  /** The rows that stand out, since they are the best. */
+  /** The indexes of the best rows, which are highlighted. */
   readonly best?: readonly number[];
 }
 

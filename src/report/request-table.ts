@@ -6,15 +6,15 @@ export interface RequestRecord {
   readonly client: string;
   /** `put`, `range`, `txn`, ... */
   readonly request: string;
-  /** The first one that it reads, compares or writes. */
+  /** The first key that the request reads, compares or writes. */
   readonly key: string | undefined;
-  /** A range that one member answers alone. */
+  /** Whether the request is a serializable range. */
   readonly serializable: boolean;
   readonly invokedUs: number;
   readonly returnedUs: number;
-  /** Who answered. */
+  /** The member that responded; undefined if the call failed. */
   readonly member: string | undefined;
-  /** gRPC's status code, if there was no answer. */
+  /** gRPC's status code, if the call failed. */
   readonly error: string | undefined;
   /** The member of the last attempt; undefined if it was never sent. */
   readonly lastTried: string | undefined;

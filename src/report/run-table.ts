@@ -1,3 +1,8 @@
+/*
+ * The raw data of a sweep as a long-format table. A sweep varies some settings (its *axes*), and runs each combination (a *cell*)
+ * several times, numbered by `replication`. `lower_bound` marks a value that the run could only bound from below, such as an
+ * unfinished duration, and `not_injected` a run in which a planned fault did not happen.
+ */
 import { groupBy } from '../engine/index.js';
 import { missedFaultsOf, valueIn } from '../run/measuring/bounds.js';
 import type { CellResult } from '../run/sweep/cell.js';
@@ -6,11 +11,11 @@ import type { Column, ColumnValue, Table } from './columns.js';
 
 /** The single runs of a sweep. */
 interface SweptRuns {
-  /** In the order of the sweep. */
+  /** One element per run, in the order of the sweep. */
   readonly cells: readonly CellResult[];
   readonly axes: readonly AxisColumn[];
   readonly seed: string;
-  /** Undefined: all of them. */
+  /** The metrics to include; undefined for all. */
   readonly metrics?: readonly string[] | undefined;
 }
 

@@ -1,3 +1,7 @@
+/*
+ * Assigns each series of a figure its *look*: a colour, and an index that selects its marker and dashes. A series that was
+ * measured on a real cluster is matched by name with the simulated series that it validates, and shares its look.
+ */
 import { COLORS } from './colors.js';
 import type { SeriesLook } from './marks.js';
 
@@ -34,6 +38,7 @@ export function sourceOf(measured: Named, simulated: Named): string {
   return measured.name.slice(stem(simulated.name).length).replace(/^[\s,:-]+/, '') || 'measured';
 }
 
+/** A name without a trailing "simulated". */
 function stem(name: string): string {
   return name.replace(/[\s,:(-]*\bsimulated\)?$/i, '');
 }

@@ -1,5 +1,5 @@
 /*
- * Lying bars that are made of parts, such as the parts of a start-up time. figure.ts calls it.
+ * Horizontal stacked bars, such as the phases of a start-up time, for a web page or a printed paper.
  *
  * The parts have the same order in each bar and in the legend. A whisker shows the confidence interval of the whole, and a column of
  * text may stand beside the bars.
@@ -21,10 +21,11 @@ export interface StackFigureSpec {
   readonly note?: string | undefined;
   /** What the bars show, with its unit in brackets. */
   readonly label: string;
-  /** Their names, from left to right. */
+  /** The names of the parts, from left to right. */
   readonly parts: readonly string[];
-  /** The names of the bars, and the settings whose values these are. */
+  /** The name of each bar. */
   readonly rowNames: readonly string[];
+  /** The heading above the names of the bars: the settings in which they differ. */
   readonly rowsTitle: string;
   /** The heading of the texts beside the bars, one word per line; undefined: there are none. */
   readonly besideTitle?: string | undefined;
@@ -35,8 +36,9 @@ export interface StackFigureSpec {
 export interface Stack {
   /** One value for each of the `parts`. */
   readonly values: readonly number[];
-  /** Their sum, with its interval. */
+  /** The sum of the values, with its confidence interval. */
   readonly whole: Bar;
+  /** The text at the right of the bar. */
   readonly beside?: string | undefined;
 }
 
@@ -89,7 +91,7 @@ const OPACITY = 0.8;
 
 interface StackPlot extends Plot {
   readonly xAxis: Axis;
-  /** Of each part. */
+  /** The colour and hatching of each part. */
   readonly looks: readonly SeriesLook[];
 }
 

@@ -1,3 +1,7 @@
+/*
+ * Formats tables and paragraphs for a terminal that is COLUMNS characters wide. A table that is too wide even with wrapped text
+ * is split into *blocks* of columns, printed one below the other.
+ */
 import Table from 'cli-table3';
 import { greatest, max, sum } from 'd3-array';
 import { createColors } from 'picocolors';
@@ -26,7 +30,7 @@ const NO_BORDERS = Object.fromEntries(
 );
 
 const GAP = '  ';
-/** Text is not wrapped into fewer columns than these. */
+/** A text column is never narrowed to fewer characters than this. */
 const MIN_TEXT_WIDTH = 16;
 
 /**
@@ -50,7 +54,7 @@ interface Column {
   readonly isRight: boolean;
   readonly width: number;
   /** Its width when wrapped as far as possible. In a numeric column, only the heading wraps. */
-  readonly leastWidth: number;
+  readonly minWidth: number;
 }
 
 function columnOf(cells: readonly string[], isRight: boolean): Column {
@@ -61,22 +65,23 @@ function columnOf(cells: readonly string[], isRight: boolean): Column {
     cells,
     isRight,
     width,
-    leastWidth: Math.min(width, Math.max(widest(unbreakable), isRight ? 0 : MIN_TEXT_WIDTH)),
+    minWidth: Math.min(width, Math.max(widest(unbreakable), isRight ? 0 : MIN_TEXT_WIDTH)),
   };
 }
 
-function overflowOf(columns: readonly Column[], of: 'width' | 'leastWidth'): number {
+/** By how many characters the columns exceed the terminal's width. */
+function overflowOf(columns: readonly Column[], of: 'width' | 'minWidth'): number {
   return sum(columns, (column) => column[of] + GAP.length) - GAP.length - COLUMNS;
 }
 
-/** As many columns at a time as can fit. The texts at the left say what a row is about, so each block repeats them. */
+/** Splits columns into blocks that fit. The text columns at the left identify a row, so each block repeats them. */
 function blocksOf(columns: readonly Column[]): readonly (readonly Column[])[] {
   const firstNumber = columns.findIndex(({ isRight }) => isRight);
   const keyColumns = columns.slice(0, Math.max(1, firstNumber));
   const blocks = [keyColumns];
   for (const column of columns.slice(keyColumns.length)) {
     const last = blocks.at(-1)!;
-    const fits = last.length === keyColumns.length || overflowOf([...last, column], 'leastWidth') <= 0;
+    const fits = last.length === keyColumns.length || overflowOf([...last, column], 'minWidth') <= 0;
     if (fits) blocks[blocks.length - 1] = [...last, column];
     else blocks.push([...keyColumns, column]);
   }
@@ -88,7 +93,7 @@ function narrowed(block: readonly Column[]): readonly Column[] {
   const columns = block.map((column) => ({ ...column }));
   for (let overflow = overflowOf(block, 'width'); overflow > 0; overflow--) {
     const widest = greatest(
-      columns.filter(({ width, leastWidth }) => width > leastWidth),
+      columns.filter(({ width, minWidth }) => width > minWidth),
       ({ width }) => width,
     );
     if (widest === undefined) break;

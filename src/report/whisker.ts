@@ -10,12 +10,12 @@ import { px } from './figure-frame.js';
 /** The lowest and the highest value of an interval or of an axis. */
 export type Ends = readonly [low: number, high: number];
 
-/** How far an axis goes for an interval's sake, given the highest value that it shows. */
+/** The limit up to which an axis is extended to show an interval, given its highest data value. */
 export function furthestShown(highest: number): number {
   return 3 * highest;
 }
 
-export interface WhiskerPlace {
+export interface WhiskerPlacement {
   readonly axis: Ends;
   /** Turns a value into a position along the axis, px. */
   readonly scale: (value: number) => number;
@@ -34,14 +34,14 @@ export function clampTo([first, last]: Ends, value: number): number {
 }
 
 /** The SVG element of an interval; empty if it has no width. */
-export function whisker(interval: Ends, color: string, { axis, scale, at, direction }: WhiskerPlace): string {
+export function whisker(interval: Ends, color: string, { axis, scale, at, direction }: WhiskerPlacement): string {
   if (!(interval[1] > interval[0])) return '';
   const point = (along: number, across = 0): string =>
     direction === 'vertical' ? `${px(at + across)},${px(along)}` : `${px(along)},${px(at + across)}`;
   const [from, to] = interval.map((end) => scale(clampTo(axis, end))) as [number, number];
   const [isLowCut, isHighCut] = cutEnds(interval, axis);
 
-  // Values grow upwards, where positions shrink, or to the right.
+  // The sign of a pixel step towards higher values: SVG's y axis points down.
   const growth = direction === 'vertical' ? -1 : 1;
   const cap = (end: number): string => `M${point(end, -3)}L${point(end, 3)}`;
   const arrowhead = (end: number, outwards: number): string =>
