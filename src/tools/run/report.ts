@@ -1,3 +1,7 @@
+/*
+ * Collects what the HTML report of `etcdsim run --report` needs. The report replays the run in the browser: it simulates a short
+ * run again, and embeds a recording of a long one.
+ */
 import { packForReport } from '../../explain/recording/packed.js';
 import { runSection } from '../../explain/report/run-section.js';
 import { verdictOf } from '../../explain/verdict/verdict.js';
@@ -7,8 +11,8 @@ import type { RunOutput } from '../../run/run.js';
 import type { ResolvedScenario } from '../../scenario/index.js';
 import type { ReportedRun } from './run-job.js';
 
-/** A run that takes longer is embedded as a recording, so that its report opens at once. */
-const LONG_MS = 10_000;
+/** A run that takes this much wall-clock time is embedded as a recording, so that its report opens at once. */
+const LONG_RUN_MS = 10_000;
 
 /** Records a run that is about to begin, for its report. */
 export function startRecording(settings: ResolvedScenario, observations: Observations) {
@@ -16,13 +20,13 @@ export function startRecording(settings: ResolvedScenario, observations: Observa
   const recorder = new Recorder(observations, names);
   const startedMs = Date.now();
   return {
-    /** @returns what the report says and shows of the run, before any experiment */
+    /** @returns what the report says and shows of the run, without the causes that further runs may find */
     async finish(output: RunOutput): Promise<ReportedRun> {
       const tookMs = Date.now() - startedMs;
       const run = { settings, result: output.result, summary: output.summary!, recording: recorder.finish(output) };
       const section = runSection(run, verdictOf(run));
       const latencies = output.latencies!;
-      if (tookMs < LONG_MS) return { section, latencies, recorded: undefined };
+      if (tookMs < LONG_RUN_MS) return { section, latencies, recorded: undefined };
       const packed = await packForReport(run.recording);
       return { section, latencies, recorded: { summary: run.summary, events: output.events, tookMs, packed } };
     },

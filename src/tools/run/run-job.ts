@@ -1,3 +1,7 @@
+/*
+ * What `etcdsim run` sends to the worker that simulates a scenario (`RunJob`), and what it gets back (`CollectedRun`). Both are
+ * plain data, so that they can pass between threads.
+ */
 import type { RecordedRun } from '../../explain/report/content.js';
 import type { ReportSection } from '../../explain/report/section.js';
 import type { RequestRecord } from '../../report/request-table.js';
@@ -7,9 +11,9 @@ import type { RunSummary } from '../../run/judging/experiments/summary.js';
 import type { LatencyCounts } from '../../run/measuring/latency-counts.js';
 import type { RunResult } from '../../run/result.js';
 
-/** The outputs that the command needs from a run. */
+/** A simulation, and the optional outputs to collect from it. */
 export interface RunJob extends SimulationJob {
-  /** Whether a report is wanted. */
+  /** Whether an HTML report is wanted. */
   readonly report: boolean;
   /** Whether every single request is wanted. */
   readonly requests: boolean;
@@ -20,7 +24,7 @@ export interface RunJob extends SimulationJob {
 export interface CollectedRun {
   readonly result: RunResult;
   readonly summary: RunSummary;
-  /** Undefined unless asked for. */
+  /** The simulated Prometheus scrapes; undefined unless asked for. */
   readonly scraped: ScrapedMetrics | undefined;
   readonly tla: CollectedTrace | undefined;
   /** Undefined unless asked for. */
@@ -35,7 +39,7 @@ export interface CollectedRun {
 export interface ReportedRun {
   readonly section: ReportSection;
   readonly latencies: LatencyCounts;
-  /** Undefined for a short run, which the page repeats at once. */
+  /** The recording to embed; undefined for a short run, which the browser simulates again. */
   readonly recorded: Omit<RecordedRun, 'result'> | undefined;
 }
 

@@ -1,3 +1,7 @@
+/*
+ * The worker of `etcdsim run`: simulates a scenario once, or takes the result from the cache, and collects the outputs that the
+ * job asks for. The modules for optional outputs are loaded on demand.
+ */
 import type { RoleEvent } from '../../model/etcd/index.js';
 import type { RequestRecord } from '../../report/request-table.js';
 import { jobHandler } from '../../run/jobs/job.js';

@@ -5,18 +5,23 @@ import { releaseWithOrigin } from '../../scenario/kubernetes-release.js';
 import { roundTripUs } from '../../scenario/resolve-network.js';
 import { durationText } from '../../words/duration.js';
 
-/** What a reader needs to judge a run's latencies: `3 members, peer RTT 20 ms, client RTT 10 ms, balancer round-robin`, and where they are. */
+/**
+ * The setup of a run, as context for its latencies: `3 members, peer RTT 20 ms, client RTT 10 ms, balancer round-robin`. A second
+ * line may say where the hosts are placed.
+ */
 export function setupText(scenario: ResolvedScenario): string {
   const { cluster, network, client } = scenario;
   const members = cluster.members.map(({ name }) => name);
+  // The list of hosts begins with the members.
   const clients = network.hosts.slice(members.length).map(({ name }) => name);
-  const rtt = (kind: string, hosts: readonly string[]): readonly string[] => {
+  const rttTexts = (kind: string, hosts: readonly string[]): readonly string[] => {
     const pairs = hosts.flatMap((host) => members.filter((name) => name !== host).map((name) => [host, name] as const));
-    const [leastUs, mostUs] = extent(pairs, ([host, member]) => roundTripUs(network, host, member));
-    if (leastUs === undefined || mostUs === 0) return [];
-    return [`${kind} RTT ${[...new Set([leastUs, mostUs].map((us) => durationText(us)))].join(' to ')}`];
+    const [minUs, maxUs] = extent(pairs, ([host, member]) => roundTripUs(network, host, member));
+    if (minUs === undefined || maxUs === 0) return [];
+    return [`${kind} RTT ${[...new Set([minUs, maxUs].map((us) => durationText(us)))].join(' to ')}`];
   };
-  const delays = [...rtt('peer', members), ...rtt('client', clients)];
+  const delays = [...rttTexts('peer', members), ...rttTexts('client', clients)];
+  // Names behaviour that no release of etcd has, such as a protocol variant.
   const departure = departureFromEtcd(scenario);
   const setup = [
     `${members.length} ${members.length === 1 ? 'member' : 'members'}`,

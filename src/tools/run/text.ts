@@ -1,3 +1,7 @@
+/*
+ * Formats the result of `etcdsim run` for a terminal. The *headline* metrics are those shown by default. A metric of a
+ * distribution is named QUANTITY_STATISTIC, such as `put_latency_p99`.
+ */
 import { sum } from 'd3-array';
 import { BREAKDOWN_HEADING, breakdownRows, sequentialRequestsText } from '../../explain/why/breakdown.js';
 import { boundText, significant } from '../../report/numbers.js';
@@ -10,7 +14,7 @@ import { readableUnit } from '../../words/number.js';
 
 const MAX_TIMELINE_LINES = 20;
 
-/** Metrics whose names do not say what they are. */
+/** Metrics whose names are not self-explanatory, so the legend describes them. */
 const OPAQUE_NAMES = ['total', 'wait', 'lget_latency', 'sget_latency', 'longest_gap', 'no_writes'];
 
 /** The timeline of a run, its headline metrics, and a table of its members. */
@@ -30,7 +34,7 @@ export function runText(result: RunResult, setup: string, color: Colors): string
   return `${parts.join('\n\n')}\n`;
 }
 
-/** Where the time of a start-up goes. */
+/** A table of where the start-up time of a Kubernetes control plane goes. */
 export function breakdownText({ metrics }: RunResult, color: Colors): string {
   const rows = breakdownRows(metrics).map(({ title, texts }) => [title, ...texts]);
   const total = ['Total', `${metrics['total']!.value.toFixed(2)} s`, '100 %'];
