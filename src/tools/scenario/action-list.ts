@@ -1,3 +1,6 @@
+/*
+ * `etcdsim list [KIND] [WORDS...]`: prints the built-in scenarios, settings, faults and so on, optionally filtered by a search.
+ */
 import { mutants } from '../../checking/mutants/index.js';
 import type { OptionsOf } from '../../cli/command.js';
 import { printStderr } from '../../cli/output.js';
@@ -16,7 +19,7 @@ import { eitherOf } from '../../words/list.js';
 import { search } from '../../words/search.js';
 import type { Listable, listCommand } from './command-list.js';
 
-interface Listed {
+interface ListEntry {
   readonly name: string;
   readonly summary: string;
   readonly unit?: string;
@@ -47,8 +50,8 @@ const NOTES: Readonly<Partial<Record<Listable, string>>> = {
 Workloads, faults and balancers have further options: see etcdsim list workloads, and so on.`,
 };
 
-/** @param suites those of `etcdsim reproduce`, which are loaded on demand */
-export function listWith(suites: () => Promise<readonly Listed[]>) {
+/** Creates the command's action. @param suites loads the suites of `etcdsim reproduce`, on demand */
+export function listWith(suites: () => Promise<readonly ListEntry[]>) {
   return async (
     _session: Session,
     what: Listable | undefined,
@@ -66,7 +69,7 @@ export function listWith(suites: () => Promise<readonly Listed[]>) {
     const all = what === 'suites' ? (await suites()).map(({ name, summary }) => ({ name, summary })) : await list(what);
     const query = words.join(' ');
     const listed = query === '' ? all : matching(all, query);
-    if (listed.length === 0) printStderr(`no ${what} match "${query}"\nhint: ${await whereElse(query, what)}`);
+    if (listed.length === 0) printStderr(`no ${what} match "${query}"\nhint: ${await noMatchHint(query, what)}`);
     if (listed.length === 0 && format === 'table') return;
     const note = what in NOTES ? `\n${NOTES[what]}\n` : '';
     await printResults(format, { data: listed, text: (color) => `${renderTable(tableOf(listed), color)}\n${note}` });
@@ -74,7 +77,7 @@ export function listWith(suites: () => Promise<readonly Listed[]>) {
 }
 
 /** The entry with exactly this name, or else those that match. An entry that only matches by some of its options keeps only those. */
-function matching(all: readonly Listed[], query: string): readonly Listed[] {
+function matching(all: readonly ListEntry[], query: string): readonly ListEntry[] {
   const named = all.filter(({ name, options }) => name === query && options);
   if (named.length > 0) return named;
   const found = search(query, all, ({ name, summary }) => ({ name, help: summary }));
@@ -84,7 +87,7 @@ function matching(all: readonly Listed[], query: string): readonly Listed[] {
   return [...found, ...byOptions.filter(({ options }) => options.length > 0)];
 }
 
-async function whereElse(query: string, searched: Listable): Promise<string> {
+async function noMatchHint(query: string, searched: Listable): Promise<string> {
   const others: string[] = [];
   for (const what of ['settings', 'faults', 'workloads', 'balancers', 'metrics'] as const) {
     if (matching(await list(what), query).length > 0) others.push(`etcdsim list ${what} ${query}`);
@@ -93,7 +96,7 @@ async function whereElse(query: string, searched: Listable): Promise<string> {
 }
 
 /** Every setting that does not depend on the workload, a fault or the balancer. */
-function settings(): readonly Listed[] {
+function settings(): readonly ListEntry[] {
   return allOptions({}, SHIPPED_CHOICES).map(({ path, type }) => {
     const described = describeOptions({ setting: type as OptionDeclaration })[0]!;
     const example = yamlLine(exampleAt(path, type).value);
@@ -103,7 +106,7 @@ function settings(): readonly Listed[] {
   });
 }
 
-async function list(what: Exclude<Listable, 'suites'>): Promise<readonly Listed[]> {
+async function list(what: Exclude<Listable, 'suites'>): Promise<readonly ListEntry[]> {
   if (what === 'settings') return settings();
   if (what === 'scenarios')
     return Promise.all([...new Set([...FIRST_SCENARIOS, ...shippedScenarios()])].map(describeScenario));
@@ -123,15 +126,15 @@ async function list(what: Exclude<Listable, 'suites'>): Promise<readonly Listed[
   }));
 }
 
-async function describeScenario(name: string): Promise<Listed> {
+async function describeScenario(name: string): Promise<ListEntry> {
   const { scenario } = await loadScenario(readScenario(name), { sweep: 'ignored', isOnlyRead: true });
-  // The first sentence is the question.
+  // A description begins with the question that the scenario answers.
   const summary = /^.*?[.?!](?=\s|$)/s.exec(scenario.description)?.[0] ?? scenario.description;
   return { name, summary: summary.replace(/\s+/g, ' ') };
 }
 
 /** The options of an entry follow it, indented. */
-function tableOf(listed: readonly Listed[]) {
+function tableOf(listed: readonly ListEntry[]) {
   const hasUnits = listed.some(({ unit }) => unit !== undefined);
   const rows = listed.flatMap(({ name, summary, unit = '', options = [] }) => [
     [name, ...(hasUnits ? [unit] : []), summary],
