@@ -1,9 +1,10 @@
 /*
- * Divides the runs of a search into *batches*, which explore.ts hands to threads. The order of the batches is fixed, so that the same seed
- * finds the same violation with any number of threads.
+ * Divides the random runs of `etcdsim check` into *batches*, the units of work for threads. The order of the batches is fixed,
+ * so that the same seed finds the same violation with any number of threads.
  *
- * A search begins with an *opening* of fresh runs: 25 batches of 60 runs of the Raft core, and then 25 batches of 4 runs of complete
- * members. After that the levels take turns batch by batch, and half of each batch varies earlier runs.
+ * A search begins with an *opening* of independent runs: 25 batches of 60 runs of Raft alone (the *core*), and then 25 batches
+ * of 4 runs of complete members. After that, these two *levels* alternate batch by batch, and half of each batch are
+ * *variations*: runs that repeat an earlier run up to a rarely reached state, and continue differently from there.
  */
 
 import type { CheckLevel } from '../../checking/index.js';
@@ -17,15 +18,17 @@ const OPENING_BATCHES = 25;
 const BATCH_RUNS: Budget = { core: 60, members: 4 };
 /** The share of the runs after the opening that are variations. */
 const VARIED_RATIO = 0.5;
-/** So many batches can run at once. More would delay what the search learns from each. */
-const MIN_LEAD = 16;
+/**
+ * How many batches are planned ahead of the results, and so can run at once. More would delay what the search learns from each.
+ */
+const MIN_BATCHES_AHEAD = 16;
 const DEFAULT_RUNS = 800;
 /** Each run loads its plug-ins again, which takes longer than a run of the core. */
 const PLUG_IN_SLOWDOWN = 5;
 
 /**
- * `runs` counts runs of complete members. Without `coreRuns`, the core gets as many runs as take about as long as those, or as
- * `DEFAULT_RUNS` if `runs` is 0.
+ * Fills in the default numbers of runs. `runs` counts runs of complete members. By default, the core gets about as much real
+ * time as those runs take, or as `DEFAULT_RUNS` would take if `runs` is 0.
  */
 export function budgetOf(
   given: { readonly runs?: number | undefined; readonly coreRuns?: number | undefined },
@@ -73,11 +76,11 @@ export function variationsIn({ level, first, last }: Batch): number {
 }
 
 /**
- * The number of the last batch that may be planned once the first `tallied` batches have been added up. The lead keeps the threads
- * busy, and grows in a long search, where the newest results matter less.
+ * The number of the last batch that may be planned once the results of the first `tallied` batches have been added up. Planning
+ * ahead keeps the threads busy. A long search plans further ahead, since its newest results matter less.
  */
 export function lastPlannable(tallied: number): number {
-  return tallied + Math.max(MIN_LEAD, tallied >> 4) - 1;
+  return tallied + Math.max(MIN_BATCHES_AHEAD, tallied >> 4) - 1;
 }
 
 /** How many threads a search can keep busy. More would take longer to start than they save. */

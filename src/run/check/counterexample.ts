@@ -1,3 +1,12 @@
+/*
+ * The file format of a *counterexample*, and how one is replayed and printed.
+ *
+ * A counterexample holds a *schedule* (the settings and steps of one run of `etcdsim check`) and the violation that it leads
+ * to. The schedule is either for Raft alone (the *core*) or for complete etcd members. It may run with a *mutant*, a built-in
+ * bug, or with a *variant*, a user's plug-in that changes the protocol. A `Shape` validates JSON, and `'name?'` is an optional
+ * field.
+ */
+
 import {
   fitting,
   flag,
@@ -15,18 +24,18 @@ import { fromFirstFormat } from '../../compat/counterexample.js';
 import { Observations } from '../../model/observations.js';
 import { jsonProblem } from '../../words/json-problem.js';
 import { type CoreStep, coreScheduleShape } from './core/schedule.js';
-import { coreSettingFacts } from './core/settings.js';
+import { describeCoreSettings } from './core/settings.js';
 import { keyEventTexts } from './diagram-folding.js';
 import { type DiagramEvent, type DiagramRow, diagramRows } from './diagram-rows.js';
 import { callRows, stepRows } from './diagram-steps.js';
 import { type AnySchedule, describeSteps, isCore, runAtItsLevel } from './levels.js';
-import { memberNames, memberSettingFacts, scheduleShape } from './members/schedule.js';
+import { describeMemberSettings, memberNames, scheduleShape } from './members/schedule.js';
 import { foldStepLines } from './step-folding.js';
 import type { CheckRunOptions, KnownViolation } from './subject.js';
 import { whyUnjudged } from './unjudged.js';
 
 export const FORMAT = 'etcdsim-counterexample-7';
-/** Later formats have only added to these. */
+/** Earlier formats that need no conversion, since later formats have only added to them. */
 const COMPATIBLE_FORMATS = [
   'etcdsim-counterexample-6',
   'etcdsim-counterexample-5',
@@ -54,7 +63,7 @@ const counterexampleShape = object({
   'isDrivenByLibrary?': flag,
   /** The steps of the schedule in words. */
   steps: list(text),
-  /** What they set off before the violation, such as elections and snapshots, in words. */
+  /** What the steps caused before the violation, such as elections and snapshots, in words. */
   'keyEvents?': list(text),
   schedule: anyScheduleShape,
   violation: object({ property: text, atUs: number, member: text, text, 'leaseId?': number }),
@@ -108,8 +117,10 @@ export function readCounterexample(content: string): Counterexample | string {
 
 export interface ReplayedRun {
   readonly violation: Counterexample['violation'] | undefined;
+  /** A violation that real etcd is known to have too, and that therefore does not fail the run. */
   readonly known: KnownViolation | undefined;
   readonly trace: readonly DiagramRow[];
+  /** Whether the run was abandoned because its variant read the time, which the core does not have. */
   readonly needsClock: boolean;
   /** Why the run could not have violated the property that it was asked about, if that is so. */
   readonly unjudged?: string | undefined;
@@ -122,7 +133,7 @@ export interface ReplayedRun {
 /**
  * Runs a schedule once more and records its events.
  *
- * @param property the one that the schedule once violated
+ * @param property the property that the schedule violated when it was recorded
  */
 export function replaySchedule(schedule: AnySchedule, options: CheckRunOptions = {}, property?: string): ReplayedRun {
   const observations = new Observations();
@@ -152,7 +163,7 @@ export function replaySchedule(schedule: AnySchedule, options: CheckRunOptions =
   };
 }
 
-/** The violation, the cluster, the steps and what they set off. */
+/** The counterexample as text: the violation, the cluster, the steps and the key events. */
 export function counterexampleLines({ violation, mutant, steps, keyEvents = [], schedule }: Counterexample): string[] {
   const [headline, ...text] = violationText(violation).split('\n');
   const changes = [...(mutant === undefined ? [] : [`mutant ${mutant}`]), ...departuresOf(schedule)];
@@ -167,7 +178,7 @@ export function counterexampleLines({ violation, mutant, steps, keyEvents = [], 
   ];
 }
 
-/** Its size, and every setting that differs from the plain ones. Shrinking has kept only those that the violation needs. */
+/** The cluster's size and its notable settings, in words. After shrinking, these are the settings that the violation needs. */
 export function describeCluster(schedule: AnySchedule): string {
   const { voters, spares, preVote, checkQuorum } = schedule.settings;
   const learners = isCore(schedule) ? schedule.settings.learners : 0;
@@ -177,7 +188,7 @@ export function describeCluster(schedule: AnySchedule): string {
     spares > learners && `${spares - learners} spare`,
     `pre-vote ${preVote}`,
     `check-quorum ${checkQuorum}`,
-    ...(isCore(schedule) ? coreSettingFacts(schedule.settings) : memberSettingFacts(schedule.settings)),
+    ...(isCore(schedule) ? describeCoreSettings(schedule.settings) : describeMemberSettings(schedule.settings)),
   ]
     .filter(Boolean)
     .join(', ');

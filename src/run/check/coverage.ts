@@ -1,9 +1,9 @@
 /*
- * Counts what the runs of a search have exercised, for the table with which a pass shows its worth.
+ * Counts what the random runs of `etcdsim check` have exercised, so that a search without a violation can show what it tested.
  *
- * A `CoverageMeter` watches one run. `Coverage` adds up many, and `CoverageSummary` is what users see. Besides the *counted events*, such
- * as elections and snapshots, they hold each property's *occasions*: the times at which it could have failed. The finer *situations* that
- * steer the search are in steering/.
+ * A `CoverageMeter` watches one run, `Coverage` adds up many runs, and `CoverageSummary` is what users see. They count events,
+ * such as elections and snapshots, and each property's *occasions*: the moments at which it could have failed. The summary also
+ * has the *situations* that steer the search, which are combinations of an event and a member's state (steering/).
  */
 
 import type { SafetyMonitor } from '../../checking/index.js';
@@ -41,16 +41,20 @@ export class CoverageMeter {
   readonly counts = { ...ZERO_COUNTS };
   readonly occasions: Occasions = {};
   readonly faults: string[] = [];
-  /** See `protocolState`. */
+  /** The `protocolState` hash after each election, step-down, start, installed snapshot and membership change. */
   readonly states: number[] = [];
   highestTerm = 0;
   /** How many members have campaigned in the highest term; -Infinity once one has won, so that it is no split vote. */
   private candidates = 0;
   /** The index of the newest configuration. The first one has index 0 or 1. */
   private configurationIndex = 1;
+  /** By member: the index of its last stored entry. */
   private readonly lastIndexes = new Map<string, number>();
 
-  /** Counts the occasions on which each property of both levels could have failed. Call it at the end of the run. */
+  /**
+   * Counts the occasions of the properties that runs of Raft alone and of complete members share. Call it at the end of the
+   * run.
+   */
   finish(monitor: SafetyMonitor, stepDownRule: StepDownRule | undefined): void {
     const { occasions, counts } = this;
     monitor.addOccasionsTo(occasions);
@@ -99,6 +103,7 @@ export class CoverageMeter {
         if (event.isRestart) counts.restarts++;
         break;
       case 'applied':
+        // Count each change once, at the first member that applies it. Entries of term 1 only bootstrap the cluster.
         if (
           event.entry.confChange === undefined ||
           event.entry.term === 1 ||

@@ -1,3 +1,11 @@
+/*
+ * Turns the events of a replayed counterexample into the rows of a sequence diagram, with one lifeline per member or client.
+ *
+ * A message has two rows, its `send` and its `receive`. A `step` is something that happens at one member or client. *Key
+ * events*, such as faults and elections, are marked so that a shortened diagram can keep them. Log entries are written as
+ * index/term.
+ */
+
 import { describeVoters } from '../../checking/invariants/quorum.js';
 import type {
   ChangeCause,
@@ -12,7 +20,7 @@ import type { FaultEvent } from '../../model/faults/index.js';
 import type { Message } from '../../model/raft/types.js';
 import { faultText } from '../measuring/timeline.js';
 
-/** What a schedule or a client does, already in words. */
+/** A scheduled step or a client's call, already in words. */
 export interface DiagramNote {
   readonly kind: 'note';
   readonly atUs: number;
@@ -25,8 +33,8 @@ export interface DiagramNote {
 
 export type DiagramEvent = MemberEvent | MessageEvent | FaultEvent | DiagramNote;
 
-/** The state of a member after an event, as far as its line shows it. */
-export type Look = 'runs' | 'leads' | 'down';
+/** The state of a member after an event, which decides how its lifeline is drawn. */
+export type LifelineState = 'runs' | 'leads' | 'down';
 
 /** One event as diagrams show it. */
 export interface DiagramRow {
@@ -37,7 +45,7 @@ export interface DiagramRow {
   readonly member: string;
   readonly kind: 'send' | 'receive' | 'step' | 'fault';
   readonly text: string;
-  readonly look?: Look;
+  readonly look?: LifelineState;
   /** `key`: a fault, or an event that a quiet cluster does not have. `call`: what a client or the schedule does or sees. */
   readonly rank?: 'key' | 'call';
   /** For a `receive`, the number of its `send`. */
@@ -53,6 +61,7 @@ type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 const HEARTBEATS = ['MsgHeartbeat', 'MsgHeartbeatResp'];
 
 interface DiagramOptions {
+  /** Whether the run is of Raft alone, without the rest of etcd. */
   readonly isCore: boolean;
   /** The lease that the violation is about. What each member does to it is a key event. */
   readonly leaseId?: number | undefined;
@@ -63,7 +72,7 @@ export function diagramRows(trace: readonly DiagramEvent[], { isCore, leaseId }:
   // In a shrunk schedule of Raft alone (`isCore`), most messages are lost. Only those that arrive are shown.
   const arrived = new Set(trace.flatMap((event) => (event.kind === 'message-received' ? event.id : [])));
   const rows: Mutable<DiagramRow>[] = [];
-  /** By message. */
+  /** The `send` rows, by message id. */
   const sends = new Map<number, Mutable<DiagramRow>>();
   /** By member: its last stored vote, which is stored again with each new commit index. */
   const votes = new Map<string, string>();
@@ -158,11 +167,16 @@ export function diagramRows(trace: readonly DiagramEvent[], { isCore, leaseId }:
   return rows;
 }
 
-/** Picks the events that a quiet cluster does not have. One that all members repeat counts once. */
+/**
+ * Picks the events that a quiet cluster does not have. A membership change, revocation or compaction counts only at the first
+ * member.
+ */
 class KeyEvents {
+  /** By member: the index of its last stored entry. */
   private readonly lastIndexes = new Map<string, number>();
   private readonly appliedIndexes = new Map<string, number>();
   private readonly leaseId: number | undefined;
+  /** The highest index that any member has applied. */
   private appliedIndex = 0;
   private configuredIndex = 0;
   private voters: string | undefined = undefined;
@@ -171,6 +185,7 @@ class KeyEvents {
     this.leaseId = leaseId;
   }
 
+  /** The text of a key event, or undefined for any other event. Pass the events in the order in which they happened. */
   textOf(event: MemberEvent): string | undefined {
     switch (event.kind) {
       case 'lease-renewed': {
@@ -224,7 +239,7 @@ class KeyEvents {
   }
 }
 
-const LOOKS: Readonly<Partial<Record<(RoleChange | MemberStep)['kind'], Look>>> = {
+const LOOKS: Readonly<Partial<Record<(RoleChange | MemberStep)['kind'], LifelineState>>> = {
   'became-leader': 'leads',
   'stepped-down': 'runs',
   started: 'runs',

@@ -1,3 +1,5 @@
+/* Describes the inputs of a counterexample, its scheduled steps and its clients' calls, as notes for its sequence diagram. */
+
 import { describeInFull, describeOptions, describeOutcome, describeRange } from '../../checking/history/etcd-words.js';
 import type { RecordedWatch, WatchObservation } from '../../checking/index.js';
 import { actionText, type CoreAction, type CoreStep } from './core/schedule.js';
@@ -8,7 +10,7 @@ import type { CheckedRun } from './subject.js';
 const ACTIONS_WITHOUT_ROW: readonly CoreAction[] = ['receive', 'campaign'];
 const FAULTS: readonly CoreAction[] = ['crash', 'power-loss', 'stall-disk', 'stall-apply'];
 
-/** The steps of the core, for its diagram. */
+/** The notes for the steps of a run of Raft alone (the *core*). */
 export function stepRows(steps: readonly CoreStep[], names: readonly string[]): DiagramNote[] {
   return steps
     .filter(({ action }) => !ACTIONS_WITHOUT_ROW.includes(action))

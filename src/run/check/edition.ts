@@ -1,8 +1,9 @@
 /*
- * The *edition* of a schedule says by which rules it is run and judged, so that a stored counterexample keeps its violation.
+ * A *schedule* is the settings and steps of one run of `etcdsim check`. Its *edition* is the version of the rules by which it
+ * is run and judged, so that a stored counterexample keeps its violation in later releases.
  *
- * - Edition 1, the default, is that of etcdsim 1.3 and earlier.
- * - Edition 2 adds the demands of core/demands.ts, and gives complete members the precaution `store-commit-first`.
+ * - Edition 1, the default, has the rules of etcdsim 1.3 and earlier.
+ * - Edition 2 adds the stricter properties of core/demands.ts, and gives complete members the workaround of torn-writes.ts.
  */
 
 import { whole } from '../../checking/history/shape.js';

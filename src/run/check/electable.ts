@@ -1,23 +1,25 @@
+/* Decides whether a cluster can elect a leader at all. `etcdsim check` demands liveness only of a cluster that can. */
+
 import type { Member } from '../../model/etcd/index.js';
 
 /** `electors` are the `voters`, followed by the outgoing voters of a joint configuration. */
 export type Elector = Pick<Member, 'id' | 'term' | 'voters' | 'electors' | 'lastEntry'>;
 
 /**
- * Whether any of these members could win an election by the rules of Raft, if all messages arrive.
+ * Whether any of the candidates could win an election by the rules of Raft, if all messages arrive.
  *
- * After some changes of membership none can, in etcd as well as here:
+ * After some membership changes no member can win, in real etcd as well as here:
  *
  * - The members that know of the last change may have been removed, while the others still need their votes but have
  *   shorter logs.
  * - Without PreVote, a member may raise its term again and again, in a configuration without the candidate. Nobody tells the
  *   candidate of that term. Its requests also raise the terms of removed members, whose votes the candidate may need.
- * - Complete members only: the member with the longest log was removed, does not know it, and exits whenever it campaigns.
+ * - In a whole etcd server: the member with the longest log was removed, does not know it, and exits whenever it campaigns.
  *
  * None of these happens to an operator who waits until a change has reached all members.
  *
- * @param members that run and have no lasting fault
- * @param candidates those of them that can campaign
+ * @param members the members that are running and have no permanent fault
+ * @param candidates the subset of `members` that can campaign
  */
 export function someoneCanWin(members: readonly Elector[], preVote: boolean, candidates = members): boolean {
   return candidates.some((candidate) => {
@@ -34,7 +36,10 @@ export function someoneCanWin(members: readonly Elector[], preVote: boolean, can
   });
 }
 
-/** Without PreVote, a voter ignores the requests of earlier terms. The candidate learns of a later term only if it is asked for its vote. */
+/**
+ * Whether the voter's term stays ahead of the candidate's. Without PreVote, a voter ignores requests of earlier terms, and the
+ * candidate learns of the later term only if it is asked for its own vote.
+ */
 function staysInLaterTerm(voter: Elector, candidate: Elector, members: readonly Elector[]): boolean {
   if (voter.term <= candidate.term || asksForVote(voter, candidate)) return false;
   if (!voter.electors.includes(candidate.id)) return true;
@@ -59,7 +64,7 @@ export function exitsIfItCampaigns(candidate: Member, members: readonly Member[]
   });
 }
 
-/** Whether the log of the first is at least as new as that of the second. */
+/** Whether the first member's log is at least as up to date as the second member's. */
 function isUpToDate({ lastEntry: own }: Elector, { lastEntry: other }: Elector): boolean {
   return own.term > other.term || (own.term === other.term && own.index >= other.index);
 }

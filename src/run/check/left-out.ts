@@ -1,3 +1,10 @@
+/*
+ * Says what a search of `etcdsim check` has checked and what it has left out, so that it claims no more than it tested.
+ *
+ * A search runs at two *levels*: Raft alone (the core), and complete etcd members. Users can add plug-ins: invariants, and a
+ * *variant*, which replaces some of etcd's *decisions*. An *occasion* is a moment at which a property could have failed.
+ */
+
 import { checkedProperties, isCheckedAt, type Properties } from '../../checking/properties.js';
 import type { PlugInDescription } from '../plug-ins/index.js';
 import type { Exploration } from './explore.js';
@@ -66,7 +73,11 @@ export function whyNoPass(
 /** The heading of the properties that come from plug-ins. */
 export const USER_INVARIANTS = 'your invariants';
 
-/** The properties that a search has checked, and the names of those that had no occasion to fail. */
+/**
+ * The properties that a search has checked, by topic, and the names of those that had no occasion to fail.
+ *
+ * @param waived properties to omit from both lists
+ */
 export function claimsOf(
   explored: Exploration,
   plugIns: readonly PlugInDescription[],

@@ -1,3 +1,8 @@
+/*
+ * Makes one run of `etcdsim check` on the chosen implementation of Raft: our TypeScript port, the real etcd-io/raft (`library`
+ * with `safetyOnly`), or the port followed by a call-by-call comparison with the real library (`library` alone).
+ */
+
 import { CallLog } from './core/comparison/call-log.js';
 import type { RaftLibrary } from './core/comparison/compare.js';
 import { drivenBy } from './core/library-node.js';
@@ -5,7 +10,10 @@ import type { CoreSearch } from './core/random-cluster.js';
 import type { CheckedRun, CheckRunOptions } from './subject.js';
 import { type WithPlugIns, withoutPlugIns } from './with-plug-ins.js';
 
-/** What all runs of a search share. */
+/**
+ * What all runs of a search share. `mutant` is a built-in bug to switch on, `waived` lists the properties not to check, and
+ * `lacks` the features of Raft that `library` does not have.
+ */
 export interface RunSetup extends Pick<CheckRunOptions, 'mutant' | 'waived' | 'lacks'>, Pick<CoreSearch, 'safetyOnly'> {
   readonly withPlugIns?: WithPlugIns | undefined;
   /** The real etcd-io/raft, on which the run's calls to Raft are repeated, or which drives the run with `safetyOnly`. Only for runs of Raft alone. */

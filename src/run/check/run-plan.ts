@@ -1,8 +1,9 @@
 /*
- * What one run of a search is to do, at either level. explore.ts draws a *fresh* plan, or varies the plan of an earlier run.
+ * A *plan* determines one run of `etcdsim check`. It is drawn at random, or is a variation of an earlier run's plan.
  *
- * The plan of complete members is their schedule. The Raft core draws its steps as it goes, so its plan is only what those draws
- * depend on (core/walk-plan.ts), and becomes a schedule once the run has found a violation.
+ * For complete etcd members, the plan is a *schedule*: the settings and all steps. A run of Raft alone (the *core*) is a random
+ * *walk* that draws its steps as it goes. Its plan holds only the settings, the seed and the *turns*, the points at which the
+ * walk switches to another seed (core/walk-plan.ts).
  */
 
 import type { CheckLevel } from '../../checking/index.js';
@@ -31,7 +32,7 @@ export function drawPlan(draws: Stream, level: CheckLevel, search: CoreSearch): 
   return drawSchedule(draws, search.constraints ?? {});
 }
 
-/** A plan that does what the example does up to its moment, and something else from there on. */
+/** A plan that repeats the earlier `run` up to `moment`, and continues differently from there. */
 export function varyPlan(draws: Stream, { run, moment }: Example<RunPlan>, { constraints = {} }: CoreSearch): RunPlan {
   return isWalk(run) ? varyWalk(draws, { run, moment }) : varySchedule(draws, { run, moment }, constraints);
 }

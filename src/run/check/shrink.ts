@@ -1,6 +1,6 @@
 /*
- * Shrinks a failing schedule, so that a counterexample shows only what its violation needs. search.ts calls this after explore.ts has
- * found a violation.
+ * Shrinks a failing schedule of `etcdsim check`, so that a counterexample shows only what its violation needs. All attempts
+ * share one budget, counted in simulated events. A schedule is either for Raft alone (the *core*) or for complete etcd members.
  *
  * A *schedule* is the settings and the steps of one run. A *candidate* is another schedule to try. It is run, and replaces the current
  * one if it still violates the same property (shrinker.ts). Candidates come from three moves:
@@ -23,20 +23,20 @@ import { editMembers, plainerMembers, simplerMembers } from './members/simpler.j
 import { drawPlan, scheduleOf } from './run-plan.js';
 import { MAX_EVENTS, Shrinker, type ShrinkOptions } from './shrinker.js';
 
-/** Wandering, and restarting, end when they have spent so many events for each step that is left. */
+/** Wandering and restarting give up after this many events per step of the current schedule. */
 const PATIENCE_EVENTS = 40_000;
-/** Neither touches this part of the budget, which pays for the descent that follows. */
+/** Wandering and restarting leave this part of the budget for the descent that follows. */
 const RESERVED_EVENTS = MAX_EVENTS / 10;
-/** A schedule this short shows its cause. */
+/** A schedule with at most this many steps is short enough, and needs no wandering or restarting. */
 const FEW_STEPS = 2;
 /** Simplifying each call takes many slow runs. In a longer schedule of complete members, the budget is better spent on removing steps. */
 const MAX_STEPS_TO_POLISH = 12;
-/** The first failing schedule may use this share of the budget, so that a stubborn one leaves some for others. */
+/** The first descent may use this share of the budget, so that a schedule that shrinks slowly leaves some for the other moves. */
 const FIRST_SHARE = 0.4;
 
 export interface ShrunkSchedule {
   readonly schedule: AnySchedule;
-  /** Whether shrinking ran out of budget, or was stopped, while it still had steps to try without. */
+  /** Whether shrinking ran out of budget, or was stopped, before it had tried to remove every step. */
   readonly isCutShort: boolean;
 }
 
@@ -55,7 +55,7 @@ export async function shrinkSchedule(failed: FailedSchedule, options: ShrinkOpti
   return { schedule: shrinker.current, isCutShort: !shrinker.minima.has(shrinker.current) };
 }
 
-/** The budget at which a move that has not made the current schedule shorter gives up. */
+/** The value of `eventsLeft` at which wandering or restarting gives up. */
 function patienceEnd({ eventsLeft, current }: Shrinker): number {
   return Math.max(eventsLeft - PATIENCE_EVENTS * current.steps.length, RESERVED_EVENTS);
 }

@@ -1,8 +1,9 @@
 /*
- * The state of shrinking (shrink.ts): the smallest failing schedule so far, and the budget that is left for further attempts.
+ * The state of shrinking a counterexample (shrink.ts): the current failing *schedule* (the settings and steps of one run), and
+ * the budget that is left for further attempts.
  *
- * The budget is counted in events of the simulator, or steps of the Raft core, and not in seconds. So the result is the same on every
- * machine.
+ * The budget is counted in simulator events, or in steps for a run of Raft alone (the *core*). Unlike a limit in seconds, that
+ * gives the same result on every machine.
  */
 
 import { featureNeededBy } from './core/features.js';
@@ -16,10 +17,10 @@ import type { CheckedRun, CheckRunOptions } from './subject.js';
 
 /** The budget of all attempts together. That is about 30 s, of which most schedules need a tenth. */
 export const MAX_EVENTS = 5_000_000;
-/** Building a cluster takes as long as this many events, and so does loading a plug-in's file again. */
+/** The fixed cost of one run, in events: for building a cluster, or for a run that uses plug-ins or the real etcd-io/raft. */
 const EVENTS_PER_CLUSTER = 200;
 const EVENTS_PER_LOADING = 2000;
-/** A step that involves the program of the real library takes as long as this many others. */
+/** How many times slower a step is if it calls the real etcd-io/raft in its child process. */
 const LIBRARY_SLOWDOWN = 20;
 
 export interface ShrinkOptions extends Omit<ExploreOptions, 'seed'> {
@@ -52,6 +53,9 @@ export class Shrinker {
   /** Runs a candidate, and makes it the current schedule if it violates the same property. */
   async attempt(candidate: AnySchedule): Promise<void> {
     if (this.isStopped) return;
+
+    // Reject a candidate that changes a setting which the user has fixed, or needs a feature that the Raft implementation
+    // lacks.
     if (
       this.changesFixedSetting(candidate) ||
       (isCore(candidate) && featureNeededBy(candidate, this.options.lacks ?? []))
@@ -67,7 +71,7 @@ export class Shrinker {
     this.current = isCore(candidate) ? { ...candidate, steps: stepsTaken } : candidate;
   }
 
-  /** Whether a run of the search violates the same property. */
+  /** Whether a newly drawn run violates the same property as the original schedule. */
   planFails(plan: RunPlan): Promise<boolean> {
     return this.fails((options) => runPlan(plan, options));
   }

@@ -45,7 +45,7 @@ function longestRepetition(texts: readonly string[], start: number): { period: n
   return best;
 }
 
-/** The same for lines that begin with their time, such as `8 ms m1 proposes a write`. */
+/** Applies `foldSteps` to lines that begin with their time, such as `8 ms m1 proposes a write`. */
 export function foldStepLines(lines: readonly string[]): string[] {
   const steps = lines.map((line) => {
     const when = /^\S*(?: ms)?/.exec(line)![0];

@@ -1,5 +1,6 @@
 /*
- * The rule that a torn write can break, and the precaution `store-commit-first`, with which both levels of `check` keep it.
+ * The workaround `store-commit-first`, with which `etcdsim check` avoids a known bug of etcd. The bug needs a *torn write*: a
+ * WAL write of which only the first records survive a power loss.
  *
  * A membership change takes effect when it is applied, so a member restarts with the voters of its durable commit index. Its quorums
  * intersect the current ones only if its log has at most one change after that index (*One Uncommitted Change*). Raft sends a second
@@ -25,6 +26,7 @@ export function withoutSecondChange(records: readonly WalWrite[], storage: Memor
   let changes = changesAfter(storage, commit);
   let safeCount = 0;
   for (const [i, { snapshot, hardState, entries }] of records.entries()) {
+    // A record overwrites the log from its first entry on, and a snapshot replaces the whole log.
     const replacedFrom = snapshot === undefined ? (entries[0]?.index ?? Number.POSITIVE_INFINITY) : 0;
     changes = [...changes.filter((index) => index < replacedFrom), ...changesAmong(entries)];
     commit = hardState?.commit ?? commit;

@@ -1,5 +1,7 @@
 /*
- * Tells a run that kept a property from one that never put it to the test. `replay --fixed` asks this before it calls a bug fixed.
+ * Distinguishes a run that satisfied a property from a run that never tested it, so that `replay --fixed` does not wrongly call
+ * a bug fixed. A run's `occasions` count how often each property could have failed, and have no key for a property that was not
+ * monitored.
  *
  * An invariant is judged at every event, if it watches the run at all. The clients' history is judged at the end of every run.
  * Liveness is judged only if the faults leave a cluster that could recover.

@@ -1,6 +1,6 @@
 /*
- * Decides which of the stricter *demands* apply to a run of the Raft core. A demand is a rule that etcd-io/raft keeps, but that
- * a safe variant or another implementation may not. run.ts hands the result to the cluster.
+ * Decides which of the stricter *demands* apply to a run in which `etcdsim check` tests Raft alone. A demand is a property that
+ * etcd-io/raft has, but that another implementation, or a user's variant that replaces some `decisions`, may safely lack.
  */
 
 import {
@@ -24,7 +24,9 @@ export interface Demands {
   readonly oneUncommittedChange: boolean;
   /** A leader that keeps its term answers the reads that it has accepted. This demand and the following are judged in healing.ts. */
   readonly answersReads: boolean;
-  /** That includes the reads which arrived before the leader's first commit. Another implementation may drop those. */
+  /**
+   * Whether `answersReads` includes reads that arrived before the leader's first commit. Another implementation may drop them.
+   */
   readonly answersEarlyReads: boolean;
   /** A leader leaves an automatic joint configuration without a further proposal. */
   readonly leavesJoint: boolean;
@@ -38,6 +40,8 @@ export function demandsOf(
   { isOtherRaft = false }: CheckRunOptions,
 ): Demands {
   const { leaseReads, disableConfChangeValidation } = schedule.settings;
+
+  // No demand applies to a schedule from etcdsim 1.3 or earlier, or to a run that is only compared with the real library.
   const applies = (property: string): boolean =>
     !isFirstEdition(schedule) && !schedule.isOnlyCompared && isChecked(property);
   return {

@@ -1,6 +1,7 @@
 /*
- * The features of etcd-io/raft that another implementation may lack. Its program names them in its greeting
- * (docs/reference/raft-protocol.md), and no run then uses them.
+ * The features of etcd-io/raft that another implementation may lack. A program that is tested with `check --raft` lists what it
+ * `lacks` in its first line of output (docs/reference/raft-protocol.md). The check then avoids the settings and steps that use
+ * those features.
  */
 
 import type { CoreSchedule, CoreSettings, CoreStep } from './schedule.js';
@@ -8,7 +9,7 @@ import type { CoreSchedule, CoreSettings, CoreStep } from './schedule.js';
 type Step = Pick<CoreStep, 'action' | 'change'>;
 
 interface Feature {
-  /** The settings of a cluster without it. */
+  /** The settings that switch the feature off. */
   readonly off?: Partial<CoreSettings>;
   readonly isUsedBy?: (step: Step) => boolean;
 }
@@ -50,14 +51,14 @@ export function usesAnyOf(lacks: readonly FeatureName[], step: Step): boolean {
   return lacks.some((name) => featureNamed(name).isUsedBy?.(step));
 }
 
-/** The first of these features that some settings switch on. */
+/** The first feature in `lacks` that the settings switch on. */
 export function featureSetBy(settings: Partial<CoreSettings>, lacks: readonly FeatureName[]): FeatureName | undefined {
   return lacks.find((name) =>
     Object.keys(featureNamed(name).off ?? {}).some((setting) => settings[setting as keyof CoreSettings]),
   );
 }
 
-/** The first of these features that a schedule needs. */
+/** The first feature in `lacks` that the settings or steps of a run need. `stepDownOnRemoval` is on by default. */
 export function featureNeededBy(
   { settings, steps }: CoreSchedule,
   lacks: readonly FeatureName[],

@@ -1,9 +1,10 @@
 /*
- * A RawNode of the real etcd-io/raft behind the driver's interface (raft-node.ts). With `--safety-only`, run-once.ts has the driver
- * start one for each member in place of the port, so that the invariants judge the library's own answers.
+ * A proxy for one RawNode of the real etcd-io/raft (the *library*), which runs in a Go child process. With `check
+ * --safety-only`, the test harness uses it in place of our TypeScript port of Raft, so that the invariants check the library
+ * itself.
  *
- * Each call goes to the Go program (library-run.ts), and the status is what the program has said after the last one. The only other
- * source is the storage, which belongs to the driver: the log is what is stored, overlaid by what the library has not stored yet.
+ * Each call goes to the Go program (library-run.ts), and the getters return the status that it reported after the last call.
+ * The harness owns the storage, so the log is read from there, overlaid with the library's unstable entries and snapshot.
  */
 
 import type { WalWrite } from '../../../model/etcd/unsynced-writes.js';
@@ -29,8 +30,8 @@ class LibraryNode implements RaftNode {
   private readonly run: LibraryRun;
   private readonly storage: MemoryStorage;
   private readonly drawElectionTimeout: () => number;
-  private now: LibraryState;
-  /** The library's own draw would differ from one run to the next, so each tick brings this one. */
+  private status: LibraryState;
+  /** Sent with each tick, to replace the library's own random timeout, which would not be reproducible. */
   private electionTimeout: number;
 
   constructor({ config, storage, process }: NodeStart, run: LibraryRun) {
@@ -39,67 +40,67 @@ class LibraryNode implements RaftNode {
     this.run = run;
     this.storage = storage;
     this.drawElectionTimeout = config.drawElectionTimeout;
-    this.now = run.call(this, 'NewRawNode', { stored: contentOf(storage), config }).state;
+    this.status = run.call(this, 'NewRawNode', { stored: contentOf(storage), config }).state;
     this.electionTimeout = this.drawElectionTimeout();
   }
 
   get state(): RaftState {
-    return this.now.raftState;
+    return this.status.raftState;
   }
 
   get term(): number {
-    return this.now.term;
+    return this.status.term;
   }
 
   get vote(): MemberId {
-    return this.now.vote;
+    return this.status.vote;
   }
 
   get lead(): MemberId {
-    return this.now.lead;
+    return this.status.lead;
   }
 
   get leadTransferee(): MemberId {
-    return this.now.leadTransferee;
+    return this.status.leadTransferee;
   }
 
   get commitIndex(): number {
-    return this.now.commit;
+    return this.status.commit;
   }
 
   get appliedIndex(): number {
-    return this.now.applied;
+    return this.status.applied;
   }
 
   get firstIndex(): number {
-    const { snapshot } = this.now;
+    const { snapshot } = this.status;
     return snapshot === undefined ? this.storage.firstIndex() : snapshot.index + 1;
   }
 
   get lastIndex(): number {
-    const { entries, snapshot } = this.now;
+    const { entries, snapshot } = this.status;
     return entries.at(-1)?.index ?? snapshot?.index ?? this.storage.lastIndex();
   }
 
   get hasUnstableEntries(): boolean {
-    return this.now.entries.length > 0;
+    return this.status.entries.length > 0;
   }
 
   get hasPendingSnapshot(): boolean {
-    return this.now.snapshot !== undefined;
+    return this.status.snapshot !== undefined;
   }
 
   get configuration(): Configuration {
-    const { voters, votersOutgoing, learners, learnersNext, autoLeave } = this.now.confState;
+    const { voters, votersOutgoing, learners, learnersNext, autoLeave } = this.status.confState;
     return { voters: { incoming: voters, outgoing: votersOutgoing }, learners, learnersNext, autoLeave };
   }
 
   progress(id: MemberId): PeerProgress | undefined {
-    return this.now.progress[this.now.progressIds.indexOf(id)];
+    return this.status.progress[this.status.progressIds.indexOf(id)];
   }
 
   termAt(index: number): number {
-    const { entries, snapshot } = this.now;
+    const { entries, snapshot } = this.status;
     const [first] = entries;
     if (first !== undefined && index >= first.index) return entries[index - first.index]?.term ?? 0;
     if (snapshot !== undefined) return index === snapshot.index ? snapshot.term : 0;
@@ -108,7 +109,7 @@ class LibraryNode implements RaftNode {
   }
 
   unstableEntries(): readonly Entry[] {
-    return this.now.entries;
+    return this.status.entries;
   }
 
   tick(): void {
@@ -150,7 +151,7 @@ class LibraryNode implements RaftNode {
   }
 
   hasReady(): boolean {
-    return this.now.hasReady;
+    return this.status.hasReady;
   }
 
   ready(): Ready {
@@ -192,9 +193,9 @@ class LibraryNode implements RaftNode {
 
   /** Makes a call, and takes over the new status. @returns the call's result */
   private call<Name extends CallName>(name: Name, argument: ArgumentOf<Name>): unknown {
-    const before = this.now;
+    const before = this.status;
     const { result, state: after } = this.run.call(this, name, argument);
-    this.now = after;
+    this.status = after;
     if (after.term === before.term && after.raftState === before.raftState) return result;
 
     // The library does not say why a role has changed. The callers of this method know the other causes.

@@ -1,9 +1,10 @@
 /*
- * The connection to the real etcd-io/raft for one run that the library drives (`--safety-only`). library-node.ts makes its calls
- * through it. Its counterpart is driver/raft/driving.go.
+ * The connection to the real etcd-io/raft (the *library*) for one run of `check --safety-only`, in which the library replaces
+ * our TypeScript port of Raft. The library runs in a Go child process, whose side of the protocol is in driver/raft/driving.go.
  *
  * Each call is one exchange with the Go program, which returns the result and the member's new state. This file turns those into the
- * values that the driver and the invariants know. The messages themselves stay in the program, and are delivered by their *position*:
+ * values that the *driver* (our test harness) uses. The messages themselves stay in the program, and are delivered by their
+ * *position*:
  * their number among all messages of the run.
  */
 
@@ -37,7 +38,7 @@ export interface LibraryState {
   readonly progressIds: readonly MemberId[];
   readonly hasReady: boolean;
   readonly confState: ConfState;
-  /** These two are the part of the log whose write Raft has not seen complete. */
+  /** `snapshot` and `entries` are the unstable part of the log, whose write Raft has not seen complete. */
   readonly snapshot: Pick<Snapshot, 'index' | 'term'> | undefined;
   readonly entries: readonly Entry[];
 }
@@ -56,10 +57,10 @@ export class LibraryRun {
   private readonly library: RaftLibrary;
   private readonly calls = new WordWriter();
   private sentMessages = 0;
-  /** By the step at which they began, which is all that the library knows of them. */
+  /** The contexts of reads, by `beganMs`. Only that number is sent to the library. */
   private readonly reads = new Map<unknown, ReadContext>();
 
-  /** Makes the program forget the run before. */
+  /** Resets the program, which discards the state of the previous run. */
   constructor(library: RaftLibrary) {
     this.library = library;
     this.write(0, 'StartRun', undefined);
@@ -86,7 +87,7 @@ export class LibraryRun {
     this.reads.set(context.beganMs, context);
   }
 
-  /** Completes the result of a call of Ready. Each must come here, in order, since its messages are counted. */
+  /** Turns the decoded result of a Ready call into a `Ready`. Call it for every Ready in order, since it numbers the messages. */
   readyFrom(result: unknown, caller: Caller): Ready {
     const ready = result as Ready;
     const readStates = ready.readStates.map(({ index, context }) => {
@@ -111,7 +112,7 @@ export class LibraryRun {
     };
   }
 
-  /** A user's invariant sees the same contexts as in a run of the port. */
+  /** Restores a message's context from its number, so that a user's invariant sees the same contexts as with the port. */
   private contextOf({ type, context }: Message): unknown {
     if (type === 'MsgReadIndex' || type === 'MsgReadIndexResp') return this.reads.get(context);
     return context === TRANSFER_NUMBER ? CAMPAIGN_TRANSFER : context;

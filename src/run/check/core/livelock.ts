@@ -1,5 +1,6 @@
 /*
- * Notices that members keep answering each other with the same messages, while no time passes. healing.ts shows it what it delivers.
+ * Detects a livelock in a run of Raft alone: members keep answering each other with the same messages, without any tick in
+ * between.
  *
  * A *generation* is all the messages that the delivery of the generation before has caused. A long exchange is fine as long as it moves
  * on, as when a follower catches up entry by entry. It is a livelock if many generations in a row have no message that is new.
@@ -7,8 +8,8 @@
 
 import type { Envelope } from './cluster.js';
 
-/** Nearly all exchanges end sooner, and are not looked at. */
-const FREE_GENERATIONS = 12;
+/** The first generations are not examined, since nearly all exchanges end within this many. */
+const UNCHECKED_GENERATIONS = 12;
 const MAX_REPEATED_GENERATIONS = 24;
 const MAX_NAMED_MESSAGES = 6;
 
@@ -27,7 +28,7 @@ export class LivelockDetector {
 
   /** @returns the exchange that repeats, in words, once it is a livelock */
   observe(generation: readonly Envelope[]): string | undefined {
-    if (++this.generations <= FREE_GENERATIONS) return undefined;
+    if (++this.generations <= UNCHECKED_GENERATIONS) return undefined;
     for (const envelope of generation) {
       const text = this.describe(envelope);
       const { term, logTerm, commit, rejectHint, entries } = envelope.message;

@@ -1,8 +1,9 @@
 /*
- * Our port of etcd-io/raft (model/raft) behind the driver's interface (raft-node.ts). run.ts has the driver start one for each member.
+ * Adapts our TypeScript port of etcd-io/raft (model/raft) to `RaftNode`, through which `etcdsim check` drives any Raft
+ * implementation.
  *
- * With port-status.ts, this is the only file of the driver that looks into the port. It is also the place where variants and mutants get to decide.
- * With a `CallLog`, each call is also recorded, so that it can be repeated on the Go library.
+ * `rules` and `decisions` are the hooks through which a user's plug-in or a built-in bug changes Raft's behaviour. With a
+ * `CallLog`, each call is also recorded, so that it can be repeated on the Go library.
  */
 
 import type { MemberDecisions } from '../../../model/etcd/decisions.js';

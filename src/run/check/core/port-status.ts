@@ -1,4 +1,4 @@
-/* The state of our port of etcd-io/raft, as `check` may see it (raft-node.ts). Both levels read it through this class. */
+/* A read-only view of one member's state in our port of etcd-io/raft, as the `RaftStatus` that `etcdsim check` works with. */
 
 import type { RoleCause } from '../../../model/raft/events.js';
 import type { Raft } from '../../../model/raft/raft.js';

@@ -1,13 +1,13 @@
 interface Precaution {
-  /** What the driver does. */
+  /** What the test harness does. */
   readonly measure: string;
-  /** What happens without it. */
+  /** What goes wrong without the measure. */
   readonly fault: string;
 }
 
 /**
- * Everything that the core's driver does to avoid a bug in etcd-io/raft. `check --without NAME` switches one off, and
- * examples/precautions/NAME.json is a schedule that then fails.
+ * The workarounds (*precautions*) with which the test harness of `etcdsim check` avoids known bugs in etcd-io/raft. `check
+ * --without NAME` switches one off, and examples/precautions/NAME.json is a counterexample that then fails.
  */
 export const PRECAUTIONS = {
   'store-term-first': {

@@ -1,7 +1,16 @@
+/*
+ * The *profiles* of the random walk with which `etcdsim check` tests Raft alone (random-walk.ts). Each profile describes one
+ * kind of run by its *moves*, of which the walk keeps picking one by weight, and its *reactions*, which may directly follow an
+ * event at a member.
+ */
+
 import type { RandomWalk, WalkProfile } from './random-walk.js';
 
 // A move is [weights, action], and a reaction is [trigger, chances out of 8, action]. Each run draws one number from each list,
 // so [0, 0, 4] switches its action off in two runs of three.
+//
+// Example: ['elected', [0, 4], (walk) => walk.partition()] means that in half of the runs, a partition follows 4 of 8
+// elections. The trigger 'progressed' fires when a member wins an election, or is the first to apply an entry.
 
 /**
  * Everything can happen, but most moves are off in most runs, so that they do not suppress each other's effects.
@@ -9,7 +18,7 @@ import type { RandomWalk, WalkProfile } from './random-walk.js';
  */
 const ANYTHING: WalkProfile = {
   moves: [
-    // The network.
+    // The network. `takeFrom` removes a random message from a list, so the message is lost unless it is passed on.
     [[20, 40, 80], (walk) => walk.deliver(walk.inFlight.shift())],
     [[0, 0, 8], (walk) => walk.deliver(walk.takeFrom(walk.inFlight))],
     [[0, 2, 8], (walk) => walk.takeFrom(walk.inFlight)],
@@ -64,7 +73,10 @@ const SHORT_TERMS: WalkProfile['moves'] = [
   [[4], (walk) => walk.endStall(walk.anyone(), { losesPower: false })],
 ];
 
-/** Rival leaders replace each other's entries at a member that all of them reach, and that hears late of its own writes. */
+/**
+ * Rival leaders overwrite each other's entries at the `bridge`, a member that no partition cuts off. It learns late that its
+ * writes are done.
+ */
 const SLOW_FOLLOWER: WalkProfile = {
   begin(walk) {
     const { nodes, settings } = walk.cluster;
@@ -160,7 +172,7 @@ const TRANSFERS: WalkProfile = {
   reactions: [['elected', [0, 4], (walk) => walk.partition()]],
 };
 
-/** @param seed of the walk; it decides which of the runs without a special profile get one after all */
+/** Chooses the profile of a run. The walk's `seed` moves some of the runs that drew `ANYTHING` to a more specific profile. */
 export function drawProfile(walk: RandomWalk, seed: number): WalkProfile {
   const profile = drawBySettings(walk);
   const { asyncWrites, voters } = walk.cluster.settings;

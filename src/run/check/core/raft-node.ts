@@ -1,6 +1,7 @@
 /*
- * The interface between the driver of the Raft core and an implementation of Raft. The *driver* is everything else in this folder:
- * it plays the application, with a WAL, a state machine and a network, and it judges the run.
+ * The interface between an implementation of Raft and the *driver*, the test harness with which `etcdsim check` tests Raft
+ * alone. The driver plays the application, with a WAL, a state machine and a network. It has no clock, and counts each step as
+ * 1 ms.
  *
  * The interface has the calls of etcd-io/raft's RawNode, and only the state that a RawNode in Go can report too. So the driver works
  * with our port of that library (port-node.ts) and with the library itself (library-node.ts), and cannot tell which of the two it drives.
@@ -103,7 +104,10 @@ export interface NodeStart {
   readonly config: RaftConfig;
   /** The same as `config.storage`. It belongs to the driver, and Raft only reads it. */
   readonly storage: MemoryStorage;
-  /** How a variant or a mutant changes the port, and what it may know of its process. */
+  /**
+   * `rules` and `decisions` are the hooks through which a user's plug-in or a built-in bug changes the port. `process` is what
+   * they may read.
+   */
   readonly rules: RaftRules | undefined;
   readonly decisions: MemberDecisions;
   readonly process: Omit<DecidingProcess, 'raw'>;

@@ -1,3 +1,11 @@
+/*
+ * Draws the settings for one run of the *Raft core*, in which `etcdsim check` tests Raft without the rest of etcd.
+ *
+ * The run uses our TypeScript *port* of Raft, the real etcd-io/raft (the *library*), or both for a comparison. It may end with
+ * *healing*, a phase without faults in which the cluster has to recover. A value that is repeated in a list is drawn more
+ * often.
+ */
+
 import type { Stream } from '../../../engine/index.js';
 import { EDITION } from '../edition.js';
 import type { ScheduleConstraints } from '../members/random-schedule.js';
@@ -21,9 +29,9 @@ export interface CoreSearch {
 /** In a comparison, one run in this many draws unsafe settings. Only a difference from the library can fail it. */
 export const COMPARED_ONLY_ONE_IN = 5;
 
-/** They give up a guarantee, so only a comparison with the library draws them. */
+/** Settings that give up a guarantee of Raft. They are drawn only for a comparison with the library. */
 type UnsafeSettings = Required<Pick<CoreSettings, 'leaseReads' | 'disableConfChangeValidation' | 'without'>>;
-/** Every run draws all others, except for those that only a user can give. */
+/** The settings that every run draws: all except the unsafe ones, and those that only a user can give. */
 type DrawnSettings = Required<Omit<CoreSettings, keyof UnsafeSettings | 'names' | 'variant'>>;
 
 /** Draws a cluster. Its steps are drawn while it runs, since they depend on the messages that it sends. */
@@ -75,7 +83,7 @@ function drawUnsafe(draws: Stream, { checkQuorum, without = [] }: CoreSettings):
   };
 }
 
-/** Delays and timeouts mean nothing to the core, which tries every timing. */
+/** The user's fixed settings that apply to the core. Delays and timeouts do not, since the core has no clock. */
 function coreSettingsOf({ settings = {} }: ScheduleConstraints): Partial<CoreSettings> {
   const shared = ['voters', 'spares', 'names', 'variant', 'preVote', 'checkQuorum', 'maxInflight', 'maxMessageBytes'];
   return Object.fromEntries(Object.entries(settings).filter(([name]) => shared.includes(name)));

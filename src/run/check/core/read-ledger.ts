@@ -1,12 +1,12 @@
 /*
- * Follows the linearizable reads of a run of the Raft core at one member, for two properties. cluster.ts keeps it up to date.
+ * Tracks one member's linearizable reads while `etcdsim check` tests Raft alone, in order to check two properties:
  *
  * - *Read Quorum*: a leader confirms a read only if a quorum has answered it since the read began. Any message of the leader's term
  *   is an answer, as of the time at which it was sent. A read without that quorum need not be stale, but would be if a rival leader
  *   had committed. Source: Raft thesis §6.4.
  * - *Every Operation Ends*: a leader that keeps its term answers the reads that it has accepted (healing.ts).
  *
- * A read is identified by the step at which it began.
+ * Each step of the run counts as 1 ms, so `beganMs` also identifies a read.
  */
 
 import { jointCommitted } from '../../../model/raft/quorum/joint.js';
@@ -44,12 +44,14 @@ export class ReadLedger {
   }
 
   /**
-   * Call it whenever Raft could confirm a read. The Ready that shows the read may come much later, when the member has other voters
-   * or no longer leads.
+   * Updates `quorumMs`. Call it whenever Raft could confirm a read: the Ready that shows the read may come much later, when the
+   * member has other voters or no longer leads.
    */
   countAnswers(raft: RaftStatus, nowMs: number): void {
     if (raft.state !== 'StateLeader') return;
     this.answered(raft, raft.id, nowMs);
+
+    // Raft's commit rule, applied to times in place of indexes, gives the latest time that a quorum has reached.
     this.quorumMs = Math.max(
       this.quorumMs,
       jointCommitted(raft.configuration.voters, (id) => this.answeredMs[id]),

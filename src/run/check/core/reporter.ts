@@ -1,6 +1,6 @@
 /*
- * Publishes what one member of a run of the Raft core does, as the events that a complete member would publish. So the same
- * invariants, diagrams and explanations serve both levels. node.ts calls it.
+ * Publishes what one member does in a run of Raft alone (the *core*), as the events that a complete etcd member would publish.
+ * So the same invariants, diagrams and explanations serve both kinds of run.
  *
  * Raft does not announce a change of its role or commit index, so the reporter compares its status with the one that it saw last.
  */
@@ -20,7 +20,7 @@ import type { RaftStatus } from './raft-node.js';
 /** Where the events of a core's run go. */
 export interface CoreObserver {
   readonly nowUs: number;
-  /** By id, from 1. */
+  /** The members' names, in the order of their ids. */
   readonly names: readonly string[];
   publish(event: MemberEvent): void;
 }

@@ -1,3 +1,12 @@
+/*
+ * The format of a *schedule* of the Raft core: the settings and steps of one run in which `etcdsim check` tests Raft alone.
+ *
+ * Each `...Shape` validates stored JSON and also defines its type. `'name?'` is an optional field, `whole(min, max)` an
+ * integer, `words([...])` an enum and `flag` a boolean. Members are numbered from 1.
+ *
+ * Example of a step: { atMs: 12, action: 'receive', member: 2, peer: 1, message: { type: 'MsgVote', sentMs: 9, nth: 0 } }.
+ */
+
 import {
   fitting,
   flag,
@@ -39,11 +48,12 @@ const settingsShape = object({
   'disableProposalForwarding?': flag,
   /** Default: true. etcd has false. */
   'stepDownOnRemoval?': flag,
-  /** These three give up a guarantee. */
+  /** The next three settings give up a guarantee. `without` switches off workarounds for known bugs in etcd-io/raft. */
   'leaseReads?': flag,
   'disableConfChangeValidation?': flag,
   'without?': list(words(PRECAUTION_NAMES)),
   'names?': list(text),
+  /** A user's plug-in that changes the protocol. */
   'variant?': object({ name: text, options: fitting<Readonly<Record<string, unknown>>>('an object', isObject) }),
 });
 export type CoreSettings = Shaped<typeof settingsShape>;
@@ -98,13 +108,14 @@ export type CoreStep = Shaped<typeof stepShape>;
 /** One run of the Raft core alone. A message that no step receives is lost, and one that two steps receive is duplicated. */
 export const coreScheduleShape = object({
   level: words(['core']),
+  /** The version of the rules by which the run is judged. */
   'edition?': editionShape,
   seed: number,
   settings: settingsShape,
   steps: list(stepShape),
   /** If present, all messages arrive after the last step, and the cluster must recover while this member stays down (0: none). */
   'healsWithout?': whole(0, 11),
-  /** If true, a violation only ends the run. Nothing counts but a difference from the library. */
+  /** If true, a violation ends the run but is not reported. Only a difference from the real etcd-io/raft counts. */
   'isOnlyCompared?': flag,
 });
 export type CoreSchedule = Shaped<typeof coreScheduleShape>;
@@ -112,6 +123,8 @@ export type CoreSchedule = Shaped<typeof coreScheduleShape>;
 /** Such as `12 ms` and `m2 receives MsgVote from m1 (sent at 9 ms)`. */
 export function coreStepTexts({ settings, steps, healsWithout }: CoreSchedule): { when: string; what: string }[] {
   const names = memberNames(settings);
+
+  // By default, an empty change is proposed with the automatic transition, whatever its step says.
   const keepsTransition = ({ change }: CoreStep): boolean | undefined =>
     change?.members.length === 0 && change.transition !== 'auto' && settings.without?.includes('plain-empty-change');
   const texts = steps.map((step) => ({

@@ -1,3 +1,11 @@
+/*
+ * Translates the settings of a run in which `etcdsim check` tests Raft alone (the *core*) into Raft's configuration, and into
+ * words.
+ *
+ * A *schedule* is the settings and steps of one run. The *plain* value of a setting is its simplest one: shrinking a failing
+ * schedule tries that value, and a counterexample lists only the other values.
+ */
+
 import type { RaftConfig } from '../../../model/raft/types.js';
 import { PLAIN_SETTINGS } from '../members/schedule.js';
 import type { CoreSettings } from './schedule.js';
@@ -40,7 +48,7 @@ type TuningName = Exclude<
   'voters' | 'spares' | 'learners' | 'electionTicks' | 'preVote' | 'checkQuorum' | 'names' | 'variant' | 'without'
 >;
 
-/** For each setting: the plain value, which shrinking aims for, and the text for any other value, which replaces `{}`. */
+/** For each setting: its plain value, and a template that describes any other value in place of `{}`. */
 export const TUNINGS: { readonly [Name in TuningName]: readonly [plain: CoreSettings[Name], text: string] } = {
   asyncWrites: [false, 'asynchronous writes'],
   heartbeatTicks: [1, 'HeartbeatTick {}'],
@@ -55,8 +63,8 @@ export const TUNINGS: { readonly [Name in TuningName]: readonly [plain: CoreSett
   disableConfChangeValidation: [false, 'DisableConfChangeValidation'],
 };
 
-/** The settings that differ from the plain ones, and the precautions that are off. */
-export function coreSettingFacts(settings: CoreSettings): string[] {
+/** Describes the settings that differ from the plain ones, and the workarounds for etcd-io/raft's bugs that are switched off. */
+export function describeCoreSettings(settings: CoreSettings): string[] {
   const tunings = Object.entries(TUNINGS).flatMap(([name, [plain, text]]) => {
     const value = settings[name as TuningName] ?? plain;
     if (name === 'maxMessageBytes' && value === 1) return 'one entry per MsgApp';

@@ -1,5 +1,6 @@
 /*
- * The candidates with which shrink.ts tries to simplify a failing schedule of the Raft core.
+ * The candidates with which shrink.ts tries to simplify a failing *schedule*, the settings and steps of a run of Raft alone
+ * (the *core*).
  *
  * `simplerCores` yields each single simplification in turn. `editCore` makes one random edit, which need not be simpler: it changes the
  * order of the steps or the parts that the members play, so that another step may become needless.
@@ -18,7 +19,8 @@ export function* simplerCores(current: () => CoreSchedule): Generator<CoreSchedu
     settings: { ...current().settings, ...settings },
   });
 
-  // Less healing, and plainer settings.
+  // No final check of liveness, or one in which no member stays down (`healsWithout: 0`). Then the simplest value of each
+  // setting.
   const { healsWithout: _healsWithout, ...withoutLivenessCheck } = current();
   yield withoutLivenessCheck;
   if (current().healsWithout !== undefined) yield { ...current(), healsWithout: 0 };
@@ -32,7 +34,8 @@ export function* simplerCores(current: () => CoreSchedule): Generator<CoreSchedu
 
   // Fewer members.
   for (const voters of [3, 4]) if (voters < current().settings.voters) yield withSettings({ voters });
-  for (let id = sizeOf(current()); id >= 1; id--) if (id <= sizeOf(current())) yield withoutMember(current(), id);
+  for (let id = memberCount(current()); id >= 1; id--)
+    if (id <= memberCount(current())) yield withoutMember(current(), id);
 
   // A whole election or round of replication may be removable, even if none of its steps is by itself.
   for (let size = 2; size <= 12 && current().steps.length < 80; size++) {
@@ -48,7 +51,7 @@ export function* simplerCores(current: () => CoreSchedule): Generator<CoreSchedu
     }
   }
 
-  // Writes that are lost whole, or are torn sooner.
+  // Power losses that keep fewer WAL records.
   for (let i = 0; i < current().steps.length; i++) {
     const { steps } = current();
     for (let keptRecords = 0; keptRecords < (steps[i]!.keptRecords ?? 0) && current().steps === steps; keptRecords++)
@@ -66,7 +69,7 @@ export function* simplerCores(current: () => CoreSchedule): Generator<CoreSchedu
 export function editCore(draws: Stream, schedule: CoreSchedule): CoreSchedule {
   const { steps } = schedule;
   if (steps.length === 0) return schedule;
-  const anyMember = (): number => 1 + draws.below(sizeOf(schedule));
+  const anyMember = (): number => 1 + draws.below(memberCount(schedule));
   const i = draws.below(steps.length);
   const step = steps[i]!;
   const later = i + draws.below(steps.length - i);
@@ -95,14 +98,14 @@ export function editCore(draws: Stream, schedule: CoreSchedule): CoreSchedule {
   }
 }
 
-function sizeOf({ settings }: CoreSchedule): number {
+function memberCount({ settings }: CoreSchedule): number {
   return settings.voters + settings.spares;
 }
 
 /**
  * Without PreVote a campaign asks for votes at once, so the steps that deliver pre-votes go too.
  *
- * @param checkQuorum may be needed in its place, since liveness is not judged after a membership change if both are off
+ * @param checkQuorum may be needed in place of PreVote, since liveness is not judged after a membership change if both are off
  */
 function withoutPreVote(schedule: CoreSchedule, checkQuorum: boolean): CoreSchedule {
   const steps = schedule.steps.filter(({ message }) => !message?.type.startsWith('MsgPreVote'));
@@ -119,7 +122,7 @@ function withOneVoterLess(schedule: CoreSchedule): CoreSchedule {
   };
 }
 
-/** The schedule without a member and its steps. The members after it move up. */
+/** The schedule without the member `gone` and its steps. Higher ids are decremented. */
 function withoutMember(schedule: CoreSchedule, gone: number): CoreSchedule {
   const { settings, healsWithout } = schedule;
   const { voters, spares, learners } = settings;

@@ -1,6 +1,7 @@
 /*
- * What a random walk of the Raft core (random-walk.ts) is to do, and how the search varies a walk that has reached a rare situation
- * (steering/). run-plan.ts makes the plans.
+ * The plan of a *walk*: a run in which `etcdsim check` drives Raft alone with random *moves*, each of any number of steps
+ * (random-walk.ts). A walk may end with *healing*, a phase without faults that checks liveness. The search varies walks that
+ * have reached a rare state.
  *
  * A walk draws its steps as it goes, so its plan is only a cluster and a seed. A variation repeats the walk up to a moment, and takes
  * a *turn* there: from then on it draws with another seed. A variation of a variation has several turns.
@@ -25,7 +26,7 @@ export interface Turn {
 }
 
 export interface WalkPlan {
-  /** Its steps are empty. */
+  /** The cluster's settings and the seed. The list of steps is empty. */
   readonly schedule: CoreSchedule;
   readonly turns: readonly Turn[];
 }

@@ -1,6 +1,6 @@
 /*
- * The clients of one run of complete members. They take the client steps of a schedule, and record every call and watch for
- * history-judge.ts.
+ * The clients in a run of `etcdsim check` on complete etcd members. They perform the client steps of the *schedule*, the run's
+ * script (schedule.ts), and record every call and watch, so that the history can be checked afterwards.
  *
  * `client1`, `client2` and so on know all members, and use the schedule's balancer. A *direct client*, such as `m2-client`, knows only
  * one member.
@@ -35,12 +35,13 @@ export class CheckClients {
   readonly watches: RecordedWatch[] = [];
   /** The watches that have not ended, oldest first. */
   readonly openWatches = new Map<RecordedWatch, { cancel(): void }>();
-  /** When the last key with a lease is read for the last time. */
+  /** The time of the last scheduled read of a leased key. The run has to last until then. */
   busyUntilUs = 0;
   /** Once this is set, the remaining calls of a step are dropped. */
   isOver = false;
   /** How many calls had no deadline. */
-  patientCalls = 0;
+  callsWithoutDeadline = 0;
+  /** The calls in flight. */
   readonly open = new Set<RecordedOperation>();
   private readonly simulator: Simulator;
   private readonly cluster: Cluster;
@@ -88,7 +89,7 @@ export class CheckClients {
   }
 
   /**
-   * @param leftUs how long the steps of the schedule go on
+   * @param leftUs the time until the schedule's steps end
    * @param via the member whose direct client takes the step, if any
    */
   perform(step: ClientStep, leftUs: number, via?: Member): void {
@@ -101,6 +102,7 @@ export class CheckClients {
     else this.callInTurn(client, step, ask === 'calls' ? calls : [shorthands(`k${key}`)[ask]]);
   }
 
+  /** Makes the calls one after another. If the step is `patient`, its puts have no deadline. */
   private callInTurn(client: EtcdClient, step: ClientStep, [template, ...rest]: readonly CallTemplate[]): void {
     if (template === undefined) return;
     const call = fillIn(template, (name) => this.lookUp(name, `k${step.key}`));
@@ -119,7 +121,7 @@ export class CheckClients {
         break;
       default: {
         const timeoutUs = step.patient && call.kind === 'put' ? 0 : client.timeoutUs;
-        if (timeoutUs === 0) this.patientCalls++;
+        if (timeoutUs === 0) this.callsWithoutDeadline++;
         client.request(call, this.record(client, call, next), timeoutUs);
         return;
       }
@@ -127,6 +129,7 @@ export class CheckClients {
     next();
   }
 
+  /** The current value of a placeholder in a call, such as `$lease` (call.ts). */
   private lookUp(name: PlaceholderName, key: string): number | string {
     switch (name) {
       case 'current':
@@ -156,8 +159,8 @@ export class CheckClients {
     }
   }
 
-  /** Repeats a call until it succeeds, then passes its revision to `done`. */
-  insist(index: number, ask: 'put' | 'get', done: (revision: number) => void): void {
+  /** Has the client with this index repeat a call until it succeeds, then passes the response's revision to `done`. */
+  retryUntilSuccess(index: number, ask: 'put' | 'get', done: (revision: number) => void): void {
     const newRequest = (): Request => (ask === 'put' ? this.put('k0') : { kind: 'range', key: 'k0' });
     this.repeatUntil(this.clients[index]!, newRequest, (outcome) => {
       if (outcome.kind !== 'error') done(outcome.header.revision);
@@ -278,7 +281,11 @@ export class CheckClients {
     const session = client.keepAlive(leaseId, { renewing, lost: () => {} });
   }
 
-  /** @param renewsUs if given, the lease is renewed for so long and one more TTL, and its end is not awaited */
+  /**
+   * Grants a lease, puts a key with it, renews the lease for a while, and keeps reading the key.
+   *
+   * @param renewsUs if given, the lease is renewed for this long plus one TTL, and the run does not wait for it to expire
+   */
   private lease(client: EtcdClient, renewsUs?: number): void {
     const leaseId = FIRST_LEASE_ID + this.leaseCount++;
     const key = `lease${this.leaseCount}`;
@@ -317,7 +324,7 @@ function pendingLeaseIn({ leader, members }: Cluster): number | undefined {
   return undefined;
 }
 
-/** The operations that stand for one call. */
+/** The call template of each named operation that consists of a single call. */
 function shorthands(
   key: string,
 ): Record<Exclude<ClientOperation, 'calls' | 'lease' | 'session' | 'streamed-session' | 'put-get'>, CallTemplate> {

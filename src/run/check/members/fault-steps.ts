@@ -1,3 +1,10 @@
+/*
+ * Times the steps of a *schedule*, the script of one run of `etcdsim check` on complete etcd members, and injects its faults.
+ *
+ * A step is due at a fixed time, or at a delay `after` the nth event of some kind. The member at which that event happened is
+ * the step's *subject*. When the schedule ends, the cluster is *healed*: all faults end, except those marked as `lasting`.
+ */
+
 import { invariant, optionValues } from '../../../engine/index.js';
 import type { Member, MemberEvent } from '../../../model/etcd/index.js';
 import { faults, type Injection, injectionOf } from '../../../model/faults/index.js';
@@ -11,13 +18,13 @@ type FaultListener = (kind: 'fault-struck' | 'fault-ended', injection: Injection
 export class FaultSteps {
   private readonly cluster: Cluster;
   private readonly onFault: FaultListener;
-  /** Steps that wait for `left` more events of some kind. The `subject` is the member at which the last one happens. */
+  /** The steps that wait for events. `left` counts the events that are still to come. */
   private readonly waiting: { readonly step: Step; readonly take: (subject?: Member) => void; left: number }[] = [];
   /** The functions that end the active faults, apart from the lasting ones. */
   private readonly ends = new Set<() => void>();
   /** Members with a lasting fault. */
   private readonly permanentlyFaulty = new Set<Member>();
-  /** In the order in which they were scheduled. */
+  /** The fault steps, in the order in which they were scheduled. */
   private readonly steps: FaultStep[] = [];
   private lastLeader: Member | undefined;
   private healed = false;
@@ -59,7 +66,7 @@ export class FaultSteps {
   }
 
   /** Whether the member has a lasting fault. */
-  holds(member: Member): boolean {
+  hasLastingFault(member: Member): boolean {
     return this.permanentlyFaulty.has(member);
   }
 
@@ -72,6 +79,8 @@ export class FaultSteps {
     const { action, forMs, lasting } = step;
     const fault = faults.find(({ name }) => name === action);
     invariant(fault !== undefined, 'a schedule must name faults that exist', { action });
+
+    // Start the fault. A lasting partition always has the default options. A torn write keeps a random number of WAL records.
     const written = lasting && action === 'partition' ? {} : step.options;
     const options = optionValues(fault.options ?? {}, written);
     const { simulator, network, members, clientHosts } = this.cluster;

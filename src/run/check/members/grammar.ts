@@ -1,3 +1,12 @@
+/*
+ * Draws random etcd API calls for `etcdsim check`. Each run has a `Grammar`, which enables a random subset of the kinds of
+ * calls and of their options (its *features*).
+ *
+ * `CALLS` gives each kind of call a weight, and a *rule* that draws each field. For example, `compact: [3, { revision }]` has
+ * the weight 3, and may give { kind: 'compact', revision: '$current-1' }. A value that is repeated in `oneOf` is drawn more
+ * often. Keys are k0 to k2.
+ */
+
 import type { Stream } from '../../../engine/index.js';
 import { ALL_KEYS_END, type Compare, type TxnOperation } from '../../../model/api/index.js';
 import type { ApiCall, CallTemplate, Placeholder, Template } from './call.js';
@@ -115,6 +124,7 @@ const OPERANDS: Readonly<Record<Compare['target'], readonly Template<Compare['op
   value: ['$value', ''],
   lease: [0, '$lease'],
 };
+/** All comparison operators. They are written as an object so that the compiler notices a missing one. */
 const RESULTS = Object.values<Compare['result']>({ '=': '=', '!=': '!=', '<': '<', '>': '>' } satisfies {
   [Name in Compare['result']]: Name;
 });
@@ -136,10 +146,13 @@ export class Grammar {
   readonly streamsRanges: boolean;
   private readonly draws: Stream;
   private readonly features = new Map<string, boolean>();
+  /** The enabled kinds of calls, each repeated as often as its weight says. */
   private readonly kinds: readonly Kind[];
   /** The share of calls and options that this run uses. Some bugs need many features together, others many calls of one kind. */
   private readonly featureRatio: number;
+  /** The number of keys that this run uses. */
   private readonly keys: number;
+  /** The number of the key that the current group of calls prefers. */
   private stepKey = 0;
 
   constructor(draws: Stream, { streamsRanges, movesLeader, hasEveryKind = false }: GrammarOptions) {
@@ -192,6 +205,7 @@ export class Grammar {
     return this.features.get(feature)!;
   }
 
+  /** Sometimes returns `value` if this run uses the option, and otherwise undefined. */
   maybe<const Value>(option: string, value: Value): Value | undefined {
     return this.has(option) && this.draws.chance(0.4) ? value : undefined;
   }

@@ -1,6 +1,5 @@
 /*
- * Judges what the clients of one run of complete members saw: their responses, their watches and their leases. run.ts calls it at the
- * end of the run.
+ * Checks what the clients saw in one run of `etcdsim check` on complete etcd members: their responses, watches and leases.
  *
  * Everything is checked against the committed log, which the checker executes on its own model of the API (checking/replay/). If the
  * responses also contradict each other, that is reported first, since a user of etcd could see it. A violation that real etcd is known
@@ -59,13 +58,14 @@ export class HistoryJudge {
   }
 
   /**
+   * @param occasions counts, by property, how often it could have failed
    * @param explains whether to look for responses that contradict each other. That search is slow, and only improves the text.
    * @returns the violations, with those first that a user of etcd could see without the log
    */
   judge({ operations: all, open, watches }: CheckClients, occasions: Occasions, explains: boolean): Violation[] {
     const { log, causes } = this;
 
-    // By the log. What real etcd is known to do too is excused.
+    // Check against the log. What real etcd is known to do too is excused.
     const allWrong = judgeResponses(all, log, occasions);
     this.isLinearizable = allWrong.length === 0;
     const excused = allWrong.filter((each) => this.excuse(each.violation, causes.ofResponse(each)));
@@ -75,7 +75,8 @@ export class HistoryJudge {
       (each) => !this.excuse(each.violation, causes.ofEarlyEnd(each)),
     );
 
-    // By the responses alone. Except for sessions, this can only confirm what the log has shown, so it is mostly skipped.
+    // Check the responses against each other. Except for session guarantees, this can only confirm what the log has shown, so
+    // it is mostly skipped.
     const operations = all.filter((each) => !excused.some(({ operation }) => operation === each));
     const violations: Violation[] = [];
     for (const contradiction of explains && wrongResponses.length > 0 ? this.contradictionAmong(operations) : []) {
@@ -103,6 +104,10 @@ export class HistoryJudge {
     return cause !== undefined;
   }
 
+  /**
+   * Runs the linearizability checker. Committed requests that are not among `operations` count as an operator's unfinished
+   * calls.
+   */
   private contradictionAmong(operations: readonly RecordedOperation[]): Violation[] {
     const requested = new Set<object>(operations.map(({ request }) => request));
     const operatorOperations = this.log.entries.flatMap(({ command: request }): RecordedOperation[] =>

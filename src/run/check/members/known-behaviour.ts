@@ -1,6 +1,7 @@
 /*
- * Tells the bugs that real etcd is known to have (docs/studies/found-in-etcd.md) from new violations. history-judge.ts passes it the
- * members' events, and asks for the cause of each lease that ended early and of each wrong response.
+ * Distinguishes the bugs that real etcd is known to have (docs/studies/found-in-etcd.md) from new violations that `etcdsim
+ * check` finds. It follows the members' events during a run, and can then name the known cause of a lease that ended early or
+ * of a wrong response.
  *
  * A leader's lessor is *promoted* when the leader applies an empty entry. From then on it answers renewals and lets leases expire.
  */
@@ -45,7 +46,7 @@ interface AppliedEntry {
 interface ClusterFacts {
   /** The names of the members, in the order of their ids. */
   readonly names: readonly string[];
-  /** A leader has so many revocations in flight at most. Further expired leases wait in a queue. */
+  /** The maximum number of revocations that a leader has in flight. Further expired leases wait in a queue. */
   readonly maxPendingRevokes: number;
   /** The leases that have expired at the member of the current event, and are not yet revoked there. */
   readonly expiredLeasesAt: (event: MemberEvent) => readonly number[];
@@ -60,6 +61,8 @@ export class KnownCauses {
   private readonly applied = new Map<string, AppliedEntry>();
   /** The leaders whose lessor was promoted by an earlier term's entry, and which have not yet applied one of their own term. */
   private readonly promotedEarly = new Set<string>();
+
+  // The evidence for the known causes. An expired lease is *restarted* when a second promotion gives it a new TTL.
   private readonly revokedOnWaking: LeaseAct[] = [];
   private readonly renewedWhileDeposed: LeaseAct[] = [];
   private readonly renewedWhileLagging: LeaseAct[] = [];
@@ -138,7 +141,10 @@ export class KnownCauses {
     else this.promotedEarly.delete(member);
   }
 
-  /** The member leads for longer than CheckQuorum allows. What it does to leases from now on has no excuse. */
+  /**
+   * Records that the member has led for longer than CheckQuorum allows. No known cause covers what it does to leases from now
+   * on.
+   */
   overstayed(member: string): void {
     this.leads.delete(member);
   }
@@ -183,7 +189,7 @@ export class KnownCauses {
       : undefined;
   }
 
-  /** Empty if the member knows that it does not lead. */
+  /** One `LeaseAct` per lease for the event's member; none if the member knows that it does not lead. */
   private actsOf({ member, atUs }: MemberEvent, leaseIds: readonly number[]): LeaseAct[] {
     const term = this.leads.get(member);
     const appliedIndex = this.applied.get(member)?.index ?? 0;

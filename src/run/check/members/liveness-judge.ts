@@ -1,6 +1,6 @@
 /*
- * The checks of liveness in a run of complete members, after its faults are healed. run.ts calls them, and only if the required
- * members (recovery.ts) are a quorum that can elect a leader.
+ * The liveness checks of `etcdsim check` on complete etcd members. They run after the faults have ended (are *healed*), and
+ * only if the *required members*, the voters without a permanent fault, are a quorum that can elect a leader.
  *
  * Most checks make requests of their own, and simulate until those are served or a limit has passed. Each returns its violation, if any.
  */
@@ -17,16 +17,17 @@ import { RECOVERY_LIMIT_US, type Recovery, type RunParts } from './recovery.js';
 
 /** After 15 s, its keepalive time and timeout, a client notices that its connection is dead and renews its watch. */
 const WATCH_RECOVERY_LIMIT_US = 60_000_000;
-/** A balancer that draws may pick members outside the cluster many times in a row, but not for so long. */
+/** A random balancer may pick members outside the cluster many times in a row, but not for this long. */
 const RANDOM_BALANCER_LIMIT_US = 150_000_000;
-/** etcd serves one batch to the watchers that are behind in this time. etcd: watchResyncPeriod. */
+/** The interval at which etcd sends one batch to its unsynced watchers. etcd: watchResyncPeriod. */
 const WATCH_BATCH_US = 100_000;
-/** The lessor looks every half second. The rest is for its revocation to be applied. */
+/** The lessor looks for expired leases every half second. The rest of this time is for the revocation to be applied. */
 const LEASE_GRACE_US = 2_000_000;
 
 export class LivenessJudge {
   private readonly parts: RunParts;
   private readonly recovery: Recovery;
+  /** Counts, by property, how often it could have failed. */
   private readonly occasions: Occasions;
   /** When the TTL of any lease last began to run. */
   private leasesStartedUs = 0;
@@ -55,6 +56,8 @@ export class LivenessJudge {
     const { raft } = members[0]!.config;
     const { leases } = log.state;
     const ttlsUs = log.entries.flatMap(({ command }) => (command.kind === 'lease-grant' ? command.ttlSec * 1e6 : []));
+
+    // The longest TTL, which is at least etcd's minimum of 1.5 election timeouts rounded up, plus the extension and one retry.
     const longestUs =
       Math.max(1e6 + 1.5 * raft.electionTimeoutUs, ...ttlsUs) +
       raft.electionTimeoutUs +
@@ -70,7 +73,11 @@ export class LivenessJudge {
     return { property: 'Lease Ends', atUs: simulator.nowUs, member: '', text, leaseId: remaining()[0]! };
   }
 
-  /** Waits until a write of each client is acknowledged and has reached all watches. @returns the clients without one */
+  /**
+   * Waits until a write of each client is acknowledged and has reached all watches.
+   *
+   * @returns the indexes of the clients whose write was not acknowledged
+   */
   serveEveryClient(): ReadonlySet<number> {
     const waiting = this.retryOnAllClients('put');
     this.recovery.waitUntil(
@@ -108,7 +115,7 @@ export class LivenessJudge {
     const waiting = new Set<number>();
     for (let i = 0; i < this.parts.schedule.settings.clients; i++) {
       waiting.add(i);
-      this.parts.clients.insist(i, ask, (revision) => {
+      this.parts.clients.retryUntilSuccess(i, ask, (revision) => {
         waiting.delete(i);
         this.lastRevision = Math.max(this.lastRevision, revision);
       });

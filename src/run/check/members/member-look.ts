@@ -1,13 +1,16 @@
-/* Reads the abstract state of a complete member, for the situations that steer the search (steering/traits.ts). */
+/*
+ * Summarises the state of an etcd member as a bit mask of *traits*: yes/no facts such as "holds an expired lease"
+ * (steering/traits.ts). `etcdsim check` counts them to steer its search towards rare states.
+ */
 
 import type { Member } from '../../../model/etcd/index.js';
 import type { MemberProcess } from '../../../model/etcd/member-process.js';
 import { PortStatus } from '../core/port-status.js';
-import type { MemberLook } from '../steering/situations.js';
+import type { MemberView } from '../steering/situations.js';
 import { APPLICATION } from '../steering/traits.js';
 
 /** @returns undefined while the member is down */
-export function lookAt(member: Member, nowUs: number): MemberLook | undefined {
+export function viewOfMember(member: Member, nowUs: number): MemberView | undefined {
   const { name, process, appliedIndex } = member;
   if (process === undefined) return undefined;
   const raft = new PortStatus(process.parts.driver.raw.raft);

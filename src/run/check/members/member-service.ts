@@ -1,12 +1,12 @@
 /*
- * The property "Every Member Serves": after healing, each running member answers every kind of request that its role allows.
- * run.ts checks it last.
+ * The liveness property "Every Member Serves" of `etcdsim check`: once the faults have ended, each running member answers every
+ * kind of request that its role allows.
  *
- * The schedule's own clients cannot show this, since their balancer may take them past a member that is stuck. So a *direct client*,
- * which knows only one member, sends that member one request of each kind, and repeats the request until it is served. A verdict about
- * the data, such as "lease not found", counts as served: the request has gone all the way to get it.
+ * The run's ordinary clients cannot show this, since their balancer may avoid a member that is stuck. So a *direct client*,
+ * which knows only one member, sends that member one request of each kind, and repeats the request until it is served. An error
+ * about the data, such as "lease not found", counts as served, since the member had to process the request to return it.
  *
- * MoveLeader names the member itself, since a transfer would end the quiet that the other requests need.
+ * MoveLeader names the member itself as its target, since a real transfer would disturb the other requests.
  */
 
 import { STATE_ERRORS } from '../../../checking/history/recorded-operation.js';
@@ -16,11 +16,12 @@ import type { Member } from '../../../model/etcd/index.js';
 import type { CheckClients } from './clients.js';
 import { VALUE_BYTES } from './grammar.js';
 
-/** No step of a schedule uses these keys or this lease. */
+/** No other request of a run uses `KEY`, `QUIET_KEY` or `ABSENT_LEASE_ID`. */
 const KEY = 'served';
 /** Nothing writes this key. */
 const QUIET_KEY = 'never-written';
-const VERDICTS = [...STATE_ERRORS, ETCD_ERRORS.notLeader.text];
+/** The errors that count as served. */
+const ACCEPTED_ERRORS = [...STATE_ERRORS, ETCD_ERRORS.notLeader.text];
 const ABSENT_LEASE_ID = 999;
 const PUT: PutRequest = { kind: 'put', key: KEY, value: { text: 'yes', sizeBytes: VALUE_BYTES } };
 
@@ -77,7 +78,7 @@ export function askEveryMember(
     for (const [kind, request] of Object.entries(requests)) {
       const expected = expect(member, kind);
       const isServed = (outcome: Outcome): boolean => {
-        if (outcome.kind !== 'error' || VERDICTS.includes(outcome.text)) return unserved.delete(expected);
+        if (outcome.kind !== 'error' || ACCEPTED_ERRORS.includes(outcome.text)) return unserved.delete(expected);
         expected.lastError = outcome.text;
         return false;
       };
@@ -114,7 +115,10 @@ function askForRenewal(streams: StreamClient, served: () => void): void {
   });
 }
 
-/** etcd answers only once the watch has caught up. This one starts in the past and gets no event, and the request is repeated. */
+/**
+ * Opens a watch that starts in the past and gets no event. Repeats the progress request, which etcd answers only once the watch
+ * has caught up.
+ */
 function askForProgress({ clients, client }: StreamClient, startRevision: number, served: () => void): void {
   let isOver = false;
   const ask = (): void => {
@@ -127,7 +131,7 @@ function askForProgress({ clients, client }: StreamClient, startRevision: number
     watch.cancel();
     served();
   };
-  // A compaction that was still in flight may cancel the watch, which is then owed nothing.
+  // A compaction that was still in flight may cancel the watch. No progress notification is due then.
   const watch = client.watch(
     { key: QUIET_KEY, startRevision },
     { created: ask, events: () => {}, progress: end, canceled: end },

@@ -1,6 +1,8 @@
 /*
- * Lets a run of complete members see what each member's Raft is given: its ticks, its messages, and requests from its own process.
- * Members publish no events for these, since ordinary runs would pay for them. So run.ts wraps the members' decisions instead.
+ * Lets `etcdsim check` observe the inputs of each etcd member's Raft: ticks, messages, and requests from its own process.
+ *
+ * Members publish no events for these inputs, since that would slow down ordinary runs. So the probe wraps the members'
+ * `decisions`, the replaceable hooks that a member calls when it drives Raft.
  */
 
 import { etcdDecisions, type MemberDecisions, type MemberOverrides } from '../../../model/etcd/index.js';

@@ -1,8 +1,12 @@
 /*
- * Draws what the clients of a random schedule do, and when. random-schedule.ts and vary.ts call it, and grammar.ts draws each call.
+ * Draws what the clients do, and when, in a random run of `etcdsim check` on complete etcd members. A `Grammar` draws each
+ * single call.
  *
  * - A *burst* is a few concurrent calls of the ordinary clients, of the kinds that this run uses.
- * - A *volley* is one call of every kind, all at once and to one member, through its direct client.
+ * - A *volley* is one call of every kind, all at once and directly to the member that `via` names.
+ *
+ * Example of a step's timing: { atMs: 0, after: { step: 'became-leader', count: 2 }, via: 'subject' } means "right after the
+ * second election, to the member that won it".
  */
 
 import type { Stream } from '../../../engine/index.js';
@@ -12,7 +16,7 @@ import { type CheckSettings, type ClientStep, type FaultStep, hasFault } from '.
 
 /** A session is a lease that is kept alive for the rest of the run, and costs as much as many other operations. */
 const MAX_SESSIONS = 2;
-/** Few runs have more elections than this. */
+/** The elections, by their number, that calls can wait for. Few runs have more. */
 const ELECTIONS = [1, 2, 3];
 
 type Timing = Pick<ClientStep, 'atMs' | 'after'>;

@@ -1,6 +1,6 @@
 /*
- * Draws a fresh random schedule of complete members: a cluster, its faults, and the calls of its clients (random-calls.ts). run-plan.ts
- * calls it. It is not aimed at any particular bug.
+ * Draws a random *schedule* for `etcdsim check`: the settings of a cluster of complete etcd members, its faults, and the calls
+ * of its clients. It is not aimed at any particular bug. A value that is repeated in a list is drawn more often.
  *
  * There are three groups of faults: *disruptions* take a member away, *maintenance* is what an operator does, and *conditions* make the
  * network or a disk worse for a long time. Each schedule has only a few kinds of faults and calls, but many of each, so that the kinds do
@@ -39,7 +39,7 @@ type Choices = Readonly<Record<string, readonly (string | number)[]>>;
 /** Faults, each with its weight and the values of its options. */
 type Faults = Readonly<Record<string, { readonly weight: number; readonly options?: Choices }>>;
 
-/** These take a member away. They follow one another, so that the cluster can react to each. */
+/** Faults that take a member away. They follow one another, so that the cluster can react to each. */
 const DISRUPTIONS = {
   crash: { weight: 3 },
   'power-off': { weight: 2 },
@@ -70,7 +70,7 @@ const MAINTENANCE = {
   'promote-learner': { weight: 2 },
 } satisfies Faults;
 
-/** These widen the races that a disruption starts, and last for much of a run. */
+/** Faults that last for much of a run, and widen the races that a disruption starts. */
 const CONDITIONS = {
   'message-loss': { weight: 1, options: { ratio: [0.1, 0.3, 0.6] } },
   'message-duplication': { weight: 2, options: { ratio: [0.2, 0.5, 1], delay: ['50ms', '300ms', '1s'] } },
@@ -112,7 +112,7 @@ export function drawSchedule(
   const maintenance = drawActions(MAINTENANCE, disruptions.length === 0 ? 1 : draws.pickFrom([0, 0, 1, 2]));
   if (maintenance.includes('promote-learner') && actions.includes('add-learner')) maintenance.push('add-learner');
 
-  // A cluster that has room for them.
+  // The cluster, with spare members if the faults add any, and the length of the run.
   const spares = disruptions.includes('change-members') ? draws.below(3) : Number(maintenance.includes('add-learner'));
   const settings = { ...drawSettings(draws, maintenance), spares, ...fixed };
   const timeoutMs = settings.tickMs * settings.electionTicks;
@@ -135,14 +135,15 @@ export function drawSchedule(
     runMs,
     connectsDirectly: true,
     ...(draws.chance(0.1) && { awaitsLeases: true }),
-    steps: fitted(steps, settings, runMs),
+    steps: adaptSteps(steps, settings, runMs),
   };
 
-  // Any later election would redo what the leader has dropped, so the failing transfers replace all other disruptions.
+  // Some runs test leadership transfers that fail. These replace all other disruptions, since a later election would redo the
+  // proposals that the leader has dropped.
   if (disruptions.includes('move-leader') && actions.includes('crash') && settings.voters >= 3 && draws.chance(0.2)) {
     const others = faults.filter(({ action }) => !(action in DISRUPTIONS));
     const replaced = [...others, ...drawFailingTransfers(draws, shape), ...drawCalls(draws, shape, others)];
-    return { ...schedule, awaitsLeases: true, steps: fitted(replaced, settings, runMs) };
+    return { ...schedule, awaitsLeases: true, steps: adaptSteps(replaced, settings, runMs) };
   }
 
   // The strict check refuses the riskiest changes of membership, so most schedules do without it.
@@ -179,7 +180,10 @@ type RunShape = CheckSettings & {
 type UndrawnSetting = 'names' | 'variant' | 'leaseReads';
 type DrawnSettings = Omit<CheckSettings, UndrawnSetting | 'spares' | 'strictReconfigCheck'>;
 
-/** Raft is set up as etcd can: always with CheckQuorum, fixed limits on messages, and five ticks or more per election timeout. */
+/**
+ * Draws only settings that etcd allows: always CheckQuorum, fixed limits on messages, and five ticks or more per election
+ * timeout.
+ */
 function drawSettings(draws: Stream, maintenance: readonly string[]): DrawnSettings {
   const sometimes = <const Value>(ratio: number, values: readonly Value[]): Value | undefined =>
     draws.chance(ratio) ? draws.pickFrom(values) : undefined;
@@ -222,7 +226,7 @@ function drawMaintenance(draws: Stream, { runMs, voters }: RunShape, action: str
   }));
 }
 
-/** Drift hides no other bug, so many runs can have it. Every member has a rate of its own, since only differences matter. */
+/** Gives each voter's clock its own rate, since only differences matter. Drift hides no other bug, so many runs can have it. */
 function drawClocks(draws: Stream, { voters }: RunShape): FaultStep[] {
   const action = 'clock-drift';
   return times(voters, (i) => ({
@@ -241,7 +245,7 @@ function drawCondition(draws: Stream, { runMs }: RunShape, action: string): Faul
   return { kind: 'fault', atMs, action, target, forMs, options: drawOptions(draws, action) };
 }
 
-/** Most target a member by its part in the protocol. Some wait for an event, and some are injected together with the one before. */
+/** Draws a series of disruptions. Most target a member by its role. Some wait for an event, and some overlap the previous one. */
 function drawDisruptions(draws: Stream, shape: RunShape, actionNames: readonly string[]): FaultStep[] {
   const { runMs, timeoutMs, outageMs } = shape;
   const members = times(shape.voters + shape.spares, (i): Target => `m${i + 1}`);
@@ -259,6 +263,8 @@ function drawDisruptions(draws: Stream, shape: RunShape, actionNames: readonly s
           after: { step: draws.pickFrom(MOMENTS), count: 1 + draws.below(draws.pickFrom([2, 12])) },
         }
       : { atMs };
+
+    // A cut link may become a split of the whole cluster, and a crash or partition may be permanent (`lasting`).
     const step: FaultStep = { kind: 'fault', ...when, action, target, forMs, options: drawOptions(draws, action) };
     const mayLast = (action === 'crash' || action === 'partition') && target !== 'all';
     if (action === 'cut-link' && draws.chance(0.5)) steps.push(...split(step, draws.shuffled(members)));
@@ -305,13 +311,16 @@ function times<Item>(count: number, item: (i: number) => Item): Item[] {
   return Array.from({ length: count }, (_, i) => item(i));
 }
 
-/** Makes steps fit a cluster and the length of a run, and sorts them by time. */
-export function fitted(steps: readonly Step[], { clients, voters, spares }: CheckSettings, runMs: number): Step[] {
+/**
+ * Adapts steps to a cluster and to the length of a run, and sorts them by time. Impossible steps are dropped, times and the
+ * numbers of members and clients wrap around, and at most one fault stays permanent.
+ */
+export function adaptSteps(steps: readonly Step[], { clients, voters, spares }: CheckSettings, runMs: number): Step[] {
   const members = voters + spares;
   // After a removal, a lasting fault could leave no quorum.
   const changesMembers = hasFault(steps, 'change-members', 'add-learner');
   let lastingLeft = voters >= 3 && !changesMembers ? 1 : 0;
-  // A call without a deadline may wait for ever at a member that is not part of the cluster.
+  // A call without a deadline (`patient`) may wait for ever at a member that is not part of the cluster.
   const allComeBack = !changesMembers && spares === 0 && !steps.some((step) => step.kind === 'fault' && step.lasting);
   // A learner joins with an empty disk, so nothing else may have started it.
   const mayAddLearner = spares > 0 && !hasFault(steps, 'change-members', 'restart', 'rolling-restart');

@@ -1,9 +1,9 @@
 /*
- * Lets the cluster of a run of complete members recover from its faults, and says which members have to. run.ts and liveness-judge.ts
- * advance the simulation through it.
+ * Advances a run of `etcdsim check` while its etcd cluster recovers from the injected faults, and decides which members have to
+ * recover.
  *
- * A *required member* is a voter without a lasting fault. While the cluster recovers, an operator restarts the members that are needed,
- * and disarms any alarm.
+ * A *lasting* fault is one that never ends, and a *required member* is a voter without such a fault. While the cluster
+ * recovers, a simulated operator restarts the members that are needed, and disarms any alarm.
  */
 
 import { ViolationError } from '../../../checking/index.js';
@@ -33,7 +33,7 @@ export interface RunParts {
 
 export class Recovery {
   private readonly parts: RunParts;
-  /** True for a variant with quorums of its own, for which a majority may not be enough. */
+  /** True if a user's plug-in defines its own quorums, so that a majority may not be enough. */
   private readonly needsAllVoters: boolean;
 
   constructor(parts: RunParts, needsAllVoters: boolean) {
@@ -48,7 +48,7 @@ export class Recovery {
     while (simulator.nowUs < untilUs && !done()) {
       const needed = this.neededMembers();
       for (const member of members) {
-        if (!member.up && needed.has(member.id) && !this.parts.faults.holds(member)) member.start();
+        if (!member.up && needed.has(member.id) && !this.parts.faults.hasLastingFault(member)) member.start();
       }
       if (this.parts.history.log.state.alarms.length > 0) this.parts.cluster.leader?.maintenance?.disarm(() => {});
       this.runUntil(simulator.nowUs + POLL_INTERVAL_US);
@@ -80,7 +80,7 @@ export class Recovery {
   requiredMembers(): readonly Member[] {
     const voters = this.voters();
     return this.parts.cluster.members.filter(
-      (member) => voters.includes(member.id) && !this.parts.faults.holds(member),
+      (member) => voters.includes(member.id) && !this.parts.faults.hasLastingFault(member),
     );
   }
 
@@ -88,7 +88,7 @@ export class Recovery {
   servingMembers(): readonly Member[] {
     const learners = this.parts.cluster.leader?.learners ?? [];
     const isServing = (member: Member): boolean =>
-      member.up && learners.includes(member.id) && !this.parts.faults.holds(member);
+      member.up && learners.includes(member.id) && !this.parts.faults.hasLastingFault(member);
     return [...this.requiredMembers(), ...this.parts.cluster.members.filter(isServing)];
   }
 
@@ -116,7 +116,9 @@ export class Recovery {
 
   /** Whether one of these members can win an election with the votes of those that are running now. */
   private canElectOneOf(members: readonly Member[]): boolean {
-    const running = this.parts.cluster.members.filter((member) => member.up && !this.parts.faults.holds(member));
+    const running = this.parts.cluster.members.filter(
+      (member) => member.up && !this.parts.faults.hasLastingFault(member),
+    );
     const candidates = running.filter((member) => members.includes(member) && !exitsIfItCampaigns(member, running));
     return someoneCanWin(running, this.parts.schedule.settings.preVote, candidates);
   }

@@ -1,6 +1,6 @@
 /*
- * One run of `check` on complete members: whole etcd servers with their network, disks and clients. explore.ts calls it for each random
- * schedule, and `replay` for a stored one.
+ * One run of `etcdsim check` on complete members: whole etcd servers with their network, disks and clients. A *schedule* gives
+ * the run's settings and steps.
  *
  * A run has four phases:
  * 1. The members start and elect a leader.
@@ -33,7 +33,7 @@ import { CheckClients } from './clients.js';
 import { FaultSteps } from './fault-steps.js';
 import { HistoryJudge } from './history-judge.js';
 import { LivenessJudge } from './liveness-judge.js';
-import { lookAt } from './member-look.js';
+import { viewOfMember } from './member-look.js';
 import { mutatedPolicy } from './mutated-policy.js';
 import { type RaftProbe, withProbe } from './raft-probe.js';
 import { POLL_INTERVAL_US, Recovery } from './recovery.js';
@@ -54,6 +54,7 @@ export function runSchedule(schedule: Schedule, options: CheckRunOptions = {}): 
 
 class CheckRun {
   private readonly schedule: Schedule;
+  /** The system under test, which may have a user's plug-ins or a built-in bug (a *mutant*), and its invariants. */
   private readonly subject: CheckSubject;
   private readonly cluster: Cluster;
   private readonly coverage = new CoverageMeter();
@@ -61,6 +62,7 @@ class CheckRun {
   private readonly faults: FaultSteps;
   private readonly publishFault: ((event: FaultEvent) => void) | undefined;
   private readonly history: HistoryJudge;
+  /** While a counterexample is shrunk: the property whose violation is to be reproduced. */
   private readonly sought: string | undefined;
   private readonly encounters: EncounterLog | undefined;
   private readonly recovery: Recovery;
@@ -83,7 +85,7 @@ class CheckRun {
     monitor.listenTo(observations);
     observations.subscribe('roles', this.observe);
     observations.subscribe('steps', this.observe);
-    if (this.encounters !== undefined) this.meetRequests(observations);
+    if (this.encounters !== undefined) this.recordRequestEncounters(observations);
 
     const client = mutant?.client;
     this.cluster = new Cluster(checkScenario(settings), `check/${seed}`, {
@@ -98,7 +100,7 @@ class CheckRun {
     this.publishFault = observations.publisher('faults');
     this.faults = new FaultSteps(this.cluster, (kind, injection) => {
       this.coverage.faults.push(injection.fault);
-      if (kind === 'fault-struck') this.meet(injection.fault, injection.member);
+      if (kind === 'fault-struck') this.recordEncounter(injection.fault, injection.member);
       this.publishFault?.({ atUs: simulator.nowUs, kind, ...injection });
     });
 
@@ -147,26 +149,29 @@ class CheckRun {
     if (event.kind === 'configured') this.subject.stepDownRule?.configured(event.member, event.config);
     this.liveness.observe(event);
     this.encounters?.observe(event);
-    this.meet(event.kind, event.member);
+    this.recordEncounter(event.kind, event.member);
     if (this.started) this.faults.observe(event);
   };
 
-  private meetRequests(observations: Observations): void {
+  private recordRequestEncounters(observations: Observations): void {
     const kinds = new Map<number, string>();
     observations.subscribe('requests', (event) => {
       if (event.kind === 'request-issued') kinds.set(event.id, event.request.kind);
-      else if (event.kind === 'request-begun') this.meet(kinds.get(event.id)!, event.member);
+      else if (event.kind === 'request-begun') this.recordEncounter(kinds.get(event.id)!, event.member);
     });
   }
 
-  /** An event meets a member. Only the time in which steps are taken counts, since a schedule cannot be varied outside it. */
-  private meet(event: string, name: string): void {
+  /**
+   * Records an event with the member's current state, so that the search can steer towards rare combinations. Only phase 2 is
+   * recorded, since the search cannot vary a schedule outside it.
+   */
+  private recordEncounter(event: string, name: string): void {
     if (this.encounters === undefined || !this.started || this.healedUs > 0) return;
     const { simulator } = this.cluster;
     const atMs = Math.floor((simulator.nowUs - this.startUs) / 1000);
     if (atMs >= this.schedule.runMs) return;
-    const look = lookAt(this.memberNamed(name), simulator.nowUs);
-    if (look !== undefined) this.encounters.add(event, look, atMs);
+    const view = viewOfMember(this.memberNamed(name), simulator.nowUs);
+    if (view !== undefined) this.encounters.add(event, view, atMs);
   }
 
   private takeClientStep(step: ClientStep, subject: Member | undefined): void {
@@ -175,13 +180,13 @@ class CheckRun {
     clients.perform(step, (schedule.runMs - step.atMs) * 1000, via && faults.byRole(via, subject));
   }
 
-  /** Tells the rule on stepping down, and the log of encounters, what each member's Raft does. */
+  /** Reports what each member's Raft does to `recordEncounter`, and to the check that a leader without a quorum steps down. */
   private probe(): RaftProbe {
     const { stepDownRule: rule, isChecked } = this.subject;
     const names = memberNames(this.schedule.settings);
     return {
       receiving: ({ id }, { type, from, term }) => {
-        this.meet(type, names[id - 1]!);
+        this.recordEncounter(type, names[id - 1]!);
         rule?.received(names[id - 1]!, { from: names[from - 1]!, term });
       },
       acted: ({ id, raft }) => rule?.update(names[id - 1]!, raft),
@@ -257,7 +262,7 @@ class CheckRun {
 
     coverage.counts.recoveries++;
     countOccasions(coverage.occasions, 'Every Member Is Back', coverage.counts.restarts);
-    countOccasions(coverage.occasions, 'Every Operation Ends', clients.patientCalls);
+    countOccasions(coverage.occasions, 'Every Operation Ends', clients.callsWithoutDeadline);
     return undefined;
   }
 
@@ -271,7 +276,10 @@ function isSettled({ leader, members }: Cluster, voters: number): boolean {
   return members.slice(0, voters).every((member) => member.leader === leader.name);
 }
 
-/** Applies the settings that no scenario can hold, and the precaution `store-commit-first`. */
+/**
+ * Applies the settings that a scenario cannot express. Schedules newer than etcdsim 1.3 also get the workaround of
+ * torn-writes.ts.
+ */
 function withSettings(overrides: MemberOverrides | undefined, schedule: Schedule): MemberOverrides {
   const { leaseCheckpointMs, batchLimits } = schedule.settings;
   return () => {

@@ -1,3 +1,8 @@
+/*
+ * Builds the *scenario*, the simulator's full description of a cluster, its network and its clients, for one run of `etcdsim
+ * check`. It starts from the defaults of an etcd release, and applies the few settings that the run's *schedule* has drawn.
+ */
+
 import type { RaftSettings } from '../../../model/etcd/config.js';
 import { NETEM_OFF } from '../../../model/network/types.js';
 import type { ResolvedScenario } from '../../../scenario/config.js';
@@ -5,19 +10,21 @@ import { resolve } from '../../../scenario/resolve.js';
 import { readSections } from '../../../scenario/schema.js';
 import { type CheckSettings, memberNames } from './schedule.js';
 
-/** The settings of a member that no schedule changes. */
+/**
+ * The settings of a member that no schedule changes, each with the reason. The compiler demands all others in `checkScenario`.
+ */
 type FixedSetting =
   // These imitate LogCabin: etcd cannot set them.
   | 'electionTimer'
   | 'electionTimeoutMaxUs'
   | 'blockingWrites'
-  // Without this precaution, searches would end at a known bug of etcd.
+  // Without this workaround, searches would end at a known bug of etcd.
   | 'skipOvertakenEntries'
   // The sizes of requests vary instead.
   | 'maxRequestBytes'
-  // The limit of a batch varies instead.
+  // `backendBatchLimit` varies instead.
   | 'backendBatchIntervalUs'
-  // It proposes the same compactions as clients do.
+  // Auto-compaction proposes the same compactions as clients do.
   | 'autoCompaction';
 
 /** The cluster that the settings of a schedule describe. */
@@ -73,7 +80,7 @@ export function checkScenario(settings: CheckSettings): ResolvedScenario {
     },
     client: {
       ...client,
-      // Stored schedules rely on where the round robin of 3.4.23 starts.
+      // Stored schedules rely on the endpoint at which the round robin of clientv3 3.4.23 starts.
       release: undefined,
       balancer: { name: settings.balancer, options: {} },
       requestTimeoutUs: settings.requestTimeoutMs * 1000,
@@ -87,6 +94,7 @@ export function checkScenario(settings: CheckSettings): ResolvedScenario {
 
 const plainByRelease = new Map<CheckSettings['release'], ResolvedScenario>();
 
+/** A scenario with only the defaults of an etcd release. It is cached. */
 function plainScenario(release: CheckSettings['release']): ResolvedScenario {
   if (!plainByRelease.has(release)) {
     const cluster = release === undefined ? { version: '3.5', patch: 15 } : { version: release };

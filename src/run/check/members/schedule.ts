@@ -1,3 +1,11 @@
+/*
+ * The format of a *schedule*: the settings and steps of one run of `etcdsim check` on complete etcd members. A *step* is a
+ * client's operation or a fault. After the steps, the cluster is *healed*: its faults end, and it has to recover.
+ *
+ * Each `object({...})` validates stored JSON and also defines its type. `'name?'` is an optional field, `whole(min, max)` an
+ * integer, `words([...])` an enum, `flag` a boolean, and `fitting` a value that satisfies a predicate.
+ */
+
 import {
   fitting,
   flag,
@@ -53,10 +61,11 @@ export const settingsShape = object({
   'backendBatchLimit?': whole(1, 1e9),
   /** Replaces each of etcd's own limits in model/etcd/batch-limits.ts. */
   'batchLimits?': whole(1, 1e9),
-  /** Whether members refuse membership changes that could cost the quorum; default: no, as before this was modelled. */
+  /** Whether members refuse membership changes that could cost the quorum; default: false. */
   'strictReconfigCheck?': flag,
   /** Whether reads are lease-based. */
   'leaseReads?': flag,
+  /** A user's plug-in that changes the protocol. */
   'variant?': object({ name: text, options: fitting<Readonly<Record<string, unknown>>>('an object', isObject) }),
 });
 export type CheckSettings = Shaped<typeof settingsShape>;
@@ -81,7 +90,10 @@ export const PLAIN_SETTINGS: CheckSettings = {
   requestTimeoutMs: 2000,
 };
 
-/** How a setting is described if it is not the plain one. The others are always named. */
+/**
+ * Templates that describe a setting which differs from `PLAIN_SETTINGS`; `{}` is its value. The excluded settings are described
+ * elsewhere.
+ */
 const SETTING_TEXTS: Readonly<
   Record<
     Exclude<
@@ -111,7 +123,7 @@ const SETTING_TEXTS: Readonly<
   requestTimeoutMs: 'request timeout {}ms',
 };
 
-export function memberSettingFacts(settings: CheckSettings): string[] {
+export function describeMemberSettings(settings: CheckSettings): string[] {
   const changed = (Object.keys(SETTING_TEXTS) as (keyof typeof SETTING_TEXTS)[]).filter(
     (name) => settings[name] !== PLAIN_SETTINGS[name],
   );
@@ -152,7 +164,7 @@ const OPERATIONS = [
   'compact',
   /** Grants a short lease, puts a key with it, keeps it alive for a while, and reads the key until after its end. */
   'lease',
-  /** The same, but keeps the lease alive until after the faults. */
+  /** Like `lease`, but keeps the lease alive until after the faults. */
   'session',
   /** A session whose renewals share the client's keep-alive stream, as those of clientv3's KeepAlive do. */
   'streamed-session',
@@ -181,7 +193,10 @@ const when = {
   'after?': object({ step: words(MOMENTS), count: whole(1, 1e6) }),
 };
 
-/** A member by its part in the protocol when the step is taken. `subject` is the member of the event that the step waited for. */
+/**
+ * Targets that select a member by its role when the step is taken. `laggard` has the lowest commit index, and `subject` is the
+ * member of the event that the step waited for.
+ */
 export const ROLES = ['leader', 'old-leader', 'follower', 'laggard', 'candidate', 'subject', 'all'] as const;
 const TARGET = new RegExp(`^(${ROLES.join('|')}|m\\d+)$`);
 const targetShape = fitting<(typeof ROLES)[number] | `m${number}`>('a role or a member', (target) =>
@@ -208,7 +223,7 @@ const faultStep = object({
   /** The name of a fault in `src/model/faults`. */
   action: text,
   target: targetShape,
-  /** 0 until everything is healed. */
+  /** How long the fault lasts. With 0, it lasts until the cluster is healed. */
   forMs: ms,
   options: fitting<Readonly<Record<string, string | number>>>('an object', isObject),
   /** Whether it is never healed: the cluster must then work without that member. */
@@ -221,10 +236,11 @@ export type Step = ClientStep | FaultStep;
 /**
  * One run of a check: the cluster, what its clients do, and which faults are injected.
  *
- * The same schedule with the same mutant gives the same run, byte for byte. Times count from the moment at which the first
- * leader is known.
+ * The same schedule on the same code gives the same run, byte for byte. Times count from the moment at which the first leader
+ * is known.
  */
 export const scheduleShape = object({
+  /** The version of the rules by which the run is judged. */
   'edition?': editionShape,
   seed: number,
   settings: settingsShape,

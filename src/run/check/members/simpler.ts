@@ -1,14 +1,15 @@
 /*
- * The candidates with which shrink.ts tries to simplify a failing schedule of complete members.
+ * The candidates with which shrink.ts tries to simplify a failing *schedule*: the settings, client calls and faults of one run
+ * of `etcdsim check` on complete etcd members.
  *
- * `plainerMembers` and `simplerMembers` yield each single simplification in turn. `editMembers` makes one random edit, which need not
- * be simpler: it changes the timing or the route of a step, so that another step may become needless.
+ * `plainerMembers` yields coarse simplifications one by one, and `simplerMembers` fine ones. `editMembers` makes one random
+ * edit, which need not be simpler: it changes the timing or the route of a step, so that another step may become needless.
  */
 
 import { isObject } from '../../../checking/history/shape.js';
 import type { Stream } from '../../../engine/index.js';
 import { callShape } from './call.js';
-import { drawFault, fitted, type ScheduleConstraints } from './random-schedule.js';
+import { adaptSteps, drawFault, type ScheduleConstraints } from './random-schedule.js';
 import {
   type CheckSettings,
   type ClientStep,
@@ -61,9 +62,10 @@ export function* plainerMembers(current: () => Schedule): Generator<Schedule> {
   for (const kind of new Set(current().steps.flatMap(callKindsOf))) yield withoutCalls(current(), kind);
 }
 
+/** The schedule with other settings or another length, and with its steps adapted to them. */
 function changed(schedule: Schedule, changes: Partial<CheckSettings>, runMs = schedule.runMs): Schedule {
   const settings = { ...schedule.settings, ...changes };
-  return { ...schedule, settings, runMs, steps: fitted(schedule.steps, settings, runMs) };
+  return { ...schedule, settings, runMs, steps: adaptSteps(schedule.steps, settings, runMs) };
 }
 
 function callKindsOf(step: Step): string[] {
@@ -82,7 +84,7 @@ function withoutCalls(schedule: Schedule, kind: string): Schedule {
   return { ...schedule, steps };
 }
 
-/** Yields schedules with one simpler step, or with less room for the steps. As above, `current()` may change at any `yield`. */
+/** Yields schedules with one simpler step, fewer voters or a shorter run. `current()` may change at any `yield`. */
 export function* simplerMembers(current: () => Schedule): Generator<Schedule> {
   // Simpler calls, fewer voters, and a shorter run.
   for (const i of current().steps.keys()) yield* simplerCalls(current, i);
@@ -141,7 +143,7 @@ function withOnePartLess<Value>(value: Value): Value[] {
 
 export function editMembers(draws: Stream, schedule: Schedule, constraints: ScheduleConstraints): Schedule {
   const edited = draws.pickFrom(EDITS)({ draws, schedule, constraints });
-  return { ...edited, steps: fitted(edited.steps, edited.settings, edited.runMs) };
+  return { ...edited, steps: adaptSteps(edited.steps, edited.settings, edited.runMs) };
 }
 
 interface Editing {
@@ -150,6 +152,7 @@ interface Editing {
   readonly constraints: ScheduleConstraints;
 }
 
+/** An edit that is listed twice is drawn twice as often. */
 const EDITS: readonly ((editing: Editing) => Schedule)[] = [
   withOtherSeed,
   withOtherSeed,
@@ -163,7 +166,7 @@ function withOtherSeed({ draws, schedule }: Editing): Schedule {
   return { ...schedule, seed: 1 + draws.below(1000) };
 }
 
-/** A slow disk or network for all members can do the work of the steps that slow down some. */
+/** Changes the speed of all disks or of the network, which may replace the faults that slow down single members. */
 function withOtherSpeed({ draws, schedule, constraints }: Editing): Schedule {
   const speed = draws.chance(0.5)
     ? { fsyncMs: draws.pickFrom([1, 20, 60]) }
@@ -195,7 +198,7 @@ function atOtherTime({ draws, schedule }: Editing, step: Step): Step {
 
 const AT_ELECTION = { atMs: 0, after: { step: 'became-leader', count: 1 } } as const;
 
-/** Other calls are often needed only to move the balancer on to the right member. A direct client does without them. */
+/** Sends a step's calls directly to one member. That spares other calls, which often only advance the balancer to that member. */
 function withOtherRoute(editing: Editing, step: ClientStep): ClientStep {
   return { ...step, via: drawTarget(editing) };
 }

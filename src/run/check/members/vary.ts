@@ -1,9 +1,10 @@
 /*
- * Varies a schedule of complete members at a moment at which it has reached a rare situation (steering/). run-plan.ts calls it.
+ * Varies a *schedule*, the settings and steps of one run of `etcdsim check`, from the *moment* at which a member was in a rare
+ * state.
  *
- * A run is deterministic, so the variation does the same as its original up to the moment. There it throws something at the member
- * that is in the rare state: a volley of requests, a fault, or both. It then goes on with the steps of a newly drawn schedule, so that
- * it explores as much as a fresh run does, but from a state that fresh runs seldom reach.
+ * A run is deterministic, so the variation does the same as its original up to the moment. There it adds a fault, a *volley*
+ * (one request of every kind), or both. It then continues with the steps of a newly drawn schedule, so that it explores as much
+ * as a fresh run does, but from a state that fresh runs seldom reach.
  *
  * Example: at 1,240 ms, m2 has just become leader and has an unapplied compaction. One variation sends m2 a request of each kind at
  * 1,240 ms. Another slows m2's disk from then on, and cuts it off at 1,241 ms.
@@ -13,7 +14,7 @@ import type { Stream } from '../../../engine/index.js';
 import type { Example } from '../steering/rarity.js';
 import type { Moment } from '../steering/situations.js';
 import { drawVolley } from './random-calls.js';
-import { drawFault, drawSchedule, fitted, type ScheduleConstraints } from './random-schedule.js';
+import { adaptSteps, drawFault, drawSchedule, type ScheduleConstraints } from './random-schedule.js';
 import { MAX_MS, type Schedule, type Step, type Target } from './schedule.js';
 
 interface Variation {
@@ -45,7 +46,7 @@ export function varySchedule(
 
   const runMs = Math.min(moment.atMs + draws.pickFrom([3, 4]) * timeoutMs, MAX_MS);
   const inTime = steps.filter(({ atMs }) => atMs < runMs);
-  return { ...original, runMs, steps: fitted(inTime, settings, runMs) };
+  return { ...original, runMs, steps: adaptSteps(inTime, settings, runMs) };
 }
 
 /** A slow disk or network from the moment on, so that the rare state lasts. */
@@ -71,10 +72,11 @@ function volleyAt({ draws, original, moment }: Variation): Step[] {
   return drawVolley(draws, original.settings, { atMs: moment.atMs + draws.pickFrom([0, 0, 0, 2, 12]), via });
 }
 
-/** The steps of another schedule for the same cluster, moved behind the moment. */
+/** The steps of a newly drawn schedule for the same cluster, delayed until after the moment. */
 function sequel({ draws, original, moment, constraints }: Variation): Step[] {
   const { steps } = drawSchedule(draws, { ...constraints, settings: original.settings });
-  // Events are counted from the start of the run. The original may already have its one lasting fault, and its one learner.
+  // Drop the steps that wait for an event, since events are counted from the start of the run. Also drop permanent faults and
+  // new learners, since a run has at most one of each, and the original may already have it.
   const movable = steps.filter((step) => {
     if (step.after !== undefined) return false;
     return step.kind === 'client' || !(step.lasting || step.action === 'add-learner');

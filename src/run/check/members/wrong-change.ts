@@ -1,5 +1,6 @@
 /*
- * Finds the first entry at which a member's store has not changed as the API defines. history-judge.ts adds it to the text of a violation.
+ * Finds the first entry at which a member's store has not changed as etcd's API defines, in order to explain a violation. The
+ * reference is the `ReplayedLog`: the committed entries, executed on the checker's own model of the API.
  *
  * A client often sees such a bug only later, and in the response to another request. For example, an expired lease deletes a key that
  * no longer belongs to it, and all that a client notices is that its next put skips a revision. This names the deletion.
@@ -15,7 +16,7 @@ import type { MvccStore } from '../../../model/etcd/storage/index.js';
 const ALL_KEYS = { start: '', end: undefined };
 
 export class WrongChangeFinder {
-  /** Undefined as long as all stores follow the log. */
+  /** Describes the first wrong change. Undefined as long as all stores follow the log. */
   text: string | undefined = undefined;
   private readonly log: ReplayedLog;
   private readonly storeOf: (member: string) => MvccStore | undefined;
@@ -27,7 +28,10 @@ export class WrongChangeFinder {
     this.storeOf = storeOf;
   }
 
-  /** Compares each entry at the first member that applies it. The invariant Equal Hash compares the other members with that one. */
+  /**
+   * Compares each entry at the first member that applies it and publishes its store's hash (`hashed`). The invariant Equal Hash
+   * compares the other members with that member.
+   */
   observe(event: MemberEvent): void {
     const { entries, states, events } = this.log;
     if (event.kind !== 'hashed' || this.compared === entries.length || this.text !== undefined) return;

@@ -1,9 +1,10 @@
 /*
  * Abstracts the state of a member to its role and its *traits*: facts that are either true or false, such as "has uncommitted entries".
- * situations.ts combines them with events. core/ and members/ each add the traits of their own application around Raft.
+ * `etcdsim check` counts the combinations of traits and events that its runs reach, and steers towards rare ones
+ * (situations.ts).
  *
- * The traits go through all parts of a member: its place in the configuration, each boundary in its log, what the unapplied entries
- * are, its progress with its peers, and its disk, store, lessor and watchers. None stands for a particular bug.
+ * The traits cover all parts of a member: its place in the configuration, each boundary in its log, the kinds of its unapplied
+ * entries, its peers' progress, and its disk, store, lessor and watchers. No trait is aimed at a particular bug.
  *
  * A set of traits is a bit mask. There are two masks, for Raft and for the application, since each has room for 31.
  */
@@ -78,7 +79,7 @@ export interface ClusterProgress {
   readonly acknowledgedIndex: number;
 }
 
-/** @param appliedIndex how far the member's state machine is */
+/** The mask of a member's Raft traits, except the `pending...` ones. `appliedIndex` is that of the member's state machine. */
 export function raftTraits(raft: RaftStatus, appliedIndex: number, cluster: ClusterProgress): number {
   let traits = membershipTraits(raft) | logTraits(raft) | roleTraits(raft);
   if (raft.term < cluster.highestTerm) traits |= RAFT.outdated;
@@ -136,12 +137,12 @@ const TRAIT_OF_COMMAND: Readonly<Record<Command['kind'], number>> = {
   alarm: RAFT.pendingAlarm,
 };
 
-/** Which kinds of entries one member has stored and not applied. It keeps only the last index of each kind, so that a look is cheap. */
+/** Tracks which kinds of entries one member has stored and not applied. Only the last index of each kind is kept, for speed. */
 export class PendingEntries {
   private readonly lastIndexByTrait = new Map<number, number>();
   private lastIndex = 0;
 
-  /** The entries replace all from the first one's index on. */
+  /** Records stored entries, which overwrite the log from their first index on. */
   stored(entries: readonly Entry[]): void {
     const { lastIndexByTrait } = this;
     const firstIndex = entries[0]!.index;
@@ -167,6 +168,6 @@ export class PendingEntries {
 function traitOf({ confChange, data }: Entry): number {
   if (confChange !== undefined) return RAFT.pendingChange;
   if (data === undefined) return 0;
-  // A write of the Raft core has a number as its data.
+  // In a run of Raft alone, the data of a write is just a number.
   return typeof data === 'number' ? RAFT.pendingWrite : TRAIT_OF_COMMAND[(data as Proposal).command.kind];
 }

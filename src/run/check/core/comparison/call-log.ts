@@ -1,3 +1,11 @@
+/*
+ * Records a run of our port of Raft for `check --raft`, which repeats the calls on the real etcd-io/raft and compares the
+ * answers.
+ *
+ * Both logs are sequences of 32-bit integers (protocol.ts). A call is its name, the node's id and its argument. An answer is
+ * either RETURNED, the result and the node's status, or PANICKED and a message.
+ */
+
 import type { MemoryStorage } from '../../../../model/raft/memory-storage.js';
 import { RawNode } from '../../../../model/raft/raw-node.js';
 import type {
@@ -30,7 +38,7 @@ export class CallLog {
     return this.nodes[config.id]!;
   }
 
-  /** @param perform makes the call, unless the caller has done so */
+  /** Records one call and its answer. `perform` makes the call, and is omitted if the caller has already made it. */
   record<Name extends CallName, Result>(
     { id, name, argument }: { readonly id: MemberId; readonly name: Name; readonly argument: ArgumentOf<Name> },
     perform?: () => Result,

@@ -1,3 +1,9 @@
+/*
+ * Building blocks for the binary protocol between etcdsim and the Go program that runs the real etcd-io/raft (protocol.ts).
+ *
+ * A *word* is a 32-bit integer. Example: `listOf(optional(integer))` writes [7, undefined] as the words 2, 1, 7, 0.
+ */
+
 /** Translates between values and sequences of 32-bit integers, which are much cheaper to write and to compare than JSON. */
 export interface Codec<Value> {
   write(words: WordWriter, value: Value): void;
@@ -122,6 +128,7 @@ export function struct<Value>(fields: { readonly [Name in keyof Value]-?: Codec<
   };
 }
 
+/** A codec that converts each value before writing it. Reading returns the converted value. */
 export function converted<Value, Written>(codec: Codec<Written>, convert: (value: Value) => Written): Codec<Value> {
   return { write: (words, value) => codec.write(words, convert(value)), read: codec.read };
 }

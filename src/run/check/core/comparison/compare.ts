@@ -1,3 +1,8 @@
+/*
+ * Differential testing for `check --raft`: compares the answers of our TypeScript *port* of Raft with those of the real
+ * etcd-io/raft (the *library*), which runs in a child process. Calls and answers are sequences of 32-bit words (protocol.ts).
+ */
+
 import type { Violation } from '../../../../checking/index.js';
 import type { Message } from '../../../../model/raft/types.js';
 import type { CallLog } from './call-log.js';
@@ -9,13 +14,13 @@ export const SAME_AS_LIBRARY = 'Same as etcd-io/raft';
 
 export interface LibraryComparison {
   readonly difference?: Violation;
-  /** The library's own words, if both have panicked in the last call. */
+  /** The library's panic message, if both the port and the library panicked in the last call. */
   readonly panic?: string;
 }
 
 /** The real etcd-io/raft. */
 export interface RaftLibrary {
-  /** Whether the program has greeted as another implementation. */
+  /** Whether the child process has identified itself as an implementation other than etcd-io/raft. */
   readonly isOtherRaft: boolean;
   /** Makes the calls of a run, and compares the answers. */
   compare(log: CallLog): Promise<LibraryComparison>;

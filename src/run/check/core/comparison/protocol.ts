@@ -1,4 +1,10 @@
-/** The wire format of driver/raft, which runs the real etcd-io/raft. Its calls.go and values.go have the same fields in the same order. */
+/*
+ * The wire format between etcdsim and driver/raft, a Go program that runs the real etcd-io/raft (the *library*). Its calls.go
+ * and values.go have the same fields in the same order.
+ *
+ * The codecs below write values as sequences of 32-bit integers, or *words* (codec.ts). A call is its index in `CALLS`, a
+ * node's id and its argument. Its answer is `RETURNED`, the result and the node's `status`.
+ */
 
 import type { WalWrite } from '../../../../model/etcd/unsynced-writes.js';
 import type { MemoryStorage } from '../../../../model/raft/memory-storage.js';
@@ -19,9 +25,9 @@ import type {
 } from '../../../../model/raft/types.js';
 import { boolean, type Codec, converted, enumOf, integer, listOf, nothing, optional, string, struct } from './codec.js';
 
-/** driver/raft/main.go has the same number. */
+/** The version of the protocol. driver/raft/main.go has the same number. */
 export const PROTOCOL = 2;
-/** Programs of etcdsim 1.1.0 speak this one. It lacks the calls with which the library drives a run, and is otherwise the same. */
+/** The version of etcdsim 1.1.0. It can only compare the library with our port of Raft, and lacks the last three `CALLS`. */
 export const COMPARING_PROTOCOL = 1;
 /** The same calls as `PROTOCOL`, after a greeting in which another implementation gives its name and the features that it lacks. */
 export const NAMING_PROTOCOL = 3;
@@ -101,6 +107,7 @@ const confState = struct<ConfState>({
 const snapshot = optional(struct<Omit<Snapshot, 'data' | 'dataBytes'>>({ index: integer, term: integer, confState }));
 const hardState = optional(struct<HardState>({ term: integer, vote: integer, commit: integer }));
 
+/** Refers to `message` lazily, since a message can contain messages. */
 const messages = listOf<Message>({
   write: (words, value) => message.write(words, value),
   read: (words) => message.read(words),
@@ -153,7 +160,7 @@ const config = struct<Omit<RaftConfig, 'id' | 'storage' | 'drawElectionTimeout' 
 
 const write = struct<WalWrite>({ snapshot, hardState, entries });
 
-/** All that is stored, as the one write with which NewRawNode fills an empty storage. */
+/** The whole content of a storage, as the single write with which NewRawNode fills an empty one. */
 export function contentOf(storage: MemoryStorage): WalWrite {
   return {
     snapshot: storage.snapshot(),
@@ -208,7 +215,7 @@ export const CALLS = {
   NewRawNode: [struct({ stored: write, config }), nothing],
   Store: [write, nothing],
   Compact: [struct({ index: integer, confState }), nothing],
-  // The library draws its election timeout at random, so each tick brings the port's.
+  // The argument is an election timeout, which replaces the library's own random one.
   Tick: [integer, nothing],
   Campaign: [nothing, nothing],
   Propose: [opaque, error],
@@ -222,7 +229,7 @@ export const CALLS = {
   ForgetLeader: [nothing, nothing],
   ReportUnreachable: [integer, nothing],
   ReportSnapshot: [struct({ id: integer, hasFailed: boolean }), nothing],
-  // The rest is for a run that the library drives (library-run.ts). No status follows the last two.
+  // These calls are for runs on the library alone (library-run.ts). No status follows StartRun and Inspect.
   Deliver: [struct({ position: integer, snapshot }), error],
   StartRun: [nothing, nothing],
   Inspect: [nothing, struct({ confState, progressIds: ids, snapshot, entries })],
