@@ -1,3 +1,5 @@
+/* fast-check arbitraries for the *schedules* of `etcdsim check`, so that users can draw them in their own property tests. */
+
 import type { Arbitrary } from 'fast-check';
 import { Stream } from '../../engine/index.js';
 import { drawCluster } from '../../run/check/core/random-cluster.js';
@@ -15,7 +17,10 @@ export function schedules(fc: FastCheck, constraints: ScheduleConstraints = {}):
   return arbitraryOf(fc, (draws) => drawSchedule(draws, constraints));
 }
 
-/** The same for Raft nodes alone, drawn from runs of unmodified etcd. A variant skips the messages that it does not send. */
+/**
+ * Random schedules for Raft nodes alone (the *core*), recorded from runs of unmodified Raft. When one is run on a modified
+ * Raft, a step whose message was never sent delivers a similar message, or is skipped.
+ */
 export function coreSchedules(
   fc: FastCheck,
   settings: Partial<Omit<CoreSettings, 'variant'>> = {},
@@ -28,7 +33,7 @@ export function coreSchedules(
   });
 }
 
-/** Its values shrink to fewer steps, and are printed in words. */
+/** Wraps `draw` in an arbitrary whose values shrink to fewer steps, and are printed in words. */
 function arbitraryOf<Of extends AnySchedule>(fc: FastCheck, draw: (draws: Stream) => Of): Arbitrary<Of> {
   const printable = (schedule: Of) => {
     const value = (): string => [JSON.stringify(schedule.settings), ...describeSteps(schedule)].join('\n  ');

@@ -1,6 +1,6 @@
 /*
- * Blocking input and output on the pipes of a child process, for raft-program.ts. A run is one synchronous function, so a run that
- * the Go library drives has to wait for each answer without the event loop.
+ * Blocking input and output on the pipes of a child process. `check --safety-only` calls the real etcd-io/raft in such a
+ * process. A run is one synchronous function, so it has to wait for each answer without the event loop.
  *
  * Node has no public interface for this. A second thread could wait instead, but would double the context switches, which take
  * most of such a run's time. So this file uses the pipes' handles, which have file descriptors on every system but Windows.

@@ -1,7 +1,11 @@
 import { inWorker } from './check-in-worker.js';
 import type { BalancerVerdicts, ContractOptions } from './contract/suite.js';
 
-/** Checks the balancer of a file against the contract. */
+/**
+ * Checks a balancer plug-in against the rules that every balancer has to follow (contract/), in a worker thread.
+ *
+ * @param patienceMs the real time after which an unresponsive plug-in counts as hung
+ */
 export function checkBalancerFile(
   file: string,
   settings: ContractOptions = {},

@@ -21,7 +21,7 @@ import type { Session } from '../../cli/session.js';
 import { toJson } from '../../report/json.js';
 import { readTextFile } from '../../run/text-file.js';
 
-/** One fault often violates a property in every watch. The JSON has all violations. */
+/** The number of violations to print, since one bug often violates a property in every watch. The JSON has all violations. */
 const MAX_VIOLATIONS = 3;
 
 export async function checkHistory(session: Session, path: string, format: 'table' | 'json'): Promise<void> {
@@ -37,6 +37,7 @@ export async function checkHistory(session: Session, path: string, format: 'tabl
   const passed = verdict === 'linearizable' && violations.length === 0;
   if (!passed) session.setExitCode(EXIT.checkFailed);
 
+  // etcd's 64-bit lease ids do not fit into a number, so they were replaced for the check. The output shows the original ids.
   const withLeaseIds = (text: string): string =>
     (history.format === 'operations' && history.leaseIds?.restoreIn(text)) || text;
   if (format === 'json') {
@@ -76,6 +77,7 @@ function linesOf(judgement: HistoryJudgement): string[] {
     lines.push(`and ${violations.length - MAX_VIOLATIONS} more; --format json has all`);
   if (lines.length > 1) return lines;
 
+  // Without a violation, say what was checked and what was not.
   const counts = Object.entries(judged).map(([kind, count]) => `${kind} (${count})`);
   if (verdict === 'linearizable') lines.push(`judged: ${counts.join(', ') || 'nothing'}`);
   return [...lines, ...excused.map((text) => `excused: ${text}`), ...notJudged.map((text) => `not judged: ${text}`)];

@@ -1,4 +1,9 @@
-/* What `etcdsim check` offers to programs: a whole search for a violation, and the run of a single schedule. */
+/*
+ * The library interface of `etcdsim check`: a whole search for a violation, and the run of a single schedule.
+ *
+ * A *schedule* is the settings and steps of one run, at one of two *levels*: Raft alone (the *core*), or complete etcd members.
+ * A *variant* is a user's plug-in that changes Raft's or etcd's behaviour.
+ */
 
 import { count } from '../../checking/history/shape.js';
 import { type Invariant, ViolationError } from '../../checking/index.js';
@@ -41,7 +46,7 @@ export interface SafetyOptions extends SafetySubject {
 /** What a search without a violation has explored, and what it has left out. */
 export interface SafetyReport extends Pick<Exploration, 'levels'> {
   readonly leftOut: readonly string[];
-  /** The properties that had no occasion to fail. */
+  /** The properties that no run put to the test. */
   readonly neverJudged: readonly string[];
 }
 
@@ -68,18 +73,24 @@ export async function checkSafety(options: SafetyOptions = {}): Promise<SafetyRe
     coreRuns: true,
     settings: true,
   });
+
+  // Validate the options. `settingsShape` and `count` return a list of problems.
   const { plugIns, described, variantSetting } = plugInsFor(options);
   const constraints = { settings: { ...options.settings, ...variantSetting } };
   const { core, members: runs } = budgetOf(options);
   const problems = settingsShape({ ...PLAIN_SETTINGS, ...constraints.settings }, 'settings');
   for (const name of ['runs', 'coreRuns'] as const) problems.push(...count(options[name] ?? 0, name));
   if (problems.length > 0) throw new TypeError(problems.join('\n'));
+
+  // Search. The core is skipped if it cannot run the variant or the settings.
   const withPlugIns: WithPlugIns = async (run) => run(plugIns);
   const coreRuns = whyNotCore(constraints, described) === undefined ? core : 0;
   const search = { seed: String(options.seed ?? 1), runs, coreRuns, constraints, withPlugIns, version: version() };
   const explored = await explore(search);
   if (explored.found !== undefined)
     throw new CounterexampleError((await counterexampleOf(explored.found, search)).counterexample);
+
+  // A search without a violation passes only if it has checked something.
   const reason = whyNoPass(explored, constraints, described);
   if (reason !== undefined) throw new TypeError(reason);
   const { neverJudged } = claimsOf(explored, described);
@@ -112,6 +123,10 @@ export function checkSchedule(schedule: AnySchedule, subject: SafetySubject = {}
   if (violation !== undefined) throw new ViolationError(violation);
 }
 
+/**
+ * Validates the variant and the invariants. Returns a factory for them, their descriptions, and the setting that selects the
+ * variant.
+ */
 function plugInsFor({ variant, variantOptions: options = {}, invariants = [] }: SafetySubject) {
   const all = [
     ...(variant ? [recognise('variant', variant)] : []),

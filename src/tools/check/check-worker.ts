@@ -1,3 +1,11 @@
+/*
+ * The worker thread of `etcdsim check` and `replay` (check-in-worker.ts starts it). A job runs a batch of random runs, shrinks
+ * a failing run to a counterexample, replays a counterexample, or checks a balancer plug-in against its rules (B1, B2, ...).
+ *
+ * The `watchdog` lets the main thread notice a plug-in that never returns. A *mutant* is a built-in bug that can be switched
+ * on.
+ */
+
 import type { PickerPolicy } from '../../model/client/index.js';
 import type { RaftLibrary } from '../../run/check/core/comparison/compare.js';
 import { runBatch } from '../../run/check/explore.js';
@@ -45,6 +53,7 @@ export default jobHandler(async (job: CheckJob, { watchdog }): Promise<CheckResu
   }
 });
 
+/** Calls `use`, with the real etcd-io/raft in a child process if `--raft` has named a program. */
 function withLibrary<Result>(
   { raft, safetyOnly }: SearchPlan,
   use: (library?: RaftLibrary) => Promise<Result>,

@@ -1,6 +1,5 @@
 /*
- * The options of `check` with which only the Raft core runs, without complete members. action-check.ts reads them, and
- * check-cluster.ts adds them to its plan.
+ * The options of `etcdsim check` that limit its search to the *Raft core*: Raft alone, without the rest of etcd.
  *
  * - `--raft` names a program with the real etcd-io/raft, with which our port is compared call by call.
  * - `--safety-only` has that library drive the runs instead, so that the properties judge its own answers.
@@ -24,7 +23,7 @@ export interface CoreOnlySearch extends Pick<CoreSearch, 'raft' | 'safetyOnly' |
   readonly flag: string;
   /** The properties that do not apply to the program of `--raft`. */
   readonly exempt?: readonly string[];
-  /** For the output. */
+  /** Lines for the command's output that say what these options have changed. */
   readonly notes: readonly string[];
 }
 
@@ -40,7 +39,11 @@ export function checkLibraryOptions({ raft, safetyOnly }: LibraryOptions): void 
   }
 }
 
-/** @param others the options that cannot be combined with these, by name */
+/**
+ * Validates `--raft`, `--safety-only` and `--without`. Returns undefined if none of them is given.
+ *
+ * @param others the values of the options that cannot be combined with them, by name
+ */
 export async function readCoreOnly(
   { raft, safetyOnly, without = [] }: LibraryOptions & { readonly without: readonly string[] | undefined },
   others: Readonly<Record<string, unknown>>,
@@ -83,6 +86,10 @@ function precautionNamed(name: string): PrecautionName {
   throw new UsageError(`--without ${name}: no such precaution`, hint);
 }
 
+/**
+ * Limits a search to the core. @throws UsageError if its settings, or its variant (a plug-in that changes Raft), do not allow
+ * that
+ */
 export function coreOnlyPlan(
   plan: SearchPlan,
   space: SearchSpace,

@@ -1,3 +1,5 @@
+/* Stores and prints a *counterexample*: the shrunk steps with which `etcdsim check` has violated a property. */
+
 import { replaceResults } from '../../cli/out-folder/replace-results.js';
 import { SAME_AS_LIBRARY } from '../../run/check/core/comparison/compare.js';
 import { counterexampleLines } from '../../run/check/counterexample.js';
@@ -5,7 +7,10 @@ import { shellWord } from '../../words/shell.js';
 import type { LibraryOptions } from './core-only.js';
 import type { Counterexample, ReplayedRun } from './index.js';
 
-/** Writes a counterexample with its diagrams. @returns the path of the file to replay */
+/**
+ * Writes a counterexample with its diagrams, and returns the path of the file to replay. `inputs` are the files that the
+ * command has read.
+ */
 export async function writeCounterexample(
   {
     folder,
@@ -29,7 +34,7 @@ export async function writeCounterexample(
   return `${folder}/${name}.json`;
 }
 
-/** The last line is the command that replays the counterexample. */
+/** The counterexample as text for the terminal. The last line is the command that replays it. */
 export function counterexampleText(
   counterexample: Counterexample,
   path: string,

@@ -1,5 +1,5 @@
 /*
- * The first line that the program of `--raft` prints, such as `etcdsim-raft 2 v3.7.0` or
+ * Parses the *greeting*: the first line that the Raft program of `check --raft` prints, such as `etcdsim-raft 2 v3.7.0` or
  * `etcdsim-raft 3 {"name": "my-raft 0.1", "lacks": ["PreVote"]}`. docs/reference/raft-protocol.md describes it.
  */
 
@@ -12,9 +12,11 @@ export interface Greeting {
   readonly protocol: number;
   /** Such as `etcd-io/raft v3.7.0`. */
   readonly title: string;
+  /** The features of etcd-io/raft that this implementation does not have. */
   readonly lacks: readonly FeatureName[];
 }
 
+// Validators for the JSON of protocol 3. Each returns a list of problems. `lacks` is optional, and unknown fields are refused.
 const name = fitting<string>(
   '1 to 80 printable characters',
   (value) => typeof value === 'string' && /^\P{C}{1,80}$/u.test(value),

@@ -19,7 +19,7 @@ import { BlockingPipes, PipeClosed } from './blocking-pipes.js';
 import { parseGreeting } from './greeting.js';
 
 /** The timeout of a read. It is generous, since a run takes milliseconds. */
-const PATIENCE_MS = 20_000;
+const READ_TIMEOUT_MS = 20_000;
 const MAX_GREETING_BYTES = 4096;
 const MAX_ANSWER_WORDS = 2 ** 26;
 const MAX_STDERR_LENGTH = 1000;
@@ -42,7 +42,7 @@ export interface ProgramUse {
 export async function withRaftProgram<Result>(
   file: string,
   use: (program: RaftProgram) => Promise<Result>,
-  { safetyOnly = false, patienceMs = PATIENCE_MS }: ProgramUse = {},
+  { safetyOnly = false, patienceMs = READ_TIMEOUT_MS }: ProgramUse = {},
 ): Promise<Result> {
   const program = new RaftProgram(file, { safetyOnly, patienceMs });
   try {
@@ -59,6 +59,7 @@ class RaftProgram implements RaftLibrary {
   /** Such as `etcd-io/raft v3.7.0`. */
   title = '';
   isOtherRaft = false;
+  /** The features of etcd-io/raft that the program does not have, according to its *greeting*, the first line that it prints. */
   lacks: readonly FeatureName[] = [];
   private readonly file: string;
   private readonly patienceMs: number;
@@ -82,17 +83,17 @@ class RaftProgram implements RaftLibrary {
     };
     try {
       const args = [`-patience=${patienceMs}ms`];
-      // A blocked thread could not empty a pipe for standard error, so there the program prints to ours.
+      // A blocked thread could not drain a pipe for stderr, so with `safetyOnly` the program inherits our stderr.
       this.child = safetyOnly ? spawn(file, args, { stdio: ['pipe', 'pipe', 'inherit'] }) : spawn(file, args);
     } catch (error) {
       throw this.failure(startProblem(error as Error));
     }
     this.child.on('error', (error) => end(startProblem(error)));
     this.child.on('close', (code, signal) => {
-      if (code === EXIT_STUCK) end(this.silence);
+      if (code === EXIT_STUCK) end(this.timeoutText);
       else end(`ended with ${signal ?? `exit code ${code}`} before it had answered`);
     });
-    // The end of the process says more than its broken pipe.
+    // Ignore a broken pipe, since the `close` event gives a better message.
     this.child.stdin.on('error', () => {});
     this.child.stdout.on('readable', () => this.wake());
     this.child.stderr?.on('data', (text) => {
@@ -149,7 +150,7 @@ class RaftProgram implements RaftLibrary {
     if (!(error instanceof PipeClosed)) return error;
     // The stream has to see the end of the pipe too, before Node reports how the process has ended.
     this.child.stdout.resume();
-    while (this.ending === undefined) await this.news();
+    while (this.ending === undefined) await this.waitForOutputOrExit();
     return this.failure(this.ending);
   }
 
@@ -164,14 +165,14 @@ class RaftProgram implements RaftLibrary {
       const bytes: Buffer | null = this.child.stdout.read(size);
       if (bytes?.length === size) return bytes;
       if (this.ending !== undefined) throw this.failure(this.ending);
-      await this.news();
+      await this.waitForOutputOrExit();
     }
   }
 
   /** Waits until the program has written something, or has ended. */
-  private news(): Promise<void> {
+  private waitForOutputOrExit(): Promise<void> {
     return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => reject(this.failure(this.silence)), this.patienceMs);
+      const timer = setTimeout(() => reject(this.failure(this.timeoutText)), this.patienceMs);
       this.wake = () => {
         clearTimeout(timer);
         resolve();
@@ -179,7 +180,7 @@ class RaftProgram implements RaftLibrary {
     });
   }
 
-  private get silence(): string {
+  private get timeoutText(): string {
     return `no answer within ${this.patienceMs / 1000} s`;
   }
 

@@ -1,3 +1,8 @@
+/*
+ * The content of the HTML reports of `etcdsim check --report`. A report can embed runs (`RunList`), which the reader replays in
+ * the browser.
+ */
+
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
 import { violationSection } from '../../explain/report/violation-section.js';
@@ -6,7 +11,7 @@ import { capital } from '../../words/list.js';
 import { coverageTable, type Pass, searchedText } from './check-text.js';
 import type { Counterexample } from './index.js';
 
-/** A counterexample to read about and to play. */
+/** The report of a violation. `missing` lists what the browser would need to replay it, but the report cannot embed. */
 export function violationReport(counterexample: Counterexample): ReportOfCommand {
   const { scenarios, runs } = new RunList();
   runs.push({ counterexample });
@@ -22,7 +27,7 @@ export function violationReport(counterexample: Counterexample): ReportOfCommand
   };
 }
 
-/** What a check without a violation has looked at. */
+/** The report of a search that found no violation: what it explored, and which properties it checked. */
 export function noViolationReport({ explored, properties, notes }: Pass, subject: string): ReportOfCommand {
   const searched = searchedText(explored);
   const answer = searched === '' ? 'Nothing was checked.' : 'No property was violated.';
@@ -45,7 +50,7 @@ export function noViolationReport({ explored, properties, notes }: Pass, subject
   };
 }
 
-/** Which known bugs a check has found. Each opens as a run up to the violation. */
+/** The report of `--mutant`: which built-in bugs the search has found. Each links to a run up to its violation. */
 export function mutantReport(
   found: readonly { readonly name: string; readonly counterexample: Counterexample | undefined }[],
 ): ReportOfCommand {

@@ -1,14 +1,22 @@
+/*
+ * Draws a counterexample of `etcdsim check` as a sequence diagram, in three formats: SVG, Mermaid and ShiViz.
+ *
+ * The run's `trace` has one row per event, and a row's `number` is its index there. A message has a `send` row and a `receive`
+ * row, whose `sentBy` is the number of the send. Long runs are *folded*: rows that explain little are left out. Sizes are in
+ * pixels.
+ */
+
 import { COLORS, colorOfMember, MEMBER_LINES } from '../../report/colors.js';
 import { escapeXml, textWidth, wrapText } from '../../report/figure-frame.js';
 import { overviewOf, withoutIdleStretches } from '../../run/check/diagram-folding.js';
-import type { DiagramRow, Look } from '../../run/check/diagram-rows.js';
+import type { DiagramRow, LifelineState } from '../../run/check/diagram-rows.js';
 import type { ReplayedRun } from './index.js';
 
 const ROW_HEIGHT = 18;
 /** The height of the mark for rows that are left out. */
 const FOLD_HEIGHT = 8;
 const TEXT_WIDTH = 1000;
-/** Longer labels are cut, and shown whole as a tooltip. */
+/** A label with more characters than this is cut, and shown whole as a tooltip. */
 const MAX_LABEL = 56;
 const LEFT = 90;
 const MIN_COLUMN = 120;
@@ -20,9 +28,9 @@ const TROUBLE = COLORS.trouble.light;
 const SOFT = COLORS.soft.light;
 const INK = COLORS.ink.light;
 
-/** How the line of a member looks. */
+/** The style of a member's vertical line in each state. */
 const LOOKS = { runs: 'follower', leads: 'leader', down: 'down' } as const satisfies Readonly<
-  Record<Look, keyof typeof MEMBER_LINES>
+  Record<LifelineState, keyof typeof MEMBER_LINES>
 >;
 
 const LEGEND = [
@@ -51,11 +59,15 @@ export function spaceTimeSvg(run: ReplayedRun): string {
     parts.push(...panel.parts);
     [width, height] = [Math.max(width, panel.right), panel.bottom + 6];
   };
+
+  // The heading.
   if (violation !== undefined) {
-    write(`violated: ${violation.property} at ${clock(violation)}`, TROUBLE, { size: 15, bold: true });
+    write(`violated: ${violation.property} at ${timeText(violation)}`, TROUBLE, { size: 15, bold: true });
     write(violation.text, TROUBLE, { size: 13 });
   }
   write(cluster, INK, { size: 13 });
+
+  // A short run gets one panel. A long run gets an overview first, and then the details.
   const [overview, details] = [overviewOf(trace), withoutIdleStretches(trace)];
   const isShort = details.length <= 1.5 * overview.length;
   addPanel(isShort ? details : overview);
@@ -81,6 +93,7 @@ function drawPanel(
   shown: readonly DiagramRow[],
   top: number,
 ): { parts: string[]; right: number; bottom: number } {
+  // Vertical layout: the y of each row, and of each band that marks omitted rows.
   const yByRowNumber = new Map<number | undefined, number>();
   const folds: number[] = [];
   let bottom = top;
@@ -94,29 +107,24 @@ function drawPanel(
     yByRowNumber.set(number, bottom);
     bottom += ROW_HEIGHT;
   }
-  const received = receivedOf(trace);
+  const received = arrivedSends(trace);
+
+  // Horizontal layout: each column is wide enough for its labels. A receive has a label only if its send is not shown.
   const columnXs = [LEFT];
   for (const [i, name] of members.entries()) {
     const labelled = shown.filter(({ member, sentBy }) => !yByRowNumber.has(sentBy) && (member || members[0]) === name);
-    columnXs.push(
-      columnXs[i]! +
-        Math.ceil(
-          Math.max(
-            MIN_COLUMN,
-            ...labelled.map(
-              ({ text, rank }) => textWidth(shortened(text), { size: FONT_SIZE, bold: rank === 'key' }) + 24,
-            ),
-          ),
-        ),
+    const labelWidths = labelled.map(
+      ({ text, rank }) => textWidth(shortened(text), { size: FONT_SIZE, bold: rank === 'key' }) + 24,
     );
+    columnXs.push(columnXs[i]! + Math.ceil(Math.max(MIN_COLUMN, ...labelWidths)));
   }
   const x = (member: string): number => columnXs[Math.max(0, members.indexOf(member))]!;
-  /** A row that is left out is where the next one is. */
+  /** An omitted row gets the y of the next row that is shown. */
   const y = (number: number): number =>
     yByRowNumber.get(number) ?? yByRowNumber.get(shown.find((row) => row.number > number)?.number) ?? bottom;
   const colorOf = (member: string): string => colorOfMember(Math.max(0, members.indexOf(member))).light;
   const right = columnXs.at(-1)!;
-  // Later elements cover earlier ones.
+  // Draw the rows into layers. In SVG, later elements cover earlier ones.
   const arrows: string[] = [];
   const dots: string[] = [];
   const labels: string[] = [];
@@ -126,11 +134,12 @@ function drawPanel(
   );
   return { parts: [...bands, ...members.flatMap(memberLine), ...arrows, ...dots, ...labels], right, bottom };
 
+  /** The member's name and its vertical line, with one segment for each state. */
   function memberLine(member: string): string[] {
     const parts = [
       textAt(x(member), top - 20, member, colorOf(member), 'text-anchor="middle" font-size="13" font-weight="bold"'),
     ];
-    let look: Look = 'runs';
+    let look: LifelineState = 'runs';
     let from = top - 14;
     const drawTo = (to: number): void => {
       if (to <= from) return;
@@ -141,7 +150,7 @@ function drawPanel(
       );
       from = to;
     };
-    // Events that are left out have changed the look, too.
+    // Go through the whole trace, since omitted rows can change the state too.
     for (const event of trace) {
       if (event.member !== member || event.look === undefined) continue;
       drawTo(y(event.number));
@@ -162,7 +171,8 @@ function drawPanel(
       const short = textAt(atX + 8, atY + 4, shortened(text), color, attributes);
       labels.push(text.length > MAX_LABEL ? `<g><title>${escapeXml(text)}</title>${short}</g>` : short);
     };
-    if (before === undefined || clock(row) !== clock(before)) labels.push(textAt(8, atY + 4, clock(row), SOFT));
+    if (before === undefined || timeText(row) !== timeText(before))
+      labels.push(textAt(8, atY + 4, timeText(row), SOFT));
     if (kind === 'step') {
       dot(4, colorOf(member));
       label(INK);
@@ -210,19 +220,19 @@ function lineAt(x1: number, y1: number, x2: number, y2: number, attributes: stri
   return `<line x1="${x1}" y1="${y1}" x2="${x2}" y2="${y2}" ${attributes}/>`;
 }
 
-function clock({ atUs }: Pick<DiagramRow, 'atUs'>): string {
+function timeText({ atUs }: Pick<DiagramRow, 'atUs'>): string {
   return `${(atUs / 1000).toFixed(1)} ms`;
 }
 
-/** The numbers of the messages that arrived. */
-function receivedOf(rows: readonly DiagramRow[]): ReadonlySet<number | undefined> {
+/** The row numbers of the sends whose message arrived. */
+function arrivedSends(rows: readonly DiagramRow[]): ReadonlySet<number | undefined> {
   return new Set(rows.map(({ sentBy }) => sentBy));
 }
 
-/** The same run as a Mermaid sequence diagram. */
+/** The run as a Mermaid sequence diagram. */
 export function mermaidText({ trace, members, violation }: ReplayedRun): string {
   const shown = withoutIdleStretches(trace);
-  const received = receivedOf(trace);
+  const received = arrivedSends(trace);
   const everybody = `${members[0]},${members.at(-1)}`;
   const plain = (text: string): string => text.replace(/[;#:]/g, ' ');
   const lineOf = ({ kind, member, text, sentBy, to, lost, number }: DiagramRow): string | [] => {
@@ -242,7 +252,7 @@ export function mermaidText({ trace, members, violation }: ReplayedRun): string 
 }
 
 /**
- * The same run as a ShiViz log: for each event a line with its text, and one with the member and its vector clock.
+ * The run as a ShiViz log: for each event a line with its text, and a line with the member and its vector clock.
  *
  * ShiViz reads it with the expression `(?<event>.*)\n(?<host>\S*) (?<clock>{.*})`.
  */

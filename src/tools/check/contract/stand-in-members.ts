@@ -1,3 +1,5 @@
+/* Fake etcd members on the simulated network, against which `etcdsim check --balancer` tests a client's balancer. */
+
 import type { Simulator } from '../../../engine/index.js';
 import {
   type ClientFrame,
@@ -13,9 +15,9 @@ type ServerEnd = ConnectionEnd<ServerFrame, ClientFrame>;
 /** The state of a stand-in member. `refusing`: it is up, but answers every call with Unavailable. */
 export type Health = 'up' | 'down' | 'paused' | 'refusing';
 
-/** Between a call and its response. */
+/** The time between a call and its response. */
 const SERVICE_US = 500;
-/** Between the loss of a leader and the next one. */
+/** The time between the loss of a leader and the election of its successor. */
 const ELECTION_US = 1_000_000;
 
 /**
@@ -83,7 +85,7 @@ export class StandInMembers {
     return false;
   }
 
-  /** Whether some member has been up since then. */
+  /** Whether some member has been up without interruption since `timeUs`. */
   isAnyUpSince(timeUs: number): boolean {
     for (const sinceUs of this.healthySince.values()) if (sinceUs <= timeUs) return true;
     return false;

@@ -1,7 +1,14 @@
+/*
+ * The contract test of `etcdsim check --balancer`: checks a client's balancer (a *policy*) against the rules B1, B2, ... of
+ * docs/studies/balancers.md, such as B1, "has the right fields", and B8, "the same seed gives the same picks".
+ *
+ * A *plan* is a script of member failures, and a *trial* is one simulation of the policy under a plan. Each plan is run twice.
+ */
+
 import { Streams } from '../../../engine/index.js';
 import type { PickerPolicy } from '../../../model/client/index.js';
 import { RULES, type RuleId, shapeProblem, type Watchdog } from '../../../run/index.js';
-import { type Happening, type Plan, type RuleViolation, runTrial } from './trial.js';
+import { type MemberChange, type Plan, type RuleViolation, runTrial } from './trial.js';
 
 /** The rules for balancers, in their order. */
 export const RULE_IDS = (Object.keys(RULES) as RuleId[]).filter((rule) => rule.startsWith('B'));
@@ -9,6 +16,7 @@ export const RULE_IDS = (Object.keys(RULES) as RuleId[]).filter((rule) => rule.s
 /** How one rule came out. */
 export interface RuleVerdict {
   readonly rule: RuleId;
+  /** The rule in words. */
   readonly says: string;
   /** `exempt`: the policy lists it as a rule that it does not keep. `skipped`: another rule failed first. */
   readonly result: 'passed' | 'failed' | 'exempt' | 'skipped';
@@ -35,22 +43,22 @@ const THREE_MEMBERS = ['m1', 'm2', 'm3'];
 
 /** Failures that every client meets sooner or later. */
 const PLANS: readonly Plan[] = [
-  { name: 'without failures', members: THREE_MEMBERS, happenings: [] },
-  { name: 'with one member', members: ['m1'], happenings: outage('m1', 3, 4, 'down') },
+  { name: 'without failures', members: THREE_MEMBERS, memberChanges: [] },
+  { name: 'with one member', members: ['m1'], memberChanges: outage('m1', 3, 4, 'down') },
   {
     name: 'with a leader that crashes and comes back',
     members: THREE_MEMBERS,
-    happenings: [...outage('m1', 3, 8, 'down'), ...outage('m2', 12, 13, 'down')],
+    memberChanges: [...outage('m1', 3, 8, 'down'), ...outage('m2', 12, 13, 'down')],
   },
   {
     name: 'with paused members',
     members: THREE_MEMBERS,
-    happenings: [...outage('m2', 3, 9, 'paused'), ...outage('m1', 12, 30, 'paused')],
+    memberChanges: [...outage('m2', 3, 9, 'paused'), ...outage('m1', 12, 30, 'paused')],
   },
   {
     name: 'with a member that refuses, and a leader that moves',
     members: THREE_MEMBERS,
-    happenings: [
+    memberChanges: [
       ...outage('m1', 3, 12, 'refusing'),
       { atSec: 15, member: 'm3', becomes: 'leader' },
       { atSec: 16, member: 'm2', becomes: 'leader' },
@@ -59,16 +67,16 @@ const PLANS: readonly Plan[] = [
   {
     name: 'with all members down, which come back one after another',
     members: THREE_MEMBERS,
-    happenings: [...outage('m1', 3, 60, 'down'), ...outage('m2', 3, 22, 'down'), ...outage('m3', 4, 61, 'down')],
+    memberChanges: [...outage('m1', 3, 60, 'down'), ...outage('m2', 3, 22, 'down'), ...outage('m3', 4, 61, 'down')],
   },
   {
     name: 'with four of five down',
     members: ['m1', 'm2', 'm3', 'm4', 'm5'],
-    happenings: ['m1', 'm2', 'm3', 'm4'].flatMap((member, i) => outage(member, 2 + i, 40 + i, 'down')),
+    memberChanges: ['m1', 'm2', 'm3', 'm4'].flatMap((member, i) => outage(member, 2 + i, 40 + i, 'down')),
   },
 ];
 
-function outage(member: string, fromSec: number, toSec: number, becomes: Happening['becomes']): Happening[] {
+function outage(member: string, fromSec: number, toSec: number, becomes: MemberChange['becomes']): MemberChange[] {
   return [
     { atSec: fromSec, member, becomes },
     { atSec: toSec, member, becomes: 'up' },
@@ -92,7 +100,7 @@ export function checkPolicy(candidate: unknown, settings: ContractOptions = {}):
   return step.value;
 }
 
-/** The same for the balancer of a file. @param withPolicy loads it again, as for every run */
+/** Like `checkPolicy`, for a plug-in file. `withPolicy` loads the file afresh for each trial, so that trials share no state. */
 export async function checkFreshPolicies(
   withPolicy: <Result>(use: (policy: PickerPolicy) => Result) => Promise<Result>,
   settings: ContractOptions,
@@ -133,12 +141,12 @@ function randomPlans(seed: string, count: number): Plan[] {
   const draws = new Streams(seed).stream('contract/plans');
   return Array.from({ length: count }, (_, i): Plan => {
     const members = Array.from({ length: 1 + draws.below(5) }, (_, n) => `m${n + 1}`);
-    const happenings = members.flatMap((member) => {
+    const memberChanges = members.flatMap((member) => {
       const fromSec = 1 + draws.below(20);
       const health = draws.pickFrom(['down', 'paused', 'refusing'] as const);
       return draws.below(3) === 0 ? [] : outage(member, fromSec, fromSec + 1 + draws.below(20), health);
     });
-    return { name: `in random plan ${i + 1} of seed ${seed}`, members, happenings };
+    return { name: `in random plan ${i + 1} of seed ${seed}`, members, memberChanges };
   });
 }
 

@@ -1,3 +1,12 @@
+/*
+ * One *trial* of `etcdsim check --balancer`: clients use a balancer (the *policy*) against fake members, which fail and recover
+ * as a *plan* says.
+ *
+ * A `Guard` wraps the policy, and throws a PlugInError when a rule is broken. This file checks four rules itself: no call stays
+ * queued while a member is up (B6), calls and watches recover after the last fault (B7, B14), and status is polled at most once
+ * a second (B12).
+ */
+
 import { Cpu, Program, Simulator } from '../../../engine/index.js';
 import { type ClientConfig, ClientProgram, type EtcdClient, type PickerPolicy } from '../../../model/client/index.js';
 import { NETEM_OFF, Network } from '../../../model/network/index.js';
@@ -5,7 +14,7 @@ import { Guard, guardedBalancer, PlugInError, type RuleId, type Watchdog } from 
 import { type Health, StandInMembers } from './stand-in-members.js';
 
 /** A change of a member's state, at a given time. */
-export interface Happening {
+export interface MemberChange {
   readonly atSec: number;
   readonly member: string;
   readonly becomes: Health | 'leader';
@@ -14,7 +23,7 @@ export interface Happening {
 export interface Plan {
   readonly name: string;
   readonly members: readonly string[];
-  readonly happenings: readonly Happening[];
+  readonly memberChanges: readonly MemberChange[];
 }
 
 export interface TrialOptions {
@@ -22,7 +31,7 @@ export interface TrialOptions {
   readonly options: Readonly<Record<string, unknown>>;
   readonly plan: Plan;
   readonly seed: string;
-  /** Tells another thread that the policy runs. */
+  /** Lets another thread notice a policy that never returns. */
   readonly watchdog?: Watchdog | undefined;
 }
 
@@ -61,6 +70,7 @@ const CLIENT: Omit<ClientConfig, 'balancer'> = {
 
 /** Two clients use the policy while members fail and recover. Ends when it breaks a rule (B1, ...) of docs/studies/balancers.md. */
 export function runTrial({ policy, options, plan, seed, watchdog }: TrialOptions): ContractRun {
+  // Build the members, and a client program whose picks and status polls are recorded.
   const simulator = new Simulator(seed);
   const network = new Network(simulator, {
     baseLatency: { kind: 'constant', valueUs: 500 },
@@ -86,12 +96,14 @@ export function runTrial({ policy, options, plan, seed, watchdog }: TrialOptions
     config: { ...CLIENT, balancer: { name: policy.name, options } },
     policyNamed: () => guarded,
   });
-  const lastEventSec = Math.max(0, ...plan.happenings.map(({ atSec }) => atSec));
+
+  // Run the plan, a time for recovery and the calm period, and then check the rules.
+  const lastEventSec = Math.max(0, ...plan.memberChanges.map(({ atSec }) => atSec));
   const calmFromUs = lastEventSec * 1_000_000 + RECOVERY_US;
   const endUs = calmFromUs + CALM_US;
   const traffic = new Traffic(simulator, members, guard, { calmFromUs, lastCallUs: endUs - 1_000_000 });
   try {
-    for (const { atSec, member, becomes } of plan.happenings) {
+    for (const { atSec, member, becomes } of plan.memberChanges) {
       const happen = () => (becomes === 'leader' ? members.moveLeader(member) : members.change(member, becomes));
       simulator.scheduleAt(atSec * 1_000_000, happen, undefined);
     }
@@ -118,6 +130,7 @@ class Traffic {
   private readonly guard: Guard;
   private readonly calmFromUs: number;
   private readonly lastCallUs: number;
+  /** The keys of the calls that were sent in the calm period, and have not succeeded yet. */
   private readonly pendingCalmKeys = new Set<string>();
   private readonly watchedKeys: string[] = [];
   private calls = 0;
