@@ -2,11 +2,11 @@ import { routingByFitness } from '../fitness/routing.js';
 import { balancer } from '../policy.js';
 
 /**
- * Calls go to the leader, and streams of watches and keep-alives go to all members in turn.
+ * A balancer that sends unary calls to the leader, and spreads watch and keep-alive streams round robin.
  *
- * Unlike `pick-leader`, it looks for the leader as soon as a call is slow or fails, and it avoids a member that is unfit.
- * Behind `client.proxy`, it also ends that member's streams and waiting reads, so that the clients resume them elsewhere.
- * ../fitness/ has the rules.
+ * Unlike `pick-leader`, which polls at a fixed interval, it looks for the leader as soon as a call is slow or fails. It also
+ * avoids an *unfit* member: one that hangs, or responds much later than the others (../fitness/). In a local proxy
+ * (`client.proxy`), it ends that member's streams and waiting reads, so that the clients resume them elsewhere.
  *
  * Source: balancer/, the Go module of this repository.
  */

@@ -5,7 +5,8 @@ import { pickIfReady } from './pick-results.js';
 const HEAD_START_US = 1_000_000;
 
 /**
- * The thesis's description of clientv3 up to 3.1: connected to every endpoint, but all calls go to one, drawn at random.
+ * The balancer of clientv3 up to 3.1, as the thesis of docs/studies/thesis.md describes it: the client connects to every
+ * endpoint, but *pins* one at random, which gets all calls.
  *
  * Another endpoint is drawn when the connection to the current one breaks, or when that endpoint answers with an error
  * that may be temporary. Calls that the client itself gave up do not count, so a member that is up but cut off from the
@@ -27,18 +28,19 @@ export const grpc10 = balancer({
     return {
       pick: () => pickIfReady(pin.pinned),
       ended({ endpoint, outcome }) {
-        const mayPass = outcome.kind === 'error' && (outcome.code === 'Unavailable' || outcome.code === 'Internal');
-        if (mayPass && pin.pinned.endpoint === endpoint) pin.leave();
+        const isTransient = outcome.kind === 'error' && (outcome.code === 'Unavailable' || outcome.code === 'Internal');
+        if (isTransient && pin.pinned.endpoint === endpoint) pin.leave();
       },
     };
   },
 });
 
+/** Creates the state of one channel, which outlives its pickers. The channel calls `stateChanged` for each subconnection. */
 function pinAtRandom(channel: ChannelControl, env: PolicyEnv) {
   const draws = env.stream('pin');
   /** Whether the first endpoint has connected, or has used up its head start. */
   let settled = false;
-  let timed = false;
+  let hasHeadStartTimer = false;
   const pin = {
     pinned: draws.pickFrom(channel.subconnections),
     /** Changes to another endpoint that is ready, if there is one. */
@@ -50,8 +52,8 @@ function pinAtRandom(channel: ChannelControl, env: PolicyEnv) {
     stateChanged({ state }: PickableSubconnection): void {
       if (pin.pinned.state === 'READY') settled = true;
       else if (settled || pin.pinned.state === 'TRANSIENT_FAILURE') pin.leave();
-      else if (state === 'READY' && !timed) {
-        timed = true;
+      else if (state === 'READY' && !hasHeadStartTimer) {
+        hasHeadStartTimer = true;
         env.after(HEAD_START_US, endHeadStart);
       }
     },

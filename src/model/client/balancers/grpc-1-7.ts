@@ -38,6 +38,7 @@ export const grpc17 = balancer({
   },
 });
 
+/** The state of one channel, which outlives its pickers. The channel calls `start` on first use, and then `stateChanged`. */
 class OnePinned {
   pinned: PickableSubconnection | undefined = undefined;
   readonly channel: ChannelControl;
@@ -73,9 +74,9 @@ class OnePinned {
   }
 
   private avoid(endpoint: string): void {
-    const isTimed = this.unhealthySince.has(endpoint);
+    const hasTimer = this.unhealthySince.has(endpoint);
     this.unhealthySince.set(endpoint, this.env.nowUs);
-    if (!isTimed) this.env.after(this.unhealthyUs, () => this.forgive(endpoint));
+    if (!hasTimer) this.env.after(this.unhealthyUs, () => this.forgive(endpoint));
   }
 
   /** Ends the time in which an endpoint is avoided, unless it has failed again. */

@@ -7,11 +7,12 @@ import { rotation } from './round-robin.js';
 /**
  * The balancer proposed to etcd's maintainers: mutations go to the leader, reads and watches still go to all members in turn.
  *
- * Status answers and the headers of all answers tell who leads. This hint is dropped as soon as the leader's connection or one
- * of its responses suggests that it may be wrong. Then all members are asked at once, and again every 3 s until the leader is
- * certain; after that, every 30 s. Answers to calls that were sent before the hint last changed do not affect it.
+ * Status responses and the headers of all responses tell who leads. This *hint* is dropped as soon as the leader's connection
+ * or one of its responses suggests that it may be wrong. Then all members are asked at once, and again every 3 s until the
+ * leader is certain; after that, every 30 s. Responses to calls that were sent before the hint last changed do not affect it.
  *
- * No release sends that header, and the pull request does not read it: `headers: false` is what can be had.
+ * No etcd release names the leader in its headers, and the pull request does not rely on that. `headers: false` models the pull
+ * request.
  *
  * Model: `leader-aware` polls once per program. Upstream's branch polls once per client, which is 66 times as often in an API server.
  *
@@ -36,6 +37,8 @@ export const leaderAware = balancer({
   },
   // Without headers, the first round of polls begins at a random time.
   isStarting: (tracker) => tracker instanceof StatusTracker && !tracker.hasPolled,
+
+  // Each channel reports its lost connections to the tracker, which all channels of a program share.
   remember(_channel, _env, tracker) {
     const ready = new Set<string>();
     return {

@@ -2,10 +2,12 @@ import { routingByFitness } from '../fitness/routing.js';
 import { balancer } from '../policy.js';
 
 /**
- * Calls and streams go to the nearest member that is fit. While all is well, that is the local member of a stacked API server.
+ * A balancer that sends calls and streams to the member with the lowest RTT, unless that member is *unfit*: it hangs, or
+ * responds much later than the others (../fitness/). In a healthy stacked control plane, each API server thus uses its local
+ * member.
  *
- * Behind `client.proxy`, it also moves the streams and waiting reads of a member that becomes unfit, and moves the streams back once
- * that member has recovered. ../fitness/ has the rules.
+ * In a local proxy (`client.proxy`), it also moves the streams and waiting reads of a member that becomes unfit, and moves the
+ * streams back once that member has recovered.
  *
  * Model: of equally near members, `nearest-healthy` may choose the same one with every seed, where real timing noise would decide.
  * Its result then depends on whether that member leads, so vary `cluster.leader`.

@@ -2,9 +2,9 @@ import { balancer, type PolicyEnv } from '../policy.js';
 import { QUEUE } from './pick-results.js';
 import { rotation } from './round-robin.js';
 
-/** A member that does not answer within this time does not count as near, µs. */
+/** The timeout of a probe. A member that exceeds it loses its RTT estimate. */
 const TIMEOUT_US = 2_000_000;
-/** A sample counts for this many probe intervals. So in the long run, the last two count. */
+/** A sample is kept for this many probe intervals, so in the steady state the estimate uses the last two samples. */
 const SAMPLE_LIFETIME = 1.5;
 /** The pauses before the first samples on a new connection, µs. A program is busiest as it starts, so one sample would mislead. */
 const FIRST_PAUSES_US = [0, 0, 100_000, 400_000];
@@ -17,7 +17,7 @@ interface Sample {
 interface RoundTrips {
   /** A random order of the endpoints, for probes and ties. Otherwise the first of equally near members, often the leader, would win. */
   readonly order: readonly string[];
-  /** By endpoint, for those that have answered lately, µs. */
+  /** The estimated RTT of each endpoint that has responded recently. */
   readonly estimatesUs: Map<string, number>;
   /** The endpoints whose first samples are still being taken. */
   readonly starting: Set<string>;
@@ -65,7 +65,11 @@ function measureRoundTrips(env: PolicyEnv, intervalUs: number): RoundTrips {
     if (starting.delete(endpoint) && starting.size === 0) env.repick();
   };
 
-  /** @param responses how many probes in a row the endpoint has answered. With 0, this one opens the connection */
+  /**
+   * Sends one Status call, updates the estimate, and schedules the next probe.
+   *
+   * @param responses how many probes in a row the endpoint has answered. With 0, this probe opens the connection.
+   */
   const probe = (endpoint: string, responses: number, earlier: readonly Sample[] = []): void => {
     const askedUs = env.nowUs;
     let isOver = false;

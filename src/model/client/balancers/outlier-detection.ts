@@ -18,7 +18,7 @@ const OPTIONS = {
     default: 0.1,
     help: 'no further member is ejected once this fraction of them has been',
   },
-  // A50: 5.
+  // The default in gRPC's proposal A50 is 5.
   'minimum-hosts': {
     type: 'whole-number',
     min: 1,
@@ -26,7 +26,7 @@ const OPTIONS = {
     default: 3,
     help: 'members with enough calls needed to detect outliers',
   },
-  // A50: 50 for the percentage, 100 for the success rate.
+  // A50's defaults are 50 for ejection by failure percentage, and 100 for ejection by success rate.
   'request-volume': { type: 'whole-number', min: 1, max: 1e6, default: 10, help: 'calls needed to assess a member' },
   'failure-threshold': { type: 'ratio', default: 0.85, help: 'failure ratio above which a member is ejected' },
   'deviation-factor': {
@@ -71,7 +71,12 @@ export function outlierDetectionAround(children: readonly PickerPolicy[]) {
     },
     remember: (channel, env, child) => new OutlierDetection(channel, env, child),
     newPicker(ready, env, { policy, shared }, detection) {
-      const picker = policy.newPicker(detection.kept(ready), childEnv(env, policy), shared, detection.childMemory);
+      const picker = policy.newPicker(
+        detection.withoutEjected(ready),
+        childEnv(env, policy),
+        shared,
+        detection.childMemory,
+      );
       return {
         pick: (call) => picker.pick(call),
         ended(end) {
@@ -83,6 +88,7 @@ export function outlierDetectionAround(children: readonly PickerPolicy[]) {
   });
 }
 
+/** The wrapped policy, and the state that it shares among all channels of a program. */
 interface Child {
   readonly policy: PickerPolicy;
   readonly shared: unknown;
@@ -94,7 +100,7 @@ function childEnv(env: PolicyEnv<never>, { options = {} }: PickerPolicy): Policy
   return inner;
 }
 
-interface Counted {
+interface MemberStats {
   readonly endpoint: string;
   successes: number;
   failures: number;
@@ -104,12 +110,13 @@ interface Counted {
   multiplier: number;
 }
 
+/** The state of one channel, which outlives its pickers: the call counts of this interval, and the ejections. */
 class OutlierDetection implements ChannelMemory {
   readonly childMemory: (object & ChannelMemory) | undefined;
   readonly start?: () => void;
   private readonly channel: ChannelControl;
   private readonly env: PolicyEnv<typeof OPTIONS>;
-  private readonly members: readonly Counted[];
+  private readonly members: readonly MemberStats[];
 
   constructor(channel: ChannelControl, env: PolicyEnv<typeof OPTIONS>, { policy, shared }: Child) {
     this.channel = channel;
@@ -119,7 +126,7 @@ class OutlierDetection implements ChannelMemory {
     const memory: ChannelMemory | undefined = policy.remember?.(channel, childEnv(env, policy), shared);
     this.childMemory = memory;
     if (memory?.start !== undefined) this.start = () => memory.start!();
-    this.wait();
+    this.scheduleSweep();
   }
 
   stateChanged(subconnection: PickableSubconnection): void {
@@ -127,7 +134,7 @@ class OutlierDetection implements ChannelMemory {
   }
 
   /** The subconnections to members that are not ejected, or all if every member is. */
-  kept(ready: ReadySubconnections): ReadySubconnections {
+  withoutEjected(ready: ReadySubconnections): ReadySubconnections {
     const ejected = this.ejected();
     const [first, ...others] = ready.filter(({ endpoint }) => !ejected.includes(endpoint));
     return first === undefined ? ready : [first, ...others];
@@ -143,43 +150,44 @@ class OutlierDetection implements ChannelMemory {
     return this.members.filter(({ ejectedUs }) => ejectedUs !== undefined).map(({ endpoint }) => endpoint);
   }
 
-  private wait(): void {
+  private scheduleSweep(): void {
     this.env.after(this.env.options.intervalUs, () => {
-      this.judge();
-      this.wait();
+      this.sweep();
+      this.scheduleSweep();
     });
   }
 
-  private judge(): void {
+  /** Ejects the outliers of the past interval, resets the counts, and ends the ejections whose time is up. */
+  private sweep(): void {
     const { options, nowUs } = this.env;
     const before = this.ejected().join();
     const judged = this.members.filter(({ successes, failures }) => successes + failures >= options.requestVolume);
     if (judged.length >= options.minimumHosts) {
-      this.judgeBySuccessRate(judged);
+      this.ejectBySuccessRate(judged);
       for (const member of judged) if (1 - successRate(member) > options.failureThreshold) this.eject(member);
     }
     for (const member of this.members) {
       member.successes = 0;
       member.failures = 0;
-      const lastsUs = Math.min(
+      const ejectionDurationUs = Math.min(
         options.baseEjectionUs * member.multiplier,
         Math.max(options.baseEjectionUs, options.maxEjectionUs),
       );
       if (member.ejectedUs === undefined) member.multiplier = Math.max(0, member.multiplier - 1);
-      else if (nowUs >= member.ejectedUs + lastsUs) member.ejectedUs = undefined;
+      else if (nowUs >= member.ejectedUs + ejectionDurationUs) member.ejectedUs = undefined;
     }
     if (this.ejected().join() !== before) this.channel.renewPicker();
   }
 
-  private judgeBySuccessRate(judged: readonly Counted[]): void {
+  private ejectBySuccessRate(judged: readonly MemberStats[]): void {
     const rates = judged.map(successRate);
     const mean = rates.reduce((sum, rate) => sum + rate, 0) / rates.length;
     const variance = rates.reduce((sum, rate) => sum + (rate - mean) * (rate - mean), 0) / rates.length;
-    const least = mean - Math.sqrt(variance) * this.env.options.deviationFactor;
-    for (const member of judged) if (successRate(member) < least) this.eject(member);
+    const minSuccessRate = mean - Math.sqrt(variance) * this.env.options.deviationFactor;
+    for (const member of judged) if (successRate(member) < minSuccessRate) this.eject(member);
   }
 
-  private eject(member: Counted): void {
+  private eject(member: MemberStats): void {
     // As in grpc-go, the limit applies to the share before this ejection: at 50 %, two of three members may go.
     const isTooMany = this.ejected().length / this.members.length >= this.env.options.maxEjected;
     if (member.ejectedUs !== undefined || isTooMany) return;
@@ -188,6 +196,6 @@ class OutlierDetection implements ChannelMemory {
   }
 }
 
-function successRate({ successes, failures }: Counted): number {
+function successRate({ successes, failures }: MemberStats): number {
   return successes / (successes + failures);
 }

@@ -5,9 +5,10 @@ import { balancer } from '../policy.js';
 const UNKNOWN_COST_US = 1e12;
 
 /**
- * Finagle's peak EWMA: draws two members, and picks the one with the lower product of latency and calls in flight.
+ * Finagle's peak EWMA: draws two members, and picks the one with the lower cost, which is latency * (calls in flight + 1).
  *
- * The latency is a moving average that rises to each peak at once and decays with a time constant, even while nothing is sent.
+ * The latency is a moving average that rises to each peak at once. Otherwise it becomes average * w + sample * (1 - w), where w
+ * = exp(-elapsed / decay). It decays even while nothing is sent. Each channel keeps these values from picker to picker.
  *
  * Source: twitter/finagle PeakEwma.scala (decay 10 s).
  */
@@ -20,45 +21,46 @@ export const peakEwma = balancer({
     decay: { type: 'duration', above: '0s', default: '10s', help: 'decay time of the latency average' },
   },
   remember: (_channel, { endpoints }) =>
-    new Map(endpoints.map((endpoint): [string, Seen] => [endpoint, { averageUs: 0, atUs: 0, underWay: 0 }])),
+    new Map(endpoints.map((endpoint): [string, MemberStats] => [endpoint, { averageUs: 0, atUs: 0, inFlight: 0 }])),
   newPicker(ready, env, _shared, members) {
     const draws = env.stream('pick');
-    const observe = (seen: Seen, latencyUs: number): void => {
-      const weight = exp(-(env.nowUs - seen.atUs) / env.options.decayUs);
-      seen.averageUs = latencyUs > seen.averageUs ? latencyUs : seen.averageUs * weight + latencyUs * (1 - weight);
-      seen.atUs = env.nowUs;
+    const observe = (stats: MemberStats, latencyUs: number): void => {
+      const weight = exp(-(env.nowUs - stats.atUs) / env.options.decayUs);
+      stats.averageUs = latencyUs > stats.averageUs ? latencyUs : stats.averageUs * weight + latencyUs * (1 - weight);
+      stats.atUs = env.nowUs;
     };
     const cost = (endpoint: string): number => {
-      const seen = members.get(endpoint)!;
-      // As in Finagle, every look decays the stored average, so that the next sample is compared with the decayed one.
-      observe(seen, 0);
-      const { averageUs, underWay } = seen;
-      if (averageUs === 0 && underWay > 0) return UNKNOWN_COST_US + underWay;
-      return averageUs * (underWay + 1);
+      const stats = members.get(endpoint)!;
+      // As in Finagle, reading the cost decays the stored average, so that the next sample is compared with the decayed value.
+      observe(stats, 0);
+      const { averageUs, inFlight } = stats;
+      if (averageUs === 0 && inFlight > 0) return UNKNOWN_COST_US + inFlight;
+      return averageUs * (inFlight + 1);
     };
     return {
       pick(call) {
-        const place = draws.below(ready.length);
+        const firstIndex = draws.below(ready.length);
         const step = draws.below(Math.max(1, ready.length - 1));
-        const first = ready[place]!;
+        const first = ready[firstIndex]!;
         // Another member, if there is one.
-        const second = ready[ready.length === 1 ? 0 : (place + 1 + step) % ready.length]!;
+        const second = ready[ready.length === 1 ? 0 : (firstIndex + 1 + step) % ready.length]!;
         const subconnection = cost(second.endpoint) < cost(first.endpoint) ? second : first;
         // A policy is not told when a stream ends, so streams do not count.
-        if (call.kind !== 'watch' && call.kind !== 'lease-keep-alive') members.get(subconnection.endpoint)!.underWay++;
+        if (call.kind !== 'watch' && call.kind !== 'lease-keep-alive') members.get(subconnection.endpoint)!.inFlight++;
         return { kind: 'complete', subconnection };
       },
       ended({ endpoint, placedUs }) {
-        const seen = members.get(endpoint)!;
-        seen.underWay--;
-        observe(seen, env.nowUs - placedUs);
+        const stats = members.get(endpoint)!;
+        stats.inFlight--;
+        observe(stats, env.nowUs - placedUs);
       },
     };
   },
 });
 
-interface Seen {
+interface MemberStats {
   averageUs: number;
+  /** When the average was last updated. */
   atUs: number;
-  underWay: number;
+  inFlight: number;
 }

@@ -24,6 +24,7 @@ export const pickFirst = balancer({
   newPicker: (_ready, _env, _shared, memory) => ({ pick: () => pickIfReady(memory.chosen) }),
 });
 
+/** The state of one channel, which outlives its pickers. The channel calls `start` on first use, and then `stateChanged`. */
 export interface Choice {
   chosen: PickableSubconnection | undefined;
   start(): void;
@@ -33,7 +34,7 @@ export interface Choice {
 /** Keeps one connection. `nextList` gives the order in which to try the endpoints, at first and whenever that connection ends. */
 export function tryInTurn(channel: ChannelControl, nextList: () => readonly string[]): Choice {
   let list: readonly string[] = [];
-  /** Place in the list of the endpoint that is being tried. */
+  /** The index in `list` of the endpoint that is being tried. */
   let trying = 0;
   const memory: Choice = {
     chosen: undefined,

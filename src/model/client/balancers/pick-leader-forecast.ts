@@ -1,3 +1,9 @@
+/*
+ * A balancer from the thesis that etcdsim reproduces (docs/studies/thesis.md). It relies on a *forecaster*: a separate process
+ * that scrapes the leader's metrics, classifies its state, and may transfer leadership (model/forecast/). This file is the
+ * client's side.
+ */
+
 import type { LeaderView } from '../leader-poll.js';
 import { balancer } from '../policy.js';
 import { picksByName } from './pick-results.js';
@@ -73,6 +79,7 @@ export const pickLeaderForecast = balancer({
     const pickNamed = picksByName(ready);
     return {
       pick() {
+        // The round robin advances even when the leader is picked.
         const fallback = rotate();
         return pickNamed(view.leader) ?? fallback;
       },

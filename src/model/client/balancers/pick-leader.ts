@@ -7,12 +7,13 @@ import { rotation } from './round-robin.js';
 const COMMAND_TIMEOUT_US = 5_000_000;
 
 /**
- * The thesis's policy (§6.3): every call goes to the leader if it is ready, otherwise to the member that round robin chooses.
+ * The balancer proposed in §6.3 of the thesis that etcdsim reproduces (docs/studies/thesis.md): every call goes to the leader
+ * if its connection is ready, and otherwise to the member that round robin chooses.
  *
  * A poll asks every endpoint every 5 s who leads, once for all channels of a program. Between polls the view can be out of date.
  *
- * `literal` is the thesis's own code: every picker starts a poll that never stops, even when the picker is replaced, and the
- * whole program ends when one endpoint gives no response.
+ * The option `literal` imitates the thesis's own code: every picker starts a poll that never stops, even when the picker is
+ * replaced, and the whole program ends when one endpoint gives no response.
  */
 export const pickLeader = balancer({
   name: 'pick-leader',
@@ -43,7 +44,7 @@ export const pickLeader = balancer({
 });
 
 /**
- * Source: the thesis, listing 6.2.
+ * Polls for the leader as the option `literal` describes. Source: the thesis, listing 6.2.
  *
  * Model: the literal form asks for the leader over connections that stay open. The thesis's `etcdctl` opens a new one
  * each time, which costs more CPU time and two more round trips.

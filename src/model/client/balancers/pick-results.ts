@@ -1,3 +1,5 @@
+/* Builds the results that a gRPC picker returns: `complete` sends the call on a subconnection, and `queue` makes it wait. */
+
 import type { PickableSubconnection, PickResult } from '../policy.js';
 
 export const QUEUE: PickResult = Object.freeze({ kind: 'queue' });

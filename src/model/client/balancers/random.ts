@@ -1,5 +1,8 @@
 import type { PickerPolicy } from '../policy.js';
 
+/**
+ * A balancer that picks a ready subconnection uniformly at random. `summary`, `phrase` and `explanation` describe it to users.
+ */
 export const random: PickerPolicy = {
   name: 'random',
   summary: 'a random ready member for each call',

@@ -41,9 +41,14 @@ export const weightedRoundRobin = balancer({
   },
 });
 
+/** One member's load report, as the client measures it. The first three fields cover the current update interval. */
 interface Reports {
   answers: number;
   errors: number;
+  /**
+   * The sum of the calls' latencies. Divided by the interval, it is the mean number of calls in flight, which is used as the
+   * load.
+   */
   busyUs: number;
   weight: number;
   updatedUs: number;
@@ -51,6 +56,7 @@ interface Reports {
   reportedSinceUs: number | undefined;
 }
 
+/** The members' weights for one channel. They outlive its pickers. */
 class Weights {
   /** Increases when the weights change. */
   version = 0;

@@ -4,9 +4,10 @@ import { picksByName } from './pick-results.js';
 import { rotation } from './round-robin.js';
 
 /**
- * Sends mutations to the leader as a status poll last saw it, and everything else in rotation.
+ * A balancer that sends mutations to the leader that the last status poll found, and everything else round robin.
  *
- * This is the plain form of `leader-aware`: its view can be as old as the poll's interval.
+ * All channels of a program share the poll. Unlike the balancer `leader-aware`, it does not react to failures, so its view of
+ * the leader can be as old as the poll interval.
  */
 export const writesToLeader = balancer({
   name: 'writes-to-leader',

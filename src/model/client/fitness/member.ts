@@ -1,6 +1,6 @@
 /*
- * One member's fitness, as `follow-leader` and `nearest-healthy` judge it. The real counterpart is fitness.go in
- * balancer/internal/decision/, which has the same constants.
+ * Tracks the health of one member for the balancers `follow-leader` and `nearest-healthy`, which *poll* each member with a
+ * Status call and a probe. The real counterpart is fitness.go in balancer/internal/decision/, which has the same constants.
  *
  * A *probe* is a linearizable read. A member serves one only once it has reached the leader and applied all that is committed. So a
  * probe finds a member that hangs, knows no leader, falls behind or has a slow link. A member is *late* only if another has
@@ -19,15 +19,19 @@ export const CONFIRM_AFTER_US = 1_000_000;
 /** A member is recovering for as long as its trouble has lasted, within these limits. */
 const MIN_RECOVERY_US = 2_000_000;
 const MAX_RECOVERY_US = 10_000_000;
-/** How long a member gets no streams after trouble, and the least time between two rebalancings. */
+/** How long a member gets no streams after trouble, and the minimum time between two rebalancings of streams. */
 export const REST_PERIOD_US = 20_000_000;
 
-/** Conditions, best first; balancer/README.md explains each. A member that is a learner or disconnected is ruled out. */
+/** A member's possible conditions, best first. A learner or a disconnected member gets no calls at all. */
 export const CONDITION = {
   fit: 0,
+  /** It was late or disconnected a short while ago. */
   recovering: 1,
+  /** It has not responded to Status since it connected. */
   unverified: 2,
+  /** It was late, and has not served a probe in time since. */
   slow: 3,
+  /** It is late, and has owed a response for `STALL_AFTER_US`. */
   stalled: 4,
   learner: 5,
   disconnected: 6,
@@ -44,15 +48,18 @@ export interface PolledStatus {
 
 const NEVER = Number.POSITIVE_INFINITY;
 
-/** The Status calls, or the probes, to one member. After one that has failed or timed out, the member still owes a response. */
-class Question {
+/**
+ * Times either the Status calls or the probes to one member. The member *owes* a response until `settle` or `excuse`, even
+ * after a timeout.
+ */
+class ResponseTimer {
   isInFlight = false;
   sentUs = 0;
   private owedSinceUs = NEVER;
   /** Set when another member has responded. */
   private lateAtUs = NEVER;
 
-  /** @returns false if the last question is still in flight */
+  /** Records that a request is sent. Returns false, and records nothing, if the previous request is still in flight. */
   send(nowUs: number): boolean {
     if (this.isInFlight) return false;
     if (this.lateAtUs === NEVER) this.owedSinceUs = nowUs;
@@ -61,8 +68,11 @@ class Question {
     return true;
   }
 
-  /** Takes a question that another member has answered now. An earlier question says nothing about this one. */
-  compareWith({ sentUs }: Question, nowUs: number): void {
+  /**
+   * Derives the deadline from a request that another member has just answered, unless that was sent before this member owed a
+   * response.
+   */
+  compareWith({ sentUs }: ResponseTimer, nowUs: number): void {
     if (sentUs < this.owedSinceUs) return;
     this.lateAtUs = Math.min(this.lateAtUs, sentUs + LATE_FACTOR * (nowUs - sentUs) + LATE_MARGIN_US);
   }
@@ -94,19 +104,22 @@ class Question {
 export class JudgedMember {
   readonly endpoint: string;
   isConnected = false;
-  /** Whether the last Status call that has ended on the present connection succeeded or failed. A timeout clears only `refuses`. */
+  /**
+   * `responds`: the last completed Status call on this connection succeeded. `refuses`: it failed. A timeout clears only
+   * `refuses`.
+   */
   responds = false;
   refuses = false;
   last: PolledStatus | undefined = undefined;
-  readonly status = new Question();
-  readonly probe = new Question();
+  readonly status = new ResponseTimer();
+  readonly probe = new ResponseTimer();
   /** The shorter duration of the last two probes that it has served. */
   usualProbeUs = 0;
-  /** Of its latest Status calls. */
+  /** The RTTs of the member's latest Status calls. */
   rttsUs: readonly number[] = [];
   /** *Trouble* lasts from the moment at which the member is late or disconnected until it has recovered. */
   isInTrouble = false;
-  /** When it is trusted with streams again. */
+  /** Until this time, new streams avoid the member. */
   restsUntilUs = 0;
   private lastProbeUs = NEVER;
   private isLate = false;
@@ -129,6 +142,8 @@ export class JudgedMember {
   condition(nowUs: number): number {
     if (!this.isConnected) return CONDITION.disconnected;
     if (this.last?.isLearner) return CONDITION.learner;
+
+    // A member that refuses Status cannot be assessed, so nothing is known against it.
     if (this.refuses) return CONDITION.fit;
     if (this.isStalled(nowUs)) return CONDITION.stalled;
     if (this.isLate) return CONDITION.slow;
@@ -137,9 +152,10 @@ export class JudgedMember {
   }
 
   /**
-   * Notes whether it is late now. A late Status alone may come from a far leader, so that counts only once it has stalled.
+   * Records whether the member is late now. A late Status may only mean that the member is far away, so it counts only once it
+   * has stalled.
    *
-   * @returns whether that calls for a poll
+   * @returns whether an early poll is needed to confirm the trouble
    */
   judge(nowUs: number): boolean {
     if (!this.probe.isLate(nowUs) && !this.status.isStalled(nowUs)) return false;
@@ -162,7 +178,7 @@ export class JudgedMember {
     this.probe.settle();
   }
 
-  /** It may have to catch up, so it is avoided until it serves a probe. */
+  /** Records the loss of the connection. The member may have to catch up, so it is avoided until it serves a probe. */
   disconnected(nowUs: number): void {
     this.isConnected = false;
     this.responds = false;

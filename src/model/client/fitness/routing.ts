@@ -1,4 +1,10 @@
-/* The picker that `follow-leader` and `nearest-healthy` share. state.ts has its rules. */
+/*
+ * The gRPC picker of the balancers `follow-leader` and `nearest-healthy`, which avoid *unfit* members: those that hang or are
+ * slow.
+ *
+ * All channels of a program share one `FitnessTracker`, which polls the members and names the eligible ones (the `route`). Each
+ * channel remembers only its position in the round robin among them.
+ */
 
 import { QUEUE } from '../balancers/pick-results.js';
 import type { ChannelMemory, PickerPolicy } from '../policy.js';

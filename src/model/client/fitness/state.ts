@@ -1,12 +1,19 @@
 /*
- * What `follow-leader` and `nearest-healthy` decide: which member gets a call, when to poll, and which calls and streams to end.
- * tracker.ts tells a `FitnessState` the time and what has happened, and asks it what to do. Nothing here has a timer or a connection.
+ * The decisions of the balancers `follow-leader` and `nearest-healthy`: which member gets a call, when to poll, and which calls
+ * and streams to end. `FitnessState` is a state machine without timers or connections; tracker.ts feeds it the time and the
+ * events.
  *
  * The real balancers have the same rules in balancer/internal/decision/. Both run the cases in balancer/testdata/decisions.json, so
  * change the two together. Only the real ones know of other clusters and of restored ones, which are not simulated.
  *
- * A *poll* asks every connected member for its Status, which names the leader, and sends it a probe (member.ts). Each event returns
- * whether it calls for a poll ahead of the regular one.
+ * - A *poll* asks every connected member for its Status, and may send it a *probe*, a linearizable read.
+ * - A member's *condition* ranks it from fit through recovering and slow to stalled, lowest first (member.ts). It is *in
+ *   trouble* from when it is late or disconnected until it has recovered, and may then have to *rest* before it gets streams
+ *   again.
+ * - A member is *judged* if it responds to Status and is no learner. The *claim* is the most credible Status that named a
+ *   leader.
+ *
+ * The methods that report an event, and `advance`, return true if a poll is needed ahead of the regular one.
  */
 
 import type { StatusCode } from '../../api/index.js';
@@ -21,13 +28,16 @@ import {
 
 /** How long a call may wait before it triggers a poll, unless the member is far away. */
 const SLOW_CALL_US = 250_000;
-/** The least time between two polls, however many events call for one. */
+/** The minimum time between two polls, however many events call for one. */
 const POLL_GAP_US = 250_000;
-/** Each poll spends this much of a budget that time refills. So after a burst, there is at most one poll per second. */
+/**
+ * A token bucket limits polls: each costs this much of a budget that refills with time. After a burst, that allows one poll per
+ * second.
+ */
 const POLL_COST_US = 1_000_000;
 const POLL_BUDGET_US = 8_000_000;
 /** A read that arrives during a probe waits for its end. So while all is well, probes pause for this many times their duration. */
-const PROBE_PAUSE = 100;
+const PROBE_PAUSE_FACTOR = 100;
 const MAX_PROBE_PAUSE_US = 20_000_000;
 /** How long a claim holds if no member repeats it. */
 const CLAIM_LIFETIME_US = 15_000_000;
@@ -35,18 +45,18 @@ const CLAIM_LIFETIME_US = 15_000_000;
 export const QUIET_AFTER_US = 10_000_000;
 /** How long quiet streams stay at a member in trouble. */
 const QUIET_PATIENCE_US = 10_000_000;
-/** Leaves time for the first connections and RTTs. */
+/** The time before streams are first rebalanced, in which connections are made and RTTs are measured. */
 const FIRST_REBALANCE_US = 2_000_000;
-/** A member's RTT is the least of this many samples. It is trusted from `MIN_RTTS` samples on. */
+/** A member's RTT is the minimum of this many samples. It is trusted from `MIN_RTTS` samples on. */
 const RTT_WINDOW = 16;
 const MIN_RTTS = 3;
-/** To take another's place, a member must be nearer by a fifth, and by this margin on top of that. */
+/** To overtake another member, a member's RTT plus this margin must be below 80 % of the other's RTT. */
 const NEARER_MARGIN_US = 200;
 
 /** Who is chosen among the members in the best condition: the leader for calls, or the nearest for calls and streams. */
 export type Preference = 'leader' | 'nearest';
 
-/** What has to leave a member now. Writes never do, since they may have taken effect. */
+/** Which of a member's open requests to end now. Writes are never ended, since they may have taken effect. */
 export interface Eviction {
   readonly ranges: boolean;
   readonly activeStreams: boolean;
@@ -72,7 +82,7 @@ export class FitnessState {
   /** The highest term in any response, to a poll or to a call. */
   private highestTerm = 0;
   private budgetFullAtUs = 0;
-  /** The start of the last poll with probes, and whether there was one without since. */
+  /** When the last poll with probes began, and whether the latest poll has skipped them. */
   private probedAtUs = 0;
   private skipsProbes = false;
   /** The applied index of the claim when the last poll began. */
@@ -97,7 +107,7 @@ export class FitnessState {
     return this.members.some(({ status, probe }) => status.isInFlight || probe.isInFlight);
   }
 
-  /** Whether it cannot tell yet which member is the nearest. */
+  /** Whether more RTT samples are needed to tell which member is the nearest. */
   get lacksRtts(): boolean {
     return (
       this.preference === 'nearest' && this.members.some(({ responds, rttsUs }) => responds && rttsUs.length < MIN_RTTS)
@@ -202,17 +212,17 @@ export class FitnessState {
     return Math.min(Math.max(SLOW_CALL_US, 3 * this.member(endpoint).usualProbeUs), STALL_AFTER_US);
   }
 
-  /** A call has waited that long. That is no news if the member is known to be slow. */
+  /** A call has waited for `slowAfterUs`. That needs no poll if the member is already known to be slow. */
   callSlow(endpoint: string): boolean {
     return this.isUnsuspected(endpoint);
   }
 
-  /** Most codes are the application's affair, such as a compacted revision, and say nothing about the member. */
+  /** A call has failed. Most errors, such as a compacted revision, concern the application and say nothing about the member. */
   callFailed(endpoint: string, code: StatusCode): boolean {
     return this.isUnsuspected(endpoint) && (code === 'Unavailable' || code === 'DeadlineExceeded');
   }
 
-  /** Those of `ready` among which a call or a stream goes round robin. If there is none, it has to wait. */
+  /** The subset of `ready` over which calls or streams go round robin. If it is empty, they have to wait. */
   route<Link extends { readonly endpoint: string }>(kind: 'call' | 'stream', ready: readonly Link[]): readonly Link[] {
     let best: number = CONDITION.stalled;
     for (const { endpoint } of ready) best = Math.min(best, this.conditionOf(endpoint));
@@ -240,7 +250,7 @@ export class FitnessState {
     const serves = (other: JudgedMember): boolean => other.condition(this.nowUs) <= CONDITION.recovering;
     if (condition === CONDITION.stalled && this.members.some(serves))
       return { ranges: true, activeStreams: true, quietStreams };
-    // Members that are slow by turns soon leave none that is sound, and then the streams stay.
+    // If members are slow in turn, soon none is fit and rested, and then the streams stay where they are.
     if (condition === CONDITION.slow && this.members.some(this.isSound)) {
       return { ranges: false, activeStreams: troubleUs >= CONFIRM_AFTER_US, quietStreams };
     }
@@ -286,7 +296,11 @@ export class FitnessState {
     return this.claim === undefined || this.byEndpoint.get(this.claim.leader)?.last !== undefined;
   }
 
-  /** Sorts the members again. A member in trouble keeps its place. @returns whether this member needs more samples */
+  /**
+   * Adds an RTT sample and sorts the members again. A member in trouble keeps its old samples.
+   *
+   * @returns whether this member needs more samples
+   */
   private takeRtt(member: JudgedMember, rttUs: number): boolean {
     if (member.isInTrouble && member.rttsUs.length >= MIN_RTTS) return false;
     member.rttsUs = [...member.rttsUs, rttUs].slice(-RTT_WINDOW);
@@ -300,7 +314,7 @@ export class FitnessState {
   }
 
   private readonly needsProbe = ({ isJudged, isInTrouble, probe, usualProbeUs }: JudgedMember): boolean => {
-    const isDue = this.nowUs - this.probedAtUs >= Math.min(PROBE_PAUSE * usualProbeUs, MAX_PROBE_PAUSE_US);
+    const isDue = this.nowUs - this.probedAtUs >= Math.min(PROBE_PAUSE_FACTOR * usualProbeUs, MAX_PROBE_PAUSE_US);
     return isJudged && (isDue || isInTrouble || probe.isOwed);
   };
 
@@ -331,9 +345,12 @@ function isOlder(status: PolledStatus, other: PolledStatus): boolean {
   return status.appliedIndex < other.appliedIndex;
 }
 
-/** A member without a sample is infinitely far away. */
+/**
+ * Whether `challenger` should rank before `holder`. Its first samples need no margin, and a member without samples is
+ * infinitely far away.
+ */
 function isNearer(challenger: JudgedMember, holder: JudgedMember): boolean {
   const [challengerUs, holderUs] = [Math.min(...challenger.rttsUs), Math.min(...holder.rttsUs)];
-  const isFindingItsPlace = challenger.rttsUs.length <= MIN_RTTS;
-  return isFindingItsPlace ? challengerUs < holderUs : 5 * (challengerUs + NEARER_MARGIN_US) < 4 * holderUs;
+  const hasFewSamples = challenger.rttsUs.length <= MIN_RTTS;
+  return hasFewSamples ? challengerUs < holderUs : 5 * (challengerUs + NEARER_MARGIN_US) < 4 * holderUs;
 }

@@ -1,6 +1,11 @@
 /*
- * The timers and polls of `follow-leader` and `nearest-healthy`. One tracker serves all channels of a program. It feeds their events
- * to a `FitnessState` (state.ts), which has the rules and explains the terms, and it carries out that state's decisions.
+ * The timers and polls of the balancers `follow-leader` and `nearest-healthy`. One tracker serves all gRPC channels of a
+ * program. It feeds their events to a `FitnessState` (state.ts), which decides which members are healthy, and it carries out
+ * those decisions.
+ *
+ * A *poll* sends each member a Status call, and may add a *probe*, a linearizable read. Events such as a slow call trigger an
+ * early poll, but only after a minimum *gap*. To *evict* is to end a member's reads or streams, so that clients retry
+ * elsewhere; only a proxy can do that.
  *
  * The real counterpart is balancer/internal/routing/, which has the same constants.
  */
@@ -63,7 +68,7 @@ export class FitnessTracker {
     if (wasConnected || ready.size === 0) return;
     this.handle(() => {
       const wantsPoll = this.state.connected(endpoint);
-      // The first question does not wait for the gap.
+      // The first Status call on a new connection does not wait for the gap.
       if (this.hasChoice) this.askStatus(endpoint);
       return wantsPoll;
     });
@@ -146,7 +151,7 @@ export class FitnessTracker {
     if (this.isInGap) return;
     this.isInGap = true;
 
-    // A channel that was closed has not reported that.
+    // A channel reports no state changes when it is closed, so look for subconnections that are no longer ready.
     for (const { ready } of this.links.values()) {
       for (const [each, channel] of ready) if (each.state !== 'READY') this.stateChanged(each, channel);
     }
@@ -163,7 +168,8 @@ export class FitnessTracker {
       this.askProbe(endpoint);
     }
     const surpluses = this.state.rebalance((endpoint) => this.channelTo(endpoint)?.proxy?.streamsAt(endpoint) ?? 0);
-    for (const [endpoint, most] of surpluses) this.channelTo(endpoint)!.proxy!.endStreams(endpoint, { most });
+    for (const [endpoint, surplus] of surpluses)
+      this.channelTo(endpoint)!.proxy!.endStreams(endpoint, { most: surplus });
 
     this.env.after(gapUs, () => {
       this.isInGap = false;
@@ -195,7 +201,7 @@ export class FitnessTracker {
     });
   }
 
-  /** @param take tells the state the outcome, and returns whether that calls for a poll */
+  /** Sends a Status call or a probe. `take` reports the outcome to the state, and returns whether that calls for a poll. */
   private ask(endpoint: string, question: 'pollStatus' | 'probe', take: (outcome: Outcome) => boolean): void {
     const end = (outcome: Outcome): void => {
       if (this.deadlinesUs.delete(end)) this.handle(() => take(outcome));
