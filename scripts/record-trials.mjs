@@ -118,7 +118,7 @@ async function measure(record) {
   const usual = quiet && withStalls(baselineOf(seenOf(quiet)), { stallMs: record.allowedStallMs });
   const values = valuesOf(trial, usual);
   const verdicts = judgeValues([values], ruleOf(runsOf(record.predicted, trial.overhead)));
-  const score = verdicts.map(({ trials, least, most, trialsNeeded, ...kept }) => kept);
+  const score = verdicts.map(({ trials, min, max, trialsNeeded, ...kept }) => kept);
   const machine = { cores: availableParallelism(), network, congestionControl };
   Object.assign(record, {
     measuredAt: new Date().toISOString(),

@@ -100,8 +100,8 @@ const RULES = {
     const isOff = ([metric, value]) => {
       const simulated = valuesIn(runs.slice(0, 20), metric);
       if (metric.startsWith('time_to_leader') || simulated.length === 0) return false;
-      const [{ least, most }, [share, amount]] = [rangeOf(simulated), slack[unitOf(metric)]];
-      return value < least - Math.max(share * least, amount) || value > most + Math.max(share * most, amount);
+      const [{ min, max }, [share, amount]] = [rangeOf(simulated), slack[unitOf(metric)]];
+      return value < min - Math.max(share * min, amount) || value > max + Math.max(share * max, amount);
     };
     return (values) => Object.entries(values).flatMap((entry) => (isOff(entry) ? entry[0] : []));
   },

@@ -11,7 +11,7 @@ import { readCounterexample } from '../src/tools/check/index.js';
 import { samplesOf } from '../src/tools/forecast/samples.js';
 import { importCluster } from '../src/tools/import/imported.js';
 import { readText } from '../src/tools/import/sources/files.js';
-import { joined } from '../src/tools/sweep/parts.js';
+import { mergeResults } from '../src/tools/sweep/parts.js';
 import { readJournal } from '../src/tools/sweep/read-journal.js';
 import { fromCopy } from '../src/tools/sweep/scenario-copy.js';
 import { emptyFolder } from './cli/invoke.js';
@@ -90,7 +90,7 @@ const PARSERS: Readonly<Record<string, Parser>> = {
       writeFileSync(file, text);
       const journal = await readJournal(file);
       await fromCopy(journal!.source);
-      joined([journal!, journal!].map((part) => ({ ...part, folder: 'part', command: undefined })));
+      mergeResults([journal!, journal!].map((part) => ({ ...part, folder: 'part', command: undefined })));
     },
   },
   'a pasted histogram': {

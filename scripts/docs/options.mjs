@@ -158,7 +158,7 @@ function mapsIn(type, at = '') {
 }
 
 export async function sweepOptionsTable() {
-  const { SPREAD, SWEEP } = await load('scenario/sweep/declaration.js');
+  const { AXIS_AS_MAP, SWEEP } = await load('scenario/sweep/declaration.js');
   const { describeOptions } = await load('engine/index.js');
   const rows = (options, prefix) =>
     describeOptions(options).map(({ name, help, type, default: otherwise }) => [
@@ -168,6 +168,6 @@ export async function sweepOptionsTable() {
       name === 'axes' ? 'map of paths, each with a list or a range' : shortType(type),
       otherwise.replace(/^default:? /, ''),
     ]);
-  const table = [...rows(SWEEP, 'sweep.'), ...rows(SPREAD.of.of, 'sweep.axes.PATH.')];
+  const table = [...rows(SWEEP, 'sweep.'), ...rows(AXIS_AS_MAP.of.of, 'sweep.axes.PATH.')];
   return markdownTable(['option', 'meaning', 'value', 'default'], table);
 }

@@ -27,7 +27,7 @@ function helpWidth({ columns }: { readonly columns?: number }): number {
 }
 
 /** Throws a `UsageError` if an option is given without the other one that it needs. */
-export function requireBeside(flag: string, given: boolean, other: string, otherGiven: boolean): void {
+export function requireOtherFlag(flag: string, given: boolean, other: string, otherGiven: boolean): void {
   if (given && !otherGiven) throw new UsageError(`${flag} needs ${other}`);
 }
 
@@ -39,7 +39,7 @@ export type OptionsOf<NewCommand extends () => { opts(): unknown }> = ReturnType
  *
  * @param load a module whose default export carries out the command
  */
-export function loaded<Args extends unknown[]>(
+export function lazyAction<Args extends unknown[]>(
   session: Session,
   load: () => Promise<{ default(session: Session, ...args: Args): Promise<void> }>,
 ): (...args: Args) => Promise<void> {

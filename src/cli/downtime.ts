@@ -9,7 +9,7 @@
 import type { ReportOfCommand } from '../explain/report/document.js';
 import type { ReportSection } from '../explain/report/section.js';
 import { toJson } from '../report/json.js';
-import { significant } from '../report/numbers.js';
+import { significantDigitsText } from '../report/numbers.js';
 import { componentsOf, type Downtime, downtimeOf, type FailureRate } from '../run/drills/downtime.js';
 import type { Drill } from '../run/drills/index.js';
 import { inspectQuorums } from '../run/plug-ins/majority-quorums.js';
@@ -99,7 +99,7 @@ export function withDowntime(
   });
 
   // Build a table with one column per design. Rows without any downtime are left out.
-  const minutesText = (minutes: number): string => significant(Number(minutes.toPrecision(2)), 2);
+  const minutesText = (minutes: number): string => significantDigitsText(Number(minutes.toPrecision(2)), 2);
   const row = (name: string, minutesOf: (downtime: Downtime) => number | undefined) =>
     downtimes.some(minutesOf) ? { cells: [name, ...downtimes.map((each) => minutesText(minutesOf(each) ?? 0))] } : [];
   const rateTexts = rates.map(

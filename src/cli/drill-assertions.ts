@@ -4,14 +4,14 @@
 
 import { type Drill, type PreparedScenario, planDrill } from '../run/drills/index.js';
 import type { SimulationJob } from '../run/jobs/simulate.js';
-import { failureOf } from '../run/judging/assertions.js';
+import { drillNameOf } from '../run/judging/assertions.js';
 import type { CaseRuns } from '../run/study/study.js';
 import type { RepeatableRun, Scope } from './assertions.js';
 
 /** Returns a function that says why these drills cannot check an assertion, or undefined if they can. */
 export function drillScope(failures: readonly Drill[], scenario: PreparedScenario): Scope {
   return (assertion) => {
-    const name = failureOf(assertion);
+    const name = drillNameOf(assertion);
     if (name === undefined) {
       const hint = "write drill.FAILURE.METRIC, as in 'drill.leader-dies.no_writes < 3s'";
       return { reason: 'etcdsim run, sweep and compare check it', hint };

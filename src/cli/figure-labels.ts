@@ -2,7 +2,7 @@
 
 import { Option } from '@commander-js/extra-typings';
 import type { OwnLabels } from '../report/figure.js';
-import { requireBeside } from './command.js';
+import { requireOtherFlag } from './command.js';
 
 export const titleOption = () =>
   new Option(
@@ -31,6 +31,6 @@ export function checkLabels({
   report,
 }: OwnLabels & { readonly out?: unknown; readonly report?: unknown }): void {
   for (const [flag, text] of Object.entries({ '--title': title, '--x-label': xLabel, '--y-label': yLabel })) {
-    requireBeside(flag, text !== undefined, '--out or --report', (out ?? report) !== undefined);
+    requireOtherFlag(flag, text !== undefined, '--out or --report', (out ?? report) !== undefined);
   }
 }

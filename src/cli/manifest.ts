@@ -29,7 +29,7 @@ export function manifestJson(kind: Kind, content: object): string {
 }
 
 /** Whether a stored format, such as `etcdsim-run-3`, is newer than this release knows. */
-export function isLater(kind: Kind, format: unknown): boolean {
+export function isNewerFormat(kind: Kind, format: unknown): boolean {
   return Number(/\d+$/.exec(String(format))?.[0]) > FORMAT_VERSIONS[kind];
 }
 

@@ -1,7 +1,7 @@
 import { fstatSync } from 'node:fs';
 import { cleanText } from '../report/clean-text.js';
 import { withoutSecrets } from '../words/address.js';
-import { COLUMNS, fitted } from '../words/lines.js';
+import { COLUMNS, wrapLongLines } from '../words/lines.js';
 
 /** The reader of our output has closed the pipe, which is not an error. */
 export class ReaderGone extends Error {
@@ -33,7 +33,7 @@ export async function printText(text: string): Promise<void> {
 
 /** Wraps text to the standard width. ETCDSIM_COLUMNS allows longer lines, for example for logs that are searched with grep. */
 export function wrapped(text: string): string {
-  return fitted(text, Math.max(COLUMNS, Number(process.env['ETCDSIM_COLUMNS']) || 0));
+  return wrapLongLines(text, Math.max(COLUMNS, Number(process.env['ETCDSIM_COLUMNS']) || 0));
 }
 
 /** Prints a message on stderr, without the secrets of URLs that it quotes from files. */

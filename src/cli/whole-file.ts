@@ -15,11 +15,11 @@ import type { FileContent } from './out-stream.js';
  * @throws the file system's error, with the path as it was given
  */
 export async function writeWhole(path: string, content: FileContent): Promise<void> {
-  await naming(path, write(path, content));
+  await withPathInError(path, write(path, content));
 }
 
 /** Adds the path to any error of `work`, since ENOSPC, for example, does not say which file could not be written. */
-export async function naming<T>(path: string, work: Promise<T>): Promise<T> {
+export async function withPathInError<T>(path: string, work: Promise<T>): Promise<T> {
   return work.catch((error: unknown) => {
     throw Object.assign(error as Error, { path });
   });

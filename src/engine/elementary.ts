@@ -91,7 +91,7 @@ const SQRT_2_PI = 2.5066282746310002;
  *
  * Source: G. Marsaglia, Evaluating the Normal Distribution, Journal of Statistical Software 11(4), 2004.
  */
-export function shareBelow(z: number): number {
+export function normalCdf(z: number): number {
   if (z < -MAX_Z) return 0;
   if (z > MAX_Z) return 1;
   let term = z;
@@ -109,7 +109,7 @@ export function normalQuantile(share: number): number {
   let high = MAX_Z;
   for (let i = 0; i < 55; i++) {
     const middle = (low + high) / 2;
-    if (shareBelow(middle) < share) low = middle;
+    if (normalCdf(middle) < share) low = middle;
     else high = middle;
   }
   return (low + high) / 2;

@@ -4,7 +4,7 @@
  * bound. Straight *pieces* join these points. A sample is exp(curve(z)) for a standard normal draw z.
  */
 
-import { exp, log, normalQuantile, shareBelow } from './elementary.js';
+import { exp, log, normalCdf, normalQuantile } from './elementary.js';
 import { invariant } from './invariant.js';
 import type { Stream } from './streams.js';
 
@@ -62,7 +62,7 @@ export class HistogramCurve {
     let sum = 0;
     let fromZ = Number.NEGATIVE_INFINITY;
     for (const { toZ, atZ, logUs, slope } of this.pieces) {
-      const share = shareBelow(toZ - slope) - shareBelow(fromZ - slope);
+      const share = normalCdf(toZ - slope) - normalCdf(fromZ - slope);
       sum += exp(logUs - slope * atZ + (slope * slope) / 2) * share;
       fromZ = toZ;
     }

@@ -7,7 +7,7 @@ import { type Parsed, type ParseOptions, parseScenario } from '../scenario/parse
 let choices: Choices = SHIPPED_CHOICES;
 
 /** Lets scenarios name these plug-ins besides the built-in choices. They come from the report that the page contains. */
-export function knowPlugIns(described: readonly PlugInDescription[]): void {
+export function registerPlugIns(described: readonly PlugInDescription[]): void {
   choices = choicesWith(described);
 }
 

@@ -91,8 +91,8 @@ export function experiment({ summary, budget, ...job }: ExperimentsJob): Experim
   const { settings, play } = prepared;
   const findings = runInvestigation(
     investigate(settings, summary, { replication: job.replication, budget }),
-    ({ faults, replication, mostEvents }) =>
-      play(withFaults(settings, faults), { replication, summary: { mostEvents } }).summary,
+    ({ faults, replication, maxEvents }) =>
+      play(withFaults(settings, faults), { replication, summary: { mostEvents: maxEvents } }).summary,
   );
   return { kind: 'found', findings };
 }

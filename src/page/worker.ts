@@ -1,6 +1,6 @@
 /* The entry point of the Web Worker that runs the page's simulations. It posts one reply for each job. */
 import { type EmbeddedPlugIn, loadEmbeddedPlugIn } from '../explain/plug-in-module.js';
-import { knowPlugIns } from '../explain/read-scenario.js';
+import { registerPlugIns } from '../explain/read-scenario.js';
 import { description, type PlugIn } from '../run/plug-ins/plug-in.js';
 import {
   type ExperimentsJob,
@@ -28,7 +28,7 @@ self.onmessage = async ({ data }: MessageEvent<WorkerJob>): Promise<void> => {
   try {
     if (plugIns === undefined) {
       plugIns = await Promise.all(data.plugIns.map(loadEmbeddedPlugIn));
-      knowPlugIns(plugIns.map(description));
+      registerPlugIns(plugIns.map(description));
     }
     if ('counterexample' in data) reply = replay(data);
     else reply = 'budget' in data ? experiment({ ...data, plugIns }) : simulate({ ...data, plugIns });

@@ -11,7 +11,7 @@ import { extent, max, pairs, range } from 'd3-array';
 import { scaleLinear } from 'd3-scale';
 import { log } from '../engine/index.js';
 import { textWidth, wrapText } from './figure-frame.js';
-import { LINE, type Sheet } from './plot-frame.js';
+import { LINE_HEIGHT, type Sheet } from './plot-frame.js';
 import { clampTo, type Ends, furthestShown } from './whisker.js';
 
 export interface Axis {
@@ -177,15 +177,15 @@ export function spanAxis(values: readonly number[], options: SpanOptions): Axis 
 }
 
 /** Whether values are above 0, and span a factor of 30 or more. */
-export function spansFactors(values: readonly number[]): boolean {
+export function spansWideRange(values: readonly number[]): boolean {
   const [low = 0, high = 0] = extent(values);
   return low > 0 && high >= 30 * low;
 }
 
 /** Whether values span a factor of 30 or more, and are spread more evenly on a log axis than on a linear one. */
-export function isSpreadByFactors(values: readonly number[]): boolean {
+export function suitsLogScale(values: readonly number[]): boolean {
   const distinctValues = distinct(values);
-  if (distinctValues.length < 3 || !spansFactors(distinctValues)) return false;
+  if (distinctValues.length < 3 || !spansWideRange(distinctValues)) return false;
   return widestGap(distinctValues.map((value) => log(value))) < widestGap(distinctValues);
 }
 
@@ -218,7 +218,7 @@ export function rowAxis(names: readonly string[], { label = '', rowHeight }: Row
   return {
     ends: [names.length - 0.5, -0.5],
     label,
-    rowHeight: Math.max(rowHeight, LINE * (max(wrapped, (lines) => lines.length) ?? 1) + 1),
+    rowHeight: Math.max(rowHeight, LINE_HEIGHT * (max(wrapped, (lines) => lines.length) ?? 1) + 1),
     ticks: () => wrapped.map((lines, value) => ({ value, text: lines.join('\n') })),
   };
 }

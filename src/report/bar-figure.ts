@@ -39,7 +39,7 @@ import {
   runDotAt,
   type SeriesLook,
 } from './marks.js';
-import { boundText, decimalsFor, significant } from './numbers.js';
+import { boundText, decimalsFor, significantDigitsText } from './numbers.js';
 import type { Sheet } from './plot-frame.js';
 import { looksByName } from './series-names.js';
 import { whisker } from './whisker.js';
@@ -225,7 +225,9 @@ function shapeOf(box: Box, { name, measured }: BarSeries, { looks, sheet }: BarS
 function textOf(bar: Bar, { sheet, isUpright, decimals }: BarStyle): string {
   const star = bar.isStarred ? '*' : '';
   if (isUpright) return (sheet.isPaper || bar.isLowerBound ? '' : bar.estimate[0].toFixed(decimals)) + star;
-  return sheet.isPaper && !bar.isLowerBound ? star : `${boundText(bar)}${significant(bar.estimate[0], 3)}${star}`;
+  return sheet.isPaper && !bar.isLowerBound
+    ? star
+    : `${boundText(bar)}${significantDigitsText(bar.estimate[0], 3)}${star}`;
 }
 
 interface BarPlot extends Plot {

@@ -9,7 +9,7 @@ import { extent, max, sum } from 'd3-array';
 import { type Histogram, pooled } from '../run/measuring/latency-counts.js';
 import type { FigureSeries } from '../run/result.js';
 import { sentences } from '../words/list.js';
-import { isSpreadByFactors } from './axis.js';
+import { suitsLogScale } from './axis.js';
 import type { PanelFigureSpec } from './line-figure.js';
 import { numberText } from './numbers.js';
 
@@ -83,7 +83,7 @@ export function cdfFigure(given: readonly CdfPanel[], options: CdfOptions): Pane
   const slowest = max(all, (cdf) => cdf.at(-1)![0])!;
   const bulkEnd = max(all, (cdf) => quantileOf(cdf, SHOWN_QUANTILE))!;
   const bulk = all.flatMap((cdf) => cdf.map(([latencyMs]) => latencyMs).filter((latencyMs) => latencyMs <= bulkEnd));
-  const isLogarithmic = (options.isLogarithmic ?? isSpreadByFactors(bulk)) && !bulk.includes(0);
+  const isLogarithmic = (options.isLogarithmic ?? suitsLogScale(bulk)) && !bulk.includes(0);
   const isCut = !isLogarithmic && slowest > MAX_STRETCH * bulkEnd;
   const end = 1.05 * (isCut ? bulkEnd : slowest);
 

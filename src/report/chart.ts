@@ -19,7 +19,7 @@
 import { max, range, sum } from 'd3-array';
 import { type Axis, MAX_NAME_SHARE, type Scale, scaleOf, TICK_FONT, type Tick } from './axis.js';
 import { GRID, INK, px, textAt, textWidth, wrapText } from './figure-frame.js';
-import { type Drawn, documentOf, drawHeading, type FigureWords, LINE, type Sheet } from './plot-frame.js';
+import { type Drawn, documentOf, drawHeading, type FigureWords, LINE_HEIGHT, type Sheet } from './plot-frame.js';
 
 export interface Chart extends FigureWords {
   readonly keys: readonly LegendKey[];
@@ -78,7 +78,7 @@ function drawLegend(keys: readonly LegendKey[], top: number, { left, right, isPa
     const width = indent + maxLineWidth(lines, style);
     if (x > left && x + width > right) [x, rowTop] = [left, bottom];
     parts.push(sample(x, rowTop + 9) + linesAt(x + indent, rowTop + 13.5, lines, style));
-    bottom = Math.max(bottom, rowTop + Math.max(1, lines.length) * LINE + (isPaper ? 2 : 6));
+    bottom = Math.max(bottom, rowTop + Math.max(1, lines.length) * LINE_HEIGHT + (isPaper ? 2 : 6));
     x += width + (isPaper ? 14 : 20);
   }
   return { parts, bottom };
@@ -113,7 +113,7 @@ function drawPanels(chart: Chart, top: number, sheet: Sheet): Drawn {
   const roughWidth = (sheet.right - sheet.left) / columnCount - 60;
   const roughHeight = plotHeightOf(chart, roughWidth, sheet);
   const yLabelLines = wrapLabel(yLabel, rowCount * (roughHeight + 30));
-  const start = sheet.left + (yLabel === '' ? 0 : yLabelLines.length * LINE + 2);
+  const start = sheet.left + (yLabel === '' ? 0 : yLabelLines.length * LINE_HEIGHT + 2);
   const columns = columnsOf(rows, { start, width: roughWidth, height: roughHeight, yLabel }, sheet);
   const height = plotHeightOf(chart, columns.plotWidth, sheet);
 
@@ -194,7 +194,7 @@ function gutterWidthOf(y: Axis, { height, yLabel }: Pick<RoughLayout, 'height' |
   const ticksWidth = maxLineWidth(tickLines, TICK_FONT);
   if (y.rowHeight !== undefined)
     return Math.max(ticksWidth, 1.08 * maxLineWidth(rowsTitleOf(y, sheet), BOLD)) + TICK_GAP + 2;
-  return ticksWidth + TICK_GAP + 2 + (y.label === yLabel ? 0 : LINE + 2);
+  return ticksWidth + TICK_GAP + 2 + (y.label === yLabel ? 0 : LINE_HEIGHT + 2);
 }
 
 const BOLD = { size: 13, bold: true } as const;
@@ -222,8 +222,8 @@ function drawRow(row: readonly Panel[], layout: RowLayout, sheet: Sheet): Drawn 
   const titles = row.map(({ title = '' }) => wrapTitle(title, { width: plotWidth + rightRoom + 8, ...titleStyle }));
   const rowsTitle = rowsTitleOf(row[0]!.y, sheet);
   const above = max(row, ({ room }) => room?.above ?? 0)!;
-  const titlesHeight = max(titles, (lines) => lines.length)! * LINE + above;
-  const top = layout.top + Math.max(titlesHeight, rowsTitle.length * LINE) + 9;
+  const titlesHeight = max(titles, (lines) => lines.length)! * LINE_HEIGHT + above;
+  const top = layout.top + Math.max(titlesHeight, rowsTitle.length * LINE_HEIGHT) + 9;
   const middle = top + height / 2;
 
   const parts = [linesAbove(lefts[0]! - TICK_GAP, top - 6, rowsTitle, { ...BOLD, anchor: 'end' })];
@@ -260,7 +260,7 @@ function plotOf({ x, y }: Panel, area: Omit<Plot, 'x' | 'y'>): Plot {
 }
 
 function yTicksOf(y: Axis, length: number): readonly Tick[] {
-  return y.ticks({ length, sizeOf: () => LINE + 2 });
+  return y.ticks({ length, sizeOf: () => LINE_HEIGHT + 2 });
 }
 
 function drawYAxis(axis: Axis, plot: Plot & { readonly hasYTicks: boolean }, sheet: Sheet): readonly string[] {
@@ -270,7 +270,7 @@ function drawYAxis(axis: Axis, plot: Plot & { readonly hasYTicks: boolean }, she
   const parts = yTicksOf(axis, bottom - top).map(({ value, text }) => {
     const lines = plot.hasYTicks ? text.split('\n') : [];
     const grid = axis.hasGrid ? `<path ${across(value)} stroke="${GRID}"/>` : '';
-    return grid + linesAt(left - TICK_GAP, y(value) + 4 - ((lines.length - 1) * LINE) / 2, lines, style);
+    return grid + linesAt(left - TICK_GAP, y(value) + 4 - ((lines.length - 1) * LINE_HEIGHT) / 2, lines, style);
   });
   if (axis.origin) parts.push(`<path class="origin" ${across(axis.origin)} stroke="${INK}"/>`);
   if (sheet.isPaper) parts.push(`<path d="M${px(left)},${px(top)}V${px(bottom)}" stroke="${INK}"/>`);
@@ -307,14 +307,14 @@ function drawXAxis(axis: Axis, { left, right, top, bottom, x }: Plot, sheet: She
   const style = { ...TICK_FONT, color: sheet.soft };
 
   const parts: string[] = [];
-  let depth = LINE;
+  let depth = LINE_HEIGHT;
   for (const { value, text, isSlanted } of ticks) {
     if (axis.hasGrid) parts.push(`<path ${upright(value)} stroke="${value === 0 ? sheet.soft : GRID}"/>`);
     const lines = text.split('\n');
     if (isSlanted)
       parts.push(textAt(x(value) + 4, bottom + 14, text, { ...style, anchor: 'end', turn: SLANT.degrees }));
     else parts.push(linesAt(x(value), bottom + 17, lines, { ...style, anchor: 'middle' }));
-    depth = Math.max(depth, isSlanted ? 12 + SLANT.sine * textWidth(text, TICK_FONT) : lines.length * LINE);
+    depth = Math.max(depth, isSlanted ? 12 + SLANT.sine * textWidth(text, TICK_FONT) : lines.length * LINE_HEIGHT);
   }
   if (axis.origin) parts.push(`<path class="origin" ${upright(axis.origin)} stroke="${INK}"/>`);
   if (sheet.isPaper) {
@@ -332,24 +332,24 @@ function drawXLabel(
 ): Drawn {
   const lines = wrapLabel(label, width ?? 2 * Math.min(middle - left, right - middle));
   const parts = [linesAt(middle, top + 14, lines, { anchor: 'middle', color: soft })];
-  return { parts, bottom: top + (lines.length === 0 ? 0 : lines.length * LINE + 3) };
+  return { parts, bottom: top + (lines.length === 0 ? 0 : lines.length * LINE_HEIGHT + 3) };
 }
 
 function drawYLabel(lines: readonly string[], left: number, middle: number, { soft }: Sheet): string {
   const style = { anchor: 'middle', turn: -90, color: soft };
-  return lines.map((line, i) => textAt(left + 11 + i * LINE, middle, line, style)).join('');
+  return lines.map((line, i) => textAt(left + 11 + i * LINE_HEIGHT, middle, line, style)).join('');
 }
 
 type TextStyle = NonNullable<Parameters<typeof textAt>[3]>;
 
 /** @param y the baseline of the first line */
 function linesAt(x: number, y: number, lines: readonly string[], style: TextStyle): string {
-  return lines.map((line, i) => (line === '' ? '' : textAt(x, y + i * LINE, line, style))).join('');
+  return lines.map((line, i) => (line === '' ? '' : textAt(x, y + i * LINE_HEIGHT, line, style))).join('');
 }
 
 /** @param y the baseline of the last line */
 function linesAbove(x: number, y: number, lines: readonly string[], style: TextStyle): string {
-  return linesAt(x, y - (lines.length - 1) * LINE, lines, style);
+  return linesAt(x, y - (lines.length - 1) * LINE_HEIGHT, lines, style);
 }
 
 function maxLineWidth(lines: readonly string[], style: TextStyle): number {

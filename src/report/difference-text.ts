@@ -9,13 +9,13 @@ import { groupBy } from '../engine/index.js';
 import { outcomeOf } from '../run/judging/comparison.js';
 import type { DifferenceRow } from '../run/result.js';
 import { isSignificant } from '../run/sweep/many-comparisons.js';
-import { published } from '../run/sweep/statistics.js';
+import { withoutMisleadingInterval } from '../run/sweep/statistics.js';
 import { sentences } from '../words/list.js';
 import type { AxisValues } from './axis-columns.js';
 import { readableLabel, readableLabels, shortNames } from './cells.js';
 import { differenceField, hasMissedFault, hidesDifference, whyIncomparable } from './comparison-words.js';
 import { type Columns, cellColumns, csvOf, RATIO_COLUMNS } from './csv.js';
-import { boundText, STAR_NOTE, significant, starOf } from './numbers.js';
+import { boundText, STAR_NOTE, significantDigitsText, starOf } from './numbers.js';
 import { type Colors, renderTable } from './table.js';
 
 /** The axis of a comparison, and the value that the others are compared with. */
@@ -25,7 +25,7 @@ export interface ComparedWith {
 }
 
 /** The note for confidence intervals that were widened to hold for all comparisons together. */
-export const HOW_CERTAIN = 'The intervals are adjusted for multiple comparisons.';
+export const ADJUSTED_INTERVALS_NOTE = 'The intervals are adjusted for multiple comparisons.';
 
 /** A short description of a cell: `balancers, delay 15ms, faults crash leader`. */
 export function cellLabel({ scenario, cell }: Pick<DifferenceRow, 'scenario' | 'cell'>): string {
@@ -55,7 +55,7 @@ export function differenceText(
       .map(
         (row) =>
           boundText({ isLowerBound: row.isBaselineLowerBound }) +
-          significant(row.baselineMean) +
+          significantDigitsText(row.baselineMean) +
           starOf({ notInjected: row.baselineNotInjected }),
       );
     const [baselineLabel, ...labels] = readableLabels([baseline, ...values]);
@@ -74,7 +74,7 @@ export function differenceText(
 
   // One legend for all tables.
   const runs = rows.reduce((maxRuns, { n }) => Math.max(maxRuns, n), 0);
-  const tested = `means over ${runs} paired runs, with confidence intervals. "=": no significant difference. ${HOW_CERTAIN}`;
+  const tested = `means over ${runs} paired runs, with confidence intervals. "=": no significant difference. ${ADJUSTED_INTERVALS_NOTE}`;
   const why = whyIncomparable(rows);
   const legend = sentences(
     `Differences are from ${readableLabel(baseline)}${runs > 1 ? `: ${tested}` : ', in one run each.'}`,
@@ -108,8 +108,8 @@ export function differenceCsv(rows: readonly PublishedDifference[], { axis, base
     mean: ({ mean }) => mean,
     baseline_mean: ({ baselineMean }) => baselineMean,
     difference: ({ difference }) => difference,
-    ci_low: (row) => published(row).ciLow,
-    ci_high: (row) => published(row).ciHigh,
+    ci_low: (row) => withoutMisleadingInterval(row).ciLow,
+    ci_high: (row) => withoutMisleadingInterval(row).ciHigh,
     n: ({ n }) => n,
     shown: isSignificant,
     lower_bound: ({ isLowerBound = false }) => isLowerBound,

@@ -8,7 +8,7 @@ import { COLORS } from './colors.js';
 import { CARD, INK, textAt, textWidth } from './figure-frame.js';
 import { type Box, rectangleAt } from './marks.js';
 import { decimalsFor, starOf } from './numbers.js';
-import { LINE, type Sheet } from './plot-frame.js';
+import { LINE_HEIGHT, type Sheet } from './plot-frame.js';
 
 export interface HeatMapSpec {
   readonly title: string;
@@ -84,7 +84,7 @@ function rampKey({ ends: [low = '', high = ''] }: ColorScale): LegendKey {
 function tileMarks(tiles: readonly Tile[], scale: ColorScale, { x, y }: Plot): readonly string[] {
   const marked = (tile: Tile, value: string): string => (tile.isLowerBound ? '>' : '') + value + starOf(tile);
   const fits = (tile: Tile): boolean => textWidth(marked(tile, scale.text(tile.mean)), TICK_FONT) < x(0.5) - x(-0.5);
-  const doValuesFit = y(-0.5) - y(0.5) >= LINE && tiles.every(fits);
+  const doValuesFit = y(-0.5) - y(0.5) >= LINE_HEIGHT && tiles.every(fits);
   return tiles.map((tile) => {
     const { column, row, mean } = tile;
     const intensity = scale.intensity(mean);

@@ -33,7 +33,7 @@ import {
   type SeriesLook,
   strokeAt,
 } from './marks.js';
-import { boundText, significant } from './numbers.js';
+import { boundText, significantDigitsText } from './numbers.js';
 import type { Sheet } from './plot-frame.js';
 import { counterpart, looksByName, sourceOf } from './series-names.js';
 import { cutEnds, whisker } from './whisker.js';
@@ -316,7 +316,7 @@ function namesBeside(
   return ends.map((end, i) => {
     const [x, y] = [plot.right + 10, labelYs[i]! + 4.5];
     const name = textAt(x, y, end.name, { ...NAME_FONT, color: looks.get(end.name)!.color });
-    const value = `${boundText(end)}${significant(end.value, 3)} ${unit}`;
+    const value = `${boundText(end)}${significantDigitsText(end.value, 3)} ${unit}`;
     return hasValues ? name + textAt(x, y + NAME_LINE, value, { color: SOFT }) : name;
   });
 }

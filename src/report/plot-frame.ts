@@ -12,7 +12,7 @@ export const WIDTH = 760;
 /** The width of a card on a phone, which shows it at its own size. */
 export const NARROW = 344;
 /** The distance between two lines of text, px. */
-export const LINE = 16;
+export const LINE_HEIGHT = 16;
 
 export interface Sheet {
   readonly isPaper: boolean;
@@ -71,8 +71,8 @@ export function drawHeading({ title, hasOwnTitle, aside = '', subtitle = '' }: F
     const look = { size: 13, bold: true };
     const lines = hasOwnTitle && title !== '' ? wrapText(title, { width, ...look }) : [];
     return {
-      parts: lines.map((line, i) => textAt(left, 13 + i * LINE, line, look)),
-      bottom: lines.length * (LINE + 3),
+      parts: lines.map((line, i) => textAt(left, 13 + i * LINE_HEIGHT, line, look)),
+      bottom: lines.length * (LINE_HEIGHT + 3),
     };
   }
   const parts: string[] = [];
@@ -89,7 +89,7 @@ export function drawHeading({ title, hasOwnTitle, aside = '', subtitle = '' }: F
   const below = [isAsideBeside ? '' : aside, subtitle].filter((text) => text !== '');
   for (const line of below.flatMap((text) => wrapText(text, { width, size: 13 }))) {
     parts.push(textAt(left, bottom + 12, line, { color: SOFT }));
-    bottom += LINE + 1;
+    bottom += LINE_HEIGHT + 1;
   }
   return { parts, bottom: bottom + 4 };
 }
@@ -98,9 +98,9 @@ export function drawHeading({ title, hasOwnTitle, aside = '', subtitle = '' }: F
 export function documentOf({ title, note, colors = [] }: FigureWords, drawn: Drawn, sheet: Sheet): string {
   const { width, left, right } = sheet;
   const lines = note ? wrapText(note, { width: right - left, size: 13 }) : [];
-  const notes = lines.map((line, i) => textAt(left, drawn.bottom + 4 + (i + 1) * LINE, line, { color: SOFT }));
+  const notes = lines.map((line, i) => textAt(left, drawn.bottom + 4 + (i + 1) * LINE_HEIGHT, line, { color: SOFT }));
   const parts = [...drawn.parts, ...notes];
-  const bottom = drawn.bottom + (lines.length === 0 ? 0 : lines.length * LINE + 8);
+  const bottom = drawn.bottom + (lines.length === 0 ? 0 : lines.length * LINE_HEIGHT + 8);
   if (!sheet.isPaper) return svgDocument({ width, height: bottom + left - 6, title, colors }, parts);
 
   const height = bottom + 2;

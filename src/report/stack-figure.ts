@@ -11,7 +11,7 @@ import type { Bar } from './bar-figure.js';
 import type { Chart, Panel, Plot } from './chart.js';
 import { INK, textAt, textWidth } from './figure-frame.js';
 import { barAt, boxKey, jitterOf, RUN_KEY, runDotAt, type SeriesLook } from './marks.js';
-import { LINE, type Sheet } from './plot-frame.js';
+import { LINE_HEIGHT, type Sheet } from './plot-frame.js';
 import { looksByName } from './series-names.js';
 import { whisker } from './whisker.js';
 
@@ -58,11 +58,11 @@ export function stackChart(figure: StackFigureSpec, sheet: Sheet): Chart {
     title: panel.title,
     x,
     y,
-    room: { right: besideWidth, above: Math.max(0, heading.length * (LINE - 2) - 6) },
+    room: { right: besideWidth, above: Math.max(0, heading.length * (LINE_HEIGHT - 2) - 6) },
     marks(plot) {
       const textOf = (text: string, at: number) =>
         textAt(plot.right + besideWidth, at, text, { ...TICK_FONT, anchor: 'end' });
-      const marks = heading.toReversed().map((word, i) => textOf(word, plot.top - 6 - i * (LINE - 2)));
+      const marks = heading.toReversed().map((word, i) => textOf(word, plot.top - 6 - i * (LINE_HEIGHT - 2)));
       for (const [row, stack] of panel.stacks.entries()) {
         if (stack === undefined) continue;
         marks.push(stackMarks(stack, row, { ...plot, xAxis: x, looks }, sheet));

@@ -8,7 +8,7 @@
 import { optionValues } from '../engine/index.js';
 import { readDuration } from '../engine/options/units.js';
 import { CLIENT_ERRORS, ETCD_ERRORS } from '../model/api/index.js';
-import { type Changes, type Document, forAll, placesOf, valuesIn } from '../scenario/change.js';
+import { type Changes, changesForAllMembers, type Document, pathsWithKey, valuesIn } from '../scenario/change.js';
 import { demandOf } from '../scenario/demand.js';
 import { type ResolvedScenario, SHIPPED_CHOICES } from '../scenario/index.js';
 import { optionAt } from '../scenario/option-at.js';
@@ -41,7 +41,7 @@ export interface Adjustable {
 }
 
 /** The symptoms that the runs of a scenario have shown. */
-export interface Signs {
+export interface Symptoms {
   /** The texts of the errors that etcd's clients got. */
   readonly errors: readonly string[];
   /** Whether the cluster lost or lacked a leader without any fault. */
@@ -55,7 +55,7 @@ export interface Resource {
   /** Its name in a sentence. */
   readonly noun: string;
   /** Whether the symptoms point to this resource. If false, `advise` skips the resource; if true, `limit` tries it first. */
-  isUsedUp?(signs: Signs): boolean;
+  isUsedUp?(signs: Symptoms): boolean;
   /** What an operator can do, the mildest first. */
   steps?(of: Adjustable): readonly Adjustment[];
   /** Removes the shortage entirely. This is an experiment, so it need not be realistic. */
@@ -84,11 +84,11 @@ const minOverMembers = ({ scenario }: Adjustable, of: (member: Member) => number
 const maxOverMembers = ({ scenario }: Adjustable, of: (member: Member) => number) =>
   Math.max(...scenario.cluster.members.map(of));
 const electionMsOf = ({ raft }: Member): number => raft.electionTimeoutUs / 1000;
-const hasError = (error: { readonly text: string }) => (signs: Signs) => signs.errors.includes(error.text);
+const hasError = (error: { readonly text: string }) => (signs: Symptoms) => signs.errors.includes(error.text);
 
 /** Sets a key wherever the scenario's cluster has it. */
 function everywhere(document: Document, key: string, value: NonNullable<unknown>): Changes {
-  const paths = placesOf(document, key).filter((path) => path.startsWith('cluster.'));
+  const paths = pathsWithKey(document, key).filter((path) => path.startsWith('cluster.'));
   return Object.fromEntries(paths.map((path) => [path, value]));
 }
 
@@ -96,7 +96,10 @@ export function timeoutsChange(document: Document, { heartbeatMs, electionMs }: 
   return {
     name: `a heartbeat interval of ${heartbeatMs} ms and an election timeout of ${electionMs} ms`,
     set: {
-      ...forAll(document, 'raft', { 'heartbeat-interval': `${heartbeatMs}ms`, 'election-timeout': `${electionMs}ms` }),
+      ...changesForAllMembers(document, 'raft', {
+        'heartbeat-interval': `${heartbeatMs}ms`,
+        'election-timeout': `${electionMs}ms`,
+      }),
       ...everywhere(document, 'election-timeout-max', `${2 * electionMs}ms`),
     },
     flags: `--heartbeat-interval=${heartbeatMs} --election-timeout=${electionMs}`,
@@ -137,7 +140,10 @@ const compaction: Resource = {
   steps: ({ document, scenario }) =>
     supportedBy(scenario).retentions.map((retention) => ({
       name: `auto-compaction with a retention of ${retention}`,
-      set: forAll(document, 'raft', { 'auto-compaction-mode': 'periodic', 'auto-compaction-retention': retention }),
+      set: changesForAllMembers(document, 'raft', {
+        'auto-compaction-mode': 'periodic',
+        'auto-compaction-retention': retention,
+      }),
       flags: `--auto-compaction-mode=periodic --auto-compaction-retention=${retention}`,
       caveat:
         'That only prevents a full database. One that is full already refuses writes until it is defragmented and its alarm is disarmed.',
@@ -147,7 +153,7 @@ const compaction: Resource = {
 function withQuota({ document, scenario }: Adjustable, gib: number): Adjustment {
   return {
     name: `a quota of ${gib} GiB`,
-    set: forAll(document, 'raft', { 'quota-backend-bytes': `${gib}GiB` }),
+    set: changesForAllMembers(document, 'raft', { 'quota-backend-bytes': `${gib}GiB` }),
     flags: `--quota-backend-bytes=${gib * GIB}`,
     caveat: sentences(
       ...quotaCaveats(gib, scenario),
@@ -188,7 +194,7 @@ const requestSize: Resource = {
       .requestSizesMib.filter((mib) => mib * MIB > minOverMembers(of, ({ raft }) => raft.maxRequestBytes))
       .map((mib) => ({
         name: `a request size limit of ${mib} MiB`,
-        set: forAll(of.document, 'raft', { 'max-request-bytes': `${mib}MiB` }),
+        set: changesForAllMembers(of.document, 'raft', { 'max-request-bytes': `${mib}MiB` }),
         flags: `--max-request-bytes=${mib * MIB}`,
         caveat: requestSizeCaveat(mib),
       })),
@@ -290,7 +296,7 @@ const cpu: Resource = {
     return CORES.filter((cores) => cores > (sharedCores ?? minOverMembers(of, (member) => member.cores))).map(
       (cores) =>
         sharedCores === undefined
-          ? { name: `${cores} cores for each member`, set: forAll(of.document, 'cpu', { cores }) }
+          ? { name: `${cores} cores for each member`, set: changesForAllMembers(of.document, 'cpu', { cores }) }
           : { name: `${cores} cores for the shared machine`, set: { 'cluster.shared-cores': cores } },
     );
   },
@@ -303,7 +309,7 @@ const cpu: Resource = {
     return {
       name: `${cores} cores that are twice as fast`,
       set: {
-        ...forAll(of.document, 'cpu', { cores, speed: 2 * maxOverMembers(of, ({ speed }) => speed) }),
+        ...changesForAllMembers(of.document, 'cpu', { cores, speed: 2 * maxOverMembers(of, ({ speed }) => speed) }),
         ...everywhere(of.document, 'shared-cores', cores),
       },
     };

@@ -22,7 +22,7 @@ export interface TextFileOptions {
   /** What should be there, for errors: `a recording`. */
   readonly expected: string;
   /** Maximum size in bytes, also after decompression. */
-  readonly largest?: number;
+  readonly maxBytes?: number;
 }
 
 /** Bytes; close to Node's maximum string length. docs/reference/files.md names the limits. */
@@ -50,23 +50,23 @@ export function textOf(bytes: Buffer): string {
 /** Like `readTextFile`, but returns the bytes without decoding them. */
 export function readTextBytes(
   path: string | typeof STDIN,
-  { expected, largest = DEFAULT_MAX_BYTES }: TextFileOptions,
+  { expected, maxBytes = DEFAULT_MAX_BYTES }: TextFileOptions,
 ): Buffer {
   const refuse = (found: string, isOtherFormat = false): never => {
     throw new UnreadableFile(path === STDIN ? 'stdin' : path, expected, found, isOtherFormat);
   };
-  const limit = `at most ${sizeText(largest)} are read`;
+  const limit = `at most ${sizeText(maxBytes)} are read`;
   const file = path === STDIN ? STDIN : open(path, refuse);
   let bytes: Buffer;
   try {
     const status = fstatSync(file);
     if (status.isDirectory()) refuse('a folder');
-    if (status.size > largest) refuse(`${sizeText(status.size)}; ${limit}`);
-    bytes = readUpTo(file, largest + 1, status.size);
+    if (status.size > maxBytes) refuse(`${sizeText(status.size)}; ${limit}`);
+    bytes = readUpTo(file, maxBytes + 1, status.size);
   } finally {
     if (file !== STDIN) closeSync(file);
   }
-  if (bytes.length > largest) refuse(`more; ${limit}`);
+  if (bytes.length > maxBytes) refuse(`more; ${limit}`);
   const other = BINARY_FORMATS.find(({ start }) => bytes.subarray(0, start.length).equals(start));
   if (other !== undefined) refuse(other.found, true);
   const isGzip = bytes[0] === 0x1f && bytes[1] === 0x8b;
@@ -76,7 +76,7 @@ export function readTextBytes(
 
   function unzip(zipped: Buffer): Buffer {
     try {
-      return gunzipSync(zipped, { maxOutputLength: largest });
+      return gunzipSync(zipped, { maxOutputLength: maxBytes });
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       if (code === 'ERR_BUFFER_TOO_LARGE') return refuse(`a gzip file that holds more; ${limit}`);

@@ -39,7 +39,7 @@ function asWritten(value: unknown): string {
 }
 
 /** The changes that set `values` for the cluster, and for each member that overrides the cluster's value. */
-export function forAll(document: Document, section: 'raft' | 'cpu', values: Changes): Changes {
+export function changesForAllMembers(document: Document, section: 'raft' | 'cpu', values: Changes): Changes {
   const members = valueAt(document, ['cluster', 'members']);
   const indexes = Array.isArray(members) ? [...members.keys()] : [];
   const changes = Object.entries(values).flatMap(([key, value]) => {
@@ -51,7 +51,7 @@ export function forAll(document: Document, section: 'raft' | 'cpu', values: Chan
 }
 
 /** The paths at which a scenario has a key. */
-export function placesOf(document: Document, key: string): readonly string[] {
+export function pathsWithKey(document: Document, key: string): readonly string[] {
   return valuesIn(document).flatMap(([path]) => (path.at(-1) === key ? formatPath(path) : []));
 }
 

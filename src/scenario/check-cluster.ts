@@ -8,7 +8,7 @@
 import { optionProblems, optionValues } from '../engine/index.js';
 import type { RaftSettings } from '../model/etcd/config.js';
 import { valueBytes } from '../model/etcd/database/prefill.js';
-import { leastHeartbeats, MAX_ELECTION_TIMEOUT_US } from '../model/etcd/election-timer.js';
+import { MAX_ELECTION_TIMEOUT_US, minHeartbeatsPerTimeout } from '../model/etcd/election-timer.js';
 import { OPTIONS as KUBERNETES } from '../model/workload/kubernetes/options.js';
 import { type CheckContext, checkName } from './check-context.js';
 import { checkChoice } from './check-options.js';
@@ -176,7 +176,7 @@ function checkCompaction({ settings, pathOf, complain }: RaftCheck, mode: 'perio
 export function checkTimeouts({ settings, pathOf, complain }: RaftCheck): void {
   const { electionTimeoutUs, electionTimeoutMaxUs, heartbeatIntervalUs } = settings;
   const isContinuous = settings.electionTimer !== 'ticks';
-  const minHeartbeats = leastHeartbeats(settings);
+  const minHeartbeats = minHeartbeatsPerTimeout(settings);
   const found = `${electionTimeoutUs / 1000}ms`;
   if (electionTimeoutUs > MAX_ELECTION_TIMEOUT_US) {
     complain(pathOf('election-timeout'), 'an election timeout of at most 50s', found, 'etcd rejects longer ones');

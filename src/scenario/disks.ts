@@ -118,7 +118,7 @@ const CUSTOM_DISK = map('a disk', {
 });
 
 /** Declares a key whose value is the name of a preset, or a map that describes a disk. */
-export const DISK = declareKey({
+export const diskKey = declareKey({
   type: 'any-of',
   of: [
     derived(

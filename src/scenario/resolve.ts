@@ -19,7 +19,7 @@ import type { FaultConfig } from '../model/faults/config.js';
 import type { WorkloadConfig } from '../model/workload/config.js';
 import { workloads } from '../model/workload/index.js';
 import { OPTIONS as KUBERNETES } from '../model/workload/kubernetes/options.js';
-import { USUALLY_FREE, usualObjects } from '../model/workload/kubernetes/usual-objects.js';
+import { USUAL_FREE_RATIO, usualObjects } from '../model/workload/kubernetes/usual-objects.js';
 import { type ClusterFile, CPU, type MemberFile, RAFT, type RaftFile } from './cluster.js';
 import type { ClusterConfig, MemberSetting, ResolvedScenario, SweepConfig } from './config.js';
 import { COSTS_BY_VERSION, RAFT_BY_VERSION } from './etcd-defaults.js';
@@ -133,7 +133,7 @@ export function resolvePrefill(
   if (prefill === 'kubernetes') {
     const written = workload.kind === 'kubernetes' ? workload.options : undefined;
     const { nodes, events } = optionValues(KUBERNETES, written ?? {});
-    return prefillOf('/registry/', usualObjects(nodes, events), USUALLY_FREE);
+    return prefillOf('/registry/', usualObjects(nodes, events), USUAL_FREE_RATIO);
   }
   const { free, ...rest } = prefill;
   return { ...rest, freeRatio: free };

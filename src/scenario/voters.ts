@@ -10,7 +10,7 @@ export function votersOf({ cluster }: Pick<ResolvedScenario, 'cluster'>): Member
 }
 
 /** The voter with the shortest election timeout. It is the first to campaign, so its timeouts decide when a leader is replaced. */
-export function mostImpatientVoter(scenario: Pick<ResolvedScenario, 'cluster'>): Members[number] {
+export function voterWithShortestTimeout(scenario: Pick<ResolvedScenario, 'cluster'>): Members[number] {
   return votersOf(scenario).reduce((first, member) =>
     member.raft.electionTimeoutUs < first.raft.electionTimeoutUs ? member : first,
   );

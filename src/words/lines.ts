@@ -34,7 +34,7 @@ const SHELL_WORD = / *(?:'[^']*'|"[^"]*"|[^ ])+/g;
 const INDENT = '  ';
 
 /** Continues each line that is too long on further, indented lines. A command gets backslashes, so that it can still be pasted. */
-export function fitted(text: string, columns = COLUMNS): string {
+export function wrapLongLines(text: string, columns = COLUMNS): string {
   return text
     .split('\n')
     .map((line) => (widthOf(line) <= columns ? line : wrapLine(line, columns)))

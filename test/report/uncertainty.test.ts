@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { sweepFigure, sweepRatioFigure } from '../../src/explain/report/sweep-report.js';
 import type { SweptScenario } from '../../src/explain/report/swept-scenario.js';
 import { BREAKDOWN_TITLES } from '../../src/explain/why/breakdown.js';
-import { intervalOf, isSpreadByFactors, valueAxis } from '../../src/report/axis.js';
+import { intervalOf, suitsLogScale, valueAxis } from '../../src/report/axis.js';
 import { cdfFigure } from '../../src/report/cdf.js';
 import { chartOf, figureSvg, type PaperFigure, paperSvg } from '../../src/report/figure.js';
 import { NARROW, paperSheet } from '../../src/report/plot-frame.js';
@@ -61,7 +61,7 @@ describe.for(SEEDS)('seed %i', (seed) => {
 
   test('a log axis is the default only for values that span a factor of 30', () => {
     const property = fc.property(fc.array(positive, { minLength: 1 }), (values) => {
-      if (isSpreadByFactors(values)) expect(Math.max(...values) / Math.min(...values)).toBeGreaterThanOrEqual(30);
+      if (suitsLogScale(values)) expect(Math.max(...values) / Math.min(...values)).toBeGreaterThanOrEqual(30);
     });
     fc.assert(property, { seed });
   });

@@ -14,7 +14,7 @@ function fileWith(content: Uint8Array | string): string {
   return file;
 }
 
-const read = (file: string, largest = 1000) => readTextFile(file, { expected: 'a text', largest });
+const read = (file: string, maxBytes = 1000) => readTextFile(file, { expected: 'a text', maxBytes });
 
 test.each([
   ['UTF-8', Buffer.from(TEXT)],

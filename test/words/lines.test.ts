@@ -1,19 +1,19 @@
 import { expect, test } from 'vitest';
 import { colors, renderTable } from '../../src/report/table.js';
-import { fitted } from '../../src/words/lines.js';
+import { wrapLongLines } from '../../src/words/lines.js';
 
 test('a long line goes on, indented, and a short one stays as it is', () => {
-  expect(fitted('a  b\n  one two three four', 13)).toBe('a  b\n  one two\n    three\n    four');
+  expect(wrapLongLines('a  b\n  one two three four', 13)).toBe('a  b\n  one two\n    three\n    four');
 });
 
 test('a command can still be pasted', () => {
-  expect(fitted("replay: etcdsim run a --expect 'errors = 0' --seed 7", 34)).toBe(
+  expect(wrapLongLines("replay: etcdsim run a --expect 'errors = 0' --seed 7", 34)).toBe(
     "replay: etcdsim run a --expect \\\n  'errors = 0' --seed 7",
   );
 });
 
 test('a path that fits no line stays beside its label', () => {
-  expect(fitted('report: /a/very/long/path.html', 10)).toBe('report: /a/very/long/path.html');
+  expect(wrapLongLines('report: /a/very/long/path.html', 10)).toBe('report: /a/very/long/path.html');
 });
 
 test('a table that is too wide wraps its texts, and then repeats its first column above further numbers', () => {

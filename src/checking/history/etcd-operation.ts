@@ -87,7 +87,7 @@ export function makesRevision({ request, isReadOnly }: AnsweredOperation): boole
 }
 
 /** Whether a request is a serializable read, which may be answered from an older state. */
-export function isStale(request: Request): boolean {
+export function isSerializableRead(request: Request): boolean {
   if (request.kind === 'range') return request.serializable === true;
   if (request.kind !== 'txn' || !isReadOnlyTxn(request)) return false;
   const reads = [...request.success, ...request.failure];

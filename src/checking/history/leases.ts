@@ -3,7 +3,14 @@
  * lease's TTL cannot have passed yet.
  */
 import { milliseconds, type Violation } from '../invariants/index.js';
-import { coversKey, isKeyRequest, isStale, type KeyRange, type KeyResponse, partsOf } from './etcd-operation.js';
+import {
+  coversKey,
+  isKeyRequest,
+  isSerializableRead,
+  type KeyRange,
+  type KeyResponse,
+  partsOf,
+} from './etcd-operation.js';
 import { certaintyOf, type RecordedOperation } from './recorded-operation.js';
 
 interface LeaseJudgeOptions {
@@ -34,7 +41,7 @@ export function judgeLeases(records: readonly RecordedOperation[], options: Leas
   for (const { request, outcome, invokedUs, returnedUs } of records) {
     // Only a complete, linearizable read of the current revision proves that a key is gone.
     if (request.kind !== 'range' || request.revision || request.limit || request.countOnly) continue;
-    if (isStale(request) || outcome?.kind !== 'range' || returnedUs === undefined) continue;
+    if (isSerializableRead(request) || outcome?.kind !== 'range' || returnedUs === undefined) continue;
     const shown = new Set(outcome.kvs.map(({ key }) => key));
     for (const [key, { leaseId, putReturnedUs }] of keys) {
       const lease = leases.get(leaseId);

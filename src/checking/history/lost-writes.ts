@@ -10,7 +10,7 @@ import type { Compare, Request, TxnOperation, Value } from '../../model/api/inde
 import {
   coversKey,
   type EtcdOperation,
-  isStale,
+  isSerializableRead,
   type KeyRange,
   makesRevision,
   partsOf,
@@ -68,7 +68,7 @@ export class LostWrites {
     // An error has no revision. At the end of a history, it may be due to writes that nobody else has seen.
     this.lastRevision = lastUndatedUs >= lastDatedUs ? Number.POSITIVE_INFINITY : newest;
 
-    for (const { request } of records) if (isStale(request)) this.addReadsOf(request);
+    for (const { request } of records) if (isSerializableRead(request)) this.addReadsOf(request);
     for (const watch of watches) this.addRead(watch);
     for (const { kv } of input.shown) this.shownValues.add(`${kv.key}\u0000${kv.value.text}`);
     this.pinRevisions(input);

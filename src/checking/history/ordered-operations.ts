@@ -9,7 +9,7 @@ import { ETCD_ERRORS, isMutation, type Request } from '../../model/api/index.js'
 import {
   changesNothing,
   isKeyRequest,
-  isStale,
+  isSerializableRead,
   type OrderedRequest,
   possibleFrom,
   responseOf,
@@ -66,7 +66,8 @@ export function orderedOperations(
 function orderedRequestOf({ request, outcome }: RecordedOperation, mode: RevisionMode): OrderedRequest | undefined {
   // A compaction of revision 0 removes nothing.
   if (request.kind === 'compact') return mode.hasRevisions && request.revision > 0 ? request : undefined;
-  if (request.kind !== 'lease-grant') return isKeyRequest(request) && !isStale(request) ? request : undefined;
+  if (request.kind !== 'lease-grant')
+    return isKeyRequest(request) && !isSerializableRead(request) ? request : undefined;
   const leaseId = request.leaseId || (outcome?.kind === 'lease' ? outcome.leaseId : 0);
   return leaseId === 0 ? undefined : { ...request, leaseId };
 }

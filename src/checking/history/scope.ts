@@ -1,7 +1,7 @@
 /*
  * Lists what the check of a recorded etcd history covered and what it could not, so that a pass claims no more than was checked.
  */
-import { isKeyRequest, isStale, partsOf, responseOf, revisionOf, shownKeys } from './etcd-operation.js';
+import { isKeyRequest, isSerializableRead, partsOf, responseOf, revisionOf, shownKeys } from './etcd-operation.js';
 import type { OperationHistory } from './json-format.js';
 import { certaintyOf, type RecordedOperation, STATE_ERRORS, UNKNOWN, UNKNOWN_VALUE } from './recorded-operation.js';
 import { eventsOf } from './watch-guarantees.js';
@@ -27,7 +27,7 @@ function kindOf({ request, outcome }: RecordedOperation, hasRevisions: boolean):
     return hasRevisions && STATE_ERRORS.includes(outcome.text) ? 'errors about revisions or leases' : undefined;
   if (outcome.kind === 'lease') return 'lease calls';
   if (request.kind === 'compact') return hasRevisions ? 'compactions' : undefined;
-  if (isStale(request)) return revisionOf(outcome) > 0 ? 'serializable reads' : undefined;
+  if (isSerializableRead(request)) return revisionOf(outcome) > 0 ? 'serializable reads' : undefined;
   return isKeyRequest(request) ? 'reads and writes' : undefined;
 }
 

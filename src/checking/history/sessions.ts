@@ -1,6 +1,6 @@
 import type { Violation } from '../invariants/index.js';
 import { countOccasions, type Occasions } from '../occasions.js';
-import { isStale } from './etcd-operation.js';
+import { isSerializableRead } from './etcd-operation.js';
 import { describeRequest } from './etcd-words.js';
 import { addTo } from './lists.js';
 import type { RecordedOperation } from './recorded-operation.js';
@@ -74,7 +74,10 @@ function judgeSession(client: string, session: Answered[], restarts: readonly Me
 
 /** Whether a request goes neither through the log nor through ReadIndex. */
 function isAnsweredLocally({ request }: Answered): boolean {
-  return ['status', 'move-leader', 'lease-keep-alive', 'lease-time-to-live'].includes(request.kind) || isStale(request);
+  return (
+    ['status', 'move-leader', 'lease-keep-alive', 'lease-time-to-live'].includes(request.kind) ||
+    isSerializableRead(request)
+  );
 }
 
 function newer(a: Answered | undefined, b: Answered): Answered {

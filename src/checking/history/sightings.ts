@@ -14,7 +14,7 @@ import { type Compactions, compactionsAgainst } from './compactions.js';
 import {
   coversKey,
   isKeyRequest,
-  isStale,
+  isSerializableRead,
   partsOf,
   responseOf,
   shownKeys,
@@ -116,7 +116,7 @@ export class Sightings {
 
   addResponse(record: RecordedOperation): void {
     const { request, returnedUs: atUs = Number.MAX_SAFE_INTEGER } = record;
-    const isSerializable = isStale(request);
+    const isSerializable = isSerializableRead(request);
     const property = isSerializable ? SERIALIZABLE_READS : 'Linearizability';
     const witness = { property, describe: () => describeRecord(record) };
     const reason = isSerializable ? this.compactionMismatch(record, atUs) : undefined;

@@ -6,7 +6,7 @@
 import { lstatSync, readdirSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
 import { printStderr } from '../output.js';
-import { KEPT } from './replace-results.js';
+import { KEPT_FOLDER_PREFIX } from './replace-results.js';
 
 const MAX_NAMES = 12;
 
@@ -19,7 +19,7 @@ interface CurrentFiles {
 
 export function mentionOtherFiles(folder: string, { paths, sinceMs }: CurrentFiles): void {
   const isOther = (name: string): boolean => {
-    if (name.startsWith('.') || name.startsWith(KEPT)) return false;
+    if (name.startsWith('.') || name.startsWith(KEPT_FOLDER_PREFIX)) return false;
     if (paths.some((path) => (resolve(path) + sep).startsWith(resolve(folder, name) + sep))) return false;
     const found = lstatSync(join(folder, name), { throwIfNoEntry: false });
     return found !== undefined && found.size > 0 && found.mtimeMs < sinceMs;

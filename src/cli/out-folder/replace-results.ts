@@ -20,7 +20,7 @@ import { checksumOf, INVENTORY, type Inventory, inventoryText, readInventory } f
 import { Staging } from './staging.js';
 
 /** How the names of the subfolders with kept files begin. */
-export const KEPT = 'kept-';
+export const KEPT_FOLDER_PREFIX = 'kept-';
 const PARTIAL = 'partial-';
 
 /** The content of each file, by its path in the folder. */
@@ -104,7 +104,7 @@ async function replacedFiles(
 
 /** Copies files into the subfolders of their owners, and enters the copies in the inventory. */
 async function keep(folder: string, names: readonly string[], inventory: Inventory): Promise<void> {
-  const subfolderOf = (name: string): string => KEPT + (inventory.get(name)?.owner ?? 'files');
+  const subfolderOf = (name: string): string => KEPT_FOLDER_PREFIX + (inventory.get(name)?.owner ?? 'files');
   for (const wanted of new Set(names.map(subfolderOf))) {
     const group = names.filter((name) => subfolderOf(name) === wanted);
     let subfolder = wanted;

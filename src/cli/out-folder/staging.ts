@@ -9,7 +9,7 @@ import { dirname, join } from 'node:path';
 import { UsageError } from '../failure.js';
 import { makeFolder } from '../out-files.js';
 import type { FileContent } from '../out-stream.js';
-import { naming, removeAtExit, statIfExists, writeWhole } from '../whole-file.js';
+import { removeAtExit, statIfExists, withPathInError, writeWhole } from '../whole-file.js';
 
 const PREFIX = '.etcdsim-staging-';
 
@@ -33,7 +33,7 @@ export class Staging {
   static async in(folder: string): Promise<Staging> {
     await makeFolder(folder);
     await removeAbandoned(folder);
-    return new Staging(folder, await naming(folder, mkdtemp(join(folder, PREFIX))));
+    return new Staging(folder, await withPathInError(folder, mkdtemp(join(folder, PREFIX))));
   }
 
   /**
@@ -49,7 +49,7 @@ export class Staging {
     // A rename could replace a read-only file, which would bypass its protection.
     if (existing !== undefined) await access(target, constants.W_OK);
     const path = join(this.hiddenFolder, String(this.staged.size));
-    await naming(target, writeFile(path, content));
+    await withPathInError(target, writeFile(path, content));
     this.staged.set(target, path);
     return path;
   }

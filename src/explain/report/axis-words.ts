@@ -132,7 +132,7 @@ export function captionOf(axis: WordedAxis, value: string | undefined): string {
 }
 
 /** Describes a cell by its axis values: `at 15 ms one-way delay with members = 5`, `with no added delay`. */
-export function placeOf(axes: readonly WordedAxis[], cell: Cell): string {
+export function describeCell(axes: readonly WordedAxis[], cell: Cell): string {
   const delay = axes.find(({ path }) => path === DELAY_AXIS);
   const isDelayed = delay !== undefined && Number.parseFloat(cell[DELAY_AXIS]!) !== 0;
   const settings = axes.filter((axis) => axis !== delay).map((axis) => settingOf(axis, cell[axis.path]));
@@ -154,7 +154,7 @@ const MAX_LISTED_CELLS = 2;
  * @param some a subset of `all`
  * @returns an empty text for all cells
  */
-export function placesOf(
+export function describeCells(
   axes: readonly WordedAxis[],
   some: readonly { readonly cell: Cell }[],
   all: readonly { readonly cell: Cell }[],
@@ -176,7 +176,7 @@ export function tryNameCells(
   for (const axis of axes) {
     const values = [...new Set(some.map(({ cell }) => cell[axis.path]!))];
     if (values.length > MAX_LISTED_VALUES || rest.some(({ cell }) => values.includes(cell[axis.path]!))) continue;
-    if (values.length === 1) return placeOf([axis], some[0]!.cell);
+    if (values.length === 1) return describeCell([axis], some[0]!.cell);
     const labels = eitherOf(values.map((value) => nameInSentence(axis, value)));
     return `${axis.path === DELAY_AXIS ? 'at' : 'with'} ${settingOf(axis, labels)}`;
   }
@@ -186,11 +186,11 @@ export function tryNameCells(
   const descriptions = new Set<string>();
   for (const { cell } of some) {
     const deciding = axes.find(({ path }, i) => !restValues[i]!.has(cell[path]));
-    descriptions.add(placeOf(deciding ? [deciding] : axes, cell));
+    descriptions.add(describeCell(deciding ? [deciding] : axes, cell));
   }
   // Cells that differ only outside `axes` have the same description, which must not also match a cell outside the subset.
-  const taken = new Set(rest.map(({ cell }) => placeOf(axes, cell)));
-  const isExact = !some.some(({ cell }) => taken.has(placeOf(axes, cell)));
+  const taken = new Set(rest.map(({ cell }) => describeCell(axes, cell)));
+  const isExact = !some.some(({ cell }) => taken.has(describeCell(axes, cell)));
   return descriptions.size <= MAX_LISTED_CELLS && isExact ? listed([...descriptions]) : undefined;
 }
 

@@ -10,7 +10,7 @@ import { parseScenario } from '../../scenario/parse.js';
 import { pathsSetBy } from '../../scenario/sweep/cases.js';
 import { capital, sentences } from '../../words/list.js';
 import { extrapolationNote, kubeadmNote, originNote } from '../start-notes.js';
-import { placesOf } from './axis-words.js';
+import { describeCells } from './axis-words.js';
 import { type Grid, type GridCell, gridCells } from './grid.js';
 
 /** Only these settings can change a note, and reading a scenario takes milliseconds. */
@@ -40,7 +40,7 @@ export function kubernetesNotes(grid: Grid): string {
   const notesWithCells = (noteOf: (scenario: ResolvedScenario, cell: GridCell) => string): readonly string[] => {
     const cellsByNote = groupBy([...scenarios.keys()], (cell) => noteOf(scenarios.get(cell)!, cell));
     return [...cellsByNote].map(([note, affected]) => {
-      const where = note && placesOf(axes, affected, cells);
+      const where = note && describeCells(axes, affected, cells);
       return where === '' ? note : `${where}, ${note}`;
     });
   };

@@ -26,7 +26,7 @@ import type { AxisComparison } from '../../run/judging/comparison.js';
 import type { PairedComparison } from '../../run/result.js';
 import { DELAY_AXIS } from '../../run/sweep/baseline.js';
 import { listed } from '../../words/list.js';
-import { nameInSentence, placeOf, placesOf, settingOf, tryNameCells } from './axis-words.js';
+import { describeCell, describeCells, nameInSentence, settingOf, tryNameCells } from './axis-words.js';
 import { isNumeric } from './figure-layout.js';
 import { gridTitle, unitText } from './grid.js';
 import type { Yardstick } from './metric-words.js';
@@ -113,7 +113,7 @@ function findingText(finding: Finding, comparison: SweepComparison): string {
   });
 
   const rowsOfValues = comparison.rows.filter(({ value }) => values.includes(value));
-  const where = placesOf(otherAxes, rows, rowsOfValues);
+  const where = describeCells(otherAxes, rows, rowsOfValues);
   const means = hasOnePairOfMeans(finding, comparison) ? ` (${versusText(largest, comparison)})` : '';
   return `${where && `${where}, `}${claim}${means}`;
 }
@@ -135,7 +135,7 @@ function largestText(finding: Finding, comparison: SweepComparison): string {
   if (hasOnePairOfMeans(finding, comparison) || !isNotable(outcome)) return '';
   const { axis, otherAxes } = comparison;
   const axes = rows.every(({ value }) => value === largest.value) ? otherAxes : [axis, ...otherAxes];
-  return `The largest difference is ${versusText(largest, comparison)}, ${placeOf(axes, largest.cell)}.`;
+  return `The largest difference is ${versusText(largest, comparison)}, ${describeCell(axes, largest.cell)}.`;
 }
 
 /** A difference above this fraction of the larger mean is worth more replications. */

@@ -11,7 +11,7 @@
 
 import { greatest, max } from 'd3-array';
 import { groupBy } from '../../engine/index.js';
-import { sharesScale, spansFactors } from '../../report/axis.js';
+import { sharesScale, spansWideRange } from '../../report/axis.js';
 import type { Bar, BarPanel, CategoryFigureSpec } from '../../report/bar-figure.js';
 import { sentences } from '../../words/list.js';
 import { axisTitle, labelOf, type WordedAxis } from './axis-words.js';
@@ -25,7 +25,7 @@ export function gridBars(grid: Grid, plotted: Plotted, roles: AxisRoles): Catego
   const bars = categoryAxis ? groupedBars(categoryAxis, plotted, roles) : rowBars(grid, plotted, roles);
   // Balancers share one scale however far apart the categories are, so short bars may need a log scale.
   const areBalancersGrouped = categoryAxis !== undefined && roles.series?.hasBalancers === true;
-  const wouldVanish = areBalancersGrouped && spansFactors(plotted.values.map(({ interval }) => interval.mean));
+  const wouldVanish = areBalancersGrouped && spansWideRange(plotted.values.map(({ interval }) => interval.mean));
   return {
     title,
     ...bars,

@@ -6,7 +6,7 @@
  */
 
 import { groupBy } from '../../engine/index.js';
-import { isSpreadByFactors, spansFactors } from '../../report/axis.js';
+import { spansWideRange, suitsLogScale } from '../../report/axis.js';
 import type { PaperFigure } from '../../report/figure.js';
 import type { HeatMapSpec } from '../../report/heat-map.js';
 import type { LinePanel } from '../../report/line-figure.js';
@@ -53,7 +53,7 @@ function lineFigure(grid: Grid, { title, label, values, layout, areRatios }: Plo
   const along = roles.x!;
   const means = values.map(({ interval }) => interval.mean);
   const isSpread = (axis: WordedAxis): boolean =>
-    axis.isLogarithmic || isSpreadByFactors(axis.values.flatMap(({ number }) => number ?? []));
+    axis.isLogarithmic || suitsLogScale(axis.values.flatMap(({ number }) => number ?? []));
 
   // The titles and scales of a figure that has `axis` as its x axis.
   const frameOf = (axis: WordedAxis) => ({
@@ -64,7 +64,7 @@ function lineFigure(grid: Grid, { title, label, values, layout, areRatios }: Plo
     yLabel: label,
     isLogarithmic: log?.includes('x') ?? isSpread(axis),
     // Over a log x axis alone, proportional growth would look exponential.
-    isYLogarithmic: log?.includes('y') ?? (isSpread(axis) && spansFactors(means)),
+    isYLogarithmic: log?.includes('y') ?? (isSpread(axis) && spansWideRange(means)),
     yOrigin: areRatios ? 1 : 0,
     isShared: layout.panels !== undefined,
   });

@@ -5,7 +5,7 @@
  * to `put_latency`, and `cpu_m1` to `cpu_*`.
  */
 
-import { significant } from '../../report/numbers.js';
+import { significantDigitsText } from '../../report/numbers.js';
 import type { Assertion } from '../../run/judging/assertions.js';
 import { parseMetric } from '../../run/measuring/metric-key.js';
 import { declarationOf } from '../../run/measuring/metrics.js';
@@ -102,7 +102,7 @@ export function amountText(value: number, unit: string): string {
   if (unit === 's' && value > 0 && value < 0.1) return amountText(value * 1000, 'ms');
   const readable = readableUnit(unit, Math.abs(value));
   if (readable.size > 1) return amountText(value / readable.size, readable.unit);
-  const digits = Math.abs(value) < 1000 ? significant(value, 3) : countText(value);
+  const digits = Math.abs(value) < 1000 ? significantDigitsText(value, 3) : countText(value);
   if (unit === '1/s') return `${digits}/s`;
   return ['', 'count', 'ratio'].includes(unit) ? digits : `${digits} ${unit}`;
 }

@@ -1,6 +1,6 @@
 /* The sections of an HTML report about a single run. The run's *verdict* says in words what users suffered, and why. */
 
-import { boundText, significant } from '../../report/numbers.js';
+import { boundText, significantDigitsText } from '../../report/numbers.js';
 import type { RunFigureSpec } from '../../report/run-figure.js';
 import { leadershipsOf } from '../../run/measuring/leaderships.js';
 import { parseMetric } from '../../run/measuring/metric-key.js';
@@ -51,7 +51,7 @@ function metricRows({ metrics }: RunResult): SectionRow[] {
   const names = headlinesOf([{ metrics }]);
   const text = (name: string): string => {
     const { value, unit } = metrics[name]!;
-    return `${boundText(metrics[name]!)}${significant(value, 3)}${unit === 'count' ? '' : ` ${unit}`}`;
+    return `${boundText(metrics[name]!)}${significantDigitsText(value, 3)}${unit === 'count' ? '' : ` ${unit}`}`;
   };
   return names.flatMap((name) => {
     const { sampled = false, help = name } = declarationOf(name) ?? {};

@@ -4,7 +4,7 @@
  * An *axis* is a setting that the sweep varies, and a *cell* is one combination of the axes' values.
  */
 
-import { type Focus, focusOf, type Swept } from '../../report/sweep-focus.js';
+import { type FinishedSweep, type Focus, focusOf } from '../../report/sweep-focus.js';
 import type { Assertion } from '../../run/judging/assertions.js';
 import { findBaseline, type SweepBaseline } from '../../run/sweep/baseline.js';
 import type { CellResult } from '../../run/sweep/cell.js';
@@ -19,7 +19,7 @@ import type { ReportSection } from './section.js';
 export interface SweptScenario
   extends VariedScenario,
     Pick<Grid, 'measured' | 'isHeldOut'>,
-    Pick<Swept, 'metric' | 'axis' | 'typed' | 'planned'> {
+    Pick<FinishedSweep, 'metric' | 'axis' | 'typed' | 'planned'> {
   /** The source of the real-cluster values in `measured`. */
   readonly source?: string | undefined;
   readonly name: string;
@@ -28,7 +28,7 @@ export interface SweptScenario
   readonly baseline?: string | undefined;
   /** @deprecated Use `baseline`. */
   readonly defaultBaseline?: string;
-  /** The significance level for differences; default: adjusted for multiple comparisons by `errorForAll`. */
+  /** The significance level for differences; default: adjusted for multiple comparisons by `adjustedSignificanceLevel`. */
   readonly error?: number | undefined;
   /** The assertions that the runs are checked against. The summary then starts with the cells in which they pass. */
   readonly assertions?: readonly Assertion[];

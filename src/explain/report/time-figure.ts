@@ -6,7 +6,7 @@
  */
 
 import { groupBy } from '../../engine/index.js';
-import { spansFactors } from '../../report/axis.js';
+import { spansWideRange } from '../../report/axis.js';
 import type { LinePanel, PanelFigureSpec } from '../../report/line-figure.js';
 import { missedFaultsOf } from '../../run/measuring/bounds.js';
 import { declarationOf } from '../../run/measuring/metrics.js';
@@ -92,7 +92,7 @@ export function metricTimeFigure(grid: Grid, metric: string, layout: FigureLayou
     xUnit: 's',
     xEnds: [0, ...runs.map(({ outcomes }) => outcomes!.endSec)],
     yLabel: `${metricTitle(metric)} (${isLatency ? 'ms' : '/s'})`,
-    isYLogarithmic: layout.log?.includes('y') ?? (isLatency && spansFactors(values)),
+    isYLogarithmic: layout.log?.includes('y') ?? (isLatency && spansWideRange(values)),
     panels,
     isShared: true,
     hasLegend: true,

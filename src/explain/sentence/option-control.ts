@@ -12,7 +12,7 @@ import type { Edit } from './edit.js';
 import { countControl, durationControl, numberText } from './number-control.js';
 
 /** Connects an option to the scenario: its path (`id`), the members that it may name, and the edits that set it. */
-export interface OptionPlace {
+export interface OptionBinding {
   readonly id: string;
   readonly members: readonly string[];
   readonly edit: (value: unknown) => readonly Edit[];
@@ -23,7 +23,7 @@ export interface OptionPlace {
 const MAX_DRAGGED_US = 60e6;
 
 /** An option's value as a control, or as plain text if its type has no control. @param written the value as YAML has it */
-export function optionControl(option: OptionDeclaration, written: unknown, binding: OptionPlace): SentencePart {
+export function optionControl(option: OptionDeclaration, written: unknown, binding: OptionBinding): SentencePart {
   const { id, edit } = binding;
   const label = option.help;
   const parsed = readValue(option, written).value;
@@ -108,7 +108,7 @@ function offeredMixes(words: readonly string[], current: Mix): readonly Mix[] {
   return all.some((mix) => isSame(mix, current)) ? all : [current, ...all];
 }
 
-function choiceOfMix(mix: Mix, current: Mix, option: OptionDeclaration, edit: OptionPlace['edit']): MenuChoice {
+function choiceOfMix(mix: Mix, current: Mix, option: OptionDeclaration, edit: OptionBinding['edit']): MenuChoice {
   const names = Object.keys(mix);
   const value = names.length === 1 ? names[0] : mix;
   return { text: mixText(mix, option), isChosen: isSame(mix, current), edits: edit(value) };

@@ -8,7 +8,7 @@
 
 import { type NamedOptions, readValue, type WrittenOptions } from '../../engine/index.js';
 import type { ChoiceInput, Control, SentencePart } from './control.js';
-import { type OptionPlace, optionControl } from './option-control.js';
+import { type OptionBinding, optionControl } from './option-control.js';
 
 /** What a phrase needs besides its words. */
 export interface PhraseContext {
@@ -25,7 +25,7 @@ export interface PhraseContext {
   readonly length?: Control | undefined;
   /** Makes a phrase from the name of a choice that declares none: `by [NAME]`. */
   readonly fallback: (name: string) => string;
-  readonly bindOption: (option: string) => OptionPlace;
+  readonly bindOption: (option: string) => OptionBinding;
 }
 
 const LENGTH_CLAUSE = ' for {length}';

@@ -78,7 +78,7 @@ export function compare(
 }
 
 /** The most informative comparison: the largest significant difference, or else the first. */
-export function mostTelling(comparisons: readonly AlternativeComparison[]): AlternativeComparison | undefined {
+export function mostInformative(comparisons: readonly AlternativeComparison[]): AlternativeComparison | undefined {
   const significant = comparisons.filter(({ isChance }) => !isChance);
   return significant.sort((a, b) => Math.abs(b.change) - Math.abs(a.change))[0] ?? comparisons[0];
 }

@@ -1,6 +1,6 @@
 /*
  * The playground's headline when a run is compared with a pinned one: "30 ms more one-way delay costs 53 s at the start." That is one
- * pair of runs, so it says what was observed. `chanceText` adds the test when the playground has made more pairs.
+ * pair of runs, so it says what was observed. `significanceText` adds the test when the playground has made more pairs.
  */
 
 import { resultText } from '../../report/comparison-words.js';
@@ -95,7 +95,11 @@ function meanWriteUs({ recording }: JudgedRun): number | undefined {
  * @param values of replications with the change, at least two
  * @param others without it, each with the same random numbers; as many
  */
-export function chanceText(values: readonly number[], others: readonly number[], headline: VerdictMetric): string {
+export function significanceText(
+  values: readonly number[],
+  others: readonly number[],
+  headline: VerdictMetric,
+): string {
   const { outcome } = compareValues(headline.metric, values, others);
   const pairs = `in ${counted(values.length, 'pair')} of runs`;
   if (outcome.kind !== 'different') return `${resultText(outcome)} ${pairs}`;

@@ -8,7 +8,7 @@
 import { min } from 'd3-array';
 import { disablesMember } from '../../model/faults/index.js';
 import { type FaultSpan, faultSpans } from '../../run/recording/fault-spans.js';
-import { lastUntil, valueAt } from '../../run/recording/lookup.js';
+import { lastIndexUntil, valueAt } from '../../run/recording/lookup.js';
 import { type Recording, ROLES } from '../../run/recording/recording.js';
 import { countWord } from '../../words/number.js';
 
@@ -33,7 +33,7 @@ interface StuckWrites {
 export function votersAt({ members, states }: Recording, atUs: number): readonly string[] {
   return members.filter((_, i) => {
     const { atUs: times, values } = states[i]!.role;
-    const last = values.subarray(0, lastUntil(times, atUs) + 1).findLast((role) => ROLES[role] !== 'down');
+    const last = values.subarray(0, lastIndexUntil(times, atUs) + 1).findLast((role) => ROLES[role] !== 'down');
     return last !== undefined && ROLES[last] !== 'learner';
   });
 }

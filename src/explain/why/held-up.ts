@@ -9,7 +9,7 @@
 import { groupBy } from '../../engine/index.js';
 import { disablesMember } from '../../model/faults/index.js';
 import { type FaultSpan, faultSpans } from '../../run/recording/fault-spans.js';
-import { lastUntil, valueAt } from '../../run/recording/lookup.js';
+import { lastIndexUntil, valueAt } from '../../run/recording/lookup.js';
 import type { Recording } from '../../run/recording/recording.js';
 import type { Stage } from '../../run/recording/stages.js';
 import * as say from '../words/why-words.js';
@@ -160,7 +160,7 @@ function messagesOf({ messages }: Recording, { fromUs, toUs, involved }: Wait): 
       ? involved.includes(from[row]!) && involved.includes(to[row]!)
       : involved.includes(from[row]!) || involved.includes(to[row]!);
   const rows: number[] = [];
-  for (let row = lastUntil(sentUs, fromUs - 1) + 1; row < sentUs.length && sentUs[row]! <= toUs; row++) {
+  for (let row = lastIndexUntil(sentUs, fromUs - 1) + 1; row < sentUs.length && sentUs[row]! <= toUs; row++) {
     if (isInvolved(row)) rows.push(row);
   }
   return rows;

@@ -6,7 +6,7 @@
  * leader changed. All of them read only the recording (run/recording/), and never run the scenario again.
  */
 
-import { lastUntil, valueAt } from '../../run/recording/lookup.js';
+import { lastIndexUntil, valueAt } from '../../run/recording/lookup.js';
 import { type Moment, type Recording, ROLES, type Role } from '../../run/recording/recording.js';
 import { durationText } from '../../words/duration.js';
 import { capital } from '../../words/list.js';
@@ -105,7 +105,7 @@ class Narrator {
     const { type, sentUs, from, to, reject } = messages.columns;
     const [vote, preVote] = ['MsgVoteResp', 'MsgPreVoteResp'].map((name) => messages.types.indexOf(name));
     const events: NarratedEvent[] = [];
-    for (let row = lastUntil(sentUs, startUs - 1) + 1; row < type.length; row++) {
+    for (let row = lastIndexUntil(sentUs, startUs - 1) + 1; row < type.length; row++) {
       if (type[row] !== vote && type[row] !== preVote) continue;
       const [voter, candidate] = [members[from[row]!]!, members[to[row]!]!];
       // Delayed responses to earlier vote requests are ignored.
@@ -133,6 +133,6 @@ class Narrator {
   private waitingAt(atUs: number): number {
     const { issuedUs, endedUs } = this.recording.requests.columns;
     this.endsUs ??= endedUs.filter((endUs) => !Number.isNaN(endUs)).sort();
-    return lastUntil(issuedUs, atUs) - lastUntil(this.endsUs, atUs);
+    return lastIndexUntil(issuedUs, atUs) - lastIndexUntil(this.endsUs, atUs);
   }
 }

@@ -12,7 +12,11 @@ const STATUS_TIMEOUT_US = 2_000_000;
 export const MIN_INTERVAL_US = 1_000_000;
 
 /** Errors of the leader which suggest that it no longer leads. */
-export const DOUBTFUL: ReadonlySet<StatusCode> = new Set(['Unavailable', 'DeadlineExceeded', 'FailedPrecondition']);
+export const LEADER_LOSS_CODES: ReadonlySet<StatusCode> = new Set([
+  'Unavailable',
+  'DeadlineExceeded',
+  'FailedPrecondition',
+]);
 
 /** What a program believes about the leader. */
 export interface LeaderHint {
@@ -68,7 +72,7 @@ export class LeaderTracker implements LeaderHint {
   heard({ call, endpoint, placedUs, outcome }: CallEnd): void {
     const isStale = placedUs < this.generationBeganUs;
     if (outcome.kind === 'error') {
-      if (!isStale && call.mutation && endpoint === this.leader && DOUBTFUL.has(outcome.code)) this.dropHint();
+      if (!isStale && call.mutation && endpoint === this.leader && LEADER_LOSS_CODES.has(outcome.code)) this.dropHint();
       return;
     }
     if (call.mutation && endpoint === this.leader) this.isConfirmed = true;

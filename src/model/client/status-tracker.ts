@@ -4,7 +4,7 @@
  */
 
 import type { Stream } from '../../engine/index.js';
-import { DOUBTFUL, type LeaderHint, MIN_INTERVAL_US, type TrackerSettings } from './leader-tracker.js';
+import { LEADER_LOSS_CODES, type LeaderHint, MIN_INTERVAL_US, type TrackerSettings } from './leader-tracker.js';
 import type { CallEnd, PolicyEnv } from './policy.js';
 
 /** As etcdctl's --command-timeout. */
@@ -59,7 +59,7 @@ export class StatusTracker implements LeaderHint {
   }
 
   heard({ call, endpoint, placedUs, outcome }: CallEnd): void {
-    if (!call.mutation || outcome.kind !== 'error' || !DOUBTFUL.has(outcome.code)) return;
+    if (!call.mutation || outcome.kind !== 'error' || !LEADER_LOSS_CODES.has(outcome.code)) return;
     if (endpoint === this.leader && placedUs >= this.hintSinceUs) this.invalidate();
   }
 

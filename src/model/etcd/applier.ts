@@ -15,7 +15,7 @@ import {
   type ResponseHeader,
   type WatchEvent,
 } from '../api/index.js';
-import { payloadBytesOf } from '../raft/entry-size.js';
+import { totalPayloadBytes } from '../raft/entry-size.js';
 import type { Entry, MemberId, Snapshot } from '../raft/types.js';
 import type { Backend } from './backend.js';
 import { APPLIED_AS, countOperations } from './change-metrics.js';
@@ -172,7 +172,7 @@ export class Applier {
     // A member that replays its log only decodes the entries that its database has already. etcd: consistent index.
     const isReplay = entries.length > 0 && entries[0]!.index <= file.appliedIndex;
     const stored = isReplay ? entries.filter(({ index }) => index > file.appliedIndex) : entries;
-    this.batchBytes = payloadBytesOf(stored);
+    this.batchBytes = totalPayloadBytes(stored);
     // An entry costs more with its size, and with each doubling of the number of keys beyond `CACHED_KEYS`.
     const { applyUs, indexUs, entryByteUs, changeUs } = config.cpu;
     const doublings = Math.max(Math.clz32(CACHED_KEYS) - Math.clz32(store.keys), 0);

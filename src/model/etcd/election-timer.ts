@@ -32,14 +32,14 @@ export const MAX_ELECTION_TIMEOUT_US = 50_000_000;
  * etcd: "should be at least as 5 times as heartbeat interval". Raft only needs a heartbeat to arrive in time; LogCabin sends one every
  * half election timeout.
  */
-export function leastHeartbeats({ electionTimer }: Pick<RaftSettings, 'electionTimer'>): number {
+export function minHeartbeatsPerTimeout({ electionTimer }: Pick<RaftSettings, 'electionTimer'>): number {
   return electionTimer === 'ticks' ? 5 : 2;
 }
 
 /** The error with which a member refuses to start with these timeouts; undefined if they are valid. */
 export function refusedTimeouts(settings: RaftSettings): string | undefined {
   const { electionTimeoutUs, heartbeatIntervalUs } = settings;
-  const [flag, minIntervals] = [`--election-timeout[${electionTimeoutUs / 1000}ms]`, leastHeartbeats(settings)];
+  const [flag, minIntervals] = [`--election-timeout[${electionTimeoutUs / 1000}ms]`, minHeartbeatsPerTimeout(settings)];
   if (electionTimeoutUs > MAX_ELECTION_TIMEOUT_US) return `${flag} is too long, and should be set less than 50000ms`;
   if (electionTimeoutUs >= minIntervals * heartbeatIntervalUs) return undefined;
   return `${flag} should be at least as ${minIntervals} times as --heartbeat-interval[${heartbeatIntervalUs / 1000}ms]`;

@@ -8,7 +8,7 @@ import { type Process, sleep, spawn } from '../../engine/index.js';
 import { type Member, refusedChange } from '../etcd/index.js';
 import { isListed, leaderOf, mostAdvanced } from './cluster-state.js';
 import { type FaultEnv, fault } from './fault.js';
-import { insist, replaceMachine, until } from './operator.js';
+import { replaceMachine, retryUntil, until } from './operator.js';
 
 /** How often kubeadm asks for a promotion. Source: kubeadm, constants.go (EtcdAPICallRetryInterval). */
 const RETRY_US = 500_000;
@@ -92,7 +92,7 @@ function* join(env: FaultEnv, member: Member, shouldPromote: boolean): Process {
   const isLearner = (): boolean => leaderOf(members)?.learners.includes(member.id) ?? false;
   env.track?.({ hasBegun: () => isListed(member, members) });
   replaceMachine(env, member, true);
-  yield* insist(simulator, isLearner, () =>
+  yield* retryUntil(simulator, isLearner, () =>
     leaderOf(members)?.proposeConfChange({ type: 'ConfChangeAddLearnerNode', nodeId: member.id }),
   );
   member.start();

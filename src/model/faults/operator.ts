@@ -110,7 +110,7 @@ export function startingWith(first: Member, members: readonly Member[]): readonl
 }
 
 /** Retries a request until it takes effect, since Raft drops membership changes without a leader. */
-export function* insist(simulator: Simulator, holds: () => boolean, ask: () => void): Process {
+export function* retryUntil(simulator: Simulator, holds: () => boolean, ask: () => void): Process {
   while (!holds()) {
     ask();
     const untilUs = simulator.nowUs + RETRY_AFTER_US;

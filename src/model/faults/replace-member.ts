@@ -8,7 +8,7 @@ import { type Process, spawn } from '../../engine/index.js';
 import { type Member, refusedChange } from '../etcd/index.js';
 import { isListed, isResponsive, leaderOf } from './cluster-state.js';
 import { type FaultEnv, fault } from './fault.js';
-import { insist, replaceMachine, until } from './operator.js';
+import { replaceMachine, retryUntil, until } from './operator.js';
 
 /** How long an operator waits for a leader to hand over. */
 const HAND_OVER_US = 7_000_000;
@@ -79,7 +79,7 @@ function* handOver({ simulator, members }: FaultEnv, member: Member): Process {
 function* remove({ simulator, members }: FaultEnv, { id }: Member): Process<string | undefined> {
   let refusal: string | undefined;
   const isOver = (): boolean => refusal !== undefined || leaderOf(members)?.knows(id) === false;
-  yield* insist(simulator, isOver, () => {
+  yield* retryUntil(simulator, isOver, () => {
     const leader = leaderOf(members);
     if (leader === undefined) return;
     refusal = refusedChange(leader, { change: 'remove', id }, members);
@@ -92,7 +92,7 @@ function* remove({ simulator, members }: FaultEnv, { id }: Member): Process<stri
 function* add({ simulator, members, refused }: FaultEnv, { id }: Member, isLearner: boolean): Process {
   let wasRefused = false;
   const isAdded = (): boolean => leaderOf(members)?.knows(id) === true;
-  yield* insist(simulator, isAdded, () => {
+  yield* retryUntil(simulator, isAdded, () => {
     const leader = leaderOf(members);
     if (leader === undefined) return;
     const refusal = refusedChange(leader, { change: isLearner ? 'add-learner' : 'add-voter', id }, members);

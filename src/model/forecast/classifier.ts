@@ -33,7 +33,7 @@ export function classify(classifier: Classifier, features: Features): LeaderCond
  *
  * @throws BadModel unless the file names exactly our features
  */
-export function featurePlaces(names: ModelNode): number[] {
+export function featureIndexes(names: ModelNode): number[] {
   const indexes = names.items().map((node) => {
     const name = node.text();
     const index = (COUNTERS as readonly string[]).indexOf(name);

@@ -3,7 +3,7 @@
  * counters.
  */
 
-import { type Classifier, checkClasses, checkFeatures, featurePlaces, softmax } from './classifier.js';
+import { type Classifier, checkClasses, checkFeatures, featureIndexes, softmax } from './classifier.js';
 import { BadModel, type ModelNode } from './model-node.js';
 import { standardise } from './standardisation.js';
 
@@ -20,7 +20,7 @@ interface Layer {
  * logarithms over the training set. Single precision, as in TensorFlow.js.
  */
 export function readDenseNetwork(root: ModelNode): Classifier {
-  const counterIndexes = featurePlaces(root.field('features'));
+  const counterIndexes = featureIndexes(root.field('features'));
   const mean = root.field('mean').numbers(counterIndexes.length);
   const deviation = root.field('deviation').numbers(counterIndexes.length);
   if (deviation.some((each) => each <= 0)) throw new BadModel(`${root.path}.deviation: expected numbers above 0`);

@@ -3,7 +3,7 @@
  * training sample: the rates of the leader's counters between two scrapes, and its true state.
  */
 
-import { type Classifier, checkFeatures, featurePlaces } from './classifier.js';
+import { type Classifier, checkFeatures, featureIndexes } from './classifier.js';
 import { COUNTERS, type Features, type LeaderCondition } from './features.js';
 import { BadModel, type ModelNode } from './model-node.js';
 import { standardisation, standardise } from './standardisation.js';
@@ -37,7 +37,7 @@ export function nearestNeighbour(training: readonly TrainingSample[]): Classifie
 
 /** Reads `{ features, windows: [[state, rate, ...], ...] }`. @throws BadModel */
 export function readNearestNeighbour(root: ModelNode): Classifier {
-  const counterIndexes = featurePlaces(root.field('features'));
+  const counterIndexes = featureIndexes(root.field('features'));
   const windows = root.field('windows').items();
   if (windows.length < NEIGHBOURS) {
     throw new BadModel(`${root.path}.windows: expected at least ${NEIGHBOURS}, found ${windows.length}`);

@@ -3,7 +3,7 @@
  * rates of its counters. `counterIndexes` maps the model's order of features to that of `COUNTERS`.
  */
 
-import { type Classifier, checkClasses, checkFeatures, featurePlaces, softmax } from './classifier.js';
+import { type Classifier, checkClasses, checkFeatures, featureIndexes, softmax } from './classifier.js';
 import { COUNTERS, type Features } from './features.js';
 import { BadModel, type ModelNode } from './model-node.js';
 
@@ -34,7 +34,7 @@ export function readXgboostModel(root: ModelNode): Classifier {
   const classes = params.field('num_class');
   checkClasses(classes.number(), classes.path);
   const baseScore = Math.fround(params.field('base_score').number());
-  const counterIndexes = featurePlaces(learner.field('feature_names'));
+  const counterIndexes = featureIndexes(learner.field('feature_names'));
   const model = learner.field('gradient_booster').field('model');
   const treeInfo = model.field('tree_info').numbers();
   const trees = model.field('trees').items();

@@ -14,13 +14,13 @@ export function encodedBytes(entry: Entry): number {
   return head + 1 + varintBytes(payload) + payload;
 }
 
-export function encodedBytesOf(entries: readonly Entry[]): number {
+export function totalEncodedBytes(entries: readonly Entry[]): number {
   let bytes = 0;
   for (let i = 0; i < entries.length; i++) bytes += encodedBytes(entries[i]!);
   return bytes;
 }
 
-export function payloadBytesOf(entries: readonly Entry[]): number {
+export function totalPayloadBytes(entries: readonly Entry[]): number {
   let bytes = 0;
   for (let i = 0; i < entries.length; i++) bytes += entries[i]!.dataBytes;
   return bytes;

@@ -1,5 +1,5 @@
 import { violated } from '../../engine/index.js';
-import { encodedBytesOf } from './entry-size.js';
+import { totalEncodedBytes } from './entry-size.js';
 import { NO_ENTRIES } from './message.js';
 import type { Entry, LogLine, Snapshot, Storage, StorageMiss } from './types.js';
 import { Unstable } from './unstable.js';
@@ -98,11 +98,11 @@ export class RaftLog {
       return stable;
     }
     if (hi <= entries.offset || stable.length < cut - lo) return stable;
-    const rest = maxBytes - encodedBytesOf(stable);
+    const rest = maxBytes - totalEncodedBytes(stable);
     if (rest <= 0) return stable;
     const unstable = entries.slice(entries.offset, hi, rest);
     // `entries.slice` returns at least one entry, even if it does not fit. Here it must fit.
-    if (unstable.length === 1 && encodedBytesOf(unstable) > rest) return stable;
+    if (unstable.length === 1 && totalEncodedBytes(unstable) > rest) return stable;
     return stable.concat(unstable);
   }
 
@@ -197,7 +197,7 @@ export class RaftLog {
   acceptApplying(entries: readonly Entry[], allowUnstable: boolean): void {
     this.applying = entries[entries.length - 1]!.index;
     if (this.maxApplyingBytes === Number.POSITIVE_INFINITY) return;
-    this.applyingBytes += encodedBytesOf(entries);
+    this.applyingBytes += totalEncodedBytes(entries);
     this.applyingPaused =
       this.applyingBytes >= this.maxApplyingBytes || this.applying < this.maxAppliable(allowUnstable);
   }

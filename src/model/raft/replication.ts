@@ -6,7 +6,7 @@
 
 import { violated } from '../../engine/index.js';
 import { describeConfChange } from './confchange/conf-change.js';
-import { payloadBytesOf } from './entry-size.js';
+import { totalPayloadBytes } from './entry-size.js';
 import type { RaftLog } from './log.js';
 import { NO_ENTRIES, newMessage } from './message.js';
 import type { Raft } from './raft.js';
@@ -82,7 +82,7 @@ function checkConfChanges(raft: Raft, proposals: readonly Entry[]): readonly Ent
  * @returns whether they were appended
  */
 function appendEntries(raft: Raft, proposals: readonly Entry[]): boolean {
-  if (!reserveUncommitted(raft, payloadBytesOf(proposals))) return false;
+  if (!reserveUncommitted(raft, totalPayloadBytes(proposals))) return false;
   const { log, term } = raft;
   let index = log.lastIndex();
   for (const proposal of proposals) {
@@ -163,7 +163,7 @@ export function maybeSendAppend(raft: Raft, to: MemberId, peer: Progress, evenIf
   if (entries.length === 0 && !evenIfEmpty) return false;
 
   raft.send(newMessage('MsgApp', raft.id, to, raft.term, prevTerm, prevIndex, entries, log.committed));
-  peer.sentEntries(entries.length, payloadBytesOf(entries));
+  peer.sentEntries(entries.length, totalPayloadBytes(entries));
   peer.sentCommit = log.committed;
   return true;
 }

@@ -5,7 +5,7 @@
  */
 
 import { LEAVE_JOINT } from './confchange/conf-change.js';
-import { encodedBytesOf, payloadBytesOf } from './entry-size.js';
+import { totalEncodedBytes, totalPayloadBytes } from './entry-size.js';
 import { NO_MESSAGES, newMessage, withMessage } from './message.js';
 import type { Raft } from './raft.js';
 import { normalEntry, propose } from './replication.js';
@@ -65,8 +65,9 @@ export function handleStored(raft: Raft, { term, index, logTerm, snapshot }: Sto
 
 export function entriesApplied(raft: Raft, entries: readonly Entry[]): void {
   if (entries.length === 0) return;
-  appliedTo(raft, entries[entries.length - 1]!.index, encodedBytesOf(entries));
-  if (raft.uncommittedBytes > 0) raft.uncommittedBytes = Math.max(0, raft.uncommittedBytes - payloadBytesOf(entries));
+  appliedTo(raft, entries[entries.length - 1]!.index, totalEncodedBytes(entries));
+  if (raft.uncommittedBytes > 0)
+    raft.uncommittedBytes = Math.max(0, raft.uncommittedBytes - totalPayloadBytes(entries));
 }
 
 /**

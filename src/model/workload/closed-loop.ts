@@ -40,7 +40,7 @@ export const closedLoop = syntheticWorkload({
       const stopped = (): void => {
         if (--activeCallers === 0) env.done();
       };
-      for (let i = 0; i < callers; i++) load.sendInTurn(clients[i % clients.length]!, thinkTimeUs, stopped);
+      for (let i = 0; i < callers; i++) load.sendSequentially(clients[i % clients.length]!, thinkTimeUs, stopped);
     };
     return { clients, begin };
   },

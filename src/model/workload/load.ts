@@ -49,7 +49,7 @@ export class Load {
   }
 
   /** Keeps one operation in flight: the next one starts `thinkUs` after each response. Calls `stopped` when all have been sent. */
-  sendInTurn(client: EtcdClient, thinkUs: number, stopped: () => void): void {
+  sendSequentially(client: EtcdClient, thinkUs: number, stopped: () => void): void {
     // Plain callbacks, not a process: this is the innermost loop of long runs.
     const next = (): void => {
       if (!this.send(client, ended)) stopped();

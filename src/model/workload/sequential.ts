@@ -36,7 +36,7 @@ export const sequential = syntheticWorkload({
     const events = new EventLatency(env, config.watchers ?? []);
     const begin = (): void => {
       compactFromAll(env, config.compactionIntervalUs);
-      new Load(env, 'sequential', config, events).sendInTurn(client, config.thinkTimeUs, () =>
+      new Load(env, 'sequential', config, events).sendSequentially(client, config.thinkTimeUs, () =>
         events.whenAllSeen(LAST_EVENT_TIMEOUT_US, () => env.done()),
       );
     };

@@ -23,8 +23,11 @@ export const cpuChart = busyChart({
   unit: '% busy',
   resource: 'CPU',
   utilisationOf({ recording, settings }, widthSec) {
-    const { perS } = cpuBusy(recording, widthSec);
-    return { widthSec, perS: perS.map((busy, i) => busy.map((cores) => cores / settings.cluster.members[i]!.cores)) };
+    const { perSec } = cpuBusy(recording, widthSec);
+    return {
+      widthSec,
+      perSec: perSec.map((busy, i) => busy.map((cores) => cores / settings.cluster.members[i]!.cores)),
+    };
   },
 });
 
@@ -45,7 +48,7 @@ interface UtilisationChart extends Pick<Chart, 'name' | 'title' | 'unit'> {
 
 function busyChart({ resource, utilisationOf, ...names }: UtilisationChart): Chart {
   const peakUtilisation = (run: JudgedRun, endSec = lengthSec(run.recording)): number =>
-    Math.max(0, ...utilisationOf(run, barWidthSec(endSec)).perS.map((shares) => Math.max(...shares)));
+    Math.max(0, ...utilisationOf(run, barWidthSec(endSec)).perSec.map((shares) => Math.max(...shares)));
   return {
     ...names,
     byMember: undefined,
@@ -54,8 +57,8 @@ function busyChart({ resource, utilisationOf, ...names }: UtilisationChart): Cha
     axisMax: (run, endSec) => Math.min(100, Math.max(1, 100 * peakUtilisation(run, endSec))),
 
     marks(scene) {
-      const { widthSec, perS } = utilisationOf(scene.run, barWidthSec(scene.endSec));
-      return perS.map((shares, member) =>
+      const { widthSec, perSec } = utilisationOf(scene.run, barWidthSec(scene.endSec));
+      return perSec.map((shares, member) =>
         line(shares, {
           x: (_, i: number) => (i + 0.5) * widthSec,
           y: (share: number) => 100 * share,
@@ -67,8 +70,8 @@ function busyChart({ resource, utilisationOf, ...names }: UtilisationChart): Cha
     },
 
     summary(run) {
-      const { perS } = utilisationOf(run, barWidthSec(lengthSec(run.recording)));
-      const parts = perS.map((shares, i) => {
+      const { perSec } = utilisationOf(run, barWidthSec(lengthSec(run.recording)));
+      const parts = perSec.map((shares, i) => {
         const mean = sum(shares) / shares.length;
         return `${run.recording.members[i]} ${percent(mean)}, at most ${percent(Math.max(...shares))}`;
       });
@@ -78,7 +81,7 @@ function busyChart({ resource, utilisationOf, ...names }: UtilisationChart): Cha
     finder({ run, ...scene }) {
       const rates = utilisationOf(run, barWidthSec(scene.endSec));
       return bucketFinder(rates, scene, (bucket) =>
-        run.recording.members.map((name, i) => `${name} ${percent(rates.perS[i]![bucket]!)}`).join(', '),
+        run.recording.members.map((name, i) => `${name} ${percent(rates.perSec[i]![bucket]!)}`).join(', '),
       );
     },
   };
@@ -91,23 +94,23 @@ function percent(share: number): string {
 /** The fraction of each bucket in which each member's disk was writing, 0..1. */
 export function diskBusy(recording: Recording, widthSec: number): Rates {
   const bucketCount = Math.max(1, Math.ceil(lengthSec(recording) / widthSec));
-  const perS = recording.members.map(() => new Float64Array(bucketCount));
+  const perSec = recording.members.map(() => new Float64Array(bucketCount));
   const { begunUs, endedUs, member } = recording.disks;
   for (let row = 0; row < begunUs.length; row++) {
     const fromSec = Math.max(0, secondsAt(recording, begunUs[row]!));
     const toSec = Math.min(secondsAt(recording, endedUs[row]!), bucketCount * widthSec);
     for (let bucket = Math.floor(fromSec / widthSec); bucket * widthSec < toSec; bucket++) {
       const overlap = Math.min(toSec, (bucket + 1) * widthSec) - Math.max(fromSec, bucket * widthSec);
-      perS[member[row]!]![bucket]! += overlap / widthSec;
+      perSec[member[row]!]![bucket]! += overlap / widthSec;
     }
   }
-  return { widthSec, perS: perS.map((shares) => shares.map((share) => Math.min(1, share))) };
+  return { widthSec, perSec: perSec.map((shares) => shares.map((share) => Math.min(1, share))) };
 }
 
 /** The mean number of cores that each member kept busy in each bucket. */
 export function cpuBusy(recording: Recording, widthSec: number): Rates {
   const bucketCount = Math.max(1, Math.ceil(lengthSec(recording) / widthSec));
-  const perS = recording.states.map(({ cpu }) => {
+  const perSec = recording.states.map(({ cpu }) => {
     const cores = new Float64Array(bucketCount);
     // A sample is the mean of the interval before it. Samples that repeat the previous value are not recorded.
     cpu.atUs.forEach((_, i) => {
@@ -123,7 +126,7 @@ export function cpuBusy(recording: Recording, widthSec: number): Rates {
     });
     return cores;
   });
-  return { widthSec, perS };
+  return { widthSec, perSec };
 }
 
 /** The interval at which a run samples CPU usage. */

@@ -41,7 +41,7 @@ export const errorChart: Chart = {
     const rates = errorRates(recording, widthSec);
     return bucketFinder(rates, scene, (bucket) => {
       const parts = recording.requests.errors.flatMap((text, kind) => {
-        const count = Math.round(rates.perS[kind]![bucket]! * widthSec);
+        const count = Math.round(rates.perSec[kind]![bucket]! * widthSec);
         return count > 0 ? [`${count} with “${text}”`] : [];
       });
       return parts.length > 0 ? parts.join(', ') : `${rateText(0)} failed`;

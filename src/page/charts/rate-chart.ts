@@ -25,8 +25,8 @@ export const rateChart: Chart = {
   ],
 
   summary({ recording }) {
-    const { perS, widthSec } = requestRates(recording, lengthSec(recording));
-    const counts = perS.map(([rate]) => rate! * widthSec);
+    const { perSec, widthSec } = requestRates(recording, lengthSec(recording));
+    const counts = perSec.map(([rate]) => rate! * widthSec);
     return `${recording.members.map((name, i) => `${name} received ${Math.round(counts[i]!)}`).join(', ')}.`;
   },
 
@@ -35,7 +35,7 @@ export const rateChart: Chart = {
     return bucketFinder(rates, scene, (bucket) => {
       // A short run shows counts instead of rates per second.
       const count = (rate: number): string => rateText(rates.widthSec < 1 ? Math.round(rate * rates.widthSec) : rate);
-      const parts = run.recording.members.map((name, i) => `${name} ${count(rates.perS[i]![bucket]!)}`);
+      const parts = run.recording.members.map((name, i) => `${name} ${count(rates.perSec[i]![bucket]!)}`);
       const unit = rates.widthSec < 1 ? `in ${rates.widthSec} s` : 'per second';
       return `${count(totalRates(rates)[bucket]!)} ${unit}: ${parts.join(', ')}`;
     });
@@ -47,10 +47,10 @@ export function rateText(rate: number): string {
 }
 
 /** Bars on top of each other, one colour per series. */
-export function stackedBars({ perS, widthSec }: Rates, colors: readonly string[]) {
-  const bars = Array.from(perS[0] ?? [], (_, bucket) => {
+export function stackedBars({ perSec, widthSec }: Rates, colors: readonly string[]) {
+  const bars = Array.from(perSec[0] ?? [], (_, bucket) => {
     let top = 0;
-    return perS.map((series, i) => {
+    return perSec.map((series, i) => {
       const from = top;
       top += series[bucket]!;
       return { x1: bucket * widthSec, x2: (bucket + 1) * widthSec, y1: from, y2: top, color: colors[i]! };
@@ -62,13 +62,13 @@ export function stackedBars({ perS, widthSec }: Rates, colors: readonly string[]
 
 /** Creates a hit test that returns the tooltip of the bucket under the pointer. */
 export function bucketFinder(
-  { perS, widthSec }: Rates,
+  { perSec, widthSec }: Rates,
   { width, endSec }: Pick<Scene, 'width' | 'endSec'>,
   textOf: (bucket: number) => string,
 ) {
   return ({ x }: { readonly x: number }) => {
     const bucket = Math.floor(((x / width) * endSec) / widthSec);
-    if (perS[0]?.[bucket] === undefined) return undefined;
+    if (perSec[0]?.[bucket] === undefined) return undefined;
     return { x: ((bucket + 0.5) * widthSec * width) / endSec, y: 0, text: textOf(bucket) };
   };
 }

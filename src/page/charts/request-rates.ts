@@ -14,7 +14,7 @@ export interface Rates {
   /** The length of a bucket; a round number. */
   readonly widthSec: number;
   /** For each series, one rate per bucket, in 1/s. */
-  readonly perS: readonly Float64Array[];
+  readonly perSec: readonly Float64Array[];
 }
 
 /** Seconds per bar, so that a time axis of this length has enough bars and not too many. */
@@ -70,16 +70,16 @@ function countPerSec(
   { series, seriesOf, countOf, widthSec }: Counting,
 ): Rates {
   const bucketCount = Math.max(1, Math.ceil(lengthSec(recording) / widthSec));
-  const perS = Array.from({ length: series }, () => new Float64Array(bucketCount));
+  const perSec = Array.from({ length: series }, () => new Float64Array(bucketCount));
   for (let row = 0; row < timesUs.length; row++) {
     const bucket = Math.floor(secondsAt(recording, timesUs[row]!) / widthSec);
-    const own = perS[seriesOf(row)];
+    const own = perSec[seriesOf(row)];
     if (own !== undefined && bucket >= 0) own[Math.min(bucket, bucketCount - 1)]! += (countOf?.(row) ?? 1) / widthSec;
   }
-  return { widthSec, perS };
+  return { widthSec, perSec };
 }
 
 /** The sum of all series in each bucket. */
-export function totalRates({ perS }: Rates): number[] {
-  return Array.from(perS[0] ?? [], (_, i) => sum(perS, (series) => series[i]!));
+export function totalRates({ perSec }: Rates): number[] {
+  return Array.from(perSec[0] ?? [], (_, i) => sum(perSec, (series) => series[i]!));
 }

@@ -5,7 +5,7 @@
  * if stored, say which fault caused what, and save the page from computing that again.
  */
 import { computed, ref } from 'vue';
-import { knowPlugIns } from '../../explain/read-scenario.js';
+import { registerPlugIns } from '../../explain/read-scenario.js';
 import { unpackRecording } from '../../explain/recording/packed.js';
 import { textOfRun } from '../../explain/report/run-list.js';
 import { session, validScenario } from '../session.js';
@@ -57,7 +57,7 @@ async function openFromUrl(): Promise<void> {
 
 /** Registers the report's plug-ins, and starts following the URL. */
 export function startReport(): void {
-  knowPlugIns((content?.plugIns ?? []).map(({ description }) => description));
+  registerPlugIns((content?.plugIns ?? []).map(({ description }) => description));
   void openFromUrl();
   if (!content?.isOneRun) addEventListener('hashchange', openFromUrl);
 }

@@ -4,7 +4,7 @@
  * `rank` (priority), and are dropped where they would overlap.
  */
 import { momentMark } from '../../explain/words/moment-text.js';
-import { lastUntil } from '../../run/recording/lookup.js';
+import { lastIndexUntil } from '../../run/recording/lookup.js';
 import { type Recording, ROLES, type Role } from '../../run/recording/recording.js';
 import type { Way, WayPoint, Ways } from './ways.js';
 
@@ -134,7 +134,7 @@ class LabelSpace {
 function lifelinesOf({ states }: Recording, { fromUs, toUs, scale, yOf }: DiagramFrame): readonly Lifeline[] {
   return states.flatMap(({ role }, member) => {
     const lives: Lifeline[] = [];
-    const first = Math.max(0, lastUntil(role.atUs, fromUs));
+    const first = Math.max(0, lastIndexUntil(role.atUs, fromUs));
     for (let i = first; i < role.atUs.length && role.atUs[i]! < toUs; i++) {
       const begin = Math.max(fromUs, role.atUs[i]!);
       const end = Math.min(toUs, role.atUs[i + 1] ?? toUs);

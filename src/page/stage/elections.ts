@@ -1,5 +1,5 @@
 /* Finds the elections in a recorded run, and the points in time around them that the player jumps to. */
-import { lastUntil } from '../../run/recording/lookup.js';
+import { lastIndexUntil } from '../../run/recording/lookup.js';
 import type { Recording } from '../../run/recording/recording.js';
 
 /** A stretch of time in which members ask for votes. */
@@ -53,7 +53,7 @@ export function decisiveVoteUs({ startUs, members, messages }: Recording, electi
   if (election === undefined) return startUs;
   const { sentUs, arrivedUs, type, reject, to } = messages.columns;
   const winner = members.indexOf(election.winner!);
-  for (let row = lastUntil(sentUs, election.toUs); row >= 0 && sentUs[row]! >= election.fromUs; row--) {
+  for (let row = lastIndexUntil(sentUs, election.toUs); row >= 0 && sentUs[row]! >= election.fromUs; row--) {
     const isVote = messages.types[type[row]!] === 'MsgVoteResp' && to[row] === winner && reject[row] === 0;
     // The vote that decides is the last one that arrives in time.
     if (isVote && arrivedUs[row]! <= election.toUs)

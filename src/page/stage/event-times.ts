@@ -1,5 +1,5 @@
 /* The points in time that the player's "one event back" and "one event forward" buttons step through. */
-import { lastUntil } from '../../run/recording/lookup.js';
+import { lastIndexUntil } from '../../run/recording/lookup.js';
 import type { Recording } from '../../run/recording/recording.js';
 import { isHeartbeat } from './message-words.js';
 
@@ -42,13 +42,13 @@ export class EventTimes {
   /** The first event after this time; the last event of the run if there is none. */
   after(atUs: number): number {
     const { timesUs } = this;
-    return timesUs[Math.min(timesUs.length - 1, lastUntil(timesUs, atUs) + 1)]!;
+    return timesUs[Math.min(timesUs.length - 1, lastIndexUntil(timesUs, atUs) + 1)]!;
   }
 
   /** The last event before this time; the first event of the run if there is none. */
   before(atUs: number): number {
     const { timesUs } = this;
-    const last = lastUntil(timesUs, atUs);
+    const last = lastIndexUntil(timesUs, atUs);
     return timesUs[Math.max(0, timesUs[last] === atUs ? last - 1 : last)]!;
   }
 }

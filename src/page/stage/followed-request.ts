@@ -4,7 +4,7 @@
  * `row` is the request's index in `Recording.requests`, where NaN marks a stage that was never reached. A `Way` is one
  * drawn trip; its key is `r<row>` for a request, `a<row>` for its response, and begins with `m` for a Raft message.
  */
-import { lastUntil } from '../../run/recording/lookup.js';
+import { lastIndexUntil } from '../../run/recording/lookup.js';
 import { type FoundMessage, MessageSearch } from '../../run/recording/message-search.js';
 import type { Recording } from '../../run/recording/recording.js';
 import type { Way } from './ways.js';
@@ -125,5 +125,5 @@ function readMessages(recording: Recording, row: number): readonly CausedMessage
 
 function leaderAt({ states }: Recording, member: number, atUs: number): number {
   const { leader } = states[member]!;
-  return leader.values[lastUntil(leader.atUs, atUs)] ?? -1;
+  return leader.values[lastIndexUntil(leader.atUs, atUs)] ?? -1;
 }

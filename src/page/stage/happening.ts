@@ -5,7 +5,7 @@
  */
 import type { NarratedEvent } from '../../explain/why/story.js';
 import { minorMomentText } from '../../explain/words/moment-text.js';
-import { lastUntil } from '../../run/recording/lookup.js';
+import { lastIndexUntil } from '../../run/recording/lookup.js';
 import type { Recording } from '../../run/recording/recording.js';
 import { messageWords } from './message-words.js';
 import type { Way, Ways } from './ways.js';
@@ -53,7 +53,7 @@ function verbAt({ sentUs, arrivedUs, lostUs }: Way, atUs: number): string | unde
 /** Describes a request's event that is not drawn: it is issued, it fails, or its client is not in the drawing. */
 function requestText({ requests: { columns, kinds, errors }, members }: Recording, atUs: number): string | undefined {
   const request = (row: number): string => `request (${kinds[columns.kind[row]!]})`;
-  const last = lastUntil(columns.issuedUs, atUs);
+  const last = lastIndexUntil(columns.issuedUs, atUs);
   if (columns.issuedUs[last] === atUs) return `A client makes a ${request(last)}.`;
   const ended = columns.endedUs.lastIndexOf(atUs, last);
   if (ended >= 0) {
@@ -67,6 +67,6 @@ function requestText({ requests: { columns, kinds, errors }, members }: Recordin
 /** Describes a message that is dropped at this time. The drawing may show the loss later, when the message is halfway. */
 function lossText(recording: Recording, atUs: number): string | undefined {
   const { sentUs, droppedUs } = recording.messages.columns;
-  const row = droppedUs.lastIndexOf(atUs, lastUntil(sentUs, atUs));
+  const row = droppedUs.lastIndexOf(atUs, lastIndexUntil(sentUs, atUs));
   return row < 0 ? undefined : `Lost: ${messageWords(recording, row).sentence}`;
 }

@@ -7,7 +7,7 @@
 import { wordsOfFault } from '../../explain/words/fault-words.js';
 import type { FaultEffect } from '../../model/faults/index.js';
 import { faultSpans } from '../../run/recording/fault-spans.js';
-import { lastUntil, Spans, valueAt } from '../../run/recording/lookup.js';
+import { lastIndexUntil, Spans, valueAt } from '../../run/recording/lookup.js';
 import { type Recording, ROLES, type Role } from '../../run/recording/recording.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import type { Way, Ways } from './ways.js';
@@ -107,7 +107,7 @@ export class Scenes {
       committed,
       applied: valueAt(state.applied, atUs),
       conditions,
-      downSinceUs: role === 'down' ? state.role.atUs[lastUntil(state.role.atUs, atUs)] : undefined,
+      downSinceUs: role === 'down' ? state.role.atUs[lastIndexUntil(state.role.atUs, atUs)] : undefined,
       writeUs,
       cpu: valueAt(state.cpu, atUs),
       timerLeftUs: timerEndUs === 0 ? undefined : Math.max(0, timerEndUs - countedUs),

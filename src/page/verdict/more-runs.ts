@@ -11,9 +11,9 @@ import {
   type AlternativeComparison,
   alternativesOf,
   compare,
-  mostTelling,
+  mostInformative,
 } from '../../explain/verdict/alternatives.js';
-import { chanceText } from '../../explain/verdict/difference.js';
+import { significanceText } from '../../explain/verdict/difference.js';
 import { rangeText } from '../../explain/verdict/range.js';
 import type { VerdictMetric } from '../../explain/verdict/verdict.js';
 import { compareValues } from '../../run/judging/comparison.js';
@@ -128,7 +128,9 @@ class MoreRuns {
     const pairs = await this.pairsWith(pinned.text, figure);
     if (pairs === undefined) return;
     isChance.value = compareValues(figure.metric, pairs.own, pairs.others).outcome.kind === 'no-significant-difference';
-    range.value = isChance.value ? `in ${counted(PAIRS, 'pair')} of runs` : chanceText(pairs.own, pairs.others, figure);
+    range.value = isChance.value
+      ? `in ${counted(PAIRS, 'pair')} of runs`
+      : significanceText(pairs.own, pairs.others, figure);
   }
 
   private async tryAlternatives(): Promise<void> {
@@ -142,7 +144,7 @@ class MoreRuns {
       const pairs = await this.pairsWith(applyEdits(this.run.text, alternative.edits), figure);
       if (pairs !== undefined) comparisons.push(compare(alternative, pairs, figure));
     }
-    if (this.isCurrent) comparison.value = mostTelling(comparisons);
+    if (this.isCurrent) comparison.value = mostInformative(comparisons);
   }
 
   /** The metric in `PAIRS` runs of this scenario and of `text`; undefined if a run has no exact value, or is too long. */

@@ -4,7 +4,7 @@
 -->
 <script setup lang="ts">
 import { computed } from 'vue';
-import { lastUntil } from '../../run/recording/lookup.js';
+import { lastIndexUntil } from '../../run/recording/lookup.js';
 import { unbroken } from '../../words/number.js';
 import { player } from '../player.js';
 import { session } from '../session.js';
@@ -18,7 +18,7 @@ const { nowUs } = player;
 const startUs = computed(() => session.run.value!.recording.startUs);
 const times = computed(() => Float64Array.from(runStory.value, ({ atUs }) => atUs));
 /** The index of the last event that has happened. */
-const present = computed(() => lastUntil(times.value, nowUs.value));
+const present = computed(() => lastIndexUntil(times.value, nowUs.value));
 const first = computed(() => Math.max(0, Math.min(present.value - BEFORE, runStory.value.length - SHOWN)));
 const shown = computed(() =>
   runStory.value.slice(first.value, first.value + SHOWN).map((event, i) => ({ ...event, index: first.value + i })),

@@ -32,7 +32,7 @@ export interface PlugInIdentity {
 }
 
 /** The fingerprints of inputs. A file that the scenario names in several ways counts once. */
-export function contentsOf(inputs: readonly Input[]): string[] {
+export function inputFingerprints(inputs: readonly Input[]): string[] {
   const fingerprintsOf = (some: readonly Input[]): string[] => some.map((input) => input.fingerprint);
   return [
     ...new Set(fingerprintsOf(inputs.filter(({ path }) => path))),
@@ -42,7 +42,7 @@ export function contentsOf(inputs: readonly Input[]): string[] {
 
 /** Replaces the path of each input in `data` by `file 1`, `file 2`, ... Files with equal contents get the same number. */
 export function withoutPaths<Data>(data: Data, inputs: readonly Input[]): Data {
-  const contents = contentsOf(inputs);
+  const contents = inputFingerprints(inputs);
   const placeholders = new Map<string, string>();
   for (const input of inputs)
     if (input.path) placeholders.set(input.path, `file ${contents.indexOf(input.fingerprint) + 1}`);

@@ -17,7 +17,7 @@ export const QUIET_RUN_US = 20_000_000;
 /** What is usual in a cluster where nothing fails, in one replication. Plain data. */
 export interface DrillBaseline {
   /** The median and p99 latency; undefined if there were no requests. */
-  readonly waiting: Waiting | undefined;
+  readonly waiting: LatencyQuantiles | undefined;
   /** The mean latency; undefined if there were too few requests. */
   readonly meanMs?: number | undefined;
   /** By kind of request: the latency above which it counts as slow, µs. */
@@ -42,7 +42,7 @@ export function isBad(request: SeenRequest, baseline: DrillBaseline): boolean {
 }
 
 /** The latency of all requests, including those that failed. */
-export interface Waiting {
+export interface LatencyQuantiles {
   readonly medianMs: number;
   readonly p99Ms: number;
 }
@@ -56,7 +56,7 @@ export function baselineOf(requests: readonly SeenRequest[]): DrillBaseline {
   for (const request of requests) sampler.add(request);
   return {
     usual: sampler.usual(),
-    waiting: waitingOf(requests),
+    waiting: latencyQuantilesOf(requests),
     meanMs: meanLatencyMs(requests.map(asGroup)),
     limitsUs: Object.fromEntries(limits),
     failedRatio: requests.length === 0 ? 0 : failed / requests.length,
@@ -74,7 +74,7 @@ function limitUs(requests: readonly SeenRequest[]): number {
 }
 
 /** @returns undefined without requests */
-export function waitingOf(requests: readonly SeenRequest[]): Waiting | undefined {
+export function latencyQuantilesOf(requests: readonly SeenRequest[]): LatencyQuantiles | undefined {
   if (requests.length === 0) return undefined;
   const sample = sampleOf(requests);
   return { medianMs: sample.quantile(0.5) / 1000, p99Ms: sample.quantile(0.99) / 1000 };

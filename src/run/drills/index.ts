@@ -7,7 +7,7 @@
  * failure.
  */
 
-export type { DrillBaseline, Waiting } from './baseline.js';
+export type { DrillBaseline, LatencyQuantiles } from './baseline.js';
 export type { DrillResult } from './collectors.js';
 export type * from './drill.js';
 export { drills, drillsNamed } from './drills.js';

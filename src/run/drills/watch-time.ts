@@ -3,7 +3,7 @@
  * here means observing the run, and has nothing to do with etcd's watches.
  */
 
-import { waitingOf } from './baseline.js';
+import { latencyQuantilesOf } from './baseline.js';
 import type { DrillImpact } from './impact.js';
 import type { SeenRequest } from './request-log.js';
 
@@ -32,7 +32,7 @@ export function hasSettled(impact: DrillImpact, requests: readonly SeenRequest[]
   if (1e6 * impact.watchedSec < 2 * periodUs) return false;
   const recent = requests.filter(({ endedUs }) => endedUs > nowUs - 2 * periodUs);
   if (recent.some(({ outcome }) => outcome === 'failed')) return false;
-  const earlier = waitingOf(recent.filter(({ endedUs }) => endedUs <= nowUs - periodUs));
-  const later = waitingOf(recent.filter(({ endedUs }) => endedUs > nowUs - periodUs));
+  const earlier = latencyQuantilesOf(recent.filter(({ endedUs }) => endedUs <= nowUs - periodUs));
+  const later = latencyQuantilesOf(recent.filter(({ endedUs }) => endedUs > nowUs - periodUs));
   return earlier !== undefined && later !== undefined && Math.abs(later.medianMs / earlier.medianMs - 1) <= ratio;
 }

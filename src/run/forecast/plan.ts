@@ -24,7 +24,7 @@ const STATE_OF: Readonly<Record<Regime, LeaderCondition>> = {
   'moving-leader': 2,
 };
 /** Quiet time before the first episode, in which the value that the load reads is written. */
-export const LEAD_IN_S = 10;
+export const LEAD_IN_SEC = 10;
 
 /**
  * Draws all episodes of a data set.
@@ -39,7 +39,7 @@ export function planSessions(setting: EpisodeSetting, episodes: number, seed: st
     const draws = streams.stream(`session${number}`);
     const first = number * setting.episodesPerSession;
     const count = Math.min(setting.episodesPerSession, episodes - first);
-    let endS = LEAD_IN_S;
+    let endS = LEAD_IN_SEC;
     const planned = drawKinds(setting.regimes, count, draws).map((kind, i): TrainingEpisode => {
       const startS = endS;
       endS += drawWithin(setting.durationS, draws);

@@ -91,7 +91,7 @@ export function appliesTo({ onlyIn }: Assertion, { cell }: { readonly cell?: Cel
 }
 
 /** The name of the drill that an assertion is about, such as `leader-dies`; undefined for an assertion on a plain run. */
-export function failureOf({ metric }: Assertion): string | undefined {
+export function drillNameOf({ metric }: Assertion): string | undefined {
   return parseMetric(metric).drill;
 }
 

@@ -16,7 +16,7 @@ import { groupBy } from '../../engine/index.js';
 import { type Estimate, estimateOf, valuesOf } from '../measuring/bounds.js';
 import type { PairedComparison } from '../result.js';
 import type { CellResult } from '../sweep/cell.js';
-import { errorForAll } from '../sweep/many-comparisons.js';
+import { adjustedSignificanceLevel } from '../sweep/many-comparisons.js';
 import { type ComparedMetric, compareRuns, type PairableRun } from '../sweep/paired-runs.js';
 import { isCertain, isIncomparable, isMaterial } from './harm.js';
 import { meaningOf } from './metric-meaning.js';
@@ -173,7 +173,8 @@ export function compareAlong(results: readonly CellResult[], options: AxisOption
     });
   }
   const error =
-    options.error ?? errorForAll(sides.flatMap(({ runs, partners }) => compareRuns(runs, partners, options) ?? []));
+    options.error ??
+    adjustedSignificanceLevel(sides.flatMap(({ runs, partners }) => compareRuns(runs, partners, options) ?? []));
 
   return sides.map(({ cell, replications, runs, partners }) => {
     const comparison = {

@@ -15,7 +15,7 @@ import { durationText } from '../../words/duration.js';
 import { declarationOf, GOALS } from '../measuring/metrics.js';
 import { notInjectedIn, notInjectedText, OPERATIONS_REFUSED } from '../measuring/not-injected.js';
 import type { MetricValue } from '../result.js';
-import { type Assertion, appliesTo, type CellValues, failureOf, readAmount } from './assertions.js';
+import { type Assertion, appliesTo, type CellValues, drillNameOf, readAmount } from './assertions.js';
 
 /** One run, with what was measured. */
 export interface MeasuredValues {
@@ -100,7 +100,7 @@ function judgeRun(assertion: Assertion, { metrics }: MeasuredValues): Failure | 
 
   // A run that missed a fault cannot pass. A drill's metric is exempt, since it comes from a separate run with a standard
   // failure.
-  const isAboutDrill = failureOf(assertion) !== undefined;
+  const isAboutDrill = drillNameOf(assertion) !== undefined;
   const missed = isAboutDrill ? [] : notInjectedIn(metrics);
   // An exceeded upper bound fails even if a fault was never injected.
   const isLimitExceeded =

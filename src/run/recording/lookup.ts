@@ -5,7 +5,7 @@
 import type { Steps } from './recording.js';
 
 /** The index of the last of the ascending `times` that is not after `atUs`; -1 if all are. */
-export function lastUntil(times: Float64Array, atUs: number): number {
+export function lastIndexUntil(times: Float64Array, atUs: number): number {
   let low = 0;
   let high = times.length;
   while (low < high) {
@@ -18,7 +18,7 @@ export function lastUntil(times: Float64Array, atUs: number): number {
 
 /** The value of a step function at `atUs`; `before` if its first step is later. */
 export function valueAt({ atUs: times, values }: Steps, atUs: number, before = 0): number {
-  return values[lastUntil(times, atUs)] ?? before;
+  return values[lastIndexUntil(times, atUs)] ?? before;
 }
 
 const ROWS_PER_BLOCK = 256;
@@ -52,7 +52,7 @@ export class Spans {
   /** The rows that overlap the time from `sinceUs` to `untilUs`, at most `maxRows`, the latest first. */
   during(sinceUs: number, untilUs: number, maxRows = Number.POSITIVE_INFINITY): number[] {
     const rows: number[] = [];
-    let row = lastUntil(this.from, untilUs);
+    let row = lastIndexUntil(this.from, untilUs);
     while (row >= 0 && rows.length < maxRows) {
       const block = Math.floor(row / ROWS_PER_BLOCK);
       if (this.latestEndByBlock[block]! <= sinceUs) {

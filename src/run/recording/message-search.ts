@@ -2,7 +2,7 @@
  * Searches the Raft messages in the recording of a run. They are stored as a table with one array per column, sorted by `sentUs`.
  */
 
-import { lastUntil } from './lookup.js';
+import { lastIndexUntil } from './lookup.js';
 import type { Recording } from './recording.js';
 
 /** A Raft message of the recording. Members are given by their indexes in `Recording.members`. */
@@ -46,7 +46,7 @@ export class MessageSearch {
   first(filter: MessageFilter & Partial<Record<'covers' | 'reaches' | 'commits', number>>): FoundMessage | undefined {
     const { sentUs, index, entries, commit, reject } = this.messages.columns;
     const { covers, reaches, commits } = filter;
-    const begin = lastUntil(sentUs, filter.sinceUs - 1) + 1;
+    const begin = lastIndexUntil(sentUs, filter.sinceUs - 1) + 1;
     for (let row = begin; row < Math.min(sentUs.length, begin + MAX_MESSAGES); row++) {
       if (!this.matches(row, filter) || reject[row] === 1) continue;
       if (covers !== undefined && !(index[row]! < covers && covers <= index[row]! + entries[row]!)) continue;
@@ -61,7 +61,7 @@ export class MessageSearch {
   lastProcessed(filter: MessageFilter & { readonly untilUs: number }): FoundMessage | undefined {
     const { sentUs, processedUs } = this.messages.columns;
     let last: number | undefined;
-    const end = lastUntil(sentUs, filter.untilUs);
+    const end = lastIndexUntil(sentUs, filter.untilUs);
     for (let row = end; row >= Math.max(0, end - MAX_MESSAGES) && sentUs[row]! >= filter.sinceUs; row--) {
       if (!this.matches(row, filter) || !(processedUs[row]! <= filter.untilUs)) continue;
       if (last === undefined || processedUs[row]! > processedUs[last]!) last = row;

@@ -7,7 +7,7 @@
  * true then.
  */
 
-import { lastUntil, valueAt } from './lookup.js';
+import { lastIndexUntil, valueAt } from './lookup.js';
 import { type FoundMessage, MessageSearch } from './message-search.js';
 import { type Recording, ROLES, type Steps } from './recording.js';
 
@@ -233,12 +233,12 @@ function followRead(recording: Recording, row: number, stages: Stages): void {
 
 /** The time of a value's last change, at or before `untilUs`. */
 function lastChangeUs({ atUs }: Steps, untilUs: number): number {
-  return atUs[lastUntil(atUs, untilUs)] ?? Number.NaN;
+  return atUs[lastIndexUntil(atUs, untilUs)] ?? Number.NaN;
 }
 
 /** When a log reached this entry, at `fromUs` or later; NaN if it never did. */
 function reachedUs({ atUs, values }: Steps, entry: number, fromUs: number): number {
-  let step = Math.max(0, lastUntil(atUs, fromUs));
+  let step = Math.max(0, lastIndexUntil(atUs, fromUs));
   while (step < values.length && values[step]! < entry) step++;
   return atUs[step] ?? Number.NaN;
 }

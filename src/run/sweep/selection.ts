@@ -9,7 +9,7 @@ import { invariant, pow } from '../../engine/index.js';
 import { mean } from './statistics.js';
 
 /** One observation that is needed: this alternative, in this replication. */
-export interface Wanted {
+export interface WantedObservation {
   readonly alternative: number;
   /** From 0. The same replication has the same random numbers for every alternative. */
   readonly replication: number;
@@ -19,7 +19,7 @@ export interface SelectionOptions {
   /** Number of alternatives, at least one. */
   readonly alternatives: number;
   /** Makes the wanted runs, in any order and with any number of workers. @returns their values in the order of `wanted` */
-  readonly observe: (wanted: readonly Wanted[]) => Promise<readonly number[]>;
+  readonly observe: (wanted: readonly WantedObservation[]) => Promise<readonly number[]>;
   /** Differences below this do not matter; above 0, in the unit of the observations. */
   readonly indifference: number;
   /** Probability that the selected alternative is the best one if it is better than all others by `indifference`. */
@@ -29,7 +29,7 @@ export interface SelectionOptions {
   /** Replications between two later comparisons. */
   readonly step?: number;
   /** The maximum number of replications of one alternative. */
-  readonly most?: number;
+  readonly maxReplications?: number;
 }
 
 export interface Selection {
@@ -54,7 +54,7 @@ export interface Selection {
  * §3, with c = 1. It assumes normally distributed differences; means of many requests are nearly that.
  */
 export async function selectLowest(options: SelectionOptions): Promise<Selection> {
-  const { alternatives, observe, indifference, confidence = 0.95, first = 5, step = 2, most = 40 } = options;
+  const { alternatives, observe, indifference, confidence = 0.95, first = 5, step = 2, maxReplications = 40 } = options;
   invariant(
     alternatives > 0 && indifference > 0 && first > 2,
     'a selection needs alternatives, and a difference that matters',
@@ -95,8 +95,8 @@ export async function selectLowest(options: SelectionOptions): Promise<Selection
     // Exact ties are never dropped, so the search also ends once the tolerance of every remaining pair has shrunk to 0.
     const largestVariance = Math.max(...left.flatMap((own) => left.map((other) => scaledVariances[own]![other]!)));
     if (left.length === 1 || replications > largestVariance / (indifference * indifference)) return result(true);
-    if (replications >= most) return result(false);
-    await observeMore(Math.min(step, most - replications));
+    if (replications >= maxReplications) return result(false);
+    await observeMore(Math.min(step, maxReplications - replications));
   }
 }
 

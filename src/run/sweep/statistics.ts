@@ -35,21 +35,21 @@ export interface Interval {
 }
 
 /** The significance level of a 95 % confidence interval. */
-export const ERROR = 0.05;
+export const SIGNIFICANCE_LEVEL = 0.05;
 
 /**
  * Mean with its confidence interval (Student's t); for one value the interval is that value.
  *
  * @param error the significance level: the probability that the interval misses the true mean
  */
-export function confidenceInterval(values: readonly number[], error = ERROR): Interval {
+export function confidenceInterval(values: readonly number[], error = SIGNIFICANCE_LEVEL): Interval {
   const n = values.length;
   const centre = mean(values);
   if (n < 2) return { mean: centre, ciLow: centre, ciHigh: centre, n };
   let squares = 0;
   // Math.pow is avoided: JavaScript engines differ in its last digit, and results must be identical in all of them.
   for (const value of values) squares += (value - centre) * (value - centre);
-  const t = error === ERROR ? studentT95(n - 1) : studentTQuantile(error, n - 1);
+  const t = error === SIGNIFICANCE_LEVEL ? studentT95(n - 1) : studentTQuantile(error, n - 1);
   const half = t * Math.sqrt(squares / (n - 1) / n);
   return { mean: centre, ciLow: centre - half, ciHigh: centre + half, n };
 }
@@ -58,7 +58,7 @@ export function confidenceInterval(values: readonly number[], error = ERROR): In
  * Replaces a confidence interval by NaN where it would mislead: for a single value, for a mean that is only a lower bound, and
  * for a difference whose paired runs did not get the same faults or do not all have a value.
  */
-export function published<
+export function withoutMisleadingInterval<
   Of extends Omit<Interval, 'mean'> &
     Pick<DifferenceRow, 'isLowerBound' | 'isBaselineLowerBound' | 'hasUnequalFaults' | 'brokenPairs'>,
 >(interval: Of): Of {

@@ -12,7 +12,7 @@ import type { SweepRow } from '../result.js';
 import type { SweepBaseline } from './baseline.js';
 import type { CellResult } from './cell.js';
 import { compareRuns } from './paired-runs.js';
-import { published, quartiles } from './statistics.js';
+import { quartiles, withoutMisleadingInterval } from './statistics.js';
 
 interface SummaryOptions {
   /** The metrics to include; default: all. */
@@ -42,7 +42,7 @@ export function* summaries(
         cell,
         metric,
         unit,
-        ...published(estimateOf(runs, { metric, unit })),
+        ...withoutMisleadingInterval(estimateOf(runs, { metric, unit })),
         ...quartiles(values),
         ...(baseline && { baseline: `${baseline.axis}=${baseline.value}` }),
         ...(ratio && { ratio }),

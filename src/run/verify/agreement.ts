@@ -14,7 +14,7 @@ import { Stream } from '../../engine/index.js';
 import { isOfFamily } from '../measuring/metric-key.js';
 import type { ReproduceRow } from '../result.js';
 import { mean, median } from '../sweep/statistics.js';
-import { LEASE_COUNTS, MILESTONES, TIMES_TO_LEADER, unitOf, type Values } from './observed.js';
+import { LEASE_COUNTS, type MetricValues, MILESTONES, TIMES_TO_LEADER, unitOf } from './observed.js';
 
 /** How often a correct simulation is rejected, over all its metrics. */
 export const FALSE_ALARM_RATIO = 0.05;
@@ -56,17 +56,17 @@ function kindOf(metric: string): keyof typeof TOLERANCES {
 /** The simulated values of one metric. */
 export interface SimulatedRange {
   readonly median: number;
-  readonly least: number;
-  readonly most: number;
+  readonly min: number;
+  readonly max: number;
 }
 
 /** @param values at least one */
 export function rangeOf(values: readonly number[]): SimulatedRange {
-  return { median: median(values), least: Math.min(...values), most: Math.max(...values) };
+  return { median: median(values), min: Math.min(...values), max: Math.max(...values) };
 }
 
 /** The values of one metric in all runs that have it. A kind of request that never succeeded has no latency. */
-export function valuesIn(runs: readonly Values[], metric: string): readonly number[] {
+export function valuesIn(runs: readonly MetricValues[], metric: string): readonly number[] {
   return runs.map((values) => values[metric]).filter((value) => value !== undefined);
 }
 
@@ -84,17 +84,17 @@ const MAX_TRIALS = 100;
 class Band {
   readonly centre: number;
   private readonly kind: keyof typeof TOLERANCES;
-  private readonly least: number;
-  private readonly most: number;
+  private readonly min: number;
+  private readonly max: number;
   private readonly deviation: number;
 
   /** @param values at least one */
   constructor(metric: string, values: readonly number[]) {
     this.kind = kindOf(metric);
-    this.least = Math.min(...values);
-    this.most = Math.max(...values);
+    this.min = Math.min(...values);
+    this.max = Math.max(...values);
     // Clamp the mean, since rounding can put the mean of equal values outside of their range.
-    this.centre = Math.min(Math.max(mean(values), this.least), this.most);
+    this.centre = Math.min(Math.max(mean(values), this.min), this.max);
     this.deviation = deviation(values) ?? 0;
   }
 
@@ -105,14 +105,14 @@ class Band {
    *     centre ± (reach + tolerance)
    */
   limits({ factor, trials }: { readonly factor: number; readonly trials: number }): Limits {
-    const { centre, least, most } = this;
+    const { centre, min, max } = this;
     const { share, amount } = TOLERANCES[this.kind];
     // These are centre ± reach, written so that one trial gives exactly the ends of the range.
-    const low = least + (centre - least - this.reach(least, trials));
-    const high = most - (most - centre - this.reach(most, trials));
-    const from = Math.min(centre - factor * this.spread(least, trials), low - Math.max(share * low, amount));
-    const to = Math.max(centre + factor * this.spread(most, trials), high + Math.max(share * high, amount));
-    if (this.kind === 'events') return { from: Math.max(from, least), to: Math.min(to, most) };
+    const low = min + (centre - min - this.reach(min, trials));
+    const high = max - (max - centre - this.reach(max, trials));
+    const from = Math.min(centre - factor * this.spread(min, trials), low - Math.max(share * low, amount));
+    const to = Math.max(centre + factor * this.spread(max, trials), high + Math.max(share * high, amount));
+    if (this.kind === 'events') return { from: Math.max(from, min), to: Math.min(to, max) };
     return { from: Math.max(from, 0), to };
   }
 
@@ -122,18 +122,18 @@ class Band {
       const accepts = (factor: number): boolean => isWithin(value, this.limits({ factor, trials }));
       if (accepts(1)) return 1;
       if (!accepts(Number.MAX_SAFE_INTEGER)) return Number.POSITIVE_INFINITY;
-      return Math.abs(value - this.centre) / this.spread(value > this.centre ? this.most : this.least, trials);
+      return Math.abs(value - this.centre) / this.spread(value > this.centre ? this.max : this.min, trials);
     };
     return Math.max(needed(mean(values), values.length), ...values.map((value) => needed(value, 1)));
   }
 
   /** The number of trials needed to reject half and twice the simulated value. `NEGLIGIBLE` differences need not be detected. */
   trialsToDistinguish(factor: number): number {
-    const { centre, least, most, kind } = this;
+    const { centre, min, max, kind } = this;
     const isWide = (end: number, difference: number, trials: number): boolean =>
       (kind === 'events' ? 1 : factor) * this.spread(end, trials) > Math.max(difference, NEGLIGIBLE[kind]);
     let trials = 1;
-    while (trials < MAX_TRIALS && (isWide(most, centre, trials) || isWide(least, centre / 2, trials))) trials++;
+    while (trials < MAX_TRIALS && (isWide(max, centre, trials) || isWide(min, centre / 2, trials))) trials++;
     return trials;
   }
 
@@ -159,16 +159,16 @@ const NEGLIGIBLE = { latency: 1, election: 0.25, outage: 1, startUp: 1, requests
 
 const isWithin = (value: number, { from, to }: Limits): boolean => value >= from && value <= to;
 
-const metricsOf = (all: readonly Values[]): readonly string[] => [...new Set(all.flatMap(Object.keys))];
+const metricsOf = (all: readonly MetricValues[]): readonly string[] => [...new Set(all.flatMap(Object.keys))];
 
 /** Whether a trial has a metric that no run has, or lacks one that every run has. */
-function isOneSided(metric: string, trials: readonly Values[], runs: readonly Values[]): boolean {
+function isOneSided(metric: string, trials: readonly MetricValues[], runs: readonly MetricValues[]): boolean {
   const [measured, simulated] = [valuesIn(trials, metric).length, valuesIn(runs, metric).length];
   return (measured > 0 && simulated === 0) || (measured < trials.length && simulated === runs.length);
 }
 
 /** The smallest factor with which the runs accept all metrics of the trials; at least 1. */
-function factorFor(metrics: readonly string[], trials: readonly Values[], runs: readonly Values[]): number {
+function factorFor(metrics: readonly string[], trials: readonly MetricValues[], runs: readonly MetricValues[]): number {
   const factors = metrics.map((metric) => {
     if (isOneSided(metric, trials, runs)) return Number.POSITIVE_INFINITY;
     const measured = valuesIn(trials, metric);
@@ -194,7 +194,7 @@ function standIns({ runs, trials }: { readonly runs: number; readonly trials: nu
 
 /** The acceptance rule, calibrated for one number of trials. */
 export interface Rule {
-  readonly runs: readonly Values[];
+  readonly runs: readonly MetricValues[];
   /** The factor by which the ranges are widened; at least 1. */
   readonly factor: number;
   /** The estimated probability of rejecting a correct simulation. It is above `FALSE_ALARM_RATIO` if the runs are too few. */
@@ -202,7 +202,7 @@ export interface Rule {
 }
 
 /** Calibrates the factor. @param runs at least one */
-export function ruleOf(runs: readonly Values[], trials = 1): Rule {
+export function ruleOf(runs: readonly MetricValues[], trials = 1): Rule {
   const metrics = metricsOf(runs);
   // The factor that each group of stand-ins would need, largest first.
   const factors = standIns({ runs: runs.length, trials })
@@ -232,27 +232,27 @@ export interface MetricVerdict extends Limits {
   readonly trials: readonly number[];
   /** The median of the runs, or their mean if there are several trials. */
   readonly simulated: number;
-  readonly least: number;
-  readonly most: number;
+  readonly min: number;
+  readonly max: number;
   readonly outcome: MetricOutcome;
   /** Set for `cannot-tell`: the number of trials that would decide. */
   readonly trialsNeeded?: number;
 }
 
 /** Judges every metric that a trial has, or that all runs have. The rule must be calibrated for this number of trials. */
-export function judgeValues(trials: readonly Values[], { runs, factor }: Rule): readonly MetricVerdict[] {
+export function judgeValues(trials: readonly MetricValues[], { runs, factor }: Rule): readonly MetricVerdict[] {
   return metricsOf([...trials, ...runs]).flatMap((metric): readonly MetricVerdict[] => {
     const [trialValues, simulated] = [valuesIn(trials, metric), valuesIn(runs, metric)];
     const isMissing = isOneSided(metric, trials, runs);
     if (trialValues.length === 0 && !isMissing) return [];
     const real = { metric, measured: trialValues.length === 0 ? NaN : mean(trialValues), trials: trialValues };
     if (simulated.length === 0) {
-      return [{ ...real, simulated: NaN, least: NaN, most: NaN, from: NaN, to: NaN, outcome: 'disagrees' }];
+      return [{ ...real, simulated: NaN, min: NaN, max: NaN, from: NaN, to: NaN, outcome: 'disagrees' }];
     }
     const band = new Band(metric, simulated);
-    const { least, most, median: middle } = rangeOf(simulated);
+    const { min, max, median: middle } = rangeOf(simulated);
     const limits = band.limits({ factor, trials: Math.max(1, trialValues.length) });
-    const verdict = { ...real, simulated: trialValues.length > 1 ? band.centre : middle, least, most, ...limits };
+    const verdict = { ...real, simulated: trialValues.length > 1 ? band.centre : middle, min, max, ...limits };
     if (isMissing || band.factorFor(trialValues) > factor) return [{ ...verdict, outcome: 'disagrees' }];
     const trialsNeeded = band.trialsToDistinguish(factor);
     if (trialsNeeded > trialValues.length) return [{ ...verdict, outcome: 'cannot-tell', trialsNeeded }];
@@ -262,7 +262,7 @@ export function judgeValues(trials: readonly Values[], { runs, factor }: Rule): 
 
 /** A verdict as a row of the accuracy tables of `etcdsim reproduce`. `ciLow` and `ciHigh` are the ends of the simulated range. */
 export function rowOf(verdict: MetricVerdict): Omit<ReproduceRow, 'suite' | 'cell'> {
-  const { metric, measured, simulated, least, most, from, to, outcome } = verdict;
+  const { metric, measured, simulated, min, max, from, to, outcome } = verdict;
   const unit = unitOf(metric);
   const absolute = unit === 'count' || measured === 0;
   const scale = absolute ? 1 : measured;
@@ -271,8 +271,8 @@ export function rowOf(verdict: MetricVerdict): Omit<ReproduceRow, 'suite' | 'cel
     unit,
     measured,
     simulated,
-    ciLow: least,
-    ciHigh: most,
+    ciLow: min,
+    ciHigh: max,
     error: (simulated - measured) / scale,
     tolerance: (measured < simulated ? simulated - from : to - simulated) / scale,
     status: outcome === 'disagrees' ? 'miss' : 'ok',

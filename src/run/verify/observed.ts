@@ -50,7 +50,7 @@ export interface Observed {
 export const MILESTONES = ['serving', 'readyz', 'kcm_lease', 'scheduler_lease', 'default_service_accounts', 'total'];
 
 /** The value of each metric, by its name. */
-export type Values = Readonly<Record<string, number>>;
+export type MetricValues = Readonly<Record<string, number>>;
 
 export const LEASE_COUNTS = ['leases_lost_*', 'leases_expired_*', 'leases_revoked_early_*', 'leases_overdue_*'];
 export const TIMES_TO_LEADER = ['time_to_leader_p25', 'time_to_leader', 'time_to_leader_p75'];
@@ -86,7 +86,7 @@ export function operationOf(kind: string): string {
  *
  * @param baseline from a run without the faults; undefined if the scenario has no faults
  */
-export function valuesOf(observed: Observed, baseline: DrillBaseline | undefined): Values {
+export function valuesOf(observed: Observed, baseline: DrillBaseline | undefined): MetricValues {
   const { electedUs, components, milestones, endUs } = observed;
   const [injectionUs] = observed.injectionsUs;
   // A control plane's start is compared by its milestones. One that was not reached counts as taking until the end of the run.
@@ -123,7 +123,7 @@ export function valuesOf(observed: Observed, baseline: DrillBaseline | undefined
 }
 
 /** The durations among `valuesOf` that had not ended when the run did, each with its lower bound. */
-export function boundsOf(observed: Observed, baseline: DrillBaseline | undefined): Values {
+export function boundsOf(observed: Observed, baseline: DrillBaseline | undefined): MetricValues {
   const { milestones, injectionsUs, endUs } = observed;
   if (milestones !== undefined)
     return Object.fromEntries(MILESTONES.filter((step) => !(step in milestones)).map((step) => [step, endUs / 1e6]));
@@ -140,7 +140,10 @@ export function boundsOf(observed: Observed, baseline: DrillBaseline | undefined
   };
 }
 
-function leaseAndWatchValues({ reported = {} }: Observed, isWanted: (found: Reported[string]) => boolean): Values {
+function leaseAndWatchValues(
+  { reported = {} }: Observed,
+  isWanted: (found: Reported[string]) => boolean,
+): MetricValues {
   const wanted = Object.entries(reported).filter(([metric, found]) => isOfStream(metric) && isWanted(found));
   return Object.fromEntries(wanted.map(([metric, { value }]) => [metric, value]));
 }
@@ -164,7 +167,7 @@ function impactIn(
 const REPEATED_FAULTS = 4;
 
 /** From each fault to the next election, if there is one before the next fault: the median, and after many faults the quartiles too. */
-function timesToLeader({ injectionsUs, electedUs }: Observed): Values {
+function timesToLeader({ injectionsUs, electedUs }: Observed): MetricValues {
   const seconds = injectionsUs.flatMap((injectionUs, i) => {
     const atUs = electedUs.find((each) => each >= injectionUs);
     return atUs === undefined || atUs >= (injectionsUs[i + 1] ?? Number.POSITIVE_INFINITY)
@@ -200,7 +203,7 @@ export function tookUs({ sentUs, endedUs }: SeenRequest): number {
 }
 
 /** Statistics of the requests that ended in one interval of a time series. */
-export interface Moment {
+export interface IntervalStats {
   readonly succeeded: number;
   readonly failed: number;
   /** Of those that succeeded; undefined if none did. */
@@ -208,7 +211,7 @@ export interface Moment {
 }
 
 /** Divides a run into intervals of `stepUs`. A last interval that is less than 99 % complete is dropped. */
-export function momentsOf(observed: Observed, stepUs: number): readonly Moment[] {
+export function intervalStatsOf(observed: Observed, stepUs: number): readonly IntervalStats[] {
   const byStep = groupBy(seenOf(observed), ({ endedUs }) => Math.floor(endedUs / stepUs));
   return Array.from({ length: Math.floor(observed.endUs / stepUs + 0.01) }, (_, step) => {
     const own = byStep.get(step) ?? [];

@@ -15,7 +15,7 @@ import { recordEvents } from '../drills/run-events.js';
 import { kindOf } from '../measuring/unanswered.js';
 import { type RunOutput, runScenario } from '../run.js';
 import { type Allowance, NO_ALLOWANCE, withOverhead, withStalls } from './allowance.js';
-import { MILESTONES, type Observed, type RecordedRequest, seenOf, type Values, valuesOf } from './observed.js';
+import { type MetricValues, MILESTONES, type Observed, type RecordedRequest, seenOf, valuesOf } from './observed.js';
 
 /** The maximum length of the run without faults, which suffices to learn the normal latencies. */
 const BASELINE_RUN_US = 10_000_000;
@@ -92,7 +92,11 @@ export function simulatedBaseline(
   return faultFree && withStalls(baselineOf(seenOf(runAndObserve(faultFree, replication, allowance))), allowance);
 }
 
-export function simulatedValues(scenario: ResolvedScenario, replication: number, allowance = NO_ALLOWANCE): Values {
+export function simulatedValues(
+  scenario: ResolvedScenario,
+  replication: number,
+  allowance = NO_ALLOWANCE,
+): MetricValues {
   return valuesOf(runAndObserve(scenario, replication, allowance), simulatedBaseline(scenario, replication, allowance));
 }
 

@@ -21,7 +21,7 @@ import { type Problem, problemOf, toError } from '../issues.js';
 import { formatPath, type KeyPath, parsePath, startsWith, valueAt } from '../path.js';
 import { type AppliedSetting, placeOf } from '../settings.js';
 import { caseNames, pathOfCases, settingsOfCase, unquoted } from './cases.js';
-import { MAX_AXES, MAX_AXIS_VALUES, SPREAD } from './declaration.js';
+import { AXIS_AS_MAP, MAX_AXES, MAX_AXIS_VALUES } from './declaration.js';
 import { type RangeProblem, type WrittenRange, writtenRange } from './range.js';
 
 export interface AxisValue {
@@ -192,7 +192,7 @@ function sourceInMapText([text = '', ...others]: readonly string[], path: string
   if (source === undefined) return undefined;
 
   // The schema check covers such a map in the file, but never sees the map of a flag.
-  const [firstProblem] = readOption(SPREAD, read.value).problems;
+  const [firstProblem] = readOption(AXIS_AS_MAP, read.value).problems;
   if (firstProblem === undefined) return source;
   const { path: at, message, hint } = toError(problemOf(firstProblem, read.value), { kind: 'flag', flag: '--vary' });
   return { problem: at.length === 0 ? message : `${at}: ${message}`, hint };

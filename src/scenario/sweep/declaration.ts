@@ -15,7 +15,7 @@ const quantity = declareKey({ type: 'any-of', of: [{ type: 'number' }, { type: '
 const values = declareKey({ type: 'list', of: { type: 'anything' }, minLength: 1, maxLength: MAX_AXIS_VALUES });
 
 /** An axis that is written as a map: a range, values to sample from, or named cases. */
-export const SPREAD = derived(
+export const AXIS_AS_MAP = derived(
   map('', {
     from: quantity('the smallest value, such as 0ms', { optional: 'none' }),
     to: quantity('the largest value', { optional: 'none' }),
@@ -57,10 +57,13 @@ const TEXT = derived(
   },
 );
 
-const AXES = derived({ type: 'names', of: { type: 'any-of', of: [values(''), SPREAD, TEXT] } }, (axes, complain) => {
-  if (Object.keys(axes).length > MAX_AXES) complain([], `at most ${MAX_AXES} axes`);
-  return axes;
-});
+const AXES = derived(
+  { type: 'names', of: { type: 'any-of', of: [values(''), AXIS_AS_MAP, TEXT] } },
+  (axes, complain) => {
+    if (Object.keys(axes).length > MAX_AXES) complain([], `at most ${MAX_AXES} axes`);
+    return axes;
+  },
+);
 
 export const SWEEP = {
   axes: declareKey(AXES)(

@@ -9,11 +9,11 @@
 import { confidenceInterval, mean } from '../../run/index.js';
 import { limitWarnings } from '../../run/release-limits.js';
 import { timeoutsChange } from '../../run/resources.js';
-import { changed, type Document, placesOf } from '../../scenario/change.js';
+import { changed, type Document, pathsWithKey } from '../../scenario/change.js';
 import { type Choices, parseScenario, type ResolvedScenario } from '../../scenario/index.js';
 import { differingTimeoutsText, votersOf } from '../../scenario/voters.js';
 import type { Advice, Change, Goal } from './advice.js';
-import { availableForm, choosePlacement } from './choose-placement.js';
+import { balancerForReleasedEtcd, choosePlacement } from './choose-placement.js';
 import { type ChosenTimeouts, chooseTimeouts, isShorter } from './choose-timeouts.js';
 import { type AdvisedCluster, adjusted, type Diagnosis, diagnose, healthWith, isHealthy } from './diagnose.js';
 import { type Health, keepsLeader } from './health.js';
@@ -181,7 +181,7 @@ async function rolloutOfFix(cluster: AdvisedCluster, { cure, before }: Diagnosis
 /** A rollout that is safe from etcd's defaults may not be from those of K3s and RKE2. Source: K3s, pkg/etcd/etcd.go. */
 function defaultsWarning({ document, scenario }: Checked): readonly string[] {
   const { distribution } = scenario.cluster;
-  if ((distribution !== 'k3s' && distribution !== 'rke2') || placesOf(document, 'election-timeout').length > 0)
+  if ((distribution !== 'k3s' && distribution !== 'rke2') || pathsWithKey(document, 'election-timeout').length > 0)
     return [];
   return ["The scenario has etcd's default timeouts, while K3s and RKE2 use 500 / 5000 ms. Set them in cluster.raft."];
 }
@@ -282,6 +282,6 @@ export function advisedDocument(document: Document, changes: readonly Change[]):
     if (timeouts) return (rollout?.steps ?? [{ timeouts }]).reduce(withRaftChange, advised);
     if (kind === 'leader') return changed(advised, { 'cluster.leader': to });
     if (kind === 'endpoints') return changed(advised, { 'client.endpoints': to.split(',') });
-    return kind === 'balancer' ? changed(advised, { 'client.balancer': availableForm(to) }) : advised;
+    return kind === 'balancer' ? changed(advised, { 'client.balancer': balancerForReleasedEtcd(to) }) : advised;
   }, document);
 }

@@ -18,13 +18,13 @@ import { afterElection, slowestPossibleLeader } from './next-election.js';
 import { paired, type ReplicationValues } from './paired.js';
 import type { Runner } from './runner.js';
 import type { Situation } from './situation.js';
-import { type Checked, withoutMembers, withTwoMore } from './variant.js';
+import { type Checked, withoutMembers, withTwoMoreMembers } from './variant.js';
 
 /** Policies that send requests where they are answered soonest. All others do what round robin does, or serve a special purpose. */
 const BALANCERS = ['leader-aware', 'pick-leader', 'nearest'];
 
 /** A balancer's configuration for released etcd versions, whose response headers do not name the leader. */
-export function availableForm(name: string): unknown {
+export function balancerForReleasedEtcd(name: string): unknown {
   return name === 'leader-aware' ? { name, headers: false } : name;
 }
 
@@ -105,7 +105,7 @@ async function improve({
     const { best } = await selectLowest({
       alternatives: alternatives.length,
       indifference,
-      most: MAX_REPLICATIONS,
+      maxReplications: MAX_REPLICATIONS,
       async observe(wanted) {
         const trials = wanted.map(({ alternative, replication }) => ({ ...alternatives[alternative]!, replication }));
         // A run in which no request ends counts as slow. If none was sent, that holds for all alternatives alike.
@@ -148,7 +148,7 @@ async function improve({
         validCandidate(
           kind,
           String(value),
-          changed(current.document, { [path]: kind === 'balancer' ? availableForm(String(value)) : value }),
+          changed(current.document, { [path]: kind === 'balancer' ? balancerForReleasedEtcd(String(value)) : value }),
         ),
       ),
     );
@@ -206,7 +206,7 @@ function measure(runner: Runner, checked: Checked): Promise<ReplicationValues> {
 export function otherSize({ document, scenario }: Checked): readonly (readonly [count: number, document: Document])[] {
   const members = votersOf(scenario);
   const { leader } = scenario.cluster;
-  if (members.length === 3) return [[5, withTwoMore(document)]];
+  if (members.length === 3) return [[5, withTwoMoreMembers(document)]];
   if (members.length !== 5) return [];
   const others = members.map(({ name }) => name).filter((name) => name !== leader);
   return [[3, withoutMembers(document, others.slice(-2))]];

@@ -18,7 +18,7 @@ import type { Change, Goal, TimeoutsRow } from './advice.js';
 import { type Paired, paired, type ReplicationValues } from './paired.js';
 import type { Runner } from './runner.js';
 import type { Situation } from './situation.js';
-import { countLosses, type Stability } from './stability.js';
+import { measureLeaderLossesPerMonth, type Stability } from './stability.js';
 import { ENOUGH_FSYNCS, longestStallMs, type Tails } from './stalls.js';
 import { type Timeouts, withLeaderKills, withSteadyDisks, withTimeouts } from './variant.js';
 
@@ -84,7 +84,7 @@ export async function chooseTimeouts(options: TimeoutsOptions): Promise<ChosenTi
   // Drop the candidates that would cause too many spurious elections.
   const all = [today, incumbent, ...offered, ...usualTimeouts(situation)];
   const distinct = all.filter((each, i) => all.findIndex((other) => isSame(each, other)) === i);
-  const lossesPerMonth = await countLosses(runner, document, distinct);
+  const lossesPerMonth = await measureLeaderLossesPerMonth(runner, document, distinct);
   const spuriousPerMonth = (of: Timeouts): number =>
     Math.max(stability.needlessPerMonth(of), lossesPerMonth[distinct.findIndex((each) => isSame(each, of))]!);
   const alternatives = [
@@ -96,7 +96,7 @@ export async function chooseTimeouts(options: TimeoutsOptions): Promise<ChosenTi
   const { best } = await selectLowest({
     alternatives: alternatives.length,
     indifference: INDIFFERENCE_SEC,
-    most: MAX_REPLICATIONS,
+    maxReplications: MAX_REPLICATIONS,
     async observe(wanted) {
       const trials = wanted.map(({ alternative, replication }) => ({
         timeouts: alternatives[alternative]!,

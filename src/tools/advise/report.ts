@@ -12,7 +12,7 @@ import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
 import type { ReportSection, SectionRow } from '../../explain/report/section.js';
 import { caveatClause } from '../../report/comparison-words.js';
-import { rangeText, significant } from '../../report/numbers.js';
+import { rangeText, significantDigitsText } from '../../report/numbers.js';
 import { changed, type Document } from '../../scenario/change.js';
 import { capital, eitherOf, listed, sentences } from '../../words/list.js';
 import { countText } from '../../words/number.js';
@@ -148,7 +148,7 @@ function noChangeText({
 }
 
 function situationText({ members, situation: { today, roundTripMs } }: Advice): string {
-  const size = members > 1 ? `${members} members, up to ${significant(roundTripMs, 2)} ms RTT` : 'one member';
+  const size = members > 1 ? `${members} members, up to ${significantDigitsText(roundTripMs, 2)} ms RTT` : 'one member';
   return `Today: ${size}, heartbeat interval ${today.heartbeatMs} ms, election timeout ${today.electionMs} ms.`;
 }
 
@@ -242,7 +242,7 @@ function slowLeaderWarning({ slowLeaders }: Advice): readonly string[] {
   return [
     sentences(
       `${eitherOf(slowLeaders.map(({ member }) => member))} can win any election, since etcd has no leader priorities.`,
-      `The mean etcd request latency is then ${range}, versus ${significant(first.bestMs, 3)} ms while ${first.best} leads.`,
+      `The mean etcd request latency is then ${range}, versus ${significantDigitsText(first.bestMs, 3)} ms while ${first.best} leads.`,
       `Alert on etcd_server_is_leader of ${listed(slowLeaders.map(({ member }) => member))}, and move the leader back.`,
     ),
   ];
@@ -251,7 +251,7 @@ function slowLeaderWarning({ slowLeaders }: Advice): readonly string[] {
 const unitOf = ({ measure }: Change): string => (measure === 'outage' ? 's' : 'ms');
 
 export function valueText(change: Change, value: number): string {
-  return `${significant(value, 3)} ${unitOf(change)}`;
+  return `${significantDigitsText(value, 3)} ${unitOf(change)}`;
 }
 
 /** `20 ms instead of 30 ms`, or `105 ms either way` if the two are the same after rounding. */

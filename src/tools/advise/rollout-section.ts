@@ -12,7 +12,7 @@ import {
   ROLLING_RESTART_SCRIPT,
 } from '../../explain/etcdctl-scripts.js';
 import type { ReportSection } from '../../explain/report/section.js';
-import { significant } from '../../report/numbers.js';
+import { significantDigitsText } from '../../report/numbers.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import { millisecondsText } from '../../words/duration.js';
 import { sentences } from '../../words/list.js';
@@ -100,7 +100,7 @@ function sectionOf(
           name,
           String(step.unsafeSeeds),
           millisecondsText(step.leaderlessMs),
-          `${significant(step.failed, 2)} of ${countText(step.writes)}`,
+          `${significantDigitsText(step.failed, 2)} of ${countText(step.writes)}`,
           millisecondsText(step.longestWaitMs),
         ],
       })),

@@ -9,7 +9,7 @@
 import { max } from 'd3-array';
 import { mean } from '../../run/index.js';
 import { timeoutsChange } from '../../run/resources.js';
-import { changed, type Document, forAll } from '../../scenario/change.js';
+import { changed, changesForAllMembers, type Document } from '../../scenario/change.js';
 import { votersOf } from '../../scenario/voters.js';
 import type { ProbeResult, Runner } from './runner.js';
 import { type Checked, type Timeouts, withRunTime, withSteadyDisks } from './variant.js';
@@ -133,7 +133,7 @@ function twoStepPlans({ scenario }: Checked, timeouts: Timeouts): readonly (read
 export function withRaftChange(document: Document, { timeouts, preVote }: RaftChange): Document {
   return changed(document, {
     ...(timeouts && timeoutsChange(document, timeouts).set),
-    ...(preVote && forAll(document, 'raft', { 'pre-vote': true })),
+    ...(preVote && changesForAllMembers(document, 'raft', { 'pre-vote': true })),
   });
 }
 

@@ -9,7 +9,7 @@
  */
 
 import type { ReportSection } from '../../explain/report/section.js';
-import { significant } from '../../report/numbers.js';
+import { significantDigitsText } from '../../report/numbers.js';
 import { mean } from '../../run/index.js';
 import { changed, type Document } from '../../scenario/change.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
@@ -150,7 +150,7 @@ export function routingSection(rows: readonly RoutingRow[], { cluster }: Resolve
         rows: rows.map(({ name, isToday, latencyMs, lostRatios }) => ({
           cells: [
             isToday ? `${name} (today)` : name,
-            `${significant(latencyMs, 3)} ms`,
+            `${significantDigitsText(latencyMs, 3)} ms`,
             ...FAULTS.map(({ action }) => percentText(lostRatios[action]!)),
           ],
         })),

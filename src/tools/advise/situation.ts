@@ -1,7 +1,7 @@
 import { meanUs } from '../../engine/index.js';
 import type { ResolvedScenario } from '../../scenario/config.js';
 import { roundTripUs } from '../../scenario/resolve-network.js';
-import { mostImpatientVoter, votersOf } from '../../scenario/voters.js';
+import { votersOf, voterWithShortestTimeout } from '../../scenario/voters.js';
 import type { Timeouts } from './variant.js';
 
 /** The facts about a cluster from which `advise` derives the timeouts and leaders to try. */
@@ -19,7 +19,7 @@ export interface Situation {
 
 export function situationOf(scenario: ResolvedScenario): Situation {
   const { cluster, network } = scenario;
-  const { heartbeatIntervalUs, electionTimeoutUs } = mostImpatientVoter(scenario).raft;
+  const { heartbeatIntervalUs, electionTimeoutUs } = voterWithShortestTimeout(scenario).raft;
   const names = votersOf(scenario).map(({ name }) => name);
   const baseUs = 2 * meanUs(network.config.baseLatency);
   const distanceUs = (one: string, other: string): number =>

@@ -46,7 +46,7 @@ const COUNTED_SEC = 30;
  *
  * @returns lost leaders per month, in the order of `all`
  */
-export async function countLosses(
+export async function measureLeaderLossesPerMonth(
   runner: Runner,
   document: Document,
   all: readonly Timeouts[],

@@ -93,7 +93,7 @@ export function withLeaderKills(document: Document, { times, everyMs }: { times:
 }
 
 /** Adds two members, as copies of the last two voters. */
-export function withTwoMore(document: Document): Document {
+export function withTwoMoreMembers(document: Document): Document {
   const voters = membersOf(document).filter((member) => member['spare'] !== true);
   return voters.slice(-2).reduce((grown: Document, { name }) => withCopyOfMember(grown, name), document);
 }

@@ -8,8 +8,8 @@
 
 import { groupBy } from '../../engine/index.js';
 import { drills } from '../../run/drills/index.js';
-import { readTogether } from '../../run/index.js';
-import { type Assertion, failureOf } from '../../run/judging/assertions.js';
+import { withAdjustedIntervals } from '../../run/index.js';
+import { type Assertion, drillNameOf } from '../../run/judging/assertions.js';
 import { outcomeOf } from '../../run/judging/comparison.js';
 import { type Conclusion, conclusionOf, costsOf, type Pair } from '../../run/judging/conclusion.js';
 import { harmClassOf, harmMetricsOf, isDecisive, LATENCIES, withHarmTotals } from '../../run/judging/harm.js';
@@ -96,7 +96,7 @@ export function sideBySide(outcomes: readonly DesignRuns[], { metrics: chosen = 
     ...(chosen.length > 0 ? chosen : sharedLatencies),
   ];
   const drillMetrics = drills.flatMap(({ name }) => DRILL_METRICS.map((metric) => drillMetricName(name, metric)));
-  const asserted = assertions.filter((each) => failureOf(each) === undefined).map(({ metric }) => metric);
+  const asserted = assertions.filter((each) => drillNameOf(each) === undefined).map(({ metric }) => metric);
   const [member] = outcomes.map(({ design }) => design.scenario.cluster.members[0]!.name).sort();
   const others =
     chosen.length > 0 ? [] : [...asserted, ...mainLatencies, ...SECONDARY_METRICS, `database_in_use_${member}`];
@@ -109,7 +109,7 @@ export function sideBySide(outcomes: readonly DesignRuns[], { metrics: chosen = 
       .filter(({ value }) => names.indexOf(value) > i)
       .map((row) => ({ ...row, baseline })),
   );
-  const pairs = withAdjustedIntervals(unadjusted);
+  const pairs = withAdjustedFamilies(unadjusted);
   const judgedMetrics = new Set([...latencies, ...harms, ...drillMetrics]);
   const judgedPairs = [...judgedMetrics].flatMap((metric) => pairs.filter((pair) => pair.metric === metric));
   const conclusion = conclusionOf(names, judgedPairs);
@@ -138,12 +138,12 @@ export function sideBySide(outcomes: readonly DesignRuns[], { metrics: chosen = 
  * Adjusts the intervals for multiple comparisons within each harm. Differences of exactly 0 are set apart, since they
  * would only widen the others' intervals.
  */
-function withAdjustedIntervals(pairs: readonly Pair[]): readonly Pair[] {
+function withAdjustedFamilies(pairs: readonly Pair[]): readonly Pair[] {
   const familyOf = ({ metric, difference, ciHigh }: Pair) =>
     difference === 0 && !ciHigh ? 'none' : harmClassOf(metric);
   const adjusted = new Map<Pair, Pair>();
   for (const family of groupBy(pairs, familyOf).values()) {
-    for (const [i, row] of readTogether(family).entries()) adjusted.set(family[i]!, { ...family[i]!, ...row });
+    for (const [i, row] of withAdjustedIntervals(family).entries()) adjusted.set(family[i]!, { ...family[i]!, ...row });
   }
   return pairs.map((pair) => adjusted.get(pair)!);
 }

@@ -5,9 +5,9 @@
 
 import { readableLabel } from '../../report/cells.js';
 import { hasMissedFault } from '../../report/comparison-words.js';
-import { type ComparedWith, cellLabel, HOW_CERTAIN } from '../../report/difference-text.js';
+import { ADJUSTED_INTERVALS_NOTE, type ComparedWith, cellLabel } from '../../report/difference-text.js';
 import { markdownTable, markdownText } from '../../report/markdown.js';
-import { boundText, significant } from '../../report/numbers.js';
+import { boundText, significantDigitsText } from '../../report/numbers.js';
 import type { DifferenceRow, LeastRow } from '../../run/result.js';
 import { isSignificant } from '../../run/sweep/many-comparisons.js';
 
@@ -32,7 +32,7 @@ export function differenceSummary(
     `# ${markdownText(axis)}: which is better where`,
     '',
     `Differences from ${base}, over ${runs} paired runs with common random numbers. Lower is better in every column.`,
-    `A difference is significant if its confidence interval excludes 0. ${HOW_CERTAIN}`,
+    `A difference is significant if its confidence interval excludes 0. ${ADJUSTED_INTERVALS_NOTE}`,
     ...(missed.length === 0
       ? []
       : [
@@ -94,9 +94,9 @@ function bestTable(scenario: string, rows: readonly LeastRow[], baseline: string
 }
 
 function bestText({ mean, baselineMean, isBaselineLowerBound, alike }: LeastRow, baseline: string): string {
-  if (alike.includes(baseline)) return `= (${significant(baselineMean, 3)})`;
+  if (alike.includes(baseline)) return `= (${significantDigitsText(baselineMean, 3)})`;
   const names = alike.map(readableLabel);
   const shown = markdownText(names.slice(0, MAX_NAMES).join(', '));
   const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
-  return `**${significant(mean, 3)}** (${boundText({ isLowerBound: isBaselineLowerBound })}${significant(baselineMean, 3)}) ${shown}${more}`;
+  return `**${significantDigitsText(mean, 3)}** (${boundText({ isLowerBound: isBaselineLowerBound })}${significantDigitsText(baselineMean, 3)}) ${shown}${more}`;
 }

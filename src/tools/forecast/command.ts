@@ -7,7 +7,7 @@
  */
 
 import { cached } from '../../cli/cached.js';
-import { loaded, newCommand } from '../../cli/command.js';
+import { lazyAction, newCommand } from '../../cli/command.js';
 import type { Session } from '../../cli/session.js';
 import { dataSetCommand } from './command-dataset.js';
 import { evaluateCommand } from './command-evaluate.js';
@@ -20,10 +20,10 @@ export const forecastCommand = (session: Session) =>
     .description(
       "Detects a delayed or overloaded leader from etcd's metrics: makes data sets, trains and evaluates classifiers, and measures the benefit of moving the leadership.",
     )
-    .addCommand(dataSetCommand().action(loaded(session, () => import('./action-dataset.js'))))
-    .addCommand(trainCommand().action(loaded(session, () => import('./action-train.js'))))
-    .addCommand(evaluateCommand().action(loaded(session, () => import('./action-evaluate.js'))))
-    .addCommand(cached(valueCommand()).action(loaded(session, () => import('./action-value.js'))))
+    .addCommand(dataSetCommand().action(lazyAction(session, () => import('./action-dataset.js'))))
+    .addCommand(trainCommand().action(lazyAction(session, () => import('./action-train.js'))))
+    .addCommand(evaluateCommand().action(lazyAction(session, () => import('./action-evaluate.js'))))
+    .addCommand(cached(valueCommand()).action(lazyAction(session, () => import('./action-value.js'))))
     .addHelpText(
       'after',
       '\nTo use a forecaster in a scenario: client.balancer: pick-leader-forecast. More in docs/studies/thesis.md\n',

@@ -18,7 +18,7 @@ import type { ReportSection, SectionCell, SectionRow } from '../../explain/repor
 import { meansOf, winnerOf } from '../../explain/report/sweep-comparison.js';
 import type { SweptScenario } from '../../explain/report/swept-scenario.js';
 import { isNotable, MORE_RUNS_HINT, resultText } from '../../report/comparison-words.js';
-import { HOW_CERTAIN } from '../../report/difference-text.js';
+import { ADJUSTED_INTERVALS_NOTE } from '../../report/difference-text.js';
 import { censoringText, finishingHint, meanText, unitSuffix } from '../../report/numbers.js';
 import { isLarge } from '../../run/judging/harm.js';
 import { listed, sentences } from '../../words/list.js';
@@ -84,7 +84,7 @@ function summarySection(comparison: PolicyComparison, replications: number): Rep
   const estimates = allCases.flatMap(({ latency }) => [latency.own ?? [], latency.reference ?? []].flat());
   const legend = sentences(
     `The table counts cases, each with ${replications} paired runs.`,
-    HOW_CERTAIN,
+    ADJUSTED_INTERVALS_NOTE,
     'Harm, such as failed requests or time without writes, is counted apart from speed, and only if it is significant.',
     occurs('no effect')
       ? '"No effect": the values are identical, or differ significantly but too little to notice.'

@@ -20,7 +20,7 @@ import { harmMetricsOf, LATENCIES } from '../../run/judging/harm.js';
 import type { DifferenceRow } from '../../run/result.js';
 import { BALANCER_AXIS } from '../../run/sweep/baseline.js';
 import type { CellResult } from '../../run/sweep/cell.js';
-import { errorForAll, withError } from '../../run/sweep/many-comparisons.js';
+import { adjustedSignificanceLevel, atSignificanceLevel } from '../../run/sweep/many-comparisons.js';
 import { pairedDifferences } from '../../run/sweep/paired-differences.js';
 
 /** The metrics that differences.csv has besides the latencies and harms of the cases. */
@@ -67,7 +67,7 @@ export function comparePolicies(swept: SweptScenario, baseline: string): PolicyC
   // All tests share one significance level, which is adjusted for their number.
   const metrics = [...new Set([...CSV_METRICS, ...runsByCase.flatMap(judgedMetrics)])];
   const differences = pairedDifferences(swept.name, swept.cells, { axis: BALANCER_AXIS, baseline, metrics });
-  const error = errorForAll(differences);
+  const error = adjustedSignificanceLevel(differences);
 
   // For each case and metric, `compareAlong` gives one row per policy. Regroup these into one result per case and policy.
   const results = runsByCase.flatMap((runs): readonly CaseResult[] => {
@@ -91,7 +91,7 @@ export function comparePolicies(swept: SweptScenario, baseline: string): PolicyC
     baselineLabel: policies.find(({ value }) => value === baseline)!.label,
     policies: policies.filter(({ cases }) => cases.length > 0),
     caseAxes: axes.filter((axis) => axis !== policyAxis),
-    differences: withError(differences, error),
+    differences: atSignificanceLevel(differences, error),
   };
 }
 

@@ -8,7 +8,7 @@
  */
 
 import { basename, dirname, resolve } from 'node:path';
-import { type OptionsOf, requireBeside } from '../../cli/command.js';
+import { type OptionsOf, requireOtherFlag } from '../../cli/command.js';
 import { UsageError } from '../../cli/failure.js';
 import { checkOutFile, isStdout } from '../../cli/out-files.js';
 import { replaceResults } from '../../cli/out-folder/replace-results.js';
@@ -43,8 +43,8 @@ export default async function importSources(
 ): Promise<void> {
   await checkOutFile('--out', options.out);
   const out = (await isStdout(options.out)) ? undefined : options.out;
-  requireBeside('--match', options.match !== undefined, '--prometheus', options.prometheus !== undefined);
-  requireBeside('--range', options.range !== undefined, '--prometheus', options.prometheus !== undefined);
+  requireOtherFlag('--match', options.match !== undefined, '--prometheus', options.prometheus !== undefined);
+  requireOtherFlag('--range', options.range !== undefined, '--prometheus', options.prometheus !== undefined);
   const report = await ReportFile.at({ report: options.report });
   if (report !== undefined && options.anonymous) {
     throw new UsageError(

@@ -16,7 +16,7 @@ import {
   minimalSubset,
   RESOURCES,
   type Resource,
-  type Signs,
+  type Symptoms,
   shorterTimeouts,
 } from '../../run/resources.js';
 import { firstReplications } from '../../run/study/study.js';
@@ -121,7 +121,7 @@ function reliefsFor(adjustable: Adjustable, { worst }: VariantResult): readonly 
   const isFull = startsOverQuota(adjustable.scenario) || labelValues(metrics, 'cause').includes('no-space');
   // A timeout does not say which resource is used up.
   const refusals = [ETCD_ERRORS.noSpace.text, ETCD_ERRORS.requestTooLarge.text];
-  const signs: Signs = {
+  const signs: Symptoms = {
     errors: [
       ...labelValues(metrics, 'error').filter((text) => refusals.includes(text)),
       ...(isFull ? [ETCD_ERRORS.noSpace.text] : []),

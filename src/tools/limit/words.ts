@@ -8,7 +8,7 @@
 import { amountText, metricPhrase } from '../../explain/report/metric-words.js';
 import { boundText } from '../../report/numbers.js';
 import { drills } from '../../run/drills/index.js';
-import { failureOf } from '../../run/judging/assertions.js';
+import { drillNameOf } from '../../run/judging/assertions.js';
 import { parseMetric } from '../../run/measuring/metric-key.js';
 import { countText } from '../../words/number.js';
 import type { Point, SearchRange } from './range.js';
@@ -60,7 +60,7 @@ export function pointText({ text }: Point): string {
 
 /** `API call latency (p99)`, `time without writes (leader crash)`. */
 export function metricText({ assertion }: AssertionReading): string {
-  const drill = drills.find(({ name }) => name === failureOf(assertion));
+  const drill = drills.find(({ name }) => name === drillNameOf(assertion));
   return drill ? metricPhrase(parseMetric(assertion.metric).quantity, [drill.title]) : metricPhrase(assertion.metric);
 }
 

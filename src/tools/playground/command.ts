@@ -5,7 +5,7 @@
 
 import { isIP } from 'node:net';
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
-import { newCommand, requireBeside } from '../../cli/command.js';
+import { newCommand, requireOtherFlag } from '../../cli/command.js';
 import { checkOutFile, isStdout } from '../../cli/out-files.js';
 import { print, printStderr } from '../../cli/output.js';
 import { builtPage, PAGE_PATH } from '../../cli/report-file.js';
@@ -39,8 +39,8 @@ export const playgroundCommand = () =>
     .option('--port <number>', `with --serve: the port, or 0 for any free one (default: ${DEFAULTS.port})`, portNumber)
     .addHelpText('after', EXAMPLES)
     .action(async ({ out, open = false, serve = false, host, port }) => {
-      requireBeside('--host', host !== undefined, '--serve', serve);
-      requireBeside('--port', port !== undefined, '--serve', serve);
+      requireOtherFlag('--host', host !== undefined, '--serve', serve);
+      requireOtherFlag('--port', port !== undefined, '--serve', serve);
       await checkOutFile('--out', out);
       const page = await builtPage();
       if (serve) {

@@ -9,7 +9,14 @@
 
 import type { CellResult } from '../../run/sweep/cell.js';
 import { ratioOfMeans } from '../../run/sweep/ratio.js';
-import { confidenceInterval, type Interval, mean, median, published, quantile } from '../../run/sweep/statistics.js';
+import {
+  confidenceInterval,
+  type Interval,
+  mean,
+  median,
+  quantile,
+  withoutMisleadingInterval,
+} from '../../run/sweep/statistics.js';
 import type { Cell, RunMetrics, Runs } from './runs.js';
 
 /** The name of a metric, or a function that calculates one for each run. */
@@ -66,7 +73,7 @@ const estimate =
   (intervalOf: (values: readonly number[]) => Interval) =>
   (runs: Runs, metric: Metric): Estimate =>
   (results, cell) =>
-    published(intervalOf(results.values(runs, metric, cell)));
+    withoutMisleadingInterval(intervalOf(results.values(runs, metric, cell)));
 
 /** The mean over the runs. */
 export const average = estimate(confidenceInterval);

@@ -9,7 +9,7 @@
 
 import { groupBy } from '../../engine/index.js';
 import { AGREEMENT_HEAD, agreementByRole, agreementCells, isDifference, rowText } from '../../report/accuracy.js';
-import { signedPercent, significant } from '../../report/numbers.js';
+import { signedPercent, significantDigitsText } from '../../report/numbers.js';
 import { type Colors, renderTable, terminalLines } from '../../report/table.js';
 import type { ReproduceRow } from '../../run/result.js';
 import { findKnownMisses } from './known-misses.js';
@@ -69,12 +69,12 @@ function rowTable(title: string, rows: readonly ReproduceRow[], color: Colors): 
   const head = ['measured', 'simulated', '± 95 %', 'unit', 'error', 'tolerance', 'status'];
   const cells = rows.map((row) => [
     rowText(row),
-    significant(row.measured, 3),
-    significant(row.simulated, 3),
-    row.ciHigh > row.ciLow ? significant((row.ciHigh - row.ciLow) / 2, 1) : '',
+    significantDigitsText(row.measured, 3),
+    significantDigitsText(row.simulated, 3),
+    row.ciHigh > row.ciLow ? significantDigitsText((row.ciHigh - row.ciLow) / 2, 1) : '',
     row.unit,
-    isDifference(row) ? significant(row.error, 2) : signedPercent(row.error),
-    isDifference(row) ? significant(row.tolerance, 2) : `${significant(row.tolerance * 100, 2)} %`,
+    isDifference(row) ? significantDigitsText(row.error, 2) : signedPercent(row.error),
+    isDifference(row) ? significantDigitsText(row.tolerance, 2) : `${significantDigitsText(row.tolerance * 100, 2)} %`,
     { ok: color.green, known: color.yellow, miss: color.red }[row.status](row.status),
   ]);
   return renderTable({ head: [title, ...head], rows: cells, right: [1, 2, 3, 5, 6] }, color);

@@ -4,7 +4,7 @@
  */
 import { sum } from 'd3-array';
 import { BREAKDOWN_HEADING, breakdownRows, sequentialRequestsText } from '../../explain/why/breakdown.js';
-import { boundText, significant } from '../../report/numbers.js';
+import { boundText, significantDigitsText } from '../../report/numbers.js';
 import { type Colors, renderTable } from '../../report/table.js';
 import { requestCount } from '../../run/measuring/meters/traffic.js';
 import { parseMetric } from '../../run/measuring/metric-key.js';
@@ -65,7 +65,7 @@ export function metricsText({ metrics }: RunResult, names: readonly string[], co
     .filter((quantity) => statisticsOf(quantity).every((name) => names.includes(name)));
   const distributions = sampled.map((quantity) => [
     quantity,
-    ...statisticsOf(quantity).map((name) => significant(metrics[name]!.value, 4)),
+    ...statisticsOf(quantity).map((name) => significantDigitsText(metrics[name]!.value, 4)),
     metrics[`${quantity}_mean`]!.unit,
   ]);
   const inTable = sampled.flatMap(statisticsOf);
@@ -74,7 +74,7 @@ export function metricsText({ metrics }: RunResult, names: readonly string[], co
     .map((name) => {
       const metric = metrics[name]!;
       const { unit, size } = readableUnit(metric.unit, Math.abs(metric.value));
-      return [name, `${boundText(metric)}${significant(metric.value / size, 4)}`, unit];
+      return [name, `${boundText(metric)}${significantDigitsText(metric.value / size, 4)}`, unit];
     });
   const tables: string[] = [];
   if (distributions.length > 0) {

@@ -51,7 +51,7 @@ Workloads, faults and balancers have further options: see etcdsim list workloads
 };
 
 /** Creates the command's action. @param suites loads the suites of `etcdsim reproduce`, on demand */
-export function listWith(suites: () => Promise<readonly ListEntry[]>) {
+export function createListAction(suites: () => Promise<readonly ListEntry[]>) {
   return async (
     _session: Session,
     what: Listable | undefined,

@@ -8,7 +8,7 @@
 
 import { isMap } from '../../engine/index.js';
 import { fingerprint } from '../../run/cache/fingerprints.js';
-import { contentsOf, type Input, withoutPaths } from '../../run/cache/identity.js';
+import { type Input, inputFingerprints, withoutPaths } from '../../run/cache/identity.js';
 import type { CellResult } from '../../run/index.js';
 import type { SweepAxis } from '../../scenario/index.js';
 
@@ -46,7 +46,7 @@ export interface SweepProvenance {
 export function sweepId(identity: SweepIdentity): string {
   const { shard: _, origin, ...asWritten } = identity;
   if (origin === undefined) return fingerprint(JSON.stringify(asWritten));
-  return fingerprint(JSON.stringify([origin.build, contentsOf(origin.inputs), settingsOf(identity, origin)]));
+  return fingerprint(JSON.stringify([origin.build, inputFingerprints(origin.inputs), settingsOf(identity, origin)]));
 }
 
 export function isSameBuild(own: SweepIdentity, other: SweepIdentity): boolean {
@@ -84,9 +84,9 @@ function settingsOf(
 }
 
 function differingInputs(own: SweepProvenance, other: SweepProvenance): string[] {
-  if (contentsOf(own.inputs).join() === contentsOf(other.inputs).join()) return [];
+  if (inputFingerprints(own.inputs).join() === inputFingerprints(other.inputs).join()) return [];
   const onlyIn = (origin: SweepProvenance, beside: SweepProvenance): string[] => {
-    const contents = new Set(contentsOf(beside.inputs));
+    const contents = new Set(inputFingerprints(beside.inputs));
     return [...new Set(origin.inputs.filter((input) => !contents.has(input.fingerprint)).map(({ name }) => name))];
   };
   const names = [onlyIn(own, other), onlyIn(other, own)].find((each) => each.length > 0);

@@ -7,7 +7,7 @@
 
 import { type FileHandle, open as openFile } from 'node:fs/promises';
 import { withFormat } from '../../cli/manifest.js';
-import { naming, writeWhole } from '../../cli/whole-file.js';
+import { withPathInError, writeWhole } from '../../cli/whole-file.js';
 import type { CellResult } from '../../run/index.js';
 import { type SweepIdentity, sweepId } from './identity.js';
 import type { ScenarioCopy } from './scenario-copy.js';
@@ -54,7 +54,7 @@ export class SweepJournal {
   private async write(): Promise<void> {
     const lines = this.pendingLines;
     this.pendingLines = [];
-    await naming(this.path, this.file.appendFile(lines.join('')));
+    await withPathInError(this.path, this.file.appendFile(lines.join('')));
   }
 
   /** Waits until all results are on disk. It may be called again. */

@@ -9,7 +9,7 @@
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { UsageError } from '../../cli/failure.js';
-import { KEPT } from '../../cli/out-folder/replace-results.js';
+import { KEPT_FOLDER_PREFIX } from '../../cli/out-folder/replace-results.js';
 import type { CellResult } from '../../run/index.js';
 import { shellWord } from '../../words/shell.js';
 import { buildText, differences, isSameBuild, relabelled, sweepId } from './identity.js';
@@ -92,7 +92,7 @@ async function furtherParts(own: Part, except: string | undefined): Promise<read
   );
 
   // A shard that is written over another moves the older one into a `kept-` folder. Such a folder is never the newer sweep.
-  const rivals = inside.filter((part) => !isOfSameSweep(part) && !basename(part.folder).startsWith(KEPT));
+  const rivals = inside.filter((part) => !isOfSameSweep(part) && !basename(part.folder).startsWith(KEPT_FOLDER_PREFIX));
   if (rivals.length > 0) throw twoSweepsError(own, rivals);
 
   return inside.filter(isOfSameSweep);

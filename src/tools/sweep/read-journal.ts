@@ -7,7 +7,7 @@
 import { createReadStream } from 'node:fs';
 import { count, fitting, isObject, list, object, text } from '../../checking/history/shape.js';
 import { UsageError } from '../../cli/failure.js';
-import { isLater } from '../../cli/manifest.js';
+import { isNewerFormat } from '../../cli/manifest.js';
 import { fromFirstFormat } from '../../compat/journal.js';
 import type { CellResult } from '../../run/index.js';
 import { type SweepIdentity, sweepId } from './identity.js';
@@ -56,7 +56,7 @@ export async function readJournal(path: string): Promise<JournalContent | undefi
   if (header === undefined) {
     throw new UsageError(`${path}:1: expected the journal of a sweep, found something else`, 'choose another --out');
   }
-  if (isLater('sweep', header['format'])) {
+  if (isNewerFormat('sweep', header['format'])) {
     throw new UsageError(`${path}: written by etcdsim ${header['version']}, a later version`, 'use that version');
   }
   // `sweep` is the sweep's id, which the first format of journals did not have.

@@ -3,7 +3,7 @@
  * no run. This file derives the view from the options of `sweep` and `merge`, and checks that the runs have the data for it.
  */
 
-import { requireBeside } from '../../cli/command.js';
+import { requireOtherFlag } from '../../cli/command.js';
 import { UsageError } from '../../cli/failure.js';
 import { checkLabels } from '../../cli/figure-labels.js';
 import { printStderr } from '../../cli/output.js';
@@ -46,8 +46,8 @@ export function resolveView({ scenario, described }: ValidScenario, options: Vie
   checkLabels(options);
   for (const [name, flag] of Object.entries(FIGURE_FLAGS)) {
     const value = layout[name as keyof FigureLayout];
-    requireBeside(flag, Boolean(value), '--out or --report', (options.out ?? options.report) !== undefined);
-    requireBeside(`${flag} ${METRIC}`, value === METRIC, '--metrics', options.metrics !== undefined);
+    requireOtherFlag(flag, Boolean(value), '--out or --report', (options.out ?? options.report) !== undefined);
+    requireOtherFlag(`${flag} ${METRIC}`, value === METRIC, '--metrics', options.metrics !== undefined);
   }
   const baseline = options.baseline === undefined ? undefined : findBaseline(axes, options.baseline);
   return { layout, axis: baseline?.axis, baseline: baseline?.value };

@@ -13,12 +13,12 @@ import { separateGroups } from '../../run/sweep/groups.js';
 import { median } from '../../run/sweep/statistics.js';
 import { judgeValues, type MetricVerdict, rowOf, ruleOf, valuesIn } from '../../run/verify/agreement.js';
 import { type Allowance, allowanceOf, withStalls } from '../../run/verify/allowance.js';
-import { boundsOf, isOfStream, seenOf, type Values, valuesOf } from '../../run/verify/observed.js';
+import { boundsOf, isOfStream, type MetricValues, seenOf, valuesOf } from '../../run/verify/observed.js';
 import { millisecondsText } from '../../words/duration.js';
 import { percentText } from '../../words/number.js';
 import { checkAssertions, type RealAssertion } from './assertions.js';
 import { judgeRealHistory } from './history.js';
-import type { Feasible } from './plan.js';
+import type { VerifyPlan } from './plan.js';
 import type { Trial } from './real/trial.js';
 import type { Simulated } from './simulation-worker.js';
 
@@ -39,9 +39,9 @@ export interface VerifyRow
 /** A trial (one run on real servers) with its metrics and verdicts. */
 export interface JudgedTrial {
   readonly trial: Trial;
-  readonly values: Values;
+  readonly values: MetricValues;
   /** Lower bounds of the durations that had not ended when the trial did. */
-  readonly bounds: Values;
+  readonly bounds: MetricValues;
   /** Why the trial is inconclusive; undefined if it is conclusive. */
   readonly trouble: string | undefined;
   /** Undefined if the clients were API servers, whose requests to etcd are not seen. */
@@ -122,7 +122,7 @@ export function allowanceFor(trials: readonly JudgedTrial[]): Allowance {
 
 /** @param simulated runs that were made with `allowanceFor(trials)` */
 export function compare(
-  { scenario, expect }: Pick<Feasible, 'scenario' | 'expect'>,
+  { scenario, expect }: Pick<VerifyPlan, 'scenario' | 'expect'>,
   trials: readonly JudgedTrial[],
   simulated: readonly Simulated[],
 ): TrialComparison {

@@ -15,7 +15,7 @@ import { quantile } from '../../run/sweep/statistics.js';
 import { changed } from '../../scenario/change.js';
 import type { JudgedTrial, TrialComparison, VerifyRow } from './comparison.js';
 import type { Machine } from './machine.js';
-import type { Feasible } from './plan.js';
+import type { VerifyPlan } from './plan.js';
 import { verifyText } from './text.js';
 
 export function verifyCsv(rows: readonly VerifyRow[]): string {
@@ -30,7 +30,7 @@ export function verifyCsv(rows: readonly VerifyRow[]): string {
 }
 
 /** The content of each file, by its path in the output folder. */
-export function verifyFiles(plan: Feasible, comparison: TrialComparison, machine: Machine): Record<string, string> {
+export function verifyFiles(plan: VerifyPlan, comparison: TrialComparison, machine: Machine): Record<string, string> {
   const { rows, trials, simulated } = comparison;
   const ofTrials = trials.flatMap((trial, i) =>
     Object.entries(trialFiles(trial)).map(([name, text]) => [`trial-${i + 1}/${name}`, text]),

@@ -10,10 +10,10 @@ import { RunList } from '../../explain/report/run-list.js';
 import type { ReportSection } from '../../explain/report/section.js';
 import type { BarFigureSpec, FigureSeries, FigureSpec } from '../../run/result.js';
 import { rangeOf } from '../../run/verify/agreement.js';
-import { type Moment, momentsOf } from '../../run/verify/observed.js';
+import { type IntervalStats, intervalStatsOf } from '../../run/verify/observed.js';
 import { sentences } from '../../words/list.js';
 import type { TrialComparison } from './comparison.js';
-import type { Feasible } from './plan.js';
+import type { VerifyPlan } from './plan.js';
 import { comparisonTable, conclusionOf, remarksOf } from './text.js';
 
 const STEPS_SEC = [0.25, 0.5, 1, 2, 5, 10, 30, 60, 300] as const;
@@ -27,7 +27,7 @@ export function stepFor(endUs: number): number {
 }
 
 /** The comparison, and the measured timeline over the simulated one. */
-export function verifyReport(plan: Feasible, comparison: TrialComparison, stepUs: number): ReportOfCommand {
+export function verifyReport(plan: VerifyPlan, comparison: TrialComparison, stepUs: number): ReportOfCommand {
   const { name } = plan.scenario;
   const { answer, reason } = conclusionOf(comparison);
   const { head, rows } = comparisonTable(comparison);
@@ -35,7 +35,11 @@ export function verifyReport(plan: Feasible, comparison: TrialComparison, stepUs
   const content = new RunList();
   const run = content.add(plan.text, []);
   const isControlPlaneStart = comparison.counted[0]!.trial.milestones !== undefined;
-  const overTime = (title: string, yLabel: string, pickValue: (moment: Moment) => number | undefined): FigureSpec => ({
+  const overTime = (
+    title: string,
+    yLabel: string,
+    pickValue: (moment: IntervalStats) => number | undefined,
+  ): FigureSpec => ({
     title,
     xLabel: 'time',
     xUnit: 's',
@@ -81,18 +85,18 @@ export function verifyReport(plan: Feasible, comparison: TrialComparison, stepUs
 function seriesOf(
   { simulated, counted }: TrialComparison,
   stepUs: number,
-  pickValue: (moment: Moment) => number | undefined,
+  pickValue: (moment: IntervalStats) => number | undefined,
 ): readonly FigureSeries[] {
   const middleSec = (step: number): number => ((step + 0.5) * stepUs) / 1e6;
   const steps = Math.max(...simulated.map(({ moments }) => moments.length));
   const simulatedPoints = Array.from({ length: steps }, (_, step) => step).flatMap((step) => {
     const values = simulated.flatMap(({ moments }) => (moments[step] && pickValue(moments[step])) ?? []);
     if (values.length === 0) return [];
-    const { median, least, most } = rangeOf(values);
-    return [[middleSec(step), median, least, most] as const];
+    const { median, min, max } = rangeOf(values);
+    return [[middleSec(step), median, min, max] as const];
   });
   const measuredPoints = counted.flatMap(({ trial }) =>
-    momentsOf(trial, stepUs).flatMap((moment, step) => {
+    intervalStatsOf(trial, stepUs).flatMap((moment, step) => {
       const value = pickValue(moment);
       return value === undefined ? [] : [[middleSec(step), value] as const];
     }),

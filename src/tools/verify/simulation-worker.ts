@@ -7,7 +7,7 @@ import { jobHandler } from '../../run/jobs/job.js';
 import { type SimulationJob, simulate } from '../../run/jobs/simulate.js';
 import type { RunResult } from '../../run/result.js';
 import { type Allowance, withOverhead } from '../../run/verify/allowance.js';
-import { type Moment, momentsOf, type Values, valuesOf } from '../../run/verify/observed.js';
+import { type IntervalStats, intervalStatsOf, type MetricValues, valuesOf } from '../../run/verify/observed.js';
 import { observe, simulatedBaseline } from '../../run/verify/simulated.js';
 
 export interface VerifyJob extends SimulationJob {
@@ -20,8 +20,8 @@ export interface VerifyJob extends SimulationJob {
 /** One replication of the simulated side. */
 export interface Simulated {
   readonly replication: number;
-  readonly values: Values;
-  readonly moments: readonly Moment[];
+  readonly values: MetricValues;
+  readonly moments: readonly IntervalStats[];
   readonly timeline: RunResult['timeline'];
   readonly endUs: number;
 }
@@ -40,7 +40,7 @@ export default jobHandler<VerifyJob, Simulated>(({ stepUs, allowance, ...job }, 
           return {
             replication,
             values: valuesOf(observed, simulatedBaseline(scenario, replication, allowance)),
-            moments: stepUs === undefined ? [] : momentsOf(observed, stepUs),
+            moments: stepUs === undefined ? [] : intervalStatsOf(observed, stepUs),
             timeline: output.result.timeline,
             endUs: observed.endUs,
           };

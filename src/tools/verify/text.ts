@@ -6,19 +6,19 @@
  * use.
  */
 
-import { boundText, significant } from '../../report/numbers.js';
+import { boundText, significantDigitsText } from '../../report/numbers.js';
 import { answerLines, type Colors, renderTable, terminalLines } from '../../report/table.js';
 import type { MetricOutcome } from '../../run/verify/agreement.js';
 import { millisecondsText } from '../../words/duration.js';
 import { listed, sentences } from '../../words/list.js';
 import { counted, countText, percentText } from '../../words/number.js';
 import { allowanceFor, type TrialComparison, type VerifyRow } from './comparison.js';
-import type { Feasible } from './plan.js';
+import type { VerifyPlan } from './plan.js';
 
 /** What `verify` prints: the measured metrics beside the simulated ones, and the conclusion. */
 export function verifyText(
   comparison: TrialComparison,
-  { warning, notes }: Pick<Feasible, 'warning' | 'notes'>,
+  { warning, notes }: Pick<VerifyPlan, 'warning' | 'notes'>,
   color: Colors,
 ): string {
   const { head, rows } = comparisonTable(comparison);
@@ -60,7 +60,7 @@ export function comparisonTable({ rows, counted: trials }: TrialComparison) {
 }
 
 function numberText(value: number, { unit, trials }: VerifyRow): string {
-  if (unit === 'ms') return significant(value, 3);
+  if (unit === 'ms') return significantDigitsText(value, 3);
   if (unit === 's') return value.toFixed(value < 10 ? 2 : 1);
   return trials.length > 1 && value < 10 ? String(Number(value.toFixed(1))) : countText(Math.round(value));
 }

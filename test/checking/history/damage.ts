@@ -3,7 +3,7 @@
  *
  * The *kind* of a damage is the path of its field without positions, such as `range.kvs.version` or `watch events.events (dropped)`.
  */
-import { isStale } from '../../../src/checking/history/etcd-operation.js';
+import { isSerializableRead } from '../../../src/checking/history/etcd-operation.js';
 import type { OperationHistory } from '../../../src/checking/index.js';
 
 type Path = readonly (string | number)[];
@@ -37,7 +37,11 @@ export function damagesOf(history: OperationHistory): Damage[] {
 
   for (const [i, { request, outcome }] of history.operations.entries()) {
     if (outcome?.kind !== 'error')
-      visit(outcome, `${isStale(request) ? 'serializable ' : ''}${request.kind}`, ['operations', i, 'outcome']);
+      visit(outcome, `${isSerializableRead(request) ? 'serializable ' : ''}${request.kind}`, [
+        'operations',
+        i,
+        'outcome',
+      ]);
   }
   for (const [i, { observations }] of history.watches.entries()) {
     for (const [j, each] of observations.entries()) {

@@ -38,7 +38,7 @@ test('a thinned recording keeps elections, failures and the height of the charts
   expect(thinned.messages.columns.sentUs.length).toBeLessThan(recording.messages.columns.sentUs.length);
 
   // Two members take turns while the third is down, so a sample with a rhythm would miss one of them.
-  const rates = (each: Recording) => requestRates(each, 20).perS.map(([rate]) => rate!);
+  const rates = (each: Recording) => requestRates(each, 20).perSec.map(([rate]) => rate!);
   const before = rates(recording);
   for (const [member, rate] of rates(thinned).entries()) {
     expect(rate / before[member]!).toBeGreaterThan(0.8);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { encodedBytes, encodedBytesOf, payloadBytesOf } from '../../../src/model/raft/entry-size.js';
+import { encodedBytes, totalEncodedBytes, totalPayloadBytes } from '../../../src/model/raft/entry-size.js';
 import type { Entry } from '../../../src/model/raft/types.js';
 
 const empty: Entry = { term: 1, index: 1, type: 'EntryNormal', data: undefined, dataBytes: 0, confChange: undefined };
@@ -33,6 +33,6 @@ describe('the size of an entry as protobuf writes it', () => {
 
   test('of several is the sum; payloads count by themselves', () => {
     const entries = [empty, { ...empty, data: 'x', dataBytes: 10 }, { ...change, dataBytes: 8 }];
-    expect([encodedBytesOf(entries), payloadBytesOf(entries)]).toEqual([4 + 16 + 16, 18]);
+    expect([totalEncodedBytes(entries), totalPayloadBytes(entries)]).toEqual([4 + 16 + 16, 18]);
   });
 });

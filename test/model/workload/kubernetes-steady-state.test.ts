@@ -1,7 +1,7 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
 import { Observations } from '../../../src/model/observations.js';
-import { waitingOf } from '../../../src/run/drills/baseline.js';
+import { latencyQuantilesOf } from '../../../src/run/drills/baseline.js';
 import { RequestLog, type SeenRequest } from '../../../src/run/drills/request-log.js';
 import { runScenario } from '../../../src/run/index.js';
 import { OPTIONS, resolved } from '../../run/scenarios.js';
@@ -46,7 +46,7 @@ describe('the constructed steady state of a Kubernetes cluster', () => {
       [...first, ...other(0, 3)],
       [...later, ...other(30, 33)],
     ];
-    expect(waitingOf(early)!.medianMs / waitingOf(late)!.medianMs).toBeCloseTo(1, 0.5);
+    expect(latencyQuantilesOf(early)!.medianMs / latencyQuantilesOf(late)!.medianMs).toBeCloseTo(1, 0.5);
   });
 
   it('writes the status of nodes from the first second on', () => {

@@ -1,6 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { newSetSize, removable, surgeOf } from '../../../src/model/workload/kubernetes/deployment-controller.js';
+import {
+  maxSurge,
+  newSetSize,
+  removablePodCount,
+} from '../../../src/model/workload/kubernetes/deployment-controller.js';
 
 const deployment = (replicas: number) => ({
   template: 2,
@@ -18,9 +22,9 @@ describe('a rolling update', () => {
   });
 
   it('removes old pods only as far as enough others are ready', () => {
-    expect(removable(deployment(10), set(3, 0), [set(10, 10)])).toBe(2);
-    expect(removable(deployment(4), set(1, 0), [set(3, 3)])).toBe(0);
-    expect(removable(deployment(4), set(1, 1), [set(4, 4)])).toBe(2);
+    expect(removablePodCount(deployment(10), set(3, 0), [set(10, 10)])).toBe(2);
+    expect(removablePodCount(deployment(4), set(1, 0), [set(3, 3)])).toBe(0);
+    expect(removablePodCount(deployment(4), set(1, 1), [set(4, 4)])).toBe(2);
   });
 
   it('always ends, with never too many pods and never too few that are ready', () => {
@@ -32,9 +36,9 @@ describe('a rolling update', () => {
         for (let step = 0; newest < replicas || old > 0; step++) {
           expect(step).toBeLessThan(200);
           newest = newSetSize(of, newest, [set(old, old)]);
-          expect(newest + old).toBeLessThanOrEqual(replicas + surgeOf(replicas));
+          expect(newest + old).toBeLessThanOrEqual(replicas + maxSurge(replicas));
           // All new pods become ready between two steps.
-          old -= Math.min(removable(of, set(newest, newest), [set(old, old)]), old);
+          old -= Math.min(removablePodCount(of, set(newest, newest), [set(old, old)]), old);
           expect(newest + old).toBeGreaterThanOrEqual(replicas - Math.floor(replicas / 4));
         }
       }),

@@ -11,9 +11,9 @@ test("the end of the warm-up resets a stream's counts and longest times, and kee
   };
   const record = new StreamRecord(env as never, 'a');
   record.count('leases_lost');
-  record.lasted('watch_lag', 5e6);
+  record.observeDuration('watch_lag', 5e6);
   for (const reset of whenWarm) reset();
-  record.lasted('watch_lag', 1e6);
+  record.observeDuration('watch_lag', 1e6);
   record.report();
   expect(Object.fromEntries(reported)).toEqual({ errors_a: 0, leases_lost_a: 0, watch_lag_a: 1 });
 });

@@ -63,7 +63,7 @@ describe('series of a run', () => {
     const slowest = Math.max(result.metrics['put_latency_max']!.value, result.metrics['lget_latency_max']!.value);
     expect(latencyQuantile(recording, 1)).toBe(slowest);
     expect(latencyQuantile(recording, 0.5)).toBeCloseTo(result.metrics['wait_median']!.value, 1);
-    cpuBusy(recording, 1).perS.forEach((cores, i) => {
+    cpuBusy(recording, 1).perSec.forEach((cores, i) => {
       // The last tenth of a second is not published.
       const used = result.metrics[`cpu_${recording.members[i]}`]!.value;
       expect(sumOf(cores) / used).toBeGreaterThan(0.97);
@@ -73,17 +73,17 @@ describe('series of a run', () => {
 
   test('count the requests that each member received per second, as the run itself does', () => {
     const { recording, result } = hello;
-    const { perS } = requestRates(recording, 1);
+    const { perSec } = requestRates(recording, 1);
     result.series.forEach(({ points }, i) => {
       let ahead = 0;
       for (const [place, [, rate]] of points.entries()) {
-        ahead += perS[i]![place]! - rate;
+        ahead += perSec[i]![place]! - rate;
         // A request may arrive in one second and be counted in the next.
         expect([0, 1]).toContain(ahead);
       }
     });
     const halves = requestRates(recording, 0.5);
-    expect(sumOf(totalRates(halves)) * 0.5).toBeCloseTo(sumOf(totalRates({ widthSec: 1, perS })), 6);
+    expect(sumOf(totalRates(halves)) * 0.5).toBeCloseTo(sumOf(totalRates({ widthSec: 1, perSec })), 6);
   });
 
   test('count every error once', () => {
@@ -97,7 +97,7 @@ describe('series of a run', () => {
     const { recording } = crash;
     const { begunUs, endedUs } = recording.disks;
     const busyS = sumOf(endedUs.map((us, i) => Math.max(0, us - Math.max(begunUs[i]!, recording.startUs)) / 1e6));
-    const shares = sumOf(diskBusy(recording, 1).perS.map(sumOf));
+    const shares = sumOf(diskBusy(recording, 1).perSec.map(sumOf));
     expect(shares).toBeGreaterThan(0);
     expect(shares).toBeCloseTo(busyS, 2);
   });

@@ -48,7 +48,7 @@ test('a revocation by a former leader is excused only if it had more expired lea
     for (const kind of ['became-leader', 'stepped-down'])
       causes.observe({ kind, member: 'm1', term: 3, atUs: 1 } as MemberEvent);
     const operation = { request: { kind: 'lease-keep-alive' }, invokedUs: 2, returnedUs: 3 };
-    return causes.ofEarlyEnd({ leaseId: 7, operation, revocation: { member, term, atUs: 4 } } as EarlyEnd);
+    return causes.causeOfEarlyEnd({ leaseId: 7, operation, revocation: { member, term, atUs: 4 } } as EarlyEnd);
   };
   expect(causeOf([5, 6, 7])).toBe(KNOWN_CAUSES.queuedRevocation);
   expect(causeOf([6, 7])).toBeUndefined();
@@ -66,7 +66,7 @@ test('an expired lease that is restarted by a leader without lag is excused only
     ];
     for (const event of events) causes.observe({ member: 'm1', atUs: 1, ...event } as MemberEvent);
     const operation = { request: { kind: 'lease-keep-alive', leaseId }, invokedUs: 2, returnedUs: 3 };
-    return causes.ofEarlyEnd({ leaseId, operation, revocation: { member, term, atUs: 4 } } as EarlyEnd);
+    return causes.causeOfEarlyEnd({ leaseId, operation, revocation: { member, term, atUs: 4 } } as EarlyEnd);
   };
   expect(causeOf([3, 3])).toBe(KNOWN_CAUSES.droppedChange);
   expect(causeOf([2, 3])).toBeUndefined();
@@ -117,7 +117,7 @@ describe('a new leader that takes over the leases too soon', () => {
     for (const event of [...before, { kind: 'lease-renewed', leaseId: 7 }])
       causes.observe({ member: 'm1', atUs: 2, ...event } as MemberEvent);
     const operation = { request: { kind: 'lease-keep-alive' }, invokedUs: 1, returnedUs: 3 };
-    const cause = causes.ofEarlyEnd({ leaseId: 7, operation, grant: unapplied, ...end } as EarlyEnd);
+    const cause = causes.causeOfEarlyEnd({ leaseId: 7, operation, grant: unapplied, ...end } as EarlyEnd);
     expect(cause).toBe(isExcused ? KNOWN_CAUSES.laggingLeader : undefined);
   });
 });

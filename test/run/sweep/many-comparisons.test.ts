@@ -1,7 +1,12 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest';
 import { type Stream, Streams } from '../../../src/engine/index.js';
-import { errorForAll, isSignificant, readTogether, withError } from '../../../src/run/index.js';
+import {
+  adjustedSignificanceLevel,
+  atSignificanceLevel,
+  isSignificant,
+  withAdjustedIntervals,
+} from '../../../src/run/index.js';
 import type { DifferenceRow } from '../../../src/run/result.js';
 import { confidenceInterval } from '../../../src/run/sweep/statistics.js';
 import { studentTQuantile, studentTTail } from '../../../src/run/sweep/student-t.js';
@@ -51,8 +56,8 @@ describe('many comparisons together', () => {
     const showing = (all: readonly (readonly DifferenceRow[])[]) =>
       all.filter((own) => own.some(isSignificant)).length / all.length;
     expect(showing(rows)).toBeGreaterThan(0.6);
-    expect(showing(rows.map(readTogether))).toBeGreaterThan(0.03);
-    expect(showing(rows.map(readTogether))).toBeLessThan(0.065);
+    expect(showing(rows.map(withAdjustedIntervals))).toBeGreaterThan(0.03);
+    expect(showing(rows.map(withAdjustedIntervals))).toBeLessThan(0.065);
   });
 
   it('show hardly any that is chance beside many that are real, and find most of those', () => {
@@ -60,7 +65,7 @@ describe('many comparisons together', () => {
     const truths = Array.from({ length: 40 }, (_, i) => (i % 2 === 0 ? 0 : 1.5));
     let [chance, real] = [0, 0];
     for (let i = 0; i < 500; i++) {
-      for (const [place, row] of readTogether(drawn(draws, truths)).entries()) {
+      for (const [place, row] of withAdjustedIntervals(drawn(draws, truths)).entries()) {
         if (!isSignificant(row)) continue;
         if (place % 2 === 0) chance++;
         else real++;
@@ -72,9 +77,9 @@ describe('many comparisons together', () => {
 
   it('leave a single comparison as it is, and do not count single runs', () => {
     const rows = drawn(new Streams('one').stream('draws'), [1]);
-    expect(readTogether(rows)).toEqual(rows);
+    expect(withAdjustedIntervals(rows)).toEqual(rows);
     const single = drawn(new Streams('one').stream('draws'), [1, 2], 1);
-    expect(errorForAll([...rows, ...single])).toBe(0.05);
-    expect(withError(single, 0.01)).toEqual(single);
+    expect(adjustedSignificanceLevel([...rows, ...single])).toBe(0.05);
+    expect(atSignificanceLevel(single, 0.01)).toEqual(single);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Streams } from '../../../src/engine/index.js';
-import { type SelectionOptions, selectLowest, type Wanted } from '../../../src/run/sweep/selection.js';
+import { type SelectionOptions, selectLowest, type WantedObservation } from '../../../src/run/sweep/selection.js';
 
 /** Alternatives with these means. All share the noise of a replication, and have some of their own. */
 function noisy(means: readonly number[], { seed = '1', shared = 10, own = 1 } = {}) {
@@ -10,7 +10,7 @@ function noisy(means: readonly number[], { seed = '1', shared = 10, own = 1 } = 
     if (!draws.has(name)) draws.set(name, streams.stream(name).normal());
     return draws.get(name)!;
   };
-  const asked: Wanted[] = [];
+  const asked: WantedObservation[] = [];
   const observe: SelectionOptions['observe'] = async (wanted) => {
     asked.push(...wanted);
     return wanted.map(
@@ -25,14 +25,22 @@ describe('the selection of the best', () => {
   it('finds it in at least 95 of 100 cases, though the noise is ten times the difference that matters', async () => {
     let right = 0;
     for (let seed = 0; seed < 200; seed++) {
-      const { best } = await selectLowest({ ...noisy([6, 5, 6, 6], { seed: `${seed}` }), indifference: 1, most: 400 });
+      const { best } = await selectLowest({
+        ...noisy([6, 5, 6, 6], { seed: `${seed}` }),
+        indifference: 1,
+        maxReplications: 400,
+      });
       if (best === 1) right++;
     }
     expect(right).toBeGreaterThanOrEqual(190);
   });
 
   it('spends its replications where it is close', async () => {
-    const { values, left, isDecided } = await selectLowest({ ...noisy([5, 6, 50, 80]), indifference: 0.5, most: 400 });
+    const { values, left, isDecided } = await selectLowest({
+      ...noisy([5, 6, 50, 80]),
+      indifference: 0.5,
+      maxReplications: 400,
+    });
     expect(values[2]!.length).toBe(5);
     expect(values[3]!.length).toBe(5);
     expect(values[0]!.length).toBeGreaterThan(5);
@@ -42,14 +50,18 @@ describe('the selection of the best', () => {
   it('profits from common random numbers', async () => {
     const runs = async (shared: number, own: number): Promise<number> => {
       const { asked, ...options } = noisy([5, 6, 6], { shared, own });
-      await selectLowest({ ...options, indifference: 1, most: 1000 });
+      await selectLowest({ ...options, indifference: 1, maxReplications: 1000 });
       return asked.length;
     };
     expect(await runs(10, 1)).toBeLessThan((await runs(0, 10)) / 5);
   });
 
   it('says when it could not decide, and which are left', async () => {
-    const { left, isDecided, values } = await selectLowest({ ...noisy([5, 5, 50]), indifference: 0.1, most: 9 });
+    const { left, isDecided, values } = await selectLowest({
+      ...noisy([5, 5, 50]),
+      indifference: 0.1,
+      maxReplications: 9,
+    });
     expect({ left, isDecided }).toEqual({ left: [0, 1], isDecided: false });
     expect(values.map(({ length }) => length)).toEqual([9, 9, 5]);
   });

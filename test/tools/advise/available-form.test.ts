@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { runScenario } from '../../../src/run/run.js';
-import { availableForm } from '../../../src/tools/advise/choose-placement.js';
+import { balancerForReleasedEtcd } from '../../../src/tools/advise/choose-placement.js';
 import { OPTIONS, resolved } from '../../run/scenarios.js';
 
 const TRANSFER = `name: transfer
@@ -17,5 +17,5 @@ function latencyWith(balancer: unknown): number {
 
 it('the leader-aware that advise tries does not learn of a transfer from headers', () => {
   expect(latencyWith('leader-aware')).toBeLessThan(latencyWith('round-robin'));
-  expect(latencyWith(availableForm('leader-aware'))).toBeGreaterThan(latencyWith('round-robin'));
+  expect(latencyWith(balancerForReleasedEtcd('leader-aware'))).toBeGreaterThan(latencyWith('round-robin'));
 });

@@ -8,7 +8,7 @@ import { selectLowest } from '../../../src/run/sweep/selection.js';
 import { type Changes, changed } from '../../../src/scenario/change.js';
 import type { Advice } from '../../../src/tools/advise/advice.js';
 import { diagnose } from '../../../src/tools/advise/diagnose.js';
-import { countLosses, measureStability } from '../../../src/tools/advise/stability.js';
+import { measureLeaderLossesPerMonth, measureStability } from '../../../src/tools/advise/stability.js';
 import { calmDocument } from '../../../src/tools/advise/variant.js';
 import { RUNS_ALL_TESTS } from '../../all-tests.js';
 import { contentOf, emptyFolder, invoke } from '../../cli/invoke.js';
@@ -104,7 +104,7 @@ describe('needless elections', () => {
   it('include leaders whose first heartbeats return too late', async () => {
     const document = calmDocument(parse(readFileSync(SHORT_TIMEOUTS, 'utf8')));
     const timeouts = [100, 500].map((electionMs) => ({ heartbeatMs: 20, electionMs }));
-    const [short, long] = await countLosses(newRunner(), document, timeouts);
+    const [short, long] = await measureLeaderLossesPerMonth(newRunner(), document, timeouts);
     expect(short).toBeGreaterThan(1000);
     expect(long).toBe(0);
   });

@@ -4,7 +4,7 @@ import { RESOURCES, stepsOf } from '../../../src/run/resources.js';
 import type { Advice } from '../../../src/tools/advise/advice.js';
 import { flagsIn, settingsSnippet } from '../../../src/tools/advise/distributions.js';
 import { fixRolloutSection } from '../../../src/tools/advise/rollout-section.js';
-import { fitted } from '../../../src/words/lines.js';
+import { wrapLongLines } from '../../../src/words/lines.js';
 import { imported } from '../import/imported.js';
 import { clusterOf, printed } from './advised.js';
 
@@ -66,7 +66,7 @@ test('auto-compaction is called a prevention, and comes with the cure; an extern
 test('long URLs break no line of a script', () => {
   const cluster = { url: `https://${'a'.repeat(120)}:2379`, memberId: 'a1' };
   for (const script of [hashScript(cluster), moveLeaderScript({ id: 'b2' }, cluster), statusScript([cluster.url])])
-    expect(fitted(script)).toBe(script);
+    expect(wrapLongLines(script)).toBe(script);
 });
 
 test('OpenShift gets at most 16 GiB, and is told that this is final', () => {

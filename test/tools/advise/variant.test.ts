@@ -7,7 +7,7 @@ import {
   withoutMembers,
   withSteadyDisks,
   withTimeouts,
-  withTwoMore,
+  withTwoMoreMembers,
 } from '../../../src/tools/advise/variant.js';
 import { resolved } from '../../run/scenarios.js';
 
@@ -50,7 +50,7 @@ describe('variants of a scenario', () => {
   });
 
   it('grow by members that are where others are, and shrink again', () => {
-    const grown = withTwoMore(ZONES);
+    const grown = withTwoMoreMembers(ZONES);
     const { cluster, network } = read(grown);
     expect(cluster.members.map(({ name }) => name)).toEqual(['m1', 'm2', 'm3', 'm2-twin', 'm3-twin']);
     expect(network.hosts.slice(0, 5).map(({ zone }) => zone)).toEqual(['a', 'a', 'b', 'a', 'b']);

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { Stream } from '../../../src/engine/index.js';
 import { judgeValues, REPLICATIONS, rowOf, ruleOf } from '../../../src/run/verify/agreement.js';
-import { type Values, valuesOf } from '../../../src/run/verify/observed.js';
+import { type MetricValues, valuesOf } from '../../../src/run/verify/observed.js';
 
-const runsOf = (metric: string, values: readonly number[]): readonly Values[] =>
+const runsOf = (metric: string, values: readonly number[]): readonly MetricValues[] =>
   Array.from({ length: REPLICATIONS }, (_, i) => ({ [metric]: values[i % values.length]! }));
 
 function judged(metric: string, simulated: readonly number[], ...measured: readonly number[]) {
@@ -34,7 +34,7 @@ describe('one trial', () => {
   });
 
   it('disagrees on a metric that only one side has, but not on one that some runs lack too', () => {
-    const outcomes = (trial: Values, runs: readonly Values[]) =>
+    const outcomes = (trial: MetricValues, runs: readonly MetricValues[]) =>
       judgeValues([trial], ruleOf(runs)).map(({ outcome }) => outcome);
     expect(outcomes({ time_to_leader: 1 }, [{}, {}])).toEqual(['disagrees']);
     expect(outcomes({}, runsOf('time_to_leader', [1]))).toEqual(['disagrees']);
@@ -59,7 +59,7 @@ describe('a range of 0 to 21 s', () => {
 
 describe('with eight skewed metrics', () => {
   const stream = new Stream('false alarms');
-  const draw = (scale = 1): Values =>
+  const draw = (scale = 1): MetricValues =>
     Object.fromEntries(
       Array.from({ length: 8 }, (_, i) => [`count${i}`, 1000 * (i === 0 ? scale : 1) * (1 + stream.exponential() / 4)]),
     );

@@ -15,7 +15,7 @@ export const ENTRY_OVERHEAD_BYTES = 16 + 17;
 const BRANCH_ENTRY_BYTES = 16 + 17;
 const BRANCH_BYTES = 0.9 * PAGE_BYTES;
 /** The share of branch pages in a file whose leaves have one page each. */
-export const BRANCH_SHARE = BRANCH_ENTRY_BYTES / BRANCH_BYTES;
+export const BRANCH_RATIO = BRANCH_ENTRY_BYTES / BRANCH_BYTES;
 /** Two meta pages and the small buckets: a new database has 20 KiB. */
 const FIXED_PAGES = 5;
 /** etcd writes defragmented data in transactions of this many entries. Source: backend.go, defragLimit. */
@@ -121,7 +121,7 @@ export class DatabaseFile {
     const leavesBefore = this.leaves.leaves;
     const newPages = this.leaves.commit();
     const { pages, leaves } = this.leaves;
-    this.writes.fileBytes += (newPages + (leaves - leavesBefore) * BRANCH_SHARE) * PAGE_BYTES;
+    this.writes.fileBytes += (newPages + (leaves - leavesBefore) * BRANCH_RATIO) * PAGE_BYTES;
     this.usedPages = FIXED_PAGES + pages + Math.ceil((leaves * BRANCH_ENTRY_BYTES) / BRANCH_BYTES);
     this.filePages = Math.max(this.filePages, this.usedPages + this.heldPages);
   }

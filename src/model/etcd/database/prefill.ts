@@ -7,7 +7,7 @@
 
 import { keyValueBytes, NO_VALUE } from '../../api/index.js';
 import { type KeyGroup, keyLength } from '../storage/population.js';
-import { BRANCH_SHARE, DatabaseFile, ENTRY_OVERHEAD_BYTES } from './database-file.js';
+import { BRANCH_RATIO, DatabaseFile, ENTRY_OVERHEAD_BYTES } from './database-file.js';
 import { PAGE_BYTES } from './leaf-pages.js';
 
 /** A database that is there when the cluster starts. */
@@ -47,7 +47,7 @@ export function prefillOf(prefix: string, groups: readonly KeyGroup[], freeRatio
     const entryBytes = entryBytesOf(group, group.valueBytes);
     // Add each version's share of its leaf's empty space. Small versions share one page; large ones are two to a leaf.
     const perVersion = Math.min(entryBytes / (1 - EMPTY_PAGE_RATIO), entryBytes + (EMPTY_PAGE_RATIO / 2) * PAGE_BYTES);
-    const sizeBytes = (perVersion * group.keys) / (1 - BRANCH_SHARE) / (1 - freeRatio);
+    const sizeBytes = (perVersion * group.keys) / (1 - BRANCH_RATIO) / (1 - freeRatio);
     return { sizeBytes, keys: group.keys, history: 0, freeRatio, prefix: group.prefix };
   });
   const sum = (of: 'sizeBytes' | 'keys'): number => parts.reduce((total, part) => total + part[of], 0);
@@ -100,7 +100,7 @@ export function prefilledFile({ parts, ...whole }: Prefill): DatabaseFile {
 
 /** The average leaf: its versions, its pages, and the size of one entry. bbolt puts at least two versions into a leaf. */
 function leafShape({ sizeBytes, keys, history, freeRatio }: Prefill) {
-  const bytesPerVersion = (sizeBytes * (1 - freeRatio) * (1 - BRANCH_SHARE)) / (keys + history);
+  const bytesPerVersion = (sizeBytes * (1 - freeRatio) * (1 - BRANCH_RATIO)) / (keys + history);
   const versions = Math.max(PAGE_BYTES / bytesPerVersion, 2);
   const pages = Math.max((versions * bytesPerVersion) / PAGE_BYTES, 1);
   return { versions, pages, entryBytes: ((pages - EMPTY_PAGE_RATIO) * PAGE_BYTES) / versions };

@@ -87,7 +87,7 @@ export class DeploymentController {
   }
 
   private *scaleDown(deployment: DeploymentState, newest: KeyValue, old: readonly KeyValue[]): Process<boolean> {
-    let left = removable(deployment, stateOf<ReplicaSetState>(newest), old.map(stateOf<ReplicaSetState>));
+    let left = removablePodCount(deployment, stateOf<ReplicaSetState>(newest), old.map(stateOf<ReplicaSetState>));
     for (const set of old) {
       const { replicas } = stateOf<ReplicaSetState>(set);
       const removed = Math.min(left, replicas);
@@ -144,7 +144,7 @@ export class DeploymentController {
 type SetCounts = Pick<ReplicaSetState, 'replicas' | 'status'>;
 
 /** maxSurge: how many extra pods a Deployment may have during an update: 25 %, rounded up. */
-export function surgeOf(replicas: number): number {
+export function maxSurge(replicas: number): number {
   return Math.ceil(replicas / 4);
 }
 
@@ -162,7 +162,7 @@ function maxUnavailable(replicas: number): number {
  */
 export function newSetSize({ replicas }: DeploymentState, currentSize: number, old: readonly SetCounts[]): number {
   const all = currentSize + totalReplicas(old);
-  const room = replicas + surgeOf(replicas) - all;
+  const room = replicas + maxSurge(replicas) - all;
   return room <= 0 ? currentSize : Math.min(currentSize + room, replicas);
 }
 
@@ -171,7 +171,7 @@ export function newSetSize({ replicas }: DeploymentState, currentSize: number, o
  *
  * Source: controller/deployment/rolling.go (reconcileOldReplicaSets).
  */
-export function removable({ replicas }: DeploymentState, newest: SetCounts, old: readonly SetCounts[]): number {
+export function removablePodCount({ replicas }: DeploymentState, newest: SetCounts, old: readonly SetCounts[]): number {
   const minAvailable = replicas - maxUnavailable(replicas);
   const notReady = newest.replicas - newest.status.ready;
   if (newest.replicas + totalReplicas(old) - minAvailable - notReady <= 0) return 0;

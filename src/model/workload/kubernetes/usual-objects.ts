@@ -17,7 +17,7 @@ const EVENT_BYTES = 660;
  * Share of the database file that is free.
  * Source: 37 and 45 % before defragmentations (gardener/etcd-backup-restore#1052, #1061).
  */
-export const USUALLY_FREE = 0.4;
+export const USUAL_FREE_RATIO = 0.4;
 
 /**
  * The pods and Events of a cluster with this many nodes, by key prefix.

@@ -68,11 +68,11 @@ export class HistoryJudge {
     // Check against the log. What real etcd is known to do too is excused.
     const allWrong = judgeResponses(all, log, occasions);
     this.isLinearizable = allWrong.length === 0;
-    const excused = allWrong.filter((each) => this.excuse(each.violation, causes.ofResponse(each)));
+    const excused = allWrong.filter((each) => this.excuse(each.violation, causes.causeOfResponse(each)));
     const wrongResponses = allWrong.filter((each) => !excused.includes(each));
     const watchViolations = judgeWatchesByLog(watches, log, occasions);
     const earlyLeaseEnds = judgeLeaseLives([...all, ...open], log, occasions).filter(
-      (each) => !this.excuse(each.violation, causes.ofEarlyEnd(each)),
+      (each) => !this.excuse(each.violation, causes.causeOfEarlyEnd(each)),
     );
 
     // Check the responses against each other. Except for session guarantees, this can only confirm what the log has shown, so

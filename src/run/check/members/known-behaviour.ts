@@ -150,7 +150,7 @@ export class KnownCauses {
   }
 
   /** The known cause, if any, of a lease that ended before its time. */
-  ofEarlyEnd({ leaseId, operation, grant, revocation }: EarlyEnd): string | undefined {
+  causeOfEarlyEnd({ leaseId, operation, grant, revocation }: EarlyEnd): string | undefined {
     const isSameLease = (act: LeaseAct): boolean => act.leaseId === leaseId;
     if (operation.request.kind !== 'lease-keep-alive') return undefined;
 
@@ -179,7 +179,7 @@ export class KnownCauses {
   }
 
   /** The known cause, if any, of a response that contradicts the log. */
-  ofResponse({ operation, isOutdated }: WrongResponse): string | undefined {
+  causeOfResponse({ operation, isOutdated }: WrongResponse): string | undefined {
     const { outcome } = operation;
     // An error does not name its member.
     const isFrom = (member: string): boolean =>

@@ -18,12 +18,12 @@ import {
   type FaultStep,
   hasFault,
   MAX_MS,
-  MOMENTS,
   PLAIN_SETTINGS,
   ROLES,
   type Schedule,
   type Step,
   type Target,
+  TRIGGER_EVENTS,
 } from './schedule.js';
 
 /** What random schedules may contain. */
@@ -260,7 +260,7 @@ function drawDisruptions(draws: Stream, shape: RunShape, actionNames: readonly s
     const when = draws.chance(0.2)
       ? {
           atMs: draws.below(40),
-          after: { step: draws.pickFrom(MOMENTS), count: 1 + draws.below(draws.pickFrom([2, 12])) },
+          after: { step: draws.pickFrom(TRIGGER_EVENTS), count: 1 + draws.below(draws.pickFrom([2, 12])) },
         }
       : { atMs };
 

@@ -13,7 +13,7 @@
  * and one of them can win an election.
  */
 
-import { isStale } from '../../../checking/history/etcd-operation.js';
+import { isSerializableRead } from '../../../checking/history/etcd-operation.js';
 import { type Violation, ViolationError } from '../../../checking/index.js';
 import { countOccasions } from '../../../checking/occasions.js';
 import { EVERY_MEMBER_SERVES } from '../../../checking/properties.js';
@@ -127,7 +127,7 @@ class CheckRun {
     const operations = [...clients.operations, ...clients.open];
     coverage.counts.operations = operations.length;
     coverage.counts.reads = operations.filter(
-      ({ request, outcome }) => outcome?.kind === 'range' && !isStale(request),
+      ({ request, outcome }) => outcome?.kind === 'range' && !isSerializableRead(request),
     ).length;
     const { eventCount: events, nowUs: endUs } = cluster.simulator;
     coverage.finish(this.subject.monitor, this.subject.stepDownRule);

@@ -176,7 +176,7 @@ const OPERATIONS = [
 export type ClientOperation = (typeof OPERATIONS)[number];
 
 /** Events that a step can wait for. */
-export const MOMENTS = [
+export const TRIGGER_EVENTS = [
   'became-leader',
   'vote-stored',
   'entries-stored',
@@ -190,7 +190,7 @@ const when = {
   /** When the step is taken, or with `after`, the delay after that event. */
   atMs: ms,
   /** Waits until that many events of this kind have happened. */
-  'after?': object({ step: words(MOMENTS), count: whole(1, 1e6) }),
+  'after?': object({ step: words(TRIGGER_EVENTS), count: whole(1, 1e6) }),
 };
 
 /**

@@ -19,7 +19,15 @@ import { leadershipsOf } from '../../measuring/leaderships.js';
 import { isOfFamily } from '../../measuring/metric-key.js';
 import { streamHarmsOf } from '../harm.js';
 import { requestsIn, slowIn, usualBin } from './slices.js';
-import { atLeast, LATENCY_LIMITS_US, lengthOf, overlapOf, type RunSummary, type Slice, type Span } from './summary.js';
+import {
+  LATENCY_LIMITS_US,
+  lengthOf,
+  overlapOf,
+  type RunSummary,
+  type Slice,
+  type Span,
+  valuesOrBounds,
+} from './summary.js';
 
 /** What to measure, and when. `amountOf` measures it in any run of the scenario. */
 export interface DamageWindow {
@@ -88,7 +96,8 @@ const KINDS = {
   'late-events': { amount: (run) => streamHarmsOf(run.metrics).late_events },
   // A watch delivered nothing. The time without writes is subtracted, since there was nothing to deliver then.
   'silent-watch': {
-    amount: (run) => SECOND_US * Math.max(0, sum(atLeast(run, 'user_watch_gap')) - sum(atLeast(run, 'user_write_gap'))),
+    amount: (run) =>
+      SECOND_US * Math.max(0, sum(valuesOrBounds(run, 'user_watch_gap')) - sum(valuesOrBounds(run, 'user_write_gap'))),
     minDifference: SECOND_US,
   },
   slow: {
@@ -109,7 +118,7 @@ const KINDS = {
     isRelative: true,
   },
   rollout: {
-    amount: (run) => (atLeast(run, 'rollout')[0] ?? run.endUs / SECOND_US) * SECOND_US,
+    amount: (run) => (valuesOrBounds(run, 'rollout')[0] ?? run.endUs / SECOND_US) * SECOND_US,
     minDifference: SECOND_US,
     isRelative: true,
   },

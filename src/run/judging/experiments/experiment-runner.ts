@@ -18,7 +18,7 @@ export interface Experiment {
   readonly faults: Subset;
   readonly replication: number;
   /** The run may be abandoned once it has had more simulator events than this. */
-  readonly mostEvents: number;
+  readonly maxEvents: number;
 }
 
 /** Yields experiments, and receives their summaries in the same order: undefined for a run with too many events. */
@@ -85,15 +85,15 @@ export class ExperimentRunner {
     this.afford(missing.length);
     const { replication, budget } = this.subject;
     // Without a fault that stopped the clients, a run can be far longer than the original run.
-    const mostEvents = (2 * (budget - this.spentEvents)) / Math.max(2, missing.length);
+    const maxEvents = (2 * (budget - this.spentEvents)) / Math.max(2, missing.length);
     const runs = yield missing.map(([, { subset, seed }]) => ({
       faults: inWrittenOrder(subset),
       replication: replication + seed,
-      mostEvents,
+      maxEvents,
     }));
     for (const [i, [key, experiment]] of missing.entries()) {
       const run = runs[i];
-      if (run === undefined || run.events > mostEvents) throw new OverBudget();
+      if (run === undefined || run.events > maxEvents) throw new OverBudget();
       this.spentEvents += run.events;
       this.finished.set(key, { ...experiment, run });
     }

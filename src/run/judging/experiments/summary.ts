@@ -113,7 +113,7 @@ export const NO_SUMMARY: RunSummary = {
 };
 
 /** The values or lower bounds of the metrics that fit a pattern. */
-export function atLeast({ metrics, bounds }: RunSummary, pattern: string): readonly number[] {
+export function valuesOrBounds({ metrics, bounds }: RunSummary, pattern: string): readonly number[] {
   return Object.entries({ ...metrics, ...bounds }).flatMap(([name, value]) => (matches(pattern, name) ? value : []));
 }
 

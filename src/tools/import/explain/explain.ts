@@ -8,7 +8,7 @@ import { millisecondsText } from '../../../words/duration.js';
 import { percentText } from '../../../words/number.js';
 import type { MeasuredMember } from '../members.js';
 import { type CauseEstimate, FAILED_MS, NOTICED_MS } from './causes/cause.js';
-import { LEFT, SHOWN } from './causes/index.js';
+import { DIRECT_CAUSES, RESIDUAL_CAUSES } from './causes/index.js';
 import { type ClusterIndicators, indicatorsOf, type MemberIndicators, sumOf } from './indicators.js';
 
 interface NamedFinding extends CauseEstimate {
@@ -38,18 +38,20 @@ const MAX_UNDERESTIMATE = 2.5;
 export function explain(members: readonly MeasuredMember[]): MetricsDiagnosis {
   const indicators = indicatorsOf(members);
   if (indicators === undefined) return { kind: 'no-metrics' };
-  const findingsOf = (causes: typeof SHOWN, unexplainedMs: number): readonly NamedFinding[] =>
+  const findingsOf = (causes: typeof DIRECT_CAUSES, unexplainedMs: number): readonly NamedFinding[] =>
     causes.flatMap(({ name, find }) => {
       const finding = find(indicators, unexplainedMs);
       const matters = finding !== undefined && (finding.waitMs >= NOTICED_MS || finding.isSerious);
       return matters ? [{ name, ...finding }] : [];
     });
   // Direct causes have metrics of their own. Residual causes are blamed for the latency that remains.
-  const direct = findingsOf(SHOWN, 0);
+  const direct = findingsOf(DIRECT_CAUSES, 0);
   const explainedMs = sum(direct, ({ waitMs }) => waitMs);
   const observedMs = observedWaitMs(indicators, explainedMs);
   const unexplainedMs = observedMs > MAX_UNDERESTIMATE * explainedMs ? observedMs - explainedMs : 0;
-  const [first, ...others] = [...direct, ...findingsOf(LEFT, unexplainedMs)].sort((a, b) => b.waitMs - a.waitMs);
+  const [first, ...others] = [...direct, ...findingsOf(RESIDUAL_CAUSES, unexplainedMs)].sort(
+    (a, b) => b.waitMs - a.waitMs,
+  );
   if (first !== undefined) return { kind: 'found', indicators, findings: [first, ...others] };
   if (unexplainedMs >= NOTICED_MS) return { kind: 'unknown', indicators, waitMs: unexplainedMs };
   const signs = signsIn(indicators);

@@ -1,4 +1,4 @@
-import { significant } from '../../../report/numbers.js';
+import { significantDigitsText } from '../../../report/numbers.js';
 import { type Colors, renderTable } from '../../../report/table.js';
 import type { ComparedMetric, ComparedValue } from './comparison.js';
 
@@ -29,7 +29,7 @@ export function comparisonText(metrics: readonly ComparedMetric[], color: Colors
 }
 
 function shown(value: number | undefined): string {
-  return value === undefined ? '-' : significant(Number(value.toPrecision(2)), 2);
+  return value === undefined ? '-' : significantDigitsText(Number(value.toPrecision(2)), 2);
 }
 
 /**

@@ -7,7 +7,7 @@
  */
 
 import { EPISODE_SETTINGS } from '../../../run/forecast/episode.js';
-import { LEAD_IN_S } from '../../../run/forecast/plan.js';
+import { LEAD_IN_SEC } from '../../../run/forecast/plan.js';
 import { runSession } from '../../../run/forecast/session.js';
 import type { ResolvedScenario } from '../../../scenario/config.js';
 import { measurements } from '../measurements.js';
@@ -37,7 +37,7 @@ const [OVERLOAD, BOTH] = [2, 3] as const;
 
 function run(scenario: ResolvedScenario, replication: number, measured: Measured): RunMetrics {
   const state = measured.delayMs > 0 ? BOTH : OVERLOAD;
-  const times = { startS: LEAD_IN_S, endS: LEAD_IN_S + measured.lastedS };
+  const times = { startS: LEAD_IN_SEC, endS: LEAD_IN_SEC + measured.lastedS };
   const session = { number: 0, episodes: [{ ...measured, episode: 0, state, regime: 'none', ...times } as const] };
   const seed = `${scenario.seed}/loaded-episodes/${replication}`;
   const { gets, meanMs } = runSession(scenario, SETTING, session, seed).records[0]!;

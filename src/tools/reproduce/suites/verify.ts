@@ -9,7 +9,7 @@
 import { readFileSync } from 'node:fs';
 import { judgeValues, type MetricVerdict, REPLICATIONS, rowOf, ruleOf } from '../../../run/verify/agreement.js';
 import { allowanceOf, slowedCallers } from '../../../run/verify/allowance.js';
-import { unitOf, type Values } from '../../../run/verify/observed.js';
+import { type MetricValues, unitOf } from '../../../run/verify/observed.js';
 import { simulatedValues } from '../../../run/verify/simulated.js';
 import { RAW_MEASUREMENTS } from '../measurements.js';
 import type { Results } from '../results.js';
@@ -21,7 +21,7 @@ interface StoredTrial {
   readonly name: string;
   /** The scenario, including the etcd release and the disk of the trial. */
   readonly scenario: Readonly<Record<string, unknown>>;
-  readonly values: Values;
+  readonly values: MetricValues;
   readonly conditions: Parameters<typeof allowanceOf>[0];
   /** The longest stall that the metric `recovery` ignores; by default it is derived from `conditions`. */
   readonly allowedStallMs?: number;
@@ -90,9 +90,9 @@ function rowsOf(trial: StoredTrial, role: 'calibration' | 'validation') {
       isOneTrial: true,
       role,
       simulated(results) {
-        const { simulated, least, most } = verdictIn(results);
+        const { simulated, min, max } = verdictIn(results);
         const { tolerance } = rowOf(verdictIn(results));
-        return { mean: simulated, ciLow: least, ciHigh: most, n: results.samplesOf(runs).length, tolerance };
+        return { mean: simulated, ciLow: min, ciHigh: max, n: results.samplesOf(runs).length, tolerance };
       },
       // `simulated` above passes the tolerance along with its interval.
       tolerance: (simulated) => (simulated as typeof simulated & { readonly tolerance: number }).tolerance,

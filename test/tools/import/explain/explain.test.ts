@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { LEFT, SHOWN } from '../../../../src/tools/import/explain/causes/index.js';
+import { DIRECT_CAUSES, RESIDUAL_CAUSES } from '../../../../src/tools/import/explain/causes/index.js';
 import { explain, type MetricsDiagnosis } from '../../../../src/tools/import/explain/explain.js';
 import { explanationText } from '../../../../src/tools/import/explain/text.js';
 import { measuredMembers } from '../../../../src/tools/import/members.js';
@@ -37,7 +37,7 @@ describe('simulated incidents', () => {
   it('every cause has a scenario that reproduces it', () => {
     const folder = fileURLToPath(new URL('../../../../scenarios/incidents/', import.meta.url));
     const shipped = readdirSync(folder).filter((file) => file.endsWith('.yaml'));
-    const names = new Set([...SHOWN, ...LEFT].map(({ name }) => `${name}.yaml`));
+    const names = new Set([...DIRECT_CAUSES, ...RESIDUAL_CAUSES].map(({ name }) => `${name}.yaml`));
     expect(shipped.sort()).toEqual([...names, 'healthy.yaml'].sort());
   });
 });

@@ -67,7 +67,7 @@ describe('real members', { tags: ['bash', 'etcd', 'strace'] }, () => {
     // There are only a few probes. If one between m1 and m2 has waited for a core, the metrics rightly say that they are far apart too.
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
       const found = await watch(await servers.cluster(3, { network }));
-      const far = indicatorsOf(found)!.members.filter(({ answersMs }) => (answersMs[0] ?? 0) > NEAR_MS);
+      const far = indicatorsOf(found)!.members.filter(({ incomingRttsMs }) => (incomingRttsMs[0] ?? 0) > NEAR_MS);
       if (far.length <= 1) return found;
     }
     throw new Error(`waited ${ATTEMPTS * WATCH_SEC} s for m1 and m2 to answer each other within ${NEAR_MS} ms`);

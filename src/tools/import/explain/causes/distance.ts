@@ -29,8 +29,8 @@ interface FarMember {
 /** The member that is far from all others, while those are close to each other. */
 export function farMemberOf({ members }: ClusterIndicators): FarMember | undefined {
   const nearest = members
-    .filter(({ answersMs }) => answersMs.length > 1)
-    .map((member) => ({ member, tripMs: member.answersMs[0]! }))
+    .filter(({ incomingRttsMs }) => incomingRttsMs.length > 1)
+    .map((member) => ({ member, tripMs: member.incomingRttsMs[0]! }))
     .sort((a, b) => b.tripMs - a.tripMs);
   const [farthest, ...others] = nearest;
   if (farthest === undefined || others.length < 2) return undefined;

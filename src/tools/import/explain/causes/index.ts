@@ -10,7 +10,7 @@ import { hangingMember } from './standstill.js';
 import { tooManyClients } from './too-many-clients.js';
 
 /** Causes of latency that have metrics of their own. `import --explain` estimates these first. */
-export const SHOWN: readonly CandidateCause[] = [
+export const DIRECT_CAUSES: readonly CandidateCause[] = [
   fullQuota,
   tooManyClients,
   defragmentation,
@@ -27,4 +27,4 @@ export const SHOWN: readonly CandidateCause[] = [
 ];
 
 /** Causes that are inferred from the latency that the direct causes leave unexplained. */
-export const LEFT: readonly CandidateCause[] = [largeLists, busyCpu, lossyNetwork];
+export const RESIDUAL_CAUSES: readonly CandidateCause[] = [largeLists, busyCpu, lossyNetwork];
