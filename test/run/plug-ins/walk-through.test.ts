@@ -32,7 +32,7 @@ function broken(policy: unknown): readonly string[] {
 
 describe('the walk-through', () => {
   it('starts with a policy that follows all rules', () => {
-    expect(broken(balancerWith('a.inFlight'))).toEqual([]);
+    expect(broken(balancerWith("env.stream('ties')"))).toEqual([]);
   });
 
   it('polls, and so follows a new leader', () => {
@@ -42,10 +42,6 @@ describe('the walk-through', () => {
       workload: { kind: open-loop, operations: put, rate: 20/s }, faults: [{ at: 500ms, action: move-leader, target: m3 }] }`;
     const { metrics } = runScenario(parseScenario(text, { plugIns: [polling as never] })).result;
     expect(metrics['request_share_m3']!.value).toBeGreaterThan(4 * metrics['request_share_m1']!.value);
-  });
-
-  it('draws from a stream', () => {
-    expect(broken(balancerWith("env.stream('ties')"))).toEqual([]);
   });
 
   it('shows what Math.random does', () => {
