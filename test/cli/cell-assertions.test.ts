@@ -45,7 +45,7 @@ test('each cell is judged by its own assertions, and by those of --expect; merge
   ]).toEqual([5, 1, 1]);
 
   const merged = await invoke('merge', out);
-  expect([merged.exitCode, outcomesIn(merged.stderr)]).toEqual([0, OUTCOMES]);
+  expect([merged.exitCode, outcomesIn(merged.stderr)]).toEqual([1, OUTCOMES]);
 });
 
 test.each([

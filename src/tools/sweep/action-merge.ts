@@ -9,7 +9,7 @@
  */
 
 import { join } from 'node:path';
-import { assertionsOf, checkAssertions, printOutcomes } from '../../cli/assertions.js';
+import { assertionsOf, checkAssertions, conclude } from '../../cli/assertions.js';
 import type { OptionsOf } from '../../cli/command.js';
 import { EXIT } from '../../cli/failure.js';
 import { checkMetricNames } from '../../cli/metric-choice.js';
@@ -84,8 +84,7 @@ export default async function merge(
       options,
       judged,
     });
-    // Scripts take exit code 1 of `merge` for missing runs. A failed assertion has already failed the shard that made the run.
-    printOutcomes(judged, { hasVerdicts: false, failureNote: 'no effect on the exit code of merge' });
+    await conclude(session, judged, {});
   } finally {
     await folder?.close();
   }
