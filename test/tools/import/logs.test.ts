@@ -122,3 +122,10 @@ describe('the logs of several members', () => {
     expect(imported(apart, { isAnonymous: true }).text).not.toMatch(/\b[xyz]\b|a1a1/);
   });
 });
+
+it('quotes a fatal message in the scenario, unless that is anonymous', () => {
+  const fatal = line(50, 'cannot listen on db.example.com', { level: 'fatal' });
+  const logs = { 'x.log': text([...start(0, 'x', A), fatal, ...start(70, 'x', A)]) };
+  expect(imported(logs).text).toContain('db.example.com');
+  expect(imported(logs, { isAnonymous: true }).text).not.toContain('example.com');
+});

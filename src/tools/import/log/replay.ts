@@ -44,7 +44,7 @@ interface Step {
 }
 
 /** @returns undefined if nothing in the logs can be replayed */
-export function replayOf(incident: Incident, cast: Cast, electionSec: number): Replay | undefined {
+export function replayOf(incident: Incident, cast: Cast, electionSec: number, isAnonymous = false): Replay | undefined {
   const { changes, leaderAt } = incident;
   const scenarioNameOf = (name: string | undefined) => cast.find((each) => each.name === name)?.member?.name;
   const episodes = incident.episodes.filter(({ kind, member }) => KINDS[kind].action && scenarioNameOf(member));
@@ -67,8 +67,9 @@ export function replayOf(incident: Incident, cast: Cast, electionSec: number): R
           target: scenarioNameOf(member),
           ...optionsOf(episode, lengthSec),
         };
-        // Only names that the scenario has, since it may be anonymous.
-        const named = { ...episode, member: scenarioNameOf(member), peer: scenarioNameOf(episode.peer) };
+        // An anonymous scenario uses only its own names, and quotes no log message, since one may hold names and addresses.
+        const evidence = episode.evidence.map((line) => (isAnonymous ? { ...line, message: '…' } : line));
+        const named = { ...episode, evidence, member: scenarioNameOf(member), peer: scenarioNameOf(episode.peer) };
         const when = episode.evidence[0]!.hasTime ? `${timeText(fromSec)}: ` : '';
         return (isMeasured ? read : derived)(value, when + episodeText(named));
       };
