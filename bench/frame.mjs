@@ -16,18 +16,18 @@ export const rounds = 9;
 
 export async function prepare({ dist }) {
   const { simulate } = await import(`${dist}page/simulate.js`);
-  const { Stage } = await import(`${dist}page/stage/scene.js`);
+  const { Scenes } = await import(`${dist}page/stage/scene.js`);
   const { Ways } = await import(`${dist}page/stage/ways.js`);
   const answer = simulate({ text: SCENARIO, replication: 0, version: 'bench', record: true });
   if (answer.kind !== 'ran') throw new Error(JSON.stringify(answer));
   const { recording } = answer;
   const { startUs, endUs } = recording;
-  const stage = new Stage(recording, new Ways(recording));
+  const scenes = new Scenes(recording, new Ways(recording));
   const round = () => {
     const cpuUs = cpuUsOf(() => {
       for (let i = 0; i < FRAMES; i++) {
         const atUs = startUs + ((i + 0.5) / FRAMES) * (endUs - startUs);
-        stage.at({ atUs, sinceUs: atUs - 2000 });
+        scenes.at({ atUs, sinceUs: atUs - 2000 });
       }
     });
     return [speed('speed', 'frames', { count: FRAMES, cpuUs })];
