@@ -6,6 +6,12 @@ import { Instrumenter } from '@stryker-mutator/instrumenter';
 
 const MEMBER = ['applier', 'proposals', 'raft-driver', 'read-index', 'roster', 'snapshotter', 'wal'];
 
+/**
+ * A change's id is a hash of its line, so renaming something there would redraw the sample. This maps the hashes of such lines to
+ * the ids that they had before, so that they keep their place in the sample, their half and their label.
+ */
+const EARLIER_IDS = JSON.parse(readFileSync(new URL('earlier-ids.json', import.meta.url), 'utf8'));
+
 /** Log lines, metrics, events and the texts of assertions decide nothing. */
 const BYSTANDERS =
   /^(?:[\w.?]*\b(?:info|debug|warn|logger|publish|metrics|reporter|messageLog)\b|violated$|invariant$)/;
@@ -48,10 +54,11 @@ export async function sample(size, seed) {
       const original = content.slice(from, to);
       const key = JSON.stringify([seed, file, lines[start.line], original, replacement]);
       seen.set(key, (seen.get(key) ?? 0) + 1);
-      const id = createHash('sha256')
+      const hash = createHash('sha256')
         .update(`${key}${seen.get(key)}`)
         .digest('hex')
         .slice(0, 8);
+      const id = EARLIER_IDS[hash] ?? hash;
       // Another operator may bind less tightly.
       const code =
         content.slice(0, from) +
