@@ -6,7 +6,8 @@
  * revisions 4 and 5. A read that shows `a` at revision 4 is right, and says that `b` went first. So etcd-model.ts asks for *objections*
  * whenever the search makes a revision, and nothing is judged against the one order that a search happens to find.
  *
- * A *witness* is the response or watch notification that contains a sighting. It is cited if the check fails.
+ * A *witness* is the response or watch notification that contains a sighting. It is cited if the check fails. *Hidden* keys
+ * were in the store before the history began. A state's `events` are the changes of the write that made it; the first state has none.
  */
 import { groupBy } from '../../engine/index.js';
 import { ETCD_ERRORS, isMutation, type KeyValue } from '../../model/api/index.js';
@@ -66,6 +67,7 @@ interface Silence {
 export class Sightings {
   /** The objections that hold in every order. */
   readonly certain: Objection[] = [];
+  /** Every key that was seen, for pruning the search. */
   readonly shown: ShownKey[] = [];
   /** The writes for which there is a sighting, by mod revision, key and value. */
   private readonly writes = new Set<string>();
@@ -146,6 +148,7 @@ export class Sightings {
     for (const observation of watch.observations) {
       if (observation.kind === 'resumed') continue;
       const witness = watchWitness(watch, observation);
+      // An observation without a time has 0, and may have happened arbitrarily late.
       const atUs = observation.atUs || Number.MAX_SAFE_INTEGER;
       const addSilenceUpTo = (last: number): void => {
         if (next !== undefined && next <= last) silences.push({ watch, witness, first: next, last });
@@ -204,6 +207,7 @@ export class Sightings {
   private compactionMismatch(record: RecordedOperation, atUs: number): string | undefined {
     const { request, outcome } = record;
     if (outcome === undefined) return undefined;
+    // For each revision that a request reads, `compactionsAgainst` gives the lowest compaction that removes it.
     if (outcome.kind === 'error') {
       if (outcome.text !== ETCD_ERRORS.compacted.text) return undefined;
       const isExplained = compactionsAgainst(request).some((lowest) =>

@@ -82,7 +82,7 @@ export class VariantView {
   }
 
   /**
-   * Builds the view from getters and values only, so that a variant cannot reach the process through it. `timeRead` reports
+   * Builds the view from values and closures, so that a variant cannot reach the process through it. `timeRead` reports
    * that the variant's decisions may depend on timing.
    */
   private newMember({ options, memory }: Pick<VariantMember, 'options' | 'memory'>): VariantMember {

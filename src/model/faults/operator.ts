@@ -1,7 +1,8 @@
 /*
  * Steps that an operator's actions share: restarting a member, replacing its machine, waiting and retrying. A `Process` is a
  * generator that waits in virtual time. `member.disturb` imposes a condition until the function that it returns is called.
- * `track` registers how to tell from the cluster's state whether the operation has begun or is done.
+ * `track` registers how to tell from the cluster's state whether the operation has begun or is done. A member is *listed* if
+ * `etcdctl member list` would show it.
  */
 
 import { type OptionValues, type Process, type Simulator, sleep } from '../../engine/index.js';
@@ -28,7 +29,7 @@ export const FLAGS = {
   'quota-backend-bytes': { type: 'size', min: '1B', optional: 'as before', help: 'new --quota-backend-bytes' },
 } as const;
 
-/** Flags that are undefined stay as they are. */
+/** The parsed flags, named as in `RaftSettings`: `election-timeout` is `electionTimeoutUs`. Undefined ones stay as they are. */
 export type Flags = OptionValues<typeof FLAGS>;
 
 /**
@@ -42,6 +43,7 @@ export function* restart(env: OperatorEnv, member: Member, { version, ...flags }
   const wasListed = isListed(member, members);
   const untilOrRemoved = (holds: () => boolean): Process =>
     until(simulator, () => holds() || (wasListed && !isListed(member, members)));
+  // The signal is sent right away, so the restart has begun if the member is able to react.
   env.track?.({ hasBegun: () => canStopOrStart(member) });
 
   const allowStart = member.disturb({ isShutDown: true });
@@ -63,7 +65,10 @@ export function* restart(env: OperatorEnv, member: Member, { version, ...flags }
   agreeOnVersion(env);
 }
 
-/** Whether a member's process can react to SIGTERM, or, if there is no process, whether one can start. */
+/**
+ * Whether a member's process can react to SIGTERM, or, if there is none (`!up`), whether one can start. None can while a fault keeps
+ * the member crashed (`isDown`) or stopped (`isShutDown`).
+ */
 function canStopOrStart({ up, condition: { isPaused, isDown, isShutDown, diskFails } }: Member): boolean {
   return !isPaused && (up || !(isDown || isShutDown || diskFails));
 }

@@ -1,8 +1,8 @@
 /*
  * Computes when packets from one host arrive at another.
  * A *discipline* is a netem queue: each host has one (its *egress*), and a directed *link* between two hosts may have another.
- * A host's *line* is its rate-limited interface, and its *tap* is a callback that observes when it sends. A *group* is all
- * packets of one message, handled in one step. A packet's *copy* is a duplicate made by netem.
+ * A host's *line* is its rate-limited interface, and its *tap* is a callback that observes when it sends. A *group* is the
+ * packets of one message, or of a part of it, handled in one step. A packet's *copy* is a duplicate made by netem.
  */
 
 import {

@@ -1,3 +1,8 @@
+/*
+ * The playground's chart of failed requests. In a recording, the `error` column has, for each request, an index into the texts of
+ * `requests.errors`, or -1 if the request succeeded.
+ */
+
 import { sum } from 'd3-array';
 import type { Recording } from '../../run/recording/recording.js';
 import type { Chart } from './chart.js';
@@ -12,6 +17,7 @@ export const errorChart: Chart = {
   byMember: undefined,
   height: 48,
 
+  // The chart is shown by default (`first`) if at least 1 % of the requests failed, and otherwise on request (`more`).
   relevance({ recording }) {
     const failed = failureCount(recording);
     if (failed === 0) return 'none';
@@ -35,6 +41,7 @@ export const errorChart: Chart = {
     return `${failureCount(recording)} requests failed: ${kinds.join(', ')}.`;
   },
 
+  // Finds the tooltip for the bar under the pointer.
   finder({ run, ...scene }) {
     const { recording } = run;
     const widthSec = barWidthSec(scene.endSec);
@@ -49,7 +56,6 @@ export const errorChart: Chart = {
   },
 };
 
-/** The `error` column has, for each request, an index into `requests.errors`, or -1 if the request succeeded. */
 function failureCount({ requests }: Recording): number {
   return sum(requests.columns.error, (error) => Number(error >= 0));
 }

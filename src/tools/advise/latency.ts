@@ -17,7 +17,7 @@ const MIN_SEC = 2;
 const MAX_SEC = 30;
 const PILOT_SEC = MAX_SEC / 6;
 
-/** The seconds that a run needs for enough requests, from a pilot run; undefined if the workload sends no reads or writes. */
+/** The seconds that a run needs for enough requests, within the limits; undefined if no read or write ended in the pilot run. */
 export async function chooseRunSec(runner: Runner, document: Document): Promise<number | undefined> {
   const [samples] = await runner.run([
     { document: withRunTime(document, PILOT_SEC), probe: 'latencies', replication: 0 },
