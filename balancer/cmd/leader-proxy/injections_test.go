@@ -214,7 +214,7 @@ func pause(process *etcdtest.Process, duration time.Duration) {
 	process.Signal(syscall.SIGCONT)
 }
 
-func pauseFollower(tr *trial) { pause(tr.follower.Process, 6*time.Second) }
+func pauseFollower(tr *trial) { pause(tr.follower.Process, 8*time.Second) }
 
 // pauseProxies is CPU starvation at its worst.
 func pauseProxies(tr *trial) {
