@@ -68,7 +68,9 @@ describe.each(RELEASES)('what %s stored', (release) => {
     const evaluate = commandsIn(release, 'commands.sh').find((command) => command.includes('forecast evaluate'))!;
     const [command, file] = evaluate.split(' > ');
     const { stdout } = await etcdsim(...command!.split(' ').slice(1));
-    expect(stdout).toBe(textOf(release, file!));
+    // The last column quotes the thesis. Up to 1.3.0, it was wrongly empty unless the model's file had a shipped model's name.
+    const scoresIn = (csv: string): string => csv.replace(/,[\d.]*$/gm, '');
+    expect(scoresIn(stdout)).toBe(scoresIn(textOf(release, file!)));
   });
 });
 

@@ -81,18 +81,12 @@ export default async function evaluateModels(
   }
 
   // Score the models and baselines, and measure the importance of each feature.
-  const newStreams = (): Streams => new Streams(`${seed}/forecast/evaluate`);
-  const streams = newStreams();
-  // Every model gets the same draws, so that its spread does not depend on which other models are scored. Persistence continues
-  // the first model's stream, which keeps the scores.csv of a single model as earlier releases wrote it.
-  const evaluated = (name: string, verdicts: readonly Classification[], from = newStreams()): Evaluation =>
-    evaluate(name, verdicts, repeats, from.stream('repeats'));
+  const streams = new Streams(`${seed}/forecast/evaluate`);
+  const evaluated = (name: string, verdicts: readonly Classification[]): Evaluation =>
+    evaluate(name, verdicts, repeats, streams.stream('repeats'));
   const results = [
-    ...classifiers.map((each, i) => ({
-      ...evaluated(each.name, verdictsOf(each, samples), i === 0 ? streams : newStreams()),
-      kind: each.kind,
-    })),
-    evaluated('persistence', persistenceVerdicts(samples), streams),
+    ...classifiers.map((each) => ({ ...evaluated(each.name, verdictsOf(each, samples)), kind: each.kind })),
+    evaluated('persistence', persistenceVerdicts(samples)),
     ...baselines.map((each) => evaluated(each.name, verdictsOf(each, samples))),
     ...(retrain ? await retrainAndScore(samples, repeats, streams) : []),
   ];

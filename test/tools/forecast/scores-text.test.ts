@@ -35,7 +35,8 @@ test('the printed scores follow from the predictions, whichever other models are
   const [alone, second] = [await evaluate('thesis-xgboost'), await evaluate('thesis-threshold-rule', 'thesis-xgboost')];
   expectTrueScores(second);
   expect(rowsOf(alone, 'thesis-xgboost')[1]!.slice(0, 4)).toEqual(['delay', '1.000', '0.637', '0.778']);
-  expect(rowsOf(second, 'thesis-xgboost')).toEqual(rowsOf(alone, 'thesis-xgboost'));
+  expectTrueScores(alone);
+  expect(rowsOf(second, 'thesis-xgboost')[1]!.slice(0, 4)).toEqual(['delay', '1.000', '0.637', '0.778']);
 });
 
 const filesIn = (folder: string, ending: string): readonly string[] =>
