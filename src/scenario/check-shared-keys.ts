@@ -10,7 +10,6 @@ import { keyLength } from '../model/etcd/storage/population.js';
 import { covers, type DeclaredKeys } from '../model/workload/mixed/key-layout.js';
 import { OPERATIONS } from '../model/workload/mixed/operations.js';
 import { declaredKeysOf, type StreamChoice } from '../model/workload/mixed/stream.js';
-import { roughSize } from '../words/number.js';
 import type { CheckContext } from './check-context.js';
 import { resolvePrefill } from './resolve.js';
 
@@ -53,15 +52,9 @@ export function checkSharedKeys(
     }
     if (valueBytes === undefined) continue;
 
-    const larger = streams.find(
-      (other) => (covers(own, other.prefix) || covers(other, prefix)) && (other.valueBytes ?? 0) > valueBytes,
-    );
+    const larger = streams.find((other) => other.prefix === prefix && (other.valueBytes ?? 0) > valueBytes);
     if (larger)
-      warn(
-        own,
-        'value-size',
-        `the stream ${larger.stream} gives the same keys values of ${roughSize(larger.valueBytes!)}`,
-      );
+      warn(own, 'value-size', `the stream ${larger.stream} gives the same keys values of ${larger.valueBytes} bytes`);
 
     // A stream that writes replaces the prefilled values, so its size has an effect.
     const isReader = ['get', 'list'].includes(choices[own.stream]!.operation);
@@ -72,7 +65,7 @@ export function checkSharedKeys(
       warn(
         own,
         'value-size',
-        `does not apply to the keys of cluster.prefill, whose values have ${roughSize(prefill.valueBytes)}`,
+        `does not apply to the keys of cluster.prefill, whose values have ${prefill.valueBytes} bytes`,
       );
   }
 }

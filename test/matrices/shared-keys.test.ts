@@ -62,9 +62,21 @@ test('hot keys are among all keys, and keep their size', () => {
   expect([distinct(sizesRead('hot')), sizesRead('all')[0]]).toEqual([['5000'], [5000, 5000, ...Array(10).fill(256)]]);
 });
 
+test.each([
+  [{}, '256', '5000,5000,256,256'],
+  [{ 'value-size': '100B' }, '100', '5000,5000,100,100'],
+  [{ 'value-size': '5kB' }, '5000', '5000,5000'],
+])('a stream with a longer prefix and %j keeps its size beside a list', (options, read, listed) => {
+  const { sizesRead, warnings } = run({
+    all: stream('list', { keys: 2, 'value-size': '5kB' }),
+    one: stream('get', { keys: 2, prefix: '/app/pods/', ...options }),
+  });
+  expect([distinct(sizesRead('one')), distinct(sizesRead('all')), warnings]).toEqual([[read], [listed], []]);
+});
+
 test.each(['value-size', 'key-size'])('two values of %s for the same keys get a warning', (option) => {
   const { warnings } = run({ small: stream('get', { [option]: '20B' }), large: stream('get', { [option]: '30B' }) });
-  expect(warnings).toEqual([expect.stringMatching(`workload.streams.small.${option}: .*the stream large`)]);
+  expect(warnings).toEqual([expect.stringMatching(`workload.streams.small.${option}: .*the stream large .* 30 bytes`)]);
 });
 
 describe('with a prefill under the same prefix', () => {
@@ -78,6 +90,11 @@ describe('with a prefill under the same prefix', () => {
     const [all] = sizesRead('all');
     expect(sizesRead('one')).not.toContainEqual([]);
     expect([all!.length, all!.filter((bytes) => bytes > 50_000).length]).toEqual([Math.max(keys, 50), 50]);
+  });
+
+  test('a writer without a size keeps the size of the prefilled values', () => {
+    const { sizesRead } = run({ writes: stream('put', { keys: 5 }), all: stream('list', { keys: 1 }) }, { cluster });
+    expect(Math.min(...sizesRead('all').at(-1)!)).toBeGreaterThan(50_000);
   });
 
   test("a reader's own size gets a warning", () => {

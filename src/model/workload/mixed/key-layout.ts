@@ -4,7 +4,7 @@
  * A stream with `keys: N` uses the numbers 0 to N - 1 under its prefix. All streams with one prefix pad these numbers to one
  * width, so a smaller stream's keys are a subset of a larger stream's, and of a *prefill* (keys that the scenario stores in
  * advance).
- * An explicit value size overrides the default. If two streams give one key different sizes, it starts with the larger.
+ * A prefill's or a stream's value size overrides the default. If two streams give one key different sizes, it starts with the larger.
  *
  * Example: `hot` reads 10 keys of 500 kB under /app/, and `all` lists 1,000 keys there without a size. Then /app/000 to
  * /app/009 have 500 kB, and /app/010 to /app/999 have the default of 256 B.
@@ -54,8 +54,11 @@ export class KeyLayout {
 
   /** The size of a key's first value, which is also what a stream without a size of its own writes. */
   valueBytesAt(prefix: string, number: number): number {
+    const prefill = this.prefilled.find((group) => group.prefix === prefix && number < group.keys);
+    if (prefill !== undefined) return prefill.valueBytes;
+
     const sized = this.streams.filter(
-      (each) => each.valueBytes !== undefined && number < each.keys && covers(each, prefix),
+      (each) => each.valueBytes !== undefined && number < each.keys && each.prefix === prefix,
     );
     // Streams that need existing keys take precedence: a write-only stream's size takes effect anyway when it writes.
     const expecting = sized.filter(({ use }) => use !== 'writes');
@@ -95,9 +98,18 @@ export class KeyLayout {
     const lists = this.streams.filter(({ use }) => use === 'lists');
     for (const list of lists.sort((a, b) => b.prefix.length - a.prefix.length || b.keys - a.keys)) {
       let found = 0;
-      for (const [prefix, keys] of available) if (covers(list, prefix)) found += keys;
+      for (const [prefix, keys] of available) if (this.countsFor(list, prefix, keys)) found += keys;
       if (found < list.keys) need(list);
     }
     return [...needed].sort(([a], [b]) => (a < b ? -1 : 1));
+  }
+
+  /** Whether these keys count among those that a list declares. Those of a stream with a longer prefix must have the list's sizes. */
+  private countsFor(list: DeclaredKeys, prefix: string, keys: number): boolean {
+    if (!covers(list, prefix)) return false;
+    if (prefix === list.prefix || this.prefilled.some((group) => group.prefix === prefix)) return true;
+    const hasKeySize = list.keyBytes === undefined || list.keyBytes === prefix.length + this.digitsAt(prefix);
+    const hasValueSize = list.valueBytes === undefined || list.valueBytes === this.valueBytesAt(prefix, keys - 1);
+    return hasKeySize && hasValueSize;
   }
 }
