@@ -24,10 +24,14 @@ export function requestMaintenance(env: FaultEnv, target: Member, { send, isAppl
     env.refused?.(CONNECTION_REFUSED);
     return;
   }
-  const isApplied = (): boolean => {
+  const hasEffect = (): boolean => {
     const member = mostAdvanced(env.members);
     return member !== undefined && isAppliedAt(member);
   };
+  // If there is nothing to do, as for a prefix without keys, the state proves nothing, and only the response decides.
+  const isNoOp = hasEffect();
+  const isApplied = (): boolean => !isNoOp && hasEffect();
+
   // Until the target responds, it may still be at work, as it is during a physical compaction.
   env.track?.({ hasBegun: isApplied });
   send(target.maintenance, (error) => {

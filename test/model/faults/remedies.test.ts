@@ -107,3 +107,15 @@ test('a delete that times out took place if it is applied later', () => {
   expect(outcomes[2]).toBe('done');
   expect(endsMs('delete-keys')[0]).toBeGreaterThan(9500);
 });
+
+test('a delete of no keys takes place only if it is committed', () => {
+  const deletion = at(5, 'delete-keys', { prefix: '/none/' });
+  expect(run([deletion]).outcomes).toEqual(['done']);
+  expect(run([at(1, 'partition', { from: 'peers' }), deletion]).outcomes).toEqual(['done', 'not-injected']);
+});
+
+test('an earlier repetition that succeeded does not hide one that hangs', () => {
+  const restarts = at(2, 'rolling-restart', { target: 'm1', every: '15s', pause: '1s' });
+  expect(run([restarts]).outcomes).toEqual(['done']);
+  expect(run([restarts, at(14, 'crash', { target: 'm2' })]).outcomes).toEqual(['unfinished', 'done']);
+});
