@@ -83,3 +83,10 @@ describe('existing keys', () => {
     );
   });
 });
+
+test('after a cold start, an event is measured even if its write began before the watch was created', () => {
+  const watchers = [{ name: 'early', balancer: 'round-robin' }];
+  const workload = { kind: 'sequential', operations: 'put', count: 3, 'cold-start': true, watchers };
+  const { metrics } = runScenario(parseScenario(JSON.stringify({ name: 'cold', workload }))).result;
+  expect(metrics['watch_event_latency_early_count']?.value).toBe(3);
+});
