@@ -44,8 +44,14 @@ test('each cell is judged by its own assertions, and by those of --expect; merge
     junit.match(/<skipped/g)?.length,
   ]).toEqual([5, 1, 1]);
 
+  // In this process, the sweep has recorded the test runner's command line.
+  const command = ['etcdsim', 'sweep', 'cases.yaml', '--expect', 'operations_refused = 0'];
+  writeFileSync(join(out, 'machine.json'), JSON.stringify({ command }));
   const merged = await invoke('merge', out);
-  expect([merged.exitCode, outcomesIn(merged.stderr)]).toEqual([1, OUTCOMES]);
+  expect([merged.exitCode, outcomesIn(merged.stderr)]).toEqual([
+    1,
+    [...OUTCOMES, expect.stringMatching(/^skipped: operations_refused = 0/)],
+  ]);
 });
 
 test.each([

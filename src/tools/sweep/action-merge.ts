@@ -28,7 +28,7 @@ import type { mergeCommand } from './command-merge.js';
 import { buildText, type SweepIdentity, uncheckedText } from './identity.js';
 import { JOURNAL } from './journal.js';
 import { type MissingRuns, missingRuns, missingText } from './missing-runs.js';
-import { mergeResults, type Part, readParts } from './parts.js';
+import { givenAssertions, mergeResults, type Part, readParts } from './parts.js';
 import { publish } from './publish.js';
 import { fromCopy } from './scenario-copy.js';
 import { SweepFolder } from './sweep-folder.js';
@@ -85,6 +85,8 @@ export default async function merge(
       judged,
     });
     await conclude(session, judged, {});
+    for (const text of givenAssertions(parts))
+      printStderr(`skipped: ${text} (--expect holds only for the sweep that had it)`);
   } finally {
     await folder?.close();
   }

@@ -71,13 +71,20 @@ async function partIn(folder: string): Promise<Part | undefined> {
   return journal && { ...journal, folder, command: await commandIn(folder) };
 }
 
-async function partsInside(folder: string, except: string | undefined): Promise<readonly Part[]> {
+async function pathsInside(folder: string, except: string | undefined): Promise<readonly string[]> {
   const names = await readdir(folder).catch(() => []);
-  const inside = names
-    .map((name) => join(folder, name))
-    .filter((path) => resolve(path) !== (except && resolve(except)));
-  const parts = await Promise.all(inside.map(partIn));
+  return names.map((name) => join(folder, name)).filter((path) => resolve(path) !== (except && resolve(except)));
+}
+
+async function partsInside(folder: string, except: string | undefined): Promise<readonly Part[]> {
+  const parts = await Promise.all((await pathsInside(folder, except)).map(partIn));
   return parts.filter((part) => part !== undefined);
+}
+
+/** The shards two levels down, such as `FOLDER/parts/1`. */
+async function groupedShards(folder: string, except: string | undefined): Promise<readonly Part[]> {
+  const parts = await Promise.all((await pathsInside(folder, except)).map((group) => partsInside(group, except)));
+  return parts.flat().filter(({ identity }) => identity.shard !== undefined);
 }
 
 /**
@@ -90,6 +97,7 @@ async function furtherParts(own: Part, except: string | undefined): Promise<read
   const inside = (await partsInside(own.folder, except)).filter(
     ({ folder, identity }) => identity.shard !== undefined || basename(folder) === UNFINISHED,
   );
+  inside.push(...(await groupedShards(own.folder, except)));
 
   // A shard that is written over another moves the older one into a `kept-` folder. Such a folder is never the newer sweep.
   const rivals = inside.filter((part) => !isOfSameSweep(part) && !basename(part.folder).startsWith(KEPT_FOLDER_PREFIX));
@@ -126,6 +134,14 @@ async function whyNoPart(folder: string): Promise<string> {
   return found.isDirectory()
     ? `${folder}: has no ${JOURNAL}, so no sweep ran there`
     : `${folder}: is a file, not a folder`;
+}
+
+/** The assertions that the parts' commands had as `--expect`. */
+export function givenAssertions(parts: readonly Part[]): readonly string[] {
+  const texts = parts.flatMap(({ command = [] }) =>
+    command.flatMap((arg, i) => (command[i - 1] === '--expect' ? arg : (/^--expect=(.*)/.exec(arg)?.[1] ?? []))),
+  );
+  return [...new Set(texts)];
 }
 
 async function commandIn(folder: string): Promise<readonly string[] | undefined> {

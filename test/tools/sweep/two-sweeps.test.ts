@@ -68,3 +68,10 @@ test.each([[[]], [['--partial']]])(
     }
   },
 );
+
+test('new shards two levels below an earlier sweep are named', async () => {
+  const study = emptyFolder();
+  await sweep('1ms', study);
+  await shard('40ms', join(study, 'parts'), 1);
+  expect(await invoke('merge', study)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('40ms, not 1ms') });
+});
