@@ -112,7 +112,17 @@ const SITUATIONS: readonly Situation[] = [
   stream({ operation: 'update', keys: 3, callers: 3 }, { ...KEYS, order: 'in-turn', 'from-cache': true }),
   stream({ operation: 'delete', keys: 100, prefix: '/own/' }, { ...KEYS, order: 'in-turn' }),
   stream({ operation: 'get', keys: 3, prefix: '/own/' }, { ...KEYS, consistency: 'serializable' }),
-  stream({ operation: 'get', keys: 3, 'value-size': '9kB' }, { order: 'in-turn' }),
+  // The order of reads shows only if the keys differ, as they do in size once a writer has replaced some values.
+  {
+    workload: {
+      kind: 'mixed',
+      streams: {
+        writer: { ...WRITER, 'value-size': '256B' },
+        s: { operation: 'get', prefix: '/k/', keys: 3, 'value-size': '9kB' },
+      },
+    },
+    changes: { 'streams.s.order': 'in-turn' },
+  },
   stream(
     { operation: 'list', keys: 3, prefix: '/own/' },
     { ...KEYS, consistency: 'serializable', limit: 1, returns: 'keys' },
