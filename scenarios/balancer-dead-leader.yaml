@@ -33,7 +33,7 @@ workload:
   clients: 12
   think-time: 3s
   count: 24
-  cold-start: true # the time of the crash includes the dial
+  dial-first: true # the time of the crash includes the dial
 
 faults:
   - { at: 3800ms, action: crash, target: leader }

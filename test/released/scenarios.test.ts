@@ -30,7 +30,9 @@ describe.each([...RELEASES, ...SCRIPTED_RELEASES].filter((release) => existsSync
     const shipped: Record<string, string> = JSON.parse(gunzipSync(readFileSync(snapshotOf(release))).toString());
 
     test.each(Object.keys(shipped))('%s means the same', (name) => {
-      const today = readFileSync(new URL(`../../scenarios/${name}.yaml`, import.meta.url), 'utf8');
+      const text = readFileSync(new URL(`../../scenarios/${name}.yaml`, import.meta.url), 'utf8');
+      // `dial-first` is the start that 1.3.0 called `cold-start`.
+      const today = shipped[name]!.includes('dial-first:') ? text : text.replace('dial-first:', 'cold-start:');
       const key = SPELLED_OUT[name];
       const wasDefault = key !== undefined && !shipped[name]!.includes(key);
       const asReleased = wasDefault ? today.replace(new RegExp(`^ +${key}:.*\n`, 'm'), '') : today;
