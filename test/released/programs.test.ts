@@ -45,7 +45,11 @@ test('programs in TypeScript compile and run', { timeout: 300_000 }, () => {
   programs.push(...withOldNames.map((project) => join(project, 'old-names.mts')));
   expect(node(projects[0]!.project, TSC, ...STRICT, ...target, ...programs)).toEqual({ status: 0, printed: '' });
   for (const { release, project } of projects) {
-    expect(node(project, 'program.js'), release).toEqual({ status: 0, printed: textOf(release, 'program.ts.out') });
+    // Some have an assertion, and the library warns on stderr that it does not judge it.
+    expect(node(project, '--disable-warning=EtcdsimWarning', 'program.js'), release).toEqual({
+      status: 0,
+      printed: textOf(release, 'program.ts.out'),
+    });
   }
   for (const project of withOldNames) expect(node(project, 'old-names.mjs')).toEqual({ status: 0, printed: '' });
 });

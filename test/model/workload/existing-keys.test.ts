@@ -43,5 +43,5 @@ it('a sweep warns if the reads of its runs found nothing', { tags: 'long' }, asy
   const workload = '{kind: sequential, operations: lget, count: 20, value-size: 10kB}';
   const vary = 'workload.existing-keys=true,false';
   const { stderr } = await invoke('sweep', 'hello', '--set', `workload=${workload}`, '--vary', vary, '--jobs', '1');
-  expect(stderr).toMatch(/warning: in 1 of 2 runs, most reads found no key/);
+  expect(stderr).toMatch(/warning: in 1 of 2 runs, reads found no key/);
 });
