@@ -1,5 +1,7 @@
 package decision
 
+// This file tests the rules for stuck connections, which connection.go describes.
+
 import (
 	"slices"
 	"testing"
