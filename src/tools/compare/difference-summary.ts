@@ -94,9 +94,11 @@ function bestTable(scenario: string, rows: readonly LeastRow[], baseline: string
 }
 
 function bestText({ mean, baselineMean, isBaselineLowerBound, alike }: LeastRow, baseline: string): string {
+  if (!Number.isFinite(baselineMean)) return 'the baseline has no value';
   if (alike.includes(baseline)) return `= (${significantDigitsText(baselineMean, 3)})`;
   const names = alike.map(readableLabel);
   const shown = markdownText(names.slice(0, MAX_NAMES).join(', '));
   const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
-  return `**${significantDigitsText(mean, 3)}** (${boundText({ isLowerBound: isBaselineLowerBound })}${significantDigitsText(baselineMean, 3)}) ${shown}${more}`;
+  const baselineText = boundText({ isLowerBound: isBaselineLowerBound }) + significantDigitsText(baselineMean, 3);
+  return `**${significantDigitsText(mean, 3)}** (${baselineText}) ${shown}${more}`;
 }

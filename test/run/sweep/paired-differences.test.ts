@@ -84,6 +84,13 @@ describe('the least of a cell', () => {
     expect(page(-1)).toContain('| b | 0 / 1 | 0 / 0 |');
   });
 
+  it('is not named if no run of the baseline has the metric', () => {
+    const runs = results(1).map((run) => (run.cell[AXIS] === 'a' ? { ...run, metrics: {} } : run));
+    const rows = pairedDifferences('test', runs, comparison);
+    const page = differenceSummary(rows, leastValues('test', runs, comparison), comparison);
+    expect(page).toContain('| delay 5ms | the baseline has no value | = (0) |');
+  });
+
   it('has a box on the picture, coloured only if there is a difference', () => {
     const picture = (better: number): string =>
       differenceMap(pairedDifferences('test', results(better), comparison).slice(0, 1), 'map');
