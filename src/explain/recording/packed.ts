@@ -16,11 +16,16 @@ interface ColumnPlaceholder {
 
 /** A report of a long run stays under 5 MB, of which the page takes half. */
 const MAX_CHARACTERS = 2_500_000;
+/** Downsampling by more than this removes next to nothing. */
+const MAX_FACTOR = 1024;
 
-/** Packs a recording, and downsamples it (thinned.ts) until the text fits into a report. */
-export async function packForReport(recording: Recording): Promise<string> {
+/**
+ * Packs a recording, and downsamples it (thinned.ts) until the text fits into a report. Failed requests are never dropped, so with
+ * very many of them the text stays longer.
+ */
+export async function packForReport(recording: Recording, maxCharacters = MAX_CHARACTERS): Promise<string> {
   let packed = await packRecording(recording);
-  for (let factor = 1; packed.length > MAX_CHARACTERS; factor *= 2) {
+  for (let factor = 1; packed.length > maxCharacters && factor <= MAX_FACTOR; factor *= 2) {
     packed = await packRecording(thinnedRecording(recording, factor));
   }
   return packed;

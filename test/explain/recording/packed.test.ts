@@ -1,6 +1,6 @@
 // @module-tag long
 import { expect, test } from 'vitest';
-import { packRecording, unpackRecording } from '../../../src/explain/recording/packed.js';
+import { packForReport, packRecording, unpackRecording } from '../../../src/explain/recording/packed.js';
 import { thinnedRecording } from '../../../src/explain/recording/thinned.js';
 import { requestRates } from '../../../src/page/charts/request-rates.js';
 import type { Recording } from '../../../src/run/recording/recording.js';
@@ -20,6 +20,12 @@ test('a packed recording comes back with every number, and is much smaller', asy
   expect(await unpackRecording(packed)).toEqual(recording);
   const { columns } = recording.messages;
   expect(packed.length).toBeLessThan((columns.sentUs.byteLength * Object.keys(columns).length) / 4);
+});
+
+test('a recording that cannot be made small enough is packed all the same', async () => {
+  const unpacked = await unpackRecording(await packForReport(recording, 10));
+  expect(unpacked.isThinned).toBe(true);
+  expect(unpacked.moments).toEqual(recording.moments);
 });
 
 test('a thinned recording keeps elections, failures and the height of the charts', () => {
