@@ -149,7 +149,7 @@ function plainModule(file: string): string | undefined {
 
 const FROM_ETCDSIM = /^import\s*\{([\w\s,]+)\}\s*from\s*['"]etcdsim['"]/m;
 /** Exports of etcdsim that only serve type inference. They return their argument, so an import of them can be inlined. */
-const IDENTITY_HELPERS: readonly string[] = ['balancer', 'fault', 'invariant', 'workload'];
+const IDENTITY_HELPERS: readonly string[] = ['balancer', 'fault', 'invariant', 'variant', 'workload'];
 
 function inlineIdentityHelpers(importStatement: string, list: string): string {
   const names = list.match(/\w+/g) ?? [];
