@@ -105,16 +105,16 @@ function readWholeNumber(value: unknown): ParsedValue {
   return readNumber(value, { whole: true });
 }
 
-const FLAG_HINTS: Readonly<Record<string, string>> = {
-  yes: 'did you mean true?',
-  on: 'did you mean true?',
-  no: 'did you mean false?',
-  off: 'did you mean false?',
-};
+const FLAG_HINTS: ReadonlyMap<unknown, string> = new Map([
+  ['yes', 'did you mean true?'],
+  ['on', 'did you mean true?'],
+  ['no', 'did you mean false?'],
+  ['off', 'did you mean false?'],
+]);
 
 function readFlag(value: unknown): ParsedValue<boolean> {
   if (typeof value === 'boolean') return { ok: true, value };
-  return { ok: false, expected: 'true or false', hint: typeof value === 'string' ? FLAG_HINTS[value] : undefined };
+  return { ok: false, expected: 'true or false', hint: FLAG_HINTS.get(value) };
 }
 
 /** Also accepts a number, because YAML reads `version: 3.5` as one, and `1.20` as 1.2. */
