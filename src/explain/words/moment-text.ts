@@ -38,7 +38,7 @@ export function momentText(moment: Moment): string | undefined {
     case 'fault-missed':
       return `Nothing happens: there is no ${moment.target} at this time.`;
     case 'operation-refused':
-      return `Etcd refuses: ${moment.error}.`;
+      return `etcd refuses: ${moment.error}.`;
     case 'cluster-upgraded':
       return `All members have ${moment.version}, so the cluster has it too.`;
     case 'all-healed':

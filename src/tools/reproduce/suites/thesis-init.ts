@@ -110,7 +110,7 @@ export const thesisInit: Suite = {
     measuredBy: 'the thesis',
     source: 'table 6.1 of the thesis',
     method:
-      "The simulation is a fit: table 6.1 was known when the model was built, and its first row set the machines' speed. Kubernetes 1.20 stands in for 1.19.",
+      "The simulation is a fit: table 6.1 was known when the model was built, and its first row set the machines' speed. It simulates the requests of Kubernetes 1.20, the oldest release that we recorded.",
     rows: 'initialisation time',
     pickLeader: 'pick-leader',
   },
