@@ -134,3 +134,8 @@ test('a drill whose workload never began is not called harmless', { tags: 'long'
   expect(stdout).toContain('A leader crash was not tested, since the workload never began.');
   expect(exitCode).toBe(1);
 });
+
+test('a compaction that finds its work done has taken place', () => {
+  const faults = ['3s', '6s'].map((at) => ({ at, action: 'compact', target: 'leader' }));
+  expect(notInjected({ workload: { kind: 'idle' }, faults })).toBeUndefined();
+});
