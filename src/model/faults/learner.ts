@@ -67,7 +67,7 @@ export const promoteLearner = fault({
   whyNotLeader: 'it has a vote already',
   effect: 'indirect',
   words: {
-    noun: "{target}'s proposePromotion",
+    noun: "{target}'s promotion",
     present: 'an operator wants to promote {target}',
     past: 'an operator asked to promote {target}',
     ends: '{target} is promoted',
