@@ -5,6 +5,7 @@
  * Example: `{ action: partition, target: [m4, m5] }` drops the packets between those two and m1, m2 and m3.
  */
 
+import { leaderOf } from './cluster-state.js';
 import { blockAll, type Cut, type CutOptions, cutsAround, DIRECTION } from './cut-link.js';
 import { type FaultEnv, fault } from './fault.js';
 
@@ -51,7 +52,7 @@ export const partition = fault({
     const outside = env.members.filter(({ name }) => !side.includes(name));
 
     // A side with a majority keeps working, so it is the other members that the cluster loses.
-    const voters = env.members.find(({ role }) => role === 'leader')?.voters ?? inside[0]!.voters;
+    const voters = leaderOf(env.members)?.voters ?? inside[0]!.voters;
     const hasMajority = 2 * inside.filter(({ id }) => voters.includes(id)).length > voters.length;
     const splitsPeers = options.from !== 'clients' && outside.length > 0;
 
