@@ -11,7 +11,7 @@ const MIN_PER_QUARTER = 20;
  * The probe subscribes before the run, and returns these lists after it. All but `quarters` have one value.
  *
  * - `watched`, `leaderless`: the length of the run, and the time without a leader, in s.
- * - `lost`, `noQuorum`: how many leaders stepped down or were replaced, and how many of them had lost their quorum.
+ * - `lost`, `noQuorum`: how many leaders stepped down, crashed or were replaced, and how many of them had lost their quorum.
  * - `succeeded`, `errors: TEXT`: how many requests to etcd succeeded, and how many failed with each error.
  * - `sentLate`, `endedLate`: how many requests were sent, and how many ended, in the second half of the run.
  * - `waiting`: how many requests had been in flight for a second or more at the end.
@@ -32,10 +32,10 @@ export const health: Probe = (observations) => {
       leaderlessSpans.at(-1)!.toUs = Math.min(leaderlessSpans.at(-1)!.toUs, atUs);
       leader = member;
       isTransfer = false;
-    } else if (event.kind === 'stepped-down' && member === leader) {
+    } else if ((event.kind === 'stepped-down' || event.kind === 'crashed') && member === leader) {
       leader = undefined;
       if (isTransfer) return;
-      losses.push({ atUs, hadQuorum: event.cause.kind !== 'no-quorum' });
+      losses.push({ atUs, hadQuorum: event.kind === 'crashed' || event.cause.kind !== 'no-quorum' });
       leaderlessSpans.push({ fromUs: atUs, toUs: Number.POSITIVE_INFINITY });
     }
   });
