@@ -134,6 +134,19 @@ describe.each(Object.keys(USES))('%s', (name) => {
     expect(await USES[name]!([fileWith('true.yaml', BASE)], emptyFolder())).toMatchObject({ exitCode: 0 });
   });
 
+  test('does not call an invariant skipped that holds', async () => {
+    const invariant = fileWith(
+      'holds.mjs',
+      "export default { property: 'Holds', meaning: 'always true', start: () => ({ after() {} }) }",
+    );
+    const { exitCode, stderr } = await USES[name]!(
+      [fileWith('true.yaml', { ...BASE, 'plug-ins': [invariant] })],
+      emptyFolder(),
+    );
+    expect(exitCode).toBe(0);
+    expect(stderr).not.toContain('skipped: the invariant');
+  });
+
   test.each(applicable)('a false %s %s', async (kind, place) => {
     const { number, check, file, set = {}, vary = {}, flag } = placed(kind, place);
     const scenario = [

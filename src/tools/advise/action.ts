@@ -11,6 +11,7 @@ import { dirname } from 'node:path';
 import { stringify } from 'yaml';
 import type { OptionsOf } from '../../cli/command.js';
 import { manifestJson } from '../../cli/manifest.js';
+import { closeInvariants } from '../../cli/open-checks.js';
 import { settingsOf } from '../../cli/options.js';
 import { printStderr } from '../../cli/output.js';
 import { version } from '../../cli/package-info.js';
@@ -42,6 +43,7 @@ export default async function giveAdvice(
   if (scenario.faults.length > 0)
     printStderr("The scenario's faults are left out. Stalls among them count as stalls that the cluster has.");
   const document = valid.document as Document;
+  closeInvariants(plugIns);
   const origin = { plugIns, fileName: source.shownAs, folder: dirname(source.path) };
   const advice = await withStudy(
     { jobs, plugIns, signal: interruption(session), counting: `runs of ${scenario.name}` },
