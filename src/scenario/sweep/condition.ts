@@ -13,6 +13,7 @@ import { readYamlValue } from '../document.js';
 import { type FoundOption, optionAt } from '../option-at.js';
 import { parsePath, valueAt } from '../path.js';
 import { SCENARIO } from '../schema.js';
+import { respelled } from '../spelling.js';
 import { caseCalled, caseNames, pathOfCases, unknownCase, unquoted } from './cases.js';
 
 /** A condition that cells have to meet, such as `2 * network.members.egress.delay <= client.request-timeout`. */
@@ -111,7 +112,10 @@ function readComparison(text: string, { choices, axes, data: scenario }: KnownPa
       const type = (found[0] ?? found[1])!.type;
       const [a, b] = sides.map(({ text: written, factor }, i) => {
         const option = found[i];
-        const value = option === undefined ? literalValue(written, type) : optionValue(written, option);
+        const value =
+          option === undefined
+            ? literalValue(String(respelled(written, type, { choices, data })), type)
+            : optionValue(written, { ...option, written: respelled(option.written, option.type, { choices, data }) });
         return typeof value.value === 'number' ? { ...value, value: value.value * factor } : value;
       }) as [Comparable, Comparable];
       if (a.kind !== b.kind) throw new BadCondition(`expected two values of one kind, found ${a.kind} and ${b.kind}`);
@@ -135,7 +139,10 @@ function caseTest(
     const { problem, hint } = unknownCase(name, names);
     throw new BadCondition(problem, hint);
   }
-  return (_, cases) => OPERATORS[operator]!(unquoted(cases[axis] ?? '') === name ? 0 : 1);
+  return (data, cases) => {
+    const ownCase = caseCalled(unquoted(cases[axis] ?? ''), valueAt(data, pathOfCases(axis)));
+    return OPERATORS[operator]!(ownCase === name ? 0 : 1);
+  };
 }
 
 interface Operand {

@@ -134,3 +134,11 @@ test.each(['sweep', 'compare'])('%s compares with the case that keeps the balanc
   const { stdout } = await invoke(command, saved(text), '--jobs', '1', '--replications', '3', '--metrics', 'wait_mean');
   expect(stdout.replace(/\s+/g, ' ')).toMatch(/"direct" is 1\.\d+( to 1\.\d+)? times as fast as "today"/);
 });
+
+test.each<[string, ParseOptions, string]>([
+  ['client.balancer: [Round-Robin, Pick-Leader]', { where: ['balancer != Pick-Leader'] }, 'round-robin'],
+  ['v: { cases: { a: { balancer: Pick-Leader }, b: {} } }', { where: ['client.balancer == pick-leader'] }, 'a'],
+  ['v: { cases: { 1.0: {}, 2.0: {} } }', { vary: [{ path: 'v', values: ['1', '2'] }], where: ['v != 1'] }, '2'],
+])('a condition on %s accepts the spellings that the axis does', (axes, options, remaining) => {
+  expect(cellsOf(read(withAxes(axes), options).scenario.sweep).flatMap(Object.values)).toEqual([remaining]);
+});
