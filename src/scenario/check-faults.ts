@@ -123,7 +123,8 @@ function lastingFaults({ file, choices }: CheckContext): readonly { readonly fau
   const start = (fault: FaultFile) => fault.at?.minUs ?? fault.everyUs ?? 0;
   const mayEnd = (fault: FaultFile, later: FaultFile): boolean => {
     const remedy = REMEDIES.get(later.action);
-    if (remedy === undefined || (start(later) < start(fault) && later.everyUs === undefined)) return false;
+    const isTooEarly = start(later) < start(fault) && later.everyUs === undefined;
+    if (remedy === undefined || isTooEarly || start(later) >= end) return false;
     // Which member a role stands for is not known before the run.
     const mayBeSameMember = [later.target, 'leader', 'follower'].includes(fault.target);
     const declared = choices.faults.find(({ name }) => name === fault.action) ?? {};

@@ -147,3 +147,11 @@ test('a disk that fails for good is lost to the quorum, as a crashed member is',
   expect(errorPaths(`faults: [${fault('m1')}]\n`)).toEqual([]);
   expect(errorPaths(`faults: [${fault('m1')}, ${fault('m2')}]\n`)).toEqual(['faults[1]']);
 });
+
+test('a restart restores the quorum only if it comes before the end', () => {
+  const crashes = '{ at: 1s, action: crash, target: m1 }, { at: 1s, action: crash, target: m2 }';
+  const restartAt = (at: string) =>
+    errorPaths(`stop: { after: 10s }\nfaults: [${crashes}, { at: ${at}, action: restart, target: m1 }]\n`);
+  expect(restartAt('2s')).toEqual([]);
+  expect(restartAt('1h')).toEqual(['faults[1]']);
+});
