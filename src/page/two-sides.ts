@@ -66,9 +66,10 @@ export function differencesText(presentData: unknown, pinnedData: unknown): stri
   return texts.length === 0 ? '' : `The two runs differ in ${listed(texts)}.`;
 }
 
-/** The page has one control for both of these settings, so a comparison of either is about both. */
+/** The page has one control for these settings, so a comparison of one is about all of them. */
 const DISTANCE: readonly KeyPath[] = [
   ['network', 'members', 'egress', 'delay'],
+  ['network', 'clients', 'egress', 'delay'],
   ['network', 'zones'],
 ];
 

@@ -27,6 +27,12 @@ test('the side without delay gets no zones either', () => {
   );
 });
 
+test('the side without delay does not get a delay that is moved to the clients', () => {
+  expect(after('distance', { path: 'network', value: { clients: { egress: { delay: '30ms' } } } })).toContain(
+    'network.clients.egress.delay (30ms instead of',
+  );
+});
+
 test('a setting that the sentence does not show is named, but not a default that is written out', () => {
   expect(differencesText({ seed: 2, cluster: { members: 3 } }, {})).toBe(
     'The two runs differ in seed (2 instead of 1).',
