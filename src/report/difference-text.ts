@@ -22,9 +22,11 @@ import { type Colors, renderTable } from './table.js';
 export interface ComparedWith {
   readonly axis: string;
   readonly baseline: string;
+  /** Each scenario's own baseline, if they differ. `baseline` is then a phrase for all of them. */
+  readonly baselines?: ReadonlyMap<string, string>;
 }
 
-/** The note for confidence intervals that were widened to hold for all comparisons together. */
+/** The note for confidence intervals that were widened to a false discovery rate of 5 %. */
 export const ADJUSTED_INTERVALS_NOTE = 'The intervals are adjusted for multiple comparisons.';
 
 /** A short description of a cell: `balancers, delay 15ms, faults crash leader`. */
@@ -37,7 +39,7 @@ export function cellLabel({ scenario, cell }: Pick<DifferenceRow, 'scenario' | '
 /** A table for each cell, with one line per value and one column per metric. */
 export function differenceText(
   rows: readonly DifferenceRow[],
-  { axis, baseline }: ComparedWith,
+  { axis, baseline, baselines }: ComparedWith,
   color: Colors,
 ): string {
   const parts: string[] = [];
@@ -58,7 +60,7 @@ export function differenceText(
           significantDigitsText(row.baselineMean) +
           starOf({ notInjected: row.baselineNotInjected }),
       );
-    const [baselineLabel, ...labels] = readableLabels([baseline, ...values]);
+    const [baselineLabel, ...labels] = readableLabels([baselines?.get(cellRows[0]!.scenario) ?? baseline, ...values]);
     const body = values.map((value, i) => [
       labels[i]!,
       'difference',
@@ -97,12 +99,15 @@ export interface PublishedDifference extends DifferenceRow {
   readonly axes?: AxisValues;
 }
 
-export function differenceCsv(rows: readonly PublishedDifference[], { axis, baseline }: ComparedWith): string {
+export function differenceCsv(
+  rows: readonly PublishedDifference[],
+  { axis, baseline, baselines }: ComparedWith,
+): string {
   const columns: Columns<PublishedDifference> = {
     scenario: ({ scenario }) => scenario,
     ...cellColumns(rows),
     [axis]: ({ value }) => value,
-    baseline: () => baseline,
+    baseline: ({ scenario }) => baselines?.get(scenario) ?? baseline,
     metric: ({ metric }) => metric,
     unit: ({ unit }) => unit,
     mean: ({ mean }) => mean,

@@ -23,7 +23,7 @@ const MAX_NAMES = 4;
 export function differenceSummary(
   rows: readonly DifferenceRow[],
   lowest: readonly LeastRow[],
-  { axis, baseline }: ComparedWith,
+  { axis, baseline, baselines }: ComparedWith,
 ): string {
   const runs = Math.max(0, ...rows.map(({ n }) => n));
   const base = markdownText(readableLabel(baseline));
@@ -54,7 +54,7 @@ export function differenceSummary(
       bestTable(
         scenario,
         lowest.filter((row) => row.scenario === scenario),
-        baseline,
+        baselines?.get(scenario) ?? baseline,
       ),
     ),
   ].join('\n');
