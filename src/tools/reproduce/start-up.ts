@@ -25,7 +25,7 @@ export interface StartUpTimes {
   readonly speedup?: Ratio | undefined;
 }
 
-export interface StartUpTable extends StartUp {
+export interface StartUpTable extends Required<StartUp> {
   /** By ascending delay. */
   readonly times: readonly StartUpTimes[];
 }
@@ -45,7 +45,7 @@ export function startUpTable(
       pickLeader,
       speedup: speedupOf(pickLeader, runs),
     }));
-  return { ...startUp, times: times.sort((a, b) => a.delayMs - b.delayMs) };
+  return { measuredBy: 'we', method: '', ...startUp, times: times.sort((a, b) => a.delayMs - b.delayMs) };
 }
 
 function speedupOf({ cell: own }: ReproduceRow, runs: readonly CellResult[]): Ratio | undefined {

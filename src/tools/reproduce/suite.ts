@@ -42,12 +42,12 @@ export interface Suite extends Named {
 export interface StartUp {
   /** The measured release, such as `Kubernetes 1.34`. */
   readonly release: string;
-  /** Who measured the times: `the thesis`. */
-  readonly measuredBy: string;
+  /** Who measured the times: `the thesis`. Default: `we`. */
+  readonly measuredBy?: string;
   /** The origin of the times, for a heading: `table 6.1 of the thesis`. */
   readonly source: string;
   /** How the times were measured, and which of them the model was fitted to. */
-  readonly method: string;
+  readonly method?: string;
   /** The `name` of the measurements that hold the start-up times. */
   readonly rows: string;
   /** The value of `client.balancer` that stands for pick leader in these measurements. */
