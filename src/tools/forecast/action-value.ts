@@ -35,7 +35,7 @@ export default async function value(
   const reportFile = await ReportFile.at(options);
   const { baseline } = options;
   const source = readScenario(name);
-  const valid = await loadScenario(source, { set: settingsOf(options) });
+  const valid = await loadScenario(source, { set: settingsOf(options), runsOnlyCells: true });
   const { scenario } = valid;
   const replications = options.replications ?? scenario.sweep.replications;
   checkComparable(scenario, baseline, replications);
