@@ -122,3 +122,26 @@ test.each([
   const { metrics } = runScenario(parseScenario(text, { plugIns: [reader] })).result;
   expect([metrics['reads_without_key']?.value, metrics['wait_count']?.value]).toEqual([share, 1]);
 });
+
+test('a plug-in is told the keys of the prefill', () => {
+  const told: unknown[] = [];
+  const curious = workload({
+    kind: 'curious',
+    summary: 'looks at the prefill',
+    existingKeys(_, prefilled) {
+      told.push(prefilled);
+      return [];
+    },
+    start(env) {
+      told.push(env.prefilled);
+      env.done();
+    },
+  });
+  const text = JSON.stringify({
+    name: 'own',
+    cluster: { prefill: { size: '7kB', keys: 7 } },
+    workload: { kind: 'curious' },
+  });
+  runScenario(parseScenario(text, { plugIns: [curious] }));
+  expect(told.slice(-2)).toMatchObject([[{ keys: 7 }], [{ keys: 7 }]]);
+});

@@ -32,12 +32,15 @@ export function guardedWorkload(workload: Workload, guard: Guard): Workload {
   return {
     ...workload,
     // A plug-in for an earlier release may use the name `existingKeys` for data of its own, so only a function counts.
-    existingKeys: (options) =>
-      typeof workload.existingKeys === 'function' ? guard.run('start', () => workload.existingKeys!(options)) : [],
+    existingKeys: (options, prefilled) =>
+      typeof workload.existingKeys === 'function'
+        ? guard.run('start', () => workload.existingKeys!(options, prefilled))
+        : [],
     start(env, options) {
       const metricOptions = metricOptionsCheck(env.note);
       const guardedEnv = guard.view(env, {
         recording: 'read',
+        prefilled: 'read',
         simulator: (simulator: Simulator) => simulatorView(simulator, guard),
         programs: (programs: readonly ClientProgram[]) =>
           programs.map((program) => clientProgramView(program, env.openRequests, guard)),
