@@ -1,6 +1,6 @@
 /* Matches the names that users write in RTT tables and file names, such as `cp1` or `10.0.0.1`, to the cluster's members. */
 
-import { basename } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { UsageError } from '../../cli/failure.js';
 import { groupBy } from '../../engine/index.js';
 import { hostOf } from './address-book.js';
@@ -76,7 +76,16 @@ export function membersInFileName(source: string, members: readonly MeasuredMemb
       .reverse()
       .map((last) => name.slice(start, last.index + last[0].length)),
   );
-  return [...new Set(runs.flatMap((run) => memberCalled(run, members) ?? []))];
+  const candidates = withoutCommonFolder(members);
+  const found = new Set(runs.flatMap((run) => memberCalled(run, candidates) ?? []));
+  return [...found].map((each) => members[candidates.indexOf(each)]!);
+}
+
+/** A member is also known by the folder of its scrapes. A folder that holds all scrapes, such as `dump`, identifies nobody. */
+function withoutCommonFolder(members: readonly MeasuredMember[]): readonly MeasuredMember[] {
+  const folders = new Set(members.flatMap(({ scrapes }) => scrapes.map(({ source }) => basename(dirname(source)))));
+  if (folders.size !== 1) return members;
+  return members.map((member) => ({ ...member, knownAs: member.knownAs.filter((name) => !folders.has(name)) }));
 }
 
 function isPrefixOf(short: string, long: string): boolean {

@@ -40,6 +40,17 @@ test.each([
   expect(new Set(Object.values(disksFrom(files, true).ms))).toEqual(new Set([2, 3, 40]));
 });
 
+test('the folder of all files does not name the only member that was scraped', () => {
+  const members = ['a', 'b', 'c'].map((name, i) => ({ ID: i + 1, name, peerURLs: [`http://192.0.2.${i + 1}:2380`] }));
+  const { ms } = disksFrom({
+    'etcd.txt': JSON.stringify({ header: {}, members }),
+    'dump/a.prom': 'etcd_server_has_leader 1\netcd_server_id{server_id="1"} 1\n',
+    'dump/fio-a.txt': fio(2),
+    'dump/fio.txt': fio(40),
+  });
+  expect(ms).toEqual({ a: 2, b: 40, c: 40 });
+});
+
 test('of several results the slowest counts, and each other one gets a warning', () => {
   const { ms, warnings } = disksFrom({ 'a.txt': fio(2), 'b.txt': fio(40), 'cp1-a.txt': fio(3), 'cp1-b.txt': fio(5) });
   expect(ms).toEqual({ cp1: 5, cp2: 40, cp10: 40 });
@@ -65,6 +76,14 @@ test.each([
   expect(readText(table, 'rtt.csv')![0]).toMatchObject({ us: 1_200_250 });
   expect(scenario.network.config.links['washington-dc->saopaulo']!.delayUs / 1e6).toBeCloseTo(0.6, 2);
   expect(warnings).toEqual([]);
+});
+
+test.each([
+  'member,site,m1,m2,m3\nm1,New York,-,10,25\nm2,San Jose,10,-,30\nm3,Hong Kong,25,30,-',
+  'link,from,to,rtt\nBerlin to Paris,m1,m2,10\nBerlin to Rome,m1,m3,25\nParis to Rome,m2,m3,30',
+  'from,to,link,rtt\nm1,m2,Berlin to Paris,10\nm1,m3,Berlin to Rome,25\nm2,m3,Paris to Rome,30',
+])('the labels of %j are not taken for members', (table) => {
+  expect(readText(table, 'rtt.csv')).toContainEqual(expect.objectContaining({ from: 'm2', to: 'm3', us: 30_000 }));
 });
 
 test('a comma that may separate thousands or decimals stays an error', () => {

@@ -55,12 +55,17 @@ function withPlainCells(written: readonly Row[]): readonly Row[] {
   // Find the names. Unlike a title or a remark, a name is in a pair before a time, before several times, or at both edges of a
   // matrix.
   const inColumns = new Set(rows.slice(0, MAX_HEADER_ROWS).flatMap(({ cells }) => cells.slice(1)));
+  const inLaterColumns = new Set(rows.slice(0, MAX_HEADER_ROWS).flatMap(({ cells }) => cells.slice(2)));
   const names = new Set<string>();
   for (const {
     cells: [from = '', to = '', ...times],
   } of rows) {
+    // A column of labels makes no pair: `m1,New York,-,10` in a matrix, or `Berlin to Paris,m1,m2,10`.
+    const hasLabel = inLaterColumns.has(from) || isName(times[0]);
     const isPair =
-      [from, to].every((cell) => isName(cell) || PLACE.test(cell)) && times.some((time) => timeUs(time) !== undefined);
+      !hasLabel &&
+      [from, to].every((cell) => isName(cell) || PLACE.test(cell)) &&
+      times.some((time) => timeUs(time) !== undefined);
     if (isPair) names.add(from).add(to);
     else if (inColumns.has(from) || [to, ...times].filter((time) => timeUs(time) !== undefined).length > 1)
       names.add(from);
