@@ -111,7 +111,7 @@ function compareMetrics(swept: SweptScenario): readonly SweepComparison[] {
 
 /** The mean latencies of the workload's streams, then of its kinds of request. Users of Kubernetes see neither. */
 function partLatencies({ cells }: SweptScenario): readonly string[] {
-  const names = Object.keys(cells[0]!.metrics);
+  const names = [...new Set(cells.flatMap(({ metrics }) => Object.keys(metrics)))];
   if (names.includes('api_calls') || names.includes('total')) return [];
   const means = names.filter((name) => parseMetric(name).statistic === 'mean');
   const streams = means.filter((name) => parseMetric(name).family.endsWith('latency_*'));
