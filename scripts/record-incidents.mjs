@@ -169,7 +169,7 @@ async function record({ name, etcd, version, format }) {
     await sleep(1000 * startSec + 300 * Math.random());
     const member = cluster.members.find(({ name }) => name === targetOf(place));
     const fault = { kind, member: member.name, fromSec: Date.now() / 1000 };
-    const end = await (FURTHER_FAULTS[kind] ?? REAL_FAULTS.get(kind))(scene, member, {});
+    const end = await (FURTHER_FAULTS[kind] ?? REAL_FAULTS.get(kind))({ ...scene, targets: [member.name] }, member, {});
     if (lengthSec === undefined) return fault;
     await sleep(1000 * lengthSec);
     await end();
