@@ -35,7 +35,8 @@ const LABELS = join('scripts', 'mutation', 'labels.json');
 
 /** The commands for the folders that `npm run results` does not make. */
 const OTHER_COMMANDS = {
-  'check-power': 'node scripts/mutation/seeded-bugs.mjs && node scripts/mutation/score.mjs',
+  'check-power':
+    'node scripts/mutation/seeded-bugs.mjs && rm results/check-power/mutations.jsonl && node scripts/mutation/score.mjs',
   sensitivity: 'npm run sensitivity',
 };
 
