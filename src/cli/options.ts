@@ -10,7 +10,7 @@ import type { Setting } from '../scenario/settings.js';
 import { collectAxis, collectSetting, FORMATS, positiveCount } from './arguments.js';
 import type { PlugInFlags } from './scenario-plug-ins.js';
 
-/** The warning in the help of every option that loads a plug-in. */
+/** The warning about plug-ins in the help of `--balancer` and `--variant`. */
 export const PRIVILEGES_WARNING = 'all plug-ins run with your privileges';
 
 export const setOption = () =>

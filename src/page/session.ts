@@ -161,7 +161,7 @@ export const session = {
     const otherRun = other === undefined || other.text === pinned.value?.text ? pinned.value : await runRecorded(other);
     const ran = job === latestJob ? await runRecorded(scenario) : undefined;
     if (job === latestJob) isRunning.value = false;
-    // While a number is dragged, intermediate results are shown too.
+    // While a number is dragged, intermediate results are shown too, unless a newer edit came during the pinned run.
     if (ran === undefined) return;
     // Both sides change at once, unless the user has ended that comparison meanwhile.
     if (counterpart && otherRun && pairing === comparedSettings.value) pinned.value = otherRun;

@@ -2,8 +2,8 @@
  * Helpers that declare the keys of a scenario file. A declaration is plain data, from which the parser, the JSON Schema and the
  * docs are derived.
  *
- * Example: `duration('time between pings', { default: '0s' })` is `{ type: 'duration', help: 'time between pings', default: '0s'
- * }`.
+ * Example: `duration('time between pings', { default: '0s' })` is
+ * `{ type: 'duration', help: 'time between pings', default: '0s' }`.
  */
 
 import type {

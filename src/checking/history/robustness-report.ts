@@ -3,8 +3,7 @@
  * sequence of JSON objects, with times in nanoseconds.
  *
  * A report lacks Raft terms, and the leases and creation revisions of keys. It has every put and delete as a transaction, and a
- * long
- * value as its hash. Source: etcd 3.7, tests/robustness/model and tests/robustness/report.
+ * long value as its hash. Source: etcd 3.7, tests/robustness/model and tests/robustness/report.
  */
 import {
   type Compare,

@@ -38,7 +38,7 @@ export class BadLink extends Error {
 
 /** The maximum length of a link's packed part. Browsers and chats cut longer ones anyway. */
 const MAX_LINK = 32_000;
-/** The limit for the unpacked text: ten times the longest built-in scenario. */
+/** The limit for the unpacked text: over ten times the longest built-in scenario. */
 const MAX_CONTENT_BYTES = 64_000;
 /** Every packed part begins with it, so that later formats can be told apart. */
 const FORMAT = '2';

@@ -40,7 +40,7 @@ export interface ShrunkSchedule {
   readonly isCutShort: boolean;
 }
 
-/** Returns a schedule that violates the same property with fewer steps, on a simpler cluster. Settings that the user has fixed stay. */
+/** Returns a schedule that violates the same property with fewer steps, on a simpler cluster. The number of voters, PreVote and CheckQuorum stay if the user has fixed them. */
 export async function shrinkSchedule(failed: FailedSchedule, options: ShrinkOptions): Promise<ShrunkSchedule> {
   const shrinker = new Shrinker(failed, options);
   const draws = new Stream('shrink');

@@ -54,7 +54,7 @@ export class Shrinker {
   async attempt(candidate: AnySchedule): Promise<void> {
     if (this.isStopped) return;
 
-    // Reject a candidate that changes a setting which the user has fixed, or needs a feature that the Raft implementation
+    // Reject a candidate that changes the voters, PreVote or CheckQuorum that the user has fixed, or needs a feature that the Raft implementation
     // lacks.
     if (
       this.changesFixedSetting(candidate) ||

@@ -87,8 +87,9 @@ function precautionNamed(name: string): PrecautionName {
 }
 
 /**
- * Limits a search to the core. @throws UsageError if its settings, or its variant (a plug-in that changes Raft), do not allow
- * that
+ * Limits a search to the core.
+ *
+ * @throws UsageError if its settings, or its variant (a plug-in that changes Raft), do not allow that
  */
 export function coreOnlyPlan(
   plan: SearchPlan,

@@ -5,6 +5,7 @@
  * width, so a smaller stream's keys are a subset of a larger stream's, and of a *prefill* (keys that the scenario stores in
  * advance).
  * A prefill's or a stream's value size overrides the default. If two streams give one key different sizes, it starts with the larger.
+ * The size of a put stream counts only if no other stream gives one.
  *
  * Example: `hot` reads 10 keys of 500 kB under /app/, and `all` lists 1,000 keys there without a size. Then /app/000 to
  * /app/009 have 500 kB, and /app/010 to /app/999 have the default of 256 B.

@@ -97,7 +97,7 @@ const stepShape = object({
   action: words(Object.keys(ACTIONS) as CoreAction[]),
   member,
   'peer?': member,
-  /** `nth` counts, from 0, the messages of this type that the peer sent to the member in that step. `sentMs: 0` means the latest one. */
+  /** `nth` counts, from 0, the messages of this type that the peer sent to the member in that step. `sentMs: 0` means the latest one, unless it has already been received. */
   'message?': object({ type: text, sentMs: whole(0, 1e9), nth: whole(0, 1e9) }),
   'change?': changeShape,
   /** For a loss of power: how many records of the unsynced writes reach the disk. Each entry is one, and then the hard state. Default: 0. */
