@@ -16,6 +16,9 @@ import type { MemberId } from '../raft/types.js';
 import type { Member } from './member.js';
 import { type MembershipRequest, type SeenVoter, strictCheckError } from './reconfig-check.js';
 
+/** The error of a compaction that finds its work done. */
+export const ALREADY_COMPACTED = ETCD_ERRORS.compacted.text;
+
 /** A learner may be promoted if it has this share of the leader's log. Source: etcd, server.go (readyPercentThreshold). */
 const READY_RATIO = 0.9;
 /** Source: etcd, server.go (--max-learners). */

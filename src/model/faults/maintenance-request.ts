@@ -7,7 +7,7 @@
  */
 
 import { spawn } from '../../engine/index.js';
-import { ETCD_ERRORS } from '../api/index.js';
+import { ALREADY_COMPACTED } from '../etcd/etcdctl.js';
 import type { Member } from '../etcd/index.js';
 import type { Answered, Maintenance } from '../etcd/maintenance.js';
 import { mostAdvanced } from './cluster-state.js';
@@ -36,8 +36,7 @@ export function requestMaintenance(env: FaultEnv, target: Member, { send, isAppl
   // Until the target responds, it may still be at work, as it is during a physical compaction.
   env.track?.({ hasBegun: isApplied });
   send(target.maintenance, (error) => {
-    // A repeated compaction finds its work done.
-    if (error === undefined || error === ETCD_ERRORS.compacted.text || isApplied()) env.finished?.();
+    if (error === undefined || error === ALREADY_COMPACTED || isApplied()) env.finished?.();
     else {
       env.refused?.(error);
       env.track?.({ isDone: isApplied });
