@@ -11,7 +11,15 @@ export const RELEASES = ['123462c4', 'b9bc0c0', 'ff2888cc'] as const;
 export type Release = (typeof RELEASES)[number];
 
 /** Later releases have a script, `check.sh`, that runs all that their users had. */
-export const SCRIPTED_RELEASES = ['8c0a842c', '27cf6716', '8ffd0e43', '2c829f6a', '6b1f6171', '8d29f51f'] as const;
+export const SCRIPTED_RELEASES = [
+  '8c0a842c',
+  '27cf6716',
+  '8ffd0e43',
+  '2c829f6a',
+  '6b1f6171',
+  '8d29f51f',
+  '5489cc64',
+] as const;
 
 /** The version that each release names in its files. */
 export const VERSIONS: Readonly<Record<Release, string>> = { '123462c4': '0.1.0', b9bc0c0: '0.1.0', ff2888cc: '0.2.0' };
