@@ -15,6 +15,7 @@
 import { Cpu, invariant, Program, Simulator, type WakeUp } from '../engine/index.js';
 import type { ClientPublishers } from '../model/client/events.js';
 import { balancers, ClientProgram, type Endpoint, type PickerPolicy, RequestTrace } from '../model/client/index.js';
+import { PolicyClock } from '../model/client/policy-clock.js';
 import {
   clusterVersionOf,
   Disk,
@@ -56,6 +57,8 @@ interface MemberAddress extends Endpoint {
 export class Cluster {
   readonly simulator: Simulator;
   readonly network: Network;
+  /** The clock of all apiservers' balancers. */
+  readonly policyClock: PolicyClock;
   /** In the order of the scenario, which is also the order of their ids. */
   readonly members: readonly Member[];
   /** The first process of each apiserver. A restart does not replace it here. */
@@ -98,6 +101,7 @@ export class Cluster {
     this.members = this.makeMembers(cluster, addresses, { ...options, observations });
 
     // 4. The clients.
+    this.policyClock = new PolicyClock(simulator);
     this.endpoints = this.programHosts.map((_, i) => firstEndpoints(scenario, addresses, i));
     const publish = clientPublishers(observations, simulator);
     this.newClientProgram = this.clientFactory(scenario, publish, options.policyNamed ?? policyNamed);
@@ -187,6 +191,7 @@ export class Cluster {
         config: client,
         hasProxy: client.proxy,
         policyNamed: findPolicy,
+        policyClock: this.policyClock,
         publish,
       });
     };

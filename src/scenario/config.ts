@@ -27,6 +27,8 @@ export interface ResolvedScenario {
   readonly client: ClientConfig;
   readonly workload: WorkloadConfig;
   readonly faults: readonly FaultConfig[];
+  /** Set if the faults were removed for a comparison: each replication keeps the phase that its balancers' timers had with them. */
+  readonly keepsTimerPhase?: true;
   readonly stop: StopConfig;
   /** The unmeasured time at the start of a run, µs. `auto`: until the workload is steady. Undefined: no warm-up. */
   readonly warmUp?: number | 'auto' | undefined;

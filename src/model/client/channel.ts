@@ -55,6 +55,8 @@ export interface ChannelCall {
 
 export interface ChannelParts {
   readonly clock: { readonly nowUs: number };
+  /** The clock that the policy reads, and on which it is told when a call was placed; default: `clock`. */
+  readonly policyClock?: { readonly nowUs: number };
   readonly endpoints: readonly string[];
   /** Makes the subconnection to an endpoint. It calls `changed` whenever its state changes. */
   readonly newSubconnection: (endpoint: string, changed: (subconnection: Subconnection) => void) => Subconnection;
@@ -154,7 +156,8 @@ export class Channel {
       info,
       start: (picked, picker) => {
         const id = this.nextId++;
-        let placed: Placed = { id, info, subconnection: picked, picker, placedUs: this.parts.clock.nowUs };
+        const placedUs = (this.parts.policyClock ?? this.parts.clock).nowUs;
+        let placed: Placed = { id, info, subconnection: picked, picker, placedUs };
         if (used !== undefined) placed = this.avoidUsedEndpoints(used, placed);
         const { subconnection } = placed;
         attempt.placed = placed;

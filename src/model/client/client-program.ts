@@ -14,6 +14,7 @@ import type { BalancerConfig, ClientConfig } from './config.js';
 import { EtcdClient } from './etcd-client.js';
 import type { ClientPublishers } from './events.js';
 import type { PickableSubconnection, PickerPolicy, PolicyEnv, ReadySubconnections } from './policy.js';
+import { PolicyClock } from './policy-clock.js';
 import { callCpuWithProxyUs, LocalProxy, UPSTREAM_SETTINGS } from './proxy.js';
 import { SetUpWatch } from './set-up-watch.js';
 import { Subconnection, TCP_ROUND_TRIPS } from './subconnection.js';
@@ -48,6 +49,8 @@ interface ClientProgramParts {
   /** Whether its clients share a proxy. A client that is given a balancer of its own, in order to reach one member, does not. */
   readonly hasProxy?: boolean | undefined;
   readonly policyNamed: (name: string) => PickerPolicy;
+  /** The clock of its balancers; default: one of its own. */
+  readonly policyClock?: PolicyClock;
   readonly publish?: ClientPublishers | undefined;
 }
 
@@ -56,7 +59,8 @@ export class ClientProgram {
   readonly name: string;
   readonly program: Program;
   /** Tracks whether the clients have connected and finished their first status polls. */
-  readonly setUp = new SetUpWatch();
+  readonly setUp: SetUpWatch;
+  private readonly policyClock: PolicyClock;
   private parts: ClientProgramParts;
   private endpointNames: readonly string[];
   private readonly connectCpuUs: Sampler;
@@ -76,6 +80,8 @@ export class ClientProgram {
     this.name = name;
     this.program = program;
     this.parts = parts;
+    this.setUp = new SetUpWatch(simulator);
+    this.policyClock = parts.policyClock ?? new PolicyClock(simulator);
     this.endpointNames = endpoints.map((endpoint) => endpoint.name);
     this.connectCpuUs = sampler(config.connectCpu, simulator.streams.stream(`client/${name}/connect`));
   }
@@ -128,6 +134,7 @@ export class ClientProgram {
       const discardsFirstConnection = !isProxy && config.tlsRoundTrips > 0 && this.endpointNames.length > 1;
       return {
         clock: simulator,
+        policyClock: this.policyClock,
         endpoints: this.endpointNames,
         newSubconnection: (endpoint, changed) => this.subconnection(endpoint, { owner, changed, config }),
         newPicker: (ready, memory) => {
@@ -242,12 +249,12 @@ export class ClientProgram {
     const endpoints = this.endpointNames;
     // A policy that was made for earlier endpoints may still have timers.
     const isCurrent = (): boolean => endpoints === this.endpointNames;
-    return withClock(simulator, {
+    return withClock(this.policyClock, {
       endpoints,
       options,
       startsUniformly: this.parts.config.release?.startsUniformly,
       stream: (purpose) => simulator.streams.stream(`${prefix}/${purpose}`),
-      after: (delayUs, run) => simulator.schedule(delayUs, run, undefined),
+      after: (delayUs, run) => this.policyClock.after(delayUs, run),
       askStatus: this.setUp.watchPolls((endpoint, timeoutUs, done) => {
         if (isCurrent()) this.askStatus(endpoint, timeoutUs, done);
       }),
@@ -310,6 +317,6 @@ const NOW_US: PropertyDescriptor = {
   },
 };
 
-function withClock(simulator: Simulator, env: Omit<PolicyEnv, 'nowUs'>): PolicyEnv {
-  return Object.defineProperties(env, { [READ_CLOCK]: { value: () => simulator.nowUs }, nowUs: NOW_US }) as PolicyEnv;
+function withClock(clock: PolicyClock, env: Omit<PolicyEnv, 'nowUs'>): PolicyEnv {
+  return Object.defineProperties(env, { [READ_CLOCK]: { value: () => clock.nowUs }, nowUs: NOW_US }) as PolicyEnv;
 }

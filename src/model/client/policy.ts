@@ -106,6 +106,7 @@ export interface ChannelMemory {
 
 /** A policy's options, clock, timers and random numbers. `newPicker` gets one per channel, `shared` one per program. */
 export interface PolicyEnv<Declared extends OptionDeclarations = OptionDeclarations> {
+  /** The policy's own clock. Only differences between its readings mean anything. */
   readonly nowUs: number;
   readonly endpoints: readonly string[];
   /** Values of the declared options, as numbers without units and with defaults filled in. */

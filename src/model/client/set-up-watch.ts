@@ -13,13 +13,26 @@ export const SET_UP_LIMIT_US = 20_000_000;
 
 type AskStatus = (endpoint: string, timeoutUs: number, done: (outcome: Outcome) => void) => void;
 
+/** The polls that one function has sent to one endpoint. */
+interface Polls {
+  hasAnyEnded: boolean;
+  /** How many have no response yet, and the latest of their deadlines. */
+  open: number;
+  deadlineUs: number;
+}
+
 /** Observes channels and balancers by wrapping their functions. It has nothing to do with etcd's watches. */
 export class SetUpWatch {
   private readonly channels: ChannelControl[] = [];
-  /** For each poll function that has been used: by endpoint, whether any of its requests has ended. */
-  private readonly polls: Map<string, boolean>[] = [];
+  /** For each poll function that has been used: its polls, by endpoint. */
+  private readonly polls: Map<string, Polls>[] = [];
   private readonly startingChecks: (() => boolean)[] = [];
   private hasConnected = false;
+  private readonly clock: { readonly nowUs: number };
+
+  constructor(clock: { readonly nowUs: number }) {
+    this.clock = clock;
+  }
 
   /** Observes a channel's connections and polls. @returns the control to hand to the channel's balancer */
   watchChannel(control: ChannelControl): ChannelControl {
@@ -34,18 +47,29 @@ export class SetUpWatch {
 
   /** @returns the function to hand to a balancer in place of `ask` */
   watchPolls(ask: AskStatus): AskStatus {
-    let hasEnded: Map<string, boolean> | undefined;
+    let byEndpoint: Map<string, Polls> | undefined;
     return (endpoint, timeoutUs, done) => {
-      if (hasEnded === undefined) {
-        hasEnded = new Map();
-        this.polls.push(hasEnded);
+      if (byEndpoint === undefined) {
+        byEndpoint = new Map();
+        this.polls.push(byEndpoint);
       }
-      if (!hasEnded.has(endpoint)) hasEnded.set(endpoint, false);
+      const polls = byEndpoint.get(endpoint) ?? { hasAnyEnded: false, open: 0, deadlineUs: 0 };
+      byEndpoint.set(endpoint, polls);
+      // A poll that has timed out may never be reported as ended.
+      polls.open = this.clock.nowUs < polls.deadlineUs ? polls.open + 1 : 1;
+      polls.deadlineUs = Math.max(polls.deadlineUs, this.clock.nowUs + timeoutUs);
       ask(endpoint, timeoutUs, (outcome) => {
-        hasEnded!.set(endpoint, true);
+        polls.hasAnyEnded = true;
+        polls.open = Math.max(0, polls.open - 1);
         done(outcome);
       });
     };
+  }
+
+  /** Whether a balancer is waiting for the response to a poll. */
+  get isPolling(): boolean {
+    const isOpen = ({ open, deadlineUs }: Polls): boolean => open > 0 && this.clock.nowUs < deadlineUs;
+    return this.polls.some((byEndpoint) => [...byEndpoint.values()].some(isOpen));
   }
 
   /**
@@ -77,7 +101,7 @@ export class SetUpWatch {
   /** Whether the clients are set up. @param endpoints the members to wait for, without spare members that are not running */
   isDone(endpoints: readonly string[]): boolean {
     const isAwaited = (endpoint: string): boolean =>
-      this.isConnectingTo(endpoint) || this.polls.some((hasEnded) => hasEnded.get(endpoint) === false);
+      this.isConnectingTo(endpoint) || this.polls.some((byEndpoint) => byEndpoint.get(endpoint)?.hasAnyEnded === false);
     return !endpoints.some(isAwaited) && !this.startingChecks.some((isStarting) => isStarting());
   }
 }

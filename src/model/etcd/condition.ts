@@ -36,6 +36,8 @@ export interface MemberCondition extends MessageCondition {
   readonly fsyncExtraUs: number;
   /** The member accepts writes beyond its quota. This serves to load data that is meant to predate the run. */
   readonly ignoresQuota: boolean;
+  /** The member neither campaigns nor steps down. This keeps the leader in place during a wait that precedes the run. */
+  readonly holdsElections: boolean;
   /** Seconds that its clock counts per true second. */
   readonly clockRate: number;
   /** Its wall clock is so wrong that the certificates of others seem invalid. Open connections stay. */
@@ -59,6 +61,7 @@ export const UNDISTURBED: MemberCondition = {
   fsyncFactor: 1,
   fsyncExtraUs: 0,
   ignoresQuota: false,
+  holdsElections: false,
   clockRate: 1,
   distrustsCertificates: false,
   order: undefined,
@@ -78,6 +81,7 @@ export const WORSE_FOR_MEMBERS: Worse<MemberCondition> = {
   fsyncFactor: Math.max,
   fsyncExtraUs: Math.max,
   ignoresQuota: either,
+  holdsElections: either,
   clockRate: furtherFromTrue,
   distrustsCertificates: either,
   // Neither is worse: a later order overrides an earlier one.

@@ -14,6 +14,7 @@ import { isWrite } from '../drills/request-log.js';
 import { recordEvents } from '../drills/run-events.js';
 import { kindOf } from '../measuring/unanswered.js';
 import { type RunOutput, runScenario } from '../run.js';
+import { withOnlyFaults } from '../timer-phase.js';
 import { type Allowance, NO_ALLOWANCE, withOverhead, withStalls } from './allowance.js';
 import { type MetricValues, MILESTONES, type Observed, type RecordedRequest, seenOf, valuesOf } from './observed.js';
 
@@ -24,7 +25,7 @@ const BASELINE_RUN_US = 10_000_000;
 export function withoutFaults(scenario: ResolvedScenario): ResolvedScenario | undefined {
   const { faults, stop, workload } = scenario;
   if (faults.length === 0 || workload.kind === 'kube-apiserver-init') return undefined;
-  return { ...scenario, faults: [], stop: { ...stop, afterUs: Math.min(stop.afterUs, BASELINE_RUN_US) } };
+  return { ...withOnlyFaults(scenario, []), stop: { ...stop, afterUs: Math.min(stop.afterUs, BASELINE_RUN_US) } };
 }
 
 /** The callers of the Kubernetes API whose calls are compared. Controllers and kubelets are not among them. */

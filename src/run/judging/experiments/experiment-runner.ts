@@ -7,6 +7,7 @@
  */
 
 import type { ResolvedScenario } from '../../../scenario/config.js';
+import { withOnlyFaults } from '../../timer-phase.js';
 import type { RunSummary } from './summary.js';
 
 /** Indexes into the scenario's list of faults. */
@@ -107,7 +108,8 @@ export class ExperimentRunner {
 
 /** The scenario with only the given faults. Optional metrics (`measure`) are switched off, since they can take another run. */
 export function withFaults(scenario: ResolvedScenario, faults: Subset): ResolvedScenario {
-  return { ...scenario, faults: faults.map((fault) => scenario.faults[fault]!), measure: undefined };
+  const kept = faults.map((fault) => scenario.faults[fault]!);
+  return { ...withOnlyFaults(scenario, kept), measure: undefined };
 }
 
 export function inWrittenOrder(subset: Subset): Subset {
