@@ -6,13 +6,11 @@
  * `track` registers how to tell from the cluster's state whether the operation has begun or is done.
  */
 
-import { spawn } from '../../engine/index.js';
 import { ALREADY_COMPACTED } from '../etcd/etcdctl.js';
 import type { Member } from '../etcd/index.js';
 import type { Answered, Maintenance } from '../etcd/maintenance.js';
 import { mostAdvanced } from './cluster-state.js';
 import { CONNECTION_REFUSED, type FaultEnv } from './fault.js';
-import { until } from './operator.js';
 
 interface MaintenanceRequest {
   readonly send: (maintenance: Maintenance, answered: Answered) => void;
@@ -40,7 +38,7 @@ export function requestMaintenance(env: FaultEnv, target: Member, { send, isAppl
     else {
       env.refused?.(error);
       env.track?.({ isDone: isApplied });
-      spawn(until(env.simulator, isApplied), env.finished);
+      if (!isNoOp) env.finishWhen?.(isApplied);
     }
   });
 }

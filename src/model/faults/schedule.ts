@@ -7,13 +7,27 @@
  * and when the run ends. That takes no events of the simulator.
  */
 
-import { type OptionDeclarations, type OptionValues, optionValues } from '../../engine/index.js';
+import {
+  Fifo,
+  type OptionDeclarations,
+  type OptionValues,
+  optionValues,
+  type Process,
+  spawn,
+} from '../../engine/index.js';
 import type { Member } from '../etcd/index.js';
 import { FaultAttempt } from './attempt.js';
 import type { FaultConfig } from './config.js';
 import type { FaultEvent, Injection } from './events.js';
 import { effectOf, type Fault, type FaultEnv, isEndedBy, type Remedy } from './fault.js';
+import { until } from './operator.js';
 import { type FaultHit, hitsOf } from './targets.js';
+
+/**
+ * How many of one fault's open attempts are inspected during the run; the latest ones. A repeated operation that keeps getting lost
+ * would otherwise take quadratic time. The older attempts wanted the same as these, and are inspected when the run ends.
+ */
+const INSPECTED_ATTEMPTS = 32;
 
 interface FaultSchedule {
   readonly env: FaultEnv;
@@ -33,11 +47,12 @@ export function scheduleFaults(
   const injector = new Injector(schedule);
   for (const [index, config] of configs.entries()) {
     const fault = schedule.faultNamed(config.action);
-    const planned = { index, config, fault, options: optionValues(fault.options ?? {}, config.options) };
+    const options = optionValues(fault.options ?? {}, config.options);
+    const planned = { index, config, fault, options, awaited: new Fifo<AwaitedEffect>() };
     schedule.env.simulator.schedule(config.atUs, injector.inject, planned);
   }
   return () => {
-    injector.inspectAttempts();
+    for (const attempt of injector.attempts) if (attempt.isOpen) attempt.inspect();
     return injector.attempts;
   };
 }
@@ -48,6 +63,13 @@ interface PlannedFault {
   readonly config: FaultConfig;
   readonly fault: Fault;
   readonly options: OptionValues<OptionDeclarations>;
+  /** The effects that its attempts are waiting for, oldest first. */
+  readonly awaited: Fifo<AwaitedEffect>;
+}
+
+interface AwaitedEffect {
+  readonly holds: () => boolean;
+  readonly finish: () => void;
 }
 
 /** An injection that lasts until something ends it. */
@@ -60,8 +82,8 @@ class Injector {
   readonly attempts: FaultAttempt[] = [];
   private readonly env: FaultEnv;
   private readonly publish: FaultSchedule['publish'];
-  /** The attempts whose outcome the cluster's state may still change. */
-  private readonly open = new Set<FaultAttempt>();
+  /** By the fault's index: its latest attempts whose outcome the cluster's state may still change. */
+  private readonly open = new Map<number, readonly FaultAttempt[]>();
   private readonly active = new Set<ActiveFault>();
 
   constructor({ env, publish }: FaultSchedule) {
@@ -69,11 +91,8 @@ class Injector {
     this.publish = publish;
   }
 
-  inspectAttempts(): void {
-    for (const attempt of this.open) {
-      if (attempt.isOpen) attempt.inspect();
-      else this.open.delete(attempt);
-    }
+  private inspectAttempts(): void {
+    for (const attempts of this.open.values()) for (const attempt of attempts) if (attempt.isOpen) attempt.inspect();
   }
 
   readonly inject = (planned: PlannedFault): void => {
@@ -98,7 +117,7 @@ class Injector {
     const attempt = new FaultAttempt({ index, member: member.name, startUs: simulator.nowUs, isOperation });
     this.attempts.push(attempt);
 
-    const undo = fault.inject({ ...this.envFor(attempt, injection), side }, member, options);
+    const undo = fault.inject({ ...this.envFor(attempt, injection, planned), side }, member, options);
     if (undo === undefined) return;
     const active = { ...planned, injection, undo };
     this.active.add(active);
@@ -106,26 +125,40 @@ class Injector {
   }
 
   /** The environment of one injection, with the functions through which it reports its progress. */
-  private envFor(attempt: FaultAttempt, injection: Injection): FaultEnv {
+  private envFor(attempt: FaultAttempt, injection: Injection, { index, awaited }: PlannedFault): FaultEnv {
     const { env, publish } = this;
     const { simulator } = env;
+    const finish = (): void => {
+      attempt.finish(simulator.nowUs);
+      this.announce('fault-ended', injection);
+    };
     return {
       ...env,
       track: (state) => {
         attempt.track(state);
-        this.open.add(attempt);
+        const others = (this.open.get(index) ?? []).filter((each) => each.isOpen && each !== attempt);
+        this.open.set(index, [...others, attempt].slice(-INSPECTED_ATTEMPTS));
       },
       refused: (error, step) => {
         attempt.refuse(error, step);
         publish?.({ atUs: simulator.nowUs, kind: 'operation-refused', ...injection, error, ...(step && { step }) });
       },
-      finished: () => {
-        attempt.finish(simulator.nowUs);
-        this.announce('fault-ended', injection);
+      finished: finish,
+      finishWhen: (holds) => {
+        awaited.push({ holds, finish });
+        if (awaited.length === 1) spawn(this.finishInOrder(awaited));
       },
       upgraded: (version) => publish?.({ atUs: simulator.nowUs, kind: 'cluster-upgraded', version }),
       endFaults: (member, remedy) => this.endFaults(member, remedy),
     };
+  }
+
+  /** Polls only for the oldest effect, since a later repetition of the same request cannot take effect without it. */
+  private *finishInOrder(awaited: Fifo<AwaitedEffect>): Process {
+    while (awaited.length > 0) {
+      yield* until(this.env.simulator, awaited.peek()!.holds);
+      awaited.shift()!.finish();
+    }
   }
 
   private endFaults({ name }: Member, remedy: Remedy): void {
