@@ -34,7 +34,7 @@ export const COMMON_FLAGS = {
   'target-leader': {
     type: 'flag',
     default: false,
-    help: 'whether all connections go to the leader (--target-leader)',
+    help: 'whether all connections go to the member that leads at the start (--target-leader)',
   },
 } as const;
 

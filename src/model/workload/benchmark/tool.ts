@@ -38,12 +38,15 @@ export class BenchmarkTool {
   readonly draws: Stream;
   private readonly env: WorkloadEnv;
   private readonly record: LatencyRecord;
-  private readonly flags: OptionValues<typeof COMMON_FLAGS>;
+  /** The members to connect to. */
+  private readonly endpoints: readonly string[];
   private connections = 0;
 
   constructor(env: WorkloadEnv, flags: OptionValues<typeof COMMON_FLAGS>) {
     this.env = env;
-    this.flags = flags;
+    // The real tool finds the leader once, before its clock starts (`mustCreateConn`), and keeps that address if the leader changes.
+    const { endpoints = env.programs[0].endpoints, targetLeader } = flags;
+    this.endpoints = targetLeader ? [env.currentLeader?.() ?? 'leader'] : endpoints;
     this.draws = env.simulator.streams.stream('workload/benchmark/requests');
     this.record = new LatencyRecord(env);
     const connections = Array.from({ length: flags.conns }, () => this.connect());
@@ -52,11 +55,9 @@ export class BenchmarkTool {
 
   /** Opens a connection to the next member in turn. */
   connect(): EtcdClient {
-    const program = this.env.programs[0]!;
-    const { endpoints = program.endpoints, targetLeader } = this.flags;
     const number = this.connections++;
-    const to = targetLeader ? 'leader' : endpoints[number % endpoints.length]!;
-    return program.newClient(`benchmark/${number + 1}`, { name: 'fixed', options: { to } });
+    const to = this.endpoints[number % this.endpoints.length]!;
+    return this.env.programs[0].newClient(`benchmark/${number + 1}`, { name: 'fixed', options: { to } });
   }
 
   /** Connects, sends all requests, and reports. */
