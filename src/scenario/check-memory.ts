@@ -129,11 +129,12 @@ function runLimits(
   served: readonly ServedStream[],
   compactionSec = Number.POSITIVE_INFINITY,
 ): RunLimits {
-  // A run ends at its time limit, or when the last stream with a count has been served.
-  const endTimesSec = served.flatMap(({ stream, servedPerSec }) =>
-    stream.count === undefined ? [] : (stream.atSec ?? 0) + stream.count / servedPerSec,
-  );
-  const isEndedByCount = stop.whenDone && endTimesSec.length > 0;
+  // A run ends at its time limit. If a stream has a count, it ends sooner: when all streams with a count or a duration have ended.
+  const endTimesSec = served.flatMap(({ stream: { count, atSec = 0, forSec }, servedPerSec }) => {
+    const lengthSec = count === undefined ? forSec : count / servedPerSec;
+    return lengthSec === undefined ? [] : atSec + lengthSec;
+  });
+  const isEndedByCount = stop.whenDone && served.some(({ stream }) => stream.count !== undefined);
   const runSec = Math.min(stop.afterUs / 1e6, isEndedByCount ? Math.max(...endTimesSec) : Number.POSITIVE_INFINITY);
 
   // A compaction removes only what predates the previous one, so up to two intervals of history are kept.

@@ -40,10 +40,29 @@ export function checkWorkload(context: CheckContext): void {
   checkEnd(context, { isEndless: isEndless?.(values) ?? false, hasCount: 'count' in declared });
   checkValueSize(context, values['valueSizeBytes']);
   if (declared['existing-keys'] === OPERATION_OPTIONS['existing-keys']) checkExistingKeys(context, values);
-  if (declared === mixed.options) checkSharedKeys(context, values['streams'] as Record<string, StreamChoice>);
-  if (kind === 'kubernetes') checkApiserverNumbers(context, values);
+  if (declared === mixed.options) {
+    const streams = values['streams'] as Record<string, StreamChoice>;
+    checkSharedKeys(context, streams);
+    for (const [name, { atUs }] of Object.entries(streams)) checkStartTime(context, ['streams', name, 'at'], atUs);
+  }
+  if (kind === 'kubernetes') {
+    checkApiserverNumbers(context, values);
+    checkStartTime(context, ['roll-out-at'], values['rollOutAtUs'] as number | undefined);
+  }
   if (Object.keys(ELECTION_OPTIONS).every((key) => key in declared))
     checkElection(context, values as LeaderElectionConfig);
+}
+
+/** Warns of a stream or rollout that is due when the run is over. @param option its path within the workload */
+function checkStartTime({ file, add }: CheckContext, option: readonly string[], atUs: number | undefined): void {
+  const endUs = file.stop?.afterUs;
+  if (endUs === undefined || atUs === undefined || atUs < endUs) return;
+  add({
+    path: ['workload', ...option],
+    message: `would begin after the end of the run, which is at ${durationText(endUs)}`,
+    hint: 'raise stop.after, or begin sooner',
+    isWarning: true,
+  });
 }
 
 function checkExistingKeys({ add }: CheckContext, { existingKeys, keySpace }: Readonly<Record<string, unknown>>): void {

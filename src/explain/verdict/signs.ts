@@ -9,7 +9,7 @@
 import { greatest, max, sum } from 'd3-array';
 import { emptyReadsHint } from '../../run/measuring/meters/empty-reads.js';
 import { unconnectedMembers } from '../../run/measuring/metric-key.js';
-import { THE_WORKLOAD, unfinishedWarnings } from '../../run/measuring/not-injected.js';
+import { notInjectedText, THE_WORKLOAD, unfinishedWarnings } from '../../run/measuring/not-injected.js';
 import { miscountText } from '../../run/measuring/timeline.js';
 import { roundTripUs } from '../../scenario/resolve-network.js';
 import { durationText } from '../../words/duration.js';
@@ -27,7 +27,7 @@ const STORM = { factor: 5, minRequests: 10_000 };
 const HEAVY_LOAD_PER_SEC = 10_000;
 
 /** Where a run has left the range in which the model is accurate, or a start is too slow for kubeadm. */
-export function caveatText({ settings, summary: { metrics, bounds, members } }: SummarizedRun): string {
+export function caveatText({ settings, summary: { metrics, bounds, members, missedLoad } }: SummarizedRun): string {
   const slowWatchStreams = metrics['slow_watch_streams'];
   const unconnected = unconnectedMembers(metrics);
   const isSaturated =
@@ -37,6 +37,7 @@ export function caveatText({ settings, summary: { metrics, bounds, members } }: 
       ? ''
       : `Not modelled: ${counted(slowWatchStreams, 'watch stream')} fell behind, which in real etcd can delay writes by a second.`,
     `not_injected: ${THE_WORKLOAD}` in metrics ? 'The workload never began, so this run shows nothing about it.' : '',
+    missedLoad === undefined ? '' : `Warning: ${notInjectedText(missedLoad)}.`,
     ...unfinishedWarnings([{ metrics }]).map((warning) => `Warning: ${warning}`),
     unconnected.length === 0 ? '' : `Warning: the load began without a connection to ${listed(unconnected)}.`,
     emptyReadsWarning(metrics['reads_without_key'], settings.workload.kind),

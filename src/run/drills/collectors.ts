@@ -18,6 +18,7 @@ import { streamHarmsOf } from '../judging/harm.js';
 import { projectionsOf } from '../judging/projections.js';
 import { exactValues } from '../measuring/bounds.js';
 import { isOfFamily } from '../measuring/metric-key.js';
+import { isLoadPart } from '../measuring/not-injected.js';
 import type { RunOutput } from '../run.js';
 import { baselineOf, type DrillBaseline } from './baseline.js';
 import { type DrillImpact, impactOf } from './impact.js';
@@ -116,8 +117,9 @@ function requestsWithoutFaults(
 function drillResultOf(output: RunOutput, record: RunRecord, baseline: DrillBaseline): DrillResult {
   const whole = { ...record, availability: output.availability };
   let impact = impactOf(whole, baseline);
-  const { notInjected } = output.result;
-  if (notInjected !== undefined) impact = { ...impact, notInjected };
+  // A drill chooses the length of its run, so it does not matter if a late rollout never began.
+  const notInjected = output.result.notInjected?.filter((each) => !isLoadPart(each)) ?? [];
+  if (notInjected.length > 0) impact = { ...impact, notInjected };
 
   // Only workloads that hold leases or watches can lose leases or get events late.
   const values = exactValues(output.result.metrics);

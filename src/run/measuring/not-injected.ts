@@ -1,6 +1,7 @@
 /*
- * Says whether everything that a scenario planned took place in a run. A fault, a maintenance operation or the workload is *not
- * injected* if it never began. Such a run passes no assertion, and is not ranked against runs in which it did begin. An operation
+ * Says whether everything that a scenario planned took place in a run. A fault, an admin operation, the workload or a part
+ * of its load (a stream or a rollout) is *not injected* if it never began.
+ * Such a run passes no assertion, and is not ranked against runs in which it did begin. An operation
  * that began but did not complete is *unfinished*. That run is judged and compared, with a warning.
  *
  * Both are stored as metrics, such as `not_injected: faults[0] (crash at 3 s)` or `unfinished: ...`, so that they travel with the
@@ -27,6 +28,16 @@ export function faultLabel(fault: FaultConfig, index: number): string {
   return `faults[${index}] (${fault.action} at ${dueText(fault, clockText)})`;
 }
 
+/** How metrics and messages name a part of the load: `the stream burst (at 30 s)`. */
+export function loadPartLabel(part: string, atUs: number): string {
+  return `${part} (at ${clockText(atUs)})`;
+}
+
+/** Whether it is a stream or a rollout, rather than a fault or the whole workload. */
+export function isLoadPart({ what, reason }: NotInjected): boolean {
+  return reason === 'never-began' && what !== THE_WORKLOAD;
+}
+
 /** What became of the fault with this index, as the names of a run's metrics show it. */
 export function outcomeOfFault(metrics: object, index: number): FaultOutcome {
   const isMarked = (mark: string): boolean =>
@@ -49,11 +60,12 @@ export function unfinishedWarnings(runs: readonly { readonly metrics: object }[]
 
 export function notInjectedIn(metrics: RunResult['metrics']): readonly NotInjected[] {
   const parts: NotInjected[] = [];
-  for (const [name, { refusal }] of Object.entries(metrics)) {
+  for (const [name, { refusal, isPreempted }] of Object.entries(metrics)) {
     const what = name.startsWith('not_injected') ? parseMetric(name).labels.fault : undefined;
     if (what === undefined) continue;
     if (refusal !== undefined) parts.push({ what, reason: 'refused', error: refusal });
-    else parts.push({ what, reason: what === THE_WORKLOAD ? 'never-began' : 'never-injected' });
+    else if (what.startsWith('faults[')) parts.push({ what, reason: 'never-injected' });
+    else parts.push({ what, reason: 'never-began', ...(isPreempted && { isPreempted }) });
   }
   return parts;
 }
@@ -67,5 +79,7 @@ export function notInjectedText(parts: readonly NotInjected[]): string {
     if (reason === 'refused') clauses.push(`etcd refused ${what}: "${error}"`);
     if (reason === 'never-began') clauses.push(`${what} never began`);
   }
+  if (parts.some(({ isPreempted }) => isPreempted))
+    clauses.push('the run ended as soon as its counted streams were done, which stop.when-done: false prevents');
   return clauses.join('; ');
 }

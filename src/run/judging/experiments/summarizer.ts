@@ -17,6 +17,7 @@ import { exactValues, lowerBounds } from '../../measuring/bounds.js';
 import type { MeasuredRun, MeterResult } from '../../measuring/meters/meter.js';
 import { requestCount } from '../../measuring/meters/traffic.js';
 import { withoutSecondary } from '../../measuring/metrics.js';
+import { isLoadPart } from '../../measuring/not-injected.js';
 import { Sample } from '../../measuring/sample.js';
 import type { RunResult } from '../../result.js';
 import { Slices } from './slices.js';
@@ -127,12 +128,14 @@ export class Summarizer {
           : { kind, isThroughLeader: way === 1, count: sample.count, medianUs: sample.quantile(0.5) },
       ),
     );
+    const missedLoad = result.notInjected?.filter(isLoadPart) ?? [];
     return {
       events,
       endUs,
       metrics: exactValues(withoutSecondary(result.metrics)),
       bounds: lowerBounds(result.metrics),
       ...(result.metrics['no_writes']?.isThin && { isThin: true }),
+      ...(missedLoad.length > 0 && { missedLoad }),
       slices: slices.finished(),
       sliceUs: slices.sliceUs,
       isApi,

@@ -9,6 +9,7 @@ import type { FaultEvent } from '../../../model/faults/index.js';
 import type { WorkloadEvent } from '../../../model/workload/index.js';
 import type { StuckClient } from '../../measuring/availability.js';
 import { matches } from '../../measuring/metrics.js';
+import type { NotInjected } from '../../result.js';
 
 /** What is needed to explain a run's outcome. It can be serialised as JSON. Times are µs since the workload began. */
 export interface RunSummary {
@@ -21,6 +22,8 @@ export interface RunSummary {
   readonly bounds?: Readonly<Record<string, number>>;
   /** Set if too few writes were sent around a fault to measure the outage. */
   readonly isThin?: true;
+  /** The streams and rollouts that never began; left out if there are none. */
+  readonly missedLoad?: readonly NotInjected[];
   /** The Kubernetes API calls if `isApi`, otherwise the requests to etcd. In chronological order, without empty slices. */
   readonly slices: readonly Slice[];
   readonly sliceUs: number;
