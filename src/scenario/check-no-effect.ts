@@ -1,24 +1,125 @@
-/* Warns of settings that are valid, but that another setting makes ineffective. */
+/*
+ * Warns of *disabled* settings: they are valid, but another setting leaves them without effect. For example, the members' own disks
+ * are not used with `shared-disk`. A sweep reports such a setting only if it is disabled in every cell (sweep/axis-errors.ts).
+ */
 
+import { optionProblems, optionValues } from '../engine/index.js';
+import { pickLeaderForecast } from '../model/client/balancers/pick-leader-forecast.js';
 import type { CheckContext } from './check-context.js';
-import type { Problem } from './issues.js';
-import { valueAt } from './path.js';
+import { lineToPaste, type SettingExample } from './examples.js';
+import { isMap, type KeyPath, parsePath, valueAt } from './path.js';
 
-export function checkNoEffect({ file, data, choices, add }: CheckContext): void {
-  const warnOfClient = (key: string, problem: Omit<Problem, 'path'>): void => {
-    const path = ['client', key];
-    if (valueAt(data, path)) add({ ...problem, path, isWarning: true });
-  };
+/** Settings that are disabled for one reason. Those that the scenario does not write are ignored. */
+interface Disabled {
+  readonly paths: readonly string[];
+  /** Continues the sentence `has no effect`. */
+  readonly reason: string;
+  readonly hint?: string;
+  /** The setting that would give them an effect. */
+  readonly enabledBy?: SettingExample;
+}
 
+export function checkNoEffect(context: CheckContext): void {
+  const { data, add } = context;
+  for (const { paths, reason, hint = 'remove it', enabledBy } of [...byCluster(context), ...byWorkload(context)]) {
+    for (const path of paths.map((each) => parsePath(each)!).filter((each) => isSet(data, each))) {
+      add({
+        path,
+        message: `has no effect${reason}`,
+        advise: (place) =>
+          enabledBy ? { hint: `${hint}, or write:`, examples: [lineToPaste(enabledBy, place)] } : { hint },
+        isWarning: true,
+        isDisabled: true,
+      });
+    }
+  }
+}
+
+/** An empty map and `false` ask for nothing. */
+function isSet(data: unknown, path: KeyPath): boolean {
+  const value = valueAt(data, path);
+  return isMap(value) ? Object.keys(value).length > 0 : Boolean(value);
+}
+
+function* byCluster({ file, members = [], isInvalid }: CheckContext): Generator<Disabled> {
+  const { cluster } = file;
+  if (cluster === undefined) return;
+  const memberPaths = members.map((_, i) => `cluster.members[${i}]`);
+
+  if (cluster.sharedDisk) {
+    const [sharedDisk, ...otherDisks] = members.map(({ disk }) => JSON.stringify(disk ?? cluster.disk));
+    yield {
+      paths: memberPaths.slice(1).flatMap((member, i) => (otherDisks[i] === sharedDisk ? [] : `${member}.disk`)),
+      reason: ": with shared-disk, all members write to the first member's disk",
+      enabledBy: { path: ['cluster', 'shared-disk'], value: false },
+    };
+  }
+
+  const clientCpu = ['cluster.client-cpu.cores', 'cluster.client-cpu.speed'];
+  if (cluster.sharedCores !== undefined) {
+    const cores = ['cluster', ...memberPaths].map((owner) => `${owner}.cpu.cores`);
+    const ofOthers = memberPaths.slice(1).flatMap((member) => [`${member}.cpu.speed`, `${member}.cpu.neighbours`]);
+    yield {
+      paths: [...cores, ...ofOthers, ...clientCpu],
+      reason: ": with shared-cores, everything runs on those cores, at the first member's speed",
+      hint: 'remove it, or remove cluster.shared-cores',
+    };
+  } else if (!isInvalid('cluster.shared-cores')) {
+    yield {
+      paths: ['cluster.switch'],
+      reason: ' without shared-cores, on which the switch would run',
+      enabledBy: { path: ['cluster', 'shared-cores'], value: 4 },
+    };
+  }
+
+  if (cluster.topology === 'stacked') {
+    // The forecaster and the tool of the fault `overload` have hosts of their own, with the clients' CPU.
+    const hasOtherClientHost =
+      file.client?.balancer?.name === pickLeaderForecast.name ||
+      file.faults?.some((fault) => fault?.action === 'overload');
+    yield {
+      paths: ['network.clients', ...(hasOtherClientHost || cluster.sharedCores !== undefined ? [] : clientCpu)],
+      reason: ": in the stacked topology, the clients run on the members' hosts",
+      enabledBy: { path: ['cluster', 'topology'], value: 'external' },
+    };
+  }
+}
+
+function* byWorkload({ file, choices }: CheckContext): Generator<Disabled> {
   const workload = choices.workloads.find(({ name }) => name === file.workload?.kind);
   if (workload?.ignoresBalancer) {
-    const message = `has no effect: ${workload.name} connects each client directly to one member`;
-    const hint = 'the workload closed-loop sends such a load through the balancer';
-    for (const key of ['balancer', 'proxy']) warnOfClient(key, { message, hint, isCorrected: true });
+    yield {
+      paths: ['client.balancer', 'client.proxy'],
+      reason: `: ${workload.name} connects each client directly to one member`,
+      hint: 'remove it; the workload closed-loop sends such a load through the balancer',
+    };
   } else if (file.client?.proxy) {
-    // A sweep with and without the proxy needs these settings for its direct cells, so only the scenario itself gets the warning.
-    const message = 'has no effect behind the proxy, which has its own keepalives to the members';
-    const hint = 'leave it out, or set proxy: false';
-    for (const key of ['keepalive-time', 'keepalive-timeout']) warnOfClient(key, { message, hint });
+    yield {
+      paths: ['client.keepalive-time', 'client.keepalive-timeout'],
+      reason: ' behind the proxy, which has its own keepalives to the members',
+      enabledBy: { path: ['client', 'proxy'], value: false },
+    };
+  }
+
+  // The user has already been told about options that do not fit.
+  const written = file.workload?.options;
+  if (workload === undefined || written === undefined) return;
+  const { name, options: declared = {} } = workload;
+  if (optionProblems(declared, written).length > 0) return;
+  const options = optionValues(declared, written);
+
+  if (workload.ignoresRequestTimeout && file.client?.requestTimeoutUs) {
+    yield { paths: ['client.request-timeout'], reason: `: ${name} sends its requests without a deadline` };
+  }
+  if (workload.usesOneClientHost?.(options) && (file.cluster?.apiservers ?? 1) > 1) {
+    yield {
+      paths: ['cluster.apiservers'],
+      reason: `: ${name} sends all requests from the first client host`,
+      hint: 'remove it; the workloads closed-loop and open-loop use all client hosts',
+    };
+  }
+  for (const { option, reason, enabledBy } of workload.disabledOptions?.(options) ?? []) {
+    const example = enabledBy && { path: ['workload', enabledBy.option], value: enabledBy.value };
+    yield { paths: [`workload.${option}`], reason: ` ${reason}`, ...(example && { enabledBy: example }) };
   }
 }

@@ -1,16 +1,19 @@
 /*
  * Warns if a scenario gives the same keys two sizes: in two request streams of the workload `mixed`, or in a stream and the
- * *prefill*, which is the content of the database before the run.
+ * *prefill*, which is the content of the database before the run. It also warns if a stream silently inherits such a size.
  * model/workload/mixed/key-layout.ts decides which size holds.
  */
 
 import { optionProblems } from '../engine/index.js';
 import { groupsOf } from '../model/etcd/database/prefill.js';
 import { keyLength } from '../model/etcd/storage/population.js';
-import { covers, type DeclaredKeys } from '../model/workload/mixed/key-layout.js';
+import type { PrefilledKeys } from '../model/workload/existing-keys.js';
+import { covers, DEFAULT_VALUE_BYTES, type DeclaredKeys, KeyLayout } from '../model/workload/mixed/key-layout.js';
 import { OPERATIONS } from '../model/workload/mixed/operations.js';
 import { declaredKeysOf, type StreamChoice } from '../model/workload/mixed/stream.js';
 import type { CheckContext } from './check-context.js';
+import { lineToPaste } from './examples.js';
+import type { Problem } from './issues.js';
 import { resolvePrefill } from './resolve.js';
 
 /** The size of prefilled values is derived from the database size, so it counts as equal to a stream's within this ratio. */
@@ -50,13 +53,20 @@ export function checkSharedKeys(
           `has no effect: the stream ${longer.stream} gives the same keys ${longer.keyBytes} bytes`,
         );
     }
-    if (valueBytes === undefined) continue;
+    const isWriter = ['put', 'update'].includes(choices[own.stream]!.operation);
+    if (valueBytes === undefined) {
+      const inherited = inheritedSize(own, { streams, prefilled, isWriter });
+      if (inherited !== undefined) add(inherited);
+    }
+    // A stream that writes replaces the values, so its own size always has an effect.
+    if (valueBytes === undefined || isWriter) continue;
 
-    const larger = streams.find((other) => other.prefix === prefix && (other.valueBytes ?? 0) > valueBytes);
+    const larger = streams.find(
+      (other) => other.prefix === prefix && other.use !== 'writes' && (other.valueBytes ?? 0) > valueBytes,
+    );
     if (larger)
       warn(own, 'value-size', `the stream ${larger.stream} gives the same keys values of ${larger.valueBytes} bytes`);
 
-    // A stream that writes replaces the prefilled values, so its size has an effect.
     const isReader = ['get', 'list'].includes(choices[own.stream]!.operation);
     const prefill = prefilled.find(
       (group) => covers(own, group.prefix) && Math.abs(group.valueBytes - valueBytes) > PREFILL_TOLERANCE * valueBytes,
@@ -68,4 +78,46 @@ export function checkSharedKeys(
         `does not apply to the keys of cluster.prefill, whose values have ${prefill.valueBytes} bytes`,
       );
   }
+}
+
+interface Neighbours {
+  readonly streams: readonly DeclaredKeys[];
+  readonly prefilled: readonly PrefilledKeys[];
+  readonly isWriter: boolean;
+}
+
+/**
+ * The warning for a stream without a `value-size`, if it writes another size than the default, or if its keys exist from the start with
+ * the size of a stream that only writes. A reader that finds the keys of another reader or of the prefill needs no warning.
+ */
+function inheritedSize(own: DeclaredKeys, { streams, prefilled, isWriter }: Neighbours): Problem | undefined {
+  const layout = new KeyLayout(streams, prefilled);
+  const prefill = prefilled.find(({ prefix }) => prefix === own.prefix);
+  const sharers = streams.filter(({ prefix }) => prefix === own.prefix);
+
+  // Sizes change only where the keys of some stream end, so the last key of each stream shows them all.
+  for (const { keys } of prefill === undefined ? sharers : [prefill, ...sharers]) {
+    const number = Math.min(keys, own.keys) - 1;
+    const bytes = layout.valueBytesAt(own.prefix, number);
+    const isPrefilled = prefill !== undefined && number < prefill.keys;
+    const givers = isPrefilled ? [] : sharers.filter((each) => each.valueBytes === bytes && number < each.keys);
+    const isFromWriter = givers.length > 0 && givers.every(({ use }) => use === 'writes');
+    if (bytes === DEFAULT_VALUE_BYTES || !(isWriter || isFromWriter)) continue;
+
+    const source = isPrefilled ? 'cluster.prefill' : `the stream ${givers[0]!.stream}`;
+    const path = ['workload', 'streams', own.stream];
+    const example = { path: [...path, 'value-size'], value: `${DEFAULT_VALUE_BYTES}B` };
+    return {
+      path,
+      atKey: true,
+      message: `has no value-size, so ${isWriter ? 'it writes' : 'its keys begin with'} values of ${bytes} bytes, the size that ${source} gives the same keys`,
+      advise: (place) => ({
+        hint: 'write the size that you mean, such as the default:',
+        examples: [lineToPaste(example, place)],
+      }),
+      isWarning: true,
+      isCorrected: true,
+    };
+  }
+  return undefined;
 }

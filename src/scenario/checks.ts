@@ -7,6 +7,7 @@ import { type AssertionProblem, checkContext, type FileProblem } from './check-c
 import { checkFaults, checkQuorum } from './check-faults.js';
 import { checkNetwork } from './check-network.js';
 import { checkNoEffect } from './check-no-effect.js';
+import { checkReplaced } from './check-replaced.js';
 import { checkRestarts } from './check-restarts.js';
 import { checkSpares } from './check-spares.js';
 import { checkUpgrades } from './check-upgrades.js';
@@ -55,6 +56,7 @@ export function checkData(
   checkRestarts(context);
   checkWarmUp(context);
   checkNoEffect(context);
+  checkReplaced(context);
   for (const [i, assertion] of (context.file.expect ?? []).entries()) {
     const problem = assertion === undefined ? undefined : assertionProblem?.(assertion);
     if (problem !== undefined) context.add({ path: ['expect', i], ...problem });

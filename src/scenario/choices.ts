@@ -22,7 +22,16 @@ export interface Choices {
       Fault,
       'isMomentary' | 'endedBy' | 'isOperation' | 'whyNotLeader' | 'effect' | 'example' | 'isZoneWide' | 'cutOffMembers'
     >)[];
-  readonly workloads: readonly (Choice & Pick<Workload, 'isEndless' | 'beginsSteady' | 'ignoresBalancer'>)[];
+  readonly workloads: readonly (Choice &
+    Pick<
+      Workload,
+      | 'isEndless'
+      | 'beginsSteady'
+      | 'ignoresBalancer'
+      | 'ignoresRequestTimeout'
+      | 'usesOneClientHost'
+      | 'disabledOptions'
+    >)[];
 }
 
 export const SHIPPED_CHOICES: Choices = {

@@ -32,6 +32,8 @@ export interface Problem {
    * are reported for the individual combinations of a sweep.
    */
   readonly isCorrected?: boolean;
+  /** Whether it warns of a setting without effect. A sweep reports that only if the setting has no effect in any combination. */
+  readonly isDisabled?: boolean;
 }
 
 type Advice = Pick<ScenarioError, 'hint' | 'examples'>;

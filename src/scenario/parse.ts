@@ -110,9 +110,10 @@ export function parseScenario(input: string | Uint8Array, fileName: string, opti
 
   // 5. Resolve the scenario. Only then can its need for memory be estimated.
   const scenario = resolve(file, sweep);
-  const scenarioWarnings = [...checkWarnings.slice(0, MAX_PROBLEMS), ...checkMemory(scenario, options.heapBytes)].map(
-    withPlace,
-  );
+  // A disabled setting gets no warning if an axis enables it. A cell that stands in for the scenario says nothing about other cells.
+  const isEnabled = (problem: Problem) => problem.isDisabled && (validData !== data || fixedByAxes.includes(problem));
+  const ownWarnings = checkWarnings.slice(0, MAX_PROBLEMS).filter((problem) => !isEnabled(problem));
+  const scenarioWarnings = [...ownWarnings, ...checkMemory(scenario, options.heapBytes)].map(withPlace);
   const warnings = inFileOrder([
     ...shortNameWarnings(nameUses, nameContext),
     ...flags.warnings,

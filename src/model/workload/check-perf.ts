@@ -40,6 +40,8 @@ export const checkPerf = workload({
       help: '150, 1000, 8000 or 15000 writes per second from 50, 200, 500 or 1000 clients (--load)',
     },
   },
+  ignoresRequestTimeout: true,
+  usesOneClientHost: () => true,
   start(env, { load }) {
     const { simulator } = env;
     const { perSec, clients: clientCount } = LOADS[load];

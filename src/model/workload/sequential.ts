@@ -30,6 +30,7 @@ export const sequential = syntheticWorkload({
     },
   },
   isEndless: ({ count }) => count === 0,
+  usesOneClientHost: ({ compactionIntervalUs }) => compactionIntervalUs === 0,
   existingKeys: existingKeySpace,
   newLoad(env, config) {
     const client = env.programs[0]!.newClient('sequential');

@@ -36,7 +36,7 @@ export interface CellProblems {
   /** The errors that some cell has, but the base scenario does not. */
   readonly errors: readonly ScenarioError[];
   readonly warnings: readonly ScenarioError[];
-  /** The scenario's own problems that no cell has. */
+  /** The scenario's own problems that no cell has, and its disabled settings that have an effect in some cell. */
   readonly fixedByAxes: readonly Problem[];
   /** The scenario as it is in the first cell; undefined without cells. */
   readonly firstCell: unknown;
@@ -53,12 +53,16 @@ export function cellProblems(
   const warnings: ScenarioError[] = [];
   const known = new Set(baseProblems.map(problemKey));
   const inCells = new Set<string>();
+  /** The settings that have been disabled in every cell so far, with their warnings from the first cell. */
+  let alwaysDisabled: readonly Problem[] | undefined;
   let firstCell: unknown;
   for (const cell of cells) {
     const paths = cell.map(({ axis }) => axis.path);
     const cellData = withoutForeignOptions(withCell(data, cell), paths, checks.choices ?? SHIPPED_CHOICES);
     firstCell ??= cellData;
-    for (const problem of checkData(cellData, checks).problems) {
+    const { problems } = checkData(cellData, checks);
+    alwaysDisabled = (alwaysDisabled ?? problems).filter((each) => isDisabledIn(problems, each));
+    for (const problem of problems) {
       inCells.add(problemKey(problem));
       if ((problem.isWarning && !problem.isCorrected) || known.has(problemKey(problem))) continue;
       known.add(problemKey(problem));
@@ -66,8 +70,20 @@ export function cellProblems(
       found.push(axisError(problem, cell, data, (value) => isCausedBy(problem, value, data, checks)));
     }
   }
-  const fixedByAxes = baseProblems.filter((problem) => cells.length > 0 && !inCells.has(problemKey(problem)));
+  if (alwaysDisabled === undefined) return { errors, warnings, fixedByAxes: [], firstCell };
+
+  for (const problem of alwaysDisabled.filter((each) => !isDisabledIn(baseProblems, each))) {
+    warnings.push(axisError(problem, cells[0]!, data, (value) => isCausedBy(problem, value, data, checks)));
+  }
+  const fixedByAxes = baseProblems.filter((problem) =>
+    problem.isDisabled ? !isDisabledIn(alwaysDisabled, problem) : !inCells.has(problemKey(problem)),
+  );
   return { errors, warnings, fixedByAxes, firstCell };
+}
+
+/** Whether a problem is about a disabled setting, and these problems say that the same setting is disabled. */
+function isDisabledIn(problems: readonly Problem[], { path, isDisabled }: Problem): boolean {
+  return isDisabled === true && problems.some((each) => each.isDisabled && formatPath(each.path) === formatPath(path));
 }
 
 /** The scenario as it is in a cell. */

@@ -2,7 +2,7 @@ import { all, type Process, spawn } from '../../../engine/index.js';
 import type { EtcdClient } from '../../client/index.js';
 import { workload } from '../workload.js';
 import { COMMON_FLAGS, TOTAL } from './flags.js';
-import { BenchmarkTool } from './tool.js';
+import { BenchmarkTool, TOOL_TRAITS } from './tool.js';
 
 const TTL_SEC = 100;
 
@@ -11,7 +11,7 @@ export const benchmarkLeaseKeepalive = workload({
   summary: "etcd's `benchmark lease-keepalive`, with the same flags and metrics",
   phrase: "etcd's benchmark [renews] leases {total} (time|times) with {clients} (client|clients)",
   options: { ...COMMON_FLAGS, total: TOTAL },
-  ignoresBalancer: true,
+  ...TOOL_TRAITS,
   start(env, flags) {
     const tool = new BenchmarkTool(env, flags);
     const grant = function* (client: EtcdClient): Process<number> {

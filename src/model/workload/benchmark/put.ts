@@ -1,7 +1,7 @@
 import { type Process, sleep, spawn } from '../../../engine/index.js';
 import { type WorkloadEnv, workload } from '../workload.js';
 import { COMMON_FLAGS, KEY_SIZE, KEY_SPACE_SIZE, RATE, TOTAL, VALUE_SIZE } from './flags.js';
-import { BenchmarkTool, toolKey } from './tool.js';
+import { BenchmarkTool, TOOL_TRAITS, toolKey } from './tool.js';
 
 export const benchmarkPut = workload({
   kind: 'benchmark-put',
@@ -32,7 +32,7 @@ export const benchmarkPut = workload({
       help: 'how many revisions each compaction retains (--compact-index-delta)',
     },
   },
-  ignoresBalancer: true,
+  ...TOOL_TRAITS,
   start(env, flags) {
     const tool = new BenchmarkTool(env, flags);
     const { keySize, valSize, keySpaceSize, sequentialKeys } = flags;

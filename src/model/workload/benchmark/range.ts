@@ -1,6 +1,6 @@
 import { workload } from '../workload.js';
 import { COMMON_FLAGS, CONSISTENCY, RATE, TOTAL } from './flags.js';
-import { BenchmarkTool } from './tool.js';
+import { BenchmarkTool, TOOL_TRAITS } from './tool.js';
 
 export const benchmarkRange = workload({
   kind: 'benchmark-range',
@@ -14,7 +14,7 @@ export const benchmarkRange = workload({
     'end-range': { type: 'text', optional: 'only that key', help: 'end of the range to read, the second argument' },
     consistency: CONSISTENCY,
   },
-  ignoresBalancer: true,
+  ...TOOL_TRAITS,
   start(env, flags) {
     const { key, endRange, consistency } = flags;
     const serializable = consistency === 's';

@@ -8,6 +8,9 @@ import type { WorkloadEnv } from '../workload.js';
 import type { COMMON_FLAGS } from './flags.js';
 import { ToolReport } from './tool-report.js';
 
+/** What all benchmark workloads declare about the scenario's client settings. */
+export const TOOL_TRAITS = { ignoresBalancer: true, ignoresRequestTimeout: true, usesOneClientHost: () => true };
+
 /** One request of a benchmark, and which report it belongs to. */
 export interface ToolRequest {
   readonly name: RequestName;

@@ -1,7 +1,7 @@
 import { ALL_KEYS_END, type TxnOperation } from '../../api/index.js';
 import { workload } from '../workload.js';
 import { COMMON_FLAGS, CONSISTENCY, KEY_SIZE, KEY_SPACE_SIZE, RATE, TOTAL, VALUE_SIZE } from './flags.js';
-import { BenchmarkTool, toolKey } from './tool.js';
+import { BenchmarkTool, TOOL_TRAITS, toolKey } from './tool.js';
 
 export const benchmarkTxnMixed = workload({
   kind: 'benchmark-txn-mixed',
@@ -18,7 +18,7 @@ export const benchmarkTxnMixed = workload({
     limit: { type: 'whole-number', min: 0, max: 1e7, default: 1000, help: 'maximum keys per read (--limit)' },
     'rw-ratio': { type: 'number', min: 0, max: 1e6, default: 1, help: 'reads per write (--rw-ratio)' },
   },
-  ignoresBalancer: true,
+  ...TOOL_TRAITS,
   start(env, flags) {
     const { keySize, valSize, keySpaceSize, consistency, limit, rwRatio } = flags;
     const tool = new BenchmarkTool(env, flags);

@@ -1,7 +1,7 @@
 import type { PutRequest } from '../../api/index.js';
 import { workload } from '../workload.js';
 import { COMMON_FLAGS, KEY_SIZE, KEY_SPACE_SIZE, RATE, TOTAL, VALUE_SIZE } from './flags.js';
-import { BenchmarkTool, toolKey } from './tool.js';
+import { BenchmarkTool, TOOL_TRAITS, toolKey } from './tool.js';
 
 export const benchmarkTxnPut = workload({
   kind: 'benchmark-txn-put',
@@ -24,7 +24,7 @@ export const benchmarkTxnPut = workload({
       help: 'number of writes per transaction (--txn-ops)',
     },
   },
-  ignoresBalancer: true,
+  ...TOOL_TRAITS,
   start(env, flags) {
     const { keySize, valSize, keySpaceSize, txnOps } = flags;
     new BenchmarkTool(env, flags).run({

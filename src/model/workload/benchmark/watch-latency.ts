@@ -3,7 +3,7 @@ import { dialAll } from '../load.js';
 import { RateLimitClock } from '../rate-limit.js';
 import { workload } from '../workload.js';
 import { COMMON_FLAGS, PUT_RATE, TOTAL, WATCHED_KEY_SIZE, WATCHED_VALUE_SIZE } from './flags.js';
-import { BenchmarkTool, toolKey } from './tool.js';
+import { BenchmarkTool, TOOL_TRAITS, toolKey } from './tool.js';
 import { ToolReport } from './tool-report.js';
 
 /**
@@ -22,7 +22,7 @@ export const benchmarkWatchLatency = workload({
     'key-size': WATCHED_KEY_SIZE,
     'val-size': WATCHED_VALUE_SIZE,
   },
-  ignoresBalancer: true,
+  ...TOOL_TRAITS,
   start(env, { total, putRate, keySize, valSize, ...flags }) {
     const { simulator } = env;
     const tool = new BenchmarkTool(env, flags);

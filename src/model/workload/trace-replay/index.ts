@@ -38,6 +38,7 @@ export const traceReplay = workload({
       help: "the recording: JSON lines, gzipped if the name ends in .gz; the path is relative to the scenario's folder",
     },
   },
+  usesOneClientHost: () => true,
   start(env) {
     const { simulator, recording = [] } = env;
     const total = new Stopwatch(env, 'total').start();
