@@ -57,6 +57,14 @@ export function endsOf({ tried, range }: Pick<Limit, 'tried' | 'range'>): {
   return mainBracket(checked, range.own) ?? withoutBracket;
 }
 
+/** Whether all values gave exactly the same metrics, so that the search says nothing about the setting. */
+export function hasNoEffect({ tried }: Pick<Limit, 'tried'>): boolean {
+  const firstRuns = tried.map(({ runs }) => runs[0]!);
+  // Runs that were stopped early may only have been alike so far.
+  if (firstRuns.length < 2 || firstRuns.some(isStopped)) return false;
+  return new Set(firstRuns.map(({ metrics }) => JSON.stringify(metrics))).size === 1;
+}
+
 interface Headroom {
   /** Below 1, the scenario's own value is beyond the limit. */
   readonly factor: number;
@@ -70,7 +78,7 @@ interface Headroom {
 export function headroomOf(limit: Limit): Headroom | undefined {
   const { own, tried } = limit;
   const { passes, fails } = endsOf(limit);
-  if (!own?.value || own.unchecked !== undefined || passes === undefined) return undefined;
+  if (!own?.value || own.unchecked !== undefined || passes === undefined || hasNoEffect(limit)) return undefined;
 
   // Walk from the scenario's own value towards failure: upwards if `sign` is 1, and downwards if it is -1.
   const sign = fails === undefined ? harderDirection(limit) : isMaximum({ passes, fails }) ? 1 : -1;
@@ -132,6 +140,7 @@ export function limitData(limit: Limit, warnings: readonly string[]): object {
       : null,
     own: number(range.own),
     headroom: headroomOf(limit)?.factor ?? null,
+    noEffect: hasNoEffect(limit),
     warnings,
     monotonic: brackets.length <= 1,
     brackets: brackets.map((each) => ({ passes: number(each.passes), fails: number(each.fails) })),
