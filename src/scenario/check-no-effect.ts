@@ -14,14 +14,18 @@ interface Disabled {
   readonly paths: readonly string[];
   /** Continues the sentence `has no effect`. */
   readonly reason: string;
+  /** Whether they have their default value, which asks for nothing and so needs no warning. */
+  readonly isAtDefault?: boolean;
   readonly hint?: string;
   /** The setting that would give them an effect. */
   readonly enabledBy?: SettingExample;
 }
 
-export function checkNoEffect(context: CheckContext): void {
+/** @returns the paths of all disabled settings, whether or not the scenario writes them */
+export function checkNoEffect(context: CheckContext): readonly string[] {
   const { data, add } = context;
-  for (const { paths, reason, hint = 'remove it', enabledBy } of [...byCluster(context), ...byWorkload(context)]) {
+  const disabled = [...byCluster(context), ...byWorkload(context)];
+  for (const { paths, reason, hint = 'remove it', enabledBy } of disabled.filter((each) => !each.isAtDefault)) {
     for (const path of paths.map((each) => parsePath(each)!).filter((each) => isSet(data, each))) {
       add({
         path,
@@ -33,6 +37,7 @@ export function checkNoEffect(context: CheckContext): void {
       });
     }
   }
+  return disabled.flatMap(({ paths }) => paths);
 }
 
 /** An empty map and `false` ask for nothing. */
@@ -48,11 +53,13 @@ function* byCluster({ file, members = [], isInvalid }: CheckContext): Generator<
 
   if (cluster.sharedDisk) {
     const [sharedDisk, ...otherDisks] = members.map(({ disk }) => JSON.stringify(disk ?? cluster.disk));
-    yield {
-      paths: memberPaths.slice(1).flatMap((member, i) => (otherDisks[i] === sharedDisk ? [] : `${member}.disk`)),
-      reason: ": with shared-disk, all members write to the first member's disk",
-      enabledBy: { path: ['cluster', 'shared-disk'], value: false },
-    };
+    for (const [i, disk] of otherDisks.entries())
+      yield {
+        paths: [`${memberPaths[i + 1]}.disk`],
+        reason: ": with shared-disk, all members write to the first member's disk",
+        isAtDefault: disk === sharedDisk,
+        enabledBy: { path: ['cluster', 'shared-disk'], value: false },
+      };
   }
 
   const clientCpu = ['cluster.client-cpu.cores', 'cluster.client-cpu.speed'];
@@ -108,18 +115,28 @@ function* byWorkload({ file, choices }: CheckContext): Generator<Disabled> {
   if (optionProblems(declared, written).length > 0) return;
   const options = optionValues(declared, written);
 
-  if (workload.ignoresRequestTimeout && file.client?.requestTimeoutUs) {
-    yield { paths: ['client.request-timeout'], reason: `: ${name} sends its requests without a deadline` };
+  if (workload.ignoresRequestTimeout) {
+    yield {
+      paths: ['client.request-timeout'],
+      reason: `: ${name} sends its requests without a deadline`,
+      isAtDefault: !file.client?.requestTimeoutUs,
+    };
   }
-  if (workload.usesOneClientHost?.(options) && (file.cluster?.apiservers ?? 1) > 1) {
+  if (workload.usesOneClientHost?.(options)) {
     yield {
       paths: ['cluster.apiservers'],
       reason: `: ${name} sends all requests from the first client host`,
+      isAtDefault: file.cluster?.apiservers === 1,
       hint: 'remove it; the workloads closed-loop and open-loop use all client hosts',
     };
   }
   for (const { option, reason, enabledBy } of workload.disabledOptions?.(options) ?? []) {
     const example = enabledBy && { path: ['workload', enabledBy.option], value: enabledBy.value };
-    yield { paths: [`workload.${option}`], reason: ` ${reason}`, ...(example && { enabledBy: example }) };
+    yield {
+      paths: [`workload.${option}`],
+      reason: ` ${reason}`,
+      isAtDefault: written[option] === declared[option]?.default,
+      ...(example && { enabledBy: example }),
+    };
   }
 }

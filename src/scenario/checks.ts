@@ -29,6 +29,8 @@ interface CheckedData {
   readonly problems: readonly Problem[];
   /** The parsed scenario; undefined if any value could not be parsed. */
   readonly file: ScenarioFile | undefined;
+  /** The settings that another setting leaves without effect, whether or not the scenario writes them. */
+  readonly disabledPaths?: readonly string[];
   /** Known even if other keys could not be read. */
   readonly seed?: string | undefined;
 }
@@ -55,11 +57,11 @@ export function checkData(
   checkUpgrades(context);
   checkRestarts(context);
   checkWarmUp(context);
-  checkNoEffect(context);
+  const disabledPaths = checkNoEffect(context);
   checkReplaced(context);
   for (const [i, assertion] of (context.file.expect ?? []).entries()) {
     const problem = assertion === undefined ? undefined : assertionProblem?.(assertion);
     if (problem !== undefined) context.add({ path: ['expect', i], ...problem });
   }
-  return { problems, file: reading.file, seed: reading.valid.seed };
+  return { problems, file: reading.file, seed: reading.valid.seed, disabledPaths };
 }

@@ -53,37 +53,35 @@ export function cellProblems(
   const warnings: ScenarioError[] = [];
   const known = new Set(baseProblems.map(problemKey));
   const inCells = new Set<string>();
-  /** The settings that have been disabled in every cell so far, with their warnings from the first cell. */
-  let alwaysDisabled: readonly Problem[] | undefined;
+  /** The paths of the settings that are disabled in every cell so far, and the first warning about each disabled setting. */
+  let alwaysDisabled: readonly string[] | undefined;
+  const firstDisabled = new Map<string, { readonly problem: Problem; readonly cell: AxisCell }>();
+  const errorIn = (cell: AxisCell, problem: Problem): ScenarioError =>
+    axisError(problem, cell, data, (value) => isCausedBy(problem, value, data, checks));
   let firstCell: unknown;
   for (const cell of cells) {
     const paths = cell.map(({ axis }) => axis.path);
     const cellData = withoutForeignOptions(withCell(data, cell), paths, checks.choices ?? SHIPPED_CHOICES);
     firstCell ??= cellData;
-    const { problems } = checkData(cellData, checks);
-    alwaysDisabled = (alwaysDisabled ?? problems).filter((each) => isDisabledIn(problems, each));
+    const { problems, disabledPaths = [] } = checkData(cellData, checks);
+    alwaysDisabled = (alwaysDisabled ?? disabledPaths).filter((path) => disabledPaths.includes(path));
     for (const problem of problems) {
       inCells.add(problemKey(problem));
+      const path = formatPath(problem.path);
+      if (problem.isDisabled && !firstDisabled.has(path)) firstDisabled.set(path, { problem, cell });
       if ((problem.isWarning && !problem.isCorrected) || known.has(problemKey(problem))) continue;
       known.add(problemKey(problem));
-      const found = problem.isWarning ? warnings : errors;
-      found.push(axisError(problem, cell, data, (value) => isCausedBy(problem, value, data, checks)));
+      (problem.isWarning ? warnings : errors).push(errorIn(cell, problem));
     }
   }
-  if (alwaysDisabled === undefined) return { errors, warnings, fixedByAxes: [], firstCell };
 
-  for (const problem of alwaysDisabled.filter((each) => !isDisabledIn(baseProblems, each))) {
-    warnings.push(axisError(problem, cells[0]!, data, (value) => isCausedBy(problem, value, data, checks)));
+  for (const [path, { problem, cell }] of firstDisabled) {
+    if (alwaysDisabled!.includes(path) && !known.has(problemKey(problem))) warnings.push(errorIn(cell, problem));
   }
-  const fixedByAxes = baseProblems.filter((problem) =>
-    problem.isDisabled ? !isDisabledIn(alwaysDisabled, problem) : !inCells.has(problemKey(problem)),
-  );
-  return { errors, warnings, fixedByAxes, firstCell };
-}
-
-/** Whether a problem is about a disabled setting, and these problems say that the same setting is disabled. */
-function isDisabledIn(problems: readonly Problem[], { path, isDisabled }: Problem): boolean {
-  return isDisabled === true && problems.some((each) => each.isDisabled && formatPath(each.path) === formatPath(path));
+  const isFixed = (problem: Problem): boolean =>
+    !inCells.has(problemKey(problem)) ||
+    (problem.isDisabled === true && !alwaysDisabled!.includes(formatPath(problem.path)));
+  return { errors, warnings, fixedByAxes: cells.length === 0 ? [] : baseProblems.filter(isFixed), firstCell };
 }
 
 /** The scenario as it is in a cell. */
