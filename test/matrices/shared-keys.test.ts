@@ -50,7 +50,7 @@ test('a written size beats the default of a reader and of a writer', () => {
   expect([distinct(sizesRead('one')), distinct(sizesRead('all')), warnings]).toEqual([
     ['5000'],
     ['5000,5000,5000'],
-    [],
+    [expect.stringContaining('workload.streams.writes: has no value-size, so it writes values of 5000 bytes')],
   ]);
 });
 

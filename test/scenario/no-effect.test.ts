@@ -1,5 +1,6 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { parseScenario, runScenario } from '../../src/library.js';
+import { parseScenario as readScenario } from '../../src/scenario/index.js';
 
 const parsed = (more: object) =>
   parseScenario(
@@ -28,4 +29,95 @@ test("a zone's name changes nothing", () => {
   const latencyWith = (name: string) =>
     runScenario(parsed({ network: { zones: { rtt: '2ms', spread: [name, 'z', name] } } })).result.metrics['wait_mean'];
   expect(latencyWith('constructor')).toEqual(latencyWith('plain'));
+});
+
+const KUBERNETES = { stop: { after: '1s' }, workload: { kind: 'kubernetes', nodes: 1 } };
+const CLOSED_LOOP = { kind: 'mixed', streams: { writes: { operation: 'put', count: 3 } } };
+const STACKED = { cluster: { topology: 'stacked' } };
+
+/** A scenario, a setting that it disables, and a value of that setting. */
+const DISABLED: [object, string, string][] = [
+  [{ cluster: { 'shared-disk': true, members: ['m1', { name: 'm2' }] } }, 'cluster.members[1].disk', 'slow'],
+  [{ cluster: { 'shared-cores': 2 } }, 'cluster.cpu.cores', '1'],
+  [{ cluster: { 'shared-cores': 2 } }, 'cluster.client-cpu.cores', '1'],
+  [{ cluster: { 'shared-cores': 2, members: ['m1', { name: 'm2' }] } }, 'cluster.members[1].cpu.speed', '0.1'],
+  [{}, 'cluster.switch', '{ loop: 1ms, packet: 1ms }'],
+  [STACKED, 'network.clients', '{ egress: { delay: 50ms } }'],
+  [STACKED, 'cluster.client-cpu.speed', '0.1'],
+  [{ workload: { kind: 'benchmark-put', total: 5 } }, 'client.request-timeout', '1ms'],
+  [{ workload: { kind: 'check-perf' }, stop: { after: '1s' } }, 'client.request-timeout', '1ms'],
+  [{}, 'cluster.apiservers', '3'],
+  [KUBERNETES, 'workload.custom-resource-updates', '50/s'],
+  [{ workload: CLOSED_LOOP }, 'workload.load', '10'],
+];
+
+const textOf = (more: object) =>
+  JSON.stringify({ name: 'test', workload: { kind: 'sequential', operations: 'put', count: 3 }, ...more });
+
+test.each(DISABLED)('in %j, %s gets a warning, and really changes no latency', (base, path, value) => {
+  const [without, withSetting] = [{}, { [path]: value }].map((set) => parseScenario(textOf(base), { set }));
+  expect(without!.warnings).toEqual([]);
+  expect(withSetting!.warnings).toEqual([expect.stringContaining(`set['${path}']: has no effect`)]);
+  const [one, other] = [without!, withSetting!].map((each) => runScenario(each).result.metrics['wait_mean']);
+  expect(one).toEqual(other);
+});
+
+function warningsOf(scenario: object, flags: { set?: Record<string, string>; vary?: Record<string, string[]> } = {}) {
+  const set = Object.entries(flags.set ?? {}).map(([path, value]) => ({ path, value }));
+  const vary = Object.entries(flags.vary ?? {}).map(([path, values]) => ({ path, values }));
+  const read = readScenario(textOf(scenario), 'test.yaml', { set, vary });
+  if (!read.ok) throw new Error(JSON.stringify(read.errors));
+  return read.warnings;
+}
+
+describe('a sweep', () => {
+  const SWITCH = { switch: { loop: '1ms', packet: '1ms' } };
+
+  test.each([
+    [{ cluster: SWITCH }, { 'cluster.shared-cores': ['2', '4'] }, 0],
+    [{ cluster: SWITCH }, { 'cluster.members': ['3', '5'] }, 1],
+    [
+      { ...STACKED, network: { clients: { 'line-rate': '1Mbit' } } },
+      { 'cluster.topology': ['stacked', 'external'] },
+      0,
+    ],
+    [{ network: { clients: { 'line-rate': '1Mbit' } } }, { 'cluster.topology': ['stacked', 'external'] }, 0],
+    [STACKED, { 'network.clients.egress.delay': ['1ms', '2ms'] }, 1],
+    [{}, { 'cluster.apiservers': ['2', '3'] }, 1],
+    [{}, { 'cluster.apiservers': ['1', '3'] }, 1],
+    [{ workload: CLOSED_LOOP }, { 'workload.load': ['1', '2'] }, 1],
+  ])('of %j over %j warns only of what is disabled in every cell', (scenario, vary, count) => {
+    expect(warningsOf(scenario, { vary })).toHaveLength(count);
+  });
+
+  test("warns once if an axis makes a host lose its group's delay", () => {
+    const vary = { 'network.hosts.m1.egress.loss': ['0%', '1%'] };
+    expect(warningsOf({ network: { members: { egress: { delay: '30ms' } } } }, { vary })).toHaveLength(1);
+  });
+});
+
+const sharing = (own: object) => ({
+  workload: {
+    kind: 'mixed',
+    streams: { large: { operation: 'put', prefix: '/app/', count: 1, 'value-size': '1MB' }, own },
+  },
+});
+
+test.each<[object, Record<string, string>]>([
+  [{ network: { members: { egress: { delay: '30ms', jitter: '1ms' } } } }, { 'network.hosts.m1.egress.loss': '1%' }],
+  [{ network: { clients: { egress: { delay: '30ms' } } } }, { 'network.hosts.client1.egress.rate': '1Mbit' }],
+  [sharing({ operation: 'put' }), { 'workload.streams.own': '{ operation: put, prefix: /app/ }' }],
+  [sharing({ operation: 'get' }), { 'workload.streams.own': '{ operation: get, prefix: /app/ }' }],
+  [{}, { 'cluster.switch': '{ loop: 1ms, packet: 1ms }' }],
+  [KUBERNETES, { 'workload.custom-resource-updates': '1/s' }],
+])('the lines in the warning for %j with %j remove it', (scenario, set) => {
+  const [warning, ...others] = warningsOf(scenario, { set });
+  expect([warning?.examples?.length, others]).toEqual([expect.any(Number), []]);
+  const pasted = warning!.examples!.map((line) => line.replace('--set ', '').split('='));
+  expect(warningsOf(scenario, { set: { ...set, ...Object.fromEntries(pasted) } })).toEqual([]);
+});
+
+test("a host's own delay replaces its group's without a warning", () => {
+  const network = { members: { egress: { delay: '5ms', loss: '0%' } }, hosts: { m1: { egress: { delay: '50ms' } } } };
+  expect(warningsOf({ network })).toEqual([]);
 });

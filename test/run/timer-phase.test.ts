@@ -1,0 +1,59 @@
+/* Which runs shift their balancers' timers, and that nothing else changes. test/properties/timer-phase.test.ts checks the means. */
+import { describe, expect, test } from 'vitest';
+import { keyOf } from '../../src/run/cache/key.js';
+import { runScenario } from '../../src/run/index.js';
+import { withFaults } from '../../src/run/judging/experiments/experiment-runner.js';
+import type { ResolvedScenario } from '../../src/scenario/index.js';
+import { OPTIONS, resolved } from './scenarios.js';
+
+const HUNG_LEADER = `
+name: hung-leader
+cluster: { members: 3, leader: m1 }
+network: { members: { egress: { delay: 5ms } } }
+client: { balancer: pick-leader }
+workload: { kind: open-loop, operations: put, rate: 10/s, timeout: 1s }
+faults: [{ at: 1s, action: pause, target: leader }]
+stop: { after: 9s }
+`;
+
+const run = (scenario: ResolvedScenario, replication: number) => runScenario(scenario, { ...OPTIONS, replication });
+
+/** A shift shows as a later start, since the polls in the skipped time take a moment. */
+function isShifted(set: Record<string, string>, replication: number): boolean {
+  const withFault = resolved(HUNG_LEADER, { 'stop.after': '1100ms', ...set });
+  return run(withFault, replication).startUs !== run({ ...withFault, faults: [] }, replication).startUs;
+}
+
+test('the outages of pick leader spread over its poll interval, and replication 0 polls at the start', () => {
+  const scenario = resolved(HUNG_LEADER);
+  const outages = Array.from({ length: 8 }, (_, i) => run(scenario, i).result.metrics['no_writes']!.value);
+  expect(outages[0]).toBeCloseTo(4, 0);
+  expect(Math.max(...outages) - Math.min(...outages)).toBeGreaterThan(3.5);
+});
+
+describe('the run begins as it does without faults', () => {
+  test('unless a balancer polls', () => expect(isShifted({}, 1)).toBe(true));
+  test('in replication 0', () => expect(isShifted({}, 0)).toBe(false));
+  test.each<Record<string, string>>([
+    { 'client.balancer': 'round-robin' },
+    { 'workload.cold-start': 'true' },
+    { 'workload.dial-first': 'true' },
+    { workload: '{ kind: kube-apiserver-init }' },
+  ])('with %j', (set) => expect(isShifted(set, 1)).toBe(false));
+});
+
+test('the chosen member still leads at 0 s, although packet loss would depose it', () => {
+  const lossy = resolved(HUNG_LEADER, { 'network.members.egress.loss': '25%', 'stop.after': '1100ms' });
+  const startOf = (scenario: ResolvedScenario, replication: number) => run(scenario, replication).result.timeline[0];
+  for (let replication = 1; replication < 9; replication++) {
+    expect(startOf(lossy, replication)).toEqual(startOf({ ...lossy, faults: [] }, replication));
+  }
+});
+
+test('a run that is repeated without its faults keeps its phase, and is not mistaken for a plain run in the cache', () => {
+  const scenario = resolved(HUNG_LEADER, { 'stop.after': '1100ms' });
+  const [repeated, plain] = [withFaults(scenario, []), { ...scenario, faults: [] }];
+  expect(run(repeated, 3).startUs).toBe(run(scenario, 3).startUs);
+  const keys = [repeated, plain].map((each) => keyOf({ scenario: each, replication: 3, collector: 'metrics' }));
+  expect(keys[0]).not.toBe(keys[1]);
+});

@@ -1,0 +1,35 @@
+/* The main result of `limit`, against arithmetic. command.test.ts has the slower cases. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { emptyFolder, invoke } from '../../cli/invoke.js';
+
+const WRITES = `
+name: writes
+cluster: { leader: m1 }
+network: { members: { egress: { delay: 5ms } } }
+workload: { kind: mixed, streams: { writes: { operation: put, count: 10, to: m1 } } }
+expect: [wait_mean < 61ms]
+`;
+
+async function limit(...flags: readonly string[]): Promise<string> {
+  const path = join(emptyFolder(), 'writes.yaml');
+  writeFileSync(path, WRITES);
+  const { exitCode, stdout, stderr } = await invoke('limit', path, '--jobs', '1', '--replications', '1', ...flags);
+  expect(exitCode, stderr).toBe(0);
+  return stdout;
+}
+
+test('a write at the leader takes three one-way delays, so 61 ms allow a delay of 20 ms', async () => {
+  const found = JSON.parse(await limit('--vary', 'delay=0ms..100ms', '--precision', '2%', '--format', 'json'));
+  expect(found).toMatchObject({ passes: expect.closeTo(20, 0), fails: expect.closeTo(20, 0), bottleneck: 'network' });
+  expect(found).toMatchObject({ headroom: expect.closeTo(4, 0), noEffect: false });
+});
+
+test('a setting without effect has no headroom', async () => {
+  expect(JSON.parse(await limit('--vary', 'load=1..1000', '--format', 'json'))).toMatchObject({
+    headroom: null,
+    noEffect: true,
+  });
+  expect(await limit('--vary', 'load=1..1000')).toContain('has no effect');
+});
