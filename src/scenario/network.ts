@@ -121,7 +121,10 @@ export const NETWORK = {
   hosts: declareKey({
     type: 'names',
     of: map('a host', { ...INTERFACE, zone: name('one of zones.rtt', { optional: 'none' }) }),
-  })('individual hosts by name, such as m1 or client1; they override members and clients', { optional: 'none' }),
+  })(
+    "individual hosts by name, such as m1 or client1; a host's egress replaces the whole egress of members or clients",
+    { optional: 'none' },
+  ),
   links: declareKey({ type: 'list', of: LINK })(
     'one-way delay and loss from one host to another, on top of their egress',
     { optional: 'none' },

@@ -23,7 +23,13 @@ export const PACE_OPTIONS = {
     help: 'maximum operations in flight; further ones queue, which counts towards their latency',
   },
   'think-time': { type: 'duration', default: '0s', help: "a caller's pause after each operation, without a rate" },
-  count: { type: 'whole-number', min: 0, max: 1e9, default: 0, help: 'number of operations; 0: until the end' },
+  count: {
+    type: 'whole-number',
+    min: 0,
+    max: 1e9,
+    default: 0,
+    help: 'number of operations; 0: no limit. The run ends when all streams with a count or a for have ended',
+  },
   at: { type: 'duration', default: '0s', help: 'when the stream begins' },
   for: { type: 'duration', above: '0s', optional: 'until the end', help: 'how long the stream lasts' },
 } as const;
