@@ -12,8 +12,8 @@ export function filesIn(path) {
 }
 
 /** Of the names and contents of files, and of anything else that counts. Names are taken relative to `root`. */
-export function hashOf(files, more = '', root = '.') {
+export function hashOf(files, more = '', root = '.', contentOf = readFileSync) {
   const hash = createHash('sha256').update(more);
-  for (const file of files) hash.update(`${relative(root, file)}\0`).update(readFileSync(file));
+  for (const file of files) hash.update(`${relative(root, file)}\0`).update(contentOf(file));
   return hash.digest('hex');
 }

@@ -2,12 +2,15 @@
  * Tells which folders of results/ may be stale, without making them again.
  *
  * A folder's *sources* are the code and the data that decide its content. Whatever makes a folder records their hash in
- * results/sources.json. Any change of a source counts, even that of a comment: `npm run results -- --check NAME` gives certainty.
+ * results/sources.json. Comments and layout do not count. Any other change does, although it may leave the results as they
+ * are: `npm run results -- --check NAME` gives certainty.
  */
 
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { parseSync } from 'vite';
+import { parse as parseYaml } from 'yaml';
 import { filesIn, hashOf } from './file-hashes.mjs';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
@@ -69,7 +72,24 @@ function sourcesHash(name, root) {
   const ofSimulator = filesOf(SIMULATOR).filter((file) => !ofSearch.has(file));
   const files = [...ofSimulator, ...filesOf(FURTHER_SOURCES[name] ?? SWEEPS)];
   const sources = files.filter((file) => isSource(relative(root, file)));
-  return hashOf(sources, '', root).slice(0, 16);
+  return hashOf(sources, '', root, withoutComments).slice(0, 16);
+}
+
+/** Most folders have the same sources, so each text is parsed only once. */
+const treesByText = new Map();
+
+/** Code as its syntax tree without positions, a scenario as its data, and any other file as it is. */
+function withoutComments(file) {
+  if (file.endsWith('.yaml')) return JSON.stringify(parseYaml(readFileSync(file, 'utf8')));
+  if (!/\.m?[jt]s$/.test(file)) return readFileSync(file);
+  const text = readFileSync(file, 'utf8');
+  if (!treesByText.has(text)) treesByText.set(text, JSON.stringify(parseSync(file, text).program, withoutPositions));
+  return treesByText.get(text);
+}
+
+function withoutPositions(key, value) {
+  if (key === 'start' || key === 'end') return undefined;
+  return typeof value === 'bigint' ? String(value) : value;
 }
 
 /** Installed packages and hidden files, such as .DS_Store, differ between checkouts of one commit. */

@@ -36,3 +36,17 @@ test.each([
   writeFileSync(join(root, file), '');
   expect(staleResults(root)).toHaveLength(count);
 });
+
+test.each([
+  ['src/model/costs.ts', 'const cost = 85;', '/** In µs. */\nconst cost = 85; // measured\n', 0],
+  ['src/model/costs.ts', "const url = 'a//b';", "const url = 'a//c';", 1],
+  ['scenarios/hello.yaml', 'name: hello', '# The first scenario.\nname: hello', 0],
+  ['scenarios/hello.yaml', 'seed: 1', 'seed: 2', 1],
+])('changing %s from %j to %j makes %i results stale', (file, before, after, count) => {
+  const root = emptyFolder();
+  for (const folder of ['results/atlas', dirname(file)]) mkdirSync(join(root, folder), { recursive: true });
+  writeFileSync(join(root, file), before);
+  recordSources('atlas', root);
+  writeFileSync(join(root, file), after);
+  expect(staleResults(root)).toHaveLength(count);
+});
