@@ -1,6 +1,7 @@
 name: Reproduce
 
-# Compares the simulator with all measurements that ship, runs a long check, and audits the bundled libraries.
+# Compares the simulator with all measurements that ship, runs a long check, and looks for known vulnerabilities in the bundled libraries
+# and the Go modules.
 on:
   schedule:
     - cron: "17 3 * * 1"
@@ -52,6 +53,22 @@ jobs:
           node-version: 24
       - run: npm ci
       - run: npm audit --json | node scripts/audit-bundled.mjs
+
+  govulncheck:
+    strategy:
+      fail-fast: false
+      matrix:
+        module: [balancer, driver, driver/raft, driver/server]
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v7
+      # The newest patch of Go, since the standard library is scanned too.
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache-dependency-path: ${{ matrix.module }}/go.sum
+      - run: go run golang.org/x/vuln/cmd/govulncheck@v1.11.0 -C ${{ matrix.module }} ./...
 
   all-tests:
     uses: ./.github/workflows/ci.yml
