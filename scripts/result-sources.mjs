@@ -10,7 +10,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseSync } from 'vite';
-import { parse as parseYaml } from 'yaml';
+import { parseAllDocuments } from 'yaml';
 import { filesIn, hashOf } from './file-hashes.mjs';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
@@ -80,7 +80,7 @@ const treesByText = new Map();
 
 /** Code as its syntax tree without positions, a scenario as its data, and any other file as it is. */
 function withoutComments(file) {
-  if (file.endsWith('.yaml')) return JSON.stringify(parseYaml(readFileSync(file, 'utf8')));
+  if (file.endsWith('.yaml')) return JSON.stringify(parseAllDocuments(readFileSync(file, 'utf8')));
   if (!/\.m?[jt]s$/.test(file)) return readFileSync(file);
   const text = readFileSync(file, 'utf8');
   if (!treesByText.has(text)) treesByText.set(text, JSON.stringify(parseSync(file, text).program, withoutPositions));
