@@ -15,8 +15,8 @@ stop: { after: 20s }
 test('nodes renew their leases, a rollout replaces every pod, and an update takes one write to etcd', () => {
   const { metrics } = runScenario(resolved(CLUSTER), OPTIONS).result;
   const measured = (name: string) => metrics[name]?.value;
-  // Ten nodes renew every 10 s, and the renewals near the end of the run may be cut off.
-  expect(measured('etcd_requests: update leases/kube-node-lease')).toBeCloseTo(20, -0.7);
+  // Ten nodes that renew every 10 s make one request per second.
+  expect(measured('etcd_requests: update leases/kube-node-lease')).toBeCloseTo(1, 1);
   expect(['rollout_left', 'pod_start_count', 'api_calls_failed', 'nodes_not_ready'].map(measured)).toEqual([
     0, 6, 0, 0,
   ]);
