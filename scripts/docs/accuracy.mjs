@@ -37,9 +37,10 @@ export async function predictionScore() {
   const scores = rows
     .slice(0, 4)
     .map(
-      ([question, trials, agreed, , , error]) => `**${agreed} of ${trials}** on ${question} (median error ${error})`,
+      ([question, trials, agreed, , , error]) =>
+        `**${agreed} of ${trials}** trials for ${question} (median error ${error})`,
     );
-  return `Of the trials on real servers that were predicted first or held out, the simulation agreed with ${new Intl.ListFormat('en-GB').format(scores)}.`;
+  return `We compared the simulation with trials on real servers that were either predicted in advance or held out from calibration. It matched ${new Intl.ListFormat('en-GB').format(scores)}.`;
 }
 
 /** The start-up times of a control plane, measured and simulated. */

@@ -25,7 +25,7 @@ describe('the documented limits', () => {
   test("quote pick leader's gain", () => {
     const { measured, simulated } = rowsOf(['throughput'], /^leader alone/)[0]!;
     expect(limits).toContain(
-      `had ${measured.toFixed(2)} times the throughput of round robin in reality, and has ${simulated.toFixed(2)} times here`,
+      `${measured.toFixed(2)} times the throughput of round robin on real servers, but ${simulated.toFixed(2)} times in simulation`,
     );
   });
 });

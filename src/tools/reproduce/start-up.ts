@@ -120,10 +120,10 @@ export function conclusion(tables: readonly StartUpTable[]): string {
   const saved = wins.map((win, i) => {
     const [measured, simulated] = SIDES.map((side) => savedPercent(win, side));
     const { release, measuredBy } = tables[i]!;
-    return `${simulated} % less time for ${release} (${measuredBy} measured ${measured} %)`;
+    return `of ${release} by ${simulated} % (${measuredBy} measured ${measured} %)`;
   });
   const delays = listed([...new Set(wins.map(({ delayMs }) => `${delayMs} ms`))]);
-  return `At ${delays} one-way delay, pick leader takes ${listed(saved)}.`;
+  return `With a one-way delay of ${delays}, pick leader cuts the start-up time ${listed(saved)}.`;
 }
 
 /** The heading and the headline of one release's section in a report. */
@@ -153,7 +153,7 @@ export function methodText({ method, times }: StartUpTable): string {
   if (heldOut.length === 0) return method;
   const delays = listed(heldOut.map(({ delayMs }) => String(delayMs)));
   const errors = heldOut.flatMap(({ roundRobin, pickLeader }) => [roundRobin.error, pickLeader.error].map(Math.abs));
-  return `${method} Its times at ${delays} ms were held out, and the model predicts them within ${percentText(Math.max(...errors))}.`;
+  return `${method} The times at ${delays} ms were held out from calibration, and the model predicts them to within ${percentText(Math.max(...errors))}.`;
 }
 
 /** The method, and the delays at which round robin won in reality but not in the simulation. */

@@ -228,7 +228,7 @@ export const kubernetes134: Suite = {
     measuredBy: 'we',
     source: 'our own measurement, medians of four starts',
     method:
-      'We timed a real Kubernetes 1.34 on one machine with emulated delays, with the leader as the only endpoint in place of pick leader.',
+      'We timed a real Kubernetes 1.34 on one machine with emulated delays. To approximate pick leader, we made the leader the only endpoint.',
     rows: 'total',
     pickLeader: LEADER,
   },

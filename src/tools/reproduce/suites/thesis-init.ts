@@ -75,7 +75,7 @@ function finding(results: Results): string {
 /**
  * Initialisation time of the Kubernetes services against the egress delay.
  *
- * No row is held out for validation: the two times without delay set the machines' speed, and the others were known all along.
+ * No row is held out for validation: the machines' speed is calibrated on the two times without delay, and the others were known all along.
  */
 export const thesisInit: Suite = {
   name: 'thesis-init',
@@ -110,7 +110,7 @@ export const thesisInit: Suite = {
     measuredBy: 'the thesis',
     source: 'table 6.1 of the thesis',
     method:
-      "The simulation is a fit: table 6.1 was known when the model was built, and its first row set the machines' speed. It simulates the requests of Kubernetes 1.20, the oldest release that we recorded.",
+      "This is a fit, not a prediction: we knew table 6.1 when we built the model, and calibrated the machines' speed on its first row. The simulated requests come from Kubernetes 1.20, the oldest release that we recorded.",
     rows: 'initialisation time',
     pickLeader: 'pick-leader',
   },
