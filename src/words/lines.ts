@@ -30,7 +30,7 @@ export function linesOf(text: string, columns: number): readonly string[] {
 const COMMAND = /^\s*(?:\w+: )?(?:etcdsim|etcdctl|npx) (?:.* )?--?\w/;
 /** A word, or a number and its unit, with the spaces before it. */
 const WORD = new RegExp(` *(?:(?!${BREAK.source}).)+`, 'gs');
-const SHELL_WORD = / *(?:'[^']*'|"[^"]*"|[^ ])+/g;
+const SHELL_WORD = / *(?:'[^']*'|"[^"]*"|\\.|[^ ])+/g;
 const INDENT = '  ';
 
 /** Continues each line that is too long on further, indented lines. A command gets backslashes, so that it can still be pasted. */
