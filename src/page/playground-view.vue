@@ -15,7 +15,7 @@ import { place } from './navigation/place.js';
 import QuestionList from './navigation/question-list.vue';
 import BackToReport from './report/back-to-report.vue';
 import { content } from './report/content.js';
-import { openedCounterexample } from './report/opened.js';
+import { openedCounterexample, openedFailures } from './report/opened.js';
 import RecordedLine from './report/recorded-line.vue';
 import ViolationLine from './report/violation-line.vue';
 import SentenceLine from './sentence/sentence-line.vue';
@@ -28,7 +28,7 @@ import VerdictLine from './verdict/verdict-line.vue';
 import LeaderChangeDialog from './why/leader-change-dialog.vue';
 import RequestDialog from './why/request-dialog.vue';
 
-const { run, valid, failure } = session;
+const { run, valid, failure, replication } = session;
 /** The question to show as a heading; empty if the menu of questions already highlights it. */
 const question = computed(() => {
   const isOnTop = content === undefined && QUESTIONS.some(({ text }) => text === askedQuestion.value);
@@ -60,6 +60,10 @@ async function reveal(): Promise<void> {
   </template>
   <div v-else-if="valid" :class="{ beside: panel === 'yaml' }">
     <div>
+      <template v-if="!showsSweep">
+        <p v-for="line in openedFailures" :key="line" class="question failed-assertion">{{ line }}</p>
+        <p v-if="replication > 0" class="sweep">This is replication {{ replication }}. Edits keep its random numbers.</p>
+      </template>
       <p v-if="question" class="question">{{ question }}</p>
       <p v-if="question && sweepName && !showsSweep" class="sweep">
         This is one run. <button type="button" class="plain" @click="toggleSweep">Vary a number</button>, or compare all of
@@ -112,6 +116,9 @@ async function reveal(): Promise<void> {
   letter-spacing: -0.015em;
   line-height: 1.35;
   overflow-wrap: anywhere;
+}
+.failed-assertion {
+  color: var(--trouble);
 }
 .sweep {
   margin-bottom: 6px;

@@ -41,6 +41,7 @@ const run = shallowRef<PlayedRun>();
 const previous = shallowRef<PlayedRun>();
 const pinned = shallowRef<PlayedRun>();
 const isRunning = ref(false);
+const replication = ref(0);
 /** What was shown when the newest change began. */
 let runBeforeEdit: PlayedRun | undefined;
 /** The scenario's text before each edit, the newest last. */
@@ -73,7 +74,7 @@ function setText(written: string): PlayableScenario | undefined {
  * @returns undefined if the run failed, was stopped, or was replaced by a newer one
  */
 async function runRecorded(scenario: PlayableScenario): Promise<PlayedRun | undefined> {
-  const reply = await thread.run({ scenario, replication: 0, record: true });
+  const reply = await thread.run({ scenario, replication: replication.value, record: true });
   if (reply === undefined) return undefined;
   if (reply.kind === 'invalid') errors.value = reply.errors;
   failure.value = reply.kind === 'failed' ? reply.message : undefined;
@@ -126,6 +127,8 @@ export const session = {
   /** What the current run is compared with. */
   compared: computed(() => pinned.value ?? previous.value),
   isRunning,
+  /** The replication that is simulated, also after an edit. Only a report opens another one than 0. */
+  replication,
 
   /**
    * Shows another scenario, which has nothing to do with the one before.

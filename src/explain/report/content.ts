@@ -35,6 +35,10 @@ export interface ScenarioRun {
   readonly scenario: number;
   /** What differs from that scenario. */
   readonly set: readonly Setting[];
+  /** Selects the run's random numbers; default: 0. */
+  readonly replication?: number | undefined;
+  /** One line for each assertion that the run has failed, which the playground shows above the run. */
+  readonly failures?: readonly string[] | undefined;
   /** Which faults caused the run's outages and other damage, so that the playground need not rerun it to find out. */
   readonly findings?: Findings | undefined;
   /** The recording of a long run, which is simulated again only on request. */

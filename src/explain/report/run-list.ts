@@ -9,14 +9,20 @@ import type { ReportContent, ReportedRun, ScenarioRun } from './content.js';
 
 /** Collects the runs that a report can open. */
 export class RunList implements Pick<ReportContent, 'scenarios' | 'runs'> {
-  readonly scenarios: string[] = [];
-  readonly runs: ReportedRun[] = [];
+  readonly scenarios: string[];
+  readonly runs: ReportedRun[];
+
+  /** Starts with the scenarios and runs that a report already has, if any. */
+  constructor({ scenarios = [], runs = [] }: Partial<Pick<ReportContent, 'scenarios' | 'runs'>> = {}) {
+    this.scenarios = [...scenarios];
+    this.runs = [...runs];
+  }
 
   /** @returns the number of the run, for links */
-  add(text: string, set: readonly Setting[]): number {
+  add(text: string, set: readonly Setting[], more: Pick<ScenarioRun, 'replication' | 'failures'> = {}): number {
     let scenario = this.scenarios.indexOf(text);
     if (scenario < 0) scenario = this.scenarios.push(text) - 1;
-    return this.runs.push({ scenario, set }) - 1;
+    return this.runs.push({ scenario, set, ...more }) - 1;
   }
 
   addCounterexample(counterexample: Counterexample): number {

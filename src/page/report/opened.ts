@@ -7,6 +7,7 @@
 import { computed, ref } from 'vue';
 import { registerPlugIns } from '../../explain/read-scenario.js';
 import { unpackRecording } from '../../explain/recording/packed.js';
+import type { ScenarioRun } from '../../explain/report/content.js';
 import { textOfRun } from '../../explain/report/run-list.js';
 import { session, validScenario } from '../session.js';
 import { cacheFindings } from '../verdict/experiments.js';
@@ -24,6 +25,12 @@ export const openedCounterexample = computed(() => {
   return run !== undefined && 'counterexample' in run ? run.counterexample : undefined;
 });
 
+/** The assertions that the open run has failed. An edit makes it another run, of which they say nothing. */
+export const openedFailures = computed(() => {
+  const run = opened.value === undefined ? undefined : (content?.runs[opened.value] as ScenarioRun);
+  return run?.failures && session.run.value?.text === textOfRun(content!, run) ? run.failures : [];
+});
+
 /** Shows what the address names: `#run=3` is a run, anything else the report's text. */
 async function openFromUrl(): Promise<void> {
   if (content === undefined) return;
@@ -34,9 +41,10 @@ async function openFromUrl(): Promise<void> {
     return;
   }
   const run = content.runs[index]!;
+  session.replication.value = 'scenario' in run ? (run.replication ?? 0) : 0;
   if ('scenario' in run && run.findings !== undefined) {
     const settings = validScenario(textOfRun(content, run))?.settings;
-    if (settings !== undefined) cacheFindings(settings, run.findings);
+    if (settings !== undefined) cacheFindings(settings, session.replication.value, run.findings);
   }
   if ('counterexample' in run) await session.replay(run.counterexample);
   else if (run.recorded !== undefined) {

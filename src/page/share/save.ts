@@ -46,7 +46,14 @@ export function saveReport(run: PlayedRun): void {
     shared,
     version: __BUILD__,
     scenarios: [shared?.text ?? run.text],
-    runs: [{ scenario: 0, set: [], findings: isOfThisRun ? findings.value : undefined }],
+    runs: [
+      {
+        scenario: 0,
+        set: [],
+        replication: session.replication.value,
+        findings: isOfThisRun ? findings.value : undefined,
+      },
+    ],
     files: content?.files ?? {},
     plugIns: content?.plugIns ?? [],
     isOneRun: true,

@@ -24,11 +24,14 @@ import { askedQuestion, isAnswerHidden, isExercise, ownQuestion } from './questi
 import { isPrivate, webAddress } from './reach.js';
 import { fileNameOf, saveFile, saveReport } from './save.js';
 
-const { run } = session;
+const { run, replication } = session;
 const box = useTemplateRef('box');
 const file = computed(() => `${fileNameOf((plan.value?.scenario ?? run.value?.settings)?.name ?? '')}.yaml`);
+const replicationFlag = computed(() => (replication.value === 0 ? '' : ` --replication ${replication.value}`));
 const command = computed(() =>
-  plan.value ? `etcdsim sweep ${file.value} ${plan.value.options}` : `etcdsim run ${file.value}`,
+  plan.value
+    ? `etcdsim sweep ${file.value} ${plan.value.options}`
+    : `etcdsim run ${file.value}${replicationFlag.value}`,
 );
 const text = (): string => (plan.value ?? run.value)?.text ?? '';
 

@@ -19,20 +19,20 @@ const cache = new LRUCache<string, Findings>({ max: 100 });
 /** What the experiments on the run that is shown have found; undefined until that is known. */
 export const findings = shallowRef<Findings>();
 
-function keyFor(settings: ResolvedScenario): string {
-  return keyOf({ scenario: { text: '', settings, data: undefined }, replication: 0 });
+function keyFor(settings: ResolvedScenario, replication: number): string {
+  return keyOf({ scenario: { text: '', settings, data: undefined }, replication });
 }
 
-/** Caches the findings for a scenario, whether they were computed here or stored in a report. */
-export function cacheFindings(settings: ResolvedScenario, found: Findings): void {
-  cache.set(keyFor(settings), found);
+/** Caches the findings for a run, whether they were computed here or stored in a report. */
+export function cacheFindings(settings: ResolvedScenario, replication: number, found: Findings): void {
+  cache.set(keyFor(settings, replication), found);
 }
 
 watch(
   session.run,
   (run) => {
     thread.stop();
-    findings.value = run && cache.get(keyFor(run.settings));
+    findings.value = run && cache.get(keyFor(run.settings, run.result.manifest.replication));
   },
   { flush: 'sync' },
 );
@@ -60,8 +60,9 @@ export function explainFully(): Promise<void> {
 }
 
 async function investigate(run: PlayedRun, budget: number): Promise<void> {
-  const reply = await thread.run({ text: run.text, replication: 0, summary: run.summary, budget });
-  if (reply?.kind === 'found') cacheFindings(run.settings, reply.findings);
+  const { replication } = run.result.manifest;
+  const reply = await thread.run({ text: run.text, replication, summary: run.summary, budget });
+  if (reply?.kind === 'found') cacheFindings(run.settings, replication, reply.findings);
   if (session.run.value !== run) return;
   if (reply?.kind === 'found') findings.value = reply.findings;
   else if (reply?.kind === 'failed') findings.value = reply;

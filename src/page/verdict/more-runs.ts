@@ -90,7 +90,7 @@ function stop(): void {
 /** The background work for one displayed run. It ends early once it is no longer `current`. */
 class MoreRuns {
   private readonly run: PlayedRun;
-  /** The results of the unchanged scenario, by replication. */
+  /** The results of the unchanged scenario: the run on the page, and then the replications that follow it. */
   private readonly results: RunResult[];
   /** The event count of the largest run so far. */
   private peakEvents: number;
@@ -151,8 +151,8 @@ class MoreRuns {
   private async pairsWith(text: string, figure: VerdictMetric) {
     const other = validScenario(text);
     const others: number[] = [];
-    for (let replication = 0; replication < PAIRS; replication++) {
-      const value = exactValue((await this.resultOf(other, replication))?.metrics[figure.metric]);
+    for (let offset = 0; offset < PAIRS; offset++) {
+      const value = exactValue((await this.resultOf(other, offset))?.metrics[figure.metric]);
       if (value === undefined || this.peakEvents > 2 * MAX_EVENTS) return undefined;
       others.push(value);
     }
@@ -173,7 +173,8 @@ class MoreRuns {
     return this.isCurrent;
   }
 
-  private isCached(replication: number, scenario = session.valid.value): boolean {
+  private isCached(offset: number, scenario = session.valid.value): boolean {
+    const replication = this.run.result.manifest.replication + offset;
     return scenario !== undefined && runCache.find({ scenario, replication, record: false }) !== undefined;
   }
 
@@ -182,11 +183,12 @@ class MoreRuns {
     return this.pause;
   }
 
-  /** Undefined if the run failed, or is no longer wanted. */
-  private async resultOf(scenario: PlayableScenario | undefined, replication: number): Promise<RunResult | undefined> {
+  /** Undefined if the run failed, or is no longer wanted. @param offset from the replication of the run on the page */
+  private async resultOf(scenario: PlayableScenario | undefined, offset: number): Promise<RunResult | undefined> {
     if (scenario === undefined) return undefined;
-    if (!this.isCached(replication, scenario)) await this.debounce();
+    if (!this.isCached(offset, scenario)) await this.debounce();
     if (!this.isCurrent) return undefined;
+    const replication = this.run.result.manifest.replication + offset;
     const answer = await thread.run({ scenario, replication, record: false });
     if (answer?.kind !== 'ran' || !this.isCurrent) return undefined;
     this.peakEvents = Math.max(this.peakEvents, answer.events);

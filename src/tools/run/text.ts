@@ -23,7 +23,8 @@ export function runText(result: RunResult, setup: string, color: Colors): string
   const name = (manifest.scenario as { name?: unknown } | null)?.name;
   const all = Object.keys(result.metrics);
   const headlines = headlinesOf([result]);
-  const parts = [`${color.bold(String(name ?? 'run'))}  seed ${manifest.seed}\n${setup}`];
+  const replication = manifest.replication === 0 ? '' : `, replication ${manifest.replication}`;
+  const parts = [`${color.bold(String(name ?? 'run'))}  seed ${manifest.seed}${replication}\n${setup}`];
   if (result.timeline.length > 0) parts.push(timelineText(result.timeline, color));
   parts.push(metricsText(result, headlines, color));
   if (result.members.length > 0) parts.push(membersText(result.members, color));
