@@ -2,11 +2,20 @@
  * Connects assertions such as `drill.leader-dies.no_writes < 3s` to *drills*: runs of a scenario with one standard failure each.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import { type Drill, type PreparedScenario, planDrill } from '../run/drills/index.js';
-import type { SimulationJob } from '../run/jobs/simulate.js';
-import { drillNameOf } from '../run/judging/assertions.js';
-import type { CaseRuns } from '../run/study/study.js';
+import { type CellValues, drillNameOf } from '../run/judging/assertions.js';
+import type { CaseRuns, DrillRow } from '../run/study/study.js';
 import type { RepeatableRun, Scope } from './assertions.js';
+import { addRepetition, repeatRun } from './failed-run.js';
+import { jobOf, type ScenarioSource, type ValidScenario } from './scenario-file.js';
+
+/** A scenario that runs under drills, or one cell of its sweep: one combination of the values that the sweep varies. */
+interface DrilledScenario {
+  readonly source: ScenarioSource;
+  readonly valid: ValidScenario;
+  readonly cell: CellValues;
+}
 
 /** Returns a function that says why these drills cannot check an assertion, or undefined if they can. */
 export function drillScope(failures: readonly Drill[], scenario: PreparedScenario): Scope {
@@ -28,14 +37,53 @@ export function drillScope(failures: readonly Drill[], scenario: PreparedScenari
  * run per drill. They share one set of metrics, in which a drill's names begin with `drill.NAME.`. Each `job` reproduces its
  * run.
  */
-export function runsToJudge(job: Omit<SimulationJob, 'replication'>, { runs, drills }: CaseRuns): RepeatableRun[] {
-  return runs.flatMap(({ replication, metrics }) => [
-    { name: `replication ${replication}`, metrics, job: { ...job, replication } },
-    ...(drills?.rows ?? []).map(({ plan: { drill, set } }) => ({
-      name: `${drill}, replication ${replication}`,
-      failure: drill,
+export function runsToJudge({ source, valid, cell }: DrilledScenario, { runs, drills }: CaseRuns): RepeatableRun[] {
+  const job = jobOf(source, valid, cell);
+  const all: RepeatableRun[] = [];
+  for (const { replication, metrics } of runs) {
+    const run = { source, valid, cell, replication };
+    all.push({
+      name: `replication ${replication}`,
       metrics,
-      job: { ...job, set, replication },
-    })),
-  ]);
+      job: { ...job, replication },
+      repetition: (expect) => repeatRun({ ...run, expect }),
+    });
+    for (const row of drills?.rows ?? []) {
+      const { drill, set } = row.plan;
+      all.push({
+        name: `${drill}, replication ${replication}`,
+        failure: drill,
+        metrics,
+        job: { ...job, set, replication },
+        repetition: (expect) => repeatRun({ ...run, drill, replication: lastNeeded(row, replication), expect }),
+      });
+    }
+  }
+  return all;
+}
+
+/**
+ * The last replication that `etcdsim drill` has to run to judge this one. The loss of a zone is judged in the zone that is worst on
+ * average, and with fewer replications that may be another zone.
+ */
+function lastNeeded({ isWorstUpTo }: DrillRow, replication: number): number {
+  return isWorstUpTo?.indexOf(true, replication) ?? replication;
+}
+
+/** If an error comes from a run of one of these scenarios, adds the command that repeats the run. @returns the error */
+export function addDrillRepetition(
+  error: unknown,
+  scenarios: readonly DrilledScenario[],
+  failures: readonly Drill[],
+): Promise<unknown> {
+  return addRepetition(error, ({ fileName, set, replication, collector, failure }) => {
+    // A drill's job has its scenario's settings, followed by those of the failure.
+    const { source, valid, cell } = scenarios.find((each) => {
+      const job = jobOf(each.source, each.valid, each.cell);
+      return job.fileName === fileName && isDeepStrictEqual(job.set, set.slice(0, job.set.length));
+    })!;
+    // Every drill begins with the run without a failure, which the collector `baseline` observes.
+    const drill = collector === 'baseline' ? failures[0]!.name : failure?.name;
+    return { source, valid, cell, replication, drill };
+  });
 }

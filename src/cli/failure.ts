@@ -44,8 +44,20 @@ const INPUT_ERROR_NAMES: ReadonlySet<string> = new Set([
   'TrialFailed',
 ]);
 
-/** @returns the text for stderr, with a final newline, and the exit code */
-export function explain(error: unknown): { readonly text: string; readonly exitCode: number } {
+interface Explanation {
+  /** For stderr, with a final newline. */
+  readonly text: string;
+  readonly exitCode: number;
+}
+
+/** Explains an error. If it comes from one of several runs, the text ends with the command that repeats that run (failed-run.ts). */
+export function explain(error: unknown): Explanation {
+  const { text, exitCode } = explainCause(error);
+  const { repetition } = Object(error);
+  return { text: typeof repetition === 'string' ? `${text}${repetition}\n` : text, exitCode };
+}
+
+function explainCause(error: unknown): Explanation {
   if (error instanceof InvalidScenario) {
     return { text: `${error.errors.map((one) => formatScenarioError(one)).join('\n')}\n`, exitCode: EXIT.badInput };
   }

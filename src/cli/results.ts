@@ -62,12 +62,17 @@ export class OutFolder {
    * Writes the files, and `machine.json` beside them; does nothing without `--out`.
    *
    * @param more details of the replacement that were not yet known when the command began
+   * @param machine further fields of `machine.json`
    */
-  async write(files: ResultFiles, more: Partial<Replacement> = {}): Promise<void> {
+  async write(
+    files: ResultFiles,
+    more: Partial<Replacement> = {},
+    machine: Record<string, unknown> = {},
+  ): Promise<void> {
     const { folder, startedMs } = this;
     if (folder === undefined) return;
     const replacement = { ...this.replacement, ...more };
-    const all = { ...files, 'machine.json': machineJson(startedMs) };
+    const all = { ...files, 'machine.json': machineJson(startedMs, machine) };
     const hadResults = existsSync(join(folder, 'manifest.json'));
     await (await import('./out-folder/replace-results.js')).replaceResults(folder, all, replacement);
     printStderr(`written: ${folder}`);

@@ -9,6 +9,7 @@
 import type { Labelled, PaperFigure } from '../../report/figure.js';
 import { meansText } from '../../report/numbers.js';
 import type { Focus } from '../../report/sweep-focus.js';
+import { failedRuns } from '../../run/judging/judgement.js';
 import { capital, listed, sentences } from '../../words/list.js';
 import { breakdownFigure, isStacked } from './breakdown-figure.js';
 import { type ComparisonTable, comparisonTable } from './comparison-table.js';
@@ -136,7 +137,10 @@ function sweepSection(swept: SweptScenario, runs: RunList): ReportSection {
   const { cells, source } = swept;
   const figure = sweepFigure(swept);
   const replications = new Set(cells.map(({ replication }) => replication)).size;
-  const table = gridTable(grid, runs);
+  // A map keeps the last entry of a key, so reversing leaves each cell's worst run of the first assertion that fails there.
+  const failed = (swept.assertions ?? []).flatMap((assertion) => failedRuns(assertion, cells)).reverse();
+  const failedByCell = new Map(failed.map(({ run }) => [JSON.stringify(run.cell), run]));
+  const table = gridTable(grid, runs, (cell) => failedByCell.get(JSON.stringify(cell)));
   const notes = [
     replications > 1
       ? sentences(

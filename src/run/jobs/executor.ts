@@ -16,7 +16,7 @@ import { type Cache, commandCache, countsOf } from '../cache/cache.js';
 import { supervise } from '../plug-ins/supervise.js';
 import { Watchdog } from '../plug-ins/watchdog.js';
 import { InlineBudget, THREAD_COST_MS } from './inline-budget.js';
-import { type JobContext, type JobKind, type JobReply, unwrap } from './job.js';
+import { blameJob, type JobContext, type JobKind, type JobReply, unwrap } from './job.js';
 import { checkHeap, isThreadOutOfMemory, OutOfMemory, shortRunLimits, threadLimits } from './memory.js';
 
 export interface ExecutorOptions {
@@ -85,7 +85,7 @@ export class Executor {
     const rest = entriesFrom(jobs, done);
     const feedThread = async (): Promise<void> => {
       for (const [index, job] of rest) {
-        onResult(unwrap(await this.runInThread(kind, job), kind.title?.(job)), index);
+        onResult(unwrap(await this.runInThread(kind, job), job, kind.title?.(job)), index);
         // The results pile up in this thread.
         checkHeap();
       }
@@ -121,7 +121,7 @@ export class Executor {
       if (hits() === hitsBefore) budget.charge(limit, jobs.length - index - 1);
       // A job that was aborted at its CPU limit starts again in the pool.
       if (limit.isExceeded) return index;
-      onResult(unwrap(reply, title?.(job)), index);
+      onResult(unwrap(reply, job, title?.(job)), index);
     }
     return jobs.length;
   }
@@ -137,7 +137,7 @@ export class Executor {
     try {
       return await (watchdog ? supervise(reply, watchdog, { files, patienceMs, isQueued: true }) : reply);
     } catch (error) {
-      throw isThreadOutOfMemory(error) ? new OutOfMemory().suspecting(files) : error;
+      throw blameJob(isThreadOutOfMemory(error) ? new OutOfMemory().suspecting(files) : error, job);
     }
   }
 

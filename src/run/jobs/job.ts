@@ -58,12 +58,24 @@ export function jobHandler<Job, Result>(
   };
 }
 
+const failedJobs = new WeakMap<object, unknown>();
+
+/** Records that an error comes from this job. @returns the error */
+export function blameJob(error: unknown, job: unknown): unknown {
+  if (error instanceof Error) failedJobs.set(error, job);
+  return error;
+}
+
+/** The job that an error of an executor comes from; undefined for any other error. */
+export function failedJobOf(error: unknown): unknown {
+  return error instanceof Error ? failedJobs.get(error) : undefined;
+}
+
 /** @throws the error of a job that has failed, with the job's title */
-export function unwrap<Result>(reply: JobReply<Result>, title: string | undefined): Result {
+export function unwrap<Result>(reply: JobReply<Result>, job: unknown, title: string | undefined): Result {
   if ('result' in reply) return reply.result;
   const { error, fields } = reply;
   if (title === undefined) throw Object.assign(error, fields);
-  throw Object.assign(new Error(`${error.message}\n  in ${title}`), fields, {
-    stack: `${error.stack}\n    in ${title}`,
-  });
+  const stack = `${error.stack}\n    in ${title}`;
+  throw blameJob(Object.assign(new Error(`${error.message}\n  in ${title}`), fields, { stack }), job);
 }

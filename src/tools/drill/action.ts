@@ -9,7 +9,7 @@
 import { assertionsOf, checkAssertions, checkJunit, conclude, withAssertions } from '../../cli/assertions.js';
 import type { OptionsOf } from '../../cli/command.js';
 import { checkRates, withDowntime } from '../../cli/downtime.js';
-import { drillScope, runsToJudge } from '../../cli/drill-assertions.js';
+import { addDrillRepetition, drillScope, runsToJudge } from '../../cli/drill-assertions.js';
 import { manifestJson } from '../../cli/manifest.js';
 import { settingsOf } from '../../cli/options.js';
 import { version } from '../../cli/package-info.js';
@@ -49,17 +49,20 @@ export default async function drill(
   const assertions = await assertionsOf(valid, options, { scope: drillScope(failures, prepareForDrills(variant)) });
 
   // Run each failure, and summarize its replications.
+  const drilled = { source, valid, cell: {} };
   const [runs] = await withStudy(
     { jobs, plugIns: job.plugIns, signal: interruption(session), counting: 'runs' },
     (study) =>
       study.run([variant], { replications: firstReplications(replications), drills: failures, onlyDrills: true }),
-  );
+  ).catch(async (error: unknown) => {
+    throw await addDrillRepetition(error, [drilled], failures);
+  });
   const output = runs!.drills!;
   const rows = output.rows.map(summaryOf);
   const baseReport = drillReport(job.text, output);
   // With --failure-rate, this adds an estimate of the downtime.
   const { report, files } = withDowntime(baseReport, [{ name: valid.scenario.name, drills: output }], options);
-  const outcomes = [await checkAssertions(valid.scenario.name, assertions, runsToJudge(job, runs!), options)];
+  const outcomes = [await checkAssertions(valid.scenario.name, assertions, runsToJudge(drilled, runs!), options)];
   await destination.deliver({
     files: () => ({
       ...files,

@@ -31,6 +31,7 @@ import { type MissingRuns, missingRuns, missingText } from './missing-runs.js';
 import { givenAssertions, mergeResults, type Part, readParts } from './parts.js';
 import { publish } from './publish.js';
 import { fromCopy } from './scenario-copy.js';
+import { storedRepetition } from './stored-repetition.js';
 import { SweepFolder } from './sweep-folder.js';
 import { checkDrawable, resolveView } from './view.js';
 
@@ -47,7 +48,8 @@ export default async function merge(
   const { source: copy } = parts[0]!;
   const identity = { ...parts[0]!.identity, shard: undefined };
   warnOfOtherVersion(identity);
-  const { source, valid: parsed } = await fromCopy(copy);
+  const invocation = parts.find((part) => part.invocation !== undefined)?.invocation;
+  const { source, valid: parsed } = await fromCopy(copy, invocation);
   const valid = withAxesOf(identity, parsed);
   checkMetricNames(options.metrics, valid.described.length > 0);
   const results = mergeResults(parts);
@@ -70,10 +72,11 @@ export default async function merge(
   const cells = runsOf().flatMap(({ index }) => results.get(index) ?? []);
   checkDrawable(cells, view);
   // Failed assertions get no explanation (verdict), since that needs new runs, and `merge` simulates nothing.
-  const runs = repeatableRuns(source, valid, cells);
+  const runs = repeatableRuns(source, valid, cells, (run) => storedRepetition(run, identity));
   const assertions = await assertionsOf(valid, {});
   const judged = [await checkAssertions(valid.scenario.name, assertions, runs, { ...options, hasVerdicts: false })];
-  const folder = out.folder === undefined ? undefined : await SweepFolder.lock(out, { identity, source: copy });
+  const folder =
+    out.folder === undefined ? undefined : await SweepFolder.lock(out, { identity, source: copy, invocation });
   try {
     const merged = { cells, parts, isWhole: gaps.missing === 0 };
     const about = { view, source, valid, files: copy.files, identity, missing: gaps.missing };

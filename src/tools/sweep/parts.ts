@@ -8,8 +8,10 @@
 
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
+import { list, object, text } from '../../checking/history/shape.js';
 import { UsageError } from '../../cli/failure.js';
 import { KEPT_FOLDER_PREFIX } from '../../cli/out-folder/replace-results.js';
+import type { Invocation } from '../../cli/scenario-file.js';
 import type { CellResult } from '../../run/index.js';
 import { shellWord } from '../../words/shell.js';
 import { buildText, differences, isSameBuild, relabelled, sweepId } from './identity.js';
@@ -21,6 +23,8 @@ export interface Part extends JournalContent {
   readonly folder: string;
   /** The command-line arguments that produced the part, starting with `sweep`; undefined if they are not known. */
   readonly command: readonly string[] | undefined;
+  /** How that command named the scenario and its plug-ins; undefined if it is not known. */
+  readonly invocation?: Invocation | undefined;
 }
 
 /**
@@ -68,7 +72,7 @@ async function partIn(folder: string): Promise<Part | undefined> {
     if (error.code === 'ENOTDIR') return undefined;
     throw error;
   });
-  return journal && { ...journal, folder, command: await commandIn(folder) };
+  return journal && { ...journal, folder, ...(await machineIn(folder)) };
 }
 
 async function pathsInside(folder: string, except: string | undefined): Promise<readonly string[]> {
@@ -144,15 +148,23 @@ export function givenAssertions(parts: readonly Part[]): readonly string[] {
   return [...new Set(texts)];
 }
 
-async function commandIn(folder: string): Promise<readonly string[] | undefined> {
+const invocationShape = object({
+  scenario: text,
+  set: list(object({ path: text, value: text })),
+  own: object({ 'workload?': text, 'faults?': list(text), 'invariants?': list(text) }),
+  axisValues: list(list(text)),
+});
+
+/** What the folder's `machine.json` says about the command that made it. */
+async function machineIn(folder: string): Promise<Pick<Part, 'command' | 'invocation'>> {
   try {
-    const { command } = JSON.parse(await readFile(join(folder, 'machine.json'), 'utf8'));
+    const { command, invocation } = JSON.parse(await readFile(join(folder, 'machine.json'), 'utf8'));
     const args: unknown = Array.isArray(command) ? command.slice(1) : undefined;
-    return Array.isArray(args) && args[0] === 'sweep' && args.every((arg) => typeof arg === 'string')
-      ? args
-      : undefined;
+    const isSweep = Array.isArray(args) && args[0] === 'sweep' && args.every((arg) => typeof arg === 'string');
+    const isReadable = invocationShape(invocation, 'invocation').length === 0;
+    return { command: isSweep ? args : undefined, invocation: isReadable ? invocation : undefined };
   } catch {
-    return undefined;
+    return { command: undefined };
   }
 }
 

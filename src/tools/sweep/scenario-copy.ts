@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { commit } from '../../cli/package-info.js';
 import { filesFor } from '../../cli/report-file.js';
-import type { ScenarioSource, ValidScenario } from '../../cli/scenario-file.js';
+import type { Invocation, ScenarioSource, ValidScenario } from '../../cli/scenario-file.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { fingerprint, programFingerprint } from '../../run/cache/fingerprints.js';
 import { fileInput } from '../../run/cache/identity.js';
@@ -47,7 +47,10 @@ export async function originOf({ files: { files = {} }, plugIns }: ScenarioCopy)
 }
 
 /** The scenario, as `loadScenario` returned it to the sweep. */
-export async function fromCopy(copy: ScenarioCopy): Promise<{ source: ScenarioSource; valid: ValidScenario }> {
+export async function fromCopy(
+  copy: ScenarioCopy,
+  invocation?: Invocation,
+): Promise<{ source: ScenarioSource; valid: ValidScenario }> {
   const { text, set, vary, where, plugIns: described } = copy;
   const [{ choicesWith }, { InvalidScenario, parseScenario }] = await Promise.all([
     import('../../run/index.js'),
@@ -69,6 +72,6 @@ export async function fromCopy(copy: ScenarioCopy): Promise<{ source: ScenarioSo
   return {
     source: { path: 'scenario.yaml', shownAs: 'scenario.yaml', text, bytes: new TextEncoder().encode(text) },
     // Here `plugIns` lists the files to load: none, since nothing will run.
-    valid: { ...parsed, set, vary, where, choices, plugIns: [], described, namedFiles: new Map() },
+    valid: { ...parsed, set, vary, where, choices, plugIns: [], described, namedFiles: new Map(), invocation },
   };
 }

@@ -14,6 +14,7 @@ import { machineJson } from '../../cli/manifest.js';
 import { makeFolder } from '../../cli/out-files.js';
 import { type ResultFiles, replaceResults } from '../../cli/out-folder/replace-results.js';
 import type { OutFolder } from '../../cli/results.js';
+import type { Invocation } from '../../cli/scenario-file.js';
 import { writeWhole } from '../../cli/whole-file.js';
 import type { CellResult } from '../../run/index.js';
 import { isSameBuild, type SweepIdentity, sweepId } from './identity.js';
@@ -24,6 +25,11 @@ import { checkNothingUnfinished, type ResumedSweep, resumableRuns } from './resu
 
 const MACHINE = 'machine.json';
 
+/** The journal's header, and how the user named the scenario. That depends on the machine, so it goes into `machine.json`. */
+interface FolderHeader extends JournalHeader {
+  readonly invocation?: Invocation | undefined;
+}
+
 export class SweepFolder {
   /** The finished runs that `start` has resumed from an existing journal. */
   completed: readonly CellResult[] = [];
@@ -32,12 +38,12 @@ export class SweepFolder {
   journal: SweepJournal | undefined = undefined;
   readonly path: string;
   private readonly out: OutFolder;
-  private readonly header: JournalHeader;
+  private readonly header: FolderHeader;
   private readonly unlock: () => Promise<void>;
   /** The paths of the drafts, relative to the folder. */
   private drafts: readonly string[] = [];
 
-  private constructor(out: OutFolder, header: JournalHeader, unlock: () => Promise<void>) {
+  private constructor(out: OutFolder, header: FolderHeader, unlock: () => Promise<void>) {
     this.path = out.folder!;
     this.out = out;
     this.header = header;
@@ -45,7 +51,7 @@ export class SweepFolder {
   }
 
   /** @throws UsageError if another sweep writes there */
-  static async lock(out: OutFolder, header: JournalHeader): Promise<SweepFolder> {
+  static async lock(out: OutFolder, header: FolderHeader): Promise<SweepFolder> {
     const folder = out.folder!;
     const isNew = !existsSync(folder);
     await makeFolder(folder);
@@ -66,7 +72,7 @@ export class SweepFolder {
    * @throws UsageError if `resume` finds another sweep's runs, or if unfinished work would be lost
    */
   async start({ resume, isComplete }: Pick<ResumedSweep, 'isComplete'> & { readonly resume: boolean }): Promise<void> {
-    const { identity } = this.header;
+    const { identity, invocation } = this.header;
     const inFolder = await readJournal(join(this.path, JOURNAL));
     const inSubfolder = await readJournal(join(this.path, UNFINISHED, JOURNAL));
     const latest = inSubfolder ?? inFolder;
@@ -86,13 +92,14 @@ export class SweepFolder {
     this.drafts = await draftsIn(this.path, subfolder);
     this.journal = await SweepJournal.create(join(folder, JOURNAL), this.header, this.completed);
     if (this.drafts.includes(join(subfolder, MACHINE))) {
-      await writeWhole(join(folder, MACHINE), machineJson(Date.now(), { durationSec: undefined }));
+      await writeWhole(join(folder, MACHINE), machineJson(Date.now(), { durationSec: undefined, invocation }));
     }
   }
 
   /** Replaces the earlier results by those of the sweep that `start` began. */
   async finish(files: ResultFiles, cells: readonly CellResult[]): Promise<void> {
-    const owner = ownerOf(this.header.identity);
+    const { identity, invocation } = this.header;
+    const owner = ownerOf(identity);
     if (this.otherBuildIdentity !== undefined) {
       // Keep the other build's files, and add only those that are missing.
       const all = Object.entries({ ...files, [MACHINE]: machineJson(Date.now()) });
@@ -103,7 +110,7 @@ export class SweepFolder {
     }
     await this.journal?.close();
     const journal = journalText(this.header, cells, { isWhole: true });
-    await this.out.write({ ...files, [JOURNAL]: journal }, { owner, drafts: this.drafts });
+    await this.out.write({ ...files, [JOURNAL]: journal }, { owner, drafts: this.drafts }, { invocation });
     // Drafts in the folder itself have been overwritten by the results.
     if (!this.drafts.includes(JOURNAL)) await this.discardDrafts();
   }
@@ -114,14 +121,14 @@ export class SweepFolder {
    * @throws UsageError if the folder holds an interrupted sweep whose runs are not among `cells`
    */
   async finishMerge(files: ResultFiles, { cells, parts, isWhole }: MergedRuns): Promise<void> {
-    const { identity } = this.header;
+    const { identity, invocation } = this.header;
 
     // Merging a folder into itself only rewrites the outputs, and keeps the journal.
     if (parts.length === 1 && (await realpath(parts[0]!.folder)) === (await realpath(this.path))) {
       const drafts = await draftsIn(this.path, '');
       const own = parts[0]!.identity;
       const isPartial = !isWhole && own.shard === undefined;
-      await this.out.write(files, { owner: ownerOf(own), isPartial, drafts, retained: [JOURNAL] });
+      await this.out.write(files, { owner: ownerOf(own), isPartial, drafts, retained: [JOURNAL] }, { invocation });
       return;
     }
     const existing = await readJournal(join(this.path, JOURNAL));
@@ -132,7 +139,7 @@ export class SweepFolder {
     if (hasOtherRuns) checkNothingUnfinished(this.path, existing, identity);
     const journal = journalText(this.header, cells, { isWhole });
     const inputs = parts.map(({ folder }) => folder);
-    await this.out.write({ ...files, [JOURNAL]: journal }, { inputs, isPartial: !isWhole });
+    await this.out.write({ ...files, [JOURNAL]: journal }, { inputs, isPartial: !isWhole }, { invocation });
   }
 
   async discardDrafts(): Promise<void> {

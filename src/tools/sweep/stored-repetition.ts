@@ -1,0 +1,55 @@
+/*
+ * Builds the command that repeats a stored run, for `merge` and for the finished sweep of another build. Such a run may come from
+ * another machine, so the command is given only if this build and the files here are the ones that made the run.
+ *
+ * A sweep's *identity* has the fingerprints (hashes) of its build and of its files. No plug-in is run to compare them.
+ */
+
+import { dirname, resolve } from 'node:path';
+import type { KnownFiles, Repetition, RunToRepeat } from '../../cli/repeat-command.js';
+import { fingerprint, programFingerprint } from '../../run/cache/fingerprints.js';
+import type { Input } from '../../run/cache/identity.js';
+import { buildText, type SweepIdentity } from './identity.js';
+
+export async function storedRepetition(run: RunToRepeat, identity: SweepIdentity): Promise<Repetition> {
+  const { origin } = identity;
+  if (origin?.build !== programFingerprint()) {
+    return { missing: `the run was made by another build: etcdsim ${buildText(identity)}` };
+  }
+  const { repetitionOf } = await import('../../cli/repeat-command.js');
+  return repetitionOf(run, await storedFiles(run, origin.inputs));
+}
+
+/** Recognises the files of a sweep by their content, wherever they lie. */
+async function storedFiles({ valid }: RunToRepeat, inputs: readonly Input[]): Promise<KnownFiles> {
+  const [{ ModuleGraph }, { traceText }, { modelText }] = await Promise.all([
+    import('../../run/plug-ins/modules/index.js'),
+    import('../../run/trace-file.js'),
+    import('../../run/forecast/models.js'),
+  ]);
+  const graph = new ModuleGraph();
+  return {
+    plugInAt(file) {
+      // The first module is the plug-in itself, and the others are its imports.
+      const modules = ifReadable(() => graph.contentsOf(graph.at(file)).files) ?? [];
+      const used = modules.map((module) => inputs.find((input) => input.fingerprint === module.fingerprint));
+      if (used.includes(undefined)) return undefined;
+      return valid.described.find(({ kind, name }) => used[0]?.name === `the ${kind} ${name}`);
+    },
+    changedFile(source) {
+      const isUnchanged = ({ path, fingerprint: stored }: Input): boolean =>
+        [() => traceText(resolve(dirname(source.path), path!)), () => modelText(path!)].some(
+          (read) => ifReadable(() => fingerprint(read())) === stored,
+        );
+      return inputs.find((input) => input.path !== undefined && !isUnchanged(input))?.path;
+    },
+  };
+}
+
+function ifReadable<Value>(read: () => Value): Value | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}
