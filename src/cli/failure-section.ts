@@ -26,10 +26,9 @@ export function withFailuresFirst<Of extends ReportOfCommand>(report: Of, scenar
   if (first === undefined) return report;
 
   const { content } = report;
-  const checked = scenarios.flatMap(({ outcomes }) => outcomes.filter((outcome) => 'failed' in outcome));
-  const names = scenarios.length === 1 ? scenarios[0]!.scenario : counted(scenarios.length, 'scenario');
+  const names = scenarios.length === 1 ? scenarios[0]!.scenario : capital(counted(scenarios.length, 'scenario'));
   const headline: ReportSection = {
-    question: [`${names}: ${failures.length} of ${counted(checked.length, 'assertion')} failed`],
+    question: [`${names}: ${counted(failures.length, 'assertion')} failed`],
     answer: first.heading,
     reason: `${capital(findingText(first.assertion, first.failed[0]!))}.`,
     notes: [],
@@ -46,11 +45,13 @@ export function withFailuresFirst<Of extends ReportOfCommand>(report: Of, scenar
 
   // The failed runs are added at the end, so that the links to the other runs keep their numbers.
   const runs = new RunList(content);
+  const rows = failures.flatMap((failure) => rowsOf(failure, runs));
   const repetitions = failures.flatMap(({ repetition }) => repetition ?? []);
   const section: ReportSection = {
     ...headline,
     cause: first.cause.replaceAll('\n', ' ') || undefined,
-    table: { head: ['The worst runs'], rows: failures.flatMap((failure) => rowsOf(failure, runs)) },
+    // With one failed assertion, the headline is the heading of its runs.
+    table: { head: ['The worst runs'], rows: failures.length === 1 ? rows.slice(1) : rows },
     commands: repetitions.flatMap((each) => ('command' in each ? each.command : [])),
     notes: [...new Set(repetitions.flatMap((each) => ('missing' in each ? `${capital(repetitionText(each))}.` : [])))],
   };

@@ -30,11 +30,13 @@ async function storedFiles({ valid }: RunToRepeat, inputs: readonly Input[]): Pr
   const graph = new ModuleGraph();
   return {
     plugInAt(file) {
-      // The first module is the plug-in itself, and the others are its imports.
-      const modules = ifReadable(() => graph.contentsOf(graph.at(file)).files) ?? [];
-      const used = modules.map((module) => inputs.find((input) => input.fingerprint === module.fingerprint));
-      if (used.includes(undefined)) return undefined;
-      return valid.described.find(({ kind, name }) => used[0]?.name === `the ${kind} ${name}`);
+      // Both lists have the plug-in's own file, followed by its imports.
+      const fingerprintsOf = (files: readonly Input[]): string => files.map((each) => each.fingerprint).join();
+      const found = ifReadable(() => fingerprintsOf(graph.contentsOf(graph.at(file)).files));
+      return valid.described.find(
+        ({ kind, name }) =>
+          found === fingerprintsOf(inputs.filter((input) => input.name.endsWith(`the ${kind} ${name}`))),
+      );
     },
     changedFile(source) {
       const isUnchanged = ({ path, fingerprint: stored }: Input): boolean =>

@@ -76,6 +76,38 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
+  test('of a failed assertion begins with it, and every link of the failed cell opens the failing run', async () => {
+    const file = join(emptyFolder(), 'failed.html');
+    const jitter = ['--set', 'network.members.egress.jitter=5ms', '--set', 'workload.count=5'];
+    const args = [...jitter, '--replications', '6', '--expect', 'put_latency < 1ms', '--report', file];
+    const { stderr } = await invoke('sweep', 'hello', ...args);
+    const replication = /--replication\s+(\d)/.exec(stderr.replaceAll('\\\n', ''))![1]!;
+    expect(replication).not.toBe('0');
+    const { stdout } = await invoke('run', 'hello', ...jitter, '--replication', replication, '--format', 'json');
+
+    const { page, troubles } = await open(browser, { file });
+    expect(await page.locator('#report strong').first().textContent()).toMatch(/^Failed: put_latency < 1ms/);
+    await page.addInitScript(LISTEN);
+    for (const table of [0, 1]) {
+      await page.goto('about:blank');
+      await page.goto(String(pathToFileURL(file)));
+      await page.locator('#report table').nth(table).locator('a').first().click();
+      await page.getByText(`This is replication ${replication}.`).waitFor();
+      expect(JSON.parse((await page.evaluate('heard[0]')) as string)).toEqual(JSON.parse(stdout).metrics);
+    }
+    await page.getByRole('button', { name: 'Share' }).click();
+    expect(await page.locator('.share code').first().textContent()).toContain(`--replication ${replication}`);
+    expect(troubles).toEqual([]);
+  });
+
+  test('of a run that fails an assertion shows the failure above that replication', async () => {
+    const file = join(emptyFolder(), 'failed.html');
+    await invoke('run', 'hello', ...SMALL, '--replication', '3', '--expect', 'operations > 20', '--report', file);
+    const { page } = await open(browser, { file });
+    expect(await page.locator('.failed-assertion').textContent()).toBe('Failed: operations > 20 (20 in the run)');
+    await page.getByText('This is replication 3.').waitFor();
+  });
+
   test('of a counterexample shows the violation', async () => {
     const folder = emptyFolder();
     const file = join(folder, 'bug.html');
