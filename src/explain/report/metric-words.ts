@@ -25,6 +25,8 @@ const TITLES: Readonly<Record<string, string>> = {
   delete_latency: 'Delete latency',
   errors: 'Failed requests',
   failed_requests: 'Failed or unanswered requests',
+  failed_request_share: 'Share of failed or unanswered requests',
+  failed_api_call_share: 'Share of failed or unanswered API calls',
   unanswered: 'Unanswered requests',
   lost_leases: 'Lost leases',
   overdue_leases: 'Leases that outlive their TTL',

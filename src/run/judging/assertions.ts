@@ -81,9 +81,17 @@ export function readAssertion(
   }
 
   const limit = readAmount(amount, found.unit);
-  if (typeof limit !== 'number') return limit;
-  return { text: text.trim(), metric, comparison, limit };
+  if (typeof limit === 'number') return { text: text.trim(), metric, comparison, limit };
+  const share = amount.endsWith('%') ? SHARE_BY_COUNT.get(parseMetric(metric).family) : undefined;
+  if (share === undefined) return limit;
+  return { ...limit, hint: `${metric} is a count; for a share, write ${share} ${comparison} ${amount}` };
 }
+
+/** For a count of failures, the metric that can be compared with a percentage. */
+const SHARE_BY_COUNT: ReadonlyMap<string, string> = new Map([
+  ...['errors', 'errors: *', 'errors_*', 'unanswered'].map((count) => [count, 'failed_request_share'] as const),
+  ...['api_calls_failed', 'api_calls_unanswered'].map((count) => [count, 'failed_api_call_share'] as const),
+]);
 
 /** Whether a run has to pass an assertion. */
 export function appliesTo({ onlyIn }: Assertion, { cell }: { readonly cell?: CellValues }): boolean {

@@ -5,6 +5,7 @@ import { cpuUse } from './cpu-use.js';
 import { crossZoneTraffic } from './cross-zone-traffic.js';
 import { databases } from './databases.js';
 import { emptyReads } from './empty-reads.js';
+import { failedRequests } from './failed-requests.js';
 import { fsyncs } from './fsyncs.js';
 import { fullQuota } from './full-quota.js';
 import { hedges } from './hedges.js';
@@ -27,6 +28,7 @@ export const meters: readonly ((run: MeasuredRun) => Meter)[] = [
   times,
   leaderChanges,
   acknowledgedWrites,
+  failedRequests,
   missedFaults,
   fullQuota,
   aftermath,
