@@ -11,6 +11,7 @@
 
 import { cross, max, sum } from 'd3-array';
 import { area, curveLinear, curveStepAfter, line } from 'd3-shape';
+import { groupBy } from '../engine/index.js';
 import type { Leaders } from '../run/measuring/leaderships.js';
 import type { ShadedFault } from '../run/measuring/outcomes.js';
 import type { FigureSeries, FigureSpec } from '../run/result.js';
@@ -205,9 +206,9 @@ interface LinePlot extends Plot {
 function panelMarks({ series, others = [], leaders }: LinePanel, plot: LinePlot, style: LineStyle): readonly string[] {
   const { x, y } = plot;
   const colorOf = (name: string): string => style.looks.get(name)?.color ?? SOFT;
-  const parts = others.map(
-    (each) => `<path d="${pathOf(each, plot)}" fill="none" stroke="${SOFT}" stroke-opacity="0.25"/>`,
-  );
+  const parts = others
+    .flatMap(unbrokenParts)
+    .map((each) => `<path d="${pathOf(each, plot)}" fill="none" stroke="${SOFT}" stroke-opacity="0.25"/>`);
 
   // Simulated series, shifted sideways if their whiskers would overlap.
   const simulated = series.filter(({ measured }) => !measured);
@@ -218,7 +219,8 @@ function panelMarks({ series, others = [], leaders }: LinePanel, plot: LinePlot,
     const runs = (each.runs ?? []).map(([at, value], run) =>
       runDotAt(shiftedPlot.x(at) + 12 * jitterOf(run), y(value), color),
     );
-    parts.push(simulatedMarks(each, shiftedPlot, style), runs.join(''), ...caveatMarks(each, color, shiftedPlot));
+    const marks = unbrokenParts(each).map((part) => simulatedMarks(part, shiftedPlot, style));
+    parts.push(...marks, runs.join(''), ...caveatMarks(each, color, shiftedPlot));
   }
 
   // Measured series, as rings on top.
@@ -229,6 +231,14 @@ function panelMarks({ series, others = [], leaders }: LinePanel, plot: LinePlot,
     parts.push(rings.join(''));
   }
   return leaders ? [...parts, leaderStrip(leaders, colorOf, plot)] : parts;
+}
+
+/** Splits a series at its gaps. A point that is left alone becomes a dot, since it has no line. */
+function unbrokenParts(series: FigureSeries): readonly FigureSeries[] {
+  const { points, gaps } = series;
+  if (gaps === undefined) return [series];
+  const parts = groupBy(points, ([at]) => gaps.filter((gap) => gap < at).length);
+  return [...parts.values()].map((own) => ({ ...series, points: own, ...(own.length === 1 && { hasDots: true }) }));
 }
 
 /** Series whose whiskers would hide each other are spread over this width, px. */

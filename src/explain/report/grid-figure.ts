@@ -87,9 +87,11 @@ function lineFigure(grid: Grid, { title, label, values, layout, areRatios }: Plo
   }
 
   // Otherwise each panel has one line per value of the series axis.
+  const lineNameOf = nameBy([...seriesAxes, ...roles.panels]);
+  const runsByLine = groupBy(grid.cells, lineNameOf);
   const seriesOf = (cells: readonly GridCell[]) =>
     [...groupBy(cells, nameBy(seriesAxes))].flatMap(([name, group]) => [
-      lineOf(along, name, group),
+      withGaps(lineOf(along, name, group), along, runsByLine.get(lineNameOf(group[0]!))),
       ...measuredSeries(grid, along, [name, group]),
     ]);
   if (roles.panels.length === 0 || values.length === 0) return { ...frameOf(along), series: seriesOf(values) };
@@ -159,6 +161,14 @@ function lineOf(along: WordedAxis, name: string, group: readonly GridCell[]): Fi
     ({ cell, interval: { mean, ciLow, ciHigh } }) => [numberOf(along, cell[along.path]), mean, ciLow, ciHigh] as const,
   );
   return { name, points: points.sort(([a], [b]) => a - b), ...marksOf(along, group) };
+}
+
+/** Marks the cells of a line that ran but are not drawn, so that the line does not suggest a value for them. */
+function withGaps(series: FigureSeries, along: WordedAxis, runs: Grid['cells'] = []): FigureSeries {
+  const drawn = new Set(series.points.map(([x]) => x));
+  const values = new Set(runs.map(({ cell }) => cell[along.path]));
+  const gaps = [...values].map((value) => numberOf(along, value)).filter((x) => !drawn.has(x));
+  return gaps.length === 0 ? series : { ...series, gaps };
 }
 
 /** Measurements of real clusters beside a simulated line: rings, or dots if they were held out from calibration. */
