@@ -26,6 +26,8 @@ export class UsageError extends Error {
   }
 }
 
+const PLUG_IN_GUIDE = 'docs/guides/plug-ins.md has the rules, and lists what a balancer can read and call';
+
 /** Errors that need no stack trace. They are matched by name, since one from a worker thread has lost its class. */
 const INPUT_ERROR_NAMES: ReadonlySet<string> = new Set([
   'BadTrace',
@@ -64,6 +66,9 @@ function explainCause(error: unknown): Explanation {
   if (error instanceof UsageError) {
     const hint = error.hint === undefined ? '' : `\nhint: ${error.hint}`;
     return { text: `error: ${error.message}${hint}\n`, exitCode: EXIT.badInput };
+  }
+  if (error instanceof Error && error.name === 'PlugInError' && !error.message.includes('\nhint: ')) {
+    return { text: `error: ${error.message}\nhint: ${PLUG_IN_GUIDE}\n`, exitCode: EXIT.badInput };
   }
   if (error instanceof Error && INPUT_ERROR_NAMES.has(error.name)) {
     return { text: `error: ${error.message}\n`, exitCode: EXIT.badInput };

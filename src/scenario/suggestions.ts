@@ -39,6 +39,10 @@ export function suggestionsFor(path: KeyPath, data: unknown, known: readonly str
   // An example keeps the user's value only if the suggested setting accepts that value.
   const takesValue = ({ examples }: Suggestion): boolean => examples[0]?.value === value;
 
+  // Removing a key that holds assertions would drop the checks. In `sweep`, such texts are more likely the conditions of `where`.
+  const isExpect = (path.length === 1 && isNameOfAssertions(key)) || holdsAssertions(value);
+  if (isExpect && path[0] !== 'sweep') return [suggest('expect')];
+
   // 1. By its spelling, or by its name elsewhere. `clients: 4` is spelled like `client`, but only `workload.clients` takes a number.
   const bare = key.replace(/[-_]/g, '').toLowerCase();
   const similar = nearest(key, known) ?? known.find((name) => name.replaceAll('-', '') === bare);
@@ -77,6 +81,17 @@ export function suggestionsFor(path: KeyPath, data: unknown, known: readonly str
   );
   const paths = meant === undefined ? [] : likelyPaths([...path.slice(0, -1), meant], data);
   return paths.slice(0, MAX_SUGGESTIONS).map((name) => suggest(name));
+}
+
+/** What other tools call `expect`, such as `thresholds` in k6. */
+function isNameOfAssertions(key: string): boolean {
+  return /^(assert(ion)?|expect(ation|ed)?|threshold|check|slo)s?$/i.test(key);
+}
+
+/** Whether a value is an assertion such as `errors = 0`, or a list of assertions. */
+function holdsAssertions(value: unknown): boolean {
+  const items = [value].flat();
+  return items.length > 0 && items.every((item) => typeof item === 'string' && /^\w\S*\s*[<>=]=?\s*\d\S*$/.test(item));
 }
 
 /** For an unknown key in a fault or workload: the keys beside it whose name or help text has its words. */

@@ -1,0 +1,91 @@
+/* Inputs with which a new user used to get stuck. Each has to lead to the next step. */
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { Stream } from '../../src/engine/streams.js';
+import { emptyFolder, invoke } from './invoke.js';
+
+const SCENARIO = 'name: small\nworkload: { kind: sequential, operations: put, count: 5 }\n';
+
+function fileWith(name: string, text: string): string {
+  const file = join(emptyFolder(), name);
+  writeFileSync(file, text);
+  return file;
+}
+
+test.each([
+  'assertions: [errors = 0]',
+  'assert: errors = 0',
+  'thresholds: { errors: 0 }',
+  'must: [put_latency_p99 < 100ms, errors = 0]',
+  'stop: { expect: [errors = 0] }',
+])('the key in "%s" suggests expect, and not its removal', async (line) => {
+  const { stderr, exitCode } = await invoke('run', fileWith('s.yaml', SCENARIO + line));
+  expect(exitCode).toBe(2);
+  expect(stderr).toContain('hint: did you mean expect?');
+});
+
+test.each([
+  ['errors < 1%', 'failed_request_share < 1%'],
+  ['unanswered <= 0.5 %', 'failed_request_share <= 0.5 %'],
+  ['api_calls_failed < 2%', 'failed_api_call_share < 2%'],
+])('%s suggests %s', async (written, meant) => {
+  const { stderr, exitCode } = await invoke('run', 'hello', '--expect', written);
+  expect(exitCode).toBe(2);
+  expect(stderr).toContain(meant);
+});
+
+describe('an assertion on operations_refused', () => {
+  const file = () => fileWith('s.yaml', `${SCENARIO}expect: [operations_refused = 0]`);
+
+  test('passes without an admin operation, but warns and suggests errors', async () => {
+    const { stderr, exitCode } = await invoke('run', file(), '--set', 'faults=[{at: 1ms, action: crash, target: m3}]');
+    expect(exitCode).toBe(0);
+    expect(stderr).toMatch(/no admin operation.*assert errors.*passed: operations_refused = 0/s);
+  });
+
+  test('gets no warning if the scenario or a cell has an admin operation', async () => {
+    const faults = '[{at: 1ms, action: compact, target: leader}]';
+    expect((await invoke('run', file(), '--set', `faults=${faults}`)).stderr).not.toContain('no admin operation');
+    expect((await invoke('sweep', file(), '--vary', `faults=[],${faults}`)).stderr).not.toContain('no admin operation');
+  });
+});
+
+test('options for scrapes warn without --openmetrics', async () => {
+  const args = ['run', fileWith('s.yaml', SCENARIO), '--scrape-interval', '1s', '--start-time', '2026-03-01'];
+  const { stderr, exitCode } = await invoke(...args);
+  expect([exitCode, stderr.match(/has no effect without --openmetrics/g)?.length]).toEqual([0, 2]);
+  expect((await invoke(...args, '--openmetrics', '-')).stderr).not.toContain('no effect');
+});
+
+test('the guide that the error of a plug-in names lists all that a balancer is given', { tags: 'long' }, async () => {
+  // This balancer breaks a rule on purpose: its error carries the names of everything that it has seen.
+  const code = `const seen = new Set();
+    const note = (name, object) => Object.keys(object).forEach((key) => seen.add(name + '.' + key));
+    export default { name: 'spy', summary: 'lists its arguments',
+      remember: (channel) => note('channel', channel),
+      newPicker: (ready, env) => ({
+        pick: () => ({ kind: 'complete', subconnection: ready[0] }),
+        ended(end) {
+          for (const [name, object] of Object.entries({ env, end, call: end.call, subconnection: ready[0] })) note(name, object);
+          throw new Error([...seen].join(' '));
+        },
+      }) };`;
+  const { stderr } = await invoke(
+    'run',
+    'hello',
+    '--balancer',
+    fileWith('spy.mjs', code),
+    '--set',
+    'client.proxy=true',
+  );
+  const guide = readFileSync(new URL(`../../${/hint: (\S+\.md)/.exec(stderr)![1]}`, import.meta.url), 'utf8');
+  const methods = Object.getOwnPropertyNames(Stream.prototype).filter((name) => name !== 'constructor');
+  const names = [
+    ...stderr.match(/\b(env|end|call|channel|subconnection)\.\w+/g)!,
+    ...methods.map((name) => `stream.${name}`),
+  ];
+  expect(names).toEqual(expect.arrayContaining(['end.placedUs', 'channel.endStreams', 'stream.pickFrom']));
+  expect(names.filter((name) => !guide.includes(`\`${name}`))).toEqual([]);
+});
