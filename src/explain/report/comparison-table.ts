@@ -18,6 +18,7 @@ import { countText } from '../../words/number.js';
 import { captionOf, labelOf, settingOf, type WordedAxis } from './axis-words.js';
 import { trendRows } from './course-answer.js';
 import { gridTitle, unitText } from './grid.js';
+import { isChangedByFailures, SUCCESSFUL_ONLY, successfulText } from './successful-latency.js';
 import { meansOf, type SweepComparison } from './sweep-comparison.js';
 
 export interface ComparisonTable {
@@ -41,6 +42,11 @@ export function comparisonTable(comparison: SweepComparison): ComparisonTable {
   const axes = secondValue === undefined ? otherAxes : [...otherAxes, axis];
   const meanHead = secondValue === undefined ? headOf(axis, onlyValue!, 'mean') : 'mean';
 
+  // If failed requests weigh on the means, a further column has both means without them.
+  const hasFailures = isChangedByFailures(grid.cells, grid.metric);
+  const successfulMeans = ({ cell }: AxisComparison): string =>
+    [cell, { ...cell, [axis.path]: comparison.reference }].map((each) => successfulText(grid, each)).join(' vs ');
+
   const rows = shown.map((row) => {
     const paired = hidesDifference(row.outcome) ? undefined : row.paired;
     return [
@@ -49,6 +55,7 @@ export function comparisonTable(comparison: SweepComparison): ComparisonTable {
       paired === undefined ? '-' : differenceField(paired) + unit,
       factorField(factorOf(paired, factorKind)),
       resultField(row, comparison),
+      ...(hasFailures ? [successfulMeans(row)] : []),
     ];
   });
   return {
@@ -60,9 +67,10 @@ export function comparisonTable(comparison: SweepComparison): ComparisonTable {
       'difference',
       factorKind,
       'result',
+      ...(hasFailures ? [SUCCESSFUL_ONLY] : []),
     ],
     rows,
-    right: [0, 1, 2, 3].map((i) => axes.length + i),
+    right: [0, 1, 2, 3, ...(hasFailures ? [5] : [])].map((i) => axes.length + i),
     notes: notesOf(shown, comparison),
   };
 }

@@ -179,7 +179,7 @@ interface ComparedAlong extends Pick<SweepComparison, 'axis' | 'reference'> {
   readonly swept: SweptScenario;
 }
 
-function compareMetric(grid: Grid, { axis, reference, swept }: ComparedAlong): SweepComparison {
+export function compareMetric(grid: Grid, { axis, reference, swept }: ComparedAlong): SweepComparison {
   const { metric, cells } = grid;
   const { error, planned } = swept;
   const rows = compareAlong(cells, { metric, unit: unitOf(grid), axis: axis.path, reference, error, planned });
@@ -192,6 +192,12 @@ function compareMetric(grid: Grid, { axis, reference, swept }: ComparedAlong): S
 
   const otherAxes = grid.axes.filter((each) => each !== axis && each.values.length > 1);
   return { grid, axis, reference, otherAxes, rows, findings: findingsOf(rows, factorKind), isSpeed, factorKind };
+}
+
+/** A comparison reduced to one value of its axis. */
+export function onlyValue(comparison: SweepComparison, value: string): SweepComparison {
+  const rows = comparison.rows.filter((row) => row.value === value);
+  return { ...comparison, rows, findings: findingsOf(rows, comparison.factorKind) };
 }
 
 /** Up to this many values that differ in the same way get a finding each. More share one. */

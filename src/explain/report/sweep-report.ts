@@ -25,6 +25,7 @@ import { ratioFigure } from './ratio-figure.js';
 import { RunList } from './run-list.js';
 import { rankingTables } from './sample-ranking.js';
 import type { ReportSection, SectionCell } from './section.js';
+import { phraseIn } from './successful-latency.js';
 import { sweepAnswer } from './sweep-answer.js';
 import { comparisonsOf } from './sweep-comparison.js';
 import { analysisOf, baselineIn, inReadableUnit, type SweptScenario } from './swept-scenario.js';
@@ -63,7 +64,7 @@ function plainFigure(swept: SweptScenario): PaperFigure | undefined {
     // Several metrics are drawn as the values of an extra axis. `grid` has rescaled only the main metric, so use the raw runs.
     const unscaledGrid = { ...grid, cells: swept.cells };
     const unit = unitOf(unscaledGrid);
-    const labels = metrics.map((value) => ({ value, label: metricPhrase(value), number: undefined }));
+    const labels = metrics.map((value) => ({ value, label: phraseIn(swept.cells, value), number: undefined }));
     const axis = { path: METRIC, name: METRIC, quantity: METRIC, unit: '', values: labels };
     const values = metrics.flatMap((metric) =>
       plottedCells({ ...unscaledGrid, metric }, layout).map((each) => ({

@@ -23,6 +23,7 @@ import { captionOf, labelOf, settingOf } from './axis-words.js';
 import { type ComparisonTable, comparisonTable, MAX_HEAD_LENGTH } from './comparison-table.js';
 import { gridTitle, unitText } from './grid.js';
 import { nameBy } from './plotted.js';
+import { isChangedByFailures, SUCCESSFUL_ONLY, successfulText } from './successful-latency.js';
 import { meansOf, type ShownMean, type SweepComparison } from './sweep-comparison.js';
 
 /** A grid with more compared cells has its values side by side. */
@@ -50,16 +51,20 @@ function withReferenceAsRow(comparison: SweepComparison): ComparisonTable {
   const table = comparisonTable(comparison);
   const estimates = new Map([[reference, rows[0]!.reference], ...rows.map(({ value, own }) => [value, own] as const)]);
 
-  // The table ends with the difference, the factor and the result.
-  const results = new Map(rows.map(({ value }, i) => [value, table.rows[i]!.slice(-3)]));
+  // Keep the table's difference, factor and result.
+  const resultsOf = (fields: readonly string[]) => fields.slice(table.right[2], table.right[2]! + 3);
+  const results = new Map(rows.map(({ value }, i) => [value, resultsOf(table.rows[i]!)]));
+  const hasFailures = isChangedByFailures(grid.cells, grid.metric);
   const lines = axis.values
     .filter(({ value }) => estimates.has(value))
     .map(({ value, label }) => {
       const estimate = estimates.get(value);
       const mean = estimate && estimateText(estimate, unitText(grid, grid.metric));
-      return [label, mean ?? '-', ...(results.get(value) ?? [])];
+      const successful = hasFailures ? [successfulText(grid, { [axis.path]: value })] : [];
+      return [label, mean ?? '-', ...successful, ...(results.get(value) ?? [])];
     });
-  return { ...table, head: [axis.name, 'mean', ...table.head.slice(-3)], rows: lines, right: [1, 2, 3] };
+  const head = [axis.name, 'mean', ...(hasFailures ? [SUCCESSFUL_ONLY] : []), ...resultsOf(table.head)];
+  return { ...table, head, rows: lines, right: hasFailures ? [1, 2, 3, 4] : [1, 2, 3] };
 }
 
 /** `43.5 ± 0.32 s` */
@@ -83,10 +88,12 @@ function sideBySide(comparison: SweepComparison): ComparisonTable {
   const textOf = (mean: ShownMean | undefined): string =>
     mean ? meanText(mean, unitText(grid, grid.metric)) + starOf(mean) : '-';
   const values = [reference, ...new Set(rows.map(({ value }) => value))];
+  const hasFailures = isChangedByFailures(grid.cells, grid.metric);
   const fieldOf = (line: readonly AxisComparison[], value: string): Field => {
-    if (value === reference) return [textOf(line[0]!.reference), ''];
+    const successful = hasFailures ? ` [${successfulText(grid, { ...line[0]!.cell, [axis.path]: value })}]` : '';
+    if (value === reference) return [textOf(line[0]!.reference), successful];
     const row = line.find((each) => each.value === value);
-    return row?.own ? [textOf(meansOf(row)[0]), remarkOn(row, comparison)] : ['-', ''];
+    return row?.own ? [textOf(meansOf(row)[0]), successful + remarkOn(row, comparison)] : ['-', ''];
   };
 
   // Many values under few conditions fit a terminal only as rows.
@@ -109,6 +116,7 @@ function sideBySide(comparison: SweepComparison): ComparisonTable {
   const isTested = rows.some(({ paired }) => paired !== undefined && paired.n > 1);
   const notes = [
     `A word marks each ${isTested ? 'significant and ' : ''}material difference.`,
+    hasFailures ? 'Square brackets have the latency of the successful requests.' : '',
     rows.some(({ own, reference }) => own?.notInjected || reference?.notInjected) ? STAR_NOTE : '',
     wanted.length < all.length ? HIDDEN_ROWS_NOTE : '',
     lines.length < wanted.length ? `These are ${lines.length} of ${countText(wanted.length)} rows.` : '',

@@ -17,8 +17,8 @@ import { sentences } from '../../words/list.js';
 import { cdfRoles, type FigureLayout } from './figure-layout.js';
 import type { Grid } from './grid.js';
 import { unansweredText } from './latency-cdf.js';
-import { metricTitle } from './metric-words.js';
 import { limitPanels, nameBy, starNoteOf } from './plotted.js';
+import { titleIn } from './successful-latency.js';
 
 const TITLE = 'Requests per second';
 
@@ -87,11 +87,11 @@ export function metricTimeFigure(grid: Grid, metric: string, layout: FigureLayou
   const isLatency = declarationOf(metric)?.unit === 'ms';
   const values = runs.flatMap(({ outcomes }) => pointsOf(outcomes!, metric).map(([, value]) => value));
   return {
-    title: `${metricTitle(metric)}, over time`,
+    title: `${titleIn(grid.cells, metric)}, over time`,
     xLabel: metric === 'throughput' ? 'Time' : 'Time of sending',
     xUnit: 's',
     xEnds: [0, ...runs.map(({ outcomes }) => outcomes!.endSec)],
-    yLabel: `${metricTitle(metric)} (${isLatency ? 'ms' : '/s'})`,
+    yLabel: `${titleIn(grid.cells, metric)} (${isLatency ? 'ms' : '/s'})`,
     isYLogarithmic: layout.log?.includes('y') ?? (isLatency && spansWideRange(values)),
     panels,
     isShared: true,

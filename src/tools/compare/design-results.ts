@@ -7,6 +7,7 @@
  */
 
 import { groupBy } from '../../engine/index.js';
+import { isChangedByFailures, successfulMean } from '../../explain/report/successful-latency.js';
 import { drills } from '../../run/drills/index.js';
 import { withAdjustedIntervals } from '../../run/index.js';
 import { type Assertion, drillNameOf } from '../../run/judging/assertions.js';
@@ -35,6 +36,8 @@ export interface Line {
   readonly unit: string;
   /** The drill that it belongs to; undefined in normal operation. */
   readonly failure: string | undefined;
+  /** For `wait_*`, if failed requests change it by more than a tenth: by design, the mean of the successful requests alone. */
+  readonly successful?: readonly (number | undefined)[];
   /** By design; undefined where it was not measured. */
   readonly values: readonly (DesignEstimate | undefined)[];
 }
@@ -129,7 +132,10 @@ export function sideBySide(outcomes: readonly DesignRuns[], { metrics: chosen = 
     const isWanted =
       metric === metrics[0] || chosen.includes(metric) || (failure !== undefined && family === 'no_writes');
     if (!isWanted && values.every((value) => !value?.mean && !value?.isLowerBound)) return [];
-    return [{ metric, unit, failure, values }];
+    const line = { metric, unit, failure, values };
+    if (!isChangedByFailures(runs, metric)) return [line];
+    const runsOf = (name: string) => runs.filter(({ cell }) => cell[DESIGN] === name);
+    return [{ ...line, successful: names.map((name) => successfulMean(runsOf(name), metric)) }];
   });
   return { outcomes, lines, pairs, conclusion, costs, assertions };
 }

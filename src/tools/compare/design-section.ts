@@ -11,6 +11,7 @@ import type { ReportOfCommand } from '../../explain/report/document.js';
 import { amountText, metricTitle, yardstickOf } from '../../explain/report/metric-words.js';
 import { RunList } from '../../explain/report/run-list.js';
 import type { Headline, ReportSection, SectionCell, SectionRow } from '../../explain/report/section.js';
+import { INCLUDING_FAILED, SUCCESSFUL_ONLY } from '../../explain/report/successful-latency.js';
 import { levelsText } from '../../explain/verdict/lasting-change-text.js';
 import {
   boundSign,
@@ -58,13 +59,22 @@ function drillOf({ failure }: Line) {
 }
 
 /** A line's title without its drill: `Time to full recovery`. */
-function titleOf({ metric, failure }: Line): string {
+function titleOf({ metric, failure, successful }: Line): string {
+  if (successful !== undefined) return metricTitle(metric) + INCLUDING_FAILED;
   if (failure !== undefined && isOfFamily(metric, 'failed_requests')) return 'Failed requests';
   return metricTitle(failure === undefined ? metric : parseMetric(metric).quantity);
 }
 
 function valueText(value: DesignEstimate | undefined, unit: string): string {
   return value === undefined ? '-' : boundText(value) + amountText(value.mean, unit) + starOf(value);
+}
+
+/** The row below a latency that failed requests have changed; none for any other line. */
+function successfulRows({ successful, unit }: Line): readonly SectionRow[] {
+  if (successful === undefined) return [];
+  const texts = successful.map((mean) => (mean === undefined ? 'none' : amountText(mean, unit)));
+  // Every design but the baseline has a second column, for its difference.
+  return [{ cells: [`  ${SUCCESSFUL_ONLY}`, ...texts.flatMap((text, i) => (i === 0 ? text : [text, '']))] }];
 }
 
 /** The signed difference from the baseline, in parentheses if it is not significant. */
@@ -274,7 +284,9 @@ export function designsReport(results: SideBySide): ReportOfCommand {
       ...(i === 0 ? [] : [{ text: differenceText(value, line.unit), look: 'soft' as const }]),
     ]);
     const row = { cells: [line.failure ? `  ${titleOf(line).toLowerCase()}` : titleOf(line), ...values] };
-    return line.failure === lines[at - 1]?.failure ? [row] : [{ cells: [drillOf(line)!.title] }, row];
+    return line.failure === lines[at - 1]?.failure
+      ? [row, ...successfulRows(line)]
+      : [{ cells: [drillOf(line)!.title] }, row];
   });
   const settings = differingSettings(outcomes.map(({ design }) => design));
   const text = (cell: string): SectionCell => ({ text: cell, look: 'text' });

@@ -7,6 +7,7 @@
 
 import { rankingTables, sampledAxes } from '../../explain/report/sample-ranking.js';
 import { comparisonTablesText } from '../../explain/report/section-text.js';
+import { failuresNote } from '../../explain/report/successful-latency.js';
 import { sweepAnswer } from '../../explain/report/sweep-answer.js';
 import { comparisonsOf } from '../../explain/report/sweep-comparison.js';
 import { analysisOf, type SweptScenario } from '../../explain/report/swept-scenario.js';
@@ -16,7 +17,7 @@ import { harmMetricsOf } from '../../run/judging/harm.js';
 import { parseMetric } from '../../run/measuring/metric-key.js';
 import { headlinesOf, inReadingOrder } from '../../run/measuring/metrics.js';
 import { summaries } from '../../run/sweep/summaries.js';
-import { capital } from '../../words/list.js';
+import { capital, sentences } from '../../words/list.js';
 import { counted, countText } from '../../words/number.js';
 import { sweepText } from './text.js';
 
@@ -39,6 +40,7 @@ export function printedSweep(swept: SweptScenario, asked: readonly string[] | un
     isAlone: comparisons.length === 0,
   });
 
+  const notes = sentences(...metrics.map((metric) => failuresNote(cells, metric)), caveats);
   const runs = capital(counted(cells.length, 'run'));
   const more =
     planned.length > cells.length
@@ -48,7 +50,7 @@ export function printedSweep(swept: SweptScenario, asked: readonly string[] | un
     swept.axes.length === 0 ? '' : `${answerLines({ answer, reason: summary }, color)}\n`,
     comparisonTablesText([...comparisons.map(terminalTable), ...rankingTables(grid)], color),
     means,
-    `${caveats && `${terminalLines(caveats)}\n`}${color.dim(more)}\n`,
+    `${notes && `${terminalLines(notes)}\n`}${color.dim(more)}\n`,
   ];
   return parts.filter((text) => text !== '').join('\n');
 }
