@@ -52,6 +52,14 @@ describe('an assertion on operations_refused', () => {
   });
 });
 
+test('the summary of a sweep and its exit code agree about an assertion on a size', async () => {
+  const { stdout, exitCode } = await invoke('sweep', 'hello', '--vary', 'members=3,5', '--expect', 'peer_sent < 200kB');
+  expect([exitCode, stdout.split('\n')[0]]).toEqual([
+    1,
+    'peer_sent < 200kB passes up to members = 3 (not at members = 5).',
+  ]);
+});
+
 test('options for scrapes warn without --openmetrics', async () => {
   const args = ['run', fileWith('s.yaml', SCENARIO), '--scrape-interval', '1s', '--start-time', '2026-03-01'];
   const { stderr, exitCode } = await invoke(...args);
