@@ -79,14 +79,14 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
   test('of a failed assertion begins with it, and every link of the failed cell opens the failing run', async () => {
     const file = join(emptyFolder(), 'failed.html');
     const jitter = ['--set', 'network.members.egress.jitter=5ms', '--set', 'workload.count=5'];
-    const args = [...jitter, '--replications', '6', '--expect', 'put_latency < 1ms', '--report', file];
+    const args = [...jitter, '--replications', '6', '--expect', 'put_latency > 1s', '--report', file];
     const { stderr } = await invoke('sweep', 'hello', ...args);
     const replication = /--replication\s+(\d)/.exec(stderr.replaceAll('\\\n', ''))![1]!;
     expect(replication).not.toBe('0');
     const { stdout } = await invoke('run', 'hello', ...jitter, '--replication', replication, '--format', 'json');
 
     const { page, troubles } = await open(browser, { file });
-    expect(await page.locator('#report strong').first().textContent()).toMatch(/^Failed: put_latency < 1ms/);
+    expect(await page.locator('#report strong').first().textContent()).toMatch(/^Failed: put_latency > 1s/);
     await page.addInitScript(LISTEN);
     for (const table of [0, 1]) {
       await page.goto('about:blank');

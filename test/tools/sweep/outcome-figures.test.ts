@@ -97,7 +97,7 @@ test('--x time draws the chosen metric; --resume adds it to a finished sweep, an
   expect((await merge()).stderr).toContain('errors is not known over time');
 
   const files = await filesOf('sweep', [...BOTH, '--resume', '--x', 'time', '--metrics', 'wait_p99'], out);
-  expect(files['sweep.svg']).toMatch(/Request latency, p99, over time.*class="fault"/s);
+  expect(files['sweep.svg']).toMatch(/Request latency, p99, including failed requests, over time.*class="fault"/s);
   expect((await merge()).stderr).not.toContain('warning');
   expect(contentOf(out)['paper.svg']).toContain('Failed requests (/s)');
 });
