@@ -58,10 +58,10 @@ const AWKWARD_NAMES = [
 ];
 
 const drawnSweep = fc.record({
-  file: fc.constantFrom('plain.yaml', "Bob's $1 file.yaml", 'sub folder/a;b.yaml'),
+  file: fc.constantFrom<string>('plain.yaml', "Bob's $1 file.yaml", 'sub folder/a;b.yaml'),
   cases: fc.option(fc.shuffledSubarray(AWKWARD_NAMES, { minLength: 2, maxLength: 2 }), { freq: 4 }),
   hasSamples: fc.boolean(),
-  axis: fc.constantFrom(
+  axis: fc.constantFrom<readonly string[]>(
     [],
     ['--vary', 'members=3,5'],
     ['--vary', 'seed=7,other'],
