@@ -43,7 +43,7 @@ const CLOCK = {
 /** A program whose channels connect to real members. It never retries a request. */
 export class RealProgram {
   /** Tracks whether the channels have connected, and the balancer's first status polls have returned. */
-  readonly setUp = new SetUpWatch();
+  readonly setUp = new SetUpWatch(CLOCK);
   private readonly parts: ProgramParts;
   private readonly policy: PickerPolicy;
   private readonly channels: Channel[] = [];
