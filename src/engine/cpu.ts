@@ -28,8 +28,8 @@ const UNLIMITED_US = 2 ** 30;
  * milliseconds at a time. A program that wakes up gets a little credit for its sleep, and takes a core from one that has
  * had more. Within a program, goroutines queue up, and one that has run for 10 ms lets the others go first.
  *
- * Model: a core switches to another process only at the end of a piece of work, or after 3 ms. There are no caches and
- * no frequency scaling, and all cores are alike. Under overload, latencies vary less than in reality.
+ * Model: a core switches to another process only when a piece of work ends, or after 3 ms. CPU caches and frequency scaling are not
+ * simulated, and all cores are identical. Under overload, latencies vary less than they do in reality.
  */
 export class Cpu {
   readonly cores: number;

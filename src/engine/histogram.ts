@@ -28,8 +28,8 @@ interface Piece {
  * have only one bound, and continue their neighbours. So a lognormal distribution is recovered from its histogram. The mean of 18
  * measured fsync histograms comes out within 4 %; with values spread evenly in each bucket, it would be up to 12 % off.
  *
- * Model: a histogram does not say how long the values in its last, open bucket were. They are assumed to continue the
- * distribution below them. Stalls of many seconds are rarer than in reality.
+ * Model: a latency histogram does not show how large the values in its last, unbounded bucket were. The model assumes that they
+ * follow the same distribution as the values below them. Stalls that last many seconds are therefore rarer than in reality.
  */
 export class HistogramCurve {
   private readonly pieces: readonly Piece[];

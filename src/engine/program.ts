@@ -51,8 +51,10 @@ export class Program {
    * Like `run`, but ahead of the queue: for a goroutine that another one or a timer has just woken, such as raft's loop.
    * There is one such slot per core. If all are taken, the oldest piece of work in them moves to the end of the queue.
    *
-   * Source: runtime/proc.go, runqput. Model: Go has one queue of runnable goroutines per core; here a process has a
-   * single queue. Work from the network waits until everything runnable has run, as in Go when no thread is idle.
+   * Source: runtime/proc.go, runqput.
+   *
+   * Model: a simulated process has a single queue of runnable goroutines, whereas Go has one per core. Work that arrives from the
+   * network waits until all runnable goroutines have run, as it does in Go when no thread is idle.
    *
    * @param costUs as for `run`, µs
    */

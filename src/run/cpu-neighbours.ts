@@ -9,8 +9,8 @@ const nothing = (): void => {};
  * They get work at random times. Linux gives each session and each container the same share of a core that both want, however
  * many programs it has, and whatever their nice values. On two cores, a neighbour with a single thread gets nearly a whole one.
  *
- * Model: other programs on a host get a core at once and keep it until their work is done, as if they were containers
- * with one busy thread each. Many short-lived threads would delay members less, but more often.
+ * Model: other programs on a host get a core immediately and keep it until their work is done, as if each were a container with one
+ * busy thread. Many short-lived threads would cause shorter but more frequent delays for the members.
  * Source: Linux, Documentation/scheduler/sched-nice-design.rst and kernel/sched/autogroup.c.
  *
  * @param owner names the random stream

@@ -17,8 +17,9 @@ const CORES = 64;
 /**
  * Starts the second cluster of a control plane that keeps its events in an etcd of their own. Nothing observes it, and no fault reaches it.
  *
- * Model: with --etcd-servers-overrides, one of the two etcd clusters is simulated in full. The other one is a single member with a local
- * SSD, ample CPU and no network delay, which never fails. API calls that go there are faster than real ones.
+ * Model: with `--etcd-servers-overrides`, only one of the two etcd clusters is simulated in full. The other cluster is a single
+ * member that never fails, with a local SSD, ample CPU and no network delay. API calls that use this cluster are faster than real
+ * ones.
  *
  * @returns a function that connects a client process to this cluster
  */

@@ -45,10 +45,10 @@ const ERROR_PAUSE_US = 100_000;
 /**
  * etcd's benchmark tool on a host of its own: many clients read one large value from one member, linearizably.
  *
- * Model: HTTP/2's flow control never delays a response, and the responses on one connection follow one another instead of
- * being interleaved. The first responses on a new connection arrive slightly too early. The clients that cause an
- * overload stay with their member even if it no longer leads. Each of their reads then makes it ask the new leader for
- * the commit index.
+ * Model: when etcd's benchmark tool overloads a member, HTTP/2 flow control never delays a response, and the responses on a
+ * connection are sent one after another instead of being interleaved. The first responses on a new connection arrive slightly too
+ * early. The tool's clients stay with their member even if it loses leadership. That member then has to ask the new leader for the
+ * commit index to serve each of their reads.
  */
 export class OverloadTool {
   /** The outcomes of the reads so far; `totalUs` is the time that the successful ones took together. */

@@ -14,9 +14,9 @@ export const RAFT_BY_VERSION: Readonly<Record<EtcdVersion, RaftFile>> = {
 /**
  * CPU time of a member's work in 3.6, relative to 3.5.
  *
- * Model: from etcd 3.6 on, each piece of a member's work takes 9 % less CPU time. The announcement of 3.6 reports 10 %
- * more throughput from many small improvements. Single operations may have gained more or less. The measured CPU times
- * are those of 3.4.23.
+ * Model: in etcd 3.6 and later, a member's work takes 9 % less CPU time than the times measured with 3.4.23. This is based on the
+ * 3.6 announcement, which reports 10 % more throughput from many small improvements. Individual kinds of request may have gained
+ * more or less than that.
  */
 const WORK_IN_3_6 = 1 / 1.1;
 

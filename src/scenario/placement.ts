@@ -51,8 +51,8 @@ export function zonesOf({ network }: Placed): readonly string[] {
 /**
  * @param zone undefined: what has no zone
  *
- * Model: nodes are spread evenly over the zones of `network.zones.spread`, or else over those of the members. A load balancer is in no zone,
- * and never fails.
+ * Model: Kubernetes nodes are spread evenly over the zones in `network.zones.spread`, or over the members' zones if that is not
+ * set. A load balancer does not belong to any zone, and never fails.
  */
 export function siteOfZone(scenario: Placed, zone: string | undefined): Site {
   const { cluster, network } = scenario;

@@ -10,7 +10,8 @@ export type ZoneMatrix = Readonly<Record<string, Readonly<Record<string, number>
 export const ZONE_MATRICES: Readonly<Record<string, ZoneMatrix>> = {
   // Mean round trips between ten AWS regions. Source: "Latency Between AWS Global Regions", as tabled in
   // acomputerscientistlearnsaws.blogspot.com/2017/04/aws-regions.html.
-  // Model: the RTTs of `aws-regions` are those of 2017. Routes have become shorter since, some by almost half: measure your own.
+  // Model: the RTTs in `aws-regions` date from 2017. They have fallen since then, some by almost half, so measure the RTTs between
+  // your own regions.
   'aws-regions': AWS_REGIONS,
 };
 
@@ -19,8 +20,8 @@ type Link = Pick<NetemConfig, 'delayUs' | 'jitterUs' | 'delayCorrelation' | 'dis
 /**
  * Delay, jitter and loss of several kinds of link that scenarios can name: one way, so half of the published round trips.
  *
- * Model: each kind of link (Wi-Fi, LTE, satellite) has one delay, jitter and loss. Real links vary much more, with
- * load, weather and time of day.
+ * Model: each link profile (such as Wi-Fi, LTE or satellite) has fixed values for delay, jitter and loss. Real links vary much
+ * more, depending on load, weather and time of day.
  */
 export const LINK_PROFILES: Readonly<Record<string, Link>> = {
   // Two switches and a few hundred metres.

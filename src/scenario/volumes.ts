@@ -86,7 +86,8 @@ const TYPES = {
     limits: ({ iops }) => ({ operations: withoutBurst(iops), writeBytesPerSec: Math.min(iops / 4, 4000) * MIB }),
   },
   // Source of both: GoogleCloudPlatform/gcpdiag, limits_per_gb.json. Their fsync latency is an estimate: that of other network disks.
-  // Model: a cloud volume has only its own limits. Those of the virtual machine may be lower, above all with few cores.
+  // Model: only a cloud volume's own limits are simulated. The virtual machine's I/O limits may be lower, especially if it has few
+  // cores.
   'pd-balanced': {
     fsync: NETWORK_DISK,
     limits: ({ gib }) => ({ operations: withoutBurst(3000 + 6 * gib), writeBytesPerSec: (140 + 0.28 * gib) * MIB }),

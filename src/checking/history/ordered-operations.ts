@@ -78,8 +78,8 @@ function isRetried({ kind }: Request): boolean {
 }
 
 /**
- * Model: if it is unknown which branch of a transaction ran, the check allows for both. So it also accepts a history
- * that would be possible only if both had run.
+ * Model: if the linearizability checker cannot tell which branch of a transaction ran, it allows for both. As a result, it also
+ * accepts a history that would be possible only if both branches had run.
  */
 function branchesOf(request: Request, { hasRevisions, hidden }: RevisionMode): { readonly succeeded?: boolean }[] {
   // A comparison cannot be evaluated if the store may have keys that no response shows (`hidden`), or if it needs missing

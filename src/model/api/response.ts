@@ -8,8 +8,9 @@ export interface ResponseHeader {
   /**
    * A hint: the leader that the member knows when it answers.
    *
-   * Model: every response names the leader, whatever version is simulated. etcd has merged that (pull request 22327), but 3.7 and
-   * earlier releases do not have it. Only balancers that use this information benefit. It adds no bytes to the response.
+   * Model: every response header names the leader, regardless of the simulated etcd version. etcd has merged this feature (pull
+   * request 22327), but 3.7 and earlier releases do not have it. The field benefits only the balancers that read it, and it does
+   * not add to the size of the response.
    */
   readonly leader?: string | undefined;
 }

@@ -3,8 +3,8 @@ import type { Request, TxnOperation } from './request.js';
 import type { Outcome, TxnOperationResponse } from './response.js';
 import type { WatchRequest, WatchResponse } from './watch.js';
 
-// Sizes of the protobuf messages, bytes. Model: message sizes assume a fixed overhead for each protobuf field. They are
-// right to within a few bytes.
+// Sizes of the protobuf messages, bytes.
+// Model: message sizes are calculated with a fixed overhead for each protobuf field. They are accurate to within a few bytes.
 
 /** A field's tag, and one byte for its length or a small value. */
 const FIELD_BYTES = 2;

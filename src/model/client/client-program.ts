@@ -184,7 +184,8 @@ export class ClientProgram {
    * A new client knows its first endpoint a moment before the others. It begins to connect there, and drops that connection when it
    * has the whole list. Seen with clientv3 3.4 and 3.5.
    *
-   * Model: a new client's discarded first connection is simulated only with TLS, where both sides spend CPU time on a handshake for nothing.
+   * Model: a new etcd client opens a connection to its first endpoint and then discards it. This is simulated only with TLS, where
+   * both sides waste CPU time on the handshake.
    */
   private dialAndDiscard({ tlsRoundTrips, handshakeCpuUs = 0, dialTimeoutUs }: ClientConfig): void {
     const { network, host, program, endpoints } = this.parts;

@@ -53,8 +53,9 @@ interface EtcdClientParts {
 /**
  * An etcd client (clientv3): one channel, the retry rules, deadlines, watches, leases.
  *
- * Model: a client sends requests of any size, as if `MaxCallSendMsgSize` had been raised with the members' `--max-request-bytes`. With
- * clientv3's default of 2 MiB, every put of 3 MiB fails on members that accept 10 MiB; here none does.
+ * Model: a client can send requests of any size, as if its `MaxCallSendMsgSize` had been raised to match the members'
+ * `--max-request-bytes`. With clientv3's default limit of 2 MiB, every 3 MiB put fails, even if the members accept 10 MiB. The
+ * simulated client does not reject these puts.
  *
  * Source: etcd clientv3/retry.go, retry_interceptor.go, v3.4.
  */

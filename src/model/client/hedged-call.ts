@@ -23,8 +23,8 @@ export interface HedgedCallParts {
  * copies.
  * Source: gRPC proposal A6, "Hedging Policy". clientv3 does not hedge.
  *
- * Model: hedged reads have no throttling and no server pushback, so they add their full load to an overloaded cluster. The stages that
- * explain a hedged request are those of its first copy.
+ * Model: hedged reads are not throttled, and servers cannot push back on them, so they add their full load even to an overloaded
+ * cluster. When etcdsim breaks a hedged request down into stages, it shows the stages of the first copy.
  */
 export class HedgedCall {
   private readonly parts: HedgedCallParts;

@@ -48,8 +48,8 @@ export const SEND_INTERVAL_US = 500_000;
 /** How often clientv3 checks for leases to give up. Source: lease.go (deadlineLoop). */
 const DEADLINE_INTERVAL_US = 1_000_000;
 /**
- * Model: a client gives a lease up if its first renewal is not answered in 5 s, as clientv3 does without a `DialTimeout`. With one, it
- * waits that long and a second more.
+ * Model: a client gives up on a lease if it gets no response to the first renewal within 5 s, as clientv3 does when `DialTimeout`
+ * is not set. If `DialTimeout` is set, clientv3 waits for that timeout plus one second.
  *
  * Source: lease.go (firstKeepAliveTimeout).
  */

@@ -8,16 +8,19 @@
  * - The balancer can end streams and waiting reads, which clients then resume at another member.
  * - A client knows a single endpoint, the proxy's socket. It therefore backs off after every failed attempt of a read.
  *
- * Model: behind the proxy, streams share the connection of the calls, so a large response delays watch events too. The real proxy has
- * separate connections for streams.
+ * Model: the simulated proxy carries streams and calls on the same connection, so a large response also delays watch events. The
+ * real proxy uses separate connections for streams.
  *
- * Model: the proxy does not check its connections. The real proxy sends new calls to another member while a connection is stuck, or
- * is held up for seconds by a transfer, and it replaces a stuck connection. No simulated fault targets a single connection.
+ * Model: the simulated proxy does not monitor its connections, and none of the simulated faults targets a single connection. The
+ * real proxy sends new calls to another member while a connection is stuck, or is blocked for seconds by a transfer. It also
+ * replaces stuck connections.
  *
- * Model: only `follow-leader` and `nearest-healthy` keep calls from learners. In the Go module and its proxy, every policy does.
+ * Model: only the `follow-leader` and `nearest-healthy` balancers avoid sending calls to learners. In the real proxy and its Go
+ * module, every policy avoids learners.
  *
- * Model: the proxy starts with a program's first client and ends with its last, and never fails by itself. A real one outlives a
- * restart of its API server, which saves that restart one handshake with the members.
+ * Model: the simulated proxy starts with a program's first client, stops with its last client, and never fails on its own. A real
+ * proxy keeps running while its API server restarts, so the restarted API server does not have to wait for a new handshake with the
+ * members.
  */
 
 import { CLIENT_ERRORS, type Outcome } from '../api/index.js';
@@ -35,8 +38,8 @@ export const UPSTREAM_SETTINGS = {
 /**
  * The CPU time of one call or watch event for a client and the proxy together.
  *
- * Model: the proxy handles each call twice, as a gRPC server and as a gRPC client. Each side is assumed to cost as much as a client's
- * call with its two wake-ups. That time is spent when the response arrives.
+ * Model: the proxy handles each call twice, once as a gRPC server and once as a gRPC client. Each of these steps is assumed to take
+ * as much CPU time as a client's call, including its two wake-ups. All of this time is spent when the response arrives.
  */
 export function callCpuWithProxyUs({ callCpuUs, loopCpuUs }: ClientConfig): number {
   return callCpuUs + 2 * (callCpuUs + 2 * loopCpuUs);

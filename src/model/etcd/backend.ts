@@ -27,8 +27,7 @@ export interface BackendParts
  * During a commit nothing is applied, and no read begins. Source: etcd mvcc/backend (batchTxBuffered.commit holds both
  * locks during bolt's Commit, which syncs its data, then its meta page).
  *
- * Model: after a crash, everything that was applied is restored from the log, whether the backend had committed it or
- * not.
+ * Model: after a crash, a member restores everything that it had applied from the log, whether or not the backend had committed it.
  */
 export class Backend {
   /** How many entries have been applied since the last commit. */

@@ -17,8 +17,9 @@ export interface BatchLimits {
   /**
    * A member refuses new proposals if more committed entries than this wait to be applied. etcd: maxGapBetweenApplyAndCommitIndex.
    *
-   * Model: a snapshot raises the applied index that limits new requests. In etcd only entries do, so a member that has caught up by a
-   * snapshot refuses writes with `too many requests` until a write through another member arrives.
+   * Model: a member rejects new writes if its applied index is too far behind its commit index. In the model, installing a snapshot
+   * advances that applied index, but in etcd only log entries do. A real member that has caught up from a snapshot therefore
+   * rejects writes with `too many requests` until a write arrives through another member.
    */
   readonly unappliedEntries: number;
 }

@@ -66,8 +66,8 @@ export interface RaftSettings {
    *
    * Source: LogCabin, Server/RaftConsensus.cc: handleRequestVote, stepDown, updateLogMetadata.
    *
-   * Model: with `blocking-writes`, a disk write blocks timers and peer messages, but not client
-   * requests. In LogCabin those wait too. Elections are not affected.
+   * Model: with `blocking-writes`, a disk write blocks timers and peer messages, but not client requests. In LogCabin, the Raft
+   * implementation that this option imitates, client requests wait too. The difference does not affect elections.
    */
   readonly blockingWrites: boolean;
   /** --pre-vote: off by default in 3.4, on in 3.5. */

@@ -42,8 +42,8 @@ const nothing = (): void => {};
  * queues are busy share the next flush. Source: Linux, block/blk-flush.c (one flush queue per hardware queue).
  * Neighbours, slow phases and the limits of cloud volumes make a flush longer.
  *
- * Model: within a slow phase, and between two, each flush has an independent random duration. Real disks change
- * gradually.
+ * Model: a disk can alternate between normal and slow phases, but within each phase, the duration of every flush is drawn
+ * independently. The latency of a real disk changes gradually.
  */
 export class Disk {
   /** The requests that will share the next flush. Empty while a queue is free. */
@@ -139,8 +139,8 @@ function flushSampler({ fsync, slowPhases }: DiskConfig, simulator: Simulator, o
  * Their writes arrive at random times, and the disk does them one after another. A flush waits for the writes that arrived
  * before it. The writes are drawn lazily, when a flush begins, so that an idle member costs no simulation events.
  *
- * Model: other programs write to the disk however busy etcd keeps it. In reality they slow down too, so etcd waits a
- * little less under high load.
+ * Model: other programs that share a disk with etcd write at the same rate no matter how busy etcd keeps the disk. In reality they
+ * slow down too, so a real member waits a little less under high load.
  */
 class DiskNeighbours {
   private readonly simulator: Simulator;
@@ -183,8 +183,9 @@ const OPERATION_BYTES = 256 * 1024;
  * its burst rate; without, each operation waits for its credit. Source: Amazon EBS User Guide, "I/O credits and burst
  * performance" of gp2.
  *
- * Model: a flush counts as one operation for each 256 KiB. The pages of a database commit are scattered and count individually,
- * and the file system's journal can double the writes of a small flush. So a real volume's burst credits may last half as long, or less.
+ * Model: a flush counts against a cloud volume's IOPS limit as one operation per 256 KiB. In reality, the pages of a database
+ * commit are scattered and count individually, and the file system's journal can double the writes of a small flush. A real
+ * volume's burst credits may therefore last only half as long, or less.
  */
 class DiskCredits {
   private readonly simulator: Simulator;

@@ -47,9 +47,9 @@ export class LeadershipCheck {
     }
     const { reads, raft } = this.parts;
     const { term } = raft;
-    // Model: a leader that loses and regains leadership while it asks a quorum whether it still leads does not revoke
-    // the leases that had expired before. etcd revokes them, although the new leadership has renewed them. This takes
-    // two elections within a second or so.
+    // Model: before a leader revokes expired leases, it may ask a quorum to confirm its leadership. If it loses and regains
+    // leadership during that check, the simulated leader does not revoke the leases. etcd does revoke them, even though they were
+    // renewed when it became leader again. This can happen only if there are two elections within about a second.
     reads.read((error) => done(error === undefined && raft.state === 'StateLeader' && raft.term === term));
   }
 

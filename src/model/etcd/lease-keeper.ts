@@ -17,8 +17,9 @@ const COMMAND_BYTES = 10;
  * When a paused leader wakes, its lessor races with the first tick, and its revocations with the messages of its successor.
  * Source: measurements/clientv3/.
  *
- * Model: the races in a leader that wakes from a pause are drawn with fixed odds, calibrated on two cores. On other machines, healthy
- * leases may be revoked more or less often.
+ * Model: when a leader resumes after a pause, lease expiry races with Raft's first tick and with messages from the new leader. The
+ * outcomes are drawn with fixed probabilities, which were calibrated on a two-core machine. On other machines, healthy leases may
+ * be revoked more or less often.
  */
 const WAKING = {
   /** How often the tick comes first, so that the member does not check whether it still leads. */

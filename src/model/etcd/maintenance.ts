@@ -127,7 +127,8 @@ const CHUNK_BYTES = 256 * 1024;
  * That is one long read: requests go on, but pages that commits replace meanwhile cannot be used again, so the file grows.
  * Source: etcd, v3rpc/maintenance.go (Snapshot), backend.go (Snapshot).
  *
- * Model: the file is in the page cache, so reading it does not keep the disk busy.
+ * Model: when a member sends a backup, its database file is assumed to be in the page cache, so reading the file does not load the
+ * disk.
  */
 function* saveSnapshot({ program, config, file, backend }: MaintenanceParts, sendChunk: SendChunk): Process {
   yield* wait<void>((done) => backend.hold(done));

@@ -44,12 +44,13 @@ interface Sender {
  * A response is on the heap from the start of its read, first as keys and values, then as encoded bytes until the client has them.
  * While it is encoded, it is there twice.
  *
- * Model: the heap is always twice what is in use, and what responses took is given back two minutes after their peak. A real peak
- * depends on when the garbage collector runs, and was up to half higher than here. Requests, watch events, responses
- * under 16 KiB and snapshots that are being sent take no memory.
+ * Model: a member's heap is always twice the size of the data in use, and the memory used by responses is released two minutes
+ * after its peak. A real peak depends on when the garbage collector runs, and measured peaks were up to 50 % higher than simulated
+ * ones. Requests, watch events, responses under 16 KiB and outgoing snapshots do not use any memory.
  *
- * Model: only the program and the heap count against `memory-limit`, since the kernel evicts pages of the database file first.
- * Reading them again takes no time here. A real member whose file does not fit becomes slow long before it is killed.
+ * Model: only the program itself and its heap count towards `memory-limit`, because the kernel evicts pages of the database file
+ * before it kills the process. Reading evicted pages back takes no time in the model. A real member whose database file does not
+ * fit in memory slows down long before it is killed.
  */
 export class Memory {
   private readonly parts: MemoryParts;
@@ -125,8 +126,8 @@ export class Memory {
 /**
  * When a member that has run out of memory is started again.
  *
- * Model: a member that is killed at its memory limit is restarted as a kubelet does it: after a second, then after 10, 20, 40 s and
- * so on, up to five minutes. systemd waits equally long each time.
+ * Model: a member that is killed at its memory limit is restarted with the kubelet's back-off: first after one second, then after
+ * 10, 20, 40 s and so on, up to five minutes. systemd would wait for the same time before every restart.
  */
 export class MemoryKills {
   count = 0;

@@ -78,8 +78,9 @@ export class Roster {
    * Whether this message is the campaign or the heartbeat of a removed member, which is to be refused. A removed leader does not step
    * down: it leads until it is refused, or until its process ends. Source: etcd etcdserver/server.go (Process).
    *
-   * Model: a removed member can be added again with the same id, which etcd never allows. For this reason, its vote request is refused
-   * only if its log is not newer than the receiver's, and its heartbeat only in the term of its removal. etcd refuses all its messages.
+   * Model: a removed member can be added again with the same ID, which etcd never allows. To make this possible, other members
+   * reject a removed member's vote request only if its log is not newer than their own, and its heartbeat only in the term in which
+   * it was removed. etcd rejects all messages from a removed member.
    */
   ignores({ type, from, term, index, logTerm }: Message, { raft: { log } }: RawNode): boolean {
     if (type !== 'MsgVote' && type !== 'MsgPreVote' && type !== 'MsgHeartbeat') return false;

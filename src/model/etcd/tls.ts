@@ -25,7 +25,7 @@ const NONE: TlsCosts = { handshakeUs: 0, callUs: 0, wakeUs: 0, byteUs: 0 };
  * trailers of a response are then written one by one, and long answers in many small records. That costs more than the encryption.
  * Source: etcd, server/embed/serve.go (grpcHandlerFunc). Counted on etcd 3.4.23: 3.2 writes per get instead of 1.5.
  *
- * Model: messages between members have no TLS overhead. The measured overhead is at most 10 us per put.
+ * Model: TLS adds no overhead to the messages between members. The measured overhead is at most 10 µs per put.
  */
 export function tlsCosts({ tls, cpu }: MemberConfig, peer: 'clients' | 'members'): TlsCosts {
   if (tls === undefined || tls[peer] === 0) return NONE;

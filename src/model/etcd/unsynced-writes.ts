@@ -17,8 +17,8 @@ export type { WalWrite };
  * etcd encodes a write into a buffer of its process, entries first. Only a sync hands that buffer to the kernel, and waits for the disk.
  * Source: etcd server/storage/wal/wal.go (Save, sync, SaveSnapshot).
  *
- * Model: a write of nothing but a commit index is never lost. In etcd it can be, along with the database's last batch. A
- * snapshot is durable as soon as it is written.
+ * Model: a WAL write that contains only a commit index is never lost in a crash. In etcd it can be lost, along with the database's
+ * last batch. A simulated snapshot is durable as soon as it is written.
  */
 export class UnsyncedWrites {
   /** Called for each write that has become durable. */
@@ -71,7 +71,8 @@ export class UnsyncedWrites {
   /**
    * Works out what is left when the process dies.
    *
-   * Model: a sync that has begun when its process dies ends at once. In reality, a loss of power right afterwards could still undo it.
+   * Model: if a process dies during a WAL sync, the sync completes immediately. In reality, a power loss right afterwards could
+   * still lose the data.
    *
    * @param kept only for a power loss: gets the number of unsynced records, and returns how many of them survive
    * @returns what the next process finds

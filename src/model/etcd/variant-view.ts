@@ -12,7 +12,8 @@ import type { FollowerView, VariantMember } from './variant.js';
 /**
  * When each heartbeat was sent, on the leader's clock. A response maps to the time of the heartbeat that it answers.
  *
- * Model: a variant learns which heartbeat a response belongs to at no cost. A real implementation would add a timestamp of 8 bytes to both.
+ * Model: a variant (a plug-in that changes Raft's or etcd's behaviour) can match a response to its heartbeat at no cost. A real
+ * implementation would have to add an 8-byte timestamp to both messages.
  */
 const SENT_US = new WeakMap<Message, number>();
 

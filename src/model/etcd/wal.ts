@@ -21,7 +21,7 @@ type WalParts = Pick<
 /**
  * The write-ahead log. It saves one batch at a time: a write and, if raft demands it, an fdatasync.
  *
- * Model: writing without a sync takes no time.
+ * Model: a WAL write that does not need a sync takes no time.
  */
 export class Wal {
   /** The contents of the writes that a crash could still lose. */

@@ -28,8 +28,8 @@ export interface WatchServiceParts
  * randomly up to a tenth longer than the setting, so that clients that reconnected together are not all notified at once.
  * Source: etcd server/etcdserver/api/v3rpc/watch.go (GetProgressReportInterval, sendLoop).
  *
- * Model: the interval between progress notifications starts with the first watch that asks for them. In etcd it starts
- * with the stream.
+ * Model: the timer for progress notifications starts with the first watch on a stream that requests them. In etcd, it starts when
+ * the stream is opened.
  */
 export class WatchService {
   readonly hub: WatchHub;

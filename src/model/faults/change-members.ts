@@ -96,7 +96,10 @@ function sendRequest(env: FaultEnv, through: string | undefined, request: (recip
   return recipient.up ? request(recipient) : CONNECTION_REFUSED;
 }
 
-/** Model: `change: replace` is one joint change, which Raft has and etcd does not. --strict-reconfig-check never refuses it. */
+/**
+ * Model: `change: replace` replaces members in a single joint configuration change, which Raft supports but etcd does not.
+ * `--strict-reconfig-check` never rejects this change.
+ */
 function requestReplacement({ members, track }: FaultEnv, recipient: Member, target: Member): Refusal {
   const isIn = ({ id }: Member): boolean => recipient.voters.includes(id);
   const spares = members.filter((member) => !isIn(member));

@@ -10,8 +10,8 @@ const YEAR_US = 365 * DAY_US;
  * Raft and leases count on the monotonic clock, which goes on as before. Source: etcd, lease/lessor.go (time.Now with its monotonic
  * reading); Go's package time.
  *
- * Model: the jump affects members, not the nodes of a Kubernetes cluster. There, a node whose clock is set back counts as lost until
- * its kubelet reports its status, since its renewals seem older than the last one.
+ * Model: a clock jump affects only etcd members, not Kubernetes nodes. In a real cluster, a node whose clock is set back is
+ * considered lost until its kubelet reports its status, because its new lease renewals appear to be older than the previous one.
  */
 export const clockJump = fault({
   name: 'clock-jump',

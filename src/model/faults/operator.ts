@@ -36,7 +36,8 @@ export type Flags = OptionValues<typeof FLAGS>;
  * Stops a member as SIGTERM does, and starts it again, with another release or other flags if there are any. Ends when it is
  * back: it knows the leader, and has what was committed when it started. It also ends if the member is removed meanwhile.
  *
- * Model: a member that refuses to start with a release or with flags starts with its old ones at once, as if the operator had checked first.
+ * Model: if a member would refuse to start with a new release or new flags, it immediately starts with its old release or flags
+ * instead, as if the operator had checked them beforehand.
  */
 export function* restart(env: OperatorEnv, member: Member, { version, ...flags }: Flags): Process {
   const { simulator, members } = env;
@@ -98,7 +99,8 @@ const REFUSALS = {
 /**
  * The cluster has the lowest release of its members. Source: etcd, etcdserver/version/monitor.go.
  *
- * Model: the members notice at once that all of them have a newer release. In etcd, the leader checks every four seconds.
+ * Model: the cluster version is raised as soon as all members run a newer release. In etcd, the leader checks for this every four
+ * seconds.
  */
 function agreeOnVersion({ members, upgraded }: OperatorEnv): void {
   const listed = members.filter((member) => isListed(member, members));

@@ -82,7 +82,8 @@ function hostsOf({ members, clientHosts }: FaultEnv): Hosts {
 /**
  * The *cuts* of a partition: the directed pairs of hosts between which packets are dropped.
  *
- * Model: the partition of a zone cuts only the traffic of etcd. Kubernetes nodes and controllers still reach the API servers of all zones.
+ * Model: partitioning a zone cuts only etcd's traffic. Kubernetes nodes and controllers can still reach the API servers in every
+ * zone.
  *
  * @param side the hosts that are partitioned from the others
  */

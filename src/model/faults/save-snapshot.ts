@@ -2,8 +2,8 @@ import { saveSnapshot as save } from '../etcd/index.js';
 import { fault } from './fault.js';
 
 /**
- * Model: the snapshot goes to another machine. If it is written to the member's own disk, etcd's fsyncs wait for it too: add a
- * `slow-disk` for the same time.
+ * Model: `save-snapshot` sends the backup to another machine. A real backup that is written to the member's own disk also delays
+ * etcd's fsyncs. To simulate that, add a `slow-disk` fault for the same period.
  */
 export const saveSnapshot = fault({
   name: 'save-snapshot',

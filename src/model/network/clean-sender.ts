@@ -17,7 +17,8 @@ import { MIN_OFFLOAD_SEGMENTS, MIN_RTO_US, SEGMENT_BYTES } from './tcp.js';
  * If the latency suddenly exceeds the retransmission timeout (a step in the delay), the kernel assumes that everything in
  * flight is lost. It sends nothing new until the first acknowledgement shows that this was wrong: see `SpuriousTimeout`.
  *
- * Model: without packet loss, acknowledgements take no space in queues. A congested return path slows nothing down.
+ * Model: on a path without packet loss, TCP acknowledgements take up no space in queues, so congestion on the return path does not
+ * slow the sender down.
  */
 export class CleanSender implements Sender {
   private readonly simulator: Simulator;
@@ -108,8 +109,8 @@ export class CleanSender implements Sender {
    * Sends a message that does not fit into the window, or that follows such a message. The rest goes out as
    * acknowledgements arrive.
    *
-   * Model: for a message of several windows, all times are computed when it is sent. If the delay changes later, this
-   * message is not affected.
+   * Model: on a path without packet loss, the arrival time of a message that spans several TCP windows is calculated when the
+   * message is sent. Later changes to the network delay do not affect that message.
    *
    * @returns the message's arrival, or LOST
    */
@@ -231,8 +232,8 @@ const PROBE_FLOOR_US = 8_000;
  * silent from the timeout until one round trip after the increase.
  * Source: RFC 6298, RFC 5682, RFC 8985 §7; Linux tcp_schedule_loss_probe, tcp_enter_loss.
  *
- * Model: packets that TCP retransmits spuriously after a sudden delay take no space on the path. This matters only if a
- * delay grows by more than 200 ms during a run.
+ * Model: the packets that TCP retransmits spuriously after a sudden increase in delay do not use any bandwidth. This matters only
+ * if the delay grows by more than 200 ms during a run.
  */
 class SpuriousTimeout {
   private readonly rtt: RttEstimate;

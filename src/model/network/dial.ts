@@ -12,8 +12,8 @@ const DATA_RETRIES = 15;
 /**
  * A connection that is being opened, in round trips of real packets, beginning with TCP's SYN. Lost ones are sent again.
  *
- * Model: the accepting side can use a new connection as soon as the last request of the handshake leaves. That is half
- * a round trip too early, but nothing is sent at that time.
+ * Model: the accepting side can use a new connection as soon as the dialling side sends its last handshake request. This is half a
+ * round trip too early, but the accepting side does not send anything during that time.
  */
 export class Dial<Outgoing, Incoming> implements Socket {
   readonly owner: Owner;

@@ -28,9 +28,9 @@ export class Flow {
  * Without netem, the discipline is Linux's default, fq_codel: a connection that has nothing waiting goes ahead of those
  * that do. A delay or a rate of netem replaces it with a single queue.
  *
- * Model: a packet that fq_codel sends first does not wait for the packet that is already on the wire, which takes at
- * most half a millisecond (64 KiB at 1 Gbit/s). Two connections never share a queue by accident. CoDel's dropping of
- * packets is left out, because TCP keeps these queues short anyway.
+ * Model: a packet that fq_codel (Linux's default queueing discipline) prioritises does not wait for the packet that is already on
+ * the wire. The real wait is at most half a millisecond (64 KiB at 1 Gbit/s). Two connections are never hashed into the same queue.
+ * CoDel's packet drops are not simulated, because TCP keeps these queues short anyway.
  * Source: net/sched/sch_fq_codel.c (new and old flows), tcp_output.c (tcp_small_queue_check).
  */
 export class Line {
@@ -66,8 +66,8 @@ export class Line {
   /**
    * Called when a discipline that held packets back has been replaced. Those packets keep their times.
    *
-   * Model: when a delay ends, new packets do not wait for those that are still delayed. For as long as the delay was,
-   * the wire carries more than its rate allows.
+   * Model: when a network delay is removed, new packets do not wait for the packets that are still being delayed. For a period as
+   * long as the removed delay, the link can therefore exceed its rate limit.
    */
   letGo(nowUs: number): void {
     this.freeUs = Math.min(this.freeUs, nowUs);

@@ -84,8 +84,8 @@ export class Netem {
     this.hasRate = config.rateBitsPerSec > 0;
     this.keepsOwners = config.delayUs === 0 && config.jitterUs === 0 && !this.hasRate;
     this.idle = this.lossless && this.keepsOwners;
-    // Model: without a rate or a `limit`, netem's queue has no limit. In Linux it holds 1000 packets, but with segmentation offload
-    // these have up to 64 KiB, so a delay alone rarely fills it.
+    // Model: netem's queue is unbounded unless a rate or a `limit` is set. In Linux it holds 1000 packets, but with segmentation
+    // offload each packet can carry up to 64 KiB, so a delay alone rarely fills the queue.
     const isPaced = this.hasRate || this.line !== undefined;
     this.limitPackets = config.limitPackets || (isPaced ? DEFAULT_LIMIT_PACKETS : Number.POSITIVE_INFINITY);
     this.isShort = !isPaced && !this.keepsOwners && this.limitPackets < AMPLE_PACKETS;
@@ -110,8 +110,9 @@ export class Netem {
   /**
    * Puts a message into a lossless discipline, as one group.
    *
-   * Model: if there is jitter but no loss, a message arrives with the slowest of its packets, and TCP does not mistake packets that
-   * were overtaken for lost ones. Linux does until it has adapted, which adds a few percent to the latency of a busy connection.
+   * Model: on a link with jitter but no loss, a message arrives when its slowest packet does, and TCP never mistakes reordered
+   * packets for lost ones. Linux does make that mistake until it has adapted to the reordering, which adds a few percent to the
+   * latency of a busy connection.
    *
    * @param flow the connection's packets at the interface
    * @returns when its last byte leaves, µs; LOST if the queue cannot take all of it (then nothing has entered)
@@ -176,8 +177,8 @@ export class Netem {
   }
 
   /**
-   * Model: with jitter or reordering, packets do not share the wire, so that a late packet delays no other. The rate
-   * limit then has no effect.
+   * Model: on a link with jitter or reordering, packets do not queue for the wire, so that a late packet does not delay the others.
+   * The network interface's rate then does not limit throughput.
    */
   private putOnWire(line: Line, nowUs: number, readyUs: number, bytes: number, flow: Flow | undefined): number {
     if (this.reorders) return readyUs + line.takesUs(bytes);
@@ -204,7 +205,7 @@ export class Netem {
   }
 
   /**
-   * Model: correlated delays follow the manual page of netem. The kernel's own calculation loses most of the
+   * Model: correlated delays behave as netem's manual page describes. The kernel's actual calculation loses most of the
    * correlation.
    */
   private drawDelayUs(): number {

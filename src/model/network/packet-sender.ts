@@ -57,8 +57,8 @@ interface PacketSenderParts {
  * TCP, simulated packet by packet, for a direction in which packets may get lost or have to wait for the interface. There
  * are acknowledgements and retransmissions, and data behind a gap has to wait.
  *
- * Model: TCP acknowledges every packet at once, and each acknowledgement reports all gaps. Linux delays some, and reports three
- * gaps at most, so losing an acknowledgement costs a little more in reality.
+ * Model: TCP acknowledges every packet immediately, and each acknowledgement reports all gaps in the received data. Linux delays
+ * some acknowledgements and reports at most three gaps, so a lost acknowledgement costs a little more in reality.
  */
 export class PacketSender implements Sender {
   /** Sent or waiting, and not acknowledged. */

@@ -42,8 +42,8 @@ interface PathEnds {
  * The path of one kind of traffic from one host to another: the sender's egress, the link's own discipline if it has one, then the
  * base latency and the latency between the zones.
  *
- * Model: if packets of two hosts meet in the queue of a link, they keep the order in which they were sent. This matters
- * only if the link has a rate limit and the hosts have none.
+ * Model: packets from two hosts that share a link's queue stay in the order in which they were sent. This matters only if the link
+ * has a rate limit and the hosts do not.
  */
 export class Path {
   readonly from: Host;

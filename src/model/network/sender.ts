@@ -65,9 +65,9 @@ export class RttEstimate {
 /**
  * The congestion window of one direction of a connection. Each sender counts its own bytes in flight.
  *
- * Model: congestion control is Reno, while Linux's default is CUBIC. That halves the window less sharply and widens it faster, so long
- * transfers recover sooner after a loss. BBR largely ignores losses. Windows are counted in bytes until a connection's first loss, and
- * on clean paths. Linux always counts packets.
+ * Model: TCP uses Reno congestion control. Linux's default, CUBIC, shrinks the window less after a loss and grows it faster, so
+ * long transfers recover sooner in reality. BBR largely ignores losses. The model also counts the window in bytes on loss-free
+ * paths and before a connection's first loss, whereas Linux always counts packets.
  */
 export class Window {
   cwndBytes = INITIAL_WINDOW_BYTES;

@@ -1,9 +1,9 @@
 /**
  * Constants of Linux's TCP.
  *
- * Model: each segment of 1448 bytes is a packet of its own, unless `network.segment-offload` joins several. Without it,
- * queue limits count more packets than `tc` would, and windows grow, and losses happen, one packet at a time. `auto`
- * chooses the size of packets as Linux 5.15 does; later kernels use larger ones on short paths.
+ * Model: each 1448-byte TCP segment is a separate packet, unless `network.segment-offload` combines several segments. Without
+ * offload, queue limits count more packets than `tc` would, and both window growth and losses happen one packet at a time. The
+ * value `auto` sizes packets as Linux 5.15 does. Later kernels use larger packets on paths with a short RTT.
  */
 
 /** Payload of a full segment on Ethernet: 1500 - 20 (IP) - 32 (TCP with timestamps). */
@@ -19,8 +19,8 @@ export const MAX_OFFLOAD_SEGMENTS = 44;
 /** RFC 6928. */
 export const INITIAL_WINDOW_BYTES = 10 * SEGMENT_BYTES;
 /**
- * Model: the receive window is 3 MiB. Connections with a larger bandwidth-delay product are slower than in
- * reality. It stands for tcp_rmem's default maximum of 6 MiB, half of which is payload.
+ * Model: the TCP receive window is fixed at 3 MiB. This corresponds to the default `tcp_rmem` maximum of 6 MiB, half of which is
+ * available for payload. Connections with a larger bandwidth-delay product are slower than in reality.
  */
 export const MAX_WINDOW_BYTES = 3 * 1024 * 1024;
 /** A new socket's send buffer, and what each packet takes of it besides its payload. Measured on Linux with `ss -m`. */
@@ -88,8 +88,9 @@ const WHEEL_SLOTS = 63;
  * much as an eighth. Measured on loopback: retransmissions after 13.4, 26.7 and 53.8 s, where exact timers give 12.8, 25.6 and 51.2 s.
  * Source: Linux, kernel/time/timer.c (calc_wheel_index).
  *
- * Model: the kernel ticks 250 times per second. With another rate, retransmissions after a long silence come a few percent
- * earlier or later. At 1000 ticks per second, a lost packet with few others behind it is repaired some 4 ms sooner.
+ * Model: the kernel's timer ticks 250 times per second. On a kernel with a different tick rate, retransmissions after a long
+ * silence happen a few percent earlier or later. At 1000 ticks per second, a lost packet that is followed by only a few others is
+ * retransmitted about 4 ms sooner.
  */
 export function kernelExpiryUs(
   nowUs: number,

@@ -8,11 +8,13 @@ const TURN_BYTES = 16 * 1024;
  * The HTTP/2 streams that share one direction of a connection. They take turns, so that a message that needs only one turn goes
  * ahead of what is left of longer ones. It never overtakes a message of its own stream.
  *
- * Model: messages of over 16 KiB are sent one after another, where gRPC interleaves them. Beside a list of 10 MB at 400 ms RTT, reads
- * of 30 kB take up to 2.7 s, and real ones 0.8 s. The list takes 3.2 s, and real ones 4.6 and 6.0 s (measurements/large-responses).
+ * Model: messages larger than 16 KiB are sent one after another on a connection, whereas gRPC interleaves them. While a 10 MB list
+ * is being transferred at 400 ms RTT, 30 kB reads take up to 2.7 s in the model and 0.8 s in reality. The list itself takes 3.2 s
+ * in the model, while real lists took 4.6 and 6.0 s (see `measurements/large-responses`).
  *
- * Model: only TCP's window limits a response. gRPC has its own, which starts at 64 KiB and grows. At 500 ms RTT, a connection's first
- * list of 5 MB takes 4.5 s, and a real one 5.7 s. Later lists take 3.5 s, and real ones 3.2 s (measurements/large-responses).
+ * Model: only the TCP window limits how fast a response is sent. gRPC also has its own flow-control window, which starts at 64 KiB
+ * and grows. At 500 ms RTT, the first 5 MB list on a connection takes 4.5 s in the model and 5.7 s in reality. Later lists take
+ * 3.5 s in the model and 3.2 s in reality (see `measurements/large-responses`).
  */
 export class Turns {
   // The *queue* is what has been sent, without going ahead, since the connection last had nothing waiting.

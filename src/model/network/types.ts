@@ -108,14 +108,15 @@ export interface ConnectionEnd<Outgoing, Incoming> {
   /**
    * Sends a sign of life, whose order among the other messages does not matter.
    *
-   * Model: the heartbeats that keep an idle stream between members open take no time and no bandwidth while nothing can be lost.
+   * Model: on a path that cannot lose packets, the heartbeats that keep an idle peer stream open arrive instantly and use no
+   * bandwidth.
    */
   pulse(message: Outgoing, sizeBytes: number): void;
   /**
    * gRPC measures a connection with a ping whenever data arrives and no ping is in flight. If one is lost, it holds up the messages
    * behind it and narrows the window. Source: grpc-go, internal/transport/bdp_estimator.go.
    *
-   * Model: gRPC's pings for flow control are only sent where packets can be lost, and take no CPU time of their own.
+   * Model: gRPC's flow-control pings are sent only on paths that can lose packets, and they do not use any CPU time.
    */
   ping(): void;
   /** Sends a keepalive probe. The other kernel answers it, with a reset if it no longer knows the connection. */

@@ -24,8 +24,9 @@ const VALUE_BYTES = 1024;
  * One loop makes the writes and hands them to clients with one request in flight each. Its queue holds one write per client,
  * and the loop blocks while that queue is full. Source: etcd etcdctl/ctlv3/command/check.go.
  *
- * Model: `check-perf` keeps its rate exactly if the cluster is fast enough. The real tool can fail on a good cluster: in etcd's issue
- * 13455, `--load=l` reached 6643 of 8000 writes per second where `xl` reached 14,230. The cause is not known.
+ * Model: the `check-perf` workload reaches its target rate exactly if the cluster is fast enough. The real `etcdctl check perf` can
+ * fail on a healthy cluster. In etcd issue 13455, `--load=l` reached only 6643 of 8000 writes per second, although `--load=xl`
+ * reached 14,230. The cause is unknown.
  */
 export const checkPerf = workload({
   kind: 'check-perf',

@@ -9,8 +9,8 @@ import type { WorkloadEnv } from './workload.js';
 /**
  * Pause after a failed call, µs.
  *
- * Model: a synthetic client waits 1 ms after an error. Real load generators continue at once. Without a pause, a client
- * whose connections are all down would loop for ever at one instant of virtual time.
+ * Model: a synthetic client waits 1 ms after an error, whereas real load generators continue immediately. Without this pause, a
+ * client whose connections are all down would loop forever, and simulated time would never advance.
  */
 export const ERROR_PAUSE_US = 1000;
 

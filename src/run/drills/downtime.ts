@@ -64,8 +64,9 @@ function takesWrites({ cluster, client, workload }: ResolvedScenario, down: read
 /**
  * Combines the user's rates with what the drills have measured.
  *
- * Model: in the downtime per year, members and zones fail independently. Only the failure of the leader, or of its zone, costs a failover,
- * and writes resume as soon as a repair restores the quorum. Correlated failures and a slow return add to it.
+ * Model: the estimate of yearly downtime assumes that members and zones fail independently, that only a failure of the leader or
+ * its zone causes a failover, and that writes resume as soon as a repair restores the quorum. Real downtime is higher if failures
+ * are correlated, or if a repaired member is slow to rejoin.
  *
  * @param impacts returns the results of the drill for a kind of failure, one per run
  */

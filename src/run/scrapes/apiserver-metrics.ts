@@ -20,7 +20,7 @@ const LATENCY_HELP = 'Latency of calls of the Kubernetes API, by verb and resour
  * The Prometheus metrics of the simulated kube-apiservers, under their real names: API calls, and requests to etcd. Labels that
  * are always empty are left out, as in Prometheus.
  *
- * Model: the version in `apiserver_request_total` and `apiserver_request_duration_seconds` is always `v1`.
+ * Model: the `version` label of `apiserver_request_total` and `apiserver_request_duration_seconds` is always `v1`.
  */
 export class ApiserverMetrics {
   private readonly byInstance = new Map<string, Apiserver>();

@@ -221,7 +221,7 @@ function longestElectionMs({ scenario }: Pick<Checked, 'scenario'>): number {
 }
 
 /**
- * Model: a rollout is simulated with 1 or 10 small writes per second instead of the scenario's load, and with disks that have no
+ * Model: `advise` simulates a rollout with 1 or 10 small writes per second instead of the scenario's load, and without the disks'
  * slow phases. In a busy cluster, more requests fail, and a restarted member takes longer to catch up.
  */
 function withWrites(document: Document, seed: number): Document {

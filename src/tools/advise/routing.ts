@@ -4,8 +4,9 @@
  *
  * A routing is an architecture and not a flag, and the proxy is experimental. So the result is shown, and is not among the changes.
  *
- * Model: `advise` compares routings with a light load of puts and gets, without watches. A real API server also suffers from frozen
- * watches, and a load balancer in front of it moves users away after some time. The scenario `one-sick-member` has both.
+ * Model: `advise` compares the ways to route requests to etcd under a light load of puts and gets, without watches. A real API
+ * server is also affected by stalled watches, and a load balancer in front of it eventually moves users to another API server. The
+ * `one-sick-member` scenario includes both effects.
  */
 
 import type { ReportSection } from '../../explain/report/section.js';

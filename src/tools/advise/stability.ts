@@ -133,8 +133,8 @@ interface Phases {
 /**
  * The slow phases of the leader's disk; if it has none, those of the first member that has any.
  *
- * Model: only one disk at a time is in a slow phase. Clusters whose disks all become slow together, as those on one
- * storage system may, are less stable than `advise` says.
+ * Model: `advise` assumes that only one disk at a time is in a slow phase. If all disks slow down together, as they may on a shared
+ * storage system, the cluster is less stable than `advise` reports.
  */
 export function slowPhasesOf({ cluster }: ResolvedScenario): Phases | undefined {
   const { leader } = cluster;
@@ -172,9 +172,9 @@ interface Silences {
  *     tailIndex = mean(ln(silence / u))
  *     rate      = k / watchedSec * (u / atLeastMs) ^ (1 / tailIndex)
  *
- * Model: spurious elections are too rare to be counted, so their frequency is inferred from silences that are shorter
- * than the election timeout. It can be wrong by a factor of 10 or more, and causes that no short run contains, such as
- * an overloaded host, are missing.
+ * Model: spurious elections are too rare to count in a simulation, so `advise` extrapolates their frequency from heartbeat gaps
+ * that are shorter than the election timeout. The estimate can be wrong by a factor of 10 or more. It also misses causes that do
+ * not occur in a short run, such as an overloaded host.
  * Source: Hill, A simple general approach to inference about the tail of a distribution, Annals of Statistics 3(5), 1975;
  * Weissman, Estimation of parameters and large quantiles based on the k largest observations, JASA 73, 1978.
  *

@@ -81,8 +81,8 @@ export function withSteadyDisks(document: Document, slow?: string): Document {
 /**
  * Kills the leader again and again.
  *
- * Model: while the leader is killed repeatedly, clients send only a few writes, and the database is small. A busy
- * cluster elects a little later.
+ * Model: when `advise` tests failover by killing the leader repeatedly, clients send only a few writes, and the database is small.
+ * A busy cluster takes a little longer to elect a new leader.
  */
 export function withLeaderKills(document: Document, { times, everyMs }: { times: number; everyMs: number }): Document {
   return changed(withRunTime(document, ((times + 0.9) * everyMs) / 1000), {

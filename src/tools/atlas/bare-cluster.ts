@@ -29,8 +29,8 @@ interface BareWrite {
 /**
  * A cluster of etcd's raft nodes and nothing else. Messages take a millisecond or never arrive.
  *
- * Model: the atlas simulates only Raft, and its links carry single messages. With real TCP connections, a link that
- * works in one direction only carries nothing in either.
+ * Model: the `atlas` command simulates only Raft, and its links carry individual messages instead of TCP connections. With real
+ * TCP, a link that works in only one direction cannot carry data in either direction.
  */
 export class BareCluster {
   readonly simulator: Simulator;

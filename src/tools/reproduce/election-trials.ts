@@ -54,8 +54,8 @@ const TIMEOUT_US = 3_600_000_000;
 /**
  * Runs one election after another, with new members each time. A member consists only of its Raft loop and its WAL.
  *
- * Model: the elections of `raft-paper` and `availsim` have no clients, and members exchange single packets instead of
- * using streams. In reality, a vote arrives later if its stream is down.
+ * Model: the elections in the `raft-paper` and `availsim` suites run without clients, and members exchange individual packets
+ * instead of using peer streams. In reality, a vote arrives later if its stream is down.
  */
 export class ElectionTrials {
   private readonly scenario: ResolvedScenario;

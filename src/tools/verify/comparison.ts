@@ -30,7 +30,10 @@ export interface VerifyRow
   /** The limits for `measured`. */
   readonly acceptedLow: number;
   readonly acceptedHigh: number;
-  /** Set if the simulated values fall into separate clusters. `simulated`, their median, then describes only one of them. */
+  /**
+   * Set if the simulated values fall into separate groups. `simulated` is their median for one trial and their mean for several
+   * trials, so it then describes only one of the groups, or lies between them.
+   */
   readonly groups?: readonly RunGroup[];
   /** Set if the duration had not ended in a trial. Both sides cut it off at the end, so equal values prove nothing. */
   readonly isLowerBound?: true;

@@ -14,8 +14,9 @@ const HEAD_START_US = 1_000_000;
  *
  * Source: the thesis, after etcd's docs, learning/client-architecture (clientv3-grpc1.0).
  *
- * Model: `grpc-1.0` leaves a member after an error. The released clientv3 3.1 pins the first member that connects, and leaves only when
- * that connection ends, so it fails far more calls at a member that returns errors. `fixed` shows that case.
+ * Model: the `grpc-1.0` balancer switches to another member after an error. The released clientv3 3.1 pins the first member that it
+ * connects to, and switches only when that connection ends. Far more of its calls therefore fail if that member returns errors. Use
+ * the `fixed` balancer to simulate this case.
  */
 export const grpc10 = balancer({
   name: 'grpc-1.0',

@@ -13,8 +13,8 @@ const SWITCH_AFTER: ReadonlySet<StatusCode> = new Set(['Unavailable', 'DeadlineE
  *
  * Source: etcd docs, learning/client-architecture (clientv3-grpc1.7); clientv3 3.3 health_balancer.go, retry.go.
  *
- * Model: the balancer does not check an endpoint's health before it chooses it. Simulated members have no health
- * service that could fail.
+ * Model: the `grpc-1.7` balancer does not check an endpoint's health before choosing it, because simulated members do not have a
+ * health service that could fail.
  */
 export const grpc17 = balancer({
   name: 'grpc-1.7',

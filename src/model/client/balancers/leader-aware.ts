@@ -14,7 +14,8 @@ import { rotation } from './round-robin.js';
  * No etcd release names the leader in its headers, and the pull request does not rely on that. `headers: false` models the pull
  * request.
  *
- * Model: `leader-aware` polls once per program. Upstream's branch polls once per client, which is 66 times as often in an API server.
+ * Model: the `leader-aware` balancer polls for the leader once for all the etcd clients in a program. The upstream branch polls
+ * separately for each client, so in an API server it sends 66 times as many polls.
  *
  * Source: etcd issue 22268, pull requests 22327 and 22328.
  */

@@ -9,8 +9,9 @@ import { balancer } from '../policy.js';
  * In a local proxy (`client.proxy`), it also moves the streams and waiting reads of a member that becomes unfit, and moves the
  * streams back once that member has recovered.
  *
- * Model: of equally near members, `nearest-healthy` may choose the same one with every seed, where real timing noise would decide.
- * Its result then depends on whether that member leads, so vary `cluster.leader`.
+ * Model: if several members are equally near, `nearest-healthy` may choose the same member with every seed, whereas in reality
+ * timing noise would decide. The result then depends on whether that member is the leader, so try several values of
+ * `cluster.leader`.
  *
  * Source: balancer/, the Go module of this repository.
  */

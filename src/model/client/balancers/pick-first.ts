@@ -8,8 +8,8 @@ import { pickIfReady } from './pick-results.js';
  *
  * Source: grpc/doc/load-balancing.md, gRPC A62 (shuffling).
  *
- * Model: endpoints are tried strictly one after another. gRPC starts the next attempt after 250 ms ("happy eyeballs").
- * If an endpoint does not respond at all, a new client waits for the whole connection timeout.
+ * Model: the `pick-first` balancer tries endpoints strictly one after another, whereas gRPC starts the next attempt after 250 ms
+ * ("happy eyeballs"). If an endpoint does not respond at all, a new simulated client waits for the full connection timeout.
  */
 export const pickFirst = balancer({
   name: 'pick-first',

@@ -46,8 +46,8 @@ export const pickLeader = balancer({
 /**
  * Polls for the leader as the option `literal` describes. Source: the thesis, listing 6.2.
  *
- * Model: the literal form asks for the leader over connections that stay open. The thesis's `etcdctl` opens a new one
- * each time, which costs more CPU time and two more round trips.
+ * Model: with the `literal` option, `pick-leader` polls for the leader over connections that stay open. The code in the thesis that
+ * proposed it uses `etcdctl`, which opens a new connection for each poll. That costs more CPU time and two more round trips.
  */
 function pollLiterally(env: PolicyEnv, intervalUs: number): LeaderView {
   const view: LeaderView = { leader: undefined };

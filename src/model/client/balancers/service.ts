@@ -6,8 +6,9 @@ import { pickIfReady } from './pick-results.js';
  * Stands in for one address in front of all members: a Kubernetes Service, a TCP load balancer or `etcd gateway`. These balance
  * connections, so all calls of a client go to one random member until that connection ends.
  *
- * Model: `service` has no readiness checks, and adds no hop. A real Service stops giving new connections to a member that fails its
- * probe, so clients that reconnect during a long fault fare better than simulated.
+ * Model: the `service` balancer does not check readiness, and does not add a network hop. A real Kubernetes Service stops sending
+ * new connections to a member that fails its readiness probe. Real clients that reconnect during a long fault therefore fare better
+ * than simulated ones.
  */
 export const service = balancer({
   name: 'service',

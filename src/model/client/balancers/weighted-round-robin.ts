@@ -14,8 +14,9 @@ const OPTIONS = {
  *
  * Source: gRPC A58 (defaults: blackout 10 s, expiry 3 min, update 1 s, penalty 1).
  *
- * Model: etcd does not report its load, so the weights depend on how many calls a client has in flight. They follow
- * latency, not CPU use. Without errors, the weight is 1 / mean latency.
+ * Model: etcd does not report its load, so `weighted-round-robin` estimates a member's load from the number of calls that the
+ * client has in flight there. The weights therefore reflect latency rather than CPU usage. If there are no errors, a member's
+ * weight is 1 / mean latency.
  */
 export const weightedRoundRobin = balancer({
   name: 'weighted-round-robin',

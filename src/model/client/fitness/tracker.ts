@@ -84,7 +84,10 @@ export class FitnessTracker {
     this.env.after(this.state.slowAfterUs(endpoint), () => this.findSlowCalls(endpoint));
   }
 
-  /** Model: `follow-leader` reads the term from the responses to calls. The real one reads it from watch events too, and so may notice a leader change sooner. */
+  /**
+   * Model: the simulated `follow-leader` balancer reads the Raft term from the responses to its calls. The real balancer also reads
+   * it from watch events, so it may notice a leader change sooner.
+   */
   callEnded({ endpoint, placedUs, outcome }: CallEnd): void {
     const { callsBySentUs } = this.links.get(endpoint)!;
     const count = callsBySentUs.get(placedUs) ?? 0;

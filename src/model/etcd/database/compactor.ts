@@ -18,7 +18,8 @@ export interface CompactorParts
  * It scans every version up to the compaction's revision, even if there is nothing to delete. So the duration grows with the
  * number of versions in the file. All members compact at the same time.
  *
- * Model: a compaction has etcd's default batch size and pause, 1000 versions and 10 ms. The flags that change them are no options.
+ * Model: compaction uses etcd's default batch size of 1000 key versions, and its default pause of 10 ms between batches. etcd has
+ * flags for both, but a scenario cannot change them.
  *
  * Source: etcd, server/storage/mvcc/kvstore_compaction.go (scheduleCompaction).
  */

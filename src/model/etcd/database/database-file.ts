@@ -48,8 +48,8 @@ export interface DatabaseWrites {
  * The file grows whenever no free page is left, and only a defragmentation makes it smaller. A compaction frees pages in
  * it, which later writes use again.
  *
- * Model: the database file has everything that was applied. In etcd, up to 100 ms of it may be missing after a crash,
- * and comes back from the log. The size of the file is right to a few pages.
+ * Model: the database file always contains everything that the member has applied. In etcd, up to 100 ms of changes may be missing
+ * from the file after a crash, and are replayed from the log. The simulated file size is accurate to within a few pages.
  */
 export class DatabaseFile {
   /** The last log entry whose changes are in the file. etcd: consistent index. */

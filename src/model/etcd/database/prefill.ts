@@ -69,9 +69,9 @@ function entryBytesOf(keys: Pick<KeyGroup, 'prefix' | 'keys'>, valueBytes: numbe
 /**
  * Builds the file of a prefilled database, leaf by leaf.
  *
- * Model: in a prefilled database, all keys are equally large, and outdated versions are the oldest in the file. In a
- * real one they lie between those that are still needed, so that a compaction frees fewer pages, and a defragmentation
- * more.
+ * Model: in a prefilled database, all keys have the same size, and the outdated versions are the oldest data in the file. In a real
+ * database, outdated versions are scattered among those that are still needed, so compaction frees fewer pages and defragmentation
+ * frees more.
  */
 export function prefilledFile({ parts, ...whole }: Prefill): DatabaseFile {
   const { history, sizeBytes } = whole;

@@ -56,8 +56,8 @@ const PUT_RESULT: PutResult = Object.freeze({ kind: 'put' });
  * A store is only a position in the history, but still executes every write itself. If its write differs from the one in the
  * history, as with a seeded bug, the store branches off.
  *
- * Model: changes within one transaction have no revisions of their own. They are not needed, because a transaction
- * cannot write a key twice.
+ * Model: the changes within a transaction do not have sub-revisions. The model does not need them, because a transaction cannot
+ * write the same key twice.
  */
 export class MvccStore implements Reader {
   /** The revision of the newest write; 1 in an empty store. */
@@ -88,7 +88,7 @@ export class MvccStore implements Reader {
   /**
    * A store that starts with the generated keys that `population` describes.
    *
-   * Model: watchers that start in the past do not see how the keys of a prefilled database were written.
+   * Model: a watch that starts at a past revision does not receive events for the writes that prefilled the database.
    */
   static populated(population: Population): MvccStore {
     const store = new MvccStore();

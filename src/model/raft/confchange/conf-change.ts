@@ -24,7 +24,7 @@ export function leavesAutomatically(change: ConfChangeV2): boolean {
 /**
  * Encoded size of a change (raftpb.ConfChange or ConfChangeV2), bytes. The transition is always encoded.
  *
- * Model: the context of a configuration change adds nothing to its size, since no change here has one.
+ * Model: the size of a Raft configuration change does not include a context field, because simulated changes never have one.
  */
 export function confChangeBytes(change: ConfChangeV2, v1: boolean): number {
   if (v1) return singleBytes(change.changes[0]!);

@@ -287,8 +287,8 @@ export class ApiCall {
   /**
    * Waits until the deadline for work that repeats its requests until they succeed.
    *
-   * Model: an event, and the look-up of a namespace's limits, are tried again within their API call when etcd returns an error. So
-   * these calls are slow or time out where real ones would fail at once.
+   * Model: if etcd returns an error while an API server is writing an event or looking up a namespace's limits, the API server
+   * retries within the same API call. Such calls become slow or time out, whereas real ones would fail immediately.
    */
   private *withinDeadline(work: Process): Process<ApiCallResult> {
     const { machine, nowUs } = this.apiserver;

@@ -83,8 +83,8 @@ const RETRY_US = 2_000_000;
 /**
  * How long a call waits for a machine without power, µs. Users open a new connection; client-go pings the one that it has.
  *
- * Model: a user's call to an apiserver without power fails after 5 s, the connect timeout of a usual load balancer. One that
- * tries another apiserver then would turn these failed calls into slow ones.
+ * Model: a user's call to an API server that has lost power fails after 5 s, which is a typical load balancer's connect timeout. If
+ * a real load balancer then tries another API server, these calls are slow instead of failing.
  *
  * Source: apimachinery/pkg/util/net/http.go (readIdleTimeoutSeconds, pingTimeoutSeconds).
  */

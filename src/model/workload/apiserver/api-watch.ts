@@ -41,8 +41,8 @@ export function retryAfterUs(unreadyUs: number): number {
  *
  * Source: client-go/tools/cache/reflector.go; apiserver/pkg/storage/cacher/cacher.go (startCaching, Watch).
  *
- * Model: a client that lists again after its watch was closed gets the list at once, and costs the apiserver nothing. In a
- * large cluster, these lists load the apiservers and delay recovery.
+ * Model: when a client relists after an API server has closed its watch, the list returns instantly and costs the API server
+ * nothing. In a large real cluster, these lists add load to the API servers and delay recovery.
  */
 export class ApiWatch {
   /** The apiserver at which the watch is open; undefined while it is closed. */

@@ -46,9 +46,9 @@ interface FlowControlParts {
 /**
  * API Priority and Fairness: an apiserver divides its seats among priority levels, and a call needs a seat of its level.
  *
- * Model: in API Priority and Fairness, each priority level has one FIFO queue of unlimited length, and a write takes no extra
- * seats for its watchers. Real levels queue fairly by user and reject at once when a queue is full. So a client that floods its
- * level delays the others of that level more than it would, and gets its 429 later.
+ * Model: in API Priority and Fairness, each priority level has a single unbounded FIFO queue, and a write does not take extra seats
+ * for its watchers. Real priority levels queue fairly by user, and reject calls immediately when a queue is full. In the model, a
+ * client that floods its priority level therefore delays the other clients at that level more, and gets its 429 responses later.
  */
 export class FlowControl {
   private readonly parts: FlowControlParts;

@@ -18,8 +18,8 @@ import { CPU, CPU_1_34 } from './timing.js';
  *
  * Source: each field names the file in kubernetes/kubernetes that changed it.
  *
- * Model: the lifecycle of pods on nodes was only measured with 1.20, and is the same in all releases. In newer ones, a pod's status is
- * written a little more often.
+ * Model: the pod lifecycle on a node was measured only with Kubernetes 1.20, and is simulated the same way for all releases. Newer
+ * releases write a pod's status a little more often.
  */
 export interface Release {
   readonly name: string;
@@ -76,8 +76,8 @@ export interface Release {
    * Whether a consistent GET is served from the cache too (ConsistentGetFromCache), so that the GET waits for the member that serves
    * the watch. Source: apiserver/pkg/storage/cacher/delegator.go.
    *
-   * Model: in Kubernetes 1.38, every GET comes from the watch cache, as if nothing were encrypted at rest. An update that meets a
-   * conflict gets the newer object from etcd's response, where the real one may wait for its cache.
+   * Model: in Kubernetes 1.38, every GET is served from the watch cache, as if no resources were encrypted at rest. If an update
+   * hits a conflict, the API server takes the newer object from etcd's response, whereas a real API server may wait for its cache.
    */
   readonly getsFromCache: boolean;
   /**
@@ -262,7 +262,7 @@ const KUBERNETES_1_36: Release = {
  * Trust bundles, pod certificates, rules for taints of devices and storage migrations are on by default.
  * Source: v1.37.2, api/discovery/aggregated_v2.json and bootstrappolicy/testdata/.
  *
- * Model: the roles and service accounts that are new in Kubernetes 1.37 are assumed to be as large as those that are new in 1.36.
+ * Model: the roles and service accounts added in Kubernetes 1.37 are assumed to be the same size as those added in 1.36.
  */
 const KUBERNETES_1_37: Release = {
   ...KUBERNETES_1_36,
@@ -279,8 +279,9 @@ const KUBERNETES_1_37: Release = {
  * reads no namespaces.
  * Source: a recorded start and restart of v1.38.0-rc.0 (measurements/kubernetes-1.38), and k8s.io/apiserver v0.38.0.
  *
- * Model: in Kubernetes 1.38, the hooks' first writes do not wait for the admission plug-ins, which took 0.1 to 0.3 s in the recording.
- * A role is also skipped if another API server has created it since the list.
+ * Model: in Kubernetes 1.38, the first writes of the post-start hooks do not wait for the admission plug-ins. In a recorded real
+ * start-up, that wait took 0.1 to 0.3 s. The hook that creates roles skips those that it has listed, and in the model it also skips
+ * any that another API server has created since.
  */
 const KUBERNETES_1_38: Release = {
   ...KUBERNETES_1_37,
@@ -293,8 +294,8 @@ const KUBERNETES_1_38: Release = {
 export const KUBERNETES_RELEASES = {
   '1.20': KUBERNETES_1_20,
   '1.34': KUBERNETES_1_34,
-  // Model: from Kubernetes 1.35 on, informers begin with a consistent read (WatchListClient). That is left out, so a start has a few
-  // reads too few.
+  // Model: since Kubernetes 1.35, informers start with a consistent read (WatchListClient). The model omits these reads, so a
+  // simulated start-up sends slightly fewer reads than a real one.
   '1.35': { ...KUBERNETES_1_34, name: '1.35' },
   '1.36': KUBERNETES_1_36,
   '1.37': KUBERNETES_1_37,

@@ -39,7 +39,8 @@ export const COMPACTOR_CLIENT = 'config';
 /**
  * Whether a client talks to the etcd cluster that is not simulated in full. Each cluster has a compactor, and only the simulated one's matters.
  *
- * Model: an API server's health checks ask only the main etcd cluster. If a release also checks that of the events, its failure does more harm.
+ * Model: an API server's health checks query only the main etcd cluster. If a Kubernetes release also checks the separate etcd
+ * cluster for events, a failure of that cluster does more harm than the simulation shows.
  */
 export function isAtOtherEtcd(client: string, events: EventStorage): boolean {
   if (events === 'shared' || client === COMPACTOR_CLIENT) return false;

@@ -14,9 +14,10 @@ const BATCH_SPAN = { shareOfAge: 0.05, maxUs: 100_000 } as const;
 /**
  * The retries of one watch that are refused one after the other. A storm has hundreds of thousands, and all are alike.
  *
- * Model: in a long retry storm, one simulated retry stands for several, at the rate of the first 40. All are counted and take the
- * API server's CPU time, but only one reaches etcd. So members use less CPU time and traffic than real ones do during the storm,
- * and a watch is back up to 100 ms later.
+ * Model: while a member refuses watches, an API server retries them without back-off. In a long retry storm of this kind, each
+ * simulated retry represents several real ones, at the rate of the first 40 retries. All of them are counted and use the API
+ * server's CPU time, but only one reaches etcd. Simulated members therefore see less CPU load and traffic during the storm than
+ * real ones, and a watch is restored up to 100 ms later.
  */
 export class RetryStorm {
   private startUs = 0;

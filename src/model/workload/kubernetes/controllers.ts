@@ -26,7 +26,7 @@ const NEEDED_FIRST = ['deployments', 'replicasets', 'pods'];
  * Initializes a new leader: it waits for a healthy API server, reads its controllers' service accounts one after another, and
  * fills its caches. That takes long if etcd is far away or a member hangs.
  *
- * Model: in 1.20, a controller manager that takes over always needs 3 s until its controllers work.
+ * Model: in Kubernetes 1.20, a controller manager that takes over as leader always needs 3 s to start its controllers.
  *
  * @param isSuccessor whether it takes over from an earlier leader; the first leader only waits for a fixed time
  */

@@ -29,7 +29,7 @@ interface EndpointsControllerParts {
  * Every change of one pod writes the whole object, whose size grows with the Service. Source: pkg/controller/endpoint and
  * endpointslice, Kubernetes 1.20.
  *
- * Model: a Service selects the pods of the Deployment of the same name.
+ * Model: a Service selects the pods of the Deployment that has the same name.
  */
 export class EndpointsController {
   private readonly parts: EndpointsControllerParts;

@@ -54,7 +54,8 @@ export class EventRecorder {
       const valueBytes = EVENT_BYTES[reason];
       const isRepeated = correlated.kind === 'repeat';
       const written = isRepeated ? { name: correlated.name, valueBytes } : { name, namespace, valueBytes };
-      // Model: an event is sent once. client-go retries it every 10 s, up to 12 times, if it cannot reach the API server.
+      // Model: a Kubernetes event is sent only once. If client-go cannot reach the API server, it retries every 10 s, up to 12
+      // times.
       yield* this.client.call((call) => call.recordEvent(this.resource, written, isRepeated));
     }
   }

@@ -9,8 +9,8 @@ import { WORKERS } from './timing.js';
 /**
  * Deletes objects whose owner is gone. Source: pkg/controller/garbagecollector, Kubernetes 1.20.
  *
- * Model: the garbage collector acts only on the deletions that it sees. A real one also finds what was orphaned while no controller
- * manager was leading.
+ * Model: the Kubernetes garbage collector acts only on deletions that it observes. The real one also finds objects that were
+ * orphaned while no controller manager was the leader.
  */
 export class GarbageCollector {
   private readonly client: ApiClient;

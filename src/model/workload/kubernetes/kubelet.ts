@@ -52,8 +52,8 @@ const startRenewing = (kubelet: Kubelet): void => spawn(kubelet.renewLease());
 /**
  * The kubelet of one node: it renews its lease, reports the node's status, and runs pods.
  *
- * Model: kubelets, and the network between nodes and apiservers, take no time. On a real node, pods start a little
- * later.
+ * Model: kubelets do their own work instantly, and the network between nodes and API servers has no latency. On a real node, pods
+ * start a little later.
  */
 class Kubelet {
   readonly number: number;
@@ -111,7 +111,7 @@ class Kubelet {
     return simulator.nowUs + untilRenewalUs - KUBELET.leaseIntervalUs;
   }
 
-  /** Model: a node that gets its power back finds its pods as they were. In reality, all containers start again. */
+  /** Model: when power returns to a node, its pods continue in their previous state. In reality, all containers restart. */
   switchOn(): void {
     this.isUp = true;
     this.reconnect();

@@ -18,8 +18,9 @@ interface LoadBalancerParts {
  * Chooses the apiserver for a new connection: round robin among those that are ready, or among all if none is. Connections that
  * exist stay where they are.
  *
- * Model: every call of a user opens a new connection, as kubectl does. A client that keeps its connection, such as an operator,
- * stays with an apiserver that is not ready until that is restarted; `users.apiserver` shows what it sees.
+ * Model: every user call opens a new connection through the load balancer, as kubectl does. A client that keeps its connection
+ * open, such as a Kubernetes operator, stays with an unready API server until that server is restarted. Set `users.apiserver` to
+ * simulate such a client.
  */
 export class LoadBalancer {
   private readonly parts: LoadBalancerParts;

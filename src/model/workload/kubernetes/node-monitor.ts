@@ -35,8 +35,9 @@ interface NodeMonitorParts {
  * controllers, it sees leases through its watch, so an etcd that takes no writes looks like a failure of all nodes. From 1.37 on, it
  * reads the lease through the API first, and marks nothing if that read fails or shows that its watch is behind.
  *
- * Source: pkg/controller/nodelifecycle, pkg/controller/util/node (MarkPodsNotReady). Model: the pods of a node that is marked
- * NotReady stay there. Kubernetes would evict them after five minutes.
+ * Source: pkg/controller/nodelifecycle, pkg/controller/util/node (MarkPodsNotReady).
+ *
+ * Model: pods stay on a node that is marked NotReady. Kubernetes would evict them after five minutes.
  */
 export class NodeMonitor {
   private readonly parts: NodeMonitorParts;

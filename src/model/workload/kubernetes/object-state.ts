@@ -34,7 +34,7 @@ export interface PodState {
 /** The `node` of a prefilled pod. */
 export const PREFILLED = -1;
 
-/** A pod that exists from the start. Model: a prefilled pod belongs to no Deployment, and is only written if its node is lost. */
+/** A pod that exists from the start. Model: a prefilled pod does not belong to a Deployment, and is updated only if its node is lost. */
 const LONG_RUNNING: PodState = { owner: undefined, node: PREFILLED, phase: 'running', createdUs: 0 };
 
 /** Whether this is a prefilled pod that has never been written. Only the node monitor needs these, and it reads the watch cache. */

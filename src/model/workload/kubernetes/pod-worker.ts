@@ -26,8 +26,8 @@ export interface PodHost {
  * The pauses are the kubelet's timers: it looks for volumes every 300 ms and for containers that started or stopped every second,
  * and in 1.20 it deletes ended pods every 10 s. Source: pkg/kubelet (kubelet.go, status/status_manager.go, pleg/generic.go).
  *
- * Model: starting or stopping a pod's containers always takes the same time (`container-runtime`). Real pods vary, and
- * may have to wait for images.
+ * Model: starting or stopping a pod's containers always takes the same time, which `container-runtime` sets. For real pods the time
+ * varies, and can include pulling images.
  */
 export class PodWorker {
   private readonly key: string;
@@ -131,8 +131,8 @@ export class PodWorker {
    * The status manager reads the pod, and writes the newest status. A failed write is retried at the next status change or
    * periodic sweep, or at once if either happened during the write.
    *
-   * Model: each pod's status is written on its own. A real kubelet writes one after another, so a call that hangs also holds up
-   * the other pods of its node.
+   * Model: each pod's status is written independently. A real kubelet writes the statuses one after another, so a call that hangs
+   * also delays the other pods on its node.
    */
   private *writeStatus(): Process {
     const { client, simulator, untilTickUs } = this.host;

@@ -20,7 +20,7 @@ interface SchedulerParts {
 /**
  * kube-scheduler: schedules one pod at a time, and binds pods asynchronously, with back-off after a failure.
  *
- * Model: pods go to the nodes round robin, and no node is ever full.
+ * Model: the scheduler assigns pods to nodes in round-robin order, and a node is never full.
  */
 export class Scheduler {
   private readonly parts: SchedulerParts;

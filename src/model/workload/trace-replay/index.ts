@@ -24,8 +24,8 @@ import { essentialWrites } from './repetition.js';
  * The run is done when every request has ended. `total` is the time until the recorded system had done its work: until the last write
  * that was not a mere repetition, or in a recording without writes, the last request.
  *
- * Model: a replay guesses from the recorded times which request waited for which. Pauses keep their recorded length,
- * even if the simulated CPUs are busier.
+ * Model: a trace replay infers the dependencies between requests from their recorded times. The pauses between requests keep their
+ * recorded length, even if the simulated CPUs are busier than the real ones were.
  */
 export const traceReplay = workload({
   kind: 'trace-replay',

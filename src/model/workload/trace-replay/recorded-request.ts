@@ -134,7 +134,7 @@ export function requestOf(
   }
 }
 
-/** Model: every recorded lease is assumed to belong to a Kubernetes event. */
+/** Model: every lease in a recorded trace is assumed to belong to a Kubernetes event, and is replayed with the TTL of an event's lease. */
 const LEASE_TTL_SEC = 3_660;
 
 /** Estimates a put's value size: the Txn's size, minus the key for the compare, and the key and 13 bytes per operation. */

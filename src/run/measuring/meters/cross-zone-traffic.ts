@@ -15,8 +15,8 @@ const bytesSinceStart = sinceStart(
 /**
  * The traffic between zones, for which clouds charge. It is measured only if the scenario has at least two zones.
  *
- * Model: traffic between zones counts etcd's and gRPC's messages. A cloud's bill also has the headers of TCP and TLS, acknowledgements and
- * retransmissions, which add most to small messages.
+ * Model: cross-zone traffic includes only etcd's and gRPC's messages. A cloud provider also bills for TCP and TLS headers,
+ * acknowledgements and retransmissions. This overhead matters most for small messages.
  */
 export function crossZoneTraffic(run: MeasuredRun): Meter {
   return zonesOf(run.scenario).length > 1 ? bytesSinceStart(run) : {};

@@ -145,7 +145,8 @@ export function diskTestOf({ name }: MeasuredMember, parsedInputs: readonly Pars
 /**
  * The disk of a member as a test saw it.
  *
- * Model: the WAL and the database of a member share one disk, so `--wal-dir` cannot be simulated. A faster WAL disk makes real writes faster.
+ * Model: a member's WAL and database share one disk, so `--wal-dir` cannot be simulated. If a real member has a faster disk for its
+ * WAL, its writes are faster than simulated.
  */
 export function testedDisk(member: MeasuredMember, parsedInputs: readonly ParsedInput[]): Annotated | undefined {
   const test = diskTestOf(member, parsedInputs);
