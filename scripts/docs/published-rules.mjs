@@ -163,7 +163,7 @@ export const RULES = [
     checkedWith: ['stability', 'links'],
     because: [
       [
-        'A follower waits for at least a second, and ten heartbeats are sent in that time. It does not matter that each of them is late.',
+        'A follower waits for at least a second, and ten heartbeats are sent in that time. It does not matter if each heartbeat arrives late.',
         (at) => at(30).leader_changes === 0,
       ],
     ],
@@ -180,7 +180,7 @@ export const RULES = [
     checkedWith: ['leader-kill'],
     because: [
       [
-        'Writes, reads and outages take equally long with any of these intervals. Very short ones only cost CPU time.',
+        'Write latency, read latency and outages are the same with every interval tested. Very short intervals only cost CPU time.',
         (at) =>
           Math.abs(at(0.2).put_latency_p99 / at(4).put_latency_p99 - 1) < 0.1 && at(0.2).cpu_m1 > 1.3 * at(1).cpu_m1,
       ],
@@ -205,7 +205,7 @@ export const RULES = [
     checkedWith: ['stability', 'leader-kill'],
     because: [
       [
-        'Twice the RTT is enough with a good network and good disks. The rest is headroom: packet loss and slow fsyncs delay heartbeats for longer than the RTT does. Five times is enough in all three cases.',
+        'Twice the RTT is enough with a good network and good disks. The rest is headroom: packet loss and slow fsyncs delay heartbeats for longer than the RTT does. Five times the RTT is enough in all three cases.',
         (at) =>
           at(2).leader_changes === 0 &&
           at(5, '5 % packet loss').leader_changes === 0 &&
@@ -226,7 +226,7 @@ export const RULES = [
     checkedWith: ['leader-kill'],
     because: [
       [
-        'If the leader dies, there are no writes for longer than controllers wait for their leases. With the default of 1 s, it is a tenth of that, even at 100 ms RTT.',
+        'If the leader dies, writes stop for so long that controllers cannot renew their leases in time. With the default of 1 s, the outage is a tenth as long, even at 100 ms RTT.',
         (at) => at(10).longest_gap > 10_000 && at(1).longest_gap < at(10).longest_gap / 5,
       ],
     ],
@@ -243,7 +243,7 @@ export const RULES = [
     checkedWith: ['pairs'],
     because: [
       [
-        'A disk that is always this fast could be several times slower. But this metric misses a disk that stalls for seconds: few fsyncs happen in that time.',
+        'A disk with steady latency could be several times slower without harm. But this metric misses a disk that stalls for seconds, because few fsyncs happen during a stall.',
         (at) => at(8, 'disk that stalls').fsync_p99_m1 < 13 && at(8, 'disk that stalls').api_latency_p99 > 1000,
       ],
     ],
@@ -289,7 +289,7 @@ export const RULES = [
     checkedWith: ['throughput'],
     because: [
       [
-        'It says FAIL on the disks that users would notice. But it runs for one minute only, and a disk that stalls once an hour passes.',
+        'The check fails on disks that are slow enough for users to notice. But it runs for only one minute, so a disk that stalls once an hour can pass.',
         (at) => at(100).api_latency_p99 < 1000 && at(8, 'disk that stalls').api_latency_p99 > 1000,
       ],
     ],
@@ -307,13 +307,13 @@ export const RULES = [
     checkedWith: ['operations', 'kubernetes'],
     because: [
       [
-        'Size does not affect request latency, but defragmentation takes longer, and blocks the member meanwhile. With 1 GiB it is short enough for controllers to keep their leases.',
+        'Size does not affect request latency, but defragmentation takes longer, and the member is blocked while it runs. At 1 GiB, defragmentation is short enough for controllers to keep their leases.',
         (at) => at(1).leases_lost === 0 && at(4).leases_lost > 0,
       ],
     ],
   },
   {
-    says: 'Five members, since two may fail',
+    says: 'Five members, so that two can fail',
     source: KUBERNETES_DOCS,
     scenario: 'members',
     quantity: MEMBERS,
@@ -324,7 +324,7 @@ export const RULES = [
     checkedWith: ['leader-kill'],
     because: [
       [
-        'With three, or with four, there are no writes until one of the two is back. Writes are hardly slower with five.',
+        'If two of three or four members fail, writes stop until one of the two is back. Writes are hardly slower with five members.',
         (at) =>
           at(4).longest_gap > 14_000 &&
           at(5).longest_gap < 5000 &&
@@ -344,7 +344,7 @@ export const RULES = [
     checkedWith: ['leader-kill'],
     because: [
       [
-        'With two zones, one of them has two of the three members, and nothing can be written without it.',
+        'With two zones, one zone holds two of the three members, so writes stop if that zone fails.',
         (at) => at(2).longest_gap > 14_000 && at(3).longest_gap < 5000,
       ],
     ],

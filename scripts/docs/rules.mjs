@@ -156,9 +156,9 @@ export function distancesTable() {
   const limits = RULES.filter(({ scenario }) => scenario === 'round-trip-time');
   const [{ outcomes, fineUpTo }] = judged(limits[0]).cases;
   const { quantity } = outcomes.find((each) => each.quantity > fineUpTo && !each.isFine);
-  const inShort = `**In short:** up to an RTT of ${fineUpTo} ms, all is well. From ${quantity} ms on, ${CRITERIA.api_latency_p99.trouble}.`;
+  const inShort = `**In short:** up to an RTT of ${fineUpTo} ms, there are no problems. At ${quantity} ms and above, ${CRITERIA.api_latency_p99.trouble}.`;
   const table = markdownTable(
-    ['RTT', 'API call, median', 'API call, p99', 'pod start-up, median', 'spurious elections', 'limit of'],
+    ['RTT', 'API call, median', 'API call, p99', 'pod start-up, median', 'spurious elections', 'limit set by'],
     outcomesOf('round-trip-time').map((outcome) => {
       const roundTripMs = 2 * inMs(outcome.axes['network.members.egress.delay']);
       const { figures } = outcome;

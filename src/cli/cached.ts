@@ -6,7 +6,7 @@ import { printStderr } from './output.js';
 export function cached<Of extends CommandUnknownOpts>(command: Of): Of {
   const load = () => import('../run/cache/cache.js');
   command
-    .option('--no-cache', 'recomputes every run, and caches none; default: cached runs are not repeated')
+    .option('--no-cache', 'recomputes every run and does not cache the results; default: reuses cached runs')
     .hook('preAction', async () => {
       const { openCache, setCommandCache } = await load();
       setCommandCache(command.getOptionValue('cache') ? openCache() : undefined);
@@ -19,7 +19,7 @@ export function cached<Of extends CommandUnknownOpts>(command: Of): Of {
       const { runs, cached: hits, unsaved } = countsOf(cache);
       if (hits > 0) printStderr(hitsText(hits, runs));
       if (unsaved > 0) {
-        const hint = 'ETCDSIM_CACHE names another folder, or "off"';
+        const hint = 'set ETCDSIM_CACHE to another folder, or to "off"';
         printStderr(`warning: ${counted(unsaved, 'run')} could not be cached in ${cache.folder}; ${hint}`);
       }
     });

@@ -109,7 +109,7 @@ export function withDowntime(
     ({ name, total }) => `${minutesText(total)} min${downtimes.length > 1 ? ` with ${name}` : ''}`,
   );
   const section: ReportSection = {
-    question: ['How many minutes per year are there no writes?'],
+    question: ['For how many minutes per year are writes unavailable?'],
     answer: `Time without writes per year: ${listed(totals)}.`,
     reason: `With your rates: ${rateTexts.join('; ')}.`,
     table: {

@@ -26,7 +26,7 @@ const RATE_EXAMPLE = 'member=2/year,repair=4h';
 export const failureRateOption = () =>
   new Option(
     '--failure-rate <rate>',
-    `how often each member or each zone fails, and how long its repair takes; gives the minutes without writes per year; repeatable (example: --failure-rate ${RATE_EXAMPLE})`,
+    `how often each member or zone fails, and how long a repair takes; used to estimate the minutes without writes per year; repeatable (example: --failure-rate ${RATE_EXAMPLE})`,
   ).argParser((text: string, before: readonly FailureRate[] = []): readonly FailureRate[] => {
     const [, kind, perYear, written] = /^(member|zone)=([\d.]+)\/year, ?repair=(.+)$/.exec(text) ?? [];
     if (!(Number(perYear) > 0))

@@ -26,7 +26,7 @@ export class UsageError extends Error {
   }
 }
 
-const PLUG_IN_GUIDE = 'docs/guides/plug-ins.md has the rules, and lists what a balancer can read and call';
+const PLUG_IN_GUIDE = 'docs/guides/plug-ins.md explains the rules, and lists what a balancer can read and call';
 
 /** Errors that need no stack trace. They are matched by name, since one from a worker thread has lost its class. */
 const INPUT_ERROR_NAMES: ReadonlySet<string> = new Set([

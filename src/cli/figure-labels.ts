@@ -7,7 +7,7 @@ import { requireOtherFlag } from './command.js';
 export const titleOption = () =>
   new Option(
     '--title <text>',
-    "the title of the figures; default: the metric, and none for a paper (example: --title 'Three zones')",
+    "the title of the figures; default: the metric, but paper figures have no title (example: --title 'Three zones')",
   );
 
 export const xLabelOption = () =>

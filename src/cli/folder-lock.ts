@@ -67,7 +67,7 @@ async function isRenewed(path: string, content: string, patienceMs: number): Pro
     if (waitedMs === 3 * HEARTBEAT_MS) {
       const { pid, host } = parseLock(content);
       printStderr(
-        `waiting for ${patienceMs / 1000} s, in case process ${pid} on ${host} still writes to ${dirname(path)}`,
+        `waiting for ${patienceMs / 1000} s, in case process ${pid} on ${host} is still writing to ${dirname(path)}`,
       );
     }
     await new Promise((resume) => setTimeout(resume, HEARTBEAT_MS / 4));
@@ -141,7 +141,7 @@ function parseLock(content: string): { readonly pid?: number; readonly host?: st
 function inUse(folder: string, path: string, content: string): UsageError {
   const { pid, host } = parseLock(content);
   return new UsageError(
-    `--out ${folder}: another etcdsim writes to it (process ${pid} on ${host})`,
+    `--out ${folder}: another etcdsim is writing to it (process ${pid} on ${host})`,
     `wait for it, or choose another folder; if that process is gone, delete ${path}`,
   );
 }

@@ -39,13 +39,13 @@ const repeatable = (value: string, before: readonly string[] = []): readonly str
 export const workloadOption = () =>
   new Option(
     '--workload <file>',
-    "a workload plug-in, instead of the scenario's; set its options with --set workload.NAME=... (example: --workload ./burst.js)",
+    "a workload plug-in that replaces the scenario's workload; set its options with --set workload.NAME=... (example: --workload ./burst.js)",
   );
 
 export const faultOption = () =>
   new Option(
     '--fault <file>',
-    `a fault plug-in; injected into the leader after 1 s unless the scenario's faults name it; repeatable (example: --fault ./flapping.js)`,
+    `a fault plug-in; it is injected into the leader after 1 s, unless the scenario already lists it under faults; repeatable (example: --fault ./flapping.js)`,
   ).argParser(repeatable);
 
 export const invariantOption = () =>
@@ -66,7 +66,7 @@ export function ownFilesOf(options: {
 export const varyOption = () =>
   new Option(
     '--vary <path=v1,v2,...>',
-    'adds a sweep axis: a list of values for one setting (its path, or the end of it, such as delay), or a range: 0ms..60ms,step=15ms or 1..1000,points=4,scale=log; repeatable; each combination of values is a cell (example: --vary balancer=round-robin,pick-leader)',
+    'adds a sweep axis; name the setting by its path or by the end of its path (such as delay), and give a list of values or a range (0ms..60ms,step=15ms or 1..1000,points=4,scale=log); each combination of values is a cell; repeatable (example: --vary balancer=round-robin,pick-leader)',
   ).argParser(collectAxis);
 
 export const whereOption = () =>
@@ -84,7 +84,7 @@ export const samplesOption = () =>
 export const untilOption = () =>
   new Option(
     '--until <metric: precision>',
-    "replicates each cell 15 to 200 times, until the 95 % confidence interval of the metric's mean has this half-width (--replications changes the limit); repeatable (example: --until 'total: 1%')",
+    "runs each cell 15 to 200 times, until the half-width of the 95 % confidence interval for the metric's mean is within this precision (--replications changes the upper limit); repeatable (example: --until 'total: 1%')",
   ).argParser((text: string, before: readonly Precision[] = []) => [...before, readPrecision(text)]);
 
 export const formatOption = () =>
@@ -94,7 +94,7 @@ export const checkFormatOption = () =>
   new Option('--format <format>', 'output format').choices(['table', 'json']).default('table' as const);
 
 export const outOption = (what: string) =>
-  new Option('--out <folder>', `writes ${what} there, with a manifest (example: --out results/mine)`);
+  new Option('--out <folder>', `writes ${what} to this folder, along with a manifest (example: --out results/mine)`);
 
 export const jobsOption = () =>
   new Option('--jobs <n>', 'number of parallel runs; default: one per core (example: --jobs 4)').argParser(

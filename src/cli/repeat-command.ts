@@ -68,7 +68,7 @@ interface Flags {
 /** @param files default: the files that the running command has loaded */
 export async function repetitionOf(run: RunToRepeat, files = loadedFiles(run.valid)): Promise<Repetition> {
   const { invocation } = run.valid;
-  if (invocation === undefined) return { missing: "no machine.json of this sweep names the scenario's file" };
+  if (invocation === undefined) return { missing: "this sweep has no machine.json that names the scenario's file" };
   const source = unchangedScenario(invocation.scenario, run.source.text);
   const changed = source === undefined ? invocation.scenario : files.changedFile?.(source);
   if (source === undefined || changed !== undefined) return { missing: unavailableText(changed!) };
@@ -97,7 +97,7 @@ export async function repetitionOf(run: RunToRepeat, files = loadedFiles(run.val
 }
 
 function unavailableText(file: string): string {
-  return `${file} is not available here as it was when the run was made`;
+  return `${file} is missing here, or has changed since the run`;
 }
 
 function loadedFiles({ described }: ValidScenario): KnownFiles {

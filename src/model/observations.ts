@@ -19,9 +19,9 @@ export interface Topics {
   readonly clients: ClientEvent;
   /** The stages of every call, at its client and at members. */
   readonly requests: RequestEvent;
-  /** The steps of every member's Raft state machine, with what it knew. */
+  /** The steps of every member's Raft state machine, with its state at each step. */
   readonly raft: RaftEvent;
-  /** When the members' election timers will end. */
+  /** When the members' election timers will expire. */
   readonly timers: TimerEvent;
   /** Faults that begin and end. */
   readonly faults: FaultEvent;
@@ -29,7 +29,7 @@ export interface Topics {
   readonly usage: UsageEvent;
   /** The progress of the workload. */
   readonly workload: WorkloadEvent;
-  /** Calls of the Kubernetes API. */
+  /** Kubernetes API calls. */
   readonly api: ApiCallEvent;
 }
 

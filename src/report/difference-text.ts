@@ -79,7 +79,7 @@ export function differenceText(
   const tested = `means over ${runs} paired runs, with confidence intervals. "=": no significant difference. ${ADJUSTED_INTERVALS_NOTE}`;
   const why = whyIncomparable(rows);
   const legend = sentences(
-    `Differences are from ${readableLabel(baseline)}${runs > 1 ? `: ${tested}` : ', in one run each.'}`,
+    `Differences are relative to ${readableLabel(baseline)}${runs > 1 ? `: ${tested}` : ', in one run each.'}`,
     why && `"?": cannot be compared, since ${why}.`,
   );
   parts.push(color.dim(legend));

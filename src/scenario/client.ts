@@ -75,7 +75,7 @@ export const CLIENT = {
   'request-timeout': duration('deadline of a call; 0s: none', { default: '0s' }),
   'dial-timeout': positiveDuration('timeout for establishing a connection', { default: '20s' }),
   'keepalive-time': duration(
-    'interval between keepalive pings on an idle connection, at least 10s; 0s: none, but API servers have 30s, with a timeout of 10s',
+    'interval between keepalive pings on an idle connection, at least 10s; 0s: no pings, except that API servers use 30s with a 10s timeout',
     { default: '0s' },
   ),
   'keepalive-timeout': positiveDuration('timeout for the response to a keepalive ping', { default: '20s' }),
@@ -92,7 +92,7 @@ export const CLIENT = {
     {
       // Source: clientv3/options.go: defaultUnaryMaxRetries, defaultBackoffWaitBetween, defaultBackoffJitterFraction.
       attempts: wholeNumber('maximum number of attempts', { min: 1, max: 1e6, default: 100 }),
-      backoff: duration('backoff whenever a quorum of the endpoints has been tried', { default: '25ms' }),
+      backoff: duration('how long to wait each time a quorum of the endpoints has been tried', { default: '25ms' }),
       jitter: ratio('jitter of the backoff', { default: 0.1 }),
     },
     { default: {} },

@@ -89,7 +89,7 @@ const SLOW_PHASES = map(
   'phases in which the disk is slow, for seconds to minutes',
   {
     fsync: distribution('fdatasync latency during a slow phase'),
-    between: distribution('time before the first slow phase, and between two'),
+    between: distribution('time before the first slow phase, and between slow phases'),
     lasting: distribution('how long a slow phase lasts'),
   },
   { optional: 'none' },

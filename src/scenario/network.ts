@@ -137,7 +137,7 @@ export const NETWORK = {
         of: [ZONE_MATRIX, { type: 'duration' }, { type: 'names', of: { type: 'names', of: { type: 'duration' } } }],
       })('one RTT for any two zones, a map such as {a: {b: 2ms}}, or aws-regions (as measured in 2017)'),
       spread: declareKey({ type: 'list', of: { type: 'name' }, minLength: 1, maxLength: 100 })(
-        'zones for Kubernetes nodes, and for members and API servers without one, round robin',
+        'zones assigned round robin to Kubernetes nodes, and to members and API servers without a zone',
         { optional: 'they have no zone, and no added delay' },
       ),
       of: declareKey({ type: 'names', of: { type: 'name' } })('the zone of each host by name', { optional: 'none' }),

@@ -10,7 +10,7 @@ export const FULL_RELEASE = new RegExp(`^v?(${RELEASES.join('|').replaceAll('.',
 
 /** Declares a key whose value is a minor release: `version(help, details)`. */
 export const version = declareKey({ type: 'one-of', words: RELEASES });
-export const patch = wholeNumber('the patch release, 23 for 3.4.23; docs/reference/versions.md says where it matters', {
+export const patch = wholeNumber('the patch release (23 for 3.4.23); see docs/reference/versions.md for its effects', {
   min: 0,
   max: 1000,
   optional: 'the newest',

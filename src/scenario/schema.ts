@@ -60,10 +60,10 @@ const SECTIONS = {
   description: declareKey({ type: 'text' })('the question that the scenario asks, and what you expect', {
     optional: 'none',
   }),
-  seed: declareKey({ type: 'seed' })('the random seed; the same seed gives the same bytes', { default: 1 }),
+  seed: declareKey({ type: 'seed' })('the random seed; the same seed gives byte-identical results', { default: 1 }),
   cluster: map("etcd's members and the machines they run on", CLUSTER, { default: {} }),
   network: map('the network between the hosts; delay and loss as in netem', NETWORK, { default: {} }),
-  client: map("etcd's client, of which an apiserver has one per resource type", CLIENT, { default: {} }),
+  client: map('the etcd client; an API server has one per resource type', CLIENT, { default: {} }),
   workload: map(
     'what the clients send',
     { kind: choiceOf(SHIPPED_CHOICES.workloads)('etcdsim list workloads says what each does') },
@@ -77,11 +77,11 @@ const SECTIONS = {
     type: 'list',
     of: map('a fault', FAULT, { others: { by: 'action', choices: SHIPPED_CHOICES.faults } }),
   })('which faults are injected, and when', { default: [] }),
-  'allow-quorum-loss': flag('whether the faults may leave no quorum until the end', { default: false }),
+  'allow-quorum-loss': flag('whether the faults may leave the cluster without a quorum for good', { default: false }),
   'warm-up': declareKey({
     type: 'any-of',
     of: [{ type: 'duration' }, { type: 'one-of', words: ['auto'] }],
-  })('the start of a steady workload that is not measured: a duration, or auto to detect it', {
+  })('the initial part of a steady workload that is not measured: a duration, or auto to detect it', {
     optional: 'everything is measured',
   }),
   stop: map(

@@ -21,7 +21,7 @@ test('a sweep does not write where another one does; when that is killed, its fo
   const journal = readFileSync(join(folder, 'cells.jsonl'), 'utf8').split('\n')[0];
   const refused = await invoke(...SWEEP, '--out', folder);
   expect(refused).toMatchObject({ exitCode: 2, stdout: '' });
-  expect(refused.stderr).toContain(`another etcdsim writes to it (process ${child.pid} on `);
+  expect(refused.stderr).toContain(`another etcdsim is writing to it (process ${child.pid} on `);
   expect(readFileSync(join(folder, 'cells.jsonl'), 'utf8').split('\n')[0]).toBe(journal);
   child.kill('SIGKILL');
   await ended;

@@ -238,7 +238,7 @@ describe('merge says what is missing instead of printing a command', { tags: 'lo
         const { stderr, exitCode } = await invokeIn(folder, 'merge', 'out');
         expect([exitCode, commandsIn(stderr)]).toEqual([1, []]);
         const missing = name === 's.yaml' ? name : 'mine.mjs';
-        expect(oneLine(stderr)).toMatch(new RegExp(`no command repeats this run: .*${missing} is not available`));
+        expect(oneLine(stderr)).toMatch(new RegExp(`no command repeats this run: .*${missing} is missing here`));
       }
       writeFileSync(join(folder, name), text);
     }
@@ -248,7 +248,7 @@ describe('merge says what is missing instead of printing a command', { tags: 'lo
     expect(commandsIn((await invokeIn(folder, 'merge', 'merged')).stderr)).toHaveLength(1);
     rmSync(join(folder, 'merged', 'machine.json'));
     expect((await invokeIn(folder, 'merge', 'merged')).stderr).toContain(
-      'no command repeats this run: no machine.json',
+      'no command repeats this run: this sweep has no machine.json',
     );
   });
 });

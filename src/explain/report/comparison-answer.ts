@@ -54,7 +54,7 @@ export function comparisonAnswer(comparison: SweepComparison, yardstick?: Yardst
     contrary: contrary === undefined ? '' : `But ${findingText(fitToOneSentence(contrary, comparison), comparison)}.`,
     details: [
       smallDifferenceText(pairs, yardstick, unitText(comparison.grid, comparison.grid.metric)),
-      isOneOfMany ? 'The table has further differences.' : largestText(first, comparison),
+      isOneOfMany ? 'The table shows more differences.' : largestText(first, comparison),
     ],
   };
 }

@@ -168,11 +168,7 @@ function metricNamed(name: string | undefined, axes: readonly SweepAxis[], hasPl
 function checkRoles({ x, series }: AxisRoles, { log = 'none', heatMap, cdf, series: chosen }: FigureLayout): void {
   if (heatMap) {
     if (x && series) return;
-    throw optionError(
-      '--heat-map',
-      'expected two axes of numbers',
-      'add one with --vary, or name the rows with --series',
-    );
+    throw optionError('--heat-map', 'expected two numeric axes', 'add one with --vary, or name the rows with --series');
   }
   if (x && chosen && series && series.values.length > MAX_LINES) {
     throw optionError(
@@ -186,7 +182,7 @@ function checkRoles({ x, series }: AxisRoles, { log = 'none', heatMap, cdf, seri
   if (log !== 'none' && !x)
     throw optionError(
       `--log ${log}`,
-      'expected an axis of numbers to draw lines along',
+      'expected a numeric axis to draw lines along',
       'bars start at 0; for dots on a log scale, use --x with --log y',
     );
   if (log.includes('x') && x && !isNumeric(x))

@@ -32,7 +32,7 @@ export function gridFigure(grid: Grid, plotted: Plotted): PaperFigure | undefine
     figure.note,
     values.length < all.length ? 'A log scale cannot show values of 0, so they are left out.' : '',
     values.some(({ interval }) => interval.notInjected) ? starNoteOf(grid.cells) : '',
-    hasSomeDots && !layout.heatMap ? 'Single runs are shown where they fall into separate groups.' : '',
+    hasSomeDots && !layout.heatMap ? 'Individual runs are shown where they fall into separate groups.' : '',
     plotted.note,
   );
   return note === '' ? figure : { ...figure, note };

@@ -77,7 +77,7 @@ export function sweepCdfFigure(swept: SweptScenario): Labelled<PanelFigureSpec> 
     isLogarithmic: log?.includes('x'),
     note: sentences(
       note,
-      lacksFailures ? 'Failed requests are included; runs of etcdsim 1.2.0 have not recorded their share.' : '',
+      lacksFailures ? 'Failed requests are included; etcdsim 1.2.0 did not record their share.' : '',
       unansweredText(cells),
       missedFaultsText(analysisOf(swept).grid),
     ),
@@ -148,11 +148,11 @@ function sectionOf(figure: PanelFigureSpec, panels: readonly CdfPanel[]): Report
     }
   }
   return {
-    question: ['How the latency is distributed'],
+    question: ['Latency distribution'],
     answer: '',
     reason: '',
     figure,
     table: { head: ['', ...Object.keys(QUANTILES), { text: 'requests', look: 'soft' }], rows },
-    notes: ['A request counts from the call of an etcd client until it has the response or the error.'],
+    notes: ["Latency is measured from the etcd client's call until it gets a response or an error."],
   };
 }

@@ -72,7 +72,7 @@ export function metricFigure(
     panels: limited.panels,
     note: sentences(
       steps && `Each line goes from ${along!.name} = ${steps[0]!.label} to ${steps.at(-1)!.label}.`,
-      drawn.length < values.length ? 'Cells without a place on the x axis are left out.' : '',
+      drawn.length < values.length ? 'Cells without an x value are left out.' : '',
       drawn.some(({ interval }) => interval.notInjected) ? starNoteOf(xGrid.cells) : '',
       xBounds.length > 0 ? `On the x axis: ${unfinishedText(xGrid)}` : '',
       limited.note,

@@ -69,7 +69,7 @@ const TITLES: Readonly<Record<string, string>> = {
   '*_latency': 'Latency',
   'throughput_*': 'Throughput',
   'errors_*': 'Failed operations',
-  'operation_time_*': 'Duration of the operation',
+  'operation_time_*': 'Duration of the admin operation',
   'fsync_p99_*': 'WAL fsync p99',
   'commit_p99_*': 'Backend commit p99',
   'cpu_*': 'CPU time',

@@ -92,7 +92,7 @@ export function rankingText(ranking: readonly RankedSetting[]): string {
   );
   return sentences(
     first &&
-      `Of the settings that vary, it follows ${first} most closely${further.map((name) => `, then ${name}`).join('')}.`,
+      `Of the varied settings, it correlates most strongly with ${first}${further.map((name) => `, then ${name}`).join('')}.`,
     without.length > 0 ? `No significant effect: ${listed(without)}.` : '',
   );
 }
@@ -104,7 +104,7 @@ export function rankingTables(grid: Grid): readonly ComparisonTable[] {
   if (ranking.length === 0) return [];
   const rows = ranking.map((each) => [each.axis.name, correlationText(each), effectText(each)]);
   const note =
-    `A correlation is that of the ranks in ${countText(cells.length)} cells, once the other settings are accounted for. ` +
+    `Each value is a rank correlation over ${countText(cells.length)} cells, controlling for the other settings. ` +
     'It misses an effect that rises and falls again.';
   const title = `${gridTitle(grid)}, by partial rank correlation with each setting`;
   return [{ title, head: ['setting', 'correlation', 'effect'], rows, right: [1], notes: [note] }];
@@ -116,7 +116,7 @@ function correlationText({ correlation }: RankedSetting): string {
 }
 
 function effectText({ axis, correlation, isSignificant, value }: RankedSetting): string {
-  if (correlation === undefined) return 'cannot be told from the other settings';
+  if (correlation === undefined) return 'confounded with other settings';
   if (!isSignificant) return 'not significant';
   if (value === undefined) return correlation > 0 ? 'rises with it' : 'falls as it rises';
   return `${correlation > 0 ? 'higher' : 'lower'} with ${labelOf(axis, value)}`;

@@ -51,7 +51,7 @@ function byCell(runs: Runs): readonly Runs[] {
 export function failuresNote(runs: Runs, metric: string): string {
   if (!isChangedByFailures(runs, metric)) return '';
   const means = byCell(runs).flatMap((own) => successfulMean(own, metric) ?? []);
-  if (means.length === 0) return `${metric} is the latency of failed requests, since none has succeeded.`;
+  if (means.length === 0) return `${metric} is the latency of failed requests, since no request succeeded.`;
   const range = meansText(
     means.map((value) => ({ mean: value })),
     ' ms',

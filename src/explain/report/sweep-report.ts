@@ -146,7 +146,7 @@ function sweepSection(swept: SweptScenario, runs: RunList): ReportSection {
     replications > 1
       ? sentences(
           `Simulated values are means of ${replications} runs.`,
-          swept.layout?.x === TIME ? 'The chart shows the first of them.' : intervalsText(grid, figure),
+          swept.layout?.x === TIME ? 'The chart shows the first run.' : intervalsText(grid, figure),
         )
       : 'Each value comes from one run.',
     ...(focus.alsoDifferent.length === 0 ? [] : [alsoDifferentText(grid, focus)]),

@@ -30,7 +30,7 @@ import { meansOf, type ShownMean, type SweepComparison } from './sweep-compariso
 const MAX_LISTED_CELLS = 8;
 const MAX_COLUMNS = 4;
 const MAX_LINES = 40;
-const HIDDEN_ROWS_NOTE = 'Later tables show only differences that the first one hides.';
+const HIDDEN_ROWS_NOTE = 'Later tables show only differences that are not visible in the first.';
 
 export function terminalTable(comparison: SweepComparison): ComparisonTable {
   const { rows, otherAxes, hiddenRows } = comparison;
@@ -115,8 +115,8 @@ function sideBySide(comparison: SweepComparison): ComparisonTable {
   const factor = factorKind === 'ratio' ? 'ratio to' : `${factorKind} as`;
   const isTested = rows.some(({ paired }) => paired !== undefined && paired.n > 1);
   const notes = [
-    `A word marks each ${isTested ? 'significant and ' : ''}material difference.`,
-    hasFailures ? 'Square brackets have the latency of the successful requests.' : '',
+    `Only ${isTested ? 'significant and ' : ''}material differences are labelled.`,
+    hasFailures ? 'Square brackets show the latency of successful requests.' : '',
     rows.some(({ own, reference }) => own?.notInjected || reference?.notInjected) ? STAR_NOTE : '',
     wanted.length < all.length ? HIDDEN_ROWS_NOTE : '',
     lines.length < wanted.length ? `These are ${lines.length} of ${countText(wanted.length)} rows.` : '',

@@ -49,7 +49,7 @@ export function timeFigure({ axes, cells, metric }: Grid): PanelFigureSpec | und
     note: sentences(
       note,
       starNoteOf(runs),
-      panels.some(({ leaders }) => leaders === undefined) ? 'Runs of etcdsim 1.1.0 have not recorded who led.' : '',
+      panels.some(({ leaders }) => leaders === undefined) ? 'etcdsim 1.1.0 did not record which member led.' : '',
     ),
   };
 }
@@ -88,7 +88,7 @@ export function metricTimeFigure(grid: Grid, metric: string, layout: FigureLayou
   const values = runs.flatMap(({ outcomes }) => pointsOf(outcomes!, metric).map(([, value]) => value));
   return {
     title: `${titleIn(grid.cells, metric)}, over time`,
-    xLabel: metric === 'throughput' ? 'Time' : 'Time of sending',
+    xLabel: metric === 'throughput' ? 'Time' : 'Send time',
     xUnit: 's',
     xEnds: [0, ...runs.map(({ outcomes }) => outcomes!.endSec)],
     yLabel: `${titleIn(grid.cells, metric)} (${isLatency ? 'ms' : '/s'})`,

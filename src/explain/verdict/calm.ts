@@ -38,7 +38,7 @@ export function goalVerdict(
   const [done, notDone] =
     workload.kind === 'kube-apiserver-init' || summary.isApi
       ? ['The control plane is up after', 'The control plane is not up after']
-      : [`${subject} takes`, `${subject} is not over after`];
+      : [`${subject} takes`, `${subject} has not finished after`];
   const count = sum(summary.routes, (route) => route.count);
   const [leaderUs, followerUs] = mediansOf(summary, 'txn');
   const anyMedianUs = leaderUs ?? followerUs;
@@ -71,7 +71,7 @@ function kubernetesVerdict({ settings: { cluster, workload }, summary: { metrics
     reason: sentences(
       p99Ms === undefined ? '' : `Their p99 latency is ${durationText(p99Ms * 1000)}.`,
       `Kubernetes sends ${counted(rate, 'request')} per second to etcd, whose database ${bytes === undefined ? 'is almost empty' : `holds ${roughSize(bytes)}`}.`,
-      isEmpty ? 'Real clusters are fuller: "prefill: kubernetes" adds the usual pods and events.' : '',
+      isEmpty ? 'Real clusters hold more data: "prefill: kubernetes" adds the usual pods and events.' : '',
     ),
     figure: undefined,
   };

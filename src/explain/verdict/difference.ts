@@ -63,7 +63,7 @@ export function differenceText(difference: number, { metric, unit }: VerdictMetr
   if (unit === 'rate') return `${countText(Number(size.toPrecision(2)))} ${more} responses per second.`;
   const verb = isMore ? 'costs' : 'saves';
   // `total`, the start-up time, is in seconds; the other times are in milliseconds.
-  if (metric === 'total') return `${subject} ${verb} ${durationText(size * 1e6)} at the start.`;
+  if (metric === 'total') return `${subject} ${verb} ${durationText(size * 1e6)} at start-up.`;
   const per = metric === 'put_latency_mean' ? ' per write' : parseMetric(metric).statistic ? ' per request' : '';
   return `${subject} ${verb} ${durationText(size * 1000)}${per}.`;
 }

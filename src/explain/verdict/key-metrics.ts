@@ -49,7 +49,7 @@ const KINDS: readonly MetricKind[] = [
   {
     metric: 'nodes_not_ready',
     label: 'nodes marked NotReady',
-    help: 'Nodes whose lease was not renewed for 40 s. Their pods get no more requests.',
+    help: 'Nodes whose lease was not renewed for 40 s. Their pods no longer receive traffic.',
     matters: isAboveZero,
   },
   {
@@ -91,7 +91,7 @@ const KINDS: readonly MetricKind[] = [
   {
     metric: 'unanswered',
     label: 'unanswered requests',
-    help: 'Requests that were still in flight when the run ended. Neither the failed requests nor the latencies include them.',
+    help: 'Requests that were still in flight when the run ended. They count neither as failures nor towards latency.',
     matters: (value, metrics) => value > 0 && !('api_calls' in metrics),
   },
   {

@@ -41,7 +41,7 @@ export function refusalsText({ settings, summary: { moments, metrics } }: Summar
       (index) => outcomeOfFault(metrics, index) === 'not-injected' && !refusals.some((each) => each.index === index),
     )
     .flatMap((index) => faultSpans(moments).find((span) => span.index === index) ?? [])
-    .map((span) => `Due at ${secondsText(span.fromUs)}, ${wordsOfFault(span).noun} never took effect.`);
+    .map((span) => `Scheduled for ${secondsText(span.fromUs)}, ${wordsOfFault(span).noun} never took effect.`);
   return sentences(...[...groups.values()].map(refusalText), ...lost);
 }
 

@@ -58,7 +58,7 @@ function emptyReadsWarning(share: number | undefined, workloadKind: string): str
 export function miscountsText({ summary: { moments } }: SummarizedRun): string {
   const miscounts = moments.filter((moment) => moment.kind === 'voters-miscounted');
   return sentences(
-    ...miscounts.map((each) => `A bug of etcd shows at ${secondsText(each.atUs)}: ${miscountText(each)}.`),
+    ...miscounts.map((each) => `An etcd bug appears at ${secondsText(each.atUs)}: ${miscountText(each)}.`),
   );
 }
 
@@ -122,7 +122,7 @@ export function strainText({ settings: { cluster, network, client }, summary }: 
       `the peer RTT of ${durationText(peerUs)} is ${peerUs > electionTimeoutUs ? 'above' : 'close to'} the election timeout of ${durationText(electionTimeoutUs)}`,
     timeoutUs > 0 &&
       timeoutUs <= clientUs + 2 * peerUs &&
-      `the request timeout of ${durationText(timeoutUs)} is below the ${durationText(clientUs + 2 * peerUs)} of RTTs that a request through a follower can need`,
+      `the request timeout of ${durationText(timeoutUs)} is below the ${durationText(clientUs + 2 * peerUs)} that a request through a follower can spend on round trips`,
     saturated.length > 0 &&
       `the CPU of ${who(saturated)} was saturated for ${saturated.length > 1 ? 'up to ' : ''}${durationText(max(saturated, (each) => each.saturatedUs)!)}`,
     withSlowDisk.length > 0 &&

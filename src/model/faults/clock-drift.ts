@@ -8,7 +8,7 @@ export const clockDrift = fault({
   phrase: "{target}'s [clock runs] {rate} times as fast",
   explanation: 'clock drift: its timers fire too early or too late',
   options: {
-    rate: { type: 'number', above: 0, max: 1000, default: 1.1, help: 'seconds that the clock counts per true second' },
+    rate: { type: 'number', above: 0, max: 1000, default: 1.1, help: 'seconds that the clock counts per real second' },
   },
   effect: 'indirect',
   endedBy: 'replacement',

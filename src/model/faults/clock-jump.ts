@@ -32,7 +32,7 @@ export const clockJump = fault({
     'certificates-valid': {
       type: 'duration',
       optional: 'a year forward, a day back',
-      help: 'how far the clock may be wrong in this direction before peer certificates seem invalid',
+      help: 'how far the clock can be off in this direction before peer certificates appear invalid',
     },
   },
   effect: 'indirect',

@@ -17,7 +17,7 @@ export const OVERLOAD_OPTIONS = {
     min: '1B',
     max: '1MiB',
     default: '700kB',
-    help: 'size of the value; all overloads of a scenario read the largest',
+    help: 'size of the value; if a scenario has several overloads, they all read the largest size',
   },
 } as const;
 

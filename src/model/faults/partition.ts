@@ -31,7 +31,7 @@ export const partition = fault({
       type: 'flag',
       optional: 'false, unless the target is a zone',
       inWords: { true: 'zone', false: 'machine' },
-      help: "whether the members and clients in the member's zone are on its side, and still reach each other",
+      help: "whether members and clients in the member's zone stay on its side of the partition",
     },
   },
   effect: ({ from }) => EFFECTS[from],

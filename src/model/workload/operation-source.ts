@@ -42,10 +42,10 @@ export const OPERATION_OPTIONS = {
   'existing-keys': {
     type: 'flag',
     optional: 'true if the workload only reads, up to 1,000,000 keys and 1 GiB',
-    help: 'whether members have all keys from the start, for reads to find',
+    help: 'whether members hold all keys from the start, so that reads find them',
   },
-  count: { type: 'whole-number', min: 0, max: 1e9, default: 0, help: 'number of operations; 0: until stop.after' },
-  timeout: { type: 'duration', default: '0s', help: "deadline of an operation; 0s: the client's" },
+  count: { type: 'whole-number', min: 0, max: 1e9, default: 0, help: 'number of requests; 0: until stop.after' },
+  timeout: { type: 'duration', default: '0s', help: "deadline of each request; 0s: the client's" },
   'compaction-interval': { type: 'duration', default: '0s', help: 'time between compactions; 0s: never' },
   ...COLD_START_OPTION,
 } as const;

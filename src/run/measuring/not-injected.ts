@@ -80,6 +80,6 @@ export function notInjectedText(parts: readonly NotInjected[]): string {
     if (reason === 'never-began') clauses.push(`${what} never began`);
   }
   if (parts.some(({ isPreempted }) => isPreempted))
-    clauses.push('the run ended as soon as its counted streams were done, which stop.when-done: false prevents');
+    clauses.push('the run ended as soon as its counted streams were done (set stop.when-done: false to prevent that)');
   return clauses.join('; ');
 }

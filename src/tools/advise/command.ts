@@ -14,7 +14,7 @@ export const adviseCommand = () =>
     .addOption(
       new Option(
         '--goal <goal>',
-        'what to optimize. outage: time without a leader after a leader crash; latency: request latency; stability: no spurious elections; mix: the relative gain in either',
+        'what to optimize. outage: time without a leader after a leader crash; latency: request latency; stability: no spurious elections; mix: all of these, ranked by relative improvement',
       )
         .choices(GOALS)
         .default('mix' as const),
@@ -24,14 +24,14 @@ export const adviseCommand = () =>
     .addOption(seedOption())
     .addOption(checkFormatOption())
     .addOption(outOption('advice.txt, advice.json and the changed scenario (advised.yaml)'))
-    .addOption(reportOption('the advice, the flags to paste, and what was tried, which opens as runs'))
+    .addOption(reportOption('the advice, the flags to paste, and links to the runs that were tried'))
     .addHelpText(
       'after',
       `
-It first runs the scenario without its faults. If the cluster is unhealthy even then, it looks
-for the setting that fixes it. Then it tries each change in simulations of the cluster,
-and its rollout. With --set cluster.distribution=k3s, or kubeadm, rke2, talos or openshift,
-settings have the form of that distribution.
+advise first runs the scenario without its faults. If the cluster is unhealthy even then, it looks
+for a setting that fixes the problem. It then simulates each candidate change and its rollout.
+With --set cluster.distribution=k3s (or kubeadm, rke2, talos or openshift), the recommended
+settings are printed in that distribution's format.
 
 Examples:
   etcdsim advise my-cluster.yaml --report advice.html

@@ -10,9 +10,9 @@ export const SEED = '1';
 export const atlasCommand = () =>
   newCommand('atlas')
     .description(
-      'Runs every possible network partition, including partial and one-way ones, and reports which still get a stable leader.',
+      'Runs every possible network partition, including partial and one-way ones, and reports which ones still allow a stable leader.',
     )
-    .option('--members <list>', 'sizes of the cluster, from 2 to 4, separated by commas (example: --members 3)', SIZES)
+    .option('--members <list>', 'cluster sizes from 2 to 4, comma-separated (example: --members 3)', SIZES)
     .option('--replications <n>', 'runs per initial leader (example: --replications 10)', positiveCount, REPLICATIONS)
     .addOption(seedOption(SEED))
     .addOption(formatOption())
@@ -20,8 +20,8 @@ export const atlasCommand = () =>
     .addHelpText(
       'after',
       `
-Each partition is a directed graph of the working links. Each graph runs with PreVote and CheckQuorum on and off. A partial partition of
-five members is always included.
+Each partition is a directed graph of the working links. Each graph is run with PreVote and
+CheckQuorum both on and off. One partial partition of a five-member cluster is always included.
 
 Example:
   etcdsim atlas --members 3 --format csv

@@ -6,7 +6,7 @@ import { checkFormatOption } from '../../cli/options.js';
 export const cacheCommand = () =>
   newCommand('cache')
     .description('Shows the location and size of the result cache, or clears it.')
-    .addArgument(new Argument('[action]', 'clear deletes all cached runs').choices(['clear']))
+    .addArgument(new Argument('[action]', '"clear" deletes all cached runs').choices(['clear']))
     .addOption(checkFormatOption())
     .addHelpText(
       'after',

@@ -53,17 +53,17 @@ const USUAL_DRILLS = ['leader-dies', 'zone-gone', 'two-members-down'];
 /** `etcdsim compare SCENARIO...`: compares scenarios, or the values of an axis, with one of them, in pairs of runs. */
 export const compareCommand = () =>
   newCommand('compare')
-    .description('Compares designs, balancers or the values of any axis: which is better, and by how much.')
+    .description('Compares designs, balancers or the values of any axis, and says which is better and by how much.')
     .argument('<scenario...>', 'files, or names of built-in scenarios (example: balancers)')
     .option('--axis <path>', 'the axis to compare (example: --axis network.members.egress.delay)', BALANCER_AXIS)
     .option(
       '--baseline <value>',
-      "the value, AXIS=VALUE or design to compare the others with; default: the axis's first value, or the first design (example: --baseline delay=0ms)",
+      "what the others are compared with: a value, AXIS=VALUE or a design; default: the axis's first value, or the first design (example: --baseline delay=0ms)",
     )
     .addOption(
       new Option(
         '--drills [failures]',
-        'also compares designs under failures of etcdsim drill, comma-separated, or all (example: --drills zone-gone,upgrade)',
+        'also compares the designs under these failures from "etcdsim drill", given as a comma-separated list or "all" (example: --drills zone-gone,upgrade)',
       )
         .preset(USUAL_DRILLS.join(','))
         .argParser(chosenFailures),
@@ -72,7 +72,7 @@ export const compareCommand = () =>
     .addOption(metricsOption(METRICS.join(', ')))
     .option(
       '--replications <n>',
-      "paired runs per difference; default: the scenario's; for designs without several, 5 (example: --replications 20)",
+      "number of paired runs per comparison; default: the scenario's, or 5 when comparing designs that specify only one (example: --replications 20)",
       positiveCount,
     )
     .addOption(varyOption())
@@ -87,17 +87,17 @@ export const compareCommand = () =>
     .addOption(invariantOption())
     .addOption(formatOption())
     .addOption(
-      outOption('summary.md and .svg, differences.csv and .txt, paper.svg, and along an axis one figure per metric'),
+      outOption('summary.md and .svg, differences.csv and .txt, paper.svg and (for an axis) one figure per metric'),
     )
     .addOption(expectOption())
     .addOption(junitOption())
-    .addOption(reportOption('a summary of each scenario, and values that open as runs'))
+    .addOption(reportOption('a summary of each scenario, with values that link to their runs'))
     .addHelpText(
       'after',
       `
-Runs are paired with the baseline's (common random numbers), so small differences are detectable.
-If a scenario has no balancers to compare, the scenarios and their cells are compared with each
-other, as designs: what differs between them, normal operation and, with --drills, failures.
+Each run uses the same random numbers as a baseline run, which makes small differences detectable.
+If there are no balancers to compare, each scenario or cell is treated as a design. The output then
+shows how the designs differ, and how they perform normally and (with --drills) under failures.
 
 Examples:
   etcdsim compare today.yaml planned.yaml --drills

@@ -144,7 +144,7 @@ function designsAnswer(results: SideBySide): Headline {
     answer: first === undefined ? 'The designs have no metric in common.' : sentenceFor(first),
     reason: sentences(
       ...uncertain.map((line) => (line === first ? MORE_RUNS_HINT : `${sentenceFor(line)} ${MORE_RUNS_HINT}`)),
-      ...contrary.map((line) => `It is a trade-off. ${sentenceFor(line)}`),
+      ...contrary.map((line) => `There is a trade-off. ${sentenceFor(line)}`),
       ...new Set([...worstFirst, ...mainLatency].map((line) => unfinishedText(line, results))),
       ...[...new Set([...worstFirst, ...uncertain, ...mainLatency])].map((line) => groupedText(line, results)),
       finishingHint(
@@ -155,7 +155,7 @@ function designsAnswer(results: SideBySide): Headline {
       ...others.map(sentenceFor),
       ...drawbacks
         .filter((line) => line !== first && !others.includes(line))
-        .map((line, i) => sentences(i === 0 ? 'That has a price.' : '', sentenceFor(line))),
+        .map((line, i) => sentences(i === 0 ? 'That comes at a cost.' : '', sentenceFor(line))),
       failingEverywhere && ![...deciding, ...uncertain, ...drawbacks].includes(failingEverywhere)
         ? `Requests fail in every design. ${sentenceFor(failingEverywhere)}`
         : '',
@@ -203,7 +203,7 @@ function evenSizeText({ outcomes }: SideBySide): string {
   const even = [...sizes].find((size) => size % 2 === 0 && sizes.has(size - 1));
   return even === undefined
     ? ''
-    : `${even} members tolerate no more failures than ${even - 1}, and more of them can fail.`;
+    : `${even} members tolerate no more failures than ${even - 1}, and there is one more member that can fail.`;
 }
 
 function starNote({ lines }: SideBySide): string {
@@ -239,7 +239,7 @@ function notesOf({ outcomes }: SideBySide): readonly string[] {
       : `Means of ${length} paired runs, and their differences from ${baseline}; those in parentheses are not significant.`,
     ...(estimated.length === 0 ? [] : [`Assumed: the fsync latency of ${listed(estimated)} is an estimate.`]),
     ...(hasOtherEtcd
-      ? ['Assumed: the second etcd is ideal, so the API calls that go there lower the API latency.']
+      ? ['Assumed: the second etcd is ideal, so the API calls that it serves lower the API latency.']
       : []),
     ...(releases.size === 0 ? [] : [`Simulated: ${listed([...releases])}.`]),
     ...new Set(drillNotes),

@@ -29,14 +29,14 @@ export function differenceSummary(
   const base = markdownText(readableLabel(baseline));
   const missed = [...new Set(rows.filter(hasMissedFault).map(cellLabel))];
   return [
-    `# ${markdownText(axis)}: which is better where`,
+    `# ${markdownText(axis)}: which value is better in each cell`,
     '',
     `Differences from ${base}, over ${runs} paired runs with common random numbers. Lower is better in every column.`,
     `A difference is significant if its confidence interval excludes 0. ${ADJUSTED_INTERVALS_NOTE}`,
     ...(missed.length === 0
       ? []
       : [
-          `Runs that never met a fault, or whose operation was refused or whose load never began, are left out of both tables, in: ${markdownText(missed.join('; '))}.`,
+          `Both tables leave out runs in which a fault was never injected, an admin operation was refused or the load never began. This affects: ${markdownText(missed.join('; '))}.`,
         ]),
     '',
     '## How often better, how often worse',
@@ -45,10 +45,10 @@ export function differenceSummary(
     '',
     ...scoreTable(rows),
     '',
-    '## The best of each cell',
+    '## The best value in each cell',
     '',
-    `The value with the lowest mean, with ${base}'s mean in brackets; then those that are not significantly higher.`,
-    `"=" where ${base} is among them: no policy is significantly better.`,
+    `The value with the lowest mean, with ${base}'s mean in brackets, followed by the values whose mean is not significantly higher.`,
+    `"=" means that ${base} is among them, so no policy is significantly better.`,
     '',
     ...[...new Set(lowest.map(({ scenario }) => scenario))].flatMap((scenario) =>
       bestTable(

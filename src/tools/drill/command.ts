@@ -20,8 +20,8 @@ const REPLICATIONS = 5;
 /** `etcdsim drill SCENARIO`: what the users of a cluster see of its failures. */
 export const drillCommand = () =>
   newCommand('drill')
-    .description('Shows the impact on clients of a leader crash, a zone outage and other failures.')
-    .argument('<scenario>', 'a file, as etcdsim import writes it, or the name of a built-in scenario (example: hello)')
+    .description('Shows how a leader crash, a zone outage and other failures affect clients.')
+    .argument('<scenario>', 'a file (such as an imported one) or the name of a built-in scenario (example: hello)')
     .option(
       '--failures <names>',
       'failures to inject, comma-separated; default: all (example: --failures leader-dies,zone-gone)',
@@ -42,7 +42,7 @@ export const drillCommand = () =>
     .addOption(outOption('drill.txt, drill.csv, drill.json, drill.svg and paper.svg'))
     .addOption(expectOption('drill.leader-dies.no_writes < 3s'))
     .addOption(junitOption())
-    .addOption(reportOption('a summary, a chart and a table whose failures open as runs'))
+    .addOption(reportOption('a summary, a chart and a table that links each failure to its run'))
     .addHelpText(
       'after',
       `

@@ -12,12 +12,12 @@ export const importCommand = () =>
     )
     .argument(
       '[sources...]',
-      'files, folders, - for stdin, or addresses of running members (example: http://10.0.0.1:2381/metrics): metrics, manifests, logs, the output of etcdctl, ping and fio, and more; docs/guides/import.md lists them',
+      'files, folders, - for stdin, or addresses of running members (example: http://10.0.0.1:2381/metrics); they can contain metrics, manifests, logs, or the output of etcdctl, ping or fio; docs/guides/import.md lists all formats',
     )
     .option('--out <file>', 'the scenario file to write; default: stdout (example: --out my-cluster.yaml)')
     .option(
       '--name <name>',
-      "the scenario's name; default: that of its file, else my-cluster (example: --name production)",
+      "the scenario's name; default: the name of the output file, else my-cluster (example: --name production)",
       scenarioName,
     )
     .option('--anonymous', 'renames members to m1, m2, ... and omits the sources, so that the file can be shared')
@@ -26,14 +26,14 @@ export const importCommand = () =>
       'how long to scrape running members; for files with two scrapes per member, the time between them; default: 60s, inferred for files (example: --for 5m)',
       seconds,
     )
-    .option('--prometheus <url>', 'reads the metrics from a Prometheus (example: --prometheus http://10.0.0.9:9090)')
+    .option('--prometheus <url>', 'reads metrics from a Prometheus server (example: --prometheus http://10.0.0.9:9090)')
     .option(
       '--match <labels>',
       `label matchers for --prometheus; default: all etcd and kube-apiserver metrics (example: --match 'job="etcd"')`,
     )
     .option('--range <duration>', 'time range to query; default: 1h (example: --range 24h)', seconds)
-    .option('--explain', 'says what state the cluster is in, why, and what to do; writes a scenario only with --out')
-    .addOption(reportOption('the diagnosis, to attach to a ticket; it implies --explain'))
+    .option('--explain', "explains the cluster's state, its causes and what to do; writes a scenario only with --out")
+    .addOption(reportOption('the diagnosis, which you can attach to a ticket; implies --explain'))
     .option('--no-run', 'skips the simulation that compares the scenario with the real cluster')
     .addHelpText(
       'after',

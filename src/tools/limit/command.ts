@@ -19,7 +19,7 @@ export const REPLICATIONS = 3;
 /** `etcdsim limit SCENARIO`: how far one setting can go before an assertion fails. */
 export const limitCommand = () =>
   newCommand('limit')
-    .description('Finds how far one setting can go before an assertion fails, and what gives way first.')
+    .description('Finds how far one setting can go before an assertion fails, and names the bottleneck.')
     .argument('<scenario>', 'a file, or the name of a built-in scenario (example: decisions/capacity)')
     .addOption(
       new Option(
@@ -30,11 +30,11 @@ export const limitCommand = () =>
     .addOption(expectOption('api_latency_p99 < 1s'))
     .option(
       '--replications <n>',
-      `seeds that the limit must pass with; default: the scenario's, else ${REPLICATIONS} (example: --replications 10)`,
+      `number of runs that must all pass at each value; default: the scenario's, else ${REPLICATIONS} (example: --replications 10)`,
       positiveCount,
     )
     .addOption(
-      new Option('--precision <percent>', 'how far apart the ends of the bracket may be (example: --precision 2%)')
+      new Option('--precision <percent>', 'largest gap between passing and failing values (example: --precision 2%)')
         .argParser(parsePercentage)
         .default(0.2, '20%'),
     )
@@ -45,11 +45,11 @@ export const limitCommand = () =>
     .addOption(variantOption())
     .addOption(formatOption())
     .addOption(outOption('limit.txt, limit.json, limit.csv and limit.svg'))
-    .addOption(reportOption('the limit, the curve with its threshold, and values that open as runs'))
+    .addOption(reportOption('the limit, a chart with the threshold, and values that link to their runs'))
     .addHelpText(
       'after',
       `
-The scenario's own assertions count too, and so do assertions on drills. The exit code is 0
+The scenario's own assertions and assertions on drills are checked too. The exit code is 0
 whether or not the range has a limit, and 1 if no value could be checked.
 
 Examples:

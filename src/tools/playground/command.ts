@@ -26,11 +26,11 @@ Examples:
 export const playgroundCommand = () =>
   newCommand('playground')
     .description(
-      'Prints the path of the playground: the whole simulator as one HTML file, to watch and change a cluster in a browser.',
+      'Prints the path of the playground, a single HTML file that lets you watch and change a simulated cluster in a browser.',
     )
-    .option('--out <file>', 'copies the file there; it needs no server and no network (example: --out etcdsim.html)')
-    .option('--open', 'opens it in your browser')
-    .addOption(new Option('--serve', 'serves it over HTTP, until you press Ctrl-C').conflicts('out'))
+    .option('--out <file>', 'copies the playground to this file, which works offline (example: --out etcdsim.html)')
+    .option('--open', 'opens the playground in your browser')
+    .addOption(new Option('--serve', 'serves the playground over HTTP until you press Ctrl-C').conflicts('out'))
     .option(
       '--host <address>',
       `with --serve: an IP address of this computer, or 0.0.0.0 for all of them (default: ${DEFAULTS.host}, which only this computer can reach)`,

@@ -9,16 +9,13 @@ export const reproduceCommand = () =>
   newCommand('reproduce')
     .description('Compares measurements of real etcd and kube-apiserver with the simulation.')
     .argument('[suite...]', 'suites to run; default: all of them (example: thesis-init)')
-    .option('--list', 'list the suites without running them')
-    .option(
-      '--all',
-      'print every row and the notes of each suite; default: a summary and the rows outside their tolerance',
-    )
-    .option('--strict', 'exit with code 1 for known misses too')
+    .option('--list', 'lists the suites without running them')
+    .option('--all', "prints every row and each suite's notes; default: a summary and the rows outside their tolerance")
+    .option('--strict', 'exits with code 1 even if a result is a known miss')
     .addOption(
       new Option(
         '--reference <folder>',
-        'third-party raw data, which is not included; without it, raft-paper is skipped (example: --reference ../reference)',
+        'folder with third-party raw data, which etcdsim does not include; without it, the raft-paper suite is skipped (example: --reference ../reference)',
       ).env('ETCDSIM_REFERENCE'),
     )
     .option(
@@ -29,7 +26,7 @@ export const reproduceCommand = () =>
     .addOption(jobsOption())
     .addOption(formatOption())
     .addOption(outOption('SUITE.csv, SUITE.json and the figures'))
-    .addOption(reportOption('the results beside the measurements, and values that open as runs'))
+    .addOption(reportOption('the simulated results next to the measurements, with links to the runs'))
     .addHelpText(
       'after',
       '\nExamples:\n  etcdsim reproduce thesis-init --report thesis.html\n  etcdsim reproduce thesis-init --replications 30 --out results/reproduce\n  etcdsim reproduce latency --all\n  etcdsim reproduce --list\n',

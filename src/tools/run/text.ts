@@ -49,7 +49,7 @@ export function breakdownText({ metrics }: RunResult, color: Colors): string {
 function legend(metrics: readonly string[]): readonly string[] {
   const declared = new Set(metrics.flatMap((name) => declarationOf(name) ?? []));
   const afterFault = metrics.some((name) => name.startsWith('after_fault_'))
-    ? ['after_fault_*: Counted from the last fault on']
+    ? ['after_fault_*: Measured from the last fault']
     : [];
   const explained = [...declared]
     .filter(({ name }) => OPAQUE_NAMES.includes(name))
@@ -111,7 +111,7 @@ function timelineText(timeline: RunResult['timeline'], color: Colors): string {
   if (lines.length <= MAX_TIMELINE_LINES) return lines.join('\n');
   const half = MAX_TIMELINE_LINES / 2;
   const omitted = lines.length - MAX_TIMELINE_LINES;
-  const gap = color.dim(`${''.padStart(9)}    ... ${omitted} more (--format json has them all)`);
+  const gap = color.dim(`${''.padStart(9)}    ... ${omitted} more (--format json lists them all)`);
   return [...lines.slice(0, half), gap, ...lines.slice(-half)].join('\n');
 }
 

@@ -12,8 +12,8 @@ export const listCommand = () =>
     .description(
       'Lists the available settings, balancers, workloads, faults, scenarios, suites, mutants (seeded bugs) or metrics, with a short description.',
     )
-    .addArgument(new Argument('[what]', 'what to list; default: these kinds').choices(WHAT))
-    .argument('[words...]', 'lists only what has these words in its name or description (example: quota)')
+    .addArgument(new Argument('[what]', 'what to list; default: an overview of the choices').choices(WHAT))
+    .argument('[words...]', 'lists only entries with these words in their name or description (example: quota)')
     .addOption(new Option('--format <format>', 'output format').choices(['table', 'json']).default('table' as const))
     .addHelpText(
       'after',

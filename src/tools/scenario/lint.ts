@@ -15,7 +15,9 @@ import type { Session } from '../../cli/session.js';
 /** `etcdsim lint FILE...`: reports all errors in scenario files without running them. */
 export const lintCommand = (session: Session) =>
   newCommand('lint')
-    .description('Validates scenario files and reports every error, with line, column and a hint. Runs nothing.')
+    .description(
+      'Validates scenario files without running them, and reports every error with its line, column and a hint.',
+    )
     .argument('<file...>', 'paths, or names of built-in scenarios')
     .option(
       '--run-plug-ins',

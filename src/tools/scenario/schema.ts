@@ -4,7 +4,9 @@ import { print } from '../../cli/output.js';
 /** `etcdsim schema`: prints the JSON Schema with which editors complete and check scenario files. */
 export const schemaCommand = () =>
   newCommand('schema')
-    .description('Prints the JSON Schema of scenario files, for editors; it ships as schema/scenario.schema.json.')
+    .description(
+      'Prints the JSON Schema for scenario files, for use in editors. It also ships as schema/scenario.schema.json.',
+    )
     .addHelpText(
       'after',
       '\nExample, as the first line of a scenario, for editors with the YAML language server:\n' +

@@ -89,7 +89,7 @@ export default async function merge(
     });
     await conclude(session, judged, {});
     for (const text of givenAssertions(parts))
-      printStderr(`skipped: ${text} (--expect holds only for the sweep that had it)`);
+      printStderr(`skipped: ${text} (--expect applies only to the sweep command that it was passed to)`);
   } finally {
     await folder?.close();
   }

@@ -19,7 +19,7 @@ import {
 export const mergeCommand = () =>
   newCommand('merge')
     .description(
-      'Merges the shards of a sweep (--shard) into the same files as an unsharded sweep writes, or draws a finished sweep again.',
+      "Merges a sweep's shards (see --shard) into the files that an unsharded sweep would write, or redraws the figures of a finished sweep.",
     )
     .argument('<folders...>', 'the --out folders of the shards, or a folder that contains them (example: shards)')
     .addOption(outOption('the files of the whole sweep'))
@@ -37,13 +37,13 @@ export const mergeCommand = () =>
     .addOption(xLabelOption())
     .addOption(yLabelOption())
     .addOption(formatOption())
-    .addOption(reportOption('a summary, a chart and a table whose values open as runs'))
-    .option('--partial', 'merges even if runs are missing; default: lists them and exits with code 1')
+    .addOption(reportOption('a summary, a chart and a table whose values link to their runs'))
+    .option('--partial', 'merges even if runs are missing; default: lists the missing runs and exits with code 1')
     .addHelpText(
       'after',
       `
-If runs are missing, nothing is written, and the commands to run them are printed. The scenario's files are not needed.
-docs/guides/experiments.md shows how to run the shards with Slurm, Kubernetes, GNU parallel and in CI.
+If runs are missing, merge writes nothing and prints the commands that run them. It does not need
+the scenario's files. docs/guides/experiments.md shows how to run shards on a cluster or in CI.
 
 Examples:
   etcdsim merge shards --out results

@@ -37,7 +37,7 @@ import {
 export const sweepCommand = () =>
   newCommand('sweep')
     .description(
-      'Runs a scenario for every combination of axis values (a cell); prints means with confidence intervals.',
+      'Runs a scenario for every combination of axis values (a cell), and prints means with confidence intervals.',
     )
     .argument('<scenario>', 'a file, or the name of a built-in scenario (example: thesis-init-time)')
     .optionsGroup('What to run:')
@@ -61,7 +61,7 @@ export const sweepCommand = () =>
         'sweep.json, .csv and .svg, paper.svg, ratio.svg and ratio-paper.svg, and the individual runs (runs.csv, .parquet, cells.jsonl)',
       ),
     )
-    .addOption(reportOption('a summary, a chart and a table whose values open as runs'))
+    .addOption(reportOption('a summary, a chart and a table whose values link to their runs'))
     .addOption(expectOption())
     .addOption(junitOption())
     .optionsGroup('Figures (with --out or --report):')
@@ -87,7 +87,7 @@ export const sweepCommand = () =>
     .option('--resume', 'resumes from the finished runs in --out, if there are any; default: starts from scratch')
     .option(
       '--shard <i/n>',
-      'runs only shard i of n, for job arrays, which may count from 1 or from 0; etcdsim merge combines the shards; default: all (example: --shard 2/8)',
+      'runs only shard i of n, for use in job arrays; i may count from 0 or from 1; "etcdsim merge" combines the shards; default: all (example: --shard 2/8)',
       shard,
     )
     .addHelpText(

@@ -117,7 +117,7 @@ function twoSweepsError(own: Part, rivals: readonly Part[]): UsageError {
   return new UsageError(
     `${own.folder} holds two sweeps, in ${journal} and in ${rival.folder}. The second has:${differenceLines(rival, own)}`,
     [
-      'name the one that you mean:',
+      'specify which one to merge:',
       `  etcdsim merge ${shellWord(journal)}`,
       `  etcdsim merge ${rivals.map(({ folder }) => shellWord(folder)).join(' ')}${partial}`,
     ].join('\n'),

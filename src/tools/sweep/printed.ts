@@ -44,7 +44,7 @@ export function printedSweep(swept: SweptScenario, asked: readonly string[] | un
   const runs = capital(counted(cells.length, 'run'));
   const more =
     planned.length > cells.length
-      ? `${runs} of ${countText(planned.length)}; etcdsim merge of all shards gives the whole result.`
+      ? `${runs} of ${countText(planned.length)}; run etcdsim merge on all shards for the complete result.`
       : `${runs}. For more, add --metrics NAME (see etcdsim list metrics), --format csv or --out DIR.`;
   const parts = [
     swept.axes.length === 0 ? '' : `${answerLines({ answer, reason: summary }, color)}\n`,

@@ -58,14 +58,14 @@ export function checkDrawable(cells: readonly CellResult[], { layout }: SweepVie
   const lacking = cells.filter(({ latencies }) => latencies === undefined).length;
   if (layout?.cdf && lacking > 0) {
     throw new UsageError(
-      `--cdf: expected runs that have kept their latencies, found ${lacking} of ${cells.length} without`,
-      'only sweep --cdf keeps them, and etcdsim 1.1.0 or before never did: run the sweep again with --cdf',
+      `--cdf: expected runs with stored latencies, found ${lacking} of ${cells.length} without`,
+      'only sweep --cdf stores them, and etcdsim 1.1.0 and earlier never did: run the sweep again with --cdf',
     );
   }
   if (layout?.x === TIME && !cells.some(({ requestRates }) => requestRates)) {
     throw new UsageError(
       '--x time: expected runs with their requests over time, found none',
-      'only the first replication of a cell has them, and none from etcdsim 1.0.0 or before: run the sweep again',
+      'only the first replication of a cell has them, and etcdsim 1.0.0 and earlier did not store them: run the sweep again',
     );
   }
 }
@@ -100,7 +100,7 @@ function metricOverTime(cells: readonly CellResult[], names: readonly string[]):
     ? 'only a sweep with both --x time and --metrics keeps it: run the sweep again with them'
     : 'choose a latency such as wait_p99, latency_STREAM_mean or api_latency_mean, errors, api_calls_failed or throughput';
   printStderr(
-    `warning: --x time: ${names[0]} is not known over time, so the figure shows the requests of each member\nhint: ${hint}`,
+    `warning: --x time: ${names[0]} has no time series, so the figure shows the requests of each member\nhint: ${hint}`,
   );
   return [];
 }

@@ -7,36 +7,36 @@ import { reportOption } from '../../cli/report-file.js';
 /** `etcdsim verify SCENARIO`: the same scenario on real etcd. */
 export const verifyCommand = () =>
   newCommand('verify')
-    .description('Runs a scenario on real etcd on this machine, and compares that with the simulation.')
+    .description('Runs a scenario on real etcd on this machine, and compares the results with the simulation.')
     .argument('<scenario>', 'a file, or the name of a built-in scenario (example: hello)')
     .option(
       '--etcd <file>',
-      'the etcd program to start; default: the one on the PATH (example: --etcd ./etcd-v3.5.30-linux-amd64/etcd)',
+      'the etcd binary to start; default: the one on the PATH (example: --etcd ./etcd-v3.5.30-linux-amd64/etcd)',
     )
     .option(
       '--driver <file>',
-      "sends the requests through Go's clientv3, with the program built from driver/; default: grpc-js, without retries (example: --driver ./etcdsim-driver)",
+      "sends the requests through Go's clientv3, using the program built from driver/; default: grpc-js, without retries (example: --driver ./etcdsim-driver)",
     )
     .option(
       '--proxy <file>',
-      "puts leader-proxy, built from balancer/, between each API server and etcd, with the scenario's balancer (example: --proxy ./leader-proxy)",
+      "runs this leader-proxy binary (built from balancer/) between each API server and etcd; the proxy uses the scenario's balancer (example: --proxy ./leader-proxy)",
     )
     .option(
       '--trials <n>',
-      'runs on real etcd, which together tell smaller errors from chance (example: --trials 3)',
+      'number of runs on real etcd; more trials can detect smaller errors (example: --trials 3)',
       positiveCount,
       1,
     )
     .option(
       '--replications <n>',
-      'simulated runs, which give the range; default: 40 per trial (example: --replications 100)',
+      'number of simulated runs, which determine the expected range; default: 40 per trial (example: --replications 100)',
       positiveCount,
     )
-    .option('--leave-out', 'leaves out of both sides what cannot be done for real, instead of refusing it')
+    .option('--leave-out', 'drops unsupported settings from both real and simulated runs instead of failing')
     .addOption(
       new Option(
         '--network <kind>',
-        'what lies between the members; default: namespaces where they can be had (example: --network loopback)',
+        'how the members are connected; default: namespaces if they are available (example: --network loopback)',
       ).choices(['namespaces', 'loopback'] as const),
     )
     .addOption(setOption())
@@ -48,13 +48,13 @@ export const verifyCommand = () =>
     .addOption(jobsOption())
     .addOption(formatOption())
     .addOption(outOption("the comparison, the scenario as it ran, and each trial's logs, scrapes and requests"))
-    .addOption(reportOption('the measured and the simulated timeline, one over the other'))
+    .addOption(reportOption('the measured and simulated timelines, one above the other'))
     .addHelpText(
       'after',
       `
-It starts its own servers, and talks to no others. Exit code 1: the two sides disagree, an assertion
-fails, the real history is not shown to be linearizable, or the machine was too busy to tell.
-See docs/guides/verify.md.
+verify starts its own servers and never connects to any others. It exits with code 1 if the real and
+simulated results disagree, an assertion fails, the real history cannot be shown to be linearizable,
+or the machine was too busy for a reliable result. See docs/guides/verify.md.
 
 Examples:
   etcdsim verify hello

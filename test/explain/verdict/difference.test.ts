@@ -14,10 +14,8 @@ describe('the verdict on a change', () => {
   test('tells what it costs, and what it saves the other way round', () => {
     const took = durationText((totalS(far) - totalS(near)) * 1e6);
     const { subject } = distanceChange(far!.settings, near!.settings)!;
-    expect(differenceVerdict(far!, near!, subject)!.answer).toBe(
-      `10 ms more one-way delay costs ${took} at the start.`,
-    );
-    expect(differenceVerdict(near!, far!)!.answer).toBe(`The change saves ${took} at the start.`);
+    expect(differenceVerdict(far!, near!, subject)!.answer).toBe(`10 ms more one-way delay costs ${took} at start-up.`);
+    expect(differenceVerdict(near!, far!)!.answer).toBe(`The change saves ${took} at start-up.`);
   });
 
   test('names the distance only if nothing else was changed', () => {

@@ -182,8 +182,8 @@ describe('the warnings', () => {
       { name: 'c', metrics: { time_to_quota: seconds(90), backlog_growth: { value: 0.2, unit: 'ratio' } } },
     ];
     expect(warningsOfRuns(runs)).toEqual([
-      'The database reaches its quota after about 40 s, since nothing compacts it. This concerns 3 of 3 runs; the worst is b.',
-      'A backlog builds up: latency grows by about 12 s per minute. This concerns 2 of 3 runs; the worst is c.',
+      'The database reaches its quota after about 40 s, since nothing compacts it. This affects 3 of 3 runs; the worst is b.',
+      'A backlog builds up: latency grows by about 12 s per minute. This affects 2 of 3 runs; the worst is c.',
     ]);
   });
 

@@ -141,7 +141,7 @@ test('a sweep has variants as an axis, says that they are not etcd, and does not
   const [stock, own] = JSON.parse(stdout);
   expect(own.cell).toEqual({ 'cluster.variant': 'mine' });
   expect(own.mean).toBeLessThan(stock.mean / 2);
-  expect(stderr).toContain('note: results with the variant mine are not those of etcd');
+  expect(stderr).toContain('note: results with the variant mine do not represent etcd');
 
   const journal = readFileSync(join(folder, 'out/cells.jsonl'), 'utf8');
   appendFileSync(join(folder, 'mine.mjs'), '// changed\n');

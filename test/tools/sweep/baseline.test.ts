@@ -44,7 +44,7 @@ test.each([
   ['--baseline members=3', 'this sweep varies'],
   ['--x balancer --log x', 'expected numbers on the x axis'],
   ['--x delay --panels delay', 'twice'],
-  ['--heat-map', 'expected two axes of numbers'],
+  ['--heat-map', 'expected two numeric axes'],
   ['--x time --log x', 'leave out --log'],
   ['--x throughput --heat-map', 'expected lines of one metric'],
   ['--vary jitter=0ms,1ms,2ms --log x', 'above 0, found 0ms'],

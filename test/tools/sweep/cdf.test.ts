@@ -102,7 +102,7 @@ describe('sweep --cdf', () => {
       const folder = emptyFolder();
       cpSync(stored, folder, { recursive: true });
       const { exitCode, stderr } = await invoke('merge', folder, '--cdf', '--out', folder);
-      expect([exitCode, stderr]).toEqual([2, expect.stringContaining('have kept their latencies')]);
+      expect([exitCode, stderr]).toEqual([2, expect.stringContaining('runs with stored latencies')]);
       expect(readdirSync(folder)).toEqual(readdirSync(stored));
     }
   });

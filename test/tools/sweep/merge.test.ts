@@ -30,7 +30,7 @@ function tear(part: string, lines: number): void {
 test('a shard says that it is a part, and how to get the whole', async () => {
   const out = join(emptyFolder(), 'part');
   const { stdout } = await invoke(...SWEEP, '--replications', '2', '--shard', '1/2', '--out', out);
-  expect(stdout).toContain('Six runs of 12; etcdsim merge of all shards');
+  expect(stdout).toContain('Six runs of 12; run etcdsim merge on all shards');
 });
 
 describe('merge', () => {

@@ -94,7 +94,7 @@ test('--x time draws the chosen metric; --resume adds it to a finished sweep, an
   const out = emptyFolder();
   await filesOf('sweep', BOTH, out);
   const merge = () => invoke('merge', out, '--out', out, '--x', 'time', '--metrics', 'errors');
-  expect((await merge()).stderr).toContain('errors is not known over time');
+  expect((await merge()).stderr).toContain('errors has no time series');
 
   const files = await filesOf('sweep', [...BOTH, '--resume', '--x', 'time', '--metrics', 'wait_p99'], out);
   expect(files['sweep.svg']).toMatch(/Request latency, p99, including failed requests, over time.*class="fault"/s);

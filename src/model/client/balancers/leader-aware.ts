@@ -30,7 +30,7 @@ export const leaderAware = balancer({
     headers: {
       type: 'flag',
       default: true,
-      help: "whether every response names the leader, as in no release up to 3.7; false: it only polls, as upstream's pull request",
+      help: 'whether every response names the leader, which no release up to 3.7 does; false: the balancer only polls, as in the upstream pull request',
     },
   },
   shared(env): LeaderHint {

@@ -24,7 +24,7 @@ const OPTIONS = {
     min: 1,
     max: 1000,
     default: 3,
-    help: 'members with enough calls needed to detect outliers',
+    help: 'how many members must have enough calls before outliers are detected',
   },
   // A50's defaults are 50 for ejection by failure percentage, and 100 for ejection by success rate.
   'request-volume': { type: 'whole-number', min: 1, max: 1e6, default: 10, help: 'calls needed to assess a member' },

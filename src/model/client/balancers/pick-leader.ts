@@ -25,7 +25,7 @@ export const pickLeader = balancer({
     literal: {
       type: 'flag',
       default: false,
-      help: "whether to behave as the thesis's own code: one poll per picker, never stopped, and a panic when one fails",
+      help: "whether to behave like the thesis's own code: each picker starts a poll that never stops, and a failed poll panics",
     },
   },
   shared: (env) => (env.options.literal ? undefined : pollLeader(env, env.options.pollIntervalUs)),

@@ -12,7 +12,7 @@ export const OPTIONS = {
     type: 'one-of',
     words: KUBERNETES_VERSIONS,
     default: '1.36',
-    help: 'release of Kubernetes; 1.20 and 1.34 were measured, the others follow from the source',
+    help: 'the Kubernetes release; 1.20 and 1.34 were measured, and the others are derived from the source code',
   },
   nodes: { type: 'whole-number', min: 0, max: 50_000, default: 100, help: 'number of nodes' },
   pods: { type: 'rate', optional: 'none', help: 'pods created per second; as many are deleted' },
@@ -63,7 +63,7 @@ export const OPTIONS = {
     type: 'one-of',
     words: ['shared', 'elsewhere', 'only'],
     default: 'shared',
-    help: 'whether events are in this etcd, in another (--etcd-servers-overrides), or all that this one stores',
+    help: 'whether events are stored in this etcd, in a separate one (--etcd-servers-overrides), or are the only data in this etcd',
   },
   probe: {
     type: 'map',
@@ -107,7 +107,7 @@ export const OPTIONS = {
     type: 'whole-number',
     min: 1,
     optional: 'they race',
-    help: 'number of the API server beside which the controller manager and the scheduler hold their leases at first',
+    help: 'number of the API server whose controller manager and scheduler initially hold the leases',
   },
   ...ELECTION_OPTIONS,
   'load-balancer': {
@@ -146,7 +146,7 @@ export const OPTIONS = {
   loopback: {
     type: 'flag',
     default: false,
-    help: 'whether the API servers listen on 127.0.0.1 only, as in tests; they cannot publish their endpoints then',
+    help: 'whether the API servers listen on 127.0.0.1 only, as in tests; if so, they cannot publish their endpoints',
   },
   'cpu-scale': {
     type: 'number',

@@ -22,7 +22,7 @@ export const KEY_OPTIONS = {
     type: 'size',
     max: '1GiB',
     default: `${DEFAULT_VALUE_BYTES}B`,
-    help: 'size of every value; if left out, a size that another stream or the prefill gives the same keys applies, with a warning for writes',
+    help: 'size of every value; if omitted, the size that another stream or the prefill sets for the same keys is used, with a warning for writes',
   },
   order: {
     type: 'one-of',

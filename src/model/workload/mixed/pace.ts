@@ -28,7 +28,7 @@ export const PACE_OPTIONS = {
     min: 0,
     max: 1e9,
     default: 0,
-    help: 'number of operations; 0: no limit. The run ends when all streams with a count or a for have ended',
+    help: 'number of operations; 0: unlimited. The run ends once all streams that set count or for have ended',
   },
   at: { type: 'duration', default: '0s', help: 'when the stream begins' },
   for: { type: 'duration', above: '0s', optional: 'until the end', help: 'how long the stream lasts' },

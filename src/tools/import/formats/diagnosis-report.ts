@@ -25,7 +25,7 @@ type Report = Shaped<typeof reportShape>;
 
 /** Source: etcd-diagnosis, examples/etcd_diagnosis_report.json. */
 export const diagnosisReport: InputFormat = {
-  summary: 'the report of etcd-diagnosis',
+  summary: 'an etcd-diagnosis report',
   get: '[etcd-diagnosis](https://github.com/ahrtr/etcd-diagnosis) writes etcd_diagnosis_report.json',
   tells: 'members, disks and RTTs, but no requests',
   read(content, source) {

@@ -27,7 +27,7 @@ interface ListedStatus {
 export const endpointStatus: InputFormat = {
   summary: 'the status of the members',
   get: '`etcdctl endpoint status --cluster -w json`',
-  tells: 'leader, release, size and quota of the database, alarms, and members without metrics',
+  tells: 'leader, release, database size and quota, alarms, and any members that have no metrics',
   read(content, source) {
     const answers = parseWithIds(withoutFailures(content)) as readonly ListedStatus[] | undefined;
     if (!Array.isArray(answers) || answers.length === 0 || !answers.every((each) => each?.Status?.header))

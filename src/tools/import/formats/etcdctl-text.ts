@@ -15,9 +15,9 @@ type Row = Readonly<Partial<Record<string, string>>>;
 
 /** Source: etcd, etcdctl/ctlv3/command/printer.go and its neighbours. */
 export const etcdctlText: InputFormat = {
-  summary: 'members, their status and their health as a table, as lines or as fields',
+  summary: "the member list, status or health in etcdctl's table, simple or fields format",
   get: 'the same commands with `-w table`, `-w simple` or `-w fields`, and `etcdctl endpoint health`',
-  tells: 'the same, with rounded sizes',
+  tells: 'the same as the JSON output, but with rounded sizes',
   read(text, source) {
     const rows = [...tableRows(text), ...simpleRows(text), ...fieldRows(text), ...healthRows(text)];
     const leaders = rows.filter(({ isleader }) => isleader === 'true');

@@ -14,7 +14,7 @@ const ASSUMED_FSYNCS = 10_000;
 export const fioResult: InputFormat = {
   summary: 'the result of a disk test with `fio`, as text or JSON',
   get: '`fio --rw=write --ioengine=sync --fdatasync=1 --directory=/var/lib/etcd --size=22m --bs=2300 --name=m1`',
-  tells: 'the disk of a member without metrics',
+  tells: 'disk latency for a member that has no metrics',
   longest: 2e6,
   read(text, source) {
     if (

@@ -34,9 +34,10 @@ const LINE_BYTES = 300;
 
 export const etcdLog: InputFormat = {
   summary:
-    "etcd's log in JSON or text, of one member or several, whole or in part; or a client's, such as kube-apiserver's",
+    'complete or partial etcd logs from one or more members, as JSON or text; or the log of a client such as kube-apiserver',
   get: '`journalctl -u etcd`, `kubectl logs etcd-...`, `docker logs`, `talosctl logs etcd`, or the files of the container runtime',
-  tells: 'stalls, elections and lost peers, as faults; from the start, the release, the members and all flags',
+  tells:
+    'stalls, elections and lost peers, as faults; if the log includes start-up, also the release, the members and all flags',
   read(text, source) {
     if (!LOG_MARKERS.test(text)) return undefined;
     const sorter = new LineSorter(source);

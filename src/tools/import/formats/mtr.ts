@@ -19,7 +19,7 @@ interface Hop {
 }
 
 export const mtrReport: InputFormat = {
-  summary: 'a report of `mtr`, as text, JSON or CSV',
+  summary: 'an `mtr` report, as text, JSON or CSV',
   get: '`mtr --report --report-wide etcd-2`, with `--json` or `--csv` if you like',
   tells: 'RTTs between members',
   longest: 2e6,

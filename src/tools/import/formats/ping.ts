@@ -33,8 +33,8 @@ interface Run {
 }
 
 export const pingOutput: InputFormat = {
-  summary: 'what `ping` printed, on Linux, BSD, macOS or Windows; or `fping`',
-  get: '`ping -c 10 etcd-2 > etcd-1.txt`, where the file is called after the member that pings',
+  summary: 'the output of `ping` (Linux, BSD, macOS or Windows) or `fping`',
+  get: '`ping -c 10 etcd-2 > etcd-1.txt`, where the file is named after the member that sends the pings',
   tells: 'RTTs between members',
   longest: 2e6,
   read(text, source) {

@@ -7,7 +7,7 @@ import { parseWithIds } from './json-text.js';
 
 /** Source: Prometheus, "HTTP API" and "Federation"; promtool. */
 export const prometheusAnswer: InputFormat = {
-  summary: "Prometheus's response to a query, instant or range, or a scrape of its /federate",
+  summary: 'the response to a Prometheus instant or range query, or a scrape of /federate',
   get: `\`promtool query instant http://10.0.0.9:9090 '{job="etcd"}'\`, \`curl\` of /api/v1/query or query_range`,
   tells: 'the same as scrapes of all members; one metric per file is fine',
   read(text, source) {

@@ -17,8 +17,8 @@ import { isMissing, otherUnitIn, timeUs, ungrouped, unitIn } from './times.js';
 /** Numbers without a unit are milliseconds, unless a title or a heading names another unit. */
 export const roundTripTable: InputFormat = {
   summary: 'a table of round-trip times between members: a matrix, or lines such as `m1,m2,10ms`',
-  get: 'a spreadsheet saved as CSV, or typed',
-  tells: 'better RTTs than those of the metrics',
+  get: 'save a spreadsheet as CSV, or type the table by hand',
+  tells: 'more accurate RTTs than the metrics provide',
   // In characters. A matrix of 300 members needs a quarter of that.
   longest: 2e6,
   read(text, source) {

@@ -10,9 +10,9 @@ import type { Samples } from '../samples.js';
 import type { InputFormat } from './format.js';
 
 export const scrapeFormat: InputFormat = {
-  summary: 'a scrape of the /metrics of a member or of a kube-apiserver',
+  summary: 'a /metrics scrape from a member or a kube-apiserver',
   get: '`curl http://10.0.0.1:2381/metrics`, once or twice; `kubectl get --raw /metrics`',
-  tells: 'disks, RTTs, requests, sizes, watchers, release, leader; of an apiserver, the requests by resource',
+  tells: 'disks, RTTs, requests, sizes, watchers, release, leader; for an API server, the requests by resource',
   read(text, source) {
     // An `instance` label means that this comes from a Prometheus, which is another format.
     if (/^(?:etcd|process)_\w+\{.*\binstance="/m.test(text)) return undefined;
