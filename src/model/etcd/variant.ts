@@ -16,6 +16,8 @@ export interface Variant<Declared extends OptionDeclarations = OptionDeclaration
   readonly name: string;
   readonly summary: string;
   readonly options?: Declared;
+  /** If true, `etcdsim check` also demands that the variant keeps a working leader, as etcd does. Default: false. */
+  readonly stableLeader?: boolean;
   /** Creates `member.memory` whenever a member's process starts. A crash loses it. */
   remember?(): Memory;
   /** Decisions that are left out stay as in etcd. */

@@ -64,6 +64,8 @@ export function decisionsOf({ decisions }: Pick<Variant, 'decisions'>): readonly
 export function decisionsProblem(variant: Variant): string | undefined {
   const misplaced = DECISION_NAMES.find((name) => name in variant);
   if (misplaced !== undefined) return `has ${misplaced} beside its decisions\nhint: move it into decisions: { ... }`;
+  const { stableLeader = false } = variant;
+  if (typeof stableLeader !== 'boolean') return `stableLeader is ${describe(stableLeader)}, expected true or false`;
   for (const [name, decision] of Object.entries(variant.decisions)) {
     if (!Object.hasOwn(DECISIONS, name)) {
       const close = nearest(name, DECISION_NAMES);

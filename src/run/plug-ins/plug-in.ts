@@ -43,6 +43,8 @@ export interface PlugInDescription {
   readonly options: OptionDeclarations;
   /** Of a variant: the decisions that it replaces. */
   readonly decisions?: readonly DecisionName[];
+  /** Of a variant: whether it opts in to the properties of a stable leader. */
+  readonly stableLeader?: boolean;
   /** Of an invariant: whether it holds in Raft alone, in complete etcd members, or in both. */
   readonly levels?: readonly CheckLevel[];
   /** Of an invariant: why it may not get the events that it waits for. */
@@ -205,7 +207,10 @@ export function description(plugIn: PlugIn): PlugInDescription {
     ...members
   } = object as unknown as Readonly<Record<string, string>> & PlugInDescription;
   const words = { ...(phrase && { phrase }), ...(explanation && { explanation }) };
-  const own = plugIn.kind === 'variant' && { decisions: decisionsOf(plugIn.object) };
+  const own = plugIn.kind === 'variant' && {
+    decisions: decisionsOf(plugIn.object),
+    ...(plugIn.object.stableLeader && { stableLeader: true }),
+  };
   return {
     kind,
     file,

@@ -33,6 +33,7 @@ interface LoadedVariant {
   /** @deprecated Use `overrides`. */
   conduct: MemberOverrides;
   decisions: readonly DecisionName[];
+  stableLeader?: boolean | undefined;
 }
 
 /** The plug-ins of one run, each in a guard. */
@@ -83,7 +84,7 @@ export class PlugInUse {
     const { object, guard } = found;
     const values = Object.freeze(optionValues(object.options ?? {}, options));
     const overrides = overridesOf(guardedVariant(object, guard, this.calledDecisions), values);
-    return { overrides, conduct: overrides, decisions: decisionsOf(object) };
+    return { overrides, conduct: overrides, decisions: decisionsOf(object), stableLeader: object.stableLeader };
   }
 
   /** The run's virtual time. */
