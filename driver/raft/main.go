@@ -23,6 +23,9 @@ import (
 // src/run/check/core/comparison/protocol.ts has the same number.
 const protocol = 2
 
+// optIns ends the greeting. It asks for the tests that a program gets only on request: see docs/reference/raft-protocol.md.
+const optIns = `{"has": ["EmptyLog", "StableLeader"]}`
+
 const libraryPath = "go.etcd.io/raft/v3"
 
 // The first word of an answer.
@@ -40,7 +43,7 @@ func main() {
 	// What a changed library prints must not get between the answers.
 	answers := os.Stdout
 	os.Stdout = os.Stderr
-	fmt.Fprintln(answers, "etcdsim-raft", protocol, libraryVersion())
+	fmt.Fprintln(answers, "etcdsim-raft", protocol, libraryVersion(), optIns)
 
 	dog := startWatchdog(*patience)
 	calls := bufio.NewReader(os.Stdin)

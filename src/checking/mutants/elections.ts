@@ -153,4 +153,36 @@ export const electionMutants: readonly Mutant[] = [
       },
     })),
   },
+  {
+    name: 'heartbeat-leaves-timer-running',
+    source: 'Raft paper §5.2: a member stays a follower as long as it hears from a leader',
+    property: 'A Leader Stays',
+    overrides: withDecisions(() => ({
+      step: (raw, message) => {
+        const { electionElapsed } = raw.raft;
+        const isFromItsLeader = message.term === raw.term && message.from === raw.raft.lead;
+        raw.step(message);
+        if (message.type === 'MsgHeartbeat' && isFromItsLeader) raw.raft.electionElapsed = electionElapsed;
+      },
+    })),
+  },
+  {
+    name: 'pre-vote-without-log-check',
+    source: 'Raft thesis §9.6: a pre-vote is granted only to a member whose log is up to date',
+    property: 'No Disruptive Rejoin',
+    overrides: withRules({
+      isLogNewEnough: (raft, request) => request.type === 'MsgPreVote' || etcdRules.isLogNewEnough(raft, request),
+    }),
+  },
+  {
+    name: 'pre-vote-restarts-timer',
+    source: 'hashicorp/raft pull request 609: granting a pre-vote must not count as contact with a leader',
+    property: 'A Deaf Leader Is Replaced',
+    overrides: withDecisions(() => ({
+      step: (raw, message) => {
+        raw.step(message);
+        if (message.type === 'MsgPreVote' && raw.state === 'StateFollower') raw.raft.electionElapsed = 0;
+      },
+    })),
+  },
 ];

@@ -41,12 +41,6 @@ const changes: readonly Mutant[] = [
     overrides: withVariant({ electionTimeoutUs: (member, { etcd }) => etcd + member.electionTimeoutUs }),
   },
   {
-    name: 'transfer-to-a-member-that-lags',
-    source: 'Raft thesis §3.10: a target that lags loses its election',
-    property: 'none: the vote checks its log, and the transfer ends after a timeout',
-    overrides: withRules({ mayTakeOver: () => true }),
-  },
-  {
     name: 'read-contexts-counted',
     source: 'etcd: request ids from a counter',
     property: 'none: each is still unique within its process',

@@ -66,6 +66,12 @@ export const membershipMutants: readonly Mutant[] = [
     }),
   },
   {
+    name: 'transfer-to-a-member-that-lags',
+    source: 'Raft thesis §3.10: the target catches up first, or it loses its election; Redpanda issue 2606',
+    property: 'A Busy Transfer Succeeds',
+    overrides: withRules({ mayTakeOver: () => true }),
+  },
+  {
     // The commit then waits for the next MsgAppResp, and MaxUncommittedEntriesSize may refuse every proposal that would cause
     // one.
     name: 'commit-not-checked-after-a-change',

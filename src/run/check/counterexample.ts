@@ -34,9 +34,10 @@ import { foldStepLines } from './step-folding.js';
 import type { CheckRunOptions, KnownViolation } from './subject.js';
 import { whyUnjudged } from './unjudged.js';
 
-export const FORMAT = 'etcdsim-counterexample-7';
+export const FORMAT = 'etcdsim-counterexample-8';
 /** Earlier formats that need no conversion, since later formats have only added to them. */
 const COMPATIBLE_FORMATS = [
+  'etcdsim-counterexample-7',
   'etcdsim-counterexample-6',
   'etcdsim-counterexample-5',
   'etcdsim-counterexample-4',

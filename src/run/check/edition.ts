@@ -4,15 +4,20 @@
  *
  * - Edition 1, the default, has the rules of etcdsim 1.3 and earlier.
  * - Edition 2 adds the stricter properties of core/demands.ts, and gives complete members the workaround of torn-writes.ts.
+ * - Edition 3 adds the properties of core/stable-leader.ts.
  */
 
 import { whole } from '../../checking/history/shape.js';
 
 /** The edition of the schedules that a search draws. */
-export const EDITION = 2;
+export const EDITION = 3;
 
 export const editionShape = whole(1, EDITION);
 
 export function isFirstEdition({ edition = 1 }: { readonly edition?: number }): boolean {
   return edition === 1;
+}
+
+export function demandsStableLeader({ edition = 1 }: { readonly edition?: number }): boolean {
+  return edition >= 3;
 }

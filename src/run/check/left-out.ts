@@ -5,7 +5,7 @@
  * *variant*, which replaces some of etcd's *decisions*. An *occasion* is a moment at which a property could have failed.
  */
 
-import { checkedProperties, isCheckedAt, type Properties } from '../../checking/properties.js';
+import { checkedProperties, isCheckedAt, type Properties, stableLeaderProperties } from '../../checking/properties.js';
 import type { PlugInDescription } from '../plug-ins/index.js';
 import type { Exploration } from './explore.js';
 import { LEVEL_NAMES, LEVELS } from './levels.js';
@@ -70,6 +70,11 @@ export function whyNoPass(
   return `the invariant ${unchecked.name} was never checked: ${reason}`;
 }
 
+/** The variant among the plug-ins, if it has not opted in to the properties of a stable leader. */
+export function variantWithoutStableLeader(plugIns: readonly PlugInDescription[]): PlugInDescription | undefined {
+  return plugIns.find(({ kind, stableLeader }) => kind === 'variant' && !stableLeader);
+}
+
 /** The heading of the properties that come from plug-ins. */
 export const USER_INVARIANTS = 'your invariants';
 
@@ -84,10 +89,11 @@ export function claimsOf(
   waived: readonly string[] = [],
 ): { readonly properties: Properties; readonly neverJudged: readonly string[] } {
   const userInvariants = plugIns.filter(({ kind }) => kind === 'invariant').map(({ name }) => name);
+  const omitted = [...waived, ...(variantWithoutStableLeader(plugIns) ? stableLeaderProperties() : [])];
   const all = Object.entries({
     ...checkedProperties(plugIns.flatMap(({ decisions }) => decisions ?? [])),
     [USER_INVARIANTS]: userInvariants,
-  }).map(([about, names]) => [about, names.filter((name) => !waived.includes(name))] as const);
+  }).map(([about, names]) => [about, names.filter((name) => !omitted.includes(name))] as const);
   const isJudged = (name: string): boolean => occasionsOf(explored, name) > 0;
   return {
     properties: Object.fromEntries(

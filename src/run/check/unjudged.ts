@@ -14,6 +14,7 @@ import {
   LIVENESS,
   ONE_UNCOMMITTED_CHANGE,
   READ_QUORUM,
+  stableLeaderProperties,
 } from '../../checking/properties.js';
 import { LEADER_STEPS_DOWN } from '../../checking/step-down.js';
 import type { AnySchedule } from './levels.js';
@@ -35,6 +36,10 @@ export function whyUnjudged(property: string, schedule: AnySchedule, { coverage 
   }
 
   if (property === A_TRANSFER_SUCCEEDS) return property in occasions ? undefined : 'the run demanded no transfer';
+  if (stableLeaderProperties().includes(property)) {
+    if (property in occasions) return undefined;
+    return 'the variant or program does not opt in to it, or the schedule now ends in a cluster that cannot be tried';
+  }
   if (property === READ_QUORUM || property === ONE_UNCOMMITTED_CHANGE) {
     return property in occasions ? undefined : 'it does not apply to this variant or implementation';
   }

@@ -6,10 +6,10 @@
  * - `--without` switches off a precaution: a workaround for a bug in that library.
  */
 
-import { ONE_UNCOMMITTED_CHANGE } from '../../checking/properties.js';
+import { ONE_UNCOMMITTED_CHANGE, stableLeaderProperties } from '../../checking/properties.js';
 import { UsageError } from '../../cli/failure.js';
 import { nearest } from '../../engine/index.js';
-import { featureSetBy } from '../../run/check/core/features.js';
+import { featureSetBy, isOptIn } from '../../run/check/core/features.js';
 import { PRECAUTION_NAMES, type PrecautionName } from '../../run/check/core/precautions.js';
 import { COMPARED_ONLY_ONE_IN, type CoreSearch } from '../../run/check/core/random-cluster.js';
 import { whyNotCore } from '../../run/check/left-out.js';
@@ -63,9 +63,14 @@ export async function readCoreOnly(
   // This starts the program once, so a bad one is refused before the search.
   const { title, lacks, isOtherRaft } = await withRaftProgram(raft, async (program) => program, { safetyOnly });
   notes.push(...libraryNotes(title, safetyOnly));
-  if (lacks.length > 0) notes.push(`not exercised, since ${title} lacks them: ${lacks.join(', ')}`);
+  const notOptedIn = lacks.filter(isOptIn);
+  const missing = lacks.filter((name) => !isOptIn(name));
+  if (notOptedIn.length > 0)
+    notes.push(`not exercised, since the program's greeting does not opt in: ${notOptedIn.join(', ')}`);
+  if (missing.length > 0) notes.push(`not exercised, since ${title} lacks them: ${missing.join(', ')}`);
   const exempt = safetyOnly && isOtherRaft ? [ONE_UNCOMMITTED_CHANGE] : [];
   if (exempt.length > 0) notes.push(`not checked, since only etcd-io/raft has to keep it: ${exempt.join(', ')}`);
+  if (lacks.includes('StableLeader')) exempt.push(...stableLeaderProperties());
   return { flag, raft, safetyOnly, without: precautions, lacks, exempt, notes };
 }
 

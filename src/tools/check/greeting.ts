@@ -5,39 +5,54 @@
 
 import { fitting, list, object, type Shaped, words } from '../../checking/history/shape.js';
 import { COMPARING_PROTOCOL, NAMING_PROTOCOL, PROTOCOL } from '../../run/check/core/comparison/protocol.js';
-import { FEATURE_NAMES, type FeatureName } from '../../run/check/core/features.js';
+import { FEATURE_NAMES, type FeatureName, isOptIn, OPT_IN_FEATURES } from '../../run/check/core/features.js';
 import { jsonProblem } from '../../words/json-problem.js';
 
 export interface Greeting {
   readonly protocol: number;
   /** Such as `etcd-io/raft v3.7.0`. */
   readonly title: string;
-  /** The features of etcd-io/raft that this implementation does not have. */
+  /** The features of etcd-io/raft that this implementation does not have, and the opt-in features that it does not name. */
   readonly lacks: readonly FeatureName[];
 }
 
-// Validators for the JSON of protocol 3. Each returns a list of problems. `lacks` is optional, and unknown fields are refused.
+// Validators for the JSON of a greeting. Each returns a list of problems. `?` marks an optional field, and unknown fields are refused.
 const name = fitting<string>(
   '1 to 80 printable characters',
   (value) => typeof value === 'string' && /^\P{C}{1,80}$/u.test(value),
 );
-const description = object({ name, 'lacks?': list(words(FEATURE_NAMES)) }, true);
+const has = list(words(OPT_IN_FEATURES));
+const otherRaftShape = object(
+  { name, 'lacks?': list(words(FEATURE_NAMES.filter((each) => !isOptIn(each)))), 'has?': has },
+  true,
+);
+const etcdRaftShape = object({ 'has?': has }, true);
 
 /** @returns what is wrong with the line, if it is no greeting */
 export function parseGreeting(line: string): Greeting | string {
   const [, digits, rest = ''] = /^etcdsim-raft (\d+) (.+)$/.exec(line) ?? [];
   if (digits === undefined) return `expected the greeting of etcdsim-raft, found ${JSON.stringify(line.slice(0, 60))}`;
   const protocol = Number(digits);
-  if (protocol === COMPARING_PROTOCOL || protocol === PROTOCOL)
-    return { protocol, title: `etcd-io/raft ${rest}`, lacks: [] };
-  if (protocol !== NAMING_PROTOCOL)
+  if (![COMPARING_PROTOCOL, PROTOCOL, NAMING_PROTOCOL].includes(protocol))
     return `expected protocol ${COMPARING_PROTOCOL} to ${NAMING_PROTOCOL}, found ${digits}`;
 
-  let parsed: Shaped<typeof description>;
+  // Another implementation describes itself in JSON. etcd-io/raft gives its version, which JSON may follow.
+  const isOtherRaft = protocol === NAMING_PROTOCOL;
+  const [, version, json = '{}'] = /^(.*?)(?: (\{\s*".*))?$/.exec(rest)!;
+  const text = isOtherRaft ? rest : json;
+  let parsed: Partial<Shaped<typeof otherRaftShape>>;
   try {
-    parsed = JSON.parse(rest);
+    parsed = JSON.parse(text);
   } catch {
-    return `greeting: not JSON after the protocol: ${jsonProblem(rest).text}`;
+    return `greeting: not JSON after the ${isOtherRaft ? 'protocol' : 'version'}: ${jsonProblem(text).text}`;
   }
-  return description(parsed, 'greeting')[0] ?? { protocol, title: parsed.name, lacks: [...new Set(parsed.lacks)] };
+  const [problem] = (isOtherRaft ? otherRaftShape : etcdRaftShape)(parsed, 'greeting');
+  if (problem !== undefined) return problem;
+
+  const notOptedIn = OPT_IN_FEATURES.filter((feature) => !parsed.has?.includes(feature));
+  return {
+    protocol,
+    title: parsed.name ?? `etcd-io/raft ${version}`,
+    lacks: [...new Set(parsed.lacks), ...notOptedIn],
+  };
 }

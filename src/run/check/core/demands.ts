@@ -4,16 +4,21 @@
  */
 
 import {
+  A_BUSY_TRANSFER_SUCCEEDS,
   A_CHANGE_ENDS,
+  A_DEAF_LEADER_IS_REPLACED,
   A_TRANSFER_SUCCEEDS,
   EVERY_OPERATION_ENDS,
   hasOwnQuorums,
   mustTransfer,
+  NO_DISRUPTIVE_REJOIN,
   ONE_UNCOMMITTED_CHANGE,
   READ_QUORUM,
   readsByMajority,
+  stableLeaderProperties,
 } from '../../../checking/properties.js';
-import { isFirstEdition } from '../edition.js';
+import { LEADER_STEPS_DOWN } from '../../../checking/step-down.js';
+import { demandsStableLeader, isFirstEdition } from '../edition.js';
 import type { CheckRunOptions, CheckSubject } from '../subject.js';
 import type { CoreSchedule } from './schedule.js';
 
@@ -32,18 +37,30 @@ export interface Demands {
   readonly leavesJoint: boolean;
   /** In an idle cluster, a transfer to a voter that has caught up succeeds. */
   readonly transfers: boolean;
+  /** The properties that stable-leader.ts judges. */
+  readonly stableLeader: readonly string[];
 }
 
 export function demandsOf(
   schedule: CoreSchedule,
-  { decisions, isChecked }: CheckSubject,
-  { isOtherRaft = false }: CheckRunOptions,
+  { decisions, isChecked, waived, promisesStableLeader }: CheckSubject,
+  { isOtherRaft = false, lacks = [] }: CheckRunOptions,
 ): Demands {
-  const { leaseReads, disableConfChangeValidation } = schedule.settings;
+  const { leaseReads, disableConfChangeValidation, preVote, checkQuorum } = schedule.settings;
 
   // No demand applies to a schedule from etcdsim 1.3 or earlier, or to a run that is only compared with the real library.
   const applies = (property: string): boolean =>
     !isFirstEdition(schedule) && !schedule.isOnlyCompared && isChecked(property);
+
+  // A property of a stable leader needs the feature that provides it. A user who waives that feature's basic property has none.
+  const lacksFeatureFor: Readonly<Record<string, boolean>> = {
+    [A_BUSY_TRANSFER_SUCCEEDS]: waived.includes(A_TRANSFER_SUCCEEDS),
+    [NO_DISRUPTIVE_REJOIN]: !preVote,
+    [A_DEAF_LEADER_IS_REPLACED]: !preVote || !checkQuorum || waived.includes(LEADER_STEPS_DOWN),
+  };
+  const needsStableLeader = demandsStableLeader(schedule) && promisesStableLeader && !lacks.includes('StableLeader');
+  const stableLeader = needsStableLeader ? stableLeaderProperties(decisions) : [];
+
   return {
     readQuorum: applies(READ_QUORUM) && readsByMajority(decisions) && !leaseReads,
     oneUncommittedChange: applies(ONE_UNCOMMITTED_CHANGE) && !isOtherRaft && !disableConfChangeValidation,
@@ -51,5 +68,6 @@ export function demandsOf(
     answersEarlyReads: !isOtherRaft,
     leavesJoint: applies(A_CHANGE_ENDS) && !hasOwnQuorums(decisions),
     transfers: applies(A_TRANSFER_SUCCEEDS) && mustTransfer(decisions),
+    stableLeader: stableLeader.filter((property) => applies(property) && !lacksFeatureFor[property]),
   };
 }

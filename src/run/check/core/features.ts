@@ -2,6 +2,9 @@
  * The features of etcd-io/raft that another implementation may lack. A program that is tested with `check --raft` lists what it
  * `lacks` in its first line of output (docs/reference/raft-protocol.md). The check then avoids the settings and steps that use
  * those features.
+ *
+ * An *opt-in* feature is one that etcdsim began to test after such programs were written. A program lacks it unless that line says that
+ * the program `has` it.
  */
 
 import type { CoreSchedule, CoreSettings, CoreStep } from './schedule.js';
@@ -35,10 +38,19 @@ const FEATURES = {
     off: { learners: 0 },
     isUsedBy: ({ change }) => change?.members.some(({ becomes }) => becomes === 'learner') ?? false,
   },
+  EmptyLog: { off: { emptyLog: false } },
+  // demands.ts reads this one.
+  StableLeader: {},
 } satisfies Record<string, Feature>;
 
 export type FeatureName = keyof typeof FEATURES;
 export const FEATURE_NAMES = Object.keys(FEATURES) as FeatureName[];
+
+export const OPT_IN_FEATURES: readonly FeatureName[] = ['EmptyLog', 'StableLeader'];
+
+export function isOptIn(name: FeatureName): boolean {
+  return OPT_IN_FEATURES.includes(name);
+}
 
 const featureNamed = (name: FeatureName): Feature => FEATURES[name];
 

@@ -29,10 +29,13 @@ export interface CoreSearch {
 /** In a comparison, one run in this many draws unsafe settings. Only a difference from the library can fail it. */
 export const COMPARED_ONLY_ONE_IN = 5;
 
+/** One run in this many starts from an empty log, so that index 0 occurs. The others start from a snapshot. */
+const EMPTY_LOG_ONE_IN = 4;
+
 /** Settings that give up a guarantee of Raft. They are drawn only for a comparison with the library. */
 type UnsafeSettings = Required<Pick<CoreSettings, 'leaseReads' | 'disableConfChangeValidation' | 'without'>>;
-/** The settings that every run draws: all except the unsafe ones, and those that only a user can give. */
-type DrawnSettings = Required<Omit<CoreSettings, keyof UnsafeSettings | 'names' | 'variant'>>;
+/** The settings that every run draws: all except the unsafe ones, `emptyLog`, which follows from the seed, and those that only a user can give. */
+type DrawnSettings = Required<Omit<CoreSettings, keyof UnsafeSettings | 'emptyLog' | 'names' | 'variant'>>;
 
 /** Draws a cluster. Its steps are drawn while it runs, since they depend on the messages that it sends. */
 export function drawCluster(
@@ -42,7 +45,7 @@ export function drawCluster(
 ): CoreSchedule {
   const spares = fixed.spares ?? draws.pickFrom([0, 0, 0, 1, 2]);
   const maxMessageBytes = draws.pickFrom([1, 1, 40, 1_048_576]);
-  const settings: DrawnSettings = {
+  const drawn: DrawnSettings = {
     voters: draws.pickFrom([3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 2, 1]),
     spares,
     learners: draws.below(spares + 1),
@@ -62,8 +65,10 @@ export function drawCluster(
     ...fixed,
     ...settingsWithout(lacks),
   };
-  const schedule = { level: 'core', edition: EDITION, seed: draws.below(1e9), settings, steps: [] } as const;
-  if (raft !== undefined && !safetyOnly && schedule.seed % COMPARED_ONLY_ONE_IN === 0)
+  const seed = draws.below(1e9);
+  const settings: CoreSettings = { emptyLog: seed % EMPTY_LOG_ONE_IN === 0, ...drawn };
+  const schedule = { level: 'core', edition: EDITION, seed, settings, steps: [] } as const;
+  if (raft !== undefined && !safetyOnly && seed % COMPARED_ONLY_ONE_IN === 0)
     return { ...schedule, settings: { ...settings, ...drawUnsafe(draws, settings) }, isOnlyCompared: true };
   // A quarter of the runs end with a check of liveness; with a single voter all do, since it takes only a few steps.
   if (!draws.chance(0.25) && settings.voters > 1) return schedule;

@@ -48,6 +48,8 @@ const settingsShape = object({
   'disableProposalForwarding?': flag,
   /** Default: true. etcd has false. */
   'stepDownOnRemoval?': flag,
+  /** Whether the members start with an empty log. Default: false, which is a snapshot at index 1. */
+  'emptyLog?': flag,
   /** The next three settings give up a guarantee. `without` switches off workarounds for known bugs in etcd-io/raft. */
   'leaseReads?': flag,
   'disableConfChangeValidation?': flag,

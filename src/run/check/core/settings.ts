@@ -59,6 +59,7 @@ export const TUNINGS: { readonly [Name in TuningName]: readonly [plain: CoreSett
   maxUncommittedBytes: [0, 'MaxUncommittedEntriesSize {}'],
   disableProposalForwarding: [false, 'DisableProposalForwarding'],
   stepDownOnRemoval: [false, 'StepDownOnRemoval'],
+  emptyLog: [false, 'empty log at the start'],
   leaseReads: [false, 'lease-based reads'],
   disableConfChangeValidation: [false, 'DisableConfChangeValidation'],
 };
