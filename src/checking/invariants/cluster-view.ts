@@ -9,7 +9,7 @@ import { describeConfChange } from '../../model/raft/confchange/conf-change.js';
 import type { Entry } from '../../model/raft/types.js';
 import { haveSameVoters } from './quorum.js';
 
-/** What is known of one member. */
+/** What is known of one member. While the member is down, `term`, `commitIndex` and `appliedIndex` keep their last values. */
 class MemberView {
   /** The log on its disk. */
   readonly log = new LogView();
@@ -46,6 +46,8 @@ export class ClusterView {
   private readonly digests = new WeakMap<object, number>();
   /** One object for all equal changes of the configuration. */
   private readonly confChanges = new Map<string, object>();
+  /** The members that have just started for the first time, and have yet to report their initial entries. */
+  private readonly awaitingInitialLog = new Set<string>();
   private nextDigest = 1;
 
   /** The names of the members that have started so far. */
@@ -102,11 +104,14 @@ export class ClusterView {
         return;
       case 'term-changed':
         member.term = event.term;
+        // A new term ends its leadership at once, though `stepped-down` comes later.
+        if (member.leads !== event.term) member.leads = undefined;
         return;
       case 'vote-stored':
         member.durableTerm = event.term;
         return;
       case 'entries-stored':
+        this.awaitingInitialLog.delete(event.member);
         for (const entry of event.entries) this.append(event.member, member.log, entry);
         return;
       case 'committed':
@@ -129,11 +134,33 @@ export class ClusterView {
         return;
       }
       case 'started':
-        if (!event.isRestart) this.names.push(event.member);
-        member.term = event.term;
-        member.commitIndex = 0;
-        member.appliedIndex = event.appliedIndex;
+        this.start(member, event);
     }
+  }
+
+  /**
+   * Whether the view already has what the event reports. After `started`, a member also announces the commit index that it has found on
+   * its disk, and the entries with which a new cluster begins.
+   */
+  isRepetition(event: MemberEvent | MessageEvent): boolean {
+    if (event.kind === 'committed') return event.index === this.member(event.member).commitIndex;
+    return event.kind === 'entries-stored' && this.awaitingInitialLog.has(event.member);
+  }
+
+  private start(member: MemberView, event: Extract<MemberEvent, { kind: 'started' }>): void {
+    const { term, appliedIndex, commitIndex = appliedIndex } = event;
+    member.term = term;
+    member.durableTerm = term;
+    member.commitIndex = commitIndex;
+    member.appliedIndex = appliedIndex;
+    // Only an empty disk has term 0. The member's machine may have been replaced.
+    if (term === 0) member.log.restart({ index: 0, term, hash: EMPTY_LOG_HASH });
+    if (event.isRestart) return;
+    this.names.push(event.member);
+
+    // The initial log is committed from the start. These entries stand in for it, until a later event tells its content.
+    for (let index = member.log.lastIndex + 1; index <= commitIndex; index++) member.log.append(index, term, 0);
+    if (commitIndex > appliedIndex) this.awaitingInitialLog.add(event.member);
   }
 
   private append(member: string, log: LogView, entry: Entry): void {
