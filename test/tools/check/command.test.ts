@@ -25,6 +25,56 @@ test('a pass names what was never reached, and what was left out', async () => {
   expect(stdout).toMatch(/^left out: the Raft core, since/m);
 });
 
+test('a pass names the faults that it never injected apart from the events that it never reached', async () => {
+  const { stdout } = await typed('etcdsim check --runs 1 --core-runs 20 --seed 1 --jobs 1', emptyFolder());
+  expect(stdout).toMatch(/^kinds of faults that no run injected: [^:]*\srestart\b/m);
+  expect(stdout).not.toMatch(/^never reached: .*restart/m);
+});
+
+test('a setting gets a warning only if it has no effect, under its short name too', async () => {
+  const settings = '--set members=5 --set pre-vote=false --set delay=1ms --set disk=slow';
+  const { stderr } = await typed(`etcdsim check ${settings} --runs 0 --core-runs 1 --seed 1 --jobs 1`, emptyFolder());
+  expect(stderr.match(/--set \S+ has no effect/g)).toEqual(['--set cluster.disk has no effect']);
+});
+
+test('a mode warns of the options that it does not use', async () => {
+  const folder = emptyFolder();
+  const history = join(process.cwd(), 'test/checking/history/full-quota.jsonl');
+  writeFileSync(join(folder, 'history.jsonl'), readFileSync(history));
+  const ignoredBy = async (mode: string) => {
+    const { stderr } = await typed(`etcdsim check ${mode}`, folder);
+    return [...stderr.matchAll(/^warning: (\S+) has no effect with/gm)].map(([, flag]) => flag);
+  };
+  const options = '--out here --details --runs 1 --seed 1';
+  expect(await ignoredBy(`--history history.jsonl ${options}`)).toEqual(['--out', '--details', '--runs', '--seed']);
+  expect(await ignoredBy(`--balancer round-robin ${options}`)).toEqual(['--out', '--details']);
+  expect(await ignoredBy('--history history.jsonl')).toEqual([]);
+});
+
+test('a pass lists the properties of a stable leader, unless they are waived or a variant does not opt in', async () => {
+  const folder = emptyFolder();
+  for (const [name, optIn] of [
+    ['plain', ''],
+    ['stable', 'stableLeader: true,'],
+    ['wrong', "stableLeader: 'yes',"],
+  ])
+    writeFileSync(
+      join(folder, `${name}.mjs`),
+      `export default { name: 'mine', summary: 'as etcd', ${optIn} decisions: {} };`,
+    );
+  const check = 'etcdsim check --runs 0 --core-runs 30 --set pre-vote=true --set check-quorum=true --seed 1 --jobs 1';
+  const passWith = async (options: string) => (await typed(`${check} ${options}`, folder)).stdout.replace(/\s+/g, ' ');
+  expect(await passWith('--waive a-leader-stays')).toMatch(/stable leader \(3\).*not checked: A Leader Stays/);
+  expect(await passWith('--variant ./stable.mjs')).toContain('stable leader (4)');
+  const plain = await passWith('--variant ./plain.mjs');
+  expect(plain).toContain('the variant can opt in with stableLeader: true');
+  expect(plain).not.toMatch(/stable leader \(|A Leader Stays/);
+  expect(await typed(`${check} --variant ./wrong.mjs`, folder)).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining('expected true or false'),
+  });
+});
+
 test('a pass is short, names its precautions, and has its tables on request', async () => {
   const check = 'etcdsim check --runs 4 --seed 1 --jobs 1';
   const { stdout } = await typed(check, emptyFolder());
