@@ -6,6 +6,7 @@
 import { invariants } from '../../checking/invariants/index.js';
 import { type Counterexample, departuresOf, describeCluster } from '../../run/check/counterexample.js';
 import { isCore } from '../../run/check/levels.js';
+import { MEMBER_STATES_HEADING } from '../../run/check/member-states.js';
 import { foldSteps } from '../../run/check/step-folding.js';
 import { capital } from '../../words/list.js';
 import { stepTexts } from '../words/step-text.js';
@@ -33,10 +34,20 @@ const HARMS: Readonly<Record<string, string>> = {
   'Every Client Gets Through': 'The faults are over, but a client is still not served',
   'Every Member Catches Up': 'The faults are over, but a member stays behind',
   'A Leader Stands': 'The faults are over, but the cluster has no stable leader',
+  'A Leader Stays': 'A healthy cluster loses its leader, and every election interrupts writes',
+  'A Busy Transfer Succeeds': 'A leadership transfer fails under load, so planned maintenance interrupts writes',
+  'No Disruptive Rejoin': 'A follower that comes back causes a needless election',
+  'A Deaf Leader Is Replaced': 'A leader that cannot commit anything is never replaced',
 };
 
 /** A violated property in words: which one, by what, and the steps that lead there. */
-export function violationSection({ violation, schedule, mutant, keyEvents = [] }: Counterexample): ReportSection {
+export function violationSection({
+  violation,
+  schedule,
+  mutant,
+  keyEvents = [],
+  memberStates = [],
+}: Counterexample): ReportSection {
   const { voters, spares } = schedule.settings;
   const members = `${voters} ${voters === 1 ? 'member' : 'members'}${spares > 0 ? ` and ${spares} to spare` : ''}`;
   const harm = HARMS[violation.property];
@@ -67,6 +78,7 @@ export function violationSection({ violation, schedule, mutant, keyEvents = [] }
     notes: [
       `Settings: ${describeCluster(schedule)}.`,
       ...(keyEvents.length === 0 ? [] : [`Key events, from the start of the run: ${keyEvents.join('; ')}.`]),
+      ...(memberStates.length === 0 ? [] : [`${capital(MEMBER_STATES_HEADING)}: ${memberStates.join('; ')}.`]),
       isCore(schedule)
         ? 'The Raft core has no clock: each step counts as 1 ms. A message that nobody receives is lost.'
         : 'The times of the steps are relative to the election of the first leader.',

@@ -29,6 +29,7 @@ import { keyEventTexts } from './diagram-folding.js';
 import { type DiagramEvent, type DiagramRow, diagramRows } from './diagram-rows.js';
 import { callRows, stepRows } from './diagram-steps.js';
 import { type AnySchedule, describeSteps, isCore, runAtItsLevel } from './levels.js';
+import { MEMBER_STATES_HEADING, memberStateTexts } from './member-states.js';
 import { describeMemberSettings, memberNames, scheduleShape } from './members/schedule.js';
 import { foldStepLines } from './step-folding.js';
 import type { CheckRunOptions, KnownViolation } from './subject.js';
@@ -66,6 +67,8 @@ const counterexampleShape = object({
   steps: list(text),
   /** What the steps caused before the violation, such as elections and snapshots, in words. */
   'keyEvents?': list(text),
+  /** If a liveness property is violated: each member's state at the end of the run, in words. */
+  'memberStates?': list(text),
   schedule: anyScheduleShape,
   violation: object({ property: text, atUs: number, member: text, text, 'leaseId?': number }),
 });
@@ -81,7 +84,11 @@ export interface CounterexampleOrigin {
 
 export function newCounterexample(
   schedule: AnySchedule,
-  { violation, trace }: Pick<Counterexample, 'violation'> & Pick<ReplayedRun, 'trace'>,
+  {
+    violation,
+    trace,
+    memberStates = [],
+  }: Pick<Counterexample, 'violation'> & Pick<ReplayedRun, 'trace' | 'memberStates'>,
   { version, mutant, plugIns = [], variant, safetyOnly }: CounterexampleOrigin,
 ): Counterexample {
   return {
@@ -93,6 +100,7 @@ export function newCounterexample(
     ...(safetyOnly && { isDrivenByLibrary: true }),
     steps: describeSteps(schedule),
     keyEvents: keyEventTexts(trace),
+    ...(memberStates.length > 0 && { memberStates }),
     schedule,
     violation,
   };
@@ -121,6 +129,8 @@ export interface ReplayedRun {
   /** A violation that real etcd is known to have too, and that therefore does not fail the run. */
   readonly known: KnownViolation | undefined;
   readonly trace: readonly DiagramRow[];
+  /** If a liveness property is violated: one line for each member. */
+  readonly memberStates?: readonly string[] | undefined;
   /** Whether the run was abandoned because its variant read the time, which the core does not have. */
   readonly needsClock: boolean;
   /** Why the run could not have violated the property that it was asked about, if that is so. */
@@ -159,13 +169,21 @@ export function replaySchedule(schedule: AnySchedule, options: CheckRunOptions =
     needsClock,
     ...(property !== undefined && violation === undefined && { unjudged: whyUnjudged(property, schedule, run) }),
     trace,
+    memberStates: violation && memberStateTexts(violation.property, run.finalStates(), events),
     cluster: describeCluster(schedule),
     members: [...[...clients].sort(), ...names],
   };
 }
 
-/** The counterexample as text: the violation, the cluster, the steps and the key events. */
-export function counterexampleLines({ violation, mutant, steps, keyEvents = [], schedule }: Counterexample): string[] {
+/** The counterexample as text: the violation, the cluster, the steps, the key events and the members' states. */
+export function counterexampleLines({
+  violation,
+  mutant,
+  steps,
+  keyEvents = [],
+  memberStates = [],
+  schedule,
+}: Counterexample): string[] {
   const [headline, ...text] = violationText(violation).split('\n');
   const changes = [...(mutant === undefined ? [] : [`mutant ${mutant}`]), ...departuresOf(schedule)];
   return [
@@ -173,10 +191,13 @@ export function counterexampleLines({ violation, mutant, steps, keyEvents = [], 
     ...text,
     `${describeCluster(schedule)}; ${steps.length} ${steps.length === 1 ? 'step' : 'steps'}:`,
     ...foldStepLines(steps).map((step) => `  ${step}`),
-    ...(keyEvents.length === 0
-      ? []
-      : ['key events, from the start of the run:', ...keyEvents.map((event) => `  ${event}`)]),
+    ...headed('key events, from the start of the run', keyEvents),
+    ...headed(MEMBER_STATES_HEADING, memberStates),
   ];
+}
+
+function headed(heading: string, lines: readonly string[]): string[] {
+  return lines.length === 0 ? [] : [`${heading}:`, ...lines.map((line) => `  ${line}`)];
 }
 
 /** The cluster's size and its notable settings, in words. After shrinking, these are the settings that the violation needs. */

@@ -6,7 +6,7 @@
  * index/term.
  */
 
-import { describeVoters } from '../../checking/invariants/quorum.js';
+import { haveSameVoters } from '../../checking/invariants/quorum.js';
 import type {
   ChangeCause,
   DropReason,
@@ -14,6 +14,7 @@ import type {
   MemberStep,
   MessageEvent,
   RoleChange,
+  VoterSet,
 } from '../../model/etcd/index.js';
 import type { Proposal } from '../../model/etcd/proposals.js';
 import type { FaultEvent } from '../../model/faults/index.js';
@@ -179,7 +180,7 @@ class KeyEvents {
   /** The highest index that any member has applied. */
   private appliedIndex = 0;
   private configuredIndex = 0;
-  private voters: string | undefined = undefined;
+  private config: VoterSet | undefined = undefined;
 
   constructor(leaseId: number | undefined) {
     this.leaseId = leaseId;
@@ -200,6 +201,9 @@ class KeyEvents {
       case 'stepped-down':
       case 'started':
         return stepText(event);
+      case 'campaigned':
+        // Without this row, a requested transfer would look like an unstable leader.
+        return event.cause.kind === 'leader-transfer' ? stepText(event) : undefined;
       case 'database-full':
         return 'has reached its quota';
       case 'snapshot-stored':
@@ -210,13 +214,8 @@ class KeyEvents {
         this.lastIndexes.set(event.member, event.entries.at(-1)!.index);
         return overwrites ? `overwrites entries ${stepText(event)}` : undefined;
       }
-      case 'configured': {
-        const voters = describeVoters(event.config);
-        this.voters ??= voters;
-        if (event.index <= this.configuredIndex || voters === this.voters) return undefined;
-        [this.configuredIndex, this.voters] = [event.index, voters];
-        return `changes the voters to ${voters}`;
-      }
+      case 'configured':
+        return this.configurationText(event);
       case 'applied': {
         const { index, data } = event.entry;
         const command = (data as Partial<Proposal> | undefined)?.command;
@@ -236,6 +235,27 @@ class KeyEvents {
       default:
         return undefined;
     }
+  }
+
+  /** Undefined unless the configuration is newer than all earlier ones, and has other voters. */
+  private configurationText({
+    index,
+    config,
+  }: {
+    readonly index: number;
+    readonly config: VoterSet;
+  }): string | undefined {
+    this.config ??= config;
+    if (index <= this.configuredIndex || haveSameVoters(config, this.config)) return undefined;
+    const wasJoint = this.config.votersOutgoing.length > 0;
+    this.configuredIndex = index;
+    this.config = config;
+
+    const voters = config.voters.toSorted().join(' ');
+    const outgoing = config.votersOutgoing.toSorted().join(' ');
+    if (outgoing === voters) return `enters a joint configuration that keeps the voters ${voters}`;
+    if (outgoing !== '') return `changes the voters from ${outgoing} to ${voters}, in a joint configuration`;
+    return wasJoint ? `leaves the joint configuration, with the voters ${voters}` : `changes the voters to ${voters}`;
   }
 }
 

@@ -139,6 +139,7 @@ class CheckRun {
       events,
       startUs: this.startUs,
       endUs,
+      finalStates: () => cluster.members,
       history: { operations, watches: clients.watches },
     };
   }
