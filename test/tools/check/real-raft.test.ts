@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { stableLeaderProperties } from '../../../src/checking/properties.js';
 import { Stream } from '../../../src/engine/index.js';
 import { Progress } from '../../../src/model/raft/tracker/progress.js';
 import { SAME_AS_LIBRARY } from '../../../src/run/check/core/comparison/compare.js';
@@ -40,7 +41,8 @@ describe('the real etcd-io/raft', { tags: 'go', timeout: BUILD_TIMEOUT_MS }, () 
     const { exitCode, stdout } = await check(raft, emptyFolder());
     expect(JSON.parse(stdout)).toMatchObject({ coreCoverage: { runs: 300 }, coverage: { runs: 0 } });
     expect(stdout).toMatch(/compared with etcd-io\/raft at /);
-    expect(JSON.parse(stdout).neverReached).toEqual([]);
+    expect(JSON.parse(stdout)).toMatchObject({ neverReached: [], lacks: [] });
+    expect(JSON.parse(stdout).properties).toEqual(expect.arrayContaining([...stableLeaderProperties()]));
     expect(exitCode).toBe(0);
   });
 
@@ -119,6 +121,8 @@ describe('the real etcd-io/raft', { tags: 'go', timeout: BUILD_TIMEOUT_MS }, () 
       expect(stdout).toMatch(
         /Linearizability.*my-raft lacks them: ReadIndex\n.*keep it: One Uncommitted Change\nwaived, and so not checked: Election Quorum/s,
       );
+      expect(stdout).toContain('does not opt in: EmptyLog, StableLeader');
+      expect(stdout).not.toMatch(/stable leader|A Leader Stays/);
       expect(exitCode).toBe(0);
     });
 
@@ -211,6 +215,11 @@ describe('another program', () => {
       'lacks an unknown feature',
       `console.log('etcdsim-raft 3 {"name": "x", "lacks": ["Luck"]}')`,
       'greeting.lacks[0]: expected one of',
+    ],
+    [
+      'opts in to something unknown',
+      `console.log('etcdsim-raft 2 v0 {"has": ["Luck"]}')`,
+      'greeting.has[0]: expected one of',
     ],
     [
       'lacks what the schedule needs',

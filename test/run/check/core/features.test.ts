@@ -19,7 +19,8 @@ function featuresUsed(lacks: readonly FeatureName[]): FeatureName[] {
 }
 
 test('runs use every feature, except those that an implementation lacks', { tags: 'long' }, () => {
-  expect(featuresUsed([])).toEqual(FEATURE_NAMES);
+  // No schedule needs StableLeader, which only adds properties.
+  expect(featuresUsed([])).toEqual(FEATURE_NAMES.filter((name) => name !== 'StableLeader'));
   expect(featuresUsed(FEATURE_NAMES)).toEqual([]);
   expect(featuresUsed(FEATURE_NAMES.filter((name) => name !== 'ConfChange'))).toEqual(['ConfChange']);
 });

@@ -6,6 +6,7 @@ import type {
   CoreStep,
   MembershipChange,
 } from '../../../../src/run/check/core/schedule.js';
+import { EDITION } from '../../../../src/run/check/edition.js';
 
 const PLAIN: CoreSettings = {
   voters: 3,
@@ -29,7 +30,7 @@ export class Script {
   }
 
   get schedule(): CoreSchedule {
-    return { level: 'core', edition: 2, seed: 1, settings: this.settings, steps: [...this.steps] };
+    return { level: 'core', edition: EDITION, seed: 1, settings: this.settings, steps: [...this.steps] };
   }
 
   get healed(): CoreSchedule {
