@@ -1,10 +1,11 @@
-// How many mechanical bugs the search of `etcdsim check` finds. It takes about half an hour of CPU time.
+// How many mechanical bugs the default search of `etcdsim check` finds. It takes about an hour of CPU time, mostly for the *survivors*:
+// the changes that a whole search does not find.
 //
 //   npm ci --prefix scripts/mutation
 //   node scripts/mutation/score.mjs [training|held-out]
 //
 // Each result is appended to results/check-power/mutations.jsonl, and a later call goes on from there. Delete a line to repeat it.
-// labels.json says of each survivor whether it is harmless or was missed.
+// labels.json says of each survivor whether it is harmless or was missed. The last lines of the output name the labels to add or remove.
 
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
@@ -17,18 +18,19 @@ import { sample } from './sample.mjs';
 const JOURNAL = 'results/check-power/mutations.jsonl';
 /** A bug that shows in so few runs of a level would not survive a first try. */
 const IMMEDIATE_RUNS = 3;
+/** A default search takes about a tenth of this. A change that needs more has made an endless loop. */
+const MAX_CPU_SECONDS = 400;
 
 /** Runs in a process of its own. */
 const SEARCH = `
-  const isOver = () => process.cpuUsage().user > ${MUTATIONS.cpuSeconds}e6;
-  require(process.argv[1]).explore({ seed: '${MUTATIONS.seed}', runs: Infinity, stop: isOver }).then(({ found }) =>
+  require(process.argv[1]).explore({ seed: '${MUTATIONS.seed}' }).then(({ found }) =>
     console.log(JSON.stringify({ level: found?.level, run: found?.run, property: found?.violation.property })),
   );
 `;
 
 function search(bundle) {
   // The limit on CPU time ends a loop that never returns, however busy the machine is.
-  const command = `ulimit -t ${2 * MUTATIONS.cpuSeconds}; exec "$0" --max-old-space-size=1000 -e "$1" "$2"`;
+  const command = `ulimit -t ${MAX_CPU_SECONDS}; exec "$0" --max-old-space-size=1000 -e "$1" "$2"`;
   const { status, signal, stdout, stderr } = spawnSync('sh', ['-c', command, process.execPath, SEARCH, bundle], {
     encoding: 'utf8',
   });
@@ -37,6 +39,17 @@ function search(bundle) {
   const found = JSON.parse(stdout);
   if (found.property === undefined) return { result: 'survived' };
   return { result: found.property === 'No Panic' && found.run <= IMMEDIATE_RUNS ? 'crashed' : 'found', ...found };
+}
+
+/** Names the survivors without a label, and the labels of changes that the search has found. */
+function printLabelsToUpdate() {
+  const labels = JSON.parse(readFileSync('scripts/mutation/labels.json', 'utf8'));
+  for (const line of readFileSync(JOURNAL, 'utf8').trim().split('\n')) {
+    const { id, result, file, line: lineNumber } = JSON.parse(line);
+    if (result === 'survived' && !(id in labels))
+      console.log(`add a label: ${id} (${file}:${lineNumber}) has survived`);
+    if (result !== 'survived' && id in labels) console.log(`remove the label: ${id} is no survivor`);
+  }
 }
 
 process.chdir(fileURLToPath(new URL('../..', import.meta.url)));
@@ -58,3 +71,4 @@ for (const [i, mutation] of left.entries()) {
 }
 // A journal that was continued may have rows from other sources.
 if (left.length === drawn.length) recordSources('check-power');
+printLabelsToUpdate();
