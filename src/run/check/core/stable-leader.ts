@@ -127,6 +127,12 @@ class LeaderTrials {
       }
       this.network.deliverAll();
     }
+
+    // A leader drops all proposals during a transfer, so it only works again once it has given up the transfer.
+    if (this.circumstance !== 'failed transfer' || !cluster.demands.transfers || leader.raw.leadTransferee === NONE)
+      return;
+    const text = `${leader.name} still drops all proposals two election timeouts ${situation}`;
+    throw cluster.violation(A_LEADER_STAYS, leader, text);
   }
 
   /** The target has to catch up first, and writes keep arriving. Source: Raft thesis §3.10. */

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type Mutant, withDecisions, withRules } from '../../../../src/checking/mutants/mutant.js';
 import { stableLeaderProperties } from '../../../../src/checking/properties.js';
 import { variant } from '../../../../src/index.js';
-import type { Message } from '../../../../src/model/raft/types.js';
+import { type Message, NONE } from '../../../../src/model/raft/types.js';
 import { runCoreSchedule } from '../../../../src/run/check/core/run.js';
 import type { CoreSchedule, CoreSettings } from '../../../../src/run/check/core/schedule.js';
 import { mutantNamed } from '../../../../src/run/check/counterexample.js';
@@ -65,7 +65,23 @@ it.each<[string, string, Mutant, Partial<CoreSchedule>]>([
   [
     'a leader that steps down when a transfer times out',
     'A Leader Stays',
-    bugWith(withRules({ isQuorumActive: (raft) => raft.leadTransferee === 0 && raft.tracker.quorumActive() })),
+    bugWith(withRules({ isQuorumActive: (raft) => raft.leadTransferee === NONE && raft.tracker.quorumActive() })),
+    { healsWithout: 3 },
+  ],
+  [
+    'a transfer that is never given up',
+    'A Leader Stays',
+    bugWith(
+      withDecisions(() => {
+        let transferee = NONE;
+        return {
+          ticked({ raft }) {
+            transferee = raft.state === 'StateLeader' ? raft.leadTransferee || transferee : NONE;
+            raft.leadTransferee = transferee;
+          },
+        };
+      }),
+    ),
     { healsWithout: 3 },
   ],
   [
