@@ -46,9 +46,10 @@ export class Recovery {
     const { simulator, members } = this.parts.cluster;
     const untilUs = simulator.nowUs + limitUs;
     while (simulator.nowUs < untilUs && !done()) {
-      const needed = this.neededMembers();
-      for (const member of members) {
-        if (!member.up && needed.has(member.id) && !this.parts.faults.hasLastingFault(member)) member.start();
+      const stopped = members.filter((member) => !member.up && !this.parts.faults.hasLastingFault(member));
+      if (stopped.length > 0) {
+        const needed = this.neededMembers();
+        for (const member of stopped) if (needed.has(member.id)) member.start();
       }
       if (this.parts.history.log.state.alarms.length > 0) this.parts.cluster.leader?.maintenance?.disarm(() => {});
       this.runUntil(simulator.nowUs + POLL_INTERVAL_US);
@@ -98,7 +99,7 @@ export class Recovery {
 
   /** The voters according to the member that has applied most. */
   private voters(): readonly MemberId[] {
-    return [...this.parts.cluster.members].sort((a, b) => b.appliedIndex - a.appliedIndex)[0]!.voters;
+    return this.parts.cluster.members.reduce((a, b) => (b.appliedIndex > a.appliedIndex ? b : a)).voters;
   }
 
   /** False if changes of membership have left no member that can win an election. */
