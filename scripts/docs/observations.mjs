@@ -8,7 +8,7 @@ const FILE = fileURLToPath(new URL('../../src/model/observations.ts', import.met
 
 /** When each kind of event happens. */
 const MEANINGS = {
-  started: "The member's process started. `term` and `appliedIndex` are what its disk held.",
+  started: "The member's process started. `term`, `commitIndex` and `appliedIndex` are what its disk held.",
   crashed: "The member's process died.",
   campaigned: 'The member requested votes or, with `preVote`, pre-votes.',
   'became-leader': 'The member won the election of `term`.',
