@@ -14,10 +14,9 @@ const RUNS = { core: 2000, members: 100 };
 export const rounds = 3;
 
 export async function prepare({ dist }) {
-  // 1.0.0 has the search in two other folders.
-  const [levels, search] = !existsSync(new URL('run/check', dist))
-    ? ['run/schedules', 'tools/check']
-    : ['run/check', 'run/check'];
+  // Releases up to 1.4.0 have the search in run/check/, and 1.0.0 has it in two other folders.
+  const folder = ['search', 'run/check'].find((each) => existsSync(new URL(each, dist)));
+  const [levels, search] = folder === undefined ? ['run/schedules', 'tools/check'] : [folder, folder];
   const walk = new URL(`${levels}/core/random-walk.js`, dist);
   // Releases up to 0.3.0 have only one level.
   if (!existsSync(walk)) return () => [];

@@ -4,7 +4,7 @@
 //
 // The counts are V8's, so a *branch* is a block of the compiled code in dist/, and lines are those of that file. A block inside a rare
 // block is not listed, and neither are logging and assertions. Functions that are never called are only counted: most serve other
-// commands. A bug in a rare branch is likely to be missed, so a group of such branches calls for a new move in src/run/check/.
+// commands. A bug in a rare branch is likely to be missed, so a group of such branches calls for a new move in src/search/.
 
 import { readFileSync } from 'node:fs';
 import { Session } from 'node:inspector/promises';
@@ -39,7 +39,7 @@ const session = new Session();
 session.connect();
 await session.post('Profiler.enable');
 await session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
-const { explore } = await import('../dist/run/check/explore.js');
+const { explore } = await import('../dist/search/explore.js');
 console.error('searching; the default takes a few minutes');
 const { found } = await explore({ seed, runs: runs && Number(runs), coreRuns: coreRuns && Number(coreRuns) });
 if (found !== undefined) {

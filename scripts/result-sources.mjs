@@ -17,20 +17,18 @@ const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const RECORD = 'results/sources.json';
 
 const SIMULATOR = ['src/engine', 'src/model', 'src/scenario', 'src/run', 'scenarios', 'models'];
-/** The search of `etcdsim check`. Although it is below src/run, it counts as a source only where `FURTHER_SOURCES` lists it. */
-const SEARCH = 'src/run/check';
 const PRESENTATION = ['src/words', 'src/report', 'src/explain'];
 const SWEEPS = [...PRESENTATION, 'src/tools/sweep', 'src/tools/compare'];
 
 /** The sources besides the simulator, for each folder that is not made of sweeps. */
 const FURTHER_SOURCES = {
   atlas: [...PRESENTATION, 'src/tools/atlas'],
-  'check-power': [SEARCH, 'src/checking', 'scripts/mutation'],
+  'check-power': ['src/search', 'src/checking', 'scripts/mutation'],
   detection: ['scripts/forecast-detection.mjs'],
   forecast: [...PRESENTATION, 'src/tools/forecast', 'measurements'],
   reproduce: [...PRESENTATION, 'src/tools/reproduce', 'measurements'],
   sensitivity: ['src/tools/reproduce', 'measurements'],
-  transcripts: [...PRESENTATION, SEARCH, 'src/checking', 'src/cli', 'src/tools', 'examples'],
+  transcripts: [...PRESENTATION, 'src/search', 'src/checking', 'src/cli', 'src/tools', 'examples'],
 };
 
 /** The labels of the surviving mutations are written after a measurement, and only the docs read them. */
@@ -63,14 +61,8 @@ function recordedHashes(root) {
 }
 
 function sourcesHash(name, root) {
-  const filesOf = (paths) =>
-    paths
-      .map((path) => join(root, path))
-      .filter(existsSync)
-      .flatMap(filesIn);
-  const ofSearch = new Set(filesOf([SEARCH]));
-  const ofSimulator = filesOf(SIMULATOR).filter((file) => !ofSearch.has(file));
-  const files = [...ofSimulator, ...filesOf(FURTHER_SOURCES[name] ?? SWEEPS)];
+  const paths = [...SIMULATOR, ...(FURTHER_SOURCES[name] ?? SWEEPS)].map((path) => join(root, path));
+  const files = paths.filter(existsSync).flatMap(filesIn);
   const sources = files.filter((file) => isSource(relative(root, file)));
   return hashOf(sources, '', root, withoutComments).slice(0, 16);
 }

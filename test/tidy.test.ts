@@ -19,6 +19,7 @@ describe('the project', () => {
       'scenario',
       'checking',
       'run',
+      'search',
       'report',
       'explain',
       'page',

@@ -1,7 +1,7 @@
 package main
 
 // This file has what is needed only if the library drives the run ("etcdsim check --raft PROGRAM --safety-only").
-// Its counterpart is src/run/check/core/library-run.ts.
+// Its counterpart is src/search/core/library-run.ts.
 
 import (
 	"go.etcd.io/raft/v3"

@@ -20,7 +20,7 @@ import (
 	"time"
 )
 
-// src/run/check/core/comparison/protocol.ts has the same number.
+// src/search/core/comparison/protocol.ts has the same number.
 const protocol = 2
 
 // optIns ends the greeting. It asks for the tests that a program gets only on request: see docs/reference/raft-protocol.md.

@@ -1,10 +1,10 @@
 /*
- * Fills in the placeholders of a sequence, such as `$lease`, from the responses so far (src/run/check/members/call.ts lists them).
+ * Fills in the placeholders of a sequence, such as `$lease`, from the responses so far (src/search/members/call.ts lists them).
  * A sequence keeps its placeholders, so it still makes sense when the shrinker has taken steps out of it.
  */
 
-import { type CallTemplate, fillIn, type PlaceholderName } from '../../src/run/check/members/call.js';
-import { VALUE_BYTES } from '../../src/run/check/members/grammar.js';
+import { type CallTemplate, fillIn, type PlaceholderName } from '../../src/search/members/call.js';
+import { VALUE_BYTES } from '../../src/search/members/grammar.js';
 import { FIRST_MEMBERS, type FilledStep, type Observation, type Step } from './step.js';
 
 /** Far from the ids that a simulated member chooses. */

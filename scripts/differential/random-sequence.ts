@@ -7,8 +7,8 @@
 
 import { type Stream, Streams } from '../../src/engine/index.js';
 import { ALL_KEYS_END } from '../../src/model/api/index.js';
-import type { CallTemplate } from '../../src/run/check/members/call.js';
-import { Grammar, VALUE_BYTES } from '../../src/run/check/members/grammar.js';
+import type { CallTemplate } from '../../src/search/members/call.js';
+import { Grammar, VALUE_BYTES } from '../../src/search/members/grammar.js';
 import { FIRST_MEMBERS, type Sequence, SPARE_MEMBERS, type Step } from './step.js';
 
 export const THEMES = ['calls', 'limits', 'expiry', 'membership', 'quota'] as const;

@@ -8,7 +8,7 @@
 
 import type { ErrorResponse, Outcome, Request, WatchRequest, WatchResponse } from '../../src/model/api/index.js';
 import type { MembershipChange } from '../../src/model/etcd/index.js';
-import type { CallTemplate } from '../../src/run/check/members/call.js';
+import type { CallTemplate } from '../../src/search/members/call.js';
 
 /** The cluster begins with these members, and the first of them leads. */
 export const FIRST_MEMBERS = ['m1', 'm2', 'm3'] as const;

@@ -11,7 +11,7 @@ export async function invariantsTable() {
 }
 
 export async function precautionsTable() {
-  const { PRECAUTIONS } = await import(new URL('../../dist/run/check/core/precautions.js', import.meta.url).href);
+  const { PRECAUTIONS } = await import(new URL('../../dist/search/core/precautions.js', import.meta.url).href);
   return markdownTable(
     ['name', 'the driver', 'without it'],
     Object.entries(PRECAUTIONS).map(([name, { measure, fault }]) => [`\`${name}\``, measure, fault]),

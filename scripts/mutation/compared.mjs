@@ -12,7 +12,7 @@ import { MUTATIONS } from './method.mjs';
 import { sample } from './sample.mjs';
 
 const RUNS = 300;
-const BUNDLE = { name: 'compared', input: ['src/run/check/explore.ts', 'src/tools/check/raft-program.ts'] };
+const BUNDLE = { name: 'compared', input: ['src/search/explore.ts', 'src/tools/check/raft-program.ts'] };
 
 /** Runs in a process of its own. */
 const SEARCH = `

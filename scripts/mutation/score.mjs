@@ -64,7 +64,7 @@ const { population, drawn } = await sample(MUTATIONS.size, MUTATIONS.seed);
 const left = drawn.filter((each) => each.half === (half ?? each.half) && !journal.includes(`"${each.id}"`));
 console.log(`${drawn.length} of ${population} possible changes; ${left.length} to run`);
 for (const [i, mutation] of left.entries()) {
-  const folder = await bundleWith(mutation, { name: mutation.half, input: ['src/run/check/explore.ts'] });
+  const folder = await bundleWith(mutation, { name: mutation.half, input: ['src/search/explore.ts'] });
   const { code: _code, ...row } = { ...mutation, ...search(`${folder}/explore.cjs`) };
   appendFileSync(JOURNAL, `${JSON.stringify(row)}\n`);
   console.log(`${i + 1}/${left.length} ${row.id} ${row.result}`);

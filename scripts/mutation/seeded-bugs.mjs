@@ -2,7 +2,7 @@
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { mutants } from '../../dist/checking/mutants/index.js';
-import { explore } from '../../dist/run/check/explore.js';
+import { explore } from '../../dist/search/explore.js';
 import { recordPerLine } from '../record-per-line.mjs';
 import { MUTANTS, MUTATIONS } from './method.mjs';
 

@@ -6,11 +6,6 @@
 import { readScenario } from '../explain/read-scenario.js';
 import { readModel } from '../model/forecast/read-model.js';
 import { Observations } from '../model/observations.js';
-import { type Counterexample, mutantNamed } from '../run/check/counterexample.js';
-import { runAtItsLevel } from '../run/check/levels.js';
-import { checkScenario } from '../run/check/members/scenario.js';
-import { PLAIN_SETTINGS } from '../run/check/members/schedule.js';
-import type { CheckRunOptions } from '../run/check/subject.js';
 import { runInvestigation, withFaults } from '../run/judging/experiments/experiment-runner.js';
 import { type Findings, investigate } from '../run/judging/experiments/findings.js';
 import { NO_SUMMARY, type RunSummary } from '../run/judging/experiments/summary.js';
@@ -25,6 +20,11 @@ import type { ResolvedScenario } from '../scenario/config.js';
 import type { ScenarioError } from '../scenario/error.js';
 import { startsControlPlane } from '../scenario/on-request.js';
 import type { Setting } from '../scenario/settings.js';
+import { type Counterexample, mutantNamed } from '../search/counterexample.js';
+import { runAtItsLevel } from '../search/levels.js';
+import { checkScenario } from '../search/members/scenario.js';
+import { PLAIN_SETTINGS } from '../search/members/schedule.js';
+import type { CheckRunOptions } from '../search/subject.js';
 
 /** A request for a run. */
 export interface ScenarioJob {

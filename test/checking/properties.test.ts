@@ -8,8 +8,8 @@ test('the properties that check names are those that its judges can report', () 
     'checking/history',
     'checking/invariants',
     'checking/replay',
-    'run/check',
-    'run/check/members',
+    'search',
+    'search/members',
   ];
   const code = folders.flatMap((folder) => {
     const url = new URL(`../../src/${folder}/`, import.meta.url);

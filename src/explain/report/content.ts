@@ -1,10 +1,10 @@
 /* The data that is embedded in an HTML report, from which the playground (etcdsim's browser app) opens the report's runs. */
 
-import type { Counterexample } from '../../run/check/counterexample.js';
 import type { Findings } from '../../run/judging/experiments/findings.js';
 import type { RunSummary } from '../../run/judging/experiments/summary.js';
 import type { RunResult } from '../../run/result.js';
 import type { Setting } from '../../scenario/settings.js';
+import type { Counterexample } from '../../search/counterexample.js';
 import type { EmbeddedPlugIn } from '../plug-in-module.js';
 
 /** The element that holds the content of a report, as JSON. */

@@ -1,8 +1,8 @@
-import type { Counterexample } from '../../run/check/counterexample.js';
 import { readDocument, readYamlValue } from '../../scenario/document.js';
 import { standardDocument } from '../../scenario/find-path.js';
 import { parsePath } from '../../scenario/path.js';
 import { type Setting, withCasesExpanded } from '../../scenario/settings.js';
+import type { Counterexample } from '../../search/counterexample.js';
 import { knownChoices } from '../read-scenario.js';
 import { applyEdits, type Edit } from '../sentence/edit.js';
 import type { ReportContent, ReportedRun, ScenarioRun } from './content.js';

@@ -4,10 +4,10 @@
  */
 
 import { invariants } from '../../checking/invariants/index.js';
-import { type Counterexample, departuresOf, describeCluster } from '../../run/check/counterexample.js';
-import { isCore } from '../../run/check/levels.js';
-import { MEMBER_STATES_HEADING } from '../../run/check/member-states.js';
-import { foldSteps } from '../../run/check/step-folding.js';
+import { type Counterexample, departuresOf, describeCluster } from '../../search/counterexample.js';
+import { isCore } from '../../search/levels.js';
+import { MEMBER_STATES_HEADING } from '../../search/member-states.js';
+import { foldSteps } from '../../search/step-folding.js';
 import { capital } from '../../words/list.js';
 import { stepTexts } from '../words/step-text.js';
 import type { ReportSection } from './section.js';

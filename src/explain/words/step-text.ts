@@ -4,11 +4,11 @@
 
 import { optionValues } from '../../engine/index.js';
 import { effectOf, faults } from '../../model/faults/index.js';
-import { coreStepTexts } from '../../run/check/core/schedule.js';
-import { type AnySchedule, isCore } from '../../run/check/levels.js';
-import { describeCalls } from '../../run/check/members/call.js';
-import type { ClientOperation, ClientStep, FaultStep, Step } from '../../run/check/members/schedule.js';
-import { withNames } from '../../run/check/members/schedule.js';
+import { coreStepTexts } from '../../search/core/schedule.js';
+import { type AnySchedule, isCore } from '../../search/levels.js';
+import { describeCalls } from '../../search/members/call.js';
+import type { ClientOperation, ClientStep, FaultStep, Step } from '../../search/members/schedule.js';
+import { withNames } from '../../search/members/schedule.js';
 import { capital } from '../../words/list.js';
 import { wordsOfFault } from './fault-words.js';
 

@@ -6,7 +6,7 @@
 import { computed, watch } from 'vue';
 import { violationSection } from '../../explain/report/violation-section.js';
 import { stepTexts } from '../../explain/words/step-text.js';
-import { type Counterexample, describeCluster } from '../../run/check/counterexample.js';
+import { type Counterexample, describeCluster } from '../../search/counterexample.js';
 import { player } from '../player.js';
 import { session } from '../session.js';
 

@@ -2,12 +2,12 @@
 
 import type { Arbitrary } from 'fast-check';
 import { Stream } from '../../engine/index.js';
-import { drawCluster } from '../../run/check/core/random-cluster.js';
-import { runRandomWalk } from '../../run/check/core/run.js';
-import type { CoreSchedule, CoreSettings, CoreStep } from '../../run/check/core/schedule.js';
-import { type AnySchedule, describeSteps, isCore } from '../../run/check/levels.js';
-import { drawSchedule, type ScheduleConstraints } from '../../run/check/members/random-schedule.js';
-import type { Schedule } from '../../run/check/members/schedule.js';
+import { drawCluster } from '../../search/core/random-cluster.js';
+import { runRandomWalk } from '../../search/core/run.js';
+import type { CoreSchedule, CoreSettings, CoreStep } from '../../search/core/schedule.js';
+import { type AnySchedule, describeSteps, isCore } from '../../search/levels.js';
+import { drawSchedule, type ScheduleConstraints } from '../../search/members/random-schedule.js';
+import type { Schedule } from '../../search/members/schedule.js';
 
 /** The caller's own copy of fast-check, so that etcdsim does not need one. */
 type FastCheck = Pick<typeof import('fast-check'), 'Arbitrary' | 'Value' | 'stream' | 'toStringMethod'>;

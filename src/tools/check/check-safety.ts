@@ -12,15 +12,15 @@ import { warnOfUnknownOptions, warnOnce } from '../../cli/library-arguments.js';
 import { version } from '../../cli/package-info.js';
 import { optionProblems } from '../../engine/index.js';
 import type { Variant } from '../../model/etcd/variant.js';
-import { budgetOf } from '../../run/check/batches.js';
-import { type Counterexample, counterexampleLines } from '../../run/check/counterexample.js';
-import { type Exploration, explore } from '../../run/check/explore.js';
-import { claimsOf, omissions, whyNoPass, whyNotCore } from '../../run/check/left-out.js';
-import { type AnySchedule, isCore, LEVEL_NAMES, runAtItsLevel } from '../../run/check/levels.js';
-import { type CheckSettings, PLAIN_SETTINGS, settingsShape } from '../../run/check/members/schedule.js';
-import { counterexampleOf } from '../../run/check/search.js';
-import type { WithPlugIns } from '../../run/check/with-plug-ins.js';
 import { description, PlugInUse, recognise } from '../../run/index.js';
+import { budgetOf } from '../../search/batches.js';
+import { type Counterexample, counterexampleLines } from '../../search/counterexample.js';
+import { type Exploration, explore } from '../../search/explore.js';
+import { claimsOf, omissions, whyNoPass, whyNotCore } from '../../search/left-out.js';
+import { type AnySchedule, isCore, LEVEL_NAMES, runAtItsLevel } from '../../search/levels.js';
+import { type CheckSettings, PLAIN_SETTINGS, settingsShape } from '../../search/members/schedule.js';
+import { counterexampleOf } from '../../search/search.js';
+import type { WithPlugIns } from '../../search/with-plug-ins.js';
 
 /** What to check; default: etcd, against the built-in properties. All runs share these objects. */
 export interface SafetySubject {

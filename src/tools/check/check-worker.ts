@@ -7,12 +7,12 @@
  */
 
 import type { PickerPolicy } from '../../model/client/index.js';
-import type { RaftLibrary } from '../../run/check/core/comparison/compare.js';
-import { runBatch } from '../../run/check/explore.js';
-import { counterexampleOf, type SearchPlan } from '../../run/check/search.js';
-import { withPlugInFiles } from '../../run/check/with-plug-ins.js';
 import { PlugInCode, PlugInError } from '../../run/index.js';
 import { jobHandler } from '../../run/jobs/job.js';
+import type { RaftLibrary } from '../../search/core/comparison/compare.js';
+import { runBatch } from '../../search/explore.js';
+import { counterexampleOf, type SearchPlan } from '../../search/search.js';
+import { withPlugInFiles } from '../../search/with-plug-ins.js';
 import type { CheckJob, CheckResults } from './check-in-worker.js';
 import { replayAndConfirm } from './confirm.js';
 import { checkFreshPolicies } from './contract/suite.js';

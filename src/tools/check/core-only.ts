@@ -9,11 +9,11 @@
 import { ONE_UNCOMMITTED_CHANGE, stableLeaderProperties } from '../../checking/properties.js';
 import { UsageError } from '../../cli/failure.js';
 import { nearest } from '../../engine/index.js';
-import { featureSetBy, isOptIn } from '../../run/check/core/features.js';
-import { PRECAUTION_NAMES, type PrecautionName } from '../../run/check/core/precautions.js';
-import { COMPARED_ONLY_ONE_IN, type CoreSearch } from '../../run/check/core/random-cluster.js';
-import { whyNotCore } from '../../run/check/left-out.js';
-import type { SearchPlan } from '../../run/check/search.js';
+import { featureSetBy, isOptIn } from '../../search/core/features.js';
+import { PRECAUTION_NAMES, type PrecautionName } from '../../search/core/precautions.js';
+import { COMPARED_ONLY_ONE_IN, type CoreSearch } from '../../search/core/random-cluster.js';
+import { whyNotCore } from '../../search/left-out.js';
+import type { SearchPlan } from '../../search/search.js';
 import { withRaftProgram } from './raft-program.js';
 import type { SearchSpace } from './search-space.js';
 

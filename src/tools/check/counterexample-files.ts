@@ -1,8 +1,8 @@
 /* Stores and prints a *counterexample*: the shrunk steps with which `etcdsim check` has violated a property. */
 
 import { replaceResults } from '../../cli/out-folder/replace-results.js';
-import { SAME_AS_LIBRARY } from '../../run/check/core/comparison/compare.js';
-import { counterexampleLines } from '../../run/check/counterexample.js';
+import { SAME_AS_LIBRARY } from '../../search/core/comparison/compare.js';
+import { counterexampleLines } from '../../search/counterexample.js';
 import { shellWord } from '../../words/shell.js';
 import type { LibraryOptions } from './core-only.js';
 import type { Counterexample, ReplayedRun } from './index.js';

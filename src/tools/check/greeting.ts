@@ -4,8 +4,8 @@
  */
 
 import { fitting, list, object, type Shaped, words } from '../../checking/history/shape.js';
-import { COMPARING_PROTOCOL, NAMING_PROTOCOL, PROTOCOL } from '../../run/check/core/comparison/protocol.js';
-import { FEATURE_NAMES, type FeatureName, isOptIn, OPT_IN_FEATURES } from '../../run/check/core/features.js';
+import { COMPARING_PROTOCOL, NAMING_PROTOCOL, PROTOCOL } from '../../search/core/comparison/protocol.js';
+import { FEATURE_NAMES, type FeatureName, isOptIn, OPT_IN_FEATURES } from '../../search/core/features.js';
 import { jsonProblem } from '../../words/json-problem.js';
 
 export interface Greeting {

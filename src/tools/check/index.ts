@@ -5,6 +5,6 @@ export {
   type ReplayedRun,
   readCounterexample,
   replaySchedule,
-} from '../../run/check/counterexample.js';
-export { runSchedule } from '../../run/check/members/run.js';
-export type { Schedule } from '../../run/check/members/schedule.js';
+} from '../../search/counterexample.js';
+export { runSchedule } from '../../search/members/run.js';
+export type { Schedule } from '../../search/members/schedule.js';

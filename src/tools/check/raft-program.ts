@@ -3,18 +3,18 @@
  *
  * It is used in one of two ways. For a comparison, it gets all calls of a run at once, after our port has made them. With
  * `--safety-only`, it gets each call as the run makes it, and this thread blocks until the answer has come.
- * A message in either direction is a count, followed by that many 32-bit words (run/check/core/comparison/protocol.ts).
+ * A message in either direction is a count, followed by that many 32-bit words (search/core/comparison/protocol.ts).
  *
  * Whatever goes wrong with the program itself becomes a `RaftProgramError`, which is bad input and no violation.
  */
 
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import type { Readable, Writable } from 'node:stream';
-import type { CallLog } from '../../run/check/core/comparison/call-log.js';
-import { MalformedAnswer } from '../../run/check/core/comparison/codec.js';
-import { compareAnswers, type LibraryComparison, type RaftLibrary } from '../../run/check/core/comparison/compare.js';
-import { COMPARING_PROTOCOL, NAMING_PROTOCOL } from '../../run/check/core/comparison/protocol.js';
-import type { FeatureName } from '../../run/check/core/features.js';
+import type { CallLog } from '../../search/core/comparison/call-log.js';
+import { MalformedAnswer } from '../../search/core/comparison/codec.js';
+import { compareAnswers, type LibraryComparison, type RaftLibrary } from '../../search/core/comparison/compare.js';
+import { COMPARING_PROTOCOL, NAMING_PROTOCOL } from '../../search/core/comparison/protocol.js';
+import type { FeatureName } from '../../search/core/features.js';
 import { BlockingPipes, PipeClosed } from './blocking-pipes.js';
 import { parseGreeting } from './greeting.js';
 

@@ -6,7 +6,7 @@
 import type { ReportOfCommand } from '../../explain/report/document.js';
 import { RunList } from '../../explain/report/run-list.js';
 import { violationSection } from '../../explain/report/violation-section.js';
-import { SAME_AS_LIBRARY } from '../../run/check/core/comparison/compare.js';
+import { SAME_AS_LIBRARY } from '../../search/core/comparison/compare.js';
 import { capital } from '../../words/list.js';
 import { coverageTable, type Pass, searchedText } from './check-text.js';
 import type { Counterexample } from './index.js';

@@ -8,8 +8,8 @@
 
 import { COLORS, colorOfMember, MEMBER_LINES } from '../../report/colors.js';
 import { escapeXml, textWidth, wrapText } from '../../report/figure-frame.js';
-import { overviewOf, withoutIdleStretches } from '../../run/check/diagram-folding.js';
-import type { DiagramRow, LifelineState } from '../../run/check/diagram-rows.js';
+import { overviewOf, withoutIdleStretches } from '../../search/diagram-folding.js';
+import type { DiagramRow, LifelineState } from '../../search/diagram-rows.js';
 import type { ReplayedRun } from './index.js';
 
 const ROW_HEIGHT = 18;

@@ -8,9 +8,9 @@ import { revisionOf } from '../../../src/checking/history/etcd-operation.js';
 import type { HistoryOptions } from '../../../src/checking/history/judge-etcd.js';
 import { explanationText, judgeHistory, type OperationHistory, readJsonHistory } from '../../../src/checking/index.js';
 import { Streams } from '../../../src/engine/index.js';
-import { CHECKED_FAULTS, drawSchedule } from '../../../src/run/check/members/random-schedule.js';
-import { runSchedule } from '../../../src/run/check/members/run.js';
 import { readTextFile } from '../../../src/run/text-file.js';
+import { CHECKED_FAULTS, drawSchedule } from '../../../src/search/members/random-schedule.js';
+import { runSchedule } from '../../../src/search/members/run.js';
 
 /** The operator's compactions and deletions are not in a history. */
 const ACTIONS = CHECKED_FAULTS.filter((name) => name !== 'compact' && name !== 'delete-keys');

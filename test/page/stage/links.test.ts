@@ -4,8 +4,8 @@ import { replay } from '../../../src/page/simulate.js';
 import { linksOf } from '../../../src/page/stage/links.js';
 import { Scenes } from '../../../src/page/stage/scene.js';
 import { Ways } from '../../../src/page/stage/ways.js';
-import type { FaultStep, Schedule } from '../../../src/run/check/members/schedule.js';
 import type { Recording } from '../../../src/run/recording/recording.js';
+import type { FaultStep, Schedule } from '../../../src/search/members/schedule.js';
 import { recorded } from '../recorded.js';
 
 /** The links that are not up so long after the start: `m1-m3 cut`. */

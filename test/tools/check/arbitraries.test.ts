@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { runCoreSchedule } from '../../../src/run/check/core/run.js';
-import type { CoreSchedule } from '../../../src/run/check/core/schedule.js';
-import { mutantNamed } from '../../../src/run/check/counterexample.js';
+import { runCoreSchedule } from '../../../src/search/core/run.js';
+import type { CoreSchedule } from '../../../src/search/core/schedule.js';
+import { mutantNamed } from '../../../src/search/counterexample.js';
 import { coreSchedules } from '../../../src/tools/check/arbitraries.js';
 
 test('the last step that fast-check has left is at the time of the violation', () => {

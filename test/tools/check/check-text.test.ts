@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { emptyTally, Search, type Tally } from '../../../src/run/check/explore.js';
+import { emptyTally, Search, type Tally } from '../../../src/search/explore.js';
 import { knownText } from '../../../src/tools/check/check-text.js';
 
 test('each known behaviour is named with its own count and its first run, whichever thread found it', async () => {

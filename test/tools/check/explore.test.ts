@@ -2,9 +2,9 @@
 
 import { describe, expect, it } from 'vitest';
 import { mutants } from '../../../src/checking/mutants/index.js';
-import { counterexampleLines } from '../../../src/run/check/counterexample.js';
-import { explore } from '../../../src/run/check/explore.js';
-import { counterexampleOf } from '../../../src/run/check/search.js';
+import { counterexampleLines } from '../../../src/search/counterexample.js';
+import { explore } from '../../../src/search/explore.js';
+import { counterexampleOf } from '../../../src/search/search.js';
 import { mutantNamed, readCounterexample, replaySchedule } from '../../../src/tools/check/index.js';
 import { mermaidText, shivizLog, spaceTimeSvg } from '../../../src/tools/check/space-time.js';
 import { RUNS_ALL_TESTS } from '../../all-tests.js';

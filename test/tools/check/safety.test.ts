@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { COUNTED_EVENTS } from '../../../src/run/check/coverage.js';
-import { CHECKED_FAULTS } from '../../../src/run/check/members/random-schedule.js';
+import { COUNTED_EVENTS } from '../../../src/search/coverage.js';
+import { CHECKED_FAULTS } from '../../../src/search/members/random-schedule.js';
 import { coreSchedules, schedules } from '../../../src/tools/check/arbitraries.js';
 import { checkSafety, checkSchedule } from '../../../src/tools/check/check-safety.js';
 import { SEEDS } from '../../seeds.js';

@@ -3,11 +3,11 @@ import { appendFileSync, copyFileSync, existsSync, readFileSync, renameSync, wri
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { explore } from '../../../src/run/check/explore.js';
-import { whyNotCore } from '../../../src/run/check/left-out.js';
-import { runSchedule } from '../../../src/run/check/members/run.js';
-import type { Schedule } from '../../../src/run/check/members/schedule.js';
-import { withPlugInFiles } from '../../../src/run/check/with-plug-ins.js';
+import { explore } from '../../../src/search/explore.js';
+import { whyNotCore } from '../../../src/search/left-out.js';
+import { runSchedule } from '../../../src/search/members/run.js';
+import type { Schedule } from '../../../src/search/members/schedule.js';
+import { withPlugInFiles } from '../../../src/search/with-plug-ins.js';
 import { searchSpace } from '../../../src/tools/check/search-space.js';
 import { emptyFolder, typed } from '../../cli/invoke.js';
 

@@ -1,0 +1,231 @@
+/*
+ * The file format of a *counterexample*, and how one is replayed and printed.
+ *
+ * A counterexample holds a *schedule* (the settings and steps of one run of `etcdsim check`) and the violation that it leads
+ * to. The schedule is either for Raft alone (the *core*) or for complete etcd members. It may run with a *mutant*, a built-in
+ * bug, or with a *variant*, a user's plug-in that changes the protocol. A `Shape` validates JSON, and `'name?'` is an optional
+ * field.
+ */
+
+import {
+  fitting,
+  flag,
+  list,
+  number,
+  object,
+  type Shape,
+  type Shaped,
+  text,
+  words,
+} from '../checking/history/shape.js';
+import { violationText } from '../checking/index.js';
+import { type Mutant, mutants } from '../checking/mutants/index.js';
+import { fromFirstFormat } from '../compat/counterexample.js';
+import { Observations } from '../model/observations.js';
+import { jsonProblem } from '../words/json-problem.js';
+import { type CoreStep, coreScheduleShape } from './core/schedule.js';
+import { describeCoreSettings } from './core/settings.js';
+import { keyEventTexts } from './diagram-folding.js';
+import { type DiagramEvent, type DiagramRow, diagramRows } from './diagram-rows.js';
+import { callRows, stepRows } from './diagram-steps.js';
+import { type AnySchedule, describeSteps, isCore, runAtItsLevel } from './levels.js';
+import { MEMBER_STATES_HEADING, memberStateTexts } from './member-states.js';
+import { describeMemberSettings, memberNames, scheduleShape } from './members/schedule.js';
+import { foldStepLines } from './step-folding.js';
+import type { CheckRunOptions, KnownViolation } from './subject.js';
+import { whyUnjudged } from './unjudged.js';
+
+export const FORMAT = 'etcdsim-counterexample-8';
+/** Earlier formats that need no conversion, since later formats have only added to them. */
+const COMPATIBLE_FORMATS = [
+  'etcdsim-counterexample-7',
+  'etcdsim-counterexample-6',
+  'etcdsim-counterexample-5',
+  'etcdsim-counterexample-4',
+  'etcdsim-counterexample-3',
+  'etcdsim-counterexample-2',
+] as const;
+const FIRST_FORMAT = 'etcdsim-counterexample-1';
+
+const anyScheduleShape: Shape<AnySchedule> = (value, path) =>
+  ('level' in Object(value) ? coreScheduleShape : scheduleShape)(value, path);
+
+/** The content of a counterexample file: everything that the run needs, and its result. */
+const counterexampleShape = object({
+  format: words([FORMAT, ...COMPATIBLE_FORMATS]),
+  /** The version of etcdsim. Another version may run differently. */
+  version: text,
+  /** The deliberate bug that the members ran with. */
+  'mutant?': fitting<string>('the name of a mutant', (name) => mutantNamed(String(name)) !== undefined),
+  /** The files of the plug-ins that were used. */
+  'plugIns?': list(text),
+  /** The file of the schedule's variant, which is among the plug-ins, and the fingerprint of its code. */
+  'variant?': object({ file: text, fingerprint: text }),
+  /** Whether the real etcd-io/raft drove the run (`--safety-only`). Our port need not have the violation then. */
+  'isDrivenByLibrary?': flag,
+  /** The steps of the schedule in words. */
+  steps: list(text),
+  /** What the steps caused before the violation, such as elections and snapshots, in words. */
+  'keyEvents?': list(text),
+  /** If a liveness property is violated: each member's state at the end of the run, in words. */
+  'memberStates?': list(text),
+  schedule: anyScheduleShape,
+  violation: object({ property: text, atUs: number, member: text, text, 'leaseId?': number }),
+});
+export type Counterexample = Shaped<typeof counterexampleShape>;
+
+export interface CounterexampleOrigin {
+  readonly version: string;
+  readonly mutant?: Mutant | undefined;
+  readonly plugIns?: readonly string[] | undefined;
+  readonly variant?: Counterexample['variant'] | undefined;
+  readonly safetyOnly?: boolean | undefined;
+}
+
+export function newCounterexample(
+  schedule: AnySchedule,
+  {
+    violation,
+    trace,
+    memberStates = [],
+  }: Pick<Counterexample, 'violation'> & Pick<ReplayedRun, 'trace' | 'memberStates'>,
+  { version, mutant, plugIns = [], variant, safetyOnly }: CounterexampleOrigin,
+): Counterexample {
+  return {
+    format: FORMAT,
+    version,
+    ...(mutant === undefined ? {} : { mutant: mutant.name }),
+    ...(plugIns.length === 0 ? {} : { plugIns }),
+    ...(variant && { variant }),
+    ...(safetyOnly && { isDrivenByLibrary: true }),
+    steps: describeSteps(schedule),
+    keyEvents: keyEventTexts(trace),
+    ...(memberStates.length > 0 && { memberStates }),
+    schedule,
+    violation,
+  };
+}
+
+/** Parses a counterexample file. @returns an error message if it is invalid */
+export function readCounterexample(content: string): Counterexample | string {
+  let parsed: unknown;
+  try {
+    parsed = JSON.parse(content);
+  } catch {
+    const { line, column, text: problem } = jsonProblem(content);
+    return `not JSON: line ${line}, column ${column}: ${problem}`;
+  }
+  if (Object(parsed).format === FIRST_FORMAT) parsed = { ...fromFirstFormat(Object(parsed)), format: FORMAT };
+  const problems = counterexampleShape(parsed, 'counterexample');
+  if (problems.length > 0) return problems.join('\n');
+  const counterexample = parsed as Counterexample;
+  if ((counterexample.variant === undefined) === (counterexample.schedule.settings.variant === undefined))
+    return counterexample;
+  return 'counterexample: expected both variant and schedule.settings.variant, or neither';
+}
+
+export interface ReplayedRun {
+  readonly violation: Counterexample['violation'] | undefined;
+  /** A violation that real etcd is known to have too, and that therefore does not fail the run. */
+  readonly known: KnownViolation | undefined;
+  readonly trace: readonly DiagramRow[];
+  /** If a liveness property is violated: one line for each member. */
+  readonly memberStates?: readonly string[] | undefined;
+  /** Whether the run was abandoned because its variant read the time, which the core does not have. */
+  readonly needsClock: boolean;
+  /** Why the run could not have violated the property that it was asked about, if that is so. */
+  readonly unjudged?: string | undefined;
+  /** The names of the clients that have made calls, and of the members. */
+  readonly members: readonly string[];
+  /** The settings in words. */
+  readonly cluster: string;
+}
+
+/**
+ * Runs a schedule once more and records its events.
+ *
+ * @param property the property that the schedule violated when it was recorded
+ */
+export function replaySchedule(schedule: AnySchedule, options: CheckRunOptions = {}, property?: string): ReplayedRun {
+  const observations = new Observations();
+  const events: DiagramEvent[] = [];
+  for (const topic of ['roles', 'steps', 'messages', 'faults'] as const) {
+    observations.subscribe(topic, (event: DiagramEvent) => void events.push(event));
+  }
+  const steps: CoreStep[] = [];
+  const run = runAtItsLevel(schedule, { ...options, observations, onStep: (step) => steps.push(step) });
+  const { violation, history, needsClock = false } = run;
+  const names = memberNames(schedule.settings);
+  // A history is judged at the end of the run, but what follows its violation explains nothing.
+  const untilUs = violation?.atUs ?? run.endUs;
+  const shown = [...stepRows(steps, names), ...events, ...(history ? callRows(history) : [])]
+    .filter(({ atUs }) => atUs <= untilUs)
+    .sort((a, b) => a.atUs - b.atUs);
+  const trace = diagramRows(shown, { isCore: isCore(schedule), leaseId: violation?.leaseId });
+  const clients = new Set(trace.map(({ member }) => member).filter((name) => name !== '' && !names.includes(name)));
+  return {
+    violation,
+    known: run.known,
+    needsClock,
+    ...(property !== undefined && violation === undefined && { unjudged: whyUnjudged(property, schedule, run) }),
+    trace,
+    memberStates: violation && memberStateTexts(violation.property, run.finalStates(), events),
+    cluster: describeCluster(schedule),
+    members: [...[...clients].sort(), ...names],
+  };
+}
+
+/** The counterexample as text: the violation, the cluster, the steps, the key events and the members' states. */
+export function counterexampleLines({
+  violation,
+  mutant,
+  steps,
+  keyEvents = [],
+  memberStates = [],
+  schedule,
+}: Counterexample): string[] {
+  const [headline, ...text] = violationText(violation).split('\n');
+  const changes = [...(mutant === undefined ? [] : [`mutant ${mutant}`]), ...departuresOf(schedule)];
+  return [
+    `${headline}${changes.length === 0 ? '' : ` (${changes.join(', ')})`}`,
+    ...text,
+    `${describeCluster(schedule)}; ${steps.length} ${steps.length === 1 ? 'step' : 'steps'}:`,
+    ...foldStepLines(steps).map((step) => `  ${step}`),
+    ...headed('key events, from the start of the run', keyEvents),
+    ...headed(MEMBER_STATES_HEADING, memberStates),
+  ];
+}
+
+function headed(heading: string, lines: readonly string[]): string[] {
+  return lines.length === 0 ? [] : [`${heading}:`, ...lines.map((line) => `  ${line}`)];
+}
+
+/** The cluster's size and its notable settings, in words. After shrinking, these are the settings that the violation needs. */
+export function describeCluster(schedule: AnySchedule): string {
+  const { voters, spares, preVote, checkQuorum } = schedule.settings;
+  const learners = isCore(schedule) ? schedule.settings.learners : 0;
+  return [
+    `${voters} ${isCore(schedule) ? 'Raft core' : 'member'}${voters === 1 ? '' : 's'}`,
+    learners > 0 && `${learners} learning`,
+    spares > learners && `${spares - learners} spare`,
+    `pre-vote ${preVote}`,
+    `check-quorum ${checkQuorum}`,
+    ...(isCore(schedule) ? describeCoreSettings(schedule.settings) : describeMemberSettings(schedule.settings)),
+  ]
+    .filter(Boolean)
+    .join(', ');
+}
+
+export function mutantNamed(name: string | undefined): Mutant | undefined {
+  return mutants.find((mutant) => mutant.name === name);
+}
+
+/** How the members of a schedule differ from etcd: `variant mine, delay=1s`, `lease-based reads`; empty if they do not. */
+export function departuresOf(schedule: AnySchedule): readonly string[] {
+  const { variant } = schedule.settings;
+  const leaseReads = !isCore(schedule) && schedule.settings.leaseReads;
+  const options = Object.entries(variant?.options ?? {}).map(
+    ([name, value]) => `${name}=${typeof value === 'string' ? value : JSON.stringify(value)}`,
+  );
+  return [...(variant ? [`variant ${variant.name}`, ...options] : []), ...(leaseReads ? ['lease-based reads'] : [])];
+}

@@ -1,0 +1,23 @@
+/*
+ * A *schedule* is the settings and steps of one run of `etcdsim check`. Its *edition* is the version of the rules by which it
+ * is run and judged, so that a stored counterexample keeps its violation in later releases.
+ *
+ * - Edition 1, the default, has the rules of etcdsim 1.3 and earlier.
+ * - Edition 2 adds the stricter properties of core/demands.ts, and gives complete members the workaround of torn-writes.ts.
+ * - Edition 3 adds the properties of core/stable-leader.ts.
+ */
+
+import { whole } from '../checking/history/shape.js';
+
+/** The edition of the schedules that a search draws. */
+export const EDITION = 3;
+
+export const editionShape = whole(1, EDITION);
+
+export function isFirstEdition({ edition = 1 }: { readonly edition?: number }): boolean {
+  return edition === 1;
+}
+
+export function demandsStableLeader({ edition = 1 }: { readonly edition?: number }): boolean {
+  return edition >= 3;
+}

@@ -1,0 +1,140 @@
+/*
+ * Checks what the clients saw in one run of `etcdsim check` on complete etcd members: their responses, watches and leases.
+ *
+ * Everything is checked against the committed log, which the checker executes on its own model of the API (checking/replay/). If the
+ * responses also contradict each other, that is reported first, since a user of etcd could see it. A violation that real etcd is known
+ * to have (known-behaviour.ts) is *excused*: it is counted, and the search goes on.
+ */
+
+import {
+  acknowledgedEvents,
+  judgeEtcdHistory,
+  judgeLeases,
+  judgeSessions,
+  judgeWatches,
+  type MemberRestart,
+  type RecordedOperation,
+  type Violation,
+} from '../../checking/index.js';
+import type { Occasions } from '../../checking/occasions.js';
+import { judgeLeaseLives } from '../../checking/replay/leases.js';
+import { ReplayedLog } from '../../checking/replay/replayed-log.js';
+import { judgeResponses } from '../../checking/replay/responses.js';
+import { judgeWatchesByLog } from '../../checking/replay/watches.js';
+import { ETCD_LIMITS } from '../../model/etcd/batch-limits.js';
+import type { Member, MemberEvent } from '../../model/etcd/index.js';
+import type { KnownViolation } from '../subject.js';
+import type { CheckClients } from './clients.js';
+import { KnownCauses } from './known-behaviour.js';
+import { type CheckSettings, memberNames } from './schedule.js';
+import { WrongChangeFinder } from './wrong-change.js';
+
+/** How many configurations the linearizability checker may try when it judges the responses without the log. */
+const SEARCH_LIMIT = 3_000;
+
+export class HistoryJudge {
+  readonly log = new ReplayedLog();
+  /** The first violation that real etcd has too. */
+  known: KnownViolation | undefined = undefined;
+  isLinearizable = false;
+  readonly causes: KnownCauses;
+  private readonly wrongChange: WrongChangeFinder;
+  private readonly restarts: MemberRestart[] = [];
+
+  constructor(settings: CheckSettings, memberNamed: (name: string) => Member) {
+    this.wrongChange = new WrongChangeFinder(this.log, (name) => memberNamed(name).store);
+    this.causes = new KnownCauses({
+      names: memberNames(settings),
+      maxPendingRevokes: settings.batchLimits ?? ETCD_LIMITS.pendingRevokes,
+      expiredLeasesAt: ({ member, atUs }) => expiredLeasesOf(memberNamed(member), atUs),
+    });
+  }
+
+  observe(event: MemberEvent): void {
+    if (event.kind === 'applied') this.log.add(event.entry, event.atUs);
+    if (event.kind === 'started' && event.isRestart) this.restarts.push(event);
+    this.causes.observe(event);
+    this.wrongChange.observe(event);
+  }
+
+  /**
+   * @param occasions counts, by property, how often it could have failed
+   * @param explains whether to look for responses that contradict each other. That search is slow, and only improves the text.
+   * @returns the violations, with those first that a user of etcd could see without the log
+   */
+  judge({ operations: all, open, watches }: CheckClients, occasions: Occasions, explains: boolean): Violation[] {
+    const { log, causes } = this;
+
+    // Check against the log. What real etcd is known to do too is excused.
+    const allWrong = judgeResponses(all, log, occasions);
+    this.isLinearizable = allWrong.length === 0;
+    const excused = allWrong.filter((each) => this.excuse(each.violation, causes.causeOfResponse(each)));
+    const wrongResponses = allWrong.filter((each) => !excused.includes(each));
+    const watchViolations = judgeWatchesByLog(watches, log, occasions);
+    const earlyLeaseEnds = judgeLeaseLives([...all, ...open], log, occasions).filter(
+      (each) => !this.excuse(each.violation, causes.causeOfEarlyEnd(each)),
+    );
+
+    // Check the responses against each other. Except for session guarantees, this can only confirm what the log has shown, so
+    // it is mostly skipped.
+    const operations = all.filter((each) => !excused.some(({ operation }) => operation === each));
+    const violations: Violation[] = [];
+    for (const contradiction of explains && wrongResponses.length > 0 ? this.contradictionAmong(operations) : []) {
+      const wrong = wrongResponses.find(({ violation }) => violation.property === contradiction.property);
+      if (wrong !== undefined) violations.push(withRemark(contradiction, wrong.expected));
+    }
+    violations.push(...judgeSessions(operations, this.restarts, occasions));
+    if (watchViolations.length > 0) violations.push(...judgeWatches(watches, acknowledgedEvents(operations)));
+    for (const { leaseId } of earlyLeaseEnds) {
+      for (const each of judgeLeases(operations, { driftRatio: 0.01, leaseIds: [leaseId] }))
+        violations.push({ ...each, leaseId });
+    }
+
+    violations.push(
+      ...wrongResponses.map(({ violation, expected }) => withRemark(violation, expected)),
+      ...watchViolations,
+      ...earlyLeaseEnds.map(({ violation }) => violation),
+    );
+    return violations.map((violation) => withRemark(violation, this.wrongChange.text));
+  }
+
+  /** Records a violation as known behaviour of etcd if it has a known cause. @returns whether it has */
+  private excuse(violation: Violation, cause: string | undefined): boolean {
+    if (cause !== undefined) this.known ??= { ...violation, cause };
+    return cause !== undefined;
+  }
+
+  /**
+   * Runs the linearizability checker. Committed requests that are not among `operations` count as an operator's unfinished
+   * calls.
+   */
+  private contradictionAmong(operations: readonly RecordedOperation[]): Violation[] {
+    const requested = new Set<object>(operations.map(({ request }) => request));
+    const operatorOperations = this.log.entries.flatMap(({ command: request }): RecordedOperation[] =>
+      requested.has(request) || request.kind === 'alarm' || request.kind === 'lease-checkpoint'
+        ? []
+        : [{ client: 'operator', request, invokedUs: 0 }],
+    );
+    const { explanation } = judgeEtcdHistory([...operations, ...operatorOperations], {
+      limit: SEARCH_LIMIT,
+      startsEmpty: true,
+    });
+    if (explanation === undefined) return [];
+    const { property, reason, operations: blamed } = explanation;
+    const atUs = blamed.reduce((latest, { returned }) => Math.max(latest, returned), 0);
+    const words = blamed.map(({ client, asked, answer }) => `${client}: ${asked} -> ${answer}`).join('; ');
+    return [{ property, atUs, member: '', text: `${reason}: ${words}` }];
+  }
+}
+
+/** Unlike `Lessor.expiredLeases`, this changes nothing, and includes the leases that are being revoked. */
+function expiredLeasesOf(member: Member, nowUs: number): number[] {
+  const lessor = member.process?.parts.lessor;
+  if (lessor === undefined) return [];
+  const leaseIds = lessor.snapshot().map(({ leaseId }) => leaseId);
+  return leaseIds.filter((leaseId) => lessor.remainingUs(leaseId, nowUs)! <= 0);
+}
+
+function withRemark(violation: Violation, remark: string | undefined): Violation {
+  return remark === undefined ? violation : { ...violation, text: `${violation.text}; ${remark}` };
+}

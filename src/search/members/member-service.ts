@@ -1,0 +1,147 @@
+/*
+ * The liveness property "Every Member Serves" of `etcdsim check`: once the faults have ended, each running member answers every
+ * kind of request that its role allows.
+ *
+ * The run's ordinary clients cannot show this, since their balancer may avoid a member that is stuck. So a *direct client*,
+ * which knows only one member, sends that member one request of each kind, and repeats the request until it is served. An error
+ * about the data, such as "lease not found", counts as served, since the member had to process the request to return it.
+ *
+ * MoveLeader names the member itself as its target, since a real transfer would disturb the other requests.
+ */
+
+import { STATE_ERRORS } from '../../checking/history/recorded-operation.js';
+import { ETCD_ERRORS, type Outcome, type PutRequest, type Request } from '../../model/api/index.js';
+import type { EtcdClient } from '../../model/client/index.js';
+import type { Member } from '../../model/etcd/index.js';
+import type { CheckClients } from './clients.js';
+import { VALUE_BYTES } from './grammar.js';
+
+/** No other request of a run uses `KEY`, `QUIET_KEY` or `ABSENT_LEASE_ID`. */
+const KEY = 'served';
+/** Nothing writes this key. */
+const QUIET_KEY = 'never-written';
+/** The errors that count as served. */
+const ACCEPTED_ERRORS = [...STATE_ERRORS, ETCD_ERRORS.notLeader.text];
+const ABSENT_LEASE_ID = 999;
+const PUT: PutRequest = { kind: 'put', key: KEY, value: { text: 'yes', sizeBytes: VALUE_BYTES } };
+
+const LEARNER_REQUESTS: Readonly<Record<string, Request>> = {
+  'serializable read': { kind: 'range', key: KEY, serializable: true },
+  'status request': { kind: 'status' },
+};
+
+const VOTER_REQUESTS: Readonly<Record<string, Request>> = {
+  put: PUT,
+  'linearizable read': { kind: 'range', key: KEY },
+  delete: { kind: 'delete-range', key: KEY },
+  transaction: { kind: 'txn', compares: [], success: [PUT], failure: [] },
+  compaction: { kind: 'compact', revision: 1 },
+  'lease grant': { kind: 'lease-grant', ttlSec: 3600 },
+  'lease renewal': { kind: 'lease-keep-alive', leaseId: ABSENT_LEASE_ID },
+  'lease revocation': { kind: 'lease-revoke', leaseId: ABSENT_LEASE_ID },
+  'request for a TTL': { kind: 'lease-time-to-live', leaseId: ABSENT_LEASE_ID },
+  ...LEARNER_REQUESTS,
+};
+
+/** A request that a member has not served yet. */
+export interface UnservedRequest {
+  readonly member: Member;
+  /** Its kind, in words. */
+  readonly kind: string;
+  /** The error of the latest attempt. */
+  lastError: string | undefined;
+}
+
+/**
+ * Starts to send each member the requests that its role allows.
+ *
+ * @param revision the store's newest revision; the watches start after it
+ * @returns a live set, which is empty once all requests are served
+ */
+export function askEveryMember(
+  clients: CheckClients,
+  members: readonly Member[],
+  revision: number,
+): ReadonlySet<UnservedRequest> {
+  const unserved = new Set<UnservedRequest>();
+  const expect = (member: Member, kind: string): UnservedRequest => {
+    const request = { member, kind, lastError: undefined };
+    unserved.add(request);
+    return request;
+  };
+
+  for (const member of members) {
+    const client = clients.directClient(member);
+    const isLearner = !member.voters.includes(member.id);
+    const moveLeader: Request = { kind: 'move-leader', target: member.name };
+    const requests = isLearner ? LEARNER_REQUESTS : { ...VOTER_REQUESTS, 'MoveLeader request': moveLeader };
+    for (const [kind, request] of Object.entries(requests)) {
+      const expected = expect(member, kind);
+      const isServed = (outcome: Outcome): boolean => {
+        if (outcome.kind !== 'error' || ACCEPTED_ERRORS.includes(outcome.text)) return unserved.delete(expected);
+        expected.lastError = outcome.text;
+        return false;
+      };
+      clients.repeatUntil(client, () => ({ ...request }), isServed);
+    }
+    if (isLearner) continue;
+
+    // The puts above give the watch its event.
+    const watch = expect(member, 'watch');
+    client.watch({ key: KEY, startRevision: revision + 1 }, { events: () => void unserved.delete(watch) });
+
+    // The schedule's own watches may wait for a future revision, which holds back progress on their whole stream.
+    const streams = { clients, client: clients.newDirectClient(member, 'streams') };
+    const [renewal, progress] = [expect(member, 'renewal on a stream'), expect(member, 'progress request')];
+    askForRenewal(streams, () => unserved.delete(renewal));
+    askForProgress(streams, revision, () => unserved.delete(progress));
+  }
+  return unserved;
+}
+
+interface StreamClient {
+  readonly clients: CheckClients;
+  readonly client: EtcdClient;
+}
+
+function askForRenewal(streams: StreamClient, served: () => void): void {
+  let isServed = false;
+  streams.client.keepAlive(ABSENT_LEASE_ID, {
+    renewing: () => (outcome) => {
+      isServed ||= outcome.kind === 'lease';
+      if (isServed) served();
+    },
+    lost: () => streams.clients.retry(() => isServed || askForRenewal(streams, served)),
+  });
+}
+
+/**
+ * Opens a watch that starts in the past and gets no event. Repeats the progress request, which etcd answers only once the watch
+ * has caught up.
+ */
+function askForProgress({ clients, client }: StreamClient, startRevision: number, served: () => void): void {
+  let isOver = false;
+  const ask = (): void => {
+    if (isOver) return;
+    client.requestProgress();
+    clients.retry(ask);
+  };
+  const end = (): void => {
+    isOver = true;
+    watch.cancel();
+    served();
+  };
+  // A compaction that was still in flight may cancel the watch. No progress notification is due then.
+  const watch = client.watch(
+    { key: QUIET_KEY, startRevision },
+    { created: ask, events: () => {}, progress: end, canceled: end },
+  );
+}
+
+/** Such as `m2 has served no lease renewal in 30 s, though there is a quorum; the last error is "context deadline exceeded"`. */
+export function unservedText(unserved: readonly UnservedRequest[], waitedUs: number): string {
+  const { member, lastError } = unserved[0]!;
+  const kinds = unserved.filter((each) => each.member === member).map(({ kind }) => `no ${kind}`);
+  const error = lastError === undefined ? '' : `; the last error is "${lastError}"`;
+  return `${member.name} has served ${kinds.join(', ')} in ${waitedUs / 1e6} s, though there is a quorum${error}`;
+}

@@ -1,0 +1,93 @@
+/*
+ * Draws what the clients do, and when, in a random run of `etcdsim check` on complete etcd members. A `Grammar` draws each
+ * single call.
+ *
+ * - A *burst* is a few concurrent calls of the ordinary clients, of the kinds that this run uses.
+ * - A *volley* is one call of every kind, all at once and directly to the member that `via` names.
+ *
+ * Example of a step's timing: { atMs: 0, after: { step: 'became-leader', count: 2 }, via: 'subject' } means "right after the
+ * second election, to the member that won it".
+ */
+
+import type { Stream } from '../../engine/index.js';
+import { ETCD_RELEASES } from '../../model/etcd/index.js';
+import { Grammar } from './grammar.js';
+import { type CheckSettings, type ClientStep, type FaultStep, hasFault } from './schedule.js';
+
+/** A session is a lease that is kept alive for the rest of the run, and costs as much as many other operations. */
+const MAX_SESSIONS = 2;
+/** The elections, by their number, that calls can wait for. Few runs have more. */
+const ELECTIONS = [1, 2, 3];
+
+type Timing = Pick<ClientStep, 'atMs' | 'after'>;
+
+export function drawCalls(
+  draws: Stream,
+  shape: CheckSettings & { readonly runMs: number },
+  faults: readonly FaultStep[],
+): ClientStep[] {
+  const steps = drawLeases(draws, shape.clients);
+
+  // A new leader is in its most unusual state until it has committed in its term.
+  for (const count of ELECTIONS) {
+    steps.push(...drawVolley(draws, shape, { atMs: 0, after: { step: 'became-leader', count }, via: 'subject' }));
+  }
+  return [...steps, ...drawBursts(draws, shape, faults)];
+}
+
+/** Leases that are there before the first fault. */
+function drawLeases(draws: Stream, clients: number): ClientStep[] {
+  const steps: ClientStep[] = [];
+  for (let left = draws.chance(0.6) ? 1 + draws.below(MAX_SESSIONS) : 0; left > 0; left--) {
+    const ask = draws.pickFrom(['session', 'session', 'streamed-session', 'idle-lease'] as const);
+    steps.push({ kind: 'client', atMs: draws.below(100), client: draws.below(clients), ask, key: 0 });
+  }
+  return steps;
+}
+
+function drawBursts(
+  draws: Stream,
+  { runMs, clients, release = '3.5' }: CheckSettings & { readonly runMs: number },
+  faults: readonly FaultStep[],
+): ClientStep[] {
+  const { streamsRanges } = ETCD_RELEASES[release];
+  const grammar = new Grammar(draws, { streamsRanges, movesLeader: hasFault(faults, 'move-leader') });
+  const withoutDeadline = draws.chance(0.1) && { patient: true };
+  const putGetRatio = draws.pickFrom([0, 0, 0.15]);
+  const faultEdgesMs = faults.flatMap(({ after, atMs, forMs }) => (after === undefined ? [atMs, atMs + forMs] : []));
+
+  /** Most bursts begin right after an election, or just before a fault begins or ends. */
+  const drawStart = (gapMs: number): Timing => {
+    if (draws.chance(0.2))
+      return { atMs: 0, after: { step: 'became-leader', count: draws.pickFrom([1, 1, ...ELECTIONS]) } };
+    if (faultEdgesMs.length === 0 || draws.chance(0.5)) return { atMs: draws.below(runMs) };
+    return { atMs: Math.max(0, draws.pickFrom(faultEdgesMs) - draws.below(2 * gapMs)) };
+  };
+
+  const steps: ClientStep[] = [];
+  for (let bursts = draws.pickFrom([4, 8, 12]); bursts > 0; bursts--) {
+    const gapMs = draws.pickFrom([3, 20, 60, 200]);
+    const start = drawStart(gapMs);
+    let { atMs } = start;
+    for (let calls = 2 + draws.below(10); calls > 0; calls--) {
+      const step = { kind: 'client', ...start, atMs, client: draws.below(clients) } as const;
+      if (draws.chance(putGetRatio)) steps.push({ ...step, ask: 'put-get', key: 0 });
+      else steps.push({ ...step, ask: 'calls', ...grammar.sequence(), ...withoutDeadline });
+      atMs += draws.below(gapMs);
+    }
+  }
+  return steps;
+}
+
+export function drawVolley(
+  draws: Stream,
+  { release = '3.5' }: Pick<CheckSettings, 'release'>,
+  start: Timing & Pick<ClientStep, 'via'>,
+): ClientStep[] {
+  const { streamsRanges } = ETCD_RELEASES[release];
+  const grammar = new Grammar(draws, { streamsRanges, movesLeader: false, hasEveryKind: true });
+  const spreadMs = draws.pickFrom([1, 1, 1, 20]);
+  return grammar.oneOfEach().map((calls) => {
+    return { kind: 'client', ...start, atMs: start.atMs + draws.below(spreadMs), client: 0, ask: 'calls', ...calls };
+  });
+}

@@ -1,0 +1,345 @@
+/*
+ * Draws a random *schedule* for `etcdsim check`: the settings of a cluster of complete etcd members, its faults, and the calls
+ * of its clients. It is not aimed at any particular bug. A value that is repeated in a list is drawn more often.
+ *
+ * There are three groups of faults: *disruptions* take a member away, *maintenance* is what an operator does, and *conditions* make the
+ * network or a disk worse for a long time. Each schedule has only a few kinds of faults and calls, but many of each, so that the kinds do
+ * not suppress each other's effects. Source: Groce et al., "Swarm testing", ISSTA 2012.
+ *
+ * Example: three members with slow disks, whose leader is paused or cut off every second or so, while clients put, watch and compact.
+ */
+
+import type { Stream } from '../../engine/index.js';
+import type { FaultName } from '../../model/faults/index.js';
+import { EDITION } from '../edition.js';
+import { drawCalls } from './random-calls.js';
+import {
+  type CheckSettings,
+  type FaultStep,
+  hasFault,
+  MAX_MS,
+  PLAIN_SETTINGS,
+  ROLES,
+  type Schedule,
+  type Step,
+  type Target,
+  TRIGGER_EVENTS,
+} from './schedule.js';
+
+/** What random schedules may contain. */
+export interface ScheduleConstraints {
+  /** Fixed settings. The others are drawn. */
+  readonly settings?: Partial<CheckSettings>;
+  /** The names of the faults to draw from. */
+  readonly actions?: readonly string[];
+}
+
+type Choices = Readonly<Record<string, readonly (string | number)[]>>;
+
+/** Faults, each with its weight and the values of its options. */
+type Faults = Readonly<Record<string, { readonly weight: number; readonly options?: Choices }>>;
+
+/** Faults that take a member away. They follow one another, so that the cluster can react to each. */
+const DISRUPTIONS = {
+  crash: { weight: 3 },
+  'power-off': { weight: 2 },
+  'torn-write': { weight: 2 },
+  'failing-disk': { weight: 1 },
+  pause: { weight: 5 },
+  partition: {
+    weight: 6,
+    options: { direction: ['both', 'both', 'in', 'out'], from: ['peers', 'peers', 'peers', 'all'] },
+  },
+  'cut-link': { weight: 2, options: { direction: ['both', 'in', 'out'] } },
+  'move-leader': { weight: 3 },
+  'change-members': { weight: 3, options: { change: ['remove', 'add', 'remove', 'replace'] } },
+  stop: { weight: 1 },
+  restart: { weight: 1 },
+} satisfies Faults;
+
+/** An operator does these at any time, whatever else goes on. */
+const MAINTENANCE = {
+  defragment: { weight: 3 },
+  'defragment-all': { weight: 1 },
+  compact: { weight: 3 },
+  'delete-keys': { weight: 1, options: { prefix: ['k', 'k0'] } },
+  'save-snapshot': { weight: 1 },
+  disarm: { weight: 1 },
+  'rolling-restart': { weight: 1, options: { pause: ['0s', '300ms'] } },
+  'add-learner': { weight: 1 },
+  'promote-learner': { weight: 2 },
+} satisfies Faults;
+
+/** Faults that last for much of a run, and widen the races that a disruption starts. */
+const CONDITIONS = {
+  'message-loss': { weight: 1, options: { ratio: [0.1, 0.3, 0.6] } },
+  'message-duplication': { weight: 2, options: { ratio: [0.2, 0.5, 1], delay: ['50ms', '300ms', '1s'] } },
+  'message-reordering': { weight: 2, options: { ratio: [0.2, 0.5], delay: ['50ms', '300ms', '1500ms'] } },
+  'slow-disk': { weight: 2, options: { extra: ['20ms', '200ms', '800ms'] } },
+  'clock-drift': { weight: 1, options: { rate: [0.25, 0.5, 1.2, 2] } },
+  'egress-delay': { weight: 1, options: { delay: ['50ms', '300ms'] } },
+  'packet-loss': { weight: 1, options: { ratio: [0.05, 0.2] } },
+} satisfies Faults;
+
+const DRAWN = { ...DISRUPTIONS, ...MAINTENANCE, ...CONDITIONS };
+const ACTIONS: Faults = DRAWN;
+
+/** Why the other faults are not drawn. A new fault does not compile until it is in one of these tables. */
+export const UNCHECKED_FAULTS: Readonly<Record<Exclude<FaultName, keyof typeof DRAWN>, string>> = {
+  'clock-jump': 'it affects only TLS',
+  overload: 'it needs the load generator of a scenario',
+  'change-endpoints': 'it needs API servers',
+  'replace-member': 'the invariants would take the empty member for its predecessor',
+};
+
+export const CHECKED_FAULTS: readonly string[] = Object.keys(ACTIONS);
+
+/** Outlasts etcd's timeouts that are counted in seconds: those of a silent peer, a proposal, a read and a forwarded renewal. */
+const LONG_OUTAGE_MS = 8000;
+
+export function drawSchedule(
+  draws: Stream,
+  { settings: fixed, actions = CHECKED_FAULTS }: ScheduleConstraints,
+): Schedule {
+  const drawActions = (faults: Faults, count: number): string[] => {
+    const weighted = weightedActions(faults, actions);
+    return weighted.length === 0 ? [] : times(count, () => draws.pickFrom(weighted));
+  };
+
+  // Which kinds of faults this run has.
+  const disruptions = drawActions(DISRUPTIONS, 1 + draws.below(3));
+  const conditions = drawActions(CONDITIONS, draws.below(3) + Number(disruptions.length === 0));
+  const maintenance = drawActions(MAINTENANCE, disruptions.length === 0 ? 1 : draws.pickFrom([0, 0, 1, 2]));
+  if (maintenance.includes('promote-learner') && actions.includes('add-learner')) maintenance.push('add-learner');
+
+  // The cluster, with spare members if the faults add any, and the length of the run.
+  const spares = disruptions.includes('change-members') ? draws.below(3) : Number(maintenance.includes('add-learner'));
+  const settings = { ...drawSettings(draws, maintenance), spares, ...fixed };
+  const timeoutMs = settings.tickMs * settings.electionTicks;
+  const outageMs = draws.chance(0.05) ? LONG_OUTAGE_MS : 0;
+  const runMs = Math.min(draws.pickFrom([500, 1500, 2500]) + 4 * timeoutMs + outageMs, MAX_MS);
+  const shape = { ...settings, runMs, timeoutMs, outageMs };
+
+  // The faults themselves, and calls around them.
+  const faults = [
+    ...(actions.includes('clock-drift') && draws.chance(0.4) ? drawClocks(draws, shape) : []),
+    ...conditions.map((action) => drawCondition(draws, shape, action)),
+    ...drawDisruptions(draws, shape, disruptions),
+    ...[...new Set(maintenance)].flatMap((action) => drawMaintenance(draws, shape, action)),
+  ];
+  const steps = [...faults, ...drawCalls(draws, shape, faults)];
+  const schedule = {
+    edition: EDITION,
+    seed: 1 + draws.below(1e9),
+    settings,
+    runMs,
+    connectsDirectly: true,
+    ...(draws.chance(0.1) && { awaitsLeases: true }),
+    steps: adaptSteps(steps, settings, runMs),
+  };
+
+  // Some runs test leadership transfers that fail. These replace all other disruptions, since a later election would redo the
+  // proposals that the leader has dropped.
+  if (disruptions.includes('move-leader') && actions.includes('crash') && settings.voters >= 3 && draws.chance(0.2)) {
+    const others = faults.filter(({ action }) => !(action in DISRUPTIONS));
+    const replaced = [...others, ...drawFailingTransfers(draws, shape), ...drawCalls(draws, shape, others)];
+    return { ...schedule, awaitsLeases: true, steps: adaptSteps(replaced, settings, runMs) };
+  }
+
+  // The strict check refuses the riskiest changes of membership, so most schedules do without it.
+  const isStrict = hasFault(schedule.steps, 'change-members', 'add-learner') && draws.chance(0.25);
+  return isStrict ? { ...schedule, settings: { strictReconfigCheck: true, ...settings } } : schedule;
+}
+
+/** One fault of a kind, with its options; undefined if the constraints allow none. */
+export function drawFault(
+  draws: Stream,
+  kind: 'disruption' | 'condition',
+  { actions = CHECKED_FAULTS }: ScheduleConstraints,
+): Pick<FaultStep, 'action' | 'options'> | undefined {
+  const weighted = weightedActions(kind === 'disruption' ? DISRUPTIONS : CONDITIONS, actions);
+  if (weighted.length === 0) return undefined;
+  const action = draws.pickFrom(weighted);
+  return { action, options: drawOptions(draws, action) };
+}
+
+/** Each of the allowed actions as often as its weight says. */
+function weightedActions(faults: Faults, allowed: readonly string[]): string[] {
+  return allowed.flatMap((action) => times(faults[action]?.weight ?? 0, () => action));
+}
+
+type RunShape = CheckSettings & {
+  readonly runMs: number;
+  /** The election timeout. */
+  readonly timeoutMs: number;
+  /** The first disruption lasts at least this long. */
+  readonly outageMs: number;
+};
+
+/** Only the user sets these. Lease-based reads give up linearizability. */
+type UndrawnSetting = 'names' | 'variant' | 'leaseReads';
+type DrawnSettings = Omit<CheckSettings, UndrawnSetting | 'spares' | 'strictReconfigCheck'>;
+
+/**
+ * Draws only settings that etcd allows: always CheckQuorum, fixed limits on messages, and five ticks or more per election
+ * timeout.
+ */
+function drawSettings(draws: Stream, maintenance: readonly string[]): DrawnSettings {
+  const sometimes = <const Value>(ratio: number, values: readonly Value[]): Value | undefined =>
+    draws.chance(ratio) ? draws.pickFrom(values) : undefined;
+  const delayMs = draws.pickFrom([0, 1, 10, 10]);
+  const drawn = {
+    voters: draws.pickFrom([3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 4, 2, 1, 1, 7]),
+    clients: draws.pickFrom([1, 2, 3, 3]),
+    tickMs: 100,
+    electionTicks: draws.pickFrom([5, 5, 5, 5, 5, 5, 5, 10]),
+    preVote: draws.chance(0.5),
+    checkQuorum: true,
+    snapshotCount: draws.pickFrom([10_000, 10_000, 10_000, 3, 8]),
+    catchUpEntries: draws.pickFrom([1, 4]),
+    maxInflight: PLAIN_SETTINGS.maxInflight,
+    maxMessageBytes: PLAIN_SETTINGS.maxMessageBytes,
+    delayMs,
+    jitterMs: Math.min(delayMs, draws.pickFrom([0, 0, 1, 8])),
+    fsyncMs: draws.pickFrom([1, 1, 1, 20, 60]),
+    balancer: draws.pickFrom(['round-robin', 'round-robin', 'random', 'random', 'pick-first']),
+    requestTimeoutMs: draws.pickFrom([800, 2000]),
+    release: sometimes(0.75, ['3.5', '3.6', '3.7']),
+    progressNotifyMs: sometimes(0.4, [100, 500]),
+    leaseCheckpointMs: sometimes(0.2, [1000]),
+    quotaBytes: sometimes(maintenance.includes('disarm') ? 1 : 0, [26_000, 60_000]),
+    backendBatchLimit: sometimes(0.1, [1, 3]),
+    batchLimits: sometimes(0.25, [1, 2, 4]),
+  } satisfies { [Name in keyof Required<DrawnSettings>]: DrawnSettings[Name] };
+  return Object.fromEntries(Object.entries(drawn).filter(([, value]) => value !== undefined)) as DrawnSettings;
+}
+
+function drawMaintenance(draws: Stream, { runMs, voters }: RunShape, action: string): FaultStep[] {
+  const isLong = action === 'add-learner' || action === 'rolling-restart';
+  return times(isLong ? 1 : 1 + draws.below(4), () => ({
+    kind: 'fault',
+    atMs: draws.below(isLong ? runMs >> 1 : runMs),
+    action,
+    target: action.endsWith('-learner') ? `m${voters + 1}` : draws.pickFrom<Target>(['leader', 'follower', 'laggard']),
+    forMs: 0,
+    options: drawOptions(draws, action),
+  }));
+}
+
+/** Gives each voter's clock its own rate, since only differences matter. Drift hides no other bug, so many runs can have it. */
+function drawClocks(draws: Stream, { voters }: RunShape): FaultStep[] {
+  const action = 'clock-drift';
+  return times(voters, (i) => ({
+    kind: 'fault',
+    atMs: 0,
+    action,
+    target: `m${i + 1}`,
+    forMs: 0,
+    options: drawOptions(draws, action),
+  }));
+}
+
+function drawCondition(draws: Stream, { runMs }: RunShape, action: string): FaultStep {
+  const target = draws.pickFrom<Target>(['leader', 'leader', 'follower', 'all']);
+  const [atMs, forMs] = draws.chance(0.7) ? [0, 0] : [draws.below(runMs), draws.below(runMs)];
+  return { kind: 'fault', atMs, action, target, forMs, options: drawOptions(draws, action) };
+}
+
+/** Draws a series of disruptions. Most target a member by its role. Some wait for an event, and some overlap the previous one. */
+function drawDisruptions(draws: Stream, shape: RunShape, actionNames: readonly string[]): FaultStep[] {
+  const { runMs, timeoutMs, outageMs } = shape;
+  const members = times(shape.voters + shape.spares, (i): Target => `m${i + 1}`);
+  const steps: FaultStep[] = [];
+  for (let atMs = 100 + draws.below(400); atMs < runMs && actionNames.length > 0; ) {
+    const action = draws.pickFrom(actionNames);
+    const role = draws.chance(0.5) ? 'leader' : draws.pickFrom<Target>([...ROLES, 'all', draws.pickFrom(members)]);
+    const target = role === 'all' && (action === 'change-members' || action === 'move-leader') ? 'follower' : role;
+    const drawnMs = draws.pickFrom([0, 5, 50, timeoutMs, 3 * timeoutMs, 1000 + 2 * timeoutMs, 1000 + 3 * timeoutMs]);
+    const forMs = Math.min(Math.max(drawnMs, steps.length === 0 ? outageMs : 0), runMs);
+    // What follows an event of the protocol happens within a few round trips.
+    const when = draws.chance(0.2)
+      ? {
+          atMs: draws.below(40),
+          after: { step: draws.pickFrom(TRIGGER_EVENTS), count: 1 + draws.below(draws.pickFrom([2, 12])) },
+        }
+      : { atMs };
+
+    // A cut link may become a split of the whole cluster, and a crash or partition may be permanent (`lasting`).
+    const step: FaultStep = { kind: 'fault', ...when, action, target, forMs, options: drawOptions(draws, action) };
+    const mayLast = (action === 'crash' || action === 'partition') && target !== 'all';
+    if (action === 'cut-link' && draws.chance(0.5)) steps.push(...split(step, draws.shuffled(members)));
+    else steps.push(mayLast && draws.chance(0.1) ? { ...step, lasting: true } : step);
+    if (step.after === undefined) atMs += draws.chance(0.25) ? draws.below(30) : forMs + draws.below(2 * timeoutMs);
+  }
+  return steps;
+}
+
+/**
+ * Transfers to a member that is down. The leader keeps its term, but drops all proposals for an election timeout each time. So it needs
+ * a second attempt at its own proposals, such as the revocation of a lease that expires meanwhile.
+ */
+function drawFailingTransfers(draws: Stream, { voters, runMs, timeoutMs, tickMs }: RunShape): Step[] {
+  const fault = { kind: 'fault', target: `m${1 + draws.below(voters)}`, forMs: 0, options: {} } as const;
+  const grant = { kind: 'lease-grant', leaseId: '$newLease', ttlSec: 1 } as const;
+  const downMs = 200 + draws.below(400);
+  const steps: Step[] = [
+    { kind: 'client', atMs: 0, client: 0, ask: 'calls', key: 0, calls: [grant] },
+    { ...fault, atMs: downMs, action: 'crash' },
+  ];
+  for (let atMs = downMs + draws.below(timeoutMs); atMs < runMs; atMs += timeoutMs + draws.below(2 * tickMs))
+    steps.push({ ...fault, atMs, action: 'move-leader' });
+  return steps;
+}
+
+function drawOptions(draws: Stream, action: string): FaultStep['options'] {
+  return Object.fromEntries(
+    Object.entries(ACTIONS[action]!.options ?? {}).map(([name, values]) => [name, draws.pickFrom(values)]),
+  );
+}
+
+/** Cuts all links between the two halves of these members. */
+function split(step: FaultStep, members: readonly Target[]): FaultStep[] {
+  const half = members.length >> 1;
+  return members
+    .slice(0, half)
+    .flatMap((target) =>
+      members.slice(half).map((peer) => ({ ...step, target, options: { direction: 'both', peer } })),
+    );
+}
+
+function times<Item>(count: number, item: (i: number) => Item): Item[] {
+  return Array.from({ length: count }, (_, i) => item(i));
+}
+
+/**
+ * Adapts steps to a cluster and to the length of a run, and sorts them by time. Impossible steps are dropped, times and the
+ * numbers of members and clients wrap around, and at most one fault stays permanent.
+ */
+export function adaptSteps(steps: readonly Step[], { clients, voters, spares }: CheckSettings, runMs: number): Step[] {
+  const members = voters + spares;
+  // After a removal, a lasting fault could leave no quorum.
+  const changesMembers = hasFault(steps, 'change-members', 'add-learner');
+  let lastingLeft = voters >= 3 && !changesMembers ? 1 : 0;
+  // A call without a deadline (`patient`) may wait for ever at a member that is not part of the cluster.
+  const allComeBack = !changesMembers && spares === 0 && !steps.some((step) => step.kind === 'fault' && step.lasting);
+  // A learner joins with an empty disk, so nothing else may have started it.
+  const mayAddLearner = spares > 0 && !hasFault(steps, 'change-members', 'restart', 'rolling-restart');
+  const isPossible = (step: Step): boolean => {
+    if (step.kind === 'client') return true;
+    if (step.action.endsWith('-learner')) return mayAddLearner;
+    return Number(/^m(\d+)$/.exec(String(step.options['peer']))?.[1] ?? 0) <= members;
+  };
+  return steps
+    .filter(isPossible)
+    .map((step): Step => {
+      const atMs = step.after !== undefined ? step.atMs : step.atMs % runMs;
+      if (step.kind === 'client')
+        return { ...step, atMs, client: step.client % clients, ...(step.patient && { patient: allComeBack }) };
+      const number = /^m(\d+)$/.exec(step.target)?.[1];
+      const target: Target = number === undefined ? step.target : `m${((Number(number) - 1) % members) + 1}`;
+      const { lasting, ...temporary } = step;
+      const stays = lasting === true && lastingLeft-- > 0;
+      return { ...temporary, atMs, target, ...(stays ? { lasting: true } : {}) };
+    })
+    .sort((a, b) => a.atMs - b.atMs);
+}

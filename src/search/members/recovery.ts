@@ -1,0 +1,143 @@
+/*
+ * Advances a run of `etcdsim check` while its etcd cluster recovers from the injected faults, and decides which members have to
+ * recover.
+ *
+ * A *lasting* fault is one that never ends, and a *required member* is a voter without such a fault. While the cluster
+ * recovers, a simulated operator restarts the members that are needed, and disarms any alarm.
+ */
+
+import { ViolationError } from '../../checking/index.js';
+import type { Member } from '../../model/etcd/index.js';
+import type { MemberId } from '../../model/raft/types.js';
+import type { Cluster } from '../../run/cluster.js';
+import { exitsIfItCampaigns, someoneCanWin } from '../electable.js';
+import type { CheckClients } from './clients.js';
+import type { FaultSteps } from './fault-steps.js';
+import type { HistoryJudge } from './history-judge.js';
+import { hasFault, type Schedule } from './schedule.js';
+
+/** How long a cluster without faults may take to recover. */
+export const RECOVERY_LIMIT_US = 30_000_000;
+export const POLL_INTERVAL_US = 100_000;
+/** More events than any run without a livelock needs. */
+const MAX_EVENTS = 400_000;
+
+/** The parts of one run. */
+export interface RunParts {
+  readonly schedule: Schedule;
+  readonly cluster: Cluster;
+  readonly clients: CheckClients;
+  readonly faults: FaultSteps;
+  readonly history: HistoryJudge;
+}
+
+export class Recovery {
+  private readonly parts: RunParts;
+  /** True if a user's plug-in defines its own quorums, so that a majority may not be enough. */
+  private readonly needsAllVoters: boolean;
+
+  constructor(parts: RunParts, needsAllVoters: boolean) {
+    this.parts = parts;
+    this.needsAllVoters = needsAllVoters;
+  }
+
+  /** Simulates until `done` holds, or the limit has passed. */
+  waitUntil(done: () => boolean, limitUs = RECOVERY_LIMIT_US): void {
+    const { simulator, members } = this.parts.cluster;
+    const untilUs = simulator.nowUs + limitUs;
+    while (simulator.nowUs < untilUs && !done()) {
+      const stopped = members.filter((member) => !member.up && !this.parts.faults.hasLastingFault(member));
+      if (stopped.length > 0) {
+        const needed = this.neededMembers();
+        for (const member of stopped) if (needed.has(member.id)) member.start();
+      }
+      if (this.parts.history.log.state.alarms.length > 0) this.parts.cluster.leader?.maintenance?.disarm(() => {});
+      this.runUntil(simulator.nowUs + POLL_INTERVAL_US);
+    }
+  }
+
+  /** The members that the operator keeps running: the required ones, and removed ones whose votes are still needed. */
+  private neededMembers(): ReadonlySet<MemberId> {
+    const required = this.requiredMembers();
+    // Restarting a removed member for an election that can do without it would be a new fault. It campaigns sooner than the others,
+    // takes the vote of a member that has not heard of the removal, is refused by one that has, and exits: in term after term.
+    const canElectWithoutRestarts = !this.needsAllVoters && !this.hasLeader() && this.canElectOneOf(required);
+    if (canElectWithoutRestarts) return new Set(required.map((member) => member.id));
+    return new Set(required.flatMap((member) => [member.id, ...(member.up ? member.electors : [])]));
+  }
+
+  /** @throws ViolationError if the run has had too many events */
+  runUntil(untilUs: number): void {
+    const { simulator } = this.parts.cluster;
+    while (simulator.nowUs < untilUs) {
+      simulator.run(Math.min(untilUs, simulator.nowUs + POLL_INTERVAL_US));
+      if (simulator.eventCount <= MAX_EVENTS) continue;
+      const text = `more than ${MAX_EVENTS} events in one run`;
+      throw new ViolationError({ property: 'No Livelock', atUs: simulator.nowUs, member: '', text });
+    }
+  }
+
+  /** The members that must work: the voters without a lasting fault. */
+  requiredMembers(): readonly Member[] {
+    const voters = this.voters();
+    return this.parts.cluster.members.filter(
+      (member) => voters.includes(member.id) && !this.parts.faults.hasLastingFault(member),
+    );
+  }
+
+  /** The required members, and the running learners without a lasting fault. */
+  servingMembers(): readonly Member[] {
+    const learners = this.parts.cluster.leader?.learners ?? [];
+    const isServing = (member: Member): boolean =>
+      member.up && learners.includes(member.id) && !this.parts.faults.hasLastingFault(member);
+    return [...this.requiredMembers(), ...this.parts.cluster.members.filter(isServing)];
+  }
+
+  areAllRequired(): boolean {
+    return this.requiredMembers().length === this.parts.cluster.members.length;
+  }
+
+  /** The voters according to the member that has applied most. */
+  private voters(): readonly MemberId[] {
+    return this.parts.cluster.members.reduce((a, b) => (b.appliedIndex > a.appliedIndex ? b : a)).voters;
+  }
+
+  /** False if changes of membership have left no member that can win an election. */
+  canHaveLeader(): boolean {
+    const { steps, settings } = this.parts.schedule;
+    if (!hasFault(steps, 'change-members')) return true;
+    // With neither PreVote nor CheckQuorum, no leader learns that a removed member has raised the term of one of its followers.
+    if (!settings.preVote && !settings.checkQuorum) return false;
+    return this.hasLeader() || this.canElectOneOf(this.parts.cluster.members);
+  }
+
+  private hasLeader(): boolean {
+    return this.requiredMembers().some(({ role }) => role === 'leader');
+  }
+
+  /** Whether one of these members can win an election with the votes of those that are running now. */
+  private canElectOneOf(members: readonly Member[]): boolean {
+    const running = this.parts.cluster.members.filter(
+      (member) => member.up && !this.parts.faults.hasLastingFault(member),
+    );
+    const candidates = running.filter((member) => members.includes(member) && !exitsIfItCampaigns(member, running));
+    return someoneCanWin(running, this.parts.schedule.settings.preVote, candidates);
+  }
+
+  /** Whether all required members follow one leader and have applied its log, and no call is open. */
+  hasRecovered(): boolean {
+    const members = this.requiredMembers();
+    const term = members.reduce((highest, member) => Math.max(highest, member.term), 0);
+    const leader = members.find((member) => member.role === 'leader' && member.term === term);
+    if (leader === undefined || this.parts.clients.openOperations.length > 0) return false;
+    return members.every(
+      (member) => member.up && member.leader === leader.name && member.appliedIndex === leader.commitIndex,
+    );
+  }
+
+  /** Whether the required members are enough to make progress. */
+  hasQuorum(): boolean {
+    const [healthy, voters] = [this.requiredMembers().length, this.voters().length];
+    return healthy === voters || (!this.needsAllVoters && 2 * healthy > voters);
+  }
+}

@@ -1,0 +1,294 @@
+/*
+ * One run of `etcdsim check` on complete members: whole etcd servers with their network, disks and clients. A *schedule* gives
+ * the run's settings and steps.
+ *
+ * A run has four phases:
+ * 1. The members start and elect a leader.
+ * 2. The schedule's steps happen: calls of clients, and faults.
+ * 3. The faults are *healed*, except those that the schedule means to last, and the cluster gets time to recover.
+ * 4. The clients' history is judged, and so is liveness: every client has to get a write and a read through, and then every member has
+ *    to serve each kind of request.
+ *
+ * Invariants are checked at every event of all four phases. Liveness is judged only if the members without a lasting fault are a quorum,
+ * and one of them can win an election.
+ */
+
+import { isSerializableRead } from '../../checking/history/etcd-operation.js';
+import { type Violation, ViolationError } from '../../checking/index.js';
+import { countOccasions } from '../../checking/occasions.js';
+import { EVERY_MEMBER_SERVES } from '../../checking/properties.js';
+import { LEADER_STEPS_DOWN } from '../../checking/step-down.js';
+import { limitsOf } from '../../model/etcd/batch-limits.js';
+import { etcdDecisions, type Member, type MemberEvent, type MemberOverrides } from '../../model/etcd/index.js';
+import type { FaultEvent } from '../../model/faults/index.js';
+import { Observations } from '../../model/observations.js';
+import type { MemberId } from '../../model/raft/types.js';
+import { Cluster, policyNamed } from '../../run/cluster.js';
+import { CoverageMeter } from '../coverage.js';
+import { isFirstEdition } from '../edition.js';
+import type { EncounterLog } from '../steering/situations.js';
+import { type CheckedRun, type CheckRunOptions, CheckSubject } from '../subject.js';
+import { withoutSecondChange } from '../torn-writes.js';
+import { CheckClients } from './clients.js';
+import { FaultSteps } from './fault-steps.js';
+import { HistoryJudge } from './history-judge.js';
+import { LivenessJudge } from './liveness-judge.js';
+import { viewOfMember } from './member-look.js';
+import { mutatedPolicy } from './mutated-policy.js';
+import { type RaftProbe, withProbe } from './raft-probe.js';
+import { POLL_INTERVAL_US, Recovery } from './recovery.js';
+import { checkScenario } from './scenario.js';
+import { type ClientStep, hasFault, memberNames, type Schedule, withNames } from './schedule.js';
+
+/** How long the members have to elect the first leader. */
+const START_US = 20_000_000;
+
+/**
+ * Runs one schedule on complete members. The invariants are checked at every event, history and liveness at the end.
+ *
+ * @throws any error other than a violation or an InvariantError, since it must be a bug of the check itself
+ */
+export function runSchedule(schedule: Schedule, options: CheckRunOptions = {}): CheckedRun {
+  return new CheckRun(schedule, options).run();
+}
+
+class CheckRun {
+  private readonly schedule: Schedule;
+  /** The system under test, which may have a user's plug-ins or a built-in bug (a *mutant*), and its invariants. */
+  private readonly subject: CheckSubject;
+  private readonly cluster: Cluster;
+  private readonly coverage = new CoverageMeter();
+  private readonly clients: CheckClients;
+  private readonly faults: FaultSteps;
+  private readonly publishFault: ((event: FaultEvent) => void) | undefined;
+  private readonly history: HistoryJudge;
+  /** While a counterexample is shrunk: the property whose violation is to be reproduced. */
+  private readonly sought: string | undefined;
+  private readonly encounters: EncounterLog | undefined;
+  private readonly recovery: Recovery;
+  private readonly liveness: LivenessJudge;
+  private started = false;
+  private startUs = 0;
+  private healedUs = 0;
+
+  constructor(schedule: Schedule, options: CheckRunOptions) {
+    const { mutant, observations = new Observations() } = options;
+    const { settings, seed } = schedule;
+    this.schedule = schedule;
+    this.sought = options.sought;
+    this.encounters = options.encounters;
+    this.history = new HistoryJudge(settings, (name) => this.memberNamed(name));
+    this.subject = new CheckSubject(settings, 'members', options);
+    const { monitor, overrides, plugIns } = this.subject;
+
+    // Everything subscribes before the cluster is built.
+    monitor.listenTo(observations);
+    observations.subscribe('roles', this.observe);
+    observations.subscribe('steps', this.observe);
+    if (this.encounters !== undefined) this.recordRequestEncounters(observations);
+
+    const client = mutant?.client;
+    this.cluster = new Cluster(checkScenario(settings), `check/${seed}`, {
+      observations,
+      overrides: withProbe(withSettings(overrides, schedule), this.probe()),
+      policyNamed: client ? mutatedPolicy(client) : (name) => plugIns?.balancer(name) ?? policyNamed(name),
+      initialVoters: Array.from({ length: settings.voters }, (_, i) => (i + 1) as MemberId),
+    });
+    const { simulator } = this.cluster;
+    plugIns?.beatWith(simulator);
+    this.clients = new CheckClients(this.cluster, this.history.log);
+    this.publishFault = observations.publisher('faults');
+    this.faults = new FaultSteps(this.cluster, (kind, injection) => {
+      this.coverage.faults.push(injection.fault);
+      if (kind === 'fault-struck') this.recordEncounter(injection.fault, injection.member);
+      this.publishFault?.({ atUs: simulator.nowUs, kind, ...injection });
+    });
+
+    const parts = {
+      schedule,
+      cluster: this.cluster,
+      clients: this.clients,
+      faults: this.faults,
+      history: this.history,
+    };
+    this.recovery = new Recovery(parts, this.subject.needsAllVoters);
+    this.liveness = new LivenessJudge(parts, this.recovery, this.coverage.occasions);
+  }
+
+  run(): CheckedRun {
+    const { cluster, clients, coverage } = this;
+    let violation: Violation | undefined;
+    try {
+      this.runAndHeal();
+      violation = this.judge();
+    } catch (error) {
+      violation = this.subject.violationOf(error, cluster.simulator.nowUs);
+    }
+    const operations = [...clients.operations, ...clients.open];
+    coverage.counts.operations = operations.length;
+    coverage.counts.reads = operations.filter(
+      ({ request, outcome }) => outcome?.kind === 'range' && !isSerializableRead(request),
+    ).length;
+    const { eventCount: events, nowUs: endUs } = cluster.simulator;
+    coverage.finish(this.subject.monitor, this.subject.stepDownRule);
+    return {
+      violation,
+      known: this.history.known,
+      calledDecisions: this.subject.plugIns?.calledDecisions,
+      coverage,
+      events,
+      startUs: this.startUs,
+      endUs,
+      finalStates: () => cluster.members,
+      history: { operations, watches: clients.watches },
+    };
+  }
+
+  private readonly observe = (event: MemberEvent): void => {
+    this.coverage.observe(event, this.cluster.members);
+    this.history.observe(event);
+    if (event.kind === 'configured') this.subject.stepDownRule?.configured(event.member, event.config);
+    this.liveness.observe(event);
+    this.encounters?.observe(event);
+    this.recordEncounter(event.kind, event.member);
+    if (this.started) this.faults.observe(event);
+  };
+
+  private recordRequestEncounters(observations: Observations): void {
+    const kinds = new Map<number, string>();
+    observations.subscribe('requests', (event) => {
+      if (event.kind === 'request-issued') kinds.set(event.id, event.request.kind);
+      else if (event.kind === 'request-begun') this.recordEncounter(kinds.get(event.id)!, event.member);
+    });
+  }
+
+  /**
+   * Records an event with the member's current state, so that the search can steer towards rare combinations. Only phase 2 is
+   * recorded, since the search cannot vary a schedule outside it.
+   */
+  private recordEncounter(event: string, name: string): void {
+    if (this.encounters === undefined || !this.started || this.healedUs > 0) return;
+    const { simulator } = this.cluster;
+    const atMs = Math.floor((simulator.nowUs - this.startUs) / 1000);
+    if (atMs >= this.schedule.runMs) return;
+    const view = viewOfMember(this.memberNamed(name), simulator.nowUs);
+    if (view !== undefined) this.encounters.add(event, view, atMs);
+  }
+
+  private takeClientStep(step: ClientStep, subject: Member | undefined): void {
+    const { schedule, faults, clients } = this;
+    const { via } = withNames(step, schedule.settings);
+    clients.perform(step, (schedule.runMs - step.atMs) * 1000, via && faults.byRole(via, subject));
+  }
+
+  /** Reports what each member's Raft does to `recordEncounter`, and to the check that a leader without a quorum steps down. */
+  private probe(): RaftProbe {
+    const { stepDownRule: rule, isChecked } = this.subject;
+    const names = memberNames(this.schedule.settings);
+    return {
+      receiving: ({ id }, { type, from, term }) => {
+        this.recordEncounter(type, names[id - 1]!);
+        rule?.received(names[id - 1]!, { from: names[from - 1]!, term });
+      },
+      acted: ({ id, raft }) => rule?.update(names[id - 1]!, raft),
+      ticked: ({ id, raft }) => {
+        const member = names[id - 1]!;
+        const text = rule?.ticked(member, raft);
+        if (text === undefined) return;
+        this.history.causes.overstayed(member);
+        if (!isChecked(LEADER_STEPS_DOWN)) return;
+        throw new ViolationError({ property: LEADER_STEPS_DOWN, atUs: this.cluster.simulator.nowUs, member, text });
+      },
+    };
+  }
+
+  /** Runs the steps of the schedule, heals everything and waits until the cluster has recovered. */
+  private runAndHeal(): void {
+    const { schedule, cluster, clients, faults } = this;
+    const { simulator, members } = cluster;
+
+    // The members start and elect a leader. A learner starts only when it is added.
+    const initial = hasFault(schedule.steps, 'add-learner') ? members.slice(0, schedule.settings.voters) : members;
+    for (const member of initial) member.start();
+    if (schedule.connectsDirectly) for (const member of initial) clients.directClient(member).dial(() => {});
+    while (simulator.nowUs < START_US && !isSettled(cluster, schedule.settings.voters)) {
+      simulator.run(simulator.nowUs + POLL_INTERVAL_US);
+    }
+
+    // The steps happen.
+    this.started = true;
+    this.startUs = simulator.nowUs;
+    for (const step of schedule.steps) {
+      if (step.kind === 'fault') faults.schedule(withNames(step, schedule.settings));
+      else faults.whenDue(step, (subject) => this.takeClientStep(step, subject));
+    }
+    this.recovery.runUntil(simulator.nowUs + schedule.runMs * 1000);
+    this.recovery.runUntil(clients.busyUntilUs);
+
+    // The faults end.
+    this.publishFault?.({ atUs: simulator.nowUs, kind: 'all-healed' });
+    faults.heal();
+    clients.isOver = true;
+    if (schedule.settings.quotaBytes !== undefined)
+      for (const member of members) member.disturb({ ignoresQuota: true });
+    this.healedUs = simulator.nowUs;
+    this.recovery.waitUntil(() => this.recovery.hasRecovered());
+  }
+
+  /** The first violation, in the order in which users would notice them. */
+  private judge(): Violation | undefined {
+    const { clients, history, coverage, subject, recovery, liveness } = this;
+    const isChecked = (violation?: Violation): boolean =>
+      violation !== undefined && subject.isChecked(violation.property);
+
+    // The clients' last writes belong to the history, so they come first.
+    const hasQuorum = recovery.hasQuorum();
+    const unserved = hasQuorum ? liveness.serveEveryClient() : new Set<number>();
+    const judgesLiveness = hasQuorum && recovery.canHaveLeader();
+    const stuck = judgesLiveness
+      ? (liveness.judgeCluster(this.healedUs).find(isChecked) ??
+        liveness.judgeService(unserved) ??
+        liveness.judgeLeaseEnds())
+      : undefined;
+    const violations = history.judge(clients, coverage.occasions, this.sought === undefined);
+    let first = violations.find(({ property }) => property === this.sought) ?? [...violations, stuck].find(isChecked);
+    if (history.isLinearizable) coverage.counts.histories++;
+    if (!judgesLiveness) return first;
+
+    // These checks simulate further, so they are made only if nothing is violated yet.
+    first ??= [liveness.judgeReads()].find(isChecked);
+    if ((this.sought ?? EVERY_MEMBER_SERVES) === EVERY_MEMBER_SERVES)
+      first ??= [liveness.judgeMembers()].find(isChecked);
+    if (first !== undefined) return first;
+
+    coverage.counts.recoveries++;
+    countOccasions(coverage.occasions, 'Every Member Is Back', coverage.counts.restarts);
+    countOccasions(coverage.occasions, 'Every Operation Ends', clients.callsWithoutDeadline);
+    return undefined;
+  }
+
+  private memberNamed(name: string): Member {
+    return this.cluster.members.find((member) => member.name === name)!;
+  }
+}
+
+function isSettled({ leader, members }: Cluster, voters: number): boolean {
+  if (leader === undefined || leader.commitIndex === 0) return false;
+  return members.slice(0, voters).every((member) => member.leader === leader.name);
+}
+
+/**
+ * Applies the settings that a scenario cannot express. Schedules newer than etcdsim 1.3 also get the workaround of
+ * torn-writes.ts.
+ */
+function withSettings(overrides: MemberOverrides | undefined, schedule: Schedule): MemberOverrides {
+  const { leaseCheckpointMs, batchLimits } = schedule.settings;
+  return () => {
+    const own = overrides?.();
+    const decisions = { ...(own?.decisions ?? etcdDecisions) };
+    if (leaseCheckpointMs !== undefined) decisions.leaseCheckpointUs = leaseCheckpointMs * 1000;
+    if (batchLimits !== undefined) decisions.limits = limitsOf(batchLimits);
+    if (!isFirstEdition(schedule)) decisions.tornRecordsToKeep = withoutSecondChange;
+    return { ...own, decisions };
+  };
+}

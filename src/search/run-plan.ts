@@ -1,0 +1,50 @@
+/*
+ * A *plan* determines one run of `etcdsim check`. It is drawn at random, or is a variation of an earlier run's plan.
+ *
+ * For complete etcd members, the plan is a *schedule*: the settings and all steps. A run of Raft alone (the *core*) is a random
+ * *walk* that draws its steps as it goes. Its plan holds only the settings, the seed and the *turns*, the points at which the
+ * walk switches to another seed (core/walk-plan.ts).
+ */
+
+import type { CheckLevel } from '../checking/index.js';
+import type { Stream } from '../engine/index.js';
+import { type CoreSearch, drawCluster } from './core/random-cluster.js';
+import { runRandomWalk } from './core/run.js';
+import type { CoreStep } from './core/schedule.js';
+import { varyWalk, type WalkPlan } from './core/walk-plan.js';
+import type { AnySchedule } from './levels.js';
+import { drawSchedule } from './members/random-schedule.js';
+import { runSchedule } from './members/run.js';
+import type { Schedule } from './members/schedule.js';
+import { varySchedule } from './members/vary.js';
+import { type RunSetup, runOnce } from './run-once.js';
+import type { Example } from './steering/rarity.js';
+import type { CheckedRun, CheckRunOptions } from './subject.js';
+
+export type RunPlan = WalkPlan | Schedule;
+
+function isWalk(plan: RunPlan): plan is WalkPlan {
+  return 'turns' in plan;
+}
+
+export function drawPlan(draws: Stream, level: CheckLevel, search: CoreSearch): RunPlan {
+  if (level === 'core') return { schedule: drawCluster(draws, search), turns: [] };
+  return drawSchedule(draws, search.constraints ?? {});
+}
+
+/** A plan that repeats the earlier `run` up to `moment`, and continues differently from there. */
+export function varyPlan(draws: Stream, { run, moment }: Example<RunPlan>, { constraints = {} }: CoreSearch): RunPlan {
+  return isWalk(run) ? varyWalk(draws, { run, moment }) : varySchedule(draws, { run, moment }, constraints);
+}
+
+export function runPlan(plan: RunPlan, options: CheckRunOptions): CheckedRun {
+  return isWalk(plan) ? runRandomWalk(plan.schedule, options, plan.turns) : runSchedule(plan, options);
+}
+
+/** The schedule that a plan leads to. A walk does not keep its steps, so it is repeated to record them. */
+export async function scheduleOf(plan: RunPlan, setup: RunSetup): Promise<AnySchedule> {
+  if (!isWalk(plan)) return plan;
+  const steps: CoreStep[] = [];
+  await runOnce(setup, (options) => runPlan(plan, { ...options, onStep: (step) => steps.push(step) }));
+  return { ...plan.schedule, steps };
+}

@@ -1,0 +1,54 @@
+/*
+ * Distinguishes a run that satisfied a property from a run that never tested it, so that `replay --fixed` does not wrongly call
+ * a bug fixed. A run's `occasions` count how often each property could have failed, and have no key for a property that was not
+ * monitored.
+ *
+ * An invariant is judged at every event, if it watches the run at all. The clients' history is judged at the end of every run.
+ * Liveness is judged only if the faults leave a cluster that could recover.
+ */
+
+import { invariants } from '../checking/invariants/index.js';
+import {
+  A_TRANSFER_SUCCEEDS,
+  checkedProperties,
+  LIVENESS,
+  ONE_UNCOMMITTED_CHANGE,
+  READ_QUORUM,
+  stableLeaderProperties,
+} from '../checking/properties.js';
+import { LEADER_STEPS_DOWN } from '../checking/step-down.js';
+import type { AnySchedule } from './levels.js';
+import type { CheckedRun } from './subject.js';
+
+/**
+ * @param run a run of `schedule` that ended without a violation
+ * @returns the reason why the run could not have violated `property`, or undefined if it could
+ */
+export function whyUnjudged(property: string, schedule: AnySchedule, { coverage }: CheckedRun): string | undefined {
+  const { occasions, counts } = coverage;
+
+  if (property === 'Lease Ends' && !('awaitsLeases' in schedule && schedule.awaitsLeases)) {
+    return 'its schedule is from before etcdsim 1.1.0, and does not wait for leases to end';
+  }
+  const needsRecovery = property === 'Lease Ends' || (LIVENESS.includes(property) && property !== 'No Livelock');
+  if (needsRecovery) {
+    return counts.recoveries > 0 ? undefined : 'the schedule now ends in a cluster that cannot elect a leader';
+  }
+
+  if (property === A_TRANSFER_SUCCEEDS) return property in occasions ? undefined : 'the run demanded no transfer';
+  if (stableLeaderProperties().includes(property)) {
+    if (property in occasions) return undefined;
+    return 'the variant or program does not opt in to it, or the schedule now ends in a cluster that cannot be tried';
+  }
+  if (property === READ_QUORUM || property === ONE_UNCOMMITTED_CHANGE) {
+    return property in occasions ? undefined : 'it does not apply to this variant or implementation';
+  }
+  if (property === LEADER_STEPS_DOWN || invariants.some((each) => each.property === property)) {
+    return property in occasions ? undefined : 'it counts majorities, and the variant has quorums of its own';
+  }
+  if (Object.values(checkedProperties()).flat().includes(property)) return undefined;
+
+  // What remains is a user's own invariant.
+  if (!(property in occasions)) return 'no invariant of that name watched the run';
+  return occasions[property]! > 0 ? undefined : 'the run had none of the events that the invariant asks for';
+}

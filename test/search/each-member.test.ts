@@ -1,0 +1,84 @@
+import { expect, test } from 'vitest';
+import { withDecisions, withRules } from '../../src/checking/mutants/mutant.js';
+import type { MemberOverrides } from '../../src/model/etcd/index.js';
+import { runCoreSchedule } from '../../src/search/core/run.js';
+import type { CoreSchedule } from '../../src/search/core/schedule.js';
+import { mutantNamed } from '../../src/search/counterexample.js';
+import { runSchedule } from '../../src/search/members/run.js';
+import { PLAIN_SETTINGS, type Schedule, type Step } from '../../src/search/members/schedule.js';
+
+const bug = (overrides: MemberOverrides) => ({ mutant: { name: 'test', source: '', property: '', overrides } });
+
+function members(steps: readonly Step[], settings = {}): Schedule {
+  return { seed: 1, settings: { ...PLAIN_SETTINGS, electionTicks: 5, ...settings }, runMs: 4000, steps };
+}
+
+/** A cluster of three voters and a learner, which only heals. */
+const CORE: CoreSchedule = {
+  level: 'core',
+  seed: 1,
+  settings: {
+    voters: 3,
+    spares: 1,
+    learners: 1,
+    electionTicks: 3,
+    preVote: true,
+    checkQuorum: true,
+    asyncWrites: false,
+    maxInflight: 64,
+    maxMessageBytes: 1000,
+  },
+  steps: [],
+  healsWithout: 0,
+};
+
+test('a member that serves all but one kind of request is reported, with that kind', () => {
+  expect(runSchedule(members([])).violation).toBeUndefined();
+  const { violation } = runSchedule(members([]), { mutant: mutantNamed('forwarded-renewals-ignored') });
+  expect(violation?.property).toBe('Every Member Serves');
+  expect(violation?.text).toMatch(/^m\d has served no lease renewal, no renewal on a stream in 30 s/);
+});
+
+test('a learner has to serve only what its role allows', () => {
+  const options = { promote: false } as never;
+  const learner = members([{ kind: 'fault', atMs: 0, action: 'add-learner', target: 'm4', forMs: 0, options }], {
+    spares: 1,
+  });
+  const { violation, history } = runSchedule(learner);
+  expect(violation).toBeUndefined();
+  const served = history!.operations.filter(
+    ({ client, outcome }) => client === 'm4-client' && outcome?.kind !== 'error',
+  );
+  expect(served.map(({ request }) => request.kind).sort()).toEqual(['range', 'status']);
+});
+
+test.each([
+  ['MsgProp', /^no write through m4 completes.*dropped before it reaches the log/],
+  ['MsgReadIndex', /^no read through m4 completes.*never confirms it/],
+])('in the core, a leader that ignores %s from its learner is reported', (type, text) => {
+  expect(runCoreSchedule(CORE).violation).toBeUndefined();
+  const ignoring = withDecisions(() => ({
+    step: (raw, message) => void (message.type === type && message.from === 4 ? undefined : raw.step(message)),
+  }));
+  const { violation } = runCoreSchedule(CORE, bug(ignoring));
+  expect(violation).toMatchObject({ property: 'Every Member Serves', member: 'm4', text: expect.stringMatching(text) });
+});
+
+test('a complete member that is cut off has to step down, but not while it is paused or without CheckQuorum', () => {
+  const stays = bug(withRules({ isQuorumActive: () => true }));
+  const fault = (action: string): Step => ({
+    kind: 'fault',
+    atMs: 100,
+    action,
+    target: 'leader',
+    forMs: 3000,
+    options: {},
+  });
+  const { violation, startUs } = runSchedule(members([fault('partition')]), stays);
+  expect(violation?.property).toBe('Leader Steps Down');
+  expect((violation!.atUs - startUs) / 1000).toBeLessThanOrEqual(100 + 2 * 500);
+
+  expect(runSchedule(members([fault('partition')])).violation).toBeUndefined();
+  expect(runSchedule(members([fault('pause')]), stays).violation).toBeUndefined();
+  expect(runSchedule(members([fault('partition')], { checkQuorum: false })).violation).toBeUndefined();
+});

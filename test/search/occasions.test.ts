@@ -1,0 +1,37 @@
+// @module-tag long
+import { expect, test } from 'vitest';
+import { checkedProperties } from '../../src/checking/properties.js';
+import { mutantNamed } from '../../src/search/counterexample.js';
+import { type AnySchedule, runAtItsLevel } from '../../src/search/levels.js';
+import { checkSafety } from '../../src/tools/check/check-safety.js';
+import { storedCases } from './stored-cases.js';
+
+const PROPERTIES = Object.values(checkedProperties()).flat();
+
+/** Random schedules, shrunk, in which a mutant violates `property`, and besides it only those in `also`. */
+const WITNESSES = storedCases<{ property: string; mutant: string; also: string[]; schedule: AnySchedule }>(
+  'witnesses.jsonl',
+);
+
+test('the start of the default search gives every property an occasion to fail, and decides every history', async () => {
+  const { neverJudged, levels } = await checkSafety({ runs: 120, coreRuns: 200 });
+  expect(neverJudged).toEqual([]);
+  expect(levels.members.reached.find(({ name }) => name === 'histories')!.total).toBe(120);
+});
+
+test('every property has a mutant', () => {
+  expect(new Set(WITNESSES.map(({ property }) => property))).toEqual(new Set(PROPERTIES));
+});
+
+test.each(WITNESSES)(
+  '$mutant is caught by $property, and otherwise only by $also',
+  ({ property, mutant, also, schedule }) => {
+    const catches = (only: string) =>
+      runAtItsLevel(schedule, { mutant: mutantNamed(mutant), only }).violation?.property === only;
+    // Liveness is judged after a long wait, and last: if it is the first violation, no safety property is violated.
+    const { violation, events } = runAtItsLevel(schedule, { mutant: mutantNamed(mutant) });
+    const caught = events > 10_000 ? [violation?.property] : PROPERTIES.filter(catches);
+    expect(new Set(caught)).toEqual(new Set([property, ...also]));
+    expect(runAtItsLevel(schedule).violation).toBeUndefined();
+  },
+);

@@ -1,0 +1,59 @@
+// @module-tag long
+import { expect, test } from 'vitest';
+import { withMethod } from '../../src/checking/mutants/mutant.js';
+import { mutantNamed, replaySchedule } from '../../src/search/counterexample.js';
+import { keyEventTexts } from '../../src/search/diagram-folding.js';
+import { explore } from '../../src/search/explore.js';
+import { PLAIN_SETTINGS, type Step } from '../../src/search/members/schedule.js';
+import { counterexampleOf } from '../../src/search/search.js';
+
+// Removing steps alone left these with 8 to 34 steps, and with 3 to 7.
+test.each(['second-change-while-one-is-pending', 'joint-configuration-never-left'])(
+  'no seed gives %s more than twice the steps of the best seed',
+  async (name) => {
+    const mutant = mutantNamed(name);
+    const lengths = [];
+    for (const seed of ['1', '2', '3', '4']) {
+      const { found } = await explore({ seed, mutant, runs: 0 });
+      lengths.push((await counterexampleOf(found!, { version: 'test', mutant })).counterexample.steps.length);
+    }
+    expect(Math.max(...lengths)).toBeLessThanOrEqual(2 * Math.min(...lengths));
+  },
+);
+
+const call = (atMs: number, ...calls: object[]) =>
+  ({ kind: 'client', atMs, client: 0, ask: 'calls', key: 0, calls }) as Step;
+const put = (options = {}) => ({ kind: 'put', key: 'k0', value: { text: '$newValue', sizeBytes: 8 }, ...options });
+const replay = (steps: Step[], mutant: ReturnType<typeof mutantNamed>) =>
+  replaySchedule({ seed: 1, settings: { ...PLAIN_SETTINGS, electionTicks: 5 }, runMs: 4000, steps }, { mutant });
+
+test('a wrong response says what was expected, and names the wrong change that no client saw', () => {
+  // Every expiry deletes k0, whichever lease that key has.
+  const overrides = withMethod('store', 'keysOf', () => () => ['k0']);
+  const steps = [call(0, { kind: 'lease-grant', ttlSec: 1, leaseId: 7 }, put()), call(3000, put())];
+  const { violation } = replay(steps, { name: 'test', source: '', property: '', overrides });
+  expect(violation?.text).toMatch(/put k0 = "v2" must give revision 3/);
+  expect(violation?.text).toMatch(
+    /entry \d+, lease-revoke 7: expected no change, but m\d made the delete k0 of revision 3/,
+  );
+});
+
+test('the key events of a violation about a lease are those of that lease', () => {
+  const grant = (leaseId: number) => ({ kind: 'lease-grant', ttlSec: 1, leaseId });
+  const renewal = { kind: 'lease-keep-alive', leaseId: 8 };
+  const steps = [call(0, grant(7), grant(8)), ...[700, 1400, 2100].map((atMs) => call(atMs, renewal))];
+  const { violation, trace } = replay(steps, mutantNamed('followers-renew-leases'));
+  expect(violation).toMatchObject({ property: 'Lease Lives Its Time', leaseId: 8 });
+  const events = keyEventTexts(trace).join('\n');
+  expect(events).toMatch(/the grant of lease 8.*the revocation of lease 8/s);
+  expect(events).not.toMatch(/lease 7/);
+});
+
+test('figure 8 does not shrink to a leader of an older term whose votes come late', async () => {
+  const mutant = mutantNamed('commits-older-terms');
+  const { found } = await explore({ seed: '1', mutant, runs: 0 });
+  const { counterexample } = await counterexampleOf(found!, { version: 'test', mutant });
+  const terms = counterexample.keyEvents!.flatMap((text) => /leads term (\d+)/.exec(text)?.slice(1).map(Number) ?? []);
+  expect(counterexample.violation.property).toBe('Leader Completeness');
+  expect(terms.at(-1)).toBe(Math.max(...terms));
+});

@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest';
+import { foldStepLines } from '../../src/search/step-folding.js';
+
+const timed = (texts: readonly string[]) => texts.map((text, i) => `${i + 1} ms ${text}`);
+
+test('repetitions of a step become one line', () => {
+  expect(foldStepLines([...timed([...'abbbbb']), 'then the network heals'])).toEqual([
+    '1 ms a',
+    '2 ms b',
+    '3 ms to 6 ms the previous step, 4 more times',
+    'then the network heals',
+  ]);
+});
+
+test('so do those of an exchange, without its incomplete last round', () => {
+  const rounds = [1, 3, 5].flatMap((ms) => ['a', `b (sent at ${ms} ms)`]);
+  expect(foldStepLines(timed([...rounds, 'a']))).toEqual([
+    '1 ms a',
+    '2 ms b (sent at 1 ms)',
+    '3 ms to 6 ms the previous 2 steps, 2 more times',
+    '7 ms a',
+  ]);
+});
+
+test('a single repetition stays', () => {
+  expect(foldStepLines(timed([...'aabcbc']))).toEqual(timed([...'aabcbc']));
+});

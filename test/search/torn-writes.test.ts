@@ -1,0 +1,55 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { Observations } from '../../src/model/observations.js';
+import { runCoreSchedule } from '../../src/search/core/run.js';
+import type { CoreSchedule } from '../../src/search/core/schedule.js';
+import { type Counterexample, readCounterexample } from '../../src/search/counterexample.js';
+import { runAtItsLevel } from '../../src/search/levels.js';
+import { Script } from './core/script.js';
+
+const stored = (path: string) => readCounterexample(readFileSync(path, 'utf8')) as Counterexample;
+
+describe('in the core', () => {
+  /** m3 loses power in a write of two changes, at indexes 3 and 4, and of the hard state. */
+  function torn(keptRecords: number, without: 'store-commit-first'[]): CoreSchedule {
+    const script = new Script({ spares: 2, without }).step(1, 'campaign').exchange(1, 2, 3);
+    for (const member of [4, 5]) script.change(1, 'auto', { member, becomes: 'voter' }).exchange(1, 2, 4, 5);
+    script.step(1, 'unreachable', { peer: 3 }).step(3, 'stall-disk').step(1, 'tick').exchange(1, 3);
+    return script.step(3, 'power-loss', { keptRecords }).schedule;
+  }
+
+  function lastStoredIndex(schedule: CoreSchedule): number {
+    const observations = new Observations();
+    let index = 0;
+    observations.subscribe('steps', (event) => {
+      if (event.kind === 'entries-stored' && event.member === 'm3') index = event.entries.at(-1)!.index;
+    });
+    runCoreSchedule(schedule, { observations });
+    return index;
+  }
+
+  it('a write keeps a prefix, and the precaution shortens only the one that has both changes without the hard state', () => {
+    expect([0, 1, 2, 3].map((kept) => lastStoredIndex(torn(kept, ['store-commit-first'])))).toEqual([2, 3, 4, 4]);
+    expect([0, 1, 2, 3].map((kept) => lastStoredIndex(torn(kept, [])))).toEqual([2, 3, 3, 4]);
+  });
+
+  it('only that prefix violates One Uncommitted Change, and not in another implementation', () => {
+    const schedules = [0, 1, 2, 3].map((kept) => torn(kept, ['store-commit-first']));
+    const violated = schedules.map((schedule) => runCoreSchedule(schedule).violation?.property);
+    expect(violated).toEqual([undefined, undefined, 'One Uncommitted Change', undefined]);
+    expect(runCoreSchedule(schedules[2]!, { isOtherRaft: true }).violation).toBeUndefined();
+  });
+
+  it('the example goes on to lose a committed write', () => {
+    const { schedule } = stored('examples/precautions/store-commit-first.json');
+    expect(runAtItsLevel(schedule, { waived: ['One Uncommitted Change'] }).violation?.property).toBe(
+      'Leader Completeness',
+    );
+  });
+});
+
+it('complete members lose a committed write in a schedule of etcdsim 1.3, and not with the precaution', () => {
+  const { schedule } = stored('test/search/torn-commit.json');
+  expect(runAtItsLevel(schedule).violation?.property).toBe('Leader Completeness');
+  expect(runAtItsLevel({ ...schedule, edition: 2 }).violation).toBeUndefined();
+});
