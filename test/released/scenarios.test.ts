@@ -9,11 +9,12 @@ import { RELEASES, SCRIPTED_RELEASES } from './released.js';
  * description may change. A different experiment gets a new name.
  */
 
-/** These experiments depend on what was once a default, and now have to say it: an empty store, or a cold start. */
+/** These experiments depend on what was once a default, and now have to say it: an empty store, a cold start, or a slow return. */
 const SPELLED_OUT: Readonly<Record<string, string>> = {
   'latency-open-loop': 'existing-keys',
   'balancer-dead-leader': 'cold-start',
   'balancer-false-positive': 'cold-start',
+  'slow-return': 'patch',
 };
 
 const snapshotOf = (release: string) => new URL(`${release}/shipped.json.gz`, import.meta.url);

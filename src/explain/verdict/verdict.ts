@@ -20,6 +20,7 @@ import { causeText } from './cause.js';
 import { observationsOf } from './observed.js';
 import { refusalsText } from './refusals.js';
 import { caveatText, limitsText, miscountsText, strainText, wrongForecastsText } from './signs.js';
+import { slowReturnText } from './slow-return.js';
 
 export type { Verdict, VerdictMetric } from './answer.js';
 
@@ -49,6 +50,7 @@ export function verdictOf(run: SummarizedRun, findings?: Findings): Verdict {
       summary.bounds?.['benchmark_total'] === undefined ? '' : 'The benchmark did not finish.',
       isCutShort(run) ? 'The run ended at stop.after.' : '',
       summary.isThin ? `${capital(TOO_THIN)}.` : '',
+      slowReturnText(run, damages),
       refusalsText(run),
       miscountsText(run),
       limitsText(run),

@@ -9,7 +9,7 @@
 import { BatchWriter, Fifo, NO_TIMER, type Timer } from '../../engine/index.js';
 import type { ConnectionEnd } from '../network/types.js';
 import { dialPeer, IO_TIMEOUT_US, MESSAGE_BYTES, type PeerFrame, type PeerLink, type StreamKind } from './peer-link.js';
-import { ETCD_RELEASES } from './release.js';
+import { timesOutStreamReads } from './release.js';
 
 /** The link heartbeat, which keeps an idle stream alive. */
 const LINK_HEARTBEAT = { kind: 'link-heartbeat' } as const;
@@ -171,9 +171,9 @@ export class StreamWriter {
 /**
  * The receiving side of a stream. It opens the connection, and opens another when that ends.
  *
- * In 3.4 it gives up a connection that is silent for the read timeout. Since 3.5 that timeout has no effect, and only TCP's
- * keepalive ends a silent connection. Until then, the stream works again when the writer's kernel next retransmits, which is
- * twice as late each time. Source: etcd, rafthttp/stream.go (streamReader); see `EtcdRelease.timesOutStreamReads`.
+ * It gives up a connection that is silent for the read timeout. In 3.5, 3.6 and 3.7 before `EtcdRelease.timesOutStreamReadsSince`,
+ * that timeout has no effect, and only TCP's keepalive ends a silent connection. Until then, the stream works again when the
+ * writer's kernel next retransmits, which is twice as late each time. Source: etcd, rafthttp/stream.go (streamReader).
  */
 export class StreamReader {
   private readonly link: PeerLink;
@@ -190,7 +190,7 @@ export class StreamReader {
     this.link = link;
     this.kind = kind;
     this.receive = receive;
-    this.timesOut = ETCD_RELEASES[link.parts.config.version].timesOutStreamReads;
+    this.timesOut = timesOutStreamReads(link.parts.config);
     this.dial();
   }
 

@@ -13,7 +13,7 @@ import type { EtcdVersion, MemberConfig } from './config.js';
  * Releases also have other defaults for some flags, and need other amounts of CPU time: see src/scenario/etcd-defaults.ts.
  */
 export interface EtcdRelease {
-  /** The newest patch release whose source was read. */
+  /** The newest patch release whose source was read. CONTRIBUTING.md says what to compare before raising it. */
   readonly patch: number;
   /** Whether the metric of the WAL counts each byte twice: where it is encoded, and where it is flushed. Source: wal/encoder.go. */
   readonly countsWalBytesTwice: boolean;
@@ -46,10 +46,10 @@ export interface EtcdRelease {
   /** Whether a range can be sent in parts. Source: KEP 5966; etcdserver/v3_server.go (RangeStream). */
   readonly streamsRanges: boolean;
   /**
-   * Whether a member gives up a stream from a peer that is silent for 5 s. All releases put that timeout into the transport's
-   * `Dial`. Since 3.5.0 they also set `DialContext`, which Go prefers. Source: client/pkg/transport (NewTimeoutTransport, NewTransport).
+   * Since when a member gives up a stream from a peer that is silent for 5 s. Earlier patch releases put that timeout into the
+   * transport's `Dial`, but also set `DialContext`, which Go prefers. Source: client/pkg/transport (transport.go, timeout_dialer.go).
    */
-  readonly timesOutStreamReads: boolean;
+  readonly timesOutStreamReadsSince: number;
   /**
    * Since when a write that has waited for a leader in vain ends with DeadlineExceeded, which clients retry, and not with Unknown.
    * Source: grpc-go, pull request 5156; the version of gRPC in etcd's go.mod.
@@ -85,7 +85,7 @@ const V3_4: EtcdRelease = {
   readsKeysFromIndex: false,
   streamsRanges: false,
   probesStartAtZero: true,
-  timesOutStreamReads: true,
+  timesOutStreamReadsSince: 0,
   namesDeadlinesSince: 28,
   lingersUs: 0,
   compactsByTickerIn: [],
@@ -98,7 +98,7 @@ const V3_5: EtcdRelease = {
   appliesBeforeRenewingSince: 3,
   confirmsSince: 13,
   confirmsIfStalledSince: 16,
-  timesOutStreamReads: false,
+  timesOutStreamReadsSince: 37,
   namesDeadlinesSince: 10,
   lingersUs: 1_000_000,
   compactsByTickerIn: [16, 17, 18],
@@ -113,6 +113,7 @@ const V3_6: EtcdRelease = {
   appliesBeforeRenewingSince: 0,
   confirmsSince: 0,
   confirmsIfStalledSince: 0,
+  timesOutStreamReadsSince: 18,
   namesDeadlinesSince: 0,
   compactsByTickerIn: [],
   addsWithQuorumSince: 11,
@@ -131,6 +132,7 @@ export const ETCD_RELEASES: Readonly<Record<EtcdVersion, EtcdRelease>> = {
     readsKeysFromIndex: true,
     streamsRanges: true,
     probesStartAtZero: false,
+    timesOutStreamReadsSince: 5,
     addsWithQuorumSince: 0,
   },
 };
@@ -155,6 +157,10 @@ export function refusedRelease(version: EtcdVersion, clusterVersion: EtcdVersion
 
 export function patchOf({ version, patch }: Pick<MemberConfig, 'version' | 'patch'>): number {
   return patch ?? ETCD_RELEASES[version].patch;
+}
+
+export function timesOutStreamReads(config: Pick<MemberConfig, 'version' | 'patch'>): boolean {
+  return patchOf(config) >= ETCD_RELEASES[config.version].timesOutStreamReadsSince;
 }
 
 /** The version with its patch number, such as `3.4.23`. */

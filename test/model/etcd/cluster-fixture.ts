@@ -1,7 +1,7 @@
 import { optionValues } from '../../../src/engine/index.js';
 import type { Outcome, PutRequest, RangeRequest, Request } from '../../../src/model/api/index.js';
 import { ClientProgram, type EtcdClient, type Operation, type PickerPolicy } from '../../../src/model/client/index.js';
-import type { CpuCosts, Member } from '../../../src/model/etcd/index.js';
+import type { CpuCosts, EtcdVersion, Member } from '../../../src/model/etcd/index.js';
 import { faults } from '../../../src/model/faults/index.js';
 import { Observations } from '../../../src/model/observations.js';
 import { Cluster } from '../../../src/run/cluster.js';
@@ -14,7 +14,7 @@ type Section = Readonly<Record<string, unknown>>;
 export interface Setting {
   readonly seed?: number | string;
   readonly members?: number;
-  readonly version?: '3.4' | '3.5' | '3.6' | '3.7';
+  readonly version?: EtcdVersion | `${EtcdVersion}.${number}`;
   /** Egress delay of every member, `15ms`. */
   readonly delay?: string;
   readonly fsync?: string;

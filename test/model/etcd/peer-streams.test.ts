@@ -3,6 +3,7 @@ import { LINK_HEARTBEAT_US } from '../../../src/model/etcd/peer-streams.js';
 import { put, type Setting, TestCluster } from './cluster-fixture.js';
 
 interface Outage {
+  /** Default: a release with the slow return. */
   readonly version?: Setting['version'];
   readonly action?: string;
   readonly options?: Record<string, unknown>;
@@ -12,7 +13,7 @@ interface Outage {
 }
 
 /** Seconds from the end of an outage of the follower m2 until a put through it succeeds. */
-function returnSec({ version = '3.5', action = 'partition', options, sec, valueBytes = 10 }: Outage): number {
+function returnSec({ version = '3.5.36', action = 'partition', options, sec, valueBytes = 10 }: Outage): number {
   const test = TestCluster.settled({ version, delay: '2.5ms', raft: { 'pre-vote': true } });
   const clients = [test.client('m1'), test.client('m2')] as const;
   let endUs = Number.POSITIVE_INFINITY;
@@ -43,12 +44,27 @@ describe('a member that returns', () => {
     expect(returnSec({ version: '3.4', sec })).toBeLessThan(1.5);
   });
 
+  it.each(['3.5.37', '3.6.18', '3.7.5', '3.5', '3.6', '3.7'] as const)(
+    'serves within about a second with etcd %s, which has the read timeout again',
+    (version) => {
+      expect(returnSec({ version, sec: 30 })).toBeLessThan(1.5);
+    },
+  );
+
+  it('is back within seconds with the read timeout, whichever packets were dropped', () => {
+    const outage = { version: '3.6', sec: 30 } as const;
+    expect(returnSec({ ...outage, action: 'cut-link', options: { peer: 'm1' } })).toBeLessThan(5);
+    expect(returnSec({ ...outage, options: { direction: 'in' } })).toBeLessThan(5);
+    expect(returnSec({ ...outage, options: { direction: 'out' } })).toBeLessThan(5);
+  });
+
   // Linux retransmitted after 13.4, 26.7 and 53.8 s. Real members were back after 3.7 s, and after 25 to 27 s.
   it.each([
-    ['3.5', 10, 13.4],
-    ['3.5', 20, 26.7],
-    ['3.5', 30, 53.8],
-    ['3.7', 30, 53.8],
+    ['3.5.30', 10, 13.4],
+    ['3.5.30', 20, 26.7],
+    ['3.5.36', 30, 53.8],
+    ['3.6.17', 30, 53.8],
+    ['3.7.4', 30, 53.8],
   ] as const)("waits for TCP's next retransmission with etcd %s, after %d s", (version, sec, retransmittedSec) => {
     // The stream of appends is idle here, so its timeouts begin with its next link heartbeat.
     const backSec = sec + returnSec({ version, sec });

@@ -36,7 +36,9 @@ it('shows the outage after the death of a leader, and none when a member restart
 }, 120_000);
 
 it('watches until recovery, however long after the end of the fault that is', async () => {
-  const { rows } = await run(['leader-dies', 'follower-silent'], TEXT, 1);
+  // In this release, a member returns long after a partition has ended.
+  const slowToReturn = TEXT.replace('cluster: {', 'cluster: { version: 3.6.17,');
+  const { rows } = await run(['leader-dies', 'follower-silent'], slowToReturn, 1);
   const [death, silence] = rows.map(({ seen }) => seen[0]!.impact);
   expect(death!.watchedSec).toBeLessThan(20);
   expect(silence!.recoverySec).toBeGreaterThan(60);

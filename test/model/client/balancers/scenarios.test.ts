@@ -90,9 +90,9 @@ describe('grpc-1.0 and a partitioned member', () => {
   it('is left by grpc-1.7 after the first deadline, and picked by round robin every third time', () => {
     expect(metric(run('balancer-stale-pin', 'grpc-1.7'), DEADLINE)).toBeLessThan(45);
     const third = metric(run('balancer-stale-pin', 'round-robin'), DEADLINE);
-    // A third of 20 calls per second. The member is back after 13 s; those of the last two seconds still succeed.
-    expect(third).toBeGreaterThan(65);
-    expect(third).toBeLessThan(85);
+    // A third of 20 calls per second. The member is back after 11 s; those of the last two seconds still succeed.
+    expect(third).toBeGreaterThan(52);
+    expect(third).toBeLessThan(72);
     expect(metric(run('balancer-stale-pin', 'pick-leader'), 'errors')).toBe(0);
   });
 });
