@@ -18,7 +18,6 @@ import {
   requestBytes,
   type TxnRequest,
 } from '../api/index.js';
-import { SLOW_APPLY_US } from './applier.js';
 import type { Backend } from './backend.js';
 import { countOperations } from './change-metrics.js';
 import type { ProcessContext } from './context.js';
@@ -31,6 +30,7 @@ import type { RaftDriver } from './raft-driver.js';
 import type { ReadIndexLoop } from './read-index.js';
 import { ETCD_RELEASES, type EtcdRelease } from './release.js';
 import type { Roster } from './roster.js';
+import { SlowReads } from './slow-reads.js';
 import { checkRequest, type Lessor, type MvccStore, withHeader } from './storage/index.js';
 
 /** A call, as it arrived. */
@@ -38,6 +38,13 @@ export type ServerCall = Pick<ClientFrame & { kind: 'call' }, 'request' | 'deadl
 
 /** Sends one chunk of a streamed range. Only its size is simulated; the data comes with the outcome. */
 type SendPart = (bytes: number) => void;
+
+/** Who waits for a read, and until when. */
+interface ReadCaller {
+  readonly deadlineUs: number;
+  readonly done: Done;
+  readonly sendPart: SendPart;
+}
 
 /** A range that matches at most this many keys is not charged CPU time for counting them. */
 const MAX_KEYS_COUNTED_FREE = 1000;
@@ -66,12 +73,14 @@ export interface CallHandlerParts
 
 /** Unary calls. Mutations become proposals, reads go through the read loop, and the rest is answered here. */
 export class CallHandler {
+  readonly slowReads: SlowReads;
   private readonly parts: CallHandlerParts;
   private readonly release: EtcdRelease;
   private nextLeaseId: number;
 
   constructor(parts: CallHandlerParts) {
     this.parts = parts;
+    this.slowReads = new SlowReads(parts);
     this.release = ETCD_RELEASES[parts.config.version];
     this.nextLeaseId = parts.firstNumber + parts.self.id;
   }
@@ -95,7 +104,7 @@ export class CallHandler {
     switch (request.kind) {
       case 'range':
       case 'txn':
-        this.read(request, done, sendPart);
+        this.read(request, { deadlineUs, done, sendPart });
         return;
       case 'status': {
         const own = header();
@@ -149,15 +158,16 @@ export class CallHandler {
     return { kind: 'lease-grant', leaseId: request.leaseId || this.nextLeaseId, ttlSec: request.ttlSec };
   }
 
-  private read(request: RangeRequest | TxnRequest, done: Done, sendPart: SendPart): void {
+  private read(request: RangeRequest | TxnRequest, { deadlineUs, done, sendPart }: ReadCaller): void {
     const isStreamed = request.kind === 'range' && request.streamed === true;
     const refusal = checkRequest(request);
     if (refusal !== undefined) {
       done(refusal);
       return;
     }
-    const { simulator, program, metrics, config, backend, decisions, reads, memory } = this.parts;
-    const startUs = simulator.nowUs;
+    const { program, config, backend, decisions, reads, memory } = this.parts;
+    const { slowReads } = this;
+    let timer = isStreamed ? undefined : slowReads.start(deadlineUs);
     const serializable =
       request.kind === 'range'
         ? request.serializable
@@ -169,8 +179,7 @@ export class CallHandler {
       const readLoopUs = serializable ? 0 : linearizableUs;
       const costUs = this.readCostUs(request, outcome, rangeUs + readLoopUs);
       const finish = (): void => {
-        // etcd's clock for a slow read includes the wait for ReadIndex.
-        if (simulator.nowUs - startUs > SLOW_APPLY_US) metrics.slowApply.add();
+        if (timer !== undefined) slowReads.stop(timer);
         releaseMemory?.();
         done(bytes > MAX_RESPONSE_BYTES && !isStreamed ? ETCD_ERRORS.responseTooLarge : outcome);
       };
@@ -193,9 +202,17 @@ export class CallHandler {
       backend.whenFree(begin);
       return;
     }
+    const waitTimer = request.kind === 'range' ? timer : undefined;
+    if (waitTimer !== undefined) slowReads.beginWait(waitTimer);
     reads.read((error) => {
-      if (error === undefined) backend.whenFree(begin);
-      else done(error);
+      if (waitTimer !== undefined) slowReads.endWait();
+      if (error !== undefined) {
+        if (waitTimer !== undefined) slowReads.stop(waitTimer);
+        done(error);
+        return;
+      }
+      if (request.kind === 'txn') timer = slowReads.start(deadlineUs);
+      backend.whenFree(begin);
     });
   }
 

@@ -3,6 +3,7 @@ import type { ConnectionEnd } from '../network/types.js';
 import type { ProcessContext } from './context.js';
 import type { Memory } from './memory.js';
 import type { Roster } from './roster.js';
+import type { SlowReads } from './slow-reads.js';
 import type { MvccStore } from './storage/index.js';
 import type { WatchService } from './watch-service.js';
 
@@ -43,6 +44,7 @@ function totals(registry: MetricRegistry): ReadonlyMap<string, number> {
 }
 
 interface MeasuredParts {
+  readonly calls: { readonly slowReads: Pick<SlowReads, 'countAbandoned'> };
   readonly memory: Pick<Memory, 'residentBytes'>;
   readonly store: Pick<MvccStore, 'keys' | 'revision' | 'compactRevision'>;
   readonly watches: Pick<WatchService, 'hub'>;
@@ -51,13 +53,14 @@ interface MeasuredParts {
   readonly peers: { isConnected(id: number): boolean };
 }
 
-/** Updates the gauges of a process. */
+/** Updates the metrics of a process that are computed only when somebody reads them. */
 export function measure(
   context: Pick<ProcessContext, 'program' | 'metrics' | 'self' | 'addresses' | 'config' | 'file'>,
   parts: MeasuredParts,
 ): void {
   const { program, metrics, self, addresses, config, file } = context;
   const { store, watches, server, roster, peers } = parts;
+  parts.calls.slowReads.countAbandoned();
   metrics.databaseBytes.value = file.sizeBytes;
   metrics.databaseInUseBytes.value = file.inUseBytes;
   metrics.quotaBytes.value = config.raft.quotaBackendBytes;
