@@ -21,6 +21,8 @@ export const lossyNetwork: CandidateCause = {
       return undefined;
     const { members } = cluster;
     const changes = leaderChangeCount(cluster);
+    // Reads that wait in vain for a leader count as slow too. Without repeated elections, that is an outage and not packet loss.
+    if (changes <= 1 && members.some(({ lacksLeader }) => lacksLeader)) return undefined;
     const slow = sumOf(members, ({ slowRequests }) => slowRequests);
     const requestCount = sumOf(members, ({ requests }) => requests);
     const electionShare =
