@@ -57,6 +57,21 @@ describe('a log', () => {
     expect(printed).toMatch(/one\.log:\d: slow fdatasync \(4\.5 s\).* cannot tell.* The leader changed once\./);
   });
 
+  it.for([
+    ['^C', ''],
+    ['^C^C', ''],
+    ['^\\', ''],
+    ['> ^C', ''],
+    ['^C', 'May 01 08:00:00 one etcd[7]: '],
+    ['^Z', 'one | '],
+  ])('is the same with an echoed %s before a line with the prefix "%s"', async ([keys, prefix]) => {
+    const earlier = [...start(0, 'x', A), ...STALLS].map((each) => prefix + each);
+    const last = prefix + line(200, 'received signal; shutting down', { level: 'info', signal: 'interrupt' });
+    const explained = async (lastLine: string) =>
+      (await importing({ 'one.log': text([...earlier, lastLine]) }, '--explain')).printed;
+    expect(await explained(keys + last)).toBe(await explained(last));
+  });
+
   it('names all members, the release and the patch at its start', () => {
     const cluster = ['x', 'y', 'z'].map((name, i) => `${name}=https://192.0.2.${i}:2380`).join(',');
     const { written, known } = imported({ 'etcd.log': text(start(0, 'y', A, { 'initial-cluster': cluster })) });

@@ -63,9 +63,13 @@ export function readText(given: string, source: string): readonly ParsedInput[] 
   return servers.length === 0 ? undefined : servers;
 }
 
-/** Removes what copying and pasting adds: terminal colours, non-breaking spaces and a Markdown code fence. */
+/** What a terminal echoes for Ctrl-C and similar keys. The next output follows on the same line, which may be quoted with `>`. */
+const ECHOED_KEYS = /^([> ]*)(?:\^[A-Z\\])+/gm;
+
+/** Removes what copying and pasting adds: terminal colours, echoed keys, non-breaking spaces and a Markdown code fence. */
 function withoutFormatting(text: string): string {
-  const plain = text.includes('\u001b') ? stripVTControlCharacters(text) : text;
+  const colourless = text.includes('\u001b') ? stripVTControlCharacters(text) : text;
+  const plain = colourless.includes('^') ? colourless.replace(ECHOED_KEYS, '$1') : colourless;
   const blanks = plain.includes('\u00a0') ? plain.replaceAll('\u00a0', ' ') : plain;
   return /^\s*```.*\n(?<code>(?:(?!```).*\n)*)```\s*$/.exec(blanks)?.groups?.['code'] ?? blanks;
 }
