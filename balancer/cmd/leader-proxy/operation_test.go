@@ -65,6 +65,69 @@ func TestLearnersAndForeignMembersGetNoCalls(t *testing.T) {
 	}
 }
 
+// startCheckedMember serves a Status that says whether it is a learner, and counts the checks that it gets.
+func startCheckedMember(t *testing.T, id uint64, isLearner *atomic.Bool) (fakeMember, *atomic.Int64) {
+	var checks atomic.Int64
+	countChecks := func(server any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handle grpc.StreamHandler) error {
+		if info.FullMethod == routing.HealthMethod {
+			checks.Add(1)
+		}
+		return handle(server, stream)
+	}
+	member := serveFake(t, func(method string, stream grpc.ServerStream) error {
+		header := &pb.ResponseHeader{ClusterId: 7, MemberId: id}
+		if method == statusMethod {
+			return stream.SendMsg(&pb.StatusResponse{Header: header, Leader: 1, IsLearner: isLearner.Load()})
+		}
+		return stream.SendMsg(&pb.RangeResponse{Header: header})
+	}, grpc.StreamInterceptor(countChecks))
+	return member, &checks
+}
+
+func TestALearnerGetsNoChecksUntilItIsPromoted(t *testing.T) {
+	t.Parallel()
+	for _, policy := range []string{"follow-leader", "round-robin"} {
+		t.Run(policy, func(t *testing.T) {
+			t.Parallel()
+			var isLearner atomic.Bool
+			isLearner.Store(true)
+			voter, voterChecks := startCheckedMember(t, 1, new(atomic.Bool))
+			learner, learnerChecks := startCheckedMember(t, 2, &isLearner)
+			awaitChecks := func(checks *atomic.Int64, more int64) {
+				wanted := checks.Load() + more
+				eventually(t, "further checks arrive", func(context.Context) error {
+					if got := checks.Load(); got < wanted {
+						return fmt.Errorf("got %d; want %d", got, wanted)
+					}
+					return nil
+				})
+			}
+			startProxy(t, []string{voter.url, learner.url}, "--policy", policy).awaitLog(t, "it is a learner")
+
+			// The voter's checks serve as a clock. The first wait lets checks arrive that were sent before the learner was known.
+			awaitChecks(voterChecks, 3)
+			before := learnerChecks.Load()
+			awaitChecks(voterChecks, 6)
+			if got := learnerChecks.Load() - before; got != 0 {
+				t.Errorf("the learner got %d checks; want none", got)
+			}
+
+			isLearner.Store(false)
+			awaitChecks(learnerChecks, 1)
+		})
+	}
+}
+
+// The rules of deploy/alerts.yaml rely on this, although a single endpoint is never polled.
+func TestASingleEndpointIsFit(t *testing.T) {
+	t.Parallel()
+	member := startMemberWith(t, &pb.StatusResponse{Header: &pb.ResponseHeader{ClusterId: 7, MemberId: 1}, Leader: 1})
+	for _, policy := range []string{"follow-leader", "nearest-healthy", "round-robin"} {
+		proxy := startProxy(t, []string{member.url}, append([]string{"--policy", policy}, withMetrics...)...)
+		proxy.awaitMetric(t, "member_condition", member, `,condition="fit"`)
+	}
+}
+
 func TestRangesLeaveAStalledMemberAndWritesStay(t *testing.T) {
 	t.Parallel()
 	// Both calls are placed while there is no other member to turn to.

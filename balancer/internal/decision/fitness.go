@@ -65,6 +65,9 @@ func (s *State) Condition(member int) Condition {
 	return condition
 }
 
+// IsLearner reports whether a member's latest Status said that it is a learner, whatever its condition.
+func (s *State) IsLearner(member int) bool { return s.members[member].last.IsLearner }
+
 // polledCondition is a member's condition without its penalty. Only eager policies know Recovering, Unverified, Slow and Stalled.
 func (s *State) polledCondition(member int) Condition {
 	switch m := &s.members[member]; {

@@ -112,6 +112,11 @@ func (t *tracker) judgeConnections(member int) (isAnyOverdue bool) {
 
 // startDueChecks checks the connections to a member whose check is due, or all of them if any check is overdue. It needs t.mu.
 func (t *tracker) startDueChecks(member int, isAnyOverdue bool) {
+	// A learner refuses checks and counts them as failed requests, which fires etcd's standard alert. It gets no calls anyway,
+	// and the polls notice its promotion.
+	if t.state.IsLearner(member) {
+		return
+	}
 	checks := &t.members[member].checks
 	for c, conn := range checks.connections {
 		switch {
