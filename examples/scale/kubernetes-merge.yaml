@@ -1,4 +1,5 @@
 # Merges the shards that kubernetes.yaml made. Its log shows the results, or which shards are missing: kubectl logs job/merge
+# First replace `image: etcdsim` with the name of the image that you have pushed; kubernetes.yaml says how.
 apiVersion: batch/v1
 kind: Job
 metadata:

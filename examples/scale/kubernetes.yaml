@@ -1,5 +1,9 @@
 # A sweep in 20 shards, as an Indexed Job. Kubernetes counts them from 0; --shard understands that.
 #
+# No image of etcdsim is published. Build one from the Dockerfile and push it to a registry that your nodes can reach. Then replace
+# `image: etcdsim` with its full name, here and in kubernetes-merge.yaml. Otherwise the pods never start, and the wait takes 24 hours.
+#
+#   docker build -t REGISTRY/etcdsim:TAG . && docker push REGISTRY/etcdsim:TAG
 #   kubectl create configmap scenario --from-file=scenario.yaml
 #   kubectl apply -f kubernetes.yaml
 #   kubectl wait --for=jsonpath='{.status.conditions}' --timeout=24h job/sweep # until it has completed or failed
