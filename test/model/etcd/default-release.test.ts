@@ -1,0 +1,11 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { fullVersionOf } from '../../../src/model/etcd/release.js';
+import { resolved } from '../../run/scenarios.js';
+
+test('driver/server builds the release that is simulated by default, in all of its modules', () => {
+  const { members } = resolved('{ name: defaults, workload: { kind: idle }, stop: { after: 1s } }').cluster;
+  const goMod = readFileSync('driver/server/go.mod', 'utf8');
+  const required = [...goMod.matchAll(/go\.etcd\.io\/etcd\/\S+ v(\S+)/g)].map(([, version]) => version);
+  expect([...new Set(required)]).toEqual([fullVersionOf(members[0]!)]);
+});
