@@ -184,6 +184,8 @@ export class StreamReader {
   private dialledUs = 0;
   private heardUs = 0;
   private unansweredProbes = 0;
+  /** Whether the read timeout has ended a connection, and no frame has arrived since. */
+  private isPeerSilent = false;
   private timer: Timer = NO_TIMER;
 
   constructor(link: PeerLink, kind: StreamKind, receive: (frame: PeerFrame) => void) {
@@ -204,9 +206,12 @@ export class StreamReader {
     end.onClose = this.lost;
     end.onMessage = (frame) => {
       this.heard();
+      if (this.isPeerSilent) this.link.setActive(true);
+      this.isPeerSilent = false;
       if (frame.kind !== 'link-heartbeat') this.receive(frame);
     };
-    this.link.setActive(true);
+    // The kernel of a paused peer still accepts connections, but etcd counts a peer as connected only once it has responded.
+    if (!this.isPeerSilent) this.link.setActive(true);
     this.heard();
     this.checkSilence();
   };
@@ -222,6 +227,7 @@ export class StreamReader {
     if (!program.alive) return;
     const leftUs = this.heardUs + (this.timesOut ? IO_TIMEOUT_US : KEEPALIVE.idleUs) - simulator.nowUs;
     if (leftUs <= 0 && (this.timesOut || this.unansweredProbes === KEEPALIVE.probes)) {
+      this.isPeerSilent = this.timesOut;
       this.end!.close();
       this.lost();
       return;

@@ -100,6 +100,24 @@ describe('a member that returns', () => {
   });
 });
 
+// Real etcd 3.4.23 and 3.6.18 showed no active peer for a follower that had been stopped for 9 s, and removed it on request.
+it.each(['3.4', '3.6'] as const)(
+  'a paused member counts as disconnected after the read timeout of etcd %s',
+  (version) => {
+    const test = TestCluster.settled({ version });
+    const leader = test.member('m1');
+    const activeAfter = (us: number): number => {
+      test.runFor(us);
+      leader.measure();
+      return leader.metrics.activePeers.of('m3').value;
+    };
+    const wake = test.inject('pause', test.member('m3'));
+    expect([3e6, 3e6, 3e6, 3e6].map(activeAfter)).toEqual([1, 0, 0, 0]);
+    wake();
+    expect(activeAfter(200_000)).toBe(1);
+  },
+);
+
 describe('a leader that wakes up', () => {
   it('forwards the writes that it has held, however long the messages of its peers take to read', () => {
     const test = TestCluster.settled({ delay: '2.5ms', costs: { receiveUs: 50 } });
