@@ -1,6 +1,6 @@
 # The thesis's own forecasting loop, on the testbed of its table 6.1 (scenarios/thesis-init-time.yaml). The loop runs on the
 # API server's machine, and transfers leadership after every alarm: `move: always`. With `move: if-better`, etcdsim's default,
-# it transfers leadership only to a member that is measurably faster.
+# it transfers leadership only to a member that would be a faster leader.
 #
 #   etcdsim forecast value forecast-loop       both loops against plain pick leader, with and without a delayed leader
 #   etcdsim run forecast-loop                  one start with the thesis's loop and a delayed leader

@@ -13,6 +13,7 @@
  */
 
 import { Cpu, invariant, Program, Simulator, type WakeUp } from '../engine/index.js';
+import { pickLeaderForecast } from '../model/client/balancers/pick-leader-forecast.js';
 import type { ClientPublishers } from '../model/client/events.js';
 import { balancers, ClientProgram, type Endpoint, type PickerPolicy, RequestTrace } from '../model/client/index.js';
 import { PolicyClock } from '../model/client/policy-clock.js';
@@ -32,6 +33,7 @@ import type { ExistingKeys } from '../model/workload/existing-keys.js';
 import type { ClusterConfig, ResolvedScenario, SwitchCosts } from '../scenario/config.js';
 import { apiserverHosts } from '../scenario/placement.js';
 import { startCpuNeighbours } from './cpu-neighbours.js';
+import { probePeers } from './scrapes/peer-probes.js';
 
 interface ClusterOptions {
   /** Where members and clients publish their events. Subscribe before the cluster is built. */
@@ -76,6 +78,7 @@ export class Cluster {
   /** The CPU of each host. */
   private readonly cpus: ReadonlyMap<string, Cpu>;
   private readonly clientWakeUp: WakeUp;
+  private isProbingPeers = false;
 
   constructor(scenario: ResolvedScenario, seed: string, options: ClusterOptions = {}) {
     const { cluster, network } = scenario;
@@ -107,6 +110,13 @@ export class Cluster {
     this.newClientProgram = this.clientFactory(scenario, publish, options.policyNamed ?? policyNamed);
     this.newDirectProgram = (member) => this.makeDirectProgram(scenario, publish, member);
     this.programs = this.programHosts.map((_, i) => this.newClientProgram(i)) as [ClientProgram, ...ClientProgram[]];
+    if (scenario.client.balancer.name === pickLeaderForecast.name) this.probePeers();
+  }
+
+  /** Lets the members measure their RTTs to each other from now on, unless they already do. Only scrapes show the result. */
+  probePeers(): void {
+    if (!this.isProbingPeers) probePeers(this.simulator, this.network, this.members);
+    this.isProbingPeers = true;
   }
 
   /** Starts what takes CPU time besides etcd and its clients: a software switch, and *neighbours*, which are unrelated programs. */

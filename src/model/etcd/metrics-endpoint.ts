@@ -1,4 +1,10 @@
-import { type MetricRegistry, SCRAPE_ANSWER_BYTES, type ScrapeAnswer, type ScrapeRequest } from '../metrics/index.js';
+import {
+  type MetricSample,
+  SCRAPE_ANSWER_BYTES,
+  SCRAPE_REQUEST_BYTES,
+  type ScrapeAnswer,
+  type ScrapeRequest,
+} from '../metrics/index.js';
 import type { ConnectionEnd } from '../network/types.js';
 import type { ProcessContext } from './context.js';
 import type { Memory } from './memory.js';
@@ -21,19 +27,20 @@ const SCRAPE_US = 2000;
 export function serveMetrics({ network, self, program, metrics }: ProcessContext, measure: () => void): void {
   network.listen(self.host, 'metrics', (raw) => {
     const end = raw as ConnectionEnd<ScrapeAnswer, ScrapeRequest>;
-    const answer = (id: number): void => {
+    const answer = ({ id, method }: ScrapeRequest): void => {
       measure();
-      end.send({ id, values: totals(metrics.registry) }, SCRAPE_ANSWER_BYTES);
+      const samples = method === 'GET' ? metrics.registry.samples() : [];
+      end.send({ id, values: totals(samples), samples }, method === 'GET' ? SCRAPE_ANSWER_BYTES : SCRAPE_REQUEST_BYTES);
     };
-    end.onMessage = ({ id }) => program.run(SCRAPE_US, answer, id);
+    end.onMessage = (request) => program.run(SCRAPE_US, answer, request);
   });
 }
 
 /** The value of each metric, summed over its labels. A histogram gives its `_sum` and its `_count`. */
-function totals(registry: MetricRegistry): ReadonlyMap<string, number> {
+function totals(samples: readonly MetricSample[]): ReadonlyMap<string, number> {
   const values = new Map<string, number>();
   const add = (name: string, value: number): void => void values.set(name, (values.get(name) ?? 0) + value);
-  for (const { name, type, value, buckets = [] } of registry.samples()) {
+  for (const { name, type, value, buckets = [] } of samples) {
     if (type !== 'histogram') add(name, value);
     else {
       add(`${name}_sum`, value);

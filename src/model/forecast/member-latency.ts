@@ -1,5 +1,5 @@
 /*
- * Estimates from scrapes how slow one member would be as the leader. The forecaster keeps one estimate per member.
+ * Keeps what scrapes show of one member's network and disk. leader-cost.ts combines that with the member's RTTs to its peers.
  *
  * A *round* is one scrape interval. A member's *latency* in a round is the RTT of its scrape plus its mean fsync duration
  * since the previous scrape. The RTT includes the wait for the member's CPU and network interface, so it shows overload too.
@@ -14,7 +14,7 @@ const FSYNCS = 'etcd_disk_wal_fsync_duration_seconds_count';
 /** A member is judged as a successor by its worst latency in this many rounds, so that one lucky scrape is not enough. */
 const REMEMBERED_ROUNDS = 3;
 
-interface RoundSample {
+export interface RoundSample {
   readonly round: number;
   /** The shortest RTT of the round's scrapes; infinite if they failed. */
   rttUs: number;
@@ -23,6 +23,8 @@ interface RoundSample {
 
 /** The latencies of one member in the last few rounds. */
 export class MemberLatency {
+  /** The lowest RTT of all scrapes so far. */
+  lowestRttUs = Number.POSITIVE_INFINITY;
   private readonly samples: RoundSample[] = [];
   /** The mean of the last round that had any fsync. */
   private fsyncUs = 0;
@@ -31,6 +33,7 @@ export class MemberLatency {
 
   /** Records a scrape's RTT, which is infinite if the scrape failed. Of several scrapes in one round, the fastest counts. */
   recordRtt(round: number, rttUs: number): void {
+    this.lowestRttUs = Math.min(this.lowestRttUs, rttUs);
     const sample = this.sampleOf(round);
     if (sample !== undefined) {
       sample.rttUs = Math.min(sample.rttUs, rttUs);
@@ -72,7 +75,18 @@ export class MemberLatency {
     return Math.max(...this.samples.map(({ rttUs, fsyncUs }) => rttUs + fsyncUs));
   }
 
-  private sampleOf(round: number): RoundSample | undefined {
+  /** Oldest first. */
+  get recentSamples(): readonly RoundSample[] {
+    return this.samples;
+  }
+
+  /** By how much a sample's RTT exceeds the lowest one; infinite without a response. */
+  addedDelayUs(sample: RoundSample | undefined): number {
+    const rttUs = sample?.rttUs ?? Number.POSITIVE_INFINITY;
+    return Number.isFinite(rttUs) ? rttUs - this.lowestRttUs : rttUs;
+  }
+
+  sampleOf(round: number): RoundSample | undefined {
     return this.samples.find((sample) => sample.round === round);
   }
 }

@@ -8,14 +8,16 @@ interface ScraperParts {
   readonly from: string;
   readonly to: string;
   readonly timeoutUs: number;
+  /** Default: GET. */
+  readonly method?: ScrapeRequest['method'];
 }
 
 type End = ConnectionEnd<ScrapeRequest, ScrapeAnswer>;
 /**
- * Gets the counters, and the time from the request to the response, without the time to connect.
- * After a timeout or a broken connection, the counters are undefined and the RTT is infinite.
+ * Gets the response, and the time from the request to the response, without the time to connect.
+ * After a timeout or a broken connection, the response is undefined and the RTT is infinite.
  */
-type Done = (values: ScrapeAnswer['values'] | undefined, rttUs: number) => void;
+type Done = (answer: ScrapeAnswer | undefined, rttUs: number) => void;
 
 interface InFlightScrape {
   readonly done: Done;
@@ -42,9 +44,13 @@ export class Scraper {
   scrape(done: Done): void {
     const id = this.nextId++;
     this.inFlight.set(id, { done, sentUs: this.parts.simulator.nowUs });
-    if (this.end !== undefined) this.end.send({ id }, SCRAPE_REQUEST_BYTES);
+    if (this.end !== undefined) this.send(this.end, id);
     else this.dial();
     this.parts.simulator.schedule(this.parts.timeoutUs, this.onTimeout, id);
+  }
+
+  private send(end: End, id: number): void {
+    end.send({ id, method: this.parts.method ?? 'GET' }, SCRAPE_REQUEST_BYTES);
   }
 
   private readonly onTimeout = (id: number): void => {
@@ -67,7 +73,7 @@ export class Scraper {
       opened: (end) => {
         this.dialling = false;
         this.end = end;
-        end.onMessage = ({ id, values }) => this.finish(id, values);
+        end.onMessage = (answer) => this.finish(answer.id, answer);
         end.onClose = () => {
           if (this.end !== end) return;
           this.end = undefined;
@@ -75,7 +81,7 @@ export class Scraper {
         };
         for (const [id, scrape] of this.inFlight) {
           scrape.sentUs = this.parts.simulator.nowUs;
-          end.send({ id }, SCRAPE_REQUEST_BYTES);
+          this.send(end, id);
         }
       },
       failed: () => {
@@ -89,10 +95,10 @@ export class Scraper {
     for (const id of [...this.inFlight.keys()]) this.finish(id, undefined);
   }
 
-  private finish(id: number, values: ScrapeAnswer['values'] | undefined): void {
+  private finish(id: number, answer: ScrapeAnswer | undefined): void {
     const scrape = this.inFlight.get(id);
     if (scrape === undefined) return;
     this.inFlight.delete(id);
-    scrape.done(values, values === undefined ? Number.POSITIVE_INFINITY : this.parts.simulator.nowUs - scrape.sentUs);
+    scrape.done(answer, answer === undefined ? Number.POSITIVE_INFINITY : this.parts.simulator.nowUs - scrape.sentUs);
   }
 }

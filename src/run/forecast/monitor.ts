@@ -50,9 +50,9 @@ export class Monitor {
     const { simulator } = this.cluster;
     const atUs = simulator.nowUs;
     this.scrapers.forEach((scraper, i) => {
-      scraper.scrape((values) => {
-        if (values === undefined) this.failedScrapes++;
-        else this.readings[i]!.set(atUs, { atUs, values });
+      scraper.scrape((answer) => {
+        if (answer === undefined) this.failedScrapes++;
+        else this.readings[i]!.set(atUs, { atUs, values: answer.values });
       });
     });
     simulator.schedule(this.intervalUs, this.start, undefined);

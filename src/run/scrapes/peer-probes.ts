@@ -1,7 +1,8 @@
+import type { Simulator } from '../../engine/index.js';
 import { ETCD_RELEASES, type Member } from '../../model/etcd/index.js';
 import type { MemberMetrics } from '../../model/etcd/metrics.js';
 import { tlsCosts } from '../../model/etcd/tls.js';
-import type { Cluster } from '../cluster.js';
+import type { Network } from '../../model/network/index.js';
 
 /** How often a member probes each peer, and how often it adds the smoothed RTT to its histogram: normally, and after a failure. */
 const PROBE_SEC = 4;
@@ -31,7 +32,7 @@ interface Probe {
  *
  * Source: etcd rafthttp/probing_status.go, xiang90/probing.
  */
-export function probePeers({ simulator, network, members }: Cluster): void {
+export function probePeers(simulator: Simulator, network: Network, members: readonly Member[]): void {
   const probers = members.map((member) => ({
     member,
     metrics: undefined as MemberMetrics | undefined,

@@ -11,7 +11,6 @@ import type { Observations } from '../../model/observations.js';
 import type { WorkloadConfig } from '../../model/workload/index.js';
 import type { Cluster } from '../cluster.js';
 import { ApiserverMetrics } from './apiserver-metrics.js';
-import { probePeers } from './peer-probes.js';
 import { type ScrapedMetrics, ScrapeRecord } from './scrape-record.js';
 
 export interface ScrapeOptions {
@@ -49,7 +48,7 @@ export class Scraping {
   /** Attaches the new cluster, and starts the RTT probes between its members. */
   watch(cluster: Cluster): void {
     this.cluster = cluster;
-    probePeers(cluster);
+    cluster.probePeers();
   }
 
   /** Scrapes from now on. */

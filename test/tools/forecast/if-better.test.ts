@@ -1,10 +1,11 @@
-// The default loop of `pick-leader-forecast`, which transfers leadership only to a member that is measurably faster.
+// The default loop of `pick-leader-forecast`, which transfers leadership only to a member that would be a faster leader.
 
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { runScenario } from '../../../src/run/index.js';
-import { invoke } from '../../cli/invoke.js';
+import { emptyFolder, invoke } from '../../cli/invoke.js';
 import { OPTIONS, resolved } from '../../run/scenarios.js';
 
 const START = 'thesis-init-time';
@@ -167,9 +168,9 @@ describe('the successor', () => {
     expect(run(STEADY, { delayMs: 45, cluster: { members }, faults, seconds: 40 }).successors).toEqual(['m3']);
   });
 
-  test('is the next of the faster members, or the fastest with choose: best', () => {
+  test('is the next of the faster members with choose: next, and the fastest with choose: best', () => {
     const faults = [delayOf('m1'), delayOf('m2', { toMs: 20 })];
-    expect(run(STEADY, { delayMs: 5, faults }).successors).toEqual(['m2']);
+    expect(run(STEADY, { delayMs: 5, faults, options: { choose: 'next' } }).successors).toEqual(['m2']);
     expect(run(STEADY, { delayMs: 5, faults, options: { choose: 'best' } }).successors).toEqual(['m3']);
   });
 });
@@ -203,4 +204,13 @@ test.each([
   const { stdout } = await invoke('sweep', STEADY, ...flags, '--replications', '2', '--jobs', '1');
   expect(stdout).toContain('compared with pick-leader');
   expect(stdout.replace(/\s+/g, ' ')).toMatch(sentence);
+});
+
+test('members probe their peers once if the forecaster and --openmetrics both scrape them', async () => {
+  const probeCountsWith = async (balancer: string) => {
+    const file = join(emptyFolder(), 'metrics.txt');
+    await invoke('run', STEADY, '--balancer', balancer, '--set', 'stop.after=12s', '--openmetrics', file);
+    return readFileSync(file, 'utf8').match(/^etcd_network_peer_round_trip_time_seconds_count\S+ \d+/gm)!;
+  };
+  expect(new Set(await probeCountsWith('pick-leader-forecast'))).toEqual(new Set(await probeCountsWith('pick-leader')));
 });

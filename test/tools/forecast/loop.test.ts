@@ -133,8 +133,14 @@ describe('the datagram', () => {
   const lost = '{ members: { egress: { delay: 2ms } }, links: [{ from: monitor, to: client1, loss: 100% }] }';
   const late = '{ members: { egress: { delay: 2ms } }, links: [{ from: monitor, to: client1, delay: 20s }] }';
 
-  test('that never comes leaves the client with round robin', () => {
+  test('that never comes is replaced by polls', () => {
     const { value } = run('model: oracle', { network: lost });
+    expect(value('request_share_m2')).toBeGreaterThan(0.6);
+    expect(value('request_share_m3')).toBeLessThan(0.05);
+  });
+
+  test("that never comes leaves the client of the thesis's loop with round robin", () => {
+    const { value } = run('model: oracle, move: always', { network: lost });
     expect(value('forecast_moves')).toBe(1);
     for (const member of ['m1', 'm2', 'm3']) expect(value(`request_share_${member}`)).toBeCloseTo(1 / 3, 1);
   });

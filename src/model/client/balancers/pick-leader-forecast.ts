@@ -5,9 +5,17 @@
  */
 
 import type { LeaderView } from '../leader-poll.js';
-import { balancer } from '../policy.js';
+import { balancer, type PolicyEnv } from '../policy.js';
 import { picksByName } from './pick-results.js';
 import { rotation } from './round-robin.js';
+
+/** The interval of pick leader's polls, and their timeout. */
+const POLL_US = 5_000_000;
+
+interface NotifiedView extends LeaderView {
+  /** Whether a datagram of the forecaster has arrived. */
+  hasHeard: boolean;
+}
 
 /** Options of the forecaster, which runs elsewhere and informs the clients. */
 export const FORECASTER_OPTIONS = {
@@ -29,12 +37,12 @@ export const FORECASTER_OPTIONS = {
     type: 'one-of',
     words: ['if-better', 'always'],
     default: 'if-better',
-    help: 'when an alarm leads to a transfer: if another member is measurably faster, with a back-off; or always, as in the thesis',
+    help: 'when an alarm leads to a transfer: if another member would be a much faster leader, with a later return; or always, as in the thesis',
   },
   'min-gain': {
     type: 'duration',
     default: '25ms',
-    help: "with move: if-better, how much lower a member's network and disk latency must be than the leader's, besides being at most half",
+    help: "with move: if-better, how much lower a member's network and disk latency must be than the leader's for an alarm to cause a transfer",
   },
   monitor: {
     type: 'one-of',
@@ -45,18 +53,18 @@ export const FORECASTER_OPTIONS = {
   cooldown: { type: 'duration', default: '0s', help: 'minimum time between leadership transfers' },
   choose: {
     type: 'one-of',
-    words: ['next', 'best'],
-    default: 'next',
-    help: 'the new leader, among the members that qualify: the next by id, or the one with the lowest network and disk latency',
+    words: ['next', 'best', 'lowest-cost'],
+    optional: 'lowest-cost, but next with move: always',
+    help: 'the new leader: next by id, best by network and disk latency, or lowest-cost by write latency',
   },
 } as const;
 
 /**
  * The thesis's policy with leader status forecasting (§6.4.2): calls go to the endpoint that the forecaster names.
  *
- * The forecaster watches the leader's counters. It moves leadership from a member that it considers delayed to one that is measurably
- * faster, and informs every client with a datagram, which a network in trouble may delay or lose. Round robin chooses until the
- * first datagram arrives, and while the named endpoint is not connected.
+ * The forecaster watches the leader's counters. It moves leadership from a member that it considers delayed to one that would be
+ * faster, and informs every client with a datagram, which a network in trouble may delay or lose. Round robin chooses while no
+ * leader is known, and while its endpoint is not connected.
  */
 export const pickLeaderForecast = balancer({
   name: 'pick-leader-forecast',
@@ -66,11 +74,12 @@ export const pickLeaderForecast = balancer({
   explanation: 'moves leadership away from a member whose network is predicted to degrade',
   options: FORECASTER_OPTIONS,
   shared(env) {
-    const view: LeaderView & { hasHeard: boolean } = { leader: undefined, hasHeard: false };
+    const view: NotifiedView = { leader: undefined, hasHeard: false };
     env.onNotice?.((endpoint) => {
       view.hasHeard = true;
       if (env.endpoints.includes(endpoint)) view.leader = endpoint;
     });
+    if (env.options.move === 'if-better') pollUntilNotified(env, view);
     return view;
   },
   isStarting: (view) => !view.hasHeard,
@@ -86,3 +95,14 @@ export const pickLeaderForecast = balancer({
     };
   },
 });
+
+/** A client that starts between two scrapes would use round robin until the next one. So it asks the members who leads meanwhile. */
+function pollUntilNotified(env: PolicyEnv, view: NotifiedView): void {
+  if (view.hasHeard) return;
+  for (const endpoint of env.endpoints) {
+    env.askStatus(endpoint, POLL_US, (outcome) => {
+      if (!view.hasHeard && outcome.kind === 'status' && outcome.leader === endpoint) view.leader = endpoint;
+    });
+  }
+  env.after(POLL_US, () => pollUntilNotified(env, view));
+}
