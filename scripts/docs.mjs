@@ -36,6 +36,7 @@ import {
   forecastScoresTable,
   hedgingTable,
   leaderAwareTable,
+  leaderChoiceTable,
   routingTable,
 } from './docs/comparisons.mjs';
 import { distanceFigure } from './docs/distance-figure.mjs';
@@ -96,6 +97,7 @@ export const BLOCKS = {
   'forecast-scores-table': forecastScoresTable,
   'forecast-detection-table': forecastDetectionTable,
   'forecast-by-length-table': forecastByLengthTable,
+  'leader-choice-table': leaderChoiceTable,
   'import-formats-table': importFormatsTable,
   'metrics-table': metricsTable,
   'top-options-table': topOptionsTable,

@@ -26,6 +26,7 @@ const FURTHER_SOURCES = {
   'check-power': ['src/search', 'src/checking', 'scripts/mutation'],
   detection: ['scripts/forecast-detection.mjs'],
   forecast: [...PRESENTATION, 'src/tools/forecast', 'measurements'],
+  'leader-choice': ['scripts/leader-choice.mjs', 'scripts/leader-choice'],
   reproduce: [...PRESENTATION, 'src/tools/reproduce', 'measurements'],
   sensitivity: ['src/tools/reproduce', 'measurements'],
   transcripts: [...PRESENTATION, 'src/search', 'src/checking', 'src/cli', 'src/tools', 'examples'],

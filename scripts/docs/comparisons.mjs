@@ -202,6 +202,41 @@ export function forecastLoopTable() {
   );
 }
 
+/** The default forecaster's score over pick leader's on the drawn cases, by set and by the timing of the fault. */
+export function leaderChoiceTable() {
+  const summary = (title, cases) => {
+    const ratios = cases.map(({ ratio }) => Number(ratio));
+    const meanOf = (values) => values.reduce((sum, value) => sum + value, 0) / values.length;
+    return [
+      title,
+      cases.length,
+      ratios.filter((ratio) => ratio < 0.9).length,
+      ratios.filter((ratio) => ratio > 1.1).length,
+      cases.filter((each) => Number(each.ratio_repeated) > 1.1).length,
+      signedPercent(Math.exp(meanOf(ratios.map(Math.log))) - 1, 0),
+      meanOf(cases.map((each) => Number(each.further_errors))).toFixed(1),
+    ].map(String);
+  };
+  const heldOut = readCsv('leader-choice/held-out.csv');
+  const timings = {
+    none: 'no fault',
+    passing: 'passing fault',
+    lasting: 'lasting fault',
+    recurring: 'recurring fault',
+  };
+  const byTiming = Object.entries(timings).map(([timing, title]) =>
+    summary(
+      `second set, ${title}`,
+      heldOut.filter((each) => each.timing === timing),
+    ),
+  );
+  const slower = ['over 10 % slower', 'still so in 20 further runs'];
+  return markdownTable(
+    ['', 'cases', 'over 10 % faster', ...slower, 'geometric mean', 'further failed requests per run'],
+    [summary('first set', readCsv('leader-choice/development.csv')), summary('**second set**', heldOut), ...byTiming],
+  );
+}
+
 /** F1 by state, on simulated and on recorded data, beside the thesis's table 6.2. */
 export function forecastScoresTable() {
   const states = ['idle', 'delay', 'overload', 'both'];
