@@ -1,4 +1,5 @@
-# pick-leader polls for the leader every 5 s. Here the leader crashes just after a poll.
+# pick-leader polls for the leader every 5 s. Here the leader crashes just after a poll. That timing holds for replication 0,
+# which `run` shows; the other replications of a sweep have their polls at other times.
 #
 #   etcdsim run balancer-stale-view              the table of requests per second shows which member gets them
 name: balancer-stale-view
@@ -31,7 +32,7 @@ workload:
   count: 800
 
 faults:
-  - { at: 5500ms, action: crash, target: leader } # the polls are at 0, 5, 10 s
+  - { at: 5500ms, action: crash, target: leader } # in replication 0, the polls are at 0, 5, 10 s
 
 stop:
   after: 1m

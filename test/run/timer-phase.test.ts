@@ -57,3 +57,19 @@ test('a run that is repeated without its faults keeps its phase, and is not mist
   const keys = [repeated, plain].map((each) => keyOf({ scenario: each, replication: 3, collector: 'metrics' }));
   expect(keys[0]).not.toBe(keys[1]);
 });
+
+test('the forecaster neither scores nor transfers before the load begins', () => {
+  // The clients' wait for m3 takes several scrape intervals, and at this distance the thesis's loop replaces every leader.
+  const scenario = resolved(HUNG_LEADER, {
+    'client.balancer': '{ name: pick-leader-forecast, move: always }',
+    network: '{ members: { egress: { delay: 150ms } }, links: [{ from: client1, to: m3, loss: 100% }] }',
+    'faults[0].at': '100ms',
+    'stop.after': '200ms',
+  });
+  for (const replication of [1, 2]) {
+    const { metrics, timeline } = run(scenario, replication).result;
+    expect(metrics['forecast_scrapes']!.value).toBeGreaterThan(9);
+    expect([metrics['forecast_moves']!.value, metrics['forecast_right']]).toEqual([0, undefined]);
+    expect(timeline[0]!.text).toBe('start: m1 leads');
+  }
+});

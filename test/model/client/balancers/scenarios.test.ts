@@ -130,20 +130,18 @@ describe('a paused follower', () => {
 });
 
 describe('after a crash of the leader', () => {
-  it.each(REPLICATIONS)(
-    'pick leader rotates until its next poll, then goes to the new one (replication %i)',
-    (replication) => {
-      const result = run('balancer-stale-view', 'pick-leader', replication);
-      const leader = result.members.find(({ role }) => role === 'leader')!.name;
-      const other = result.members.find(({ name, role }) => role !== 'leader' && name !== 'm1')!.name;
-      expect(received(result, 'm1', 0, 5)).toBeGreaterThan(240);
-      // The poll just before second 10 ends it.
-      expect(received(result, other, 6, 9)).toBe(75);
-      expect(received(result, leader, 6, 9)).toBe(75);
-      expect(received(result, other, 10, 16)).toBe(0);
-      expect(received(result, leader, 10, 16)).toBe(300);
-    },
-  );
+  // The scenario's timing is that of replication 0, so this test varies the seed.
+  it.each(['1', '2', '3'])('pick leader rotates until its next poll, then goes to the new one (seed %s)', (seed) => {
+    const result = run('balancer-stale-view', 'pick-leader', 0, { seed });
+    const leader = result.members.find(({ role }) => role === 'leader')!.name;
+    const other = result.members.find(({ name, role }) => role !== 'leader' && name !== 'm1')!.name;
+    expect(received(result, 'm1', 0, 5)).toBeGreaterThan(240);
+    // The poll just before second 10 ends it.
+    expect(received(result, other, 6, 9)).toBe(75);
+    expect(received(result, leader, 6, 9)).toBe(75);
+    expect(received(result, other, 10, 16)).toBe(0);
+    expect(received(result, leader, 10, 16)).toBe(300);
+  });
 
   it.each(REPLICATIONS)(
     'leader-aware finds the new one within its rediscovery time (replication %i)',
