@@ -8,34 +8,34 @@ const FILE = fileURLToPath(new URL('../../src/model/observations.ts', import.met
 
 /** When each kind of event happens. */
 const MEANINGS = {
-  started: "The member's process started. `term`, `commitIndex` and `appliedIndex` are what its disk held.",
+  started: "The member's process started. `term`, `commitIndex` and `appliedIndex` are the values on its disk.",
   crashed: "The member's process died.",
   campaigned: 'The member requested votes or, with `preVote`, pre-votes.',
   'became-leader': 'The member won the election of `term`.',
   'stepped-down': 'The member stopped leading.',
-  'leader-changed': 'The member learnt of a new leader, or lost the one that it knew.',
+  'leader-changed': 'The member learnt of a new leader, or no longer knows of any leader.',
   'became-learner': 'The member joined as a learner.',
   'became-voter': 'The learner was promoted to a voter.',
   'voters-miscounted':
-    'The member applied an old membership change after a later snapshot, as etcd does, and now counts other voters.',
-  'out-of-memory': 'The member reached its memory limit, and is killed.',
-  'database-full': "The member's database reached its quota, so no member accepts writes any more.",
+    'The member applied an old membership change after a later snapshot, as etcd does, and now has the wrong voters.',
+  'out-of-memory': 'The member reached its memory limit, and was killed.',
+  'database-full': "The member's database reached its quota, so all members now refuse writes.",
 
   'term-changed': 'The member entered a later term.',
   'vote-stored': 'The term and the vote were written to disk. `candidate` is undefined if there was no vote.',
-  'entries-stored': "Log entries were written to disk. They replace everything from the first one's index on.",
+  'entries-stored': 'Log entries were written to disk. They replace any entries at or after their first index.',
   'snapshot-stored': 'A snapshot replaced the log on disk.',
-  committed: 'The commit index advanced to `index`. `entryTerm` is the term of the entry there.',
+  committed: 'The commit index advanced to `index`. `entryTerm` is the term of that entry.',
   applied: 'One log entry was applied to the key-value store.',
   'snapshot-applied': 'A snapshot replaced the key-value store.',
   configured: 'A new set of voters took effect: the one in the entry at `index`, or the initial one (0).',
   acknowledged: 'The member is about to tell the client that the write in this entry succeeded.',
-  hashed: 'A write was applied, after which the store has this hash.',
-  'lease-checkpointed': 'The log recorded how many seconds a lease has left; 0 stands for all of them.',
-  'expired-leases-restarted': 'A leader restarts these leases, although their revocation may be in flight.',
-  'lease-renewed': 'A leader has renewed a lease; with `ttlSec` 0, it does not know the lease.',
+  hashed: 'A write was applied. `hash` is the resulting hash of the store.',
+  'lease-checkpointed': 'The log recorded how many seconds a lease has left. 0 means the full TTL.',
+  'expired-leases-restarted': 'A leader restarted these expired leases, whose revocation may be in flight.',
+  'lease-renewed': 'A leader renewed a lease. A `ttlSec` of 0 means that it did not find the lease.',
   'leases-expired-in-pause':
-    'A leader has woken from a pause, or was deposed during a write, and revokes these leases without asking a quorum.',
+    'A leader that was paused, or deposed during a write, is revoking these leases without checking for a quorum.',
   'lease-started': 'A new leader restarted a lease with `givenSec` of its `ttlSec` left.',
 
   'message-sent': 'The member sent the message, or tried to.',
@@ -44,25 +44,25 @@ const MEANINGS = {
 
   'disk-written': 'A write reached the disk. It was requested at `askedUs`, and the disk started it at `begunUs`.',
 
-  'operation-ended': 'A call ended, with a response or an error.',
+  'operation-ended': 'A request ended, with a response or an error.',
   'hedge-sent': 'A client sent an extra copy of a read.',
   'hedge-won': 'An extra copy of a read was the first to get a response.',
   'program-panicked': 'A balancer crashed its client program.',
 
-  'request-issued': 'A client made a call.',
-  'request-sent': 'The balancer chose a member, and the call was sent there.',
-  'request-received': 'The call reached the member, and waits for the CPU.',
-  'request-begun': 'The member began to process the call.',
+  'request-issued': 'A client issued a request.',
+  'request-sent': 'The balancer chose a member, and the request was sent to it.',
+  'request-received': 'The request reached the member, and is waiting for the CPU.',
+  'request-begun': 'The member began to process the request.',
   'request-proposed': 'The member proposed the write to Raft. The log entry has the same `sequence`.',
   'request-executed': 'The member applied the write, or read the data, and is about to respond.',
-  'request-ended': 'The client has the response, or gave up.',
+  'request-ended': 'The client received the response, or gave up.',
 
-  'raft-started': 'Raft started with what its storage held.',
+  'raft-started': 'Raft started from its stored state.',
   'raft-became': 'The member entered a new role or term.',
   'raft-appending': 'The leader is about to append this entry.',
   'raft-overwrote': "A follower replaced its entries from this index on with the leader's.",
   'raft-commit-checked': 'The leader checked which entries it may commit.',
-  'raft-configuring': 'A new set of voters is about to take effect. `change` is the newest committed change of it.',
+  'raft-configuring': 'The voters are about to change. `change` is the latest committed membership change.',
   'raft-queued': 'A message was queued. `match` is the last entry that its receiver is known to have.',
   'raft-stepping':
     'A message is about to be processed. With `leaseHeld`, it is a vote request that will be ignored, because a leader is alive.',
@@ -74,23 +74,23 @@ const MEANINGS = {
     'The member will start an election at `endsUs` unless it hears something first. A leader has no `endsUs`.',
 
   'fault-struck':
-    'A fault was injected. `index` is its place in the scenario, `effect` what it [declares](plug-ins.md#the-effect-of-a-fault).',
+    'A fault was injected. `index` is its position in the scenario, and `effect` is its [declared effect](plug-ins.md#the-effect-of-a-fault).',
   'fault-ended': 'A fault ended.',
   'fault-missed': 'A fault had no target, for example because there was no leader.',
-  'operation-refused': 'etcd rejected an operator command. `error` is the error that it returned.',
-  'cluster-upgraded': 'All members have a newer release, so the cluster version was raised.',
+  'operation-refused': 'etcd refused an admin operation. `error` is the error that it returned.',
+  'cluster-upgraded': 'All members run a newer release, so the cluster version was raised.',
   'all-healed': 'Every fault that can be healed was healed.',
 
-  'cpu-used': 'Ten times per second: the member kept a core busy for `busyUs` since the last time.',
+  'cpu-used': 'Ten times per second. `busyUs` is the CPU time that the member used since the previous event.',
 
-  'milestone-reached': 'The workload reached a milestone, for example the `readyz` during control-plane start-up.',
+  'milestone-reached': 'The workload reached a milestone, such as `readyz` during control-plane start-up.',
   'component-began': 'A controller manager or a scheduler acquired the lease, and began to work.',
   'component-lost-lease':
     'A controller manager or a scheduler could not renew its lease in time, and its process ended.',
-  'component-stopped': 'A controller manager or a scheduler that held the lease ended with its machine.',
+  'component-stopped': 'A controller manager or a scheduler exited or lost power while it held the lease.',
 
   'api-call-sent': 'A user, a kubelet or a controller made a call. `apiserver` counts from 0.',
-  'api-call-ended': 'The caller has the response, or gave up. `failure` is the cause, if the call failed.',
+  'api-call-ended': 'The caller received the response, or gave up. If the call failed, `failure` is the cause.',
 };
 
 /** One table per topic, with a line per kind of event: when it happens, and what it holds. */

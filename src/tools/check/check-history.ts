@@ -52,7 +52,7 @@ export async function checkHistory(session: Session, path: string, format: 'tabl
   if (verdict === 'undecided' && violations.length === 0) {
     printStderr('hint: neither a valid order nor a contradiction was found');
     if (history.format === 'operations')
-      printStderr('hint: a watch on all keys shows what became of the writes without a response');
+      printStderr('hint: a watch on all keys would show which unanswered writes took effect');
   }
 }
 

@@ -13,19 +13,19 @@ export const replayCommand = () =>
     )
     .option(
       '--fixed',
-      'runs it as a regression test: on the present code, without its mutant, with exit code 0 if nothing is violated, and 2 if the run no longer judges the recorded property',
+      'runs the counterexample as a regression test, on the current code and without its mutant; exits with 0 if nothing is violated, or with 2 if the run no longer tests the recorded property',
     )
     .option(
       '--raft <program>',
-      'confirms a counterexample of the Raft core on the real etcd-io/raft, in the program built from driver/raft (example: --raft ./etcdsim-raft)',
+      'confirms a Raft core counterexample on the real etcd-io/raft, using the program built from driver/raft (example: --raft ./etcdsim-raft)',
     )
     .option(
       '--safety-only',
-      'with --raft: the library drives the run, and its own answers are judged; with --fixed, this confirms a fix in the library',
+      'with --raft: checks the library itself instead of comparing it with the simulator; add --fixed to confirm a fix in the library',
     )
     .option(
       '--waive <property>',
-      'does not check this property, as in the search that found the counterexample; can be repeated (example: --waive election-quorum)',
+      'does not check this property; use it if the original search waived the property too; can be repeated (example: --waive election-quorum)',
       (name, earlier: string[] | undefined) => [...(earlier ?? []), name],
     )
     .option('--out <folder>', 'also writes the counterexample, its diagrams and its ShiViz log to this folder')

@@ -69,7 +69,7 @@ export async function readCoreOnly(
     notes.push(`not exercised, since the program's greeting does not opt in: ${notOptedIn.join(', ')}`);
   if (missing.length > 0) notes.push(`not exercised, since ${title} lacks them: ${missing.join(', ')}`);
   const exempt = safetyOnly && isOtherRaft ? [ONE_UNCOMMITTED_CHANGE] : [];
-  if (exempt.length > 0) notes.push(`not checked, since only etcd-io/raft has to keep it: ${exempt.join(', ')}`);
+  if (exempt.length > 0) notes.push(`not checked, since it applies only to etcd-io/raft: ${exempt.join(', ')}`);
   if (lacks.includes('StableLeader')) exempt.push(...stableLeaderProperties());
   return { flag, raft, safetyOnly, without: precautions, lacks, exempt, notes };
 }
@@ -79,7 +79,7 @@ function libraryNotes(title: string, safetyOnly: boolean | undefined): string[] 
   if (safetyOnly) return [`${title} drove every run, and was not compared with etcdsim's port`];
   return [
     `every call was compared with ${title}`,
-    `about one run in ${COMPARED_ONLY_ONE_IN} draws settings that give up a guarantee, and is only compared`,
+    `about one run in ${COMPARED_ONLY_ONE_IN} uses settings that give up a guarantee, and is only compared`,
   ];
 }
 

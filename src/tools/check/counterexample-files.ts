@@ -44,7 +44,7 @@ export function counterexampleText(
   if (counterexample.violation.property === SAME_AS_LIBRARY) {
     lines.push(
       'safety was not judged: the library differs from the port, which may be a bug or may be harmless',
-      "hint: add --safety-only to have the invariants judge the library's own answers",
+      'hint: add --safety-only to check the library itself against the invariants',
     );
   }
   const words = [path];

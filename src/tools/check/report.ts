@@ -36,9 +36,9 @@ export function noViolationReport({ explored, properties, notes }: Pass, subject
     title: answer,
     sections: [
       {
-        question: [`Random schedules of requests and faults looked for a bug in ${subject}.`],
+        question: [`Random schedules of requests and faults were used to search for bugs in ${subject}.`],
         answer,
-        reason: searched === '' ? '' : `The search took ${searched}.`,
+        reason: searched === '' ? '' : `The search covered ${searched}.`,
         table: { head, rows: rows.map((cells) => ({ cells })) },
         notes: [
           ...notes.map((note) => `${capital(note)}.`),
@@ -69,7 +69,7 @@ export function mutantReport(
     title: answer,
     sections: [
       {
-        question: ['Known bugs of Raft and etcd were injected one at a time. Does a check find them?'],
+        question: ['Known Raft and etcd bugs were injected one at a time. Does a check find them?'],
         answer,
         reason: '',
         table: { head: ['bug', 'violates'], rows },

@@ -119,7 +119,7 @@ describe('the real etcd-io/raft', { tags: 'go', timeout: BUILD_TIMEOUT_MS }, () 
       });
       const { exitCode, stdout } = await search(program, 3, '--waive', 'Election Quorum');
       expect(stdout).toMatch(
-        /Linearizability.*my-raft lacks them: ReadIndex\n.*keep it: One Uncommitted Change\nwaived, and so not checked: Election Quorum/s,
+        /Linearizability.*my-raft lacks them: ReadIndex\n.*only to etcd-io\/raft: One Uncommitted Change\nwaived, and so not checked: Election Quorum/s,
       );
       expect(stdout).toContain('does not opt in: EmptyLog, StableLeader');
       expect(stdout).not.toMatch(/stable leader|A Leader Stays/);
