@@ -292,8 +292,9 @@ export function policyNamed(name: string): PickerPolicy {
 /**
  * A packet switch that runs as a program on the cores of the hosts that it connects, and so takes their CPU time.
  *
- * Model: packets do not wait until the testbed's software switch gets CPU time. Under overload, latencies are lower
- * than the measured ones. The delay that the switch causes on an idle machine is part of the measured base latency.
+ * Model: when the testbed's software packet switch is simulated, it uses CPU time, but packets do not wait for it to be scheduled.
+ * Under overload, simulated latencies are therefore lower than measured ones. The delay that the switch adds on an idle machine is
+ * included in the measured base latency.
  *
  * @returns the function to call for each packet
  */

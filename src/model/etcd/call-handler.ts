@@ -124,7 +124,8 @@ export class CallHandler {
         return;
       }
       case 'lease-time-to-live': {
-        // Model: a follower answers LeaseTimeToLive itself, and knows only whether the lease exists. etcd asks the leader for the time.
+        // Model: a follower responds to LeaseTimeToLive itself, although it knows only whether the lease exists. In etcd, the
+        // follower asks the leader for the remaining time.
         const { leaseId } = request;
         const remainingUs = lessor.remainingUs(leaseId, simulator.nowUs);
         const ttlSec = remainingUs === undefined ? -1 : Math.floor(remainingUs / 1e6);
@@ -184,8 +185,8 @@ export class CallHandler {
         done(bytes > MAX_RESPONSE_BYTES && !isStreamed ? ETCD_ERRORS.responseTooLarge : outcome);
       };
       const bytes = outcomeBytes(outcome);
-      // Model: the chunks of a streamed range are as large as the largest request. etcd begins with ten keys, so the
-      // first ones arrive a little earlier in reality.
+      // Model: a streamed range is split into equal chunks, each up to the maximum request size. etcd starts with a chunk of only
+      // ten keys, so in reality the first keys arrive slightly earlier.
       const parts = isStreamed ? Math.max(Math.ceil(bytes / config.raft.maxRequestBytes), 1) : 1;
       const releaseMemory = bytes < LARGE_RESPONSE_BYTES ? undefined : memory.read(outcome, { bytes, chunks: parts });
       const readPart = (left: number): void => {

@@ -14,8 +14,9 @@ import type { MvccStore } from './storage/index.js';
 import type { WatchService } from './watch-service.js';
 
 /**
- * The CPU time to gather, format and compress the metrics. Model: a scrape of a member always costs the same CPU time,
- * and the request and the response have fixed sizes.
+ * The CPU time to gather, format and compress the metrics.
+ *
+ * Model: every scrape of a member takes the same CPU time, and its request and response have fixed sizes.
  */
 const SCRAPE_US = 2000;
 

@@ -35,8 +35,8 @@ const REDIAL_US = 100_000;
 /**
  * TCP's keepalive on a reader's connection. Source: client/pkg/transport/transport.go, and Go's defaults.
  *
- * Model: keepalive probes between members are 15 s apart, as in builds with Go 1.23 and later (since etcd 3.5.19). Earlier builds
- * of 3.5 wait 30 s, so they give up a silent stream after 300 s instead of 165 s.
+ * Model: TCP keepalive probes between members are sent 15 s apart, as in etcd builds that use Go 1.23 or later (since etcd 3.5.19).
+ * Earlier 3.5 builds send them 30 s apart, and therefore close a silent peer stream after 300 s instead of 165 s.
  */
 export const KEEPALIVE = { idleUs: 30_000_000, intervalUs: 15_000_000, probes: 9 };
 
@@ -46,8 +46,8 @@ export const KEEPALIVE = { idleUs: 30_000_000, intervalUs: 15_000_000, probes: 9
  * It learns nothing of lost packets. Only if the socket's buffer is full, and stays so for the write timeout, does it give the
  * connection up. Source: etcd, rafthttp/stream.go (streamWriter).
  *
- * Model: the send buffer of a stream between members keeps its initial size, and the kernel of a paused member accepts any
- * amount. Linux enlarges a buffer that has been full, so after heavy traffic a write times out later in reality.
+ * Model: the send buffer of a stream between members never grows, and a paused member's kernel accepts any amount of data. Linux
+ * enlarges a send buffer that has filled up, so after heavy traffic a real write times out later than a simulated one.
  */
 export class StreamWriter {
   private readonly link: PeerLink;

@@ -27,8 +27,10 @@ interface InFlightScrape {
 /**
  * Scrapes one member's /metrics over the simulated network, so that a scrape suffers from the same delays and losses as other traffic.
  *
- * The connection stays open (HTTP keep-alive) until a scrape fails. Model: a late response from a member does not delay
- * the next scrape. Prometheus waits for the response, or for a timeout that is at most the interval.
+ * The connection stays open (HTTP keep-alive) until a scrape fails.
+ *
+ * Model: the forecaster starts its next scrape on time even if the member has not yet responded to the previous one. Prometheus
+ * first waits for the response or for the scrape timeout, which is at most one scrape interval.
  */
 export class Scraper {
   private readonly parts: ScraperParts;

@@ -27,8 +27,8 @@ interface Probe {
 /**
  * Lets members measure the round trips to each other for `etcd_network_peer_round_trip_time_seconds`, as long as the run lasts.
  *
- * Model: the members' probes of each other send nothing. Their times follow from the mean delays and from the work that
- * waits for the CPU at that moment. On a busy machine they vary less than in reality.
+ * Model: the probes with which members measure their peer RTTs do not send any packets. Each RTT is calculated from the mean
+ * network delays and the work that is waiting for the CPU at that moment. On a busy machine, these RTTs vary less than real ones.
  *
  * Source: etcd rafthttp/probing_status.go, xiang90/probing.
  */

@@ -21,9 +21,8 @@ export interface ScrapeOptions {
 /**
  * A Prometheus that scrapes every member and every apiserver, and keeps all samples.
  *
- * Model: the scrapes of `--openmetrics` reach every running process at once, and cost it nothing. A real scrape takes a
- * few milliseconds of a member's time, and fails if the network does. So a run gives the same results with and without
- * them.
+ * Model: the scrapes for `--openmetrics` reach every running process instantly and use none of its CPU time, so they do not change
+ * the results of a run. A real scrape takes a few milliseconds of a member's time, and fails if the network is down.
  */
 export class Scraping {
   readonly apiservers: ApiserverMetrics;
