@@ -97,7 +97,7 @@ export async function repetitionOf(run: RunToRepeat, files = loadedFiles(run.val
 }
 
 function unavailableText(file: string): string {
-  return `${file} is missing here, or has changed since the run`;
+  return `${file} is missing here, or has changed since the run; a relative path is looked up in the current folder`;
 }
 
 function loadedFiles({ described }: ValidScenario): KnownFiles {
