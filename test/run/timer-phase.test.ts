@@ -73,3 +73,21 @@ test('the forecaster neither scores nor transfers before the load begins', () =>
     expect(timeline[0]!.text).toBe('start: m1 leads');
   }
 });
+
+test('the forecaster reacts to a delay in its first scrape interval as soon as to a later one', {
+  tags: 'long',
+}, () => {
+  const [early, late] = [1, 11].map((atSec) => {
+    const scenario = resolved(HUNG_LEADER, {
+      'client.balancer': 'pick-leader-forecast',
+      faults: `[{ at: ${atSec}s, action: egress-delay, target: m1, delay: 300ms }]`,
+      'stop.after': `${atSec + 12}s`,
+    });
+    const reactionsSec = Array.from({ length: 10 }, (_, i) => {
+      const transfer = run(scenario, i).result.timeline.find(({ text }) => text.startsWith('forecast:'));
+      return transfer!.timeMs / 1000 - atSec;
+    });
+    return reactionsSec.reduce((sum, each) => sum + each) / reactionsSec.length;
+  });
+  expect(Math.abs(early! - late!)).toBeLessThan(1);
+});
