@@ -59,10 +59,14 @@ export function endsOf({ tried, range }: Pick<Limit, 'tried' | 'range'>): {
 
 /** Whether all values gave exactly the same metrics, so that the search says nothing about the setting. */
 export function hasNoEffect({ tried }: Pick<Limit, 'tried'>): boolean {
-  const firstRuns = tried.map(({ runs }) => runs[0]!);
   // Runs that were stopped early may only have been alike so far.
-  if (firstRuns.length < 2 || firstRuns.some(isStopped)) return false;
-  return new Set(firstRuns.map(({ metrics }) => JSON.stringify(metrics))).size === 1;
+  if (tried.length < 2 || tried.some(({ runs, passes }) => runs.some(isStopped) || passes !== tried[0]!.passes))
+    return false;
+  // Values differ in how many replications they have, and perhaps only a later replication shows the effect.
+  const { runs: mostRuns } = tried.reduce((one, other) => (other.runs.length > one.runs.length ? other : one));
+  return tried.every(({ runs }) =>
+    runs.every(({ metrics }, i) => JSON.stringify(metrics) === JSON.stringify(mostRuns[i]!.metrics)),
+  );
 }
 
 interface Headroom {

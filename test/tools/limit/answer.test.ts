@@ -2,6 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { hasNoEffect, type TriedValue } from '../../../src/tools/limit/limit.js';
 import { emptyFolder, invoke } from '../../cli/invoke.js';
 
 const WRITES = `
@@ -32,4 +33,22 @@ test('a setting without effect has no headroom', async () => {
     noEffect: true,
   });
   expect(await limit('--vary', 'load=1..1000')).toContain('has no effect');
+});
+
+test('a setting has an effect even if only a later replication shows it', () => {
+  const valueWith = (...errors: readonly number[]) => ({
+    passes: true,
+    runs: errors.map((value) => ({ metrics: { errors: { value, unit: 'count' } } })),
+  });
+  const isWithoutEffect = (...tried: readonly object[]) => hasNoEffect({ tried: tried as TriedValue[] });
+  expect(isWithoutEffect(valueWith(0), valueWith(0, 0), valueWith(0, 1))).toBe(false);
+  expect(isWithoutEffect(valueWith(0), valueWith(0, 1), valueWith(0, 1))).toBe(true);
+});
+
+test("varying one host's packet loss warns that the host loses its delay", async () => {
+  const path = join(emptyFolder(), 'writes.yaml');
+  writeFileSync(path, WRITES);
+  const vary = ['--vary', 'network.hosts.m1.egress.loss=0.1%..0.2%', '--precision', '100%', '--replications', '1'];
+  const { stderr } = await invoke('limit', path, ...vary, '--jobs', '1');
+  expect(stderr.match(/m1 loses its delay/g)).toHaveLength(1);
 });
