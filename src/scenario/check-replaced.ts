@@ -10,6 +10,20 @@ import type { CheckContext } from './check-context.js';
 import { lineToPaste } from './examples.js';
 import { formatPath, isMap, type KeyPath, valueAt } from './path.js';
 import { MONITOR_HOST } from './resolve-network.js';
+import { VOLUME_TYPES } from './volumes.js';
+
+/** A key that chooses a preset, and the keys whose values that preset brings along. */
+const SET_BY_PRESET: Readonly<Record<string, readonly string[]>> = {
+  profile: ['delay', 'jitter', 'loss', 'distribution'],
+  volume: ['fsync', 'write-rate'],
+};
+
+/** Keys that only describe another key's value, and so mean nothing if that one is switched off. */
+const DETAIL_OF: Readonly<Record<string, string>> = {
+  distribution: 'jitter',
+  correlation: 'jitter',
+  'loss-correlation': 'loss',
+};
 
 /** One host's map of settings, and the group's map that it replaces. */
 interface Replacement {
@@ -31,10 +45,14 @@ export function checkReplaced(context: CheckContext): void {
 }
 
 function warnOfDroppedKeys({ data, add }: CheckContext, { host, path, groupPath }: Replacement): void {
-  const [own, ofGroup] = [valueAt(data, path), valueAt(data, groupPath)];
+  const [own, written] = [valueAt(data, path), valueAt(data, groupPath)];
+  const ofGroup = VOLUME_TYPES.some((type) => type === written) ? { volume: { type: written } } : written;
   if (!isMap(own) || !isMap(ofGroup)) return;
-  // A volume brings its own fsync latency.
-  const isReplaced = (key: string): boolean => key in own || (key === 'fsync' && 'volume' in own);
+  const isReplaced = (key: string): boolean =>
+    key in own ||
+    Object.keys(own).some((preset) => SET_BY_PRESET[preset]?.includes(key)) ||
+    (key === 'profile' && ['delay', 'jitter', 'loss'].every((each) => each in own)) ||
+    isOff(own[DETAIL_OF[key] ?? key]);
   const dropped = Object.entries(ofGroup).filter(([key, value]) => !isReplaced(key) && !isOff(value));
   if (dropped.length === 0) return;
 
@@ -43,7 +61,7 @@ function warnOfDroppedKeys({ data, add }: CheckContext, { host, path, groupPath 
     atKey: true,
     message: `replaces all of ${formatPath(groupPath)}, so ${host} loses its ${listed(dropped.map(([key]) => key))}`,
     advise: (place) => ({
-      hint: `the two are not merged; repeat what ${host} should keep, or give it another value, such as 0:`,
+      hint: `the two are not merged; repeat what ${host} should keep, or switch it off with 0 or unlimited:`,
       examples:
         place === 'flag'
           ? dropped.map(([key, value]) => lineToPaste({ path: [...path, key], value }, place))

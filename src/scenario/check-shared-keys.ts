@@ -106,13 +106,16 @@ function inheritedSize(own: DeclaredKeys, { streams, prefilled, isWriter }: Neig
 
     const source = isPrefilled ? 'cluster.prefill' : `the stream ${givers[0]!.stream}`;
     const path = ['workload', 'streams', own.stream];
-    const example = { path: [...path, 'value-size'], value: `${DEFAULT_VALUE_BYTES}B` };
+    // If a stream that needs its keys asked for more than another stream, it would override that stream's size.
+    const suggestedBytes =
+      own.use === 'writes' || isFromWriter ? DEFAULT_VALUE_BYTES : Math.min(bytes, DEFAULT_VALUE_BYTES);
+    const example = { path: [...path, 'value-size'], value: `${suggestedBytes}B` };
     return {
       path,
       atKey: true,
       message: `has no value-size, so ${isWriter ? 'it writes' : 'its keys begin with'} values of ${bytes} bytes, the size that ${source} gives the same keys`,
       advise: (place) => ({
-        hint: 'write the size that you mean, such as the default:',
+        hint: 'write the size that you mean, for example:',
         examples: [lineToPaste(example, place)],
       }),
       isWarning: true,

@@ -59,9 +59,10 @@ function checkStartTime({ file, add }: CheckContext, option: readonly string[], 
   if (endUs === undefined || atUs === undefined || atUs < endUs) return;
   add({
     path: ['workload', ...option],
-    message: `would begin after the end of the run, which is at ${durationText(endUs)}`,
+    message: 'would begin after the end of the run',
     hint: 'raise stop.after, or begin sooner',
     isWarning: true,
+    isCorrected: true,
   });
 }
 

@@ -110,9 +110,11 @@ export function parseScenario(input: string | Uint8Array, fileName: string, opti
 
   // 5. Resolve the scenario. Only then can its need for memory be estimated.
   const scenario = resolve(file, sweep);
-  // A disabled setting gets no warning if an axis enables it. A cell that stands in for the scenario says nothing about other cells.
-  const isEnabled = (problem: Problem) => problem.isDisabled && (validData !== data || fixedByAxes.includes(problem));
-  const ownWarnings = checkWarnings.slice(0, MAX_PROBLEMS).filter((problem) => !isEnabled(problem));
+  // If only the cells run, a warning that the sweep checks in every cell counts only if the sweep has found it too.
+  const isCheckedInCells = ({ isDisabled, isCorrected }: Problem) => runsOnlyCells && (isDisabled || isCorrected);
+  const isFixed = (problem: Problem) =>
+    isCheckedInCells(problem) && (validData !== data || fixedByAxes.includes(problem));
+  const ownWarnings = checkWarnings.slice(0, MAX_PROBLEMS).filter((problem) => !isFixed(problem));
   const scenarioWarnings = [...ownWarnings, ...checkMemory(scenario, options.heapBytes)].map(withPlace);
   const warnings = inFileOrder([
     ...shortNameWarnings(nameUses, nameContext),

@@ -121,3 +121,24 @@ test("a host's own delay replaces its group's without a warning", () => {
   const network = { members: { egress: { delay: '5ms', loss: '0%' } }, hosts: { m1: { egress: { delay: '50ms' } } } };
   expect(warningsOf({ network })).toEqual([]);
 });
+
+test.each([
+  [{ delay: '5ms', jitter: '1ms' }, { profile: 'lte' }],
+  [{ profile: 'lte' }, { delay: '5ms', jitter: '1ms', loss: '0%' }],
+  [
+    { delay: '5ms', jitter: '1ms', distribution: 'normal' },
+    { delay: '5ms', jitter: '0ms' },
+  ],
+])("a group's %j is fully replaced by a host's %j", (ofGroup, own) => {
+  expect(warningsOf({ network: { members: { egress: ofGroup }, hosts: { m1: { egress: own } } } })).toEqual([]);
+});
+
+test("a member's own fsync latency drops the limits of the cluster's volume", () => {
+  const cluster = { disk: 'gp3', members: [{ name: 'm1', disk: { fsync: '3ms' } }] };
+  expect(warningsOf({ cluster })).toMatchObject([{ message: expect.stringContaining('m1 loses its volume') }]);
+});
+
+test('a sweep does not warn of a dropped delay that its axis supplies', () => {
+  const network = { members: { egress: { delay: '5ms' } }, hosts: { m1: { egress: { loss: '1%' } } } };
+  expect(warningsOf({ network }, { vary: { 'network.hosts.m1.egress.delay': ['5ms', '50ms'] } })).toEqual([]);
+});
