@@ -29,8 +29,8 @@ export function faultLabel(fault: FaultConfig, index: number): string {
 }
 
 /** How metrics and messages name a part of the load: `the stream burst (at 30 s)`. */
-export function loadPartLabel(part: string, atUs: number): string {
-  return `${part} (at ${clockText(atUs)})`;
+export function loadPartLabel(part: string, atUs: number, since?: string): string {
+  return `${part} (${since === undefined ? `at ${clockText(atUs)}` : `${clockText(atUs)} after ${since}`})`;
 }
 
 /** Whether it is a stream or a rollout, rather than a fault or the whole workload. */

@@ -41,7 +41,7 @@ export const OPTIONS = {
   'roll-out-at': {
     type: 'duration',
     optional: 'never',
-    help: 'when all of these Deployments get a new version, as a rolling update',
+    help: 'when all of these Deployments get a new version, as a rolling update; with starts, counted from when the nodes have joined',
   },
   'pod-lists': {
     type: 'rate',
