@@ -45,6 +45,12 @@ describe('a sweep with assertions', () => {
     expect(answerTo(nodes, p99).answer).toBe(`api_latency_p99 < 1s passes ${where}`);
   });
 
+  test('does not say that each assertion fails everywhere if only their combination does', () => {
+    const sweep = madeUpSweep(nodes, ([count]) => ({ api_latency_p99: Number(count), unanswered: 0 }));
+    const assertions = asserted('api_latency_p99 < 2000', 'api_latency_p99 > 2000');
+    expect(sweepAnswer({ ...sweep, assertions }).answer).toMatch(/^None of the 4 cells passes both /);
+  });
+
   test('has a limit for each value of another axis', () => {
     const axes = { [NODES]: ['10', '20', '30'], [DISK]: ['ssd', 'slow'] };
     const { answer } = answerTo(axes, ([count, disk]) => (disk === 'slow' ? 40 : 1) * Number(count));
