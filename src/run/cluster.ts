@@ -110,12 +110,13 @@ export class Cluster {
     this.newClientProgram = this.clientFactory(scenario, publish, options.policyNamed ?? policyNamed);
     this.newDirectProgram = (member) => this.makeDirectProgram(scenario, publish, member);
     this.programs = this.programHosts.map((_, i) => this.newClientProgram(i)) as [ClientProgram, ...ClientProgram[]];
-    if (scenario.client.balancer.name === pickLeaderForecast.name) this.probePeers();
+    // A forecaster needs the peer RTTs. On a real cluster it finds them, since the members are older than a few seconds.
+    if (scenario.client.balancer.name === pickLeaderForecast.name) this.probePeers({ reportsAtOnce: true });
   }
 
   /** Lets the members measure their RTTs to each other from now on, unless they already do. Only scrapes show the result. */
-  probePeers(): void {
-    if (!this.isProbingPeers) probePeers(this.simulator, this.network, this.members);
+  probePeers(options: Parameters<typeof probePeers>[1] = {}): void {
+    if (!this.isProbingPeers) probePeers(this, options);
     this.isProbingPeers = true;
   }
 

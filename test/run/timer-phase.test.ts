@@ -80,6 +80,8 @@ test('the forecaster reacts to a delay in its first scrape interval as soon as t
   const [early, late] = [1, 11].map((atSec) => {
     const scenario = resolved(HUNG_LEADER, {
       'client.balancer': 'pick-leader-forecast',
+      workload: '{ kind: open-loop, operations: { put: 1, lget: 1 }, value-size: 700B, key-space: 50, rate: 12/s }',
+      'network.members.egress.delay': '0ms',
       faults: `[{ at: ${atSec}s, action: egress-delay, target: m1, delay: 300ms }]`,
       'stop.after': `${atSec + 12}s`,
     });

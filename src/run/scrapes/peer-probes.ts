@@ -31,8 +31,17 @@ interface Probe {
  * network delays and the work that is waiting for the CPU at that moment. On a busy machine, these RTTs vary less than real ones.
  *
  * Source: etcd rafthttp/probing_status.go, xiang90/probing.
+ *
+ * @param reportsAtOnce whether the members count as old enough for their first report when the first second has passed
  */
-export function probePeers(simulator: Simulator, network: Network, members: readonly Member[]): void {
+export function probePeers(
+  {
+    simulator,
+    network,
+    members,
+  }: { readonly simulator: Simulator; readonly network: Network; readonly members: readonly Member[] },
+  { reportsAtOnce = false } = {},
+): void {
   const probers = members.map((member) => ({
     member,
     metrics: undefined as MemberMetrics | undefined,
@@ -48,7 +57,7 @@ export function probePeers(simulator: Simulator, network: Network, members: read
     const { handshakeUs } = tlsCosts(from.config, 'members');
     return (roundTrips + (from.config.tls?.members ?? 0)) * rttUs + requestUs + 2 * handshakeUs;
   };
-  const onSecond = (): void => {
+  const ageOneSecond = (): void => {
     for (const prober of probers) {
       const { member } = prober;
       if (!member.up || member.condition.isPaused) continue;
@@ -67,9 +76,12 @@ export function probePeers(simulator: Simulator, network: Network, members: read
         probe.reportAtSec = ageSec + (probe.failed ? REPORT_FAILED_SEC : REPORT_SEC);
       }
     }
-    simulator.schedule(1_000_000, onSecond, undefined);
   };
-  simulator.schedule(1_000_000, onSecond, undefined);
+  const onSecond = (seconds: number): void => {
+    for (let i = 0; i < seconds; i++) ageOneSecond();
+    simulator.schedule(1_000_000, onSecond, 1);
+  };
+  simulator.schedule(1_000_000, onSecond, reportsAtOnce ? REPORT_FAILED_SEC : 1);
 }
 
 function newProbe(to: Member, roundTrips: number): Probe {
