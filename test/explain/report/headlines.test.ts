@@ -47,8 +47,11 @@ describe('a sweep with assertions', () => {
 
   test('does not say that each assertion fails everywhere if only their combination does', () => {
     const sweep = madeUpSweep(nodes, ([count]) => ({ api_latency_p99: Number(count), unanswered: 0 }));
-    const assertions = asserted('api_latency_p99 < 2000', 'api_latency_p99 > 2000');
-    expect(sweepAnswer({ ...sweep, assertions }).answer).toMatch(/^None of the 4 cells passes both /);
+    const assertions = asserted('api_latency_p99 < 2s', 'api_latency_p99 > 2s');
+    expect(
+      sweepAnswer({ ...sweep, text: 'name: a\nworkload: { kind: kubernetes }\nstop: { after: 9s }', assertions })
+        .answer,
+    ).toMatch(/^None of the 4 cells passes both /);
   });
 
   test('has a limit for each value of another axis', () => {
