@@ -54,9 +54,10 @@ stop: { after: ${Math.ceil(40 + 1.2 * aloneSec)}s }`);
   },
 );
 
+/** The real starts ran on etcd 3.5.30, which returns slowly after a partition. */
 const startWith = (fault: string) =>
   run(`
-cluster: { members: 3, leader: m1, version: "3.5" }
+cluster: { members: 3, leader: m1, version: "3.5", patch: 30 }
 network: { members: { egress: { delay: 10ms } } }
 workload: { kind: kube-apiserver-init, version: "1.34" }
 faults: [{ ${fault} }]
