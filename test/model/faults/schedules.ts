@@ -137,6 +137,7 @@ export function stateUnder(injections: ReadonlySet<Injection>, test: TestCluster
           fsyncFactor: worst(member, 'slow-disk', 'factor', 1),
           fsyncExtraUs: worst(member, 'slow-disk', 'extraUs', 0),
           ignoresQuota: false,
+          holdsElections: false,
           distrustsCertificates: worst(member, 'clock-jump', 'byUs', 0) > 3600e6,
           clockRate: rates.sort((a, b) => Math.max(b, 1 / b) - Math.max(a, 1 / a))[0] ?? 1,
           messageLossRatio: worst(member, 'message-loss', 'ratio', 0),

@@ -10,6 +10,7 @@ const BROKEN_CLAIMS: Readonly<Record<string, string>> = {
   // Elections.
   'second-vote-in-a-term': 'a follower votes once in a term',
   'vote-without-log-check': 'does not vote for a candidate whose log is older',
+  'pre-vote-without-log-check': 'rejects a MsgPreVote at log 0/0',
   'length-before-term': 'does not vote for a candidate whose log is older',
   'vote-not-remembered': 'a StateFollower gives its vote in a newer term',
   'elections-despite-a-lease': 'a follower that hears its leader ignores campaigns',
