@@ -88,7 +88,9 @@ describe('the results that ship', () => {
     expect(widest(text)).toBeLessThanOrEqual(100);
     expect(text.match(/^Kubernetes 1\.\d+(?= \()/gm)).toEqual(['Kubernetes 1.19', 'Kubernetes 1.34']);
     // 1 - 82.486 / 104.395 in table 6.1, and 1 - 67.9 / 94.5 in measurements/.
-    expect(text.replace(/\s+/g, ' ')).toMatch(/1\.19 \(the thesis measured 21 %\) .* 1\.34 \(we measured 28 %\)/);
+    expect(text.replace(/\s+/g, ' ')).toMatch(
+      /1\.19 by \d+ % \(the thesis measured 21 %\) .* 1\.34 by \d+ % \(we measured 28 %\)/,
+    );
     expect(text).toMatch(/^ +45 ms +104\.4 s .* fitted$/m);
     expect(text).toMatch(/^ +45 ms +94\.5 s +9\d\.\d s +67\.9 s +6\d\.\d s +1\.39 +1\.\d\d +- +held out$/m);
   });
