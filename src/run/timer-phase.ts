@@ -2,7 +2,7 @@
  * Spreads the replications of a scenario over the *phases* of the balancers' timers: how far each timer is into its period at 0 s.
  *
  * A fault on a real cluster can come at any time between two status polls. If every replication began just after a poll, a leader that
- * hangs at 14 s would be noticed 4 s sooner than one that hangs at 15 s, and the confidence interval would not show that.
+ * hangs at 13 s would stop pick leader's writes for 1.9 s, and one that hangs at 14 s for 5.9 s, each with a narrow confidence interval.
  *
  * So before the load begins, the balancers' clock skips ahead by an amount that depends on the replication. The cluster's clock does
  * not skip: it runs only while a balancer waits for a response, and elections are held off during that time. A balancer without timers
