@@ -70,7 +70,7 @@ export interface EpisodeSetting {
 
 const RECORDED: EpisodeSetting = {
   name: 'recorded',
-  summary: 'as recorded on a real cluster: episodes of 40-60 s, 20-200 clients, a scrape every second',
+  summary: 'episodes of 40-60 s with 20-200 clients and a scrape every second, as in our recording of real etcd',
   scenario: 'forecast-recorded',
   durationS: { min: 40, max: 60 },
   delayMs: { min: 100, max: 400 },
@@ -92,7 +92,7 @@ const RECORDED: EpisodeSetting = {
 
 const THESIS: EpisodeSetting = {
   name: 'thesis',
-  summary: 'as in the thesis: episodes of 5 minutes, 1000 clients with 100 reads each, a scrape every 5 s',
+  summary: 'episodes of 5 minutes with 1000 clients, 100 reads per client and a scrape every 5 s',
   scenario: 'forecast-thesis',
   durationS: { min: 300, max: 300 },
   // The thesis says "a large delay" without a number.
@@ -123,7 +123,7 @@ export const EPISODE_SETTINGS: readonly EpisodeSetting[] = [
   {
     ...RECORDED,
     name: 'regimes',
-    summary: 'faults other than the four states, as severe as in `recorded`',
+    summary: 'other kinds of faults, about as severe as those of `recorded`',
     episodes: 40,
     regimes: ['slow-disk', 'lossy-link', 'follower-delay', 'follower-overload', 'moving-leader'],
   },

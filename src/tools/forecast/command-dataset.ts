@@ -7,13 +7,19 @@ import { EPISODE_SETTINGS } from '../../run/forecast/episode.js';
 /** `etcdsim forecast dataset`: simulates episodes with faults and records the leader's counters. */
 export const dataSetCommand = () =>
   newCommand('dataset')
-    .description("Simulates episodes of idleness, delay, overload and both, and records the leader's counters.")
+    .description(
+      'Simulates episodes in which the leader is idle, delayed, overloaded or both, and records its counters.',
+    )
     .addOption(
       new Option('--setting <name>', EPISODE_SETTINGS.map(({ name, summary }) => `${name}: ${summary}`).join('; '))
         .choices(EPISODE_SETTINGS.map(({ name }) => name))
         .default('thesis'),
     )
-    .option('--episodes <n>', 'number of episodes; default: from --setting (example: --episodes 24)', positiveCount)
+    .option(
+      '--episodes <n>',
+      'number of episodes; the default depends on --setting (example: --episodes 24)',
+      positiveCount,
+    )
     .option('--seed <text>', 'a whole number or a word (example: --seed 7)', '1')
     .addOption(jobsOption())
     .addOption(outOption('windows.csv (by default on stdout) and episodes.csv'))

@@ -17,23 +17,31 @@ const UNSEEN_SEED = 'unseen';
 export const evaluateCommand = () =>
   newCommand('evaluate')
     .description('Scores classifiers and baselines on a data set, or on new simulated episodes.')
-    .argument('[model...]', "names of built-in models, or .json files; by default the setting's four models")
-    .option('--data <file>', 'a data set, simulated or real; by default new episodes are simulated')
+    .argument('[model...]', 'names of built-in models, or .json files; default: the four models for --setting')
+    .option('--data <file>', 'a simulated or real data set to score on; default: simulates new episodes')
     .addOption(
-      new Option('--setting <name>', 'setting of the new episodes and of the default models')
+      new Option('--setting <name>', 'the kind of episodes to simulate, which also selects the default models')
         .choices(EPISODE_SETTINGS.map(({ name }) => name))
         .default('thesis'),
     )
-    .option('--episodes <n>', 'number of new episodes; default: from --setting', positiveCount)
-    .option('--train <file>', 'a data set to train a nearest neighbour and a threshold rule on, for comparison')
+    .option('--episodes <n>', 'number of new episodes; the default depends on --setting', positiveCount)
+    .option('--train <file>', 'trains two baselines, a nearest neighbour and a threshold rule, on this data set')
     .option('--retrain', 'also trains XGBoost and a threshold rule on part of the data, and scores them on the rest')
-    .option('--repeats <n>', 'number of draws of episodes, or of trainings, to get the spread', positiveCount, 10)
+    .option(
+      '--repeats <n>',
+      'how often to resample the episodes or repeat the training, to estimate the spread of the scores',
+      positiveCount,
+      10,
+    )
     .addOption(
-      new Option('--windows <which>', 'clean: the state did not change during the window; apart: no two overlap')
+      new Option(
+        '--windows <which>',
+        'which windows to score: clean (without a change of state), apart (not overlapping) or all',
+      )
         .choices(['clean', 'apart', 'all'] as const)
         .default('clean' as const),
     )
-    .option('--seed <text>', 'seed of new episodes and of the repeats', UNSEEN_SEED)
+    .option('--seed <text>', 'seed for the new episodes and the repeats', UNSEEN_SEED)
     .addOption(jobsOption())
     .addOption(formatOption())
     .addOption(outOption('scores.csv, report.txt and confusion-MODEL.svg'))

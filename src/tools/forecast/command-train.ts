@@ -19,10 +19,10 @@ export const trainCommand = () =>
     .requiredOption('--data <file>', 'the data set (example: --data data/thesis/windows.csv)')
     .requiredOption(
       '--out <file>',
-      'the model file; a card is written beside it, as .md (example: --out models/mine.json)',
+      'the model file to write; its model card goes into a .md file beside it (example: --out models/mine.json)',
     )
     .option('--unseen <share>', 'share of the episodes of each state to hold out as the test set', unseenShare, 0.25)
-    .option('--seed <text>', 'seed for choosing these episodes (example: --seed 7)', '1')
+    .option('--seed <text>', 'seed for choosing the test set (example: --seed 7)', '1')
     .addOption(
       new Option('--tensorflow <folder>', 'folder that TensorFlow.js is installed in; only for ann').default(
         join(PACKAGE_ROOT, 'training'),
@@ -31,12 +31,12 @@ export const trainCommand = () =>
     )
     .option(
       '--predictions <file>',
-      "writes what the model's own library predicts for some windows, as CSV, to compare with; only for xgboost and ann",
+      "writes the training library's own predictions for a sample of windows to a CSV file; only for xgboost and ann",
     )
     .addHelpText(
       'after',
-      '\nxgboost needs its command line (apt-get install xgboost). ann needs TensorFlow.js\n' +
-        '(npm install @tensorflow/tfjs; in a clone, npm ci --prefix training).\n' +
+      '\nxgboost needs the xgboost program (apt-get install xgboost). ann, a neural network, needs\n' +
+        'TensorFlow.js (npm install @tensorflow/tfjs; in a clone, npm ci --prefix training).\n' +
         '\nExample:\n  etcdsim forecast train --model xgboost --data data/thesis/windows.csv --out mine.json\n',
     );
 

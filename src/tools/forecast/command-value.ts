@@ -9,16 +9,12 @@ import { reportOption } from '../../cli/report-file.js';
  */
 export const valueCommand = () =>
   newCommand('value')
-    .description('Compares the balancers of a scenario in each case of its sweep, and says where forecasting pays.')
+    .description("Compares the balancers in each cell of a scenario's sweep, and shows where forecasting helps.")
     .argument('[scenario]', 'a path, or the name of a built-in scenario', 'forecast-value')
-    .option(
-      '--baseline <policy>',
-      'the policy that the others are compared with, as the scenario writes it',
-      'pick-leader',
-    )
+    .option('--baseline <policy>', 'the balancer to compare the others with, written as in the scenario', 'pick-leader')
     .option(
       '--replications <n>',
-      "paired runs per cell; by default the scenario's (example: --replications 10)",
+      'paired runs per cell; default: as in the scenario (example: --replications 10)',
       positiveCount,
     )
     .addOption(jobsOption())

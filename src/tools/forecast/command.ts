@@ -18,7 +18,7 @@ import { valueCommand } from './command-value.js';
 export const forecastCommand = (session: Session) =>
   newCommand('forecast')
     .description(
-      "Detects a delayed or overloaded leader from etcd's metrics: makes data sets, trains and evaluates classifiers, and measures the benefit of moving the leadership.",
+      "Trains and evaluates classifiers that detect a delayed or overloaded leader from etcd's metrics, and measures the benefit of transferring leadership.",
     )
     .addCommand(dataSetCommand().action(lazyAction(session, () => import('./action-dataset.js'))))
     .addCommand(trainCommand().action(lazyAction(session, () => import('./action-train.js'))))
@@ -26,5 +26,5 @@ export const forecastCommand = (session: Session) =>
     .addCommand(cached(valueCommand()).action(lazyAction(session, () => import('./action-value.js'))))
     .addHelpText(
       'after',
-      '\nTo use a forecaster in a scenario: client.balancer: pick-leader-forecast. More in docs/studies/thesis.md\n',
+      '\nTo use a forecaster in a scenario, set client.balancer to pick-leader-forecast.\nSee docs/studies/thesis.md for details.\n',
     );

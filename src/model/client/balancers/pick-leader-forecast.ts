@@ -23,7 +23,7 @@ export const FORECASTER_OPTIONS = {
     type: 'file',
     holds: 'classifier',
     default: 'thesis-xgboost',
-    help: 'the classifier: a built-in one, a file.json, or oracle, which knows the true state',
+    help: 'a built-in classifier, a .json model file, or oracle, which knows the true state',
   },
   'scrape-interval': { type: 'duration', above: '0s', default: '5s', help: 'interval between scrapes' },
   hysteresis: { type: 'whole-number', min: 1, max: 1000, default: 1, help: 'consecutive forecasts before a transfer' },
@@ -37,12 +37,12 @@ export const FORECASTER_OPTIONS = {
     type: 'one-of',
     words: ['if-better', 'always'],
     default: 'if-better',
-    help: 'when an alarm leads to a transfer: if another member would be a much faster leader, with a later return; or always, as in the thesis',
+    help: 'if-better transfers leadership on an alarm only to a much faster member, and moves it back later; always transfers it on every alarm',
   },
   'min-gain': {
     type: 'duration',
     default: '25ms',
-    help: "with move: if-better, how much lower a member's network and disk latency must be than the leader's for an alarm to cause a transfer",
+    help: "with move: if-better, an alarm causes a transfer only if another member's network and disk latency is this much lower than the leader's",
   },
   monitor: {
     type: 'one-of',
@@ -55,7 +55,7 @@ export const FORECASTER_OPTIONS = {
     type: 'one-of',
     words: ['next', 'best', 'lowest-cost'],
     optional: 'lowest-cost, but next with move: always',
-    help: 'the new leader: next by id, best by network and disk latency, or lowest-cost by write latency',
+    help: 'how to choose the new leader: next (by id), best (by network and disk latency) or lowest-cost (by write latency)',
   },
 } as const;
 
