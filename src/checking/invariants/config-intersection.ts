@@ -4,7 +4,8 @@ import { describeVoters, disjointQuorum, haveSameVoters } from './quorum.js';
 /** Source: Raft paper §6; Ongaro's thesis §4.1 and §4.3. */
 export const configIntersection: Invariant = {
   property: 'Configuration Intersection',
-  meaning: 'every quorum of a configuration meets every quorum of the next, and members agree on both',
+  meaning:
+    'every quorum of a configuration overlaps every quorum of the next one, and the members agree on both configurations',
   events: ['configured'],
   levels: ['core', 'members'],
   start(view): CountingCheck {

@@ -3,7 +3,7 @@ import type { Invariant } from './invariant.js';
 /** Source: Raft paper §5.3, figure 2: commitIndex and lastApplied increase monotonically; applied <= committed. */
 export const monotoneCommit: Invariant = {
   property: 'Monotone Commit',
-  meaning: 'the commit index of a running member never falls, and nothing is applied beyond it',
+  meaning: 'a running member never decreases its commit index, and applies no entry beyond it',
   events: ['committed', 'applied'],
   levels: ['core', 'members'],
   start(view) {

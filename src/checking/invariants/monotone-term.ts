@@ -3,7 +3,7 @@ import type { Invariant } from './invariant.js';
 /** Source: Raft paper §5.1. After a restart, only the term on disk counts. */
 export const monotoneTerm: Invariant = {
   property: 'Monotone Term',
-  meaning: 'the term of a member never falls',
+  meaning: "a member's term never decreases",
   events: ['term-changed', 'vote-stored', 'started'],
   levels: ['core', 'members'],
   start(view) {

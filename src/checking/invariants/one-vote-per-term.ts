@@ -3,7 +3,7 @@ import type { CountingCheck, Invariant } from './invariant.js';
 /** Source: Raft paper §5.2; figure 2, persistent state `votedFor`. */
 export const oneVotePerTerm: Invariant = {
   property: 'One Vote per Term',
-  meaning: 'a member gives one durable vote in a term',
+  meaning: 'a member stores at most one vote per term',
   events: ['vote-stored'],
   levels: ['core', 'members'],
   start(): CountingCheck {

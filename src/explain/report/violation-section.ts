@@ -49,7 +49,7 @@ export function violationSection({
   memberStates = [],
 }: Counterexample): ReportSection {
   const { voters, spares } = schedule.settings;
-  const members = `${voters} ${voters === 1 ? 'member' : 'members'}${spares > 0 ? ` and ${spares} to spare` : ''}`;
+  const members = `${voters} ${voters === 1 ? 'member' : 'members'}${spares > 0 ? ` and ${spares} ${spares === 1 ? 'spare' : 'spares'}` : ''}`;
   const harm = HARMS[violation.property];
   const meaning = invariants.find(({ property }) => property === violation.property)?.meaning;
   const changes = [...(mutant === undefined ? [] : [`the seeded bug "${mutant}"`]), ...departuresOf(schedule)];
@@ -63,7 +63,7 @@ export function violationSection({
     reason: [
       harm ?? '',
       harm === undefined ? capital(violation.text) : `In detail: ${violation.text}`,
-      meaning === undefined ? '' : `The property says: ${meaning}`,
+      meaning === undefined ? '' : `The property requires that ${meaning}`,
     ]
       .filter((text) => text !== '')
       .map(asSentence)

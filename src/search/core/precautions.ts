@@ -15,28 +15,28 @@ export const PRECAUTIONS = {
     fault: 'a member leads the same term twice, and logs diverge',
   },
   'hold-single-voter-reads': {
-    measure: 'gives a single voter no reads until it has committed in its term',
-    fault: 'a stale read after a restart',
+    measure: 'holds back reads from a sole voter until it has committed an entry in its term',
+    fault: 'a read after a restart is stale',
   },
   'hold-removed-leader-reads': {
-    measure: 'gives no reads to a removed leader if only one voter is left',
-    fault: 'a stale read',
+    measure: 'holds back reads from a removed leader if only one voter is left',
+    fault: 'a read is stale',
   },
   'stop-removed-leader': {
-    measure: 'restarts a leader that is no longer a voter, before it expects progress',
+    measure: 'restarts a leader that is no longer a voter before checking for progress',
     fault: 'the leader drops all proposals, and its heartbeats prevent an election',
   },
   'leave-joint-first': {
-    measure: 'leaves a joint configuration before it expects reads',
-    fault: 'a joint configuration of one member never answers them',
+    measure: 'leaves a joint configuration before checking that reads are answered',
+    fault: 'a joint configuration with one member never answers reads',
   },
   'plain-empty-change': {
     measure: 'proposes an empty change only with the automatic transition',
-    fault: 'a panic when it is applied in a joint configuration',
+    fault: 'Raft panics when the change is applied in a joint configuration',
   },
   'keep-one-voter': {
     measure: 'does not apply a change that removes all voters',
-    fault: 'a panic',
+    fault: 'Raft panics',
   },
   'skip-overtaken-entries': {
     measure: 'does not apply entries once Raft has accepted a later snapshot',
@@ -47,7 +47,7 @@ export const PRECAUTIONS = {
     fault: 'a member that was added after that snapshot refuses it forever',
   },
   'store-commit-first': {
-    measure: 'keeps a second membership change of a torn write only with a commit index that covers the first',
+    measure: 'after a torn write, keeps a second membership change only if the stored commit index covers the first',
     fault: 'a member is elected by outdated voters, and committed writes are lost',
   },
 } as const satisfies Record<string, Precaution>;

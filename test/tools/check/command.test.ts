@@ -21,7 +21,7 @@ test('a pass names what was never reached, and what was left out', async () => {
   const { stdout, exitCode } = await typed('etcdsim check leader-crash --runs 1 --seed 1', emptyFolder());
   expect(exitCode).toBe(0);
   expect(stdout).toMatch(/^never reached: .*membership changes/m);
-  expect(stdout.replace(/\s+/g, ' ')).toMatch(/for lack of an occasion to fail: .*A Change Ends/);
+  expect(stdout.replace(/\s+/g, ' ')).toMatch(/no run could have violated them: .*A Change Ends/);
   expect(stdout).toMatch(/^left out: the Raft core, since/m);
 });
 
