@@ -8,7 +8,7 @@ import type { CellResult } from '../../run/sweep/cell.js';
 import { counted } from '../../words/number.js';
 
 /**
- * For example: "The forecaster raised 48 false alarms in three runs, but did not transfer leadership there."
+ * For example: "The forecaster raised 48 false alarms in three runs, but did not transfer leadership in those runs."
  *
  * @returns an empty text if no run had a false alarm
  */
@@ -25,6 +25,7 @@ export function falseAlarmsText(runs: readonly Pick<CellResult, 'metrics'>[]): s
   }
   if (affectedRuns === 0) return '';
   const raised = `The forecaster raised ${counted(falseAlarms, 'false alarm')} in ${counted(affectedRuns, 'run')}`;
-  if (transfers === 0) return `${raised}, but did not transfer leadership there.`;
-  return `${raised}, and started ${counted(transfers, 'leadership transfer')} there.`;
+  const where = affectedRuns === 1 ? 'in that run' : 'in those runs';
+  if (transfers === 0) return `${raised}, but did not transfer leadership ${where}.`;
+  return `${raised}, and started ${counted(transfers, 'leadership transfer')} ${where}.`;
 }

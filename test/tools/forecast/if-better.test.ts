@@ -190,8 +190,8 @@ describe('after a transfer', () => {
 });
 
 test.each([
-  ['45ms', 'if-better', /raised six false alarms in two runs, but did not transfer leadership there\./],
-  ['45ms', 'always', /raised six false alarms in two runs, and started six leadership transfers there\./],
+  ['45ms', 'if-better', /raised six false alarms in two runs, but did not transfer leadership in those runs\./],
+  ['45ms', 'always', /raised six false alarms in two runs, and started six leadership transfers in those runs\./],
   ['5ms', 'if-better', /^(?!.*false alarm)/],
 ])("a sweep's summary mentions false alarms if there were any: %s, move: %s", async (delay, move, sentence) => {
   const balancers = ['pick-leader', { name: 'pick-leader-forecast', move }];
