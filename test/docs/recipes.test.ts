@@ -17,7 +17,7 @@ const RECIPES = PAGE.split('\n## ')
 const EFFECTS: Readonly<Record<string, RegExp | readonly [metric: string, least: number, most: number]>> = {
   'Find a setting, a fault or a metric': /^leader_changes/m,
   // Two thirds of the writes save two delays of 5 ms.
-  'Delays by balancers': ['wait_mean', -8, -6],
+  'Compare balancers at different delays': ['wait_mean', -8, -6],
   // A third of the writes leave m3 twice, each time 48 ms later.
   'One distant member': ['wait_mean', 29, 35],
   // Every write takes two RTTs instead of a third of them.
@@ -31,7 +31,7 @@ const EFFECTS: Readonly<Record<string, RegExp | readonly [metric: string, least:
   'Reads against writes': ['wait_mean', -3, 0],
   'Failover by election timeout': ['no_writes', 1, 3.5],
   // A third of the 80 writes that time out within the pause go to the follower.
-  'Faults by balancers': ['errors', -35, -18],
+  'Compare balancers under different faults': ['errors', -35, -18],
   'A learner': /m4 .*(promot|vot)|promot.* m4/,
   // Half of the 4 MB fit.
   'A full database': ['errors', 80, 130],
