@@ -76,11 +76,13 @@ export function addDrillRepetition(
   scenarios: readonly DrilledScenario[],
   failures: readonly Drill[],
 ): Promise<unknown> {
-  return addRepetition(error, ({ fileName, set, replication, collector, failure }) => {
+  return addRepetition(error, ({ text, fileName, folder, set, replication, collector, failure }) => {
     // A drill's job has its scenario's settings, followed by those of the failure.
     const { source, valid, cell } = scenarios.find((each) => {
       const job = jobOf(each.source, each.valid, each.cell);
-      return job.fileName === fileName && isDeepStrictEqual(job.set, set.slice(0, job.set.length));
+      // The name alone is not enough: a user's hello.yaml has the same name as the built-in one.
+      const isSameFile = job.fileName === fileName && job.folder === folder && job.text === text;
+      return isSameFile && isDeepStrictEqual(job.set, set.slice(0, job.set.length));
     })!;
     // Every drill begins with the run without a failure, which the collector `baseline` observes.
     const drill = collector === 'baseline' ? failures[0]!.name : failure?.name;

@@ -225,6 +225,18 @@ describe('the command below an error', { tags: 'long' }, () => {
     expect(repeated.exitCode).toBe(exitCode);
     expect(repeated.stderr.split('\n')[0]).toBe(swept.stderr.split('\n')[0]);
   });
+
+  test("of a drill tells a user's copy of a built-in scenario from the original", async () => {
+    const folder = folderWith({
+      'hello.yaml': { ...SMALL, name: 'copy', cluster: { members: 5 } },
+      'p.mjs':
+        "export default { property: 'Safe', meaning: 'none of five crashes', start: (view) => ({ after: (event) => (event.kind === 'crashed' && view.names.length === 5 ? 'a crash' : undefined) }) };",
+    });
+    const args = ['--drills', 'leader-dies', '--replications', '1', '--invariant', './p.mjs', '--jobs', '1'];
+    const { stderr } = await invokeIn(folder, 'compare', 'hello', 'hello.yaml', ...args);
+    expect(stderr).toContain('in copy, leader-dies, replication 0');
+    expect((await typed(oneLine(commandsIn(stderr)[0]!), folder)).exitCode).toBe(1);
+  });
 });
 
 describe('merge says what is missing instead of printing a command', { tags: 'long' }, () => {
