@@ -226,6 +226,20 @@ describe('the command below an error', { tags: 'long' }, () => {
     expect(repeated.stderr.split('\n')[0]).toBe(swept.stderr.split('\n')[0]);
   });
 
+  test('of an invariant is in the JUnit file, which replaces an earlier pass', async () => {
+    const folder = folderWith({ 's.yaml': SMALL, 'p.mjs': failing['an invariant'].code });
+    const sweep = ['sweep', 's.yaml', '--vary', 'members=3,5', '--expect', 'errors = 0', '--jobs', '1'];
+    const read = (file: string) => readFileSync(join(folder, file), 'utf8');
+    await invokeIn(folder, ...sweep, '--junit', 'j.xml');
+    expect(read('j.xml')).toContain('failures="0"');
+    await invokeIn(folder, ...sweep, '--junit', 'j.xml', '--invariant', './p.mjs');
+    expect(read('j.xml')).toMatch(/failures="1".*violated: Small.*\nrepeat: etcdsim run s.yaml/s);
+
+    const run = ['run', 's.yaml', '--set', 'members=5', '--invariant', './p.mjs'];
+    expect((await invokeIn(folder, ...run, '--out', 'new', '--junit', 'new/j.xml')).exitCode).toBe(1);
+    expect(read('new/j.xml')).toContain('m5 exists');
+  });
+
   test("of a drill tells a user's copy of a built-in scenario from the original", async () => {
     const folder = folderWith({
       'hello.yaml': { ...SMALL, name: 'copy', cluster: { members: 5 } },
