@@ -28,6 +28,7 @@ test.each([
 
 test.each([
   ['errors < 1%', 'failed_request_share < 1%'],
+  ['errors < 2%', 'failed_api_call_share'],
   ['unanswered <= 0.5 %', 'failed_request_share <= 0.5 %'],
   ['api_calls_failed < 2%', 'failed_api_call_share < 2%'],
 ])('%s suggests %s', async (written, meant) => {

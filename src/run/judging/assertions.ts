@@ -84,7 +84,9 @@ export function readAssertion(
   if (typeof limit === 'number') return { text: text.trim(), metric, comparison, limit };
   const share = amount.endsWith('%') ? SHARE_BY_COUNT.get(parseMetric(metric).family) : undefined;
   if (share === undefined) return limit;
-  return { ...limit, hint: `${metric} is a count; for a share, write ${share} ${comparison} ${amount}` };
+  // API calls can fail without any request to etcd failing, for example while an API server restarts.
+  const alternative = share === 'failed_request_share' ? '; for Kubernetes API calls, use failed_api_call_share' : '';
+  return { ...limit, hint: `${metric} is a count; for a share, write ${share} ${comparison} ${amount}${alternative}` };
 }
 
 /** For a count of failures, the metric that can be compared with a percentage. */
