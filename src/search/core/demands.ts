@@ -4,7 +4,6 @@
  */
 
 import {
-  A_BUSY_TRANSFER_SUCCEEDS,
   A_CHANGE_ENDS,
   A_DEAF_LEADER_IS_REPLACED,
   A_TRANSFER_SUCCEEDS,
@@ -17,7 +16,6 @@ import {
   readsByMajority,
   stableLeaderProperties,
 } from '../../checking/properties.js';
-import { LEADER_STEPS_DOWN } from '../../checking/step-down.js';
 import { demandsStableLeader, isFirstEdition } from '../edition.js';
 import type { CheckRunOptions, CheckSubject } from '../subject.js';
 import type { CoreSchedule } from './schedule.js';
@@ -43,7 +41,7 @@ export interface Demands {
 
 export function demandsOf(
   schedule: CoreSchedule,
-  { decisions, isChecked, waived, promisesStableLeader }: CheckSubject,
+  { decisions, isChecked, promisesStableLeader }: CheckSubject,
   { isOtherRaft = false, lacks = [] }: CheckRunOptions,
 ): Demands {
   const { leaseReads, disableConfChangeValidation, preVote, checkQuorum } = schedule.settings;
@@ -52,11 +50,10 @@ export function demandsOf(
   const applies = (property: string): boolean =>
     !isFirstEdition(schedule) && !schedule.isOnlyCompared && isChecked(property);
 
-  // A property of a stable leader needs the feature that provides it. A user who waives that feature's basic property has none.
+  // A property of a stable leader needs the feature that provides it.
   const lacksFeatureFor: Readonly<Record<string, boolean>> = {
-    [A_BUSY_TRANSFER_SUCCEEDS]: waived.includes(A_TRANSFER_SUCCEEDS),
     [NO_DISRUPTIVE_REJOIN]: !preVote,
-    [A_DEAF_LEADER_IS_REPLACED]: !preVote || !checkQuorum || waived.includes(LEADER_STEPS_DOWN),
+    [A_DEAF_LEADER_IS_REPLACED]: !preVote || !checkQuorum,
   };
   const needsStableLeader = demandsStableLeader(schedule) && promisesStableLeader && !lacks.includes('StableLeader');
   const stableLeader = needsStableLeader ? stableLeaderProperties(decisions) : [];

@@ -2,13 +2,25 @@
  * `--waive PROPERTY` of `check` and `replay`: a property that the user knows to be violated, so that the search goes on to others.
  */
 
-import { checkedProperties } from '../../checking/properties.js';
+import {
+  A_BUSY_TRANSFER_SUCCEEDS,
+  A_DEAF_LEADER_IS_REPLACED,
+  A_TRANSFER_SUCCEEDS,
+  checkedProperties,
+} from '../../checking/properties.js';
+import { LEADER_STEPS_DOWN } from '../../checking/step-down.js';
 import { UsageError } from '../../cli/failure.js';
 import { nearest } from '../../engine/index.js';
 
+/** For some properties, a stricter one that cannot hold without it. Waiving the first waives the second too. */
+const STRICTER_FORMS: ReadonlyMap<string, string> = new Map([
+  [A_TRANSFER_SUCCEEDS, A_BUSY_TRANSFER_SUCCEEDS],
+  [LEADER_STEPS_DOWN, A_DEAF_LEADER_IS_REPLACED],
+]);
+
 /**
  * @param names as they were typed: in any case, and with hyphens or spaces
- * @returns the properties' own names
+ * @returns the properties' own names, and those of their stricter forms
  * @throws UsageError for an unknown name
  */
 export function waivedProperties(names: readonly string[] = []): string[] {
@@ -27,7 +39,7 @@ export function waivedProperties(names: readonly string[] = []): string[] {
         close === undefined ? `expected one of ${[...properties.keys()].join(', ')}` : `did you mean ${close}?`;
       throw new UsageError(`--waive ${name}: no such property`, hint);
     }
-    waived.add(property);
+    waived.add(property).add(STRICTER_FORMS.get(property) ?? property);
   }
   if (waived.size === properties.size) throw new UsageError('--waive: no property is left to check');
   return [...waived];

@@ -8,6 +8,7 @@ import type { CoreSchedule, CoreSettings } from '../../../src/search/core/schedu
 import { mutantNamed } from '../../../src/search/counterexample.js';
 import type { CheckRunOptions } from '../../../src/search/subject.js';
 import { checkSchedule } from '../../../src/tools/check/check-safety.js';
+import { waivedProperties } from '../../../src/tools/check/waivers.js';
 import { Script } from './script.js';
 
 /** Clusters without any fault, whose seeds draw different timeouts and different forms of the trials. */
@@ -101,7 +102,8 @@ it('a trial runs only if the feature that it tests is on', () => {
   expect(judgedIn(new Script({ preVote: true, checkQuorum: false }).healed)).toEqual([stays, transfer, rejoin]);
   expect(judgedIn(new Script().healed)).toEqual([stays, transfer]);
   expect(judgedIn(both, { lacks: ['TransferLeader'] })).toEqual([stays, rejoin, deaf]);
-  expect(judgedIn(both, { waived: ['A Transfer Succeeds', 'Leader Steps Down'] })).toEqual([stays, rejoin]);
+  const waived = waivedProperties(['A Transfer Succeeds', 'Leader Steps Down']);
+  expect(judgedIn(both, { waived })).toEqual([stays, rejoin]);
 });
 
 it('a deaf leader need not be replaced if the others are no quorum', () => {

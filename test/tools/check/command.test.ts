@@ -65,6 +65,9 @@ test('a pass lists the properties of a stable leader, unless they are waived or 
   const check = 'etcdsim check --runs 0 --core-runs 30 --set pre-vote=true --set check-quorum=true --seed 1 --jobs 1';
   const passWith = async (options: string) => (await typed(`${check} ${options}`, folder)).stdout.replace(/\s+/g, ' ');
   expect(await passWith('--waive a-leader-stays')).toMatch(/stable leader \(3\).*not checked: A Leader Stays/);
+  expect(await passWith('--waive leader-steps-down')).toContain(
+    'waived, and so not checked: Leader Steps Down, A Deaf Leader Is Replaced',
+  );
   expect(await passWith('--variant ./stable.mjs')).toContain('stable leader (4)');
   const plain = await passWith('--variant ./plain.mjs');
   expect(plain).toContain('the variant can opt in with stableLeader: true');
