@@ -38,7 +38,7 @@ export function whyUnjudged(property: string, schedule: AnySchedule, { coverage 
   if (property === A_TRANSFER_SUCCEEDS) return property in occasions ? undefined : 'the run demanded no transfer';
   if (stableLeaderProperties().includes(property)) {
     if (property in occasions) return undefined;
-    return 'the variant or program does not opt in to it, or the schedule now ends in a cluster that cannot be tried';
+    return 'the variant or program does not opt in to it, or the schedule now ends in a cluster that is not healthy enough for this test';
   }
   if (property === READ_QUORUM || property === ONE_UNCOMMITTED_CHANGE) {
     return property in occasions ? undefined : 'it does not apply to this variant or implementation';

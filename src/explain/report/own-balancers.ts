@@ -36,7 +36,7 @@ export function ownBalancerTexts(swept: SweptScenario, headline: string): readon
   const withoutTitle = (text: string): string => text.slice(text.indexOf(': ', gridTitle(grid).length) + 2);
   const texts: string[] = [];
   for (const value of own) {
-    const title = `Your balancer ${labelOf(axis, value)}, in ${phraseIn(grid.cells, grid.metric)}`;
+    const title = `Your balancer ${labelOf(axis, value)}, judged by ${phraseIn(grid.cells, grid.metric)}`;
     const ofValue = onlyValue(comparison, value);
     const cells = grid.cells.filter(({ cell }) => cell[axis.path] === value);
     // Every sentence of the headline's comparison is about its reference.

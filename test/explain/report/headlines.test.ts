@@ -54,6 +54,13 @@ describe('a sweep with assertions', () => {
     ).toMatch(/^None of the 4 cells passes both /);
   });
 
+  test.each([
+    [20, 'both cells'],
+    [2000, 'neither cell'],
+  ])('with a p99 of %d ms in two cells, says "%s"', (p99, where) => {
+    expect(answerTo({ [NODES]: ['10', '20'] }, () => p99).answer).toBe(`api_latency_p99 < 1s passes in ${where}.`);
+  });
+
   test('has a limit for each value of another axis', () => {
     const axes = { [NODES]: ['10', '20', '30'], [DISK]: ['ssd', 'slow'] };
     const { answer } = answerTo(axes, ([count, disk]) => (disk === 'slow' ? 40 : 1) * Number(count));

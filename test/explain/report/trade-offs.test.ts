@@ -44,7 +44,7 @@ test.each([
       wait_mean: Number.parseFloat(delay!) * (balancer === 'pick-leader' ? factor : 1) * (0.99 + replication / 100),
     }),
   );
-  expect(/one-way delay changes request latency: from 10 ms .* to 100 ms/.test(sweepAnswer(swept).summary)).toBe(
-    isNamed,
-  );
+  expect(
+    /varying one-way delay changes the request latency: from 10 ms .* to 100 ms/.test(sweepAnswer(swept).summary),
+  ).toBe(isNamed);
 });
