@@ -55,7 +55,7 @@ export const FORECASTER_OPTIONS = {
     type: 'one-of',
     words: ['next', 'best', 'lowest-cost'],
     optional: 'lowest-cost, but next with move: always',
-    help: 'how to choose the new leader: next (by id), best (by network and disk latency) or lowest-cost (by write latency)',
+    help: 'new leader: next (by id), best (by network and disk latency) or lowest-cost (by write latency)',
   },
 } as const;
 
