@@ -56,7 +56,7 @@ var faultTable = []faultRow{
 	{name: "wrong MTU to the leader, writes-to-leader", policy: "writes-to-leader", fault: loseLargeRequests, seconds: 15, isStuck: true},
 	{name: "a member hangs behind one load balancer", hasLoadBalancer: true, fault: blockBehindLoadBalancer, seconds: 12, isStuck: true},
 
-	// Delays that are no stuck connection.
+	// Delays that must not be taken for a stuck connection.
 	{name: "long download on a thin link", fault: downloadOnThinLink, mayFailCalls: true},
 	{name: "long upload on a thin link, TLS", hasTLS: true, fault: uploadOnThinLink, mayFailCalls: true},
 	{name: "four lists of 5 MB at once", beforeProxies: fillStore, fault: listAtOnce, seconds: 3},
@@ -67,10 +67,10 @@ var faultTable = []faultRow{
 	{name: "follower pauses with quiet watches, compacted", beforeCalls: compactBehindQuietWatches, fault: pauseFollower, seconds: 2, isCompacted: true},
 	{name: "more watches than the limit on streams", etcdFlags: []string{"--max-concurrent-streams", "16"}, watches: 60, seconds: 6},
 	{name: "proxy pauses for 4 s", fault: pauseProxies, seconds: 6, mayFailCalls: true},
-	{name: "proxy restarts beside an unread snapshot", beforeProxies: fillStore, beforeCalls: leaveSnapshotUnread, fault: restartProxies, seconds: 8},
+	{name: "proxy restarts while a snapshot is left unread", beforeProxies: fillStore, beforeCalls: leaveSnapshotUnread, fault: restartProxies, seconds: 8},
 
 	// Membership.
-	{name: "a learner, and the leader is no endpoint", beforeProxies: useLearnerWithoutLeader, seconds: 5, check: expectFollowerExcluded},
+	{name: "endpoints include a learner, but not the leader", beforeProxies: useLearnerWithoutLeader, seconds: 5, check: expectFollowerExcluded},
 	{name: "a member of another cluster", beforeClients: makeFollowerForeign, seconds: 5, check: expectFollowerExcluded},
 	{name: "restore with the same IDs and term", beforeClients: restoreAll, seconds: 5, check: expectLeaderFound},
 	{name: "restore, proxy started before the loss", beforeClients: func(tr *trial) { loseQuorum(tr); restoreOne(tr) }, seconds: 5},
