@@ -58,11 +58,11 @@ const DELAY = 'network.members.egress.delay';
 const ROUND_TRIP = { unit: 'ms', of: ({ axes }) => 2 * inMs(axes[DELAY]) };
 const JITTER = { unit: 'ms', of: ({ axes }) => 2 * inMs(axes['network.members.egress.jitter']) };
 const HEARTBEAT_PER_ROUND_TRIP = {
-  unit: 'times',
+  unit: '× RTT',
   of: ({ axes }) => inMs(axes['cluster.raft.heartbeat-interval']) / 50,
 };
 const TIMEOUT_PER_ROUND_TRIP = {
-  unit: 'times',
+  unit: '× RTT',
   of: ({ axes }) => inMs(axes['cluster.raft']['election-timeout']) / 100,
 };
 const ELECTION_TIMEOUT = { unit: 's', of: ({ axes }) => inMs(axes['cluster.raft']['election-timeout']) / 1000 };
