@@ -3,7 +3,7 @@
 #
 #   etcdsim run apiserver-init-time                    one start, with its phases in the timeline
 #   etcdsim sweep apiserver-init-time                  both delays, both policies
-#   etcdsim sweep apiserver-init-time --vary network.members.egress.delay=10ms,20ms,40ms
+#   etcdsim sweep apiserver-init-time --vary "network.members.egress.delay=10ms,20ms,40ms"
 name: apiserver-init-time
 description: >
   How long does a control plane take to start with an RTT of 0 or 30 ms to etcd? The measured medians are 12.5 s at 0 ms with

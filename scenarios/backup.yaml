@@ -1,7 +1,7 @@
 # etcd is backed up every few hours. Do clients notice?
 #
 #   etcdsim run backup
-#   etcdsim run backup --set 'faults[0].target=follower'
+#   etcdsim run backup --set "faults[0].target=follower"
 #   etcdsim run backup --set cluster.cpu.cores=1
 #   etcdsim sweep backup                                                       leader or follower, 0.5 to 8 GB
 name: backup

@@ -1,4 +1,4 @@
-# etcdsim sweep balancers-routing --metrics 'api_latency_mean,cross_zone_*,user_calls_*'
+# etcdsim sweep balancers-routing --metrics "api_latency_mean,cross_zone_*,user_calls_*"
 name: balancers-routing
 description: >
   What does routing to the leader do for a running control plane in three zones? Expect faster writes, a little less traffic

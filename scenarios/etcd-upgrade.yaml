@@ -2,8 +2,8 @@
 #
 #   etcdsim run etcd-upgrade                                            ends while the second member shuts down
 #   etcdsim run etcd-upgrade --set stop.after=60s                       the whole upgrade
-#   etcdsim run etcd-upgrade --set 'faults[0].target=m1'                the leader first: it hands over, perhaps more than once
-#   etcdsim drill etcd-upgrade --failures upgrade,member-restarts
+#   etcdsim run etcd-upgrade --set "faults[0].target=m1"                the leader first: it hands over, perhaps more than once
+#   etcdsim drill etcd-upgrade --failures "upgrade,member-restarts"
 name: etcd-upgrade
 description: >
   What does a Kubernetes cluster notice when its etcd is upgraded, one member at a time? Hardly anything. Each member sends

@@ -2,8 +2,8 @@
 # under every fault, lasting shorter and longer than the 5 s between two forecasts.
 #
 #   etcdsim forecast value --out results/forecast        all of it, with a written summary
-#   etcdsim run forecast-value --balancer pick-leader-forecast --set 'faults=[{at: 10s, action: egress-delay, target: leader, delay: 300ms, for: 30s}]'
-#   etcdsim compare forecast-value --metrics put_latency_mean,errors,leader_changes
+#   etcdsim run forecast-value --balancer pick-leader-forecast --set "faults=[{at: 10s, action: egress-delay, target: leader, delay: 300ms, for: 30s}]"
+#   etcdsim compare forecast-value --metrics "put_latency_mean,errors,leader_changes"
 #
 # The cluster and the traffic are those on which the models were trained (scenarios/forecast-thesis.yaml). A fault is injected
 # every 62 s, so that it meets the scrapes, one every 5 s, at three different phases. `oracle` is the loop with a classifier

@@ -1,7 +1,7 @@
 # The three machines of a control plane are restarted one after another, as for a kernel upgrade.
 #
 #   etcdsim run kubernetes-restart
-#   etcdsim run kubernetes-restart --metrics 'without_*,pod_start*'
+#   etcdsim run kubernetes-restart --metrics "without_*,pod_start*"
 #   etcdsim run kubernetes-restart --set cluster.raft.election-timeout=3s         a slower etcd changes little
 name: kubernetes-restart
 description: >

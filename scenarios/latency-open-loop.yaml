@@ -2,7 +2,7 @@
 # in flight.
 #
 #   etcdsim run latency-open-loop
-#   etcdsim sweep latency-open-loop --vary workload.operations=lget,put
+#   etcdsim sweep latency-open-loop --vary "workload.operations=lget,put"
 #
 # Linearizable reads do: a member runs one ReadIndex round at a time, and reads that arrive meanwhile wait for the next one. So
 # their mean latency grows with the rate, from 3 D to almost 4 D at the leader, and from 5 D to almost 7 D at a follower. Writes

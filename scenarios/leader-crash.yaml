@@ -4,7 +4,7 @@
 #   etcdsim run leader-crash --set "faults=[]"                                     the same without the crash
 #   etcdsim sweep leader-crash                                                     what the crash costs: both, several times
 #   etcdsim run leader-crash --set cluster.raft.election-timeout=3s
-#   etcdsim sweep leader-crash --vary client.balancer=round-robin,pick-leader
+#   etcdsim sweep leader-crash --vary "client.balancer=round-robin,pick-leader"
 #
 # The timeline shows the crash, the election, and when the dead member comes back as a follower.
 name: leader-crash

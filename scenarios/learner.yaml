@@ -1,8 +1,8 @@
 # A fourth member joins a cluster that is in use: first as a learner, without a vote.
 #
 #   etcdsim run learner
-#   etcdsim run learner --set 'faults[0].promote=false'                                        it stays a learner
-#   etcdsim run learner --set 'faults=[{at: 5s, action: change-members, change: add, target: m4}]'   the old way: it votes at once
+#   etcdsim run learner --set "faults[0].promote=false"                                        it stays a learner
+#   etcdsim run learner --set "faults=[{at: 5s, action: change-members, change: add, target: m4}]"   the old way: it votes at once
 name: learner
 description: >
   What happens when a member joins a cluster with a 1 GB database? As a learner, it gets the whole database from the leader,

@@ -1,7 +1,7 @@
 # A cluster moves to another region, member by member, while Kubernetes keeps running.
 #
 #   etcdsim run migration
-#   etcdsim run migration --set 'faults[5].endpoints=[o1, o2, o3]'     the API servers are never told of the new members
+#   etcdsim run migration --set "faults[5].endpoints=[o1, o2, o3]"     the API servers are never told of the new members
 #   etcdsim run migration --set cluster.apiservers=1                   a single API server is down while it restarts
 name: migration
 description: >

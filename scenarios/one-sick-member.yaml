@@ -1,4 +1,4 @@
-# etcdsim sweep one-sick-member --metrics 'user_calls_*'
+# etcdsim sweep one-sick-member --metrics "user_calls_*"
 name: one-sick-member
 description: >
   Should API servers use their local member, all members, one Service or the proxy? One member is sick for 20 s. Expect the local

@@ -1,8 +1,8 @@
 # Forty agents start at once, and each lists all pods. The members may use 1 GiB each.
 #
 #   etcdsim run out-of-memory
-#   etcdsim run out-of-memory --set cluster.memory-limit=8GiB --metrics 'peak_memory_*'      how much they would need
-#   etcdsim sweep out-of-memory --metrics 'out_of_memory_kills,peak_memory_m1,longest_gap'   a higher limit, or pagination
+#   etcdsim run out-of-memory --set cluster.memory-limit=8GiB --metrics "peak_memory_*"      how much they would need
+#   etcdsim sweep out-of-memory --metrics "out_of_memory_kills,peak_memory_m1,longest_gap"   a higher limit, or pagination
 name: out-of-memory
 description: >
   Can a database of 60 MB make etcd run out of memory? Yes: every response in flight is on the heap, and Go's garbage collector

@@ -1,4 +1,4 @@
-# etcdsim sweep paused-leader --metrics 'leases_*'
+# etcdsim sweep paused-leader --metrics "leases_*"
 # etcdsim verify paused-leader --driver ./etcdsim-driver
 name: paused-leader
 description: >

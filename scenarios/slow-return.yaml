@@ -2,7 +2,7 @@
 #
 #   etcdsim run slow-return                                   the longest gap minus 30 s is the time that it needs to return
 #   etcdsim run slow-return --set cluster.patch=37            with the fix
-#   etcdsim sweep slow-return --vary cluster.patch=36,37 --vary 'faults[0].for=10s,30s,60s' --metrics longest_gap
+#   etcdsim sweep slow-return --vary "cluster.patch=36,37" --vary "faults[0].for=10s,30s,60s" --metrics longest_gap
 #   etcdsim verify slow-return                                the same on real etcd, in the release that is installed
 name: slow-return
 description: >

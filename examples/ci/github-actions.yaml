@@ -19,7 +19,7 @@ jobs:
         with: { node-version: 24 }
       - run: npm ci
       - run: npx etcdsim run cluster.yaml --junit run.xml --report run.html
-      - run: npx etcdsim drill cluster.yaml --failures leader-dies,member-restarts --junit drill.xml --report drill.html
+      - run: npx etcdsim drill cluster.yaml --failures "leader-dies,member-restarts" --junit drill.xml --report drill.html
         if: ${{ !cancelled() }}
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}

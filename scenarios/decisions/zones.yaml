@@ -1,6 +1,6 @@
 # A Kubernetes cluster in three zones of one region. docs/guides/design.md asks several questions of it.
 #
-#   etcdsim compare decisions/zones --vary cluster.members=3,5 --drills
+#   etcdsim compare decisions/zones --vary "cluster.members=3,5" --drills
 name: zones
 description: >
   Which design suits 300 nodes in three zones with 1.5 ms RTT between them? Five members cost almost nothing, and survive the loss of

@@ -1,6 +1,6 @@
 # A running control plane (Kubernetes 1.20) was measured on etcd 3.5, all on one machine with two cores.
 #
-#   etcdsim run reproduce/kubernetes --metrics 'etcd_requests*'        etcd request rates by kind and resource
+#   etcdsim run reproduce/kubernetes --metrics "etcd_requests*"        etcd request rates by kind and resource
 #   etcdsim run reproduce/kubernetes --set workload.pods=2/s           with Deployments that come and go
 #   etcdsim reproduce kubernetes                                       against what was measured
 name: kubernetes

@@ -1,6 +1,6 @@
 # Who wins when a member's CPU is the bottleneck: sending everything to the leader, or round robin?
 #
-#   etcdsim sweep reproduce/throughput-quota --vary "client.balancer=round-robin,{name: fixed, to: leader}" --vary workload.clients=8,64,256
+#   etcdsim sweep reproduce/throughput-quota --vary "client.balancer=round-robin,{name: fixed, to: leader}" --vary "workload.clients=8,64,256"
 #   etcdsim reproduce crossover
 name: throughput-quota
 description: >

@@ -1,7 +1,7 @@
 # How many writes and reads does a cluster sustain when members, client and packet switch share one machine's two cores?
 #
 #   etcdsim run reproduce/throughput
-#   etcdsim sweep reproduce/throughput --vary workload.clients=1,8,64,256
+#   etcdsim sweep reproduce/throughput --vary "workload.clients=1,8,64,256"
 #   etcdsim reproduce throughput
 name: throughput
 description: >

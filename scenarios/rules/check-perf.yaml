@@ -1,6 +1,6 @@
 # Does `etcdctl check perf` tell good disks from bad ones? These are the disks of rules/slow-disk.
 #
-#   etcdsim sweep rules/check-perf --metrics check_passed,benchmark_slowest
+#   etcdsim sweep rules/check-perf --metrics "check_passed,benchmark_slowest"
 name: check-perf
 description: >
   The tool writes 150 times per second for a minute, and says PASS if it reaches 90 % of that and no write takes longer than

@@ -2,7 +2,7 @@
 # commits below 25 ms. docs/studies/rules.md has the answer.
 #
 #   etcdsim sweep rules/slow-disk
-#   etcdsim sweep rules/slow-disk --metrics 'fsync_p99_*,commit_p99_*'      what the members' own metrics say about the disks
+#   etcdsim sweep rules/slow-disk --metrics "fsync_p99_*,commit_p99_*"      what the members' own metrics say about the disks
 name: slow-disk
 description: >
   The same 200 nodes with faster and slower disks, and with a disk that is fast most of the time but stalls for 5 s now and

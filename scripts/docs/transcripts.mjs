@@ -14,18 +14,18 @@ const VARIANTS = 'examples/variants';
 const last = (command) => ({ command, paragraphs: [-1], isSlow: true });
 const table = (command) => ({ command, paragraphs: [1, 2], isSlow: true });
 const besideEtcd = (scenario, variant, more) =>
-  table(`compare ${scenario} --vary cluster.variant=etcd,${VARIANTS}/${variant}.js ${more}`);
+  table(`compare ${scenario} --vary "cluster.variant=etcd,${VARIANTS}/${variant}.js" ${more}`);
 const priority = (faults) =>
   besideEtcd(
     'decisions/witness',
     'election-priority',
-    `--set client.endpoints=m1,m2 --set stop.after=15s --set 'faults=[${faults}]' --metrics api_latency_median,no_writes --replications 12`,
+    `--set "client.endpoints=m1,m2" --set stop.after=15s --set "faults=[${faults}]" --metrics "api_latency_median,no_writes" --replications 12`,
   );
 const quorums = (sizes) =>
   last(
-    `check --set cluster.members=5 --set 'cluster.variant={name: ${VARIANTS}/flexible-quorums.js, ${sizes}}' --seed 1`,
+    `check --set cluster.members=5 --set "cluster.variant={name: ${VARIANTS}/flexible-quorums.js, ${sizes}}" --seed 1`,
   );
-const BOTH = '--vary balancer=round-robin,pick-leader';
+const BOTH = '--vary "balancer=round-robin,pick-leader"';
 /** The table that compares start-up times. Tables for other metrics may follow it. */
 const SPEED_UPS = /^Start-up time(, compared| of .*, compared| .*in brackets)/;
 /** A sweep of the guide on the thesis. By default, it shows its speed-ups. */
@@ -37,7 +37,7 @@ const drawn = (sweep, picture, paragraphs = SPEED_UPS) => ({
 });
 const inTime = (balancer) => ({
   ...last(
-    `limit control-plane-start --set workload.version=1.34 --set balancer=${balancer} --vary delay=100ms..300ms --expect 'readyz < 4m' --precision 1%`,
+    `limit control-plane-start --set workload.version=1.34 --set balancer=${balancer} --vary delay=100ms..300ms --expect "readyz < 4m" --precision 1%`,
   ),
   lines: 2,
 });
@@ -52,28 +52,28 @@ export const TRANSCRIPTS = {
   'pick-leader': { command: 'run hello --balancer pick-leader', paragraphs: [2, 3] },
   crash: { command: 'run mine.yaml', paragraphs: [-1] },
   timeouts: {
-    command: 'sweep mine.yaml --vary cluster.raft.election-timeout=500ms,1s,2s --replications 10 --metrics no_writes',
+    command: 'sweep mine.yaml --vary "cluster.raft.election-timeout=500ms,1s,2s" --replications 10 --metrics no_writes',
     paragraphs: [0, 2],
   },
-  drill: { command: 'drill mine.yaml --failures leader-dies,leader-paused,slow-disk --replications 3' },
+  drill: { command: 'drill mine.yaml --failures "leader-dies,leader-paused,slow-disk" --replications 3' },
   sizes: drawn(
-    'thesis-init-time --vary members=3,5,7 --baseline balancer=round-robin --series members',
+    'thesis-init-time --vary "members=3,5,7" --baseline balancer=round-robin --series members',
     'sizes/ratio-paper.svg',
   ),
   requests: drawn('thesis-init-time --vary delay=15ms --x time', 'requests/paper.svg', [0, 1]),
   cdf: drawn('thesis-init-time --vary delay=30ms --cdf writes', 'latencies/cdf-paper.svg', [0, 1]),
-  regions: drawn(`examples/regions.yaml --vary leader=m1,m2,m3 ${BOTH} --replications 3`, 'regions/paper.svg'),
+  regions: drawn(`examples/regions.yaml --vary "leader=m1,m2,m3" ${BOTH} --replications 3`, 'regions/paper.svg'),
   polls: drawn(
-    'examples/leader-change.yaml --vary poll-interval=1s,5s,30s --baseline poll-interval=1s --replications 10',
+    'examples/leader-change.yaml --vary "poll-interval=1s,5s,30s" --baseline poll-interval=1s --replications 10',
     'polls/paper.svg',
   ),
   breakdown: drawn(
-    "thesis-init-time --vary delay=45ms --metrics 'total,breakdown_*,sequential_requests'",
+    'thesis-init-time --vary delay=45ms --metrics "total,breakdown_*,sequential_requests"',
     'breakdown/paper.svg',
     /^(metric |Start-up time.*, compared)/,
   ),
   sticky: drawn(
-    `thesis-init-time --vary delay=30ms --vary leader=m1,m2 ${BOTH},./examples/sticky-balancer.js`,
+    `thesis-init-time --vary delay=30ms --vary "leader=m1,m2" --vary "balancer=round-robin,pick-leader,./examples/sticky-balancer.js"`,
     'sticky/paper.svg',
   ),
   'kubeadm-round-robin': inTime('round-robin'),
@@ -86,12 +86,12 @@ export const TRANSCRIPTS = {
     isSlow: true,
     picture: 'counterexamples/commits-older-terms.svg',
   },
-  disks: last('compare decisions/zones --vary cluster.disk=gp3,io2,nvme --replications 3'),
+  disks: last('compare decisions/zones --vary "cluster.disk=gp3,io2,nvme" --replications 3'),
   ranked: last('check --variant ./mine.mjs --seed 1'),
   'lease-gain': besideEtcd(
     `${VARIANTS}/wan.yaml`,
     'lease-reads',
-    '--metrics lget_latency_mean,put_latency_mean,peer_sent',
+    '--metrics "lget_latency_mean,put_latency_mean,peer_sent"',
   ),
   'lease-drift': last(`check --variant ${VARIANTS}/lease-reads.js --set cluster.members=3 --seed 1 --runs 5000`),
   'lease-pause': {
@@ -111,7 +111,7 @@ export const TRANSCRIPTS = {
   'quorums-gain': besideEtcd(
     `${VARIANTS}/wan.yaml`,
     'flexible-quorums',
-    "--set 'network.hosts.m2.egress={delay: 1ms}' --metrics put_latency_mean,lget_latency_mean",
+    '--set "network.hosts.m2.egress={delay: 1ms}" --metrics "put_latency_mean,lget_latency_mean"',
   ),
   'quorums-safe': quorums('election: 4, commit: 2, read: 2'),
   'quorums-elections': { ...quorums('election: 2, commit: 4, read: 4'), lines: 2 },
@@ -146,7 +146,7 @@ export function recordTranscripts(out, names = Object.keys(TRANSCRIPTS)) {
 }
 
 function outputOf(command, cwd) {
-  const args = [...command.matchAll(/'(.*?)'|\S+/g)].map(([word, quoted]) => quoted ?? word);
+  const args = [...command.matchAll(/(["'])(.*?)\1|\S+/g)].map(([word, , quoted]) => quoted ?? word);
   const options = { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] };
   try {
     return execFileSync(process.execPath, [join(ROOT, 'dist/main.js'), ...args], { ...options, timeout: 3_600_000 });

@@ -12,7 +12,7 @@ export function collectSetting(text: string, previous: readonly Setting[] = []):
 
 /** `path=v1,v2,...`, repeatable; commas inside brackets, braces and quotes belong to the value. */
 export function collectAxis(text: string, previous: readonly SweepAxis[] = []): readonly SweepAxis[] {
-  const [path, list] = splitAtEquals(text, 'path=v1,v2,..., as in --vary client.balancer=round-robin,pick-leader');
+  const [path, list] = splitAtEquals(text, 'path=v1,v2,..., as in --vary "client.balancer=round-robin,pick-leader"');
   const values = splitAtCommas(list);
   if (values.some((value) => value === '')) throw new InvalidArgumentError('A value between the commas is empty.');
   if (previous.some((axis) => axis.path === path)) throw new InvalidArgumentError(`${path} is varied twice.`);

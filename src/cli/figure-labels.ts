@@ -7,19 +7,19 @@ import { requireOtherFlag } from './command.js';
 export const titleOption = () =>
   new Option(
     '--title <text>',
-    "the title of the figures; default: the metric, but paper figures have no title (example: --title 'Three zones')",
+    'the title of the figures; default: the metric, but paper figures have no title (example: --title "Three zones")',
   );
 
 export const xLabelOption = () =>
   new Option(
     '--x-label <text>',
-    "the label of the horizontal axis; default: its quantity and unit (example: --x-label 'Delay (ms)')",
+    'the label of the horizontal axis; default: its quantity and unit (example: --x-label "Delay (ms)")',
   );
 
 export const yLabelOption = () =>
   new Option(
     '--y-label <text>',
-    "the label of the vertical axis; default: its quantity and unit (example: --y-label 'p99 (ms)')",
+    'the label of the vertical axis; default: its quantity and unit (example: --y-label "p99 (ms)")',
   );
 
 /** @throws UsageError for a label without a figure */

@@ -66,13 +66,13 @@ export function ownFilesOf(options: {
 export const varyOption = () =>
   new Option(
     '--vary <path=v1,v2,...>',
-    'adds a sweep axis; name the setting by its path or by the end of its path (such as delay), and give a list of values or a range (0ms..60ms,step=15ms or 1..1000,points=4,scale=log); each combination of values is a cell; repeatable (example: --vary balancer=round-robin,pick-leader)',
+    'adds a sweep axis; name the setting by its path or by the end of its path (such as delay), and give a list of values or a range (0ms..60ms,step=15ms or 1..1000,points=4,scale=log); each combination of values is a cell; repeatable (example: --vary "balancer=round-robin,pick-leader")',
   ).argParser(collectAxis);
 
 export const whereOption = () =>
   new Option(
     '--where <condition>',
-    "runs only the cells that meet this condition; repeatable (example: --where 'delay < client.request-timeout')",
+    'runs only the cells that meet this condition; repeatable (example: --where "delay < client.request-timeout")',
   ).argParser(repeatable);
 
 export const samplesOption = () =>
@@ -84,7 +84,7 @@ export const samplesOption = () =>
 export const untilOption = () =>
   new Option(
     '--until <metric: precision>',
-    "runs each cell 15 to 200 times, until the half-width of the 95 % confidence interval for the metric's mean is within this precision (--replications changes the upper limit); repeatable (example: --until 'total: 1%')",
+    'runs each cell 15 to 200 times, until the half-width of the 95 % confidence interval for the metric\'s mean is within this precision (--replications changes the upper limit); repeatable (example: --until "total: 1%")',
   ).argParser((text: string, before: readonly Precision[] = []) => [...before, readPrecision(text)]);
 
 export const formatOption = () =>
@@ -132,7 +132,7 @@ export function settingsOf(options: {
 export const expectOption = (example = 'put_latency_p99 < 100ms') =>
   new Option(
     '--expect <assertion>',
-    `an additional assertion that every run must pass; exit code 1 if it fails; repeatable (example: --expect '${example}')`,
+    `an additional assertion that every run must pass; exit code 1 if it fails; repeatable (example: --expect "${example}")`,
   ).argParser((text: string, before: readonly string[] = []): readonly string[] => [...before, text]);
 
 export const junitOption = () =>

@@ -26,34 +26,42 @@ export function linesOf(text: string, columns: number): readonly string[] {
   return lines;
 }
 
-/** A line that is a command to paste, perhaps after a label such as `replay:`. */
-const COMMAND = /^\s*(?:\w+: )?(?:etcdsim|etcdctl|npx) (?:.* )?--?\w/;
-/** A word, or a number and its unit, with the spaces before it. */
-const WORD = new RegExp(` *(?:(?!${BREAK.source}).)+`, 'gs');
-const SHELL_WORD = / *(?:'[^']*'|"[^"]*"|\\.|[^ ])+/g;
+/** Lines that users paste into a shell. Shells have no common way to continue a line, so these are never wrapped. */
+const LINES_TO_PASTE: readonly RegExp[] = [
+  // A command with a flag, perhaps after a label such as `hint:`.
+  /^\s*(?:\w+: )?(?:etcdsim|etcdctl|npx) (?:.* )?--?\w/,
+  // A command without flags differs from a sentence about etcdsim only by its indentation or its label.
+  /^(?:\s+|\s*replay: )(?:etcdsim|cp) /,
+  // Flags to add to a command.
+  /^\s+--(?:set|vary) ["'\w]/,
+];
+/** A word, a number and its unit, or a flag and its quoted value, with the spaces before it. */
+const WORD = new RegExp(` *(?:--[a-z-]{1,20} "[^"]*"|(?!${BREAK.source}).)+`, 'gs');
 const INDENT = '  ';
 
-/** Continues each line that is too long on further, indented lines. A command gets backslashes, so that it can still be pasted. */
+/** Continues each line that is too long on further, indented lines. A command stays on one line. */
 export function wrapLongLines(text: string, columns = COLUMNS): string {
   return text
     .split('\n')
-    .map((line) => (widthOf(line) <= columns ? line : wrapLine(line, columns)))
+    .map((line) => (widthOf(line) <= columns || isLineToPaste(line) ? line : wrapLine(line, columns)))
     .join('\n');
 }
 
+function isLineToPaste(line: string): boolean {
+  const plain = line.replace(COLOR_CODE, '');
+  return LINES_TO_PASTE.some((pattern) => pattern.test(plain));
+}
+
 function wrapLine(line: string, columns: number): string {
-  const isCommand = COMMAND.test(line.replace(COLOR_CODE, ''));
-  const end = isCommand ? ' \\' : '';
-  const room = columns - end.length;
   const indent = /^ */.exec(line)![0] + INDENT;
-  const [first = '', ...words] = line.match(isCommand ? SHELL_WORD : WORD) ?? [];
+  const [first = '', ...words] = line.match(WORD) ?? [];
   const lines = [first];
   for (const word of words) {
     const next = indent + word.trimStart();
     // A second word that fits no line, such as a long path, stays beside its label, where scripts look for it.
-    const isPathOfLabel = lines.at(-1) === first && widthOf(next) > room;
-    if (isPathOfLabel || widthOf(lines.at(-1) + word) <= room) lines[lines.length - 1] += word;
+    const isPathOfLabel = lines.at(-1) === first && widthOf(next) > columns;
+    if (isPathOfLabel || widthOf(lines.at(-1) + word) <= columns) lines[lines.length - 1] += word;
     else lines.push(next);
   }
-  return lines.join(`${end}\n`);
+  return lines.join('\n');
 }

@@ -47,10 +47,10 @@ export async function inFolder(folder: string, command: () => Promise<Outcome>):
   }
 }
 
-/** `invokeBuilt` for a line of a script: `etcdsim`, words that may be in single quotes, and perhaps `> FILE`. */
+/** `invokeBuilt` for a line of a script: `etcdsim`, words that may be in quotes, and perhaps `> FILE`. */
 export async function typed(line: string, cwd: string): Promise<Outcome> {
   const [command, file] = line.split(' > ');
-  const [, ...args] = [...command!.matchAll(/'(.*?)'|\S+/g)].map(([word, quoted]) => quoted ?? word);
+  const [, ...args] = [...command!.matchAll(/(["'])(.*?)\1|\S+/g)].map(([word, , quoted]) => quoted ?? word);
   const outcome = await invokeBuilt(args, { cwd });
   if (file !== undefined) writeFileSync(join(cwd, file), outcome.stdout);
   return outcome;

@@ -10,12 +10,14 @@ import { emptyFolder, invokeBuilt } from './invoke.js';
 /** In the commands below, a no-break space stands for a space within a word. */
 const measuredWord = (name: string): string => measured(name).replaceAll(' ', '\u00a0');
 
-/* What every command prints for people fits 100 columns. */
+/* What every command prints for people fits 100 columns, except for commands to paste. */
 
 beforeAll(() => void vi.stubEnv('ETCDSIM_COLUMNS', ''));
 afterAll(() => vi.unstubAllEnvs());
 
-const tooWide = (text: string): readonly string[] => text.split('\n').filter((line) => line.length > 100);
+const COMMAND = /^(?: +| *repeat: | *replay: )etcdsim /;
+const tooWide = (text: string): readonly string[] =>
+  text.split('\n').filter((line) => line.length > 100 && !COMMAND.test(line));
 
 /** The names in the lists of commands of a help text. */
 const commandsIn = (help: string): readonly string[] =>

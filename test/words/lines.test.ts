@@ -6,10 +6,17 @@ test('a long line goes on, indented, and a short one stays as it is', () => {
   expect(wrapLongLines('a  b\n  one two three four', 13)).toBe('a  b\n  one two\n    three\n    four');
 });
 
-test('a command can still be pasted', () => {
-  expect(wrapLongLines("replay: etcdsim run a --expect 'errors = 0' --seed 7", 34)).toBe(
-    "replay: etcdsim run a --expect \\\n  'errors = 0' --seed 7",
-  );
+test.each([
+  'repeat: etcdsim run a --expect "errors = 0" --seed 7',
+  'replay: etcdsim replay "My Documents/counterexamples/417.json"',
+  '  etcdsim merge first-shard second-shard third-shard',
+  '  --set "faults=[{ at: 2s, action: crash, target: leader }]"',
+])('a line to paste into a shell is never wrapped: %s', (line) => {
+  expect(wrapLongLines(line, 34)).toBe(line);
+});
+
+test('a sentence is not wrapped inside the quoted value of a flag', () => {
+  expect(wrapLongLines('hint: add --expect "errors = 0" to it', 29)).toBe('hint: add\n  --expect "errors = 0" to it');
 });
 
 test('a path that fits no line stays beside its label', () => {

@@ -182,7 +182,7 @@ function withAxisExamples(problem: Problem, { place, values }: Axis, data: unkno
   const examples = error.examples?.map((line, i) => {
     const [, path, value] = /^--set ([\w.-]+)=(.*)$/.exec(flagExamples[i] ?? '') ?? [];
     if (value !== texts[0] || !/^[\w.,%/-]{1,60}$/.test(texts.join())) return line;
-    return place.kind === 'flag' ? `--vary ${path}=${texts.join()}` : `${path}: [${texts.join(', ')}]`;
+    return place.kind === 'flag' ? `--vary ${shellWord(`${path}=${texts.join()}`)}` : `${path}: [${texts.join(', ')}]`;
   });
   const isAxisFound = examples?.some((line, i) => line !== error.examples![i]);
   const meant = isAxisFound ? undefined : (axisOfFaults(texts, data) ?? axisOfWords(texts, data));

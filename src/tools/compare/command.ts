@@ -63,7 +63,7 @@ export const compareCommand = () =>
     .addOption(
       new Option(
         '--drills [failures]',
-        'also compares the designs under these failures from "etcdsim drill", given as a comma-separated list or "all" (example: --drills zone-gone,upgrade)',
+        'also compares the designs under these failures from "etcdsim drill", given as a comma-separated list or "all" (example: --drills "zone-gone,upgrade")',
       )
         .preset(USUAL_DRILLS.join(','))
         .argParser(chosenFailures),
@@ -101,8 +101,8 @@ shows how the designs differ, and how they perform normally and (with --drills) 
 
 Examples:
   etcdsim compare today.yaml planned.yaml --drills
-  etcdsim compare decisions/zones --vary cluster.members=3,5 --drills
+  etcdsim compare decisions/zones --vary "cluster.members=3,5" --drills
   etcdsim compare balancers balancers-zones --out results/balancers
-  etcdsim compare hello --vary client.balancer=round-robin,pick-leader --replications 10
+  etcdsim compare hello --vary "client.balancer=round-robin,pick-leader" --replications 10
 `,
     );

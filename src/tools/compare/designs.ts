@@ -57,7 +57,10 @@ export function areDesigns(
 export function designsOf(loaded: readonly Loaded[]): readonly Design[] {
   const count = loaded.flatMap(({ valid }) => cellsOf(valid.scenario.sweep)).length;
   if (count < 2) {
-    throw new UsageError('expected at least two designs, found one', 'name a second scenario, or add --vary PATH=A,B');
+    throw new UsageError(
+      'expected at least two designs, found one',
+      'name a second scenario, or add --vary "PATH=A,B"',
+    );
   }
   if (count > MAX_DESIGNS) {
     const hint = "each cell of a scenario's sweep is a design; --set sweep={} leaves the sweeps out";

@@ -24,7 +24,7 @@ export const drillCommand = () =>
     .argument('<scenario>', 'a file (such as an imported one) or the name of a built-in scenario (example: hello)')
     .option(
       '--failures <names>',
-      'failures to inject, comma-separated; default: all (example: --failures leader-dies,zone-gone)',
+      'failures to inject, comma-separated; default: all (example: --failures "leader-dies,zone-gone")',
       chosenFailures,
     )
     .option(
@@ -51,7 +51,7 @@ ${drills.map(({ name, summary }) => `  ${name.padEnd(20)} ${summary}`).join('\n'
 
 Examples:
   etcdsim drill my-cluster.yaml --report drill.html
-  etcdsim drill kubernetes-restart --failures leader-dies,zone-gone --replications 20
+  etcdsim drill kubernetes-restart --failures "leader-dies,zone-gone" --replications 20
   etcdsim drill hello --set cluster.raft.election-timeout=3s
 `,
     );

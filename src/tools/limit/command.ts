@@ -53,10 +53,9 @@ The scenario's own assertions and assertions on drills are checked too. The exit
 whether or not the range has a limit, and 1 if no value could be checked.
 
 Examples:
-  etcdsim limit decisions/capacity --vary workload.nodes=100..20000 --expect 'api_latency_p99 < 1s'
-  etcdsim limit hello --vary cluster.disk.fsync=1ms..1s --expect 'put_latency_p99 < 200ms'
-  etcdsim limit hello --vary cluster.raft.election-timeout=500ms..10s \\
-    --expect 'drill.leader-dies.no_writes < 5s'
+  etcdsim limit decisions/capacity --vary workload.nodes=100..20000 --expect "api_latency_p99 < 1s"
+  etcdsim limit hello --vary cluster.disk.fsync=1ms..1s --expect "put_latency_p99 < 200ms"
+  etcdsim limit hello --vary cluster.raft.election-timeout=500ms..10s --expect "drill.leader-dies.no_writes < 5s"
 `,
     );
 

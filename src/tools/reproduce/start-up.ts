@@ -177,6 +177,6 @@ export function conclusionText(tables: readonly StartUpTable[], color: Colors): 
 
 export const NEXT_STEPS = `Try next:
   npx etcdsim run leader-crash                  run a scenario, and explain what happened
-  npx etcdsim sweep hello --vary delay=0ms,15ms,45ms --vary balancer=round-robin,pick-leader
+  npx etcdsim sweep hello --vary "delay=0ms,15ms,45ms" --vary "balancer=round-robin,pick-leader"
   npx etcdsim check                             property-test Raft's safety
   npx etcdsim playground --open                 change a scenario in the browser`;

@@ -29,7 +29,7 @@ export function runText(result: RunResult, setup: string, color: Colors): string
   parts.push(metricsText(result, headlines, color));
   if (result.members.length > 0) parts.push(membersText(result.members, color));
   const omitted = all.length - headlines.length;
-  const more = `${omitted} more ${omitted === 1 ? 'metric' : 'metrics'}: --metrics '*'; descriptions: etcdsim list metrics`;
+  const more = `${omitted} more ${omitted === 1 ? 'metric' : 'metrics'}: --metrics "*"; descriptions: etcdsim list metrics`;
   const notes = [...legend(headlines), ...(omitted > 0 ? [more] : [])];
   if (notes.length > 0) parts.push(notes.map((note) => color.dim(note)).join('\n'));
   return `${parts.join('\n\n')}\n`;

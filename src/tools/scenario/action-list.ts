@@ -46,7 +46,7 @@ const FIRST_SCENARIOS = ['hello', 'leader-crash', 'control-plane-start', 'latenc
 const NOTES: Readonly<Partial<Record<Listable, string>>> = {
   faults: FAULT_SYNTAX,
   scenarios: `Start with ${eitherOf(FIRST_SCENARIOS)}:\n  etcdsim run hello`,
-  settings: `Use a name with --set NAME=VALUE or --vary NAME=A,B. In a scenario file, each dot opens a map.
+  settings: `Use a name with --set NAME=VALUE or --vary "NAME=A,B". In a scenario file, each dot opens a map.
 Workloads, faults and balancers have further options: see etcdsim list workloads, and so on.`,
 };
 

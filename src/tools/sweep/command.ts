@@ -94,10 +94,10 @@ export const sweepCommand = () =>
       'after',
       `
 Examples:
-  etcdsim sweep hello --vary network.members.egress.delay=0ms,15ms,30ms --replications 3
-  etcdsim sweep thesis-init-time --vary members=3,5 --baseline members=3 --out sizes
+  etcdsim sweep hello --vary "network.members.egress.delay=0ms,15ms,30ms" --replications 3
+  etcdsim sweep thesis-init-time --vary "members=3,5" --baseline members=3 --out sizes
   etcdsim sweep thesis-init-time --vary delay=30ms --cdf --out latencies
-  etcdsim sweep balancers-init --until 'total: 1%'
+  etcdsim sweep balancers-init --until "total: 1%"
   etcdsim sweep apiserver-init-time --jobs 4 --out results/init
   etcdsim sweep apiserver-init-time --jobs 4 --out results/init --resume
 `,
