@@ -18,9 +18,12 @@ import { stringify } from 'yaml';
 import { changesBetween, reportLines } from './comparing/changes.mjs';
 import { drawScenario } from './comparing/draw.mjs';
 
-/** The others mostly repeat what these show. `--metrics .` compares all. */
-const MAIN_METRICS =
-  '^(wait_(mean|p99)|errors|unanswered|operations|no_writes|leader_changes|peer_sent|database_m1|operation_time_.*|not_injected.*)$';
+/** The metrics that are compared by default. The others mostly repeat what these show; `--metrics .` compares all. */
+const MAIN_METRICS = [
+  'wait_(mean|p99)|errors|unanswered|operations|throughput|longest_gap|failed_(request|api_call)_share',
+  'no_writes|leader_changes|peer_sent|database_m1|operation_time_.*|not_injected.*',
+  'total|rollout|pod_start_.*|pods_never_started|nodes_not_ready|api_calls_failed',
+];
 
 /** With `--only`, this many scenarios are drawn for each that is wanted, at most. */
 const MAX_DRAWS = 2000;
@@ -32,7 +35,7 @@ const { values: options, positionals } = parseArgs({
     seed: { type: 'string', default: '1' },
     replications: { type: 'string', default: '4' },
     only: { type: 'string', multiple: true, default: [] },
-    metrics: { type: 'string', default: MAIN_METRICS },
+    metrics: { type: 'string', default: `^(${MAIN_METRICS.join('|')})$` },
     out: { type: 'string' },
   },
 });
@@ -99,7 +102,7 @@ for (let number = 1; cases.length < count && number <= count * MAX_DRAWS; number
   if (cases.length % 25 === 0) console.error(`${cases.length} of ${count} scenarios`);
 }
 if (cases.length === 0)
-  refuse(`--only: no scenario has ${options.only.join(' and ')}`, 'scripts/comparing/draw.mjs has the traits');
+  refuse(`--only: no scenario has ${options.only.join(' and ')}`, 'scripts/comparing/ has the traits');
 if (notRun > 0) console.error(`warning: ${notRun} scenarios ran with neither build`);
 console.log(reportLines(cases).join('\n'));
 process.exitCode = cases.some(({ changes }) => changes.length > 0) ? 1 : 0;

@@ -5,7 +5,7 @@
 
 import { parseArgs } from 'node:util';
 import { stringify } from 'yaml';
-import { Streams } from '../dist/engine/index.js';
+import { choicesFor } from './comparing/choices.mjs';
 
 const { values: options } = parseArgs({
   options: {
@@ -67,8 +67,7 @@ function drawStreams(draw) {
 const STREAM_FAULTS = ['crash', 'stop', 'pause', 'pause', 'power-off', 'partition', 'partition', 'cut-link', 'restart'];
 
 function drawScenario(name) {
-  const stream = new Streams(name).stream('scenario');
-  const draw = (...values) => stream.pickFrom(values);
+  const { draw } = choicesFor(name);
   const faults = Array.from({ length: draw(1, 2) }, (_, i) => {
     const action = draw(...(options.streams ? STREAM_FAULTS : Object.keys(FAULTS)));
     return { at: 3 + i * draw(1, 4, 8), action, target: draw('leader', 'follower'), ...FAULTS[action](draw) };

@@ -5,7 +5,8 @@
  * A scenario's *traits* are the choices that were drawn for it, such as `network=zones`. They describe a group of changes.
  */
 
-import { Streams } from '../../dist/engine/index.js';
+import { choicesFor } from './choices.mjs';
+import { drawKubernetes } from './draw-kubernetes.mjs';
 
 const MEMBERS = ['m1', 'm2', 'm3'];
 
@@ -60,34 +61,130 @@ const FAULTS = {
   'rolling-restart': () => ({ pause: '1s' }),
 };
 
-/** @param name decides all draws @returns `{ scenario, traits }` */
-export function drawScenario(name, balancers) {
-  const stream = new Streams(name).stream('scenario');
-  const draw = (...values) => stream.pickFrom(values);
-  const traits = new Set();
-  const trait = (key, values) => {
-    const value = draw(...values);
-    traits.add(`${key}=${value}`);
-    return value;
-  };
+/** When a stream of the `mixed` workload ends, and how it paces its operations. */
+const STREAM_ENDS = { never: {}, count: { count: 30 }, for: { for: '12s' }, 'late-for': { at: '3s', for: '5s' } };
+const STREAM_PACES = {
+  rate: { rate: '6/s' },
+  queue: { rate: '12/s', callers: 2 },
+  callers: { callers: 2, 'think-time': '200ms' },
+  'long-pause': { 'think-time': '20s' },
+};
 
-  const isStacked = trait('topology', ['external', 'external', 'external', 'stacked']) === 'stacked';
-  const kind = trait('workload', Object.keys(WORKLOADS));
-  const operations = OPERATIONS[trait('operations', Object.keys(OPERATIONS))];
-  // A counted workload would end before its faults.
-  const faults = Array.from({ length: trait('faults', kind === 'counted' ? [0] : [0, 1, 2, 2]) }, (_, i) => {
+function drawFaults({ draw, trait }, counts) {
+  return Array.from({ length: trait('faults', counts) }, (_, i) => {
     const action = trait('fault', Object.keys(FAULTS));
     return { at: `${6 + i * draw(1, 4, 8)}s`, action, target: draw('leader', ...MEMBERS), ...FAULTS[action](draw) };
   });
-  const scenario = {
-    name,
-    cluster: { leader: 'm1', ...(isStacked && { topology: 'stacked', apiservers: 3 }) },
+}
+
+/** The cluster, the network, the client and an assertion, which suit any workload that calls etcd directly. */
+function drawSurroundings({ draw, trait }, balancers) {
+  const isStacked = trait('topology', ['external', 'external', 'external', 'stacked']) === 'stacked';
+  const namesLeader = trait('leader', ['named', 'named', 'elected']) === 'named';
+  return {
+    cluster: { ...(namesLeader && { leader: 'm1' }), ...(isStacked && { topology: 'stacked', apiservers: 3 }) },
     network: NETWORKS[trait('network', Object.keys(NETWORKS))](draw),
     client: { balancer: trait('balancer', balancers), endpoints: MEMBERS, 'request-timeout': '5s' },
-    workload: WORKLOADS[kind]({ operations, 'value-size': trait('values', ['256B', '10kB']) }),
-    faults,
-    stop: { after: faults.length > 0 || kind === 'counted' ? '45s' : '15s' },
     expect: [draw('errors = 0', 'wait_p99 < 1s', 'leader_changes = 0')],
   };
-  return { scenario, traits: [...traits] };
+}
+
+function drawStream({ trait }, operations) {
+  const operation = trait('stream', operations);
+  // Watches and leases last, so a rate would pile them up.
+  const pace = ['watch', 'lease'].includes(operation)
+    ? { callers: 3 }
+    : STREAM_PACES[trait('pace', Object.keys(STREAM_PACES))];
+  const keys = ['put', 'update', 'get', 'list'].includes(operation) && { keys: 20 };
+  return { operation, prefix: '/app/', ...keys, ...pace, ...STREAM_ENDS[trait('end', Object.keys(STREAM_ENDS))] };
+}
+
+/** A *family* is a kind of scenario. Each is drawn in proportion to its `weight`. */
+const FAMILIES = {
+  requests: {
+    weight: 8,
+    draw(choices, balancers) {
+      const { trait } = choices;
+      const kind = trait('workload', Object.keys(WORKLOADS));
+      const operations = OPERATIONS[trait('operations', Object.keys(OPERATIONS))];
+      // A counted workload would end before its faults.
+      const faults = drawFaults(choices, kind === 'counted' ? [0] : [0, 1, 2, 2]);
+      return {
+        ...drawSurroundings(choices, balancers),
+        workload: WORKLOADS[kind]({ operations, 'value-size': trait('values', ['256B', '10kB']) }),
+        faults,
+        stop: { after: faults.length > 0 || kind === 'counted' ? '45s' : '15s' },
+      };
+    },
+  },
+  streams: {
+    weight: 6,
+    draw(choices, balancers) {
+      const first = drawStream(choices, ['put', 'create', 'update', 'delete', 'get', 'list']);
+      const second = drawStream(choices, ['watch', 'watch', 'lease', 'put', 'get']);
+      return {
+        ...drawSurroundings(choices, balancers),
+        workload: { kind: 'mixed', streams: { first, second } },
+        faults: drawFaults(choices, [0, 0, 1, 2]),
+        // The shorter runs end during their faults.
+        stop: { after: choices.draw('15s', '30s') },
+      };
+    },
+  },
+  'large-values': {
+    weight: 2,
+    draw: ({ draw, trait }) => ({
+      cluster: { leader: 'm1', raft: draw({}, { 'heartbeat-interval': '500ms', 'election-timeout': '8s' }) },
+      network: {
+        members: { egress: { delay: draw('5ms', '45ms'), rate: trait('rate', ['1Mbit', '2Mbit', '20Mbit']) } },
+      },
+      workload: {
+        kind: 'mixed',
+        streams: {
+          small: { operation: 'put', rate: '5/s', timeout: '3s' },
+          large: {
+            operation: 'put',
+            count: 1,
+            at: '2s',
+            'value-size': trait('values', ['200kB', '700kB', '1MB']),
+            to: draw('m1', 'm2'),
+          },
+        },
+      },
+      stop: { after: '30s', 'when-done': false },
+      expect: ['no_writes < 10s'],
+    }),
+  },
+  'start-up': {
+    weight: 1,
+    draw: ({ draw, trait }) => ({
+      network: NETWORKS[trait('network', ['even', 'zones', 'far-member'])](draw),
+      client: { balancer: trait('balancer', ['round-robin', 'pick-leader']) },
+      workload: {
+        kind: 'kube-apiserver-init',
+        version: trait('kubernetes', ['1.20', '1.34', '1.38']),
+        restart: draw(false, true),
+      },
+      faults: drawFaults({ draw, trait }, [0, 0, 1]),
+      expect: ['errors = 0'],
+    }),
+  },
+  kubernetes: {
+    weight: 3,
+    draw: (choices) => ({
+      ...drawKubernetes(choices),
+      stop: { after: '100s' },
+      expect: [choices.draw('nodes_not_ready = 0', 'pod_start_p99 < 5s', 'api_calls_failed = 0')],
+    }),
+  },
+};
+
+const WEIGHTED_FAMILIES = Object.entries(FAMILIES).flatMap(([name, { weight }]) => Array(weight).fill(name));
+
+/** @param name decides all draws @returns `{ scenario, traits }` */
+export function drawScenario(name, balancers) {
+  const choices = choicesFor(name);
+  const family = FAMILIES[choices.trait('family', WEIGHTED_FAMILIES)];
+  const scenario = { name, ...family.draw(choices, balancers) };
+  return { scenario, traits: [...choices.traits] };
 }

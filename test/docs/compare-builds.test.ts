@@ -1,6 +1,9 @@
 import { expect, test } from 'vitest';
 // @ts-expect-error: a script without types
 import { changesBetween, reportLines } from '../../scripts/comparing/changes.mjs';
+// @ts-expect-error: a script without types
+import { drawScenario } from '../../scripts/comparing/draw.mjs';
+import { isValid } from '../properties/scenarios.js';
 
 const outcome = (wait: number[], exitCode = 0) => ({ exitCode, values: { wait_mean: wait } });
 
@@ -25,4 +28,12 @@ test('a group is described by the traits that set it apart', () => {
     '  2 of 2 with zones; a 1 to 2',
     '2 of 3 scenarios changed',
   ]);
+});
+
+test('the drawn scenarios are valid, and cover every family and every kind of stream', { tags: 'long' }, () => {
+  const drawn = Array.from({ length: 300 }, (_, i) => drawScenario(`drawn-${i}`, ['round-robin']));
+  expect(drawn.filter(({ scenario }) => !isValid(scenario))).toEqual([]);
+  const traits = [...new Set<string>(drawn.flatMap((each) => each.traits))];
+  expect(traits.filter((trait) => trait.startsWith('family='))).toHaveLength(5);
+  expect(traits.filter((trait) => trait.startsWith('stream='))).toHaveLength(8);
 });
