@@ -23,7 +23,12 @@ const SPECIAL_IN_DOUBLE_QUOTES: readonly RegExp[] = [
 ];
 
 /** An argument of a command that users paste into their own shell. */
-export function shellWord(argument: string, family: ShellFamily = usualShell()): string {
+export function shellWord(argument: string): string {
+  return quotedFor(usualShell(), argument);
+}
+
+/** @param family decides the quoting only if double quotes are not safe */
+export function quotedFor(family: ShellFamily, argument: string): string {
   if (!SPECIAL_IN_DOUBLE_QUOTES.some((pattern) => pattern.test(argument))) {
     return NEEDS_NO_QUOTES.test(argument) ? argument : `"${argument}"`;
   }

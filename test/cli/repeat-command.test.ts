@@ -37,12 +37,12 @@ function folderWith(files: Readonly<Record<string, string | object>>): string {
 const invokeIn = (folder: string, ...args: readonly string[]): Promise<Outcome> =>
   inFolder(folder, () => invoke(...args));
 
-/** The printed commands as a user would copy them, with their continuation lines. */
+/** The printed commands as a user would copy them. */
 function commandsIn(stderr: string): readonly string[] {
-  return [...stderr.matchAll(/^ *repeat: ((?:.*\\\n)*.*)$/gm)].map(([, command]) => command!);
+  return [...stderr.matchAll(/^ *repeat: (.*)$/gm)].map(([, command]) => command!);
 }
 
-const oneLine = (text: string): string => text.replace(/\s*(\\\n)?\s+/g, ' ');
+const oneLine = (text: string): string => text.replace(/\s+/g, ' ');
 
 function runsIn(folder: string): readonly CellResult[] {
   const lines = readFileSync(join(folder, 'cells.jsonl'), 'utf8').trim().split('\n');
@@ -50,7 +50,7 @@ function runsIn(folder: string): readonly CellResult[] {
 }
 
 const AWKWARD_NAMES = [
-  "it's $HOME and a rather long name, so that the line has to be wrapped inside of it",
+  "it's $HOME and a rather long name, so that the command is wider than the terminal",
   'a "b" `c` \\ d',
   'x=1; y & *',
   '3.10',
@@ -84,10 +84,10 @@ describe('the command below a failed assertion', () => {
   test('gives the metrics of the worst run and exit code 1 in a shell, for any sweep', {
     tags: ['bash', 'long'],
   }, async () => {
-    // Tests print long lines by default. Users get a command that is wrapped.
+    // Tests print long lines by default. At the usual width, too, a long command has to stay on one line.
     vi.stubEnv('ETCDSIM_COLUMNS', '100');
     onTestFinished(() => void vi.unstubAllEnvs());
-    const sometimes = new Sometimes('case', 'sample', 'merge', 'plug-in', 'later replication', 'wrapped');
+    const sometimes = new Sometimes('case', 'sample', 'merge', 'plug-in', 'later replication', 'long line');
     const everything = {
       file: "Bob's $1 file.yaml",
       cases: AWKWARD_NAMES.slice(0, 2),
@@ -126,7 +126,7 @@ describe('the command below a failed assertion', () => {
       sometimes.saw('merge', shards > 1);
       sometimes.saw('plug-in', commands[0]!.includes('mine.mjs'));
       sometimes.saw('later replication', worst.replication > 0);
-      sometimes.saw('wrapped', commands[0]!.includes('\\\n'));
+      sometimes.saw('long line', commands[0]!.length > 100);
     });
     await fc.assert(property, { seed: SEEDS[0]!, numRuns: 12, examples: [[everything]], endOnFailure: true });
     expect(sometimes.missing()).toEqual([]);
@@ -137,8 +137,8 @@ describe('the command below a failed assertion', () => {
     const args = ['--replications', '3', '--expect', 'operations > 100', '--junit', 'j.xml'];
     const { stderr } = await invokeIn(folder, 'sweep', 's.yaml', ...args);
     expect(commandsIn(stderr)).toEqual([
-      expect.stringMatching(/^etcdsim run s.yaml --seed 1 --replication \d --expect 'put_latency_max < 1ms'$/),
-      "etcdsim run s.yaml --seed 1 --replication 0 --expect 'operations > 100'",
+      expect.stringMatching(/^etcdsim run s.yaml --seed 1 --replication \d --expect "put_latency_max < 1ms"$/),
+      'etcdsim run s.yaml --seed 1 --replication 0 --expect "operations > 100"',
     ]);
     expect(readFileSync(join(folder, 'j.xml'), 'utf8').match(/^repeat: etcdsim run s.yaml/gm)).toHaveLength(2);
   });
@@ -161,7 +161,7 @@ describe('the command below a failed assertion', () => {
     const folder = folderWith({ 'a.yaml': SMALL, 'b.yaml': { ...SMALL, name: 'b', seed: 5 } });
     const args = ['--vary', 'delay=1ms,50ms', '--replications', '1', '--expect', 'put_latency < 100ms'];
     const { stderr } = await invokeIn(folder, 'compare', 'a.yaml', 'b.yaml', ...args);
-    const rest = "--replication 0 --expect 'put_latency < 100ms'";
+    const rest = '--replication 0 --expect "put_latency < 100ms"';
     expect(commandsIn(stderr).map(oneLine)).toEqual([
       `etcdsim run a.yaml --set network.members.egress.delay=50ms --seed 1 ${rest}`,
       `etcdsim run b.yaml --set network.members.egress.delay=50ms --seed 5 ${rest}`,

@@ -101,7 +101,7 @@ describe('the plan', () => {
   test("has a command with short names, the baseline and the metric, and without the scenario's own sweep", () => {
     expect(planOf(CRASH, { ...FORM, metric: 'errors' })).toMatchObject({
       options:
-        "--set 'sweep={}' --vary delay=0ms..9ms,points=2 --vary balancer=round-robin,pick-leader " +
+        '--set "sweep={}" --vary "delay=0ms..9ms,points=2" --vary "balancer=round-robin,pick-leader" ' +
         '--baseline balancer=round-robin --metrics errors --replications 1',
     });
   });

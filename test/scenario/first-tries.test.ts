@@ -19,7 +19,7 @@ function read(text: string, flags = '', options: ParseOptions = {}) {
 
 describe('a short name', () => {
   test.each([
-    [FAR, 'delay=1ms,2ms', '--vary network.hosts.m3.egress.delay=1ms,2ms'],
+    [FAR, 'delay=1ms,2ms', '--vary "network.hosts.m3.egress.delay=1ms,2ms"'],
     [FAR, 'delay=1ms', '--set network.hosts.m3.egress.delay=1ms'],
     [`${FAR}sweep: { axes: { delay: [1ms] } }`, '', 'network.hosts.m3.egress.delay: [1ms]'],
     [
@@ -30,7 +30,7 @@ describe('a short name', () => {
     [
       `${PLAIN}cluster: { members: [m1, { name: m2, disk: { fsync: 9ms } }, m3] }`,
       'fsync=1ms',
-      "--set 'cluster.members[1].disk.fsync=1ms'",
+      '--set "cluster.members[1].disk.fsync=1ms"',
     ],
   ])('whose key is set only elsewhere gets a warning: %#', (text, flags, line) => {
     const { said, scenario } = read(text, flags);

@@ -30,7 +30,7 @@ test.for([
 ] as const)('--set %s=%s gets lines that can be pasted', ([path, value, wanted]) => {
   const error = errorOf(PLAIN, 'a.yaml', { set: [{ path, value }] });
   expect(error).toContain(wanted);
-  const set = [...error.matchAll(/^ {2}--set '?(.+?)=(.+?)'?$/gm)].map((match) => ({
+  const set = [...error.matchAll(/^ {2}--set ["']?(.+?)=(.+?)["']?$/gm)].map((match) => ({
     path: match[1]!,
     value: match[2]!,
   }));
@@ -44,7 +44,7 @@ test('the line has the form of a file, or of an axis, if the error is in one', (
     '\n  network.members.egress.delay: [1ms, 2ms]',
   );
   const vary = [{ path: 'quota', values: ['1GB', '2GB'] }];
-  expect(errorOf(PLAIN, 'a.yaml', { vary })).toContain('\n  --vary cluster.raft.quota-backend-bytes=1GB,2GB');
+  expect(errorOf(PLAIN, 'a.yaml', { vary })).toContain('\n  --vary "cluster.raft.quota-backend-bytes=1GB,2GB"');
 });
 
 test.for([
@@ -76,7 +76,7 @@ test.for([
   for (const text of [PLAIN, `${PLAIN}faults: [{ at: 1s, action: crash, target: m1 }]`]) {
     const error = errorOf(text, 'a.yaml', { vary: [{ path, values: typed.split(',') }] });
     expect(error.replaceAll("'", '')).toContain(`--vary ${meant}=${values}`);
-    const set = [...error.matchAll(/--set '(.+?)=(.+)'/g)].map((match) => ({ path: match[1]!, value: match[2]! }));
+    const set = [...error.matchAll(/--set "(.+?)=(.+)"/g)].map((match) => ({ path: match[1]!, value: match[2]! }));
     expect(errorOf(text, 'a.yaml', { set, vary: [{ path: meant, values: values.split(',') }] })).toBe('');
   }
 });

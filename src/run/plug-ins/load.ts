@@ -180,6 +180,6 @@ function loadingProblem(error: unknown, file: string): string {
   }
   return (
     `Node ${process.version} does not load TypeScript\n` +
-    `hint: use Node 22.18 or newer, or transpile the file first:\n  npx esbuild ${shellWord(file)} --outfile=${shellWord(file.replace(/[cm]?ts$/, 'mjs'))}`
+    `hint: use Node 22.18 or newer, or transpile the file first:\n  npx esbuild ${shellWord(file)} ${shellWord(`--outfile=${file.replace(/[cm]?ts$/, 'mjs')}`)}`
   );
 }

@@ -81,7 +81,7 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     const jitter = ['--set', 'network.members.egress.jitter=5ms', '--set', 'workload.count=5'];
     const args = [...jitter, '--replications', '6', '--expect', 'put_latency > 1s', '--report', file];
     const { stderr } = await invoke('sweep', 'hello', ...args);
-    const replication = /--replication\s+(\d)/.exec(stderr.replaceAll('\\\n', ''))![1]!;
+    const replication = /--replication\s+(\d)/.exec(stderr)![1]!;
     expect(replication).not.toBe('0');
     const { stdout } = await invoke('run', 'hello', ...jitter, '--replication', replication, '--format', 'json');
 

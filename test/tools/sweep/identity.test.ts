@@ -134,7 +134,7 @@ describe('the build of a sweep', () => {
     // It still says that it is finished, but one run is damaged.
     const journal = join(out, 'cells.jsonl');
     writeFileSync(journal, readFileSync(journal, 'utf8').replace('"index":1', '"index":'));
-    const refusal = { exitCode: 2, stderr: expect.stringContaining(`etcdsim merge '${out}' --partial`) };
+    const refusal = { exitCode: 2, stderr: expect.stringContaining(`etcdsim merge "${out}" --partial`) };
     expect(await resume()).toMatchObject(refusal);
     cut(out);
     expect(await resume()).toMatchObject(refusal);
