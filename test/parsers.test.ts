@@ -71,7 +71,7 @@ const PARSERS: Readonly<Record<string, Parser>> = {
     parse: (text) => judgeHistory(readHistory(text, 'file')),
   },
   'a counterexample': {
-    samples: shipped('test/released/b9bc0c0/stored/counterexamples', '.json'),
+    samples: shipped('test/released/0.1.0-b9bc0c0/stored/counterexamples', '.json'),
     parse: readCounterexample,
   },
   'a recording': { samples: [RECORDING.join('\n')], parse: (text) => traceRecords(text, 'file') },
@@ -81,7 +81,7 @@ const PARSERS: Readonly<Record<string, Parser>> = {
     parse: (text) => samplesOf(text, 'file'),
   },
   'the journal of a sweep': {
-    samples: ['b9bc0c0', '123462c4'].map((release) => {
+    samples: ['0.1.0-b9bc0c0', '0.1.0-123462c4'].map((release) => {
       const path = new URL(`released/${release}/stored/sweep/cells.jsonl`, import.meta.url);
       return readFileSync(path, 'utf8').split('\n').slice(0, 3).join('\n');
     }),

@@ -85,8 +85,11 @@ export function start(args: readonly string[], { cwd }: { cwd?: string } = {}) {
 }
 
 /** A shell's command, in which `etcdsim` is the command line. */
-export function inShell(command: string, { cwd }: { cwd?: string } = {}): Promise<Outcome> {
-  const env = { ...process.env, NODE: process.execPath, MAIN };
+export function inShell(
+  command: string,
+  { cwd, variables }: { cwd?: string; variables?: NodeJS.ProcessEnv } = {},
+): Promise<Outcome> {
+  const env = { ...process.env, ...variables, NODE: process.execPath, MAIN };
   const script = `etcdsim() { "$NODE" "$MAIN" "$@"; }\n${command}`;
   return outcomeOf(spawn('bash', ['-c', script], { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] })).ended;
 }

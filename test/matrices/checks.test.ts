@@ -169,7 +169,7 @@ describe.each(Object.keys(USES))('%s', (name) => {
 
 test.each([
   ['--balancer', 'round-robin'],
-  ['--history', fileURLToPath(new URL('../released/8d29f51f/history.jsonl', import.meta.url))],
+  ['--history', fileURLToPath(new URL('../released/1.3.0-8d29f51f/history.jsonl', import.meta.url))],
 ])('check %s names an invariant that it does not judge', async (flag, value) => {
   const { number, check } = placed('invariant', 'in its own flag');
   const outcome = await invoke('check', flag, value, '--invariant', check, '--runs', '1');

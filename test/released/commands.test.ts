@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, describe, expect, test } from 'vitest';
 import { inShell, typed } from '../cli/invoke.js';
-import { commandsIn, filesIn, projectOf, RELEASES } from './released.js';
+import { commandsIn, filesIn, projectOf, releasesWith } from './released.js';
 import { type Format, shapeOf } from './shape.js';
 
 /*
@@ -27,7 +27,7 @@ const REPLACED = [
   /maintenance\.csv: \[operation_time_replace-member_m5\]/,
 ];
 
-describe.each(RELEASES)('what worked with %s', (release) => {
+describe.each(releasesWith('commands.sh'))('what worked with %s', (release) => {
   const project = projectOf(release);
   afterAll(() => rmSync(project, { recursive: true, force: true }));
   const printed = [...filesIn(release, 'printed'), ...filesIn(release, 'stored/sweep')];

@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { spawnSync } from '../processes.js';
-import { projectOf, RELEASES, textOf } from './released.js';
+import { projectOf, releasesWith, textOf } from './released.js';
 
 /*
  * Programs that people wrote against earlier releases. They still compile, run, and print the same.
@@ -20,8 +20,8 @@ const STRICT = [
   'node',
 ];
 
-const projects = RELEASES.map((release) => ({ release, project: projectOf(release) }));
-const withOldNames = [projectOf('27cf6716'), projectOf('8ffd0e43')];
+const projects = releasesWith('program.ts.out').map((release) => ({ release, project: projectOf(release) }));
+const withOldNames = releasesWith('old-names.mts').map(projectOf);
 afterAll(() => {
   for (const project of [...projects.map((each) => each.project), ...withOldNames])
     rmSync(project, { recursive: true, force: true });

@@ -1,48 +1,57 @@
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const HERE = fileURLToPath(new URL('.', import.meta.url));
-const ROOT = fileURLToPath(new URL('../../', import.meta.url));
+export const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 
-/** Each release by its commit, in the order in which they came. */
-export const RELEASES = ['123462c4', 'b9bc0c0', 'ff2888cc'] as const;
-export type Release = (typeof RELEASES)[number];
+/** The releases that have this file. A release is identified by the name of its folder, `VERSION-COMMIT`. */
+export function releasesWith(file: string): readonly string[] {
+  return readdirSync(HERE)
+    .filter((release) => existsSync(join(HERE, release, file)))
+    .sort();
+}
 
-/** Later releases have a script, `check.sh`, that runs all that their users had. */
-export const SCRIPTED_RELEASES = [
-  '8c0a842c',
-  '27cf6716',
-  '8ffd0e43',
-  '2c829f6a',
-  '6b1f6171',
-  '8d29f51f',
-  '5489cc64',
-] as const;
+export function versionOf(release: string): string {
+  return release.slice(0, release.lastIndexOf('-'));
+}
 
-/** The version that each release names in its files. */
-export const VERSIONS: Readonly<Record<Release, string>> = { '123462c4': '0.1.0', b9bc0c0: '0.1.0', ff2888cc: '0.2.0' };
+/** Copies a release's files into a temporary folder, and installs today's build there. */
+export function copyOf(release: string): string {
+  const folder = mkdtempSync(join(tmpdir(), 'released-'));
+  cpSync(join(HERE, release), folder, { recursive: true });
+  mkdirSync(join(folder, 'node_modules'));
+  symlinkSync(ROOT, join(folder, 'node_modules/etcdsim'));
+  return folder;
+}
 
-/** What users of a release had, in a folder of its own, in a project that has installed today's build. */
-export function projectOf(release: Release | (typeof SCRIPTED_RELEASES)[number]): string {
-  const project = mkdtempSync(join(tmpdir(), `etcdsim-${release}-`));
-  cpSync(join(HERE, release), project, { recursive: true });
-  mkdirSync(join(project, 'node_modules/@types'), { recursive: true });
-  symlinkSync(ROOT, join(project, 'node_modules/etcdsim'));
+/** Like `copyOf`, but the folder is an ES module package that also has Node's types. */
+export function projectOf(release: string): string {
+  const project = copyOf(release);
+  mkdirSync(join(project, 'node_modules/@types'));
   symlinkSync(join(ROOT, 'node_modules/@types/node'), join(project, 'node_modules/@types/node'));
   writeFileSync(join(project, 'package.json'), '{ "private": true, "type": "module" }\n');
   return project;
 }
 
 /** The commands in one of the release's scripts. */
-export function commandsIn(release: Release, script: string): readonly string[] {
+export function commandsIn(release: string, script: string): readonly string[] {
   const lines = readFileSync(join(HERE, release, script), 'utf8').split('\n');
   return lines.filter((line) => line !== '' && !line.startsWith('#'));
 }
 
 /** The files below a folder of the release, by their paths in it. */
-export function filesIn(release: Release, folder: string): readonly string[] {
+export function filesIn(release: string, folder: string): readonly string[] {
   const entries = readdirSync(join(HERE, release, folder), { recursive: true, withFileTypes: true });
   return entries
     .filter((entry) => entry.isFile())
@@ -50,6 +59,6 @@ export function filesIn(release: Release, folder: string): readonly string[] {
     .sort();
 }
 
-export function textOf(release: Release, file: string): string {
+export function textOf(release: string, file: string): string {
   return readFileSync(join(HERE, release, file), 'utf8');
 }

@@ -1,8 +1,8 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { parseScenario } from '../../src/scenario/index.js';
-import { RELEASES, SCRIPTED_RELEASES } from './released.js';
+import { releasesWith } from './released.js';
 
 /*
  * People name shipped scenarios in their scripts and papers. So a name stands for one experiment for good; its comments and its
@@ -25,19 +25,16 @@ function meaningOf(text: string) {
   return { ...parsed.scenario, description: '' };
 }
 
-describe.each([...RELEASES, ...SCRIPTED_RELEASES].filter((release) => existsSync(snapshotOf(release))))(
-  'what %s shipped',
-  (release) => {
-    const shipped: Record<string, string> = JSON.parse(gunzipSync(readFileSync(snapshotOf(release))).toString());
+describe.each(releasesWith('shipped.json.gz'))('what %s shipped', (release) => {
+  const shipped: Record<string, string> = JSON.parse(gunzipSync(readFileSync(snapshotOf(release))).toString());
 
-    test.each(Object.keys(shipped))('%s means the same', (name) => {
-      const text = readFileSync(new URL(`../../scenarios/${name}.yaml`, import.meta.url), 'utf8');
-      // `dial-first` is the start that 1.3.0 called `cold-start`.
-      const today = shipped[name]!.includes('dial-first:') ? text : text.replace('dial-first:', 'cold-start:');
-      const key = SPELLED_OUT[name];
-      const wasDefault = key !== undefined && !shipped[name]!.includes(key);
-      const asReleased = wasDefault ? today.replace(new RegExp(`^ +${key}:.*\n`, 'm'), '') : today;
-      expect(meaningOf(asReleased)).toEqual(meaningOf(shipped[name]!));
-    });
-  },
-);
+  test.each(Object.keys(shipped))('%s means the same', (name) => {
+    const text = readFileSync(new URL(`../../scenarios/${name}.yaml`, import.meta.url), 'utf8');
+    // `dial-first` is the start that 1.3.0 called `cold-start`.
+    const today = shipped[name]!.includes('dial-first:') ? text : text.replace('dial-first:', 'cold-start:');
+    const key = SPELLED_OUT[name];
+    const wasDefault = key !== undefined && !shipped[name]!.includes(key);
+    const asReleased = wasDefault ? today.replace(new RegExp(`^ +${key}:.*\n`, 'm'), '') : today;
+    expect(meaningOf(asReleased)).toEqual(meaningOf(shipped[name]!));
+  });
+});

@@ -267,7 +267,7 @@ describe('another program', () => {
     ['check --raft PROGRAM --safety-only', 'needs a newer program'],
     [`replay ${SCHEDULE} --raft PROGRAM --safety-only`, 'needs a newer program'],
     ['check --without store-term-frist', 'did you mean store-term-first?'],
-    ['replay test/released/8ffd0e43/counterexample-core.json --raft PROGRAM', 'expected no mutant'],
+    ['replay test/released/1.0.0-8ffd0e43/counterexample-core.json --raft PROGRAM', 'expected no mutant'],
   ])('%s is refused', async (line, problem) => {
     const outcome = await invoke(...line.split(' ').map((word) => (word === 'PROGRAM' ? programOf(GREETS) : word)));
     expect(outcome).toEqual({ exitCode: 2, stdout: '', stderr: expect.stringContaining(problem) });

@@ -97,7 +97,7 @@ describe('sweep --cdf', () => {
 
   test('is refused by merge for runs without latencies, of this release or an earlier one, and nothing is deleted', async () => {
     const plain = await swept();
-    const released = fileURLToPath(new URL('../../released/8ffd0e43/sweep', import.meta.url));
+    const released = fileURLToPath(new URL('../../released/1.0.0-8ffd0e43/sweep', import.meta.url));
     for (const stored of [plain, released]) {
       const folder = emptyFolder();
       cpSync(stored, folder, { recursive: true });

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { readJournal } from '../../../src/tools/sweep/read-journal.js';
 import { emptyFolder } from '../../cli/invoke.js';
 
-const SWEEP = new URL('../../released/b9bc0c0/stored/sweep/cells.jsonl', import.meta.url);
+const SWEEP = new URL('../../released/0.1.0-b9bc0c0/stored/sweep/cells.jsonl', import.meta.url);
 /** The scenario, and two results. */
 const TEXT = readFileSync(SWEEP, 'utf8').split('\n').slice(0, 3).join('\n');
 
