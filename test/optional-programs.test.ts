@@ -20,7 +20,7 @@ const RUN = `
   import { loadConfigFromFile } from 'vite';
   const { config } = await loadConfigFromFile({ command: 'serve', mode: 'test' }, 'vitest.config.ts');
   const { tagsFilter, ...project } = config.test.projects[0].test;
-  await startVitest('test', [], { ...project, config: false, include: ['test/set-up/uses-programs.ts'], watch: false, reporters: ['json'], outputFile: process.env.REPORT });
+  await startVitest('test', [], { ...project, config: false, include: ['test/set-up/uses-programs.ts'], watch: false, reporters: ['json', './test/set-up/last-line.ts'], testNamePattern: process.env.PATTERN, outputFile: process.env.REPORT });
 `;
 
 interface Reported {
@@ -57,6 +57,21 @@ function expected(whenTagged: string): Readonly<Record<string, string>> {
 
 test('a test with the tag of a missing program is skipped', async () => {
   expect(await statusesWith([])).toEqual(expected('skipped'));
+});
+
+test('with -t, the summary lists a skipped test only if its name matches', async () => {
+  const folder = emptyFolder();
+  const env = {
+    ...process.env,
+    PATH: folder,
+    REPORT: join(folder, 'report.json'),
+    PATTERN: 'bash with the tag on the suite',
+  };
+  const { stdout } = await execFile(process.execPath, ['--input-type=module', '-e', RUN], { cwd: ROOT, env });
+  expect(stdout.match(/^(skipped:|\d+ passed).*/gm)).toEqual([
+    'skipped: test/set-up/uses-programs.ts > bash > with the tag > on the suite (needs bash)',
+    '0 passed, 0 failed, 1 skipped',
+  ]);
 });
 
 test('a test can use an installed program only if it has its tag', { tags: 'bash' }, async () => {
