@@ -16,6 +16,8 @@ interface Disabled {
   readonly reason: string;
   /** Whether they have their default value, which asks for nothing and so needs no warning. */
   readonly isAtDefault?: boolean;
+  /** Whether a part of them still applies, so that a sweep may vary them. */
+  readonly isPartial?: boolean;
   readonly hint?: string;
   /** The setting that would give them an effect. */
   readonly enabledBy?: SettingExample;
@@ -37,7 +39,7 @@ export function checkNoEffect(context: CheckContext): readonly string[] {
       });
     }
   }
-  return disabled.flatMap(({ paths }) => paths);
+  return disabled.filter(({ isPartial }) => !isPartial).flatMap(({ paths }) => paths);
 }
 
 /** An empty map and `false` ask for nothing. */
@@ -52,14 +54,19 @@ function* byCluster({ file, members = [], isInvalid }: CheckContext): Generator<
   const memberPaths = members.map((_, i) => `cluster.members[${i}]`);
 
   if (cluster.sharedDisk) {
-    const [sharedDisk, ...otherDisks] = members.map(({ disk }) => JSON.stringify(disk ?? cluster.disk));
-    for (const [i, disk] of otherDisks.entries())
+    const [sharedDisk, ...otherDisks] = members.map(({ disk }) => disk ?? cluster.disk);
+    // The CPU time of an fdatasync is spent by the member that calls it, so each member keeps its own `sync-cpu`.
+    const device = (disk: typeof sharedDisk): string => JSON.stringify({ ...disk, syncUs: undefined });
+    for (const [i, disk] of otherDisks.entries()) {
+      const isPartial = disk?.syncUs !== cluster.disk?.syncUs;
       yield {
         paths: [`${memberPaths[i + 1]}.disk`],
-        reason: ": with shared-disk, all members write to the first member's disk",
-        isAtDefault: disk === sharedDisk,
+        reason: `${isPartial ? ' apart from its sync-cpu' : ''}: with shared-disk, all members write to the first member's disk`,
+        isAtDefault: device(disk) === device(sharedDisk),
+        isPartial,
         enabledBy: { path: ['cluster', 'shared-disk'], value: false },
       };
+    }
   }
 
   const clientCpu = ['cluster.client-cpu.cores', 'cluster.client-cpu.speed'];

@@ -142,3 +142,20 @@ test('a sweep does not warn of a dropped delay that its axis supplies', () => {
   const network = { members: { egress: { delay: '5ms' } }, hosts: { m1: { egress: { loss: '1%' } } } };
   expect(warningsOf({ network }, { vary: { 'network.hosts.m1.egress.delay': ['5ms', '50ms'] } })).toEqual([]);
 });
+
+describe("with shared-disk, a member's own sync-cpu", () => {
+  const withDisk = (disk?: object) =>
+    parsed({ cluster: { 'shared-disk': true, disk: { fsync: '1ms' }, members: ['m1', { name: 'm2', disk }] } });
+
+  test('gets no warning, since it still slows that member down', () => {
+    const slow = withDisk({ fsync: '1ms', 'sync-cpu': '20ms' });
+    expect(slow.warnings).toEqual([]);
+    expect(runScenario(slow).result.metrics['wait_mean']!.value).toBeGreaterThan(20);
+  });
+
+  test('is named as the exception in the warning about its other disk settings', () => {
+    expect(withDisk({ fsync: '9ms', 'sync-cpu': '20ms' }).warnings).toEqual([
+      expect.stringContaining('has no effect apart from its sync-cpu'),
+    ]);
+  });
+});
