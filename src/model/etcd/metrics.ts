@@ -88,6 +88,8 @@ export class MemberMetrics {
   // etcd has no metrics for these.
   peakMemoryBytes = 0;
   slowWatchStreams = 0;
+  /** The longest time that one large message to a peer has taken to transfer. */
+  longestTransferUs = 0;
   readonly cpuSeconds = this.counter('process_cpu_seconds_total');
   /** In virtual time. */
   readonly startSeconds = this.gauge('process_start_time_seconds');

@@ -143,6 +143,7 @@ export class CleanSender implements Sender {
       leftBytes -= partBytes;
       if (leftBytes === 0) break;
     }
+    direction.onTransfer?.(sizeBytes, atUs - startUs);
     this.nextSendUs = atUs;
     window.lastSendUs = atUs;
     return arrivalUs;

@@ -6,6 +6,7 @@
 import { Flow } from './line.js';
 import type { Path } from './path.js';
 import { INITIAL_WINDOW_BYTES, MAX_WINDOW_BYTES, rtoUs, SEGMENT_BYTES } from './tcp.js';
+import type { TransferListener } from './types.js';
 
 /** Sends the messages of one direction of a connection, so that they arrive in order. */
 export interface Sender {
@@ -29,6 +30,7 @@ export class Direction {
   readonly flow = new Flow();
   /** When the last message on the clean path arrives, µs. Later messages do not arrive before it. */
   lastArrivalUs = 0;
+  onTransfer: TransferListener | undefined = undefined;
 
   constructor(path: Path, back: Path) {
     this.path = path;
