@@ -106,6 +106,7 @@ export const checkPerf = workload({
         };
         spawn(work(), () => {
           if (--activeClients > 0) return;
+          record.stop();
           // The last client to finish reports the verdict, and deletes the keys.
           const { passed, lines } = verdictOf(report.finish(), perSec);
           env.report('check_passed', 'ratio', passed ? 1 : 0);

@@ -38,7 +38,9 @@ export const closedLoop = syntheticWorkload({
       const load = new Load(env, 'closed-loop', config);
       let activeCallers = callers;
       const stopped = (): void => {
-        if (--activeCallers === 0) env.done();
+        if (--activeCallers > 0) return;
+        load.record.stop();
+        env.done();
       };
       for (let i = 0; i < callers; i++) load.sendSequentially(clients[i % clients.length]!, thinkTimeUs, stopped);
     };

@@ -52,6 +52,10 @@ export class LatencyRecord {
   private successes = 0;
   private errors = 0;
   private gap: LongestGap;
+  /** Whether a request has been sent or has failed since the last success. */
+  private awaitsSuccess = false;
+  /** When the workload stopped sending requests; undefined until then. */
+  private stoppedUs: number | undefined = undefined;
 
   constructor(env: WorkloadEnv) {
     this.env = env;
@@ -68,6 +72,11 @@ export class LatencyRecord {
     this.successes = 0;
     this.errors = 0;
     this.errorsByText.clear();
+  }
+
+  /** Notes that the last request has ended. If the run goes on, that idle time counts neither towards the throughput nor as a gap. */
+  stop(): void {
+    this.stoppedUs = this.env.simulator.nowUs;
   }
 
   /**
@@ -91,6 +100,7 @@ export class LatencyRecord {
     const { simulator, openRequests } = this.env;
     const invokedUs = simulator.nowUs;
     const ticket = openRequests.sent(kind);
+    this.awaitsSuccess = true;
     return (outcome) => {
       openRequests.ended(ticket, outcome.kind !== 'error', request);
       this.recordOutcome(name, invokedUs, outcome);
@@ -100,6 +110,7 @@ export class LatencyRecord {
 
   private recordOutcome(name: RequestName, invokedUs: number, outcome: Outcome): void {
     const { nowUs } = this.env.simulator;
+    this.awaitsSuccess = outcome.kind === 'error';
     if (outcome.kind === 'error') {
       this.env.report('errors', 'count', ++this.errors, SO_FAR);
       this.errorsByText.set(outcome.text, (this.errorsByText.get(outcome.text) ?? 0) + 1);
@@ -111,15 +122,15 @@ export class LatencyRecord {
   }
 
   private report(): void {
-    const { nowUs } = this.env.simulator;
+    const untilUs = this.stoppedUs ?? this.env.simulator.nowUs;
     this.env.report('operations', 'count', this.successes);
     this.env.report('errors', 'count', this.errors);
     for (const text of [...this.errorsByText.keys()].sort()) {
       this.env.report(`errors: ${text}`, 'count', this.errorsByText.get(text)!);
     }
-    this.gap.report('longest_gap', 'ms');
-    if (nowUs > this.startUs) {
-      this.env.report('throughput', '1/s', (this.successes / (nowUs - this.startUs)) * 1e6);
+    this.gap.report('longest_gap', 'ms', { untilUs, isOverdue: this.stoppedUs === undefined || this.awaitsSuccess });
+    if (untilUs > this.startUs) {
+      this.env.report('throughput', '1/s', (this.successes / (untilUs - this.startUs)) * 1e6);
     }
   }
 }

@@ -18,7 +18,7 @@ export const ERROR_PAUSE_US = 1000;
 export class Load {
   private readonly simulator: Simulator;
   private readonly source: OperationSource;
-  private readonly record: LatencyRecord;
+  readonly record: LatencyRecord;
   private readonly events: EventLatency | undefined;
   private readonly timeoutUs: number | undefined;
   private left: number;

@@ -29,11 +29,16 @@ export class LongestGap {
     return Math.max(this.longestUs, this.env.simulator.nowUs - this.lastUs);
   }
 
-  /** To be called at the end of the run. */
-  report(metric: string, unit: 's' | 'ms'): void {
-    const openUs = this.env.simulator.nowUs - this.lastUs;
+  /**
+   * To be called at the end of the run.
+   *
+   * @param untilUs the time after which no event was due; default: now
+   * @param isOverdue whether an event may still have been outstanding at that time
+   */
+  report(metric: string, unit: 's' | 'ms', { untilUs = this.env.simulator.nowUs, isOverdue = true } = {}): void {
+    const openUs = untilUs - this.lastUs;
     const meanUs = (this.lastUs - this.startUs) / Math.max(1, this.count);
-    const isLowerBound = openUs >= Math.max(OUTAGE.minUs, OUTAGE.minTimesMean * meanUs);
-    this.env.report(metric, unit, this.lengthUs / (unit === 's' ? 1e6 : 1e3), { isLowerBound });
+    const isLowerBound = isOverdue && openUs >= Math.max(OUTAGE.minUs, OUTAGE.minTimesMean * meanUs);
+    this.env.report(metric, unit, Math.max(this.longestUs, openUs) / (unit === 's' ? 1e6 : 1e3), { isLowerBound });
   }
 }

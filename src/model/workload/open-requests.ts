@@ -14,6 +14,8 @@ export interface RequestKind {
   readonly counter: 'unanswered' | 'api_calls_unanswered' | undefined;
   /** Whether these are a user's calls of the Kubernetes API, which `user_calls_unanswered` counts too. */
   readonly isUsers?: boolean;
+  /** Whether these requests wait in the client, and have not been sent. They say nothing about whether etcd is available. */
+  readonly isQueued?: boolean;
   /** The names of the latency metrics that include the request's duration. `*` is a wildcard. */
   readonly latencies: readonly string[];
   /** The names of the counters that include the request if it fails or is slow. `*` is a wildcard. */

@@ -37,9 +37,11 @@ export const sequential = syntheticWorkload({
     const events = new EventLatency(env, config.watchers ?? []);
     const begin = (): void => {
       compactFromAll(env, config.compactionIntervalUs);
-      new Load(env, 'sequential', config, events).sendSequentially(client, config.thinkTimeUs, () =>
-        events.whenAllSeen(LAST_EVENT_TIMEOUT_US, () => env.done()),
-      );
+      const load = new Load(env, 'sequential', config, events);
+      load.sendSequentially(client, config.thinkTimeUs, () => {
+        load.record.stop();
+        events.whenAllSeen(LAST_EVENT_TIMEOUT_US, () => env.done());
+      });
     };
     return { clients: [client, ...events.clients], open: (opened) => events.open(opened), begin };
   },

@@ -86,10 +86,16 @@ export class BenchmarkTool {
         spawn(work.call(this, caller), () => {
           if (--activeCallers > 0) return;
           for (const report of reports.values()) report.finish();
-          env.done();
+          this.finish();
         });
       });
     });
+  }
+
+  /** Ends the measurement and the workload. */
+  finish(): void {
+    this.record.stop();
+    this.env.done();
   }
 
   *sleepUntil(atUs: number): Process {

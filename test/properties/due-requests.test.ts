@@ -1,0 +1,92 @@
+// @module-tag long
+/* No request of a workload with a rate vanishes from the metrics. Arrivals are evenly spaced, so arithmetic gives their number. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { inspectedRun } from './inspected-run.js';
+import { property } from './property.js';
+import { faultOf, isValid } from './scenarios.js';
+
+const oneOf = fc.constantFrom;
+/** The run ends between two arrivals at every drawn rate. */
+const RUN_SEC = 8.01;
+
+const quorumLossAt = (at: string) => ['m2', 'm3'].map((target) => ({ at, action: 'crash', target }));
+
+const drawn = fc
+  .record({
+    kind: oneOf('mixed', 'mixed', 'mixed', 'open-loop'),
+    // Each of these operations is one request.
+    operation: oneOf('put', 'create', 'get'),
+    perSec: oneOf(5, 20, 50),
+    callers: oneOf(undefined, 1, 2, 10),
+    count: oneOf(0, 0, 30),
+    timeout: oneOf('0s', '300ms', '2s'),
+    delay: oneOf('0ms', '30ms'),
+    faults: fc.oneof(fc.constant(quorumLossAt('3s')), fc.array(faultOf(['m1', 'm2', 'm3']), { maxLength: 2 })),
+  })
+  .map(({ kind, operation, perSec, callers, count, timeout, delay, faults }) => {
+    const pace = { rate: `${perSec}/s`, arrivals: 'even', count, timeout };
+    const scenario = {
+      name: 'drawn',
+      cluster: { leader: 'm1' },
+      network: { members: { egress: { delay } } },
+      workload:
+        kind === 'mixed'
+          ? { kind, streams: { only: { operation, callers, ...pace } } }
+          : { kind, operations: 'put', ...pace },
+      faults,
+      'allow-quorum-loss': true,
+      stop: { after: `${RUN_SEC}s` },
+    };
+    return { scenario, arrivals: Math.min(Math.floor(perSec * RUN_SEC), count || Infinity) };
+  })
+  .filter(({ scenario }) => isValid(scenario));
+
+property('every request that was due has succeeded, has failed or is still open', {
+  of: drawn,
+  cases: 40,
+  sometimes: [
+    'the workload was open-loop',
+    'a request failed',
+    'a request was unanswered',
+    'a request waited for a caller',
+  ],
+  async holds({ scenario, arrivals }, _bench, saw) {
+    const { value, inspected } = inspectedRun(scenario);
+    const open = inspected.openRequests();
+    saw('the workload was open-loop', scenario.workload.kind === 'open-loop');
+    saw('a request failed', value('errors') > 0);
+    saw('a request was unanswered', value('unanswered') > 0);
+    saw(
+      'a request waited for a caller',
+      open.some(({ kind }) => kind.isQueued),
+    );
+    expect(value('operations') + value('errors') + open.length).toBe(arrivals);
+  },
+});
+
+const queued = (callers: number | undefined, others: object) =>
+  inspectedRun({
+    name: 'queued',
+    cluster: { leader: 'm1' },
+    workload: { kind: 'mixed', streams: { writes: { operation: 'put', rate: '50/s', arrivals: 'even', callers } } },
+    'allow-quorum-loss': true,
+    stop: { after: '40s' },
+    ...others,
+  });
+
+test.each([2, 2000, undefined])(
+  'with %s callers, half of the requests fail if the quorum is lost for half of the run',
+  (callers) => {
+    const { metrics } = queued(callers, { faults: quorumLossAt('20s') });
+    // The requests of the last second have no outcome yet.
+    expect(metrics['failed_request_share']!.value).toBeCloseTo(19 / 39, 2);
+    expect(metrics['latency_writes_p99']!.withUnanswered).toBeGreaterThan(1000);
+  },
+);
+
+test('a short queue at the end of a run is not a failure', () => {
+  const { metrics, inspected } = queued(2, { faults: [{ at: '39.5s', action: 'pause', target: 'm1' }] });
+  expect(inspected.openRequests().length).toBeGreaterThan(20);
+  expect(metrics['failed_request_share']!.value).toBe(0);
+});
