@@ -108,6 +108,8 @@ function mapJson({ of, isLayer, others }: MapType): Json {
   const keys = { type: 'object', properties, ...(required.length === 0 ? {} : { required }) };
   if (others === undefined) return { ...keys, additionalProperties: false };
   const withOptions = others.choices.flatMap(({ name, options }) => (options === undefined ? [] : [{ name, options }]));
+  // JSON Schema forbids an empty `allOf`.
+  if (withOptions.length === 0) return keys;
   return {
     ...keys,
     // The key `others.by`, such as a workload's `kind`, selects which further options the map has.

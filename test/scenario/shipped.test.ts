@@ -1,6 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
 import { toJson } from '../../src/report/json.js';
 import { jsonSchema, parseScenario } from '../../src/scenario/index.js';
 
@@ -20,4 +22,26 @@ describe('the scenarios that ship', () => {
 test('schema/scenario.schema.json is current', () => {
   const committed = readFileSync(new URL('../../schema/scenario.schema.json', import.meta.url), 'utf8');
   expect(committed).toBe(toJson(jsonSchema()));
+});
+
+describe('the JSON Schema, compiled by Ajv,', { tags: 'long' }, () => {
+  let validate: ValidateFunction;
+  beforeAll(() => {
+    // This throws if the schema itself is invalid.
+    validate = new Ajv2020({ strictTypes: true }).compile(jsonSchema());
+  });
+
+  test.each(SHIPPED)('accepts %s', (file) => {
+    validate(parse(readFileSync(new URL(file, FOLDER), 'utf8')));
+    expect(validate.errors).toBeNull();
+  });
+
+  test.each([
+    ['cluster: { membres: 3 }', '/cluster'],
+    ['stop: { after: 5 }', '/stop/after'],
+    ['faults: [{ at: 1s, action: packet-loss, target: m1, ratio: 40 }]', '/faults/0/ratio'],
+  ])('rejects %s', (line, instancePath) => {
+    validate(parse(`name: a\nworkload: { kind: sequential, operations: put, count: 5 }\n${line}`));
+    expect(validate.errors).toContainEqual(expect.objectContaining({ instancePath }));
+  });
 });
