@@ -2,7 +2,7 @@
 #
 #   etcdsim run full-database
 #   etcdsim run full-database --set "faults=[]"                              no operator action
-#   etcdsim run full-database --set faults[2].action=defragment              two members are forgotten
+#   etcdsim run full-database --set "faults[2].action=defragment"              two members are forgotten
 #   etcdsim sweep full-database                                              how far each remedy gets
 #
 # The timeline shows how long each command takes. The quota is an eighth of etcd's default, and everything else is scaled

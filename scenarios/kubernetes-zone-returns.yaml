@@ -2,7 +2,7 @@
 #
 #   etcdsim run kubernetes-zone-returns
 #   etcdsim run kubernetes-zone-returns --set workload.kube-api-qps=100/s
-#   etcdsim run kubernetes-zone-returns --set faults[0].for=3m --set stop.after=6m     all 1000 nodes go NotReady
+#   etcdsim run kubernetes-zone-returns --set "faults[0].for=3m" --set stop.after=6m     all 1000 nodes go NotReady
 #   etcdsim run kubernetes-zone-returns --set workload.nodes=5000                     the most that Kubernetes supports
 name: kubernetes-zone-returns
 description: >

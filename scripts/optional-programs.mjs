@@ -59,11 +59,13 @@ export const OPTIONAL_PROGRAMS = {
       spawnSync('unshare', TUNNEL, { timeout: 60_000 }).status === 0 ? findAll(commands) : undefined,
   },
   parallel: { commands: ['parallel'], debian: ['parallel'] },
+  powershell: { commands: ['pwsh'], debian: [] },
   prometheus: { commands: ['prometheus', 'promtool'], debian: ['prometheus'] },
   slurm: { commands: ['slurmctld', 'slurmd', 'sbatch', 'scancel', 'sinfo', 'squeue'], debian: ['slurm-wlm'] },
   strace: { commands: ['strace'], debian: ['strace'] },
   tensorflow: { commands: [], debian: [], find: () => (existsSync(TENSORFLOW) ? TENSORFLOW : undefined) },
   xgboost: { commands: ['xgboost'], debian: ['xgboost'] },
+  zsh: { commands: ['zsh'], debian: ['zsh'] },
 };
 
 export function pathOf(name) {

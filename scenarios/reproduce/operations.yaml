@@ -2,7 +2,7 @@
 #
 #   etcdsim run reproduce/operations
 #   etcdsim run reproduce/operations --set "cluster.prefill={size: 2GB, keys: 1500000}" --set stop.after=60s
-#   etcdsim run reproduce/operations --set faults[0].action=compact
+#   etcdsim run reproduce/operations --set "faults[0].action=compact"
 #   etcdsim reproduce operations                     against what was measured
 name: operations
 description: >

@@ -1,7 +1,7 @@
 # A member hangs for 5 s (SIGSTOP) and its connections stay open: how many of a client's puts fail?
 #
 #   etcdsim run reproduce/paused
-#   etcdsim run reproduce/paused --set faults[0].target=leader
+#   etcdsim run reproduce/paused --set "faults[0].target=leader"
 #   etcdsim reproduce paused                         against what was measured
 #
 # Round robin keeps sending a third of the puts to the hung member, since its connection looks healthy.
