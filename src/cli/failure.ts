@@ -91,6 +91,8 @@ const FILE_PROBLEMS: Readonly<Record<string, string>> = {
   ENOENT: 'no such file or folder',
   EACCES: 'permission denied',
   EPERM: 'not permitted',
+  EBUSY:
+    'is open in another program\nhint: close the file, and repeat the command; for a sweep, add --resume to reuse its finished runs',
   EISDIR: 'is a folder',
   ENOTDIR: 'not a folder',
   ENOSPC: 'no space left',

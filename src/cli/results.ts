@@ -55,6 +55,10 @@ export class OutFolder {
    */
   static async at(options: OutOptions, replacement: Replacement): Promise<OutFolder> {
     await checkOutFolder(options.out);
+    // A sweep's journal saves its work even if the results cannot be replaced, so a sweep may start while they are still open.
+    if (options.out !== undefined && !replacement.accumulates && replacement.owner !== 'sweep') {
+      await (await import('./out-folder/held-files.js')).checkResultsNotHeld(options.out, replacement.owner);
+    }
     return new OutFolder(options, replacement);
   }
 

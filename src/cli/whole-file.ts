@@ -118,6 +118,22 @@ async function overwrite(path: string, content: FileContent | Readable): Promise
   }
 }
 
+/**
+ * On Windows, a program such as a spreadsheet can *hold* a file open so that nobody else may write, replace or delete it.
+ * `access` does not notice that; only opening the file does.
+ *
+ * @throws the error EBUSY if the file is held
+ */
+export async function checkNotHeld(path: string): Promise<void> {
+  // Opening a pipe or a device would have side effects.
+  if (!(await statIfExists(path))?.isFile()) return;
+  try {
+    await (await open(path, 'r+')).close();
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'EBUSY') throw Object.assign(error as Error, { path });
+  }
+}
+
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /** Deletes a file or a folder if the process ends before the returned function is called. */

@@ -16,6 +16,7 @@ import { dirname, join } from 'node:path';
 import { makeFolder } from '../out-files.js';
 import type { FileContent } from '../out-stream.js';
 import { printStderr } from '../output.js';
+import { checkNotHeld } from '../whole-file.js';
 import { checksumOf, INVENTORY, type Inventory, inventoryText, readInventory } from './inventory.js';
 import { Staging } from './staging.js';
 
@@ -53,6 +54,8 @@ export async function replaceResults(folder: string, files: ResultFiles, replace
     // 2. Save a copy of each file that would be overwritten, unless it is one of the results to be replaced.
     const inventory = await readInventory(folder);
     const replaced = await replacedFiles(folder, inventory, { ...replacement, names: [...hashes.keys()] });
+    const stale = replaced.filter((name) => !hashes.has(name) && !retained.includes(name));
+    for (const name of stale) await checkNotHeld(join(folder, name));
     const inTheWay: string[] = [];
     for (const [name, sha256] of hashes) {
       if (replaced.includes(name) || drafts.includes(name)) continue;
@@ -64,7 +67,6 @@ export async function replaceResults(folder: string, files: ResultFiles, replace
     await keep(folder, inTheWay, inventory);
 
     // 3. Put the new files in place, and remove the rest of the earlier results.
-    const stale = replaced.filter((name) => !hashes.has(name) && !retained.includes(name));
     for (const name of stale) inventory.delete(name);
     for (const [name, sha256] of hashes) inventory.set(name, { owner, sha256 });
     await staging.add(INVENTORY, inventoryText(inventory));

@@ -9,7 +9,7 @@ import { dirname, join } from 'node:path';
 import { UsageError } from '../failure.js';
 import { makeFolder } from '../out-files.js';
 import type { FileContent } from '../out-stream.js';
-import { removeAtExit, statIfExists, withPathInError, writeWhole } from '../whole-file.js';
+import { checkNotHeld, removeAtExit, statIfExists, withPathInError, writeWhole } from '../whole-file.js';
 
 const PREFIX = '.etcdsim-staging-';
 
@@ -48,6 +48,7 @@ export class Staging {
     }
     // A rename could replace a read-only file, which would bypass its protection.
     if (existing !== undefined) await access(target, constants.W_OK);
+    await checkNotHeld(target);
     const path = join(this.hiddenFolder, String(this.staged.size));
     await withPathInError(target, writeFile(path, content));
     this.staged.set(target, path);
