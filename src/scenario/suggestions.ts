@@ -48,6 +48,8 @@ export function suggestionsFor(path: KeyPath, data: unknown, known: readonly str
   const similar = nearest(key, known) ?? known.find((name) => name.replaceAll('-', '') === bare);
   const respelled = similar === undefined ? [] : [suggest(similar, [...path.slice(0, -1), similar])];
   if (respelled.some(takesValue)) return respelled;
+  const ofFault = meantFaultOption(path, data);
+  if (ofFault !== undefined) return [suggest(ofFault, path.with(-1, ofFault))];
   const elsewhere = likelyPaths(path, data)
     .slice(0, MAX_SUGGESTIONS)
     .map((name) => suggest(name));
@@ -92,6 +94,27 @@ function isNameOfAssertions(key: string): boolean {
 function holdsAssertions(value: unknown): boolean {
   const items = [value].flat();
   return items.length > 0 && items.every((item) => typeof item === 'string' && /^\w\S*\s*[<>=]=?\s*\d\S*$/.test(item));
+}
+
+/**
+ * A fault's only option, if the unknown key evidently stands for it. Either the key repeats a word of the fault's name, as `loss`
+ * does in `packet-loss`, or its value is a percentage that the option accepts.
+ */
+function meantFaultOption(path: KeyPath, data: unknown): string | undefined {
+  if (path[0] !== 'faults' || path.length !== 3) return undefined;
+  const fault = SHIPPED_CHOICES.faults.find(({ name }) => name === valueAt(data, path.with(-1, 'action')));
+  const [only, ...others] = Object.entries(fault?.options ?? {});
+  if (fault === undefined || only === undefined || others.length > 0) return undefined;
+
+  const [name, option] = only;
+  const value = valueAt(data, path);
+  const fits = readValue(option, value).problems.length === 0;
+  const repeatsName = String(path.at(-1))
+    .split(/[-_]/)
+    .some((word) => fault.name.split('-').includes(word));
+  // A bare number may only lack its unit.
+  const isMeant = repeatsName ? fits || typeof value === 'number' : fits && String(value).endsWith('%');
+  return isMeant ? name : undefined;
 }
 
 /** For an unknown key in a fault or workload: the keys beside it whose name or help text has its words. */

@@ -98,3 +98,44 @@ test('the guide that the error of a plug-in names lists all that a balancer is g
   expect(names).toEqual(expect.arrayContaining(['end.placedUs', 'channel.endStreams', 'stream.pickFrom']));
   expect(names.filter((name) => !guide.includes(`\`${name}`))).toEqual([]);
 });
+
+test.each([
+  ['sweep hello --vary', 'election-timeout=500ms 1 2'],
+  ['sweep hello --vary', 'delay=0ms 15ms'],
+  ['sweep hello --vary', 'delay=0ms..45ms step=15ms'],
+  ['sweep hello --vary', 'balancer=round-robin pick-leader'],
+  ['sweep hello --vary', 'seed=1 2'],
+  ['run hello --set', 'client.endpoints=m1 m2'],
+  ['run hello', '--metrics=wait_p99 errors'],
+  ['run hello --metrics', 'put_* errors'],
+  ['run hello --metrics', 'put_latency_p99 errors'],
+  ['drill hello --failures', 'leader-dies zone-gone'],
+  ['compare hello --failure-rate', 'member=2/year repair=4h'],
+  ['atlas --members', '3 5'],
+])('a list that has lost its commas is refused with a hint about quotes: %s %s', async (command, list) => {
+  const outcome = await invoke(...command.split(' '), list);
+  expect(outcome).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('quote it so that PowerShell') });
+});
+
+test('a value with spaces gets no hint about quotes if the error is elsewhere', async () => {
+  const outcome = await invoke('run', 'hello', '--set', 'description=my cluster', '--set', 'members=many');
+  expect(outcome).toMatchObject({ exitCode: 2, stderr: expect.not.stringContaining('PowerShell') });
+});
+
+test.each([
+  ['packet-loss', 'loss: 40%', 'ratio'],
+  ['packet-loss', 'loss: 40', 'ratio'],
+  ['packet-loss', 'rate: 40%', 'ratio'],
+  ['clock-drift', 'drift: 1.1', 'rate'],
+])("in a %s fault, the key in %s suggests the fault's option %s", async (action, entry, option) => {
+  const fault = `faults: [{ at: 3s, action: ${action}, target: m3, ${entry} }]`;
+  expect((await invoke('run', fileWith('s.yaml', SCENARIO + fault))).stderr).toContain(`hint: did you mean ${option}?`);
+});
+
+test.each([
+  ['run a.yaml b.yaml', 'etcdsim compare a.yaml b.yaml'],
+  ['run hello --title Three zones', 'hint: put a value with spaces in quotes'],
+  ['check --mutant all --waive election-quorum', 'hint: remove --waive'],
+])('%s is refused with a hint', async (line, hint) => {
+  expect(await invoke(...line.split(' '))).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(hint) });
+});
