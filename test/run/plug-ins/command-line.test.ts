@@ -204,6 +204,20 @@ describe('a plug-in in TypeScript', () => {
     if (typescript) expect([exitCode, stderr]).toEqual([0, '']);
     else expect([exitCode, stderr]).toEqual([2, expect.stringMatching(/typed\.ts: .*TypeScript\nhint: use Node 22/)]);
   });
+
+  // Node prints such a warning once per process, so the test needs a new one.
+  it.runIf(typescript)('causes no ExperimentalWarning in a sweep with a report', () => {
+    const folder = emptyFolder();
+    const file = join(folder, 'typed.mts');
+    const code = "(ready: readonly object[]) => ({ pick: () => ({ kind: 'complete', subconnection: ready[0] }) })";
+    writeFileSync(file, `export default { name: 'typed', summary: 'x', newPicker: ${code} };`);
+    const sweep = 'dist/main.js sweep hello --set workload.count=3 --replications 1 --jobs 1'.split(' ');
+    const args = [...sweep, '--balancer', file, '--report', join(folder, 'r.html')];
+    expect(spawnSync(process.execPath, args, { encoding: 'utf8' })).toMatchObject({
+      status: 0,
+      stderr: expect.not.stringContaining('ExperimentalWarning'),
+    });
+  });
 });
 
 describe('mistakes in the options of a plug-in', () => {

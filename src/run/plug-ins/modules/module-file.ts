@@ -6,13 +6,13 @@
  */
 
 import { existsSync, readFileSync } from 'node:fs';
-import module from 'node:module';
 import { basename, dirname, extname, join } from 'node:path';
 import { compileFunction } from 'node:vm';
 import { fingerprint } from '../../cache/fingerprints.js';
 import { plugInPaths } from '../source-line.js';
 import { commonJsBody, esModuleBody, HOST, type Host, type StaticImport } from './as-function.js';
 import { externalDependencyOf } from './outside.js';
+import { NODE_LOADS_TYPESCRIPT, withoutTypes } from './strip-types.js';
 import { literalText, requiredName, type Syntax, syntaxOf } from './syntax.js';
 
 /** The two ways to load a module, which find packages differently. */
@@ -118,21 +118,9 @@ function packageType(folder: string): unknown {
   return dirname(folder) === folder ? undefined : packageType(dirname(folder));
 }
 
-// Node 20 has neither of these, nor their types.
-const { typescript } = process.features as { readonly typescript?: 'strip' | 'transform' | false };
-const { stripTypeScriptTypes } = module as { stripTypeScriptTypes?: (text: string, options: object) => string };
-
 /** @returns undefined if this Node does not load such a file as JavaScript */
 function javaScriptOf(path: string, text: string): string | undefined {
   const code = text.replace(/^#!/, '//');
   if (/^(?:\.[mc]?js)?$/.test(extname(path))) return code;
-  if (!/\.[mc]?ts$/.test(path) || !typescript || stripTypeScriptTypes === undefined) return undefined;
-  // The function warns that it is experimental, although Node does the same without a warning when it loads the file.
-  const { emitWarning } = process;
-  process.emitWarning = () => {};
-  try {
-    return stripTypeScriptTypes(code, { mode: typescript });
-  } finally {
-    process.emitWarning = emitWarning;
-  }
+  return /\.[mc]?ts$/.test(path) && NODE_LOADS_TYPESCRIPT ? withoutTypes(code) : undefined;
 }
