@@ -136,7 +136,9 @@ const INDEXES = [
 
 /** The pages that may have blocks: README.md and its neighbours, everything in docs/, and the indexes. */
 export function pages() {
-  const inDocs = readdirSync(join(ROOT, 'docs'), { recursive: true }).map((name) => `docs/${name}`);
+  const inDocs = readdirSync(join(ROOT, 'docs'), { recursive: true }).map((name) =>
+    `docs/${name}`.replaceAll('\\', '/'),
+  );
   return [...readdirSync(ROOT), ...inDocs, ...INDEXES].filter((name) => name.endsWith('.md')).sort();
 }
 

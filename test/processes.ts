@@ -1,5 +1,7 @@
 import * as node from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { createRequire, syncBuiltinESMExports } from 'node:module';
+import { onTestFinished } from 'vitest';
 import { checkTagFor } from './set-up/program-tags.js';
 
 /*
@@ -44,6 +46,23 @@ export function execFile(
       error === null ? resolve({ stdout, stderr }) : reject(Object.assign(error, { stdout, stderr })),
     );
     watched(child, timeout);
+  });
+}
+
+/** Until the test ends, the code under test can `spawn` this JavaScript file as a program, even where `#!` lines do not work. */
+export function startWithNode(script: string): void {
+  const exported: { spawn: (...args: Arguments) => node.ChildProcess } = createRequire(import.meta.url)(
+    'node:child_process',
+  );
+  const original = exported.spawn;
+  exported.spawn = (file, args = [], options) =>
+    file === script
+      ? watched(original(process.execPath, [script, ...args], options), undefined)
+      : original(file, args, options);
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    exported.spawn = original;
+    syncBuiltinESMExports();
   });
 }
 

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { INVENTORY } from '../../src/cli/out-folder/inventory.js';
 import { replaceResults } from '../../src/cli/out-folder/replace-results.js';
+import { HAS_SYMLINKS, IS_POSIX } from '../platform.js';
 import { contentOf, emptyFolder, invoke, resultsIn, start } from './invoke.js';
 
 const SMALL = ['hello', '--set', 'workload.count=5', '--jobs', '1'];
@@ -41,7 +42,7 @@ describe('a finished sweep', () => {
     expect(existsSync(join(out, 'unfinished-sweep'))).toBe(false);
   });
 
-  test.each(['SIGINT', 'SIGKILL'] as const)(
+  test.runIf(IS_POSIX).each(['SIGINT', 'SIGKILL'] as const)(
     'is whole after %s, and the new sweep resumes',
     { tags: 'long' },
     async (signal) => {
@@ -143,7 +144,7 @@ describe('replacing results', () => {
     expect(contentOf(join(out, 'kept-files'))).toEqual({ a: 'first' });
   });
 
-  test('writes through a link, and deletes nothing outside the folder', async () => {
+  test.runIf(HAS_SYMLINKS)('writes through a link, and deletes nothing outside the folder', async () => {
     const parent = emptyFolder();
     const out = join(parent, 'out');
     mkdirSync(out);

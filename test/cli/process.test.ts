@@ -2,11 +2,12 @@ import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { IS_POSIX } from '../platform.js';
 import { emptyFolder, inShell, invoke, invokeBuilt, start } from './invoke.js';
 
 /* What only a process of its own shows: signals, pipes, exit codes. Runs what was built: npm test builds first. */
 
-test('an interrupted sweep keeps what is done, and --resume goes on from there', async () => {
+test.runIf(IS_POSIX)('an interrupted sweep keeps what is done, and --resume goes on from there', async () => {
   const out = join(emptyFolder(), 'sweep');
   const journal = join(out, 'cells.jsonl');
   const command = ['sweep', 'hello', '--set', 'workload.count=800', '--replications', '12', '--format', 'csv'];
@@ -27,7 +28,7 @@ test('an interrupted sweep keeps what is done, and --resume goes on from there',
   expect((await invoke(...command, '--jobs', '1')).stdout).toBe(resumed.stdout);
 });
 
-test('an interrupted run ends with 130 and writes nothing', async () => {
+test.runIf(IS_POSIX)('an interrupted run ends with 130 and writes nothing', async () => {
   const out = join(emptyFolder(), 'run');
   // The warning about the jitter is said when the run is about to begin.
   const set = ['workload.count=50000', 'stop.after=5h', 'network.members.egress.jitter=20ms'];

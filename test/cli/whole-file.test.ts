@@ -15,6 +15,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { writeWhole } from '../../src/cli/whole-file.js';
+import { HAS_SYMLINKS } from '../platform.js';
 import { execFileSync, spawn } from '../processes.js';
 import { emptyFolder, inShell, invoke, start } from './invoke.js';
 
@@ -107,8 +108,9 @@ describe('a named pipe', { tags: 'bash' }, () => {
 describe('an open file of the process', { tags: 'bash' }, () => {
   test('as a shell makes it for >(...)', async () => {
     const file = join(emptyFolder(), 'a.gz');
+    // gzip inherits stderr, so `inShell` waits for it too. The Bash 3.2 of macOS could not `wait` for it.
     const { exitCode, stderr } = await inShell(
-      `etcdsim run hello --set workload.count=5 --openmetrics >(gzip > ${file}) >/dev/null; status=$?; wait $!; exit $status`,
+      `etcdsim run hello --set workload.count=5 --openmetrics >(gzip > ${file}) >/dev/null`,
     );
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
     expect(gunzipSync(readFileSync(file)).toString()).toMatch(/^# TYPE [\s\S]*\n# EOF\n$/);
@@ -137,7 +139,7 @@ describe('an open file of the process', { tags: 'bash' }, () => {
   });
 });
 
-describe('a link', () => {
+describe.runIf(HAS_SYMLINKS)('a link', () => {
   test.each(['there', 'not there yet'])('leads to a file that is %s', async (state) => {
     const folder = emptyFolder();
     mkdirSync(join(folder, 'reports'));

@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join } from 'node:path/posix';
 import { expect, test } from 'vitest';
 
 const FOLDERS = [
@@ -16,7 +16,9 @@ const FOLDERS = [
 ];
 const FILES = [
   ...readdirSync('.'),
-  ...FOLDERS.flatMap((folder) => readdirSync(folder, { recursive: true }).map((name) => `${folder}/${name}`)),
+  ...FOLDERS.flatMap((folder) =>
+    readdirSync(folder, { recursive: true }).map((name) => `${folder}/${name}`.replaceAll('\\', '/')),
+  ),
 ].filter(
   (path) =>
     /\.(md|ts|vue|mjs|js|yaml|json|sh)$/.test(path) && !/node_modules|^test\/(released\/.*\/|docs\/links)/.test(path),

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { recordingProblem } from '../../src/run/trace-file.js';
 import { parseScenario, type Setting } from '../../src/scenario/index.js';
+import { IS_POSIX } from '../platform.js';
 
 const HEAD = 'name: good\ndescription: A test.\nworkload: { kind: sequential, operations: put, count: 10 }\n';
 
@@ -138,7 +139,7 @@ test.each([
   expect(parsed.ok ? parsed.scenario.seed : undefined).toBe(seed);
 });
 
-test('a device or a pipe is no recording', () => {
+test.runIf(IS_POSIX)('a device or a pipe is no recording', () => {
   expect(recordingProblem('/dev/zero')).toMatch(/found a device or pipe/);
 });
 

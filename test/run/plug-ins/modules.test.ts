@@ -6,6 +6,7 @@ import type { PlugInIdentity } from '../../../src/run/cache/identity.js';
 import { PlugInCode } from '../../../src/run/plug-ins/index.js';
 import { emptyFolder } from '../../empty-folder.js';
 import { writeFiles } from '../../files.js';
+import { HAS_SYMLINKS } from '../../platform.js';
 import { execFileSync } from '../../processes.js';
 
 type Files = Readonly<Record<string, string>>;
@@ -133,7 +134,7 @@ describe('the identity of a plug-in', () => {
     expect(await identityOf({ ...files, 'table.json': '[2]' })).not.toEqual(identity);
   });
 
-  test('follows a link to where the imports are', async () => {
+  test.runIf(HAS_SYMLINKS)('follows a link to where the imports are', async () => {
     const files = { 'real/main.mjs': main("import './a.mjs';")['main.mjs']!, 'real/a.mjs': '1', 'a.mjs': '2' };
     const folder = writeFiles(emptyFolder(), files);
     symlinkSync('real/main.mjs', join(folder, 'main.mjs'));

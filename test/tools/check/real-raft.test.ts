@@ -16,6 +16,7 @@ import { counterexampleOf } from '../../../src/search/search.js';
 import { withRaftProgram } from '../../../src/tools/check/raft-program.js';
 import { shellWord } from '../../../src/words/shell.js';
 import { emptyFolder, invoke } from '../../cli/invoke.js';
+import { startWithNode } from '../../processes.js';
 import { buildChangedLibrary, type Change } from './changed-library.js';
 
 const BUILD_TIMEOUT_MS = 600_000;
@@ -201,9 +202,12 @@ describe('the real etcd-io/raft', { tags: 'go', timeout: BUILD_TIMEOUT_MS }, () 
 describe('another program', () => {
   const GREETS = 'console.log("etcdsim-raft 1 v0");';
   const answering = (code: string): string => `${GREETS} process.stdin.on('data', () => { ${code} });`;
+
+  /** A program that runs `code`. Windows cannot execute a script, so the file is started through Node on every system. */
   function programOf(code: string): string {
     const file = join(emptyFolder(), 'program.cjs');
-    writeFileSync(file, `#!${process.execPath}\n${code}`, { mode: 0o755 });
+    writeFileSync(file, code);
+    startWithNode(file);
     return file;
   }
 

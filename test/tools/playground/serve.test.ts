@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { addressesOf, listeningProblem, servePage } from '../../../src/tools/playground/server.js';
 import { invoke, start } from '../../cli/invoke.js';
+import { IS_POSIX } from '../../platform.js';
 
 const PAGE = `<title>ä</title>${'text '.repeat(1000)}`;
 
@@ -53,7 +54,7 @@ describe('the server of the page', () => {
 });
 
 describe('playground --serve', () => {
-  test('serves the page on loopback until Ctrl-C', async () => {
+  test.runIf(IS_POSIX)('serves the page on loopback until Ctrl-C', async () => {
     const { child, ended } = start(['playground', '--serve', '--port', '0']);
     onTestFinished(() => void child.kill('SIGKILL'));
     const address = String(await once(child.stdout, 'data')).trim();
