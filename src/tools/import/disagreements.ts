@@ -8,6 +8,7 @@ import { groupBy } from '../../engine/index.js';
 import { durationText } from '../../words/duration.js';
 import { listed } from '../../words/list.js';
 import { roughSize } from '../../words/number.js';
+import { DISTRIBUTIONS } from './facts/distribution.js';
 import { statedTrips } from './facts/links.js';
 import { QUOTA_FLAG, ROUNDING, statedQuotas } from './facts/quota.js';
 import { simulatedRelease, statedReleases } from './facts/release.js';
@@ -17,14 +18,6 @@ import { inputsOfKind, type ParsedInput } from './parsed-input.js';
 import { claimsOf, memberOf } from './settings/claims.js';
 import { comparableValue } from './settings/flags.js';
 import { setupsOf } from './settings/setups.js';
-import { KUBEADM, RANCHER, TALOS } from './settings/start.js';
-
-/** Each distribution has one table of default flags, by which its files are recognised. */
-const DISTRIBUTIONS = new Map([
-  [RANCHER, 'K3s or RKE2'],
-  [KUBEADM, 'kubeadm'],
-  [TALOS, 'Talos'],
-]);
 
 /** What one source says about one thing. */
 interface Statement {
@@ -148,7 +141,7 @@ function statementsIn(members: readonly MeasuredMember[], parsedInputs: readonly
     source,
   }));
   const distributions = setups.flatMap(({ usual, source }) => {
-    const text = DISTRIBUTIONS.get(usual);
+    const text = DISTRIBUTIONS.find((each) => each.usual === usual)?.name;
     return text === undefined ? [] : { about: 'the distribution', text, source };
   });
   return [...ofMembers, ...trips, ...topologies, ...counts, ...distributions];

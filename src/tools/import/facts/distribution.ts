@@ -1,35 +1,74 @@
+/*
+ * Recognises the Kubernetes distribution that runs an imported etcd cluster. topology.ts derives the default topology from it.
+ *
+ * A *setup* holds the flags with which one etcd is started. Its `usual` is the distribution's table of default flags, so the
+ * identity of that table names the distribution.
+ */
+
 import type { Distribution } from '../../../scenario/config.js';
 import { type Annotated, derived } from '../annotated.js';
 import { inputsOfKind, type ParsedInput } from '../parsed-input.js';
-import { setupsOf } from '../settings/setups.js';
-import { KUBEADM, RANCHER, TALOS } from '../settings/start.js';
+import { type Setup, setupsOf } from '../settings/setups.js';
+import { type Flags, K0S, KOPS, KUBEADM, RANCHER, RKE, TALOS } from '../settings/start.js';
 
-/** Where each distribution keeps etcd's data or certificates. */
-const PATHS: readonly (readonly [Distribution, string])[] = [
-  ['k3s', '/var/lib/rancher/k3s/'],
-  ['rke2', '/var/lib/rancher/rke2/'],
-  ['talos', '/system/secrets/etcd/'],
-  ['openshift', '/etc/kubernetes/static-pod-'],
-  ['kubeadm', '/etc/kubernetes/pki/etcd/'],
+export interface KnownDistribution {
+  readonly name: string;
+  /** The value of `cluster.distribution`, if there is one for this distribution. */
+  readonly value?: Distribution;
+  readonly usual?: Flags;
+  /** Where the distribution keeps etcd's data or certificates. */
+  readonly path?: string;
+  /** Whether it runs an API server beside each member, unless it is configured otherwise. */
+  readonly isStackedByDefault: boolean;
+}
+
+export const DISTRIBUTIONS: readonly KnownDistribution[] = [
+  { name: 'K3s or RKE2', value: 'k3s', usual: RANCHER, path: '/var/lib/rancher/k3s/', isStackedByDefault: true },
+  { name: 'RKE2', value: 'rke2', usual: RANCHER, path: '/var/lib/rancher/rke2/', isStackedByDefault: true },
+  { name: 'Talos', value: 'talos', usual: TALOS, path: '/system/secrets/etcd/', isStackedByDefault: true },
+  { name: 'OpenShift', value: 'openshift', path: '/etc/kubernetes/static-pod-', isStackedByDefault: true },
+  { name: 'kubeadm', value: 'kubeadm', usual: KUBEADM, path: '/etc/kubernetes/pki/etcd/', isStackedByDefault: true },
+  { name: 'kops', usual: KOPS, isStackedByDefault: true },
+  { name: 'k0s', usual: K0S, isStackedByDefault: true },
+  // RKE 1 has no default: every node lists its roles.
+  { name: 'RKE', usual: RKE, isStackedByDefault: false },
 ];
 
-/** The Kubernetes distribution that runs etcd, with a note on the evidence; undefined if no imported file shows it. */
+/** A setup that shows which distribution runs etcd. */
+export interface DistributionEvidence {
+  readonly distribution: KnownDistribution;
+  readonly setup: Setup;
+  /** How the setup shows it, as a note for the user. */
+  readonly why: string;
+}
+
+/** All evidence of a distribution. Paths in etcd's flags are the best evidence, and come first. */
+export function distributionEvidence(setups: readonly Setup[]): readonly DistributionEvidence[] {
+  return [...setups.map(evidenceInPaths), ...setups.map(evidenceInDefaults)].filter((each) => each !== undefined);
+}
+
+/** The value of `cluster.distribution`, with a note on the evidence; undefined if no imported file shows it. */
 export function distributionOf(parsedInputs: readonly ParsedInput[]): Annotated | undefined {
-  // A setup holds the flags with which one etcd is started. The paths in them are the best evidence.
-  const setups = setupsOf(inputsOfKind(parsedInputs, 'settings'));
-  for (const { source, flags } of setups) {
-    const found = PATHS.find(([, path]) => [...flags.values()].some(({ value }) => value.startsWith(path)));
-    if (found !== undefined) return derived(found[0], `${source} has paths in ${found[1]}`);
-  }
-  // `usual` is the distribution's table of default flags, so its identity names the distribution.
-  for (const { source, form, usual, settings } of setups) {
-    if (usual === KUBEADM) return derived('kubeadm', `${source} is its configuration`);
-    if (usual === TALOS) return derived('talos', `${source} is its configuration`);
-    // RKE 1 shares the defaults of K3s and RKE2, and is skipped. Unlike theirs, its configuration file implies no topology.
-    const isStacked = inputsOfKind(parsedInputs, 'topology').some((each) => each.source === source);
-    if (usual !== RANCHER || (form === 'file' && !isStacked)) continue;
-    if (/rke2/.test(`${source} ${settings.command}`)) return derived('rke2', `${source} is its configuration`);
-    return derived('k3s', `${source} is of K3s or RKE2; for RKE2, write rke2`);
+  for (const { distribution, why } of distributionEvidence(setupsOf(inputsOfKind(parsedInputs, 'settings')))) {
+    if (distribution.value !== undefined) return derived(distribution.value, why);
   }
   return undefined;
+}
+
+function evidenceInPaths(setup: Setup): DistributionEvidence | undefined {
+  const flags = [...setup.flags.values()];
+  const distribution = DISTRIBUTIONS.find(({ path }) => path && flags.some(({ value }) => value.startsWith(path)));
+  return distribution && { distribution, setup, why: `${setup.source} has paths in ${distribution.path}` };
+}
+
+function evidenceInDefaults(setup: Setup): DistributionEvidence | undefined {
+  const { source, settings } = setup;
+  // K3s and RKE2 share their defaults, so only a name can tell them apart.
+  const mentionsRke2 = `${source} ${settings.command}`.includes('rke2');
+  const distribution = DISTRIBUTIONS.find(
+    ({ usual, value }) => usual === setup.usual && !(value === 'k3s' && mentionsRke2),
+  );
+  if (distribution === undefined) return undefined;
+  const why = distribution.value === 'k3s' ? 'comes from K3s or RKE2; for RKE2, write rke2' : 'is its configuration';
+  return { distribution, setup, why: `${source} ${why}` };
 }

@@ -1,7 +1,7 @@
 /*
  * Finds out whether an imported cluster is `stacked` (API servers run on the members' machines) or `external`, in kubeadm's terms.
  * A *source* is an imported file, and `read` and `derived` note how a value is known.
- * For which members the API servers call, see endpoints.ts.
+ * A *setup* holds the flags with which one etcd is started. For which members the API servers call, see endpoints.ts.
  */
 
 import { isIP } from 'node:net';
@@ -9,8 +9,8 @@ import { isLoopback } from '../address-book.js';
 import { type Annotated, derived, read } from '../annotated.js';
 import type { MeasuredMember } from '../members.js';
 import { type EtcdServers, inputsOfKind, type ParsedInput } from '../parsed-input.js';
-import { setupsOf } from '../settings/setups.js';
-import { RANCHER } from '../settings/start.js';
+import { type Setup, setupsOf } from '../settings/setups.js';
+import { distributionEvidence } from './distribution.js';
 import { destinationsOf, machineOf } from './endpoints.js';
 
 /** Whether the API servers run on the members' machines, for the section `cluster`. Empty if no source has it. */
@@ -33,11 +33,37 @@ export function statedTopologies(
     const topology = placementOf(servers, members);
     return topology === undefined ? [] : { source: servers.source, topology };
   });
-  const ofDistributions = inputsOfKind(parsedInputs, 'topology').map(({ topology, source, why }) => ({
+  const ofEndpoints = inputsOfKind(parsedInputs, 'topology').map(({ topology, source, why }) => ({
     source,
     topology: derived(topology, `${source}: ${why}`),
   }));
-  return [...ofFlags, ...ofDistributions];
+  // A path or a log only suggests a topology, and does not contradict another source.
+  const ofDistributions = distributionTopologies(parsedInputs)
+    .filter(({ setup }) => setup.form === 'file' || setup.role !== undefined)
+    .map(({ setup, topology }) => ({ source: setup.source, topology }));
+  return [...ofFlags, ...ofEndpoints, ...ofDistributions];
+}
+
+const DEDICATED_SERVERS = {
+  etcd: 'this node runs etcd, but no API server',
+  'control-plane': 'this node runs an API server, but no etcd',
+} as const;
+
+/** The topology that each setup's distribution implies. A dedicated K3s or RKE2 node overrides the distribution's default. */
+function distributionTopologies(
+  parsedInputs: readonly ParsedInput[],
+): readonly { readonly setup: Setup; readonly topology: Annotated }[] {
+  const setups = setupsOf(inputsOfKind(parsedInputs, 'settings'));
+  const dedicated = setups.flatMap((setup) =>
+    setup.role ? { setup, topology: derived('external', `${setup.source}: ${DEDICATED_SERVERS[setup.role]}`) } : [],
+  );
+  if (dedicated.length > 0) return dedicated;
+  return distributionEvidence(setups)
+    .filter(({ distribution }) => distribution.isStackedByDefault)
+    .map(({ distribution, setup }) => ({
+      setup,
+      topology: derived('stacked', `${setup.source}: ${distribution.name} runs etcd`),
+    }));
 }
 
 /** Undefined if an API server's flags do not show whether its machine has a member. */
@@ -49,10 +75,11 @@ function placementOf(servers: EtcdServers, members: readonly MeasuredMember[]): 
   const flag = `--advertise-address in ${source}`;
   const machines = members.map(({ knownAs }) => knownAs.filter((each) => !isLoopback(each)).map(machineOf));
   const listedMachines = urls.length > 1 ? urls.map(machineOf) : [];
-  if ([...machines.flat(), ...listedMachines].includes(ownAddress)) return read('stacked', `${flag} is a member's`);
+  if ([...machines.flat(), ...listedMachines].includes(ownAddress))
+    return read('stacked', `${flag} is a member's address`);
   // Conclude `external` only if every member has a known IP address of the same family: a host name might resolve to this one.
   const areComparable = machines.every((own) => own.some((each) => isIP(each) === isIP(ownAddress)));
-  return areComparable ? derived('external', `${flag} is no member's`) : undefined;
+  return areComparable ? derived('external', `${flag} is not a member's address`) : undefined;
 }
 
 /** Indirect evidence of a stacked cluster: the distribution that starts etcd, or an API server in etcd's own process. */
@@ -60,12 +87,8 @@ function likelyTopology(
   members: readonly MeasuredMember[],
   parsedInputs: readonly ParsedInput[],
 ): Annotated | undefined {
-  for (const { source, form, usual, flags } of setupsOf(inputsOfKind(parsedInputs, 'settings'))) {
-    if (form === 'command' && usual === RANCHER) return derived('stacked', `${source}: K3s or RKE2 runs etcd`);
-    if (flags.get('cert-file')?.value.startsWith('/etc/kubernetes/pki/etcd/')) {
-      return derived('stacked', `${source} has kubeadm's paths, and that is its default`);
-    }
-  }
+  const [implied] = distributionTopologies(parsedInputs);
+  if (implied !== undefined) return implied.topology;
   const isOneProcess = members.some(({ now }) => now.has('etcd_request_duration_seconds_count'));
   return isOneProcess ? derived('stacked', 'one process has the metrics of etcd and of the API server') : undefined;
 }

@@ -46,7 +46,6 @@ export const etcdLog: InputFormat = {
     const { etcdLines, otherEvents, outputs, counts, clusterIds } = sorter;
     if (etcdLines.length === 0 && !sorter.hasClient && outputs.length < 2) return undefined;
     const isRancher = /\b(?:k3s|rke2)(?:\[\d+\])?: |\/var\/lib\/rancher\/(?:k3s|rke2)\//.test(text);
-    const topology: ParsedInput = { kind: 'topology', source, topology: 'stacked', why: 'K3s or RKE2 runs etcd' };
     const writers = writersOf(etcdLines);
     // Lines that cannot be attributed to one member.
     const unsigned = writers.flatMap(({ isMixed, lines }) => (isMixed ? lines : []));
@@ -57,7 +56,6 @@ export const etcdLog: InputFormat = {
       ...writers.flatMap((writer) => inputsOfWriter(writer, source, isRancher)),
       ...(etcdLines.length + events.length > 0 ? [lines] : []),
       ...latestOf(outputs.flat()),
-      ...(isRancher && etcdLines.length > 0 ? [topology] : []),
     ];
   },
 };
@@ -235,14 +233,13 @@ function inputsOfWriter(
     events,
   };
   const own = [...(isMixed ? [] : [log]), ...addedMembers(events, source)];
-  const settings = { kind: 'settings', source, memberId: id } as const;
+  const settings = { kind: 'settings', source, memberId: id, usual: isRancher ? RANCHER : {} } as const;
   if (flags !== undefined) return [...own, { ...settings, form: 'log', flags, version: log.version }];
   // The log lacks the startup lines, but some warnings state a flag. The form `variables` implies nothing about the other
   // flags.
   const named = { 'heartbeat-interval': last('heartbeat-interval'), 'quota-backend-bytes': last('quota-size-bytes') };
   const known = Object.entries(named).flatMap(([flag, value]) => (value === undefined ? [] : [[flag, String(value)]]));
-  const usual = isRancher ? RANCHER : {};
-  const partialSettings: ParsedInput = { ...settings, form: 'variables', flags: Object.fromEntries(known), usual };
+  const partialSettings: ParsedInput = { ...settings, form: 'variables', flags: Object.fromEntries(known) };
   return [...own, ...(known.length > 0 || isRancher ? [partialSettings] : [])];
 }
 

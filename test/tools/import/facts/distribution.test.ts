@@ -26,3 +26,49 @@ test('a name that a scenario cannot have is kept beside the other one, unless me
   expect(members[0]).toMatchObject({ name: 'm-10.0.0.1', etcdName: '10.0.0.1' });
   expect(imported({ 'members.txt': MEMBERS }, { isAnonymous: true }).text).not.toContain('10.0.0');
 });
+
+const TALOS = 'version: v1alpha1\nmachine: { type: controlplane }\n';
+const K3S_UNIT = '[Service]\nExecStart=/usr/local/bin/k3s server';
+const ETCD_NODE = 'disable-apiserver: true\netcd-arg: [election-timeout=2500]\n';
+
+test.each<[string, string, Record<string, string>]>([
+  ['Talos with extraArgs', 'stacked', { a: `${TALOS}cluster: { etcd: { extraArgs: { log-level: warn } } }` }],
+  ['Talos without extraArgs', 'stacked', { a: `${TALOS}cluster: { etcd: { advertisedSubnets: [10.0.0.0/8] } }` }],
+  ['Talos without an etcd section', 'stacked', { a: TALOS }],
+  ["Talos's paths", 'stacked', { a: 'etcd --cert-file=/system/secrets/etcd/server.crt' }],
+  ["OpenShift's paths", 'stacked', { a: 'etcd --cert-file=/etc/kubernetes/static-pod-certs/a.crt' }],
+  ['kops', 'stacked', { a: 'spec: { etcdClusters: [{ name: main }] }' }],
+  ['k0s', 'stacked', { a: 'spec: { storage: { etcd: { extraArgs: { log-level: warn } } } }' }],
+  ['a K3s node with all roles', 'stacked', { a: 'disable-etcd: false\n' }],
+  ['a dedicated etcd node', 'external', { a: ETCD_NODE }],
+  ['a dedicated control-plane node', 'external', { a: 'disable-etcd: true\n' }],
+  ['a role on the command line', 'external', { a: 'k3s server --disable-apiserver --cluster-init' }],
+  ['a role in a unit', 'external', { a: `${K3S_UNIT} --disable-apiserver\n`, b: 'cluster-init: true\n' }],
+  ['a role in the file that a unit reads', 'external', { a: K3S_UNIT, b: ETCD_NODE }],
+])('the topology derived from %s is %s', (_, value, files) => {
+  const { known, warnings } = imported({ 'members.txt': MEMBERS, ...files });
+  expect(known('topology')).toMatchObject({ value, basis: 'derived' });
+  expect(warnings).toEqual([]);
+});
+
+test.each([
+  ['RKE 1', 'services: { etcd: { extra_args: { election-timeout: "2500" } } }'],
+  ['a Talos worker', 'version: v1alpha1\nmachine: { type: worker }\n'],
+])('the configuration of %s implies no topology', (_, file) => {
+  expect(imported({ 'members.txt': MEMBERS, file }).known('topology').basis).toBe('assumed');
+});
+
+test.each([
+  ['external', TALOS, '--advertise-address=10.0.0.9 --etcd-servers=https://10.0.0.1:2379'],
+  ['stacked', ETCD_NODE, '--etcd-servers=https://127.0.0.1:2379'],
+])('endpoints that show the topology %s override the distribution, with a warning', (topology, file, flags) => {
+  const { scenario, warnings } = imported({ 'members.txt': MEMBERS, file, apiserver: `kube-apiserver ${flags}\n` });
+  expect(scenario.cluster.topology).toBe(topology);
+  expect(warnings).toEqual([expect.stringContaining('sources disagree about the topology')]);
+});
+
+test('a node without etcd does not contradict the flags of an etcd node', () => {
+  const { text, warnings } = imported({ 'members.txt': MEMBERS, a: 'disable-etcd: true\n', b: ETCD_NODE, c: K3S_UNIT });
+  expect(text).toMatch(/election-timeout: (2500ms|2\.5s)/);
+  expect(warnings).toEqual([]);
+});
