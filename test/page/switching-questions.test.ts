@@ -1,0 +1,78 @@
+/* The run of one question stays on the page while the next question is computed. The two must never be compared. */
+
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { open, startChromium } from './chromium.js';
+
+/**
+ * Records every headline in `headlines`. While `stalled` is set, a simulation whose scenario contains that text never ends, and
+ * `hasStalled` tells that one has started.
+ */
+const OBSERVE = `
+  globalThis.headlines = new Set();
+  const record = () => headlines.add(document.querySelector('.answer strong').textContent);
+  record();
+  new MutationObserver(record).observe(document.body, { subtree: true, childList: true, characterData: true });
+  const { postMessage } = Worker.prototype;
+  Worker.prototype.postMessage = function (job) {
+    if (globalThis.stalled && job.record && job.text.includes(stalled)) globalThis.hasStalled = true;
+    else postMessage.call(this, job);
+  };
+  0`;
+
+const PICK_LEADER = 'Is pick leader faster than round robin?';
+const FIRST_ANSWER = expect.stringContaining('takes over');
+
+const headlinesOf = (page: Page): Promise<string[]> => page.evaluate('[...headlines]');
+const answerOf = (page: Page) => page.getByRole('region', { name: 'The answer' });
+const currentAnswerOf = (page: Page) => answerOf(page).and(page.locator(':not(.old)'));
+
+describe('switching to another question in the playground', { tags: 'chromium' }, () => {
+  let browser: Browser;
+  beforeAll(async () => {
+    browser = await startChromium();
+  });
+  afterAll(() => browser?.close());
+
+  async function ask(question: string, stalled = ''): Promise<Page> {
+    const { page } = await open(browser, { reducedMotion: 'reduce' });
+    await page.evaluate(`globalThis.stalled = '${stalled}'; ${OBSERVE}`);
+    await page.getByRole('link', { name: question }).click();
+    return page;
+  }
+
+  async function askAndStop(question: string, scenarioName: string): Promise<Page> {
+    const page = await ask(question, `name: ${scenarioName}`);
+    await page.waitForFunction(() => 'hasStalled' in globalThis);
+    await page.getByRole('button', { name: 'Stop', exact: true }).click();
+    await page.getByText('stopped before its end').waitFor();
+    await page.evaluate("stalled = ''");
+    return page;
+  }
+
+  async function editNumber(page: Page): Promise<void> {
+    await page.getByRole('heading', { level: 1 }).getByRole('spinbutton').last().press('ArrowUp');
+    await currentAnswerOf(page).waitFor();
+  }
+
+  test('shows no headline between the old answer and the new one', async () => {
+    const page = await ask(PICK_LEADER);
+    await answerOf(page).getByText(/^Yes/).waitFor();
+    expect(await headlinesOf(page)).toEqual([FIRST_ANSWER, expect.stringMatching(/^Yes/)]);
+  });
+
+  test('compares nothing after Stop between its two runs, and resumes the comparison after an edit', async () => {
+    const page = await askAndStop(PICK_LEADER, 'leader-only');
+    expect(await headlinesOf(page)).toEqual([FIRST_ANSWER]);
+    expect(await answerOf(page).textContent()).not.toContain('(instead of');
+    expect(await currentAnswerOf(page).count()).toBe(0);
+    await editNumber(page);
+    expect(await headlinesOf(page)).toEqual([FIRST_ANSWER, expect.stringMatching(/^Yes/)]);
+  });
+
+  test('does not show the old metrics as "before" after Stop and an edit', async () => {
+    const page = await askAndStop('How long does an election take?', 'election');
+    await editNumber(page);
+    expect(await answerOf(page).textContent()).not.toContain('before:');
+  });
+});
