@@ -31,7 +31,7 @@ const LINES_TO_PASTE: readonly RegExp[] = [
   // A command with a flag, perhaps after a label such as `hint:`.
   /^\s*(?:\w+: )?(?:etcdsim|etcdctl|npx) (?:.* )?--?\w/,
   // A command without flags differs from a sentence about etcdsim only by its indentation or its label.
-  /^(?:\s+|\s*replay: )(?:etcdsim|cp) /,
+  /(?:^\s+|\b(?:replay|next): )(?:etcdsim|cp|curl) /,
   // Flags to add to a command.
   /^\s+--(?:set|vary) ["'\w]/,
 ];

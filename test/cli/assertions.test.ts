@@ -178,7 +178,7 @@ test('the builds in docs/guides/ci.md pass', async () => {
   expect(commands).toHaveLength(2);
   // Both builds run the same.
   expect(commandsIn(gitlab).map((line) => line.replace(' || failed=1', ''))).toEqual(commands);
-  const [run, drill] = commands.map((command) => command.split(' ').slice(1));
+  const [run, drill] = commands.map((command) => command.replaceAll('"', '').split(' ').slice(1));
   const outcomes = [
     await inFolder(folder, () => invoke(...run!)),
     await inFolder(folder, () => invoke(...drill!, '--jobs', '1')),

@@ -119,7 +119,7 @@ describe('bad arguments', () => {
     [['run', 'helo'], /no scenario "helo".*\nhint: did you mean hello\?/],
     [['run', './nowhere.yaml'], /no such file/],
     [['run'], /missing required argument 'scenario'/],
-    [['run', 'hello', 'again'], /too many arguments/],
+    [['run', 'hello', 'again'], /expected one scenario, found 2 arguments/],
     [['run', 'hello', '--format', 'xml'], /Allowed choices are table, json, csv/],
     [['run', 'hello', '--set', 'client.balancer'], /Expected path=value/],
     [
@@ -130,7 +130,7 @@ describe('bad arguments', () => {
     [['run', 'hello', '--balancer', 'pick-leder'], /error: --balancer: .*\nhint: did you mean pick-leader\?/],
     [['run', 'hello', '--metrics', 'etcd_network_snapshot_send_success'], /member's \/metrics\nhint: .*--openmetrics/],
     [['run', 'hello', '--metrics', 'put_latncy_mean'], /unknown metric\nhint: did you mean put_latency_mean\?/],
-    [['compare', 'hello'], /hello: expected several values of client\.balancer.*\nhint: add --vary client\.balancer=/],
+    [['compare', 'hello'], /hello: expected several values of client\.balancer.*\nhint: add --vary "client\.balancer=/],
     [['sweep', 'hello', '--jobs', '0'], /whole number from 1 to 1,000,000/],
     [['sweep', 'hello', '--resume'], /--resume needs --out/],
     [['sweep', 'hello', '--shard', '3/2'], /Expected i\/n/],

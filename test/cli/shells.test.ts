@@ -99,7 +99,7 @@ const AWKWARD_TEXTS = [
     'a != b',
     '!!',
   ],
-  ...['C:\\My Files\\', '\\\\host\\share', '%PATH%', '5%', "Bob's $HOME", '$(echo a)', 'job="etcd"', 'Bob’s “$a”'],
+  ...['..\\My Files\\', '\\\\host\\share', '%PATH%', '5%', "Bob's $HOME", '$(echo a)', 'job="etcd"', 'Bob’s “$a”'],
   ...fc.sample(fc.string({ unit: fc.constantFrom(...'a1 ,;\'"`$\\!%#&|<>(){}[]@=-.:’“é') }), { seed: 1, numRuns: 500 }),
 ];
 

@@ -75,7 +75,7 @@ test.for([
 ] as const)('--vary %s=%s is understood by its values', ([path, typed, meant, values]) => {
   for (const text of [PLAIN, `${PLAIN}faults: [{ at: 1s, action: crash, target: m1 }]`]) {
     const error = errorOf(text, 'a.yaml', { vary: [{ path, values: typed.split(',') }] });
-    expect(error.replaceAll("'", '')).toContain(`--vary ${meant}=${values}`);
+    expect(error).toContain(`--vary "${meant}=${values}"`);
     const set = [...error.matchAll(/--set "(.+?)=(.+)"/g)].map((match) => ({ path: match[1]!, value: match[2]! }));
     expect(errorOf(text, 'a.yaml', { set, vary: [{ path: meant, values: values.split(',') }] })).toBe('');
   }

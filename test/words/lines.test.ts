@@ -9,6 +9,7 @@ test('a long line goes on, indented, and a short one stays as it is', () => {
 test.each([
   'repeat: etcdsim run a --expect "errors = 0" --seed 7',
   'replay: etcdsim replay "My Documents/counterexamples/417.json"',
+  'wrote my twin.yaml; next: etcdsim drill "my twin.yaml"',
   '  etcdsim merge first-shard second-shard third-shard',
   '  --set "faults=[{ at: 2s, action: crash, target: leader }]"',
 ])('a line to paste into a shell is never wrapped: %s', (line) => {

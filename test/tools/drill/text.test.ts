@@ -55,7 +55,7 @@ describe('the table of a drill', () => {
   it('says how full the database is, and how to fill an empty one', () => {
     const rows = rowsWith({}).filter(({ plan }) => plan.drill === 'leader-defragmented');
     const text = (baseline: readonly DrillBaseline[]) => drillText(rows, baseline).replace(/\n/g, ' ');
-    expect(text([USUAL])).toMatch(/--set cluster\.prefill=.*defragmenting an almost empty database/);
+    expect(text([USUAL])).toMatch(/--set "cluster\.prefill=.*defragmenting an almost empty database/);
     expect(text([{ ...USUAL, databaseBytes: 1.5e9 }])).toMatch(/holds 1\.5 GB.*the leader's 1\.5 GB/);
   });
 
