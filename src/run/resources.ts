@@ -307,7 +307,7 @@ const cpu: Resource = {
       RELIEF_FACTOR * (of.scenario.cluster.sharedCores ?? maxOverMembers(of, (member) => member.cores)),
     );
     return {
-      name: `${cores} cores that are twice as fast`,
+      name: `${cores} ${cores === 1 ? 'core that is' : 'cores that are'} twice as fast`,
       set: {
         ...changesForAllMembers(of.document, 'cpu', { cores, speed: 2 * maxOverMembers(of, ({ speed }) => speed) }),
         ...everywhere(of.document, 'shared-cores', cores),
@@ -330,7 +330,7 @@ const clientCpu: Resource = {
     if (cluster.topology === 'stacked' || cluster.sharedCores !== undefined) return undefined;
     const cores = Math.min(MAX_CORES, RELIEF_FACTOR * cluster.clientCores);
     return {
-      name: `${cores} cores for each client host that are twice as fast`,
+      name: `${cores} ${cores === 1 ? 'core for each client host that is' : 'cores for each client host that are'} twice as fast`,
       set: { 'cluster.client-cpu.cores': cores, 'cluster.client-cpu.speed': 2 * cluster.clientSpeed },
     };
   },

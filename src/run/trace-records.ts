@@ -82,7 +82,7 @@ function recordOf(line: string): TraceRecord | string {
   }
   const record = value as Partial<TraceRecord> | null;
   if (typeof record !== 'object' || record === null || Array.isArray(record)) return 'that is not a JSON object';
-  if ('format' in record) return `of another format than ${FORMAT}`;
+  if ('format' in record) return `in a format other than ${FORMAT}`;
   if (!Number.isFinite(record.t0) || !Number.isFinite(record.t1)) return 'without t0 and t1, seconds';
   if (!Number.isInteger(record.c)) return "without c, a client's number";
   if (typeof record.m !== 'string') return 'without m, a method';

@@ -10,6 +10,7 @@ import type { RaftSettings } from '../model/etcd/config.js';
 import { valueBytes } from '../model/etcd/database/prefill.js';
 import { MAX_ELECTION_TIMEOUT_US, minHeartbeatsPerTimeout } from '../model/etcd/election-timer.js';
 import { OPTIONS as KUBERNETES } from '../model/workload/kubernetes/options.js';
+import { countedInDigits } from '../words/number.js';
 import { type CheckContext, checkName } from './check-context.js';
 import { checkChoice } from './check-options.js';
 import { DEFAULT_VERSION, type MemberFile } from './cluster.js';
@@ -160,7 +161,7 @@ function checkCompaction({ settings, pathOf, complain }: RaftCheck, mode: 'perio
   if (retention === undefined) return;
   if (retention.mode === 'revision') {
     if (mode === 'revision') return;
-    const hint = `to keep ${retention.revisions} revisions, set auto-compaction-mode: revision`;
+    const hint = `to keep ${countedInDigits(retention.revisions, 'revision')}, set auto-compaction-mode: revision`;
     complain(path, 'a duration with its unit (10m, 1h)', String(retention.revisions), hint);
     return;
   }

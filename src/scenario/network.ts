@@ -57,7 +57,7 @@ function netemConfig(file: OptionValues<typeof NETEM>, complain: Complain): Nete
   if (profile !== undefined) {
     // A profile has its own delay and jitter, so nothing can be missing.
   } else if (jitterUs === undefined) {
-    if (correlation !== undefined) complain(['correlation'], 'jitter as well', 'correlation is that of the jitter');
+    if (correlation !== undefined) complain(['correlation'], 'jitter as well', 'the correlation applies to the jitter');
     if (distribution !== undefined)
       complain(['distribution'], 'jitter as well', 'it is the distribution of the jitter');
   } else if (jitterUs > 0 && delayUs === undefined) {

@@ -7,6 +7,7 @@
 
 import { checkedProperties, isCheckedAt, type Properties, stableLeaderProperties } from '../checking/properties.js';
 import type { PlugInDescription } from '../run/plug-ins/index.js';
+import { countedInDigits } from '../words/number.js';
 import type { Exploration } from './explore.js';
 import { LEVEL_NAMES, LEVELS } from './levels.js';
 import type { ScheduleConstraints } from './members/random-schedule.js';
@@ -40,7 +41,9 @@ export function omissions(
   const uncalled = replaced.filter((name) => !calledDecisions.has(name));
   return [
     ...(reason === undefined ? [] : [`the Raft core, since ${reason}`]),
-    ...(abandonedRuns === 0 ? [] : [`${abandonedRuns} runs of the Raft core, in which the variant needed a clock`]),
+    ...(abandonedRuns === 0
+      ? []
+      : [`${countedInDigits(abandonedRuns, 'run')} of the Raft core, in which the variant needed a clock`]),
     ...invariants,
     ...uncalled.map((name) => `the variant's decision ${name}, since no completed run called it`),
   ];

@@ -17,6 +17,11 @@ export function counted(count: number, one: string, many = `${one}s`): string {
   return `${countWord(count)} ${count === 1 ? one : many}`;
 }
 
+/** Like `counted`, but always with digits: `1 request`, `7 requests`. */
+export function countedInDigits(count: number, one: string, many = `${one}s`): string {
+  return `${count} ${count === 1 ? one : many}`;
+}
+
 /** `once`, `twice`, `three times`. */
 export function timesText(count: number): string {
   return count === 1 ? 'once' : count === 2 ? 'twice' : `${countWord(count)} times`;

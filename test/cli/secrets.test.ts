@@ -125,6 +125,6 @@ it('what has no secrets stays as it is', () => {
     'm1=http://a:2380,m2=http://b:2380',
   ];
   expect(hideSecrets(args).args).toEqual(args);
-  const text = `${args.join(', ')} (http://[::1]) [http://a:1]. http://a:1: is no address`;
+  const text = `${args.join(', ')} (http://[::1]) [http://a:1]. http://a:1: is not a valid URL`;
   expect(withoutSecrets(text)).toBe(text);
 });

@@ -5,6 +5,7 @@
 
 import { sum } from 'd3-array';
 import type { Recording } from '../../run/recording/recording.js';
+import { countedInDigits } from '../../words/number.js';
 import type { Chart } from './chart.js';
 import { bucketFinder, rateText, stackedBars } from './rate-chart.js';
 import { barWidthSec, errorRates, totalRates } from './request-rates.js';
@@ -38,7 +39,7 @@ export const errorChart: Chart = {
       const count = sum(error, (each) => Number(each === kind));
       return `${count} with “${text}”`;
     });
-    return `${failureCount(recording)} requests failed: ${kinds.join(', ')}.`;
+    return `${countedInDigits(failureCount(recording), 'request')} failed: ${kinds.join(', ')}.`;
   },
 
   // Finds the tooltip for the bar under the pointer.

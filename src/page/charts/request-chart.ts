@@ -52,7 +52,7 @@ export const requestChart: Chart = {
     const errors = error.filter((_, row) => issuedUs[row]! >= recording.startUs);
     const failed = sum(errors, (each) => Number(each >= 0));
     const [median, p99, max] = [0.5, 0.99, 1].map((share) => millisecondsText(latencyQuantile(recording, share)));
-    return `${errors.length.toLocaleString('en')} requests: median ${median}, p99 ${p99}, max ${max}. ${failed} failed.`;
+    return `${errors.length.toLocaleString('en')} ${errors.length === 1 ? 'request' : 'requests'}: median ${median}, p99 ${p99}, max ${max}. ${failed} failed.`;
   },
 
   finder({ run, ...scene }) {

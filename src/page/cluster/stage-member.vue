@@ -4,6 +4,7 @@
 -->
 <script setup lang="ts">
 import { computed, ref, useId } from 'vue';
+import { countedInDigits } from '../../words/number.js';
 import { memberColor, memberTextColor } from '../member-color.js';
 import type { Hidden, Layout } from '../stage/layout.js';
 import { LOG_WORDS, type MemberWords } from '../stage/member-words.js';
@@ -98,7 +99,7 @@ const lines = computed(() => {
 });
 const description = computed(() => {
   const { words, scene } = props;
-  const log = `${scene.stored} log entries, ${scene.committed} of them committed and ${scene.applied} applied`;
+  const log = `${countedInDigits(scene.stored, 'log entry', 'log entries')}, ${scene.committed} of them committed and ${scene.applied} applied`;
   return `${props.name}: ${[words.role, words.detail, words.trouble, words.busy].filter(Boolean).join(', ')}. ${log}.`;
 });
 const whole = ref<SVGCircleElement>();

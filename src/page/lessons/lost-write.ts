@@ -69,7 +69,7 @@ export const lostWrite: ScenarioLesson = {
       atUs: (run) => lost(run)?.endedUs,
       leadUs: 3e6,
       text: (run) =>
-        `The write is in no log, and nobody sends it again. After ${durationText(tookUs(lost(run)))} the apiserver gives up. It cannot even tell whether the value was stored.`,
+        `The write is not in any log, and nobody sends it again. After ${durationText(tookUs(lost(run)))} the apiserver gives up. It cannot even tell whether the value was stored.`,
     },
   ],
   attempt: {

@@ -115,6 +115,6 @@ export const majority: ScenarioLesson = {
     outcome: (run) =>
       stillWrites(run)
         ? 'Three members are at work again, and that is a quorum. Writes go on.'
-        : 'Two of five are no quorum. The last square stays hollow and the request waits. Nothing confirmed is lost, but all stands still until a third is back.',
+        : 'Two of five are not a quorum. The last square stays hollow and the request waits. Nothing confirmed is lost, but all stands still until a third is back.',
   },
 };

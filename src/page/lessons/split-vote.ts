@@ -71,7 +71,7 @@ export const splitVote: ScenarioLesson = {
       ),
       atUs: bothRefuseUs,
       text: () =>
-        'Each has already voted for itself, so both refuse. One vote each is no majority. This is a *split vote*.',
+        'Each has already voted for itself, so both refuse. One vote each is not a majority. This is a *split vote*.',
     },
     {
       atUs: electedUs,

@@ -34,7 +34,7 @@ function sizeOf({ axes, cells }: Cells, { replications, until, shard }: SweepPla
   const runsPerCell = until === undefined ? replications : Math.min(replications, FIRST_REPLICATIONS);
   const shards = shard?.of ?? 1;
   const runs = Math.ceil((cellCount * runsPerCell) / shards);
-  const product = `${countText(cellCount)} ${cellCount === 1 ? 'cell' : 'cells'} x ${countText(runsPerCell)} replications`;
+  const product = `${countText(cellCount)} ${cellCount === 1 ? 'cell' : 'cells'} x ${countText(runsPerCell)} ${runsPerCell === 1 ? 'replication' : 'replications'}`;
   return { runs, text: shards === 1 ? product : `${product} / ${countText(shards)} shards` };
 }
 

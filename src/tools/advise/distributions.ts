@@ -39,7 +39,7 @@ const FORMS: Readonly<Record<Distribution, Form>> = {
   kubeadm: (flags) => [
     '# Merge into the ClusterConfiguration, in your file and in the ConfigMap kubeadm-config.',
     '# This is v1beta4. In v1beta3, extraArgs is a map from names to values.',
-    '# kubeadm writes the manifest anew, so edits by hand are lost. The procedure:',
+    '# kubeadm rewrites the manifest, so manual edits are lost. The procedure:',
     '# https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-reconfigure/',
     yaml({ etcd: { local: { extraArgs: Object.entries(flags).map(([name, value]) => ({ name, value })) } } }),
   ],

@@ -2,6 +2,7 @@
  * `etcdsim check --history`: reads a recorded history from a file, or from the folder of a report of etcd's robustness tests, and prints
  * the verdict of checking/history/.
  */
+
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import {
@@ -20,6 +21,7 @@ import { print, printStderr, printText } from '../../cli/output.js';
 import type { Session } from '../../cli/session.js';
 import { toJson } from '../../report/json.js';
 import { readTextFile } from '../../run/text-file.js';
+import { countedInDigits } from '../../words/number.js';
 
 /** The number of violations to print, since one bug often violates a property in every watch. The JSON has all violations. */
 const MAX_VIOLATIONS = 3;
@@ -69,7 +71,9 @@ function linesOf(judgement: HistoryJudgement): string[] {
     excused = [],
   } = judgement;
   const word = explanation === undefined && violations.length > 0 ? 'illegal' : verdict;
-  const lines = [`${word}: ${operations} operations on ${partitions} ${partitions === 1 ? 'object' : 'objects'}`];
+  const lines = [
+    `${word}: ${countedInDigits(operations, 'operation')} on ${partitions} ${partitions === 1 ? 'object' : 'objects'}`,
+  ];
   if (explanation !== undefined) lines.push(explanationText(explanation, time));
   const byTime = [...violations].sort((a, b) => a.atUs - b.atUs);
   for (const violation of byTime.slice(0, MAX_VIOLATIONS)) lines.push(violationText(violation));

@@ -37,7 +37,10 @@ export async function checkMutants(session: Session, which: string, options: Clu
   const chosen = mutantsNamed(which);
   const space = await searchSpace(options);
   if (space.variant !== undefined) {
-    throw new UsageError(`--mutant: expected no variant beside it, found ${space.variant.name}`, 'add --variant etcd');
+    throw new UsageError(
+      `--mutant cannot be combined with a variant, found ${space.variant.name}`,
+      'add --variant etcd',
+    );
   }
 
   const signal = interruption(session);

@@ -33,7 +33,7 @@ export type LibraryOptions = Pick<SearchPlan, 'raft' | 'safetyOnly' | 'waived'>;
 export function checkLibraryOptions({ raft, safetyOnly }: LibraryOptions): void {
   if (safetyOnly && raft === undefined) {
     throw new UsageError(
-      '--safety-only: expected --raft beside it, since it judges the real etcd-io/raft',
+      '--safety-only needs --raft, since it judges the real etcd-io/raft',
       'add --raft PROGRAM; see docs/guides/real-raft.md',
     );
   }
@@ -54,7 +54,7 @@ export async function readCoreOnly(
   const other = Object.keys(others).find((name) => others[name]);
   if (other !== undefined) {
     const hint = other === 'runs' ? 'use --core-runs' : undefined;
-    throw new UsageError(`${flag}: expected no --${other} beside it, since it runs only etcd's Raft core`, hint);
+    throw new UsageError(`${flag} cannot be combined with --${other}, since it runs only etcd's Raft core`, hint);
   }
   const precautions = [...new Set(without)].map(precautionNamed);
   const notes = precautions.map((name) => `without the precaution ${name}`);
@@ -103,7 +103,7 @@ export function coreOnlyPlan(
 ): SearchPlan {
   if (raft !== undefined && space.variant !== undefined) {
     throw new UsageError(
-      `--raft: expected no variant beside it, found ${space.variant.name}`,
+      `--raft cannot be combined with a variant, found ${space.variant.name}`,
       'the library has no variants; add --variant etcd',
     );
   }

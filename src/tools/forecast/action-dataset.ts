@@ -14,6 +14,7 @@ import { version } from '../../cli/package-info.js';
 import { OutFolder } from '../../cli/results.js';
 import type { Session } from '../../cli/session.js';
 import { EPISODE_SETTINGS } from '../../run/forecast/episode.js';
+import { countedInDigits } from '../../words/number.js';
 import type { dataSetCommand } from './command-dataset.js';
 import { makeDataSet } from './data-set.js';
 
@@ -43,7 +44,7 @@ export default async function makeDataSetFiles(
   });
   const { virtualSeconds, windows, leaderChanges, failedScrapes } = summary;
   await printText(
-    `${summary.episodes} episodes, ${windows} windows, ${(virtualSeconds / 3600).toFixed(2)} h of virtual time; ` +
+    `${countedInDigits(summary.episodes, 'episode')}, ${countedInDigits(windows, 'window')}, ${(virtualSeconds / 3600).toFixed(2)} h of virtual time; ` +
       `leader changes ${leaderChanges}, failed scrapes ${failedScrapes}\n`,
   );
 }

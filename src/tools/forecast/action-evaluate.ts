@@ -55,7 +55,7 @@ export default async function evaluateModels(
   const { data, train: trainingFile, retrain, repeats, windows, seed } = options;
   if (data !== undefined && (options.episodes !== undefined || options.jobs !== undefined)) {
     const flag = options.episodes === undefined ? '--jobs' : '--episodes';
-    throw new UsageError(`${flag} is for new episodes, expected no --data beside it`);
+    throw new UsageError(`${flag} applies to new episodes, and cannot be combined with --data`);
   }
 
   // Load the models.

@@ -142,7 +142,7 @@ function recordedAccount(inputs: readonly RecordedMetrics[], members: readonly M
   const metrics = (processes: string): string => `${counted(count, 'metric')} of ${processes}`;
   const isApiserver = inputs.some(({ samples }) => samples.names.some((name) => name.startsWith('etcd_request_')));
   if (known.length === 0 && isApiserver) return { told: [metrics('an apiserver')], unused: [] };
-  if (known.length === 0) return { told: [], unused: [`${metrics(endpoints.join(', '))}, which is no member`] };
+  if (known.length === 0) return { told: [], unused: [`${metrics(endpoints.join(', '))}, which is not a member`] };
   return { told: [metrics(known.map(({ name }) => name).join(', '))], unused: [] };
 }
 
@@ -252,18 +252,20 @@ function settingsAccount(settings: Settings, { members, parsedInputs }: FlagFact
   const ownSetup = setups.find((setup) => (isUnit ? setup.source === source : setup.settings === settings));
   if (isUnit && ownSetup === undefined)
     return { told: [], unused: ['the ExecStart of this unit, which a drop-in replaces'] };
+  const role = ownSetup?.role ?? settings.role;
+  if (role === 'control-plane') return { told: ['a node without etcd'], unused: [] };
 
   // The claims that won among all sources: for this setup's member, or else for the whole cluster (the key `undefined`).
   const claims = claimsAbout(members, setups);
   const effectiveClaims = claims.get(ownSetup && memberOf(ownSetup, members)?.name) ?? claims.get(undefined)!;
-  const told: string[] = [];
+  const told: string[] = role === 'etcd' ? ['a dedicated etcd node'] : [];
   const unused: string[] = [];
   const unsimulated: string[] = [];
   for (const [given, value] of flagsSetBy(settings, ownSetup)) {
     const flag = stableFlagName(given);
     const claim = effectiveClaims.get(flag);
     if (!isSimulated(flag)) unsimulated.push(given);
-    else if (isPlaceholder(value)) unused.push(`${flag}, whose value ${value} stands elsewhere`);
+    else if (isPlaceholder(value)) unused.push(`${flag}, whose value ${value} is defined elsewhere`);
     else if (claim?.value === value || (comparableValue(flag, value) ?? value) === comparableValue(flag, claim?.value))
       told.push(`${flag} ${shownValue(flag, value)}`);
     else unused.push(`${flag} ${value}, since ${claim?.source} has ${claim?.value ?? "etcd's default"}`);

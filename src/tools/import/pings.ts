@@ -60,6 +60,6 @@ function endsOf(ping: Ping, { members, parsedInputs }: Cluster): Ends {
   const [unpinged, ...others] = members.filter((member) => !reached.includes(member));
   if (unpinged !== undefined && others.length === 0) return { from: unpinged, to };
   return {
-    why: `ping to ${to.name}, since nothing says from where; call the file after the member that pings, such as ${members.find((each) => each !== to)?.name}.txt`,
+    why: `ping to ${to.name}, since its sender is unknown; name the file after the member that pings, such as ${members.find((each) => each !== to)?.name}.txt`,
   };
 }

@@ -7,6 +7,7 @@
 import { basename, dirname, join } from 'node:path';
 import type { CellResult } from '../../run/index.js';
 import type { PlannedRun } from '../../run/sweep/planned-runs.js';
+import { countedInDigits } from '../../words/number.js';
 import { shellWord } from '../../words/shell.js';
 import type { Part } from './parts.js';
 
@@ -60,13 +61,13 @@ export function missingText({ missing, total, of, incomplete }: MissingRuns, par
   const numbers = ranges(incomplete.map(({ index }) => index));
   const where = of === 1 ? '' : `, in ${incomplete.length === 1 ? 'shard' : 'shards'} ${numbers} of ${of}`;
   const commands = incomplete.slice(0, MAX_COMMANDS).map((part) => {
-    const what = of === 1 ? '' : `  shard ${part.index}, ${part.missing} of ${part.runs} runs:\n`;
+    const what = of === 1 ? '' : `  shard ${part.index}, ${part.missing} of ${countedInDigits(part.runs, 'run')}:\n`;
     return `${what}    ${commandFor({ index: part.index, of }, parts)}\n`;
   });
   const rest = incomplete.length - commands.length;
   return {
     problem: `${missing} of ${total} runs are missing${where}`,
-    commands: `${commands.join('')}${rest > 0 ? `  and so on for the other ${rest} shards\n` : ''}`,
+    commands: `${commands.join('')}${rest > 0 ? `  and so on for the other ${rest === 1 ? 'shard' : `${rest} shards`}\n` : ''}`,
   };
 }
 

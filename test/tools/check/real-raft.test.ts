@@ -262,16 +262,16 @@ describe('another program', () => {
   it.each([
     ['check --raft ./missing', 'no such program'],
     ['check --raft ./README.md', 'cannot be executed'],
-    ['check --raft PROGRAM --mutant all', 'expected no --mutant'],
+    ['check --raft PROGRAM --mutant all', 'cannot be combined with --mutant'],
     ['check --raft PROGRAM --runs 5', 'use --core-runs'],
-    ['check --raft PROGRAM --variant examples/variants/flexible-quorums.js', 'expected no variant'],
+    ['check --raft PROGRAM --variant examples/variants/flexible-quorums.js', 'cannot be combined with a variant'],
     ['check leader-crash --raft PROGRAM', 'needs the Raft core'],
-    ['check --safety-only', 'expected --raft beside it'],
-    [`replay ${SCHEDULE} --safety-only`, 'expected --raft beside it'],
+    ['check --safety-only', 'needs --raft'],
+    [`replay ${SCHEDULE} --safety-only`, 'needs --raft'],
     ['check --raft PROGRAM --safety-only', 'needs a newer program'],
     [`replay ${SCHEDULE} --raft PROGRAM --safety-only`, 'needs a newer program'],
     ['check --without store-term-frist', 'did you mean store-term-first?'],
-    ['replay test/released/1.0.0-8ffd0e43/counterexample-core.json --raft PROGRAM', 'expected no mutant'],
+    ['replay test/released/1.0.0-8ffd0e43/counterexample-core.json --raft PROGRAM', 'cannot be combined with a mutant'],
   ])('%s is refused', async (line, problem) => {
     const outcome = await invoke(...line.split(' ').map((word) => (word === 'PROGRAM' ? programOf(GREETS) : word)));
     expect(outcome).toEqual({ exitCode: 2, stdout: '', stderr: expect.stringContaining(problem) });

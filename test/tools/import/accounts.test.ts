@@ -51,7 +51,10 @@ test('every flag is accounted for', () => {
   expect(accounts).toMatchObject({
     'etcd.yaml': {
       told: ['snapshot-count 5000', 'heartbeat-interval 100ms by default'],
-      unused: ['election-timeout, whose value $(TIMEOUT) stands elsewhere', 'flags that are not simulated: cert-file'],
+      unused: [
+        'election-timeout, whose value $(TIMEOUT) is defined elsewhere',
+        'flags that are not simulated: cert-file',
+      ],
     },
     'etcd.env': { told: [], unused: ['snapshot-count 777, since etcd.yaml has 5000'] },
     'etcd.service': { unused: [expect.stringMatching(/^heartbeat-interval 300, since /)] },
@@ -99,7 +102,7 @@ test('metrics of other programs are named as such', () => {
     ...readText(page({ member: 'a' }), 'a.txt')!,
     ...readText(other, 'scheduler.txt')!,
   ]);
-  expect(accounts[1]?.unused).toEqual(['metrics of another program than etcd and kube-apiserver']);
+  expect(accounts[1]?.unused).toEqual(['metrics of a program other than etcd or kube-apiserver']);
 });
 
 test("metrics have another port than a member's clients", () => {

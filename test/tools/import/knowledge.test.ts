@@ -161,9 +161,9 @@ describe('what only looks like a known format', () => {
   it.for([
     ['auth: { token: { enabled: true } }\nreplicaCount: 3\n', 'the values of a Helm chart'],
     ['apiVersion: etcd.aenix.io/v1alpha1\nkind: EtcdCluster\nspec: { replicas: 3 }\n', 'resource of an operator'],
-    ['from,to,Gbit/s\nm1,m2,25\n', '"Gbit/s", names no unit of time'],
-    ['from;to;loss_percent\nm1;m2;2\n', 'names no unit of time'],
-    ['MB/s,m1,m2\nm1,,900\nm2,900,\n', 'names no unit of time'],
+    ['from,to,Gbit/s\nm1,m2,25\n', '"Gbit/s", does not name a unit of time'],
+    ['from;to;loss_percent\nm1;m2;2\n', 'does not name a unit of time'],
+    ['MB/s,m1,m2\nm1,,900\nm2,900,\n', 'does not name a unit of time'],
     ['PASS: Throughput is 150 writes/s\nPASS\n', 'check perf'],
     ['"Time","m1"\n2026-01-01 00:00:00,3\n', 'Grafana'],
   ])('is named, and not used: %s', ([text, why]) => {

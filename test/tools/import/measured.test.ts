@@ -102,7 +102,7 @@ test.each([
   [
     'ping.txt',
     LINUX,
-    /^ping to m2, since nothing says from where; call the file after the member that pings, such as m1.txt/,
+    /^ping to m2, since its sender is unknown; name the file after the member that pings, such as m1.txt/,
   ],
   [
     'm1.txt',

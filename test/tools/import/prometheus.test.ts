@@ -83,12 +83,12 @@ it('a disk that was slow for a while has slow phases', async () => {
   });
 });
 
-it('says when a Prometheus has no metrics of etcd, or is none', async () => {
+it('says when a Prometheus has no etcd metrics, or is none', async () => {
   const address = await standIn();
   const none = await invoke('import', '--prometheus', address, '--match', 'job="nothing"');
-  expect(none).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('has no metrics of etcd that match') });
+  expect(none).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('has no etcd metrics that match') });
   expect(await invoke('import', address)).toMatchObject({
     exitCode: 2,
-    stderr: expect.stringContaining('no /metrics'),
+    stderr: expect.stringContaining('not the /metrics'),
   });
 });

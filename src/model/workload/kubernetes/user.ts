@@ -195,6 +195,6 @@ export function rollOut(
         sizeOf: SIZE_BYTES.deployment,
       }),
     );
-  env.note(`${deployments} Deployments get a new version`);
+  env.note(`${deployments} ${deployments === 1 ? 'Deployment gets' : 'Deployments get'} a new version`);
   for (let i = 0; i < deployments; i++) spawn(update(i));
 }

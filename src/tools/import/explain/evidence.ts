@@ -130,7 +130,7 @@ export function limitsOf(
         `Who wrote ${counted(unsigned, 'line')} of ${source}: it has several members' lines, and these have neither a prefix nor an id.`,
     ),
     ...(assumed.length > 0
-      ? [`Whether ${listed([...new Set(assumed)])}. That is assumed, since no other member's id stands among them.`]
+      ? [`Whether ${listed([...new Set(assumed)])}. That is assumed, since these lines contain no other member's id.`]
       : []),
     ...(canSeeAlarms || state.alarms.size > 0
       ? []

@@ -5,7 +5,7 @@
 
 import { sum } from 'd3-array';
 import { millisecondsText } from '../../../words/duration.js';
-import { percentText } from '../../../words/number.js';
+import { countedInDigits, percentText } from '../../../words/number.js';
 import type { MeasuredMember } from '../members.js';
 import { type CauseEstimate, FAILED_MS, NOTICED_MS } from './causes/cause.js';
 import { DIRECT_CAUSES, RESIDUAL_CAUSES } from './causes/index.js';
@@ -109,7 +109,7 @@ function signsIn(cluster: ClusterIndicators): readonly Sign[] {
   const late = sumOf(members, ({ heartbeatFailures }) => heartbeatFailures);
   if (late >= MIN_OCCURRENCES && late * HOUR_SEC > seconds) {
     signs.push({
-      seen: `leaders sent ${late} heartbeats too late (etcd_server_heartbeat_send_failures_total)`,
+      seen: `leaders sent ${countedInDigits(late, 'heartbeat')} too late (etcd_server_heartbeat_send_failures_total)`,
       ask: 'Look at the disk and CPU of the leader at these times: its log has "failed to send out heartbeat on time".',
     });
   }

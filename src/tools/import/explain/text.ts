@@ -32,7 +32,7 @@ export function explanationText(
         ...explanation.signs.map(({ seen }) => `  - ${seen}`),
         '',
         ...explanation.signs.map(({ ask }) => ask),
-        'A Prometheus shows when it happens: --prometheus ADDRESS --range 24h. A scrape of every member shows where.',
+        'Prometheus shows when it happens: --prometheus ADDRESS --range 24h. A scrape of every member shows where.',
         '',
       ].join('\n');
     case 'unknown':

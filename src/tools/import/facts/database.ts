@@ -52,7 +52,7 @@ export function databaseOf(members: readonly MeasuredMember[], streams: readonly
   const maxHistory = Math.floor(prefillBytes / VERSION_BYTES / 2) - prefillKeys;
   const history = Math.min(fullHistory, Math.max(maxHistory, 0));
   return {
-    size: isAtQuota ? derived(size, 'the quota, since there is the alarm NOSPACE') : read(size, source),
+    size: isAtQuota ? derived(size, 'the quota, since the NOSPACE alarm is active') : read(size, source),
     free: derived(
       Number(Math.max(1 - prefillBytes / bytes, 0).toFixed(2)),
       `the size in use, without the keys of the requests below`,
@@ -60,7 +60,7 @@ export function databaseOf(members: readonly MeasuredMember[], streams: readonly
     keys:
       keys === undefined
         ? assumed(prefillKeys, '10 kB for each key')
-        : derived(prefillKeys, `${KEYS}, without those of the requests`),
+        : derived(prefillKeys, `${KEYS}, without the keys that the requests use`),
     history: history > 0 ? derived(history, 'revisions since the last compaction') : undefined,
   };
 }

@@ -41,14 +41,14 @@ export function routingOf(members: readonly MeasuredMember[], parsedInputs: read
     return {
       endpoints: allMembers("is a proxy's socket"),
       balancer: assumed('follow-leader', "leader-proxy's default --policy"),
-      proxy: assumed(true, 'the socket is taken for that of leader-proxy'),
+      proxy: assumed(true, 'the socket presumably belongs to leader-proxy'),
     };
   }
   if (destinations.includes('unknown')) {
     if (perList.some(({ length }) => length > 1))
-      return { endpoints: allMembers("has addresses that are no member's") };
+      return { endpoints: allMembers('has addresses that do not belong to any member') };
     return {
-      endpoints: allMembers("has an address that is no single member's, such as a Service's"),
+      endpoints: allMembers('has an address that does not belong to a single member, and may be a Service'),
       balancer: assumed('service', 'one address balances connections, and not calls'),
     };
   }

@@ -16,7 +16,7 @@ const OTHERS: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /^(?:"?sep=."?\n)?"?Time"?[,;\t].*\n"?(?:\d{4}-\d\d-\d\d|\d{13})/,
-    "a CSV export of Grafana, whose values are computed from metrics; use --prometheus, or save Prometheus's own response",
+    "a Grafana CSV export, whose values are computed from metrics; use --prometheus, or save Prometheus's own response",
   ],
   [/"apiVersion": ?"audit\.k8s\.io\//, "an API server's audit log; add that server's /metrics instead"],
 ];

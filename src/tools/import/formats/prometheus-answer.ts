@@ -14,10 +14,10 @@ export const prometheusAnswer: InputFormat = {
     const series = seriesIn(text);
     if (series === undefined) return undefined;
     const named = series.filter(({ metric }) => metric['__name__'] !== undefined);
-    const computed = 'results without names of metrics, such as those of rate(); ask for the metrics themselves';
+    const computed = 'results without metric names, as rate() returns them; query the raw metrics instead';
     const unused: readonly ParsedInput[] =
       named.length < series.length ? [{ kind: 'unused', source, why: computed }] : [];
-    if (series.length === 0) return [{ kind: 'unused', source, why: 'an empty response of Prometheus' }];
+    if (series.length === 0) return [{ kind: 'unused', source, why: 'an empty Prometheus response' }];
     return [...recordedIn(named, source), ...unused, ...warningsIn(text, source)];
   },
 };

@@ -30,7 +30,7 @@ export const scrapeFormat: InputFormat = {
     if (found.length > 0) return found;
     const isScrape = /^# TYPE \w+ (?:counter|gauge|histogram|summary|untyped)$/m.test(text);
     return isScrape
-      ? [{ kind: 'unused', source, why: 'metrics of another program than etcd and kube-apiserver' }]
+      ? [{ kind: 'unused', source, why: 'metrics of a program other than etcd or kube-apiserver' }]
       : undefined;
   },
 };

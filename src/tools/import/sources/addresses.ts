@@ -32,7 +32,7 @@ export async function readAddresses(addresses: readonly string[], pause: Pause):
 function metricsAddress(text: string): Address {
   const address = Address.read(text);
   if (address === undefined) {
-    throw new UsageError(`${hiddenAddress(text)}: is no address`, 'an example of one: http://10.0.0.1:2381/metrics');
+    throw new UsageError(`${hiddenAddress(text)}: is not a valid URL`, 'for example, http://10.0.0.1:2381/metrics');
   }
   return address.path === '/' ? address.at('/metrics') : address;
 }
@@ -45,8 +45,8 @@ async function readAll(urls: readonly Address[]): Promise<readonly ParsedInput[]
       const parsedInputs = readText(text, url.host);
       if (!parsedInputs?.some(({ kind }) => kind === 'member-scrape' || kind === 'apiserver-scrape')) {
         const isPrometheus = parsedInputs?.some(({ kind }) => kind === 'recorded-metrics');
-        const hint = isPrometheus ? `for a Prometheus, say --prometheus ${url.origin}` : undefined;
-        throw new UsageError(`${url}: is no /metrics endpoint of etcd or of a kube-apiserver`, hint);
+        const hint = isPrometheus ? `for a Prometheus server, use --prometheus ${url.origin}` : undefined;
+        throw new UsageError(`${url}: is not the /metrics endpoint of etcd or kube-apiserver`, hint);
       }
       return parsedInputs.map((input) => ({ ...input, atSec, endpoint: url.host }) as ParsedInput);
     }),

@@ -28,7 +28,7 @@ const NAMES =
   '__name__=~"(etcd|grpc_server)_.*|process_(start_time|cpu)_seconds.*|go_(info|sched_gomaxprocs_threads|gc_(gogc_percent|duration_seconds_count)|memstats_(last_gc_time_seconds|(heap_)?alloc_bytes(_total)?|next_gc_bytes))|apiserver_(storage|resource)_objects|apiserver_resource_size_estimate_bytes",__name__!~"etcd_(request|bookmark|lease_object).*_bucket"';
 const FSYNCS = '__name__=~"etcd_disk_wal_fsync_duration_seconds_(bucket|sum|count)"';
 
-const EXAMPLE = 'an example of one: http://10.0.0.9:9090';
+const EXAMPLE = 'for example, http://10.0.0.9:9090';
 
 /**
  * Reads the metrics of all members at the start and at the end of the range, and the history of their fsyncs in between.
@@ -40,8 +40,8 @@ export async function readPrometheus(given: PrometheusQuery): Promise<readonly P
   const last = await scrapesAt(query, query.endSec);
   if (!last.some(({ kind }) => kind === 'member-scrape')) {
     const matching = query.match === '' ? '' : ` that match ${query.match}`;
-    const hint = `its page /targets shows which jobs it has`;
-    throw new UsageError(`${serverOf(query)}: has no metrics of etcd${matching}`, hint);
+    const hint = `its /targets page shows which jobs it has`;
+    throw new UsageError(`${serverOf(query)}: has no etcd metrics${matching}`, hint);
   }
   const [first, disks] = await Promise.all([earliestScrapes(query), diskHistories(query)]);
   return [...first, ...last, ...disks, ...query.warnings];
@@ -112,7 +112,7 @@ async function fetchSeries(
   const text = await asked.fetchText();
   const series = seriesIn(text);
   query.warnings.push(...warningsIn(text, String(server)));
-  if (series === undefined) throw new UsageError(`${server}: is no Prometheus`, EXAMPLE);
+  if (series === undefined) throw new UsageError(`${server}: is not a Prometheus server`, EXAMPLE);
   return series;
 }
 

@@ -43,6 +43,8 @@ export function replayText({ seed, leaderChanges }: Replayed, loggedChanges: num
     return `The replay differs from the logs: the leader changes ${replayed} with ${MAX_SEEDS} seeds, and ${often(loggedChanges)} there. An assumption above may be wrong.`;
   }
   const chosen =
-    seed === 1 ? '' : ` That depends on chance: it holds for seed ${seed}, which the file has, and for no lower one.`;
+    seed === 1
+      ? ''
+      : ` That depends on chance: it holds for seed ${seed}, which the file uses, but not for any lower seed.`;
   return `In the replay, the leader ${loggedChanges === 0 ? 'does not change' : `changes ${often(loggedChanges)}`}, as in the logs.${chosen}`;
 }

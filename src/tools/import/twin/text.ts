@@ -3,7 +3,7 @@ import { type Colors, renderTable } from '../../../report/table.js';
 import type { ComparedMetric, ComparedValue } from './comparison.js';
 
 const UNCHECKED =
-  'The twin is unchecked: the sources have no latency of requests to compare it with. To check it, start the members with --metrics extensive and import two scrapes of each, or compare `etcdsim run` with what your clients measure.';
+  'The twin is unchecked: the sources have no request latencies to compare it with. To check it, start the members with --metrics extensive and import two scrapes of each, or compare `etcdsim run` with what your clients measure.';
 
 /** The real cluster's metrics beside those of its twin (its simulation), and whether the twin predicts the latencies. */
 export function comparisonText(metrics: readonly ComparedMetric[], color: Colors): string {

@@ -4,7 +4,7 @@
  */
 
 import { millisecondsText } from '../../../../words/duration.js';
-import { percentText } from '../../../../words/number.js';
+import { countedInDigits, percentText, timesText } from '../../../../words/number.js';
 import { type ClusterIndicators, sumOf } from '../indicators.js';
 import { type CandidateCause, FAILED_MS } from './cause.js';
 
@@ -29,7 +29,7 @@ export const fullQuota: CandidateCause = {
       what: `The database of ${fullest.name} is full, so etcd refuses all writes.`,
       evidence: [
         `It has ${percentText(fullest.databaseBytes / fullest.quotaBytes)} of its quota (etcd_mvcc_db_total_size_in_bytes).`,
-        ...(refused > 0 ? [`Members refused ${refused} requests (ResourceExhausted).`] : []),
+        ...(refused > 0 ? [`Members refused ${countedInDigits(refused, 'request')} (ResourceExhausted).`] : []),
       ],
       helps: 'Stop what fills it. Import `etcdctl endpoint status` too, for the alarms and a script that makes room.',
     };
@@ -67,7 +67,7 @@ export const compaction: CandidateCause = {
       waitMs: (waitMs - meanMs) * (longest.isLeader ? 1 : 1 / size),
       what: `Compactions hold up the requests to ${longest.name}.`,
       evidence: [
-        `They held its database ${count} times, for up to ${millisecondsText(p99Ms)} (etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds).`,
+        `They held its database ${timesText(count)}, for up to ${millisecondsText(p99Ms)} (etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds).`,
       ],
       helps: 'Compact more often, so that each compaction has less to do.',
     };

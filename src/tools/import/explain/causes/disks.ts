@@ -4,6 +4,7 @@
  */
 
 import { millisecondsText } from '../../../../words/duration.js';
+import { countedInDigits } from '../../../../words/number.js';
 import type { ClusterIndicators, MemberIndicators } from '../indicators.js';
 import type { CandidateCause, CauseEstimate } from './cause.js';
 import { standstillOf } from './standstill.js';
@@ -60,7 +61,9 @@ function evidenceOf({ members }: ClusterIndicators, { member, isIntermittent }: 
   return [
     `${took}${comparison} (etcd_disk_wal_fsync_duration_seconds).`,
     ...(member.heartbeatFailures > 0
-      ? [`It sent ${member.heartbeatFailures} heartbeats too late (etcd_server_heartbeat_send_failures_total).`]
+      ? [
+          `It sent ${countedInDigits(member.heartbeatFailures, 'heartbeat')} too late (etcd_server_heartbeat_send_failures_total).`,
+        ]
       : []),
   ];
 }

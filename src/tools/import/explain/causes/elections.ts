@@ -6,6 +6,7 @@
 
 import { greatest } from 'd3-array';
 import { millisecondsText } from '../../../../words/duration.js';
+import { countedInDigits, timesText } from '../../../../words/number.js';
 import { type ClusterIndicators, sumOf } from '../indicators.js';
 import { type CandidateCause, FAILED_MS } from './cause.js';
 import { majorityTripMs } from './distance.js';
@@ -28,7 +29,7 @@ export const shortElectionTimeout: CandidateCause = {
       waitMs: leaderlessShare(cluster) * FAILED_MS,
       what: 'The election timeout is too short for the RTT between the members.',
       evidence: [
-        `The leader changed ${changes} times, without a slow disk (etcd_server_leader_changes_seen_total).`,
+        `The leader changed ${timesText(changes)}, without a slow disk (etcd_server_leader_changes_seen_total).`,
         `The RTT is ${millisecondsText(tripMs)} (etcd_network_peer_round_trip_time_seconds).`,
       ],
       helps: `Set --election-timeout to ${Math.max(Math.ceil(tripMs / 100) * 1000, 1000)} or more, and --heartbeat-interval to a tenth of it, on all members.`,
@@ -97,7 +98,7 @@ export const restlessLeader: CandidateCause = {
       evidence: [
         'Each time, all writes wait for a second or longer (etcd_server_leader_changes_seen_total).',
         lateHeartbeats > 0
-          ? `Leaders sent ${lateHeartbeats} heartbeats too late (etcd_server_heartbeat_send_failures_total). They were busy or stalled, and their slowest fsyncs took up to ${millisecondsText(slowestFsyncMs)}.`
+          ? `Leaders sent ${countedInDigits(lateHeartbeats, 'heartbeat')} too late (etcd_server_heartbeat_send_failures_total). They were busy or stalled, and their slowest fsyncs took up to ${millisecondsText(slowestFsyncMs)}.`
           : 'Leaders sent all heartbeats in time, so these were lost or late on their way.',
       ],
       helps:

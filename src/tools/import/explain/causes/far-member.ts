@@ -14,7 +14,7 @@ export const farMember: CandidateCause = {
     return {
       waitMs: tripMs,
       what: member.isLeader
-        ? `The leader, ${member.name}, is far from all others, and every write waits for the way to one of them.`
+        ? `The leader, ${member.name}, is far from all others, and every write waits for a round trip to one of them.`
         : `${member.name} is far from all others. Only the clients that are connected to it wait.`,
       evidence: [
         `Its RTT to the nearest member is ${millisecondsText(tripMs)}, against ${millisecondsText(usualMs)} between the others (etcd_network_peer_round_trip_time_seconds).`,

@@ -7,7 +7,7 @@
  */
 
 import { millisecondsText } from '../../../../words/duration.js';
-import { percentText } from '../../../../words/number.js';
+import { countedInDigits, percentText } from '../../../../words/number.js';
 import { type ClusterIndicators, type MemberIndicators, sumOf } from '../indicators.js';
 import type { CandidateCause, CauseEstimate } from './cause.js';
 import { farMemberOf } from './distance.js';
@@ -69,7 +69,7 @@ function lateLeader({ members }: ClusterIndicators): Standstill | undefined {
   return {
     member,
     share: Math.min((late * STALL_PER_LATE_HEARTBEAT_SEC) / seconds, 1),
-    evidence: `It sent ${late} heartbeats too late (etcd_server_heartbeat_send_failures_total), and ${fsync.longCount === 0 ? 'none' : `only ${fsync.longCount}`} of its fsyncs took long enough to be the reason.`,
+    evidence: `It sent ${countedInDigits(late, 'heartbeat')} too late (etcd_server_heartbeat_send_failures_total), and ${fsync.longCount === 0 ? 'none' : `only ${fsync.longCount}`} of its fsyncs took long enough to be the reason.`,
   };
 }
 

@@ -1,3 +1,4 @@
+import { countedInDigits } from '../../../../words/number.js';
 import { sumOf } from '../indicators.js';
 import { type CandidateCause, FAILED_MS } from './cause.js';
 import { fullQuota } from './database.js';
@@ -24,7 +25,7 @@ export const tooManyClients: CandidateCause = {
       what: 'Clients write more than the members can apply.',
       evidence: [
         `Members refused ${refused} of ${requests} requests (ResourceExhausted), and their databases have room.`,
-        `${Math.round(pending)} writes were waiting when the metrics were read (etcd_server_proposals_pending).`,
+        `${countedInDigits(Math.round(pending), 'write was', 'writes were')} waiting when the metrics were read (etcd_server_proposals_pending).`,
       ],
       helps: 'Find the client that writes so much, and limit it.',
     };
