@@ -3,6 +3,7 @@
  * events for playback. `experiment` runs it again with subsets of its faults, to find out which fault caused what.
  * `replay` repeats a *schedule*, a random test case of `etcdsim check`.
  */
+
 import { readScenario } from '../explain/read-scenario.js';
 import { readModel } from '../model/forecast/read-model.js';
 import { Observations } from '../model/observations.js';
@@ -15,6 +16,7 @@ import { Recorder } from '../run/recording/recorder.js';
 import type { Recording } from '../run/recording/recording.js';
 import type { RunResult } from '../run/result.js';
 import { type RunOptions, runScenario } from '../run/run.js';
+import type { StartConditions } from '../run/start-conditions.js';
 import { traceRecords, withRecording } from '../run/trace-records.js';
 import type { ResolvedScenario } from '../scenario/config.js';
 import type { ScenarioError } from '../scenario/error.js';
@@ -47,6 +49,7 @@ export type RunReply =
       readonly result: RunResult;
       readonly settings: ResolvedScenario;
       readonly events: number;
+      readonly conditions?: StartConditions | undefined;
       /** Undefined unless the job has `record` set. */
       readonly recording: Recording | undefined;
       /** Empty unless a recording was asked for. */
@@ -64,8 +67,8 @@ export function simulate(job: ScenarioJob): RunReply {
   const measured = job.record ? withBreakdown(settings) : settings;
   const keeps = { outcomes: job.record, latencies: job.record };
   const output = play(measured, { replication: job.replication, observations, keeps, summary: recorder && {} });
-  const { result, events, summary = NO_SUMMARY } = output;
-  return { kind: 'ran', result, settings, events, summary, recording: recorder?.finish(output) };
+  const { result, events, conditions, summary = NO_SUMMARY } = output;
+  return { kind: 'ran', result, settings, events, conditions, summary, recording: recorder?.finish(output) };
 }
 
 /** For a control plane's start-up, also measures the breakdown of the start-up time, as a report does. */

@@ -51,7 +51,8 @@ export class RunningSweep {
           this.stop();
         }
         if (reply?.kind !== 'ran') return;
-        this.results.set(run.index, { ...run, metrics: reply.result.metrics });
+        const { result, conditions } = reply;
+        this.results.set(run.index, { ...run, metrics: result.metrics, ...(conditions && { conditions }) });
         this.timer ??= setTimeout(() => this.show(), SHOW_MS);
       }
     };

@@ -48,8 +48,10 @@ export function untilFailedCollector(assertions: readonly Assertion[]): Collecto
         }
         return Object.keys(failedMetrics).length > 0;
       };
-      const collect = ({ result: { metrics } }: RunOutput): ProbedRun =>
-        Object.keys(failedMetrics).length > 0 ? { metrics: failedMetrics, untilStopped: metrics } : { metrics };
+      const collect = ({ result: { metrics }, conditions }: RunOutput): ProbedRun => {
+        const run = conditions ? { metrics, conditions } : { metrics };
+        return Object.keys(failedMetrics).length > 0 ? { ...run, metrics: failedMetrics, untilStopped: metrics } : run;
+      };
       return Object.assign(collect, { isOver });
     },
   };

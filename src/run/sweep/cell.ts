@@ -3,6 +3,7 @@ import type { Outcomes } from '../measuring/outcomes.js';
 import type { ProbeSamples } from '../measuring/probes/index.js';
 import type { RequestRates } from '../measuring/request-rates.js';
 import type { MetricValue } from '../result.js';
+import type { StartConditions } from '../start-conditions.js';
 
 /**
  * The result of one replication of one cell, which is one combination of a sweep's axes. Plain data, which is sent between threads and
@@ -14,6 +15,8 @@ export interface CellResult {
   readonly cell: Readonly<Record<string, string>>;
   readonly replication: number;
   readonly metrics: Readonly<Record<string, MetricValue>>;
+  /** Such as who was elected. Left out if there is nothing to point out, and in sweeps of etcdsim 1.5.0 and earlier. */
+  readonly conditions?: StartConditions;
   /** Raw samples, such as the latency of every request; only if the run had a probe to collect them. */
   readonly samples?: ProbeSamples;
   /** The requests per second at each member over time. */

@@ -34,6 +34,8 @@ export interface Limit {
   readonly isLoad: boolean;
   /** Undefined if nothing fails, or if the search was interrupted. */
   readonly bottleneck: Bottleneck | undefined;
+  /** Who led at the start of the runs next to the limit; undefined if that cannot matter. */
+  readonly leaders?: { readonly note: string; readonly isWarning: boolean } | undefined;
   readonly caveats: readonly string[];
   readonly runs: number;
   readonly isInterrupted: boolean;

@@ -70,6 +70,7 @@ export function limitReport(limit: Limit, text: string): ReportOfCommand {
     rows.push(rowOf(`${pointText(endsOf(limit).fails!)}, bottleneck removed`, bottleneck.relieved));
   const assertions = tried[0]!.readings.map((reading) => `${metricText(reading)} ${thresholdText(reading)}`);
   const last = tried.at(-1)!;
+  const { answer, reason } = limitAnswer(limit);
   const section: ReportSection = {
     question: [
       'How far can the ',
@@ -78,7 +79,8 @@ export function limitReport(limit: Limit, text: string): ReportOfCommand {
       { setting: listed(assertions) },
       '?',
     ],
-    ...limitAnswer(limit),
+    answer,
+    reason: sentences(limit.leaders?.note, reason),
     figure: limitFigure(limit),
     table: { head: [settingName(range), ...assertions, 'seeds', { text: 'outcome', look: 'text' }], rows },
     notes: [

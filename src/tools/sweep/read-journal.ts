@@ -10,6 +10,7 @@ import { UsageError } from '../../cli/failure.js';
 import { isNewerFormat } from '../../cli/manifest.js';
 import { fromFirstFormat } from '../../compat/journal.js';
 import type { CellResult } from '../../run/index.js';
+import { areStartConditions } from '../../run/start-conditions.js';
 import { type SweepIdentity, sweepId } from './identity.js';
 import type { ScenarioCopy } from './scenario-copy.js';
 
@@ -91,7 +92,7 @@ const origin = object({ build: text, inputs: list(object({ name: text, fingerpri
 const headerShape = object({ ...identityFields, source, 'origin?': origin });
 
 /** Whether a line is whole: a result, or the end of the sweep. */
-function isValid({ index, cell, replication, metrics, latencies, outcomes }: Line): boolean {
+function isValid({ index, cell, replication, metrics, conditions, latencies, outcomes }: Line): boolean {
   if (index === undefined) return true;
   const isMetricValue = (metric: unknown): boolean =>
     isObject(metric) && typeof metric['unit'] === 'string' && Number.isFinite(metric['value']);
@@ -101,6 +102,7 @@ function isValid({ index, cell, replication, metrics, latencies, outcomes }: Lin
     isObject(cell) &&
     isObject(metrics) &&
     Object.values(metrics).every(isMetricValue) &&
+    (conditions === undefined || areStartConditions(conditions)) &&
     (outcomes === undefined || areOutcomes(outcomes)) &&
     (latencies === undefined || (isObject(latencies) && [latencies['reads'], latencies['writes']].every(isHistogram)))
   );

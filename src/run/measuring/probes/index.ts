@@ -6,6 +6,7 @@
 import type { RoleEvent } from '../../../model/etcd/index.js';
 import type { Collector } from '../../jobs/simulate.js';
 import type { MetricValue } from '../../result.js';
+import type { StartConditions } from '../../start-conditions.js';
 import type { LatencyCounts } from '../latency-counts.js';
 import { leadershipsOf, leadersOver } from '../leaderships.js';
 import type { Outcomes } from '../outcomes.js';
@@ -33,6 +34,7 @@ export type ProbeName = keyof typeof probes;
 /** The metrics of a run, and what its probe has observed, if it had one. */
 export interface ProbedRun {
   readonly metrics: Readonly<Record<string, MetricValue>>;
+  readonly conditions?: StartConditions;
   readonly samples?: ProbeSamples;
   readonly requestRates?: RequestRates;
   readonly latencies?: LatencyCounts;
@@ -59,6 +61,7 @@ export function metricsCollector(
       return (output) => ({
         metrics: output.result.metrics,
         requestRates: requestRatesOf(output.result.series, leadersOver(leadershipsOf(roles, output.endUs), output)),
+        ...(output.conditions && { conditions: output.conditions }),
         ...(observed && { samples: observed(output) }),
         ...(output.latencies && { latencies: output.latencies }),
         ...(output.outcomes && { outcomes: output.outcomes }),
