@@ -9,11 +9,11 @@ import { balancerAxisOf } from '../../run/sweep/baseline.js';
 import { SHIPPED_CHOICES } from '../../scenario/choices.js';
 import { sentences } from '../../words/list.js';
 import { labelOf } from './axis-words.js';
-import { comparisonAnswer } from './comparison-answer.js';
+import { comparisonAnswer, undecidedClause } from './comparison-answer.js';
 import { rangeAnswer } from './course-answer.js';
 import { gridTitle } from './grid.js';
 import { phraseIn } from './successful-latency.js';
-import { compareMetric, comparisonsOf, onlyValue } from './sweep-comparison.js';
+import { compareMetric, comparisonsOf, onlyValue, undecidedRow } from './sweep-comparison.js';
 import { analysisOf, type SweptScenario } from './swept-scenario.js';
 
 /** At most this many values get a sentence. The tables have the others. */
@@ -43,7 +43,9 @@ export function ownBalancerTexts(swept: SweptScenario, headline: string): readon
     const isReference = comparison === main && value === comparison.reference;
     if (ofValue.rows.length > 0) {
       const { answer, contrary } = comparisonAnswer(ofValue);
-      if (answer !== headline) texts.push(sentences(`${title}: ${withoutTitle(answer)}`, contrary));
+      const undecided = undecidedRow(ofValue);
+      const result = undecided ? `${undecidedClause(undecided, ofValue)}.` : withoutTitle(answer);
+      if (answer !== headline) texts.push(sentences(`${title}: ${result}`, contrary));
     } else if (cells.length > 0 && !isReference) {
       // Random samples have no pairs to compare, so give the range of the means.
       texts.push(`${title}: ${withoutTitle(rangeAnswer({ ...grid, cells }).answer)}`);
