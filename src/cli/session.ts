@@ -6,6 +6,8 @@ export interface Session {
   onInterrupt(stop: () => void): void;
   /** Sets the exit code for the end of the command; 0 by default. */
   setExitCode(code: number): void;
+  /** Sets a line for stderr that follows all other output of the command. */
+  setLastLine(line: string): void;
   /** Commands get URLs without their secrets. This gives such an argument as it was typed, to send a request. */
   revealed(value: string): string;
 }

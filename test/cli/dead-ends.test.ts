@@ -57,7 +57,7 @@ test('the summary of a sweep and its exit code agree about an assertion on a siz
   const { stdout, exitCode } = await invoke('sweep', 'hello', '--vary', 'members=3,5', '--expect', 'peer_sent < 200kB');
   expect([exitCode, stdout.split('\n')[0]]).toEqual([
     1,
-    'peer_sent < 200kB passes up to members = 3 (not at members = 5).',
+    'Failed: peer_sent < 200kB, at members = 5 (passed up to members = 3).',
   ]);
 });
 

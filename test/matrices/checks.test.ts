@@ -111,7 +111,12 @@ const WITHOUT_ROW = {
   'needs real servers or trained models': ['verify', 'forecast'],
 };
 
-const REGISTERED = commands({ onInterrupt() {}, setExitCode() {}, revealed: (value) => value }).commands;
+const REGISTERED = commands({
+  onInterrupt() {},
+  setExitCode() {},
+  setLastLine() {},
+  revealed: (value) => value,
+}).commands;
 
 test('every command has a row, or a reason to have none', () => {
   const covered = new Set([

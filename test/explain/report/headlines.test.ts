@@ -29,7 +29,7 @@ describe('a sweep with assertions', () => {
 
   test('leads with where they pass, is about their metric, and names a full database', () => {
     const { answer, reason, focus } = answerTo(nodes, ([count]) => (Number(count) > 5000 ? 6000 : 20));
-    expect(answer).toBe('api_latency_p99 < 1s passes up to nodes = 5000 (not at nodes = 10000).');
+    expect(answer).toBe('Failed: api_latency_p99 < 1s, at nodes = 10000 (passed up to nodes = 5000).');
     expect(reason).toContain('Wherever it fails, the database is over its quota from the start.');
     expect(focus.metric).toBe('api_latency_p99');
   });
@@ -51,7 +51,7 @@ describe('a sweep with assertions', () => {
     expect(
       sweepAnswer({ ...sweep, text: 'name: a\nworkload: { kind: kubernetes }\nstop: { after: 9s }', assertions })
         .answer,
-    ).toMatch(/^None of the 4 cells passes both /);
+    ).toMatch(/^Failed: .* At least one of them fails in all 4 cells/);
   });
 
   test.each([
@@ -64,9 +64,7 @@ describe('a sweep with assertions', () => {
   test('has a limit for each value of another axis', () => {
     const axes = { [NODES]: ['10', '20', '30'], [DISK]: ['ssd', 'slow'] };
     const { answer } = answerTo(axes, ([count, disk]) => (disk === 'slow' ? 40 : 1) * Number(count));
-    expect(answer).toContain(
-      'passes everywhere with disk = ssd; up to nodes = 20 (not at nodes = 30) with disk = slow.',
-    );
+    expect(answer).toContain(', with disk = slow at nodes = 30 (passed up to nodes = 20).');
   });
 });
 
