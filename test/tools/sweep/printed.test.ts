@@ -125,3 +125,12 @@ test('a large difference in two runs is undecided, whereas a small one is not si
   });
   expect(sweepAnswer(startUps([26, 27])).answer).toContain('no significant difference');
 });
+
+test('a harm that --metrics has put into a table is not called missing from the tables', () => {
+  const sweep = madeUpSweep({ [DISK]: ['ssd', 'slow'] }, ([disk]) => ({
+    wait_mean: disk === 'ssd' ? 1 : 2,
+    errors: 70,
+  }));
+  expect(printed(sweep, ['wait_mean'])).toContain('Not in the tables');
+  expect(printed(sweep, ['wait_mean', 'errors'])).not.toContain('Not in the tables');
+});
