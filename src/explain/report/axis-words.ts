@@ -70,10 +70,17 @@ const CLIENT_DELAY = 'network.clients.egress.delay';
 
 /** Names of the axes that most sweeps have; the others are called by their paths. */
 const NAMES: Readonly<Record<string, Pick<WordedAxis, 'name' | 'quantity'>>> = {
-  [DELAY_AXIS]: { name: 'one-way delay', quantity: 'one-way delay' },
+  [DELAY_AXIS]: { name: 'one-way delay', quantity: 'member one-way delay' },
   [CLIENT_DELAY]: { name: 'client one-way delay', quantity: 'client one-way delay' },
   'cluster.members': { name: 'members', quantity: 'number of members' },
 };
+
+/** For a figure: whose delay a setting is, such as `one-way delay from m1`. Undefined for other settings than network delays. */
+export function delayQuantity(path: string): string | undefined {
+  if (path === DELAY_AXIS || path === CLIENT_DELAY) return NAMES[path]!.quantity;
+  const host = /^network\.hosts\.([^.]+)\.egress\.delay$/.exec(path)?.[1];
+  return host && `one-way delay from ${host}`;
+}
 
 /** Readable labels for etcdsim's abbreviations of read operations. */
 const READS: ReadonlyMap<string, string> = new Map([
@@ -96,7 +103,7 @@ export function releaseOf({ text, set, axes, cells, choices }: VariedScenario): 
 /** The title of an axis, without its unit: `One-way delay`, `Election timeout max`. */
 export function axisTitle({ path, quantity }: WordedAxis): string {
   return capital(
-    Object.hasOwn(NAMES, path)
+    Object.hasOwn(NAMES, path) || delayQuantity(path)
       ? quantity
       : quantity.replace(/[-.]/g, ' ').replace(/\b(rtt|cpu|tls|ttl|qps|api|iops)\b/g, (word) => word.toUpperCase()),
   );
@@ -269,7 +276,8 @@ function inProse(axis: WordedAxis, { aliases }: VariedScenario): WordedAxis {
     return { ...axis, values: axis.values.map((each) => ({ ...each, label: READS.get(each.value) ?? each.label })) };
   }
   const names = axis.values.map(({ value }) => aliases?.[value] ?? value);
-  if (!names.every((name) => BALANCERS.has(name))) return { ...axis, ...NAMES[axis.path] };
+  if (!names.every((name) => BALANCERS.has(name)))
+    return { ...axis, quantity: delayQuantity(axis.path) ?? axis.quantity, ...NAMES[axis.path] };
   return { ...axis, values: axis.values.map((each, i) => ({ ...each, label: names[i]!.replace('-', ' ') })) };
 }
 

@@ -25,9 +25,9 @@ import type { ReportSection } from './section.js';
 import { analysisOf, type SweptScenario } from './swept-scenario.js';
 
 const QUANTITIES: Readonly<Record<CdfRequests, string>> = {
-  all: 'Request latency',
-  reads: 'Read latency',
-  writes: 'Write latency',
+  all: 'etcd request latency',
+  reads: 'etcd read latency',
+  writes: 'etcd write latency',
 };
 
 /** Whether every run has kept its latencies. A CDF of only some runs would misrepresent the sweep. */

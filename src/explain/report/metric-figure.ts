@@ -12,6 +12,7 @@ import type { FigureSeries } from '../../run/result.js';
 import { sentences } from '../../words/list.js';
 import { axisRoles } from './figure-layout.js';
 import { type Grid, gridCells, gridTitle, unfinishedText, unitOf } from './grid.js';
+import { figureTitle } from './metric-words.js';
 import { limitPanels, nameBy, type Plotted, type PlottedCell, starNoteOf } from './plotted.js';
 import { sampledAxes } from './sample-ranking.js';
 import { numberOf } from './scatter.js';
@@ -60,7 +61,7 @@ export function metricFigure(
   const xBounds = gridCells(xGrid).filter(({ interval }) => interval.isLowerBound);
   return {
     title,
-    xLabel: gridTitle(xGrid),
+    xLabel: figureTitle(xGrid.metric, gridTitle(xGrid)),
     xUnit: unitSuffix(unitOf(xGrid)).trim(),
     // Setting `xEnds` also puts the ticks at round numbers instead of at the means.
     xEnds: [isLogarithmic ? xOf(drawn[0]!) : 0],

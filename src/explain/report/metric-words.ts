@@ -151,3 +151,9 @@ export function metricTitle(metric: string): string {
   // Without a title, only its name says which member or stream it is about.
   return TITLES[metric] ?? metric;
 }
+
+/** A metric's title for a figure, which may be shown without its scenario: `etcd request latency`. */
+export function figureTitle(metric: string, title: string): string {
+  if (!ETCD_LATENCIES.includes(parseMetric(metric).quantity)) return title;
+  return `etcd ${title[0]!.toLowerCase()}${title.slice(1)}`;
+}

@@ -8,7 +8,7 @@ import { valuesOf } from '../../run/measuring/bounds.js';
 import { notInjectedIn, notInjectedText } from '../../run/measuring/not-injected.js';
 import type { CellResult } from '../../run/sweep/cell.js';
 import { countText } from '../../words/number.js';
-import { captionOf, labelOf, type WordedAxis } from './axis-words.js';
+import { captionOf, delayQuantity, labelOf, type WordedAxis } from './axis-words.js';
 import { type FigureLayout, METRIC } from './figure-layout.js';
 import { type Grid, type GridCell, gridCells, unitOf } from './grid.js';
 
@@ -43,8 +43,10 @@ export function plottedCells(grid: Grid, { dots }: FigureLayout): readonly Plott
 
 /** Names a cell by its values of these axes: `members = 5, round robin`. */
 export function nameBy(axes: readonly WordedAxis[]): (found: Pick<GridCell, 'cell'>) => string {
+  // A figure may be shown without its sweep, so it says whose delay it means.
+  const named = axes.map((axis) => ({ ...axis, name: delayQuantity(axis.path) ?? axis.name }));
   return ({ cell }) =>
-    axes.map((axis) => (axis.path === METRIC ? labelOf : captionOf)(axis, cell[axis.path])).join(', ');
+    named.map((axis) => (axis.path === METRIC ? labelOf : captionOf)(axis, cell[axis.path])).join(', ');
 }
 
 /** A figure has at most this many panels, and this many rows of bars. A note says how many are omitted. */

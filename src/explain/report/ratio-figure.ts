@@ -8,12 +8,12 @@ import { meaningIn } from '../../run/judging/metric-meaning.js';
 import type { Ratio } from '../../run/result.js';
 import type { SweepBaseline } from '../../run/sweep/baseline.js';
 import { compareRuns } from '../../run/sweep/paired-runs.js';
-import { capital } from '../../words/list.js';
 import { counted } from '../../words/number.js';
 import { settingOf } from './axis-words.js';
 import { axisRoles, type FigureLayout } from './figure-layout.js';
 import { type Grid, type GridCell, gridCells, gridTitle, unitOf } from './grid.js';
 import { gridFigure } from './grid-figure.js';
+import { figureTitle } from './metric-words.js';
 
 /** @returns undefined if no cell but the baseline has a ratio */
 export function ratioFigure(grid: Grid, baseline: SweepBaseline, layout: FigureLayout): PaperFigure | undefined {
@@ -39,8 +39,8 @@ export function ratioFigure(grid: Grid, baseline: SweepBaseline, layout: FigureL
   const note =
     omitted === 0 ? '' : `Left out: ${counted(omitted, 'cell')} without a ratio, or with only an upper bound.`;
   const quantity = `${isSpeed ? 'speed-up over' : 'ratio to'} ${settingOf(axis, baseline.value)}`;
-  const title = `${gridTitle(grid)}: ${quantity}`;
-  return gridFigure(grid, { title, label: capital(quantity), values, layout, areRatios: true, note });
+  const title = `${figureTitle(grid.metric, gridTitle(grid))}: ${quantity}`;
+  return gridFigure(grid, { title, label: title, values, layout, areRatios: true, note });
 }
 
 /** The cell with the ratio in place of its mean; empty if the ratio is missing or only an upper bound. */

@@ -19,7 +19,7 @@ import { type Grid, gridCells, gridTable, gridTitle, unfinishedText, unitOf, uni
 import { gridFigure } from './grid-figure.js';
 import { sweepCdfSections } from './latency-cdf.js';
 import { metricFigure } from './metric-figure.js';
-import { metricPhrase } from './metric-words.js';
+import { figureTitle, metricPhrase } from './metric-words.js';
 import { plottedCells } from './plotted.js';
 import { ratioFigure } from './ratio-figure.js';
 import { RunList } from './run-list.js';
@@ -80,7 +80,7 @@ function plainFigure(swept: SweptScenario): PaperFigure | undefined {
   }
 
   // One metric, along an axis of the sweep or against another metric.
-  const title = gridTitle(grid);
+  const title = figureTitle(grid.metric, gridTitle(grid));
   // A metric without a title goes by its key.
   const name = title === grid.metric ? capital(title.replaceAll('_', ' ')) : title;
   const plotted = { title, label: name + bracketed(unitOf(grid)), values: plottedCells(grid, layout), layout, note };

@@ -17,6 +17,7 @@ import { sentences } from '../../words/list.js';
 import { cdfRoles, type FigureLayout } from './figure-layout.js';
 import type { Grid } from './grid.js';
 import { unansweredText } from './latency-cdf.js';
+import { figureTitle } from './metric-words.js';
 import { limitPanels, nameBy, starNoteOf } from './plotted.js';
 import { titleIn } from './successful-latency.js';
 
@@ -84,14 +85,15 @@ export function metricTimeFigure(grid: Grid, metric: string, layout: FigureLayou
   const panelAxes = grid.axes.filter((axis) => axis !== series && axis.values.length > 1);
   const { panels, note } = limitPanels([...groupBy(runs, nameBy(panelAxes))].map(panelOf));
 
+  const quantity = figureTitle(metric, titleIn(grid.cells, metric));
   const isLatency = declarationOf(metric)?.unit === 'ms';
   const values = runs.flatMap(({ outcomes }) => pointsOf(outcomes!, metric).map(([, value]) => value));
   return {
-    title: `${titleIn(grid.cells, metric)}, over time`,
+    title: `${quantity}, over time`,
     xLabel: metric === 'throughput' ? 'Time' : 'Send time',
     xUnit: 's',
     xEnds: [0, ...runs.map(({ outcomes }) => outcomes!.endSec)],
-    yLabel: `${titleIn(grid.cells, metric)} (${isLatency ? 'ms' : '/s'})`,
+    yLabel: `${quantity} (${isLatency ? 'ms' : '/s'})`,
     isYLogarithmic: layout.log?.includes('y') ?? (isLatency && spansWideRange(values)),
     panels,
     isShared: true,

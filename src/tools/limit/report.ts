@@ -5,8 +5,9 @@
  * assertion does not pass. `bottleneck.relieved` has the runs of the failing value with much more of the scarce resource.
  */
 
+import { delayQuantity } from '../../explain/report/axis-words.js';
 import type { ReportOfCommand } from '../../explain/report/document.js';
-import { amountText } from '../../explain/report/metric-words.js';
+import { amountText, figureTitle } from '../../explain/report/metric-words.js';
 import { RunList } from '../../explain/report/run-list.js';
 import type { ReportSection, SectionRow } from '../../explain/report/section.js';
 import type { FigureSeries, FigureSpec } from '../../run/result.js';
@@ -39,8 +40,8 @@ export function limitFigure(limit: Limit): FigureSpec | undefined {
     some.map((each) => [each.value / settingUnit.size / xUnit.size, Math.min(yMax, worstOf(each)) / yUnit.size]);
   const cut = measured.some((each) => worstOf(each) > yMax) ? `, cut off at ${amountText(yMax, unit)}` : '';
   return {
-    title: capital(metricText(reading)),
-    xLabel: quantityText(range),
+    title: figureTitle(reading.assertion.metric, capital(metricText(reading))),
+    xLabel: delayQuantity(range.path) ?? quantityText(range),
     xUnit: xUnit.unit,
     yLabel: `worst run${['', 'count', 'ratio'].includes(unit) ? '' : ` (${yUnit.unit})`}${cut}`,
     isLogarithmic: range.isLogarithmic,

@@ -34,7 +34,7 @@ describe('--report', () => {
     expect(metricsOf(content, 0)).toEqual(JSON.parse(stdout).metrics);
     expect(section).toMatch(/<strong>.+<\/strong>/);
     expect(section).toContain('<svg');
-    expect(section).toContain('<title>Request latency: cumulative distribution</title>');
+    expect(section).toContain('<title>etcd request latency: cumulative distribution</title>');
     expect(section).toContain('<table>');
     expect(stderr).toContain(file);
   });

@@ -31,7 +31,7 @@ test('a report of samples says what matters most, and draws a dot for each along
   expect(section!.answer).toBe('Request latency: 3.01 to 36.1 ms, over the 12 cells.');
   expect(section!.reason).toContain('it correlates most strongly with one-way delay');
   const { series, xLabel } = section!.figure as FigureSpec;
-  expect(xLabel).toBe('One-way delay');
+  expect(xLabel).toBe('Member one-way delay');
   expect(series.map(({ hasDots, points }) => [hasDots, points.length])).toEqual([[true, 12]]);
 });
 

@@ -33,7 +33,7 @@ describe('a latency that failed requests change by more than a tenth', () => {
   ])('says so, and each cell has its successful latency, with %s', (_, axes) => {
     const swept = sweepWith(axes, (all) => all - 377);
     expect(sweepAnswer(swept).answer).toMatch(/^Request latency, including failed requests/);
-    expect(sweepFigure(swept)).toMatchObject({ yLabel: 'Request latency, including failed requests (ms)' });
+    expect(sweepFigure(swept)).toMatchObject({ yLabel: 'etcd request latency, including failed requests (ms)' });
     const table = JSON.stringify(sweepReport(swept).sections[0]!.table);
     for (const text of [printed(swept), table]) {
       for (const i of swept.cells.keys()) expect(text).toContain(`${123 + 20 * i} ms`);

@@ -241,7 +241,7 @@ describe('the picture of a sweep', () => {
   test('for a paper has axes in words, the width of a column, texts of 8 pt and no title', () => {
     const svg = paperSvg(sweepFigure(counting({ [DELAY]: numbers(3, 'ms'), [BALANCER]: BALANCERS.slice(0, 2) }))!);
     const words = [...svg.matchAll(/>([^<\d\n][^<]*)</g)].map(([, text]) => text);
-    expect(words).toEqual(['round robin', 'pick leader', 'One-way delay (ms)', 'Request latency (ms)']);
+    expect(words).toEqual(['round robin', 'pick leader', 'Member one-way delay (ms)', 'etcd request latency (ms)']);
     const [, millimetres, units] = /width="([\d.]+)mm".*viewBox="0 0 ([\d.]+)/.exec(svg)!;
     expect(Number(millimetres)).toBe(85);
     expect(((13 * 85) / Number(units) / 25.4) * 72).toBeCloseTo(8, 1);

@@ -22,7 +22,7 @@ test('samples of a delay, a balancer and a setting without effect are ranked, an
   // No sample has a partner with the other balancer, so there are no ratios and no empty fields.
   expect(stdout).not.toMatch(/compared with| -$/m);
   expect(existsSync(join(folder, 'ratio.svg'))).toBe(false);
-  expect(readFileSync(join(folder, 'paper.svg'), 'utf8')).toMatch(/>round robin<.*>One-way delay \(ms\)</s);
+  expect(readFileSync(join(folder, 'paper.svg'), 'utf8')).toMatch(/>round robin<.*>Member one-way delay \(ms\)</s);
 });
 
 test('a metric that is 0 in most samples has rows only for the others', async () => {
