@@ -12,6 +12,8 @@ export interface StartConditions {
   readonly election?: FirstElection;
   /** Set if each client knew only one endpoint, and no fault changed its endpoints. */
   readonly hasOneEndpoint?: true;
+  /** Set if the run has faults, and polls or lease renewals whose phase depends on the replication (timer-phase.ts). */
+  readonly hasPhasedTimers?: true;
 }
 
 export interface FirstElection {

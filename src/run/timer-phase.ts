@@ -6,7 +6,7 @@
  *
  * So before the load begins, the balancers' clock skips ahead by an amount that depends on the replication. The cluster's clock does
  * not skip: it runs only while a balancer waits for a response, and elections are held off during that time. A balancer without timers
- * therefore gives exactly the same run as without the skip.
+ * therefore gives exactly the same run as without the skip. Lease renewals need no skip: their workload asks for `phaseUs`.
  */
 
 import { type Process, sleep } from '../engine/index.js';

@@ -114,3 +114,10 @@ export function oneEndpointNote<Cell extends CellRuns>({ cells, where }: NamedCe
   if (affected.length === 0) return '';
   return `${sentences('Each client had only one endpoint', where(affected))}, so its balancer had no choice; client.endpoints can list more.`;
 }
+
+/** For results of a single replication: says that the faults met periodic timers at only one phase. Empty otherwise. */
+export function phaseNote(runs: readonly Pick<CellResult, 'replication' | 'conditions'>[]): string {
+  const isSingle = runs.every(({ replication }) => replication === runs[0]!.replication);
+  if (!isSingle || !runs.some(({ conditions }) => conditions?.hasPhasedTimers)) return '';
+  return 'Replications vary the time between a fault and the last poll or lease renewal; seeds do not.';
+}

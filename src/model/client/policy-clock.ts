@@ -18,6 +18,8 @@ interface PendingTimer {
 export class PolicyClock {
   private readonly simulator: Simulator;
   private skippedUs = 0;
+  /** Whether any balancer has set a timer so far. */
+  hasTimers = false;
   /** The timers that a skip has to move, in the order in which they were set. Undefined while skips are not allowed. */
   private pending: Set<PendingTimer> | undefined = undefined;
 
@@ -35,6 +37,7 @@ export class PolicyClock {
   }
 
   after(delayUs: number, run: () => void): void {
+    this.hasTimers = true;
     if (this.pending === undefined) {
       this.simulator.schedule(delayUs, run, undefined);
       return;

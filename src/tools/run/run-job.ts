@@ -2,6 +2,7 @@
  * What `etcdsim run` sends to the worker that simulates a scenario (`RunJob`), and what it gets back (`CollectedRun`). Both are
  * plain data, so that they can pass between threads.
  */
+
 import type { RecordedRun } from '../../explain/report/content.js';
 import type { ReportSection } from '../../explain/report/section.js';
 import type { RequestRecord } from '../../report/request-table.js';
@@ -10,6 +11,7 @@ import type { ScrapedMetrics, SimulationJob } from '../../run/index.js';
 import type { RunSummary } from '../../run/judging/experiments/summary.js';
 import type { LatencyCounts } from '../../run/measuring/latency-counts.js';
 import type { RunResult } from '../../run/result.js';
+import type { StartConditions } from '../../run/start-conditions.js';
 
 /** A simulation, and the optional outputs to collect from it. */
 export interface RunJob extends SimulationJob {
@@ -24,6 +26,7 @@ export interface RunJob extends SimulationJob {
 export interface CollectedRun {
   readonly result: RunResult;
   readonly summary: RunSummary;
+  readonly conditions: StartConditions;
   /** The simulated Prometheus scrapes; undefined unless asked for. */
   readonly scraped: ScrapedMetrics | undefined;
   readonly tla: CollectedTrace | undefined;
