@@ -14,7 +14,7 @@ import { spawnSync } from '../processes.js';
 const page = readFileSync(fileURLToPath(new URL('../../docs/guides/experiments.md', import.meta.url)), 'utf8')
   .split(/^## /m)
   .find((section) => section.startsWith('Results as data'))!;
-const command = /^ {4}etcdsim .*(?<=\\)\n.*$/m.exec(page)![0];
+const command = /^ {4}etcdsim sweep .*$/m.exec(page)![0];
 const examples = (language: string): readonly string[] =>
   [...page.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\``, 'gms'))].map(([, code]) => code!);
 const example = (language: string): string => examples(language)[0]!;
