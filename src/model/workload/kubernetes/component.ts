@@ -7,7 +7,7 @@
 
 import { type Process, sleep, spawn } from '../../../engine/index.js';
 import { ApiClient } from '../apiserver/api-client.js';
-import { ApiWatch, type WatchObserver } from '../apiserver/api-watch.js';
+import { ApiWatch } from '../apiserver/api-watch.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
 import { type LeaderElectionConfig, LeaderElector } from '../apiserver/leader-elector.js';
 import { ProcessCpu } from '../apiserver/process-cpu.js';
@@ -16,6 +16,7 @@ import type { CPU } from '../apiserver/timing.js';
 import type { Leader } from '../kube-apiserver-init/component.js';
 import { Signal } from '../signal.js';
 import type { WorkloadEnv } from '../workload.js';
+import { Informer, type InformerParts } from './informer.js';
 import type { Records } from './records.js';
 
 /** What differs between the controller manager and the scheduler. */
@@ -42,7 +43,7 @@ export interface ComponentProcess {
   readonly machine: ProcessCpu;
   /** Returns the current apiserver process on the same machine. A component never calls another machine's apiserver. */
   readonly apiserver: () => Apiserver;
-  readonly recordWatch: WatchObserver;
+  readonly newInformer: (resource: string) => Informer;
   /** Makes a client with a rate limit of its own. */
   readonly newClient: () => ApiClient;
   /** Ends the process. Its lease stays until it expires. */
@@ -79,6 +80,8 @@ interface ComponentParts {
 export class Component {
   /** Fires when one of its processes holds the lease for the first time. */
   readonly led = new Signal();
+  /** The informers of its current process, by resource. Only a leader has any. */
+  readonly informers = new Map<string, Informer>();
   private readonly kind: ComponentKind;
   private readonly parts: ComponentParts;
   private readonly restarts: Restarts;
@@ -97,6 +100,11 @@ export class Component {
 
   get index(): number {
     return this.parts.index;
+  }
+
+  /** Whether its current process acts as the leader. */
+  get isWorking(): boolean {
+    return this.informers.size > 0 && this.machine?.isUp === true;
   }
 
   start(): void {
@@ -130,6 +138,7 @@ export class Component {
       const parts = { name: identity, program: env.newProgram(index), cpuScale, release };
       const machine = new ProcessCpu(parts, env.simulator);
       this.machine = machine;
+      this.informers.clear();
       yield* machine.worker(startWork, 'main')();
       const watch = this.standbyWatch(machine);
       yield* watch.awaitOpen();
@@ -196,7 +205,11 @@ export class Component {
       machine,
       exit,
       apiserver,
-      recordWatch: records.apiservers.clientWatch,
+      newInformer: (resource) => {
+        const informer = new Informer({ machine, apiserver, recordWatch: records.apiservers.clientWatch }, resource);
+        this.informers.set(resource, informer);
+        return informer;
+      },
       newClient: () =>
         new ApiClient({ simulator, caller: 'controller', record: records.api, machine, limit, apiserver }),
     };
@@ -211,10 +224,7 @@ class StandbyWatch {
   private readonly watch: ApiWatch | undefined;
   private opened = new Signal();
 
-  constructor(
-    resource: string | undefined,
-    { machine, apiserver, recordWatch }: Omit<ComponentProcess, 'newClient' | 'exit'>,
-  ) {
+  constructor(resource: string | undefined, { machine, apiserver, recordWatch }: InformerParts) {
     const parts = { simulator: machine.simulator, apiserver, record: recordWatch, isOn: () => machine.isUp };
     this.watch =
       resource === undefined ? undefined : new ApiWatch({ ...parts, resource, opened: () => this.opened.fire() });

@@ -14,7 +14,6 @@ import type { ComponentProcess } from './component.js';
 import { DeploymentController } from './deployment-controller.js';
 import { EndpointsController } from './endpoints-controller.js';
 import { GarbageCollector } from './garbage-collector.js';
-import { Informer } from './informer.js';
 import { JobController } from './job-controller.js';
 import { ReplicaSetController } from './replica-set-controller.js';
 import { CONTROLLERS_START_US } from './timing.js';
@@ -47,16 +46,15 @@ export function* buildControllers(process: ComponentProcess, isSuccessor: boolea
 
 /** Starts the controllers of a controller manager that has just become the leader. Each has a client of its own. */
 export function* startControllers(process: ComponentProcess): Process {
-  const { newClient } = process;
+  const { newClient, newInformer } = process;
   const apiserver = process.apiserver();
-  const informer = (resource: string): Informer => new Informer(process, resource);
-  const deployments = informer('deployments');
-  const replicaSets = informer('replicasets');
-  const pods = informer('pods');
-  const jobs = informer('jobs');
-  const services = informer('services/specs');
-  const endpoints = informer('services/endpoints');
-  const slices = informer('endpointslices');
+  const deployments = newInformer('deployments');
+  const replicaSets = newInformer('replicasets');
+  const pods = newInformer('pods');
+  const jobs = newInformer('jobs');
+  const services = newInformer('services/specs');
+  const endpoints = newInformer('services/endpoints');
+  const slices = newInformer('endpointslices');
   for (const { synced } of [deployments, replicaSets, pods, jobs, services, endpoints, slices]) yield* synced.wait();
   // Each controller subscribes to its informers in its constructor, and needs no reference.
   new DeploymentController({ client: newClient(), deployments, replicaSets });

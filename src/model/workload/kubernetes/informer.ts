@@ -10,7 +10,7 @@ interface Owned {
   readonly owner?: string | undefined;
 }
 
-interface InformerParts {
+export interface InformerParts {
   /** The OS process that owns the informer, and spends CPU time on each event. */
   readonly machine: ProcessCpu;
   readonly apiserver: () => Apiserver;

@@ -36,6 +36,10 @@ export class LoadBalancer {
     return this.parts.checkIntervalUs !== undefined && this.parts.pool.apiservers.length > 1;
   }
 
+  isInRotation(index: number): boolean {
+    return !this.outOfRotation.has(index);
+  }
+
   start(): void {
     if (this.exists) for (const { index } of this.parts.pool.apiservers) spawn(this.keepChecking(index));
   }
@@ -54,7 +58,7 @@ export class LoadBalancer {
   private candidates(): readonly Apiserver[] {
     const { apiservers } = this.parts.pool;
     const listening = apiservers.filter(({ accepts, isSilent }) => accepts || isSilent);
-    const ready = listening.filter(({ index }) => !this.outOfRotation.has(index));
+    const ready = listening.filter(({ index }) => this.isInRotation(index));
     return [ready, listening].find(({ length }) => length > 0) ?? apiservers;
   }
 
@@ -66,8 +70,7 @@ export class LoadBalancer {
     let streak = 0;
     for (;;) {
       const isReady = yield* this.check(pool.apiservers[index]!);
-      const isInRotation = !this.outOfRotation.has(index);
-      streak = isReady !== isInRotation ? streak + 1 : 0;
+      streak = isReady !== this.isInRotation(index) ? streak + 1 : 0;
       if (streak === (isReady ? CHECKS.rise : CHECKS.fall)) {
         streak = 0;
         if (isReady) this.outOfRotation.delete(index);
