@@ -1,5 +1,6 @@
 import {
   type DurationDistribution,
+  Fifo,
   type Process,
   type Program,
   type Sampler,
@@ -55,6 +56,19 @@ export class ProcessCpu {
   /** Like `work`, with a callback instead of a generator. */
   workThen(costUs: number, run: () => void): void {
     this.program.run(costUs * this.cpuScale, run, undefined);
+  }
+
+  /**
+   * Returns a function that does `costUs` of work for each item, and then passes the items to `take` in the order of their arrival.
+   * On several cores, separate calls of `workThen` could overtake each other.
+   */
+  orderedWorker<Item>(costUs: number, take: (item: Item) => void): (item: Item) => void {
+    const waiting = new Fifo<Item>();
+    const takeOldest = (): void => take(waiting.shift()!);
+    return (item) => {
+      waiting.push(item);
+      this.workThen(costUs, takeOldest);
+    };
   }
 
   /** Starts `pieces` parallel background tasks of `pieceUs` CPU time each. Nothing waits for them. */

@@ -30,6 +30,12 @@ interface ReflectorParts {
   readonly ended: (next: 'retried' | 'reinitialized', times: number) => void;
 }
 
+/** The events up to a revision. A progress notification has none. */
+interface WatchResponse {
+  readonly events: readonly WatchEvent[];
+  readonly revision: number;
+}
+
 /**
  * A watch is retried without a pause for 30 s after its first error. After a minute without errors, the 30 s begin again.
  * Source: client-go/tools/cache/retry_with_deadline.go; apiserver/pkg/storage/cacher/cacher.go (MaxInternalErrorRetryDuration).
@@ -43,20 +49,25 @@ const RETRY_CPU_US = 157;
 export class Reflector {
   private readonly parts: ReflectorParts;
   private readonly storm = new RetryStorm();
+  private readonly deliver: (response: WatchResponse) => void;
   private firstErrorUs = 0;
   private lastErrorUs = Number.NEGATIVE_INFINITY;
 
   constructor(parts: ReflectorParts) {
     this.parts = parts;
+    const cache = parts.apiserver.cache(parts.name);
+    this.deliver = parts.apiserver.machine.orderedWorker(CACHE_EVENT_US, ({ events, revision }) => {
+      for (const event of events) cache.apply(event);
+      cache.moveTo(revision);
+    });
   }
 
   /** Watches what comes after `revision`. */
   follow(revision: number): void {
     const { apiserver, name, etcd, watched } = this.parts;
-    const { machine, release } = apiserver;
+    const { release } = apiserver;
     apiserver.tally.watch++;
     const key = prefixOf(name);
-    const cache = apiserver.cache(name);
     let lastRevision = revision;
     const failed = (): void => {
       if (release.resumesWatches && this.mayRetry()) this.retry(lastRevision);
@@ -77,12 +88,14 @@ export class Reflector {
         events: (events) => {
           lastRevision = events.at(-1)!.kv.modRevision;
           watched(events);
-          machine.workThen(CACHE_EVENT_US, () => {
-            for (const event of events) cache.apply(event);
-            cache.moveTo(events.at(-1)!.kv.modRevision);
-          });
+          this.deliver({ events, revision: lastRevision });
         },
-        progress: (progressRevision) => machine.workThen(CACHE_EVENT_US, () => cache.moveTo(progressRevision)),
+        // A retry resumes from here, so that the watch of a quiet resource does not fall behind a compaction.
+        // Source: client-go/tools/cache/reflector.go (handleAnyWatch advances with each bookmark).
+        progress: (progressRevision) => {
+          lastRevision = Math.max(lastRevision, progressRevision);
+          this.deliver({ events: [], revision: progressRevision });
+        },
         leaderLost: failed,
         refused: failed,
         canceled: () => spawn(this.startOver()),
