@@ -53,13 +53,14 @@ export class WorkQueue {
 const REQUEUE = { firstUs: 5_000, maxUs: 1_000_000_000 } as const;
 
 /**
- * Creates and starts a work queue that requeues a key with exponential back-off when its synchronisation fails.
+ * Creates a work queue that requeues a key with exponential back-off when its synchronisation fails. A controller starts it
+ * after adding its handlers, so that each existing object is synchronised only once.
  *
  * Source: client-go/util/workqueue (ItemExponentialFailureRateLimiter).
  *
  * @param synchronise returns whether it succeeded
  */
-export function startRetryQueue(
+export function retryQueue(
   simulator: Simulator,
   { workers, firstUs = REQUEUE.firstUs, maxUs = REQUEUE.maxUs }: { workers: number; firstUs?: number; maxUs?: number },
   synchronise: (key: string) => Process<boolean>,
@@ -75,6 +76,5 @@ export function startRetryQueue(
     if (yield* synchronise(key)) failures.delete(key);
     else spawn(requeueAfterBackoff(key));
   });
-  queue.start();
   return queue;
 }

@@ -1,6 +1,6 @@
 import type { KeyValue } from '../../api/index.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
-import { isUntouchedPod, type PodState, stateOf } from './object-state.js';
+import { hasState, type PodState, stateOf } from './object-state.js';
 
 /** Pods by the number of their node, and by their key. */
 type PodsByNode = Map<number | undefined, Map<string, KeyValue>>;
@@ -39,7 +39,7 @@ export class ApiserverPool {
       nodeOf.set(pod.key, node);
       byNode.set(node, (byNode.get(node) ?? new Map()).set(pod.key, pod));
     };
-    for (const pod of apiserver.cache('pods').all()) if (!isUntouchedPod(pod)) put(pod);
+    for (const pod of apiserver.cache('pods').all()) if (hasState(pod)) put(pod);
     apiserver.listen('pods', ({ type, kv }) => {
       byNode.get(nodeOf.get(kv.key))?.delete(kv.key);
       if (type === 'put') put(kv);

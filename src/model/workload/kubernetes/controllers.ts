@@ -10,6 +10,7 @@ import { awaitHealthy, UNHEALTHY_APISERVER } from '../apiserver/await-healthy.js
 import { RecordedProgram } from '../apiserver/recorded-program.js';
 import { CLIENT_LIST_LIMIT, TIMERS_US } from '../apiserver/timing.js';
 import { CONTROLLER_LIMIT, RateLimitClock } from '../rate-limit.js';
+import type { Signal } from '../signal.js';
 import type { ComponentProcess } from './component.js';
 import { DeploymentController } from './deployment-controller.js';
 import { EndpointsController } from './endpoints-controller.js';
@@ -44,8 +45,14 @@ export function* buildControllers(process: ComponentProcess, isSuccessor: boolea
   yield* all(NEEDED_FIRST.map((resource) => program.milestone(resource).wait()));
 }
 
+/** What all controller managers of a cluster share. */
+export interface ClusterWide {
+  /** Fires when the cluster's initial objects exist. They are written in any order, so until then some look like orphans. */
+  readonly populated: Signal;
+}
+
 /** Starts the controllers of a controller manager that has just become the leader. Each has a client of its own. */
-export function* startControllers(process: ComponentProcess): Process {
+export function* startControllers(process: ComponentProcess, { populated }: ClusterWide): Process {
   const { newClient, newInformer } = process;
   const apiserver = process.apiserver();
   const deployments = newInformer('deployments');
@@ -61,7 +68,9 @@ export function* startControllers(process: ComponentProcess): Process {
   new ReplicaSetController({ client: newClient(), replicaSets, pods });
   new JobController({ client: newClient(), jobs, pods, tracksPods: apiserver.release.tracksPodsOfJobs });
   new EndpointsController({ client: newClient(), services, replicaSets, pods }, endpoints, slices);
-  new GarbageCollector(newClient(), [deployments, replicaSets, jobs, services, slices, pods]);
+  populated.whenFired(
+    () => new GarbageCollector(newClient(), [deployments, replicaSets, jobs, services, slices, pods]),
+  );
   if (apiserver.release.pollsCronJobs) spawn(listCronJobs(process));
   if (apiserver.release.collectsEvents) spawn(watchEvents(apiserver));
 }

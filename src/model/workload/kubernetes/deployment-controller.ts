@@ -8,7 +8,7 @@ import type { Process } from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
 import type { ApiCallResult } from '../apiserver/api-call.js';
 import type { ApiClient } from '../apiserver/api-client.js';
-import { startRetryQueue } from '../apiserver/work-queue.js';
+import { retryQueue } from '../apiserver/work-queue.js';
 import { EventRecorder } from './event-recorder.js';
 import type { Informer } from './informer.js';
 import { type DeploymentState, type ReplicaSetState, SIZE_BYTES, stateOf } from './object-state.js';
@@ -36,10 +36,10 @@ export class DeploymentController {
     this.replicaSets = replicaSets;
     this.events = new EventRecorder(client);
     const { simulator } = client;
-    const queue = startRetryQueue(simulator, { workers: WORKERS.deployments }, (key) => this.synchronise(key));
-    deployments.onEvent(({ kv }) => queue.add(kv.key));
-    replicaSets.onEvent((_, last) => queue.add(stateOf<ReplicaSetState>(last).owner));
-    for (const { key } of deployments.all()) queue.add(key);
+    const queue = retryQueue(simulator, { workers: WORKERS.deployments }, (key) => this.synchronise(key));
+    deployments.onChange(({ key }) => queue.add(key));
+    replicaSets.onChange((set) => queue.add(stateOf<ReplicaSetState>(set).owner));
+    queue.start();
   }
 
   private *synchronise(key: string): Process<boolean> {

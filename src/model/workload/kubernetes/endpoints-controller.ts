@@ -1,7 +1,7 @@
 import type { Process } from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
 import type { ApiClient } from '../apiserver/api-client.js';
-import { startRetryQueue, type WorkQueue } from '../apiserver/work-queue.js';
+import { retryQueue } from '../apiserver/work-queue.js';
 import type { Informer } from './informer.js';
 import {
   type EndpointsState,
@@ -37,18 +37,30 @@ export class EndpointsController {
   constructor(parts: EndpointsControllerParts, endpoints: Informer, slices: Informer) {
     this.parts = parts;
     const { client, services, replicaSets, pods } = parts;
-    const queues = [
-      startRetryQueue(client.simulator, { workers: WORKERS.endpoints }, (key) => this.writeEndpoints(key, endpoints)),
-      startRetryQueue(client.simulator, { workers: WORKERS.endpoints }, (key) => this.writeSlices(key, slices)),
-    ];
-    const add = (key: string): void => queues.forEach((queue: WorkQueue) => void queue.add(key));
-    services.onEvent(({ kv }) => add(kv.key));
-    pods.onEvent((_, last) => {
-      const set = replicaSets.get(stateOf<PodState>(last).owner ?? '');
-      if (set === undefined) return;
-      const service = stateOf<ReplicaSetState>(set).owner.replace('/registry/deployments/', SERVICES);
-      if (services.get(service) !== undefined) add(service);
+    const options = { workers: WORKERS.endpoints };
+    const endpointsQueue = retryQueue(client.simulator, options, (key) => this.writeEndpoints(key, endpoints));
+    const slicesQueue = retryQueue(client.simulator, options, (key) => this.writeSlices(key, slices));
+    const add = (service: string): void => {
+      endpointsQueue.add(service);
+      slicesQueue.add(service);
+    };
+    const addServiceOf = (set: KeyValue | undefined): void => {
+      const service = set && stateOf<ReplicaSetState>(set).owner.replace('/registry/deployments/', SERVICES);
+      if (service !== undefined && services.get(service) !== undefined) add(service);
+    };
+
+    services.onChange(({ key }) => add(key));
+    pods.onChange((pod) => addServiceOf(replicaSets.get(stateOf<PodState>(pod).owner ?? '')));
+    // Pods are found through their ReplicaSet, which its informer may get after the pods.
+    replicaSets.onChange((set, change) => {
+      if (change === 'added' && pods.ownedBy(set.key).length > 0) addServiceOf(set);
     });
+    // These handlers find the leftovers of deleted Services, and repeat a comparison that was made with a stale copy.
+    // Source: endpoints_controller.go (checkLeftoverEndpoints, staleEndpointsTracker), endpointslice_controller.go (onEndpointSliceUpdate).
+    endpoints.onChange((object) => endpointsQueue.add(stateOf<EndpointsState>(object).owner));
+    slices.onChange((slice) => slicesQueue.add(stateOf<EndpointsState>(slice).owner));
+    endpointsQueue.start();
+    slicesQueue.start();
   }
 
   private *writeEndpoints(service: string, endpoints: Informer): Process<boolean> {

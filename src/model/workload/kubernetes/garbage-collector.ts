@@ -1,43 +1,68 @@
 import type { Process } from '../../../engine/index.js';
+import type { KeyValue } from '../../api/index.js';
 import type { ApiClient } from '../apiserver/api-client.js';
-import { startRetryQueue } from '../apiserver/work-queue.js';
+import { retryQueue } from '../apiserver/work-queue.js';
 import type { Informer } from './informer.js';
-import { type PodState, stateOf } from './object-state.js';
+import { ownerOf, type PodState, stateOf } from './object-state.js';
 import { deletePod, PODS } from './pods.js';
 import { WORKERS } from './timing.js';
 
-/**
- * Deletes objects whose owner is gone. Source: pkg/controller/garbagecollector, Kubernetes 1.20.
- *
- * Model: the Kubernetes garbage collector acts only on deletions that it observes. The real one also finds objects that were
- * orphaned while no controller manager was the leader.
- */
+/** Deletes objects whose owner is gone. Source: pkg/controller/garbagecollector (graph_builder.go, garbagecollector.go). */
 export class GarbageCollector {
   private readonly client: ApiClient;
   private readonly informers: readonly Informer[];
+  /** Owners that an object names, but that no informer has. They may be gone, or their informer may be behind. */
+  private readonly doubtfulOwners = new Set<string>();
 
   /** @param informers of every resource that owns others or is owned */
   constructor(client: ApiClient, informers: readonly Informer[]) {
     this.client = client;
     this.informers = informers;
-    const queue = startRetryQueue(client.simulator, { workers: WORKERS.garbageCollector }, (key) => this.collect(key));
-    for (const owners of informers) {
-      owners.onEvent(({ type, kv }) => {
-        if (type !== 'delete') return;
-        for (const owned of informers) for (const { key } of owned.ownedBy(kv.key)) queue.add(key);
+    const queue = retryQueue(client.simulator, { workers: WORKERS.garbageCollector }, (key) => this.collect(key));
+    for (const informer of informers) {
+      informer.onChange((object, change) => {
+        const owner = ownerOf(object);
+        if (change === 'deleted') {
+          this.doubtfulOwners.delete(object.key);
+          for (const each of informers) for (const { key } of each.ownedBy(object.key)) queue.add(key);
+        } else if (change === 'added' && owner !== undefined && this.find(owner) === undefined) {
+          this.doubtfulOwners.add(owner);
+          queue.add(object.key);
+        }
       });
     }
+    queue.start();
   }
 
+  /** @returns false if the object has to be requeued */
   private *collect(key: string): Process<boolean> {
-    const known = this.informers.map((informer) => informer.get(key)).find((kv) => kv !== undefined);
+    const { client } = this;
+    const known = this.find(key);
     if (known === undefined || stateOf<PodState>(known).isDeleting) return true;
-    const [, , resource = '', ...name] = key.split('/');
-    const live = yield* this.client.call((call) => call.get(resource, name.join('/')));
+    const live = yield* client.call((call) => call.get(...resourceAndName(key)));
     if (live.kind !== 'ok') return live.kind === 'not-found';
+
+    const owner = ownerOf(known)!;
+    if (this.doubtfulOwners.has(owner)) {
+      const { kind } = yield* client.call((call) => call.get(...resourceAndName(owner)));
+      // An owner that exists is looked up again until its informer has it, or its deletion could go unnoticed.
+      if (kind !== 'not-found') return this.find(owner) !== undefined;
+      this.doubtfulOwners.delete(owner);
+    }
+
     const result = key.startsWith(PODS)
-      ? yield* deletePod(this.client, key)
-      : yield* this.client.call((call) => call.delete(resource, name.join('/')));
+      ? yield* deletePod(client, key)
+      : yield* client.call((call) => call.delete(...resourceAndName(key)));
     return result.kind === 'ok' || result.kind === 'not-found';
   }
+
+  private find(key: string): KeyValue | undefined {
+    return this.informers.map((informer) => informer.get(key)).find((kv) => kv !== undefined);
+  }
+}
+
+/** Splits `/registry/services/specs/apps/web` into `services/specs` and `apps/web`. */
+function resourceAndName(key: string): [resource: string, name: string] {
+  const parts = key.split('/');
+  return [parts.slice(2, -2).join('/'), parts.slice(-2).join('/')];
 }

@@ -1,7 +1,7 @@
 import type { Process } from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
 import type { ApiClient } from '../apiserver/api-client.js';
-import { startRetryQueue } from '../apiserver/work-queue.js';
+import { retryQueue } from '../apiserver/work-queue.js';
 import { EventRecorder } from './event-recorder.js';
 import type { Informer } from './informer.js';
 import { type JobState, type PodState, SIZE_BYTES, stateOf } from './object-state.js';
@@ -35,16 +35,16 @@ export class JobController {
     this.jobs = jobs;
     this.pods = pods;
     this.events = new EventRecorder(client);
-    const queue = startRetryQueue(client.simulator, { workers: WORKERS.jobs }, (key) => this.synchronise(key));
-    jobs.onEvent(({ type, kv }) => {
-      if (type === 'delete') this.jobsWithPod.delete(kv.key);
-      else queue.add(kv.key);
+    const queue = retryQueue(client.simulator, { workers: WORKERS.jobs }, (key) => this.synchronise(key));
+    jobs.onChange(({ key }, change) => {
+      if (change === 'deleted') this.jobsWithPod.delete(key);
+      else queue.add(key);
     });
-    pods.onEvent((_, last) => {
-      const { owner } = stateOf<PodState>(last);
+    pods.onChange((pod) => {
+      const { owner } = stateOf<PodState>(pod);
       if (owner?.startsWith(JOBS)) queue.add(owner);
     });
-    for (const { key } of jobs.all()) queue.add(key);
+    queue.start();
   }
 
   /** Creates the job's pod if it has none, and updates the job's status. @returns false if the job has to be requeued */

@@ -37,9 +37,14 @@ export const PREFILLED = -1;
 /** A pod that exists from the start. Model: a prefilled pod does not belong to a Deployment, and is updated only if its node is lost. */
 const LONG_RUNNING: PodState = { owner: undefined, node: PREFILLED, phase: 'running', createdUs: 0 };
 
-/** Whether this is a prefilled pod that has never been written. Only the node monitor needs these, and it reads the watch cache. */
-export function isUntouchedPod(kv: KeyValue): boolean {
-  return stateOf(kv) === LONG_RUNNING;
+/** False for an object that has only a size: filler in the initial database, or one of the control plane's own objects. */
+export function hasState(kv: KeyValue): boolean {
+  return (kv.value as Partial<ApiObject<unknown>>).state !== undefined;
+}
+
+/** The key of an object's owner, if it has one. */
+export function ownerOf(kv: KeyValue): string | undefined {
+  return stateOf<{ readonly owner?: string }>(kv).owner;
 }
 
 export function isReady(pod: KeyValue): boolean {

@@ -1,7 +1,7 @@
 import { all, type Process } from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
 import type { ApiClient } from '../apiserver/api-client.js';
-import { startRetryQueue } from '../apiserver/work-queue.js';
+import { retryQueue } from '../apiserver/work-queue.js';
 import { EventRecorder } from './event-recorder.js';
 import type { Informer } from './informer.js';
 import {
@@ -39,18 +39,18 @@ export class ReplicaSetController {
     this.pods = pods;
     this.events = new EventRecorder(client);
     const { simulator } = client;
-    const queue = startRetryQueue(simulator, { workers: WORKERS.replicaSets }, (key) => this.synchronise(key));
-    replicaSets.onEvent(({ type, kv }) => {
-      if (type === 'delete') this.expected.delete(kv.key);
-      queue.add(kv.key);
+    const queue = retryQueue(simulator, { workers: WORKERS.replicaSets }, (key) => this.synchronise(key));
+    replicaSets.onChange(({ key }, change) => {
+      if (change === 'deleted') this.expected.delete(key);
+      queue.add(key);
     });
-    pods.onEvent(({ type, kv }, last) => {
-      const { owner, isDeleting } = stateOf<PodState>(last);
+    pods.onChange((pod, change) => {
+      const { owner, isDeleting } = stateOf<PodState>(pod);
       if (owner === undefined || !owner.startsWith(REPLICA_SETS)) return;
-      if (kv.version === 1 || type === 'delete' || isDeleting) this.expected.get(owner)?.delete(kv.key);
+      if (change !== 'updated' || isDeleting) this.expected.get(owner)?.delete(pod.key);
       queue.add(owner);
     });
-    for (const { key } of replicaSets.all()) queue.add(key);
+    queue.start();
   }
 
   /** Creates or deletes pods, and updates the ReplicaSet's status. @returns false if the ReplicaSet has to be requeued */

@@ -2,7 +2,7 @@ import type { Process } from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
 import type { ApiClient } from '../apiserver/api-client.js';
 import type { ProcessCpu } from '../apiserver/process-cpu.js';
-import { startRetryQueue, WorkQueue } from '../apiserver/work-queue.js';
+import { retryQueue, WorkQueue } from '../apiserver/work-queue.js';
 import { EventRecorder } from './event-recorder.js';
 import type { Informer } from './informer.js';
 import { type PodState, SIZE_BYTES, stateOf } from './object-state.js';
@@ -36,10 +36,8 @@ export class Scheduler {
     this.parts = parts;
     this.events = new EventRecorder(client, 'events.v1');
     this.schedulingWork = machine.worker('controllerClient', 'scheduling');
-    const bindings = startRetryQueue(
-      machine.simulator,
-      { workers: Number.POSITIVE_INFINITY, ...BINDING_BACKOFF },
-      (key) => this.bind(key),
+    const bindings = retryQueue(machine.simulator, { workers: Number.POSITIVE_INFINITY, ...BINDING_BACKOFF }, (key) =>
+      this.bind(key),
     );
     this.queue = new WorkQueue(
       1,
@@ -50,15 +48,12 @@ export class Scheduler {
         bindings.add(key);
       }.bind(this),
     );
-    const consider = (kv: KeyValue): void => {
-      if (nodes > 0 && this.isWaiting(kv)) this.queue.add(kv.key);
-    };
-    pods.onEvent(({ type, kv }) => {
-      if (type === 'delete') this.assumed.delete(kv.key);
-      else consider(kv);
+    pods.onChange((pod, change) => {
+      if (change === 'deleted') this.assumed.delete(pod.key);
+      else if (nodes > 0 && this.isWaiting(pod)) this.queue.add(pod.key);
     });
+    bindings.start();
     this.queue.start();
-    for (const kv of pods.all()) consider(kv);
   }
 
   private isWaiting(pod: KeyValue | undefined): boolean {
