@@ -49,10 +49,12 @@ export function* buildControllers(process: ComponentProcess, isSuccessor: boolea
 export interface ClusterWide {
   /** Fires when the cluster's initial objects exist. They are written in any order, so until then some look like orphans. */
   readonly populated: Signal;
+  /** Stands for the random suffix of a pod's name, so a new leader never reuses the names of its predecessor. */
+  readonly nextPodNumber: () => number;
 }
 
 /** Starts the controllers of a controller manager that has just become the leader. Each has a client of its own. */
-export function* startControllers(process: ComponentProcess, { populated }: ClusterWide): Process {
+export function* startControllers(process: ComponentProcess, { populated, nextPodNumber }: ClusterWide): Process {
   const { newClient, newInformer } = process;
   const apiserver = process.apiserver();
   const deployments = newInformer('deployments');
@@ -65,7 +67,7 @@ export function* startControllers(process: ComponentProcess, { populated }: Clus
   for (const { synced } of [deployments, replicaSets, pods, jobs, services, endpoints, slices]) yield* synced.wait();
   // Each controller subscribes to its informers in its constructor, and needs no reference.
   new DeploymentController({ client: newClient(), deployments, replicaSets });
-  new ReplicaSetController({ client: newClient(), replicaSets, pods });
+  new ReplicaSetController({ client: newClient(), replicaSets, pods, nextPodNumber });
   new JobController({ client: newClient(), jobs, pods, tracksPods: apiserver.release.tracksPodsOfJobs });
   new EndpointsController({ client: newClient(), services, replicaSets, pods }, endpoints, slices);
   populated.whenFired(

@@ -23,7 +23,6 @@ export class EventRecorder {
   private readonly waiting = new Fifo<RecordedEvent>();
   private readonly correlator = new EventCorrelator();
   private isBusy = false;
-  private recorded = 0;
 
   /** @param resource the version of the API that the component uses, which has an etcd client of its own */
   constructor(client: ApiClient, resource: 'events' | 'events.v1' = 'events') {
@@ -46,9 +45,8 @@ export class EventRecorder {
       const { about, reason } = event;
       // The key is /registry/RESOURCE/NAMESPACE/NAME.
       const [, , , namespace = '', object = ''] = about.split('/');
-      // An event's name ends with 16 hexadecimal digits: really a timestamp, here a counter.
-      const number = (++this.recorded).toString(16).padStart(16, '0');
-      const name = `${namespace}/${object}.${number}`;
+      // An event's name ends with a timestamp of 16 hexadecimal digits.
+      const name = `${namespace}/${object}.${this.client.simulator.nowUs.toString(16).padStart(16, '0')}`;
       const correlated = this.correlator.correlate({ about, reason, name }, this.client.simulator.nowUs);
       if (correlated.kind === 'drop') continue;
       const valueBytes = EVENT_BYTES[reason];

@@ -21,6 +21,8 @@ interface ReplicaSetControllerParts {
   readonly client: ApiClient;
   readonly replicaSets: Informer;
   readonly pods: Informer;
+  /** Gives a number that no pod's name has had. */
+  readonly nextPodNumber: () => number;
 }
 
 /** Keeps as many pods as each ReplicaSet wants. Source: pkg/controller/replicaset, Kubernetes 1.20. */
@@ -31,9 +33,10 @@ export class ReplicaSetController {
   private readonly events: EventRecorder;
   /** Expectations, by ReplicaSet: pods whose creation or deletion the informer has not shown yet. Source: controller_utils.go. */
   private readonly expected = new Map<string, Set<string>>();
-  private created = 0;
+  private readonly nextPodNumber: () => number;
 
-  constructor({ client, replicaSets, pods }: ReplicaSetControllerParts) {
+  constructor({ client, replicaSets, pods, nextPodNumber }: ReplicaSetControllerParts) {
+    this.nextPodNumber = nextPodNumber;
     this.client = client;
     this.replicaSets = replicaSets;
     this.pods = pods;
@@ -84,7 +87,7 @@ export class ReplicaSetController {
   }
 
   private *createOne(owner: string, expected: Set<string>): Process<boolean> {
-    const name = `${owner.slice(REPLICA_SETS.length)}-${String(++this.created).padStart(5, '0')}`;
+    const name = `${owner.slice(REPLICA_SETS.length)}-${String(this.nextPodNumber()).padStart(5, '0')}`;
     const key = `/registry/pods/${name}`;
     expected.add(key);
     const result = yield* createPod(this.client, name, { owner });
