@@ -57,21 +57,29 @@ export class Scheduler {
   }
 
   private isWaiting(pod: KeyValue | undefined): boolean {
-    if (pod === undefined || this.assumed.has(pod.key)) return false;
-    const { node, isDeleting } = stateOf<PodState>(pod);
-    return node === undefined && !isDeleting;
+    return needsNode(pod) && !this.assumed.has(pod.key);
   }
 
   private *bind(key: string): Process<boolean> {
-    const { client, nodes } = this.parts;
-    const node = this.nextNode++ % nodes;
+    const { client, pods } = this.parts;
+    if (!needsNode(pods.get(key))) return true;
+    const node = this.nextNode++ % this.parts.nodes;
+    // A binding that has timed out may have been committed. Source: pkg/registry/core/pod/storage/storage.go (BindingREST).
+    let isRefused = false;
+    const change = (state: PodState): PodState | undefined => {
+      isRefused = state.node !== undefined || state.isDeleting === true;
+      return isRefused ? undefined : { ...state, node };
+    };
     const result = yield* client.call((call) =>
-      call.update<PodState>('pods', key.slice(PODS.length), {
-        change: (state) => ({ ...state, node }),
-        sizeOf: SIZE_BYTES.pod,
-      }),
+      call.update('pods', key.slice(PODS.length), { change, sizeOf: SIZE_BYTES.pod }),
     );
-    if (result.kind === 'ok') this.events.record(key, 'scheduled');
+    if (result.kind === 'ok' && !isRefused) this.events.record(key, 'scheduled');
     return result.kind === 'ok' || result.kind === 'not-found';
   }
+}
+
+function needsNode(pod: KeyValue | undefined): pod is KeyValue {
+  if (pod === undefined) return false;
+  const { node, isDeleting } = stateOf<PodState>(pod);
+  return node === undefined && !isDeleting;
 }

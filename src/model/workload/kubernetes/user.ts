@@ -161,6 +161,9 @@ export function atRate(simulator: Simulator, perSec: number, run: (count: number
   next(0);
 }
 
+/** Deployments begin with template 1. */
+const NEW_TEMPLATE = 2;
+
 /** Gives all permanent Deployments a new template at once, and reports how long it takes until only new pods run. */
 export function rollOut(
   env: WorkloadEnv,
@@ -175,7 +178,7 @@ export function rollOut(
     if (type === 'delete' || !left.has(kv.key)) return;
     const { template, replicas, status } = stateOf<DeploymentState>(kv);
     const isDone =
-      template > 1 &&
+      template === NEW_TEMPLATE &&
       status.observed === template &&
       status.updated === replicas &&
       status.replicas === replicas &&
@@ -191,7 +194,8 @@ export function rollOut(
   const update = (number: number): Process<unknown> =>
     client.callWithRetries((call) =>
       call.update<DeploymentState>('deployments', standingName(number), {
-        change: (state) => ({ ...state, template: state.template + 1 }),
+        // A call that has timed out may have been committed, and applying the same manifest again changes nothing.
+        change: (state) => (state.template === NEW_TEMPLATE ? undefined : { ...state, template: NEW_TEMPLATE }),
         sizeOf: SIZE_BYTES.deployment,
       }),
     );
