@@ -167,16 +167,16 @@ export function newSetSize({ replicas }: DeploymentState, currentSize: number, o
 }
 
 /**
- * How many pods of the old ReplicaSets may be deleted now.
+ * How many pods of the old ReplicaSets may be deleted now. Old pods that are not ready count too, since deleting them costs no
+ * availability.
  *
- * Source: controller/deployment/rolling.go (reconcileOldReplicaSets).
+ * Source: controller/deployment/rolling.go (reconcileOldReplicaSets, cleanupUnhealthyReplicas).
  */
 export function removablePodCount({ replicas }: DeploymentState, newest: SetCounts, old: readonly SetCounts[]): number {
+  // A status with more ready pods than the ReplicaSet wants is from before its last step down, so the controller waits for a new one.
+  if (old.some((set) => set.replicas > 0 && set.status.ready > set.replicas)) return 0;
   const minAvailable = replicas - maxUnavailable(replicas);
-  const notReady = newest.replicas - newest.status.ready;
-  if (newest.replicas + totalReplicas(old) - minAvailable - notReady <= 0) return 0;
-  const ready = [newest, ...old].reduce((sum, { status }) => sum + status.ready, 0);
-  return Math.max(ready - minAvailable, 0);
+  return Math.max(newest.status.ready + totalReplicas(old) - minAvailable, 0);
 }
 
 function totalReplicas(sets: readonly SetCounts[]): number {

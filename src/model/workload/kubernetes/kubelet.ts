@@ -27,6 +27,8 @@ interface NodeState {
 export interface NodeStatus extends NodeState {
   /** Whether the controller manager has set the Ready condition to Unknown, after missing the node's heartbeats. */
   readonly isUnknown: boolean;
+  /** Whether the node has the taint that keeps new pods away. The controller manager makes it follow `isUnknown`. */
+  readonly isTainted?: boolean;
 }
 
 interface KubeletParts {
@@ -43,6 +45,7 @@ interface KubeletParts {
 }
 
 export const nodeName = (node: number): string => `node-${String(node + 1).padStart(4, '0')}`;
+export const nodeKey = (node: number): string => `/registry/minions/${nodeName(node)}`;
 export const leaseName = (node: number): string => `kube-node-lease/${nodeName(node)}`;
 
 const unchanged = (state: NodeState): NodeState => state;
@@ -80,8 +83,7 @@ class Kubelet {
     this.number = number;
     this.parts = parts;
     this.lease = leaseName(number);
-    // Kubernetes stores nodes under their old name, minions.
-    this.nodeKey = `/registry/minions/${nodeName(number)}`;
+    this.nodeKey = nodeKey(number);
     this.phaseUs = parts.phases.below(KUBELET.statusSweepUs);
     // Spread evenly, and so that the nodes of one zone do not share an apiserver.
     const { apiservers } = parts.pool;
@@ -205,7 +207,7 @@ class Kubelet {
   private *writeStatus(): Process {
     const result = yield* this.callAsHeartbeat((call) =>
       call.update<NodeStatus>('minions', nodeName(this.number), {
-        change: ({ node }) => ({ node, isUnknown: false }),
+        change: (state) => ({ ...state, isUnknown: false }),
         sizeOf: () => SIZE_BYTES.node,
       }),
     );

@@ -66,7 +66,7 @@ export class ReplicaSetController {
     const missing = replicas - pods.length;
     let succeeded = true;
     if (expectationsMet && missing > 0) succeeded = yield* this.createPods(key, missing);
-    if (expectationsMet && missing < 0) succeeded = yield* this.deletePods(key, pods.slice(missing));
+    if (expectationsMet && missing < 0) succeeded = yield* this.deletePods(key, leastUsefulLast(pods).slice(missing));
     // The status counts the pods from before these changes.
     const ready = pods.filter(isReady).length;
     const newStatus: ReplicaSetStatus = { observed: generation, replicas: pods.length, ready };
@@ -132,6 +132,18 @@ export class ReplicaSetController {
     if (newer.kind !== 'ok') return newer.kind === 'not-found';
     return (yield* write(newer.object.modRevision)).kind === 'ok';
   }
+}
+
+/**
+ * A ReplicaSet that shrinks first deletes its pods without a node, then those that do not run, and then those that are not ready.
+ * Source: pkg/controller/controller_utils.go (ActivePodsWithRanks).
+ */
+function leastUsefulLast(pods: readonly KeyValue[]): readonly KeyValue[] {
+  const usefulness = (pod: KeyValue): number => {
+    const { node, phase } = stateOf<PodState>(pod);
+    return Number(node !== undefined) + Number(phase === 'running') + Number(isReady(pod));
+  };
+  return pods.toSorted((a, b) => usefulness(b) - usefulness(a));
 }
 
 function isSame(a: ReplicaSetStatus, b: ReplicaSetStatus): boolean {

@@ -5,6 +5,7 @@ import type { ProcessCpu } from '../apiserver/process-cpu.js';
 import { retryQueue, WorkQueue } from '../apiserver/work-queue.js';
 import { EventRecorder } from './event-recorder.js';
 import type { Informer } from './informer.js';
+import { type NodeStatus, nodeKey } from './kubelet.js';
 import { type PodState, SIZE_BYTES, stateOf } from './object-state.js';
 import { PODS } from './pods.js';
 import { BINDING_BACKOFF } from './timing.js';
@@ -20,7 +21,8 @@ interface SchedulerParts {
 /**
  * kube-scheduler: schedules one pod at a time, and binds pods asynchronously, with back-off after a failure.
  *
- * Model: the scheduler assigns pods to nodes in round-robin order, and a node is never full.
+ * Model: the scheduler assigns pods to the Ready nodes in round-robin order, and a node is never full. If no node is Ready, it tries
+ * again after up to 10 s, whereas the real scheduler reacts as soon as a node returns.
  */
 export class Scheduler {
   private readonly parts: SchedulerParts;
@@ -60,10 +62,25 @@ export class Scheduler {
     return needsNode(pod) && !this.assumed.has(pod.key);
   }
 
+  /** Source: pkg/scheduler/framework/plugins/tainttoleration. */
+  private nextReadyNode(): number | undefined {
+    const { client, nodes } = this.parts;
+    const cache = client.apiserver.cache('minions');
+    for (let tried = 0; tried < nodes; tried++) {
+      const node = this.nextNode++ % nodes;
+      const object = cache.get(nodeKey(node));
+      const status = object && stateOf<NodeStatus>(object);
+      if (!status?.isUnknown && !status?.isTainted) return node;
+    }
+    return undefined;
+  }
+
+  /** @returns false if the pod has to be tried again */
   private *bind(key: string): Process<boolean> {
     const { client, pods } = this.parts;
     if (!needsNode(pods.get(key))) return true;
-    const node = this.nextNode++ % this.parts.nodes;
+    const node = this.nextReadyNode();
+    if (node === undefined) return false;
     // A binding that has timed out may have been committed. Source: pkg/registry/core/pod/storage/storage.go (BindingREST).
     let isRefused = false;
     const change = (state: PodState): PodState | undefined => {
