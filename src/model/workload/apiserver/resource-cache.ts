@@ -6,6 +6,7 @@
 import { currentContext, type Process, type Simulator, sleep, spawn, wait } from '../../../engine/index.js';
 import type { KeyValue, WatchEvent } from '../../api/index.js';
 import type { EtcdClient } from '../../client/index.js';
+import { Signal } from '../signal.js';
 import { CachedObjects } from './cached-objects.js';
 
 /** An apiserver's watch cache of one resource: the newest version of each object that a list or a watch has brought. */
@@ -16,6 +17,8 @@ export class ResourceCache {
   listedRevision = 0;
   /** Whether it has been filled, and follows etcd. */
   isReady = false;
+  /** Fires when it is ready for the first time. */
+  readonly filled = new Signal();
   /** The tracing context (critical-path.ts) of the process that filled the cache, for processes that poll `isReady` to adopt. */
   readyContext: object | undefined = undefined;
   unreadySinceUs: number;
@@ -64,6 +67,7 @@ export class ResourceCache {
     this.readyContext = currentContext();
     this.listedRevision = revision;
     this.moveTo(revision);
+    this.filled.fire();
   }
 
   closeWatchers(): void {

@@ -25,6 +25,21 @@ export class ApiserverPool {
     for (const apiserver of this.apiservers) listener(apiserver);
   }
 
+  /**
+   * Calls `observer` with each version of a resource's objects that reaches any apiserver from now on, through a watch or in the list
+   * of a new process. So it gets most versions several times, and not always in order.
+   */
+  observe(resource: string, observer: (object: KeyValue) => void): void {
+    this.forEvery((apiserver) => {
+      const cache = apiserver.cache(resource);
+      cache.listen(({ type, kv }) => type === 'put' && hasState(kv) && observer(kv));
+      if (cache.filled.fired) return;
+      cache.filled.whenFired(() => {
+        for (const kv of cache.all()) if (hasState(kv)) observer(kv);
+      });
+    });
+  }
+
   /** The pods of a node, as this apiserver knows them. Its cache has to be ready. */
   podsOn(apiserver: Apiserver, node: number): readonly KeyValue[] {
     return [...((this.pods.get(apiserver) ?? this.indexPods(apiserver)).get(node)?.values() ?? [])];

@@ -1,6 +1,6 @@
 /*
- * The controller manager's node lifecycle controller. `machine` is the controller manager's OS process, and `record.marked`
- * holds the lease keys of the nodes that are NotReady. A *prefilled* pod is filler in the initial database: only a key and a
+ * The controller manager's node lifecycle controller. `machine` is the controller manager's OS process.
+ * A *prefilled* pod is filler in the initial database: only a key and a
  * size until it is first written. `minions` is the name under which Kubernetes stores nodes.
  */
 
@@ -9,7 +9,7 @@ import type { KeyValue, WatchEvent } from '../../api/index.js';
 import type { ApiClient } from '../apiserver/api-client.js';
 import type { ApiserverPool } from './apiserver-pool.js';
 import type { ComponentProcess } from './component.js';
-import { leaseName, type NodeStatus, nodeName } from './kubelet.js';
+import { leaseName, type NodeStatus, nodeKey, nodeName } from './kubelet.js';
 import { isReady, type PodState, PREFILLED, SIZE_BYTES, stateOf } from './object-state.js';
 import { PODS } from './pods.js';
 import type { NodeRecord } from './records.js';
@@ -17,10 +17,15 @@ import { NODE_MONITOR_PERIOD_US } from './timing.js';
 
 const LEASES = '/registry/leases/kube-node-lease/';
 
-interface Heartbeat {
+/** What the controller knows of one node. */
+interface NodeHealth {
   readonly node: number;
-  /** When the controller last saw the node's lease change. */
-  atUs: number;
+  readonly key: string;
+  /** When it last saw a heartbeat: a renewed lease, or a status that has become Ready again. */
+  heartbeatUs: number;
+  leaseRevision: number;
+  /** The newest version of the node that it has seen, in its watch or in a response; undefined until the node has joined. */
+  object: KeyValue | undefined;
 }
 
 interface NodeMonitorParts {
@@ -35,6 +40,8 @@ interface NodeMonitorParts {
  * controllers, it sees leases through its watch, so an etcd that takes no writes looks like a failure of all nodes. From 1.37 on, it
  * reads the lease through the API first, and marks nothing if that read fails or shows that its watch is behind.
  *
+ * It is the kubelet that makes a node Ready again. This controller then removes the node's taint.
+ *
  * Source: pkg/controller/nodelifecycle, pkg/controller/util/node (MarkPodsNotReady).
  *
  * Model: pods stay on a node that is marked NotReady. Kubernetes would evict them after five minutes.
@@ -43,7 +50,7 @@ export class NodeMonitor {
   private readonly parts: NodeMonitorParts;
   private readonly client: ApiClient;
   /** By the key of the node's lease. */
-  private readonly lastHeartbeats = new Map<string, Heartbeat>();
+  private readonly health = new Map<string, NodeHealth>();
   /** No node is checked until the watch of leases has reached this revision, which a read has shown to exist. */
   private awaitedRevision = 0;
   /** The pods of a prefilled database, which name no node, assigned round robin. Built when the first node is lost. */
@@ -54,25 +61,26 @@ export class NodeMonitor {
     const { simulator } = machine;
     this.parts = parts;
     this.client = newClient();
-    // A new controller gives every node its full grace period, unless the node is NotReady already.
+    // A new controller gives every node its full grace period.
     for (let node = 0; node < parts.nodes; node++) {
       const lease = LEASES + nodeName(node);
-      this.lastHeartbeats.set(lease, {
+      const leaseRevision = apiserver().cache('leases').get(lease)?.modRevision ?? 0;
+      this.health.set(lease, {
         node,
-        atUs: parts.record.marked.has(lease) ? Number.NEGATIVE_INFINITY : simulator.nowUs,
+        key: nodeKey(node),
+        heartbeatUs: simulator.nowUs,
+        leaseRevision,
+        object: undefined,
       });
     }
-    const onLeaseEvent = ({ kv }: WatchEvent): void => {
-      const heartbeat = this.lastHeartbeats.get(kv.key);
-      if (heartbeat !== undefined) heartbeat.atUs = simulator.nowUs;
-    };
+    const onLeaseEvent = ({ kv }: WatchEvent): void => this.sawLease(kv);
     parts.pool.forEvery((each) => machine.isUp && each === apiserver() && each.listen('leases', onLeaseEvent));
     spawn(this.run());
   }
 
   /** Overrides the time of each node's last heartbeat, to set up a cluster as if it had long been running. */
   setLastHeartbeats(atUs: (node: number) => number): void {
-    for (const heartbeat of this.lastHeartbeats.values()) heartbeat.atUs = atUs(heartbeat.node);
+    for (const health of this.health.values()) health.heartbeatUs = atUs(health.node);
   }
 
   private *run(): Process {
@@ -81,30 +89,51 @@ export class NodeMonitor {
       yield* sleep(machine.simulator, NODE_MONITOR_PERIOD_US);
       if (!machine.isUp) return;
       // The workers share one iterator, so each takes the next node when it is free.
-      const nodes = this.lastHeartbeats.entries();
+      const nodes = this.health.entries();
       yield* all(Array.from({ length: apiserver().release.nodeWorkers }, () => this.checkNodes(nodes)));
     }
   }
 
   /** Checks nodes one after another. API calls are rate-limited, so a node's turn may come long after the round began. */
-  private *checkNodes(nodes: Iterable<[lease: string, Heartbeat]>): Process {
-    const { process, record } = this.parts;
-    const { machine, apiserver } = process;
-    const { nodeGraceUs, rereadsNodeLeases } = apiserver().release;
-    const notReady = record.marked;
-    for (const [lease, { node, atUs }] of nodes) {
+  private *checkNodes(nodes: Iterable<[lease: string, NodeHealth]>): Process {
+    const { apiserver } = this.parts.process;
+    const { rereadsNodeLeases } = apiserver().release;
+    for (const [lease, health] of nodes) {
       if (this.awaitedRevision > 0 && apiserver().cache('leases').revision < this.awaitedRevision) return;
-      const isSilent = machine.simulator.nowUs - atUs > nodeGraceUs;
-      if (isSilent) {
+      this.sawNode(health, apiserver().cache('minions').get(health.key));
+      if (health.object === undefined) continue;
+
+      // A restarted apiserver lists its leases, so the renewals from before that cause no event.
+      if (this.isSilent(health)) this.sawLease(apiserver().cache('leases').get(lease));
+      if (this.isSilent(health)) {
         // The lease is read in every round, even if the node is NotReady already.
-        const isConfirmed = !rereadsNodeLeases || (yield* this.confirmSilence(node));
-        if (isConfirmed && !notReady.has(lease)) yield* this.markNotReady(lease, node);
-      } else if (notReady.size > 0 && notReady.delete(lease)) {
-        const isLast = notReady.size === 0;
-        yield* this.markNode(node, false);
-        if (isLast && notReady.size === 0) record.allReadyAgain();
+        const isConfirmed = !rereadsNodeLeases || (yield* this.confirmSilence(health.node));
+        if (isConfirmed && !stateOf<NodeStatus>(health.object).isUnknown) yield* this.markNotReady(health);
       }
+      const { isUnknown, isTainted = false } = stateOf<NodeStatus>(health.object);
+      if (isUnknown !== isTainted) yield* this.followStatus(health, isUnknown);
     }
+  }
+
+  private isSilent({ heartbeatUs }: NodeHealth): boolean {
+    const { nowUs, release } = this.parts.process.apiserver();
+    return nowUs - heartbeatUs > release.nodeGraceUs;
+  }
+
+  private sawLease(lease: KeyValue | undefined): void {
+    const health = lease && this.health.get(lease.key);
+    if (lease === undefined || health === undefined || lease.modRevision <= health.leaseRevision) return;
+    health.leaseRevision = lease.modRevision;
+    health.heartbeatUs = this.client.simulator.nowUs;
+  }
+
+  private sawNode(health: NodeHealth, object: KeyValue | undefined): void {
+    const earlier = health.object;
+    if (object === undefined || object.modRevision <= (earlier?.modRevision ?? 0)) return;
+    health.object = object;
+    this.parts.record.saw(object);
+    if (earlier !== undefined && stateOf<NodeStatus>(earlier).isUnknown && !stateOf<NodeStatus>(object).isUnknown)
+      health.heartbeatUs = this.client.simulator.nowUs;
   }
 
   /** Whether a read through the API shows the same lease as the controller's watch does. */
@@ -120,23 +149,30 @@ export class NodeMonitor {
     return false;
   }
 
-  /** Writes the node's status, marks its pods, and writes the node again for the taint that keeps new pods away. */
-  private *markNotReady(lease: string, node: number): Process {
-    const { record } = this.parts;
-    record.marked.add(lease);
-    record.markedNode(lease);
-    yield* this.markNode(node, true);
-    for (const pod of this.podsOn(node)) yield* this.markPod(pod, node);
-    yield* this.markNode(node, true);
+  /** Sets the node's Ready condition to Unknown. After a failure it reads the node, and the next round tries again. */
+  private *markNotReady(health: NodeHealth): Process {
+    if (yield* this.writeNode(health, (state) => ({ ...state, isUnknown: true }), health.object!.modRevision)) return;
+    const result = yield* this.client.call((call) => call.get('minions', nodeName(health.node)));
+    if (result.kind === 'ok') this.sawNode(health, result.object);
   }
 
-  private markNode(node: number, isUnknown: boolean): Process<unknown> {
-    const change = { change: () => ({ node, isUnknown }), sizeOf: () => SIZE_BYTES.node };
-    return this.client.call((call) => call.update<NodeStatus>('minions', nodeName(node), change));
+  /** Marks the pods of a NotReady node and taints it, or removes the taint of a Ready node. The next round repeats what has failed. */
+  private *followStatus(health: NodeHealth, isUnknown: boolean): Process {
+    if (isUnknown) for (const pod of this.podsOn(health.node)) if (!(yield* this.markPod(pod, health.node))) return;
+    yield* this.writeNode(health, (state) => ({ ...state, isTainted: state.isUnknown }));
   }
 
-  private *markPod(pod: KeyValue, node: number): Process {
-    if (!isReady(pod)) return;
+  /** @param seen the expected revision of the node; default: any @returns whether the write succeeded */
+  private *writeNode(health: NodeHealth, change: (state: NodeStatus) => NodeStatus, seen?: number): Process<boolean> {
+    const update = { seen, change, sizeOf: () => SIZE_BYTES.node };
+    const result = yield* this.client.call((call) => call.update('minions', nodeName(health.node), update));
+    if (result.kind === 'ok') this.sawNode(health, result.object);
+    return result.kind === 'ok';
+  }
+
+  /** @returns false if the write has failed */
+  private *markPod(pod: KeyValue, node: number): Process<boolean> {
+    if (!isReady(pod)) return true;
     const known = stateOf<PodState>(pod);
     // A prefilled pod has no fields yet.
     const initialFields = known.node === PREFILLED ? { ...known, node, prefilledBytes: pod.value.sizeBytes } : {};
@@ -144,6 +180,7 @@ export class NodeMonitor {
     const name = pod.key.slice(PODS.length);
     const result = yield* this.client.call((call) => call.update('pods', name, { change, sizeOf: SIZE_BYTES.pod }));
     if (result.kind === 'ok') this.parts.record.markedPod();
+    return result.kind !== 'failed';
   }
 
   private podsOn(node: number): readonly KeyValue[] {

@@ -4,6 +4,7 @@
  * reported while they grow, marked `SO_FAR`. A `Stopwatch` reports its total time when the run ends.
  */
 
+import type { KeyValue } from '../../api/index.js';
 import type { ComponentEvent } from '../events.js';
 import { ALL_NODES_READY, leaseLostNote } from '../notes.js';
 import { Signal } from '../signal.js';
@@ -11,6 +12,7 @@ import { Stopwatch } from '../stopwatch.js';
 import { SO_FAR, type WorkloadEnv } from '../workload.js';
 import { ApiRecord } from './api-record.js';
 import { ApiserverRecord } from './apiserver-record.js';
+import { stateOf } from './object-state.js';
 import { TrafficRecord } from './traffic-record.js';
 
 /** The metrics of a cluster. */
@@ -150,13 +152,14 @@ export class LeaderRecord {
   }
 }
 
-/** The nodes that were marked NotReady. Counts from `begin` on. */
+/** The nodes that etcd has stored as NotReady. Counts from `begin` on. */
 export class NodeRecord {
-  /** The leases of the nodes that are marked now. The marks outlast the controller manager that made them. */
-  readonly marked = new Set<string>();
+  /** The keys of the nodes that are marked now. */
+  private readonly marked = new Set<string>();
   private readonly env: WorkloadEnv;
   private isCounting = false;
-  private readonly everMarked = new Set<string>();
+  /** The newest known revision of each node that has ever been marked. */
+  private readonly everMarked = new Map<string, number>();
   /** Runs while at least one node is marked. */
   private readonly notReady: Stopwatch;
   private markedPods = 0;
@@ -172,9 +175,23 @@ export class NodeRecord {
     this.notReady.runWhile(false);
   }
 
-  markedNode(node: string): void {
-    if (!this.isCounting) return;
-    this.env.report('nodes_not_ready', 'count', this.everMarked.add(node).size, SO_FAR);
+  /** Takes a version of a node from a watch cache or a response. Versions may come more than once, and out of order. */
+  saw(node: KeyValue): void {
+    const { key, modRevision } = node;
+    const { isUnknown } = stateOf<{ readonly isUnknown: boolean }>(node);
+    const knownRevision = this.everMarked.get(key);
+    if (!this.isCounting || (knownRevision === undefined ? !isUnknown : modRevision <= knownRevision)) return;
+    this.everMarked.set(key, modRevision);
+    if (isUnknown) this.mark(key);
+    else if (this.marked.delete(key) && this.marked.size === 0) {
+      this.notReady.stop();
+      this.env.note(ALL_NODES_READY);
+    }
+  }
+
+  private mark(key: string): void {
+    this.marked.add(key);
+    this.env.report('nodes_not_ready', 'count', this.everMarked.size, SO_FAR);
     if (this.notReady.isRunning) return;
     this.notReady.start();
     this.env.note('the first node is marked NotReady');
@@ -182,13 +199,6 @@ export class NodeRecord {
 
   markedPod(): void {
     if (this.isCounting) this.markedPods++;
-  }
-
-  /** No node is marked any more. */
-  allReadyAgain(): void {
-    if (!this.notReady.isRunning) return;
-    this.notReady.stop();
-    this.env.note(ALL_NODES_READY);
   }
 
   report(): void {
