@@ -10,6 +10,7 @@ import { type Process, type Simulator, sleep, wait } from '../../../engine/index
 import type { ApiCaller, ApiVerb } from '../events.js';
 import type { RequestKind } from '../open-requests.js';
 import { RateLimitClock } from '../rate-limit.js';
+import type { Signal } from '../signal.js';
 import { ApiCall, type ApiCallResult } from './api-call.js';
 import { MAX_RETRIES } from './api-watch.js';
 import type { Apiserver } from './apiserver.js';
@@ -37,12 +38,20 @@ export interface CallEnd {
   readonly tookUs: number;
 }
 
+/** A long-lived connection that decides by itself when to give up a silent apiserver. */
+export interface KeptConnection {
+  /** Set while the apiserver is silent. It fires when the connection is closed, which fails all of its calls. */
+  readonly closed: Signal | undefined;
+  receivedFrame(from: Apiserver): void;
+}
+
 interface ApiClientParts {
   readonly simulator: Simulator;
   readonly caller: ApiCaller;
   /** The apiserver that gets the next call. */
   readonly apiserver: () => Apiserver;
   readonly record: CallObserver;
+  readonly keptConnection?: KeptConnection;
   /** Whether the caller has power and a network; default: always. */
   readonly isOn?: () => boolean;
   /** The calling process, if its CPU work shares the apiserver's machine. */
@@ -88,10 +97,14 @@ const RETRY_US = 2_000_000;
  *
  * Source: apimachinery/pkg/util/net/http.go (readIdleTimeoutSeconds, pingTimeoutSeconds).
  */
-const SILENCE_US = { connecting: 5_000_000, connected: 45_000_000 } as const;
+export const SILENCE_US = { connecting: 5_000_000, connected: 45_000_000 } as const;
 
 const UNREACHABLE: ApiCallResult = { kind: 'failed', cause: 'unreachable' };
 const TIMED_OUT: ApiCallResult = { kind: 'failed', cause: 'timeout' };
+/**
+ * Model: API Priority and Fairness always tells a rejected caller to retry after 1 s. A real API server doubles this Retry-After, up
+ * to 32 s, while it keeps rejecting calls. After a long overload, real calls therefore finish later.
+ */
 const THROTTLED: ApiCallResult = { kind: 'failed', cause: 'throttled', retryAfterUs: 1_000_000 };
 
 /** The metrics to which every call contributes. */
@@ -190,9 +203,12 @@ export class ApiClient {
     const answer = yield* wait<ApiCallResult | undefined>((done) =>
       apiserver.accept(this.serveAttempt(call, handler), done),
     );
-    if (answer === undefined && apiserver.isSilent) {
-      const silenceUs = isUser(this.parts.caller) ? SILENCE_US.connecting : SILENCE_US.connected;
-      yield* apiserver.hungUp.waitAtMost(this.simulator, Math.min(silenceUs, call.callerTimeLeftUs));
+    const { caller, keptConnection } = this.parts;
+    if (answer !== undefined) keptConnection?.receivedFrame(apiserver);
+    else if (apiserver.isSilent) {
+      const silenceUs = isUser(caller) ? SILENCE_US.connecting : SILENCE_US.connected;
+      const closed = keptConnection?.closed ?? apiserver.hungUp;
+      yield* closed.waitAtMost(this.simulator, Math.min(silenceUs, call.callerTimeLeftUs));
     }
     connection?.give(1);
     return answer ?? UNREACHABLE;

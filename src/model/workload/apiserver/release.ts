@@ -138,6 +138,11 @@ export interface Release {
    * Source: pkg/kubelet/status/status_manager.go.
    */
   readonly deletesPodsAtOnce: boolean;
+  /**
+   * Whether a kubelet closes its connection after two failed heartbeats. Newer kubelets rely on HTTP/2 pings instead.
+   * Source: cmd/kubelet/app/server.go (onHeartbeatFailure), kubernetes/kubernetes#108107.
+   */
+  readonly reconnectsAfterFailedHeartbeats: boolean;
   /** A kubelet's rate limit: QPS and burst. Source: pkg/kubelet/apis/config/v1beta1/defaults.go. */
   readonly kubeletLimit: { readonly perSec: number; readonly burst: number };
   /** A node counts as lost when its lease has not changed for this long. Source: pkg/controller/nodelifecycle/config/v1alpha1. */
@@ -193,6 +198,7 @@ export const KUBERNETES_1_20: Release = {
   ticksDuringRenewals: false,
   leaseCallRatio: 1,
   deletesPodsAtOnce: false,
+  reconnectsAfterFailedHeartbeats: true,
   kubeletLimit: { perSec: 5, burst: 10 },
   nodeGraceUs: 40_000_000,
   nodeWorkers: 1,
@@ -238,6 +244,7 @@ const KUBERNETES_1_34: Release = {
   ticksDuringRenewals: true,
   leaseCallRatio: 0.5,
   deletesPodsAtOnce: true,
+  reconnectsAfterFailedHeartbeats: false,
   kubeletLimit: { perSec: 50, burst: 100 },
   nodeGraceUs: 50_000_000,
   nodeWorkers: 8,

@@ -6,13 +6,14 @@
 import { type Process, type Simulator, type Stream, sleep, spawn } from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
 import type { ApiCall, ApiCallResult } from '../apiserver/api-call.js';
-import { ApiClient } from '../apiserver/api-client.js';
+import { ApiClient, SILENCE_US } from '../apiserver/api-client.js';
 import { ApiWatch } from '../apiserver/api-watch.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
 import type { Release } from '../apiserver/release.js';
 import type { PowerLoss, WorkloadEnv } from '../workload.js';
 import type { ApiserverPool } from './apiserver-pool.js';
 import { EventRecorder } from './event-recorder.js';
+import { KubeletConnection } from './kubelet-connection.js';
 import type { LoadBalancer } from './load-balancer.js';
 import { type PodState, SIZE_BYTES, stateOf } from './object-state.js';
 import { type PodHost, PodWorker } from './pod-worker.js';
@@ -68,10 +69,10 @@ class Kubelet {
   private reportedUs = 0;
   /** Offset of its timers, µs. */
   private readonly phaseUs: number;
-  private apiserver: Apiserver;
+  readonly connection: KubeletConnection;
   private readonly heartbeats: ApiClient;
   private readonly watch: ApiWatch;
-  /** Whether its watch has never been open. */
+  /** True until the constructor ends. The pods that exist by then are running already, and get a worker only when they change. */
   private isNew = true;
   private readonly pods = new Map<string, PodWorker>();
   /** Made when the first pod comes. */
@@ -87,17 +88,19 @@ class Kubelet {
     this.phaseUs = parts.phases.below(KUBELET.statusSweepUs);
     // Spread evenly, and so that the nodes of one zone do not share an apiserver.
     const { apiservers } = parts.pool;
-    this.apiserver = apiservers[(number + Math.floor(number / apiservers.length)) % apiservers.length]!;
+    const first = apiservers[(number + Math.floor(number / apiservers.length)) % apiservers.length]!;
+    this.connection = new KubeletConnection(first, this);
     this.heartbeats = this.newClient('heartbeat');
     this.watch = new ApiWatch({
       simulator: parts.simulator,
       resource: 'pods',
-      apiserver: this.connection,
+      apiserver: this.apiserver,
       record: parts.records.apiservers.clientWatch,
       isOn: this.isOn,
       opened: (apiserver) => this.catchUp(apiserver),
     });
     this.watch.open();
+    this.isNew = false;
   }
 
   /** Starts the timers at random phases. @returns the time of the previous renewal, had the kubelet always been running */
@@ -116,7 +119,7 @@ class Kubelet {
   /** Model: when power returns to a node, its pods continue in their previous state. In reality, all containers restart. */
   switchOn(): void {
     this.isUp = true;
-    this.reconnect();
+    this.connection.reconnect();
   }
 
   switchOff(): void {
@@ -174,8 +177,8 @@ class Kubelet {
         return true;
       }
       if (result.kind === 'conflict') yield* this.readLease();
-      // Source: pkg/kubelet (onRepeatedHeartbeatFailure closes all connections).
-      else if (attempt > 0 && this.isUp) this.reconnect();
+      else if (attempt > 0 && this.isUp && this.parts.release.reconnectsAfterFailedHeartbeats)
+        this.connection.reconnect();
     }
     return false;
   }
@@ -215,7 +218,7 @@ class Kubelet {
   }
 
   private isMarkedUnknown(): boolean {
-    const known = this.apiserver.cache('minions').get(this.nodeKey);
+    const known = this.connection.apiserver.cache('minions').get(this.nodeKey);
     return known !== undefined && stateOf<NodeStatus>(known).isUnknown;
   }
 
@@ -225,31 +228,37 @@ class Kubelet {
 
   private readonly isOn = (): boolean => this.isUp;
 
-  /** The apiserver for the next call. A kubelet stays with one, even if unready or without power, until that closes the connection. */
-  private readonly connection = (): Apiserver => {
-    if (!this.apiserver.accepts && !this.apiserver.isSilent) this.apiserver = this.parts.connect(this.apiserver);
-    return this.apiserver;
-  };
+  private readonly apiserver = (): Apiserver => this.connection.forNextCall();
 
-  private reconnect(): void {
-    this.apiserver = this.parts.connect(this.apiserver);
+  chooseApiserver(last: Apiserver): Apiserver {
+    return this.parts.connect(last);
+  }
+
+  reconnected(): void {
     this.watch.open();
+  }
+
+  /** An apiserver has lost power. If it was shutting down, only the kubelet's watch may still be there. */
+  noticeSilenceOf(apiserver: Apiserver): void {
+    if (this.connection.apiserver === apiserver) this.connection.fellSilent();
+    else if (this.isAt(apiserver))
+      this.parts.simulator.schedule(SILENCE_US.connected, () => this.isAt(apiserver) && this.watch.open(), undefined);
   }
 
   /** After the watch has reopened, applies the pod changes that the kubelet missed. */
   private catchUp(apiserver: Apiserver): void {
-    if (this.isNew) {
-      this.isNew = false;
-      return;
-    }
+    if (this.isNew) return;
     const cache = apiserver.cache('pods');
-    for (const key of [...this.pods.keys()]) if (cache.get(key) === undefined) this.podChanged(key, undefined);
+    // A cache that is behind the kubelet may not have received a pod yet, which does not mean that the pod was deleted.
+    for (const [key, { revision }] of [...this.pods])
+      if (cache.get(key) === undefined && cache.revision > revision) this.podChanged(key, undefined);
     for (const pod of this.parts.pool.podsOn(apiserver, this.number)) this.podChanged(pod.key, pod);
   }
 
   private newClient(caller: 'heartbeat' | 'kubelet'): ApiClient {
     const { simulator, records, release } = this.parts;
-    const parts = { simulator, caller, record: records.api, isOn: this.isOn, apiserver: this.connection };
+    const { isOn, apiserver, connection: keptConnection } = this;
+    const parts = { simulator, caller, record: records.api, isOn, apiserver, keptConnection };
     return new ApiClient(caller === 'kubelet' ? { ...parts, limit: release.kubeletLimit } : parts);
   }
 
@@ -296,13 +305,18 @@ export class Nodes {
     return this.kubelets.map((kubelet) => kubelet.startHeartbeats());
   }
 
-  /** Tells the nodes whose watches are at this apiserver about their pods. */
+  /** Tells the nodes whose watches are at this apiserver about their pods, and about the apiserver's silence. */
   private watch(apiserver: Apiserver): void {
     apiserver.listen('pods', ({ type, kv, previous }) => {
       const known = type === 'put' ? kv : previous;
       const node = known === undefined ? undefined : stateOf<PodState>(known).node;
       const kubelet = node === undefined ? undefined : this.kubelets[node];
-      if (kubelet?.isAt(apiserver)) kubelet.podChanged(kv.key, type === 'put' ? kv : undefined);
+      if (!kubelet?.isAt(apiserver)) return;
+      kubelet.connection.receivedFrame(apiserver);
+      kubelet.podChanged(kv.key, type === 'put' ? kv : undefined);
+    });
+    apiserver.fellSilent.whenFired(() => {
+      for (const kubelet of this.kubelets) kubelet.noticeSilenceOf(apiserver);
     });
   }
 

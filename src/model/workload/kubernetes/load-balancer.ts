@@ -21,6 +21,9 @@ interface LoadBalancerParts {
  * Model: every user call opens a new connection through the load balancer, as kubectl does. A client that keeps its connection
  * open, such as a Kubernetes operator, stays with an unready API server until that server is restarted. Set `users.apiserver` to
  * simulate such a client.
+ *
+ * Model: the load balancer never closes existing connections, as with HAProxy's defaults. One that closes them when a health check
+ * fails moves the kubelets away from an API server that has lost etcd, so their nodes would stay Ready.
  */
 export class LoadBalancer {
   private readonly parts: LoadBalancerParts;

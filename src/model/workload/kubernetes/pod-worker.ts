@@ -30,6 +30,8 @@ export interface PodHost {
  * varies, and can include pulling images.
  */
 export class PodWorker {
+  /** The revision of the newest version of the pod that the kubelet has seen. */
+  revision = 0;
   private readonly key: string;
   private readonly host: PodHost;
   private readonly deleting = new Signal();
@@ -49,6 +51,8 @@ export class PodWorker {
 
   /** Handles a new version of the pod from the kubelet's watch. The first call starts the worker. */
   changed(pod: KeyValue): void {
+    if (pod.modRevision < this.revision) return;
+    this.revision = pod.modRevision;
     const state = stateOf<PodState>(pod);
     if (this.state === undefined) spawn(this.run(state));
     this.state = state;
