@@ -14,6 +14,10 @@ export interface RequestKind {
   readonly counter: 'unanswered' | 'api_calls_unanswered' | undefined;
   /** Whether these are a user's calls of the Kubernetes API, which `user_calls_unanswered` counts too. */
   readonly isUsers?: boolean;
+  /** Whether these are the starts of pods, which `pods_never_started` counts. */
+  readonly isPod?: boolean;
+  /** Whether their caller has given up on them. They are then unanswered, however short their wait is. */
+  readonly isAbandoned?: boolean;
   /** Whether these requests wait in the client, and have not been sent. They say nothing about whether etcd is available. */
   readonly isQueued?: boolean;
   /** The names of the latency metrics that include the request's duration. `*` is a wildcard. */

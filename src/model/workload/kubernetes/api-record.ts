@@ -1,13 +1,11 @@
 /*
  * The metrics of Kubernetes API calls: `api_*` covers all callers, and `user_*` only the cluster's users, without Kubernetes'
- * own components. Counts are also reported while they grow, marked `SO_FAR`. `env.openRequests` is the run's list of work in
- * flight, from which it learns what never finished.
+ * own components. Counts are also reported while they grow, marked `SO_FAR`.
  */
 
 import type { ApiCall, ApiCallResult } from '../apiserver/api-call.js';
 import { type CallEnd, type CallObserver, isUser } from '../apiserver/api-client.js';
 import type { ApiCaller, ApiFailure, ApiVerb } from '../events.js';
-import type { RequestKind } from '../open-requests.js';
 import { SO_FAR, type WorkloadEnv } from '../workload.js';
 import type { Waits } from './lead-in.js';
 import { SLOW_CALL_US } from './timing.js';
@@ -37,9 +35,7 @@ const LABELS: Readonly<Record<ApiVerb, string>> = {
   delete: 'DELETE',
 };
 
-const POD_START: RequestKind = { name: 'pod start', counter: undefined, latencies: ['pod_start'], errors: [] };
-
-/** Records the latencies and failures of Kubernetes API calls, and how long pods take to start. Counts from `begin` on. */
+/** Records the latencies and failures of Kubernetes API calls. Counts from `begin` on. */
 export class ApiRecord implements CallObserver, Waits {
   slowestCallUs = 0;
   /** The longest time for which a client's token bucket was not full. This and `slowestCallUs` also count before `begin`. */
@@ -105,19 +101,6 @@ export class ApiRecord implements CallObserver, Waits {
     if (failure !== undefined) this.count('user_calls_failed', `${verb} ${failure}`);
     if (isSlow) this.count('user_calls_over_1s', verb);
     env.observe('user_latency', 'ms', tookUs / 1000);
-  }
-
-  /** Records the start-up time of a pod whose status has just become Running. */
-  podStarted(createdUs: number): void {
-    if (!this.isCounting) return;
-    const { simulator, openRequests } = this.env;
-    openRequests.ended(openRequests.sent(POD_START, createdUs), true);
-    this.env.observe('pod_start', 's', (simulator.nowUs - createdUs) / 1e6);
-  }
-
-  /** Registers a pod that is still not running when the run ends, as a start that never finished. */
-  podWaits(createdUs: number): void {
-    this.env.openRequests.sent(POD_START, createdUs);
   }
 
   report(): void {

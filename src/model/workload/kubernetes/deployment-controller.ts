@@ -11,7 +11,7 @@ import type { ApiClient } from '../apiserver/api-client.js';
 import { retryQueue } from '../apiserver/work-queue.js';
 import { EventRecorder } from './event-recorder.js';
 import type { Informer } from './informer.js';
-import { type DeploymentState, type ReplicaSetState, SIZE_BYTES, stateOf } from './object-state.js';
+import { type DeploymentState, type ReplicaSetState, replicaSetName, SIZE_BYTES, stateOf } from './object-state.js';
 import { WORKERS } from './timing.js';
 
 const DEPLOYMENTS = '/registry/deployments/';
@@ -74,8 +74,7 @@ export class DeploymentController {
       generation: 1,
       status: { observed: 0, replicas: 0, ready: 0 },
     };
-    // A template's hash has ten characters.
-    const name = `${key.slice(DEPLOYMENTS.length)}-${String(deployment.template).padStart(10, '0')}`;
+    const name = replicaSetName(key.slice(DEPLOYMENTS.length), deployment.template);
     const result = yield* this.client.call((call) =>
       call.create('replicasets', { name, state, sizeBytes: SIZE_BYTES.replicaSet(state) }),
     );

@@ -264,7 +264,7 @@ class Kubelet {
 
   private newPodHost(): PodHost {
     const { simulator, records, runtimeUs } = this.parts;
-    const record = records.api;
+    const record = records.pods;
     return {
       client: this.newClient('kubelet'),
       events: new EventRecorder(this.newClient('kubelet')),

@@ -7,7 +7,7 @@
 import { type OptionValues, type Process, type Simulator, sleep } from '../../../engine/index.js';
 import { KUBERNETES_RELEASES } from '../apiserver/release.js';
 import type { OPTIONS } from './options.js';
-import { KUBELET } from './timing.js';
+import { KUBELET, longestKubeletWaitUs } from './timing.js';
 
 /** The longest waits so far, from which the length of the lead-in is estimated. */
 export interface Waits {
@@ -54,7 +54,7 @@ function longestTimersUs({
   jobsPerSec,
   jobDurationUs,
 }: OptionValues<typeof OPTIONS>): number {
-  const startUs = KUBELET.volumePollUs + containerRuntimeUs + KUBELET.relistUs;
+  const startUs = longestKubeletWaitUs(containerRuntimeUs);
   const jobUs = jobsPerSec === undefined ? 0 : jobDurationUs + KUBELET.relistUs;
   return startUs + Math.max(jobUs, KUBERNETES_RELEASES[version].deletesPodsAtOnce ? 0 : KUBELET.statusSweepUs);
 }

@@ -63,6 +63,11 @@ export interface ReplicaSetState {
   readonly status: ReplicaSetStatus;
 }
 
+/** The name of a Deployment's ReplicaSet. A template's hash has ten characters. */
+export function replicaSetName(deployment: string, template: number): string {
+  return `${deployment}-${String(template).padStart(10, '0')}`;
+}
+
 export interface ReplicaSetStatus {
   /** The generation that the controller has acted on; 0 = none yet. */
   readonly observed: number;

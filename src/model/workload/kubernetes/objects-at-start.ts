@@ -16,6 +16,7 @@ import {
   type JobState,
   type PodState,
   type ReplicaSetState,
+  replicaSetName,
   SIZE_BYTES,
 } from './object-state.js';
 import { PODS } from './pods.js';
@@ -101,7 +102,7 @@ export class RunningObjects {
       generation: 1,
       status: { observed: 1, replicas, ready: replicas },
     };
-    const setName = `${name}-${'1'.padStart(10, '0')}`;
+    const setName = replicaSetName(name, 1);
     const pods = Array.from({ length: replicas }, (_, pod) => `${setName}-${String(pod + 1).padStart(5, 'a')}`);
     for (const pod of pods) yield this.pod(pod, `/registry/replicasets/${setName}`);
     yield { resource: 'replicasets', name: setName, state: set, sizeBytes: SIZE_BYTES.replicaSet(set) };

@@ -15,7 +15,7 @@ export const OPTIONS = {
     help: 'the Kubernetes release; 1.20 and 1.34 were measured, and the others are derived from the source code',
   },
   nodes: { type: 'whole-number', min: 0, max: 50_000, default: 100, help: 'number of nodes' },
-  pods: { type: 'rate', optional: 'none', help: 'pods created per second; as many are deleted' },
+  pods: { type: 'rate', optional: 'none', help: 'pods requested per second; as many are deleted' },
   replicas: {
     type: 'whole-number',
     min: 0,

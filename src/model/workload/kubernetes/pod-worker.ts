@@ -2,9 +2,9 @@ import { type Process, type Simulator, sleep, spawn, wait } from '../../../engin
 import type { KeyValue } from '../../api/index.js';
 import type { ApiClient } from '../apiserver/api-client.js';
 import { Signal } from '../signal.js';
-import type { ApiRecord } from './api-record.js';
 import type { EventRecorder } from './event-recorder.js';
 import { type PodState, SIZE_BYTES, stateOf } from './object-state.js';
+import type { PodRecord } from './pod-record.js';
 import { PODS } from './pods.js';
 import { KUBELET } from './timing.js';
 
@@ -13,7 +13,7 @@ export interface PodHost {
   readonly client: ApiClient;
   readonly events: EventRecorder;
   readonly simulator: Simulator;
-  readonly record: ApiRecord;
+  readonly record: PodRecord;
   /** Time that the container runtime needs to start or stop a pod. */
   readonly runtimeUs: number;
   /** The time until the next tick of one of the kubelet's timers, µs. */
@@ -74,7 +74,7 @@ export class PodWorker {
     yield* this.terminatePod();
   }
 
-  private *startPod({ createdUs, runsForUs }: PodState): Process {
+  private *startPod({ owner, createdUs, runsForUs }: PodState): Process {
     const { simulator, runtimeUs, record } = this.host;
     spawn(this.updateStatus({ phase: 'starting' }));
     yield* sleep(simulator, KUBELET.volumePollUs + runtimeUs);
@@ -82,7 +82,7 @@ export class PodWorker {
     yield* this.nextTick(KUBELET.relistUs);
     yield* this.updateStatus({ phase: 'running' });
     if (this.isGone) return;
-    record.podStarted(createdUs);
+    record.started(owner ?? this.key, createdUs);
     if (runsForUs === undefined) return;
     yield* sleep(simulator, runsForUs);
     yield* this.nextTick(KUBELET.relistUs);

@@ -13,6 +13,7 @@ import { SO_FAR, type WorkloadEnv } from '../workload.js';
 import { ApiRecord } from './api-record.js';
 import { ApiserverRecord } from './apiserver-record.js';
 import { stateOf } from './object-state.js';
+import { type IdleWaits, PodRecord } from './pod-record.js';
 import { TrafficRecord } from './traffic-record.js';
 
 /** The metrics of a cluster. */
@@ -22,11 +23,12 @@ export class Records {
   readonly apiservers: ApiserverRecord;
   readonly leaders: LeaderRecord;
   readonly nodes: NodeRecord;
+  readonly pods: PodRecord;
   /** Fires the first time that both components have a leader. */
   readonly allElected = new Signal();
   private readonly env: WorkloadEnv;
 
-  constructor(env: WorkloadEnv) {
+  constructor(env: WorkloadEnv, idleWaits: IdleWaits) {
     this.env = env;
     this.apiservers = new ApiserverRecord(env);
     this.traffic = new TrafficRecord(env, this.apiservers);
@@ -35,11 +37,12 @@ export class Records {
       if (this.leaders.allHaveLeaders && !this.allElected.fired) this.allElected.fire();
     });
     this.nodes = new NodeRecord(env);
+    this.pods = new PodRecord(env, idleWaits);
   }
 
   /** Starts measuring, and reports all metrics when the run ends. */
   begin(): void {
-    const all = [this.traffic, this.api, this.apiservers, this.leaders, this.nodes];
+    const all = [this.traffic, this.api, this.apiservers, this.leaders, this.nodes, this.pods];
     for (const record of all) record.begin();
     this.env.atEnd(() => {
       for (const record of all) record.report();

@@ -1,18 +1,15 @@
 /*
  * The load from a Kubernetes cluster's users: *churn* (pods, Deployments or jobs that are created at a steady rate, and deleted
- * after their lifetime), lists of all pods, and a rollout of the *standing* Deployments, which exist for the whole run. A
- * Deployment's `template` is the version number of its pod template.
+ * after their lifetime), and lists of all pods.
  */
 
 import { type Process, type Simulator, sleep, spawn } from '../../../engine/index.js';
-import type { WatchEvent } from '../../api/index.js';
 import type { ApiClient } from '../apiserver/api-client.js';
+import { keyOf } from '../apiserver/resource-keys.js';
 import { CLIENT_LIST_LIMIT } from '../apiserver/timing.js';
-import { Stopwatch } from '../stopwatch.js';
-import type { WorkloadEnv } from '../workload.js';
-import type { ApiserverPool } from './apiserver-pool.js';
-import { type DeploymentState, type JobState, SIZE_BYTES, stateOf } from './object-state.js';
-import { NAMESPACES, type ObjectToCreate, type RunningObjects, standingName } from './objects-at-start.js';
+import { type DeploymentState, type JobState, replicaSetName, SIZE_BYTES } from './object-state.js';
+import { NAMESPACES, type ObjectToCreate, type RunningObjects } from './objects-at-start.js';
+import type { PodRecord } from './pod-record.js';
 import { createPod, deletePod, PODS } from './pods.js';
 
 interface ChurnOptions {
@@ -33,6 +30,10 @@ interface Churn {
   readonly kind: string;
   readonly perSec: number;
   readonly lifetimeUs: number;
+  /** How many pods each object requests. */
+  readonly podCount: number;
+  /** The key under which `PodRecord` knows the pods of an object. */
+  podSource(name: string): string;
   /** @returns whether there is anything to delete */
   create(client: ApiClient, name: string): Process<boolean>;
   delete(client: ApiClient, name: string): Process<unknown>;
@@ -43,12 +44,14 @@ interface Churn {
 export class Users {
   private readonly simulator: Simulator;
   private readonly options: ChurnOptions;
+  private readonly pods: PodRecord;
   private readonly churns: readonly Churn[];
   /** The objects from `createdEarlier`, each with its remaining lifetime at `start`. */
   private readonly earlier: { readonly churn: Churn; readonly name: string; readonly leftUs: number }[] = [];
   private created = 0;
 
-  constructor(simulator: Simulator, options: ChurnOptions) {
+  constructor(simulator: Simulator, options: ChurnOptions, pods: PodRecord) {
+    this.pods = pods;
     this.simulator = simulator;
     this.options = options;
     this.churns = churnsOf(options);
@@ -80,9 +83,14 @@ export class Users {
 
   private *createThenDelete(client: ApiClient, churn: Churn): Process {
     const name = this.newName(churn.kind);
-    if (!(yield* churn.create(client, name))) return;
-    yield* sleep(this.simulator, churn.lifetimeUs);
-    yield* churn.delete(client, name);
+    const source = churn.podSource(name);
+    this.pods.expect(source, churn.podCount);
+    this.pods.requested(source, churn.podCount);
+    if (yield* churn.create(client, name)) {
+      yield* sleep(this.simulator, churn.lifetimeUs);
+      yield* churn.delete(client, name);
+    }
+    this.pods.abandoned(source);
   }
 
   private newName(kind: string): string {
@@ -101,6 +109,8 @@ function churnsOf(options: ChurnOptions): readonly Churn[] {
 function podChurn(perSec: number, { podLifetimeUs }: ChurnOptions): Churn {
   return {
     kind: 'pod',
+    podCount: 1,
+    podSource: (name) => PODS + name,
     perSec,
     lifetimeUs: podLifetimeUs,
     *create(client, name) {
@@ -111,13 +121,21 @@ function podChurn(perSec: number, { podLifetimeUs }: ChurnOptions): Churn {
   };
 }
 
-/** A Service is created before its Deployment, and deleted after it. */
+/**
+ * A Service is created before its Deployment, and deleted after it.
+ *
+ * Model: creating a Service takes one write. A real API server first stores the Service's cluster IP, and holds a lock meanwhile, so it
+ * creates at most one Service per etcd write latency. With an RTT of 200 ms, ten Services per second for 15 s took 11 s each on
+ * average, whereas no simulated call takes over 0.5 s.
+ */
 function deploymentChurn(podsPerSec: number, { replicas, services, podLifetimeUs }: ChurnOptions): Churn {
   const status = { observed: 0, replicas: 0, updated: 0, ready: 0 };
   const state: DeploymentState = { template: 1, replicas, revision: 0, status };
   const sizeBytes = SIZE_BYTES.deployment(state);
   return {
     kind: 'web',
+    podCount: replicas,
+    podSource: (name) => keyOf('replicasets', replicaSetName(name, state.template)),
     perSec: podsPerSec / replicas,
     lifetimeUs: podLifetimeUs,
     *create(client, name) {
@@ -139,6 +157,8 @@ function jobChurn(perSec: number, { jobDurationUs, podLifetimeUs }: ChurnOptions
   const state: JobState = { active: 0, isComplete: false, runsForUs: jobDurationUs };
   return {
     kind: 'job',
+    podCount: 1,
+    podSource: (name) => keyOf('jobs', name),
     perSec,
     lifetimeUs: jobDurationUs + podLifetimeUs,
     *create(client, name) {
@@ -159,46 +179,4 @@ export function atRate(simulator: Simulator, perSec: number, run: (count: number
     simulator.scheduleAt(startUs + Math.round(((count + 1) * 1e6) / perSec), next, count + 1);
   };
   next(0);
-}
-
-/** Deployments begin with template 1. */
-const NEW_TEMPLATE = 2;
-
-/** Gives all permanent Deployments a new template at once, and reports how long it takes until only new pods run. */
-export function rollOut(
-  env: WorkloadEnv,
-  client: ApiClient,
-  { deployments, pool }: { readonly deployments: number; readonly pool: ApiserverPool },
-): void {
-  const rollout = new Stopwatch(env, 'rollout').runWhile(deployments > 0);
-  const left = new Set(Array.from({ length: deployments }, (_, i) => `/registry/deployments/${standingName(i)}`));
-  const endTransient = env.beginTransient?.();
-  env.atEnd(() => env.report('rollout_left', 'count', left.size));
-  const changed = ({ type, kv }: WatchEvent): void => {
-    if (type === 'delete' || !left.has(kv.key)) return;
-    const { template, replicas, status } = stateOf<DeploymentState>(kv);
-    const isDone =
-      template === NEW_TEMPLATE &&
-      status.observed === template &&
-      status.updated === replicas &&
-      status.replicas === replicas &&
-      status.ready === replicas;
-    if (!isDone) return;
-    left.delete(kv.key);
-    if (left.size > 0) return;
-    endTransient?.();
-    rollout.stop();
-    env.note('every Deployment runs its new version');
-  };
-  pool.forEvery((apiserver) => apiserver.listen('deployments', changed));
-  const update = (number: number): Process<unknown> =>
-    client.callWithRetries((call) =>
-      call.update<DeploymentState>('deployments', standingName(number), {
-        // A call that has timed out may have been committed, and applying the same manifest again changes nothing.
-        change: (state) => (state.template === NEW_TEMPLATE ? undefined : { ...state, template: NEW_TEMPLATE }),
-        sizeOf: SIZE_BYTES.deployment,
-      }),
-    );
-  env.note(`${deployments} ${deployments === 1 ? 'Deployment gets' : 'Deployments get'} a new version`);
-  for (let i = 0; i < deployments; i++) spawn(update(i));
 }
