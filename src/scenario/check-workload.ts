@@ -6,11 +6,13 @@
  */
 
 import { type OptionValues, optionProblems, optionValues } from '../engine/index.js';
+import { fullVersionOf, patchOf } from '../model/etcd/release.js';
 import {
   ELECTION_OPTIONS,
   type LeaderElectionConfig,
   RETRY_JITTER_RATIO,
 } from '../model/workload/apiserver/leader-elector.js';
+import { KUBERNETES_RELEASES } from '../model/workload/apiserver/release.js';
 import { MAX_EXISTING_KEYS } from '../model/workload/existing-keys.js';
 import type { OPTIONS as KUBERNETES_OPTIONS } from '../model/workload/kubernetes/options.js';
 import { mixed } from '../model/workload/mixed/index.js';
@@ -23,7 +25,7 @@ import { checkChoice, checkOptions } from './check-options.js';
 import { checkSharedKeys } from './check-shared-keys.js';
 import { namesOf } from './choices.js';
 import { DEFAULT_VERSION } from './cluster.js';
-import { resolveRaft } from './resolve.js';
+import { resolveRaft, resolveRelease } from './resolve.js';
 
 /** Checks the workload and the balancer with their options, and that the run ends. */
 export function checkWorkload(context: CheckContext): void {
@@ -47,6 +49,7 @@ export function checkWorkload(context: CheckContext): void {
   }
   if (kind === 'kubernetes') {
     checkApiserverNumbers(context, values);
+    checkListsFromCache(context, values as OptionValues<typeof KUBERNETES_OPTIONS>);
     checkStartTime(context, ['roll-out-at'], values['rollOutAtUs'] as number | undefined);
   }
   if (Object.keys(ELECTION_OPTIONS).every((key) => key in declared))
@@ -110,6 +113,31 @@ function checkApiserverNumbers(
     const message = `expected 1, found ${leaseHolders}: a control plane that starts takes its leases there`;
     add({ path: ['workload', 'lease-holders'], message, hint: 'leave out lease-holders or starts' });
   }
+}
+
+/** The first patch releases whose progress notifications Kubernetes trusts. Source: apiserver/pkg/storage/feature/feature_support_checker.go. */
+const TRUSTED_PROGRESS_SINCE: Readonly<Record<string, number>> = { '3.4': 31, '3.5': 13 };
+
+/** Warns if the workload's lists are served from the watch cache, although a real API server would read them from so old an etcd. */
+function checkListsFromCache(
+  { file: { cluster }, members = [], add }: CheckContext,
+  { version, podListsPerSec, probe, events }: OptionValues<typeof KUBERNETES_OPTIONS>,
+): void {
+  const listsPods = (podListsPerSec ?? probe?.listsPerSec) !== undefined && events !== 'only';
+  if (!listsPods || !KUBERNETES_RELEASES[version].listsFromCache) return;
+  const releases = members.map((member) =>
+    resolveRelease(member, { version: cluster?.version ?? DEFAULT_VERSION, patch: cluster?.patch }),
+  );
+  const old = releases.find((release) => patchOf(release) < (TRUSTED_PROGRESS_SINCE[release.version] ?? 0));
+  if (old === undefined) return;
+  add({
+    path: podListsPerSec === undefined ? ['workload', 'probe', 'lists'] : ['workload', 'pod-lists'],
+    message:
+      `these lists are served from the watch cache in the simulation, but with etcd ${fullVersionOf(old)} a real API server reads ` +
+      'them from etcd, which is a much higher load',
+    hint: `Kubernetes ${version} needs etcd ${old.version}.${TRUSTED_PROGRESS_SINCE[old.version]} or later to serve lists from its watch cache`,
+    isWarning: true,
+  });
 }
 
 function checkEnd(

@@ -85,10 +85,18 @@ function resolveCluster(file: ClusterFile, workload: WorkloadConfig): ClusterCon
   };
 }
 
-function resolveMember(member: MemberFile, cluster: ClusterFile): MemberSetting {
+/** The etcd release that a member runs. */
+export function resolveRelease(
+  member: MemberFile,
+  cluster: Pick<ClusterFile, 'version' | 'patch'>,
+): Pick<MemberSetting, 'version' | 'patch'> {
   const version = member.version ?? cluster.version;
   // The cluster's patch number belongs to the cluster's release, so a member of another release does not inherit it.
-  const inheritedPatch = version === cluster.version ? cluster.patch : undefined;
+  return { version, patch: member.patch ?? (version === cluster.version ? cluster.patch : undefined) };
+}
+
+function resolveMember(member: MemberFile, cluster: ClusterFile): MemberSetting {
+  const { version, patch } = resolveRelease(member, cluster);
   const releases = resolveReleases(member, cluster);
   const cpu = { ...CPU_DEFAULTS, ...cluster.cpu, ...member.cpu };
 
@@ -97,7 +105,7 @@ function resolveMember(member: MemberFile, cluster: ClusterFile): MemberSetting 
     ...optional('etcdName', member.etcdName),
     ...optional('spare', member.spare ? true : undefined),
     version,
-    patch: member.patch ?? inheritedPatch,
+    patch,
     raft: releases[version].raft,
     cpu: releases[version].cpu,
     disk: member.disk ?? cluster.disk,

@@ -70,6 +70,9 @@ export interface Release {
   /**
    * Whether the apiserver answers consistent lists from its cache (ConsistentListFromCache). It asks etcd only for the current
    * revision, and for a progress notification if its watch has not seen that yet. Source: apiserver/pkg/storage/cacher.
+   *
+   * Model: consistent lists are served from the watch cache whatever the release of etcd. Before etcd 3.4.31 and 3.5.13, a real API
+   * server reads them from etcd. A scenario that lists pods with such a release gets a warning.
    */
   readonly listsFromCache: boolean;
   /**
