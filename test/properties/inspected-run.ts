@@ -1,3 +1,4 @@
+import { Observations } from '../../src/model/observations.js';
 import { type InspectedRun, runScenario } from '../../src/run/run.js';
 import { parseScenario } from '../../src/scenario/index.js';
 
@@ -6,7 +7,11 @@ import { parseScenario } from '../../src/scenario/index.js';
  *
  * @param isOver is called at 0 s, and after every simulated second, when it may end the run
  */
-export function inspectedRun(written: object, isOver?: (run: InspectedRun, nowSec: number) => boolean) {
+export function inspectedRun(
+  written: object,
+  isOver?: (run: InspectedRun, nowSec: number) => boolean,
+  observations = new Observations(),
+) {
   const parsed = parseScenario(JSON.stringify(written), 'scenario.yaml');
   if (!parsed.ok) throw new Error(parsed.errors.map(({ path, message }) => `${path}: ${message}`).join('\n'));
   let inspected!: InspectedRun;
@@ -14,6 +19,7 @@ export function inspectedRun(written: object, isOver?: (run: InspectedRun, nowSe
     replication: 0,
     document: written,
     version: 'test',
+    observations,
     inspect(run) {
       inspected = run;
       isOver?.(run, 0);

@@ -9,7 +9,9 @@ import { RECORDING, type Written } from './scenarios.js';
 
 /** `npm run properties` sets this to how many times more cases it wants. */
 const TIMES = Number(process.env['ETCDSIM_PROPERTY_TIMES'] ?? 0);
-const IS_LONG = TIMES > 0;
+export const PROPERTY_TIMES = Math.max(TIMES, 1);
+/** CI leaves out the fresh seed, which is the last, so that its result is repeatable. `npm run properties` uses only that one. */
+export const PROPERTY_SEEDS = TIMES > 0 ? [FRESH_SEED] : SEEDS.slice(0, -1);
 
 /** Runs commands in a folder of their own. */
 export class Bench {
@@ -64,17 +66,15 @@ interface Property<Case, Seen extends string> {
 /** Shrinking runs commands too. */
 const MOST_SHRINKS = 40;
 
-/** CI leaves out the fresh seed, which is the last, so that its result is repeatable. `npm run properties` uses only that one. */
 export function property<Case, const Seen extends string>(title: string, given: Property<Case, Seen>): void {
-  const seeds = IS_LONG ? [FRESH_SEED] : SEEDS.slice(0, -1);
-  const numRuns = given.cases * Math.max(TIMES, 1);
-  it(title, { timeout: 600_000 * Math.max(TIMES, 1) }, async () => {
+  const numRuns = given.cases * PROPERTY_TIMES;
+  it(title, { timeout: 600_000 * PROPERTY_TIMES }, async () => {
     const folder = emptyFolder();
     const sometimes = new Sometimes(...given.sometimes);
     const holds = (each: Case) => given.holds(each, new Bench(folder), (...seen) => sometimes.saw(...seen));
     // fast-check's bias favours the smallest values, which would waste a short run.
     const cases = fc.limitShrink(fc.noBias(given.of), MOST_SHRINKS).map((each) => withJson(each));
-    for (const seed of seeds) {
+    for (const seed of PROPERTY_SEEDS) {
       await fc.assert(
         fc.asyncProperty(cases, ({ value }) => holds(value)),
         { seed, numRuns, examples: (given.examples ?? []).map((each): [{ readonly value: Case }] => [withJson(each)]) },

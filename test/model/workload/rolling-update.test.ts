@@ -27,6 +27,14 @@ describe('a rolling update', () => {
     expect(removablePodCount(deployment(4), set(1, 1), [set(4, 4)])).toBe(2);
   });
 
+  it('removes an old pod that is not ready as soon as a new pod is ready', () => {
+    expect(removablePodCount(deployment(3), set(1, 1), [set(3, 2)])).toBe(1);
+  });
+
+  it('removes no old pod while the status of their ReplicaSet is out of date', () => {
+    expect(removablePodCount(deployment(10), set(5, 1), [set(8, 10)])).toBe(0);
+  });
+
   it('always ends, with never too many pods and never too few that are ready', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 60 }), (replicas) => {

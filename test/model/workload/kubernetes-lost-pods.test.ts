@@ -1,0 +1,45 @@
+// @module-tag long
+import { describe, expect, test } from 'vitest';
+import { runScenario } from '../../../src/run/index.js';
+import { resultWarnings } from '../../../src/run/measuring/result-warnings.js';
+import { OPTIONS, resolved } from '../../run/scenarios.js';
+
+function run(workload: object, after: string, faults: readonly object[] = []) {
+  const scenario = { name: 'pods', cluster: { leader: 'm1' }, workload: { kind: 'kubernetes', nodes: 5, ...workload }, faults, stop: { after } };
+  const { metrics } = runScenario(resolved(JSON.stringify(scenario)), OPTIONS).result;
+  return { lost: metrics['pods_never_started']!.value, p99: metrics['pod_start_p99'], warnings: resultWarnings([{ metrics }]) };
+}
+
+describe('pods_never_started', () => {
+  test.each([
+    ['Deployments that are deleted again', { pods: '5/s', replicas: 1 }],
+    ['Deployments that stay', { pods: '5/s', replicas: 1, 'pod-lifetime': '2m' }],
+    ['jobs', { jobs: '5/s' }],
+  ])('counts the pods of %s, if rate-limited controllers never create them', (_, load) => {
+    const { lost, warnings } = run({ ...load, 'kube-api-qps': '2/s' }, '60s');
+    // Of 300 pods, a controller can create at most 120.
+    expect(lost).toBeGreaterThan(150);
+    expect(lost).toBeLessThanOrEqual(300);
+    expect(warnings).toEqual([expect.stringContaining(`${lost} requested pods never started`)]);
+  });
+
+  test('counts every pod of a cluster without nodes, except those of the last 1.5 s', () => {
+    expect(run({ nodes: 0, pods: '1/s', replicas: 0, 'pod-lifetime': '3s' }, '10s').lost).toBe(9);
+  });
+
+  test('adds the waits of those pods to pod_start for assertions, without making it a lower bound', () => {
+    const { p99 } = run({ pods: '20/s' }, '30s');
+    expect(p99!.value).toBeLessThan(5);
+    expect(p99!.withUnanswered).toBeGreaterThan(20);
+    expect(p99!.isLowerBound).toBeUndefined();
+  });
+
+  test.each([
+    ['steady churn', { pods: '3/s', jobs: '1/s' }, '20.3s'],
+    ['a slow container runtime', { pods: '1/s', 'container-runtime': '8s' }, '5s'],
+    ['a finished rollout', { deployments: 3, replicas: 8, 'roll-out-at': '1s' }, '20s'],
+    ['a large rollout that has just begun', { deployments: 1, replicas: 600, 'roll-out-at': '1s' }, '7s'],
+  ])('is 0 in a healthy cluster with %s', (_, load, after) => {
+    expect(run(load, after)).toMatchObject({ lost: 0, warnings: [] });
+  });
+});

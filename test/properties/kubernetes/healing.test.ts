@@ -1,0 +1,98 @@
+/* Checks the laws in convergence.ts and conservation.ts, on drawn scenarios and on those that once broke a law. */
+import { describe, expect, test } from 'vitest';
+// @ts-expect-error: a script without types
+import { choicesFor } from '../../../scripts/comparing/choices.mjs';
+// @ts-expect-error: a script without types
+import { drawKubernetes } from '../../../scripts/comparing/draw-kubernetes.mjs';
+import { Sometimes } from '../../seeds.js';
+import { PROPERTY_SEEDS, PROPERTY_TIMES } from '../property.js';
+import { type HealingScenario, runUntilHealed } from './until-healed.js';
+
+/** A failure prints the scenario as JSON, which `etcdsim run` accepts. @returns a function that gives the run's metrics */
+function expectToHeal<Scenario extends HealingScenario>(scenario: Scenario) {
+  const whole = { name: 'healing', 'allow-quorum-loss': true, ...scenario };
+  const { breaches, value, endSec } = runUntilHealed(whole);
+  expect(breaches, JSON.stringify({ ...whole, stop: { after: `${endSec}s` } })).toEqual([]);
+  return value;
+}
+
+const drawn = (name: string) => drawKubernetes(choicesFor(name));
+
+describe('a drawn Kubernetes cluster heals and loses no work', () => {
+  test.each([1, 2, 3])('in short scenario %d', (number) => {
+    const scenario = drawn(`short-${number}`);
+    const faults = scenario.faults.map((fault: { for?: string }) => ({ ...fault, for: fault.for && '3s' }));
+    expectToHeal({ ...scenario, faults });
+  });
+
+  test('in 50 scenarios per seed', { tags: 'long', timeout: 900_000 * PROPERTY_TIMES }, () => {
+    const metrics = ['rollout', 'leases_lost', 'nodes_not_ready', 'pods_never_started', 'watch_cache_restarts', 'quota_reached'];
+    const sometimes = new Sometimes(...metrics);
+    for (const seed of PROPERTY_SEEDS) {
+      for (let i = 0; i < 50 * PROPERTY_TIMES; i++) {
+        const value = expectToHeal({ seed: i, ...drawn(`healing-${seed}-${i}`) });
+        for (const metric of metrics) sometimes.saw(metric, value(metric) > 0);
+      }
+    }
+    expect(sometimes.missing()).toEqual([]);
+  });
+});
+
+describe('a Kubernetes cluster', { tags: 'long' }, () => {
+  const kind = 'kubernetes';
+  const STACKED = { leader: 'm3', topology: 'stacked', apiservers: 3 };
+  const LONG_LEASES = { 'leader-elect-lease-duration': '137s', 'leader-elect-renew-deadline': '107s', 'leader-elect-retry-period': '26s' };
+  const delayed = (delay: string) => ({ members: { egress: { delay } } });
+
+  test('finishes a rollout soon after its controller manager has failed over', () => {
+    const value = expectToHeal({
+      cluster: STACKED,
+      workload: { kind, nodes: 20, deployments: 1, replicas: 200, 'roll-out-at': '1s', 'lease-holders': 1 },
+      faults: [{ at: '12s', action: 'crash', target: 'm1', for: '20s' }],
+    });
+    expect(value('leases_lost')).toBeGreaterThan(0);
+    expect(value('rollout')).toBeLessThan(60);
+  });
+
+  test('finishes a rollout whose new pods first appear in a relist', () => {
+    const value = expectToHeal({
+      seed: 3,
+      cluster: { leader: 'm1' },
+      workload: { kind, nodes: 3, deployments: 4, replicas: 4, 'roll-out-at': '5s', ...LONG_LEASES },
+      faults: ['m2', 'm3'].map((target) => ({ at: '2s', action: 'crash', target, for: '45s' })),
+    });
+    expect(value('watch_cache_restarts')).toBeGreaterThan(0);
+  });
+
+  test('applies a burst of delayed watch events in order', () => {
+    expectToHeal({
+      seed: 87,
+      cluster: STACKED,
+      network: delayed('50ms'),
+      workload: { kind, nodes: 2, 'lease-holders': 1, replicas: 20, pods: '0.5/s', ...LONG_LEASES },
+      faults: [{ at: '2s', action: 'partition', from: 'clients', target: 'm1', for: '70s' }],
+    });
+  });
+
+  test('replaces each pod only once if the call that begins a rollout times out but commits', () => {
+    const value = expectToHeal({
+      cluster: { leader: 'm1' },
+      workload: { kind, nodes: 10, deployments: 10, replicas: 8, 'roll-out-at': '2s' },
+      faults: [{ at: '1s', action: 'slow-disk', extra: '8s', target: 'm2', for: '3s' }],
+    });
+    expect(value('pod_start_count')).toBe(80);
+  });
+
+  test('leaves a pod on its node if the binding is retried', () => {
+    expectToHeal({
+      cluster: { leader: 'm1' },
+      network: delayed('30ms'),
+      workload: { kind, nodes: 5, pods: '10/s', replicas: 0, 'pod-lifetime': '60s' },
+      faults: [{ at: '2s', action: 'crash', target: 'm1', for: '5s' }],
+    });
+  });
+
+  test('gives endpoints to the Services that exist before its controllers start', () => {
+    expectToHeal({ workload: { kind, nodes: 3, deployments: 10, replicas: 2, services: true, starts: true } });
+  });
+});
