@@ -41,6 +41,7 @@ const TITLES: Readonly<Record<string, string>> = {
   api_calls_failed: 'Failed API calls',
   api_calls_over_1s: 'API calls over 1 s',
   pod_start: 'Pod start-up latency',
+  pods_never_started: 'Pods that never started',
   rollout: 'Rollout duration',
   leases_lost: 'Leader election leases lost',
   without_controller_manager: 'Time without a controller manager',

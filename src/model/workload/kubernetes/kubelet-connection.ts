@@ -22,12 +22,11 @@ export class KubeletConnection implements KeptConnection {
   apiserver: Apiserver;
   closed: Signal | undefined = undefined;
   private readonly owner: ConnectionOwner;
-  private lastFrameUs: number;
+  private lastFrameUs = Number.NEGATIVE_INFINITY;
 
   constructor(apiserver: Apiserver, owner: ConnectionOwner) {
     this.apiserver = apiserver;
     this.owner = owner;
-    this.lastFrameUs = apiserver.nowUs;
   }
 
   /** The apiserver for the next call. One that shuts down sends GOAWAY, which moves new calls but leaves open watches where they are. */
@@ -36,8 +35,9 @@ export class KubeletConnection implements KeptConnection {
     return this.apiserver;
   }
 
-  receivedFrame(from: Apiserver): void {
-    if (from === this.apiserver) this.lastFrameUs = from.nowUs;
+  /** @param atUs default: now */
+  receivedFrame(from: Apiserver, atUs = from.nowUs): void {
+    if (from === this.apiserver) this.lastFrameUs = Math.max(this.lastFrameUs, atUs);
   }
 
   /** The apiserver has just lost power. client-go sends a ping 30 s after the last frame, and gives up 15 s later. */

@@ -113,7 +113,9 @@ class Kubelet {
     // The status is written at one of the checks, and may be due at the first.
     const lastCheckUs = simulator.nowUs + untilCheckUs - KUBELET.statusIntervalUs;
     this.reportedUs = lastCheckUs - phases.below(KUBELET.statusReportUs);
-    return simulator.nowUs + untilRenewalUs - KUBELET.leaseIntervalUs;
+    const renewedUs = simulator.nowUs + untilRenewalUs - KUBELET.leaseIntervalUs;
+    this.connection.receivedFrame(this.connection.apiserver, renewedUs);
+    return renewedUs;
   }
 
   /** Model: when power returns to a node, its pods continue in their previous state. In reality, all containers restart. */

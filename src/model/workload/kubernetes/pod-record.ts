@@ -85,12 +85,11 @@ export class PodRecord {
     const { simulator, openRequests } = this.env;
     const { kubeletUs, perPodUs } = this.idleWaits;
     for (const { requestedUs, startedCount, isAbandoned } of this.unfinished.values()) {
+      // A pod does not count if not even an idle cluster, which creates a source's pods one after another, would have started it.
+      let creationUs = Number.NEGATIVE_INFINITY;
       for (const [i, sinceUs] of requestedUs.entries()) {
-        if (i < startedCount || sinceUs < this.beganUs) continue;
-        // Pods that were requested together are created one after another. One that not even an idle cluster would have started by
-        // now says nothing about this cluster.
-        const position = isAbandoned ? 0 : i - requestedUs.indexOf(sinceUs);
-        if (simulator.nowUs - sinceUs > kubeletUs + position * perPodUs)
+        creationUs = isAbandoned ? sinceUs : Math.max(sinceUs, creationUs + perPodUs);
+        if (i >= startedCount && sinceUs >= this.beganUs && simulator.nowUs > creationUs + kubeletUs)
           openRequests.sent(isAbandoned ? ABANDONED_POD_START : POD_START, sinceUs);
       }
     }
