@@ -31,6 +31,11 @@ const FAULT_SEC = 20;
 const TIMEOUT_SEC = 1;
 const RATE_PER_SEC = 10;
 
+const LOCAL_MEMBER = 'local member';
+/** A harm that these short runs cannot show. */
+const STRANDED_KUBELETS =
+  'With only the local member, a fault of about a minute also makes nodes NotReady, since kubelets stay with their API server.';
+
 /** The results of one routing. */
 export interface RoutingRow {
   readonly name: string;
@@ -87,7 +92,7 @@ function hasApiServers({ cluster, client, workload }: ResolvedScenario): boolean
 }
 
 function routingsFor({ cluster }: ResolvedScenario, endpoints: readonly string[]): readonly Routing[] {
-  const local = { name: 'local member', endpoints: undefined, balancer: 'round-robin', proxy: false };
+  const local = { name: LOCAL_MEMBER, endpoints: undefined, balancer: 'round-robin', proxy: false };
   return [
     ...(cluster.topology === 'stacked' ? [local] : []),
     { name: 'all members', endpoints, balancer: 'round-robin', proxy: false },
@@ -159,6 +164,7 @@ export function routingSection(rows: readonly RoutingRow[], { cluster }: Resolve
       notes: [
         `Lost requests fail or take over ${TIMEOUT_SEC} s. Each fault hit each voter once for ${FAULT_SEC} s, under ${RATE_PER_SEC} puts and gets per second instead of the workload. The latency is without a fault.`,
         sentences(
+          today.name === LOCAL_MEMBER ? STRANDED_KUBELETS : '',
           'The proxy is experimental, and its own failures are not simulated: see docs/guides/leader-proxy.md.',
           setsTheFlag
             ? `The distribution ${cluster.distribution} sets --etcd-servers itself, so you may not have this choice.`

@@ -49,6 +49,8 @@ export interface DrillSummary {
   readonly latencyAfterMs: MetricSummary | undefined;
   /** Only for Kubernetes workloads. */
   readonly withoutControllersSec: MetricSummary | undefined;
+  /** The most Kubernetes nodes that were marked NotReady in one run; undefined if none was. */
+  readonly mostNodesNotReady?: number | undefined;
   /** Whether the failure also takes down an API server. */
   readonly takesApiserver: boolean;
   /** In how many replications a controller manager or scheduler was missing. */
@@ -114,6 +116,7 @@ export function summaryOf({ plan, seen }: DrillRow): DrillSummary {
       ({ withoutControllersSec }) => withoutControllersSec,
       ({ isStillAbsent }) => isStillAbsent,
     ),
+    mostNodesNotReady: metric(({ nodesNotReady }) => nodesNotReady)?.most,
     takesApiserver: plan.takesApiserver,
     lostControllers: seen.filter(({ impact }) => (impact.withoutControllersSec ?? 0) > 0).length,
     isStillAbsent: seen.some(({ impact }) => impact.isStillAbsent === true),

@@ -78,6 +78,11 @@ describe('the table of a drill', () => {
 });
 
 describe('the verdict of a drill', () => {
+  it('says how many healthy nodes became NotReady in the worst run', () => {
+    const [leaderCrash] = rowsWith({}, { nodesNotReady: 10 }, { nodesNotReady: 4 }).map(summaryOf);
+    expect(drillVerdict([leaderCrash!]).reason).toContain('A leader crash can make up to 10 healthy nodes NotReady.');
+  });
+
   it('begins with the loss of a machine, and names the worst', () => {
     const rows = rowsWith({}).map(({ plan, seen }) => {
       const failedRequests = { 'zone-gone': 5, 'leader-cut-off': 90 }[plan.drill] ?? 0;
