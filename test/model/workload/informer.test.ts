@@ -23,8 +23,8 @@ function informerOf(...existing: KeyValue[]) {
   const machine = new ProcessCpu({ name: 'controller', program, cpuScale: 1, release: KUBERNETES_1_20 }, simulator);
   const apiserver = { accepts: true, cache: () => cache } as unknown as Apiserver;
   const seen: string[] = [];
-  new Informer({ machine, apiserver: () => apiserver, recordWatch: () => {} }, 'pods').onChange(({ key, version }, change) =>
-    seen.push(`${change} ${key}${version}`),
+  new Informer({ machine, apiserver: () => apiserver, recordWatch: () => {} }, 'pods').onChange(
+    ({ key, version }, change) => seen.push(`${change} ${key}${version}`),
   );
   return {
     cache,

@@ -70,7 +70,7 @@ describe('a stacked cluster with a dead member', () => {
       seconds: 50,
     });
 
-  it('starts its pods whichever member it is, since the load balancer avoids that API server', () => {
+  it("sends users to the other API servers, but starts no pods on the nodes that stay with that member's API server", () => {
     for (const member of ['m1', 'm3']) {
       const { metric, calls, times } = withDead(member, 'lease-holders: 2, pod-lifetime: 100s');
       const [outSec] = times(new RegExp(`apiserver${member[1]} is not ready`));
@@ -78,7 +78,9 @@ describe('a stacked cluster with a dead member', () => {
       expect(outSec).toBeLessThan(2 + 3 * 6 + 2);
       const later = calls.filter(({ caller, sentSec }) => caller === 'user' && sentSec > outSec!);
       expect(new Set(later.map(({ apiserver }) => `m${apiserver + 1}`))).not.toContain(member);
-      expect(metric('pod_start_count')).toBeGreaterThan(40);
+      // A third of the 50 pods go to those nodes.
+      expect(metric('pods_never_started')).toBeCloseTo(50 / 3, -1);
+      expect(metric('pod_start_count')).toBeCloseTo(100 / 3, -1);
     }
   });
 

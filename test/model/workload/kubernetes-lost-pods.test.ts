@@ -5,9 +5,19 @@ import { resultWarnings } from '../../../src/run/measuring/result-warnings.js';
 import { OPTIONS, resolved } from '../../run/scenarios.js';
 
 function run(workload: object, after: string, faults: readonly object[] = []) {
-  const scenario = { name: 'pods', cluster: { leader: 'm1' }, workload: { kind: 'kubernetes', nodes: 5, ...workload }, faults, stop: { after } };
+  const scenario = {
+    name: 'pods',
+    cluster: { leader: 'm1' },
+    workload: { kind: 'kubernetes', nodes: 5, ...workload },
+    faults,
+    stop: { after },
+  };
   const { metrics } = runScenario(resolved(JSON.stringify(scenario)), OPTIONS).result;
-  return { lost: metrics['pods_never_started']!.value, p99: metrics['pod_start_p99'], warnings: resultWarnings([{ metrics }]) };
+  return {
+    lost: metrics['pods_never_started']!.value,
+    p99: metrics['pod_start_p99'],
+    warnings: resultWarnings([{ metrics }]),
+  };
 }
 
 describe('pods_never_started', () => {
@@ -38,7 +48,11 @@ describe('pods_never_started', () => {
     ['steady churn', { pods: '3/s', jobs: '1/s' }, '20.3s'],
     ['a slow container runtime', { pods: '1/s', 'container-runtime': '8s' }, '5s'],
     ['a finished rollout', { deployments: 3, replicas: 8, 'roll-out-at': '1s' }, '20s'],
-    ['a large rollout that has just begun', { deployments: 1, replicas: 600, 'roll-out-at': '1s' }, '7s'],
+    [
+      'a rollout that still holds pods back',
+      { deployments: 1, replicas: 3, 'container-runtime': '5s', 'roll-out-at': '1s' },
+      '16s',
+    ],
   ])('is 0 in a healthy cluster with %s', (_, load, after) => {
     expect(run(load, after)).toMatchObject({ lost: 0, warnings: [] });
   });

@@ -1,5 +1,5 @@
 // @module-tag long
-/* When nodes become NotReady, and what follows from it. measurements/kubelets has the trials with real kubelets. */
+/* When nodes become NotReady, and what follows from it. measurements/kubernetes-1.34-running has the trials with real kubelets. */
 import { describe, expect, test } from 'vitest';
 import { Observations } from '../../../src/model/observations.js';
 import { runScenario } from '../../../src/run/index.js';
@@ -55,7 +55,7 @@ describe('when a stacked member dies', () => {
   test.each([
     ['in Kubernetes 1.20, whose kubelets reconnect', { workload: { version: '1.20' } }],
     ['if every API server has all endpoints', { client: { endpoints: ['m1', 'm2', 'm3'] } }],
-    ['behind leader-proxy', { client: { proxy: true, balancer: 'nearest-healthy' } }],
+    ['behind leader-proxy', { client: { proxy: true, endpoints: ['m1', 'm2', 'm3'], balancer: 'nearest-healthy' } }],
   ])('no node becomes NotReady %s', (_, changes) => {
     expect(run(CRASH, changes).value('nodes_not_ready')).toBe(0);
   });

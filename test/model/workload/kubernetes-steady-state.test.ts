@@ -33,20 +33,15 @@ describe('the constructed steady state of a Kubernetes cluster', () => {
     ['a release that deletes pods late', { 'workload.pods': '2/s', 'workload.version': '"1.20"' }],
     ['a distant etcd', { 'workload.pods': '2/s', 'network.members.egress.delay': '20ms' }],
   ])('begins with the calls and the latency that it has 30 s later: %s', (_, set) => {
-    const { sentIn } = run(set);
-    const [first, later] = [sentIn(0, 3), sentIn(30, 33)];
+    // In 3 s, chance decides how many updates conflict and which calls round robin sends to the leader, so two runs are pooled.
+    const runs = [run(set), run(set, 1)];
+    const [first, later] = [runs.flatMap(({ sentIn }) => sentIn(0, 3)), runs.flatMap(({ sentIn }) => sentIn(30, 33))];
     for (const kind of new Set([...first, ...later].map((call) => call.kind))) {
       const [early, late] = [first, later].map((calls) => calls.filter((call) => call.kind === kind).length);
       // The timers of a kubelet move a call by up to 10 s, so counts vary no more than those of random arrivals.
       expect(Math.abs(early! - late!), kind).toBeLessThanOrEqual(Math.max(2 * Math.sqrt(late!), 2));
     }
-    // The median of 3 s depends on which calls round robin happens to send to the leader, so two runs are pooled.
-    const other = run(set, 1).sentIn;
-    const [early, late] = [
-      [...first, ...other(0, 3)],
-      [...later, ...other(30, 33)],
-    ];
-    expect(latencyQuantilesOf(early)!.medianMs / latencyQuantilesOf(late)!.medianMs).toBeCloseTo(1, 0.5);
+    expect(latencyQuantilesOf(first)!.medianMs / latencyQuantilesOf(later)!.medianMs).toBeCloseTo(1, 0.5);
   });
 
   it('writes the status of nodes from the first second on', () => {

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { parseScenario, runScenario } from '../../../src/index.js';
 
-const parsed = (scenario: object) => parseScenario(JSON.stringify({ name: 'watch-cache', stop: { after: '90s' }, ...scenario }));
+const parsed = (scenario: object) =>
+  parseScenario(JSON.stringify({ name: 'watch-cache', stop: { after: '90s' }, ...scenario }));
 
 // A real API server rebuilt none of its 56 caches, in two trials.
 test('a short loss of the leader rebuilds no watch cache, even after a compaction', { tags: 'long' }, () => {
@@ -26,7 +27,10 @@ test.each([
   [{ version: '3.4.31' }, LISTS, 0],
   [{ version: '3.5.12' }, { probe: { gets: '1/s' } }, 0],
   [{ version: '3.5.12' }, { ...LISTS, version: '1.20' }, 0],
-])('the cluster %j with the workload %j gets %d warnings about lists from the watch cache', (cluster, workload, count) => {
-  const { warnings } = parsed({ cluster, workload: { kind: 'kubernetes', ...workload } });
-  expect(warnings.filter((warning) => warning.includes('watch cache'))).toHaveLength(count);
-});
+])(
+  'the cluster %j with the workload %j gets %d warnings about lists from the watch cache',
+  (cluster, workload, count) => {
+    const { warnings } = parsed({ cluster, workload: { kind: 'kubernetes', ...workload } });
+    expect(warnings.filter((warning) => warning.includes('watch cache'))).toHaveLength(count);
+  },
+);

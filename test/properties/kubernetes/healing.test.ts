@@ -26,7 +26,14 @@ describe('a drawn Kubernetes cluster heals and loses no work', () => {
   });
 
   test('in 50 scenarios per seed', { tags: 'long', timeout: 900_000 * PROPERTY_TIMES }, () => {
-    const metrics = ['rollout', 'leases_lost', 'nodes_not_ready', 'pods_never_started', 'watch_cache_restarts', 'quota_reached'];
+    const metrics = [
+      'rollout',
+      'leases_lost',
+      'nodes_not_ready',
+      'pods_never_started',
+      'watch_cache_restarts',
+      'quota_reached',
+    ];
     const sometimes = new Sometimes(...metrics);
     for (const seed of PROPERTY_SEEDS) {
       for (let i = 0; i < 50 * PROPERTY_TIMES; i++) {
@@ -41,7 +48,11 @@ describe('a drawn Kubernetes cluster heals and loses no work', () => {
 describe('a Kubernetes cluster', { tags: 'long' }, () => {
   const kind = 'kubernetes';
   const STACKED = { leader: 'm3', topology: 'stacked', apiservers: 3 };
-  const LONG_LEASES = { 'leader-elect-lease-duration': '137s', 'leader-elect-renew-deadline': '107s', 'leader-elect-retry-period': '26s' };
+  const LONG_LEASES = {
+    'leader-elect-lease-duration': '137s',
+    'leader-elect-renew-deadline': '107s',
+    'leader-elect-retry-period': '26s',
+  };
   const delayed = (delay: string) => ({ members: { egress: { delay } } });
 
   test('finishes a rollout soon after its controller manager has failed over', () => {
