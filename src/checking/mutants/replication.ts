@@ -4,10 +4,37 @@
  * server (`step` hands a message to `raw`, the RawNode), and `withVariant` hooks of the public plug-in interface.
  */
 import type { MemberState } from '../../model/raft/member-state.js';
+import type { MemoryStorage } from '../../model/raft/memory-storage.js';
 import { majorityIndex } from '../../model/raft/quorum/majority.js';
 import { normalEntry } from '../../model/raft/replication.js';
-import type { MemberId } from '../../model/raft/types.js';
+import type { Entry, MemberId } from '../../model/raft/types.js';
 import { type Mutant, withDecisions, withRules, withVariant } from './mutant.js';
+
+/** By disk: the entries beyond the end of its log that an overwrite has discarded. A real WAL still has their records. */
+const discardedEntries = new WeakMap<MemoryStorage, readonly Entry[]>();
+
+/** A replay skips the records up to the snapshot, and so misses that one of them has truncated the log. */
+const replayRevivesOverwritten = withDecisions(() => ({
+  storeEntries(storage, entries) {
+    const end = entries.at(-1)!.index + 1;
+    const oldEnd = storage.lastIndex() + 1;
+    const tail = end < oldEnd ? storage.entries(end, oldEnd, Number.POSITIVE_INFINITY) : discardedEntries.get(storage);
+    if (typeof tail === 'object')
+      discardedEntries.set(
+        storage,
+        tail.filter(({ index }) => index >= end),
+      );
+    storage.append(entries);
+  },
+  replayWal(storage) {
+    storage.reload();
+    const { index } = storage.snapshot();
+    const discarded = discardedEntries.get(storage) ?? [];
+    // Any record after the snapshot would truncate the log again.
+    if (storage.lastIndex() === index && discarded[0]?.index === index + 1) storage.append(discarded);
+    return storage;
+  },
+}));
 
 /** Seeded bugs in the log: appending, acknowledging, committing, and snapshots. */
 export const replicationMutants: readonly Mutant[] = [
@@ -168,6 +195,12 @@ export const replicationMutants: readonly Mutant[] = [
         if (typeof kept !== 'string') storage.append(kept);
       },
     })),
+  },
+  {
+    name: 'replay-revives-overwritten',
+    source: 'etcd issue 22442: a WAL replay brings back entries that were overwritten before the snapshot',
+    property: 'Log Recovery',
+    overrides: replayRevivesOverwritten,
   },
   {
     name: 'installed-index-without-data',

@@ -22,6 +22,8 @@ const HARMS: Readonly<Record<string, string>> = {
   'Leader Completeness': 'A committed write is lost: the new leader does not have it',
   'Leader Append-Only': 'A leader overwrote or deleted an entry of its own log',
   'Log Matching': 'Two logs have an entry with the same index and term, but differ up to it',
+  'Log Recovery':
+    'A restart changed the log of a member, which could then help to elect a leader that lacks committed writes',
   'State Machine Safety': 'Members applied different entries at the same index, so their data has diverged',
   'Durable Acknowledgement': 'A write was acknowledged before a quorum had it on disk',
   'Configuration Intersection': 'During a membership change, two disjoint groups could each have formed a quorum',

@@ -88,7 +88,7 @@ export class UnsyncedWrites {
     };
     this.writes.slice(0, intactWrites).forEach(keep);
     if (torn.length > 0) this.decisions.tornRecordsToKeep(torn, storage).forEach(keep);
-    return storage;
+    return this.decisions.replayWal(storage);
   }
 
   private isOnlyCommit({ entries, hardState }: WalWrite): boolean {
@@ -103,7 +103,7 @@ export class UnsyncedWrites {
     if (hardState !== undefined) {
       storage.setHardState(decisions.hardStateToStore(hardState, storage.initialState().hardState));
     }
-    if (entries.length > 0) storage.append(entries);
+    if (entries.length > 0) decisions.storeEntries(storage, entries);
   }
 }
 

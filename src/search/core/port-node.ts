@@ -6,6 +6,7 @@
  * `CallLog`, each call is also recorded, so that it can be repeated on the Go library.
  */
 
+import type { RecoveredLog } from '../../checking/log-recovery.js';
 import type { MemberDecisions } from '../../model/etcd/decisions.js';
 import type { WalWrite } from '../../model/etcd/unsynced-writes.js';
 import { RawNode } from '../../model/raft/raw-node.js';
@@ -26,6 +27,10 @@ export class PortNode extends PortStatus implements RaftNode {
     this.decisions = decisions;
     this.callLog = callLog;
     decisions.started({ raw: this.raw, ...process });
+  }
+
+  get log(): RecoveredLog {
+    return this.raft.log;
   }
 
   tick(): void {

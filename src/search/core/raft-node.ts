@@ -9,6 +9,7 @@
  * All state is current: it changes with each call, and not only with the next Ready.
  */
 
+import type { RecoveredLog } from '../../checking/log-recovery.js';
 import type { DecidingProcess, MemberDecisions } from '../../model/etcd/decisions.js';
 import type { WalWrite } from '../../model/etcd/unsynced-writes.js';
 import type { RoleCause } from '../../model/raft/events.js';
@@ -74,6 +75,8 @@ export interface RaftStatus {
 
 /** One member's Raft, from a start to the next crash. A call throws an InvariantError if Raft panics. etcd: raft.RawNode. */
 export interface RaftNode extends RaftStatus {
+  /** Undefined if the implementation cannot report its log. */
+  readonly log?: RecoveredLog;
   tick(): void;
   /** The election timeout has passed. A leader ignores this. */
   campaign(): void;

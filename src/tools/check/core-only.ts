@@ -6,6 +6,7 @@
  * - `--without` switches off a precaution: a workaround for a bug in that library.
  */
 
+import { LOG_RECOVERY } from '../../checking/log-recovery.js';
 import { ONE_UNCOMMITTED_CHANGE, stableLeaderProperties } from '../../checking/properties.js';
 import { UsageError } from '../../cli/failure.js';
 import { nearest } from '../../engine/index.js';
@@ -63,6 +64,7 @@ export async function readCoreOnly(
   // This starts the program once, so a bad one is refused before the search.
   const { title, lacks, isOtherRaft } = await withRaftProgram(raft, async (program) => program, { safetyOnly });
   notes.push(...libraryNotes(title, safetyOnly));
+  notes.push(`not checked, since etcdsim stores the log for the program: ${LOG_RECOVERY}`);
   const notOptedIn = lacks.filter(isOptIn);
   const missing = lacks.filter((name) => !isOptIn(name));
   if (notOptedIn.length > 0)
@@ -70,6 +72,7 @@ export async function readCoreOnly(
   if (missing.length > 0) notes.push(`not exercised, since ${title} lacks them: ${missing.join(', ')}`);
   const exempt = safetyOnly && isOtherRaft ? [ONE_UNCOMMITTED_CHANGE] : [];
   if (exempt.length > 0) notes.push(`not checked, since it applies only to etcd-io/raft: ${exempt.join(', ')}`);
+  exempt.push(LOG_RECOVERY);
   if (lacks.includes('StableLeader')) exempt.push(...stableLeaderProperties());
   return { flag, raft, safetyOnly, without: precautions, lacks, exempt, notes };
 }
