@@ -142,8 +142,8 @@ export function replay({ counterexample, version }: ReplayJob): RunReply {
   );
   const run = runAtItsLevel(schedule, { mutant: mutantNamed(mutant), only, observations });
   const { endUs, events } = run;
-  // Without steps, all there is to see is how the members elect their first leader.
-  const startUs = schedule.steps.length === 0 ? 0 : run.startUs;
+  // Every time in a counterexample counts from the start of the members.
+  const startUs = 0;
   const manifest = { version, scenario: null, seed: String(schedule.seed), replication: 0 };
   const result = { metrics: {}, members: [], series: [], timeline: [], manifest };
   return { kind: 'ran', result, settings, events, summary: NO_SUMMARY, recording: recorder.finish({ startUs, endUs }) };

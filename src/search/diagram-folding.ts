@@ -6,6 +6,7 @@
  */
 
 import type { DiagramRow } from './diagram-rows.js';
+import { runTimeText } from './narrative.js';
 
 /** The number of rows that fit on a laptop's screen below the heading. */
 const OVERVIEW_ROWS = 28;
@@ -22,7 +23,7 @@ export function overviewOf(trace: readonly DiagramRow[]): DiagramRow[] {
   const newestFirst = trace.filter(({ kind }) => kind !== 'send').reverse();
   const byPriority = new Set([
     ...newestFirst.slice(0, LAST_ROWS),
-    ...bothEndsOf(trace.filter(({ rank }) => rank === 'key')),
+    ...selectKeyEvents(trace),
     ...newestFirst.filter(({ rank }) => rank === 'call'),
     ...newestFirst.filter(({ kind }) => kind === 'step'),
   ]);
@@ -37,15 +38,31 @@ export function withoutIdleStretches(trace: readonly DiagramRow[]): DiagramRow[]
   return trace.filter((_, i) => isNear(i)).slice(-MAX_ROWS);
 }
 
-/** The members' key events in words, such as `1203.4 ms m2 installs a snapshot at 9/2` (index/term). */
+/** The key events in words and in time order, such as `1203.4 ms m2 installs a snapshot at 9/2` (index/term). */
 export function keyEventTexts(trace: readonly DiagramRow[]): string[] {
-  const all = trace.filter(({ rank, kind }) => rank === 'key' && kind === 'step');
-  const texts = bothEndsOf(all).map(
-    ({ atUs, member, text }) => `${Number((atUs / 1000).toFixed(1))} ms ${member} ${text}`,
-  );
-  return all.length > texts.length
-    ? texts.toSpliced(MAX_KEY_EVENTS / 2, 0, `and ${all.length - texts.length} more`)
-    : texts;
+  const selected = new Set(selectKeyEvents(trace));
+  const texts: string[] = [];
+  let omitted = 0;
+  for (const row of trace.filter(({ rank }) => rank === 'key')) {
+    if (!selected.has(row)) {
+      omitted++;
+      continue;
+    }
+    if (omitted > 0) texts.push(`and ${omitted} more`);
+    omitted = 0;
+    const subject = row.namesMember || row.member === '' ? '' : `${row.member} `;
+    texts.push(`${runTimeText(row.atUs)} ${subject}${row.text}`);
+  }
+  return texts;
+}
+
+/** The key events to show, the most important first. Faults have their own limit, so that a series of elections cannot displace them. */
+function selectKeyEvents(trace: readonly DiagramRow[]): DiagramRow[] {
+  const all = trace.filter(({ rank }) => rank === 'key');
+  return [
+    ...bothEndsOf(all.filter(({ kind }) => kind === 'fault')),
+    ...bothEndsOf(all.filter(({ kind }) => kind !== 'fault')).reverse(),
+  ];
 }
 
 /** Drops rows from the middle, so that at most `MAX_KEY_EVENTS` remain. */

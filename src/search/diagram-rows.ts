@@ -21,13 +21,18 @@ import type { FaultEvent } from '../model/faults/index.js';
 import type { Message } from '../model/raft/types.js';
 import { faultText } from '../run/measuring/timeline.js';
 
-/** A scheduled step or a client's call, already in words. */
+/** Marks what the checker does after the schedule's steps, when it ends the faults and tests the cluster. */
+export const BY_HEALING = '(healing)';
+
+/** A step, a client's call or a diagnosis, already in words. */
 export interface DiagramNote {
   readonly kind: 'note';
   readonly atUs: number;
   readonly member: string;
   readonly text: string;
   readonly isFault?: boolean;
+  /** Whether it is a key event. A fault always is. */
+  readonly isKey?: boolean;
   /** The member whose response this is. */
   readonly from?: string | undefined;
 }
@@ -46,6 +51,8 @@ export interface DiagramRow {
   readonly member: string;
   readonly kind: 'send' | 'receive' | 'step' | 'fault';
   readonly text: string;
+  /** Whether the text names the member itself, as in `partition m1`. */
+  readonly namesMember?: boolean;
   readonly look?: LifelineState;
   /** `key`: a fault, or an event that a quiet cluster does not have. `call`: what a client or the schedule does or sees. */
   readonly rank?: 'key' | 'call';
@@ -78,6 +85,7 @@ export function diagramRows(trace: readonly DiagramEvent[], { isCore, leaseId }:
   /** By member: its last stored vote, which is stored again with each new commit index. */
   const votes = new Map<string, string>();
   const keyEvents = new KeyEvents(leaseId);
+  let isHealing = false;
   const add = (row: Omit<DiagramRow, 'number'>): Mutable<DiagramRow> => {
     const numbered = { number: rows.length, ...row };
     rows.push(numbered);
@@ -86,15 +94,15 @@ export function diagramRows(trace: readonly DiagramEvent[], { isCore, leaseId }:
   for (const event of trace) {
     const { atUs } = event;
     // The initial state gets no rows, but `keyEvents` has to learn the first voters.
-    if (isCore && atUs === 0) {
+    if (isCore && atUs === 0 && !isHealing && event.kind !== 'all-healed') {
       if (event.kind === 'configured') keyEvents.textOf(event);
       continue;
     }
     switch (event.kind) {
       case 'note': {
-        const { member, text, from, isFault } = event;
+        const { member, text, from, isFault, isKey } = event;
         if (from === undefined)
-          add({ atUs, member, kind: isFault ? 'fault' : 'step', text, rank: isFault ? 'key' : 'call' });
+          add({ atUs, member, kind: isFault ? 'fault' : 'step', text, rank: isFault || isKey ? 'key' : 'call' });
         else
           add({
             atUs,
@@ -125,17 +133,21 @@ export function diagramRows(trace: readonly DiagramEvent[], { isCore, leaseId }:
         if (send !== undefined) send.lost = event.reason;
         break;
       }
+      case 'all-healed':
+        isHealing = true;
+        add({ atUs, member: '', kind: 'fault', text: 'healing begins', rank: 'key' });
+        break;
       case 'fault-struck':
       case 'fault-ended':
       case 'fault-missed':
       case 'operation-refused':
       case 'cluster-upgraded':
-      case 'all-healed':
         add({
           atUs,
           member: 'member' in event ? event.member : '',
           kind: 'fault',
-          text: faultText(event),
+          text: isHealing ? `${faultText(event)} ${BY_HEALING}` : faultText(event),
+          namesMember: true,
           rank: 'key',
         });
         break;
@@ -210,9 +222,11 @@ class KeyEvents {
         this.lastIndexes.set(event.member, event.index);
         return `installs a snapshot at ${event.index}/${event.term}`;
       case 'entries-stored': {
-        const overwrites = event.entries[0]!.index <= (this.lastIndexes.get(event.member) ?? 0);
-        this.lastIndexes.set(event.member, event.entries.at(-1)!.index);
-        return overwrites ? `overwrites entries ${stepText(event)}` : undefined;
+        const oldLast = this.lastIndexes.get(event.member) ?? 0;
+        const newLast = event.entries.at(-1)!.index;
+        this.lastIndexes.set(event.member, newLast);
+        if (event.entries[0]!.index > oldLast) return undefined;
+        return `overwrites entries ${stepText(event)}${newLast < oldLast ? `, discarding up to index ${oldLast}` : ''}`;
       }
       case 'configured':
         return this.configurationText(event);

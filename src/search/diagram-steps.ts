@@ -3,12 +3,15 @@
 import { describeInFull, describeOptions, describeOutcome, describeRange } from '../checking/history/etcd-words.js';
 import type { RecordedWatch, WatchObservation } from '../checking/index.js';
 import { actionText, type CoreAction, type CoreStep } from './core/schedule.js';
-import type { DiagramNote } from './diagram-rows.js';
+import { BY_HEALING, type DiagramNote } from './diagram-rows.js';
 import type { CheckedRun } from './subject.js';
 
 /** The diagram already shows these steps through the events that they cause. */
 const ACTIONS_WITHOUT_ROW: readonly CoreAction[] = ['receive', 'campaign'];
-const FAULTS: readonly CoreAction[] = ['crash', 'power-loss', 'stall-disk', 'stall-apply'];
+const FAULTS: readonly CoreAction[] = ['crash', 'power-loss', 'stall-disk', 'stall-acks', 'stall-apply'];
+/** The steps other than faults that are key events. */
+const KEY_ACTIONS: readonly CoreAction[] = ['compact', 'resume', 'transfer'];
+const REQUESTS: readonly CoreAction[] = ['propose', 'read', 'change'];
 
 /** The notes for the steps of a run of Raft alone (the *core*). */
 export function stepRows(steps: readonly CoreStep[], names: readonly string[]): DiagramNote[] {
@@ -20,7 +23,23 @@ export function stepRows(steps: readonly CoreStep[], names: readonly string[]): 
       member: names[step.member - 1]!,
       text: actionText(step, names),
       isFault: FAULTS.includes(step.action),
+      isKey: KEY_ACTIONS.includes(step.action),
     }));
+}
+
+/**
+ * The notes for the steps that the checker takes during *healing*, after the schedule's steps. It repeats its requests many times, so only
+ * the last request of each kind is a key event.
+ */
+export function healingRows(steps: readonly CoreStep[], names: readonly string[]): DiagramNote[] {
+  const shown = steps.filter(({ action }) => action !== 'tick' && !ACTIONS_WITHOUT_ROW.includes(action));
+  const lastByAction = new Map(shown.map((step) => [step.action, step]));
+  const isKey = (step: CoreStep): boolean => !REQUESTS.includes(step.action) || lastByAction.get(step.action) === step;
+  return stepRows(shown, names).map((note, i) => ({
+    ...note,
+    text: `${note.text} ${BY_HEALING}`,
+    isKey: isKey(shown[i]!),
+  }));
 }
 
 /** The calls of the clients, their responses, and the events of their watches. */

@@ -4,7 +4,7 @@
  * Example: "m1 proposes a write" at each of 8 to 60 ms becomes that step at 8 ms, and "9 ms to 60 ms the previous step, 52 more times".
  */
 
-interface StepText {
+export interface StepText {
   readonly when: string;
   readonly what: string;
 }
@@ -23,7 +23,7 @@ export function foldSteps(steps: readonly StepText[]): StepText[] {
     folded.push(...steps.slice(start, start + period));
     if (repetitions > 0) {
       folded.push({
-        when: `${steps[start + period]!.when} to ${steps[end - 1]!.when}`,
+        when: [...new Set([steps[start + period]!.when, steps[end - 1]!.when])].join(' to '),
         what: `the previous ${period === 1 ? 'step' : `${period} steps`}, ${repetitions} more times`,
       });
     }

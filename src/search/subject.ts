@@ -30,6 +30,7 @@ import type { CoreStep } from './core/schedule.js';
 import type { CoverageMeter } from './coverage.js';
 import type { MemberState } from './member-states.js';
 import type { CheckSettings } from './members/schedule.js';
+import type { Narrative } from './narrative.js';
 import type { EncounterLog } from './steering/situations.js';
 
 export interface CheckRunOptions {
@@ -52,12 +53,16 @@ export interface CheckRunOptions {
   readonly plugIns?: (() => PlugInUse) | undefined;
   /** Records which events occur in which member states, so that the search can steer towards rare combinations. */
   readonly encounters?: EncounterLog | undefined;
+  /** Records what is needed to explain the run. */
+  readonly narrative?: Narrative | undefined;
   /** Records the calls that the core makes to Raft. */
   readonly callLog?: CallLog | undefined;
   /** The implementation of Raft that drives a run of the core. Default: our port. */
   readonly startRaft?: StartRaftNode | undefined;
   /** In a run of Raft alone (the core): called for each step before the final check of liveness. */
   readonly onStep?: (step: CoreStep) => void;
+  /** Like `onStep`, but called for each step of the final check of liveness. */
+  readonly onHealingStep?: (step: CoreStep) => void;
   /** In a run of a stored schedule of the core: called for each step whose message was not sent, with the one delivered instead. */
   readonly onMissingMessage?: (step: CoreStep, substitute: { readonly sentMs: number } | undefined) => void;
 }

@@ -43,20 +43,15 @@ const HARMS: Readonly<Record<string, string>> = {
 };
 
 /** A violated property in words: which one, by what, and the steps that lead there. */
-export function violationSection({
-  violation,
-  schedule,
-  mutant,
-  keyEvents = [],
-  memberStates = [],
-}: Counterexample): ReportSection {
+export function violationSection(counterexample: Counterexample): ReportSection {
+  const { violation, schedule, mutant, diagnoses = [], keyEvents = [], memberStates = [] } = counterexample;
   const { voters, spares } = schedule.settings;
   const members = `${voters} ${voters === 1 ? 'member' : 'members'}${spares > 0 ? ` and ${spares} ${spares === 1 ? 'spare' : 'spares'}` : ''}`;
   const harm = HARMS[violation.property];
   const meaning = invariants.find(({ property }) => property === violation.property)?.meaning;
   const changes = [...(mutant === undefined ? [] : [`the seeded bug "${mutant}"`]), ...departuresOf(schedule)];
   const seeded = changes.length === 0 ? '' : `, with ${changes.join(', ')},`;
-  const steps = stepTexts(schedule);
+  const steps = stepTexts(counterexample);
   return {
     question: [
       `A cluster of ${members}${seeded} went through ${steps.length} ${steps.length === 1 ? 'step' : 'steps'}.`,
@@ -65,6 +60,7 @@ export function violationSection({
     reason: [
       harm ?? '',
       harm === undefined ? capital(violation.text) : `In detail: ${violation.text}`,
+      ...diagnoses,
       meaning === undefined ? '' : `The property requires that ${meaning}`,
     ]
       .filter((text) => text !== '')
@@ -79,11 +75,11 @@ export function violationSection({
     },
     notes: [
       `Settings: ${describeCluster(schedule)}.`,
-      ...(keyEvents.length === 0 ? [] : [`Key events, from the start of the run: ${keyEvents.join('; ')}.`]),
+      ...(keyEvents.length === 0 ? [] : [`Key events: ${keyEvents.join('; ')}.`]),
       ...(memberStates.length === 0 ? [] : [`${capital(MEMBER_STATES_HEADING)}: ${memberStates.join('; ')}.`]),
       isCore(schedule)
         ? 'The Raft core has no clock: each step counts as 1 ms. A message that nobody receives is lost.'
-        : 'The times of the steps are relative to the election of the first leader.',
+        : 'All times count from the start of the run.',
     ],
   };
 }

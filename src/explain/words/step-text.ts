@@ -4,11 +4,11 @@
 
 import { optionValues } from '../../engine/index.js';
 import { effectOf, faults } from '../../model/faults/index.js';
-import { coreStepTexts } from '../../search/core/schedule.js';
-import { type AnySchedule, isCore } from '../../search/levels.js';
+import type { Counterexample } from '../../search/counterexample.js';
 import { describeCalls } from '../../search/members/call.js';
-import type { ClientOperation, ClientStep, FaultStep, Step } from '../../search/members/schedule.js';
-import { withNames } from '../../search/members/schedule.js';
+import type { ClientOperation, ClientStep, FaultStep } from '../../search/members/schedule.js';
+import type { StepText } from '../../search/step-folding.js';
+import { type StepWording, timedSteps } from '../../search/step-times.js';
 import { capital } from '../../words/list.js';
 import { wordsOfFault } from './fault-words.js';
 
@@ -42,7 +42,7 @@ const TARGETS: Readonly<Record<string, string>> = {
   subject: 'that member',
 };
 
-/** The events that a step's time can be relative to, as in "5 ms after the 2nd election". */
+/** The events that a step's time can be relative to, as in "5 ms after the election". */
 const TRIGGERS: Readonly<Record<string, string>> = {
   'became-leader': 'election',
   'vote-stored': 'persisted vote',
@@ -53,21 +53,19 @@ const TRIGGERS: Readonly<Record<string, string>> = {
   started: 'start of a member',
 };
 
-/** The steps of a property test's schedule in words, whether it drives the Raft core alone or a whole cluster. */
-export function stepTexts(schedule: AnySchedule): readonly ReturnType<typeof stepText>[] {
-  if (isCore(schedule)) return coreStepTexts(schedule).map(({ when, what }) => ({ when, what: `${what}.` }));
-  return schedule.steps.map((step) => stepText(withNames(step, schedule.settings)));
+const PROSE: StepWording = {
+  action: (step) => (step.kind === 'client' ? clientText(step) : faultText(step)),
+  trigger: (event, delayMs) => `${seconds(delayMs)} after the ${TRIGGERS[event]}`,
+};
+
+/** The steps of a counterexample that has just been found or replayed, as sentences, with their times since the start of the run. */
+export function stepTexts({ schedule, stepTimes = [] }: Counterexample): readonly StepText[] {
+  return timedSteps(schedule, stepTimes, PROSE).map(({ when, what }) => ({ when, what: `${what}.` }));
 }
 
-/** A step of a checked schedule in words: when it happens, and what. */
-export function stepText(step: Step): { readonly when: string; readonly what: string } {
-  const { atMs, after } = step;
-  const when = after ? `${seconds(atMs)} after the ${ordinal(after.count)} ${TRIGGERS[after.step]}` : seconds(atMs);
-  return { when, what: step.kind === 'client' ? clientText(step) : faultText(step) };
-}
-
-function clientText({ client, ask, key, calls = [] }: ClientStep): string {
-  return `client${client + 1} ${CALLS[ask].replace('{key}', `k${key}`).replace('{calls}', () => describeCalls(calls))}.`;
+function clientText({ client, via, ask, key, calls = [] }: ClientStep): string {
+  const who = via === undefined ? `client${client + 1}` : `${via}-client`;
+  return `${who} ${CALLS[ask].replace('{key}', `k${key}`).replace('{calls}', () => describeCalls(calls))}`;
 }
 
 function faultText({ action, target, forMs, lasting, options }: FaultStep): string {
@@ -76,14 +74,9 @@ function faultText({ action, target, forMs, lasting, options }: FaultStep): stri
   const effect = fault && effectOf(fault, optionValues(fault.options ?? {}, lasting ? {} : options));
   const { present } = wordsOfFault({ fault: action, member: who, effect: effect ?? 'unknown' });
   const length = lasting ? ' permanently' : forMs > 0 ? ` for ${seconds(forMs)}` : '';
-  return `${capital(present)}${length}.`;
+  return `${capital(present)}${length}`;
 }
 
 function seconds(ms: number): string {
   return ms < 1000 && ms > 0 ? `${ms} ms` : `${ms / 1000} s`;
-}
-
-function ordinal(count: number): string {
-  const ending = count % 100 > 10 && count % 100 < 14 ? 'th' : (['th', 'st', 'nd', 'rd'][count % 10] ?? 'th');
-  return `${count}${ending}`;
 }

@@ -11,7 +11,7 @@ import { player } from '../player.js';
 import { session } from '../session.js';
 
 const { counterexample } = defineProps<{ counterexample: Counterexample }>();
-const steps = computed(() => stepTexts(counterexample.schedule));
+const steps = computed(() => stepTexts(counterexample));
 const section = computed(() => violationSection(counterexample));
 
 function seekViolation(): void {

@@ -177,11 +177,13 @@ class LeaderTrials {
     const timeOut = (): void => {
       for (let tick = 0; tick < cluster.longestTimeoutTicks; tick++) cluster.act('tick', follower);
     };
+    cluster.narrate(`${follower.name} is cut off`);
     timeOut();
     timeOut();
     network.deliverAll({ isLost: () => true });
 
     // It returns, and times out again before the leader's next heartbeat reaches it.
+    cluster.narrate(`${follower.name} is reconnected`);
     timeOut();
     network.deliverAll();
     this.heartbeat(leader);
@@ -198,6 +200,7 @@ class LeaderTrials {
     const { cluster } = this;
     if (2 * followers.length <= leader.confState.voters.length) return;
     countOccasions(cluster.coverage.occasions, A_DEAF_LEADER_IS_REPLACED);
+    cluster.narrate(`${leader.name} no longer receives messages`);
     const isLost = ({ message }: Envelope): boolean => message.to === leader.id;
     for (let round = 0; round < this.parts.maxRounds; round++) {
       for (const node of members) cluster.act('tick', node);
@@ -236,6 +239,7 @@ class LeaderTrials {
   /** The leader takes one write, whose messages to the follower are lost. */
   private missWrite(leader: CoreNode, follower: CoreNode): void {
     this.cluster.act('propose', leader);
+    this.cluster.narrate(`${follower.name} misses a write of ${leader.name}`);
     this.network.deliverAll({ isLost: ({ message }) => message.to === follower.id });
   }
 

@@ -9,6 +9,7 @@ import { invariant, optionValues } from '../../engine/index.js';
 import type { Member, MemberEvent } from '../../model/etcd/index.js';
 import { faults, type Injection, injectionOf } from '../../model/faults/index.js';
 import type { Cluster } from '../../run/cluster.js';
+import type { Narrative } from '../narrative.js';
 import type { FaultStep, Step, Target } from './schedule.js';
 
 /** Is called when a fault is injected or ends. */
@@ -18,6 +19,7 @@ type FaultListener = (kind: 'fault-struck' | 'fault-ended', injection: Injection
 export class FaultSteps {
   private readonly cluster: Cluster;
   private readonly onFault: FaultListener;
+  private readonly narrative: Narrative | undefined;
   /** The steps that wait for events. `left` counts the events that are still to come. */
   private readonly waiting: { readonly step: Step; readonly take: (subject?: Member) => void; left: number }[] = [];
   /** The functions that end the active faults, apart from the lasting ones. */
@@ -29,14 +31,16 @@ export class FaultSteps {
   private lastLeader: Member | undefined;
   private healed = false;
 
-  constructor(cluster: Cluster, onFault: FaultListener) {
+  constructor(cluster: Cluster, onFault: FaultListener, narrative?: Narrative) {
     this.cluster = cluster;
     this.onFault = onFault;
+    this.narrative = narrative;
   }
 
-  schedule(step: FaultStep): void {
+  /** @param position the step's position in the schedule */
+  schedule(step: FaultStep, position: number): void {
     this.steps.push(step);
-    this.whenDue(step, (subject) => this.injectIntoTargets(step, subject));
+    this.whenDue(step, (subject) => this.injectIntoTargets(step, position, subject));
   }
 
   /** Calls `action` at the time of a step, or after its event, unless everything is healed by then. */
@@ -70,12 +74,15 @@ export class FaultSteps {
     return this.permanentlyFaulty.has(member);
   }
 
-  private injectIntoTargets(step: FaultStep, subject: Member | undefined): void {
-    const targets = step.target === 'all' ? this.cluster.members : [this.resolve(step, subject)];
-    for (const target of targets) if (target !== undefined) this.inject(step, target);
+  private injectIntoTargets(step: FaultStep, position: number, subject: Member | undefined): void {
+    const { members, simulator } = this.cluster;
+    const target = step.target === 'all' ? undefined : this.resolve(step, subject);
+    if (target === undefined && step.target !== 'all') return;
+    this.narrative?.stepTimes.push({ step: position, atUs: simulator.nowUs, ...(target && { member: target.name }) });
+    for (const member of target === undefined ? members : [target]) this.inject(step, position, member);
   }
 
-  private inject(step: FaultStep, target: Member): void {
+  private inject(step: FaultStep, position: number, target: Member): void {
     const { action, forMs, lasting } = step;
     const fault = faults.find(({ name }) => name === action);
     invariant(fault !== undefined, 'a schedule must name faults that exist', { action });
@@ -94,6 +101,7 @@ export class FaultSteps {
     if (undo === undefined || lasting || (action === 'change-members' && forMs === 0)) return;
     const end = (): void => {
       if (!this.ends.delete(end)) return;
+      if (this.healed) this.narrative?.faultHealed({ step: position, healedUs: simulator.nowUs });
       this.onFault('fault-ended', injection);
       undo();
     };

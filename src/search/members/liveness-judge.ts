@@ -112,6 +112,7 @@ export class LivenessJudge {
 
   /** Lets each client repeat a call until it succeeds. @returns a live set of those that are still trying */
   private retryOnAllClients(ask: 'put' | 'get'): ReadonlySet<number> {
+    this.narrate(`every client tries a ${ask} until it succeeds`);
     const waiting = new Set<number>();
     for (let i = 0; i < this.parts.schedule.settings.clients; i++) {
       waiting.add(i);
@@ -146,6 +147,7 @@ export class LivenessJudge {
   /** Checks that each running voter and learner serves the requests that its role allows. */
   judgeMembers(): Violation | undefined {
     const { cluster, clients, history } = this.parts;
+    this.narrate('every member gets one request of each kind');
     const unserved = askEveryMember(clients, this.recovery.servingMembers(), history.log.state.store.revision);
     // A membership change that was still in flight may remove a member in the meantime.
     const owed = (): UnservedRequest[] =>
@@ -155,6 +157,10 @@ export class LivenessJudge {
     if (first === undefined || !this.recovery.canHaveLeader()) return undefined;
     const text = unservedText(owed(), RECOVERY_LIMIT_US);
     return { property: EVERY_MEMBER_SERVES, atUs: cluster.simulator.nowUs, member: first.member.name, text };
+  }
+
+  private narrate(action: string): void {
+    this.parts.narrative?.healingActs(this.parts.cluster.simulator.nowUs, action);
   }
 
   private judgeClients(waiting: ReadonlySet<number>, awaited: string): Violation | undefined {

@@ -11,6 +11,7 @@ import type { Member } from '../../model/etcd/index.js';
 import type { MemberId } from '../../model/raft/types.js';
 import type { Cluster } from '../../run/cluster.js';
 import { exitsIfItCampaigns, someoneCanWin } from '../electable.js';
+import type { Narrative } from '../narrative.js';
 import type { CheckClients } from './clients.js';
 import type { FaultSteps } from './fault-steps.js';
 import type { HistoryJudge } from './history-judge.js';
@@ -29,6 +30,7 @@ export interface RunParts {
   readonly clients: CheckClients;
   readonly faults: FaultSteps;
   readonly history: HistoryJudge;
+  readonly narrative: Narrative | undefined;
 }
 
 export class Recovery {

@@ -45,7 +45,7 @@ const LEGEND = [
  * events that lead to it; the messages between them follow.
  */
 export function spaceTimeSvg(run: ReplayedRun): string {
-  const { trace, members, violation, cluster } = run;
+  const { trace, members, violation, diagnoses, cluster } = run;
   const parts: string[] = [];
   let [width, height] = [TEXT_WIDTH + 16, 4];
   const write = (text: string, color: string, { size = FONT_SIZE, bold = false } = {}): void => {
@@ -65,6 +65,7 @@ export function spaceTimeSvg(run: ReplayedRun): string {
     write(`violated: ${violation.property} at ${timeText(violation)}`, TROUBLE, { size: 15, bold: true });
     write(violation.text, TROUBLE, { size: 13 });
   }
+  for (const diagnosis of diagnoses) write(diagnosis, INK, { size: 13, bold: true });
   write(cluster, INK, { size: 13 });
 
   // A short run gets one panel. A long run gets an overview first, and then the details.
@@ -174,7 +175,8 @@ function drawPanel(
     if (before === undefined || timeText(row) !== timeText(before))
       labels.push(textAt(8, atY + 4, timeText(row), SOFT));
     if (kind === 'step') {
-      dot(4, colorOf(member));
+      if (member !== '') dot(4, colorOf(member));
+      else arrows.push(lineAt(atX, atY, x(members.at(-1)!), atY, `stroke="${SOFT}" stroke-opacity="0.4"`));
       label(INK);
     } else if (kind === 'fault') {
       dots.push(`<rect x="${atX - 4}" y="${atY - 4}" width="8" height="8" fill="${TROUBLE}"/>`);
@@ -230,7 +232,7 @@ function arrivedSends(rows: readonly DiagramRow[]): ReadonlySet<number | undefin
 }
 
 /** The run as a Mermaid sequence diagram. */
-export function mermaidText({ trace, members, violation }: ReplayedRun): string {
+export function mermaidText({ trace, members, violation, diagnoses }: ReplayedRun): string {
   const shown = withoutIdleStretches(trace);
   const received = arrivedSends(trace);
   const everybody = `${members[0]},${members.at(-1)}`;
@@ -247,6 +249,7 @@ export function mermaidText({ trace, members, violation }: ReplayedRun): string 
   if (violation !== undefined) {
     lines.push(`Note over ${everybody}: violated ${plain(violation.property)} - ${plain(violation.text)}`);
   }
+  for (const diagnosis of diagnoses) lines.push(`Note over ${everybody}: ${plain(diagnosis)}`);
   const participants = members.map((member) => `participant ${member}`);
   return `${['sequenceDiagram', ...participants, ...lines].join('\n  ')}\n`;
 }
