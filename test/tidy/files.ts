@@ -15,7 +15,9 @@ export function tooLong({ path, text }: Source): Finding[] {
 
 /** Folders and files not in kebab-case, or named after nothing. */
 export function badNames(path: string): Finding[] {
-  const parts = path.replace(/(\.d|\.test|\.bench)?\.[a-z]+$/, '').split('/');
+  // The folder of a release begins with its version.
+  const unversioned = path.replace(/^test\/released\/\d+\.\d+\.\d+-/, 'test/released/');
+  const parts = unversioned.replace(/(\.d|\.test|\.bench)?\.[a-z]+$/, '').split('/');
   return parts.flatMap((part) => {
     if (!KEBAB_CASE.test(part)) return [`${path}: ${part} is not kebab-case`];
     const empty = part.split('-').find((word) => SAYS_NOTHING.has(word));
