@@ -5,6 +5,7 @@ import { linksOf } from '../../../src/page/stage/links.js';
 import { Scenes } from '../../../src/page/stage/scene.js';
 import { Ways } from '../../../src/page/stage/ways.js';
 import type { Recording } from '../../../src/run/recording/recording.js';
+import { runSchedule } from '../../../src/search/members/run.js';
 import type { FaultStep, Schedule } from '../../../src/search/members/schedule.js';
 import { recorded } from '../recorded.js';
 
@@ -65,6 +66,8 @@ describe('in a run of check, a partition', () => {
     const answer = replay({ counterexample: schedule, version: 'test' });
     if (answer.kind !== 'ran') throw new Error('the schedule does not run');
     const run = { ...answer, recording: answer.recording!, schedule };
-    expect([0.2, 0.8, 1].map((s) => brokenAt(run, s))).toEqual([CUT, later, healed]);
+    // The recording starts with the members, and the steps start after the first election.
+    const offsetSec = runSchedule(schedule.schedule).startUs / 1e6;
+    expect([0.2, 0.8, 1].map((s) => brokenAt(run, offsetSec + s))).toEqual([CUT, later, healed]);
   });
 });
