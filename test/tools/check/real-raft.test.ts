@@ -206,7 +206,8 @@ describe('another program', () => {
   /** A program that runs `code`. Windows cannot execute a script, so the file is started through Node on every system. */
   function programOf(code: string): string {
     const file = join(emptyFolder(), 'program.cjs');
-    writeFileSync(file, code);
+    // A search starts the program from a worker thread, which `startWithNode` does not reach.
+    writeFileSync(file, `#!/usr/bin/env node\n${code}`, { mode: 0o755 });
     startWithNode(file);
     return file;
   }
