@@ -17,8 +17,8 @@ export interface FailedCommand {
   readonly exitCode: number;
   /** The error as it was printed. */
   readonly text: string;
-  /** Whether an argument was missing. The word after `--junit` may then have been meant as that argument. */
-  readonly lacksArgument: boolean;
+  /** Whether the command line could not be parsed. The word after `--junit` may then have been meant as the scenario. */
+  readonly isFromParser: boolean;
   /** When the command began, as `Date.now()` gives it. */
   readonly startedMs: number;
 }
@@ -75,10 +75,10 @@ async function writeFailure(
 }
 
 /** Whether a file is new, or holds JUnit XML already. */
-async function isMeantForJunit(file: string, { lacksArgument }: FailedCommand): Promise<boolean> {
+async function isMeantForJunit(file: string, { isFromParser }: FailedCommand): Promise<boolean> {
   const existing = await statIfExists(file);
   // After `run --junit hello`, a new file named hello would hide the built-in scenario.
-  if (existing === undefined) return !lacksArgument || file.endsWith('.xml');
+  if (existing === undefined) return !isFromParser || file.endsWith('.xml');
   if (!existing.isFile()) return false;
   const handle = await open(file);
   const { buffer, bytesRead } = await handle.read().finally(() => handle.close());

@@ -30,7 +30,7 @@ describe('after an error with exit code 2', () => {
     const folder = emptyFolder();
     const scenario = '# <testsuites>\nname: mine\n';
     writeFileSync(join(folder, 'cluster.yaml'), scenario);
-    for (const args of [['cluster.yaml'], ['cluster.yaml', 'junit.xml'], ['hello']])
+    for (const args of [['cluster.yaml'], ['cluster.yaml', 'junit.xml'], ['hello'], ['hello', '--sed', '1']])
       expect((await inFolder(folder, () => invoke('run', '--junit', ...args))).exitCode).toBe(2);
     expect(readFileSync(join(folder, 'cluster.yaml'), 'utf8')).toBe(scenario);
     expect(readdirSync(folder)).toEqual(['cluster.yaml']);
