@@ -78,9 +78,11 @@ describe('the table of a drill', () => {
 });
 
 describe('the verdict of a drill', () => {
-  it('says how many healthy nodes became NotReady in the worst run', () => {
+  it('says how many nodes became NotReady in the worst run', () => {
     const [leaderCrash] = rowsWith({}, { nodesNotReady: 10 }, { nodesNotReady: 4 }).map(summaryOf);
-    expect(drillVerdict([leaderCrash!]).reason).toContain('A leader crash can make up to 10 healthy nodes NotReady.');
+    expect(drillVerdict([leaderCrash!]).reason).toContain(
+      'Nodes become NotReady after a leader crash (up to 10 nodes).',
+    );
   });
 
   it('begins with the loss of a machine, and names the worst', () => {
