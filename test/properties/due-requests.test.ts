@@ -90,3 +90,16 @@ test('a short queue at the end of a run is not a failure', () => {
   expect(inspected.openRequests().length).toBeGreaterThan(20);
   expect(metrics['failed_request_share']!.value).toBe(0);
 });
+
+test('queued leases are unanswered during an outage, but not while the callers hold other leases', () => {
+  const leases = (lifetime: string, faults: object[]) =>
+    queued(undefined, {
+      workload: {
+        kind: 'mixed',
+        streams: { leases: { operation: 'lease', rate: '10/s', arrivals: 'even', callers: 2, lifetime } },
+      },
+      faults,
+    }).value('unanswered');
+  expect(leases('0s', quorumLossAt('20s'))).toBeGreaterThan(180);
+  expect(leases('1m', [])).toBe(0);
+});
