@@ -5,7 +5,7 @@
  */
 
 import { all, groupBy, type Process, sleep, spawn } from '../../../engine/index.js';
-import type { KeyValue, WatchEvent } from '../../api/index.js';
+import type { KeyValue } from '../../api/index.js';
 import type { ApiClient } from '../apiserver/api-client.js';
 import type { ApiserverPool } from './apiserver-pool.js';
 import type { ComponentProcess } from './component.js';
@@ -64,17 +64,23 @@ export class NodeMonitor {
     // A new controller gives every node its full grace period.
     for (let node = 0; node < parts.nodes; node++) {
       const lease = LEASES + nodeName(node);
-      const leaseRevision = apiserver().cache('leases').get(lease)?.modRevision ?? 0;
       this.health.set(lease, {
         node,
         key: nodeKey(node),
         heartbeatUs: simulator.nowUs,
-        leaseRevision,
+        leaseRevision: 0,
         object: undefined,
       });
     }
-    const onLeaseEvent = ({ kv }: WatchEvent): void => this.sawLease(kv);
-    parts.pool.forEvery((each) => machine.isUp && each === apiserver() && each.listen('leases', onLeaseEvent));
+    parts.pool.forEvery((each) => {
+      if (!machine.isUp || each !== apiserver()) return;
+      each.listen('leases', ({ kv }) => this.sawLease(kv));
+      // A restarted apiserver lists its leases, so the renewals from before that cause no event.
+      const cache = each.cache('leases');
+      cache.filled.whenFired(() => {
+        for (const lease of cache.all()) this.sawLease(lease);
+      });
+    });
     spawn(this.run());
   }
 
@@ -89,22 +95,20 @@ export class NodeMonitor {
       yield* sleep(machine.simulator, NODE_MONITOR_PERIOD_US);
       if (!machine.isUp) return;
       // The workers share one iterator, so each takes the next node when it is free.
-      const nodes = this.health.entries();
+      const nodes = this.health.values();
       yield* all(Array.from({ length: apiserver().release.nodeWorkers }, () => this.checkNodes(nodes)));
     }
   }
 
   /** Checks nodes one after another. API calls are rate-limited, so a node's turn may come long after the round began. */
-  private *checkNodes(nodes: Iterable<[lease: string, NodeHealth]>): Process {
+  private *checkNodes(nodes: Iterable<NodeHealth>): Process {
     const { apiserver } = this.parts.process;
     const { rereadsNodeLeases } = apiserver().release;
-    for (const [lease, health] of nodes) {
+    for (const health of nodes) {
       if (this.awaitedRevision > 0 && apiserver().cache('leases').revision < this.awaitedRevision) return;
       this.sawNode(health, apiserver().cache('minions').get(health.key));
       if (health.object === undefined) continue;
 
-      // A restarted apiserver lists its leases, so the renewals from before that cause no event.
-      if (this.isSilent(health)) this.sawLease(apiserver().cache('leases').get(lease));
       if (this.isSilent(health)) {
         // The lease is read in every round, even if the node is NotReady already.
         const isConfirmed = !rereadsNodeLeases || (yield* this.confirmSilence(health.node));
@@ -120,9 +124,9 @@ export class NodeMonitor {
     return nowUs - heartbeatUs > release.nodeGraceUs;
   }
 
-  private sawLease(lease: KeyValue | undefined): void {
-    const health = lease && this.health.get(lease.key);
-    if (lease === undefined || health === undefined || lease.modRevision <= health.leaseRevision) return;
+  private sawLease(lease: KeyValue): void {
+    const health = this.health.get(lease.key);
+    if (health === undefined || lease.modRevision <= health.leaseRevision) return;
     health.leaseRevision = lease.modRevision;
     health.heartbeatUs = this.client.simulator.nowUs;
   }
