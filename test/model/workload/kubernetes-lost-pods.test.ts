@@ -10,6 +10,7 @@ function run(workload: object, after: string, faults: readonly object[] = []) {
     cluster: { leader: 'm1' },
     workload: { kind: 'kubernetes', nodes: 5, ...workload },
     faults,
+    'allow-quorum-loss': true,
     stop: { after },
   };
   const { metrics } = runScenario(resolved(JSON.stringify(scenario)), OPTIONS).result;
@@ -37,6 +38,17 @@ describe('pods_never_started', () => {
     expect(run({ nodes: 0, pods: '1/s', replicas: 0, 'pod-lifetime': '3s' }, '10s').lost).toBe(9);
   });
 
+  test('counts the pods that are deleted before their containers have started', () => {
+    const { lost, p99 } = run({ pods: '1/s', replicas: 0, 'container-runtime': '3s', 'pod-lifetime': '1s' }, '10s');
+    expect([lost, p99]).toEqual([6, undefined]);
+  });
+
+  test('counts the pods that were starting at 0 s, and then got stuck', () => {
+    const faults = ['m1', 'm2'].map((target) => ({ at: '0s', action: 'pause', target, for: '1m' }));
+    const load = { pods: '1/s', replicas: 0, 'container-runtime': '10s', 'pod-lifetime': '1m' };
+    expect(run(load, '10s', faults).lost).toBeGreaterThan(7);
+  });
+
   test('adds the waits of those pods to pod_start for assertions, without making it a lower bound', () => {
     const { p99 } = run({ pods: '20/s' }, '30s');
     expect(p99!.value).toBeLessThan(5);
@@ -47,6 +59,7 @@ describe('pods_never_started', () => {
   test.each([
     ['steady churn', { pods: '3/s', jobs: '1/s' }, '20.3s'],
     ['a slow container runtime', { pods: '1/s', 'container-runtime': '8s' }, '5s'],
+    ['a large rollout that waits for the rate limit', { deployments: 20, replicas: 50, 'roll-out-at': '5s' }, '20s'],
     ['a finished rollout', { deployments: 3, replicas: 8, 'roll-out-at': '1s' }, '20s'],
     [
       'a rollout that still holds pods back',

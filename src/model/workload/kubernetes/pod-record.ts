@@ -7,8 +7,11 @@
  * or has failed to create it.
  */
 
+import { groupBy } from '../../../engine/index.js';
+import type { KeyValue } from '../../api/index.js';
 import type { RequestKind } from '../open-requests.js';
 import type { WorkloadEnv } from '../workload.js';
+import { type PodState, stateOf } from './object-state.js';
 
 const POD_START: RequestKind = {
   name: 'pod start',
@@ -19,11 +22,16 @@ const POD_START: RequestKind = {
 };
 const ABANDONED_POD_START: RequestKind = { ...POD_START, isAbandoned: true };
 
+/** The calls of the ReplicaSet controller for each pod of a rollout: a creation, a deletion, and an event for each. */
+const CALLS_PER_POD = 4;
+
 interface PodRequests {
   /** When each pod was requested, the oldest first. */
   readonly requestedUs: number[];
   /** How many pods the source will have requested in the end. */
   readonly total: number;
+  /** How long they may wait for the controller's rate limit even in an otherwise idle cluster. */
+  readonly queueUs: number;
   startedCount: number;
   isAbandoned: boolean;
 }
@@ -32,8 +40,8 @@ interface PodRequests {
 export interface IdleWaits {
   /** The longest wait for the kubelet's timers and the container runtime. */
   readonly kubeletUs: number;
-  /** The time between two pods of one ReplicaSet, at the controller's rate limit. */
-  readonly perPodUs: number;
+  /** The time between two calls of a controller, at its rate limit. */
+  readonly perCallUs: number;
 }
 
 /** Counts from `begin` on. */
@@ -54,9 +62,14 @@ export class PodRecord {
     this.beganUs = this.env.simulator.nowUs;
   }
 
-  /** Announces a source that is going to request this many pods. */
-  expect(source: string, total: number): void {
-    this.unfinished.set(source, { requestedUs: [], total, startedCount: 0, isAbandoned: false });
+  /**
+   * Announces a source that is going to request `total` pods.
+   *
+   * @param batchSize how many pods, of all sources, the user has asked for at once
+   */
+  expect(source: string, { total, batchSize = total }: { readonly total: number; readonly batchSize?: number }): void {
+    const queueUs = (batchSize - 1) * CALLS_PER_POD * this.idleWaits.perCallUs;
+    this.unfinished.set(source, { requestedUs: [], total, queueUs, startedCount: 0, isAbandoned: false });
   }
 
   /** Notes that an expected source has requested `count` pods so far. */
@@ -80,18 +93,31 @@ export class PodRecord {
     observe('pod_start', 's', (simulator.nowUs - createdUs) / 1e6);
   }
 
-  /** Registers the pods that have not started as open requests, among which the run finds the overdue ones. */
-  report(): void {
+  /**
+   * Registers the pods that have not started as open requests, among which the run finds the overdue ones. It leaves out those that
+   * not even an otherwise idle cluster would have started by now.
+   *
+   * @param existing the pods that exist when the run ends
+   */
+  registerUnstarted(existing: Iterable<KeyValue>): void {
     const { simulator, openRequests } = this.env;
-    const { kubeletUs, perPodUs } = this.idleWaits;
-    for (const { requestedUs, startedCount, isAbandoned } of this.unfinished.values()) {
-      // A pod does not count if not even an idle cluster, which creates a source's pods one after another, would have started it.
-      let creationUs = Number.NEGATIVE_INFINITY;
-      for (const [i, sinceUs] of requestedUs.entries()) {
-        creationUs = isAbandoned ? sinceUs : Math.max(sinceUs, creationUs + perPodUs);
-        if (i >= startedCount && sinceUs >= this.beganUs && simulator.nowUs > creationUs + kubeletUs)
-          openRequests.sent(isAbandoned ? ABANDONED_POD_START : POD_START, sinceUs);
+    const latestUs = simulator.nowUs - this.idleWaits.kubeletUs;
+    const pending = groupBy([...existing].filter(isPending), (pod) => stateOf<PodState>(pod).owner ?? pod.key);
+    for (const [source, { requestedUs, queueUs, startedCount, isAbandoned }] of this.unfinished) {
+      for (const [i, sinceUs] of requestedUs.slice(startedCount).entries()) {
+        const pod = pending.get(source)?.[i];
+        const createdUs = pod === undefined ? Number.POSITIVE_INFINITY : stateOf<PodState>(pod).createdUs;
+        if (isAbandoned) {
+          if (sinceUs >= this.beganUs && sinceUs < latestUs) openRequests.sent(ABANDONED_POD_START, sinceUs);
+        } else if (sinceUs + queueUs < latestUs) openRequests.sent(POD_START, sinceUs);
+        // The rate limit can explain the wait until a pod's creation, but not the wait after it.
+        else if (createdUs < latestUs) openRequests.sent(POD_START, createdUs);
       }
     }
   }
+}
+
+function isPending(pod: KeyValue): boolean {
+  const { phase, isDeleting } = stateOf<PodState>(pod);
+  return (phase === 'pending' || phase === 'starting') && !isDeleting;
 }

@@ -78,6 +78,8 @@ export class PodWorker {
     const { simulator, runtimeUs, record } = this.host;
     spawn(this.updateStatus({ phase: 'starting' }));
     yield* sleep(simulator, KUBELET.volumePollUs + runtimeUs);
+    // A deletion cancels the start. Source: pkg/kubelet/pod_workers.go (UpdatePod).
+    if (this.deleting.fired) return;
     for (const reason of ['pulled', 'created', 'started'] as const) this.host.events.record(this.key, reason);
     yield* this.nextTick(KUBELET.relistUs);
     yield* this.updateStatus({ phase: 'running' });

@@ -42,8 +42,8 @@ export class Records {
 
   /** Starts measuring, and reports all metrics when the run ends. */
   begin(): void {
-    const all = [this.traffic, this.api, this.apiservers, this.leaders, this.nodes, this.pods];
-    for (const record of all) record.begin();
+    const all = [this.traffic, this.api, this.apiservers, this.leaders, this.nodes];
+    for (const record of [...all, this.pods]) record.begin();
     this.env.atEnd(() => {
       for (const record of all) record.report();
     });

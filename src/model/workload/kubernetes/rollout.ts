@@ -31,7 +31,8 @@ export function rollOut(env: WorkloadEnv, { client, pool, pods, deployments, rep
   measureRollout(env, pool, names);
 
   // A rolling update holds most pods back on purpose, so a pod counts as requested only once its ReplicaSet wants it.
-  for (const name of names) pods.expect(keyOf('replicasets', replicaSetName(name, NEW_TEMPLATE)), replicas);
+  const counts = { total: replicas, batchSize: deployments * replicas };
+  for (const name of names) pods.expect(keyOf('replicasets', replicaSetName(name, NEW_TEMPLATE)), counts);
   pool.observe('replicasets', (set) => pods.requested(set.key, stateOf<ReplicaSetState>(set).replicas));
 
   env.note(`${counted(deployments, 'Deployment')} ${deployments === 1 ? 'gets' : 'get'} a new version`);

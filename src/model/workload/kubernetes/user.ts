@@ -84,7 +84,7 @@ export class Users {
   private *createThenDelete(client: ApiClient, churn: Churn): Process {
     const name = this.newName(churn.kind);
     const source = churn.podSource(name);
-    this.pods.expect(source, churn.podCount);
+    this.pods.expect(source, { total: churn.podCount });
     this.pods.requested(source, churn.podCount);
     if (yield* churn.create(client, name)) {
       yield* sleep(this.simulator, churn.lifetimeUs);
