@@ -1,7 +1,7 @@
 // @module-tag long
 /*
- * A check that cannot hold, in every place where it can be written, with every command and function that takes a scenario.
- * Each must fail, refuse the check, or name it as not judged.
+ * Puts a check that always fails in every place that accepts one, and runs every command and function that takes a scenario.
+ * Each must fail, reject the check, or report that it skipped the check.
  */
 
 import { writeFileSync } from 'node:fs';
@@ -26,7 +26,7 @@ function fileWith(name: string, content: string | object): string {
   return file;
 }
 
-/** Each check has a number of its own in its name, since the library gives each warning only once. */
+/** Each check has a unique number in its name, because the library emits each warning only once. */
 let lastNumber = 987_000;
 const KINDS = {
   assertion: { key: 'expect', flag: '--expect', make: (number: number) => `operations > ${number}` },
@@ -74,7 +74,7 @@ function placed(kind: keyof typeof KINDS, place: string) {
 const BALANCERS = ['--vary', 'balancer=round-robin,pick-leader'];
 const call = (...args: string[]) => invoke(...args, '--jobs', '1');
 
-/** Each gets the scenario file with its flags, and a new folder. The first word of a name is the command that gets the flags. */
+/** Each function receives the scenario file with its flags, and a new folder. The first word of its name is the command that takes the flags. */
 const USES: Record<string, (scenario: string[], out: string) => Promise<Outcome>> = {
   run: (scenario) => call('run', ...scenario),
   sweep: (scenario) => call('sweep', ...scenario, ...BALANCERS),
@@ -85,7 +85,7 @@ const USES: Record<string, (scenario: string[], out: string) => Promise<Outcome>
   'sweep in a shard': (scenario, out) => call('sweep', ...scenario, ...BALANCERS, '--out', out, '--shard', '2/2'),
   'sweep and merge': async (scenario, out) => {
     const shard = await call('sweep', ...scenario, ...BALANCERS, '--out', out, '--shard', '1/1');
-    // A violated invariant leaves nothing to merge, and --expect holds for one command only.
+    // A violated invariant leaves nothing to merge, and --expect applies to one command only.
     return /violated/.test(shard.stderr) || scenario.includes('--expect') ? shard : invoke('merge', out);
   },
   compare: (scenario) => call('compare', ...scenario, ...BALANCERS, '--replications', '2'),
@@ -118,7 +118,7 @@ const REGISTERED = commands({
   revealed: (value) => value,
 }).commands;
 
-test('every command has a row, or a reason to have none', () => {
+test('every command is either in the check matrix or excluded with a reason', () => {
   const covered = new Set([
     ...Object.keys(USES).map((name) => name.split(' ')[0]),
     ...Object.values(WITHOUT_ROW).flat(),
@@ -130,16 +130,16 @@ describe.each(Object.keys(USES))('%s', (name) => {
   const { options } = REGISTERED.find((command) => command.name() === name.split(' ')[0])!;
   const takes = (flag: string) => options.some(({ long }) => long === flag);
   const applicable = CELLS.filter(([kind, place]) => {
-    // The --vary of limit is the range of its search.
+    // For `limit`, --vary sets the search range.
     if (place === 'in --vary') return takes('--vary') && name !== 'limit';
     return place !== 'in its own flag' || takes(KINDS[kind].flag);
   });
 
-  test('passes without a false check', async () => {
+  test('exits with 0 if all checks pass', async () => {
     expect(await USES[name]!([fileWith('true.yaml', BASE)], emptyFolder())).toMatchObject({ exitCode: 0 });
   });
 
-  test('does not call an invariant skipped that holds', async () => {
+  test('does not report a passing invariant as skipped', async () => {
     const invariant = fileWith(
       'holds.mjs',
       "export default { property: 'Holds', meaning: 'always true', start: () => ({ after() {} }) }",
@@ -152,7 +152,7 @@ describe.each(Object.keys(USES))('%s', (name) => {
     expect(stderr).not.toContain('skipped: the invariant');
   });
 
-  test.each(applicable)('a false %s %s', async (kind, place) => {
+  test.each(applicable)('does not silently ignore a failing %s %s', async (kind, place) => {
     const { number, check, file, set = {}, vary = {}, flag } = placed(kind, place);
     const scenario = [
       fileWith('false.yaml', { ...BASE, ...file }),
@@ -162,11 +162,11 @@ describe.each(Object.keys(USES))('%s', (name) => {
     ];
     const { exitCode, stdout, stderr } = await USES[name]!(scenario, emptyFolder());
     const lines = `${stdout}${stderr}`.split('\n').filter((line) => line.includes(String(number)));
-    // limit words its assertions in its own way, and exits with 0 even if every value fails.
+    // `limit` reports assertions in different words, and exits with 0 even if every value fails.
     if (!stdout.includes('The scenario fails at every value')) {
       expect(lines.join('\n'), stdout + stderr).toMatch(/fail|violated|skipped|cannot be checked/);
     }
-    // These commands run every cell, so they must judge every check.
+    // These commands run every cell, so they must evaluate every check.
     if (/^(sweep|sweep resumed|compare|compare designs)$/.test(name)) expect(exitCode).toBe(1);
     else expect(exitCode).toBeLessThan(3);
   });
@@ -175,7 +175,7 @@ describe.each(Object.keys(USES))('%s', (name) => {
 test.each([
   ['--balancer', 'round-robin'],
   ['--history', fileURLToPath(new URL('../released/1.3.0-8d29f51f/history.jsonl', import.meta.url))],
-])('check %s names an invariant that it does not judge', async (flag, value) => {
+])('check %s reports that it skipped the invariant', async (flag, value) => {
   const { number, check } = placed('invariant', 'in its own flag');
   const outcome = await invoke('check', flag, value, '--invariant', check, '--runs', '1');
   expect(outcome).toMatchObject({ exitCode: 0, stderr: expect.stringMatching(`skipped: the invariant .*${number}`) });
@@ -192,7 +192,7 @@ describe('the library', () => {
     const applicable = CELLS.filter(
       ([, place]) => place !== 'in its own flag' && (place !== 'in --vary' || name === 'runSweep'),
     );
-    test.each(applicable)(`${name} warns once of a false %s %s`, async (kind, place) => {
+    test.each(applicable)(`${name} warns once about a failing %s %s`, async (kind, place) => {
       const warnings = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
       const { number, file, set = {}, vary = {} } = placed(kind, place);
       for (const _ of [1, 2]) await use(JSON.stringify({ ...BASE, ...file }), { set, vary });

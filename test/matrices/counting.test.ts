@@ -1,5 +1,5 @@
 // @module-tag long
-/* Every workload, with and without a fault and a cold start: its metrics, its series over time and its CDF must count the same requests. */
+/* Runs every workload with and without a fault and a cold start. Its metrics, time series and CDF must count the same requests. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { extent, sum } from 'd3-array';
@@ -19,7 +19,7 @@ const stream = (operation: string, more = {}) => ({
   streams: { own: { operation, ...PACE, ...(operation === 'list' && { keys: 20 }), ...more } },
 });
 
-/** The forms of the workloads that need options. Every other one runs with its defaults. */
+/** Option sets for the workloads that need options. All other workloads run with their defaults. */
 const FORMS: Record<string, readonly object[]> = {
   idle: [],
   sequential: [{ ...MIX, 'think-time': '30ms', timeout: '1s' }],
@@ -77,7 +77,7 @@ for (const { kind, options = {} } of workloads) {
       ([name]) => 'cold-start' in options || !name.startsWith('cold'),
     );
     describe(title, () => {
-      test.each(conditions)('%s', (name, more) => {
+      test.each(conditions)('metrics, time series and CDF count the same requests (%s)', (name, more) => {
         const { result, outcomes, latencies } = run(
           { kind, ...form, ...(name.startsWith('cold') && { 'cold-start': true }) },
           more,
@@ -99,7 +99,7 @@ for (const { kind, options = {} } of workloads) {
           expect(Math.abs(value('ended_requests')! + value('unanswered')! - RATE * SECONDS)).toBeLessThanOrEqual(3);
         }
 
-        // The series add up to the metrics. Their values have four digits.
+        // The series add up to the metrics. Their values are rounded to four digits.
         for (const count of ['errors', 'unanswered', 'api_calls_failed', 'api_calls_unanswered']) {
           if (value(count) !== undefined) expect(sum(series[count] ?? []), count).toBe(value(count));
         }
@@ -114,7 +114,7 @@ for (const { kind, options = {} } of workloads) {
         }
         expect('latency_own_mean' in series).toBe('latency_own_mean' in result.metrics);
 
-        // The CDF has the reads and writes, with three digits. Leases and Kubernetes also send other requests.
+        // The CDF covers reads and writes, rounded to three digits. Leases and Kubernetes also send other requests.
         const cdf = [...latencies!.reads, ...latencies!.writes];
         const count = sum(cdf, ([, requests]) => requests);
         if (/lease|kube|control-plane/.test(title)) expect(count).toBeLessThanOrEqual(value('ended_requests')!);

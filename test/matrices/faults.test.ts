@@ -1,6 +1,6 @@
 // @module-tag long
 /*
- * Every built-in fault in every state of the cluster. A plug-in samples the members, and the run's marks must agree with what it sees.
+ * Injects every built-in fault in every cluster state. A plug-in samples the members, and the reported outcome must agree with the samples.
  *
  * A condition, such as a crash, took place if it was in force for some time. An operation is done if its *goal* held at some time. If it
  * only began, it needs a warning or a mark. If nothing changed, it must be marked as not injected.
@@ -52,7 +52,7 @@ const STATES: Record<string, (target: string) => State | undefined> = {
 interface Sample {
   readonly target: Member;
   readonly members: readonly Member[];
-  /** The member that has applied the most, and the voters that it knows. */
+  /** The member with the highest applied index, and the voters in its configuration. */
   readonly latest: Member;
   readonly voters: readonly Member[];
   readonly wasUp: boolean;
@@ -203,7 +203,7 @@ function run(
   return { seen, metrics, outcome: outcomeOfFault(metrics, earlier.length) };
 }
 
-test('every operation has a goal here', () => {
+test('the fault matrix defines a goal for every admin operation', () => {
   // Like a crash, a stop is a condition.
   const operations = faults.filter(
     ({ name, isOperation, isMomentary }) => isMomentary || (isOperation && name !== 'stop'),
@@ -216,23 +216,26 @@ for (const { name: action, example } of faults) {
     const options = action === 'overload' ? { clients: 1, 'value-size': '1kB', for: '100ms' } : expectation?.options;
     const target = expectation?.target ?? 'm3';
     describe(`${action} ${JSON.stringify(options ?? {})}`, () => {
-      test.each(Object.keys(STATES).filter((name) => STATES[name]!(target)))('%s', (name) => {
-        const state = { target, ...STATES[name]!(target) };
-        const { seen, outcome, metrics } = run({ action, ...example, ...options }, name, state, expectation);
+      test.each(Object.keys(STATES).filter((name) => STATES[name]!(target)))(
+        'reports an outcome that matches what happened (%s)',
+        (name) => {
+          const state = { target, ...STATES[name]!(target) };
+          const { seen, outcome, metrics } = run({ action, ...example, ...options }, name, state, expectation);
 
-        if ((state.atMs ?? 0) >= END_MS) expect(outcome).toBe('not-injected');
-        else if (expectation === undefined) expect(outcome).toBe('done');
-        else if (name === 'healthy' || expectation.succeedsIn?.test(name))
-          expect([outcome, seen.goal]).toEqual(['done', true]);
-        // If there was nothing to do, etcd may refuse the request or accept it.
-        else if (seen.heldBefore) expect(outcome).not.toBe('unfinished');
-        // The goal may hold before the operator sees the end, as when a restarted member finds no leader.
-        else if (seen.goal) expect(outcome).not.toBe('not-injected');
-        else expect(outcome).toBe(seen.begun ? 'unfinished' : 'not-injected');
+          if ((state.atMs ?? 0) >= END_MS) expect(outcome).toBe('not-injected');
+          else if (expectation === undefined) expect(outcome).toBe('done');
+          else if (name === 'healthy' || expectation.succeedsIn?.test(name))
+            expect([outcome, seen.goal]).toEqual(['done', true]);
+          // If there was nothing to do, etcd may refuse the request or accept it.
+          else if (seen.heldBefore) expect(outcome).not.toBe('unfinished');
+          // The goal may hold before the operator sees the end, as when a restarted member finds no leader.
+          else if (seen.goal) expect(outcome).not.toBe('not-injected');
+          else expect(outcome).toBe(seen.begun ? 'unfinished' : 'not-injected');
 
-        if (outcome === 'unfinished')
-          expect(metrics[`operation_time_${action}_${state.target}`]?.isLowerBound).toBe(true);
-      });
+          if (outcome === 'unfinished')
+            expect(metrics[`operation_time_${action}_${state.target}`]?.isLowerBound).toBe(true);
+        },
+      );
     });
   }
 }

@@ -1,4 +1,4 @@
-/* Streams that share a prefix: their order changes nothing, their reads find the declared keys, and those have the declared sizes. */
+/* Streams that share a prefix: their order does not matter, their reads find the declared keys, and the keys have the declared sizes. */
 import { describe, expect, test } from 'vitest';
 import { parseScenario, runScenario, workload } from '../../src/index.js';
 import { OPERATIONS } from '../../src/model/workload/mixed/operations.js';
@@ -24,11 +24,11 @@ describe.each([
   ['another count', { keys: 5, 'value-size': '20kB' }],
   ['another size', { keys: 20, 'value-size': '100B' }],
   ['the default size', { keys: 200 }],
-])('every pair of operations, the second with %s', { tags: 'long' }, (_, options) => {
+])('two streams that share a prefix, the second with %s', { tags: 'long' }, (_, options) => {
   const sized = (name: string, wanted: object) =>
     stream(name, OPERATIONS.find((each) => each.name === name)!.keyUse ? wanted : {});
   const pairs = OPERATIONS.flatMap((first) => OPERATIONS.map((second) => [first.name, second.name] as const));
-  test.each(pairs)('%s and %s', (first, second) => {
+  test.each(pairs)('%s and %s read the same value sizes in either order', (first, second) => {
     const a = sized(first, { keys: 20, 'value-size': '20kB' });
     const b = sized(second, options);
     const [one, swapped] = [run({ a, b }), run({ b, a })];
@@ -41,7 +41,7 @@ describe.each([
   });
 });
 
-test('a written size beats the default of a reader and of a writer', () => {
+test('an explicit value size overrides the default size of other streams with the same prefix', () => {
   const { sizesRead, warnings } = run({
     one: stream('get', { keys: 3 }),
     writes: stream('put', { keys: 3 }),
@@ -54,7 +54,7 @@ test('a written size beats the default of a reader and of a writer', () => {
   ]);
 });
 
-test('hot keys are among all keys, and keep their size', () => {
+test('a list includes the hot keys of another stream, which keep their own value size', () => {
   const { sizesRead } = run({
     all: stream('list', { keys: 12 }),
     hot: stream('get', { keys: 2, 'value-size': '5kB' }),
@@ -66,7 +66,7 @@ test.each([
   [{}, '256', '5000,5000,256,256'],
   [{ 'value-size': '100B' }, '100', '5000,5000,100,100'],
   [{ 'value-size': '5kB' }, '5000', '5000,5000'],
-])('a stream with a longer prefix and %j keeps its size beside a list', (options, read, listed) => {
+])('a stream with %j keeps its value size when another stream lists a shorter prefix', (options, read, listed) => {
   const { sizesRead, warnings } = run({
     all: stream('list', { keys: 2, 'value-size': '5kB' }),
     one: stream('get', { keys: 2, prefix: '/app/pods/', ...options }),
@@ -74,7 +74,7 @@ test.each([
   expect([distinct(sizesRead('one')), distinct(sizesRead('all')), warnings]).toEqual([[read], [listed], []]);
 });
 
-test.each(['value-size', 'key-size'])('two values of %s for the same keys get a warning', (option) => {
+test.each(['value-size', 'key-size'])('conflicting %s settings for the same keys cause a warning', (option) => {
   const { warnings } = run({ small: stream('get', { [option]: '20B' }), large: stream('get', { [option]: '30B' }) });
   expect(warnings).toEqual([expect.stringMatching(`workload.streams.small.${option}: .*the stream large .* 30 bytes`)]);
 });
@@ -82,7 +82,7 @@ test.each(['value-size', 'key-size'])('two values of %s for the same keys get a 
 describe('with a prefill under the same prefix', () => {
   const cluster = { prefill: { size: '5MB', keys: 50, prefix: '/app/' } };
 
-  test.each([5, 50, 200])('%i declared keys exist, and the prefilled ones keep their values', (keys) => {
+  test.each([5, 50, 200])('all %i declared keys exist, and the prefilled keys keep their values', (keys) => {
     const { sizesRead } = run(
       { one: stream('get', { keys }), all: stream('list', { keys: 1, count: 1, at: '1s' }) },
       { cluster },
@@ -97,7 +97,7 @@ describe('with a prefill under the same prefix', () => {
     expect(Math.min(...sizesRead('all').at(-1)!)).toBeGreaterThan(50_000);
   });
 
-  test("a reader's own size gets a warning", () => {
+  test('setting a value size on a reader causes a warning', () => {
     expect(run({ one: stream('get', { 'value-size': '1kB' }) }, { cluster }).warnings).toEqual([
       expect.stringContaining('cluster.prefill'),
     ]);
@@ -108,7 +108,7 @@ test.each([
   ['/own/007', [], undefined],
   ['/own/7', [], 1],
   ['/own/007', [{ at: '0s', action: 'delete-keys', target: 'leader', prefix: '/' }], undefined],
-])('a plug-in that reads %s, with the faults %j, has %s reads without a key', (key, faults, share) => {
+])('if a plug-in reads %s with the faults %j, reads_without_key is %s', (key, faults, share) => {
   const reader = workload({
     kind: 'reader',
     summary: 'reads one key',
@@ -123,7 +123,7 @@ test.each([
   expect([metrics['reads_without_key']?.value, metrics['wait_count']?.value]).toEqual([share, 1]);
 });
 
-test('a plug-in is told the keys of the prefill', () => {
+test('a workload plug-in receives the prefilled keys', () => {
   const told: unknown[] = [];
   const curious = workload({
     kind: 'curious',
