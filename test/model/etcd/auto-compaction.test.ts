@@ -10,7 +10,7 @@ const MINUTE_US = 60 * SECOND_US;
 const HOUR_US = 60 * MINUTE_US;
 const DONE: Outcome = { kind: 'compact', header: { member: 'm1', revision: 1, raftTerm: 1 } };
 
-/** Compactions of a store whose revision is the number of `unitUs` that have passed. */
+/** Lists the compactions of a store whose revision increases by one every `unitUs`. */
 function compactions(
   config: AutoCompaction,
   { unitUs, hours, answer = () => DONE, leads = () => true, version = '3.5', newest = Infinity }: Setting,
@@ -57,7 +57,7 @@ interface Setting {
 describe('periodic compaction', () => {
   const tenMinutes: AutoCompaction = { mode: 'periodic', periodUs: 10 * MINUTE_US };
 
-  test('first after a whole period, then once per period, and never closer than a period to the present', () => {
+  test('runs after each full period, and retains at least one period of history', () => {
     expect(compactions(tenMinutes, { unitUs: MINUTE_US, hours: 0.7 })).toEqual([
       [10, 0],
       [20, 9],
@@ -66,7 +66,7 @@ describe('periodic compaction', () => {
     ]);
   });
 
-  test('of more than an hour comes every hour', () => {
+  test('runs every hour if the period is longer than an hour', () => {
     const config: AutoCompaction = { mode: 'periodic', periodUs: 3 * HOUR_US };
     const asked = compactions(config, { unitUs: 6 * MINUTE_US, hours: 5.5 });
     expect(asked).toEqual([
@@ -76,13 +76,13 @@ describe('periodic compaction', () => {
     ]);
   });
 
-  test('that fails is tried again after a tenth of the period; one that others made counts', () => {
+  test('retries a failure after a tenth of the period, and treats "already compacted" as success', () => {
     const answer = (now: number): Outcome => (now < 12 ? ETCD_ERRORS.timeout : ETCD_ERRORS.compacted);
     const asked = compactions(tenMinutes, { unitUs: MINUTE_US, hours: 0.4, answer });
     expect(asked.map(([at]) => at)).toEqual([10, 11, 12, 22]);
   });
 
-  test("is the leader's alone; a new leader knows the past", () => {
+  test('runs only on the leader, which uses the revisions that it recorded as a follower', () => {
     const asked = compactions(tenMinutes, { unitUs: MINUTE_US, hours: 0.6, leads: (now) => now >= 25 });
     expect(asked).toEqual([
       [25, 14],
@@ -91,7 +91,7 @@ describe('periodic compaction', () => {
   });
 });
 
-test('compaction by revision looks every five minutes, and only where there is something to forget', () => {
+test('revision compaction runs every five minutes if there are revisions to discard', () => {
   const config: AutoCompaction = { mode: 'revision', revisions: 8 };
   expect(compactions(config, { unitUs: MINUTE_US, hours: 0.3 })).toEqual([
     [10, 2],
@@ -99,7 +99,7 @@ test('compaction by revision looks every five minutes, and only where there is s
   ]);
 });
 
-test('all members forget the same, and say so', () => {
+test('auto-compaction compacts all members to the same revision, and older reads fail', () => {
   const cluster = TestCluster.settled({ raft: { 'auto-compaction-retention': '5s' } });
   const client = cluster.client('m2');
   for (let i = 0; i < 120; i++) {
@@ -117,7 +117,7 @@ test('all members forget the same, and say so', () => {
 test.each([
   ['3.5', 4],
   ['3.6', 1],
-])('an idle cluster of etcd %s compacts its last revision %i times', (version, times) => {
+])('an idle etcd %s cluster compacts its last revision %i times', (version, times) => {
   const asked = compactions(
     { mode: 'periodic', periodUs: HOUR_US },
     { unitUs: MINUTE_US, hours: 5.5, newest: 30, version },

@@ -4,17 +4,17 @@ import { get, put, TestCluster } from './cluster-fixture.js';
 const MS = 1000;
 
 describe('the backend', () => {
-  /** One member, whose disk takes 10 ms, and the ends (ms) of puts that one client sends one after the other. */
+  /** Creates a single member whose fsync takes 10 ms, and a client. `commits` returns the member's backend commit histogram. */
   function puts(raft = {}) {
     const cluster = TestCluster.settled({ members: 1, fsync: '10ms', raft, costs: { commitUs: 4000 } });
     const client = cluster.client('m1');
     const commits = () => cluster.member('m1').metrics.backendCommit;
-    // What the election wrote is committed by now.
+    // Let the backend commit the writes from the election.
     cluster.runFor(500 * MS);
     return { cluster, client, commits };
   }
 
-  test('commits once in 100 ms, with two flushes, only what there is', () => {
+  test('commits only when writes are pending, with two flushes per commit', () => {
     const { cluster, client, commits } = puts();
     const before = commits().count;
     cluster.runFor(1000 * MS);
@@ -25,7 +25,7 @@ describe('the backend', () => {
     expect(commits().sum).toBeCloseTo((before + 1) * 0.02, 3);
   });
 
-  test('holds writes and reads up while it commits', () => {
+  test('blocks reads during a commit', () => {
     const { cluster, client, commits } = puts();
     const before = commits().count;
     cluster.call(client, put('a'));
@@ -42,18 +42,18 @@ describe('the backend', () => {
     }
     const longest = Math.max(...waits);
     expect(longest).toBeGreaterThan(15 * MS);
-    // A commit's two flushes, and a log's in front of them.
+    // The commit's two flushes, plus a WAL flush queued ahead of them.
     expect(longest).toBeLessThanOrEqual(31 * MS);
   });
 
-  test('waits for 100 ms after each commit, however long it took', () => {
+  test('starts its 100 ms batch interval when the previous commit ends', () => {
     const { cluster, client, commits } = puts();
     const before = commits().count;
     for (let i = 0; i < 480; i++) {
       cluster.send(client, put('a'));
       cluster.runFor(5 * MS);
     }
-    // 2.4 s with 120 ms each.
+    // 2.4 s at 120 ms per commit.
     expect(commits().count - before).toBeGreaterThanOrEqual(19);
     expect(commits().count - before).toBeLessThanOrEqual(20);
   });

@@ -4,9 +4,9 @@ import { get, put, TestCluster, textOf } from './cluster-fixture.js';
 
 const SECOND_US = 1_000_000;
 
-/** So many callers, each with one write in flight all the time, at the leader. @returns what a second of it gave */
+/** Runs `callers` callers for one second. Each always has one write in flight to the leader. */
 function closedLoop(callers: number, fsync: string) {
-  // The backend's commits, which take a slow disk's time too, come after it all.
+  // Backend commits would also use the disk, so they are postponed until after the test.
   const cluster = TestCluster.settled({ fsync, raft: { 'backend-batch-interval': '1h' } });
   const client = cluster.client('m1');
   const { metrics } = cluster.member('m1');
@@ -25,7 +25,7 @@ function closedLoop(callers: number, fsync: string) {
 }
 
 describe('group commit', () => {
-  test('one caller gets one entry a fsync; many share one, so that throughput grows with them', () => {
+  test('batches more entries per fsync and raises throughput as callers are added', () => {
     const runs = [1, 8, 64].map((callers) => closedLoop(callers, '1ms'));
     expect(runs[0]!.entriesPerFsync).toBeCloseTo(1, 1);
     for (let i = 1; i < runs.length; i++) {
@@ -35,14 +35,14 @@ describe('group commit', () => {
     expect(runs[2]!.entriesPerFsync).toBeGreaterThan(8);
   });
 
-  test('a disk ten times as slow takes ten times as long for the same batches', () => {
+  test('keeps the batch size on a disk ten times as slow, so throughput falls to a tenth', () => {
     const [fast, slow] = [closedLoop(64, '1ms'), closedLoop(64, '10ms')];
     expect(fast.writes / slow.writes).toBeGreaterThan(8);
     expect(fast.writes / slow.writes).toBeLessThan(12);
     expect(slow.entriesPerFsync / fast.entriesPerFsync).toBeCloseTo(1, 0);
   });
 
-  test('a follower answers all the MsgApp of one Ready at once', () => {
+  test('lets a follower acknowledge all MsgApp messages of one Ready together', () => {
     const disks = [{ name: 'm1', disk: { fsync: '10us' } }, 'm2', 'm3'];
     const answered = (writes: number): number => {
       const cluster = TestCluster.settled({ fsync: '20ms', cluster: { members: disks } });
@@ -56,13 +56,13 @@ describe('group commit', () => {
       cluster.runFor(SECOND_US - writes * 100);
       return cluster.member('m2').metrics.peerSentBytes.of('m1').value - before;
     };
-    // Answers of 30 bytes: one for the first write's Ready, one for all that came during its fsync.
+    // Each response is 30 bytes. One is for the first write's Ready, and one for all writes that arrived during its fsync.
     expect(answered(80) - answered(20)).toBeLessThan(100);
   });
 });
 
 describe('ReadIndex', () => {
-  test('one round serves all reads that came before it began; later ones wait for the next', () => {
+  test('reads that arrive during a round are all served by the next round', () => {
     const cluster = TestCluster.settled({ delay: '10ms' });
     const client = cluster.client('m1');
     cluster.runFor(200_000);
@@ -85,7 +85,7 @@ describe('ReadIndex', () => {
     expect([...ends][0]! - first.startUs).toBeLessThan(50_100);
   });
 
-  test('at a rate the mean rises from 3 D towards 4 D', () => {
+  test('mean read latency rises from 3 to about 4 one-way delays under load', () => {
     const meanAt = (gapUs: number): number => {
       const cluster = TestCluster.settled({ delay: '10ms' });
       const client = cluster.client('m1');
@@ -113,7 +113,7 @@ describe('ReadIndex', () => {
     }
   });
 
-  test('a follower without a leader lets its reads wait, and serves them when there is one', () => {
+  test('a follower without a leader holds reads until a leader is elected', () => {
     const cluster = TestCluster.settled({ version: '3.4' });
     const client = cluster.client('m2');
     cluster.call(client, put('a'));
@@ -125,7 +125,7 @@ describe('ReadIndex', () => {
     expect(textOf(read.outcome)).toBe('a');
   });
 
-  test('a read whose question is lost ends after 5 s + 2 election timeouts, and is counted as slow', () => {
+  test('a read without a quorum times out after 5 s + 2 election timeouts, and is counted as slow', () => {
     const cluster = TestCluster.settled({ raft: { 'check-quorum': false }, client: { retry: { attempts: 1 } } });
     const client = cluster.client('m1');
     cluster.inject('partition', cluster.member('m1'));
@@ -137,7 +137,7 @@ describe('ReadIndex', () => {
 });
 
 describe('overload', () => {
-  test('a member that is far behind in applying turns requests away', () => {
+  test('a member rejects requests if its applied index lags far behind', () => {
     const cluster = TestCluster.settled({ costs: { applyUs: 5000 } });
     const client = cluster.client('m1');
     expect(cluster.call(client, put('early')).outcome.kind).toBe('put');
@@ -147,7 +147,7 @@ describe('overload', () => {
     expect(late.outcome).toMatchObject({ code: 'ResourceExhausted', text: 'etcdserver: too many requests' });
   });
 
-  test('an apply or a read that a pause holds up for long is counted as slow, a large batch is not', () => {
+  test('an apply that is delayed by a pause counts as slow, but a large batch does not', () => {
     const cluster = TestCluster.settled({ costs: { applyUs: 1000 } });
     const client = cluster.client('m1');
     const { slowApply } = cluster.member('m1').metrics;

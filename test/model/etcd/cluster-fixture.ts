@@ -10,39 +10,39 @@ import { parseScenario, type ResolvedScenario } from '../../../src/scenario/inde
 
 type Section = Readonly<Record<string, unknown>>;
 
-/** What a test wants of a cluster: sections of a scenario file, and shorter words for the usual. */
+/** The settings of a test cluster: sections of a scenario file, and shorthands for common settings. */
 export interface Setting {
   readonly seed?: number | string;
   readonly members?: number;
   readonly version?: EtcdVersion | `${EtcdVersion}.${number}`;
-  /** Egress delay of every member, `15ms`. */
+  /** Egress delay of every member, such as `15ms`. */
   readonly delay?: string;
   readonly fsync?: string;
   readonly raft?: Section;
-  /** Further keys of these sections. */
+  /** Additional keys for these scenario sections. */
   readonly cluster?: Section;
   readonly network?: Section;
   readonly client?: Section;
   readonly balancer?: unknown;
   readonly apiservers?: number;
-  /** CPU costs; those left out are 0, so that a test sees delays, disks and timeouts alone. */
+  /** CPU costs. Omitted costs are 0, so that only delays, disks and timeouts take time. */
   readonly costs?: Partial<CpuCosts>;
-  /** Who wants to hear what happens. */
+  /** Receives the cluster's events. */
   readonly observations?: Observations;
 }
 
-/** One call on its way, or over. */
+/** A call that is in flight or has ended. */
 export interface Pending {
   readonly startUs: number;
   endUs: number;
   outcome: Outcome | undefined;
 }
 
-/** A whole cluster in virtual time, with clients: three members without delays or CPU costs unless told otherwise. */
+/** A whole cluster in virtual time, with clients. By default, it has three members and no delays or CPU costs. */
 export class TestCluster {
   readonly cluster: Cluster;
   readonly operations: Operation[] = [];
-  /** Terms in which somebody came to lead, in order. */
+  /** The terms in which a leader was elected, in order. */
   readonly reigns: { readonly member: string; readonly term: number; readonly atUs: number }[] = [];
   private readonly scenario: ResolvedScenario;
   private clients = 0;
@@ -63,7 +63,7 @@ export class TestCluster {
     });
   }
 
-  /** As the constructor, and m1 leads (or whoever `leader` names). */
+  /** Creates a cluster, and runs it until `leader` is the leader. */
   static settled(setting: Setting = {}, leader = 'm1'): TestCluster {
     const test = new TestCluster(setting);
     if (!settle(test.cluster, leader)) throw new Error(`${leader} never came to lead`);
@@ -88,13 +88,13 @@ export class TestCluster {
     return member;
   }
 
-  /** A client that has dialled: of the cluster's balancer, or fixed to one member, or of the policy given. */
+  /** Creates a connected client. `to` names a fixed member or a policy; the default is the cluster's balancer. */
   client(to?: string | { readonly name: string; readonly options: Section }, apiserver = 0): EtcdClient {
     const balancer = typeof to === 'string' ? { name: 'fixed', options: { to } } : to;
     return this.dialled(this.cluster.programs[apiserver]!.newClient(`client${++this.clients}`, balancer));
   }
 
-  /** A client, of a program of its own, that picks as `policy` says. */
+  /** Creates a client in its own program, which picks members with `policy`. */
   clientWith(policy: PickerPolicy, options: Section = {}): EtcdClient {
     const { simulator, network, clientHosts, members } = this.cluster;
     const program = new ClientProgram({
@@ -116,7 +116,7 @@ export class TestCluster {
       up = true;
     });
     this.runUntil(() => up);
-    // Policies that ask who leads have heard of it then.
+    // After this round trip, policies that poll for the leader have found it.
     this.call(client, { kind: 'status' });
     return client;
   }
@@ -132,7 +132,7 @@ export class TestCluster {
     return pending;
   }
 
-  /** Sends, and lets time pass until the answer is there. */
+  /** Sends a request, and runs the simulation until the response arrives. */
   call(
     client: EtcdClient,
     request: Request,
@@ -148,7 +148,7 @@ export class TestCluster {
     this.cluster.simulator.run(this.nowUs + durationUs);
   }
 
-  /** Lets time pass until `holds` does, looked at every `stepUs`; false if it never did within the limit. */
+  /** Runs the simulation until `holds` returns true, checking every `stepUs`. Returns false if `limitUs` passes first. */
   runUntil(holds: () => boolean, limitUs = 60_000_000, stepUs = 1000): boolean {
     const untilUs = this.nowUs + limitUs;
     while (!holds()) {
@@ -158,7 +158,7 @@ export class TestCluster {
     return true;
   }
 
-  /** Injects a fault into a member; options are as in a scenario. @returns how to undo it */
+  /** Injects a fault into a member; options are as in a scenario. @returns a function that ends the fault */
   inject(action: string, target: Member, options: Section = {}): () => void {
     const { simulator, network, members, clientHosts } = this.cluster;
     const fault = faults.find(({ name }) => name === action);
@@ -167,7 +167,7 @@ export class TestCluster {
     return fault.inject({ simulator, network, members, clientHosts }, target, values) ?? (() => {});
   }
 
-  /** All members that run have applied the same index, and one leads. */
+  /** Whether there is a leader, and all running members have applied the same index. */
   get converged(): boolean {
     const up = this.members.filter((member) => member.up);
     return (
@@ -189,7 +189,7 @@ export function serializableGet(key: string): RangeRequest {
   return { kind: 'range', key, serializable: true };
 }
 
-/** The value's text, undefined where there is no key. */
+/** The value's text, or undefined if the key does not exist. */
 export function textOf(outcome: Outcome | undefined): string | undefined {
   if (outcome?.kind !== 'range') throw new Error(`expected a range, found ${JSON.stringify(outcome)}`);
   return outcome.kvs[0]?.value.text;

@@ -6,7 +6,7 @@ import { volumeDisk } from '../../../src/scenario/volumes.js';
 
 const AS_IT_IS = { factor: 1, extraUs: 0 };
 
-/** A disk whose flushes take 1 ms, and when which of them was over, ms. */
+/** Creates a disk whose flushes take 1 ms. `over` records when each flush ended, in ms. */
 function disk({ cores = 1, ...config }: Partial<DiskConfig> & { readonly cores?: number } = {}) {
   const simulator = new Simulator('disk');
   const cpu = new Cpu(simulator, cores);
@@ -26,7 +26,7 @@ function disk({ cores = 1, ...config }: Partial<DiskConfig> & { readonly cores?:
 }
 
 describe('a disk', () => {
-  test('makes one flush at a time; those that are asked for meanwhile share the next', () => {
+  test('runs one flush at a time, and merges waiting requests into the next flush', () => {
     const { simulator, over, at } = disk();
     at(0, 'a');
     at(0.2, 'b');
@@ -44,7 +44,7 @@ describe('a disk', () => {
   test.each([
     [1, 170],
     [0, 25],
-  ])('that is a Premium SSD of 32 GiB with %d of its credits writes %d MB/s', (credits, megabytesPerSec) => {
+  ])('configured as a 32 GiB Premium SSD with a credit ratio of %d writes %d MB/s', (credits, megabytesPerSec) => {
     const { fsync: _, ...volume } = volumeDisk('premium-ssd', { sizeBytes: 32 * 2 ** 30, credits });
     const { simulator, flush } = disk(volume);
     for (let i = 0; i < 20; i++) {
@@ -67,7 +67,7 @@ describe('a disk', () => {
     ]);
   });
 
-  test('writes what is flushed together at its rate, and is as slow as the slowest who asked', () => {
+  test('times a merged flush by its total size and the worst slowdown among its requests', () => {
     const { simulator, over, flush } = disk({ writeBytesPerSec: 1e6 });
     flush('first', 500);
     flush('b', 1000);
@@ -80,7 +80,7 @@ describe('a disk', () => {
     ]);
   });
 
-  test("takes its machine's CPU time, but none of a quota", () => {
+  test('uses CPU time on its machine, which does not count against a CPU quota', () => {
     for (const [cores, busyUs] of [
       [1, 300],
       [0.3, 0],
@@ -96,7 +96,7 @@ describe('a disk', () => {
 describe('a disk with slow phases', () => {
   const constant = (ms: number) => ({ kind: 'constant', valueUs: ms * 1000 }) as const;
 
-  test('takes longer in them, whether it was used meanwhile or not', () => {
+  test('flushes slowly during those phases, which advance even while the disk is idle', () => {
     const { simulator, over, at } = disk({
       slowPhases: { fsync: constant(50), between: constant(1000), lasting: constant(500) },
     });
@@ -114,7 +114,7 @@ describe('a disk with slow phases', () => {
 });
 
 describe('a disk with neighbours', () => {
-  test('keeps a flush waiting for as long as their writes do', () => {
+  test("queues flushes behind the neighbours' writes", () => {
     const { simulator, over, at } = disk({
       neighbours: { writesPerSec: 50, lasting: { kind: 'constant', valueUs: 10_000 } },
     });
@@ -122,7 +122,7 @@ describe('a disk with neighbours', () => {
     simulator.run();
     const waitsMs = over.map(([name, ms]) => ms - Number(name) * 100 - 1);
     const mean = waitsMs.reduce((sum, ms) => sum + ms, 0) / waitsMs.length;
-    // M/D/1: the disk is busy half of the time, so what is left of its work is 0.5 * 10 ms / (2 * 0.5) on average.
+    // M/D/1: the disk is busy half of the time, so the mean wait is 0.5 * 10 ms / (2 * 0.5).
     expect(mean).toBeGreaterThan(4.2);
     expect(mean).toBeLessThan(5.8);
     const waiting = waitsMs.filter((ms) => ms > 0.001).length / waitsMs.length;
@@ -134,7 +134,7 @@ describe('a disk with neighbours', () => {
 describe('a cloud volume', () => {
   const operations = { baselinePerSec: 100, burstPerSec: 500, credits: 50, mostCredits: 50 };
 
-  test('bursts until its credits are spent, and then does what it earns', () => {
+  test('bursts until its credits are spent, and then falls back to its baseline rate', () => {
     const { simulator, over, at } = disk({ operations });
     for (let ms = 0; ms < 2000; ms++) at(ms, String(ms));
     simulator.run();
@@ -145,7 +145,7 @@ describe('a cloud volume', () => {
     expect(within(1000, 2000)).toBeLessThan(101);
   });
 
-  test('earns credits while it rests, up to its balance', () => {
+  test('earns credits while idle, up to its maximum balance', () => {
     const { simulator, over, at } = disk({ operations: { ...operations, credits: 0, mostCredits: 2 } });
     for (const ms of [0, 5000, 5003, 5006]) at(ms, `${ms}`);
     simulator.run();

@@ -23,7 +23,7 @@ interface MemberOptions {
   readonly raft?: Partial<RaftSettings>;
 }
 
-/** Member 1 of three, alone; what it sends, with times in ms. Its election timeout is 150 ms unless `raft` says otherwise. */
+/** Runs member 1 of three in isolation, and records its messages with times in ms. The election timeout is 150 ms unless `raft` overrides it. */
 function member({ fsyncMs = 0, blockingWrites = false, logLength = 0, raft = {} }: MemberOptions = {}) {
   const context = processContext({ version: '3.4', raft: { ...RAFT, blockingWrites, ...raft }, fsyncUs: fsyncMs * MS });
   const { simulator, storage } = context;
@@ -52,13 +52,13 @@ const vote = (from: number, term: number, lastIndex: number) =>
   newMessage('MsgVote', from as MemberId, ids[0]!, term, lastIndex === 0 ? 0 : 1, lastIndex);
 
 describe('a continuous election timer', () => {
-  it('campaigns at its end, whatever the ticks do, and again', () => {
+  it('starts a campaign exactly at each timeout', () => {
     const { simulator, times } = member();
     simulator.run(320 * MS);
     expect(times('MsgVote')).toEqual([150, 150, 300, 300]);
   });
 
-  it('starts anew with a word from the leader of the term, not from one of a term gone by', () => {
+  it('is reset by a heartbeat from the current term, but not from an earlier term', () => {
     const fresh = member();
     fresh.at(100, heartbeat(1));
     fresh.simulator.run(260 * MS);
@@ -69,7 +69,7 @@ describe('a continuous election timer', () => {
     expect(stale.times('MsgVote')).toEqual([150, 150]);
   });
 
-  it('starts anew with a vote given away, not with a request that is refused', () => {
+  it('is reset by granting a vote, but not by rejecting one', () => {
     const granting = member({ logLength: 1 });
     granting.at(100, vote(2, 2, 1));
     granting.simulator.run(260 * MS);
@@ -82,7 +82,7 @@ describe('a continuous election timer', () => {
     expect(refusing.driver.raw.term).toBe(3);
   });
 
-  it('is silent in a leader, and starts anew when it is deposed', () => {
+  it('does not fire on a leader, and restarts when the leader steps down', () => {
     const { simulator, at, times, driver } = member();
     at(160, newMessage('MsgVoteResp', ids[1]!, ids[0]!, 2));
     simulator.run(490 * MS);
@@ -95,7 +95,7 @@ describe('a continuous election timer', () => {
 });
 
 describe('an election timer in milliseconds', () => {
-  it('draws whole ones only', () => {
+  it('draws only whole milliseconds as timeouts', () => {
     const timeouts = (electionTimer: RaftSettings['electionTimer']) => {
       const { simulator, times } = member({ raft: { electionTimer, electionTimeoutMaxUs: 153 * MS } });
       simulator.run(5000 * MS);
@@ -122,7 +122,7 @@ describe('a drifting clock', () => {
 });
 
 describe('blocking writes', () => {
-  it('hold up what comes meanwhile: answers leave one write after the other', () => {
+  it('handle messages one at a time, without batching their writes', () => {
     const answers = (blockingWrites: boolean) => {
       const { simulator, at, times } = member({ fsyncMs: 10, blockingWrites });
       at(20, vote(2, 2, 0));
@@ -133,11 +133,11 @@ describe('blocking writes', () => {
     };
     // Each vote in a new term takes two writes.
     expect(answers(true)).toEqual([40, 60, 80]);
-    // etcd takes the two later ones during the write, and stores them together.
+    // etcd handles the two later requests during the first write, and stores them together.
     expect(answers(false)).toEqual([30, 40, 40]);
   });
 
-  it('a term without a vote takes one write, a vote in a new term two, with the timer started between them', () => {
+  it('store a new term and a vote separately, and reset the election timer in between', () => {
     const refusing = member({ fsyncMs: 10, blockingWrites: true, logLength: 1 });
     refusing.at(100, vote(2, 2, 0));
     refusing.simulator.run(149 * MS);
@@ -150,7 +150,7 @@ describe('blocking writes', () => {
     expect(granting.times('MsgVote')).toEqual([270, 270]);
   });
 
-  it('a vote given away meanwhile calls off a campaign that waited', () => {
+  it('cancel a pending campaign if the member grants a vote in the meantime', () => {
     const { simulator, at, times } = member({ fsyncMs: 10, blockingWrites: true });
     at(140, vote(2, 2, 0));
     simulator.run(145 * MS);

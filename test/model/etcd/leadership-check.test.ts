@@ -6,7 +6,7 @@ import type { ReadDone } from '../../../src/model/etcd/read-index.js';
 import type { RaftState } from '../../../src/model/raft/types.js';
 import { processContext } from './process-fixture.js';
 
-/** What a leader is told that has not ticked for `silentMs`, and how many questions it has asked the others by then. */
+/** Checks a leader that has not ticked for `silentMs`. `told` collects the results, and `asked` the ReadIndex requests. */
 function check({ silentMs = 0, version = '3.6' as const, patch }: Setting = {}) {
   const context = processContext({ version, patch });
   const raft: { state: RaftState; term: number } = { state: 'StateLeader', term: 2 };
@@ -29,8 +29,8 @@ interface Setting {
   readonly patch?: number;
 }
 
-describe('a leader', () => {
-  test('asks the others whether it still leads, if its clock has stood still for three heartbeat intervals', () => {
+describe('the leadership check', () => {
+  test('uses ReadIndex if the leader has not ticked for three heartbeat intervals', () => {
     expect(check({ silentMs: 299 })).toMatchObject({ asked: [], told: [true] });
     const { asked, told } = check({ silentMs: 301 });
     expect([asked.length, told]).toEqual([1, []]);
@@ -38,7 +38,7 @@ describe('a leader', () => {
     expect(told).toEqual([true]);
   });
 
-  test('does not lead if they do not answer, or if it was replaced meanwhile', () => {
+  test('fails if ReadIndex times out or the term has changed', () => {
     const alone = check({ silentMs: 1000 });
     alone.asked[0]!(ETCD_ERRORS.timeout);
     const replaced = check({ silentMs: 1000 });
@@ -56,7 +56,7 @@ describe('a leader', () => {
     [{ version: '3.5', patch: 13 }, 1, 1],
     [{ version: '3.5' }, 0, 1],
     [{ version: '3.7' }, 0, 1],
-  ])('asks in %o %i times as usual, and %i times after a pause', (release, usually, afterPause) => {
+  ])('in release %o sends %i ReadIndex requests normally, and %i after a pause', (release, usually, afterPause) => {
     const asked = [0, 1000].map((silentMs) => check({ ...release, silentMs }).asked.length);
     expect(asked).toEqual([usually, afterPause]);
   });

@@ -5,7 +5,7 @@ import { get, put, serializableGet, TestCluster, textOf } from './cluster-fixtur
 const SECOND_US = 1_000_000;
 
 describe.each([1, 3, 5, 7])('a cluster of %i', (members) => {
-  test('elects one leader, whom all follow, and serves', () => {
+  test('agrees on one leader and serves requests', () => {
     const cluster = TestCluster.settled({ members });
     expect(cluster.members.filter(({ role }) => role === 'leader').map(({ name }) => name)).toEqual(['m1']);
     expect(cluster.members.every(({ leader }) => leader === 'm1')).toBe(true);
@@ -14,7 +14,7 @@ describe.each([1, 3, 5, 7])('a cluster of %i', (members) => {
     expect(textOf(cluster.call(client, get('a')).outcome)).toBe('a');
   });
 
-  test('goes on while a minority is down, and stops with the majority', () => {
+  test('accepts writes while a minority is down, but not without a quorum', () => {
     const cluster = TestCluster.settled({ members });
     const client = cluster.client('m1');
     const minority = Math.ceil(members / 2) - 1;
@@ -30,7 +30,7 @@ describe.each([1, 3, 5, 7])('a cluster of %i', (members) => {
 });
 
 describe('when the leader is killed', () => {
-  test('a survivor stands between one and two election timeouts after its last heartbeat, and wins in a round trip', () => {
+  test('a new leader is elected after about one to two election timeouts', () => {
     const electedUs: number[] = [];
     for (let seed = 0; seed < 30; seed++) {
       const cluster = TestCluster.settled({ seed, delay: '1ms' });
@@ -52,7 +52,7 @@ describe('when the leader is killed', () => {
     expect(Math.max(...electedUs) - Math.min(...electedUs)).toBeGreaterThan(0.3 * SECOND_US);
   });
 
-  test('a write forwarded to it is proposed by nobody again: its client waits 5 s + 2 election timeouts', () => {
+  test('a forwarded write is lost, and times out after 5 s + 2 election timeouts', () => {
     const cluster = TestCluster.settled({ delay: '5ms' });
     const client = cluster.client('m2');
     const lost = cluster.send(client, put('a'));
@@ -67,7 +67,7 @@ describe('when the leader is killed', () => {
     expect(cluster.member('m2').metrics.proposalsPending.value).toBe(0);
   });
 
-  test('what a timeout is blamed on: the old leader if this member took over, else the lost connection', () => {
+  test('a timeout error mentions the leader failure only on the new leader', () => {
     const texts = new Set<string>();
     for (let seed = 0; seed < 12; seed++) {
       const cluster = TestCluster.settled({ seed, delay: '5ms' });
@@ -87,7 +87,7 @@ describe('when the leader is killed', () => {
     expect(texts.size).toBe(2);
   });
 
-  test('a write that comes while nobody leads waits for the next leader', () => {
+  test('a write that arrives during the election waits for the new leader', () => {
     const cluster = TestCluster.settled({ delay: '1ms' });
     const client = cluster.client('m2');
     cluster.inject('crash', cluster.leader!);
@@ -98,7 +98,7 @@ describe('when the leader is killed', () => {
     expect(write.outcome).toMatchObject({ kind: 'put' });
   });
 
-  test('reads under way end with "leader changed", and are tried again', () => {
+  test('a read in flight fails once and succeeds on retry', () => {
     const cluster = TestCluster.settled({ delay: '5ms' });
     const client = cluster.client('m2');
     cluster.call(client, put('a'));
@@ -113,7 +113,7 @@ describe('when the leader is killed', () => {
 });
 
 describe('long delays', () => {
-  test('a standing leader survives 600 ms each way, and serves', () => {
+  test('an established leader keeps its role and serves writes at 600 ms one-way delay', () => {
     const cluster = TestCluster.settled({ delay: '1ms' });
     const { term } = cluster.leader!;
     for (const member of cluster.members) cluster.inject('egress-delay', member, { delay: '600ms' });
@@ -126,7 +126,7 @@ describe('long delays', () => {
     [300, true],
     [600, false],
   ])(
-    'after its death at %i ms a new one stands: %s (votes come too late once 2 D is the election timeout)',
+    'after a leader crash at %i ms one-way delay, a stable leader emerges: %s (the RTT must be below the election timeout)',
     (ms, stands) => {
       const cluster = TestCluster.settled({ delay: '1ms', version: '3.4' });
       for (const member of cluster.members) cluster.inject('egress-delay', member, { delay: `${ms}ms` });
@@ -148,7 +148,7 @@ describe('long delays', () => {
     },
   );
 
-  test('peers have a second and an election timeout to answer a dial', () => {
+  test('peers can connect at 800 ms one-way delay if the election timeout is long', () => {
     const raft = { 'heartbeat-interval': '1s', 'election-timeout': '10s' };
     const cluster = TestCluster.settled({ delay: '800ms', raft });
     expect(cluster.members.map(({ leader }) => leader)).toEqual(['m1', 'm1', 'm1']);
@@ -156,7 +156,7 @@ describe('long delays', () => {
 });
 
 describe('partitions', () => {
-  test('a leader cut off from the others steps down within two election timeouts, and no term has two leaders', () => {
+  test('an isolated leader steps down and is replaced, and no term has two leaders', () => {
     const cluster = TestCluster.settled({ members: 5 });
     const old = cluster.leader!;
     const heal = cluster.inject('partition', old);
@@ -169,7 +169,7 @@ describe('partitions', () => {
     expect(new Set(terms).size).toBe(terms.length);
   });
 
-  test('a write at the cut-off leader is not acknowledged, and gone after the healing', () => {
+  test('a write to an isolated leader fails, and is discarded when the partition heals', () => {
     const cluster = TestCluster.settled();
     const old = cluster.leader!;
     const [atOld, atOther] = [cluster.client('m1'), cluster.client('m2')];
@@ -186,7 +186,7 @@ describe('partitions', () => {
     expect(textOf(cluster.call(atOld, get('a')).outcome)).toBe('kept');
   });
 
-  test('without CheckQuorum the cut-off leader believes in itself, and still acknowledges nothing', () => {
+  test('without CheckQuorum, an isolated leader keeps its role but acknowledges no writes', () => {
     const cluster = TestCluster.settled({ raft: { 'check-quorum': false } });
     const old = cluster.leader!;
     const client = cluster.client('m1');
@@ -200,23 +200,20 @@ describe('partitions', () => {
   test.each([
     ['3.4', false, true],
     ['3.5', true, false],
-  ] as const)(
-    'a follower that comes back from a partition: etcd %s (PreVote %s) is disrupted: %s',
-    (version, _, disrupted) => {
-      const cluster = TestCluster.settled({ version });
-      const { term } = cluster.leader!;
-      const follower = cluster.member('m3');
-      const heal = cluster.inject('partition', follower);
-      cluster.runFor(10 * SECOND_US);
-      expect(follower.term > term).toBe(disrupted);
-      heal();
-      cluster.runFor(5 * SECOND_US);
-      expect(cluster.converged).toBe(true);
-      expect(cluster.leader!.term > term).toBe(disrupted);
-    },
-  );
+  ] as const)('in etcd %s (PreVote: %s), a returning follower forces an election: %s', (version, _, disrupted) => {
+    const cluster = TestCluster.settled({ version });
+    const { term } = cluster.leader!;
+    const follower = cluster.member('m3');
+    const heal = cluster.inject('partition', follower);
+    cluster.runFor(10 * SECOND_US);
+    expect(follower.term > term).toBe(disrupted);
+    heal();
+    cluster.runFor(5 * SECOND_US);
+    expect(cluster.converged).toBe(true);
+    expect(cluster.leader!.term > term).toBe(disrupted);
+  });
 
-  test('one that hears the leader and cannot speak changes nothing; one that cannot hear it does', () => {
+  test('a follower that cannot send leaves the term unchanged, but a follower that cannot receive campaigns', () => {
     const cluster = TestCluster.settled({ version: '3.4' });
     const { term } = cluster.leader!;
     const undo = cluster.inject('partition', cluster.member('m3'), { direction: 'out' });
@@ -230,7 +227,7 @@ describe('partitions', () => {
 });
 
 describe('pauses (SIGSTOP)', () => {
-  test('a stopped follower answers nothing and is missed by nobody; resumed, it catches up and answers', () => {
+  test('a paused follower delays only its own clients, and catches up when resumed', () => {
     const cluster = TestCluster.settled();
     const { term } = cluster.leader!;
     const [there, elsewhere] = [cluster.client('m3'), cluster.client('m1')];
@@ -246,7 +243,7 @@ describe('pauses (SIGSTOP)', () => {
     expect(cluster.leader!.term).toBe(term);
   });
 
-  test('a stopped leader is replaced, and follows when it comes back', () => {
+  test('a paused leader is replaced, and becomes a follower when resumed', () => {
     const cluster = TestCluster.settled();
     const old = cluster.leader!;
     const resume = cluster.inject('pause', old);
@@ -260,7 +257,7 @@ describe('pauses (SIGSTOP)', () => {
     expect(textOf(cluster.call(cluster.client('m1'), get('a')).outcome)).toBe('a');
   });
 
-  test('a pause shorter than the election timeout is a late heartbeat, which is counted', () => {
+  test('a leader pause shorter than the election timeout causes late heartbeats, but no election', () => {
     const cluster = TestCluster.settled();
     const { term, metrics } = cluster.leader!;
     const resume = cluster.inject('pause', cluster.leader!);
@@ -273,7 +270,7 @@ describe('pauses (SIGSTOP)', () => {
   });
 });
 
-test('the time between two reigns is no late heartbeat', () => {
+test('a re-elected leader does not count its time as a follower as a late heartbeat', () => {
   const cluster = TestCluster.settled();
   for (const name of ['m2', 'm1']) {
     cluster.leader!.transferLeadership(cluster.member(name).id);
@@ -284,7 +281,7 @@ test('the time between two reigns is no late heartbeat', () => {
 });
 
 describe('clocks and disks', () => {
-  test('a follower whose clock runs so fast that heartbeats seem late stands again and again, unless PreVote stops it', () => {
+  test('a follower with a very fast clock raises the term unless PreVote is enabled', () => {
     for (const [version, disrupted] of [
       ['3.4', true],
       ['3.5', false],
@@ -297,7 +294,7 @@ describe('clocks and disks', () => {
     }
   });
 
-  test('a slow disk costs nothing at one follower, but its time at the leader, which handles one Ready at a time, or at a majority', () => {
+  test('a slow disk delays writes if it is on the leader or on both followers, but not on one follower', () => {
     const cluster = TestCluster.settled({ delay: '1ms' });
     const client = cluster.client('m1');
     const write = (): number => {
@@ -309,7 +306,7 @@ describe('clocks and disks', () => {
     expect(write()).toBe(usual);
     undo();
     const undoLeader = cluster.inject('slow-disk', cluster.member('m1'), { extra: '50ms' });
-    // The followers make the majority without it, but it is not told before its own write has ended.
+    // The followers form a majority, but the leader handles one Ready at a time, so their responses wait for its own write.
     expect(write() - usual).toBeGreaterThan(40_000);
     undoLeader();
     for (const name of ['m2', 'm3']) cluster.inject('slow-disk', cluster.member(name), { extra: '50ms' });
@@ -318,7 +315,7 @@ describe('clocks and disks', () => {
 });
 
 describe('MoveLeader', () => {
-  test('hands over in a few round trips; the request is the leader’s alone', () => {
+  test('transfers leadership within 150 ms, but only from the leader to a known member', () => {
     const cluster = TestCluster.settled({ delay: '1ms' });
     const [leader, follower] = [cluster.client('m1'), cluster.client('m2')];
     const { term } = cluster.leader!;
@@ -330,12 +327,12 @@ describe('MoveLeader', () => {
     });
     const moved = cluster.call(leader, { kind: 'move-leader', target: 'm2' });
     expect(moved.outcome.kind).toBe('move-leader');
-    // Looked at once a heartbeat interval.
+    // The old leader checks the result once per heartbeat interval.
     expect(moved.tookUs).toBeLessThan(150_000);
     expect(cluster.leader).toMatchObject({ name: 'm2', term: term + 1 });
   });
 
-  test('to one that cannot take over: the call ends with its deadline, the leader stays', () => {
+  test('fails and leaves the leader in place if the target is down', () => {
     const cluster = TestCluster.settled();
     const client = cluster.client('m1');
     cluster.inject('crash', cluster.member('m3'));
@@ -345,11 +342,11 @@ describe('MoveLeader', () => {
   });
 });
 
-test.each(SEEDS)('no term ever has two leaders, whatever happens to the network (seed %i)', (seed) => {
+test.each(SEEDS)('no term has two leaders under random partitions and pauses (seed %i)', (seed) => {
   const cluster = TestCluster.settled({ seed, members: 5, version: '3.4' });
   const draws = cluster.cluster.simulator.streams.stream('test/schedule');
   for (let i = 0; i < 20; i++) {
-    // The first targets the leader for certain, and long enough.
+    // The first fault always targets the leader, and lasts long enough for an election.
     const victim = i === 0 ? cluster.leader! : cluster.members[draws.below(5)]!;
     const undo = cluster.inject(draws.below(2) === 0 ? 'partition' : 'pause', victim);
     cluster.runFor(i === 0 ? 5 * SECOND_US : draws.below(4 * SECOND_US));
@@ -363,8 +360,8 @@ test.each(SEEDS)('no term ever has two leaders, whatever happens to the network 
   expect(new Set(cluster.reigns.map(({ member }) => member)).size).toBeGreaterThan(1);
 });
 
-describe('when all members start again at once', () => {
-  test('the first one stands after two heartbeat intervals at the earliest, and after four to five on average', () => {
+describe('when all members restart at the same time', () => {
+  test('the election takes at least two heartbeat intervals, and about five on average', () => {
     const electedUs = Array.from({ length: 30 }, (_, seed) => {
       const cluster = TestCluster.settled({ seed });
       for (const member of cluster.members) member.crash();

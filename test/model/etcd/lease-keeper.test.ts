@@ -6,14 +6,14 @@ import { processContext } from './process-fixture.js';
 
 const SECOND_US = 1_000_000;
 
-/** The lease keeper of a leader, alone, with one lease of 10 s. Its proposals gather in `proposed`. */
+/** Runs a leader's lease keeper in isolation, with one 10 s lease. `proposed` collects its proposals. */
 function keeper(checkpointIntervalUs = 0) {
   const context = processContext();
   const lessor = new Lessor({ electionTimeoutUs: SECOND_US, checkpointIntervalUs });
   lessor.promote(0, 0);
   lessor.grant(7, 10, 0);
   const proposed: Command[] = [];
-  /** Each is told whether the member still leads. */
+  /** The callbacks of the leadership checks. Each takes whether the member is still the leader. */
   const asked: ((leads: boolean) => void)[] = [];
   const part = new LeaseKeeper({
     ...context,
@@ -28,7 +28,7 @@ function keeper(checkpointIntervalUs = 0) {
 const REVOKE: Command = { kind: 'lease-revoke', leaseId: 7 };
 
 describe('the lease keeper', () => {
-  test('revokes an expired lease as soon as it is sure that its member leads', () => {
+  test('revokes an expired lease once leadership is confirmed', () => {
     const { simulator, proposed, asked } = keeper();
     simulator.run(9.9 * SECOND_US);
     expect(asked).toEqual([]);
@@ -39,7 +39,7 @@ describe('the lease keeper', () => {
     expect(proposed).toEqual([REVOKE]);
   });
 
-  test('revokes nothing if it does not, and looks again after the request timeout of 7 s', () => {
+  test('revokes nothing if the leadership check fails, and retries after the 7 s request timeout', () => {
     const { simulator, proposed, asked } = keeper();
     simulator.run(10.6 * SECOND_US);
     asked[0]!(false);
@@ -49,13 +49,13 @@ describe('the lease keeper', () => {
     expect([asked.length, proposed]).toEqual([2, []]);
   });
 
-  test('writes down what is left of a long lease', () => {
+  test('checkpoints the remaining TTL of a long lease', () => {
     const { simulator, proposed } = keeper(4 * SECOND_US);
     simulator.run(4.6 * SECOND_US);
     expect(proposed).toEqual([{ kind: 'lease-checkpoint', leaseId: 7, remainingTtlSec: 6 }]);
   });
 
-  test('does nothing more once its process is dead', () => {
+  test('stops when its process is killed', () => {
     const { simulator, program, proposed } = keeper();
     program.kill();
     simulator.run(20 * SECOND_US);

@@ -25,7 +25,7 @@ function isThere(cluster: TestCluster): boolean {
 }
 
 describe('a lease', () => {
-  test('ends its time after the last sign of life, within a second, and takes its keys with it everywhere', () => {
+  test('expires within a second after its TTL, which deletes its keys on all members', () => {
     const cluster = TestCluster.settled();
     leased(cluster, 5);
     cluster.runFor(4.9 * SECOND_US);
@@ -36,7 +36,7 @@ describe('a lease', () => {
     for (const { store } of cluster.members) expect(store!.range(get('k'))).toMatchObject({ count: 0 });
   });
 
-  test.each(['m1', 'm2'])('lives on with keep-alives through %s', (to) => {
+  test.each(['m1', 'm2'])('is renewed by keep-alives sent to %s', (to) => {
     const cluster = TestCluster.settled({ delay: '5ms' });
     const lease = leased(cluster, 5, to);
     for (let i = 0; i < 5; i++) {
@@ -46,21 +46,21 @@ describe('a lease', () => {
     expect(isThere(cluster)).toBe(true);
   });
 
-  test('a keep-alive costs a round trip at the leader, and one more through a follower', () => {
+  test('takes one round trip to renew at the leader, and two through a follower', () => {
     const cluster = TestCluster.settled({ delay: '10ms' });
     for (const [to, tookUs] of [
       ['m1', 10_000],
       ['m2', 30_000],
     ] as const) {
       const { leaseId, client } = leased(cluster, 5, to);
-      // The first one that is forwarded opens a connection.
+      // The first forwarded keep-alive opens a connection.
       cluster.call(client, { kind: 'lease-keep-alive', leaseId });
       cluster.runFor(100_000);
       expect(cluster.call(client, { kind: 'lease-keep-alive', leaseId }).tookUs).toBe(tookUs);
     }
   });
 
-  test('that does not exist has no time to live', () => {
+  test('that does not exist has a TTL of 0, and cannot be revoked or attached to a key', () => {
     const cluster = TestCluster.settled();
     for (const to of ['m1', 'm2']) {
       const client = cluster.client(to);
@@ -74,29 +74,26 @@ describe('a lease', () => {
     });
   });
 
-  test.each(['m1', 'm2'])(
-    'whose time ran out keeps a keep-alive through %s waiting for the revoke, and then is gone',
-    (to) => {
-      const cluster = TestCluster.settled();
-      const { grantedUs, leaseId, client } = leased(cluster, 5, to);
-      // Expired leases are looked for twice a second: this one's turn is still to come.
-      cluster.runFor(grantedUs + 5 * SECOND_US + 1000 - cluster.nowUs);
-      expect(isThere(cluster)).toBe(true);
-      const late = cluster.call(client, { kind: 'lease-keep-alive', leaseId });
-      expect(ttlOf(late.outcome)).toBe(0);
-      expect(late.tookUs).toBeGreaterThan(0);
-      expect(late.tookUs).toBeLessThan(0.6 * SECOND_US);
-      expect(isThere(cluster)).toBe(false);
-    },
-  );
+  test.each(['m1', 'm2'])('that has expired blocks a keep-alive sent to %s until it is revoked', (to) => {
+    const cluster = TestCluster.settled();
+    const { grantedUs, leaseId, client } = leased(cluster, 5, to);
+    // The leader checks for expired leases twice per second, and has not found this lease yet.
+    cluster.runFor(grantedUs + 5 * SECOND_US + 1000 - cluster.nowUs);
+    expect(isThere(cluster)).toBe(true);
+    const late = cluster.call(client, { kind: 'lease-keep-alive', leaseId });
+    expect(ttlOf(late.outcome)).toBe(0);
+    expect(late.tookUs).toBeGreaterThan(0);
+    expect(late.tookUs).toBeLessThan(0.6 * SECOND_US);
+    expect(isThere(cluster)).toBe(false);
+  });
 
-  test('gets at least one and a half election timeouts', () => {
+  test('has a minimum TTL of 1.5 election timeouts', () => {
     const cluster = TestCluster.settled();
     const granted = cluster.call(cluster.client(), { kind: 'lease-grant', ttlSec: 1 }).outcome;
     expect(ttlOf(granted)).toBe(2);
   });
 
-  test('is revoked by request, with its keys', () => {
+  test('loses its keys when a client revokes it', () => {
     const cluster = TestCluster.settled();
     const { leaseId, client } = leased(cluster, 60);
     expect(cluster.call(client, { kind: 'lease-revoke', leaseId }).outcome.kind).toBe('lease');
@@ -104,10 +101,10 @@ describe('a lease', () => {
   });
 });
 
-describe('the renewal of a lease', () => {
+describe('a lease renewal', () => {
   const PREFILL = { cluster: { prefill: { size: '100MB', keys: 75_000 } }, costs: { copyUs: 40 } };
 
-  /** What a client hears that renews a lease 0.1 s after the leader began to defragment, which takes 3 s. */
+  /** Whether a renewal succeeds immediately if it is sent 0.1 s into a 3 s defragmentation of the leader. */
   const renewal = (version: '3.4' | '3.5' | '3.6' | '3.7', patch?: number) => {
     const cluster = TestCluster.settled({ version, cluster: { ...PREFILL.cluster, patch }, costs: PREFILL.costs });
     const { leaseId, client } = leased(cluster, 60);
@@ -118,14 +115,15 @@ describe('the renewal of a lease', () => {
     return outcome.kind === 'lease' && tookUs < 10_000;
   };
 
-  test('waits for the applied index: since 3.4.20 and 3.5.3, and in 3.7 only if the lease is unknown', () => {
+  // Renewals have waited since 3.4.20 and 3.5.3. In 3.7, they wait only if the lease is unknown.
+  test('waits for the applied index in 3.4 to 3.6, but not in 3.4.19, 3.5.1 or 3.7', () => {
     expect([renewal('3.4'), renewal('3.5'), renewal('3.6')]).toEqual([false, false, false]);
     expect([renewal('3.4', 19), renewal('3.5', 1), renewal('3.7')]).toEqual([true, true, true]);
   });
 });
 
-describe('a change of leader', () => {
-  test('gives every lease its whole time anew', () => {
+describe('a leader change', () => {
+  test('resets a lease to its full TTL', () => {
     const cluster = TestCluster.settled();
     leased(cluster, 5);
     cluster.runFor(4 * SECOND_US);
@@ -134,13 +132,13 @@ describe('a change of leader', () => {
     const electedUs = cluster.nowUs;
     cluster.runFor(5 * SECOND_US);
     expect(isThere(cluster)).toBe(true);
-    // And an election timeout more, then half a second until it is looked at.
+    // The new leader adds an election timeout, and the expiry check takes up to half a second more.
     expect(cluster.runUntil(() => !isThere(cluster), 3 * SECOND_US)).toBe(true);
     expect(cluster.nowUs - electedUs).toBeGreaterThan(6 * SECOND_US - 100_000);
     expect(cluster.nowUs - electedUs).toBeLessThan(7 * SECOND_US);
   });
 
-  test('does not make a keep-alive say that the lease is gone: it waits for the new leader', () => {
+  test('delays keep-alives until the new leader can renew the lease', () => {
     const cluster = TestCluster.settled({ delay: '1ms' });
     const { leaseId, client } = leased(cluster, 10, 'm2');
     cluster.inject('crash', cluster.leader!);
@@ -152,7 +150,7 @@ describe('a change of leader', () => {
     expect(ttlOf(during.outcome!)).toBe(10);
   });
 
-  test('while there is no leader for long, a keep-alive ends with an error, not with a lost lease', () => {
+  test('that takes too long fails a keep-alive with "no leader" instead of reporting a lost lease', () => {
     const cluster = TestCluster.settled({ client: { retry: { attempts: 1 } } });
     const { leaseId, client } = leased(cluster, 10, 'm2');
     for (const name of ['m1', 'm3']) cluster.inject('crash', cluster.member(name));
@@ -164,7 +162,7 @@ describe('a change of leader', () => {
     });
   });
 
-  test('a lease survives the restart of all members', () => {
+  test('caused by a restart of all members preserves leases', () => {
     const cluster = TestCluster.settled();
     leased(cluster, 60);
     for (const member of cluster.members) member.crash();

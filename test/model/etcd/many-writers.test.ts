@@ -4,7 +4,7 @@ import { put, TestCluster } from './cluster-fixture.js';
 
 const SECOND_US = 1_000_000;
 
-/** Writes that all come in one moment, while the member is busy with an earlier one. @returns how many ended how */
+/** Sends many writes at once, while the member is busy with an earlier write. @returns the number of writes per outcome */
 function burst(count: number, member: string): Record<string, number> {
   const cluster = TestCluster.settled({ fsync: '50ms' });
   const client = cluster.client(member);
@@ -21,19 +21,19 @@ function burst(count: number, member: string): Record<string, number> {
 }
 
 /** etcd, rafthttp/peer.go: "We assume the number of concurrent proposers is smaller than 4096." */
-describe('writes that come to one member at once', () => {
+describe('concurrent writes to one member', () => {
   test('all succeed if there are fewer than 4096 of them', () => {
     expect(burst(4000, 'm2')).toEqual({ put: 4000 });
   });
 
-  test("are lost on a follower's way to the leader if they are more, and time out", () => {
+  test('are dropped and time out once a follower has more than 4096 to forward', () => {
     const { put: written, 'etcdserver: request timed out': lost, ...others } = burst(6000, 'm2');
     expect(others).toEqual({});
     expect(written).toBeGreaterThanOrEqual(4096);
     expect(lost).toBeGreaterThan(1800);
   });
 
-  test('need no such way at the leader', () => {
+  test('all succeed at the leader, even if there are more than 4096', () => {
     expect(burst(6000, 'm1')).toEqual({ put: 6000 });
   });
 });

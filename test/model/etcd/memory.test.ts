@@ -24,21 +24,21 @@ function growthMB(readers: number, request: RangeRequest, setting?: Setting): nu
   return run.growthMB();
 }
 
-describe('responses in flight', () => {
+describe('the memory used by responses in flight', () => {
   // measurements/memory/calibration.csv
   it.each([
     [1, 74],
     [16, 673],
-  ])('of %d lists of 20 MB take about %d MB', (readers, measuredMB) => {
+  ])('for %d lists of 20 MB is about %d MB', (readers, measuredMB) => {
     expect(Math.abs(growthMB(readers, LIST) / measuredMB - 1)).toBeLessThan(0.2);
   });
 
-  it('take far less in pages, or streamed', () => {
+  it('is much lower with pagination or streaming', () => {
     expect(growthMB(16, { ...LIST, limit: 100 })).toBeLessThan(40);
     expect(growthMB(16, { ...LIST, streamed: true }, { version: '3.7' })).toBeLessThan(60);
   });
 
-  it('pile up if the client cannot receive them', () => {
+  it('grows if the client receives them slowly', () => {
     const oneByOne = (delay: string): number => {
       const run = started({ delay });
       for (let i = 0; i < 8; i++) {
@@ -51,7 +51,7 @@ describe('responses in flight', () => {
     expect(oneByOne('200ms')).toBeGreaterThan(300);
   });
 
-  it('are given back later, but stay in the peak', () => {
+  it('is released later, but still counts towards the peak', () => {
     const { test, member, client, restBytes, growthMB } = started();
     test.call(client, LIST);
     test.runFor(130e6);
@@ -62,7 +62,7 @@ describe('responses in flight', () => {
 });
 
 describe('a memory limit', () => {
-  it('kills a member, which comes back with its data', () => {
+  it('kills a member that exceeds it, and the member restarts with its data', () => {
     const observations = new Observations();
     const kinds: string[] = [];
     observations.subscribe('roles', ({ kind }) => kinds.push(kind));
@@ -77,11 +77,11 @@ describe('a memory limit', () => {
     expect(member.incarnations[0]!.peakMemoryBytes).toBe(100e6);
   });
 
-  it('is reached by a long log too', () => {
+  it('also counts the Raft log', () => {
     const { test, member, client } = started({ cluster: { 'memory-limit': '100MB' } });
     let puts = 0;
     while (test.call(client, put('a', 'a', 1e6)).outcome.kind === 'put') puts++;
-    // 50 MB for the program, and each entry twice: the 25th is too much.
+    // The program takes 50 MB, and each entry counts twice, so the 25th entry exceeds the limit.
     expect([puts, member.memoryKills.count]).toEqual([24, 1]);
   });
 
@@ -91,7 +91,7 @@ describe('a memory limit', () => {
     expect([member.up, member.memoryKills.count]).toEqual([true, 0]);
   });
 
-  it('delays each further restart longer, until the member has run for ten minutes', () => {
+  it('increases the restart back-off after each kill, until the member has run for ten minutes', () => {
     const kills = new MemoryKills();
     let nowUs = 0;
     const waitSec = (ranSec: number): number => {

@@ -3,12 +3,12 @@ import { LINK_HEARTBEAT_US } from '../../../src/model/etcd/peer-streams.js';
 import { put, type Setting, TestCluster } from './cluster-fixture.js';
 
 interface Outage {
-  /** Default: a release with the slow return. */
+  /** Defaults to a release that is slow to reconnect after an outage. */
   readonly version?: Setting['version'];
   readonly action?: string;
   readonly options?: Record<string, unknown>;
   readonly sec: number;
-  /** Of the puts that go to the leader and to m2, ten per second each. */
+  /** The value size of the puts. The leader and m2 each receive ten puts per second. */
   readonly valueBytes?: number;
 }
 
@@ -30,7 +30,7 @@ function returnSec({ version = '3.5.36', action = 'partition', options, sec, val
   for (let i = 0; i < 10 * sec; i++) write();
   heal();
   endUs = test.nowUs;
-  // A new client, so that no back-off of an old one counts.
+  // Use a new client, so that the old client's back-off does not affect the result.
   const fresh = test.client('m2');
   while (backUs === undefined && test.nowUs < endUs + 130e6) {
     fresh.request(put('fresh'), done, 1e6);
@@ -39,19 +39,19 @@ function returnSec({ version = '3.5.36', action = 'partition', options, sec, val
   return ((backUs ?? Number.POSITIVE_INFINITY) - endUs) / 1e6;
 }
 
-describe('a member that returns', () => {
-  it.each([10, 30, 60])('serves within about a second with etcd 3.4, after %d s', (sec) => {
+describe('a member that returns from an outage', () => {
+  it.each([10, 30, 60])('serves within about a second in etcd 3.4, after a partition of %d s', (sec) => {
     expect(returnSec({ version: '3.4', sec })).toBeLessThan(1.5);
   });
 
   it.each(['3.5.37', '3.6.18', '3.7.5', '3.5', '3.6', '3.7'] as const)(
-    'serves within about a second with etcd %s, which has the read timeout again',
+    'serves within about a second in etcd %s, which restores the read timeout',
     (version) => {
       expect(returnSec({ version, sec: 30 })).toBeLessThan(1.5);
     },
   );
 
-  it('is back within seconds with the read timeout, whichever packets were dropped', () => {
+  it('recovers within 5 s from a cut link or one-way partition if etcd has the read timeout', () => {
     const outage = { version: '3.6', sec: 30 } as const;
     expect(returnSec({ ...outage, action: 'cut-link', options: { peer: 'm1' } })).toBeLessThan(5);
     expect(returnSec({ ...outage, options: { direction: 'in' } })).toBeLessThan(5);
@@ -65,36 +65,39 @@ describe('a member that returns', () => {
     ['3.5.36', 30, 53.8],
     ['3.6.17', 30, 53.8],
     ['3.7.4', 30, 53.8],
-  ] as const)("waits for TCP's next retransmission with etcd %s, after %d s", (version, sec, retransmittedSec) => {
-    // The stream of appends is idle here, so its timeouts begin with its next link heartbeat.
-    const backSec = sec + returnSec({ version, sec });
-    expect(backSec).toBeGreaterThan(0.95 * retransmittedSec);
-    expect(backSec).toBeLessThan(1.05 * retransmittedSec + LINK_HEARTBEAT_US / 1e6);
-  });
+  ] as const)(
+    'waits for the next TCP retransmission in etcd %s, after a partition of %d s',
+    (version, sec, retransmittedSec) => {
+      // The append stream is idle here, so its timeouts begin with its next link heartbeat.
+      const backSec = sec + returnSec({ version, sec });
+      expect(backSec).toBeGreaterThan(0.95 * retransmittedSec);
+      expect(backSec).toBeLessThan(1.05 * retransmittedSec + LINK_HEARTBEAT_US / 1e6);
+    },
+  );
 
-  it('does so after a cut link, and if packets were dropped in one direction only', () => {
+  it('needs over 20 s to recover from a cut link or one-way partition without the read timeout', () => {
     expect(returnSec({ action: 'cut-link', options: { peer: 'm1' }, sec: 30 })).toBeGreaterThan(20);
     expect(returnSec({ options: { direction: 'in' }, sec: 30 })).toBeGreaterThan(20);
     expect(returnSec({ options: { direction: 'out' }, sec: 30 })).toBeGreaterThan(20);
   });
 
-  it('is back sooner if full send buffers have made the writers give up', () => {
+  it('recovers before the next retransmission if full send buffers made the stream writers give up', () => {
     // The next retransmission would come 48 s after the return.
     const sec = returnSec({ sec: 60, valueBytes: 1000 });
     expect(sec).toBeGreaterThan(5);
     expect(sec).toBeLessThan(10);
   });
 
-  it('is back sooner if the backlog of appends has filled the other stream too', () => {
-    // Real etcd gave up the stream of appends, the other one 5 s later, and the returning member its own after 5 s more.
+  it('recovers within 8 s if the backlog of appends has filled both peer streams', () => {
+    // Real etcd closed the append stream first, and the other stream 5 s later. The returning member closed its own after another 5 s.
     expect(returnSec({ action: 'cut-link', options: { peer: 'm1' }, sec: 15, valueBytes: 1000 })).toBeLessThan(8);
   });
 
-  it("is back at once after so long that TCP's keepalive has given up", () => {
+  it('serves within about a second if TCP keepalive has closed the old connections', () => {
     expect(returnSec({ sec: 170 })).toBeLessThan(1.5);
   });
 
-  it.each(['power-off', 'pause', 'crash'])('is back at once after a %s of 30 s', (action) => {
+  it.each(['power-off', 'pause', 'crash'])('serves within about a second after a %s of 30 s', (action) => {
     // A client that dials while the process starts is refused, and waits a second.
     expect(returnSec({ action, sec: 30 })).toBeLessThan(1.1);
   });
@@ -118,8 +121,8 @@ it.each(['3.4', '3.6'] as const)(
   },
 );
 
-describe('a leader that wakes up', () => {
-  it('forwards the writes that it has held, however long the messages of its peers take to read', () => {
+describe('a leader that resumes after a long pause', () => {
+  it('forwards its pending writes, even if peer messages are slow to process', () => {
     const test = TestCluster.settled({ delay: '2.5ms', costs: { receiveUs: 50 } });
     const client = test.client('m1');
     const wake = test.inject('pause', test.member('m1'));

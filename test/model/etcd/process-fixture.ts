@@ -10,7 +10,7 @@ import { CPU_COSTS } from '../../../src/scenario/cluster.js';
 import { DISK_PROFILES } from '../../../src/scenario/disks.js';
 import { resolveRaft } from '../../../src/scenario/resolve.js';
 
-/** The ids of a cluster of three. */
+/** The member IDs of a three-member cluster. */
 export const IDS = [1, 2, 3] as unknown as readonly MemberId[];
 
 export interface ProcessSetting {
@@ -20,7 +20,7 @@ export interface ProcessSetting {
   readonly fsyncUs?: number;
 }
 
-/** What the parts of one member's process are built on, for tests of a single part. Its CPU takes next to no time. */
+/** Creates the shared context of a member's process, for testing one component in isolation. CPU work takes almost no time. */
 export function processContext({ version = '3.6', patch, raft = {}, fsyncUs = 0 }: ProcessSetting = {}) {
   const simulator = new Simulator('process');
   const cpu = new Cpu(simulator, 1, 1000);

@@ -8,7 +8,7 @@ const SECOND_US = 1_000_000;
 const NEVER = Number.POSITIVE_INFINITY;
 const DONE: Outcome = { kind: 'compact', header: { member: 'm1', revision: 1, raftTerm: 1 } };
 
-/** The proposals of m1 alone. What goes to raft gathers in `submitted`, and the results in `ends`. */
+/** Runs m1's proposal handling in isolation. `submitted` collects the proposals passed to Raft, and `ends` their outcomes. */
 function proposals() {
   const context = processContext();
   const raft = {
@@ -38,7 +38,7 @@ function proposals() {
 }
 
 describe('proposals', () => {
-  test('are answered when they are applied, once', () => {
+  test('get exactly one response when they are applied', () => {
     const { part, propose, ends, metrics } = proposals();
     const number = propose(1);
     expect([ends, metrics.proposalsPending.value]).toEqual([[], 1]);
@@ -47,7 +47,7 @@ describe('proposals', () => {
     expect([ends, metrics.proposalsPending.value]).toEqual([[DONE], 0]);
   });
 
-  test('wait for a leader in order, except those whose callers have given up', () => {
+  test('are submitted in order once there is a leader, unless their deadline has passed', () => {
     const { simulator, raft, part, propose, revisions, ends } = proposals();
     raft.lead = NONE;
     propose(1);
@@ -74,22 +74,29 @@ describe('proposals', () => {
   });
 
   test.each([
-    ['nothing is known', { connectedUs: 0, electedUs: -NEVER }, ETCD_ERRORS.timeout],
+    ['the cause is unknown', { connectedUs: 0, electedUs: -NEVER }, ETCD_ERRORS.timeout],
     [
-      'the connection to the leader is newer',
+      'the member has reconnected to the leader',
       { connectedUs: 2 * SECOND_US, electedUs: -NEVER },
       ETCD_ERRORS.timeoutDueToConnectionLost,
     ],
-    ['this member was elected since', { connectedUs: 0, electedUs: 2 * SECOND_US }, ETCD_ERRORS.timeoutDueToLeaderFail],
-  ])('that raft loses end after 5 s and two election timeouts: %s', (_cause, { connectedUs, electedUs }, error) => {
-    const { simulator, connection, part, propose, ends } = proposals();
-    simulator.run(SECOND_US);
-    propose(1);
-    connection.sinceUs = connectedUs;
-    part.leaderElectedUs = electedUs;
-    simulator.run(8 * SECOND_US - 1);
-    expect(ends).toEqual([]);
-    simulator.run(8 * SECOND_US + 10);
-    expect(ends).toEqual([error]);
-  });
+    [
+      'the member has become the leader',
+      { connectedUs: 0, electedUs: 2 * SECOND_US },
+      ETCD_ERRORS.timeoutDueToLeaderFail,
+    ],
+  ])(
+    'time out after 5 s + 2 election timeouts, with the matching error if %s',
+    (_cause, { connectedUs, electedUs }, error) => {
+      const { simulator, connection, part, propose, ends } = proposals();
+      simulator.run(SECOND_US);
+      propose(1);
+      connection.sinceUs = connectedUs;
+      part.leaderElectedUs = electedUs;
+      simulator.run(8 * SECOND_US - 1);
+      expect(ends).toEqual([]);
+      simulator.run(8 * SECOND_US + 10);
+      expect(ends).toEqual([error]);
+    },
+  );
 });

@@ -6,7 +6,7 @@ import { processContext } from './process-fixture.js';
 
 const MS = 1000;
 
-/** A read loop alone. Its rounds gather in `asked`, and the ends of reads in `ends`. */
+/** Runs a read loop in isolation. `asked` collects its ReadIndex rounds, and `ends` the results of the reads. */
 function loop() {
   const context = processContext();
   const applier = { appliedIndex: 0 };
@@ -24,7 +24,7 @@ function loop() {
 }
 
 describe('the read loop', () => {
-  test('serves from one round all reads that came before it, and the others from the next', () => {
+  test('defers reads that arrive during a round to the next round', () => {
     const { asked, ends, read, confirm } = loop();
     for (const name of ['a', 'b', 'c']) read(name);
     expect(asked).toHaveLength(1);
@@ -49,7 +49,7 @@ describe('the read loop', () => {
     expect(ends).toEqual([['a', undefined]]);
   });
 
-  test('asks again every 500 ms, and gives up after its timeout', () => {
+  test('retries every 500 ms until it times out', () => {
     const { simulator, asked, ends, read, metrics } = loop();
     read('a');
     simulator.run(1600 * MS);
@@ -59,7 +59,7 @@ describe('the read loop', () => {
     expect(metrics.slowReadIndexes.value).toBe(1);
   });
 
-  test('fails its round when the leader changes, unless that is confirmed already', () => {
+  test('fails an unconfirmed round when the leader changes, but not a confirmed round', () => {
     const { ends, reads, read, confirm } = loop();
     read('a');
     read('b');

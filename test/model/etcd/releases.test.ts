@@ -4,7 +4,7 @@ import { runScenario } from '../../../src/run/index.js';
 import { OPTIONS, resolved } from '../../run/scenarios.js';
 import { put, TestCluster } from './cluster-fixture.js';
 
-/* What a client or an operator notices of the releases of etcd. */
+/* Differences between etcd releases that a client or an operator can observe. */
 
 const WRITES = `
 name: writes
@@ -31,11 +31,11 @@ function library(version: '3.5' | '3.6' | '3.7'): TestCluster {
 }
 
 describe('etcd 3.6', () => {
-  it('is what a scenario gets that names no version', () => {
+  it('is the default version', () => {
     expect(resolved(WRITES).cluster.members[0]).toMatchObject({ version: '3.6', raft: { snapshotCount: 10_000 } });
   });
 
-  it('writes about a tenth more per second, and keeps less in memory', () => {
+  it('has about a tenth more write throughput than 3.5, and uses less memory', () => {
     const measured = ['3.5', '3.6'].map((version) => {
       const { metrics } = runScenario(resolved(WRITES, { 'cluster.version': version }), OPTIONS).result;
       return { throughput: metrics.throughput!.value, memory: metrics.memory_m1!.value };
@@ -46,7 +46,7 @@ describe('etcd 3.6', () => {
     expect(after.memory / before.memory).toBeLessThan(0.8);
   });
 
-  it('still brings a follower up to date that needs more than the log in memory has', () => {
+  it('lets a follower catch up even if it needs entries that are no longer in memory', () => {
     const raft = { 'snapshot-catchup-entries': 50 };
     const cluster = TestCluster.settled({ version: '3.6', raft });
     const client = cluster.client('m1');
@@ -72,7 +72,7 @@ describe('etcd 3.7', () => {
     expect(took('3.7')).toBeLessThan(20_000);
   });
 
-  it('sends a long list while it still reads', () => {
+  it('streams a long list faster than it sends a single response, while 3.6 rejects streaming', () => {
     const cluster = library('3.7');
     const client = cluster.client();
     const whole = cluster.call(client, range);
@@ -84,7 +84,8 @@ describe('etcd 3.7', () => {
   });
 });
 
-it('only 3.5.16 to 3.5.18 let writes wait for seconds during a compaction with slow batches', () => {
+// Only 3.5.16 to 3.5.18 are affected.
+it('a compaction with slow batches blocks writes for over a second in 3.5.16, but not in 3.5.15 or 3.5.19', () => {
   const longestUs = (patch: number): number => {
     const prefill = { size: '100MB', keys: 1000, history: 200_000 };
     const cluster = TestCluster.settled({ members: 1, cluster: { patch, prefill }, costs: { compactUs: 20 } });

@@ -12,16 +12,16 @@ function expectUs(tookUs: number, expectedUs: number): void {
   expect(tookUs).toBeLessThanOrEqual(expectedUs + SLACK_US);
 }
 
-describe.each([3, 5])('what a request costs with a delay D on each of %i members', (members) => {
+describe.each([3, 5])('request latency with %i members and a one-way delay D', (members) => {
   const setting = { members, delay: '15ms', fsync: `${FSYNC_US}us` };
 
   test.each([
     ['leader', 3],
     ['follower', 5],
-  ] as const)('a write and a linearizable read through the %s: %i D', (to, delays) => {
+  ] as const)('a write or a linearizable read through the %s takes %i D', (to, delays) => {
     const cluster = TestCluster.settled(setting);
     const client = cluster.client(to);
-    // A write's fsyncs: the leader's goes on while the followers', the slower side, counts.
+    // Only one fsync counts, because the leader's fsync runs in parallel with the slower path through the followers.
     expectUs(cluster.call(client, put('a')).tookUs, delays * DELAY_US + FSYNC_US);
     cluster.runFor(50_000);
     const read = cluster.call(client, get('a'));
@@ -34,7 +34,7 @@ describe.each([3, 5])('what a request costs with a delay D on each of %i members
     );
   });
 
-  test('a serializable read: 1 D, wherever', () => {
+  test('a serializable read takes 1 D at any member', () => {
     const cluster = TestCluster.settled(setting);
     for (const { name } of cluster.members) {
       const client = cluster.client(name);
@@ -48,26 +48,23 @@ describe.each([3, 5])('what a request costs with a delay D on each of %i members
     ['m2', 'm1', 4],
     ['m2', 'm2', 5],
     ['m2', 'm3', 5],
-  ] as const)(
-    'an event of a write at %s (m1 leads) reaches its watcher at %s after %i D',
-    (writeAt, watchAt, delays) => {
-      const cluster = TestCluster.settled(setting);
-      let seenUs = -1;
-      const events = (): void => {
-        seenUs = cluster.nowUs;
-      };
-      cluster.client(watchAt).watch({ key: 'a' }, { events });
-      const writer = cluster.client(writeAt);
-      cluster.runFor(200_000);
-      const startUs = cluster.nowUs;
-      cluster.send(writer, put('a'));
-      cluster.runFor(200_000);
-      expectUs(seenUs - startUs, delays * DELAY_US + FSYNC_US);
-    },
-  );
+  ] as const)('with m1 as the leader, a write at %s reaches a watcher at %s after %i D', (writeAt, watchAt, delays) => {
+    const cluster = TestCluster.settled(setting);
+    let seenUs = -1;
+    const events = (): void => {
+      seenUs = cluster.nowUs;
+    };
+    cluster.client(watchAt).watch({ key: 'a' }, { events });
+    const writer = cluster.client(writeAt);
+    cluster.runFor(200_000);
+    const startUs = cluster.nowUs;
+    cluster.send(writer, put('a'));
+    cluster.runFor(200_000);
+    expectUs(seenUs - startUs, delays * DELAY_US + FSYNC_US);
+  });
 });
 
-test('with unequal delays a write takes the leader’s twice and the smallest that completes a majority', () => {
+test("with unequal delays, a write takes twice the leader's delay plus the delay of the nearest quorum", () => {
   const delays = [5, 20, 50];
   const hosts = Object.fromEntries(delays.map((ms, i) => [`m${i + 1}`, { egress: { delay: `${ms}ms` } }]));
   const cluster = TestCluster.settled({ network: { hosts } });
@@ -80,8 +77,8 @@ test('with unequal delays a write takes the leader’s twice and the smallest th
   expectUs(through('m3'), (2 * 50 + 2 * 5 + 20) * 1000 + FSYNC_US);
 });
 
-describe('one request after another', () => {
-  test('put, range, delete, compact and status answer like etcd', () => {
+describe('the etcd API', () => {
+  test('put, range, delete, compact and status return the same responses as etcd', () => {
     const cluster = TestCluster.settled();
     const client = cluster.client();
     const outcomeOf = (request: Parameters<typeof cluster.call>[1]) => cluster.call(client, request).outcome;
@@ -107,7 +104,7 @@ describe('one request after another', () => {
     });
   });
 
-  test('a create-if-absent happens once, whoever is asked', () => {
+  test('only one of several create-if-absent transactions at different members succeeds', () => {
     const cluster = TestCluster.settled();
     const create = (text: string) =>
       ({

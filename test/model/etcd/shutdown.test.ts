@@ -18,13 +18,13 @@ function stopped(setting: Setting, { isWatched }: { readonly isWatched: boolean 
 }
 
 describe('a graceful shutdown', () => {
-  it('hands over at once if no stream is open', () => {
+  it('transfers leadership immediately if no stream is open', () => {
     const { test, member, secUntil } = stopped({}, { isWatched: false });
     expect(secUntil(() => test.leader !== undefined && test.leader !== member)).toBeLessThan(0.05);
     expect(secUntil(() => !member.up)).toBeCloseTo(0.11, 1);
   });
 
-  it('waits the request timeout for a watch, and leads meanwhile', () => {
+  it('waits for the request timeout before transferring leadership if a watch is open', () => {
     const { test, member, client, seen, secUntil } = stopped({}, { isWatched: true });
     test.runFor(100_000);
     expect(test.call(client, put('k', 'refused'), 1e6).outcome).toMatchObject({ code: 'DeadlineExceeded' });
@@ -51,7 +51,7 @@ describe('a graceful shutdown', () => {
   it.each([
     ['3.4', 0],
     ['3.5', 1],
-  ] as const)('lets the next process of etcd %s start %d s after raft has stopped', (version, lingersSec) => {
+  ] as const)('in etcd %s lets the next process start %d s after Raft has stopped', (version, lingersSec) => {
     const { member, start, secUntil } = stopped({ version }, { isWatched: false });
     start();
     const downSec = secUntil(() => !member.up);
@@ -59,7 +59,7 @@ describe('a graceful shutdown', () => {
     expect(secUntil(() => member.up) - downSec - lingersSec).toBeLessThan(0.3);
   });
 
-  it('lasts until its fault ends, and the watch then goes on', () => {
+  it('keeps the member down until the fault ends, and its watches then resume', () => {
     const { test, member, seen, start } = stopped({}, { isWatched: true });
     test.runFor(20e6);
     expect(member.up).toBe(false);
@@ -94,7 +94,7 @@ describe('a write to a member without a leader', () => {
     expect([outcome, Math.round(sec)]).toEqual([ETCD_ERRORS.notProposed, 7]);
   });
 
-  it("is not retried if the member's gRPC calls the error Unknown", () => {
+  it("is not retried if the member's gRPC version reports the error as Unknown", () => {
     const { outcome, sec } = write({ cluster: { patch: 9 } });
     expect([outcome, Math.round(sec)]).toEqual([ETCD_ERRORS.notProposedWithOldGrpc, 7]);
   });

@@ -4,7 +4,7 @@ import { get, TestCluster } from './cluster-fixture.js';
 
 const READ_ONLY_TXN: Request = { kind: 'txn', compares: [], success: [get('k')], failure: [] };
 
-/** A leader with a client. `slowCount` is what a scrape shows of etcd_server_slow_apply_total. */
+/** Creates a leader and a client. `slowCount` returns the scraped value of etcd_server_slow_apply_total. */
 function leaderWithClient(delay = '1ms') {
   const cluster = TestCluster.settled({ version: '3.7', delay });
   const [leader, client] = [cluster.member('m1'), cluster.client('m1')];
@@ -39,7 +39,7 @@ describe('etcd_server_slow_apply_total', () => {
     expect(slowCount()).toBe(20);
   });
 
-  test('counts a range that etcd itself fails', () => {
+  test('counts a range that fails on the server', () => {
     const { cluster, slowCount } = withoutQuorum(get('k'), 60e6);
     cluster.runFor(15e6);
     expect(slowCount()).toBeGreaterThanOrEqual(20);
@@ -49,7 +49,7 @@ describe('etcd_server_slow_apply_total', () => {
     ['a range whose caller gives up within 100 ms', get('k'), 50_000],
     ['a read-only transaction', READ_ONLY_TXN, 500_000],
     ['a streamed range', { ...get('k'), streamed: true }, 500_000],
-  ])('does not count %s that waits for ReadIndex in vain', (_, request, timeoutUs) => {
+  ])('does not count %s if ReadIndex never succeeds', (_, request, timeoutUs) => {
     const { cluster, slowCount } = withoutQuorum(request, timeoutUs);
     cluster.runFor(20e6);
     expect(slowCount()).toBe(0);

@@ -11,7 +11,7 @@ const write = (term: number, ...indexes: number[]) => ({
   entries: indexes.map((index) => normalEntry(term, index, undefined, 0)),
 });
 
-/** Entries 1 and 2 of term 1 are synced. A write that replaces entry 2 and adds entry 3 has got this far. */
+/** Entries 1 and 2 of term 1 are synced. A second write, which replaces entry 2 and adds entry 3, has passed `stages`. */
 function walAfter(stages: readonly ('flushed' | 'synced' | 'complete')[]) {
   const wal = new UnsyncedWrites(new MemoryStorage(), etcdDecisions);
   const [first, second] = [write(1, 1, 2), write(2, 2, 3)];
@@ -39,14 +39,14 @@ describe.each([
   test.each([
     ['kill -9', undefined, afterKill],
     ['a loss of power', () => 0, afterPowerLoss],
-  ])('after %s', (_, kept, expected) => {
+  ])('is reported as durable if and only if it survives %s', (_, kept, expected) => {
     const { wal, reported } = walAfter(stages);
     expect(contents(wal.crash(kept))).toBe(expected);
     expect(reported).toEqual(expected === KEPT ? [2, 3] : []);
   });
 });
 
-test('a torn write keeps its first entries, and the hard state last', () => {
+test('a torn write keeps a prefix of its entries, and keeps the hard state only if all entries survive', () => {
   const left = [0, 1, 2, 3].map((kept) => contents(walAfter(['complete']).wal.crash(() => kept)));
   expect(left).toEqual([LOST, 'term 1: 1,2', 'term 1: 1,2,2', KEPT]);
 });

@@ -37,7 +37,7 @@ function delays(decisions: VariantDecisions | undefined, set: Settings = {}): re
 const leaderOf = ({ members }: ReturnType<typeof run>) => members.find(({ role }) => role === 'leader')?.name;
 const CRASH = { faults: '[{ at: 500ms, action: crash, target: m1 }]', 'stop.after': '5s' };
 
-test("a variant that returns etcd's answer to every question gives etcd's results", () => {
+test('a variant that makes the same decisions as etcd produces the same results', () => {
   const asEtcd = <Answer>(_member: unknown, { etcd }: { etcd: Answer }): Answer => etcd;
   const decisions: Required<VariantDecisions> = {
     electionTimeoutUs: asEtcd,
@@ -63,21 +63,21 @@ test("a variant that returns etcd's answer to every question gives etcd's result
   }
 });
 
-describe('reads and writes', () => {
+describe('reads and writes with a variant', () => {
   const FAR_M3 = { 'network.hosts.m3.egress.delay': '30ms' };
   const all = (_member: unknown, { members, voters }: QuorumQuestion): boolean => members.length === voters.length;
 
-  test('each quorum decides about its own kind of request', () => {
+  test('isCommitQuorum affects only writes, and isReadQuorum affects only reads', () => {
     expect(delays(undefined, FAR_M3)).toEqual([3, 3]);
     expect(delays({ isCommitQuorum: all }, FAR_M3)).toEqual([5, 3]);
     expect(delays({ isReadQuorum: all }, FAR_M3)).toEqual([3, 5]);
   });
 
-  test('a leader that is a quorum by itself waits for nobody', () => {
+  test('a leader that is a quorum by itself does not wait for its followers', () => {
     expect(delays({ isCommitQuorum: () => true, isReadQuorum: () => true })).toEqual([1, 1]);
   });
 
-  test("a lease saves the round of heartbeats, and a local read the follower's round trip too", () => {
+  test('a lease read skips the heartbeat round, and a local read also skips the round trip to the leader', () => {
     const follower = { 'client.balancer.to': 'm2' };
     expect(delays(undefined, follower)).toEqual([5, 5]);
     expect(delays({ holdsLease: () => true }, follower)).toEqual([5, 3]);
@@ -93,7 +93,7 @@ describe('reads and writes', () => {
   });
 });
 
-describe('elections', () => {
+describe('elections with a variant', () => {
   const ways = (name: string): Record<string, VariantDecisions> => ({
     electionTimeoutUs: { electionTimeoutUs: (member, { etcd }) => (member.name === name ? etcd : etcd + 5e6) },
     mayCampaign: { mayCampaign: (member, { isTransfer }) => isTransfer || member.name === name },
@@ -105,7 +105,7 @@ describe('elections', () => {
     },
   });
 
-  test.each(Object.keys(ways('')))('%s chooses the successor', (decision) => {
+  test.each(Object.keys(ways('')))('%s can determine the next leader', (decision) => {
     for (const timer of ['ticks', 'continuous']) {
       for (const name of ['m2', 'm3']) {
         const set = { ...CRASH, 'stop.after': '12s', 'workload.rate': '1/s', 'cluster.raft.election-timer': timer };
@@ -114,7 +114,7 @@ describe('elections', () => {
     }
   });
 
-  test('a leader hands over to the member that transfersTo names', () => {
+  test('a leader transfers leadership to the member that transfersTo returns', () => {
     const handedOver: boolean[] = [];
     const decisions: VariantDecisions = {
       transfersTo: ({ name, commitIndex }) => (name === 'm1' && commitIndex > 8 ? 'm3' : undefined),
@@ -125,15 +125,15 @@ describe('elections', () => {
     expect([handedOver[0], handedOver.at(-1)]).toEqual([false, true]);
   });
 
-  test('a membership change can be refused', () => {
+  test('allowsMembershipChange can reject a membership change', () => {
     const set = { faults: '[{ at: 100ms, action: change-members, target: m3 }]', 'stop.after': '3s' };
     expect(run(undefined, set).members[2]!.role).toBe('down');
     expect(run({ decisions: { allowsMembershipChange: () => false } }, set).members[2]!.role).toBe('follower');
   });
 });
 
-describe('what a member knows', () => {
-  test("a leader measures each follower's RTT on its own clock, which drifts", () => {
+describe('the member state that a variant sees', () => {
+  test("includes each follower's RTT, measured on the leader's drifting clock", () => {
     const rtts = (faults: string): readonly number[] => {
       let last: readonly number[] = [];
       const transfersTo: VariantDecisions['transfersTo'] = ({ followers }) => {
@@ -150,7 +150,7 @@ describe('what a member knows', () => {
     expect(rtts('[{ at: 0s, action: clock-drift, target: m1, rate: 0.5 }]')).toEqual([10, 20]);
   });
 
-  test('each process has a memory and a clock of its own', () => {
+  test('has a new memory and clock after a restart', () => {
     const firstHeardUs: number[] = [];
     const decisions: VariantDecisions = {
       onMessage({ name, memory, clockUs }) {
@@ -167,23 +167,27 @@ describe('what a member knows', () => {
   });
 });
 
-describe('a bad variant', () => {
+describe('a faulty variant', () => {
   test.each<[string, object, RegExp]>([
     [
       'an unknown decision',
       { holdLease: () => true },
       /\[P1\] no decision "holdLease"; expected one of .*\nhint: did you mean holdsLease\?/,
     ],
-    ['a value for a function', { holdsLease: true }, /\[P1\] decisions.holdsLease is true, expected a function/],
-    ['no answer', { mayCampaign() {} }, /\[P2\] mayCampaign returned undefined on m\d, expected true or false \(at /],
+    ['a value instead of a function', { holdsLease: true }, /\[P1\] decisions.holdsLease is true, expected a function/],
+    [
+      'a missing return value',
+      { mayCampaign() {} },
+      /\[P2\] mayCampaign returned undefined on m\d, expected true or false \(at /,
+    ],
     ['a Promise', { grantsVote: async () => true }, /\[P2\] grantsVote returned a Promise/],
     [
-      'no duration',
+      'an invalid duration',
       { electionTimeoutUs: () => Number.NaN },
       /\[P2\] electionTimeoutUs returned NaN on m1, expected a number/,
     ],
     [
-      'a stranger',
+      'an unknown member',
       { transfersTo: () => 'm9' },
       /\[P2\] transfersTo returned "m9" on m\d, expected undefined or one of m1, m2, m3/,
     ],
@@ -195,11 +199,11 @@ describe('a bad variant', () => {
       { onMessage: (member: object) => Object.assign(member, { term: 9 }) },
       /\[P6\] onMessage threw/,
     ],
-  ])('%s is reported with its rule', (_name, decisions, message) => {
+  ])('with %s causes an error that names the broken rule', (_name, decisions, message) => {
     expect(() => run({ decisions })).toThrow(message);
   });
 
-  test('that makes a member panic has violated a property, and is no bug of the simulator', () => {
+  test('that makes a member panic is reported as a violation, not as a simulator bug', () => {
     const decisions = { isCommitQuorum: () => true };
     const set = { faults: '[{ at: 100ms, action: partition, target: m1, for: 4s }]', 'stop.after': '8s' };
     expect(() => run({ decisions }, set)).toThrow(/violated: No Panic at .*\n {2}with the variant mine: /);

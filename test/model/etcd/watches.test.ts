@@ -26,7 +26,7 @@ function writeMany(cluster: TestCluster, client: EtcdClient, count: number): voi
   for (let i = 0; i < count; i++) cluster.call(client, put(`k${i % 5}`, `${i}`));
 }
 
-test('a watch from now on sees what comes, in order, whole transactions together', () => {
+test('a new watch receives later events in order, including all matching events of a transaction', () => {
   const cluster = TestCluster.settled();
   const client = cluster.client('m1');
   writeMany(cluster, client, 3);
@@ -43,7 +43,7 @@ test('a watch from now on sees what comes, in order, whole transactions together
   ]);
 });
 
-test('a watch from an old revision gets the past first, then what comes, each once', () => {
+test('a watch from an old revision receives past events and then new events, each once', () => {
   const cluster = TestCluster.settled();
   const client = cluster.client('m1');
   writeMany(cluster, client, 30);
@@ -56,7 +56,7 @@ test('a watch from an old revision gets the past first, then what comes, each on
   expect(revisions()).toEqual(upTo(10, 51));
 });
 
-test('a watch from a compacted revision ends, and says from where on there is anything', () => {
+test('a watch from a compacted revision is canceled with the oldest available revision', () => {
   const cluster = TestCluster.settled();
   const client = cluster.client('m1');
   writeMany(cluster, client, 20);
@@ -68,7 +68,7 @@ test('a watch from a compacted revision ends, and says from where on there is an
   expect(revisions()).toEqual([]);
 });
 
-test('a canceled watch sees no more, the others of its stream go on', () => {
+test('canceling a watch stops its events without affecting other watches on the stream', () => {
   const cluster = TestCluster.settled();
   const client = cluster.client('m1');
   const [one, other] = [record(client), record(client)];
@@ -81,7 +81,7 @@ test('a canceled watch sees no more, the others of its stream go on', () => {
   expect(other.revisions()).toEqual([2, 3, 4, 5]);
 });
 
-test('a client creates its watches one after another, also when it comes back', () => {
+test('a client creates its watches one at a time, including after a reconnect', () => {
   const cluster = TestCluster.settled({ members: 1, delay: '100ms' });
   const client = cluster.client('m1');
   const watches = 30;
@@ -102,7 +102,7 @@ test('a client creates its watches one after another, also when it comes back', 
   expect(creationS()).toBeGreaterThan(3);
 });
 
-test('a watch that is cancelled before its turn is never created', () => {
+test('a watch that is canceled while it is queued is never created', () => {
   const cluster = TestCluster.settled({ members: 1, delay: '100ms' });
   const client = cluster.client('m1');
   const created: string[] = [];
@@ -115,7 +115,7 @@ test('a watch that is cancelled before its turn is never created', () => {
   expect(created).toEqual(['k1', 'k4']);
 });
 
-test('a watch stays at its member, and at another one after that one died, from where it was', () => {
+test('a watch resumes on another member without missing events when its member crashes', () => {
   const cluster = TestCluster.settled();
   const { revisions } = record(cluster.client());
   cluster.runFor(10_000);
@@ -134,7 +134,7 @@ test('a watch stays at its member, and at another one after that one died, from 
   expect(revisions()).toEqual(upTo(2, 11));
 });
 
-test('a watch that requires a leader ends after three election timeouts without one, and begins at no such member', () => {
+test('a watch that requires a leader is canceled after three election timeouts without one, and new watches are rejected', () => {
   const cluster = TestCluster.settled();
   const client = cluster.client('m3');
   let lost = 0;
@@ -156,11 +156,11 @@ test('a watch that requires a leader ends after three election timeouts without 
   watch();
   writeMany(cluster, client, 1);
   cluster.runFor(10_000);
-  // The other watch has lived through all of this.
+  // The watch that does not require a leader has stayed open throughout.
   expect([lost, seen.length]).toEqual([2, 1]);
 });
 
-test('a follower cut off from its peers sends no events, and all of them when it is back', () => {
+test('an isolated follower delivers the missed watch events when the partition heals', () => {
   const cluster = TestCluster.settled();
   const client = cluster.client('m1');
   const { revisions } = record(cluster.client('m3'));
@@ -174,7 +174,7 @@ test('a follower cut off from its peers sends no events, and all of them when it
   expect(revisions()).toEqual(upTo(2, 11));
 });
 
-test('a follower that catches up by a snapshot still tells its watchers every event that is left', () => {
+test('a follower that catches up from a snapshot still delivers every event to its watchers', () => {
   const cluster = TestCluster.settled({ raft: { 'snapshot-count': 20, 'snapshot-catchup-entries': 5 } });
   const client = cluster.client('m1');
   const { revisions } = record(cluster.client('m3'));
@@ -187,7 +187,7 @@ test('a follower that catches up by a snapshot still tells its watchers every ev
   expect(revisions()).toEqual(upTo(2, 101));
 });
 
-test('an idle watch that asks for it is told now and then how far it is, one with events is not', () => {
+test('periodic progress notifications go only to idle watches that requested them', () => {
   const cluster = TestCluster.settled({ raft: { 'watch-progress-notify-interval': '1s' } });
   const client = cluster.client('m2');
   const told = { idle: [] as number[], silent: [] as number[], busy: [] as number[] };
@@ -210,7 +210,7 @@ test('an idle watch that asks for it is told now and then how far it is, one wit
   expect(second! - first!).toBeLessThanOrEqual(12);
 });
 
-test('a client that asks is told at once how far its watches are', () => {
+test('a progress request immediately returns the current revision', () => {
   const cluster = TestCluster.settled();
   const client = cluster.client('m1');
   const told: number[] = [];
@@ -221,8 +221,8 @@ test('a client that asks is told at once how far its watches are', () => {
   expect(told).toEqual([4]);
 });
 
-describe.each(SEEDS)('whatever dies (seed %i)', (seed) => {
-  test('watches neither lose nor repeat nor reorder events', () => {
+describe.each(SEEDS)('under random crashes and pauses (seed %i)', (seed) => {
+  test('watches do not lose, repeat or reorder events', () => {
     const cluster = TestCluster.settled({ seed, delay: '1ms', version: '3.4' });
     const draws = cluster.cluster.simulator.streams.stream('test/schedule');
     const watches = Array.from({ length: 4 }, () => record(cluster.client(), { ...ALL, startRevision: 1 }));
@@ -235,7 +235,7 @@ describe.each(SEEDS)('whatever dies (seed %i)', (seed) => {
     next(0);
     cluster.runFor(100_000);
     for (let i = 0; i < 6; i++) {
-      // The first kills one that certainly has watchers.
+      // The first fault always crashes a member that has watchers.
       const watched = cluster.members.find(({ metrics }) => metrics.watchers.value > 0)!;
       const victim = i === 0 ? watched : cluster.members[draws.below(3)]!;
       const undo = cluster.inject(i === 0 ? 'crash' : ['crash', 'pause'][draws.below(2)]!, victim);
@@ -248,7 +248,7 @@ describe.each(SEEDS)('whatever dies (seed %i)', (seed) => {
     const { revision } = cluster.leader!.store!;
     expect(revision).toBeGreaterThan(100);
     for (const { revisions } of watches) expect(revisions()).toEqual(upTo(2, revision));
-    // Sometimes: a stream was opened anew.
+    // Sometimes: a stream was reopened.
     const opened = cluster.members.flatMap(({ incarnations }) =>
       incarnations.map((of) => of.received.of('watch').value),
     );

@@ -30,7 +30,7 @@ function compact(file: DatabaseFile, upTo: number, outdated: readonly KeyValue[]
   return scanned;
 }
 
-test('a copy and its original go their own ways', () => {
+test('a copy of a database file is independent of the original', () => {
   const original = filled(10_000);
   const { sizeBytes } = original;
   const copies = [original.copy(), original.copy()];
@@ -47,21 +47,21 @@ test('a copy and its original go their own ways', () => {
   expect(copies[1]!.versions).toBe(5000);
 });
 
-describe('the size of a database', () => {
-  test('75,000 keys with 1 KiB each take 103.5 MB, as measured (operations/defrag.csv)', () => {
+describe('a database file', () => {
+  test('takes 103.5 MB for 75,000 keys of 1 KiB each, as measured (operations/defrag.csv)', () => {
     const { sizeBytes, inUseBytes } = filled(75_000);
     expect(Math.abs(sizeBytes / 103.5e6 - 1)).toBeLessThan(0.02);
     expect(inUseBytes).toBe(sizeBytes);
   });
 
-  test('a new one has 20 KiB, and large values take whole pages', () => {
+  test('starts at 20 KiB, and stores large values with less than 5 % overhead', () => {
     expect(new DatabaseFile().sizeBytes).toBe(20_480);
     const { sizeBytes } = filled(1000, 100_000);
     expect(sizeBytes / 100 / MB).toBeGreaterThan(1);
     expect(sizeBytes / 100 / MB).toBeLessThan(1.05);
   });
 
-  test('a compaction looks at every version and frees pages, which later writes use before the file grows', () => {
+  test('reuses the pages that a compaction has freed before it grows', () => {
     const file = filled(10_000);
     const before = file.sizeBytes;
     const outdated = Array.from({ length: 5000 }, (_, i) => version(i + 1, 1024));
@@ -75,7 +75,7 @@ describe('the size of a database', () => {
     expect(compact(file, 14_000, [])).toBe(9000);
   });
 
-  test('one revision may delete many keys, and a compaction forgets them all', () => {
+  test('compacts away all keys that were deleted in a single revision', () => {
     const file = filled(10_000);
     const deletions = Array.from({ length: 10_000 }, () => version(10_001, 0));
     for (const [place, kv] of deletions.entries()) file.write(kv, place);
@@ -86,7 +86,7 @@ describe('the size of a database', () => {
     expect(file.inUseBytes).toBeLessThan(50_000);
   });
 
-  test('only a defragmentation makes the file smaller', () => {
+  test('shrinks to its size in use when it is defragmented', () => {
     const file = filled(10_000);
     compact(
       file,
@@ -99,7 +99,7 @@ describe('the size of a database', () => {
     expect(file.versions).toBe(5000);
   });
 
-  test('versions that live on between outdated ones keep their pages until a defragmentation', () => {
+  test('keeps partly empty pages in use until it is defragmented', () => {
     const file = filled(30_000, 200);
     const before = file.inUseBytes;
     const outdated = Array.from({ length: 30_000 }, (_, i) => version(i + 1, 200)).filter((_, i) => i % 3 !== 0);
@@ -110,7 +110,7 @@ describe('the size of a database', () => {
     expect(file.inUseBytes / before).toBeLessThan(0.4);
   });
 
-  test('an interrupted compaction goes on in a copy, and after a defragmentation', () => {
+  test('resumes an interrupted compaction after it is copied and defragmented', () => {
     const file = filled(10_000);
     file.compact(
       10_000,

@@ -11,14 +11,14 @@ function prefilled(prefill: object = PREFILL, raft = {}): TestCluster {
 }
 
 describe('a prefilled database', () => {
-  test('has the size and the keys that were asked for, on every member', () => {
+  test('has the configured size and number of keys', () => {
     const cluster = prefilled();
     for (const { database } of cluster.members) expect(database.sizeBytes / 100e6).toBeCloseTo(1, 1);
     const all = { kind: 'range', key: 'prefilled/', rangeEnd: 'prefilled0', countOnly: true } as const;
     expect(cluster.call(cluster.client('m2'), all).outcome).toMatchObject({ count: 75_000 });
   });
 
-  test('of 8 GB takes little memory', () => {
+  test('needs less than 500 MB of memory to simulate 8 GB', () => {
     const before = process.memoryUsage();
     const cluster = prefilled({ size: '8GB', keys: 4_000_000 });
     const after = process.memoryUsage();
@@ -29,28 +29,31 @@ describe('a prefilled database', () => {
 });
 
 describe('a defragmentation', () => {
-  test.each(['m1', 'm2'])('of %s stops its answers, serializable ones too, and leaves m1 in the lead', (name) => {
-    const cluster = prefilled();
-    const { term } = cluster.leader!;
-    const member = cluster.client(name);
-    const other = cluster.client('m3');
-    let isOver = false;
-    cluster.member(name).maintenance!.defragment(() => {
-      isOver = true;
-    });
-    cluster.runFor(0.1 * SECOND_US);
-    const pending = [put('a'), get('a'), serializableGet('a')].map((request) => cluster.send(member, request));
-    expect(cluster.call(other, put('b')).tookUs).toBeLessThan(0.3 * SECOND_US);
-    expect(cluster.call(other, get('b')).tookUs).toBeLessThan(0.3 * SECOND_US);
-    expect(pending.some(({ outcome }) => outcome !== undefined)).toBe(false);
-    expect(isOver).toBe(false);
-    cluster.runUntil(() => isOver);
-    cluster.runFor(0.5 * SECOND_US);
-    expect(pending.map(({ outcome }) => outcome?.kind)).toEqual(['put', 'range', 'range']);
-    expect(cluster.leader).toMatchObject({ name: 'm1', term });
-  });
+  test.each(['m1', 'm2'])(
+    'blocks all requests to %s, including serializable reads, without a leader change',
+    (name) => {
+      const cluster = prefilled();
+      const { term } = cluster.leader!;
+      const member = cluster.client(name);
+      const other = cluster.client('m3');
+      let isOver = false;
+      cluster.member(name).maintenance!.defragment(() => {
+        isOver = true;
+      });
+      cluster.runFor(0.1 * SECOND_US);
+      const pending = [put('a'), get('a'), serializableGet('a')].map((request) => cluster.send(member, request));
+      expect(cluster.call(other, put('b')).tookUs).toBeLessThan(0.3 * SECOND_US);
+      expect(cluster.call(other, get('b')).tookUs).toBeLessThan(0.3 * SECOND_US);
+      expect(pending.some(({ outcome }) => outcome !== undefined)).toBe(false);
+      expect(isOver).toBe(false);
+      cluster.runUntil(() => isOver);
+      cluster.runFor(0.5 * SECOND_US);
+      expect(pending.map(({ outcome }) => outcome?.kind)).toEqual(['put', 'range', 'range']);
+      expect(cluster.leader).toMatchObject({ name: 'm1', term });
+    },
+  );
 
-  test('is lost with its process, and the file stays as it was', () => {
+  test('is aborted by a crash, and leaves the file size unchanged', () => {
     const cluster = prefilled({ ...PREFILL, free: 0.5 });
     const member = cluster.member('m2');
     const before = member.database.sizeBytes;
@@ -68,7 +71,7 @@ describe('a defragmentation', () => {
   });
 });
 
-test('a snapshot replaces the file of a compaction that is waiting for the locks, and the member goes on', () => {
+test('a member keeps working if a snapshot replaces its database while a compaction waits for the locks', () => {
   const cluster = TestCluster.settled({
     cluster: { prefill: PREFILL, disk: 'ssd' },
     raft: { 'snapshot-count': 20, 'snapshot-catchup-entries': 5 },
@@ -78,7 +81,7 @@ test('a snapshot replaces the file of a compaction that is waiting for the locks
   const [leader, laggard] = [cluster.member('m1'), cluster.member('m3')];
   const client = cluster.client('m1');
 
-  // The others finish a compaction, and drop the entries that the laggard misses. Its slow disk draws the compaction out.
+  // The other members finish a compaction, and drop the entries that the laggard needs. The laggard's slow disk prolongs its compaction.
   cluster.inject('slow-disk', laggard, { extra: '200ms' });
   cluster.call(client, put('a'));
   leader.maintenance!.compact(() => {});
@@ -106,7 +109,7 @@ test('a snapshot replaces the file of a compaction that is waiting for the locks
 test.each([
   ['defragmentation', 'defragment'],
   ['restart', 'restart'],
-] as const)('the time of a %s depends on the number of keys and on their size', (_name, what) => {
+] as const)('the duration of a %s grows with the number and size of the keys', (_name, what) => {
   const seconds = (size: string, keys: number): number => {
     const costs = { copyUs: 1, copyByteUs: 0.003, openUs: 4, openByteUs: 0.001 };
     const cluster = TestCluster.settled({ cluster: { prefill: { size, keys }, disk: 'ssd' }, costs });
@@ -129,7 +132,7 @@ test.each([
   expect(seconds('400MB', 50_000)).toBeGreaterThan(1.5 * usual);
 });
 
-test('a restart does not store the entries again that are in the database', () => {
+test('a restart does not rewrite entries that are already in the database', () => {
   const replayUs = (valueBytes: number): number => {
     const cluster = TestCluster.settled({ costs: { entryByteUs: 10 } });
     const client = cluster.client('m1');
@@ -148,7 +151,7 @@ test('a restart does not store the entries again that are in the database', () =
 });
 
 describe('a full database', () => {
-  test('refuses what would make it larger, on all members, until it is smaller and the alarm has ended', () => {
+  test('rejects requests that need space until every member is defragmented and the alarm is disarmed', () => {
     const cluster = prefilled({ size: '50MB', keys: 1000, history: 30_000 }, { 'quota-backend-bytes': '50MB' });
     const [m1, m2] = [cluster.client('m1'), cluster.client('m2')];
     const done = (name: string, what: 'compact' | 'defragment' | 'disarm'): void => {
@@ -177,7 +180,7 @@ describe('a full database', () => {
     done('m2', 'defragment');
     expect(cluster.call(m1, put('a')).outcome).toMatchObject({ text: NO_SPACE });
     done('m1', 'disarm');
-    // m3 was forgotten. It raises the alarm again for all.
+    // m3 has not been defragmented, so it raises the alarm again for the whole cluster.
     cluster.call(m1, put('a'));
     cluster.runFor(SECOND_US);
     expect(cluster.call(m1, put('a')).outcome).toMatchObject({ text: NO_SPACE });

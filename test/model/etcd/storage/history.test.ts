@@ -25,7 +25,7 @@ function execute(store: MvccStore, command: Command): unknown {
   return [store.compact(revisionOf(command.share, store.revision), (kv) => dropped.push(kv)), dropped];
 }
 
-/** Everything that one can ask a store, but for the hash: asking for that changes what a snapshot holds. */
+/** Everything that can be read from a store, except the hash, because computing the hash changes what a snapshot holds. */
 function seenIn(store: MvccStore): string {
   const { revision, compactRevision, sizeBytes, keys } = store;
   const reads = [store.range({ ...ALL, revision: compactRevision }), store.range(ALL)];
@@ -34,7 +34,7 @@ function seenIn(store: MvccStore): string {
   return JSON.stringify([revision, compactRevision, sizeBytes, keys, reads, events, changed, store.keysOf(LEASE)]);
 }
 
-/** A store that shares nothing, and never was restored. */
+/** A store that shares nothing and was never restored. */
 function aloneAfter(commands: readonly Command[]): MvccStore {
   const store = new MvccStore();
   for (const command of commands) execute(store, command);
@@ -72,7 +72,7 @@ describe('stores that share a history', () => {
     count: fc.integer({ min: 1, max: 12 }),
   });
 
-  it.each(SEEDS)('answer as if each were alone, whoever lags, restarts or goes astray (seed %i)', (seed) => {
+  it.each(SEEDS)('behave like independent stores, even if some lag, restart or diverge (seed %i)', (seed) => {
     const sometimes = new Sometimes('lagged', 'shared', 'went astray', 'left behind', 'old snapshot', 'joined again');
     const log = fc.array(command, { minLength: 40, maxLength: 40 });
     const run = fc.property(log, fc.array(step, { minLength: 25, maxLength: 25 }), (commands, steps) => {
@@ -122,14 +122,14 @@ describe('stores that share a history', () => {
     expect(sometimes.missing()).toEqual([]);
   });
 
-  /** A transaction without its last operation: the same writes as others make, but fewer. */
+  /** Drops a transaction's last operation, so that a store makes only some of the writes that the other stores make. */
   function cutShort(command: Command): Command | undefined {
     if (command.kind !== 'txn') return undefined;
     return { ...command, success: command.success.slice(0, -1), failure: command.failure.slice(0, -1) };
   }
 });
 
-describe('a history', () => {
+describe('a shared history', () => {
   const value = { text: 'v', sizeBytes: 1 };
   const put = (key: string) => ({ kind: 'put', key, value }) as const;
   const kept = (store: MvccStore): number => historyOf(store).log.end - historyOf(store).log.start;
@@ -160,7 +160,7 @@ describe('a history', () => {
     expect(kept(first)).toBe(1);
   });
 
-  it('does not grow because a store is stuck, and takes it back when it has caught up', () => {
+  it('detaches a stuck store instead of growing, and reattaches the store once it catches up', () => {
     const [first, stuck] = cluster();
     for (let i = 0; i < 5; i++) writeAndCompact(first);
     expect(kept(first)).toBe(1);
@@ -172,7 +172,7 @@ describe('a history', () => {
   it.each([
     [['a', 'b'], ['a']],
     [['a'], ['a', 'b']],
-  ])('is left by a store whose revision has other writes: %j, then %j', (...revisions) => {
+  ])('keeps two stores apart if they write %j and %j in the same revision', (...revisions) => {
     const stores = cluster();
     stores.forEach((store, i) => {
       store.apply({ kind: 'txn', compares: [], success: revisions[i]!.map(put), failure: [] });
@@ -180,7 +180,7 @@ describe('a history', () => {
     expect(stores.map((store) => store.count(ALL))).toEqual(revisions.map((keys) => keys.length));
   });
 
-  it('does not show a transaction the writes that it has yet to make', () => {
+  it("hides a transaction's later writes from its earlier reads", () => {
     for (const store of cluster()) {
       const { response } = store.apply({ kind: 'txn', compares: [], success: [put('a'), ALL, put('b')], failure: [] });
       expect(response).toMatchObject({ responses: [{}, { kvs: [{ key: 'a' }] }, {}] });

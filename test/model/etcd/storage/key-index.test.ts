@@ -31,7 +31,7 @@ function scan(index: KeyIndex, start: string, end: string | undefined): string[]
 }
 
 describe('the key index', () => {
-  it.each(SEEDS)('holds the keys that a set holds, in sorted order (seed %i)', (seed) => {
+  it.each(SEEDS)('behaves like a sorted set (seed %i)', (seed) => {
     const sometimes = new Sometimes('split a block', 'scanned many', 'scanned nothing', 'emptied');
     const run = fc.property(fc.array(step, { maxLength: 12, size: 'max' }), fc.boolean(), (steps, clear) => {
       const index = new KeyIndex();

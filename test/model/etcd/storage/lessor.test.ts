@@ -13,14 +13,14 @@ function primary(nowUs = 0): Lessor {
   return lessor;
 }
 
-describe('a grant', () => {
-  it('is at least one and a half election timeouts long, in whole seconds', () => {
+describe('a lease grant', () => {
+  it('raises the TTL to at least 1.5 election timeouts, in whole seconds', () => {
     expect(primary().grant(1, 1, 0)).toBe(2);
     expect(primary().grant(1, 60, 0)).toBe(60);
     expect(new Lessor({ electionTimeoutUs: 5 * SEC }).grant(1, 1, 0)).toBe(8);
   });
 
-  it('refuses a taken id, and 0', () => {
+  it('rejects an ID that is 0 or already in use', () => {
     const lessor = primary();
     lessor.grant(1, 10, 0);
     expect(lessor.grant(1, 10, 0)).toBe(ETCD_ERRORS.leaseExists);
@@ -28,8 +28,8 @@ describe('a grant', () => {
   });
 });
 
-describe('expiry', () => {
-  it('comes after the TTL, on the primary alone', () => {
+describe('lease expiry', () => {
+  it('occurs after the TTL, and only on the primary', () => {
     const leader = primary();
     const follower = new Lessor({ electionTimeoutUs: SEC });
     for (const lessor of [leader, follower]) lessor.grant(1, 10, 0);
@@ -39,7 +39,7 @@ describe('expiry', () => {
     expect(follower.remainingUs(1, 100 * SEC)).toBe(Number.POSITIVE_INFINITY);
   });
 
-  it('is named again after each request timeout until the revoke is applied', () => {
+  it('is reported again after each request timeout until the lease is revoked', () => {
     const lessor = primary();
     lessor.grant(1, 10, 0);
     expect(lessor.expiredLeases(10 * SEC)).toEqual([1]);
@@ -49,7 +49,7 @@ describe('expiry', () => {
     expect(lessor.expiredLeases(24 * SEC)).toEqual([]);
   });
 
-  it('names the longest due first, and no more than asked for', () => {
+  it('is reported for the most overdue leases first, up to the given limit', () => {
     const lessor = primary();
     lessor.grant(3, 10, 0);
     lessor.grant(1, 11, 0);
@@ -58,7 +58,7 @@ describe('expiry', () => {
     expect(lessor.expiredLeases(20 * SEC, 2)).toEqual([1]);
   });
 
-  it('starts anew with a renewal, which comes too late once it is due', () => {
+  it('is postponed by a renewal, unless the lease has already expired', () => {
     const lessor = primary();
     lessor.grant(1, 10, 0);
     expect(lessor.renew(1, 9 * SEC)).toBe(10);
@@ -70,7 +70,7 @@ describe('expiry', () => {
     expect(lessor.renew(1, 19 * SEC)).toBe('not-primary');
   });
 
-  it('gives every lease its whole time and the extension when a new leader takes over', () => {
+  it('is reset to the full TTL plus an extension when a new leader takes over', () => {
     const lessor = new Lessor({ electionTimeoutUs: SEC });
     lessor.grant(1, 10, 0);
     lessor.promote(100 * SEC, EXTEND_US);
@@ -79,7 +79,7 @@ describe('expiry', () => {
     expect(lessor.expiredLeases(111 * SEC)).toEqual([1]);
   });
 
-  it('is spread out where a thousand leases would be due in the same second', () => {
+  it('is spread out so that at most 1,000 leases expire per second', () => {
     const lessor = new Lessor({ electionTimeoutUs: SEC });
     for (let id = 1; id <= 3000; id++) lessor.grant(id, 10, 0);
     lessor.promote(0, EXTEND_US);
@@ -93,8 +93,8 @@ describe('expiry', () => {
   });
 });
 
-describe('a checkpoint', () => {
-  it('is due once an interval, and shortens the time that a new leader gives', () => {
+describe('a lease checkpoint', () => {
+  it('is due once per interval, and limits the TTL that a new leader restores', () => {
     const lessor = new Lessor({ electionTimeoutUs: SEC, checkpointIntervalUs: 300 * SEC });
     lessor.promote(0, EXTEND_US);
     lessor.grant(1, 1000, 0);
@@ -110,7 +110,7 @@ describe('a checkpoint', () => {
     expect(lessor.remainingUs(1, 700 * SEC)).toBe(701 * SEC);
   });
 
-  it('is never made by default', () => {
+  it('is disabled by default', () => {
     const lessor = primary();
     lessor.grant(1, 1000, 0);
     expect(lessor.dueCheckpoints(900 * SEC)).toEqual([]);
@@ -120,7 +120,7 @@ describe('a checkpoint', () => {
 describe('the keys of a lease', () => {
   const value = { text: 'v', sizeBytes: 1 };
 
-  it('follow the puts and deletes of the store, and go with the lease in one revision', () => {
+  it('are updated by puts and deletes, and are deleted in one revision when the lease is revoked', () => {
     const lessor = primary();
     const store = new MvccStore();
     lessor.grant(7, 10, 0);
@@ -139,7 +139,7 @@ describe('the keys of a lease', () => {
     expect(lessor.revoke(8)).toBe(ETCD_ERRORS.leaseNotFound);
   });
 
-  it.each(SEEDS)('are always those that the store says hang on it (seed %i)', (seed) => {
+  it.each(SEEDS)('always match the keys that are stored with its lease ID (seed %i)', (seed) => {
     const sometimes = new Sometimes('several keys', 'key moved', 'put refused', 'revoked with keys', 'restored');
     const step = fc.record({
       kind: fc.constantFrom('put', 'put', 'put', 'delete', 'grant', 'grant', 'revoke', 'restore'),
@@ -186,7 +186,7 @@ describe('the keys of a lease', () => {
     expect(sometimes.missing()).toEqual([]);
   });
 
-  it.each(SEEDS)('never expire early, and late by one look at most (seed %i)', (seed) => {
+  it.each(SEEDS)('never expire early, and expire at most one poll late (seed %i)', (seed) => {
     const sometimes = new Sometimes('expired', 'renewed', 'led anew');
     const POLL_INTERVAL_US = SEC / 2;
     const step = fc.record({

@@ -12,9 +12,9 @@ import type { Write } from './operations.js';
 
 type State = ReadonlyMap<string, KeyValue>;
 
-/** The store as one would define it: a whole map for every revision there ever was. */
+/** A simple reference model of the store, which keeps a complete map for every revision. */
 export class ModelStore {
-  /** states[i] is what stood at revision i. */
+  /** states[i] is the state at revision i. */
   readonly states: State[] = [new Map(), new Map()];
   readonly eventsOf: (readonly WatchEvent[])[] = [[], []];
   compactRevision = 0;

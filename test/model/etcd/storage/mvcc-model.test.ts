@@ -15,7 +15,7 @@ const step = fc.oneof(
   { weight: 1, arbitrary: fc.constant({ kind: 'back' as const }) },
 );
 
-/** What every read of every revision that is left gives. */
+/** Checks that the store and the model return the same results at every remaining revision. */
 function expectSame(store: MvccStore, model: ModelStore): void {
   assert.equal(store.revision, model.revision);
   assert.equal(store.compactRevision, model.compactRevision);
@@ -36,7 +36,7 @@ function expectSame(store: MvccStore, model: ModelStore): void {
   expectNothingElse(store, model);
 }
 
-/** Compaction leaves what some read can still see, and deletes after it, and nothing more. */
+/** Checks that compaction keeps only the versions that a read can still see, and the deletes after the compacted revision. */
 function expectNothingElse(store: MvccStore, model: ModelStore): void {
   const visible = new Set(
     model.states.slice(Math.max(1, model.compactRevision)).flatMap((state) => [...state.values()]),
@@ -55,99 +55,103 @@ function expectNothingElse(store: MvccStore, model: ModelStore): void {
   assert.equal(position - contents.log.start, model.eventsOf.slice(model.compactRevision).flat().length);
 }
 
-describe('the store against a map for every revision', () => {
-  it.each(SEEDS)('answers, changes and forgets the same (seed %i)', { tags: 'long' }, (seed) => {
-    const sometimes = new Sometimes(
-      'compacted',
-      'compaction refused',
-      'read of an old revision',
-      'read of a compacted revision',
-      'read of a future revision',
-      'more behind the limit',
-      'txn success',
-      'txn failure',
-      'txn refused before it is proposed',
-      'txn refused at a read',
-      'write without a change',
-      'delete of several keys',
-      'key written anew after its delete',
-      'went back to a snapshot',
-      'compaction between a snapshot and its restore',
-    );
-    const run = fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
-      let store = new MvccStore();
-      let model = new ModelStore();
-      let kept: { snapshot: ReturnType<MvccStore['snapshot']>; model: ModelStore; hash: number } | undefined;
-      for (const one of steps) {
-        switch (one.kind) {
-          case 'write': {
-            const request: Write = withRevisions(one.request, model.revision);
-            if (request.kind === 'txn' && checkTxn(request) !== undefined) {
-              sometimes.saw('txn refused before it is proposed');
+describe('the MVCC store', () => {
+  it.each(SEEDS)(
+    'matches a reference model on random reads, writes and compactions (seed %i)',
+    { tags: 'long' },
+    (seed) => {
+      const sometimes = new Sometimes(
+        'compacted',
+        'compaction refused',
+        'read of an old revision',
+        'read of a compacted revision',
+        'read of a future revision',
+        'more behind the limit',
+        'txn success',
+        'txn failure',
+        'txn refused before it is proposed',
+        'txn refused at a read',
+        'write without a change',
+        'delete of several keys',
+        'key written anew after its delete',
+        'went back to a snapshot',
+        'compaction between a snapshot and its restore',
+      );
+      const run = fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
+        let store = new MvccStore();
+        let model = new ModelStore();
+        let kept: { snapshot: ReturnType<MvccStore['snapshot']>; model: ModelStore; hash: number } | undefined;
+        for (const one of steps) {
+          switch (one.kind) {
+            case 'write': {
+              const request: Write = withRevisions(one.request, model.revision);
+              if (request.kind === 'txn' && checkTxn(request) !== undefined) {
+                sometimes.saw('txn refused before it is proposed');
+                break;
+              }
+              const expected = model.apply(request);
+              const got = store.apply(request);
+              expect(got).toEqual(expected);
+              assert.equal(store.revision, model.revision);
+              if (got.response.kind === 'txn') sometimes.saw(got.response.succeeded ? 'txn success' : 'txn failure');
+              sometimes.saw('txn refused at a read', got.response.kind === 'error');
+              sometimes.saw('write without a change', got.response.kind !== 'error' && got.events.length === 0);
+              sometimes.saw('delete of several keys', request.kind === 'delete-range' && got.events.length > 1);
+              const rewritten = got.events.some(
+                ({ type, kv }) => type === 'put' && kv.version === 1 && model.states.some((state) => state.has(kv.key)),
+              );
+              sometimes.saw('key written anew after its delete', rewritten);
               break;
             }
-            const expected = model.apply(request);
-            const got = store.apply(request);
-            expect(got).toEqual(expected);
-            assert.equal(store.revision, model.revision);
-            if (got.response.kind === 'txn') sometimes.saw(got.response.succeeded ? 'txn success' : 'txn failure');
-            sometimes.saw('txn refused at a read', got.response.kind === 'error');
-            sometimes.saw('write without a change', got.response.kind !== 'error' && got.events.length === 0);
-            sometimes.saw('delete of several keys', request.kind === 'delete-range' && got.events.length > 1);
-            const rewritten = got.events.some(
-              ({ type, kv }) => type === 'put' && kv.version === 1 && model.states.some((state) => state.has(kv.key)),
-            );
-            sometimes.saw('key written anew after its delete', rewritten);
-            break;
-          }
-          case 'range': {
-            const request = withRevisions(one.request, model.revision);
-            const expected = model.range(request);
-            expect(store.range(request)).toEqual(expected);
-            const { revision = 0 } = request;
-            if (expected.kind === 'error') {
-              const future = revision > model.revision;
-              sometimes.saw(future ? 'read of a future revision' : 'read of a compacted revision');
+            case 'range': {
+              const request = withRevisions(one.request, model.revision);
+              const expected = model.range(request);
+              expect(store.range(request)).toEqual(expected);
+              const { revision = 0 } = request;
+              if (expected.kind === 'error') {
+                const future = revision > model.revision;
+                sometimes.saw(future ? 'read of a future revision' : 'read of a compacted revision');
+                break;
+              }
+              sometimes.saw('more behind the limit', expected.more);
+              sometimes.saw('read of an old revision', expected.count > 0 && revision > 0 && revision < model.revision);
               break;
             }
-            sometimes.saw('more behind the limit', expected.more);
-            sometimes.saw('read of an old revision', expected.count > 0 && revision > 0 && revision < model.revision);
-            break;
-          }
-          case 'compact': {
-            const revision = revisionOf(one.share, model.revision);
-            const expected = model.compact(revision);
-            expect(store.compact(revision)).toEqual(expected);
-            sometimes.saw(expected === undefined ? 'compacted' : 'compaction refused');
-            break;
-          }
-          case 'fork':
-            kept = { snapshot: store.snapshot(), model: model.copy(), hash: store.hash() };
-            break;
-          case 'back': {
-            if (kept === undefined) break;
-            sometimes.saw('went back to a snapshot', model.revision > kept.model.revision);
-            sometimes.saw(
-              'compaction between a snapshot and its restore',
-              model.compactRevision > kept.model.compactRevision,
-            );
-            store.close();
-            store = new MvccStore();
-            store.restore(kept.snapshot);
-            model = kept.model.copy();
-            assert.equal(store.hash(), kept.hash);
-            expectSame(store, model);
-            break;
+            case 'compact': {
+              const revision = revisionOf(one.share, model.revision);
+              const expected = model.compact(revision);
+              expect(store.compact(revision)).toEqual(expected);
+              sometimes.saw(expected === undefined ? 'compacted' : 'compaction refused');
+              break;
+            }
+            case 'fork':
+              kept = { snapshot: store.snapshot(), model: model.copy(), hash: store.hash() };
+              break;
+            case 'back': {
+              if (kept === undefined) break;
+              sometimes.saw('went back to a snapshot', model.revision > kept.model.revision);
+              sometimes.saw(
+                'compaction between a snapshot and its restore',
+                model.compactRevision > kept.model.compactRevision,
+              );
+              store.close();
+              store = new MvccStore();
+              store.restore(kept.snapshot);
+              model = kept.model.copy();
+              assert.equal(store.hash(), kept.hash);
+              expectSame(store, model);
+              break;
+            }
           }
         }
-      }
-      expectSame(store, model);
-    });
-    fc.assert(run, { seed, numRuns: 250 });
-    expect(sometimes.missing()).toEqual([]);
-  });
+        expectSame(store, model);
+      });
+      fc.assert(run, { seed, numRuns: 250 });
+      expect(sometimes.missing()).toEqual([]);
+    },
+  );
 
-  it.each(SEEDS)('keeps the size of what it holds (seed %i)', (seed) => {
+  it.each(SEEDS)('has a size of 0 once all keys are deleted and compacted (seed %i)', (seed) => {
     const run = fc.property(fc.array(write, { maxLength: 40 }), fc.integer({ min: 1, max: 100 }), (writes, share) => {
       const store = new MvccStore();
       for (const request of writes) {
@@ -165,9 +169,9 @@ describe('the store against a map for every revision', () => {
   });
 });
 
-describe('the hash', () => {
+describe('the store hash', () => {
   it.each(SEEDS)(
-    'is equal after equal writes, whatever was asked, compacted or copied in between (seed %i)',
+    'is the same after the same writes, regardless of earlier hashing, compactions or restores (seed %i)',
     (seed) => {
       const sometimes = new Sometimes('different', 'compacted');
       const run = fc.property(

@@ -30,7 +30,7 @@ describe('revisions', () => {
     expect(new MvccStore().revision).toBe(1);
   });
 
-  it('number the writes of a key, and start anew after a delete', () => {
+  it("are recorded per key, and a key's version restarts at 1 after a delete", () => {
     const store = storeWith('a', 'a');
     expect(kvOf(store, 'a')).toMatchObject({ createRevision: 2, modRevision: 3, version: 2 });
     store.apply(remove('a'));
@@ -41,7 +41,7 @@ describe('revisions', () => {
     expect(kvOf(store, 'a', 4)).toBeUndefined();
   });
 
-  it('do not rise with a delete of nothing or a transaction that writes nothing', () => {
+  it('do not increase if a delete or a transaction changes nothing', () => {
     const store = storeWith('a');
     expect(store.apply(remove('b')).events).toEqual([]);
     store.apply(txn(get('a'), remove('b')));
@@ -49,7 +49,7 @@ describe('revisions', () => {
     expect(store.revision).toBe(2);
   });
 
-  it('are shared by all writes of a transaction, and its reads see the writes before them', () => {
+  it('are shared by all writes of a transaction, whose reads see its earlier writes', () => {
     const store = storeWith('a');
     const { response, events } = store.apply(txn(get('b'), put('b', 'new'), get('b'), remove('a'), get('a')));
     expect(store.revision).toBe(3);
@@ -77,7 +77,7 @@ describe('a range', () => {
     return result.kind === 'error' ? result : result.kvs.map((kv) => kv.key);
   };
 
-  it('takes a prefix, an interval, and all from a key on', () => {
+  it('selects a prefix, an interval, or all keys from a start key', () => {
     expect(keysOf('a/', prefixRangeEnd('a/'))).toEqual(['a/1', 'a/2']);
     expect(keysOf('a/2', 'b')).toEqual(['a/2', 'a0']);
     expect(keysOf('a0', '\0')).toEqual(['a0', 'b']);
@@ -85,7 +85,7 @@ describe('a range', () => {
     expect(keysOf('b', 'a')).toEqual([]);
   });
 
-  it('counts all keys whatever the limit', () => {
+  it('counts all keys regardless of the limit', () => {
     const range = { kind: 'range', key: 'a', rangeEnd: 'b' } as const;
     expect(store.range({ ...range, limit: 2 })).toMatchObject({
       count: 4,
@@ -104,7 +104,7 @@ describe('a range', () => {
 });
 
 describe('a compaction', () => {
-  it('keeps what a read at its revision sees, and refuses older reads', () => {
+  it('keeps its own revision readable, and makes older reads fail', () => {
     const store = storeWith('a', 'b', 'a');
     expect(store.compact(3)).toBeUndefined();
     expect(kvOf(store, 'a', 3)).toMatchObject({ modRevision: 2 });
@@ -112,7 +112,7 @@ describe('a compaction', () => {
     expect(kvOf(store, 'a', 5)).toBe(ETCD_ERRORS.futureRevision);
   });
 
-  it('refuses a revision twice, an older and a future one', () => {
+  it('rejects a revision that is already compacted or in the future', () => {
     const store = storeWith('a', 'b');
     expect(store.compact(4)).toBe(ETCD_ERRORS.futureRevision);
     store.compact(3);
@@ -122,7 +122,7 @@ describe('a compaction', () => {
 });
 
 describe('a transaction', () => {
-  it('is refused before it is proposed where it writes a key twice', () => {
+  it('fails validation if it writes a key twice', () => {
     expect(checkTxn(txn(put('a'), put('a')))).toBe(ETCD_ERRORS.duplicateKey);
     expect(checkTxn(txn(put('a/1'), remove('a/', 'a0')))).toBe(ETCD_ERRORS.duplicateKey);
     expect(checkTxn(txn(remove('a'), put('a')))).toBe(ETCD_ERRORS.duplicateKey);
@@ -131,7 +131,7 @@ describe('a transaction', () => {
     expect(checkTxn({ kind: 'txn', compares: [], success: [put('a')], failure: [put('a')] })).toBeUndefined();
   });
 
-  it('is refused with an empty key anywhere', () => {
+  it('fails validation if an operation or a comparison has an empty key', () => {
     expect(checkTxn(txn(put('')))).toBe(ETCD_ERRORS.emptyKey);
     const compare = { key: '', target: 'mod', result: '=', operand: 0 } as const;
     expect(checkTxn({ kind: 'txn', compares: [compare], success: [], failure: [] })).toBe(ETCD_ERRORS.emptyKey);
@@ -146,7 +146,7 @@ describe('a transaction', () => {
     ['value', '=', 'v', true],
     ['value', '<', 'w', true],
     ['value', '>', 'v', false],
-  ] as const)('compares %s %s %s of a key', (target, result, operand, holds) => {
+  ] as const)('evaluates the comparison %s %s %s', (target, result, operand, holds) => {
     const store = new MvccStore();
     store.apply({ ...put('a'), leaseId: 7 });
     const compares = [{ key: 'a', target, result, operand }];
@@ -154,7 +154,7 @@ describe('a transaction', () => {
     expect(response).toMatchObject({ succeeded: holds });
   });
 
-  it('takes a missing key as 0, but no comparison of its value holds', () => {
+  it('treats the revision of a missing key as 0, and fails any comparison of its value', () => {
     const holds = (target: 'mod' | 'value', result: '=' | '!=', operand: number | string) => {
       const compares = [{ key: 'none', target, result, operand }];
       const { response } = new MvccStore().apply({ kind: 'txn', compares, success: [], failure: [] });
@@ -178,7 +178,7 @@ describe('a transaction', () => {
 });
 
 describe('a response', () => {
-  it('gets one header for all of its parts', () => {
+  it('to a transaction has the same header in all nested responses', () => {
     const header: ResponseHeader = { member: 'm1', revision: 2, raftTerm: 1 };
     const { response } = new MvccStore().apply(txn(put('a'), get('a')));
     if (response.kind === 'error') throw new Error(response.text);
@@ -191,7 +191,7 @@ describe('a response', () => {
     });
   });
 
-  it('has the previous pair where it was asked for', () => {
+  it('includes the previous key-value pair only if requested', () => {
     const store = storeWith('a');
     expect(store.apply(put('a')).response).toEqual({ kind: 'put' });
     expect(store.apply({ ...put('a'), previousKv: true }).response).toMatchObject({ previous: { version: 2 } });

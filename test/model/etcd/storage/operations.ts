@@ -11,12 +11,12 @@ import {
 
 export type Write = PutRequest | DeleteRangeRequest | TxnRequest;
 
-/** Few keys, so that they meet: prefixes of one another, a sibling, what sorts last, and a pair outside ASCII. */
+/** Only a few keys, so that operations collide: prefixes of one another, a sibling, the key that sorts last, and two non-ASCII keys. */
 const KEYS = ['a', 'a/', 'a/1', 'a/10', 'a/2', 'a0', 'b', 'b/1', 'é', '\ud83d\ude00', '\uffff'];
 
 export const key = fc.constantFrom(...KEYS);
 
-/** A key with any kind of range end: none, empty, all from here on, the prefix, another key (maybe a lower one). */
+/** A key with any kind of range end: none, empty, open-ended, the end of the prefix, or another key (possibly a lower one). */
 export const keys = fc
   .record({ key, kind: fc.constantFrom('one', 'one', 'empty', 'from', 'prefix', 'other', 'all'), other: key })
   .map(({ key, kind, other }): { readonly key: string; readonly rangeEnd?: string } => {
@@ -46,7 +46,7 @@ export const deleteRange: fc.Arbitrary<DeleteRangeRequest> = fc
   .record({ keys, previousKv: fc.boolean() })
   .map(({ keys, previousKv }) => ({ kind: 'delete-range', ...keys, previousKv }));
 
-/** A revision as the runs know it: 0 for the newest, or a share of all there were, a bit of the future included. */
+/** A relative revision: 0 for the newest, or a percentage of the current revision. Values above 100 are in the future. */
 export const revisionShare = fc.oneof(
   { weight: 2, arbitrary: fc.constant(0) },
   { weight: 3, arbitrary: fc.integer({ min: 1, max: 110 }) },
@@ -92,7 +92,7 @@ export const write: fc.Arbitrary<Write> = fc.oneof(
   { weight: 2, arbitrary: txn },
 );
 
-/** Puts real revisions where the shares are. */
+/** Replaces relative revisions with absolute revisions. */
 export function withRevisions<T extends Write | RangeRequest>(request: T, revision: number): T {
   if (request.kind === 'range') return { ...request, revision: revisionOf(request.revision ?? 0, revision) };
   if (request.kind !== 'txn') return request;
@@ -101,7 +101,7 @@ export function withRevisions<T extends Write | RangeRequest>(request: T, revisi
   return { ...request, success: request.success.map(real), failure: request.failure.map(real) };
 }
 
-/** Reads inside a transaction look at the newest revision: then nothing that was compacted can refuse it. */
+/** Makes a transaction read the newest revision, so that a compaction cannot make it fail. */
 export function withoutRevisions(request: Write): Write {
   if (request.kind !== 'txn') return request;
   const newest = (operation: TxnOperation): TxnOperation =>

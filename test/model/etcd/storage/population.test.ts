@@ -36,7 +36,7 @@ const step = fc.oneof(
   fc.constant({ kind: 'copy' as const }),
 );
 
-describe('a population', () => {
+describe('a prefilled store', () => {
   it.each(SEEDS)('behaves as if all its keys had been written one after the other (seed %i)', (seed) => {
     const sometimes = new Sometimes('deleted several', 'wrote to one', 'read some after a change');
     const run = fc.property(fc.array(step, { maxLength: 20 }), (steps) => {

@@ -7,7 +7,7 @@ import { type Write, withoutRevisions } from './operations.js';
 export interface Watch {
   readonly streamId: number;
   readonly create: WatchCreateRequest;
-  /** First revision it wants. */
+  /** The first revision that the watch should receive. */
   readonly start: number;
   readonly received: WatchEvent[];
   readonly batches: (readonly WatchEvent[])[];
@@ -15,11 +15,11 @@ export interface Watch {
   open: boolean;
 }
 
-/** A store with its hub, all that was ever written, and clients that write down what reaches them. */
+/** A store with its watch hub, a log of all writes, and clients that record the responses they receive. */
 export class WatchedStore {
   readonly store = new MvccStore();
   readonly hub: WatchHub;
-  /** Every event that there ever was, in order. */
+  /** All events so far, in order. */
   readonly written: WatchEvent[] = [];
   readonly watches: Watch[] = [];
   readonly progressed: { readonly streamId: number; readonly watchId: number; readonly revision: number }[] = [];
@@ -41,7 +41,7 @@ export class WatchedStore {
     return events;
   }
 
-  /** Another member goes on without this one, which then gets its snapshot. */
+  /** Applies writes on another member, and then restores this store from that member's snapshot. */
   jump(requests: readonly Write[], compactTo: number): void {
     const ahead = new MvccStore();
     ahead.restore(this.store.snapshot());
@@ -66,7 +66,7 @@ export class WatchedStore {
     for (const watch of this.watches) if (watch.streamId === streamId) watch.open = false;
   }
 
-  /** All events that the watch wants, up to a revision. */
+  /** All events that the watch should receive, up to a revision. */
   wanted({ create, start }: Watch, upTo: number): WatchEvent[] {
     return this.written.filter(
       ({ kv }) => kv.modRevision >= start && kv.modRevision <= upTo && inRange(kv.key, create.key, create.rangeEnd),

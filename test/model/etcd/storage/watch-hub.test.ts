@@ -9,7 +9,7 @@ const revisionsOf = (events: readonly { readonly kv: { readonly modRevision: num
   events.map(({ kv }) => kv.modRevision);
 
 describe('a watcher', () => {
-  it('of one key or of a range gets its own events from now on', () => {
+  it('receives only new events for its key or range', () => {
     const watched = new WatchedStore('at-once');
     watched.write(put('a'));
     const exact = watched.create(1, { watchId: 1, key: 'a' });
@@ -21,14 +21,14 @@ describe('a watcher', () => {
     expect(revisionsOf(all.received)).toEqual([3, 4, 5]);
   });
 
-  it('gets all of a transaction in one batch', () => {
+  it('receives all events of a transaction in one batch', () => {
     const watched = new WatchedStore('at-once');
     const watch = watched.create(1, { watchId: 1, key: 'a', rangeEnd: 'c' });
     watched.write({ kind: 'txn', compares: [], success: [put('a'), put('b'), put('c')], failure: [] });
     expect(watch.batches.map(revisionsOf)).toEqual([[2, 2]]);
   });
 
-  it('that starts in the past gets the past first, 1,000 revisions at a time', () => {
+  it('that starts in the past catches up in batches of 1,000 revisions', () => {
     const watched = new WatchedStore('at-once');
     for (let i = 0; i < 2500; i++) watched.write(put('a'));
     const watch = watched.create(1, { watchId: 1, key: 'a', startRevision: 2 });
@@ -50,14 +50,14 @@ describe('a watcher', () => {
     expect(watched.hub.progress(1)).toBe(true);
   });
 
-  it('that starts from now on is told its progress before any write', () => {
+  it('that starts at the current revision can receive a progress notification before any write', () => {
     const watched = new WatchedStore('at-once');
     watched.create(1, { watchId: 1, key: 'a' });
     expect(watched.hub.progress(1)).toBe(true);
     expect(watched.progressed).toEqual([{ streamId: 1, watchId: -1, revision: 1 }]);
   });
 
-  it('that starts in the future gets nothing before it', () => {
+  it('that starts in the future receives no events before its start revision', () => {
     const watched = new WatchedStore('at-once');
     const watch = watched.create(1, { watchId: 1, key: 'a', startRevision: 4 });
     expect(watched.hub.progress(1)).toBe(false);
@@ -65,7 +65,7 @@ describe('a watcher', () => {
     expect(revisionsOf(watch.received)).toEqual([4, 5]);
   });
 
-  it('that starts before the compacted revision is canceled, and told what is left', () => {
+  it('that starts before the compacted revision is canceled with that revision', () => {
     const watched = new WatchedStore('at-once');
     for (let i = 0; i < 4; i++) watched.write(put('a'));
     watched.store.compact(4);
@@ -76,7 +76,7 @@ describe('a watcher', () => {
     expect(watched.hub.watcherCount).toBe(1);
   });
 
-  it('with an empty range or a taken id is canceled', () => {
+  it('with an empty range or a duplicate ID is canceled', () => {
     const watched = new WatchedStore('at-once');
     const empty = watched.create(1, { watchId: 1, key: 'b', rangeEnd: 'a' });
     expect(empty.canceled?.reason).toBe('mvcc: watcher range is empty');
@@ -86,7 +86,7 @@ describe('a watcher', () => {
     expect(watched.hub.watcherCount).toBe(1);
   });
 
-  it('has what a key was before where it asked for it', () => {
+  it('receives the previous value only if requested', () => {
     const watched = new WatchedStore('at-once');
     watched.write(put('a', 'old'));
     const plain = watched.create(1, { watchId: 1, key: 'a' });
@@ -98,7 +98,7 @@ describe('a watcher', () => {
 });
 
 describe('the progress tick', () => {
-  it('speaks only to a watcher that asked for it and had no event since the last', () => {
+  it('notifies only watchers that requested progress and had no event since the last tick', () => {
     const watched = new WatchedStore('at-once');
     watched.create(1, { watchId: 1, key: 'a', progressNotify: true });
     watched.create(1, { watchId: 2, key: 'a' });
@@ -146,121 +146,118 @@ const watchStep = fc.oneof(
 );
 
 describe('every watcher', () => {
-  it.each(SEEDS)(
-    'gets each event of its range from its start on, in order, once, in whole revisions (seed %i)',
-    (seed) => {
-      const sometimes = new Sometimes(
-        'several events in a revision',
-        'created from history',
-        'created in the future',
-        'served by a sync',
-        'canceled by compaction',
-        'canceled by compaction after a jump',
-        'canceled by the client',
-        'served after a jump',
-        'progress',
-        'progress withheld',
-        'two watchers of one event',
-      );
-      const run = fc.property(
-        fc.constantFrom('at-once' as const, 'later' as const),
-        fc.array(watchStep, { maxLength: 60, size: 'max' }),
-        fc.array(key, { minLength: 1, maxLength: 3 }),
-        (replay, steps, lastKeys) => {
-          const watched = new WatchedStore(replay);
-          const { hub, store, watches } = watched;
-          const counts = () => watches.map((watch) => watch.received.length);
-          for (const step of steps) {
-            const before = counts();
-            switch (step.kind) {
-              case 'write': {
-                const events = watched.write(step.request);
-                const served = watches.filter((watch, i) => watch.received.length > before[i]!);
-                sometimes.saw('two watchers of one event', events.length === 1 && served.length > 1);
-                break;
-              }
-              case 'create': {
-                const { streamId, range, previousKv, progressNotify } = step;
-                const startRevision = revisionOf(step.startShare, store.revision + 2);
-                sometimes.saw('created in the future', startRevision > store.revision + 1);
-                const watchId = watches.length;
-                const watch = watched.create(streamId, {
-                  watchId,
-                  ...range,
-                  startRevision,
-                  previousKv,
-                  progressNotify,
-                });
-                sometimes.saw('created from history', watch.received.length > 0);
-                break;
-              }
-              case 'cancel': {
-                const watch = watches[step.which];
-                if (watch === undefined) break;
-                const wasOpen = watch.open;
-                hub.cancel(watch.streamId, watch.create.watchId);
-                expect(watch.open).toBe(false);
-                sometimes.saw('canceled by the client', wasOpen && watch.canceled?.reason === '');
-                break;
-              }
-              case 'close':
-                watched.closeStream(step.streamId);
-                break;
-              case 'compact':
-                store.compact(revisionOf(step.share, store.revision));
-                break;
-              case 'sync':
-                expect(hub.sync()).toBe(0);
-                sometimes.saw(
-                  'served by a sync',
-                  counts().some((count, i) => count > before[i]!),
-                );
-                break;
-              case 'progress':
-                sometimes.saw(hub.progress(step.streamId) ? 'progress' : 'progress withheld');
-                break;
-              case 'tick':
-                hub.progressTick(step.streamId);
-                break;
-              case 'jump': {
-                const open = watches.filter((watch) => watch.open);
-                watched.jump(step.requests, revisionOf(step.share, store.revision + step.requests.length));
-                sometimes.saw(
-                  'served after a jump',
-                  counts().some((count, i) => count > before[i]!),
-                );
-                sometimes.saw(
-                  'canceled by compaction after a jump',
-                  open.some((watch) => !watch.open),
-                );
-                break;
-              }
+  it.each(SEEDS)('receives each matching event once, in order, and in whole revisions (seed %i)', (seed) => {
+    const sometimes = new Sometimes(
+      'several events in a revision',
+      'created from history',
+      'created in the future',
+      'served by a sync',
+      'canceled by compaction',
+      'canceled by compaction after a jump',
+      'canceled by the client',
+      'served after a jump',
+      'progress',
+      'progress withheld',
+      'two watchers of one event',
+    );
+    const run = fc.property(
+      fc.constantFrom('at-once' as const, 'later' as const),
+      fc.array(watchStep, { maxLength: 60, size: 'max' }),
+      fc.array(key, { minLength: 1, maxLength: 3 }),
+      (replay, steps, lastKeys) => {
+        const watched = new WatchedStore(replay);
+        const { hub, store, watches } = watched;
+        const counts = () => watches.map((watch) => watch.received.length);
+        for (const step of steps) {
+          const before = counts();
+          switch (step.kind) {
+            case 'write': {
+              const events = watched.write(step.request);
+              const served = watches.filter((watch, i) => watch.received.length > before[i]!);
+              sometimes.saw('two watchers of one event', events.length === 1 && served.length > 1);
+              break;
             }
-            expect(watched.problems).toEqual([]);
-            if (hub.unsyncedCount > 0) continue;
-            for (const watch of watches) {
-              if (watch.open) expect(watch.received.length).toBe(watched.wanted(watch, store.revision).length);
+            case 'create': {
+              const { streamId, range, previousKv, progressNotify } = step;
+              const startRevision = revisionOf(step.startShare, store.revision + 2);
+              sometimes.saw('created in the future', startRevision > store.revision + 1);
+              const watchId = watches.length;
+              const watch = watched.create(streamId, {
+                watchId,
+                ...range,
+                startRevision,
+                previousKv,
+                progressNotify,
+              });
+              sometimes.saw('created from history', watch.received.length > 0);
+              break;
+            }
+            case 'cancel': {
+              const watch = watches[step.which];
+              if (watch === undefined) break;
+              const wasOpen = watch.open;
+              hub.cancel(watch.streamId, watch.create.watchId);
+              expect(watch.open).toBe(false);
+              sometimes.saw('canceled by the client', wasOpen && watch.canceled?.reason === '');
+              break;
+            }
+            case 'close':
+              watched.closeStream(step.streamId);
+              break;
+            case 'compact':
+              store.compact(revisionOf(step.share, store.revision));
+              break;
+            case 'sync':
+              expect(hub.sync()).toBe(0);
+              sometimes.saw(
+                'served by a sync',
+                counts().some((count, i) => count > before[i]!),
+              );
+              break;
+            case 'progress':
+              sometimes.saw(hub.progress(step.streamId) ? 'progress' : 'progress withheld');
+              break;
+            case 'tick':
+              hub.progressTick(step.streamId);
+              break;
+            case 'jump': {
+              const open = watches.filter((watch) => watch.open);
+              watched.jump(step.requests, revisionOf(step.share, store.revision + step.requests.length));
+              sometimes.saw(
+                'served after a jump',
+                counts().some((count, i) => count > before[i]!),
+              );
+              sometimes.saw(
+                'canceled by compaction after a jump',
+                open.some((watch) => !watch.open),
+              );
+              break;
             }
           }
-          hub.sync();
-          // Whoever is still open hears of what comes next.
-          for (const last of lastKeys) watched.write(put(last));
           expect(watched.problems).toEqual([]);
+          if (hub.unsyncedCount > 0) continue;
           for (const watch of watches) {
-            const revisions = revisionsOf(watch.received);
-            sometimes.saw('several events in a revision', new Set(revisions).size < revisions.length);
-            sometimes.saw('canceled by compaction', (watch.canceled?.compactRevision ?? 0) > 0);
             if (watch.open) expect(watch.received.length).toBe(watched.wanted(watch, store.revision).length);
-            else if ((watch.canceled?.compactRevision ?? 0) > 0) {
-              // Rightly so: it had not seen all before what was left.
-              expect(watch.start).toBeLessThan(watch.canceled!.compactRevision);
-            }
           }
-          expect(hub.watcherCount).toBe(watches.filter((watch) => watch.open).length);
-        },
-      );
-      fc.assert(run, { seed, numRuns: 250 });
-      expect(sometimes.missing()).toEqual([]);
-    },
-  );
+        }
+        hub.sync();
+        // Every watch that is still open must receive the next writes.
+        for (const last of lastKeys) watched.write(put(last));
+        expect(watched.problems).toEqual([]);
+        for (const watch of watches) {
+          const revisions = revisionsOf(watch.received);
+          sometimes.saw('several events in a revision', new Set(revisions).size < revisions.length);
+          sometimes.saw('canceled by compaction', (watch.canceled?.compactRevision ?? 0) > 0);
+          if (watch.open) expect(watch.received.length).toBe(watched.wanted(watch, store.revision).length);
+          else if ((watch.canceled?.compactRevision ?? 0) > 0) {
+            // The cancellation was justified: the watch needed revisions that had been compacted.
+            expect(watch.start).toBeLessThan(watch.canceled!.compactRevision);
+          }
+        }
+        expect(hub.watcherCount).toBe(watches.filter((watch) => watch.open).length);
+      },
+    );
+    fc.assert(run, { seed, numRuns: 250 });
+    expect(sometimes.missing()).toEqual([]);
+  });
 });
