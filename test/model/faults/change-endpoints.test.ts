@@ -5,7 +5,7 @@ import { goldenResult, OPTIONS, resolved } from '../../run/scenarios.js';
 
 const CHANGE = '- { at: 4s, action: change-endpoints, target: leader, endpoints: [n1, n2], pause: 100ms }';
 
-/** Two new members join, and the only member that the clients know leaves. */
+/** Two new members join, and then the clients' only endpoint leaves the cluster. */
 const MOVE = `
 name: move
 cluster:
@@ -31,25 +31,25 @@ function lateWrites(text: string, set: Readonly<Record<string, string>> = {}) {
 }
 
 describe('change-endpoints', () => {
-  test('without it, no write succeeds once the old members have left', () => {
+  test('is required for writes to succeed after the old members have left', () => {
     expect(lateWrites(MOVE.replace(CHANGE, ''))).toMatchObject({ succeeded: 0 });
   });
 
-  test.each(balancers.map(({ name }) => name))('writes go on with %s', (name) => {
+  test.each(balancers.map(({ name }) => name))('keeps writes working with the balancer %s', (name) => {
     const { succeeded, failed } = lateWrites(MOVE, { 'client.balancer': name });
     expect(failed).toBe(0);
     expect(succeeded).toBeGreaterThan(50);
   });
 
-  test("takes the voters from the target's member list, unless it is given endpoints", () => {
+  test("defaults to the voters in the target's member list", () => {
     expect(lateWrites(MOVE.replace(' endpoints: [n1, n2],', ''))).toMatchObject({ failed: 0 });
   });
 
-  test('reports an endpoint that is no member', () => {
+  test('rejects an endpoint that is not a member', () => {
     expect(() => resolved(MOVE.replace('[n1, n2],', '[n1, n9],'))).toThrow(/n9/);
   });
 
-  test('in the scenario migration, each API server restarts once, and writes go on', () => {
+  test('restarts each API server once in the migration scenario, and interrupts writes for less than 2 s', () => {
     const { metrics, members } = goldenResult('migration');
     expect(metrics['apiserver_restarts']!.value).toBe(2);
     expect(metrics['no_writes']!.value).toBeLessThan(2);

@@ -12,7 +12,7 @@ function eventsOf(faults: string, plugIns: readonly FaultDefinition[] = []): rea
   return events;
 }
 
-test('faults of one kind at the same time differ in their index and effect', () => {
+test('simultaneous faults of the same kind each publish their own index and effect', () => {
   const events = eventsOf(`[
     { at: 100ms, for: 100ms, action: partition, target: leader, from: peers },
     { at: 100ms, for: 200ms, action: partition, target: follower, from: clients } ]`);
@@ -24,7 +24,7 @@ test('faults of one kind at the same time differ in their index and effect', () 
   ]);
 });
 
-test('a cut link names its other end', () => {
+test('a cut-link event names the peer at the other end', () => {
   expect(eventsOf('[{ at: 100ms, action: cut-link, target: m3 }]')).toMatchObject([{ effect: 'no-link', peer: 'm1' }]);
 });
 

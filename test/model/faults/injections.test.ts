@@ -10,7 +10,7 @@ interface Noted {
   readonly atS: number;
 }
 
-/** A settled cluster, m1 leading, with these faults; times count from now. */
+/** Creates a settled cluster with m1 as the leader, and schedules these faults relative to the current time. */
 function withFaults(configs: readonly Partial<FaultConfig>[], setting: Setting = {}) {
   const test = TestCluster.settled(setting);
   const { simulator, network, members, clientHosts } = test.cluster;
@@ -46,7 +46,7 @@ describe('two faults that overlap', () => {
     expect(delays).toEqual([3, 50, 50, 50, 10, 3]);
   });
 
-  test('clock rates: half the speed is worse than one and a half times, and twice the speed is worse than half', () => {
+  test('the clock rate that differs from 1 by the largest factor applies', () => {
     const { members } = TestCluster.settled().cluster;
     const ends = [1.5, 0.5, 2].map((clockRate) => {
       const end = members[0]!.disturb({ clockRate });
@@ -70,7 +70,7 @@ describe('two faults that overlap', () => {
     expect(ups).toEqual([true, false, false, false, true]);
   });
 
-  test('the latest change of membership applies, and the original membership returns afterwards', () => {
+  test('the latest membership change applies, and the original membership returns afterwards', () => {
     const change = (atS: number, forS: number, kind: string): Partial<FaultConfig> => ({
       action: 'change-members',
       target: 'm3',
@@ -96,7 +96,7 @@ test('a member that an operator has stopped stays down when a crash ends', () =>
   expect(test.runUntil(() => test.converged)).toBe(true);
 });
 
-describe('a member that restarts while disturbed', () => {
+describe('a member that restarts during another fault', () => {
   const crash = { action: 'crash', target: 'm1', atUs: SECOND_US, forUs: SECOND_US };
 
   test('still has a slow disk', () => {
@@ -107,7 +107,7 @@ describe('a member that restarts while disturbed', () => {
     expect(test.member('m1').incarnations).toHaveLength(2);
   });
 
-  test('is still paused, and answers once the pause ends', () => {
+  test('is still paused, and responds once the pause ends', () => {
     const { test, runTo } = withFaults([{ action: 'pause', forUs: 6 * SECOND_US }, crash], { members: 1 });
     const client = test.cluster.programs[0]!.newClient('c');
     runTo(3);
@@ -124,7 +124,7 @@ describe('a member that restarts while disturbed', () => {
       crash,
     ]);
     runTo(15);
-    // It hears of the leader, but its answers get lost, so it can neither lead nor vote.
+    // m1 receives the leader's messages, but its own messages are lost, so it can neither lead nor vote.
     expect(test.leader!.name).not.toBe('m1');
     expect(test.member('m1').condition.messageLossRatio).toBe(1);
     expect(test.runUntil(() => test.converged)).toBe(true);
@@ -132,7 +132,7 @@ describe('a member that restarts while disturbed', () => {
 });
 
 describe('a member without power', () => {
-  /** A write that is sent a moment after the fault, or before it: how long the client waits for its end, in seconds. */
+  /** How many seconds a client waits for the result of a write that it sends just before or after the fault. */
   const waitsS = (action: string, sentS: number, keepalive = '0s'): number => {
     const setting = { client: { 'keepalive-time': keepalive }, fsync: '100ms' };
     const { test, runTo } = withFaults([{ action, target: 'm2', atUs: SECOND_US }], setting);
@@ -143,7 +143,7 @@ describe('a member without power', () => {
     return (write.endUs - write.startUs) / SECOND_US;
   };
 
-  test('closes no connection, so its clients wait until TCP gives up, or keepalive does', () => {
+  test('leaves its connections open, so clients wait for a TCP or keepalive timeout', () => {
     expect(waitsS('power-off', 1.05)).toBeGreaterThan(900);
     expect(waitsS('power-off', 0.95, '10s')).toBeGreaterThan(10);
     expect(waitsS('power-off', 0.95, '10s')).toBeLessThan(35);
@@ -161,7 +161,7 @@ describe('a repeated fault', () => {
     }
   });
 
-  test('targets the present leader each time, and ends on the member that it was injected into', () => {
+  test('targets the current leader each time, and ends on the member that it was injected into', () => {
     const { test, notes, runTo } = withFaults(
       [{ action: 'crash', target: 'leader', everyUs: 10 * SECOND_US, forUs: 12 * SECOND_US }],
       { members: 5 },

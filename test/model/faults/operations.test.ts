@@ -6,7 +6,7 @@ const SECOND_US = 1_000_000;
 const PREFILL = { size: '100MB', keys: 75_000 };
 const COSTS = { openUs: 5, copyUs: 5, compactUs: 3 };
 
-/** Does something at once. @returns how long it took, s */
+/** Starts an admin operation now, and waits for it to end. @returns its duration in seconds */
 function operate(cluster: TestCluster, action: string, target: string, options = {}): number {
   const { simulator, network, members, clientHosts } = cluster.cluster;
   const startUs = cluster.nowUs;
@@ -22,8 +22,8 @@ function operate(cluster: TestCluster, action: string, target: string, options =
   return (endUs - startUs) / SECOND_US;
 }
 
-describe('an operator', () => {
-  test('restarts a leader, which hands over first, and is back when it has read its database', () => {
+describe('admin operations', () => {
+  test('a restarted leader transfers leadership first, and returns after loading its database', () => {
     const cluster = TestCluster.settled({ cluster: { prefill: PREFILL }, costs: COSTS });
     cluster.call(cluster.client('m2'), put('a'));
     const seconds = operate(cluster, 'restart', 'leader');
@@ -35,7 +35,7 @@ describe('an operator', () => {
     expect(cluster.call(cluster.client('m1'), get('a')).outcome).toMatchObject({ count: 1 });
   });
 
-  test('restarts all members one by one, with another flag', () => {
+  test('a rolling restart applies a new flag to one member at a time', () => {
     const cluster = TestCluster.settled();
     let most = 0;
     const counted = (): void => {
@@ -49,26 +49,30 @@ describe('an operator', () => {
     expect(most).toBeLessThan(2);
   });
 
-  test.each(['m1', 'm3'])('replaces %s, which gets a snapshot as large as the file', { tags: 'long' }, (name) => {
-    const cluster = TestCluster.settled({
-      cluster: { prefill: PREFILL },
-      network: { members: { egress: { rate: '1Gbit' } } },
-      costs: COSTS,
-    });
-    cluster.call(cluster.client('m2'), put('a'));
-    const member = cluster.member(name);
-    const seconds = operate(cluster, 'replace-member', name);
-    // 100 MB at 1 Gbit/s.
-    expect(seconds).toBeGreaterThan(0.8);
-    expect(seconds).toBeLessThan(4);
-    expect(member.metrics.peerReceivedBytes.total()).toBeGreaterThan(95e6);
-    expect(cluster.leader!.voters).toHaveLength(3);
-    expect(member.database.sizeBytes / 100e6).toBeCloseTo(1, 1);
-    expect(cluster.call(cluster.client(name), get('prefilled/00007')).outcome).toMatchObject({ count: 1 });
-    expect(cluster.call(cluster.client(name), get('a')).outcome).toMatchObject({ count: 1 });
-  });
+  test.each(['m1', 'm3'])(
+    'the replacement for %s receives a snapshot as large as the database file',
+    { tags: 'long' },
+    (name) => {
+      const cluster = TestCluster.settled({
+        cluster: { prefill: PREFILL },
+        network: { members: { egress: { rate: '1Gbit' } } },
+        costs: COSTS,
+      });
+      cluster.call(cluster.client('m2'), put('a'));
+      const member = cluster.member(name);
+      const seconds = operate(cluster, 'replace-member', name);
+      // 100 MB at 1 Gbit/s.
+      expect(seconds).toBeGreaterThan(0.8);
+      expect(seconds).toBeLessThan(4);
+      expect(member.metrics.peerReceivedBytes.total()).toBeGreaterThan(95e6);
+      expect(cluster.leader!.voters).toHaveLength(3);
+      expect(member.database.sizeBytes / 100e6).toBeCloseTo(1, 1);
+      expect(cluster.call(cluster.client(name), get('prefilled/00007')).outcome).toMatchObject({ count: 1 });
+      expect(cluster.call(cluster.client(name), get('a')).outcome).toMatchObject({ count: 1 });
+    },
+  );
 
-  test.each(['m1', 'm2', 'm3'])('replaces %s, which learns from the log who the members are', (name) => {
+  test.each(['m1', 'm2', 'm3'])('the replacement for %s learns the membership from the log', (name) => {
     const cluster = TestCluster.settled();
     cluster.call(cluster.client('m2'), put('a'));
     operate(cluster, 'replace-member', name);

@@ -5,7 +5,7 @@ import { SEEDS, Sometimes } from '../../seeds.js';
 import { TestCluster } from '../etcd/cluster-fixture.js';
 import { injectAll, randomSchedule, SCHEDULE_US, stateOf, stateUnder } from './schedules.js';
 
-/** Per seed. 10,000 take some minutes: ETCDSIM_TEST_SCHEDULES=10000 npx vitest run test/model/faults/overlap.test.ts */
+/** Schedules per seed. 10,000 take a few minutes: ETCDSIM_TEST_SCHEDULES=10000 npx vitest run test/model/faults/overlap.test.ts */
 const SCHEDULES = Number(process.env['ETCDSIM_TEST_SCHEDULES'] ?? 60);
 const POLL_INTERVAL_US = 250_000;
 

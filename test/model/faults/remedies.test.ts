@@ -1,4 +1,4 @@
-/* Which earlier faults a restart or a replacement ends, and what becomes of operations that take several steps. */
+/* Tests which earlier faults a restart or a replacement ends, and the outcomes of admin operations that take several steps. */
 import { expect, test } from 'vitest';
 import { explainRun, parseScenario, runScenario } from '../../../src/index.js';
 import { outcomeOfFault } from '../../../src/run/measuring/not-injected.js';
@@ -28,20 +28,17 @@ function run(faults: readonly object[], cluster = {}) {
   };
 }
 
-test.each(['crash', 'stop', 'torn-write'])(
-  'a restart ends a %s without a duration, and waits for one with a duration',
-  (action) => {
-    const lasting = run([at(1, action), at(5, 'restart')]);
-    expect([lasting.endsMs(action), lasting.roles[2]]).toEqual([[5000], 'follower']);
-    const timed = run([at(1, action, { for: '9s' }), at(5, 'restart')]);
-    expect([timed.endsMs(action), timed.outcomes]).toEqual([[10_000], ['done', 'done']]);
-  },
-);
+test.each(['crash', 'stop', 'torn-write'])('a restart ends a %s fault only if that fault has no duration', (action) => {
+  const lasting = run([at(1, action), at(5, 'restart')]);
+  expect([lasting.endsMs(action), lasting.roles[2]]).toEqual([[5000], 'follower']);
+  const timed = run([at(1, action, { for: '9s' }), at(5, 'restart')]);
+  expect([timed.endsMs(action), timed.outcomes]).toEqual([[10_000], ['done', 'done']]);
+});
 
 test.each([
   ['power-off', 'restart'],
   ['crash', 'rolling-restart'],
-])('a %s outlasts a %s', (fault, operation) => {
+])('a %s fault is not ended by a %s', (fault, operation) => {
   expect(run([at(1, fault), at(5, operation)])).toMatchObject({
     outcomes: ['done', 'not-injected'],
     roles: ['leader', 'follower', 'down'],
@@ -55,24 +52,24 @@ test('a member that was restarted counts towards the quorum again', () => {
 });
 
 test.each(['crash', 'stop', 'pause', 'power-off', 'failing-disk', 'slow-disk', 'clock-drift'])(
-  'a replacement ends a %s, once',
+  'replacing a member ends its %s fault exactly once',
   (action) => {
     const { outcomes, endsMs } = run([at(1, action, { for: '25s' }), at(10, 'replace-member')]);
     expect([outcomes, endsMs(action).map((ms) => Math.floor(ms / 1000))]).toEqual([['done', 'done'], [10]]);
   },
 );
 
-test('a replacement does not end a partition', () => {
+test('replacing a member does not end its partition', () => {
   const { outcomes, endsMs } = run([at(1, 'partition'), at(10, 'replace-member')]);
   expect([outcomes, endsMs('partition')]).toEqual([['done', 'unfinished'], []]);
 });
 
-test('a rolling restart goes on if the crashed member that it waits for is removed', () => {
+test('a rolling restart continues if the crashed member that it waits for is removed', () => {
   const faults = [at(1, 'crash'), at(2, 'rolling-restart', { pause: '1s' }), at(10, 'change-members')];
   expect(run(faults, { members: 4 }).outcomes).toEqual(['done', 'done', 'done']);
 });
 
-test('of two simultaneous removals, the lost one is marked, and not called harmless', () => {
+test('if one of two simultaneous removals is lost, the outcome and the verdict report it as not injected', () => {
   const faults = [at(8, 'change-members', { target: 'm4' }), at(8, 'change-members', { target: 'm5' })];
   expect(run(faults, { members: 5 }).outcomes).toEqual(['done', 'not-injected']);
   expect(explainRun(scenarioWith(faults, { members: 5 })).verdict.reason).toContain(
@@ -80,14 +77,14 @@ test('of two simultaneous removals, the lost one is marked, and not called harml
   );
 });
 
-test('a removal took place although a later fault adds the member again', () => {
+test('a removal counts as done even if a later fault adds the member again', () => {
   expect(run([at(8, 'change-members'), at(20, 'change-members', { change: 'add' })]).outcomes).toEqual([
     'done',
     'done',
   ]);
 });
 
-test('a removal whose reversal is refused is unfinished', () => {
+test('a temporary removal is unfinished if the member cannot be added back', () => {
   const faults = [at(8, 'change-members', { for: '10s', through: 'm2' }), at(12, 'crash', { target: 'm2' })];
   expect(run(faults, { members: 5 }).outcomes).toEqual(['unfinished', 'done']);
 });
@@ -100,7 +97,7 @@ test('a learner can be removed', () => {
   });
 });
 
-test('a delete that times out took place if it is applied later', () => {
+test('delete-keys counts as done if it times out but is applied later', () => {
   const stalls = ['m2', 'm3'].map((target) => at(1, 'slow-disk', { target, extra: '9s', for: '5s' }));
   const cluster = { prefill: { size: '1MB', keys: 100 }, raft: { 'check-quorum': false } };
   const { outcomes, endsMs } = run([...stalls, at(2, 'delete-keys', { target: 'm1', prefix: 'prefilled/' })], cluster);
@@ -108,13 +105,13 @@ test('a delete that times out took place if it is applied later', () => {
   expect(endsMs('delete-keys')[0]).toBeGreaterThan(9500);
 });
 
-test('a delete of no keys takes place only if it is committed', () => {
+test('delete-keys without matching keys counts as done only if it is committed', () => {
   const deletion = at(5, 'delete-keys', { prefix: '/none/' });
   expect(run([deletion]).outcomes).toEqual(['done']);
   expect(run([at(1, 'partition', { from: 'peers' }), deletion]).outcomes).toEqual(['done', 'not-injected']);
 });
 
-test('an earlier repetition that succeeded does not hide one that hangs', () => {
+test('a repeated operation is unfinished if one repetition hangs, even after an earlier success', () => {
   const restarts = at(2, 'rolling-restart', { target: 'm1', every: '15s', pause: '1s' });
   expect(run([restarts]).outcomes).toEqual(['done']);
   expect(run([restarts, at(14, 'crash', { target: 'm2' })]).outcomes).toEqual(['unfinished', 'done']);

@@ -1,4 +1,4 @@
-/* An admin operation that is repeated, and keeps getting lost. */
+/* Tests repeated admin operations whose requests keep getting lost. */
 import { expect, test, vi } from 'vitest';
 import { FaultAttempt } from '../../../src/model/faults/attempt.js';
 import { runScenario } from '../../../src/run/index.js';
@@ -19,7 +19,7 @@ test.each([
   ['pause', { action: 'compact' }],
   ['partition', { action: 'compact' }],
   ['partition', { action: 'delete-keys', prefix: '/old/' }],
-])('after a %s, twice as many of %j take about twice the work', (action, operation) => {
+])('after a %s, repeating %j for twice as long takes about twice the simulation work', (action, operation) => {
   const [short, long] = [30, 60].map((seconds) => {
     const inspect = vi.spyOn(FaultAttempt.prototype, 'inspect');
     const faults = [
@@ -35,7 +35,7 @@ test.each([
   expect(long!.inspections / short!.inspections).toBeLessThan(3);
 });
 
-test('requests that are applied long after their timeout still count', () => {
+test('an admin operation that is applied long after its timeout still counts as injected', () => {
   const faults = [
     { at: '0s', action: 'slow-disk', target: 'm2', extra: '12s', for: '13s' },
     { at: '0s', action: 'slow-disk', target: 'm3', extra: '12s', for: '13s' },

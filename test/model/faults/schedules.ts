@@ -3,12 +3,12 @@ import type { Member } from '../../../src/model/etcd/index.js';
 import { type Fault, type FaultConfig, faults, scheduleFaults } from '../../../src/model/faults/index.js';
 import type { TestCluster } from '../etcd/cluster-fixture.js';
 
-/** A schedule's last injection, and its longest fault. */
+/** The latest injection time and the longest fault duration in a schedule. */
 const LAST_INJECTION_US = 3_000_000;
 const MAX_US = 2_000_000;
 export const SCHEDULE_US = LAST_INJECTION_US + MAX_US + 1;
 
-/** These do not end, or need a load that nobody runs here. */
+/** These faults do not end, or need a workload that these tests do not run. */
 const OTHERS = ['stop', 'change-members', 'overload'];
 export const reversibleFaults = faults.filter(({ name, isMomentary }) => !isMomentary && !OTHERS.includes(name));
 
@@ -27,7 +27,7 @@ const OPTIONS: Readonly<Record<string, Readonly<Record<string, readonly unknown[
 };
 
 export function randomSchedule(draws: Stream): FaultConfig[] {
-  // Few kinds and few members, so that faults meet.
+  // Use few fault kinds and few members, so that faults overlap.
   const kinds = Array.from({ length: 1 + draws.below(2) }, () => draws.pickFrom(reversibleFaults).name);
   if (draws.below(2) === 0) kinds.push('crash');
   return Array.from({ length: 2 + draws.below(7) }, () => {
@@ -47,14 +47,14 @@ export function randomSchedule(draws: Stream): FaultConfig[] {
 export interface Injection {
   readonly action: string;
   readonly target: Member;
-  /** As the fault gets them. */
+  /** The parsed options, as passed to the fault. */
   readonly options: Readonly<Record<string, unknown>>;
 }
 
 /**
  * Injects a schedule's faults from now on; repeated ones stop at `LAST_INJECTION_US`.
  *
- * @returns the injections that last now, in the order of their beginnings
+ * @returns a live set of the active injections, in the order in which they began
  */
 export function injectAll({ cluster }: TestCluster, schedule: readonly FaultConfig[]): ReadonlySet<Injection> {
   const { simulator, network, members, clientHosts } = cluster;
@@ -97,7 +97,7 @@ export function stateOf({ cluster }: TestCluster) {
 }
 
 /**
- * What the state of a cluster must be while these injections last, from nothing but their list: of two values the worse.
+ * Computes the expected cluster state from the active injections alone. If two injections overlap, the worse value applies.
  *
  * @param quiet the state without faults
  */
@@ -127,7 +127,7 @@ export function stateUnder(injections: ReadonlySet<Injection>, test: TestCluster
       const isDown = onMember(member, 'crash', 'torn-write', 'power-off').length > 0;
       return {
         name: member.name,
-        // A process needs a moment to start, and one with a failing disk ends at the next write, whenever that is.
+        // A process needs a moment to start, and a process with a failing disk exits at its next write, whenever that is.
         up: !isDown && member.up,
         condition: {
           isDown,

@@ -31,7 +31,7 @@ test.each([
   [{ target: ['m4', 'm5'], from: 'all' }, 'sget', 'b', 2],
   // These three still reach each other, so they commit.
   [{ target: ['follower', 'leader', 'm2'] }, 'put', 'a', 2],
-])('with %j, a %s from zone %s fails at %i members', (fault, operations, clientZone, members) => {
+])('with the partition %j, a %s from zone %s fails at %i members', (fault, operations, clientZone, members) => {
   const { metrics } = runScenario(scenarioWith(fault, { operations, clientZone })).result;
   expect([metrics['errors']!.value, metrics['leader_changes']!.value]).toEqual([10 * members, 0]);
 });
@@ -45,7 +45,7 @@ test.each(['a', 'b'])('a split at zone %s cuts off the minority, and the majorit
   expect(metrics['leader_changes']!.value).toBe(1);
 });
 
-test('a zone with all members loses the clients outside it', () => {
+test('partitioning a zone that contains all members cuts off the clients outside it', () => {
   const zones = { ...ZONES, m4: 'a', m5: 'a' };
   expect(runScenario(scenarioWith({ target: 'a' }, { zones, clientZone: 'b' })).result.metrics['errors']!.value).toBe(
     50,
@@ -60,11 +60,11 @@ test.each([
   [{ target: Object.keys(ZONES) }, 'found nobody'],
   [{ action: 'crash', target: ['m4', 'm5'] }, 'one fault for each member'],
   [{ action: 'crash', target: 'b' }, 'no member "b"'],
-])('%j is refused', (fault, message) => {
+])('the invalid fault target in %j is rejected', (fault, message) => {
   expect(() => scenarioWith(fault)).toThrow(message);
 });
 
-test('a lasting split into halves leaves no quorum', () => {
+test('a permanent split into equal halves is rejected because it leaves no quorum', () => {
   const text = `{ name: halves, cluster: { members: 4 }, workload: { kind: sequential, operations: put, count: 5 },
     faults: [{ at: 1s, action: partition, target: [m1, m2] }] }`;
   expect(() => parseScenario(text)).toThrow('unreachable quorum');

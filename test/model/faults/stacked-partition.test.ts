@@ -20,10 +20,13 @@ test.each([
   [{ from: 'peers' }, 'sget', 0],
   [{ from: 'peers' }, 'put', 1 / 3],
   [{ action: 'cut-link', peer: 'm3' }, 'put', 0],
-])('%j fails the same share of %s in both topologies', (fault, operations, share) => {
-  for (const topology of ['external', 'stacked']) expect(failedShare(topology, operations, fault)).toBe(share);
-});
+])(
+  'the network fault %j fails the same share of %s requests in stacked and external topologies',
+  (fault, operations, share) => {
+    for (const topology of ['external', 'stacked']) expect(failedShare(topology, operations, fault)).toBe(share);
+  },
+);
 
-test('from: all cuts a stacked machine off, whose client still reaches its own member', () => {
+test('a partition with "from: all" isolates a stacked machine, but its client still reaches the local member', () => {
   expect(failedShare('stacked', 'sget', { from: 'all' })).toBe(4 / 9);
 });
