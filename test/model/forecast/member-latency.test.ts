@@ -19,7 +19,7 @@ describe("a member's latency", () => {
     expect(latency.inRoundUs(3)).toBe(Number.POSITIVE_INFINITY);
   });
 
-  test('is not lowered by counters that began again after a restart', () => {
+  test('is not lowered by a counter reset after a restart', () => {
     const latency = new MemberLatency();
     latency.recordRtt(1, 5000);
     latency.recordCounters(1, fsyncs(10, 1));
@@ -28,7 +28,7 @@ describe("a member's latency", () => {
     expect(latency.inRoundUs(2)).toBe(105_000);
   });
 
-  test('counts against it for three rounds', () => {
+  test('keeps its worst recent value for three rounds', () => {
     const latency = new MemberLatency();
     const worstUs = [300_000, 5000, 5000, 5000].map((rttUs, round) => {
       latency.recordRtt(round, rttUs);

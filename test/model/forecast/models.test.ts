@@ -10,7 +10,7 @@ function shipped(name: string): Record<string, unknown> {
   return JSON.parse(readFileSync(`${MODELS}${name}.json`, 'utf8')) as Record<string, unknown>;
 }
 
-/** A copy of a shipped model with the value at `path` replaced, or taken out. */
+/** A copy of a shipped model with the value at `path` replaced or removed. */
 function changed(name: string, path: readonly (string | number)[], value?: unknown): string {
   const model = shipped(name);
   let at = model as Record<string | number, unknown>;
@@ -23,7 +23,7 @@ function changed(name: string, path: readonly (string | number)[], value?: unkno
 
 const TREE = ['learner', 'gradient_booster', 'model', 'trees', 0] as const;
 
-describe('a wrong model file', () => {
+describe('reading a model file', () => {
   test.each([
     ['{', /^x:1:2: not valid JSON: expected a comma or }, found the end$/],
     ['{}', /^x: not a model: expected "learner" \(XGBoost\), "layers" \(network\), "thresholds" or "windows"$/],
@@ -57,11 +57,11 @@ describe('a wrong model file', () => {
     [changed('thesis-ann', ['mean'], [1, 2]), /x\.mean: expected 5 numbers, found 2/],
     [changed('thesis-ann', ['layers', 1, 'weights'], [[1]]), /x\.layers\[1\]\.weights: expected 128 rows, found 1/],
     [changed('thesis-ann', ['layers'], []), /x\.layers: expected at least one/],
-  ])('%# is refused with place and expectation', (text, message) => {
+  ])('rejects invalid file %# with an error that describes the problem', (text, message) => {
     expect(() => readModel(text, 'x')).toThrow(message);
   });
 
-  test("all of the text is read as it was before it is changed: so each refusal is the change's", () => {
+  test('accepts the unmodified shipped models', () => {
     for (const name of ['thesis-xgboost', 'thesis-ann', 'thesis-threshold-rule']) {
       expect(() => readModel(JSON.stringify(shipped(name)), name)).not.toThrow();
     }
@@ -69,7 +69,7 @@ describe('a wrong model file', () => {
 });
 
 test.each(['thesis-xgboost', 'thesis-ann', 'thesis-threshold-rule'])(
-  '%s refuses a missing feature and a NaN',
+  'the model %s rejects missing and non-finite features',
   (name) => {
     const model = readModel(JSON.stringify(shipped(name)), name);
     expect(() => model.probabilities([1, 2, 3, 4])).toThrow('missing feature etcd_server_slow_apply_total');
@@ -80,7 +80,7 @@ test.each(['thesis-xgboost', 'thesis-ann', 'thesis-threshold-rule'])(
   },
 );
 
-test('rates: what fell or is missing gives none', () => {
+test('ratesBetween returns per-second rates, or undefined if a counter decreased or is missing', () => {
   const reading = (atUs: number, ...values: number[]) => ({
     atUs,
     values: new Map(COUNTERS.map((counter, i) => [counter as string, values[i]!])),

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { PeerRtts } from '../../../src/model/forecast/peer-rtts.js';
 import { peerSamples } from './peer-samples.js';
 
-/** The RTT in ms that follows from scrapes of member 1. Each scrape is given as all reports about member 2 since the start. */
+/** The RTT in ms, estimated from scrapes of member 1. Each scrape lists all reports about member 2 since the start. */
 function rttAfter(release: string, scrapes: readonly (readonly number[])[]): number {
   const [own, peer] = [new PeerRtts(), new PeerRtts()];
   peer.record(peerSamples({ id: 2, release, reportsMs: {} }));
@@ -22,7 +22,7 @@ test.each([
   ['probes that failed while the average was rising', '3.6.18', oneByOne(10, 18.8, 18.8, 18.8, 26.4, 60)],
   ['a peer that started late', '3.6.18', oneByOne(0, 0, 10, 52, 70, 77, 79.6)],
   ['a restart', '3.6.18', [...oneByOne(10, 52.5), ...oneByOne(10, 52.5)]],
-])('an RTT of 80 ms is read from %s', (_, release, scrapes) => {
+])('an RTT of 80 ms is estimated correctly given %s', (_, release, scrapes) => {
   expect(rttAfter(release, scrapes)).toBeCloseTo(80, 0);
 });
 

@@ -7,7 +7,7 @@ interface ProbingMember {
   readonly reportsMs: Readonly<Record<number, readonly number[]>>;
 }
 
-/** What a scrape shows of a member's probes. Each report adds two values to the histogram: one RTT, and two RTTs. */
+/** The scraped metrics of a member's peer probes. Each report adds two values to the histogram: one RTT, and two RTTs. */
 export function peerSamples({ id, release, reportsMs }: ProbingMember): MetricSample[] {
   const gauge = { type: 'gauge', help: '', value: 1 } as const;
   const histograms = Object.entries(reportsMs).map(

@@ -4,8 +4,8 @@ import { describe, expect, test } from 'vitest';
 import { readModel } from '../../../src/model/forecast/read-model.js';
 
 /*
- * Models that ship, against what XGBoost and TensorFlow.js themselves said of the same rows when `npm run models` trained
- * them: windows, values on the very borders of trees, and rates far off any window.
+ * Compares the shipped models with the predictions that XGBoost and TensorFlow.js made when `npm run models` trained them.
+ * The rows contain windows, values exactly on the trees' split thresholds, and rates far outside any window.
  */
 
 const MODELS = fileURLToPath(new URL('../../../models/', import.meta.url));
@@ -15,7 +15,7 @@ const names = readdirSync(MODELS)
   .map((file) => file.slice(0, -'.json'.length))
   .sort();
 
-test('an XGBoost and a network ship for either setting', () => {
+test('an XGBoost model and a neural network are shipped for both the recorded and the thesis setting', () => {
   expect(names).toEqual(['recorded-ann', 'recorded-xgboost', 'thesis-ann', 'thesis-xgboost']);
 });
 
@@ -27,7 +27,7 @@ describe.each(names)('%s', (name) => {
     .slice(1)
     .map((line) => line.split(',').map(Number));
 
-  test('says what its library said, to 1e-6', () => {
+  test('matches the predictions of its training library to within 1e-6', () => {
     expect(rows.length).toBeGreaterThanOrEqual(80);
     for (const row of rows) {
       const features = row.slice(0, 5);
@@ -39,13 +39,13 @@ describe.each(names)('%s', (name) => {
     }
   });
 
-  test('its rows call for every state, and not always for certain', () => {
+  test('has recorded predictions that cover every state and include uncertain cases', () => {
     const likeliest = new Set(rows.map((row) => row.slice(5).indexOf(Math.max(...row.slice(5)))));
     expect([...likeliest].sort()).toEqual([0, 1, 2, 3]);
     expect(rows.some((row) => Math.max(...row.slice(5)) < 0.9)).toBe(true);
   });
 
-  test('has a card with data, split, settings and scores', () => {
+  test('has a model card that lists its data, split, settings and scores', () => {
     expect(existsSync(`${MODELS}${name}.md`)).toBe(true);
     const card = readFileSync(`${MODELS}${name}.md`, 'utf8');
     for (const words of ['sha256', 'split by episode', 'Settings:', 'table 6.2', 'truth'])

@@ -5,7 +5,7 @@ import { PeerRtts } from '../../../src/model/forecast/peer-rtts.js';
 import { TransferRule } from '../../../src/model/forecast/transfer-rule.js';
 import { peerSamples } from './peer-samples.js';
 
-/** Members on a line. The RTT between two is the difference of their positions in ms, but at least 1 ms. */
+/** Places members on a line. The RTT between two members is the difference of their positions in ms, but at least 1 ms. */
 function membersAt(positions: readonly number[]): ScrapedMember[] {
   return positions.map((own, id) => {
     const peers = new PeerRtts();
@@ -23,7 +23,7 @@ interface Story {
   /** A member's added delay in a round; infinite if it does not respond. */
   readonly delayMs: (round: number, member: { readonly id: number; readonly leads: boolean }) => number;
   readonly clientCount?: number;
-  /** The members that an election makes the leader, by round. */
+  /** The winner of each election, by round. */
   readonly elections?: Readonly<Record<number, number>>;
 }
 
@@ -80,25 +80,25 @@ describe("a member's cost", () => {
     expect(costsMs([0, 20, 0], { addedMs: [Infinity] })).toEqual([Infinity, 40, 20]);
   });
 
-  test('takes further clients to be beside the original leader', () => {
+  test('assumes that additional clients are next to the original leader', () => {
     expect(costsMs([90, 0, 120], { clientCount: 3 })).toEqual([30 + 30, 60 + 90, 60 + 30]);
   });
 });
 
 describe('leadership', () => {
-  test('leaves for the cheapest member, and for the first of equal ones', () => {
+  test('moves to the cheapest member, or to the first one in a tie', () => {
     const delayMs = firstDelayedIf((round) => round >= 3);
     expect(transfersIn({ positions: [0, 40, 10], rounds: 50, delayMs })).toEqual(['3:2']);
     expect(transfersIn({ positions: [0, 0.2, 0], rounds: 50, delayMs })).toEqual(['3:1']);
   });
 
-  test('leaves a healthy leader for a single remote client, but not if there are further clients', () => {
+  test('moves from a healthy leader towards a remote client only if there are no other clients', () => {
     const story = { positions: [200, 0, 80], rounds: 50, delayMs: () => 0 };
     expect(transfersIn(story)).toEqual(['0:1']);
     expect(transfersIn({ ...story, clientCount: 3 })).toEqual([]);
   });
 
-  test('returns to a better leader as soon as that has recovered, but not to an equal one', () => {
+  test('returns to the recovered leader only if that leader is better than its successor', () => {
     expect(transfersIn({ positions: [0, 20, 40], rounds: 50, delayMs: PASSING })).toEqual(['3:1', '5:0']);
     expect(transfersIn({ positions: [0, 0, 0], rounds: 50, delayMs: PASSING })).toEqual(['3:1']);
   });
@@ -123,7 +123,7 @@ describe('with a fault that recurs at the best member', () => {
     ]);
   });
 
-  test('leadership ends up at that member if every successor is worse on average', () => {
+  test('leadership ends up at the faulty member if every successor is worse on average', () => {
     const transfers = transfersIn({ positions: [0, 200, 400], rounds: 120, delayMs });
     expect(transfers.length).toBeLessThanOrEqual(4);
     expect(transfers.at(-1)).toMatch(/:0$/);
@@ -140,7 +140,7 @@ describe('with a fault that follows the leader', () => {
     expect(roundsWith(260, () => 80).slice(2)).toEqual([7, 15, 31, 63, 127, 191, 255]);
   });
 
-  test('a problem that is twice as bad does not wait', () => {
+  test('a delay that more than doubles bypasses the back-off', () => {
     expect(roundsWith(20, (round) => (round < 20 ? 80 : 380)).slice(-2)).toEqual([15, 20]);
   });
 
