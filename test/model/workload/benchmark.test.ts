@@ -10,7 +10,7 @@ import { runOnConstantEtcd } from './constant-etcd.js';
 const ETCD = { latencyUs: 10_000 };
 
 describe("etcd's benchmark", () => {
-  it('shares connections between clients, and prints what the tool prints', () => {
+  it('shares connections between clients, and reports the same metrics as the real tool', () => {
     const flags = { conns: 3, clients: 9, total: 900, 'sequential-keys': true, 'key-space-size': 10 };
     const { calls, figures, done } = runOnConstantEtcd(benchmarkPut, flags, ETCD);
     expect(done).toBe(true);
@@ -23,7 +23,7 @@ describe("etcd's benchmark", () => {
     expect(figures.get('benchmark_stddev')).toBe(0);
   });
 
-  it('keeps the rate, and leaves the wait for it out of the latency', () => {
+  it('respects the rate limit, and excludes rate-limit waits from the latency', () => {
     const { figures } = runOnConstantEtcd(
       benchmarkRange,
       { clients: 50, total: 1000, rate: 200, consistency: 's' },
@@ -33,7 +33,7 @@ describe("etcd's benchmark", () => {
     expect(figures.get('benchmark_slowest')).toBe(10);
   });
 
-  it('takes percentiles by the rule of the tool', () => {
+  it('excludes failed requests from the throughput', () => {
     const fails = (_: unknown, number: number) => number > 90;
     const { figures } = runOnConstantEtcd(
       benchmarkTxnPut,
@@ -45,7 +45,7 @@ describe("etcd's benchmark", () => {
     expect(figures.get('benchmark_requests_per_second')).toBeLessThan(91);
   });
 
-  it('reports reads and writes of txn-mixed apart, in the proportion asked for', () => {
+  it('reports the reads and writes of txn-mixed separately, in the configured ratio', () => {
     const flags = { clients: 10, total: 4000, 'rw-ratio': 3, 'key-space-size': 100 };
     const { figures } = runOnConstantEtcd(benchmarkTxnMixed, flags, ETCD);
     const [reads, writes] = ['reads', 'writes'].map((part) => figures.get(`benchmark_${part}: requests_per_second`)!);
@@ -53,17 +53,17 @@ describe("etcd's benchmark", () => {
     expect(reads! / writes!).toBeLessThan(3.3);
   });
 
-  it('waits with each write until all watchers have seen the last one', () => {
+  it('limits the writes of watch-latency to put-rate', () => {
     const flags = { clients: 5, total: 300, 'put-rate': 50 };
     const { figures, calls } = runOnConstantEtcd(benchmarkWatchLatency, flags, ETCD);
     expect(calls).toHaveLength(300);
-    // The first 50 may pass at once, one after another.
+    // The first 50 writes are a burst, which the rate limit does not delay.
     expect(figures.get('benchmark_total')).toBeCloseTo(250 / 50, 0);
   });
 });
 
 describe('check-perf', { tags: 'long' }, () => {
-  it('passes where etcd answers in time', () => {
+  it('passes if etcd responds in time', () => {
     const { figures, notes, calls } = runOnConstantEtcd(checkPerf, {}, ETCD);
     expect(figures.get('check_passed')).toBe(1);
     expect(calls.filter(({ request }) => request.kind === 'put')).toHaveLength(9000);

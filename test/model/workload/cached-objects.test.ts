@@ -7,7 +7,7 @@ import { SEEDS } from '../../seeds.js';
 const KEYS = [...'abcdefgh'];
 const step = fc.tuple(fc.constantFrom('list', 'set', 'delete', 'get'), fc.subarray(KEYS, { maxLength: 3 }));
 
-test.each(SEEDS)('the objects of a cache behave like a Map, in their order too (seed %i)', (seed) => {
+test.each(SEEDS)('CachedObjects behaves like a Map, including its iteration order (seed %i)', (seed) => {
   const property = fc.property(fc.array(step, { maxLength: 30, size: 'max' }), (steps) => {
     const objects = new CachedObjects();
     const map = new Map<string, KeyValue>();

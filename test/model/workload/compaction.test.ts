@@ -4,7 +4,7 @@ import { put, TestCluster } from '../etcd/cluster-fixture.js';
 
 const SECOND_US = 1_000_000;
 
-test('one of several apiservers compacts at a time, up to the revision of one interval ago', () => {
+test('only one API server compacts per interval, up to the revision of the previous interval', () => {
   const cluster = TestCluster.settled({ apiservers: 3 });
   const { simulator } = cluster.cluster;
   const writer = cluster.client('m1');
@@ -27,7 +27,7 @@ test('one of several apiservers compacts at a time, up to the revision of one in
   expect(asked.map(({ outcome }) => outcome.kind)).toEqual(['compact', 'compact', 'compact']);
 });
 
-test('compaction continues after an error, and another apiserver takes over', () => {
+test('another API server takes over compaction if the first one loses its member', () => {
   const cluster = TestCluster.settled({ apiservers: 2, client: { 'request-timeout': '1s' } });
   const { simulator } = cluster.cluster;
   const writer = cluster.client('m1');

@@ -35,9 +35,9 @@ export interface ConstantEtcdOptions {
   readonly latencyUs: number;
   readonly apiservers?: number;
   readonly cores?: number;
-  /** False: events of this key never come. */
+  /** Returns false to suppress the watch events for a key. */
   readonly tells?: (key: string) => boolean;
-  /** True: the call's answer is lost on its way (what it wrote is there). */
+  /** Returns true to drop a call's response. The call's writes are still applied. */
   readonly fails?: (call: Call, callNumber: number) => boolean;
   readonly untilUs?: number;
 }
@@ -53,11 +53,11 @@ export interface WorkloadRun {
 }
 
 /**
- * Runs a workload on an etcd that answers every call after the same time, and tells of a write as it answers it.
+ * Runs a workload against a fake etcd with a constant latency, which sends a write's watch events together with its response.
  *
- * The programs and their CPU are real; clients, network and members are this.
+ * Programs and their CPU use the real model. The fake replaces the clients, the network and the members.
  *
- * @param written the workload's options as they stand in a scenario
+ * @param written the workload's options as written in a scenario
  */
 export function runOnConstantEtcd<Declared extends OptionDeclarations>(
   workload: Workload<Declared>,
@@ -192,7 +192,7 @@ class ConstantEtcd {
     return client as unknown as EtcdClient;
   }
 
-  /** What was called and watched so far does not count. */
+  /** Discards the calls, dials and watches recorded so far. */
   forget(): void {
     this.calls.length = 0;
     this.dials.length = 0;

@@ -7,7 +7,7 @@ import {
   RequestFailed,
 } from '../../../src/model/workload/apiserver/error-handling.js';
 
-/** A pass has two steps of 5.1 s, and the first one fails so many times. @returns what happened at which second */
+/** Runs passes of two 5.1 s steps. The first step fails `failures` times. @returns the events with their times in seconds */
 function timeline(name: keyof typeof ERROR_HANDLING, request: FallibleRequest, failures: number) {
   const simulator = new Simulator('1');
   const events: string[] = [];
@@ -39,6 +39,9 @@ test.each([
   ['priority-classes', 'write', 1, '0 pass, 5.1 exit'],
   ['single-repair', 'write', 1, '0 pass, 5.1 exit'],
   ['periodic-repair', 'write', 1, '0 pass, 185.1 pass, 195.3 done'],
-] as const)('%s, if a %s fails %i times: %s', (name, request, failures, expected) => {
-  expect(timeline(name, request, failures)).toBe(expected);
-});
+] as const)(
+  'with the error handling for %s, if the %s request fails %i times, the timeline is: %s',
+  (name, request, failures, expected) => {
+    expect(timeline(name, request, failures)).toBe(expected);
+  },
+);

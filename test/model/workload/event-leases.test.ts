@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { type Process, Simulator, sleep, spawn } from '../../../src/engine/index.js';
 import { EventLeases } from '../../../src/model/workload/apiserver/event-leases.js';
 
-test('a minute of events shares a lease, but at most a thousand of them', () => {
+test('events share a lease for up to one minute or 1,000 events', () => {
   const simulator = new Simulator(1);
   let granted = 0;
   const leases = new EventLeases(simulator, function* (): Process<number> {

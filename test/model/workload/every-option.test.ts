@@ -1,7 +1,7 @@
 // @module-tag long
 /*
- * An option that changes nothing is a silent lie about the run. So every option of every workload has a scenario here in which it
- * applies, and another value of it has to change the result.
+ * An option that has no effect silently misleads the user. So every workload option has a scenario here in which it
+ * applies, and changing its value must change the result.
  */
 
 import { describe, expect, it } from 'vitest';
@@ -35,7 +35,7 @@ const OF_OPERATIONS = {
   'compaction-interval': '100ms',
 };
 
-/** Reads alone have to feel the sizes too. */
+/** Key and value sizes must also affect a read-only workload. */
 const drawing = (workload: Data, own: Data): Situation[] => [
   {
     workload: { ...workload, operations: { put: 1, lget: 1 } },
@@ -221,7 +221,7 @@ function resultOf({ workload, scenario }: Situation, set: Record<string, string>
 }
 
 describe.each(SITUATIONS.map((each, i) => [`${each.workload['kind']} (${i})`, each] as const))('%s', (_, situation) => {
-  it('gives another result for another value of each option', () => {
+  it('produces a different result when any one option is changed', () => {
     const original = resultOf(situation);
     const withoutEffect = Object.entries(situation.changes).filter(
       ([path, value]) => resultOf(situation, { [`workload.${path}`]: JSON.stringify(value) }) === original,
@@ -230,7 +230,7 @@ describe.each(SITUATIONS.map((each, i) => [`${each.workload['kind']} (${i})`, ea
   });
 });
 
-it('covers every option', () => {
+it('every workload option is tested for an effect', () => {
   const covered = SITUATIONS.flatMap(({ workload, changes }) =>
     Object.keys(changes).map((path) => titleOf(workload, path)),
   );

@@ -16,7 +16,7 @@ function reading(workload: object) {
 describe.each([{ kind: 'sequential' }, { kind: 'open-loop', rate: '100/s' }, { kind: 'closed-loop', clients: 2 }])(
   '$kind',
   (kind) => {
-    it('finds values of the given size if it only reads', () => {
+    it('finds values of the configured size in a read-only run', () => {
       expect(reading(kind)).toEqual({ values: 1, empty: undefined });
       expect(reading({ ...kind, operations: 'sget', 'key-size': '1B' })).toEqual({ values: 1, empty: undefined });
     });
@@ -35,7 +35,7 @@ describe.each([{ kind: 'sequential' }, { kind: 'open-loop', rate: '100/s' }, { k
   },
 );
 
-it('values above max-request-bytes exist too', () => {
+it('declared keys exist even if their values exceed max-request-bytes', () => {
   expect(reading({ kind: 'sequential', 'value-size': '2MB', 'key-space': 3 }).empty).toBeUndefined();
 });
 

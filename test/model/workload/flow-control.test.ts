@@ -6,8 +6,8 @@ import type { ProcessCpu } from '../../../src/model/workload/apiserver/process-c
 import { Restarts } from '../../../src/model/workload/apiserver/restarts.js';
 import { Seats } from '../../../src/model/workload/apiserver/seats.js';
 
-describe('seats', () => {
-  it('go to those who wait in order, and not to one that has given up', () => {
+describe('flow control seats', () => {
+  it('are assigned in arrival order, skipping requests that have timed out', () => {
     const simulator = new Simulator(1);
     const seats = new Seats(simulator, 2);
     const results: string[] = [];
@@ -34,22 +34,22 @@ describe('a priority level', () => {
     return running;
   };
 
-  it('has its share of the seats where nothing is borrowed', () => {
+  it('gets its nominal share of the seats without borrowing', () => {
     expect(limitOf(false, 'leader-election', 20e6)).toBe(Math.ceil((600 * 10) / 205));
   });
 
-  it('borrows all that the others can lend, but only at the next adjustment', () => {
+  it('borrows all lendable seats from other levels, but only at the next adjustment', () => {
     expect(limitOf(true, 'node-high', 9e6)).toBeLessThan(200);
     const keptByOthers = 25 + 50 + 49 + 24 + 24 + 13;
     expect(limitOf(true, 'node-high', 11e6)).toBe(600 - keptByOthers);
   });
 });
 
-it('Retry-After of a cache that is not ready grows from 1 s to 30 s', () => {
+it('Retry-After grows from 1 s to 30 s while a cache is not ready', () => {
   expect([0, 11, 12, 40, 57, 1000].map((seconds) => retryAfterUs(seconds * 1e6) / 1e6)).toEqual([1, 1, 2, 11, 30, 30]);
 });
 
-it('a kubelet restarts at once, then backs off to five minutes, and forgets after ten', () => {
+it("a kubelet's restart back-off grows from 1 s to five minutes, and resets after ten minutes", () => {
   const restarts = new Restarts(true);
   const pauses = [0, 1, 2, 3, 4, 5, 6, 7, 700].map((second) => restarts.afterExit(second * 1e6) / 1e6);
   expect(pauses).toEqual([1, 10, 20, 40, 80, 160, 300, 300, 1]);

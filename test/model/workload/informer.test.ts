@@ -41,7 +41,7 @@ function informerOf(...existing: KeyValue[]) {
 }
 
 describe('an informer', () => {
-  test('shows the existing objects to a new handler as additions', () => {
+  test('reports existing objects to a new handler as added', () => {
     expect(informerOf(object('a', 3), object('b', 1)).changes()).toEqual(['added a3', 'added b1']);
   });
 
@@ -53,13 +53,13 @@ describe('an informer', () => {
     expect(changes()).toEqual(['added a1', 'updated a2', 'deleted a2']);
   });
 
-  test('reports an object that a relist brings as added, whatever its version', () => {
+  test('reports a new object in a relist as added, regardless of its version', () => {
     const { relist, changes } = informerOf(object('a', 1));
     relist(object('a', 2), object('b', 5));
     expect(changes()).toEqual(['added a1', 'updated a2', 'added b5']);
   });
 
-  test('deletes an object that a relist lacks, even if its creation was still queued', () => {
+  test('deletes an object that is missing from a relist, even if its creation was still queued', () => {
     const { cache, relist, changes } = informerOf();
     cache.apply({ type: 'put', kv: object('a', 1) });
     relist();

@@ -8,7 +8,7 @@ import { type Call, type ConstantEtcdOptions, runOnConstantEtcd, type WorkloadRu
 const run = (options: ConstantEtcdOptions, written: WrittenOptions = {}): WorkloadRun =>
   runOnConstantEtcd(kubeApiserverInit, written, options);
 
-/** About what round robin costs at an egress delay of 0 and of 30 ms. */
+/** The approximate request latency with round robin at egress delays of 0 and 30 ms. */
 const FAST = { latencyUs: 2_500 };
 const SLOW = { latencyUs: 132_000 };
 
@@ -23,13 +23,13 @@ const created = (result: WorkloadRun, prefix: string): Call[] =>
   result.calls.filter((call) => createdKey(call)?.startsWith(prefix));
 const figure = (result: WorkloadRun, name: string): number => result.figures.get(name) ?? Number.NaN;
 
-/** Most calls in flight at once. */
+/** The maximum number of calls in flight at the same time. */
 function mostAtOnce(calls: readonly Call[]): number {
   const edges = calls.flatMap(({ startUs, endUs }) => [
     { atUs: startUs, step: 1 },
     { atUs: endUs < 0 ? Number.POSITIVE_INFINITY : endUs, step: -1 },
   ]);
-  // At one moment the ends come first: a chain's next call may start as its last one ends.
+  // At equal times, ends sort first, because a chain's next call may start exactly when its previous call ends.
   edges.sort((a, b) => a.atUs - b.atUs || a.step - b.step);
   let now = 0;
   let most = 0;
@@ -40,7 +40,7 @@ function mostAtOnce(calls: readonly Call[]): number {
   return most;
 }
 
-/** Up to `total`, in the recordings of D = 0 and 30 ms. Source: INIT.md's traces. */
+/** Request counts until `total`, in the recordings at D = 0 and 30 ms. Source: INIT.md's traces. */
 const RECORDED = {
   fast: { get: 284, list: 81, count: 70, create: 250, update: 66, dial: 75, health: 25, watch: 68, lease_grant: 2 },
   slow: { get: 295, list: 85, count: 74, create: 248, update: 76, dial: 75, health: 237, watch: 68, lease_grant: 3 },
@@ -50,20 +50,23 @@ describe('kube-apiserver-init', () => {
   it.each([
     ['fast', FAST, RECORDED.fast],
     ['slow', SLOW, RECORDED.slow],
-  ] as const)('asks what the recorded control plane asked (%s etcd)', (_, options, recorded) => {
-    const result = run(options);
-    expect(result.done).toBe(true);
-    for (const [kind, count] of Object.entries(recorded)) {
-      const simulated = figure(result, `requests_${kind}`);
-      // How many ticks a poll loses hangs on the single latencies, which are all the same here.
-      const share = kind === 'health' ? 0.35 : 0.05;
-      expect(Math.abs(simulated - count), `${kind}: ${simulated} for ${count}`).toBeLessThanOrEqual(
-        Math.max(share * count, 1),
-      );
-    }
-  });
+  ] as const)(
+    'sends about as many requests of each kind as the recorded control plane (%s etcd)',
+    (_, options, recorded) => {
+      const result = run(options);
+      expect(result.done).toBe(true);
+      for (const [kind, count] of Object.entries(recorded)) {
+        const simulated = figure(result, `requests_${kind}`);
+        // The number of ticks that a poll misses depends on individual latencies, which are all the same here.
+        const share = kind === 'health' ? 0.35 : 0.05;
+        expect(Math.abs(simulated - count), `${kind}: ${simulated} for ${count}`).toBeLessThanOrEqual(
+          Math.max(share * count, 1),
+        );
+      }
+    },
+  );
 
-  it('reaches its steps in order, and ends with the last', () => {
+  it('reaches its milestones in order, and reports the last one as the total', () => {
     const result = run(FAST);
     const steps = ['serving', 'readyz', 'kcm_lease', 'controllers_started', 'caches_synced'].map((step) =>
       figure(result, step),
@@ -76,7 +79,7 @@ describe('kube-apiserver-init', () => {
     expect(result.notes).toContain('controllers started');
   });
 
-  it('takes about as long as recorded if etcd answers at once', () => {
+  it('takes about as long as the recording if etcd is fast', () => {
     const totals = SEEDS.map((seed) => figure(run({ ...FAST, seed }), 'total')).sort((a, b) => a - b);
     // Recorded at D = 0: 11.7 to 13.8 s.
     expect(totals[1]).toBeGreaterThan(11);
@@ -110,14 +113,14 @@ describe('kube-apiserver-init', () => {
     const secrets = created(slow, '/registry/secrets/');
     expect(secrets.length).toBeGreaterThanOrEqual(28);
     expect(mostAtOnce(secrets)).toBeLessThanOrEqual(5);
-    // Where etcd answers at once, several accounts wait when the workers begin.
+    // If etcd is fast, several accounts are already waiting when the workers start.
     const fast = SEEDS.map((seed) => mostAtOnce(created(run({ ...FAST, seed }), '/registry/secrets/')));
     expect(Math.max(...fast)).toBeGreaterThan(1);
     expect(Math.max(...fast)).toBeLessThanOrEqual(5);
 
     const untold = run({ ...FAST, tells: (key) => !key.startsWith('/registry/serviceaccounts/'), untilUs: 40_000_000 });
     expect(created(untold, '/registry/secrets/')).toHaveLength(0);
-    // The starter, too, sees an account only through the cache.
+    // The code that starts the controllers also sees accounts only through the cache.
     expect(untold.done).toBe(false);
   });
 
@@ -152,7 +155,7 @@ describe('kube-apiserver-init', () => {
     expect(log(run({ ...FAST, seed: `${seed}x` }))).not.toEqual(first);
   });
 
-  it('asks for no lease without leader election', () => {
+  it('creates no Lease objects without leader election', () => {
     const without = run(FAST, { 'leader-election': false });
     expect(without.done).toBe(true);
     expect(created(without, '/registry/leases/')).toHaveLength(0);
@@ -166,19 +169,19 @@ describe('kube-apiserver-init', () => {
   it('scales only CPU work by cpuScale', () => {
     const [once, twice] = [run(FAST), run(FAST, { 'cpu-scale': 2 })];
     const more = figure(twice, 'serving') - figure(once, 'serving');
-    // Some 4.2 s until it serves, nearly all of it CPU work.
+    // The API server takes about 4.2 s to start serving, and nearly all of that is CPU work.
     expect(more).toBeGreaterThan(3);
     expect(more).toBeLessThan(5.5);
     expect(figure(twice, 'requests_create')).toBe(figure(once, 'requests_create'));
   });
 
-  it("adds the start script's own steps before everything", () => {
+  it('delays the whole start by the duration of local-steps', () => {
     const [plain, later] = [run(FAST), run(FAST, { 'local-steps': '10s' })];
     expect(figure(later, 'total') - figure(plain, 'total')).toBeCloseTo(10, 3);
     expect(later.calls[0]!.startUs - plain.calls[0]!.startUs).toBe(10_000_000);
   });
 
-  it('starts several apiservers, but only one controller manager', () => {
+  it('starts several API servers, but only one controller manager', () => {
     const result = run({ ...SLOW, apiservers: 2, cores: 4 });
     expect(result.done).toBe(true);
     expect(result.dials).toHaveLength(150);
@@ -190,7 +193,7 @@ describe('kube-apiserver-init', () => {
     expect(refused.length).toBeGreaterThan(0);
   });
 
-  it.each(SEEDS)('completes even if answers are lost for a while (seed %i)', (seed) => {
+  it.each(SEEDS)('completes even if some responses are lost (seed %i)', (seed) => {
     const result = run({ ...FAST, seed, fails: (_, number) => number % 23 === 0 && number < 1000 });
     expect(result.done).toBe(true);
     expect(figure(result, 'errors')).toBeGreaterThan(10);
@@ -199,26 +202,29 @@ describe('kube-apiserver-init', () => {
   });
 });
 
-/** Up to `total`, in the recordings of Kubernetes 1.34 at D = 0 and 30 ms. Source: kubernetes-1.34/START.md. */
+/** Request counts until `total`, in the recordings of Kubernetes 1.34 at D = 0 and 30 ms. Source: kubernetes-1.34/START.md. */
 const RECORDED_134 = {
   fast: { get: 269, list: 57, revision: 117, count: 2, create: 232, dial: 63, watch: 57, lease_grant: 2 },
   slow: { get: 274, list: 58, revision: 119, count: 2, create: 231, update: 47, dial: 63, health: 77, watch: 57 },
 };
 const TODAY = { version: '1.34' };
 
-describe('kube-apiserver-init of a newer release', () => {
+describe('kube-apiserver-init with Kubernetes 1.34 or later', () => {
   it.each([
     ['fast', FAST, RECORDED_134.fast],
     ['slow', SLOW, RECORDED_134.slow],
-  ] as const)('asks what the recorded control plane asked (%s etcd)', (_, options, recorded) => {
-    const result = run(options, TODAY);
-    expect(result.done).toBe(true);
-    for (const [kind, count] of Object.entries(recorded)) {
-      const simulated = figure(result, `requests_${kind}`);
-      const most = Math.max((kind === 'health' ? 0.1 : 0.03) * count, 1);
-      expect(Math.abs(simulated - count), `${kind}: ${simulated} for ${count}`).toBeLessThanOrEqual(most);
-    }
-  });
+  ] as const)(
+    'sends about as many requests of each kind as the recorded control plane (%s etcd)',
+    (_, options, recorded) => {
+      const result = run(options, TODAY);
+      expect(result.done).toBe(true);
+      for (const [kind, count] of Object.entries(recorded)) {
+        const simulated = figure(result, `requests_${kind}`);
+        const most = Math.max((kind === 'health' ? 0.1 : 0.03) * count, 1);
+        expect(Math.abs(simulated - count), `${kind}: ${simulated} for ${count}`).toBeLessThanOrEqual(most);
+      }
+    },
+  );
 
   it('checks the health of etcd at most once a second with each of two clients', () => {
     const health = run(SLOW, TODAY).calls.filter((call) => keyOf(call) === '/registry/health');
@@ -229,7 +235,7 @@ describe('kube-apiserver-init of a newer release', () => {
     expect(new Set(health.map(resourceOf)).size).toBe(2);
   });
 
-  it('starts the controller manager anew if it cannot renew its lease, once that has expired', () => {
+  it('restarts a controller manager that cannot renew its lease, and waits for the lease to expire', () => {
     const isRenewal = ({ request }: Call): boolean =>
       request.kind === 'txn' && request.compares[0]?.key.endsWith('/kube-controller-manager') === true;
     const calm = run(SLOW, TODAY);
@@ -242,16 +248,16 @@ describe('kube-apiserver-init of a newer release', () => {
     ]);
     expect(figure(result, 'kcm_lease')).toBe(figure(calm, 'kcm_lease'));
     expect(figure(result, 'total') - figure(calm, 'total')).toBeGreaterThan(15);
-    // The second process finds the accounts of the first.
+    // The second process reuses the accounts that the first process created.
     const accounts = (each: WorkloadRun): number => created(each, '/registry/serviceaccounts/kube-system/').length;
     expect(accounts(result)).toBe(accounts(calm));
   });
 
-  it('gives no account a secret', () => {
+  it('creates no secrets for service accounts', () => {
     expect(created(run(SLOW, TODAY), '/registry/secrets/')).toHaveLength(0);
   });
 
-  it('creates nothing when it restarts, and reads each role once', () => {
+  it('creates nothing on a restart, and sends about as many gets as recorded', () => {
     const result = run(SLOW, { ...TODAY, restart: true });
     expect(result.done).toBe(true);
     expect(figure(result, 'requests_create')).toBe(0);
@@ -264,7 +270,7 @@ describe('kube-apiserver-init of a newer release', () => {
     expect(figure(result, 'total')).toBeLessThan(0.6 * figure(run(SLOW, TODAY), 'readyz'));
   });
 
-  it('has more to ask for in 1.36', () => {
+  it('opens three more clients and creates one more cluster role in 1.36 than in 1.34', () => {
     const [now, next] = [run(FAST, TODAY), run(FAST, { version: '1.36' })];
     expect(figure(next, 'requests_dial') - figure(now, 'requests_dial')).toBe(3);
     expect(created(next, '/registry/clusterroles/').length - created(now, '/registry/clusterroles/').length).toBe(1);

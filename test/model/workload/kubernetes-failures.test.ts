@@ -55,7 +55,7 @@ function run(setting: Setting, replication = 0) {
   return {
     calls,
     metric: (name: string): number => result.metrics[name]?.value ?? 0,
-    /** When these lines of the timeline were written, s. */
+    /** The times of the matching timeline entries, in seconds. */
     times: (pattern: RegExp): number[] =>
       result.timeline.filter(({ text }) => pattern.test(text)).map(({ timeMs }) => timeMs / 1000),
   };
@@ -70,7 +70,7 @@ describe('a stacked cluster with a dead member', () => {
       seconds: 50,
     });
 
-  it("sends users to the other API servers, but starts no pods on the nodes that stay with that member's API server", () => {
+  it('redirects users to other API servers, but starts no pods on nodes that still use the affected API server', () => {
     for (const member of ['m1', 'm3']) {
       const { metric, calls, times } = withDead(member, 'lease-holders: 2, pod-lifetime: 100s');
       const [outSec] = times(new RegExp(`apiserver${member[1]} is not ready`));
@@ -84,7 +84,7 @@ describe('a stacked cluster with a dead member', () => {
     }
   });
 
-  it('lets users wait who cannot move: writes for 34 s, reads for 60 s, and the rest is unanswered', () => {
+  it('times out writes after 34 s and reads after 60 s for users pinned to the affected API server', () => {
     const { calls, metric } = run({
       cluster: STACKED,
       workload: 'nodes: 0, probe: { updates: 1/s, lists: 1/s }, users: { apiserver: 1 }, lease-holders: 2',
@@ -102,12 +102,12 @@ describe('a stacked cluster with a dead member', () => {
     expect(metric('user_calls_failed: list timeout')).toBe(8);
     expect(metric('user_calls_unanswered')).toBeGreaterThan(90);
     expect(metric('user_write_gap')).toBeCloseTo(68, 0);
-    // The standbys beside that API server wait too, but they are no users.
+    // The standby components next to that API server also time out, but they do not count as users.
     expect(metric('api_calls_failed: get timeout')).toBeGreaterThan(10);
     expect(metric('user_calls_failed')).toBe(41);
   });
 
-  it('has the kubelet stop its API server after 80 s, and restart it ever later', () => {
+  it('stops the affected API server after about 80 s of failed liveness probes, and restarts it with a growing back-off', () => {
     const setting = { cluster: STACKED, faults: ['at: 1s, action: crash, target: m1, for: 190s'], seconds: 230 };
     const workload = 'nodes: 0, custom-resources: 5, custom-resource-updates: 1/s';
     const { times, calls } = run({ ...setting, workload });
@@ -131,7 +131,7 @@ describe('a stacked cluster with a dead member', () => {
 });
 
 describe('an API server whose member has no leader for over 30 s', () => {
-  it('retries its watches in a storm, then closes those of its clients and rejects lists without a limit', () => {
+  it("starts a watch retry storm, then closes its clients' watches and rejects unpaginated lists", () => {
     const { metric, times, calls } = run({
       cluster: `${STACKED}, version: "3.4", shared-cores: 1`,
       workload: 'nodes: 3, probe: { lists: 1/s, watches: true }, users: { apiserver: 1 }, lease-holders: 2',
@@ -152,14 +152,15 @@ describe('an API server whose member has no leader for over 30 s', () => {
   });
 });
 
-describe('the leases of the control plane', () => {
-  it('are held where the scenario says', () => {
+describe('control plane leases', () => {
+  it('are held through the API server that lease-holders names', () => {
     const { calls } = run({ cluster: STACKED, workload: 'nodes: 0, lease-holders: 3', seconds: 5 });
     const holders = calls.filter(({ caller }) => caller === 'lease-holder');
     expect(new Set(holders.map(({ apiserver }) => apiserver))).toEqual(new Set([2]));
   });
 
-  it('are given back by a scheduler since 1.22, and by no controller manager', () => {
+  // The scheduler has released its lease since Kubernetes 1.22.
+  it('are released on exit by the 1.34 scheduler, but not by the 1.20 scheduler or the controller manager', () => {
     const paused = (version: string, name: string): readonly number[] =>
       [0, 1, 2].map((replication) => {
         const cluster = 'members: 1, leader: m1';
@@ -168,7 +169,7 @@ describe('the leases of the control plane', () => {
           name,
         );
       });
-    // Giving it back fails in about half of all runs.
+    // Releasing the lease fails in about half of all runs.
     expect(Math.min(...paused('1.34', 'without_scheduler'))).toBeLessThan(6);
     expect(Math.min(...paused('1.34', 'without_controller_manager'))).toBeGreaterThan(15);
     expect(Math.min(...paused('1.20', 'without_scheduler'))).toBeGreaterThan(15);
@@ -183,7 +184,7 @@ describe('API Priority and Fairness', () => {
       seconds: 15,
     });
 
-  it("rejects the calls that wait for a quarter of their deadline, and never the probe's", () => {
+  it('throttles calls when a stalled etcd exhausts the seats, but exempts the probe', () => {
     const { metric, calls } = stalled(60);
     expect(metric('api_calls_throttled')).toBeGreaterThan(20);
     expect(calls.filter(({ caller, failure }) => caller === 'probe' && failure === 'throttled')).toEqual([]);
@@ -192,7 +193,7 @@ describe('API Priority and Fairness', () => {
 });
 
 describe('a lost node', () => {
-  it('is Ready again although another controller manager has marked it', () => {
+  it('becomes Ready again even if a previous controller manager marked it NotReady', () => {
     const { times } = run({
       cluster: STACKED,
       workload: 'nodes: 3, lease-holders: 2',
@@ -205,7 +206,7 @@ describe('a lost node', () => {
     expect(times(/all nodes are Ready again/).map((seconds) => seconds > 101)).toEqual([true]);
   });
 
-  it('has its pods marked, until its kubelet is back', () => {
+  it('has its pods marked as not ready until its kubelet returns', () => {
     const { metric, calls } = run({
       cluster: STACKED,
       workload: 'nodes: 6, deployments: 4, replicas: 3, services: true, lease-holders: 2',
@@ -237,7 +238,7 @@ it('a controller manager exits if its API server is still running its hooks 10 s
   expect(second! - exits[0]!).toBeGreaterThan(13);
 });
 
-it('marks lost nodes at its rate limit, however far away etcd is', () => {
+it('the controller manager marks all 80 lost nodes NotReady in time, even at 100 ms one-way delay', () => {
   const marked = (delay: string) =>
     run({
       cluster: 'leader: m1, topology: stacked, apiservers: 3',
@@ -250,7 +251,7 @@ it('marks lost nodes at its rate limit, however far away etcd is', () => {
   expect([marked('0ms'), marked('100ms')]).toEqual([80, 80]);
 });
 
-it('from 1.37 on, a stale watch of leases makes no healthy node NotReady', () => {
+it('from Kubernetes 1.37 on, a stale lease watch does not make healthy nodes NotReady', () => {
   const marked = (version: string) =>
     ['m2', 'm3'].map((follower) =>
       [0, 1].map((replication) => {
@@ -264,14 +265,14 @@ it('from 1.37 on, a stale watch of leases makes no healthy node NotReady', () =>
         return run(setting, replication).metric('nodes_not_ready');
       }),
     );
-  // Which member has the watch is chance.
+  // The watch is served by a random member.
   expect(Math.max(...marked('1.36').flat())).toBeGreaterThan(0);
   expect(marked('1.37').flat()).toEqual([0, 0, 0, 0]);
 });
 
 describe('Kubernetes 1.38', () => {
-  it('a GET waits for the member that serves the watch, and asks etcd itself after 3 s', () => {
-    // Reads go to the leader, and the watches stay at all members.
+  it('falls back to etcd after 3 s if a GET waits for a stalled watch', () => {
+    // Reads go to the leader, while the watches stay spread over all members.
     const slowestGetSec = (version: string, follower: string, replication: number) => {
       const setting = {
         cluster: 'leader: m1',
@@ -284,14 +285,14 @@ describe('Kubernetes 1.38', () => {
       expect(gets.length).toBeGreaterThan(20);
       return Math.max(...gets.map(({ tookSec = 0 }) => tookSec));
     };
-    // Which member has the watch of service accounts is chance.
+    // The service account watch is served by a random member.
     const slowest = (version: string) =>
       Math.max(...['m2', 'm3'].flatMap((follower) => [0, 1, 2].map((each) => slowestGetSec(version, follower, each))));
     expect(slowest('1.37')).toBeLessThan(0.1);
     expect(slowest('1.38')).toBeCloseTo(3, 1);
   });
 
-  it('starts and ends pods although its watches have no previous values', () => {
+  it('deletes about as many pods as 1.37, although its watches omit previous values', () => {
     const podsOf = (version: string) => {
       const { calls } = run({ workload: `version: "${version}", nodes: 5, pods: 2/s`, seconds: 20 });
       return calls.filter(({ verb, resource }) => verb === 'delete' && resource === 'pods').length;
@@ -304,23 +305,29 @@ describe('Kubernetes 1.37', () => {
   it.each([
     ['3.7', [true]],
     ['3.6', [true, false]],
-  ])('fills its caches from etcd %s with RangeStream, or else with pages', (version, expected) => {
-    const scenario = resolved(`
+  ])(
+    'tries RangeStream to fill its caches from etcd %s, and paginates only if that is unsupported',
+    (version, expected) => {
+      const scenario = resolved(`
 name: test
 cluster: { members: 3, version: "${version}" }
 workload: { kind: kube-apiserver-init, version: "1.37" }
 `);
-    const { history, result } = runScenario(scenario, { ...OPTIONS, history: true });
-    const lists = history.flatMap(({ request }) =>
-      request.kind === 'range' && request.rangeEnd !== undefined && !request.countOnly ? [request] : [],
-    );
-    expect([...new Set(lists.map(({ streamed }) => streamed === true))]).toEqual(expected);
-    expect(result.metrics['total']!.value).toBeLessThan(15);
-    expect(result.metrics['errors']!.value).toBe(0);
-  });
+      const { history, result } = runScenario(scenario, { ...OPTIONS, history: true });
+      const lists = history.flatMap(({ request }) =>
+        request.kind === 'range' && request.rangeEnd !== undefined && !request.countOnly ? [request] : [],
+      );
+      expect([...new Set(lists.map(({ streamed }) => streamed === true))]).toEqual(expected);
+      expect(result.metrics['total']!.value).toBeLessThan(15);
+      expect(result.metrics['errors']!.value).toBe(0);
+    },
+  );
 });
 
-it.each(['users: { apiserver: 4 }', 'lease-holders: 4'])('there is no API server for %s', (workload) => {
-  const parsed = parseScenario(textOf({ cluster: STACKED, workload, seconds: 1 }), 'test.yaml');
-  expect(parsed).toMatchObject({ ok: false, errors: [{ message: expect.stringContaining('at most 3, found 4') }] });
-});
+it.each(['users: { apiserver: 4 }', 'lease-holders: 4'])(
+  'the setting "%s" is rejected if there are only three API servers',
+  (workload) => {
+    const parsed = parseScenario(textOf({ cluster: STACKED, workload, seconds: 1 }), 'test.yaml');
+    expect(parsed).toMatchObject({ ok: false, errors: [{ message: expect.stringContaining('at most 3, found 4') }] });
+  },
+);

@@ -34,7 +34,7 @@ describe('pods_never_started', () => {
     expect(warnings).toEqual([expect.stringContaining(`${lost} requested pods never started`)]);
   });
 
-  test('counts every pod of a cluster without nodes, except those of the last 1.5 s', () => {
+  test('counts every pod in a cluster without nodes, except pods requested in the last 1.5 s', () => {
     expect(run({ nodes: 0, pods: '1/s', replicas: 0, 'pod-lifetime': '3s' }, '10s').lost).toBe(9);
   });
 
@@ -49,7 +49,7 @@ describe('pods_never_started', () => {
     expect(run(load, '10s', faults).lost).toBeGreaterThan(7);
   });
 
-  test('adds the waits of those pods to pod_start for assertions, without making it a lower bound', () => {
+  test('adds the wait times of unstarted pods to pod_start for assertions, without making pod_start a lower bound', () => {
     const { p99 } = run({ pods: '20/s' }, '30s');
     expect(p99!.value).toBeLessThan(5);
     expect(p99!.withUnanswered).toBeGreaterThan(20);

@@ -1,5 +1,5 @@
 // @module-tag long
-/* When nodes become NotReady, and what follows from it. measurements/kubernetes-1.34-running has the trials with real kubelets. */
+/* Tests when nodes become NotReady, and the consequences. The trials with real kubelets are in measurements/kubernetes-1.34-running. */
 import { describe, expect, test } from 'vitest';
 import { Observations } from '../../../src/model/observations.js';
 import { runScenario } from '../../../src/run/index.js';
@@ -40,13 +40,13 @@ describe('when a stacked member dies', () => {
   test("the nodes that use its API server become NotReady after their leases' grace period", () => {
     const { value } = run(CRASH, { workload: { deployments: 3, replicas: 6 } });
     expect([value('nodes_not_ready'), value('pods_not_ready')]).toEqual([3, 6]);
-    // The grace period of 50 s begins up to 10.4 s before the crash, and the controller looks every 5 s.
+    // The grace period of 50 s begins up to 10.4 s before the crash, and the controller checks every 5 s.
     const firstAfterSec = 70 - value('nodes_not_ready_time');
     expect(firstAfterSec).toBeGreaterThan(39.6);
     expect(firstAfterSec).toBeLessThan(55);
   });
 
-  test('those nodes are Ready again once the kubelet has stopped that API server', () => {
+  test('its nodes become Ready again once the kubelet has stopped its API server', () => {
     const { value } = run(CRASH, { after: '200s' });
     expect(value('apiserver_restarts')).toBeGreaterThan(0);
     expect(value('nodes_not_ready_time')).toBeLessThan(75);
@@ -61,7 +61,7 @@ describe('when a stacked member dies', () => {
   });
 });
 
-test('a kubelet leaves a silent API server 45 s after its last response, and renews its lease at once', () => {
+test('a kubelet disconnects from an unresponsive API server after 45 s, and renews its lease immediately', () => {
   const { value, heartbeats } = run([{ at: '15s', action: 'power-off', target: 'm1' }], { workload: { nodes: 1 } });
   const firstFailure = heartbeats.findIndex(({ hasFailed }) => hasFailed);
   const nextSuccess = heartbeats.slice(firstFailure).find(({ hasFailed }) => !hasFailed)!;
@@ -69,7 +69,7 @@ test('a kubelet leaves a silent API server 45 s after its last response, and ren
   expect(value('nodes_not_ready')).toBe(0);
 });
 
-test('no node counts as NotReady while etcd cannot store that', () => {
+test('no node counts as NotReady while etcd cannot store the status change', () => {
   const faults = ['m1', 'm2', 'm3'].map((target) => ({ at: '2s', action: 'crash', target }));
   const workload = { 'leader-elect-lease-duration': '137s', 'leader-elect-renew-deadline': '107s' };
   const { value } = run(faults, { workload });

@@ -6,7 +6,7 @@ import type { PodState } from '../../../src/model/workload/kubernetes/object-sta
 import { runScenario } from '../../../src/run/index.js';
 import { OPTIONS, resolved } from '../../run/scenarios.js';
 
-/* What etcd and an operator notice of the releases of Kubernetes. */
+/* Differences between Kubernetes releases that etcd or an operator can observe. */
 
 const CLUSTER = `
 name: cluster
@@ -26,12 +26,12 @@ function run(version: string | undefined, set: Record<string, string> = {}) {
   return { figure: (name: string): number => result.metrics[name]?.value ?? 0, history, startUs };
 }
 
-describe('a newer Kubernetes', () => {
-  it('is what a scenario gets that names no release', () => {
+describe('a recent Kubernetes release', () => {
+  it('is the default if a scenario sets no version', () => {
     expect(run(undefined).figure('etcd_requests: update peerserverleases')).toBeCloseTo(0.1, 1);
   });
 
-  it('writes as many events as 1.20, in a namespace that exists', () => {
+  it('writes about as many events as 1.20, without many extra requests', () => {
     const set = { 'workload.pods': '2/s', 'stop.after': '20s' };
     const [old, now] = [run('1.20', set), run('1.36', set)];
     expect(old.figure('etcd_requests: create events')).toBeGreaterThan(5);
@@ -39,7 +39,7 @@ describe('a newer Kubernetes', () => {
     expect(now.figure('etcd_requests')).toBeLessThan(old.figure('etcd_requests') * 1.2);
   });
 
-  it('answers lists of pods from its cache, which etcd only tells how far it is', () => {
+  it('serves pod lists from its cache, and asks etcd only for the current revision', () => {
     const set = { 'workload.deployments': '20', 'workload.replicas': '30', 'workload.pod-lists': '2/s' };
     const old = run('1.20', set);
     // 600 pods are two pages.
@@ -55,11 +55,11 @@ describe('a newer Kubernetes', () => {
     expect(run('1.20').figure('etcd_requests: get leases/kube-system')).toBeCloseTo(0.96, 1);
     const now = run('1.34');
     expect(now.figure('etcd_requests: get leases/kube-system')).toBe(0);
-    // Controller manager, scheduler, and the apiserver's own.
+    // The leases of the controller manager, the scheduler and the API server itself.
     expect(now.figure('etcd_requests: update leases/kube-system')).toBeCloseTo(1.07, 1);
   });
 
-  it('counts objects in its cache, but reads all of them again every five minutes', () => {
+  it('counts objects in its cache, but periodically lists them from etcd', () => {
     const set = { 'stop.after': '10m', 'workload.nodes': '3' };
     const old = run('1.20', set);
     expect(old.figure('etcd_requests: count')).toBeGreaterThan(0.5);
@@ -70,19 +70,19 @@ describe('a newer Kubernetes', () => {
     expect(now.figure('etcd_requests: update peerserverleases')).toBeCloseTo(0.1, 1);
   });
 
-  it('reads a pod once before it deletes it, not twice', () => {
+  it('reads pods from etcd less often than 1.20', () => {
     const gets = (version: string) =>
       run(version, { 'workload.pods': '2/s', 'stop.after': '40s' }).figure('etcd_requests: get pods');
     expect(gets('1.34')).toBeLessThan(gets('1.20') - 1);
   });
 
-  it('notes the end of a job before the job is complete', () => {
+  it('updates each job once more than 1.20', () => {
     const updates = (version: string) =>
       run(version, { 'workload.jobs': '1/s', 'workload.job-duration': '3s' }).figure('etcd_requests: update jobs');
     expect(updates('1.34') - updates('1.20')).toBeCloseTo(1, 0);
   });
 
-  it('has a new controller manager read its accounts before it makes pods, for longer if etcd is far', () => {
+  it('delays a new controller manager while it reads its service accounts, and for longer if etcd is distant', () => {
     const firstPodAfterUs = (delay: string): number => {
       const { history } = run('1.36', {
         cluster: '{members: 3, leader: m1, disk: ssd, topology: stacked, apiservers: 3}',
@@ -105,14 +105,14 @@ describe('a newer Kubernetes', () => {
       )!;
       return pod.invokedUs - account.invokedUs;
     };
-    // Some fifty reads: near, the last twenty wait for the rate limit; far, each takes its round trips.
+    // There are about 50 reads. With a nearby etcd, the last 20 wait for the rate limit. With a distant etcd, round trips dominate.
     const nearUs = firstPodAfterUs('0ms');
     expect(nearUs).toBeGreaterThan(800_000);
     expect(nearUs).toBeLessThan(2_000_000);
     expect(firstPodAfterUs('30ms')).toBeGreaterThan(3_000_000);
   });
 
-  it('never takes the status of a pod back, even if its writes fail', () => {
+  it('never reverts a running pod to an earlier phase, even if writes fail', () => {
     const { history, figure } = run('1.36', {
       'workload.pods': '2/s',
       'workload.replicas': '0',
@@ -134,7 +134,7 @@ describe('a newer Kubernetes', () => {
     expect(running.size).toBeGreaterThan(50);
   });
 
-  it.each(['m1', 'm2', 'm3'])('keeps all apiservers up to date while %s is cut off from its peers', (target) => {
+  it.each(['m1', 'm2', 'm3'])('keeps all API servers up to date while %s is cut off from its peers', (target) => {
     const { history, figure, startUs } = run('1.36', {
       'cluster.apiservers': '3',
       faults: `[{at: 1s, action: partition, target: ${target}, from: peers, for: 1h}]`,
@@ -148,11 +148,11 @@ describe('a newer Kubernetes', () => {
         outcome.kind === 'txn' &&
         outcome.succeeded,
     );
-    // Each apiserver hears of each renewal. Those of the first seconds may come together.
+    // Each API server receives each renewal. Renewals from the first few seconds may arrive in one response.
     expect((figure('watch_responses: leases/kube-node-lease') * 60) / renewals.length).toBeGreaterThan(2.7);
   });
 
-  it('tries its watches again for 30 s while etcd has no leader, and then lists anew', () => {
+  it('relists after etcd has had no leader for 45 s, but not after 25 s', () => {
     const listed = (outage: string): boolean => {
       const faults = ['m2', 'm3'].map((target) => `{at: 1s, action: crash, target: ${target}, for: ${outage}}`);
       const set = { faults: `[${faults}]`, 'workload.nodes': '3', 'network.members.egress.delay': '20ms' };
@@ -161,18 +161,18 @@ describe('a newer Kubernetes', () => {
     expect([listed('25s'), listed('45s')]).toEqual([false, true]);
   });
 
-  it('starts from nothing', () => {
+  it('can bootstrap an empty cluster and then start pods', () => {
     const { figure } = run('1.36', { 'workload.starts': 'true', 'workload.pods': '1/s' });
     expect(figure('leases_lost')).toBe(0);
     expect(figure('pod_start_count')).toBeGreaterThan(15);
   });
 });
 
-describe('the hook for roles in Kubernetes 1.38', () => {
+describe('the RBAC bootstrap hook in Kubernetes 1.38', () => {
   const RECORDING = new URL('../../../measurements/kubernetes-1.38/start-requests.csv', import.meta.url);
   const ROLES = /^(cluster)?role(binding)?s\b/;
 
-  it.each(['first', 'restart'])('sends the requests that the real one sent: %s', (start) => {
+  it.each(['first', 'restart'])('sends the same requests as the real hook (%s)', (start) => {
     const rows = readFileSync(RECORDING, 'utf8')
       .split('\n')
       .map((line) => line.split(','));

@@ -5,7 +5,7 @@ const parsed = (scenario: object) =>
   parseScenario(JSON.stringify({ name: 'watch-cache', stop: { after: '90s' }, ...scenario }));
 
 // A real API server rebuilt none of its 56 caches, in two trials.
-test('a short loss of the leader rebuilds no watch cache, even after a compaction', { tags: 'long' }, () => {
+test('a brief leader loss does not rebuild any watch cache, even after a compaction', { tags: 'long' }, () => {
   const { metrics } = runScenario(
     parsed({
       cluster: { leader: 'm2', topology: 'stacked', raft: { 'watch-progress-notify-interval': '5s' } },

@@ -40,9 +40,9 @@ describe('a Kubernetes cluster', () => {
     }
   });
 
-  it('runs as many pods as a Deployment wants, and deletes them with it', () => {
+  it('creates one pod per Deployment replica, and deletes the pods with the Deployment', () => {
     const { history, figure } = run({ 'workload.pods': '2.5/s', 'workload.replicas': '5' });
-    // The first seven were there from the start.
+    // The first seven Deployments already existed at the start.
     const pods = of(history, 'pods/churn/web-0008-').filter(isWrite);
     const created = pods.filter(({ request }) => request.kind === 'txn' && request.compares[0]!.operand === 0);
     const deleted = pods.filter(({ request }) => request.kind === 'txn' && request.success[0]!.kind === 'delete-range');
@@ -52,7 +52,7 @@ describe('a Kubernetes cluster', () => {
     expect(figure('pod_start_median')).toBeGreaterThan(0.5);
   });
 
-  it('tells of at most 25 pods of a ReplicaSet, and combines those events from the tenth on', () => {
+  it('records at most 25 events for a ReplicaSet, and combines them from the 10th on', () => {
     const { history } = run({ 'workload.pods': '1/s', 'workload.replicas': '30', 'workload.pod-lifetime': '40s' });
     const events = of(history, 'events/churn/web-0002-0000000001.').filter(isWrite);
     const isNew = ({ request }: Operation) => request.kind === 'txn' && request.compares[0]!.operand === 0;
@@ -60,23 +60,23 @@ describe('a Kubernetes cluster', () => {
     expect(events).toHaveLength(25);
   });
 
-  it('loses a lease only while a call to etcd hangs for longer than 10 s', () => {
+  it('loses a control plane lease if the etcd leader hangs for 20 s, but not for 5 s', () => {
     const pause = (seconds: number) => `[{at: 10s, action: pause, target: leader, for: ${seconds}s}]`;
     const short = run({ faults: pause(5) });
     expect(short.figure('leader_changes')).toBe(1);
     expect(short.figure('leases_lost')).toBe(0);
     const long = run({ faults: pause(20) });
     expect(long.figure('leases_lost')).toBeGreaterThan(0);
-    // The next process waits 15 s, because the lease names somebody who might be alive.
+    // The next process waits 15 s, because the previous lease holder might still be alive.
     const without = long.figure('without_controller_manager') + long.figure('without_scheduler');
     expect(without).toBeGreaterThan(15);
     expect(long.timeline.some((text) => text.endsWith('loses its lease and restarts'))).toBe(true);
   });
 
-  it('gives all nodes up if etcd takes no writes for 40 s', () => {
+  it('loses both control plane leases, but marks no node NotReady, if etcd has no quorum for 50 s', () => {
     const faults = '[{at: 5s, action: pause, target: m1, for: 50s}, {at: 5s, action: pause, target: m2, for: 50s}]';
     const { figure } = run({ faults, 'stop.after': '2m' });
-    // Both controllers have lost their leases by then, so nobody is there to mark the nodes.
+    // Both controllers have lost their leases by then, so no controller is left to mark the nodes.
     expect(figure('leases_lost')).toBe(2);
     expect(figure('nodes_not_ready')).toBe(0);
     expect(figure('api_calls_failed')).toBeGreaterThan(20);
@@ -109,7 +109,7 @@ describe('a Kubernetes cluster', () => {
     expect(of(history, 'services/endpoints/apps/').filter(isWrite).length).toBeGreaterThan(8);
   });
 
-  it('writes whole lists of endpoints, which grow with the Service', () => {
+  it('writes complete Endpoints objects, which grow with the Service', () => {
     const { history } = run({ 'workload.pods': '2/s', 'workload.replicas': '20', 'workload.services': 'true' });
     const sizes = of(history, 'services/endpoints/churn/web-0003').flatMap(({ request }) =>
       request.kind === 'txn' && request.success[0]!.kind === 'put' ? [request.success[0]!.value.sizeBytes] : [],
@@ -118,7 +118,7 @@ describe('a Kubernetes cluster', () => {
     expect(Math.max(...sizes)).toBe(350 + 20 * 190);
   });
 
-  it('runs jobs to their end', () => {
+  it('runs jobs to completion', () => {
     const { figure } = run({ 'workload.jobs': '1/s', 'workload.job-duration': '3s' });
     expect(figure('etcd_requests: create jobs')).toBeCloseTo(1, 1);
     expect(figure('etcd_requests: create pods')).toBeCloseTo(1, 1);
@@ -135,7 +135,7 @@ describe('a Kubernetes cluster', () => {
     expect(figure('watch_bytes: example.com')).toBeLessThan(2 * 102_400 * 1.1);
   });
 
-  it('does the same again with the same seed', () => {
+  it('sends the same requests with the same seed', () => {
     const log = (seed: string) =>
       run({ seed, 'workload.pods': '2/s', 'stop.after': '20s' }).history.map(
         ({ client, invokedUs, returnedUs }) => `${client} ${invokedUs} ${returnedUs}`,
@@ -145,7 +145,7 @@ describe('a Kubernetes cluster', () => {
     expect(log('8')).not.toEqual(first);
   });
 
-  it('may start from nothing first', () => {
+  it('can bootstrap from an empty etcd and then start pods', () => {
     const { timeline, figure } = run({ 'workload.starts': 'true', 'workload.pods': '1/s' });
     expect(timeline).toContain('total');
     expect(timeline.at(-1)).toBe('the nodes have joined');

@@ -15,7 +15,7 @@ function callsOf(calls: readonly Call[], name: string): readonly Call[] {
   return calls.filter(({ client }) => client.includes(`mixed/${name}/`));
 }
 
-describe('mixed', () => {
+describe('the mixed workload', () => {
   it('gives each stream its own rate, and multiplies all rates by the load', () => {
     const streams = { writes: WRITES, reads: { operation: 'get', rate: '50/s', keys: 10 } };
     for (const load of [1, 2]) {
@@ -26,7 +26,7 @@ describe('mixed', () => {
     }
   });
 
-  it('draws the same operations at the same times, whatever other streams there are', () => {
+  it("keeps a stream's keys and timing independent of other streams", () => {
     const others = { a: { ...WRITES, rate: '70/s' }, z: { operation: 'watch', callers: 3, lifetime: '1s' } };
     const [alone, together] = [{ w: WRITES }, { a: others.a, w: WRITES, z: others.z }].map((streams) => {
       const calls = callsOf(runStreams(streams).calls, 'w');
@@ -39,7 +39,7 @@ describe('mixed', () => {
     expect(together).toEqual(alone);
   });
 
-  it('gives each stream a client of its own, unless several name the same one', () => {
+  it('gives each stream its own client, unless streams name the same client', () => {
     const reads = { operation: 'get', rate: '50/s', keys: 10 };
     const clientsOf = (streams: Readonly<Record<string, object>>) =>
       new Set(runStreams(streams).calls.map(({ client }) => client)).size;
@@ -47,7 +47,7 @@ describe('mixed', () => {
     expect(clientsOf({ writes: { ...WRITES, client: 'app' }, reads: { ...reads, client: 'app' } })).toBe(1);
   });
 
-  it('begins and ends a stream at its time, and the run with the last counted operation', () => {
+  it('runs a stream only in its time window, and ends the run when a stream reaches its count', () => {
     const burst = { ...WRITES, rate: '1000/s', at: '5s', for: '2s' };
     const { calls } = runStreams({ burst });
     const [first, last] = [calls[0]!.startUs, calls.at(-1)!.startUs];
@@ -59,18 +59,18 @@ describe('mixed', () => {
     expect(figures.get('throughput_job')! / 200).toBeCloseTo(1, 0);
   });
 
-  it('limits the callers of a rate, and counts the wait for one', () => {
+  it('limits concurrency to the number of callers, and includes queueing time in the latency', () => {
     const { samples, calls } = runStreams({
       writes: { ...WRITES, rate: '400/s', arrivals: 'even', callers: 2, count: 100 },
     });
-    // Two callers and 10 ms make 200 per second, half of what arrives.
+    // Two callers at 10 ms per request handle 200 requests per second, which is half the arrival rate.
     expect(calls.at(-1)!.startUs - calls[0]!.startUs).toBeCloseTo(490_000, -4);
     expect(Math.max(...samples.get('latency_writes')!)).toBeGreaterThan(200);
   });
 });
 
-describe('update', () => {
-  it('meets a conflict and tries again where two callers write one key, and nobody overwrites an unseen value', () => {
+describe('an update stream', () => {
+  it('retries conflicts between callers without losing updates', () => {
     const counter = { operation: 'update', keys: 1, callers: 3, count: 90 };
     const { figures, calls } = runStreams({ counter });
     expect(figures.get('conflicts_counter')).toBeGreaterThan(50);
@@ -84,7 +84,7 @@ describe('update', () => {
     expect(new Set(guards).size).toBe(90);
   });
 
-  it('has no conflicts without competition, and saves the reads with a cache', () => {
+  it('has no conflicts with one caller, and reads each key only once with from-cache', () => {
     const update = { operation: 'update', keys: 5, count: 100 };
     const reads = (streams: Readonly<Record<string, object>>) => {
       const { figures, calls } = runStreams(streams);
@@ -96,8 +96,8 @@ describe('update', () => {
   });
 });
 
-describe('list', () => {
-  it('sees every key once, page by page, as of the first page', () => {
+describe('a list stream', () => {
+  it('pages through all keys at the revision of the first page', () => {
     const prefix = '/registry/pods/';
     const list = { operation: 'list', prefix, keys: 95, limit: 10, count: 20 };
     const { samples, figures, calls } = runStreams({ list, writes: { ...WRITES, prefix, keys: 95 } });
@@ -109,14 +109,14 @@ describe('list', () => {
     expect(revisions[0]).toBeGreaterThan(0);
   });
 
-  it('can ask for the number of keys alone', () => {
+  it('can request only the key count', () => {
     const { samples } = runStreams({ count: { operation: 'list', keys: 300, returns: 'count', count: 3 } });
     expect(samples.get('listed_keys_count')).toEqual([300, 300, 300]);
   });
 });
 
-describe('watch', () => {
-  it('measures events from the writes of other streams, beside any rate', () => {
+describe('a watch stream', () => {
+  it('measures event latency for the writes of other streams', () => {
     const prefix = '/shared/';
     const { samples } = runStreams({
       watchers: { operation: 'watch', callers: 3, prefix },

@@ -5,20 +5,20 @@ import { SEEDS } from '../../seeds.js';
 
 const { burst } = CONTROLLER_LIMIT;
 
-/** When the limit lets each of these requests pass, µs. */
+/** The time at which the rate limit admits each request, in µs. */
 function passesOf(askedUs: readonly number[]): number[] {
   const limit = new RateLimitClock(CONTROLLER_LIMIT);
   return askedUs.map((atUs) => limit.take(atUs));
 }
 
 describe('the rate limit', () => {
-  it('lets a burst through at once, then one every 50 ms', () => {
+  it('admits a burst immediately, and then one request every 50 ms', () => {
     const got = passesOf(Array.from({ length: 33 }, () => 7_000_000));
     expect(got.slice(0, 30)).toEqual(Array.from({ length: 30 }, () => 7_000_000));
     expect(got.slice(30)).toEqual([7_050_000, 7_100_000, 7_150_000]);
   });
 
-  it('saves up unused time, but no more than one burst', () => {
+  it('refills while idle, up to one burst', () => {
     const first = Array.from({ length: 31 }, () => 0);
     const later = Array.from({ length: 31 }, () => 100_000_000);
     const got = passesOf([...first, ...later]);
@@ -26,31 +26,28 @@ describe('the rate limit', () => {
     expect(got[61]).toBe(100_050_000);
   });
 
-  it.each(SEEDS)(
-    'never lets more through than burst and rate allow, and delays nothing without need (seed %i)',
-    (seed) => {
-      let held = 0;
-      const times = fc.array(fc.integer({ min: 0, max: 1_500_000 }), { minLength: 30, maxLength: 100, size: 'max' });
-      fc.assert(
-        fc.property(times, (unsorted) => {
-          const asked = unsorted.sort((a, b) => a - b);
-          const got = passesOf(asked);
-          return got.every((atUs, i) => {
-            if (atUs > asked[i]!) held++;
-            // Whoever waits does so behind a full burst, and goes first among those that came later.
-            const inVain = atUs > asked[i]! && i < burst;
-            const early = atUs < asked[i]! || (i > 0 && atUs < got[i - 1]!);
-            return !inVain && !early && !tooMany(got.slice(0, i + 1));
-          });
-        }),
-        { seed, numRuns: 15 },
-      );
-      expect(held).toBeGreaterThan(0);
-    },
-  );
+  it.each(SEEDS)('never exceeds its burst and rate, and does not delay the first burst (seed %i)', (seed) => {
+    let held = 0;
+    const times = fc.array(fc.integer({ min: 0, max: 1_500_000 }), { minLength: 30, maxLength: 100, size: 'max' });
+    fc.assert(
+      fc.property(times, (unsorted) => {
+        const asked = unsorted.sort((a, b) => a - b);
+        const got = passesOf(asked);
+        return got.every((atUs, i) => {
+          if (atUs > asked[i]!) held++;
+          // A request waits only after a full burst, and is admitted before any later request.
+          const inVain = atUs > asked[i]! && i < burst;
+          const early = atUs < asked[i]! || (i > 0 && atUs < got[i - 1]!);
+          return !inVain && !early && !tooMany(got.slice(0, i + 1));
+        });
+      }),
+      { seed, numRuns: 15 },
+    );
+    expect(held).toBeGreaterThan(0);
+  });
 });
 
-/** Does any stretch of time up to the last of these hold more of them than a burst and the rate allow? */
+/** Whether any interval that ends at the last request contains more requests than the burst and the rate allow. */
 function tooMany(got: readonly number[]): boolean {
   const last = got[got.length - 1]!;
   return got.some((first, i) => got.length - i > burst + (last - first) / 50_000 + 1e-9);

@@ -10,7 +10,7 @@ function delaysPerRead(version: string, delayMs: number): number {
   return runScenario(scenario, OPTIONS).result.metrics['rbac_read_latency_mean']!.value / delayMs;
 }
 
-test("1.20's reads fall into step with its readiness poll at 30 ms, as in the recording; 1.34's do not", () => {
+test('at 30 ms one-way delay, RBAC reads synchronize with the readiness poll in Kubernetes 1.20, as recorded, but not in 1.34', () => {
   // Source: the 122 gets of roles and bindings in the recorded start at 30 ms with round robin.
   const real = 5.85;
   expect(Math.abs(delaysPerRead('1.20', 30) / real - 1)).toBeLessThan(0.1);

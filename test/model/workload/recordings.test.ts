@@ -3,7 +3,7 @@ import type { ChainSteps, ProgramSteps, RecordedStep } from '../../../src/model/
 import { KUBERNETES_RELEASES, type Release } from '../../../src/model/workload/apiserver/release.js';
 import { BURSTS, CPU, TIMER_RANGES, TIMERS_US } from '../../../src/model/workload/apiserver/timing.js';
 
-/* The recordings are data that no compiler checks. */
+/* Validates the recordings, because the compiler cannot check their steps. */
 
 const KEYS = {
   get: 0,
@@ -27,7 +27,7 @@ const NAMES = {
   sleep: [...Object.keys(TIMERS_US), ...Object.keys(TIMER_RANGES)],
 };
 
-/** All commands of a chain, with what is wrong with them. */
+/** Returns the invalid steps of a chain. */
 function mistakes(program: ProgramSteps, { thinks, creates, steps }: ChainSteps): string[] {
   const chains = Object.keys(program.chains);
   const known: Readonly<Record<string, readonly string[]>> = {
@@ -55,7 +55,7 @@ function mistakes(program: ProgramSteps, { thinks, creates, steps }: ChainSteps)
 }
 
 describe.each<Release>(Object.values(KUBERNETES_RELEASES))('the recording for $name', ({ recording }) => {
-  it.each(Object.entries(recording.programs))('has only steps that %s can carry out', (_, program) => {
+  it.each(Object.entries(recording.programs))('contains only valid steps for %s', (_, program) => {
     const all = [...Object.values(program.chains), ...Object.values(program.reactions ?? {})];
     expect(all.flatMap((chain) => mistakes(program, chain))).toEqual([]);
   });

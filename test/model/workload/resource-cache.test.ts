@@ -11,7 +11,7 @@ const object = (key: string, modRevision: number): KeyValue => ({
   value: { text: `${key}@${modRevision}`, sizeBytes: 10 },
 });
 
-test('a cache that is filled anew tells its listeners what has changed meanwhile, and nothing else', () => {
+test('refilling a resource cache notifies its listeners of the changed objects only', () => {
   const cache = new ResourceCache(0);
   cache.fill([object('a', 1), object('b', 2), object('c', 3)]);
   const told: string[] = [];

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { RetryStorm } from '../../../src/model/workload/apiserver/retry-storm.js';
 
-/** Refuses a watch again and again, each time `eachUs` after it was sent. */
+/** Rejects a watch repeatedly, each time `eachUs` after it was sent. */
 function refuse(storm: RetryStorm, { fromUs = 0, forUs, eachUs }: { fromUs?: number; forUs: number; eachUs: number }) {
   const steps: { readonly ageUs: number; readonly retries: number; readonly pauseUs: number }[] = [];
   for (let nowUs = fromUs; nowUs < fromUs + forUs; ) {
@@ -13,7 +13,7 @@ function refuse(storm: RetryStorm, { fromUs = 0, forUs, eachUs }: { fromUs?: num
 }
 
 describe('a retry storm', () => {
-  it.each([300, 2000, 30_000, 200_000])('counts all retries of %i µs each, and simulates few', (eachUs) => {
+  it.each([300, 2000, 30_000, 200_000])('counts all retries of %i µs each, but simulates fewer than 500', (eachUs) => {
     const steps = refuse(new RetryStorm(), { forUs: 30e6, eachUs });
     const counted = steps.reduce((total, { retries }) => total + retries, 0);
     expect(counted / (30e6 / eachUs)).toBeCloseTo(1, 2);
@@ -21,7 +21,7 @@ describe('a retry storm', () => {
     for (const { ageUs, pauseUs } of steps) expect(pauseUs).toBeLessThanOrEqual(Math.min(0.05 * ageUs, 100_000));
   });
 
-  it('begins one by one, also after a member has accepted the watch', () => {
+  it('simulates its first 40 retries individually, and starts over after a watch is accepted', () => {
     const storm = new RetryStorm();
     for (const fromUs of [0, 1e6]) {
       const steps = refuse(storm, { fromUs, forUs: 1e6, eachUs: 1000 });

@@ -10,26 +10,29 @@ import { newTally } from '../../../src/model/workload/apiserver/tally.js';
 test.each([
   ['1.20', [0, 5, 9]],
   ['1.34', [0, 3, 6, 9]],
-] as const)('if each renewal fails after 3 s, a leader of %s tries at %j s', (version, expected) => {
-  const simulator = new Simulator('1');
-  const triedSec: number[] = [];
-  const call = vi.spyOn(ApiClient.prototype, 'call').mockImplementation(function* () {
-    triedSec.push(simulator.nowUs / 1e6);
-    yield* sleep(simulator, 3e6);
-    return { kind: 'failed', cause: 'timeout' };
-  });
-  onTestFinished(() => call.mockRestore());
-  const elector = new LeaderElector({
-    machine: { simulator, name: 'scheduler', worker: () => {} },
-    apiserver: () => ({ release: KUBERNETES_RELEASES[version] }),
-    election: optionValues(ELECTION_OPTIONS, {}),
-  } as never);
-  spawn(elector.hold());
-  simulator.run(60e6);
-  expect(triedSec).toEqual(expected);
-});
+] as const)(
+  'if each renewal fails after 3 s, a Kubernetes %s lease holder tries to renew at %j s',
+  (version, expected) => {
+    const simulator = new Simulator('1');
+    const triedSec: number[] = [];
+    const call = vi.spyOn(ApiClient.prototype, 'call').mockImplementation(function* () {
+      triedSec.push(simulator.nowUs / 1e6);
+      yield* sleep(simulator, 3e6);
+      return { kind: 'failed', cause: 'timeout' };
+    });
+    onTestFinished(() => call.mockRestore());
+    const elector = new LeaderElector({
+      machine: { simulator, name: 'scheduler', worker: () => {} },
+      apiserver: () => ({ release: KUBERNETES_RELEASES[version] }),
+      election: optionValues(ELECTION_OPTIONS, {}),
+    } as never);
+    spawn(elector.hold());
+    simulator.run(60e6);
+    expect(triedSec).toEqual(expected);
+  },
+);
 
-test("a start's health poll gives up on a silent member after 2 s, and asks again", () => {
+test('the startup health poll times out after 2 s on an unresponsive member, and retries', () => {
   const simulator = new Simulator('1');
   const sentSec: number[] = [];
   const health = new Health({

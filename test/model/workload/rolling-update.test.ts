@@ -21,7 +21,7 @@ describe('a rolling update', () => {
     expect(newSetSize(deployment(4), 0, [])).toBe(4);
   });
 
-  it('removes old pods only as far as enough others are ready', () => {
+  it('removes old pods only while enough other pods are ready', () => {
     expect(removablePodCount(deployment(10), set(3, 0), [set(10, 10)])).toBe(2);
     expect(removablePodCount(deployment(4), set(1, 0), [set(3, 3)])).toBe(0);
     expect(removablePodCount(deployment(4), set(1, 1), [set(4, 4)])).toBe(2);
@@ -35,7 +35,7 @@ describe('a rolling update', () => {
     expect(removablePodCount(deployment(10), set(5, 1), [set(8, 10)])).toBe(0);
   });
 
-  it('always ends, with never too many pods and never too few that are ready', () => {
+  it('always finishes, and stays within maxSurge and maxUnavailable', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 60 }), (replicas) => {
         const of = deployment(replicas);

@@ -21,7 +21,7 @@ stop: { after: 180s }`);
 test.each([
   ['cannot connect', ['m1', 'm2', 'm3'], 20],
   ["cannot check the services' addresses", ['m1', 'm2'], 60],
-])('a first start exits if it %s, and succeeds once etcd is back', (reason, down, afterSec) => {
+])('on its first start, an API server exits if it %s, and starts once etcd is back', (reason, down, afterSec) => {
   const faults = down.map((target) => ({ at: '0s', action: 'crash', target, for: `${afterSec + 5}s` }));
   const result = run(
     `workload: { kind: kube-apiserver-init, version: "1.34" }\nfaults: ${JSON.stringify(faults)}\nallow-quorum-loss: true\nmeasure: [breakdown]`,
@@ -36,7 +36,7 @@ test.each([
 });
 
 test.each([0, 10, 45, 90, 200])(
-  'both workloads take as long for a restart at %i ms, within a tenth or 1 s',
+  'kubernetes and kube-apiserver-init agree on the restart time at %i ms one-way delay, within a tenth or 1 s',
   (delayMs) => {
     const cluster = `cluster: { members: 3, leader: m1 }\nnetwork: { members: { egress: { delay: ${delayMs}ms } } }`;
     const aloneSec = run(`${cluster}\nworkload: { kind: kube-apiserver-init, version: "1.34", restart: true }`).metrics[
@@ -54,7 +54,7 @@ stop: { after: ${Math.ceil(40 + 1.2 * aloneSec)}s }`);
   },
 );
 
-/** The real starts ran on etcd 3.5.30, which returns slowly after a partition. */
+/** The real starts ran on etcd 3.5.30, which is slow to reconnect after a partition. */
 const startWith = (fault: string) =>
   run(`
 cluster: { members: 3, leader: m1, version: "3.5", patch: 30 }
@@ -63,8 +63,8 @@ workload: { kind: kube-apiserver-init, version: "1.34" }
 faults: [{ ${fault} }]
 stop: { after: 10m }`);
 
-test('if a partition fails a write, the hook reads all roles again: real starts took 62 s', () => {
-  // It is chance whether a write or a read reaches the member first, and the client retries a read.
+test('if a partition fails a write, the RBAC hook is repeated and the start takes about 62 s, as measured', () => {
+  // Whether a write or a read reaches the member first is random, and the client retries reads.
   const starts = [5, 6, 7, 8].map((sec) => startWith(`at: ${sec}s, action: partition, target: m3, for: 15s`));
   const repeated = starts.filter(({ timeline }) => timeline.some(({ text }) => text.includes('repeats its hook rbac')));
   expect(repeated).not.toEqual([]);

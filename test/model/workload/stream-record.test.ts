@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { StreamRecord } from '../../../src/model/workload/mixed/stream-record.js';
 
-test("the end of the warm-up resets a stream's counts and longest times, and keeps their metrics", () => {
+test("a stream's counts and maximum durations are reset after the warm-up, but are still reported", () => {
   const reported = new Map<string, number>();
   const whenWarm: (() => void)[] = [];
   const env = {

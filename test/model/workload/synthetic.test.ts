@@ -9,7 +9,7 @@ const ETCD = { latencyUs: 10_000 };
 const SEQUENTIAL = { ...MIX, count: 60, 'think-time': '500us' };
 
 describe('sequential', () => {
-  it('starts each request one think time after the last answer, and stops at the configured count', () => {
+  it('starts each request one think time after the previous response, and stops at the configured count', () => {
     const { calls, done, figures } = runOnConstantEtcd(sequential, SEQUENTIAL, ETCD);
     expect(done).toBe(true);
     expect(calls).toHaveLength(60);
@@ -18,7 +18,7 @@ describe('sequential', () => {
     expect(new Set(calls.map(({ request }) => request.kind))).toEqual(new Set(['put', 'range', 'txn']));
   });
 
-  it("measures each watcher's events from the start of the write", () => {
+  it('measures watch event latency from the start of the write', () => {
     const watchers = [{ name: 'w', balancer: 'round-robin' }];
     const { samples, calls } = runOnConstantEtcd(sequential, { ...SEQUENTIAL, watchers }, ETCD);
     const writes = calls.filter(
@@ -27,7 +27,7 @@ describe('sequential', () => {
     expect(samples.get('watch_event_latency_w')).toEqual(writes.map(() => 10));
   });
 
-  it('draws the same operations however long etcd takes', () => {
+  it("draws the same operations regardless of etcd's latency", () => {
     const [fast, slow] = [1_000, 90_000].map((latencyUs) =>
       runOnConstantEtcd(sequential, SEQUENTIAL, { latencyUs }).calls.map(({ request }) => request),
     );
@@ -49,7 +49,7 @@ describe('open-loop', () => {
 
   it('spaces even arrivals to the microsecond over the whole run', () => {
     const { calls } = runOnConstantEtcd(openLoop, { ...OPEN, rate: '300/s', arrivals: 'even', count: 901 }, ETCD);
-    // 300 a second do not divide a second into whole microseconds; the error must not add up.
+    // At 300 requests per second, the interval is not a whole number of microseconds. The rounding error must not accumulate.
     expect(calls[900]!.startUs - calls[0]!.startUs).toBe(3_000_000);
   });
 
@@ -58,7 +58,7 @@ describe('open-loop', () => {
     const gaps = calls.slice(1).map(({ startUs }, i) => startUs - calls[i]!.startUs);
     const mean = gaps.reduce((sum, gap) => sum + gap, 0) / gaps.length;
     expect(Math.abs(mean / 2_000 - 1)).toBeLessThan(0.06);
-    // Exponential gaps have their mean as standard deviation.
+    // The standard deviation of exponential gaps equals their mean.
     const deviation = Math.sqrt(gaps.reduce((sum, gap) => sum + (gap - mean) ** 2, 0) / gaps.length);
     expect(Math.abs(deviation / mean - 1)).toBeLessThan(0.1);
   });

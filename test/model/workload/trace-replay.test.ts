@@ -44,7 +44,7 @@ const writeStart = (run: WorkloadRun, key: string): number =>
   run.calls.find(({ request }) => request.kind === 'txn' && request.compares[0]?.key === key)!.startUs;
 
 describe('trace-replay', () => {
-  it('preserves a chain and its pauses', () => {
+  it('preserves the order of dependent requests and the pauses between them', () => {
     const recorded = [
       dial(0, 1),
       get(0.003, 0.103, 1, '/a'),
@@ -64,9 +64,9 @@ describe('trace-replay', () => {
     }
   });
 
-  it('keeps two chains of one sender parallel', () => {
+  it('replays two request chains from one sender in parallel', () => {
     const flow = { ...APISERVER, path: '/apis/flowcontrol.apiserver.k8s.io/v1beta1/flowschemas' };
-    // Each chain's second get starts 2 ms after its own first one; the other's end lies further back.
+    // Each chain's second get starts 2 ms after its first get ends. The other chain's latest response is older.
     const recorded = [
       dial(0, 1),
       get(0.002, 0.102, 1, '/a'),
@@ -76,7 +76,7 @@ describe('trace-replay', () => {
       create(0.256, 0.356, 1, '/c'),
     ];
     const run = replay(recorded, { latencyUs: 10_000 });
-    // One after another, the dial and five requests would take 60 ms and more.
+    // In sequence, the dial and five requests would take at least 60 ms.
     expect(run.figures.get('total')).toBeLessThan(0.05);
     expect(starts(run, '/b')[0]).toBeGreaterThanOrEqual(starts(run, '/a')[0]! + 10_000);
     expect(starts(run, '/y')[0]).toBeGreaterThanOrEqual(starts(run, '/x')[0]! + 10_000);
@@ -122,16 +122,16 @@ describe('trace-replay', () => {
     const ticks = (latencyUs: number) => starts(replay(recorded, { latencyUs }), '/health');
     expect(ticks(20_000).length).toBeGreaterThan(18);
     expect(ticks(20_000).length).toBeLessThan(24);
-    // The chain takes four times as long, and the poll with it; a tick is 100 ms still.
+    // The chain takes four times as long, and so does the polling. The poll interval is still 100 ms.
     const slow = ticks(80_000);
     expect(slow.length).toBeGreaterThan(70);
     for (let i = 2; i < slow.length; i++) expect(slow[i]! - slow[i - 1]!).toBe(100_000);
-    // Ticks that fall into a request in flight are lost.
+    // Ticks are skipped while a request is in flight.
     const slower = ticks(130_000);
     for (let i = 2; i < slower.length; i++) expect(slower[i]! - slower[i - 1]!).toBe(200_000);
   });
 
-  it("runs the apiserver's timers from what started them", () => {
+  it('schedules an API server timer relative to the request that started it', () => {
     const recorded = [
       dial(0, 1),
       get(3, 3.1, 1, '/first'),
@@ -143,7 +143,7 @@ describe('trace-replay', () => {
     expect(starts(run, '/timer')[0]! - starts(run, '/first')[0]!).toBe(1_001_000);
   });
 
-  it('neither waits for renewals nor counts them as work', () => {
+  it('does not wait for lease renewals or include them in the total', () => {
     const manager = {
       user: 'system:kube-controller-manager',
       verb: 'get',
@@ -162,7 +162,7 @@ describe('trace-replay', () => {
     expect(run.figures.get('total')).toBeLessThan(0.1);
   });
 
-  it('applies the recorded rate limit again', () => {
+  it('uses a rate limiter that computes admission times for both new and recorded requests', () => {
     const clock = new RateLimitClock({ intervalUs: 50_000, burst: 3 });
     expect([1, 2, 3, 4, 5].map(() => clock.take(1_000_000))).toEqual([1e6, 1e6, 1e6, 1_050_000, 1_100_000]);
     const seen = new RateLimitClock({ intervalUs: 50_000, burst: 3 });
@@ -177,13 +177,13 @@ describe('trace-replay', () => {
     expect(run.figures.get('errors')).toBe(1);
   });
 
-  it('has nothing to do for a recording without writes', () => {
+  it('completes if the recording contains no reads or writes', () => {
     expect(replay([dial(0, 1)], { latencyUs: 1_000 }).done).toBe(true);
     expect(replay([], { latencyUs: 1_000 }).figures.get('total')).toBe(0);
   });
 
-  it('plans a long recording with lists that grow in proportion to it', () => {
-    // Each request comes too late to follow from the one before, and fits no timer, so nearly each waits for all that came before.
+  it("keeps the plan's size linear in the length of the recording", () => {
+    // Each request is too late to be triggered by the previous one, and matches no timer, so almost every request waits for all earlier ones.
     const recorded = Array.from({ length: 3000 }, (_, i) => get(0.7 * i ** 1.01, 0.7 * i ** 1.01 + 0.1, 1, `/${i}`));
     const { dependencies, milestones } = planReplay(recordedRequests([dial(0, 1), ...recorded]));
     const listed = [...dependencies.map((each) => each?.ends ?? []), ...milestones].flat().length;
@@ -195,22 +195,22 @@ describe('trace-replay', () => {
     expect(run.figures.get('total')).toBeGreaterThan(52 * 0.9);
   });
 
-  describe("the recordings of a control plane's start", () => {
+  describe('with recordings of a control plane start', () => {
     const trace = (name: string) => readTrace(measured(`kubernetes-1.20-start/init-trace-${name}.jsonl.gz`));
 
-    it('reproduces the recording at 0 ms from the one at 30 ms, and the reverse', () => {
+    it('predicts the duration of the 0 ms recording from the 30 ms recording, and vice versa', () => {
       const [near, far] = [trace('0ms-round-robin'), trace('30ms-round-robin')];
       const farHere = replay(far, { latencyUs: 2_500 }).figures;
       const nearThere = replay(near, { latencyUs: 146_000 }).figures;
       const [nearRecorded, farRecorded] = [nearThere.get('recorded_total')!, farHere.get('recorded_total')!];
       expect(nearRecorded).toBeCloseTo(11.888, 2);
       expect(Math.abs(farHere.get('total')! / nearRecorded - 1)).toBeLessThan(0.1);
-      // One constant stands for reads that collide and for writes, at the leader and at followers.
+      // A single constant latency approximates both colliding reads and writes, at the leader and at followers.
       expect(Math.abs(nearThere.get('total')! / farRecorded - 1)).toBeLessThan(0.12);
     });
 
     it.each(['0ms-pick-leader', '0ms-round-robin', '30ms-round-robin'])(
-      'plans %s without leaving a request out',
+      'includes every request of %s in the plan',
       (name) => {
         const plan = planReplay(recordedRequests(trace(name)));
         const later = new Set(plan.polls.flatMap(({ members }) => members.slice(1).map(({ index }) => index)));
@@ -227,7 +227,7 @@ describe('trace-replay', () => {
   });
 });
 
-describe('reads after the last write', () => {
+describe('after the last write of a trace', () => {
   const reads = (everySec: number, key: (i: number) => string) =>
     Array.from({ length: 12 }, (_, i) => get(1 + i * everySec, 1.002 + i * everySec, 1, key(i), {}));
 
@@ -235,7 +235,7 @@ describe('reads after the last write', () => {
     ['of different keys', reads(0.1, (i) => `/registry/${i}`)],
     ['that look like a poll', reads(0.1, () => '/registry/a')],
     ['that look like the renewals of a lease', reads(2, () => '/registry/a')],
-  ])('are all replayed: those %s', (_, records) => {
+  ])('all reads %s are replayed', (_, records) => {
     const alone = replay([dial(0, 1), ...records], { latencyUs: 2000 });
     expect([alone.calls.length, alone.done]).toEqual([12, true]);
     expect(alone.figures.get('total')).toBeCloseTo(alone.figures.get('recorded_total')!, 1);
