@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { Histogram, MetricRegistry } from '../../../src/model/metrics/index.js';
 
-describe('a registry', () => {
-  test('gives all metrics sorted by name, those of one name as registered', () => {
+describe('a metric registry', () => {
+  test('sorts samples by name, and then by registration order', () => {
     const registry = new MetricRegistry();
     const sent = registry.counter('b_sent_total', 'Messages sent.', { to: 'm2' });
     registry.counter('b_sent_total', 'Messages sent.', { to: 'm1' }).add(5);
@@ -18,13 +18,13 @@ describe('a registry', () => {
     ]);
   });
 
-  test('sorts by code unit, whatever the language of the machine', () => {
+  test('sorts by code unit, regardless of the locale', () => {
     const registry = new MetricRegistry();
     for (const name of ['b', 'B', 'a_b', 'aB', 'ab']) registry.gauge(name, '');
     expect(registry.samples().map((sample) => sample.name)).toEqual(['B', 'aB', 'a_b', 'ab', 'b']);
   });
 
-  test('samples are of their moment', () => {
+  test('returns samples that later updates do not change', () => {
     const registry = new MetricRegistry();
     const counter = registry.counter('a', '');
     const histogram = registry.histogram('h', '', [1]);
@@ -41,7 +41,7 @@ describe('a registry', () => {
 });
 
 describe('a histogram', () => {
-  test('counts cumulatively, a bound included, and ends with all', () => {
+  test('has cumulative buckets with inclusive upper bounds, ending with +Inf', () => {
     const registry = new MetricRegistry();
     const histogram = registry.histogram('h', 'Seconds.', [0.001, 0.01, 0.1]);
     for (const value of [0, 0.001, 0.0011, 0.01, 0.05, 0.1, 0.2, 7]) histogram.observe(value);
@@ -57,7 +57,7 @@ describe('a histogram', () => {
     expect(histogram.count).toBe(8);
   });
 
-  test('is what sorting the observations gives', () => {
+  test('matches a direct count of the observations up to each bound', () => {
     const bounds = Array.from({ length: 14 }, (_, i) => 0.0001 * 2 ** i);
     const histogram = new Histogram(bounds);
     const values = Array.from({ length: 2000 }, (_, i) => ((i * 7919) % 10_007) / 5000);
