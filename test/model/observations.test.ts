@@ -4,7 +4,7 @@ import { Observations } from '../../src/model/observations.js';
 import { put, TestCluster } from './etcd/cluster-fixture.js';
 
 describe('observations', () => {
-  test('nobody can subscribe to a topic once the model has asked who listens', () => {
+  test("reject a subscription after the model has requested the topic's publisher", () => {
     const observations = new Observations();
     expect(observations.publisher('roles')).toBeUndefined();
     expect(() => observations.subscribe('roles', () => {})).toThrow(/before the run begins/);
@@ -12,7 +12,7 @@ describe('observations', () => {
     expect(observations.publisher('disks')).toBeDefined();
   });
 
-  test('say why a member campaigns, and why a leader steps down', () => {
+  test('report why a member campaigns, and why a leader steps down', () => {
     const roles: RoleEvent[] = [];
     const observations = new Observations();
     observations.subscribe('roles', (event) => roles.push(event));
@@ -26,7 +26,7 @@ describe('observations', () => {
     expect(campaign).toMatchObject({ cause: { kind: 'leader-silent', leader: 'm1' } });
     const { cause } = campaign as Extract<RoleEvent, { kind: 'campaigned' }>;
     expect(cause.kind === 'leader-silent' && cause.silentUs).toBeGreaterThanOrEqual(900_000);
-    // m1 led itself, so there is no leader that it last heard from.
+    // m1 was the leader itself, so the event names no previous leader.
     expect(roles.find((event) => event.kind === 'campaigned' && event.member === 'm1')).toMatchObject({
       cause: { kind: 'leader-silent', leader: undefined },
     });
@@ -36,7 +36,7 @@ describe('observations', () => {
     });
   });
 
-  test('tell of every campaign, also of a candidate that tries again', () => {
+  test("report every campaign, including a candidate's retries", () => {
     const campaigns: RoleEvent[] = [];
     const observations = new Observations();
     observations.subscribe('roles', (event) => {
@@ -51,7 +51,7 @@ describe('observations', () => {
     expect(new Set(terms).size).toBe(campaigns.length);
   });
 
-  test('every message between members arrives, is dropped for a reason, or is under way', () => {
+  test('account for every peer message as received, dropped with a reason, or in flight', () => {
     const events: MessageEvent[] = [];
     const observations = new Observations();
     observations.subscribe('messages', (event) => events.push(event));
@@ -72,7 +72,7 @@ describe('observations', () => {
     for (const fate of fates.values()) counts.set(fate, (counts.get(fate) ?? 0) + 1);
     for (const fate of ['message-received', 'fault', 'not-connected'])
       expect(counts.get(fate), fate).toBeGreaterThan(0);
-    // Those of the last few milliseconds.
+    // Only the messages of the last few milliseconds are still in flight.
     expect(counts.get('message-sent') ?? 0).toBeLessThan(10);
   });
 });
