@@ -16,7 +16,7 @@ function writer(options?: { outUsPerByte?: number; next?: boolean }) {
 }
 
 describe('a batch writer', () => {
-  test('encodes all that waits and writes it in one go', () => {
+  test('encodes all queued frames and writes them in one batch', () => {
     const { simulator, writer: own, written } = writer({ next: true });
     own.push('a', 100, 5);
     own.push('b', 100, 5);
@@ -29,7 +29,7 @@ describe('a batch writer', () => {
     ]);
   });
 
-  test("is busy with the bytes' way out, while they are under way already", () => {
+  test('spends CPU time per byte after a write, which delays only the next batch', () => {
     const { simulator, program, writer: own, written } = writer({ outUsPerByte: 0.5, next: true });
     own.push('a', 100, 0);
     own.push('b', 40, 0);
@@ -41,7 +41,7 @@ describe('a batch writer', () => {
     expect(program.busyUs).toBe(10 + 50 + 10 + 20);
   });
 
-  test('that waits in line also writes what comes meanwhile, unless that takes long to encode', () => {
+  test('adds frames that arrive while it waits for a core to its batch, unless they are slow to encode', () => {
     const timesWith = (costUs: number): readonly number[] => {
       const { simulator, program, writer: own, written } = writer();
       program.run(100, () => own.push('b', 1, costUs), undefined);
@@ -53,7 +53,7 @@ describe('a batch writer', () => {
     expect(timesWith(500)).toEqual([110, 620]);
   });
 
-  test('waits in line, unless it is woken next', () => {
+  test('waits behind queued work unless the `next` option is set', () => {
     const inLine = writer();
     const next = writer({ next: true });
     for (const { program, note, writer: own, simulator } of [inLine, next]) {
@@ -66,7 +66,7 @@ describe('a batch writer', () => {
     expect(next.written.map(([frame]) => frame)).toEqual(['running', 'frame', 'in line']);
   });
 
-  test('cleared, it writes nothing more, and goes on with what comes later', () => {
+  test('discards queued frames when cleared, but still writes later frames', () => {
     const { simulator, writer: own, written } = writer();
     own.push('lost', 1, 0);
     own.clear();

@@ -10,7 +10,7 @@ const step = fc.record({
   adds: fc.boolean(),
 });
 
-test.each(SEEDS)('what is under way behaves like a Map, whatever comes and goes (seed %i)', (seed) => {
+test.each(SEEDS)('ByNumber behaves like a Map under random additions and removals (seed %i)', (seed) => {
   const seen = { taken: 0, missing: 0, samePlace: 0, drained: 0 };
   fc.assert(
     fc.property(fc.array(step, { maxLength: 300, size: 'max' }), (steps) => {
@@ -24,7 +24,7 @@ test.each(SEEDS)('what is under way behaves like a Map, whatever comes and goes 
           assert.equal(items.take(number), model.get(number));
           model.delete(number);
         } else if (!model.has(number)) {
-          // Both stand for the same place in a small table.
+          // The two numbers map to the same slot in a small table.
           if (model.has(number - 8)) seen.samePlace++;
           items.add(number, `item ${number}`);
           model.set(number, `item ${number}`);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { Cpu, InvariantError, Program, Simulator } from '../../src/engine/index.js';
 
-/** A host's cores and a program on them that notes when what it runs is done. */
+/** Creates a CPU with one program on it. `note` records the time at which a task finishes. */
 function host(cores: number, speed = 1) {
   const simulator = new Simulator(1);
   const cpu = new Cpu(simulator, cores, speed);
@@ -11,8 +11,8 @@ function host(cores: number, speed = 1) {
   return { simulator, cpu, program, done, note };
 }
 
-describe('cores', () => {
-  test('work waits for a free one, in order', () => {
+describe('CPU cores', () => {
+  test('tasks wait for a free core in FIFO order', () => {
     const { simulator, cpu, program, done, note } = host(2);
     for (const [name, costUs] of [
       ['a', 100],
@@ -31,32 +31,32 @@ describe('cores', () => {
     expect([program.busyUs, cpu.idleCore]).toEqual([460, true]);
   });
 
-  test('a quota below one holds work back once its share of a period is used up', () => {
+  test('a quota of less than one core throttles work until the next period', () => {
     const { simulator, program, done, note } = host(0.25);
     program.run(60_000, note, 'work');
     simulator.run();
-    // 25 ms of every 100 ms: two whole shares, then 10 ms.
+    // The quota is 25 ms per 100 ms, so the task takes two full periods and then 10 ms.
     expect(done).toEqual([['work', 210_000]]);
   });
 
-  test('the period of a quota can be shorter, and two cores use it up twice as fast', () => {
+  test('two concurrent tasks share the quota of a shortened period', () => {
     const simulator = new Simulator(1);
     const program = new Program(new Cpu(simulator, 0.3, 1, 10_000));
     const done: number[] = [];
     for (let i = 0; i < 2; i++) program.run(2000, () => done.push(simulator.nowUs), undefined);
     simulator.run();
-    // The first one takes 2 ms of the share of 3 ms, and the second one the rest. It ends in the next period.
+    // The first task uses 2 ms of the 3 ms quota. The second uses the rest and finishes in the next period.
     expect(done).toEqual([2000, 11_000]);
   });
 
-  test('a quota that is not used up holds nobody back, and is not saved for later', () => {
+  test('a task that stays within the quota of each period is not throttled', () => {
     const { simulator, program, done, note } = host(0.5);
     simulator.schedule(450_000, () => program.run(60_000, note, 'late'), undefined);
     simulator.run();
     expect(done).toEqual([['late', 510_000]]);
   });
 
-  test('a fraction above one makes each whole core so much faster: no work is lost', () => {
+  test('2.5 cores are modelled as two cores that are 25 % faster', () => {
     const { simulator, program, done, note } = host(2.5);
     for (const name of ['a', 'b']) program.run(1000, note, name);
     simulator.run();
@@ -66,14 +66,14 @@ describe('cores', () => {
     ]);
   });
 
-  test('a fast machine needs less time', () => {
+  test('a CPU that is twice as fast finishes a task in half the time', () => {
     const { simulator, program, done, note } = host(1, 2);
     program.run(101, note, 'a');
     simulator.run();
     expect(done).toEqual([['a', 51]]);
   });
 
-  test('work that costs nothing still waits its turn', () => {
+  test('a task that costs no CPU time still waits for its turn', () => {
     const { simulator, program, done, note } = host(1);
     program.run(20, note, 'a');
     program.run(0, note, 'b');
@@ -85,7 +85,7 @@ describe('cores', () => {
     ]);
   });
 
-  test('what is woken next goes before what stands in line, the latest first', () => {
+  test('runNext tasks run before queued tasks, newest first', () => {
     const { simulator, program, done, note } = host(2);
     for (const name of ['a', 'b', 'c']) program.run(100, note, name);
     program.runNext(10, note, 'first woken');
@@ -94,7 +94,7 @@ describe('cores', () => {
     expect(done.map(([name]) => name)).toEqual(['a', 'b', 'last woken', 'first woken', 'c']);
   });
 
-  test('each core has room for one that is woken next: the oldest goes to the end of the line', () => {
+  test('with more runNext tasks than cores, the oldest moves to the back of the queue', () => {
     const { simulator, program, done, note } = host(1);
     for (const name of ['a', 'b']) program.run(100, note, name);
     program.runNext(10, note, 'first woken');
@@ -103,7 +103,7 @@ describe('cores', () => {
     expect(done.map(([name]) => name)).toEqual(['a', 'last woken', 'b', 'first woken']);
   });
 
-  test('what is woken next dies with its program, and waits while that is stopped', () => {
+  test('a runNext task waits while its program is paused and is dropped when the program is killed', () => {
     const { simulator, program, done, note } = host(1);
     program.pause();
     program.runNext(10, note, 'held');
@@ -122,13 +122,13 @@ describe('cores', () => {
     [0, 1],
     [-1, 1],
     [1, 0],
-  ])('%d cores of speed %d are refused', (cores, speed) => {
+  ])('a CPU with %d cores and speed %d is rejected', (cores, speed) => {
     expect(() => host(cores, speed)).toThrow(InvariantError);
   });
 });
 
 describe('goroutines of one program', () => {
-  test('a long one lets what is new go first every 10 ms', () => {
+  test('a long task yields to a new task after 10 ms', () => {
     const { simulator, program, done, note } = host(1);
     program.run(25_000, note, 'long');
     simulator.schedule(1000, () => program.run(100, note, 'new'), undefined);
@@ -139,11 +139,11 @@ describe('goroutines of one program', () => {
     ]);
   });
 
-  test('two long ones take turns, and newcomers pass both', () => {
+  test('two long tasks take turns, and a new task overtakes both', () => {
     const { simulator, program, done, note } = host(1);
     program.run(30_000, note, 'a');
     program.run(20_000, note, 'b');
-    // At 25 ms a has had a slice, b one, and a has the core again.
+    // At 25 ms, a and b have each had one time slice, and a is running again.
     simulator.schedule(25_000, () => program.run(10, note, 'new'), undefined);
     simulator.run();
     expect(done).toEqual([
@@ -155,13 +155,13 @@ describe('goroutines of one program', () => {
 });
 
 describe('programs that share cores', () => {
-  /** Keeps a program busy with pieces of `pieceUs`. */
+  /** Keeps a program busy with back-to-back tasks that take `pieceUs` each. */
   function keepBusy(program: Program, pieceUs: number): void {
     const again = (): void => program.run(pieceUs, again, undefined);
     again();
   }
 
-  test('count their own time', () => {
+  test('each program is charged only for its own CPU time', () => {
     const { simulator, cpu, program, done, note } = host(1);
     const other = new Program(cpu);
     program.run(3000, note, 'a');
@@ -174,7 +174,7 @@ describe('programs that share cores', () => {
     expect([program.busyUs, other.busyUs]).toEqual([3000, 500]);
   });
 
-  test('get the same share, however much each has to do', () => {
+  test('two busy programs get equal shares, however many tasks each has queued', () => {
     const { simulator, cpu, program } = host(1);
     const other = new Program(cpu);
     for (let i = 0; i < 50; i++) keepBusy(program, 40);
@@ -184,7 +184,7 @@ describe('programs that share cores', () => {
     expect(other.busyUs / 1_000_000).toBeCloseTo(0.5, 1);
   });
 
-  test('are served by the thread, of which a program has as many as cores at most', () => {
+  test('CPU time is shared per thread, with at most one thread per core for each program', () => {
     const { simulator, cpu, program } = host(2);
     const other = new Program(cpu);
     keepBusy(program, 100);
@@ -196,7 +196,7 @@ describe('programs that share cores', () => {
     expect(program.busyUs + other.busyUs).toBeGreaterThan(1_990_000);
   });
 
-  test('one that has slept gets a core at the end of a piece of work, past the others in line', () => {
+  test('a program that wakes up runs as soon as the current task ends, ahead of queued tasks', () => {
     const { simulator, cpu, program, done, note } = host(1);
     const sleeper = new Program(cpu);
     for (let i = 0; i < 100; i++) keepBusy(program, 50);
@@ -205,7 +205,7 @@ describe('programs that share cores', () => {
     expect(done).toEqual([['woken', 100_080]]);
   });
 
-  test('but a sleep is not saved up: it goes on among equals', () => {
+  test('a program gets little more than its fair share after a long sleep', () => {
     const { simulator, cpu, program } = host(1);
     const sleeper = new Program(cpu);
     keepBusy(program, 50);
@@ -215,7 +215,7 @@ describe('programs that share cores', () => {
     expect(sleeper.busyUs).toBeLessThan(60_000);
   });
 
-  test('hold a core for 3 ms on end where nobody else is far behind', () => {
+  test('a program keeps a core for 3 ms at a time if no other program is far behind', () => {
     const { simulator, cpu, program, done, note } = host(1);
     const other = new Program(cpu);
     for (let i = 0; i < 4; i++) program.run(1000, note, `a${i}`);
@@ -224,7 +224,7 @@ describe('programs that share cores', () => {
     expect(done.map(([name]) => name)).toEqual(['a0', 'a1', 'a2', 'b0', 'b1', 'a3']);
   });
 
-  test('a stint ends in the middle of a long piece, which goes on first when its program is next', () => {
+  test('a preempted task resumes before the other tasks of its program', () => {
     const { simulator, cpu, program, done, note } = host(1);
     const other = new Program(cpu);
     program.run(5000, note, 'long');
@@ -242,7 +242,7 @@ describe('programs that share cores', () => {
 describe('idle threads', () => {
   const wakeUp = { afterUs: 5000, costUs: 200, spinUs: 100 };
 
-  test('look for work a while, on a core that nobody wants: that counts, and delays nothing', () => {
+  test('spinning on a free core counts as CPU time but delays no task', () => {
     const { simulator, cpu, done, note } = host(2);
     const program = new Program(cpu, wakeUp);
     program.run(10, note, 'a');
@@ -254,11 +254,11 @@ describe('idle threads', () => {
       ['b', 60],
       ['c', 1070],
     ]);
-    // 40 us between the first two, and no more than 100 us after.
+    // The thread spins for 40 us between the first two tasks, and for the maximum of 100 us after the second.
     expect(program.busyUs).toBe(30 + 40 + 100);
   });
 
-  test('do not where all cores are taken', () => {
+  test('a thread does not spin when all cores are busy', () => {
     const { simulator, cpu, note } = host(1);
     const program = new Program(cpu, wakeUp);
     const other = new Program(cpu);
@@ -269,7 +269,7 @@ describe('idle threads', () => {
     expect(program.busyUs).toBe(20);
   });
 
-  test('use up a quota', () => {
+  test('spinning counts against the CPU quota', () => {
     const simulator = new Simulator(1);
     const cpu = new Cpu(simulator, 0.5, 1, 1000);
     const { done, note } = host(1);
@@ -277,12 +277,12 @@ describe('idle threads', () => {
     program.run(10, note, 'a');
     simulator.schedule(200, () => program.run(450, () => done.push(['b', simulator.nowUs]), undefined), undefined);
     simulator.run();
-    // 10 us of work and 100 us of search leave 390 us of the first period's share.
+    // 10 us of work and 100 us of spinning leave 390 us of the first period's quota.
     expect(done.at(-1)).toEqual(['b', 1060]);
     expect(program.busyUs).toBe(10 + 100 + 450);
   });
 
-  test('a second thread looks for work too, but not one that was stopped in the middle of it', () => {
+  test('a thread spins while another one works, but not while it is throttled', () => {
     const { simulator, cpu, note } = host(2);
     const program = new Program(cpu, wakeUp);
     const both = (): void => {
@@ -303,7 +303,7 @@ describe('idle threads', () => {
     expect(stopped.busyUs).toBe(15_200);
   });
 
-  test('a program that has slept pays for waking up', () => {
+  test('a program that has been asleep spends extra CPU time waking up', () => {
     const { simulator, cpu, done, note } = host(1);
     const program = new Program(cpu, wakeUp);
     simulator.schedule(6000, () => program.run(10, note, 'a'), undefined);
@@ -313,7 +313,7 @@ describe('idle threads', () => {
 });
 
 describe('a program', () => {
-  test('paused holds all it does, resumed does it, in order and once', () => {
+  test('holds its tasks while paused and finishes them in order when resumed', () => {
     const { simulator, program, done, note } = host(1);
     program.run(100, note, 'running');
     program.run(100, note, 'queued');
@@ -331,7 +331,7 @@ describe('a program', () => {
     expect(program.paused).toBe(false);
   });
 
-  test('keeps its order over a pause shorter than its queue', () => {
+  test('keeps its tasks in order across a short pause', () => {
     const { simulator, cpu, program, done, note } = host(1);
     const other = new Program(cpu);
     program.run(4000, note, 'first');
@@ -347,7 +347,7 @@ describe('a program', () => {
     ]);
   });
 
-  test('paused leaves the core to others', () => {
+  test('releases its core to other programs while paused', () => {
     const { simulator, cpu, program, done, note } = host(1);
     const other = new Program(cpu);
     program.run(9000, note, 'paused');
@@ -357,11 +357,11 @@ describe('a program', () => {
     expect(done).toEqual([['other', 3100]]);
     program.resume();
     simulator.run();
-    // It had 3 of its 9 ms.
+    // The task had run for 3 of its 9 ms before it lost the core.
     expect(done[1]).toEqual(['paused', 26_000]);
   });
 
-  test('killed forgets what runs, what waits and what comes', () => {
+  test('drops running, queued and future tasks when killed', () => {
     const { simulator, cpu, program, done, note } = host(1);
     const other = new Program(cpu);
     program.run(5000, note, 'running');
@@ -373,7 +373,7 @@ describe('a program', () => {
     expect([done, program.alive, cpu.idleCore]).toEqual([[['other', 3100]], false, true]);
   });
 
-  test('killed while paused never comes back', () => {
+  test('cannot be resumed after being killed while paused', () => {
     const { simulator, program, done, note } = host(1);
     program.pause();
     program.run(10, note, 'held');

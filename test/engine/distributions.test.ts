@@ -23,11 +23,11 @@ const NORMAL_QUANTILES = new Map([
   [0.99, 2.326348],
 ]);
 
-test('the quantiles of the normal distribution are those of the tables', () => {
+test('normalQuantile matches the standard normal table', () => {
   for (const [share, z] of NORMAL_QUANTILES) expect(normalQuantile(share)).toBeCloseTo(z, 5);
 });
 
-/** What a histogram shows of a lognormal distribution with a median of 2 ms and sigma 0.6. */
+/** The histogram buckets of a lognormal distribution with a median of 2 ms and sigma 0.6. */
 const buckets = [
   ...SHARES.map((share) => ({
     upToUs: 2000 * Math.exp(0.6 * normalQuantile(share)),
@@ -36,7 +36,7 @@ const buckets = [
   { upToUs: Number.POSITIVE_INFINITY, cumulativeCount: 1e6 },
 ];
 
-/** Linear between points (share, value). */
+/** Interpolates linearly between (share, value) points. */
 function through(...points: readonly (readonly [number, number])[]): (share: number) => number {
   return (share) => {
     const above = points.findIndex(([at]) => at >= share);
@@ -94,18 +94,18 @@ const CASES: Readonly<Record<string, Case>> = {
   },
 };
 
-describe.each(Object.entries(CASES))('%s', (_, { of, meanUs: expectedUs, quantile }) => {
-  test('meanUs is the closed form', () => {
+describe.each(Object.entries(CASES))('distribution: %s', (_, { of, meanUs: expectedUs, quantile }) => {
+  test('meanUs matches the closed-form mean', () => {
     expect(meanUs(of) / expectedUs).toBeCloseTo(1, 6);
   });
 
-  test.each(SEEDS)('draws have its mean and quantiles (seed %i)', (seed) => {
+  test.each(SEEDS)('samples have the expected mean and quantiles (seed %i)', (seed) => {
     const next = sampler(of, new Streams(seed.toString()).stream('draws'));
     const values = draw(COUNT, next);
     const { mean, meanError } = moments(values);
     expect(Math.abs(mean - expectedUs)).toBeLessThan(5 * meanError + 0.5);
     expect(values.every((value) => Number.isInteger(value) && value >= 0)).toBe(true);
-    // A sample quantile lies between the closed form's values 5 standard errors of the share below and above.
+    // Each sample quantile must lie between the exact quantiles at share ± 5 standard errors.
     quantiles(values, SHARES).forEach((value, i) => {
       const share = SHARES[i]!;
       const error = 5 * Math.sqrt((share * (1 - share)) / COUNT);
@@ -116,7 +116,7 @@ describe.each(Object.entries(CASES))('%s', (_, { of, meanUs: expectedUs, quantil
   });
 });
 
-test('a histogram with two humps and a gap keeps the count of every bucket', () => {
+test('samples from a bimodal histogram with a gap match the share of every bucket', () => {
   const counted = [
     { upToUs: 1000, cumulativeCount: 0 },
     { upToUs: 2000, cumulativeCount: 600 },
@@ -135,7 +135,7 @@ test('a histogram with two humps and a gap keeps the count of every bucket', () 
   expect(Math.max(...values)).toBeLessThanOrEqual(16_000);
 });
 
-test('above the highest bound, a histogram goes on as it did below', () => {
+test('the tail of a histogram is extrapolated beyond its highest finite bound', () => {
   const counted = [
     { upToUs: 1000, cumulativeCount: 500 },
     { upToUs: 2000, cumulativeCount: 841 },
@@ -148,7 +148,7 @@ test('above the highest bound, a histogram goes on as it did below', () => {
   expect(above).toBeLessThan(0.026);
 });
 
-test('a constant is itself, rounded, and draws nothing', () => {
+test('a constant distribution returns its rounded value without drawing a random number', () => {
   const streams = new Streams('1');
   const next = sampler({ kind: 'constant', valueUs: 12.6 }, streams.stream('a'));
   expect([next(), next()]).toEqual([13, 13]);
@@ -156,23 +156,23 @@ test('a constant is itself, rounded, and draws nothing', () => {
   expect(meanUs({ kind: 'constant', valueUs: 12.6 })).toBe(12.6);
 });
 
-test('a normal is cut at 0', () => {
+test('samples from a normal distribution are clamped at 0', () => {
   const next = sampler({ kind: 'normal', meanUs: 10, sdUs: 100 }, new Streams('1').stream('a'));
   const values = draw(10_000, next);
   expect(Math.min(...values)).toBe(0);
   expect(values.filter((value) => value === 0).length / 10_000).toBeCloseTo(0.46, 1);
 });
 
-test('a Pareto without a mean has none', () => {
+test('a Pareto distribution with shape 1 has an infinite mean', () => {
   expect(meanUs({ kind: 'pareto', scaleUs: 1, shape: 1 })).toBe(Number.POSITIVE_INFINITY);
 });
 
-test('one sample is a constant', () => {
+test('an empirical distribution with one sample is constant', () => {
   const of: DurationDistribution = { kind: 'empirical', samplesUs: [70] };
   expect([meanUs(of), sampler(of, new Streams('1').stream('a'))()]).toEqual([70, 70]);
 });
 
-test('a mixture of mixtures has the mean of its parts', () => {
+test('a nested mixture has the weighted mean of its parts', () => {
   const exponential: DurationDistribution = { kind: 'exponential', meanUs: 100 };
   const inner: DurationDistribution = { kind: 'mixture', parts: [{ weight: 0.5, of: exponential }] };
   const of: DurationDistribution = {
@@ -188,13 +188,13 @@ test('a mixture of mixtures has the mean of its parts', () => {
 });
 
 test.each<[string, DurationDistribution]>([
-  ['a uniform upside down', { kind: 'uniform', minUs: 2, maxUs: 1 }],
-  ['a Pareto of shape 0', { kind: 'pareto', scaleUs: 1, shape: 0 }],
-  ['no samples', { kind: 'empirical', samplesUs: [] }],
-  ['no buckets', { kind: 'histogram', buckets: [] }],
-  ['empty buckets', { kind: 'histogram', buckets: [{ upToUs: 1, cumulativeCount: 0 }] }],
+  ['a uniform distribution whose minimum exceeds its maximum', { kind: 'uniform', minUs: 2, maxUs: 1 }],
+  ['a Pareto distribution with shape 0', { kind: 'pareto', scaleUs: 1, shape: 0 }],
+  ['an empirical distribution without samples', { kind: 'empirical', samplesUs: [] }],
+  ['a histogram without buckets', { kind: 'histogram', buckets: [] }],
+  ['a histogram whose buckets are all empty', { kind: 'histogram', buckets: [{ upToUs: 1, cumulativeCount: 0 }] }],
   [
-    'buckets out of order',
+    'a histogram whose buckets are out of order',
     {
       kind: 'histogram',
       buckets: [
@@ -204,7 +204,7 @@ test.each<[string, DurationDistribution]>([
     },
   ],
   [
-    'counts that fall',
+    'a histogram whose cumulative counts decrease',
     {
       kind: 'histogram',
       buckets: [
@@ -213,7 +213,10 @@ test.each<[string, DurationDistribution]>([
       ],
     },
   ],
-  ['a mixture of weight 0', { kind: 'mixture', parts: [{ weight: 0, of: { kind: 'constant', valueUs: 1 } }] }],
-])('refuses %s', (_, of) => {
+  [
+    'a mixture with a total weight of 0',
+    { kind: 'mixture', parts: [{ weight: 0, of: { kind: 'constant', valueUs: 1 } }] },
+  ],
+])('sampler rejects %s', (_, of) => {
   expect(() => sampler(of, new Streams('1').stream('a'))).toThrow(InvariantError);
 });

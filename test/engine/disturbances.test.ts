@@ -9,7 +9,7 @@ function disturbed() {
   return { disturbances, heard };
 }
 
-test('the worst value of each setting holds, whichever began or ends first', () => {
+test('overlapping disturbances apply the worst value of each setting, whichever ends first', () => {
   const { disturbances, heard } = disturbed();
   const endShort = disturbances.begin({ delayUs: 50 });
   const endLong = disturbances.begin({ delayUs: 200, isCut: true });
@@ -24,7 +24,7 @@ test('the worst value of each setting holds, whichever began or ends first', () 
   expect(heard.map(({ delayUs }) => delayUs)).toEqual([50, 200, 50, 100, 100, 10]);
 });
 
-test('an end is one end: a second call ends no other disturbance, not even an equal one', () => {
+test('ending a disturbance twice does not end another, identical disturbance', () => {
   const { disturbances } = disturbed();
   const changes = { isCut: true };
   const [endFirst, endSecond] = [disturbances.begin(changes), disturbances.begin(changes)];
@@ -35,7 +35,7 @@ test('an end is one end: a second call ends no other disturbance, not even an eq
   expect(disturbances.current).toBe(QUIET);
 });
 
-test('a value replaces the undisturbed one, even a worse one; an undefined value changes nothing', () => {
+test('a disturbance overrides a base value even with a milder one, but not with undefined', () => {
   const { disturbances } = disturbed();
   disturbances.begin({ delayUs: 1, isCut: undefined });
   expect(disturbances.current).toEqual({ delayUs: 1, isCut: false });

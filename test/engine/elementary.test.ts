@@ -6,7 +6,7 @@ import { SEEDS } from '../seeds.js';
 const bits = new BigInt64Array(1);
 const asDouble = new Float64Array(bits.buffer);
 
-/** How many doubles apart two finite numbers are. */
+/** The distance between two finite numbers in units in the last place (ULP). */
 function unitsApart(a: number, b: number): number {
   const place = (x: number): bigint => {
     asDouble[0] = x;
@@ -18,7 +18,7 @@ function unitsApart(a: number, b: number): number {
 
 const between = (min: number, max: number): fc.Arbitrary<number> =>
   fc.double({ noNaN: true, min: 0, max: 1 }).map((share) => min + share * (max - min));
-/** As many small ones as large ones, either sign. */
+/** Numbers of either sign, with small magnitudes as likely as large ones. */
 const ofAnySize = (largest: number): fc.Arbitrary<number> =>
   fc
     .tuple(between(-30, Math.log2(largest)), fc.boolean())
@@ -27,13 +27,13 @@ const ofAnySize = (largest: number): fc.Arbitrary<number> =>
 describe.each(SEEDS)('elementary functions with seed %i', (seed) => {
   const runs = { seed, numRuns: 5000 };
 
-  test('exp', () => {
+  test('exp is within 2 ULP of Math.exp', () => {
     const close = (x: number): boolean => unitsApart(exp(x), Math.exp(x)) <= 2;
     fc.assert(fc.property(ofAnySize(709.7), close), runs);
     fc.assert(fc.property(between(-745, 709.7), close), runs);
   });
 
-  test('log', () => {
+  test('log is within 2 ULP of Math.log', () => {
     const close = (x: number): boolean => unitsApart(log(x), Math.log(x)) <= 2;
     fc.assert(
       fc.property(between(-1074, 1023.9), (power) => close(2 ** power)),
@@ -46,7 +46,7 @@ describe.each(SEEDS)('elementary functions with seed %i', (seed) => {
     );
   });
 
-  test('pow', () => {
+  test('pow matches the ** operator within a relative error of 1e-12', () => {
     const close = (base: number, exponent: number): boolean => {
       const expected = base ** exponent;
       const found = pow(base, exponent);
@@ -61,7 +61,7 @@ describe.each(SEEDS)('elementary functions with seed %i', (seed) => {
   });
 });
 
-test('the edges', () => {
+test('exp, log and pow handle edge cases such as zero, overflow and underflow', () => {
   expect([exp(0), exp(1000), exp(-1000), exp(Number.NaN)]).toEqual([1, Number.POSITIVE_INFINITY, 0, Number.NaN]);
   expect([exp(Number.POSITIVE_INFINITY), exp(Number.NEGATIVE_INFINITY)]).toEqual([Number.POSITIVE_INFINITY, 0]);
   expect([log(1), log(0), log(-1)]).toEqual([0, Number.NEGATIVE_INFINITY, Number.NaN]);

@@ -6,7 +6,7 @@ import { SEEDS } from '../seeds.js';
 
 type Step = { readonly push: number } | 'pop' | { readonly purgeUpTo: number };
 
-// Times from a small range, so that many are equal; pops often enough that the queue runs empty now and then.
+// Times come from a small range so that ties are common. Pops are frequent enough to empty the queue now and then.
 const steps = fc.array(
   fc.oneof(
     { weight: 6, arbitrary: fc.nat(20).map((push): Step => ({ push })) },
@@ -16,14 +16,14 @@ const steps = fc.array(
   { maxLength: 400, size: 'max' },
 );
 
-/** Sequences end at 2^29; from here a short history crosses the renumbering. */
+/** Sequence numbers end at 2^29. Starting here, even a short history makes the queue renumber its events. */
 const NEAR_THE_LAST = 2 ** 29 - 40;
 
 describe.each([
-  ['from the first event on', 0],
-  ['across renumbering', NEAR_THE_LAST],
+  ['starting at sequence number 0', 0],
+  ['starting near the last sequence number', NEAR_THE_LAST],
 ])('the event queue %s', (_, firstSequence) => {
-  test.each(SEEDS)('gives what a list sorted by (time, sequence) gives (seed %i)', (seed) => {
+  test.each(SEEDS)('pops events in (time, sequence) order (seed %i)', (seed) => {
     const seen = { tie: 0, empty: 0, purged: 0 };
     fc.assert(
       fc.property(steps, (history) => {
@@ -32,7 +32,7 @@ describe.each([
         let nextId = 0;
         for (const step of history) {
           if (step === 'pop') {
-            // The sort is stable and events are appended: equal times stand in the order they came.
+            // The sort is stable and events are appended, so events with equal times stay in insertion order.
             model.sort((a, b) => a.timeUs - b.timeUs);
             if (model.length > 1 && model[0]!.timeUs === model[1]!.timeUs) seen.tie++;
             if (model.length === 0) seen.empty++;
@@ -61,7 +61,7 @@ describe.each([
   });
 });
 
-test('a queue larger than its first arrays keeps order', () => {
+test('the event queue stays sorted when it grows beyond its initial capacity', () => {
   const queue = new EventQueue();
   const times = Array.from({ length: 5000 }, (_, i) => (i * 7919) % 1013);
   times.forEach((timeUs, id) => {
@@ -71,7 +71,7 @@ test('a queue larger than its first arrays keeps order', () => {
   expect(sorted.map(() => queue.pop())).toEqual(sorted.map((event) => event.id));
 });
 
-test('the highest id and the longest times come back as they went in', () => {
+test('the event queue handles the largest event id and the largest times', () => {
   const queue = new EventQueue(2 ** 29 - 2);
   queue.push(2 ** 53 - 1, EVENT_ID_LIMIT - 1);
   queue.push(2 ** 53 - 1, 0);

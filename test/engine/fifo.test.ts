@@ -4,9 +4,9 @@ import { Fifo } from '../../src/engine/index.js';
 import { SEEDS } from '../seeds.js';
 
 describe('a Fifo', () => {
-  test.each(SEEDS)('is a list whose first leaves first (seed %i)', (seed) => {
+  test.each(SEEDS)('returns items in insertion order under random operations (seed %i)', (seed) => {
     const seen = { empty: 0, long: 0, drained: 0 };
-    // Pushes come in runs, so that the queue grows past where it compacts itself.
+    // Pushes come in bursts, so that the queue grows beyond its compaction threshold.
     const step = fc.oneof(
       { weight: 8, arbitrary: fc.record({ push: fc.nat(700) }) },
       { weight: 8, arbitrary: fc.record({ shift: fc.nat(700) }) },

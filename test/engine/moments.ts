@@ -1,4 +1,4 @@
-/** What a sample looks like. */
+/** Summary statistics of a sample. */
 export interface Moments {
   readonly mean: number;
   readonly sd: number;
@@ -20,13 +20,13 @@ export function draw(count: number, next: () => number): Float64Array {
   return Float64Array.from({ length: count }, next);
 }
 
-/** The values below which those shares of the sample lie. */
+/** Returns, for each share, the value below which that share of the sample lies. */
 export function quantiles(values: ArrayLike<number>, shares: readonly number[]): number[] {
   const sorted = Float64Array.from(values).sort();
   return shares.map((share) => sorted[Math.floor(share * sorted.length)]!);
 }
 
-/** Pearson's correlation of two samples of one length. */
+/** Pearson's correlation of two samples of equal length. */
 export function correlation(a: ArrayLike<number>, b: ArrayLike<number>): number {
   const [of, with_] = [moments(a), moments(b)];
   let sum = 0;

@@ -10,7 +10,7 @@ const step = fc.oneof(
   { weight: 1, arbitrary: fc.constant('clear' as const) },
 );
 
-test.each(SEEDS)('a queue of pairs is a list whose first leaves first (seed %i)', (seed) => {
+test.each(SEEDS)('NumberPairs behaves like an array of pairs under random operations (seed %i)', (seed) => {
   const seen = { shifted: 0, set: 0, cleared: 0 };
   fc.assert(
     fc.property(fc.array(step, { maxLength: 40, size: 'max' }), (steps) => {

@@ -9,7 +9,7 @@ const DECLARED = {
 } as const;
 
 describe('options', () => {
-  it('become values with defaults, without units, and with the unit in the name', () => {
+  it('are parsed into plain values, with defaults applied and the unit added to the name', () => {
     const values = optionValues(DECLARED, { size: '2KiB' });
     // The types follow from the declaration.
     const [intervalUs, bytes, clients]: [number, number, number | undefined] = [
@@ -27,7 +27,7 @@ describe('options', () => {
     [{ size: '1B', 'poll-intervall': '1s' }, 'poll-intervall', /one of poll-interval, /],
     [{ size: '1B', mix: { put: 0 } }, 'mix', /at least one weight above 0/],
     [{ size: '1B', mix: { del: 1 } }, 'mix.del', /one of put, get/],
-  ])('%j is refused at %s', (written, path, expected) => {
+  ])('%j is rejected with an error at %s', (written, path, expected) => {
     const [problem, ...others] = optionProblems(DECLARED, written);
     expect([problem?.path.join('.'), others]).toEqual([path, []]);
     expect(problem?.expected).toMatch(expected);
@@ -43,14 +43,14 @@ describe('options', () => {
     ]);
   });
 
-  it('have a default that is a map as a scenario writes it', () => {
+  it('are described with a map default in scenario syntax', () => {
     const [users] = describeOptions({ users: { type: 'map', of: {}, default: {}, help: 'who calls' } });
     expect(users!.default).toBe('default {}');
   });
 });
 
-describe('the declaration of a plug-in', () => {
-  it('is sound, or the first mistake in it is told', () => {
+describe('the option declarations of a plug-in', () => {
+  it('are accepted if valid, and rejected with a specific error otherwise', () => {
     expect(declarationProblem(DECLARED)).toBeUndefined();
     for (const [declared, problem] of [
       [{ period: 'how long' }, /option period: expected a declaration such as/],

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { all, type Process, Simulator, sleep, spawn, wait } from '../../src/engine/index.js';
 
 describe('a process', () => {
-  test('runs at once up to its first wait, then on when that is over', () => {
+  test('runs synchronously until its first wait and resumes when the wait ends', () => {
     const simulator = new Simulator(1);
     const log: string[] = [];
     spawn(
@@ -21,7 +21,7 @@ describe('a process', () => {
     expect(log).toEqual(['start 0', 'spawned', 'slept 50', 'got 42 57', 'result 57']);
   });
 
-  test('goes on at once when the answer is there, however often', () => {
+  test('completes 100,000 synchronous waits without overflowing the stack', () => {
     let sum = 0;
     spawn(
       (function* () {
@@ -31,7 +31,7 @@ describe('a process', () => {
     expect(sum).toBe(100_000);
   });
 
-  test('may wait for another', () => {
+  test('can wait for the result of another process', () => {
     const simulator = new Simulator(1);
     function* inner(): Process<number> {
       yield* sleep(simulator, 5);
@@ -49,8 +49,8 @@ describe('a process', () => {
   });
 });
 
-describe('all', () => {
-  test('runs side by side and gives results in the order given', () => {
+describe('all()', () => {
+  test('runs processes concurrently and returns their results in input order', () => {
     const simulator = new Simulator(1);
     function* sleeper(delayUs: number): Process<string> {
       yield* sleep(simulator, delayUs);
@@ -64,7 +64,7 @@ describe('all', () => {
     expect(got).toEqual({ results: ['30', '10', '20'], at: 30 });
   });
 
-  test('of none, and of those that never wait, is done at once', () => {
+  test('finishes immediately if the list is empty or no process has to wait', () => {
     const got: unknown[] = [];
     spawn(all([]), (results) => got.push(results));
     const done = (value: number): Process<number> => wait((answer) => answer(value));

@@ -2,14 +2,14 @@ import { describe, expect, test } from 'vitest';
 import { Cpu, Simulator } from '../../src/engine/index.js';
 import { RunQueue } from '../../src/engine/run-queue.js';
 
-/** A run queue, and what has been done of its work. */
+/** Creates a run queue with functions that add tasks and run them. */
 function work() {
   const done: string[] = [];
   const queue = new RunQueue(2);
   const note = (name: string): void => void done.push(name);
   const add = (name: string, leftUs = 10): void => queue.push(queue.task(leftUs, note, name));
   const addNext = (name: string): void => queue.pushNext(2, queue.task(10, note, name));
-  /** Takes everything there is and does it. */
+  /** Runs all queued tasks and returns their names in the order in which they finished. */
   const doAll = (): string[] => {
     for (let task = queue.take(); task !== undefined; task = queue.take()) {
       queue.finish(task, 7);
@@ -20,15 +20,15 @@ function work() {
   return { queue, add, addNext, doAll };
 }
 
-describe('the work of one program', () => {
-  test('is done in order, after what is woken next, the latest first', () => {
+describe('a run queue', () => {
+  test('runs pushNext tasks newest first, then the other tasks in FIFO order', () => {
     const { add, addNext, doAll } = work();
     for (const name of ['a', 'b']) add(name);
     for (const name of ['first', 'second', 'third']) addNext(name);
     expect(doAll()).toEqual(['third', 'second', 'a', 'b', 'first', 'idle']);
   });
 
-  test('an interrupted piece goes on first, one that has had its time goes last', () => {
+  test('puts an interrupted task back at the front, unless the task has used up its time slice', () => {
     const { queue, add, doAll } = work();
     for (const name of ['interrupted', 'long', 'c']) add(name, 20_000);
     const [interrupted, long] = [queue.take()!, queue.take()!];
@@ -37,7 +37,7 @@ describe('the work of one program', () => {
     expect(doAll()).toEqual(['interrupted', 'c', 'long', 'idle']);
   });
 
-  test('is held while the program is paused, even a piece that is done, and discarded when it is killed', () => {
+  test('holds even finished tasks while paused, and discards tasks when killed', () => {
     const { queue, add } = work();
     for (const name of ['a', 'b']) add(name);
     const task = queue.take()!;
@@ -51,7 +51,7 @@ describe('the work of one program', () => {
     expect([queue.putBack(task), queue.ready, queue.take()]).toEqual([false, false, undefined]);
   });
 
-  test('is charged to the program by the thread', () => {
+  test('divides CPU time by the number of threads when charging its scheduling account', () => {
     const { queue, add } = work();
     for (const name of ['a', 'b', 'c']) add(name);
     queue.charge(100, 2);
@@ -59,7 +59,7 @@ describe('the work of one program', () => {
   });
 });
 
-test('cores need no more than run queues: they share themselves between them', () => {
+test('a CPU alternates between run queues that are used without a Program', () => {
   const simulator = new Simulator(1);
   const cpu = new Cpu(simulator, 1);
   const done: [string, number][] = [];

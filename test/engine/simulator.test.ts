@@ -17,8 +17,8 @@ const actions = fc.array(
   { minLength: 1, maxLength: 300, size: 'max' },
 );
 
-describe('events', () => {
-  test.each(SEEDS)('run as in a sorted list, with cancelled ones left out (seed %i)', (seed) => {
+describe('simulator events', () => {
+  test.each(SEEDS)('run in time order unless they are cancelled (seed %i)', (seed) => {
     const seen = { cancelled: 0, refused: 0, nested: 0 };
     fc.assert(
       fc.property(actions, fc.nat(40), (script, burst) => {
@@ -26,7 +26,7 @@ describe('events', () => {
         let model: { timeUs: number; name: number }[] = [];
         const timers: { timer: Timer; name: number }[] = [];
         let place = 0;
-        // Each event acts on, so that slots are taken again while others wait.
+        // Each event performs further actions, so that slots are reused while other events are pending.
         const act = (): void => {
           for (let i = 0; i <= burst && place < script.length; i++) {
             const action = script[place]!;
@@ -79,7 +79,7 @@ describe('events', () => {
   });
 
   test.each([-1, 0.5, Number.NaN, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY])(
-    'in %d µs cannot be scheduled',
+    'cannot be scheduled with a delay of %d µs',
     (delayUs) => {
       const simulator = new Simulator(1);
       expect(() => simulator.schedule(delayUs, () => {}, undefined)).toThrow(InvariantError);
@@ -87,7 +87,7 @@ describe('events', () => {
     },
   );
 
-  test('in the past cannot be scheduled', () => {
+  test('cannot be scheduled in the past', () => {
     const simulator = new Simulator(1);
     simulator.schedule(10, () => {}, undefined);
     simulator.run();
@@ -99,8 +99,8 @@ describe('events', () => {
   });
 });
 
-describe('run', () => {
-  test('until a time runs what lies on it and sets the clock there', () => {
+describe('Simulator.run', () => {
+  test('runs events up to and including the given time, and advances the clock to that time', () => {
     const simulator = new Simulator(1);
     const ran: number[] = [];
     for (const at of [3, 10, 11]) simulator.schedule(at, (value: number) => void ran.push(value), at);
@@ -110,7 +110,7 @@ describe('run', () => {
     expect([ran, simulator.nowUs]).toEqual([[3, 10, 11], 10_000]);
   });
 
-  test('stops after the event that says so, and goes on later', () => {
+  test('returns after an event calls stop(), and continues on the next call', () => {
     const simulator = new Simulator(1);
     const ran: number[] = [];
     const act = (value: number): void => {
@@ -126,7 +126,7 @@ describe('run', () => {
 });
 
 describe('timers', () => {
-  test('are cancelled once, before they run', () => {
+  test('a timer can be cancelled only once, and only before it fires', () => {
     const simulator = new Simulator(1);
     const ran: string[] = [];
     const timer = simulator.startTimer(5, (name: string) => void ran.push(name), 'timer');
@@ -139,7 +139,7 @@ describe('timers', () => {
     expect(ran).toEqual(['late']);
   });
 
-  test('an old handle never cancels what has taken its slot since, timer or event', () => {
+  test('a stale handle does not cancel a timer or event that has reused its slot', () => {
     const simulator = new Simulator(1);
     const ran: string[] = [];
     const note = (name: string): void => void ran.push(name);
@@ -155,7 +155,7 @@ describe('timers', () => {
     expect(ran).toEqual(['first', 'event', 'second']);
   });
 
-  test('cancelled by the thousand leave no trace', () => {
+  test('cancelling thousands of timers does not affect the remaining timers', () => {
     const simulator = new Simulator(1);
     const ran: number[] = [];
     const timers = Array.from({ length: 10_000 }, (_, i) =>

@@ -5,8 +5,8 @@ import { correlation, draw, moments } from './moments.js';
 
 const COUNT = 100_000;
 
-describe('streams', () => {
-  test('of the same seed and name repeat, whoever else draws', () => {
+describe('random streams', () => {
+  test('produce the same values for the same seed and name, regardless of draws from other streams', () => {
     const alone = draw(50, () => 0);
     const a = new Streams('7').stream('network/m1/egress');
     for (let i = 0; i < 50; i++) alone[i] = a.uniform();
@@ -20,17 +20,17 @@ describe('streams', () => {
     expect(amongOthers).toEqual(alone);
   });
 
-  test('of one name are one stream', () => {
+  test('are created only once per name', () => {
     const streams = new Streams('7');
     expect(streams.stream('a')).toBe(streams.stream('a'));
   });
 
   test.each([
-    ['near names', ['1', 'm1'], ['1', 'm2']],
-    ['near seeds', ['1', 'm1'], ['2', 'm1']],
+    ['similar names', ['1', 'm1'], ['1', 'm2']],
+    ['consecutive seeds', ['1', 'm1'], ['2', 'm1']],
     ['digits moved from seed to name', ['11', '1'], ['1', '11']],
     ['long names with one letter changed', ['1', `${'a'.repeat(60)}b`], ['1', `${'a'.repeat(60)}c`]],
-  ])('of %s are unrelated', (_, [seedA, nameA], [seedB, nameB]) => {
+  ])('are uncorrelated for %s', (_, [seedA, nameA], [seedB, nameB]) => {
     const a = new Streams(seedA!).stream(nameA!);
     const b = new Streams(seedB!).stream(nameB!);
     const [first, second] = [draw(20_000, () => a.uniform()), draw(20_000, () => b.uniform())];
@@ -39,7 +39,7 @@ describe('streams', () => {
     expect(Math.abs(correlation(first.subarray(1), second.subarray(0, -1)))).toBeLessThan(5 / Math.sqrt(20_000));
   });
 
-  test('first draws over many near seeds are uniform', () => {
+  test('have uniformly distributed first values across consecutive seeds', () => {
     const first = draw(5000, () => 0).map((_, seed) => new Streams(String(seed)).stream('x').uniform());
     const { mean, sd, meanError } = moments(first);
     expect(Math.abs(mean - 0.5)).toBeLessThan(5 * meanError);
@@ -48,10 +48,10 @@ describe('streams', () => {
   });
 });
 
-describe.each(SEEDS)('draws with seed %i', (seed) => {
+describe.each(SEEDS)('a random stream with seed %i', (seed) => {
   const stream = (name: string) => new Streams(String(seed)).stream(name);
 
-  test('uniform: moments, bounds and 53 bits', () => {
+  test('uniform() is uniform on [0, 1) with 53 bits of precision', () => {
     const s = stream('uniform');
     const values = draw(COUNT, () => s.uniform());
     const { mean, sd, meanError } = moments(values);
@@ -65,7 +65,7 @@ describe.each(SEEDS)('draws with seed %i', (seed) => {
     expect(Math.abs(correlation(values.subarray(1), values.subarray(0, -1)))).toBeLessThan(5 / Math.sqrt(COUNT));
   });
 
-  test('exponential: mean, deviation and tail', () => {
+  test('exponential() has the expected mean, standard deviation and tail', () => {
     const s = stream('exponential');
     const values = draw(COUNT, () => s.exponential());
     const { mean, sd, meanError } = moments(values);
@@ -76,7 +76,7 @@ describe.each(SEEDS)('draws with seed %i', (seed) => {
     expect(Math.min(...values)).toBeGreaterThanOrEqual(0);
   });
 
-  test('normal: mean, deviation, skew, tails, independence of neighbours', () => {
+  test('normal() returns uncorrelated values with the expected moments and tails', () => {
     const s = stream('normal');
     const values = draw(COUNT, () => s.normal());
     const { mean, sd, meanError } = moments(values);
@@ -88,7 +88,7 @@ describe.each(SEEDS)('draws with seed %i', (seed) => {
     expect(Math.abs(correlation(values.subarray(1), values.subarray(0, -1)))).toBeLessThan(5 / Math.sqrt(COUNT));
   });
 
-  test('below, pickFrom, shuffled: every outcome equally often', () => {
+  test('below() and shuffled() are unbiased, and pickFrom() can return every item', () => {
     const s = stream('discrete');
     const counts = [0, 0, 0];
     const orders = new Map<string, number>();
@@ -104,7 +104,7 @@ describe.each(SEEDS)('draws with seed %i', (seed) => {
     expect(picked).toEqual(new Set(['x', 'y']));
   });
 
-  test('chance: as often as it says, and no draw for a certainty', () => {
+  test('chance() is true with the given probability, and draws no number for 0 or 1', () => {
     const s = stream('chance');
     let hits = 0;
     for (let i = 0; i < COUNT; i++) if (s.chance(0.03)) hits++;
@@ -115,6 +115,6 @@ describe.each(SEEDS)('draws with seed %i', (seed) => {
   });
 });
 
-test('below needs something to draw from', () => {
+test('below(0) on a random stream throws an InvariantError', () => {
   expect(() => new Streams('1').stream('x').below(0)).toThrow(InvariantError);
 });
