@@ -9,8 +9,8 @@ import { expectVerdict, falseClaims } from '../explain/verdict/claims.js';
 import { recorded } from '../page/recorded.js';
 
 /*
- * Whole runs, byte for byte: what each shipped scenario gives with its own seed. After a change that is meant to change
- * results: npm run generate, and say in the commit why they moved.
+ * Compares the result of each built-in scenario, run with its own seed, byte for byte with its golden file.
+ * If a change is meant to alter results, run `npm run generate` and explain the differences in the commit message.
  */
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
@@ -19,23 +19,23 @@ const names = readdirSync(`${ROOT}scenarios`)
   .map((file) => file.slice(0, -'.yaml'.length))
   .sort();
 
-/** The same run, with nobody who watches it. */
+/** Runs the scenario without observers. */
 function unwatched(name: string): RunResult {
   const parsed = parseScenario(readFileSync(`${ROOT}scenarios/${name}.yaml`), `${name}.yaml`, { sweep: 'ignored' });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.errors));
   return runScenario(parsed.scenario, { replication: 0, document: parsed.document, version: 'golden' }).result;
 }
 
-/** The playground, which watches these runs, also measures the breakdown of every start-up. */
+/** The playground, which observes these runs, also measures the breakdown of every start-up. */
 const BREAKDOWN = /^(breakdown_|sequential_requests$)/;
 
-/** All but the manifest, which holds the scenario itself, and the breakdown. */
+/** Serialises a result without the breakdown and without the manifest, which contains the scenario itself. */
 function asText({ manifest: _manifest, ...result }: RunResult): string {
   const metrics = Object.entries(result.metrics).filter(([name]) => !BREAKDOWN.test(name));
   return recordPerLine({ ...result, metrics: Object.fromEntries(metrics) });
 }
 
-/** What it should answer, and a part of the reason, for some of the scenarios that ship. */
+/** The expected summary, and part of the expected reason, for some of the built-in scenarios. */
 const EXPECTED_VERDICTS = new Map<string, readonly [answer: string | RegExp, reason: string]>([
   ['leader-crash', [/^The control plane is up after \d+ s\.$/, 'was elected at']],
   ['hello', ['A request takes 46 ms.', '32 ms through the leader, 53 ms through a follower.']],
@@ -47,16 +47,16 @@ const EXPECTED_VERDICTS = new Map<string, readonly [answer: string | RegExp, rea
   ['kubernetes-defragment', [/^No (controller manager|scheduler).* for [\d.]+ s\.$/, 'could not renew']],
 ]);
 
-/** Runs that take several seconds are not repeated, except for one of a Kubernetes cluster. */
+/** Runs that take several seconds are not repeated, except for one Kubernetes scenario. */
 function isRepeated(name: string, events: number): boolean {
   return name.startsWith('kubernetes-') ? name === 'kubernetes-restart' : events < 1_000_000;
 }
 
-/** These show in `npm test` that results are deterministic. The others are long tests. */
+/** These scenarios check determinism in `npm test`. The others run only with the long tests. */
 const SHORT = /^(hello|leader-crash|balancer-)/;
 
-describe.each(names)('%s', (name) => {
-  it('gives what it gave, watched or not, and its verdict says nothing false', {
+describe.each(names)('the scenario %s', (name) => {
+  it('matches its golden file and has a correct verdict', {
     tags: SHORT.test(name) ? [] : ['long'],
   }, async () => {
     const run = recorded(readFileSync(`${ROOT}scenarios/${name}.yaml`, 'utf8'));
@@ -68,6 +68,6 @@ describe.each(names)('%s', (name) => {
   });
 });
 
-it('the expected verdicts are of scenarios that ship', () => {
+it('every expected verdict belongs to a built-in scenario', () => {
   expect(names).toEqual(expect.arrayContaining([...EXPECTED_VERDICTS.keys()]));
 });

@@ -4,13 +4,13 @@ import { execFileSync } from '../processes.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 
-it('the check of the build for other systems passes on this one', () => {
+it('the cross-platform build check passes on the current platform', () => {
   const printed = execFileSync(process.execPath, [`${ROOT}scripts/check-build.mjs`], { encoding: 'utf8' });
   expect(printed).toContain('gives the bytes');
 });
 
 describe('two processes', () => {
-  it('print the same bytes', () => {
+  it('print identical output for the same scenario', () => {
     const print = () =>
       execFileSync(process.execPath, [`${ROOT}dist/main.js`, 'run', 'hello', '--format', 'json'], {
         encoding: 'utf8',
