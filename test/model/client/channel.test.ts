@@ -5,7 +5,7 @@ import { countingWrites } from '../network/writes.js';
 
 const SECOND_US = 1_000_000;
 
-/** One client of one endpoint, and when it tried to connect there: seen by whether its calls are answered. */
+/** Measures how long a new client takes to connect to a single member. */
 function dialTimeUs(client: Record<string, unknown>, cluster: Record<string, unknown> = {}): number {
   const test = TestCluster.settled({ members: 1, delay: '10ms', client, cluster });
   const startUs = test.nowUs;
@@ -18,24 +18,24 @@ function dialTimeUs(client: Record<string, unknown>, cluster: Record<string, unk
 }
 
 describe('a dial', () => {
-  test('takes two round trips: one for TCP, one for the settings of HTTP/2', () => {
+  test('takes two round trips: one for TCP and one for the HTTP/2 settings', () => {
     expect(dialTimeUs({})).toBe(20_000);
   });
 
   test.each([
     ['1.3', 3],
     ['1.2', 4],
-  ])('and with TLS %s %i of them', (tls, roundTrips) => {
-    // Both sides work on the handshake, but the member's cores take no time here.
+  ])('with TLS %s takes %i round trips', (tls, roundTrips) => {
+    // The handshake costs CPU time on both sides, but the member's CPU time is zero in this test.
     expect(dialTimeUs({}, { tls })).toBe(roundTrips * 10_000 + 2_600);
   });
 
-  test('also takes the client’s CPU time', () => {
+  test('includes the CPU time that the client spends connecting', () => {
     expect(dialTimeUs({ 'connect-cpu': '3ms' })).toBe(23_000);
   });
 });
 
-/** Lets a client of one endpoint dial while nobody listens there. @returns when the member was reached, from start to start */
+/** Lets a client dial a member that is down. Returns the start time of each attempt, relative to the first. */
 function attemptsUs(seed: number | string, forUs: number): number[] {
   const cluster = TestCluster.settled({ seed, members: 3 });
   const { network } = cluster.cluster;
@@ -56,32 +56,32 @@ function attemptsUs(seed: number | string, forUs: number): number[] {
   return times;
 }
 
-describe.each(SEEDS)('a subconnection whose endpoint refuses (seed %i)', (seed) => {
-  test('is dialled again after 1 s, then after 1.6 times as long each time, up to 2 min, with 20 % jitter', () => {
+describe.each(SEEDS)('a subconnection whose endpoint refuses connections (seed %i)', (seed) => {
+  test('backs off from 1 s to 2 min, with a factor of 1.6 and 20 % jitter', () => {
     const times = attemptsUs(seed, 1200 * SECOND_US);
     const waits = times.slice(1).map((time, i) => (time - times[i]!) / SECOND_US);
     expect(waits.length).toBeGreaterThan(12);
-    // The first is not drawn.
+    // The first back-off has no jitter.
     expect(Math.abs(waits[0]! - 1)).toBeLessThan(0.003);
     waits.forEach((wait, i) => {
       const mean = Math.min(120, 1.6 ** i);
       expect(wait).toBeGreaterThan(0.79 * mean);
       expect(wait).toBeLessThan(1.21 * mean);
     });
-    // Sometimes: the draws differ.
+    // Check that jitter was applied at all: the last back-offs must differ.
     expect(new Set(waits.slice(-3).map((wait) => wait.toFixed(2))).size).toBeGreaterThan(1);
   });
 });
 
-describe('a member that dies', () => {
-  test('ends its calls with Unavailable; reads are tried again elsewhere, writes are not', () => {
+describe('when a member crashes', () => {
+  test('in-flight reads are retried on another member, but in-flight writes fail with Unavailable', () => {
     const cluster = TestCluster.settled({ delay: '20ms', balancer: 'round-robin' });
     const client = cluster.client();
     cluster.runFor(100_000);
     const reads = [0, 1, 2].map(() => cluster.send(client, get('a')));
     const writes = [0, 1, 2].map((i) => cluster.send(client, put(`k${i}`)));
     cluster.runFor(1000);
-    // A follower, so that the others answer at once.
+    // Crash a follower, so that the other members can respond without an election.
     cluster.inject('crash', cluster.member('m3'));
     cluster.runFor(SECOND_US);
     expect(reads.map(({ outcome }) => outcome?.kind)).toEqual(['range', 'range', 'range']);
@@ -90,7 +90,7 @@ describe('a member that dies', () => {
     expect(failed[0]!.outcome).toMatchObject({ code: 'Unavailable', text: 'transport is closing' });
   });
 
-  test('causes no retry of a Txn, even one that only reads, or of a RangeStream, but one of a lease grant', () => {
+  test('a lease grant is retried, but a read-only Txn and a RangeStream are not', () => {
     const cluster = TestCluster.settled({ delay: '20ms', version: '3.7' });
     const client = cluster.client();
     cluster.runFor(100_000);
@@ -106,7 +106,7 @@ describe('a member that dies', () => {
     expect(grants.map(({ outcome }) => outcome?.kind)).toEqual(['lease', 'lease', 'lease']);
   });
 
-  test('is used again after it has returned', () => {
+  test('the client uses the member again after it restarts', () => {
     const cluster = TestCluster.settled();
     const client = cluster.client();
     cluster.runFor(SECOND_US);
@@ -120,7 +120,7 @@ describe('a member that dies', () => {
 });
 
 describe('while no member can be reached', () => {
-  test('calls wait until one is reachable, and then succeed', () => {
+  test('calls wait, and succeed once the members are back', () => {
     const cluster = TestCluster.settled();
     const client = cluster.client();
     for (const member of cluster.members) member.crash();
@@ -135,7 +135,7 @@ describe('while no member can be reached', () => {
     expect(read.outcome?.kind).toBe('range');
   });
 
-  test('calls wait up to their deadline', () => {
+  test('a call fails with DeadlineExceeded at its deadline', () => {
     const cluster = TestCluster.settled();
     const client = cluster.client();
     for (const member of cluster.members) member.crash();
@@ -147,7 +147,7 @@ describe('while no member can be reached', () => {
 });
 
 describe('deadlines', () => {
-  test('the deadline of a call overrides the client’s; a call without any waits', () => {
+  test('a per-call timeout overrides the client default, and a timeout of 0 disables the deadline', () => {
     const cluster = TestCluster.settled({ client: { 'request-timeout': '2s' } });
     const client = cluster.client('m1');
     cluster.inject('pause', cluster.member('m1'));
@@ -160,7 +160,7 @@ describe('deadlines', () => {
     expect(calls.map(({ endUs, startUs }) => (endUs < 0 ? -1 : endUs - startUs))).toEqual([2 * SECOND_US, 500_000, -1]);
   });
 
-  test('a deadline covers all retries of a call, and the caller gets one answer', () => {
+  test('one deadline covers all retries of a call, and the caller gets a single result', () => {
     const cluster = TestCluster.settled();
     const client = cluster.client('m1');
     for (const name of ['m2', 'm3']) cluster.inject('crash', cluster.member(name));
@@ -168,7 +168,7 @@ describe('deadlines', () => {
     const read = cluster.call(client, get('a'), 20 * SECOND_US);
     expect(read.outcome).toMatchObject({ code: 'DeadlineExceeded' });
     expect(cluster.operations.length).toBe(before + 1);
-    // Each of its attempts at the member took 7 s.
+    // Each attempt took 7 s at the member.
     expect(cluster.member('m1').metrics.received.of('range').value).toBe(3);
   });
 });
@@ -179,7 +179,7 @@ describe('keepalive', () => {
   test('detects a member whose packets no longer arrive', () => {
     const cluster = TestCluster.settled({ client });
     const etcd = cluster.client('m3');
-    // A stream, since a connection without one is not asked after.
+    // Open a watch, because a connection without a stream is not pinged.
     etcd.watch({ key: 'a' }, { events: () => {} });
     cluster.runFor(1000);
     const call = cluster.send(etcd, get('a'));
@@ -189,17 +189,17 @@ describe('keepalive', () => {
     const held = cluster.send(etcd, put('a'));
     cluster.runFor(40 * SECOND_US);
     expect(held.outcome).toMatchObject({ code: 'Unavailable', text: 'transport is closing' });
-    // The keepalive timeout is TCP's user timeout as well, so nobody has to wait for the next ping.
+    // The keepalive timeout is also the TCP user timeout, so the call fails without waiting for the next ping.
     expect((held.endUs - held.startUs) / SECOND_US).toBeCloseTo(5, 0);
   });
 
-  test('detects a stopped member, although its kernel still answers', () => {
+  test('detects a paused member even though its kernel still acknowledges packets', () => {
     const cluster = TestCluster.settled({ client, balancer: 'round-robin' });
     const etcd = cluster.client();
     const resume = cluster.inject('pause', cluster.member('m3'));
     const calls = [0, 1, 2].map(() => cluster.send(etcd, { kind: 'status' }));
     cluster.runFor(40 * SECOND_US);
-    // The stopped one's call was moved on to another, and none is sent there since: its connection cannot come up.
+    // The call to the paused member was retried elsewhere. No further calls go there, because reconnecting fails.
     expect(calls.map(({ outcome }) => outcome?.kind)).toEqual(['status', 'status', 'status']);
     const before = cluster.nowUs;
     for (let i = 0; i < 6; i++) cluster.call(etcd, { kind: 'status' });
@@ -210,7 +210,7 @@ describe('keepalive', () => {
     expect(cluster.member('m3').metrics.received.of('status').value).toBeGreaterThan(1);
   });
 
-  test('without keepalive, a client waits for ever', () => {
+  test('when disabled, leaves a call to a paused member waiting indefinitely', () => {
     const cluster = TestCluster.settled();
     const etcd = cluster.client('m3');
     cluster.inject('pause', cluster.member('m3'));
@@ -219,7 +219,7 @@ describe('keepalive', () => {
     expect(held.outcome).toBeUndefined();
   });
 
-  test('sends no pings without calls or streams, and pings at once when there is one again', () => {
+  test('sends no pings on an idle connection, and pings as soon as a call starts', () => {
     const cluster = TestCluster.settled({ client });
     const etcd = cluster.client('m3');
     const { network } = cluster.cluster;
@@ -235,7 +235,7 @@ describe('keepalive', () => {
   });
 });
 
-test('a closed client ends all waiting calls, and accepts no more', () => {
+test('closing a client fails its pending calls and rejects new ones', () => {
   const cluster = TestCluster.settled();
   const client = cluster.client('m1');
   cluster.inject('pause', cluster.member('m1'));

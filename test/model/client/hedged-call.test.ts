@@ -4,7 +4,7 @@ import { get, put, TestCluster } from '../etcd/cluster-fixture.js';
 
 const DELAY_US = 50_000;
 
-/** A client that picks m3 for everything, and records what it hears of its calls. */
+/** Creates a client whose policy always picks m3 and records how each call ends. */
 function pinnedToM3(hedging: object = {}) {
   const cluster = TestCluster.settled({ members: 3, delay: '1ms', client: { hedging: { delay: '50ms', ...hedging } } });
   const ends: CallEnd[] = [];
@@ -23,7 +23,7 @@ function pinnedToM3(hedging: object = {}) {
   cluster.runFor(100_000);
   picks = 0;
   ends.length = 0;
-  /** @returns how long the request took, and who answered */
+  /** @returns how long the request took, and which member responded */
   const ask = (request = get('k') as Parameters<typeof client.request>[0], timeoutUs = 1_000_000) => {
     const startUs = cluster.nowUs;
     const answers: { tookUs: number; from: string }[] = [];
@@ -38,7 +38,7 @@ function pinnedToM3(hedging: object = {}) {
     );
     cluster.runFor(2 * timeoutUs);
     expect(answers).toHaveLength(1);
-    // Balancers count their calls in flight.
+    // Every pick must be reported as ended, because balancers count their calls in flight.
     expect(ends).toHaveLength(picks);
     return { ...answers[0]!, copies: picks };
   };
@@ -64,13 +64,13 @@ describe('a hedged read', () => {
     expect(ask()).toEqual({ from: 'DeadlineExceeded', tookUs: 1_000_000, copies: attempts });
   });
 
-  test('sends no copy after its deadline', () => {
+  test('is not sent again after its deadline', () => {
     const { cluster, ask } = pinnedToM3();
     cluster.inject('pause', cluster.member('m3'));
     expect(ask(get('k'), 40_000)).toMatchObject({ from: 'DeadlineExceeded', copies: 1 });
   });
 
-  test('does not wait for the delay after Unavailable', () => {
+  test('skips the hedging delay after an Unavailable error', () => {
     const { cluster, ask } = pinnedToM3();
     cluster.inject('pause', cluster.member('m3'));
     cluster.cluster.simulator.schedule(5000, () => cluster.member('m3').crash(), undefined);
@@ -85,11 +85,11 @@ test('a write is never hedged', () => {
   expect(ask(put('k'))).toMatchObject({ from: 'DeadlineExceeded', copies: 1 });
 });
 
-/** These keep a connection to one member only, or need a forecaster. */
+/** These policies connect to only one member, or need a forecaster. */
 const WITHOUT_SECOND_MEMBER = ['grpc-1.0', 'grpc-1.7', 'pick-first', 'service', 'fixed', 'pick-leader-forecast'];
 
 test.each(balancers.map(({ name }) => name).filter((name) => !WITHOUT_SECOND_MEMBER.includes(name)))(
-  'with %s, no read waits for a follower that hangs',
+  'with %s, hedged reads succeed promptly while a follower hangs',
   (name) => {
     const cluster = TestCluster.settled({ members: 3, delay: '1ms', client: { hedging: { delay: '50ms' } } });
     const client = cluster.client({ name, options: {} });

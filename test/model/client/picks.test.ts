@@ -10,7 +10,7 @@ function memberOf(outcome: Outcome | undefined): string | undefined {
   return outcome !== undefined && 'header' in outcome ? outcome.header.member : undefined;
 }
 
-/** Who answers one status request after another. */
+/** Sends `count` status requests one after another, and returns the member that responded to each. */
 function answerers(cluster: TestCluster, client: EtcdClient, count: number): (string | undefined)[] {
   return Array.from({ length: count }, () => memberOf(cluster.call(client, { kind: 'status' }).outcome));
 }
@@ -25,14 +25,14 @@ describe('round robin', () => {
     names.forEach((name, i) => {
       expect(name).toBe(names[i % members]);
     });
-    // In the endpoints' order, begun somewhere.
+    // The calls follow the order of the endpoints, from an arbitrary starting point.
     const order = names.slice(0, members).map((name) => Number(name!.slice(1)) - 1);
     order.forEach((place, i) => {
       expect(place).toBe((order[0]! + i) % members);
     });
   });
 
-  test('ignores who leads and what the call is', () => {
+  test('spreads reads and writes alike over the leader and the followers', () => {
     const cluster = TestCluster.settled();
     const client = cluster.client();
     cluster.runFor(SECOND_US);
@@ -41,7 +41,7 @@ describe('round robin', () => {
   });
 
   test.each(SEEDS)(
-    'starts at the first of three members more often than at the others: 0.59, 0.20, 0.20 in 3.4.23 (seed %i)',
+    'starts at m1, m2 and m3 with probabilities 0.59, 0.20 and 0.20 in etcd 3.4.23 (seed %i)',
     (seed) => {
       const cluster = TestCluster.settled({
         seed,
@@ -77,18 +77,18 @@ describe('round robin', () => {
   });
 });
 
-describe('fixed', () => {
+describe('the fixed balancer', () => {
   test.each([
     ['m3', 'm3'],
     ['leader', 'm2'],
     ['follower', 'm1'],
     ['follower-2', 'm3'],
-  ])('to %s, with m2 leading, is %s', (to, expected) => {
+  ])('resolves the target %s to %s when m2 is the leader', (to, expected) => {
     const cluster = TestCluster.settled({}, 'm2');
     expect(new Set(answerers(cluster, cluster.client(to), 5))).toEqual(new Set([expected]));
   });
 
-  test('follows the leader within one poll of 5 s', () => {
+  test('follows a leader change within one 5 s poll interval', () => {
     const cluster = TestCluster.settled();
     const client = cluster.client('leader');
     cluster.leader!.transferLeadership(cluster.member('m3').id);
@@ -165,7 +165,7 @@ describe('pick leader', () => {
 });
 
 describe('a custom policy', () => {
-  /** Writes to the first ready endpoint, all else to the last. */
+  /** Sends writes to the first ready endpoint and all other calls to the last. */
   const ends: PickerPolicy = {
     name: 'ends',
     summary: 'writes to the first, all else to the last',
@@ -174,7 +174,7 @@ describe('a custom policy', () => {
     }),
   };
 
-  test('sees the kind of each call', () => {
+  test('can route reads and writes to different members', () => {
     const cluster = TestCluster.settled();
     const client = cluster.clientWith(ends);
     cluster.runFor(SECOND_US);
@@ -201,7 +201,7 @@ describe('a custom policy', () => {
     expect(sizes).toEqual([1, 2, 3, 2, 3]);
   });
 
-  test('can make calls wait, or refuse them', () => {
+  test('can queue or reject calls', () => {
     let open = false;
     const cluster = TestCluster.settled();
     const gate: PickerPolicy = {
@@ -228,7 +228,7 @@ describe('a custom policy', () => {
     expect(held.outcome?.kind).toBe('range');
   });
 
-  test('can drop writes, which are repeated only if they were certainly not sent', () => {
+  test('can drop writes, which are retried only if the error shows that they were never sent', () => {
     const dropping = (times: number, text: string): PickerPolicy => {
       let left = times;
       return {
@@ -251,18 +251,18 @@ describe('a custom policy', () => {
     for (const text of ['there is no address available', 'there is no connection available']) {
       const { outcome, tookUs } = put(4, text);
       expect(outcome?.kind).toBe('put');
-      // A wait of 25 ms, give or take a tenth, after every second attempt of three endpoints.
+      // With three endpoints, the client waits 25 ms ± 10 % after every second attempt.
       expect(tookUs).toBeGreaterThan(2 * 22_500);
       expect(tookUs).toBeLessThan(2 * 27_500 + 5000);
     }
     expect(put(1, 'transport is closing').outcome).toMatchObject({ kind: 'error', text: 'transport is closing' });
-    // A hundred attempts, and no more.
+    // The client gives up after 100 attempts.
     const { outcome, tookUs } = put(1000, 'there is no connection available');
     expect(outcome).toMatchObject({ kind: 'error', text: 'there is no connection available' });
     expect(Math.abs(tookUs / 49 / 25_000 - 1)).toBeLessThan(0.06);
   });
 
-  test('draws from its own streams: the picks depend on the seed alone', () => {
+  test('makes random picks that depend only on the seed', () => {
     const picks = (seed: number): string => {
       const cluster = TestCluster.settled({ seed });
       const anyone: PickerPolicy = {

@@ -21,7 +21,7 @@ const received = (result: ReturnType<typeof run>, kind: string) =>
   result.members.map(({ requests }) => requests[kind] ?? 0);
 
 describe('follow-leader', () => {
-  it('writes in three one-way delays, and asks each member once in 2 s, however many clients there are', () => {
+  it('completes writes in three one-way delays, and shares one poll every 2 s among all clients', () => {
     for (const proxy of [false, true]) {
       const workload = { kind: 'closed-loop', operations: 'put', clients: 10, count: 0 };
       const result = run({ workload, client: { balancer: 'follow-leader', proxy } });
@@ -31,14 +31,14 @@ describe('follow-leader', () => {
     }
   });
 
-  it('finds a new leader within a second of a transfer, where pick-leader waits for its poll', () => {
+  it('finds the new leader within 1 s of a transfer, whereas pick-leader waits for its next poll', () => {
     const faults = [{ at: '5500ms', action: 'move-leader', target: 'm2' }];
     const putsAtOldLeader = (balancer: string) => received(run({ faults, client: { balancer } }), 'put')[0]!;
     expect(putsAtOldLeader('follow-leader')).toBeLessThan(20 * 6.5);
     expect(putsAtOldLeader('pick-leader')).toBeGreaterThan(20 * 9.5);
   });
 
-  it('polls a single endpoint never', () => {
+  it('does not poll if there is only one endpoint', () => {
     const result = run({ client: { balancer: 'follow-leader', proxy: true, endpoints: ['m2'] } });
     expect(received(result, 'status')).toEqual([0, 0, 0]);
     expect(result.metrics['errors']!.value).toBe(0);
@@ -56,18 +56,20 @@ describe('nearest-healthy', () => {
     expect(received(run(zones), 'put')[0]).toBeGreaterThan(20 * 11);
   });
 
-  it('leaves a member whose disk is slow, and comes back', () => {
+  it('avoids a member while its disk is slow, and returns to it afterwards', () => {
     const faults = [{ at: '3s', action: 'slow-disk', target: 'm1', extra: '500ms', for: '4s' }];
     const [, ...others] = received(run({ ...zones, faults, stop: { after: '30s' } }), 'put');
     const awaySec = (others[0]! + others[1]!) / 20;
-    // The fault, as long again to recover, and up to one poll.
+    // The client stays away during the fault, for an equally long recovery, and for up to one poll interval.
     expect(awaySec).toBeGreaterThan(4);
     expect(awaySec).toBeLessThan(12);
   });
 });
 
 describe('client.proxy', () => {
-  /** The watch caches of an API server, whose leader hangs for the rest of the run. */
+  /**
+   * Counts the slow user calls of an API server with watch caches when the etcd leader hangs for the rest of the run.
+   */
   const hungLeader = (client: object) =>
     run({
       client,
@@ -77,14 +79,16 @@ describe('client.proxy', () => {
       stop: { after: '20s' },
     }).metrics['user_calls_over_1s']!.value;
 
-  it('moves the watches of a hung leader, which pick-leader leaves frozen', { tags: 'long' }, () => {
-    // follow-leader finds the hung member stalled within 2.5 s, and the probe makes six calls per second.
+  it('moves watches off a hung leader with follow-leader, but not with pick-leader', { tags: 'long' }, () => {
+    // follow-leader detects the hung member within 2.5 s, and the probe makes six calls per second.
     const moved = hungLeader({ balancer: 'follow-leader', proxy: true });
     expect(moved).toBeLessThanOrEqual(6 * 3);
     expect(hungLeader({ balancer: 'pick-leader', proxy: true })).toBeGreaterThan(3 * moved);
   });
 
-  /** A client that watches one key at each member, through a proxy, and a writer that bypasses it. */
+  /**
+   * Creates three clients that watch one key through a proxy, one at each member, and a writer that bypasses the proxy.
+   */
   function watched() {
     const test = TestCluster.settled({ delay: '1ms', client: { balancer: 'follow-leader', proxy: true } });
     const program = test.cluster.programs[0]!;
@@ -107,13 +111,13 @@ describe('client.proxy', () => {
     return { test, clients, seen, write };
   }
 
-  it('moves a watch from a hung follower, and loses or repeats no event, even when the follower wakes', () => {
+  it('moves a watch off a hung follower without losing or repeating events, even after the follower resumes', () => {
     const { test, seen, write } = watched();
     write(2);
     const resume = test.member('m3').disturb({ isPaused: true });
     write(2);
     expect(seen.map(({ length }) => length).sort()).toEqual([2, 4, 4]);
-    // The next regular poll comes within 2 s, and the trouble is confirmed a second later.
+    // The next regular poll comes within 2 s, and the hang is confirmed a second later.
     write(14);
     expect(seen.map(({ length }) => length)).toEqual([18, 18, 18]);
     resume();
@@ -122,7 +126,7 @@ describe('client.proxy', () => {
     expect(seen).toEqual([all, all, all]);
   });
 
-  it('leaves a quiet watch at a hung follower for 10 s, unless its client asks for progress', () => {
+  it('leaves an idle watch on a hung follower for 10 s, unless the client requests progress', () => {
     for (const asks of [false, true]) {
       const { test, clients, seen, write } = watched();
       test.runFor(11_000_000);
@@ -135,7 +139,7 @@ describe('client.proxy', () => {
     }
   });
 
-  it('has a read that waits at a hung leader repeated elsewhere, but not a write', () => {
+  it('retries a read that is stuck at a hung leader on another member, but does not retry a write', () => {
     const { test, clients } = watched();
     test.member('m1').disturb({ isPaused: true });
     const outcomes: string[] = [];
@@ -144,7 +148,7 @@ describe('client.proxy', () => {
     expect(outcomes).toEqual(['range']);
   });
 
-  it('ends the watches and calls of a client that closes, and no others', () => {
+  it('ends the watches and calls of a closed client without affecting other clients', () => {
     const { clients, seen, write } = watched();
     const outcomes: string[] = [];
     for (const client of clients) client.request(get('k'), (outcome) => outcomes.push(outcome.kind));
@@ -154,7 +158,7 @@ describe('client.proxy', () => {
     expect(seen.map(({ length }) => length)).toEqual([0, 2, 2]);
   });
 
-  it("spares an API server its clients' handshakes with far members", { tags: 'long' }, () => {
+  it('speeds up API server start-up by avoiding handshakes with distant members', { tags: 'long' }, () => {
     const servingSec = (proxy: boolean) =>
       run({ client: { proxy }, workload: { kind: 'kube-apiserver-init', version: '1.34' }, stop: { after: '6s' } })
         .metrics['serving']!.value;

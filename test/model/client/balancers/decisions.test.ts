@@ -56,15 +56,15 @@ const EVICTIONS = [
 const PREFERENCES: Record<string, Preference> = { 'follow-leader': 'leader', 'nearest-healthy': 'nearest' };
 const ROUND_MS = 500;
 
-/** A policy's shared state, and a function that tells it of an event. */
+/** A policy's shared state, and a function that passes an event to that state. */
 interface Subject {
   shared: unknown;
-  /** @returns whether the event calls for a poll */
+  /** @returns whether the event triggers a poll */
   tell(step: Step): boolean;
   eviction?(endpoint: string): Eviction;
 }
 
-/** The policies that judge fitness. The events go to their state, as its tracker would pass them on. */
+/** Sets up a policy that judges fitness. Events go directly to its state, as if the tracker had passed them on. */
 function judging(preference: Preference, endpoints: string[]): Subject {
   const state = new FitnessState(preference, endpoints);
   for (const endpoint of endpoints) state.connected(endpoint);
@@ -128,7 +128,7 @@ function judging(preference: Preference, endpoints: string[]): Subject {
   };
 }
 
-/** The policies that only poll. They run whole, on an env whose timer and Status calls the case controls. */
+/** Sets up a policy that only polls. The whole policy runs, and the test case controls its timer and Status calls. */
 function polling(policy: (typeof balancers)[number], env: PolicyEnv): Subject {
   const waiting = new Map<string, (outcome: unknown) => void>();
   let nextPoll = (): void => {};
@@ -188,7 +188,7 @@ function runCase({ policy: name, members, steps }: Case): void {
       const picker = policy.newPicker(ready as never, env, shared, memory);
       const wanted: string[] = [step[kind as keyof typeof CALLS]!].flat();
       if (wanted.length === 0) expect(picker.pick(call).kind, `${place}: ${kind}`).toBe('queue');
-      // Two rounds of the rotation give each of its members twice.
+      // Two full rotations pick each expected member twice.
       const picked = [...wanted, ...wanted].map(
         () => (picker.pick(call) as PickResult & { kind: 'complete' }).subconnection.endpoint,
       );
@@ -198,13 +198,13 @@ function runCase({ policy: name, members, steps }: Case): void {
 }
 
 describe.each(['pick-leader', 'writes-to-leader', 'follow-leader', 'nearest-healthy'])(
-  '%s decides as in Go',
+  '%s against the decision table shared with Go',
   (policy) => {
     const cases = CASES.filter((each) => each.policy === policy && each.goOnly === undefined);
 
     it.each(cases.map((each) => [each.name, each] as const))('%s', (_, each) => runCase(each));
 
-    it("and fails another policy's cases", () => {
+    it('fails at least one case that was written for another policy', () => {
       const others = CASES.filter((each) => each.policy !== policy && each.goOnly === undefined);
       expect(() => {
         for (const each of others) runCase({ ...each, policy });

@@ -10,7 +10,7 @@ interface Question {
   readonly answer: (outcome: Outcome) => void;
 }
 
-/** A tracker whose questions the test answers when it likes. */
+/** Creates a tracker. The test decides when each of its status requests gets a response. */
 function setting() {
   const simulator = new Simulator('tracker');
   const questions: Question[] = [];
@@ -45,19 +45,19 @@ function failure(endpoint: string, placedUs: number): CallEnd {
   return { call: { kind: 'put', mutation: true }, endpoint, placedUs, outcome };
 }
 
-describe('a late reply', () => {
+describe('a late response to the leader tracker', () => {
   it('does not overwrite a newer leader', () => {
     const { simulator, questions, tracker } = setting();
     questions[0]!.answer(status('m1', 2));
     simulator.run(1000);
     tracker.heard(answer('m1', 500, 'm2', 3));
     expect(tracker.leader).toBe('m2');
-    // This question was asked at 0 like the others, and answered while m1 still led.
+    // This request was sent at time 0 like the others, and was served while m1 was still the leader.
     questions[2]!.answer(status('m1', 2));
     expect(tracker.leader).toBe('m2');
   });
 
-  it('changes nothing even in the same term, if the question was asked before the hint changed', () => {
+  it('is ignored even in the same term if the request was sent before the leader hint changed', () => {
     const { simulator, questions, tracker } = setting();
     questions[0]!.answer(status('m2', 3));
     simulator.run(1000);
@@ -68,7 +68,8 @@ describe('a late reply', () => {
     expect(tracker.leader).toBe('m3');
   });
 
-  it('counts within the same round if its term is higher, since a deposed leader may answer first', () => {
+  it('overrides an earlier response to the same poll if its term is higher', () => {
+    // A deposed leader may be the first to respond.
     const { questions, tracker } = setting();
     questions[0]!.answer(status('m1', 2));
     questions[1]!.answer(status('m2', 3));
@@ -77,8 +78,8 @@ describe('a late reply', () => {
   });
 });
 
-describe('a doubt', () => {
-  it('drops the hint and asks all members, at most once a second', () => {
+describe('the leader tracker after a failure', () => {
+  it('drops the leader hint and polls all members, at most once per second', () => {
     const { simulator, questions, tracker } = setting();
     questions[0]!.answer(status('m1', 2));
     simulator.run(2_000_000);
@@ -95,7 +96,7 @@ describe('a doubt', () => {
     expect(questions.length).toBeGreaterThanOrEqual(9);
   });
 
-  it('does not follow from a call that was sent before the leader was known, or to another member', () => {
+  it('keeps the leader hint if the failed call predates the hint or went to another member', () => {
     const { simulator, questions, tracker } = setting();
     simulator.run(1_500_000);
     questions[0]!.answer(status('m1', 2));
@@ -106,12 +107,12 @@ describe('a doubt', () => {
     expect(tracker.leader).toBeUndefined();
   });
 
-  it('causes questions every 3 s until a newer term or a successful write settles it', () => {
+  it('polls every 3 s until a write succeeds', () => {
     const { simulator, questions, tracker } = setting();
     questions[0]!.answer(status('m1', 2));
     simulator.run(2_000_000);
     tracker.disconnected('m1');
-    // Followers that have not noticed yet name it again.
+    // Followers that have not noticed the failure yet still report m1 as the leader.
     questions[4]!.answer(status('m1', 2));
     expect(tracker.leader).toBe('m1');
     const before = questions.length;
@@ -124,8 +125,8 @@ describe('a doubt', () => {
   });
 });
 
-describe('without trouble', () => {
-  it('the hint is refreshed every 30 s', () => {
+describe('the leader tracker in a healthy cluster', () => {
+  it('refreshes the leader hint every 30 s', () => {
     const { simulator, questions } = setting();
     questions[0]!.answer(status('m1', 2));
     simulator.run(100_000_000);

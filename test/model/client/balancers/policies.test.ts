@@ -4,7 +4,7 @@ import { type RunResult, runScenario } from '../../../../src/run/index.js';
 import { parseScenario } from '../../../../src/scenario/index.js';
 
 /*
- * What each policy is for, seen at the members: who receives what.
+ * Checks that each policy serves its purpose, by counting the requests that each member receives.
  */
 
 const BASE = `
@@ -39,7 +39,7 @@ function during(result: RunResult, member: string, from: number, to: number): nu
 const M2_NEAR = { 'network.hosts': '{m2: {egress: {delay: 1ms}}}' };
 
 describe('random', () => {
-  it('distributes calls evenly, but not in turn', () => {
+  it('distributes calls roughly evenly, but not in strict rotation', () => {
     const shares = run('random').members.map(
       (_, i) => received(run('random'), 'range')[i]! + received(run('random'), 'put')[i]!,
     );
@@ -61,7 +61,7 @@ describe('writes-to-leader and leader-aware', () => {
 });
 
 describe('pick-first', () => {
-  it('uses only the first endpoint, changes to the second when the first fails, and stays there', () => {
+  it('fails over from the first endpoint to the second and does not switch back', () => {
     expect(received(run('pick-first'), 'put').slice(1)).toEqual([0, 0]);
     const result = run('pick-first', { faults: '[{at: 3s, action: crash, target: m1, for: 2s}]' });
     expect(during(result, 'm1', 0, 3)).toBeGreaterThan(140);
@@ -79,7 +79,7 @@ describe('pick-first', () => {
 });
 
 describe('grpc-1.7', () => {
-  it('uses one member at a time', () => {
+  it('sends significant traffic to at most two members in any second', () => {
     const result = run('grpc-1.7', { faults: '[{at: 3s, action: pause, target: m1, for: 3s}]' });
     for (let second = 0; second < 10; second++) {
       const busy = ['m1', 'm2', 'm3'].filter((member) => during(result, member, second, second + 1) > 5);
@@ -89,7 +89,7 @@ describe('grpc-1.7', () => {
 });
 
 describe('nearest', () => {
-  it('prefers none of three equally near members', () => {
+  it('is not biased towards any of three equidistant members', () => {
     const chosen = Array.from({ length: 90 }, (_, replication) => {
       const puts = received(run('nearest', { 'workload.count': '10' }, replication), 'put');
       return puts.indexOf(Math.max(...puts));
@@ -97,7 +97,7 @@ describe('nearest', () => {
     for (const member of [0, 1, 2]) expect(chosen.filter((each) => each === member).length).toBeGreaterThan(18);
   });
 
-  it('finds the nearest member, and leaves it while it does not answer', () => {
+  it('picks the nearest member, but avoids it while it is unresponsive', () => {
     const calm = run('nearest', M2_NEAR);
     expect(during(calm, 'm2', 1, 10)).toBe(450);
     const options = '{name: nearest, probe-interval: 1s}';
@@ -111,7 +111,7 @@ describe('peak-ewma and weighted-round-robin', () => {
   it.each([
     ['peak-ewma', 1.5],
     ['{name: weighted-round-robin, blackout: 0s}', 2],
-  ])('%s: the faster member gets more', (balancer, least) => {
+  ])('%s sends more calls to the faster member', (balancer, least) => {
     const result = run(balancer, { ...M2_NEAR, 'workload.operations': 'sget' });
     const [m1, m2, m3] = received(result, 'range');
     expect(m2! / m1!).toBeGreaterThan(least);
@@ -119,7 +119,7 @@ describe('peak-ewma and weighted-round-robin', () => {
     expect(m1! + m3!).toBeGreaterThan(20);
   });
 
-  it('peak-ewma does not take a keep-alive stream for a call in flight', () => {
+  it('peak-ewma does not count a keep-alive stream as a call in flight', () => {
     const streams = {
       session: { operation: 'lease', callers: 1, keys: 0, client: 'app' },
       reads: { operation: 'get', consistency: 'serializable', keys: 1, 'think-time': '200ms', client: 'app' },
@@ -131,14 +131,14 @@ describe('peak-ewma and weighted-round-robin', () => {
     expect(Math.min(...reads) / Math.max(...reads)).toBeGreaterThan(0.4);
   });
 
-  it('uses weights only after the blackout', () => {
+  it('weighted-round-robin ignores weights during the blackout period', () => {
     const late = run('weighted-round-robin', { ...M2_NEAR, 'workload.operations': 'sget' });
     for (const reads of received(late, 'range')) expect(Math.abs(reads - 500 / 3)).toBeLessThan(15);
   });
 });
 
 describe('least-request', () => {
-  it('avoids a member with calls in flight', () => {
+  it('sends more calls than random to a healthy member while another member is paused', () => {
     const faults = '[{at: 2s, action: pause, target: m2, for: 6s}]';
     const [least, any] = ['least-request', 'random'].map((balancer) => during(run(balancer, { faults }), 'm3', 3, 8));
     expect(least).toBeGreaterThan(any!);
@@ -158,7 +158,7 @@ describe('outlier-detection', () => {
   it('ejects members until the configured share is reached', () => {
     const faults = '[{at: 1s, action: pause, target: m2}, {at: 1s, action: pause, target: m3}]';
     const set = { faults, 'workload.operations': 'sget', 'allow-quorum-loss': 'true' };
-    // One is out: of two, every second call fails.
+    // Only one member is ejected. One of the remaining two is paused, so every second call fails.
     const one = run(balancer, set).metrics['errors']!.value;
     const two = run(balancer.replace('}', ', max-ejected: 0.5}'), set).metrics['errors']!.value;
     expect(one).toBeGreaterThan(150);

@@ -6,7 +6,7 @@ import { type RunResult, runScenario } from '../../../../src/run/index.js';
 import { parseScenario } from '../../../../src/scenario/index.js';
 
 /*
- * What the policies do of themselves when something happens to the members: each shipped scenario's expectation.
+ * Checks that the policies react to member faults as each built-in balancer scenario expects.
  */
 
 const SCENARIOS = fileURLToPath(new URL('../../../../scenarios/', import.meta.url));
@@ -35,7 +35,7 @@ const CLOSING = 'errors: transport is closing';
 
 describe('grpc-1.7, when a member returns after 0.2 s', () => {
   it.each(REPLICATIONS)(
-    'avoids it for 5 s, where round robin waits for one back-off (replication %i)',
+    'avoids the member for 5 s, whereas round robin waits for only one back-off (replication %i)',
     (replication) => {
       const avoiding = metric(run('balancer-false-positive', 'grpc-1.7', replication), 'longest_gap');
       expect(avoiding).toBeGreaterThan(4950);
@@ -62,19 +62,16 @@ describe('grpc-1.7, when a member returns after 0.2 s', () => {
   });
 });
 
-describe('grpc-1.0 and a partitioned member', () => {
-  it.each(['2', '3', '8'])(
-    'stays with the partitioned member until the partition ends, if it has drawn that one (seed %s)',
-    (seed) => {
-      const result = run('balancer-stale-pin', 'grpc-1.0', 0, { seed });
-      expect(metric(result, 'request_share_m2')).toBe(1);
-      // 20 calls a second for 10 s, but for those of the last 2 s, which are answered when the partition ends.
-      expect(metric(result, DEADLINE)).toBeGreaterThan(150);
-      expect(metric(result, 'errors')).toBe(metric(result, DEADLINE));
-    },
-  );
+describe('a partitioned member', () => {
+  it.each(['2', '3', '8'])('keeps getting all calls from a grpc-1.0 client that is pinned to it (seed %s)', (seed) => {
+    const result = run('balancer-stale-pin', 'grpc-1.0', 0, { seed });
+    expect(metric(result, 'request_share_m2')).toBe(1);
+    // 20 calls per second fail for 10 s, except that the calls of the last 2 s succeed when the partition ends.
+    expect(metric(result, DEADLINE)).toBeGreaterThan(150);
+    expect(metric(result, 'errors')).toBe(metric(result, DEADLINE));
+  });
 
-  it('draws one of three members at random', () => {
+  it('is the member that grpc-1.0 pins in only some replications', () => {
     const drawn = Array.from({ length: 30 }, (_, replication) =>
       metric(
         run('balancer-stale-pin', 'grpc-1.0', replication, { 'workload.count': '5', faults: '[]' }),
@@ -87,10 +84,10 @@ describe('grpc-1.0 and a partitioned member', () => {
     expect(times).toBeLessThanOrEqual(20);
   });
 
-  it('is left by grpc-1.7 after the first deadline, and picked by round robin every third time', () => {
+  it('is abandoned by grpc-1.7 after the first timeout, but gets a third of the calls with round robin', () => {
     expect(metric(run('balancer-stale-pin', 'grpc-1.7'), DEADLINE)).toBeLessThan(45);
     const third = metric(run('balancer-stale-pin', 'round-robin'), DEADLINE);
-    // A third of 20 calls per second. The member is back after 11 s; those of the last two seconds still succeed.
+    // A third of 20 calls per second. The member is back after 11 s, so the calls of the last 2 s still succeed.
     expect(third).toBeGreaterThan(52);
     expect(third).toBeLessThan(72);
     expect(metric(run('balancer-stale-pin', 'pick-leader'), 'errors')).toBe(0);
@@ -98,7 +95,7 @@ describe('grpc-1.0 and a partitioned member', () => {
 });
 
 describe('a paused follower', () => {
-  it('costs round robin a third of its calls', () => {
+  it('causes a third of the calls to time out with round robin', () => {
     for (const replication of REPLICATIONS) {
       const lost = metric(run('balancer-lost-third', 'round-robin', replication), DEADLINE) / (60 * 10);
       expect(lost).toBeGreaterThan(0.27);
@@ -106,7 +103,7 @@ describe('a paused follower', () => {
     }
   });
 
-  it('is avoided by policies that count calls in flight, some better than others', () => {
+  it('causes fewer timeouts with least-request than with round robin, and almost none with peak-ewma', () => {
     const [third, two, peak] = ['round-robin', 'least-request', 'peak-ewma'].map((balancer) =>
       metric(run('balancer-lost-third', balancer), DEADLINE),
     );
@@ -114,14 +111,14 @@ describe('a paused follower', () => {
     expect(peak!).toBeLessThan(10);
   });
 
-  it('is ejected by outlier detection at its second judgement at the latest', () => {
+  it('is ejected by outlier detection within two intervals', () => {
     const detected = metric(run('balancer-lost-third', '{name: outlier-detection, interval: 2s}'), DEADLINE);
     expect(detected).toBeGreaterThan(10);
-    // Calls of at most 4 s, plus the deadline of a second before a failure counts.
+    // The member gets calls for at most 4 s, plus the 1 s deadline that passes before a call counts as failed.
     expect(detected).toBeLessThan((60 * 5) / 3);
   });
 
-  it('costs leader-aware only reads, and pick leader nothing', () => {
+  it('causes timeouts but no slow writes with leader-aware, and no errors with pick leader', () => {
     const aware = run('balancer-lost-third', 'leader-aware');
     expect(metric(aware, 'put_latency_max')).toBeLessThan(100);
     expect(metric(aware, DEADLINE)).toBeGreaterThan(60);
@@ -129,14 +126,14 @@ describe('a paused follower', () => {
   });
 });
 
-describe('after a crash of the leader', () => {
-  // The scenario's timing is that of replication 0, so this test varies the seed.
-  it.each(['1', '2', '3'])('pick leader rotates until its next poll, then goes to the new one (seed %s)', (seed) => {
+describe('after the leader crashes', () => {
+  // The scenario is timed for replication 0, so this test varies the seed instead.
+  it.each(['1', '2', '3'])('pick leader uses round robin until a poll finds the new leader (seed %s)', (seed) => {
     const result = run('balancer-stale-view', 'pick-leader', 0, { seed });
     const leader = result.members.find(({ role }) => role === 'leader')!.name;
     const other = result.members.find(({ name, role }) => role !== 'leader' && name !== 'm1')!.name;
     expect(received(result, 'm1', 0, 5)).toBeGreaterThan(240);
-    // The poll just before second 10 ends it.
+    // Round robin ends with the poll just before 10 s.
     expect(received(result, other, 6, 9)).toBe(75);
     expect(received(result, leader, 6, 9)).toBe(75);
     expect(received(result, other, 10, 16)).toBe(0);
@@ -144,7 +141,7 @@ describe('after a crash of the leader', () => {
   });
 
   it.each(REPLICATIONS)(
-    'leader-aware finds the new one within its rediscovery time (replication %i)',
+    'leader-aware finds the new leader within its rediscovery time (replication %i)',
     (replication) => {
       const result = run('balancer-recovery', 'leader-aware', replication);
       const elected = result.timeline.find(({ text }) => /leads in term/.test(text))!;
@@ -153,15 +150,15 @@ describe('after a crash of the leader', () => {
       for (const { name } of result.members) {
         expect(received(result, name, recovered, 16)).toBe(name === leader ? (16 - recovered) * 50 : 0);
       }
-      // Far earlier, in fact: with the first answer that names the new leader.
+      // In fact it switches much earlier, on the first response that names the new leader.
       const soon = Math.ceil(elected.timeMs / 1000) + 1;
       expect(received(result, leader, soon, 11)).toBe((11 - soon) * 50);
     },
   );
 });
 
-describe('a late answer that names the previous leader', () => {
-  it('does not change the leader back', () => {
+describe('a late response that names the previous leader', () => {
+  it('does not make leader-aware switch back', () => {
     const result = run('balancer-late-reply', 'leader-aware');
     expect(received(result, 'm1', 0, 5)).toBeGreaterThan(240);
     expect(received(result, 'm1', 5, 6)).toBeLessThan(10);
@@ -170,8 +167,8 @@ describe('a late answer that names the previous leader', () => {
   });
 });
 
-describe('a write forwarded to a leader that dies', () => {
-  it('costs a full deadline with round robin in some replications, but never with clients that use the leader', () => {
+describe('a write in flight when the leader dies', () => {
+  it('can time out with round robin, but fails fast with policies that write to the leader', () => {
     const sum = (balancer: string, name: string): number =>
       REPLICATIONS.reduce(
         (total, replication) => total + metric(run('balancer-dead-leader', balancer, replication), name),
@@ -185,10 +182,10 @@ describe('a write forwarded to a leader that dies', () => {
   });
 });
 
-describe('the thesis’s literal pick leader', () => {
+describe('pick leader exactly as implemented in the thesis', () => {
   const literal = '{name: pick-leader, literal: true}';
 
-  it('ends the program when a poll fails', () => {
+  it('panics when a poll fails', () => {
     const result = run('balancer-stale-view', literal);
     const panic = result.timeline.find(({ text }) => /panics/.test(text));
     expect(panic?.text).toMatch(/^apiserver1 panics: endpoint status of m1: /);
@@ -203,14 +200,14 @@ describe('the thesis’s literal pick leader', () => {
   });
 });
 
-describe('peer bytes of a 64 KiB put', () => {
+describe('the peer traffic of a 64 KiB put', () => {
   const S = 64 * 1024;
 
-  it('are 8/3 S with round robin and 2 S with leader-aware', () => {
+  it('is 8/3 times the value size with round robin, and twice the value size with leader-aware', () => {
     const perPut = (balancer: string): number => metric(run('balancer-peer-bytes', balancer), 'peer_sent') / 60;
     expect(perPut('round-robin') / S).toBeGreaterThan(8 / 3 - 0.05);
     expect(perPut('round-robin') / S).toBeLessThan(8 / 3 + 0.05);
-    // One or two of the 60 are sent once more, as a heartbeat's answer overtakes that of the append.
+    // One or two of the 60 puts are sent again, because a heartbeat response overtakes the append response.
     expect(perPut('leader-aware') / S).toBeGreaterThan(2);
     expect(perPut('leader-aware') / S).toBeLessThan(2.05);
   });

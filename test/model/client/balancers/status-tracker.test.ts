@@ -6,7 +6,7 @@ import { StatusTracker } from '../../../../src/model/client/status-tracker.js';
 
 const SECOND_US = 1_000_000;
 
-/** A tracker over three members of which those in `leaders` answer at once, each with the leader that it knows. */
+/** Creates a tracker for three members. Each member in `leaders` responds promptly with the leader given there. */
 function setting(leaders: Record<string, string | undefined>, seed = 'status') {
   const simulator = new Simulator(seed);
   const rounds: number[] = [];
@@ -41,8 +41,8 @@ function failure(endpoint: string, placedUs: number): CallEnd {
   return { call: { kind: 'put', mutation: true }, endpoint, placedUs, outcome };
 }
 
-describe('a leader from status answers alone', () => {
-  it('is found within the rediscovery time, and confirmed every 30 to 33 s', () => {
+describe('the status tracker', () => {
+  it('finds the leader within the rediscovery time, then polls every 30 to 33 s', () => {
     const { simulator, rounds, tracker } = setting({ m1: 'm1', m2: 'm1', m3: 'm1' });
     simulator.run(3 * SECOND_US + 1000);
     expect(tracker.leader).toBe('m1');
@@ -62,16 +62,16 @@ describe('a leader from status answers alone', () => {
   });
 
   it.each([
-    ['two are named', { m1: 'm1', m2: 'm2', m3: 'm2' }],
-    ['one knows none', { m1: 'm1', m2: 'm1', m3: undefined }],
-    ['it has not answered itself', { m2: 'm1', m3: 'm1' }],
-  ])('is not believed where %s', (_, leaders) => {
+    ['the members disagree', { m1: 'm1', m2: 'm2', m3: 'm2' }],
+    ['one member has no leader', { m1: 'm1', m2: 'm1', m3: undefined }],
+    ['the named leader does not respond', { m2: 'm1', m3: 'm1' }],
+  ])('reports no leader if %s', (_, leaders) => {
     const { simulator, tracker } = setting(leaders);
     simulator.run(20 * SECOND_US);
     expect(tracker.leader).toBeUndefined();
   });
 
-  it('is dropped when a write to it fails, and the next round follows within 3 s', () => {
+  it('forgets the leader when a write to it fails, and polls again within 3 s', () => {
     const { simulator, rounds, tracker } = setting({ m1: 'm1', m2: 'm1', m3: 'm1' });
     simulator.run(10 * SECOND_US);
     tracker.heard(failure('m1', 0));
@@ -85,7 +85,7 @@ describe('a leader from status answers alone', () => {
     expect(tracker.leader).toBe('m1');
   });
 
-  it('a failure abandons the present round, and rounds remain a second apart', () => {
+  it('keeps polls at least 1 s apart during repeated disconnections', () => {
     const { simulator, rounds, tracker } = setting({ m1: 'm1', m2: 'm1', m3: 'm1' });
     simulator.run(10 * SECOND_US);
     for (let i = 0; i < 40; i++) {
