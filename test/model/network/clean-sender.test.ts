@@ -3,7 +3,10 @@ import { BASE_US, connect, setting } from './setting.js';
 
 const INTERVAL_US = 100_000;
 
-/** Arrivals, µs after the step, of messages sent every 100 ms while the delay of both hosts steps from 0 to `delayUs`. */
+/**
+ * Sends a message every 100 ms while the delay of both hosts steps from `fromUs` to `delayUs`. Returns the arrival
+ * times in µs after the step.
+ */
 function arrivalsAfterStep(delayUs: number, fromUs = 0): number[] {
   const world = setting({ a: { delayUs: fromUs }, b: { delayUs: fromUs } });
   const { dialling, accepting } = connect(world);
@@ -30,8 +33,8 @@ function longestGapUs(arrivals: readonly number[]): number {
   return Math.max(...arrivals.slice(1).map((timeUs, i) => timeUs - arrivals[i]!));
 }
 
-describe('a stream of small messages when the delay steps up', () => {
-  test('goes on, only later, as long as the round trip stays below the timeout', () => {
+describe('a stream of small messages when the delay changes suddenly', () => {
+  test('continues without gaps if the RTT stays below the retransmission timeout', () => {
     for (const delayUs of [10_000, 60_000, 95_000]) {
       const arrivals = arrivalsAfterStep(delayUs);
       expect(arrivals[0]).toBe(50_000 + delayUs + BASE_US);
@@ -40,26 +43,27 @@ describe('a stream of small messages when the delay steps up', () => {
   });
 
   test.each([300_000, 600_000, 750_000])(
-    'falls silent from the timeout to the first acknowledgement (%i us)',
+    'stalls from the retransmission timeout until the first acknowledgement (one-way delay %i us)',
     (delayUs) => {
       const arrivals = arrivalsAfterStep(delayUs);
-      // Sent 50, 150, 250 and 350 ms after the step; the probe at 158 ms, the timeout 200 ms and a round trip later.
+      // These messages are sent 50, 150, 250 and 350 ms after the step. The probe is sent at 158 ms, and the timeout
+      // expires 200 ms plus one RTT later.
       const sentBefore = [50_000, 150_000, 250_000, 350_000].map((timeUs) => timeUs + delayUs + BASE_US);
       expect(arrivals.slice(0, 4)).toEqual(sentBefore);
-      // The acknowledgement of the first sets it going again, with all that has waited.
+      // When the first message is acknowledged, the sender resumes and sends all queued messages.
       const resumedUs = 50_000 + 2 * (delayUs + BASE_US) + delayUs + BASE_US;
       expect(arrivals[4]).toBe(resumedUs);
       expect(arrivals.filter((timeUs) => timeUs === resumedUs).length).toBe(
         Math.ceil((50_000 + 2 * delayUs + 2 * BASE_US - 450_000) / INTERVAL_US),
       );
-      // From then on the sender knows the new round trip.
+      // From then on, the sender's RTT estimate reflects the new delay.
       const afterwards = arrivals.filter((timeUs) => timeUs > resumedUs);
       expect(afterwards.length).toBeGreaterThan(20);
       expect(longestGapUs(afterwards)).toBe(INTERVAL_US);
     },
   );
 
-  test('knows a long round trip from the handshake: nothing happens without a step, or when the delay falls', () => {
+  test('does not stall if the delay falls or was already high during the handshake', () => {
     expect(longestGapUs(arrivalsAfterStep(750_000, 750_000))).toBe(INTERVAL_US);
     const fallen = arrivalsAfterStep(100_000, 400_000);
     expect(longestGapUs(fallen)).toBeLessThanOrEqual(INTERVAL_US + 300_000);

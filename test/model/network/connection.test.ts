@@ -3,14 +3,14 @@ import { INITIAL_WINDOW_BYTES, SEGMENT_BYTES } from '../../../src/model/network/
 import { BASE_US, connect, type End, setting } from './setting.js';
 import { countingWrites } from './writes.js';
 
-/** Matches a time of timeouts that were doubled, which the kernel rounds up. */
+/** Matches a time that results from doubled timeouts, which the kernel rounds up. */
 const roundedUp = (exactUs: number): unknown => ({
   asymmetricMatch: (us: number) => us >= exactUs && us < 1.125 * exactUs,
 });
 
 type World = ReturnType<typeof setting>;
 
-/** What an end hears, with times from now on. */
+/** Records the messages and the close reason that a connection end receives, with times relative to now. */
 function hearing({ simulator }: World, end: End): [unknown, number][] {
   const startUs = simulator.nowUs;
   const heard: [unknown, number][] = [];
@@ -24,8 +24,8 @@ const THERE_US = 15_000 + BASE_US;
 const BACK_US = 30_000 + BASE_US;
 const RTT_US = THERE_US + BACK_US;
 
-describe('a connection on a clean path', () => {
-  test('a message takes the base latency and the sender egress, and one event', () => {
+describe('a connection on a loss-free path', () => {
+  test("delivers a message after the base latency plus the sender's egress delay, in one event", () => {
     const world = setting(FAR);
     const { dialling, accepting } = connect(world);
     const { simulator } = world;
@@ -47,7 +47,7 @@ describe('a connection on a clean path', () => {
     expect(simulator.eventCount - before).toBe(2);
   });
 
-  test('names its hosts and counts what is not acknowledged', () => {
+  test('reports its hosts and its unacknowledged bytes', () => {
     const world = setting(FAR);
     const { dialling, accepting } = connect(world);
     expect([dialling.localHost, dialling.remoteHost]).toEqual(['a', 'b']);
@@ -61,7 +61,7 @@ describe('a connection on a clean path', () => {
     expect(dialling.unsentBytes).toBe(0);
   });
 
-  test.each([1, 2, 3])('keeps order under jitter (seed %i)', (seed) => {
+  test.each([1, 2, 3])('delivers messages in order despite jitter (seed %i)', (seed) => {
     const world = setting({ a: { delayUs: 5000, jitterUs: 5000 }, b: {} }, { seed });
     const { dialling, accepting } = connect(world);
     const { simulator } = world;
@@ -79,11 +79,11 @@ describe('a connection on a clean path', () => {
     }
     simulator.run();
     expect(heard.map(([message]) => message)).toEqual(Array.from({ length: 500 }, (_, i) => i));
-    // Datagrams over the same path overtake each other: the order above is not the path's doing.
+    // Datagrams on the same path are reordered, so it is the connection that keeps the order.
     expect(alone).not.toEqual([...alone].sort((a, b) => a - b));
   });
 
-  test('a large answer takes a round trip for each doubling of the window', () => {
+  test('needs one round trip per doubling of the congestion window to send a large message', () => {
     const world = setting(FAR);
     const rounds = (bytes: number): number => {
       const { dialling, accepting } = connect(world);
@@ -96,12 +96,14 @@ describe('a connection on a clean path', () => {
     expect([w, w + 1, 3 * w, 3 * w + 1, 7 * w, 7 * w + 1, 31 * w].map(rounds)).toEqual([0, 1, 1, 2, 2, 3, 4]);
   });
 
-  test('a warm window is kept, and halves for each timeout without sending', () => {
+  test('keeps its congestion window between messages, but halves it for each timeout spent idle', () => {
     const world = setting(FAR);
     const { dialling, accepting } = connect(world);
     const { simulator } = world;
     const bytes = 7 * INITIAL_WINDOW_BYTES;
-    /** Rounds that the message takes; goes on `idleUs` after the last of it was sent. */
+    /**
+     * Returns the number of round trips that the message needs, and runs until `idleUs` after its last byte was sent.
+     */
     const take = (idleUs: number): number => {
       const startUs = simulator.nowUs;
       const heard = hearing(world, accepting);
@@ -114,15 +116,15 @@ describe('a connection on a clean path', () => {
     const timeoutUs = RTT_US + 200_000;
     // 1 + 2 + 4 initial windows, which leaves a window of 8.
     expect(take(timeoutUs - 1)).toBe(2);
-    // All at once, which leaves 15; two timeouts make 3.75 of it.
+    // The message is sent in one burst, which leaves a window of 15. Two idle timeouts reduce that to 3.75.
     expect(take(2 * timeoutUs + 1)).toBe(0);
     expect(take(60_000_000)).toBe(1);
-    // Never below the initial one.
+    // The window never shrinks below the initial window.
     expect(take(RTT_US)).toBe(2);
     expect(take(RTT_US)).toBe(0);
   });
 
-  test('equal answers with a timeout of idleness between them come to travel in one go', () => {
+  test('eventually sends equal-sized responses in one burst each, despite idle periods between them', () => {
     // Linux lets the window grow to twice what was in flight, and a timeout without sending halves it.
     const world = setting(FAR);
     const { dialling, accepting } = connect(world);
@@ -142,7 +144,7 @@ describe('a connection on a clean path', () => {
     expect(rounds.at(-1)).toBe(0);
   });
 
-  test('a message behind a large one waits for it', () => {
+  test('does not let a small message overtake a large one', () => {
     const world = setting(FAR);
     const { dialling, accepting } = connect(world);
     const heard = hearing(world, accepting);
@@ -154,7 +156,7 @@ describe('a connection on a clean path', () => {
     expect(heard[1]![1]).toBeGreaterThanOrEqual(heard[0]![1]);
   });
 
-  test('a rate serialises what is sent at once', () => {
+  test('spaces out a burst of messages according to the rate limit', () => {
     // 10 Mbit/s: a full segment takes 1514 * 8 / 10 = 1211.2 µs.
     const world = setting({ a: { rateBitsPerSec: 10_000_000 }, b: {} });
     const { dialling, accepting } = connect(world);
@@ -164,7 +166,7 @@ describe('a connection on a clean path', () => {
     expect(heard.map(([, at]) => at)).toEqual([1, 2, 3, 4, 5].map((n) => Math.round(n * 1211.2) + BASE_US));
   });
 
-  test('a large message fills the line, whatever the window', () => {
+  test('saturates the link with a large message after slow start', () => {
     const world = setting({ a: { rateBitsPerSec: 100_000_000, delayUs: 2000 }, b: { delayUs: 2000 } });
     const { dialling, accepting } = connect(world);
     const heard = hearing(world, accepting);
@@ -173,13 +175,13 @@ describe('a connection on a clean path', () => {
     world.simulator.run();
     const lineUs = segments * 121.12;
     expect(heard[0]![1]).toBeGreaterThan(lineUs);
-    // Slow start costs a few round trips of some 4 ms before the line is full.
+    // Slow start costs a few round trips of about 4 ms before the link is saturated.
     expect(heard[0]![1]).toBeLessThan(lineUs + 6 * 4400);
   });
 });
 
-describe('closing', () => {
-  test('in order: what was sent arrives, then the end', () => {
+describe('closing a connection', () => {
+  test('the peer receives pending messages before it sees a graceful close', () => {
     const world = setting(FAR);
     const { dialling, accepting } = connect(world);
     const [a, b] = [hearing(world, dialling), hearing(world, accepting)];
@@ -198,7 +200,7 @@ describe('closing', () => {
     expect([accepting.open, accepting.send('late', 10)]).toEqual([false, false]);
   });
 
-  test('from both ends at once is told to neither', () => {
+  test('neither end is notified if both close at the same time', () => {
     const world = setting(FAR);
     const { dialling, accepting } = connect(world);
     const [a, b] = [hearing(world, dialling), hearing(world, accepting)];
@@ -208,7 +210,7 @@ describe('closing', () => {
     expect([a, b, world.simulator.pendingCount]).toEqual([[], [], 0]);
   });
 
-  test('a killed process: its kernel resets, its own end hears nothing', () => {
+  test('killing a process sends a reset to its peer without notifying its own end', () => {
     const world = setting(FAR);
     const { dialling, accepting } = connect(world);
     const [a, b] = [hearing(world, dialling), hearing(world, accepting)];
@@ -219,7 +221,7 @@ describe('closing', () => {
     expect(dialling.open).toBe(false);
   });
 
-  test('a reset that gets lost is answered when something is sent', () => {
+  test('if a reset is lost, the next message triggers another reset', () => {
     const world = setting(FAR);
     const { dialling } = connect(world);
     const heard = hearing(world, dialling);
@@ -231,7 +233,7 @@ describe('closing', () => {
     expect(heard).toEqual([['reset', 1_000_000 + RTT_US]]);
   });
 
-  test('only one process of a host may be meant', () => {
+  test('killing one process resets only its own connections, not all connections of the host', () => {
     const world = setting({ a: {}, b: {} });
     const client = connect(world, { from: 'a', to: 'b' });
     const peer = connect(world, { from: 'b', to: 'a', port: 'peer' });
@@ -244,7 +246,7 @@ describe('closing', () => {
     expect(heard[1]!.map(([reason]) => reason)).toEqual(['reset']);
   });
 
-  test('a client on the host of a killed member lives on and is told', () => {
+  test('a client on the same host as a killed member survives and receives a reset', () => {
     const world = setting({ a: {}, b: {} });
     const local = connect(world, { from: 'a', to: 'a' });
     const heard = hearing(world, local.dialling);
@@ -255,7 +257,7 @@ describe('closing', () => {
 });
 
 describe('a power cut', () => {
-  test('is silent; the answer is a reset once the host is back', () => {
+  test('goes unnoticed by the peer until the restarted host sends a reset', () => {
     const world = setting(FAR);
     const { simulator, network } = world;
     const { dialling } = connect(world);
@@ -266,11 +268,11 @@ describe('a power cut', () => {
     expect([heard, dialling.open]).toEqual([[], true]);
     network.listen('b', 'client', () => {});
     simulator.run();
-    // A probe at 245.2 ms and a retransmission at 490.4 ms, which finds a host that knows nothing.
+    // A probe is sent at 245.2 ms. The retransmission at 490.4 ms reaches a host that has forgotten the connection.
     expect(heard).toEqual([['reset', roundedUp(2 * (RTT_US + 200_000) + RTT_US)]]);
   });
 
-  test('is found by the next retransmission, and no sooner by a small new message', () => {
+  test('is detected by the next retransmission, even if a small message is sent before that', () => {
     const world = setting(FAR);
     const { simulator, network } = world;
     const { dialling } = connect(world);
@@ -284,7 +286,7 @@ describe('a power cut', () => {
     expect(heard).toEqual([['reset', roundedUp(128 * (RTT_US + 200_000) + RTT_US)]]);
   });
 
-  test('lasts until the last of several ends, whoever dials or listens; a client that lives on is told then', () => {
+  test('lasts until all overlapping cuts have ended, and only then resets clients on the host', () => {
     const world = setting(FAR);
     const { simulator, network } = world;
     const server = hearing(world, connect(world, { from: 'a', to: 'b' }).dialling);
@@ -315,7 +317,7 @@ describe('a power cut', () => {
     expect([server, client.map(([reason]) => reason), dialled[2]]).toEqual([[], ['reset'], 'opened']);
   });
 
-  test('what was on its way from the dead host still arrives', () => {
+  test('does not affect messages that have already left the host', () => {
     const world = setting(FAR);
     const { dialling, accepting } = connect(world);
     const heard = hearing(world, dialling);
@@ -351,7 +353,7 @@ describe('a partition', () => {
     [10, 13.39],
     [20, 26.68],
     [30, 53.83],
-  ])('of %d s on a short path ends for a message after about %d s', (blockedSec, measuredSec) => {
+  ])('of %d s on a low-latency path delays a message by about %d s', (blockedSec, measuredSec) => {
     const world = setting({ a: {}, b: {} });
     const { dialling, accepting } = connect(world);
     const heard = hearing(world, accepting);
@@ -365,15 +367,12 @@ describe('a partition', () => {
   test.each([
     [1, 44_300],
     ['auto', 96_200],
-  ] as const)(
-    'with %s segments per packet fills the send buffer after about %d bytes',
-    (segmentsPerPacket, measured) => {
-      const { dialling } = connect(setting(FAR, { config: { segmentsPerPacket } }));
-      expect(Math.abs(dialling.sendBufferBytes / measured - 1)).toBeLessThan(0.03);
-    },
-  );
+  ] as const)('with %s segments per packet, the send buffer holds about %d bytes', (segmentsPerPacket, measured) => {
+    const { dialling } = connect(setting(FAR, { config: { segmentsPerPacket } }));
+    expect(Math.abs(dialling.sendBufferBytes / measured - 1)).toBeLessThan(0.03);
+  });
 
-  test('one way: messages pass against it, but are repeated until an acknowledgement gets through', () => {
+  test('in one direction lets messages through in the other, but causes them to be retransmitted', () => {
     const world = setting(FAR);
     const { simulator, network } = world;
     const { dialling, accepting } = connect(world);
@@ -386,12 +385,12 @@ describe('a partition', () => {
     simulator.run();
     expect(b).toEqual([['there', THERE_US]]);
     expect(a).toEqual([['back', roundedUp(4 * RTO_US + BACK_US)]]);
-    // At 0, 1, 2 and 4 timeouts, and the acknowledgement of what came back.
+    // Four transmissions, after 0, 1, 2 and 4 timeouts, plus the acknowledgement of the message from b.
     expect(writes()).toBe(4 + 1);
     expect(dialling.unsentBytes).toBe(0);
   });
 
-  test('keeps the order of what was sent before, in and after it', () => {
+  test('does not reorder the messages sent before, during and after it', () => {
     const world = setting(FAR);
     const { simulator, network } = world;
     const { dialling, accepting } = connect(world);
@@ -404,7 +403,7 @@ describe('a partition', () => {
     expect(dialling.unsentBytes).toBe(0);
   });
 
-  test('for good: TCP breaks after its retries, once', () => {
+  test("times out the sender's connection once TCP runs out of retries", () => {
     const world = setting(FAR);
     const { simulator, network } = world;
     const { dialling, accepting } = connect(world);
@@ -412,13 +411,13 @@ describe('a partition', () => {
     const unblock = network.block('a', 'b');
     dialling.send('message', 100);
     simulator.run();
-    // Timeouts double up to 120 s; the first one at or after 924.6 s ends it.
+    // Timeouts double up to 120 s. The first one that expires at or after 924.6 s closes the connection.
     let elapsedUs = 0;
     for (let timeoutUs = RTO_US; elapsedUs < 924_600_000; timeoutUs *= 2) elapsedUs += Math.min(timeoutUs, 120_000_000);
     expect(a).toEqual([['timed-out', roundedUp(elapsedUs)]]);
     expect(b).toEqual([]);
     expect([dialling.open, dialling.send('late', 1)]).toEqual([false, false]);
-    // The other end knows nothing; it learns when it speaks.
+    // The other end does not notice until it sends something.
     expect(accepting.open).toBe(true);
     unblock();
     accepting.send('hello?', 10);
@@ -426,7 +425,7 @@ describe('a partition', () => {
     expect(b.map(([reason]) => reason)).toEqual(['reset']);
   });
 
-  test('for longer than the limit of the dialling end: that one breaks on time', () => {
+  test('that outlasts the TCP user timeout closes the connection exactly at that timeout', () => {
     const world = setting(FAR);
     const { dialling } = connect(world, { unacknowledgedUs: 10_000_000 });
     const heard = hearing(world, dialling);
@@ -436,7 +435,7 @@ describe('a partition', () => {
     expect(heard).toEqual([['timed-out', 10_000_000]]);
   });
 
-  test('for less than that limit: nothing breaks', () => {
+  test('that is shorter than the TCP user timeout does not close the connection', () => {
     const world = setting(FAR);
     const { dialling, accepting } = connect(world, { unacknowledgedUs: 10_000_000 });
     const heard = hearing(world, accepting);
@@ -446,7 +445,7 @@ describe('a partition', () => {
     expect(heard.map(([message]) => message)).toEqual(['message']);
   });
 
-  test('with nothing to send is never noticed', () => {
+  test('goes unnoticed on an idle connection', () => {
     const world = setting(FAR);
     const { dialling } = connect(world);
     world.network.block('a', 'b');
@@ -456,8 +455,8 @@ describe('a partition', () => {
   });
 });
 
-describe('loss', () => {
-  test.each([1, 2, 3])('everything arrives once and in order, some of it late (seed %i)', (seed) => {
+describe('a connection with packet loss', () => {
+  test.each([1, 2, 3])('delivers every message once and in order, though some arrive late (seed %i)', (seed) => {
     const lossy = { delayUs: 5000, jitterUs: 1000, lossRatio: 0.05, duplicateRatio: 0.02, reorderRatio: 0.02 };
     const world = setting({ a: lossy, b: lossy }, { seed });
     const { simulator } = world;
@@ -486,7 +485,7 @@ describe('loss', () => {
     expect(waits[count - 1]).toBeGreaterThan(15_000);
   });
 
-  test('a hole with enough behind it is filled after a round trip, not a timeout', () => {
+  test('retransmits a lost packet without a timeout once three later packets are acknowledged', () => {
     const world = setting({ a: { delayUs: 5000 }, b: { delayUs: 5000 } });
     const { simulator, network } = world;
     const { dialling, accepting } = connect(world);
@@ -497,11 +496,11 @@ describe('loss', () => {
     for (let i = 1; i <= 5; i++) simulator.schedule(i * 500, () => dialling.send(i, 1000), undefined);
     simulator.run();
     const roundTripUs = 10_000 + 2 * BASE_US;
-    // The third one behind the hole is acknowledged a round trip after it was sent, at 1.5 ms.
+    // The third packet after the lost one is sent at 1.5 ms and acknowledged one RTT later.
     expect(heard).toEqual([0, 1, 2, 3, 4, 5].map((i) => [i, 1500 + roundTripUs + 5000 + BASE_US]));
   });
 
-  test('a full queue drops, and TCP makes it good', () => {
+  test('retransmits packets that a full queue has dropped', () => {
     const lastArrivalUs = (limitPackets: number): number => {
       const world = setting({ a: { delayUs: 5000, limitPackets }, b: { delayUs: 5000 } });
       const { dialling, accepting } = connect(world);
@@ -514,7 +513,7 @@ describe('loss', () => {
     expect(lastArrivalUs(8)).toBeGreaterThan(lastArrivalUs(1000) + 5000);
   });
 
-  test('the same seed loses the same packets', () => {
+  test('has the same arrival times for the same seed', () => {
     const arrivals = (seed: number): [unknown, number][] => {
       const world = setting({ a: { delayUs: 5000, lossRatio: 0.1 }, b: {} }, { seed });
       const { dialling, accepting } = connect(world);

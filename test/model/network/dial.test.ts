@@ -10,7 +10,7 @@ interface Outcome {
   readonly end?: End;
 }
 
-/** Dials from a to b and runs until it is decided. */
+/** Starts a dial from a to b. The returned function gives the outcome, or undefined while there is none. */
 function dial(
   { simulator, network }: World,
   { roundTrips = 2, timeoutUs = 20_000_000, to = 'b', port = 'client' as Port } = {},
@@ -45,7 +45,7 @@ const RTT_US = 10_000 + 20_000 + 2 * BASE_US;
 const FAR = { a: { delayUs: 10_000 }, b: { delayUs: 20_000 } };
 
 describe('a dial', () => {
-  test.each([1, 2, 3, 4])('takes %i round trips when told so', (roundTrips) => {
+  test.each([1, 2, 3, 4])('takes the configured number of round trips (%i)', (roundTrips) => {
     const world = listening(FAR);
     const outcome = dial(world, { roundTrips });
     world.simulator.run();
@@ -53,7 +53,7 @@ describe('a dial', () => {
     expect(world.accepted).toHaveLength(1);
   });
 
-  test('is refused where nobody listens, after one round trip', () => {
+  test('is refused after one round trip if nothing listens on the port', () => {
     const world = listening(FAR);
     const elsewhere = dial(world, { port: 'peer' });
     world.simulator.run();
@@ -64,7 +64,7 @@ describe('a dial', () => {
     expect(stopped()).toEqual({ reason: 'refused', atUs: RTT_US });
   });
 
-  test('to a host that is not there is told so at once', () => {
+  test('to an unknown host fails immediately as unreachable', () => {
     const world = listening(FAR);
     const outcome = dial(world, { to: 'nowhere' });
     expect(outcome()).toBeUndefined();
@@ -72,7 +72,7 @@ describe('a dial', () => {
     expect(outcome()).toEqual({ reason: 'unreachable', atUs: 0 });
   });
 
-  test('repeats its SYN after 1, 3, 7 seconds', () => {
+  test('succeeds with the SYN retransmitted at 3 s if the path is blocked for 2 s', () => {
     const world = listening(FAR);
     const unblock = world.network.block('a', 'b');
     const outcome = dial(world);
@@ -81,7 +81,7 @@ describe('a dial', () => {
     expect(outcome()).toMatchObject({ reason: 'opened', atUs: 3_000_000 + 2 * RTT_US });
   });
 
-  test('repeats when the answer gets lost, and opens once', () => {
+  test('is retried if the SYN-ACK is lost, and opens only one connection', () => {
     const world = listening(FAR);
     const unblock = world.network.block('b', 'a');
     const outcome = dial(world, { roundTrips: 1 });
@@ -91,7 +91,7 @@ describe('a dial', () => {
     expect(world.accepted).toHaveLength(1);
   });
 
-  test('gives up when its time is over, or TCP does', () => {
+  test('times out at its deadline or when TCP runs out of SYN retries', () => {
     const world = listening(FAR);
     world.network.block('a', 'b');
     const short = dial(world, { timeoutUs: 5_000_000 });
@@ -103,7 +103,7 @@ describe('a dial', () => {
     expect(world.simulator.pendingCount).toBe(0);
   });
 
-  test('to a host without power hears nothing', () => {
+  test('to a powered-off host times out', () => {
     const world = listening(FAR);
     world.network.silenceHost('b');
     const outcome = dial(world, { timeoutUs: 3_000_000 });
@@ -111,7 +111,7 @@ describe('a dial', () => {
     expect(outcome()).toEqual({ reason: 'timed-out', atUs: 3_000_000 });
   });
 
-  test('notices that the server was restarted in between', () => {
+  test('is reset if the server restarts during the handshake', () => {
     const world = listening(FAR);
     const outcome = dial(world, { roundTrips: 3 });
     world.simulator.schedule(
@@ -126,7 +126,7 @@ describe('a dial', () => {
     expect(outcome()).toEqual({ reason: 'reset', atUs: 2 * RTT_US });
   });
 
-  test('of a process that dies is forgotten', () => {
+  test('reports no outcome if the dialling process dies', () => {
     const world = listening(FAR);
     const outcome = dial(world);
     world.simulator.schedule(1000, () => world.network.resetHost('a'), undefined);
@@ -134,7 +134,7 @@ describe('a dial', () => {
     expect(outcome()).toBeUndefined();
   });
 
-  test('what the server says first comes behind the answer to the dial', () => {
+  test("completes before the server's first message is delivered", () => {
     const world = setting(FAR);
     world.network.listen('b', 'client', (end) => {
       (end as unknown as End).send('hello', 50);

@@ -8,15 +8,15 @@ const GBIT = 1e9;
 /** Payload that a wire of 1 Gbit/s carries: 1448 of 1538 bytes. */
 const CARRIED_BYTES_PER_SEC = (GBIT / 8) * (SEGMENT_BYTES / (SEGMENT_BYTES + 90));
 
-describe('a wire', () => {
-  test('sends one packet after another, with the headers of every segment', () => {
+describe('a network line', () => {
+  test('sends packets one after another and counts the headers of every segment', () => {
     const line = new Line(GBIT);
     expect(line.leaves(0, SEGMENT_BYTES, 'behind')).toBeCloseTo((1538 * 8) / 1000, 9);
     expect(line.leaves(0, 2 * SEGMENT_BYTES, 'behind')).toBeCloseTo((3 * 1538 * 8) / 1000, 9);
     expect(line.leaves(1000, SEGMENT_BYTES, 'behind')).toBeCloseTo(1000 + (1538 * 8) / 1000, 9);
   });
 
-  test('lets a packet go ahead, and what comes later waits for it', () => {
+  test('lets a packet skip the queue, which delays the packets queued later', () => {
     const line = new Line(GBIT);
     const packetUs = (1538 * 8) / 1000;
     for (let i = 0; i < 100; i++) line.leaves(0, SEGMENT_BYTES, 'behind');
@@ -25,14 +25,14 @@ describe('a wire', () => {
     expect(line.leaves(0, SEGMENT_BYTES, 'behind')).toBeCloseTo(103 * packetUs, 9);
   });
 
-  test('is free at once where what it waited for is behind a delay that is gone', () => {
+  test('is free immediately after the delay that held its packets is removed', () => {
     const line = new Line(GBIT);
     line.leaves(300_000, SEGMENT_BYTES, 'behind');
     line.letGo(1000);
     expect(line.leaves(1000, SEGMENT_BYTES, 'behind')).toBeCloseTo(1000 + (1538 * 8) / 1000, 9);
   });
 
-  test('a connection is held while two of its packets are there', () => {
+  test('holds back a connection that already has two packets queued', () => {
     const flow = new Flow();
     flow.add(50);
     expect(flow.heldUntilUs(0)).toBe(0);
@@ -41,7 +41,10 @@ describe('a wire', () => {
   });
 });
 
-/** Bulk transfers from `a` to `b` and a message every 10 ms from `a` to `c`; what got through in the second second. */
+/**
+ * Runs bulk transfers from `a` to `b` and sends a message every 10 ms from `a` to `c`. Returns the bulk throughput and
+ * the message latencies between 4 and 6 s.
+ */
 function shared(delayUs: number, options: { segments?: number | 'auto'; connections?: number } = {}) {
   const { simulator, network } = setting(
     { b: {}, c: {} },
@@ -78,9 +81,9 @@ function shared(delayUs: number, options: { segments?: number | 'auto'; connecti
 
 describe('an interface that many connections share', () => {
   test.each([
-    ['auto', 'auto' as const],
-    ['one segment a packet', 1],
-  ])('is full, and a thin stream passes: %s', { tags: 'long' }, (_name, segments) => {
+    ['automatic packet size', 'auto' as const],
+    ['one segment per packet', 1],
+  ])('is saturated by bulk transfers without delaying a thin stream (%s)', { tags: 'long' }, (_name, segments) => {
     const { bytesPerSec, waitsUs } = shared(0, { segments });
     expect(bytesPerSec).toBeGreaterThan(0.97 * CARRIED_BYTES_PER_SEC);
     expect(bytesPerSec).toBeLessThan(1.01 * CARRIED_BYTES_PER_SEC);
@@ -88,9 +91,9 @@ describe('an interface that many connections share', () => {
     expect(Math.max(...waitsUs)).toBeLessThan(1000);
   });
 
-  test('with a delay all share a queue of 1000 packets, which overflows and slows everybody down', () => {
+  test('slows down all connections when a delay makes the shared 1000-packet queue overflow', () => {
     const { bytesPerSec, waitsUs } = shared(100_000);
-    // 1000 packets of two segments or a little more in the time of a delay.
+    // Throughput is limited to 1000 packets per delay, each with two segments or slightly more.
     expect(bytesPerSec).toBeGreaterThan(10e6);
     expect(bytesPerSec).toBeLessThan(45e6);
     expect(Math.min(...waitsUs)).toBeGreaterThanOrEqual(100_000);
@@ -98,7 +101,7 @@ describe('an interface that many connections share', () => {
     expect(Math.max(...waitsUs)).toBeGreaterThan(200_000);
   });
 
-  test('shares are even', () => {
+  test('divides its bandwidth evenly among the connections', () => {
     const { simulator, network } = setting({ b: {} }, { config: { segmentsPerPacket: 'auto' } });
     network.addHost({ name: 'a', egress: NETEM_OFF, lineRateBitsPerSec: GBIT });
     const ends = Array.from({ length: 10 }, () => connect({ simulator, network }));
@@ -113,7 +116,7 @@ describe('an interface that many connections share', () => {
     expect(Math.max(...counts) / Math.min(...counts)).toBeLessThan(1.1);
   });
 
-  test('what arrives does so in order, whatever happens to the delay', () => {
+  test('delivers the messages of a connection in order while the delay changes', () => {
     const { simulator, network } = setting({ b: {} }, { config: { segmentsPerPacket: 'auto' } });
     network.addHost({ name: 'a', egress: NETEM_OFF, lineRateBitsPerSec: GBIT / 100 });
     const { dialling, accepting } = connect({ simulator, network });
@@ -131,7 +134,7 @@ describe('an interface that many connections share', () => {
   });
 });
 
-describe('a wire behind netem', () => {
+describe('a network line behind netem', () => {
   function behind(egress: Partial<EgressDisturbance>, rate = GBIT) {
     const { simulator, network } = setting({ b: {} }, { config: { segmentsPerPacket: 'auto' } });
     network.addHost({ name: 'a', egress: NETEM_OFF, lineRateBitsPerSec: rate });
@@ -140,7 +143,7 @@ describe('a wire behind netem', () => {
     return { simulator, network, ...ends };
   }
 
-  test('jitter stays what it is: a datagram does not wait for one that is due later', () => {
+  test('preserves jitter by not holding a datagram behind one that is due later', () => {
     const { simulator, network } = behind({ delayUs: 20_000, jitterUs: 20_000 });
     const tookUs: number[] = [];
     const startUs = simulator.nowUs;
@@ -162,7 +165,7 @@ describe('a wire behind netem', () => {
     expect(Math.min(...tookUs)).toBeLessThan(2000);
   });
 
-  test('what skips a delay does not wait for it at the wire', () => {
+  test('does not hold back reordered packets that skip the delay', () => {
     const { simulator, network } = behind({ delayUs: 50_000, reorderRatio: 0.5 });
     const tookUs: number[] = [];
     for (let i = 0; i < 200; i++) {
@@ -181,7 +184,7 @@ describe('a wire behind netem', () => {
     expect(soon).toBeLessThan(130);
   });
 
-  test("netem's own rate and an equal one of the wire: one rate, not half of it", () => {
+  test('runs at its full rate when netem is limited to the same rate', () => {
     const { simulator, network } = setting({ b: {} });
     const egress = { ...NETEM_OFF, rateBitsPerSec: 10e6 };
     network.addHost({ name: 'a', egress, lineRateBitsPerSec: 10e6 });
@@ -191,7 +194,7 @@ describe('a wire behind netem', () => {
     accepting.onMessage = () => {
       tookUs = simulator.nowUs - startUs;
     };
-    // Ten segments: the first window.
+    // Ten segments fill the initial window.
     dialling.send('x', 10 * SEGMENT_BYTES);
     simulator.run();
     const wireUs = 10 * 1538 * 0.8;
@@ -199,7 +202,7 @@ describe('a wire behind netem', () => {
     expect(tookUs).toBeLessThan(1.2 * wireUs);
   });
 
-  test('a loss that comes and goes while the interface is full gives nobody the wire twice', () => {
+  test('stays at its line rate while packet loss is switched on and off', () => {
     const { simulator, network, dialling, accepting } = behind({}, 10e6);
     let bytes = 0;
     accepting.onMessage = () => {
@@ -216,35 +219,38 @@ describe('a wire behind netem', () => {
     expect(bytes / 2).toBeLessThan(1.01 * (CARRIED_BYTES_PER_SEC / 100));
   });
 
-  test.each(['close', 'reset', 'silence'] as const)('a connection that waits for the wire ends with a %s', (end) => {
-    const { simulator, network, dialling, accepting } = behind({}, 1e6);
-    const heard: unknown[] = [];
-    accepting.onMessage = (message) => heard.push(message);
-    accepting.onClose = (reason) => heard.push(reason);
-    for (let i = 0; i < 20; i++) dialling.send(i, 10_000);
-    simulator.schedule(
-      500_000,
-      () => {
-        if (end === 'close') dialling.close();
-        else if (end === 'reset') network.resetHost('a');
-        else network.silenceHost('a');
-      },
-      undefined,
-    );
-    simulator.run(simulator.nowUs + 30_000_000);
-    const inOrder = Array.from({ length: 20 }, (_, i) => i as unknown);
-    // 125,000 bytes a second: some six messages in the first half.
-    if (end === 'close') expect(heard).toEqual([...inOrder, 'closed']);
-    else {
-      const messages = heard.filter((each) => typeof each === 'number');
-      expect(messages).toEqual(inOrder.slice(0, messages.length));
-      expect(messages.length).toBeGreaterThan(3);
-      expect(messages.length).toBeLessThan(10);
-      expect(heard.filter((each) => typeof each !== 'number')).toEqual(end === 'reset' ? ['reset'] : []);
-    }
-  });
+  test.each(['close', 'reset', 'silence'] as const)(
+    'delivers queued messages in order until a connection ends (%s)',
+    (end) => {
+      const { simulator, network, dialling, accepting } = behind({}, 1e6);
+      const heard: unknown[] = [];
+      accepting.onMessage = (message) => heard.push(message);
+      accepting.onClose = (reason) => heard.push(reason);
+      for (let i = 0; i < 20; i++) dialling.send(i, 10_000);
+      simulator.schedule(
+        500_000,
+        () => {
+          if (end === 'close') dialling.close();
+          else if (end === 'reset') network.resetHost('a');
+          else network.silenceHost('a');
+        },
+        undefined,
+      );
+      simulator.run(simulator.nowUs + 30_000_000);
+      const inOrder = Array.from({ length: 20 }, (_, i) => i as unknown);
+      // At 125,000 bytes per second, about six messages arrive in the first half second.
+      if (end === 'close') expect(heard).toEqual([...inOrder, 'closed']);
+      else {
+        const messages = heard.filter((each) => typeof each === 'number');
+        expect(messages).toEqual(inOrder.slice(0, messages.length));
+        expect(messages.length).toBeGreaterThan(3);
+        expect(messages.length).toBeLessThan(10);
+        expect(heard.filter((each) => typeof each !== 'number')).toEqual(end === 'reset' ? ['reset'] : []);
+      }
+    },
+  );
 
-  test('an answer that is queued behind another, while that is under way, finds the window as it is', () => {
+  test('does not shrink the congestion window when a response is queued behind one in flight', () => {
     const { simulator, dialling } = behind({ delayUs: 300_000, limitPackets: 100_000 });
     const { window } = (dialling as unknown as { direction: { window: { cwndBytes: number } } }).direction;
     dialling.send('warms up', 12_000_000);
@@ -260,7 +266,7 @@ describe('a wire behind netem', () => {
   });
 });
 
-test('a slow wire without other traffic: a message takes what its bytes take', () => {
+test('a message on a slow, otherwise idle line arrives after its serialisation time', () => {
   const { simulator, network } = setting({ b: {} });
   network.addHost({ name: 'a', egress: NETEM_OFF, lineRateBitsPerSec: 10e6 });
   const { dialling, accepting } = connect({ simulator, network });
@@ -283,6 +289,9 @@ test.each([
   [1000 * SEGMENT_BYTES, 1000 * SEGMENT_BYTES, 200_000, 5],
   [1000 * SEGMENT_BYTES, Number.POSITIVE_INFINITY, 500, 44],
   [30 * SEGMENT_BYTES, Number.POSITIVE_INFINITY, 500, 10],
-])('a window of %i bytes (threshold %d) over %i µs goes in packets of segments', (cwnd, ssthresh, srttUs, segments) => {
-  expect(autosizedBytes(cwnd, ssthresh, srttUs)).toBe(segments * SEGMENT_BYTES);
-});
+])(
+  'with cwnd %i bytes, ssthresh %d and an RTT of %i µs, a packet holds %i segments',
+  (cwnd, ssthresh, srttUs, segments) => {
+    expect(autosizedBytes(cwnd, ssthresh, srttUs)).toBe(segments * SEGMENT_BYTES);
+  },
+);

@@ -5,10 +5,10 @@ import { BASE_US, connect, setting } from './setting.js';
 
 const ONE_WAY_MS = 20;
 const RTT_MS = 2 * ONE_WAY_MS;
-/** Timers expire on the second tick of 4 ms after they are due, at the latest. */
+/** A timer fires at most two 4 ms ticks after it is due. */
 const TICKS_MS = 8;
 
-/** What happens to the data packets, by their number from 0: lost, or late by so many ms. */
+/** Decides whether a data packet, numbered from 0, is lost or by how many ms it is delayed. */
 type Fates = (packet: number) => 'lost' | number | undefined;
 
 /** A connection whose packets are simulated one by one. Times are in ms from its opening. */
@@ -54,27 +54,27 @@ function expectAfterTimer(actualMs: number | undefined, dueMs: number): void {
   expect(actualMs).toBeLessThanOrEqual(dueMs + TICKS_MS);
 }
 
-describe('finding a loss', () => {
-  test('with one packet behind it takes an RTT and a quarter, and a timer of the kernel', () => {
+describe('TCP loss detection', () => {
+  test('retransmits after 1.25 RTT plus timer granularity if only one packet follows the lost one', () => {
     const { run, packets } = scripted(losing(0));
     run([0, 1]);
     expectAfterTimer(packets[2]!.atMs, 1.25 * RTT_MS + 2);
   });
 
-  test('at the tail takes a probe after two RTTs, which shows the loss of the packet before', () => {
+  test('sends a tail loss probe after two RTTs, which reveals that the previous packet was lost', () => {
     const { run, packets, arrivalsMs } = scripted(losing(0, 1));
     run([0, 0]);
     expectAfterTimer(packets[2]!.atMs, 2 * RTT_MS + 2);
     expect(arrivalsMs[0]).toBe(packets[2]!.atMs + RTT_MS + ONE_WAY_MS);
   });
 
-  test('of a retransmission takes a later packet that is acknowledged, and no timeout', () => {
+  test('detects a lost retransmission without a timeout when a later packet is acknowledged', () => {
     const { run, arrivalsMs } = scripted(losing(0, 8));
     run([...every(1, 8), 50]);
     expect(arrivalsMs[0]).toBe(50 + RTT_MS + ONE_WAY_MS);
   });
 
-  test('is not misled by a lost acknowledgement, since the next one repeats it', () => {
+  test('makes no extra retransmission when an acknowledgement is lost', () => {
     const { run, packets } = scripted(losing(0), [0]);
     run(every(1, 5));
     expect(packets).toHaveLength(6);
@@ -82,7 +82,7 @@ describe('finding a loss', () => {
 });
 
 describe('fast recovery', () => {
-  test('sends one packet for two that are delivered, and ends with half the window', () => {
+  test('sends one packet for every two delivered, and ends with half the window', () => {
     const { run, packets } = scripted(losing(0));
     run(every(0, 40));
     const inRound = (round: number): number => packets.filter(({ atMs }) => atMs === round * RTT_MS).length;
@@ -90,7 +90,7 @@ describe('fast recovery', () => {
     expect(packets).toHaveLength(41);
   });
 
-  test('with little in flight sends the retransmission alone, so that only the timeout helps if that is lost too', () => {
+  test('falls back to the timeout if the retransmission is lost while little data is in flight', () => {
     const { run, packets, arrivalsMs } = scripted(losing(0, 2));
     run([0, 1, ...every(5, 10, 70)]);
     expectAfterTimer(packets[3]!.atMs, packets[2]!.atMs + RTT_MS + 200);
@@ -111,7 +111,7 @@ describe('small messages', () => {
     expect(packets.map(({ bytes }) => bytes)).toEqual([100, 100, 100, 100, 300]);
   });
 
-  test('count as whole packets after a timeout', () => {
+  test('each count as a whole packet against the congestion window after a timeout', () => {
     const { run, packets } = scripted(losing(0, 1));
     run([0, ...every(1, 10, 600)], 100);
     expect(packets.slice(3).map(({ atMs, bytes }) => [atMs, bytes])).toEqual([
@@ -122,20 +122,20 @@ describe('small messages', () => {
   });
 });
 
-describe('a packet that was only late', () => {
-  /** How many packets of a burst leave at once, a little later. */
+describe('a packet that is late but not lost', () => {
+  /** Measures the congestion window as the number of packets that leave at once from a burst at `startMs`. */
   function windowAfter(fates: Fates, startMs: number): number {
     const { run, packets } = scripted(fates);
     run([...every(1, 5), ...every(0, 10, startMs)]);
     return packets.filter(({ atMs }) => atMs === startMs).length;
   }
 
-  test('leaves the window as it was, while a lost one halves it', () => {
+  test('leaves the congestion window unchanged, whereas a lost packet halves it', () => {
     expect(windowAfter((packet) => (packet === 0 ? 15 : 0), 200)).toBe(10);
     expect(windowAfter(losing(0), 200)).toBe(5);
   });
 
-  test('does so even after a timeout', () => {
+  test('leaves the congestion window unchanged even if it caused a timeout', () => {
     expect(windowAfter((packet) => (packet < 7 ? 400 : 0), 900)).toBe(10);
     expect(windowAfter((packet) => (packet < 6 ? 'lost' : 0), 900)).toBeLessThan(7);
   });

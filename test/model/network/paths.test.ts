@@ -18,20 +18,20 @@ function crossing(world: World, from: string, to: string, sizeBytes = 100): numb
 
 const netem = (config: Partial<NetemConfig>): NetemConfig => ({ ...NETEM_OFF, ...config });
 
-describe('the way between two hosts', () => {
-  test('is the sender egress and the base latency, each way its own', () => {
+describe('the latency between two hosts', () => {
+  test("is the base latency plus the sender's egress delay in each direction", () => {
     const world = setting({ a: { delayUs: 15_000 }, b: { delayUs: 30_000 }, c: {} });
     expect(crossing(world, 'a', 'b')).toBe(15_000 + BASE_US);
     expect(crossing(world, 'b', 'a')).toBe(30_000 + BASE_US);
     expect(crossing(world, 'c', 'a')).toBe(BASE_US);
   });
 
-  test('to itself is the loopback, past any discipline and zone', () => {
+  test('does not apply to loopback traffic, which bypasses netem', () => {
     const world = setting({ a: { delayUs: 15_000, lossRatio: 1 } });
     expect(crossing(world, 'a', 'a')).toBeLessThan(BASE_US);
   });
 
-  test('between zones takes longer, by direction', () => {
+  test('includes the zone latency for the direction of travel', () => {
     const zoneLatencyUs = { west: { east: 3000, west: 10 }, east: { west: 4000 } };
     const zones = { a: 'west', b: 'east', c: 'west' };
     const world = setting({ a: {}, b: {}, c: {}, d: {} }, { config: { zoneLatencyUs }, zones });
@@ -42,7 +42,7 @@ describe('the way between two hosts', () => {
     expect(crossing(world, 'd', 'b')).toBe(BASE_US);
   });
 
-  test('over a link with a discipline of its own adds that, one way', () => {
+  test('includes a per-link netem delay in one direction only', () => {
     const world = setting({ a: { delayUs: 1000 }, b: {} }, { config: { links: { 'a->b': netem({ delayUs: 200 }) } } });
     expect(crossing(world, 'a', 'b')).toBe(1200 + BASE_US);
     expect(crossing(world, 'b', 'a')).toBe(BASE_US);
@@ -52,7 +52,7 @@ describe('the way between two hosts', () => {
     expect(crossing(world, 'a', 'b')).toBe(1000 + BASE_US);
   });
 
-  test('follows a changed egress; what is under way keeps its time', () => {
+  test('reflects a change of the egress delay, except for packets already in flight', () => {
     const world = setting({ a: { delayUs: 10_000 }, b: {} });
     const { simulator, network } = world;
     const arrived: number[] = [];
@@ -71,7 +71,7 @@ describe('the way between two hosts', () => {
     expect(network.egress('a').delayUs).toBe(2000);
   });
 
-  test('may be slow: a base latency with spread is drawn for each packet', () => {
+  test('varies per packet if the base latency is a distribution', () => {
     const world = setting({ a: {}, b: {} }, { config: { baseLatency: { kind: 'uniform', minUs: 100, maxUs: 300 } } });
     const taken = Array.from({ length: 200 }, () => crossing(world, 'a', 'b')!);
     expect(Math.min(...taken)).toBeGreaterThanOrEqual(100);
@@ -81,7 +81,7 @@ describe('the way between two hosts', () => {
 });
 
 describe('datagrams', () => {
-  test('get lost and doubled as netem says', () => {
+  test('are lost and duplicated at the ratios configured in netem', () => {
     const world = setting({ a: { lossRatio: 0.3, duplicateRatio: 0.2, delayUs: 50 }, b: {} });
     const { simulator, network } = world;
     let arrived = 0;
@@ -90,12 +90,13 @@ describe('datagrams', () => {
       simulator.schedule(i * 1000, () => network.datagram('a', 'b', 100, () => arrived++), undefined);
     }
     simulator.run();
-    // Not doubled 0.8 * 0.7; doubled: 0.3 once, 0.7 * 0.3 once, 0.7 * 0.7 twice.
+    // 80 % are not duplicated and arrive with probability 0.7. A duplicated datagram arrives once with probability 0.3
+    // + 0.7 * 0.3, and twice with probability 0.7 * 0.7.
     const expected = 0.8 * 0.7 + 0.2 * (0.3 + 0.21 + 2 * 0.49);
     expect(Math.abs(arrived / sent - expected)).toBeLessThan(0.02);
   });
 
-  test('do not cross a block, nor reach a host without power', () => {
+  test('are dropped if the path is blocked or the destination is powered off', () => {
     const world = setting({ a: {}, b: {} });
     const unblock = world.network.block('a', 'b');
     expect([world.network.isBlocked('a', 'b'), world.network.isBlocked('b', 'a')]).toEqual([true, false]);
@@ -110,7 +111,7 @@ describe('datagrams', () => {
   });
 });
 
-test('a host is added once, and only a host that was added has an interface', () => {
+test('adding a host twice or looking up an unknown host throws an error', () => {
   const { network } = setting({ b: {}, a: {} });
   expect(() => network.addHost({ name: 'a', egress: NETEM_OFF })).toThrow('host added twice');
   expect(() => network.egress('c')).toThrow('no such host');

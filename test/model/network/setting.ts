@@ -13,7 +13,7 @@ export type End = ConnectionEnd<unknown, unknown>;
 
 export const BASE_US = 100;
 
-/** A network of some hosts whose packets take BASE_US besides what netem adds. */
+/** Creates a network of the given hosts, in which a packet takes BASE_US plus any netem delay. */
 export function setting(
   hosts: Readonly<Record<string, Partial<NetemConfig>>>,
   more: { seed?: string | number; config?: Partial<NetworkConfig>; zones?: Readonly<Record<string, string>> } = {},
@@ -32,7 +32,7 @@ export function setting(
   return { simulator, network };
 }
 
-/** Both ends of a fresh connection from `from` to `to`; runs the simulator until it stands. */
+/** Dials from `from` to `to`, runs the simulator until the connection is established, and returns both ends. */
 export function connect(
   { simulator, network }: { simulator: Simulator; network: Network },
   {

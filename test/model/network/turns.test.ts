@@ -17,8 +17,8 @@ const message = fc.record({
   pauseUs: fc.constantFrom(0, 20, 20, 700, 3000),
 });
 
-describe.each(SEEDS)('seed %d', (seed) => {
-  test('each stream keeps its order', () => {
+describe.each(SEEDS)('HTTP/2 streams that share a connection (seed %d)', (seed) => {
+  test('each stream delivers its messages in order', () => {
     const sometimes = new Sometimes('a message overtakes');
     const property = fc.property(egresses, fc.array(message, { minLength: 12 }), fc.nat(), (egress, messages, own) => {
       const world = setting({ a: egress, b: {} }, { seed: own });

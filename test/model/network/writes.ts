@@ -1,6 +1,6 @@
 import type { NetworkApi } from '../../../src/model/network/index.js';
 
-/** Counts how often a host writes to other hosts from now on; what it writes at the same time to the same host counts once. */
+/** Counts a host's writes to other hosts from now on. Simultaneous writes to the same host count as one. */
 export function countingWrites(network: NetworkApi, host: string): () => number {
   let count = 0;
   network.listenIn((from) => {
