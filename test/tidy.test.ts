@@ -10,7 +10,7 @@ const sources = sourcesBelow('src', ['.ts', '.vue']);
 const tests = sourcesBelow('test', ['.ts']);
 
 describe('the project', () => {
-  test('is what the checks look at', () => {
+  test('has source files in every expected layer for the checks to inspect', () => {
     const layers = new Set(sources.map((source) => layerOf(source.path)));
     for (const layer of [
       'engine',
@@ -31,15 +31,15 @@ describe('the project', () => {
     expect(tests.length).toBeGreaterThan(10);
   });
 
-  test('imports only from lower folders', () => {
+  test('imports only from lower layers', () => {
     expect(sources.flatMap(forbiddenImports)).toEqual([]);
   });
 
-  test('imports only packages that it depends on', () => {
+  test('imports only packages that are declared in package.json', () => {
     const { dependencies, peerDependencies, devDependencies } = JSON.parse(sourceAt('package.json')!.text);
     const imported = sources.flatMap(({ text }) =>
       [...text.matchAll(/^(?:import|export|\}) .*from '((?:@[\w-]+\/)?[\w-]+)/gm)].map(([, name]) => {
-        // What ships is bundled. Whoever installs etcdsim does not need what it was built from: see test/package.test.ts.
+        // The published code is bundled, so users do not need the packages it was built from. See test/package.test.ts.
         const installed = { ...dependencies, ...peerDependencies, ...devDependencies };
         return { name: name!, isMissing: name !== 'node' && !(name! in installed) };
       }),
@@ -48,30 +48,30 @@ describe('the project', () => {
     expect([imported.length > 20, missing]).toEqual([true, []]);
   });
 
-  test('has no files that import each other in circles', () => {
+  test('has no import cycles', () => {
     expect(importCircles(sources)).toEqual([]);
   });
 
-  test('takes time, chance and arithmetic from the engine', () => {
+  test('uses no nondeterministic clock, randomness or arithmetic in simulation code', () => {
     expect(sources.filter((source) => isSimulated(source.path)).flatMap(indeterminacies)).toEqual([]);
   });
 
-  test('gives every process that a test starts a deadline', () => {
+  test('sets a deadline on every process that a test starts', () => {
     const scripts = ['bench', 'scripts'].flatMap((folder) => sourcesBelow(folder, ['.mjs']));
     const used = scriptsUsedBy(tests, scripts);
     expect(used.map(({ path }) => path)).toContain('scripts/notebooks/python.mjs');
     expect([...tests, ...used].flatMap(processesWithoutDeadline)).toEqual([]);
   });
 
-  test('has short files', () => {
+  test('has no source file with more than 400 lines of code', () => {
     expect(sources.flatMap(tooLong)).toEqual([]);
   });
 
-  test('has names that say something', () => {
+  test('uses descriptive kebab-case names for files and folders', () => {
     expect([...sources, ...tests].flatMap((source) => badNames(source.path))).toEqual([]);
   });
 
-  test('names no path of a machine', () => {
+  test('contains no machine-specific paths', () => {
     const pages = ['docs', 'scenarios', 'bench', 'scripts'].flatMap((folder) =>
       sourcesBelow(folder, ['.md', '.yaml', '.mjs', '.js', '.json']),
     );
@@ -111,7 +111,7 @@ describe('the import check', () => {
     ['src/tools/sweep/text.ts', `import { fromFirstFormat } from '../../compat/journal.js';`],
     ['src/run/recording/table.ts', `import hello from '../../../scenarios/hello.yaml?raw';`],
     ['src/page/app.vue', `<script setup lang="ts">\nimport { run } from '../tools/run/command.js';\n</script>`],
-  ])('refuses in %s: %s', (path, text) => {
+  ])('rejects %s containing: %s', (path, text) => {
     expect(found(path, text)).toBe(1);
   });
 
@@ -129,11 +129,11 @@ describe('the import check', () => {
     ['src/engine/streams.ts', `import alea from 'seedrandom/lib/alea.js';`],
     ['src/index.ts', `export * from './tools/atlas/index.js';`],
     ['src/page/app.vue', `<script setup lang="ts">\nimport hello from '../../scenarios/hello.yaml?raw';\n</script>`],
-  ])('allows in %s: %s', (path, text) => {
+  ])('accepts %s containing: %s', (path, text) => {
     expect(found(path, text)).toBe(0);
   });
 
-  test('finds a circle of files, types included', () => {
+  test('finds an import cycle that includes a type-only import', () => {
     const circle = [
       { path: 'src/engine/a.ts', text: `import type { B } from './b.js';` },
       { path: 'src/engine/b.ts', text: `export { a } from './c.js';` },
@@ -182,7 +182,7 @@ describe('the determinism check', () => {
     'globalThis.run();',
     'const held = new WeakRef(x);',
     'function f() { const process = 1; } process.exit();',
-  ])('refuses %s', (text) => {
+  ])('rejects %s', (text) => {
     expect(found(text)).toBe(1);
   });
 
@@ -206,7 +206,7 @@ describe('the determinism check', () => {
     ['src/run/run.ts', false],
     ['src/tools/forecast/training/train.ts', false],
     ['src/index.ts', false],
-  ])('holds in %s: %s', (path, expected) => {
+  ])('applies to %s: %s', (path, expected) => {
     expect(isSimulated(path)).toBe(expected);
   });
 });
@@ -220,18 +220,18 @@ describe('the deadline check', () => {
     ['bench/a.mjs', `${IMPORT} spawnSync('node', [], { encoding: 'utf8' });`, 1],
     ['bench/a.mjs', `import * as all from 'child_process'; all.fork('a.mjs');`, 1],
     ['bench/a.mjs', `${IMPORT} spawnSync('node', [], { timeout: 1000 });`, 0],
-  ])('in %s: %s', (path, text, findings) => {
+  ])('for %s containing "%s", the number of findings is %i', (path, text, findings) => {
     expect(processesWithoutDeadline({ path, text })).toHaveLength(findings);
   });
 });
 
 describe('the file checks', () => {
-  test('a file of 400 lines is the longest', () => {
+  test('allow at most 400 lines per file', () => {
     expect(tooLong({ path: 'src/a.ts', text: 'x\n'.repeat(400) })).toEqual([]);
     expect(tooLong({ path: 'src/a.ts', text: 'x\n'.repeat(401) })).toHaveLength(1);
   });
 
-  test('comments and blank lines do not count', () => {
+  test('do not count comments or blank lines towards the line limit', () => {
     expect(tooLong({ path: 'src/a.ts', text: '/**\n * Why.\n *\n */\nx\n\n  // Why.\n'.repeat(400) })).toEqual([]);
   });
 
@@ -242,18 +242,18 @@ describe('the file checks', () => {
     'src/engine/utils.ts',
     'test/x/string-helpers.ts',
     'src/common/a.ts',
-  ])('refuses the name %s', (path) => {
+  ])('reject the name %s', (path) => {
     expect(badNames(path)).toHaveLength(1);
   });
 
   test.each(['src/model/raft/raw-node.ts', 'src/engine/seedrandom-alea.d.ts', 'test/tidy.test.ts'])(
-    'allows the name %s',
+    'allow the name %s',
     (path) => {
       expect(badNames(path)).toEqual([]);
     },
   );
 
-  test('a path of a machine is found, a path of the project or of a URL is not', () => {
+  test('report machine-specific paths, but not relative paths or URLs', () => {
     const written = (parts: readonly string[]): string => `const data = '${parts.join('/')}';`;
     for (const folder of ['home', 'root', 'work', 'Users']) {
       expect(machinePaths({ path: 'a.ts', text: written(['', folder, 'me']) })).toHaveLength(1);

@@ -1,7 +1,7 @@
 import { importedFiles } from './imports.js';
 import type { Source } from './source.js';
 
-/** Groups of files in which each reaches every other through imports, types included; sorted by name. */
+/** Finds import cycles, sorted by name: groups of files that all reach each other through imports or type imports. */
 export function importCircles(sources: readonly Source[]): string[][] {
   const graph = new Map(sources.map((source) => [source.path, importedFiles(source)]));
   const circles: string[][] = [];

@@ -5,7 +5,7 @@ import { type Finding, finding, nodesOf, parse, type Source } from './source.js'
 /** Folders whose code runs inside a simulation. */
 const SIMULATED = new Set(['engine', 'model', 'checking']);
 
-/** Names of the surroundings: the machine's time, chance, output, languages, and its garbage collector's moods. */
+/** Globals that expose the environment: the clock, randomness, output, the locale and garbage collection. */
 const GLOBALS = new Set([
   'Date',
   'performance',
@@ -29,7 +29,7 @@ const GLOBALS = new Set([
   'FinalizationRegistry',
 ]);
 
-/** What IEEE 754 fixes exactly, and what works on whole numbers. All else of Math may differ in the last digit. */
+/** Members of Math that IEEE 754 defines exactly or that work on integers. The others may differ in the last digit. */
 const EXACT_MATH = new Set([
   'abs',
   'ceil',
@@ -62,12 +62,12 @@ const LANGUAGE_DEPENDENT = new Set([
   'toLocaleUpperCase',
 ]);
 
-/** True where the bans hold. */
+/** Whether the determinism rules apply to a file. */
 export function isSimulated(path: string): boolean {
   return SIMULATED.has(layerOf(path));
 }
 
-/** What would make a run differ from machine to machine or from time to time. Comments and texts do not count. */
+/** Finds code whose result could differ between machines or between runs. Comments and strings are ignored. */
 export function indeterminacies(source: Source): Finding[] {
   const file = parse(source);
   const declared = declarationsOf(file);
@@ -101,13 +101,13 @@ function isInexactPower(node: ts.Node): boolean {
   return operator === ts.SyntaxKind.AsteriskAsteriskToken && node.left.getText() !== '2';
 }
 
-/** `exp` of `Math.exp`; undefined if Math is used in any other way, as in `const { exp } = Math`. */
+/** Returns `exp` for `Math.exp`, or undefined if Math is used in any other way, as in `const { exp } = Math`. */
 function memberTaken(math: ts.Node): string | undefined {
   const { parent } = math;
   return ts.isPropertyAccessExpression(parent) && parent.expression === math ? parent.name.text : undefined;
 }
 
-/** False for what only bears the name: a member after a dot, a key. */
+/** False if the identifier does not refer to a variable, such as a property name after a dot or an object key. */
 function isReference(node: ts.Identifier): boolean {
   const { parent } = node;
   if (ts.isPropertyAccessExpression(parent)) return parent.name !== node;
@@ -124,7 +124,7 @@ function isReference(node: ts.Identifier): boolean {
   return !(hasKey && parent.name === node);
 }
 
-/** Where each name is declared: the nodes within which it means the file's own thing. */
+/** Maps each name that the file declares to the scopes of its declarations. */
 function declarationsOf(file: ts.SourceFile): Map<string, ts.Node[]> {
   const scopes = new Map<string, ts.Node[]>();
   const add = (name: ts.Node | undefined, scope: ts.Node): void => {

@@ -4,7 +4,7 @@ const LONGEST = 400;
 const NO_CODE = /^\s*(\/\/|\/\*|\*( |\/|$)|$)/;
 const KEBAB_CASE = /^[a-z0-9]+(-[a-z0-9]+)*$/;
 const SAYS_NOTHING = new Set(['util', 'utils', 'helper', 'helpers', 'common', 'misc']);
-// Homes of people and machines; a path in a URL or a package has something before its first slash.
+// Matches home and machine directories. A path within a URL or a package has other text before its first slash.
 const MACHINE_PATH = /(?<![\w.:/~$})\]-])\/(?:home|root|work|Users|mnt)\/[\w.]|\b[A-Z]:\\\\?[A-Z]\w/g;
 
 /** Files with more code than one subject needs. Comments and blank lines do not count. */
@@ -13,9 +13,9 @@ export function tooLong({ path, text }: Source): Finding[] {
   return lines > LONGEST ? [`${path}: ${lines} lines of code, over ${LONGEST}`] : [];
 }
 
-/** Folders and files not in kebab-case, or named after nothing. */
+/** Finds folder and file names that are not kebab-case or are meaningless, such as `utils`. */
 export function badNames(path: string): Finding[] {
-  // The folder of a release begins with its version.
+  // The name of a release folder begins with the version.
   const unversioned = path.replace(/^test\/released\/\d+\.\d+\.\d+-/, 'test/released/');
   const parts = unversioned.replace(/(\.d|\.test|\.bench)?\.[a-z]+$/, '').split('/');
   return parts.flatMap((part) => {
@@ -25,7 +25,7 @@ export function badNames(path: string): Finding[] {
   });
 }
 
-/** Absolute paths of some machine. */
+/** Finds machine-specific absolute paths. */
 export function machinePaths({ path, text }: Source): Finding[] {
   return text
     .split('\n')

@@ -5,17 +5,17 @@ import ts from 'typescript';
 
 /** A file of the project as the checks see it. */
 export interface Source {
-  /** From the project's root, with slashes: `src/model/raft/log.ts`. */
+  /** Relative to the project root, with forward slashes: `src/model/raft/log.ts`. */
   readonly path: string;
   readonly text: string;
 }
 
-/** What a check found: `src/model/raft/log.ts:12: Math.random`. */
+/** A problem that a check found, such as `src/model/raft/log.ts:12: Math.random`. */
 export type Finding = string;
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 
-/** All files below a folder of the project whose name ends so; none if there is no such folder. */
+/** Reads all files below a project folder that have one of the endings. Returns none if the folder does not exist. */
 export function sourcesBelow(folder: string, endings: readonly string[]): Source[] {
   let names: string[];
   try {
@@ -30,7 +30,7 @@ export function sourcesBelow(folder: string, endings: readonly string[]): Source
     .map((name) => ({ path: `${folder}/${name}`, text: readFileSync(join(ROOT, folder, name), 'utf8') }));
 }
 
-/** One file of the project; undefined if it is not there. */
+/** Reads one project file. Returns undefined if the file does not exist. */
 export function sourceAt(path: string): Source | undefined {
   try {
     return { path, text: readFileSync(join(ROOT, path), 'utf8') };
@@ -43,7 +43,7 @@ const WITHOUT_COMMENTS = { languageVersion: ts.ScriptTarget.ES2022, jsDocParsing
 
 const parsed = new WeakMap<Source, ts.SourceFile>();
 
-/** Its syntax tree; parsed once, which is what takes the checks their time. */
+/** Returns a file's syntax tree. Trees are cached, because the checks spend most of their time parsing. */
 export function parse(source: Source): ts.SourceFile {
   let file = parsed.get(source);
   if (file === undefined) {
