@@ -27,7 +27,7 @@ function expectInvariant(run: () => unknown, reason: RegExp, facts: Record<strin
   for (const name of Object.keys(facts)) expect(message).toContain(`${name}=${String(facts[name])}`);
 }
 
-describe('bad use of a node is told with member, term and index', () => {
+describe('a Raft node throws an error that names the member, term and index', () => {
   const facts = { member: 1, term: 3, index: 3 };
 
   test.each([
@@ -40,42 +40,42 @@ describe('bad use of a node is told with member, term and index', () => {
     'MsgStorageAppendResp',
     'MsgStorageApply',
     'MsgStorageApplyResp',
-  ] as const satisfies readonly MessageType[])('stepping the local message %s from outside', (type) => {
+  ] as const satisfies readonly MessageType[])('when the local message %s comes from outside', (type) => {
     expectInvariant(() => follower().step(type, 2), /a local message came from outside/, facts);
   });
 
-  test('advancing without a Ready', () => {
+  test('when advance() is called without a Ready', () => {
     expectInvariant(() => follower().raw.advance(), /advance\(\) came without ready\(\)/, facts);
   });
 
-  test('advancing twice', () => {
+  test('when advance() is called twice', () => {
     const node = follower();
     node.raw.ready();
     node.raw.advance();
     expectInvariant(() => node.raw.advance(), /advance\(\) came without ready\(\)/, facts);
   });
 
-  test('a second Ready before the first is advanced', () => {
+  test('when ready() is called twice without advance()', () => {
     const node = follower();
     node.raw.ready();
     expectInvariant(() => node.raw.ready(), /ready\(\) came twice/, facts);
   });
 
-  test('advancing with asynchronous storage writes', () => {
+  test('when advance() is called with asynchronous storage writes', () => {
     const node = follower({ asyncStorageWrites: true });
     node.raw.ready();
     expectInvariant(() => node.raw.advance(), /belongs to synchronous storage writes/, facts);
   });
 
-  test('compacting beyond what is applied', () => {
+  test('when the log is compacted beyond the applied index', () => {
     expectInvariant(() => follower().storage.compact(3), /compacting beyond what is applied/, facts);
   });
 
-  test('compacting beyond the log', () => {
+  test('when the log is compacted beyond its last index', () => {
     expectInvariant(() => follower().storage.compact(9), /compacting beyond what is applied/, { ...facts, index: 9 });
   });
 
-  test('a v1 change of several operations, or none', () => {
+  test('when a v1 configuration change does not have exactly one operation', () => {
     for (const count of [0, 2]) {
       const changes = ids(4, 5)
         .slice(0, count)
@@ -85,12 +85,12 @@ describe('bad use of a node is told with member, term and index', () => {
     }
   });
 
-  test('a MsgProp without entries, a MsgSnap without a snapshot', () => {
+  test('when a MsgProp has no entries or a MsgSnap has no snapshot', () => {
     expectInvariant(() => follower().step('MsgProp', 2, { term: 0 }), /MsgProp came without entries/, facts);
     expectInvariant(() => follower().step('MsgSnap', 2), /MsgSnap came without a snapshot/, facts);
   });
 
-  test('applying a change that cannot be made', () => {
+  test('when an invalid configuration change is applied', () => {
     const leave: ConfChangeV2 = { transition: 'ConfChangeTransitionAuto', changes: [] };
     expectInvariant(() => follower().raw.applyConfChange(leave), /can't leave a non-joint config/, facts);
     const single = new TestNode(1, { voters: [1] });
@@ -98,7 +98,7 @@ describe('bad use of a node is told with member, term and index', () => {
     expectInvariant(() => single.raw.applyConfChange(remove), /removed all voters/, { member: 1, term: 0, index: 0 });
   });
 
-  test('a commit index beyond the log, a conflict with what is committed, entries out of order', () => {
+  test('when a message commits beyond the log, conflicts with a committed entry or leaves a gap', () => {
     expectInvariant(() => follower().step('MsgHeartbeat', 2, { commit: 9 }), /were entries truncated or lost\?/, {
       member: 1,
       term: 3,
@@ -114,13 +114,13 @@ describe('bad use of a node is told with member, term and index', () => {
     expectInvariant(() => follower().step('MsgApp', 2, gap), /leaves a gap/, { member: 1, term: 3, index: 5 });
   });
 
-  test('acknowledging entries as applied that are not committed', () => {
+  test('when uncommitted entries are reported as applied', () => {
     const node = follower({ asyncStorageWrites: true });
     const response = message('MsgStorageApplyResp', APPLY_THREAD, 1, { entries: entriesOf(3, 3) });
     expectInvariant(() => node.raw.step(response), /applied runs out of/, facts);
   });
 
-  test('advancing without having stored the entries', () => {
+  test('on the next proposal if advance() was called without storing the entries', () => {
     const node = new TestNode(1, { voters: [1] });
     node.lead();
     node.propose();
@@ -129,7 +129,7 @@ describe('bad use of a node is told with member, term and index', () => {
     expectInvariant(() => node.propose(), /leaves a gap in the log/, { member: 1, term: 1, index: 2 });
   });
 
-  test('writing a gap, an old snapshot or one of what is not there into storage', () => {
+  test('when storage is given non-contiguous entries, or a stale or out-of-range snapshot', () => {
     const { storage } = follower();
     expectInvariant(() => storage.append(entriesOf(5, 3)), /entries leave a gap/, { ...facts, index: 5 });
     expectInvariant(() => storage.createSnapshot(9), /newer than the last and within the log/, { ...facts, index: 9 });
@@ -142,7 +142,7 @@ describe('bad use of a node is told with member, term and index', () => {
   });
 });
 
-describe('settings that make no sense', () => {
+describe('creating a Raft node', () => {
   test.each([
     [{ id: id(0) }, /id of its own/],
     [{ heartbeatTick: 0 }, /heartbeatTick/],
@@ -150,23 +150,23 @@ describe('settings that make no sense', () => {
     [{ maxInflightMsgs: 0 }, /maxInflightMsgs/],
     [{ maxInflightBytes: 10, maxSizePerMsg: 20 }, /maxInflightBytes/],
     [{ readOnlyOption: 'lease-based', checkQuorum: false }, /checkQuorum/],
-  ] satisfies [Partial<RaftConfig>, RegExp][])('%j', (overrides, reason) => {
+  ] satisfies [Partial<RaftConfig>, RegExp][])('fails with the invalid settings %j', (overrides, reason) => {
     const config = { ...defaultRaftConfig(id(1), new MemoryStorage(ids(1))), ...overrides };
     expectInvariant(() => new RawNode(config), reason, { member: config.id });
   });
 
-  test('a stored commit index that the log does not reach', () => {
+  test('fails if the stored commit index is beyond the end of the log', () => {
     expectInvariant(() => new TestNode(1, { terms: [1], term: 1, commit: 2 }), /stored commit index/, { member: 1 });
   });
 });
 
-describe('what may happen is no bad use', () => {
-  test('a response from a stranger is an error by value', () => {
+describe('a Raft node returns an error instead of throwing', () => {
+  test('for a response from an unknown peer', () => {
     const response = message('MsgAppResp', 9, 1, { term: 3 });
     expect(follower().raw.step(response)).toBe('raft: cannot step as peer not found');
   });
 
-  test('proposals without a leader are dropped', () => {
+  test('for a proposal while there is no leader', () => {
     expect(new TestNode(1).raw.propose('data', 4)).toBe('raft proposal dropped');
   });
 });

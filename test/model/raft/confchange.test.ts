@@ -29,7 +29,7 @@ const single: fc.Arbitrary<ConfChangeSingle> = fc.record({
 const changes = fc.array(single, { minLength: 1, maxLength: 8 });
 const setUp = fc.array(single, { maxLength: 6 });
 
-/** A membership that some changes lead to, member 1 being there from the start. */
+/** The membership that results from applying the changes to a cluster that contains only member 1. */
 function membershipAfter(steps: readonly ConfChangeSingle[]): Membership {
   let membership = orFail(simple(EMPTY, context, [{ type: 'ConfChangeAddNode', nodeId: id(1) }]));
   for (const step of steps) {
@@ -44,14 +44,14 @@ function orFail(result: Membership | string): Membership {
   return result;
 }
 
-/** Configuration and progress as text: who, as what, from where. */
+/** The configuration, and a description of each member's role and progress, in a form that can be compared. */
 function describeMembership({ configuration, progress }: Membership): unknown {
   const sorted = [...progress].sort(([a], [b]) => a - b);
   return [configuration, sorted.map(([member, each]) => [member, each.describe()])];
 }
 
 describe.each(SEEDS)('membership changes, seed %i', (seed) => {
-  test('one by one or jointly, the same changes lead to the same membership', () => {
+  test('changes give the same membership whether they are applied one by one or jointly', () => {
     let reached = 0;
     let refused = 0;
     fc.assert(
@@ -82,7 +82,7 @@ describe.each(SEEDS)('membership changes, seed %i', (seed) => {
     expect(refused).toBeGreaterThan(0);
   });
 
-  test('a change leaves the membership that it starts from as it was', () => {
+  test('a change does not modify the original membership', () => {
     fc.assert(
       fc.property(setUp, changes, (before, steps) => {
         const start = membershipAfter(before);
@@ -95,7 +95,7 @@ describe.each(SEEDS)('membership changes, seed %i', (seed) => {
     );
   });
 
-  test('no member is two things at once, and voters never run out', () => {
+  test('there is always a voter, and no member is both a voter and a learner', () => {
     fc.assert(
       fc.property(setUp, changes, (before, steps) => {
         const joint = enterJoint(membershipAfter(before), context, steps, false);
@@ -116,7 +116,7 @@ describe.each(SEEDS)('membership changes, seed %i', (seed) => {
     );
   });
 
-  test('a configuration state that no changes lead to is refused', () => {
+  test('restoring an invalid configuration state throws an error', () => {
     const state: ConfState = { ...NO_ONE, voters: ids(1, 2, 3) };
     for (const wrong of [
       { voters: ids(1, 1) },
@@ -129,7 +129,7 @@ describe.each(SEEDS)('membership changes, seed %i', (seed) => {
     ]) {
       expect(() => restore({ ...state, ...wrong }, context)).toThrow(/configuration state/);
     }
-    // In any order.
+    // The voters may be listed in any order.
     expect(restore({ ...state, voters: ids(3, 1, 2) }, context).configuration.voters.incoming).toEqual([1, 2, 3]);
   });
 

@@ -7,7 +7,7 @@ import { runScript } from './datadriven/runner.js';
 const reference = process.env['ETCDSIM_REFERENCE'];
 const scripts = join(reference ?? '', 'conformance/scripts');
 
-/** Where the election timeouts of a run come from; the scripts must not depend on it. */
+/** Different ways to choose election timeouts. The scripts must pass with all of them. */
 const jitterSources: Readonly<Record<string, ConfigChange>> = {
   'the shortest timeout': drawing(() => () => 0),
   'the middle timeout': drawing(() => () => 1),
@@ -26,7 +26,7 @@ const jitterSources: Readonly<Record<string, ConfigChange>> = {
   }),
 };
 
-/** Ticks beyond the election tick: `newDraw` makes a node's own source of 0, 1 or 2. */
+/** Adds 0, 1 or 2 ticks to each election timeout. `newDraw` creates each node's own source of these numbers. */
 function drawing(newDraw: (id: number) => () => number): ConfigChange {
   return (config) => {
     const draw = newDraw(config.id);
@@ -37,7 +37,7 @@ function drawing(newDraw: (id: number) => () => number): ConfigChange {
 describe.skipIf(reference === undefined)("conformance with etcd-io/raft's scripts (needs ETCDSIM_REFERENCE)", () => {
   const files = reference === undefined ? [] : scriptsBelow(scripts);
 
-  test('29 files are here', () => {
+  test('all 29 script files are found', () => {
     expect(files).toHaveLength(29);
   });
 
@@ -52,7 +52,7 @@ describe.skipIf(reference === undefined)("conformance with etcd-io/raft's script
           cases += result.passed;
         });
       }
-      test('531 cases in all', () => {
+      test('all 531 cases pass', () => {
         expect(cases).toBe(531);
       });
     });

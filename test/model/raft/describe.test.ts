@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { describeMessage, describeReady, quoteData } from './describe.js';
 import { message, TestNode } from './test-node.js';
 
-describe('showing things to people', () => {
-  // As Go's %q writes each of them.
+describe('formatting Raft messages', () => {
+  // The expected strings are the output of Go's %q.
   test.each([
     ['plain text', '"plain text"'],
     ['"quoted" \\', '"\\"quoted\\" \\\\"'],
@@ -14,11 +14,11 @@ describe('showing things to people', () => {
     ['\u{e0001}', '"\\U000e0001"'],
     [undefined, '""'],
     [17, '"17"'],
-  ])('data %j is %s', (data, text) => {
+  ])('the data %j is quoted as %s', (data, text) => {
     expect(quoteData(data)).toBe(text);
   });
 
-  test('a read shows its context as etcd does: as an entry in messages, in bytes in a Ready', () => {
+  test('a read context is printed as an entry in a message and as bytes in a Ready, as in etcd', () => {
     const node = new TestNode(1, { voters: [1] });
     node.lead();
     node.drain();
@@ -32,7 +32,7 @@ describe('showing things to people', () => {
     }
   });
 
-  test('nobody has the number 0, a member its number in hexadecimal', () => {
+  test('member ids are printed in hexadecimal, and id 0 as None', () => {
     expect(describeMessage(message('MsgHeartbeat', 0, 255, { term: 1 }))).toBe('None->ff MsgHeartbeat Term:1 Log:0/0');
   });
 });

@@ -9,29 +9,29 @@ const change: Entry = {
   confChange: { transition: 'ConfChangeTransitionAuto', changes: [] },
 };
 
-describe('the size of an entry as protobuf writes it', () => {
-  // A tag is a byte, a number as many as it has groups of seven bits; what is not set is not written.
+describe('the protobuf-encoded size of an entry', () => {
+  // A field tag takes one byte, and a number takes one byte per seven bits. Unset fields are omitted.
   test.each<[string, Partial<Entry>, number]>([
-    ['nothing but term and index', {}, 4],
-    ['an index of seven bits', { index: 127 }, 4],
-    ['one of eight', { index: 128 }, 5],
-    ['one of fourteen', { index: 16_383 }, 5],
-    ['one of fifteen', { index: 16_384 }, 6],
-    ['one of 28', { index: 2 ** 28 - 1 }, 7],
-    ['one of 29', { index: 2 ** 28 }, 8],
-    ['one of 50', { index: 2 ** 50 - 1 }, 11],
-    ['a term of 22', { term: 2 ** 21 }, 7],
-    ['data of 127 bytes', { data: 'x', dataBytes: 127 }, 4 + 2 + 127],
-    ['data of 128 bytes', { data: 'x', dataBytes: 128 }, 4 + 3 + 128],
-    ['data that is there, but empty', { data: '' }, 4 + 2],
-    ['a change without content', change, 4 + 2],
-    ['a change', { ...change, dataBytes: 8 }, 4 + 2 + 2 + 8],
-    ['a change that was refused', { isRefusedChange: true }, 4 + 2],
-  ])('%s', (_name, fields, bytes) => {
+    ['only a term and an index', {}, 4],
+    ['a 7-bit index', { index: 127 }, 4],
+    ['an 8-bit index', { index: 128 }, 5],
+    ['a 14-bit index', { index: 16_383 }, 5],
+    ['a 15-bit index', { index: 16_384 }, 6],
+    ['a 28-bit index', { index: 2 ** 28 - 1 }, 7],
+    ['a 29-bit index', { index: 2 ** 28 }, 8],
+    ['a 50-bit index', { index: 2 ** 50 - 1 }, 11],
+    ['a 22-bit term', { term: 2 ** 21 }, 7],
+    ['127 bytes of data', { data: 'x', dataBytes: 127 }, 4 + 2 + 127],
+    ['128 bytes of data', { data: 'x', dataBytes: 128 }, 4 + 3 + 128],
+    ['data that is set but empty', { data: '' }, 4 + 2],
+    ['an empty configuration change', change, 4 + 2],
+    ['a configuration change', { ...change, dataBytes: 8 }, 4 + 2 + 2 + 8],
+    ['a rejected configuration change', { isRefusedChange: true }, 4 + 2],
+  ])('is correct with %s', (_name, fields, bytes) => {
     expect(encodedBytes({ ...empty, ...fields })).toBe(bytes);
   });
 
-  test('of several is the sum; payloads count by themselves', () => {
+  test('is summed over several entries, separately from their payload size', () => {
     const entries = [empty, { ...empty, data: 'x', dataBytes: 10 }, { ...change, dataBytes: 8 }];
     expect([totalEncodedBytes(entries), totalPayloadBytes(entries)]).toEqual([4 + 16 + 16, 18]);
   });

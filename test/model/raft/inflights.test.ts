@@ -4,7 +4,7 @@ import { InvariantError } from '../../../src/engine/index.js';
 import { Inflights } from '../../../src/model/raft/tracker/inflights.js';
 import { SEEDS } from '../../seeds.js';
 
-/** Add a message of some bytes, free up to some index, or forget all. */
+/** Adds a message of a random size, frees the messages up to a random index, or resets the window. */
 const operation = fc.oneof(
   { weight: 6, arbitrary: fc.record({ add: fc.nat(20) }) },
   { weight: 3, arbitrary: fc.record({ free: fc.nat(60) }) },
@@ -12,7 +12,7 @@ const operation = fc.oneof(
 );
 
 describe.each(SEEDS)('a window of inflight messages, seed %i', (seed) => {
-  test('is a queue with a limit in messages and a soft one in bytes', () => {
+  test('behaves like a queue with a hard message limit and a soft byte limit', () => {
     let refused = 0;
     let overshot = 0;
     fc.assert(

@@ -6,7 +6,7 @@ import { SEEDS } from '../../seeds.js';
 import { entriesOf, indexesOf, snapshotAt, termsOf } from './test-node.js';
 
 interface Contents {
-  /** What the log begins behind. */
+  /** The last compacted entry. */
   readonly compacted?: readonly [index: number, term: number];
   readonly stored?: readonly number[];
   readonly unstable?: readonly number[];
@@ -26,18 +26,18 @@ function logOf({ compacted = [0, 0], stored = [], unstable = [], maxApplyingByte
 const wholeLog = (log: RaftLog) =>
   termsOf(log.slice(log.firstIndex(), log.lastIndex() + 1, Number.POSITIVE_INFINITY) as never);
 
-describe('a log takes entries', () => {
-  // Facts as in the tests of etcd-io/raft: a log with terms 1, 2, 3, committed up to 1.
+describe('appending to the Raft log', () => {
+  // As in the tests of etcd-io/raft, the log has terms 1, 2, 3 and is committed up to index 1.
   test.each([
-    // The entry before is another, or none.
+    // The previous entry has a different term, or is missing.
     { prev: [2, 3], terms: [4], last: -1, log: [1, 2, 3] },
     { prev: [3, 4], terms: [4], last: -1, log: [1, 2, 3] },
-    // It is our last.
+    // The previous entry is the last one in the log.
     { prev: [3, 3], terms: [], last: 3, log: [1, 2, 3] },
     { prev: [3, 3], terms: [4], last: 4, log: [1, 2, 3, 4] },
     { prev: [3, 3], terms: [4, 4], last: 5, log: [1, 2, 3, 4, 4] },
     { prev: [0, 0], terms: [], last: 0, log: [1, 2, 3] },
-    // It is in the middle: what conflicts goes, what agrees stays.
+    // The previous entry is in the middle, so conflicting entries are replaced and matching ones are kept.
     { prev: [2, 2], terms: [4], last: 3, log: [1, 2, 4] },
     { prev: [1, 1], terms: [4], last: 2, log: [1, 4] },
     { prev: [1, 1], terms: [4, 4], last: 3, log: [1, 4, 4] },
@@ -46,16 +46,19 @@ describe('a log takes entries', () => {
     { prev: [0, 0], terms: [1, 2, 3, 4, 4], last: 5, log: [1, 2, 3, 4, 4] },
     { prev: [1, 1], terms: [2, 3, 4, 5], last: 5, log: [1, 2, 3, 4, 5] },
     { prev: [1, 1], terms: [1, 4, 4], last: 4, log: [1, 1, 4, 4] },
-  ])('behind $prev terms $terms: last $last, log $log', ({ prev: [term, index], terms, last, log: expected }) => {
-    for (const contents of [{ unstable: [1, 2, 3] }, { stored: [1, 2, 3] }, { stored: [1], unstable: [2, 3] }]) {
-      const log = logOf(contents);
-      log.committed = 1;
-      expect(log.maybeAppend(index!, term!, entriesOf(index! + 1, ...terms))).toBe(last);
-      expect(wholeLog(log)).toEqual(expected);
-    }
-  });
+  ])(
+    'terms $terms after entry $prev give the result $last and the log $log',
+    ({ prev: [term, index], terms, last, log: expected }) => {
+      for (const contents of [{ unstable: [1, 2, 3] }, { stored: [1, 2, 3] }, { stored: [1], unstable: [2, 3] }]) {
+        const log = logOf(contents);
+        log.committed = 1;
+        expect(log.maybeAppend(index!, term!, entriesOf(index! + 1, ...terms))).toBe(last);
+        expect(wholeLog(log)).toEqual(expected);
+      }
+    },
+  );
 
-  test('but none that would change a committed one', () => {
+  test('an entry that conflicts with a committed entry throws an error', () => {
     const log = logOf({ unstable: [1, 2, 3] });
     log.committed = 1;
     expect(() => log.maybeAppend(0, 0, entriesOf(1, 4))).toThrow(/conflicts with a committed one/);
@@ -67,7 +70,7 @@ describe('a log takes entries', () => {
     { first: 1, terms: [2], last: 1, log: [2], offset: 1 },
     { first: 2, terms: [3, 3], last: 3, log: [1, 3, 3], offset: 2 },
   ])(
-    'terms $terms from $first on over stored [1, 2] are unstable from $offset on',
+    'terms $terms at index $first make the stored log [1, 2] unstable from index $offset',
     ({ first, terms, log: expected, offset }) => {
       const log = logOf({ stored: [1, 2] });
       if (first !== undefined) log.unstable.truncateAndAppend(entriesOf(first, ...terms), 0);
@@ -77,7 +80,7 @@ describe('a log takes entries', () => {
   );
 });
 
-describe('where logs may still match', () => {
+describe('findConflictByTerm', () => {
   const fromStart = { stored: [2, 2, 5, 5, 5] };
   const compacted = { compacted: [10, 3], stored: [3, 3, 4, 4, 4] } as const;
   test.each([
@@ -102,12 +105,12 @@ describe('where logs may still match', () => {
     [compacted, 9, 2, 9],
     [compacted, 4, 2, 4],
     [compacted, 0, 0, 0],
-  ] as const)('%j: from %i with term %i: %i', (contents, index, term, expected) => {
+  ] as const)('on the log %j with index %i and term %i returns %i', (contents, index, term, expected) => {
     expect(logOf(contents).findConflictByTerm(index, term)).toBe(expected);
   });
 });
 
-describe('which log is newer', () => {
+describe('isUpToDate on a log that ends at index 3, term 3', () => {
   test.each([
     [2, 4, true],
     [3, 4, true],
@@ -118,13 +121,13 @@ describe('which log is newer', () => {
     [2, 3, false],
     [3, 3, true],
     [4, 3, true],
-  ])('one that ends in index %i of term %i against 3/3: %s', (index, term, expected) => {
+  ])('given index %i and term %i, returns %s', (index, term, expected) => {
     expect(logOf({ stored: [1, 2, 3] }).isUpToDate(index, term)).toBe(expected);
   });
 });
 
-describe('what may be applied', () => {
-  // Entries 4 to 6 behind a snapshot at 3; 4 is stored, 5 is committed.
+describe('nextCommitted', () => {
+  // Entries 4 to 6 follow a snapshot at index 3. The log is stored up to 4 and committed up to 5.
   test.each([
     { applied: 3, applying: 3, allowUnstable: true, entries: [4, 5] },
     { applied: 3, applying: 4, allowUnstable: true, entries: [5] },
@@ -136,7 +139,7 @@ describe('what may be applied', () => {
     { applied: 3, applying: 5, allowUnstable: false, entries: [] },
     { applied: 5, applying: 5, allowUnstable: false, entries: [] },
     { applied: 3, applying: 3, allowUnstable: true, restoring: true, entries: [] },
-  ])('applied $applied, out $applying, unstable $allowUnstable: $entries', (row) => {
+  ])('returns $entries with applied $applied, applying $applying and allowUnstable $allowUnstable', (row) => {
     const log = logOf({ compacted: [3, 1], stored: [1], unstable: [1, 1] });
     log.committed = 5;
     log.appliedTo(row.applied, 0);
@@ -147,11 +150,11 @@ describe('what may be applied', () => {
   });
 });
 
-describe('how much is out to be applied', () => {
-  /** Eight entries of 4 bytes; at most 20 bytes are out. */
+describe('the size limit on entries being applied', () => {
+  /** A log with eight entries of 4 bytes each, of which at most 20 bytes may be outstanding. */
   const limited = (): RaftLog => logOf({ stored: [1, 1, 1, 1, 1, 1, 1, 1], maxApplyingBytes: 20 });
 
-  /** Commits up to `index` and takes what may be applied then. */
+  /** Commits up to `index`, accepts the entries that can then be applied, and returns their indexes. */
   function commit(log: RaftLog, index: number): number[] {
     log.commitTo(index);
     const entries = log.nextCommitted(true);
@@ -159,25 +162,25 @@ describe('how much is out to be applied', () => {
     return indexesOf(entries);
   }
 
-  test('no more than the limit, in several parts as in one', () => {
+  test('covers all outstanding batches together', () => {
     const log = limited();
     expect(commit(log, 2)).toEqual([1, 2]);
-    // 8 bytes are out, so three more entries fit; then nothing until some are applied.
+    // 8 bytes are outstanding, so three more entries fit. The rest must wait until some are applied.
     expect(commit(log, 8)).toEqual([3, 4, 5]);
     expect(log.hasNextCommitted(true)).toBe(false);
   });
 
-  test('what is applied makes room for as much', () => {
+  test('admits as many new bytes as have been applied', () => {
     const log = limited();
     expect([commit(log, 1), commit(log, 4)]).toEqual([[1], [2, 3, 4]]);
     log.appliedTo(1, 4);
-    // 12 bytes are still out.
+    // 12 bytes are still outstanding.
     expect(commit(log, 8)).toEqual([5, 6]);
     log.appliedTo(6, 20);
     expect(commit(log, 8)).toEqual([7, 8]);
   });
 
-  test('an entry beyond the limit goes out alone, and stops the rest until it is applied itself', () => {
+  test('admits one oversized entry, which blocks later entries until it is applied', () => {
     const log = logOf({ maxApplyingBytes: 20 });
     for (const entry of entriesOf(1, 1, 1, 1)) {
       log.unstable.entries.push(entry.index === 2 ? { ...entry, data: 'large', dataBytes: 100 } : entry);
@@ -191,8 +194,8 @@ describe('how much is out to be applied', () => {
   });
 });
 
-describe('what storage has acknowledged', () => {
-  test('leaves the unstable part, if it is still what stands there', () => {
+describe('the unstable part of the log', () => {
+  test('releases entries only if storage acknowledges a matching index and term', () => {
     const log = logOf({ stored: [1], unstable: [2, 2, 3] });
     log.unstable.stableTo(3, 1);
     log.unstable.stableTo(5, 3);
@@ -203,7 +206,7 @@ describe('what storage has acknowledged', () => {
     expect(termsOf(log.slice(4, 5, Number.POSITIVE_INFINITY) as never)).toEqual([3]);
   });
 
-  test('a snapshot is the start of the log until then', () => {
+  test('keeps a restored snapshot as the start of the log until storage acknowledges it', () => {
     const log = logOf({ stored: [1, 1] });
     log.restore(snapshotAt(7, 3));
     expect([log.firstIndex(), log.lastIndex(), log.lastTerm(), log.term(6)]).toEqual([8, 7, 3, 'compacted']);
@@ -214,10 +217,10 @@ describe('what storage has acknowledged', () => {
   });
 });
 
-describe.each(SEEDS)('against a plain array, seed %i', (seed) => {
+describe.each(SEEDS)('the Raft log compared with a plain array, seed %i', (seed) => {
   const terms = fc.array(fc.integer({ min: 1, max: 3 }), { maxLength: 8 }).map((each) => each.sort((a, b) => a - b));
 
-  test('slices with limits hold the first entry, and all that fit behind it', () => {
+  test('a size-limited slice contains the first entry and as many further entries as fit', () => {
     const sizes = fc.array(fc.nat(12), { maxLength: 8 });
     let cut = 0;
     fc.assert(
@@ -236,7 +239,7 @@ describe.each(SEEDS)('against a plain array, seed %i', (seed) => {
         const expected: number[] = [];
         let bytes = 0;
         for (const { index, dataBytes } of all.slice(lo - 1, hi - 1)) {
-          // Term and index take two bytes each, a payload its length and a tag besides.
+          // The term and the index take two bytes each. A payload needs two extra bytes for its tag and length.
           bytes += 4 + (dataBytes === 0 ? 0 : 2 + dataBytes);
           if (expected.length > 0 && bytes > maxBytes) break;
           expected.push(index);
@@ -249,7 +252,7 @@ describe.each(SEEDS)('against a plain array, seed %i', (seed) => {
     expect(cut).toBeGreaterThan(0);
   });
 
-  test("after a leader's message the logs agree up to its end, and no agreeing entry was lost", () => {
+  test("an accepted append copies the leader's entries and truncates the log only on a conflict", () => {
     let truncated = 0;
     fc.assert(
       fc.property(terms, terms, fc.nat(8), fc.nat(8), (ours, theirs, from, stable) => {

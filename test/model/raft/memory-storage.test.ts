@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { MemoryStorage } from '../../../src/model/raft/memory-storage.js';
 import { entriesOf, snapshotAt, termsOf } from './test-node.js';
 
-/** Entries 4 to 6 of terms 2, 3, 3 behind a snapshot at 3 of term 1. */
+/** A storage with a snapshot at index 3, term 1, followed by entries 4 to 6 with terms 2, 3, 3. */
 function storage(): MemoryStorage {
   const storage = new MemoryStorage();
   storage.applySnapshot(snapshotAt(3, 1));
@@ -13,21 +13,21 @@ function storage(): MemoryStorage {
 const whole = (from: MemoryStorage) =>
   termsOf(from.entries(from.firstIndex(), from.lastIndex() + 1, Number.POSITIVE_INFINITY) as never);
 
-describe('storage in memory', () => {
+describe('MemoryStorage', () => {
   test.each([
-    ['behind the last', 7, [4, 4], [2, 3, 3, 4, 4]],
-    ['over some', 5, [4], [2, 4]],
-    ['the same again', 4, [2, 3, 3], [2, 3, 3]],
-    ['from before the compaction on', 2, [1, 1, 4], [4]],
-    ['all from before the compaction', 1, [1, 1], [2, 3, 3]],
-    ['none', 9, [], [2, 3, 3]],
-  ])('entries appended %s', (_name, first, terms, expected) => {
+    ['adds entries after the last one', 7, [4, 4], [2, 3, 3, 4, 4]],
+    ['replaces conflicting entries', 5, [4], [2, 4]],
+    ['leaves identical entries unchanged', 4, [2, 3, 3], [2, 3, 3]],
+    ['skips the compacted part of a batch', 2, [1, 1, 4], [4]],
+    ['ignores a batch that is entirely compacted', 1, [1, 1], [2, 3, 3]],
+    ['ignores an empty batch', 9, [], [2, 3, 3]],
+  ])('append %s', (_name, first, terms, expected) => {
     const appended = storage();
     appended.append(entriesOf(first, ...terms));
     expect([appended.firstIndex(), whole(appended)]).toEqual([4, expected]);
   });
 
-  test('what is compacted is gone, but for the term of the last of it', () => {
+  test('compact discards entries but keeps the term of the last discarded entry', () => {
     const compacted = storage();
     expect([2, 3, 4, 6, 7].map((index) => compacted.term(index))).toEqual(['compacted', 1, 2, 3, 'unavailable']);
     expect(compacted.compact(5)).toBe(undefined);
@@ -39,7 +39,7 @@ describe('storage in memory', () => {
     expect([compacted.firstIndex(), compacted.lastIndex(), compacted.term(6)]).toEqual([7, 6, 3]);
   });
 
-  test('a snapshot takes the place of all', () => {
+  test('applySnapshot replaces the whole log', () => {
     const restored = storage();
     restored.applySnapshot(snapshotAt(9, 5));
     expect([restored.firstIndex(), restored.lastIndex(), restored.term(9), restored.term(6)]).toEqual([

@@ -4,7 +4,7 @@ import { id, type Start, TestNode } from './test-node.js';
 /** Far more rounds than any exchange needs. */
 const MAX_ROUNDS = 1000;
 
-/** Members joined by a FIFO that a test can cut. */
+/** Members connected by a FIFO message queue. A test can cut the links between them. */
 export class Network {
   readonly nodes = new Map<MemberId, TestNode>();
   private readonly cuts = new Set<string>();
@@ -23,12 +23,12 @@ export class Network {
     return this.nodes.get(id(number))!;
   }
 
-  /** Takes the place of a member, or joins. */
+  /** Adds a node, replacing any existing member with the same id. */
   place(node: TestNode): void {
     this.nodes.set(node.raw.id, node);
   }
 
-  /** Member `number` campaigns and all comes to rest; returns the member. */
+  /** Lets member `number` campaign, delivers all resulting messages, and returns the member. */
   elect(number: number): TestNode {
     this.node(number).raw.campaign();
     this.settle();
@@ -43,7 +43,7 @@ export class Network {
   /**
    * Handles Readys and delivers messages until nothing is left.
    *
-   * @throws Error if that takes too long: two leaders in one term, for example, answer each other for ever
+   * @throws Error if that takes too long, for example because two leaders in one term keep responding to each other
    */
   settle(): void {
     for (let round = 0; round < MAX_ROUNDS; round++) {

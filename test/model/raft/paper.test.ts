@@ -3,7 +3,7 @@ import { testClaims } from './claims/claim.js';
 import { paperClaims } from './claims/paper.js';
 
 describe('the Raft paper', () => {
-  test('has 26 claims here', () => {
+  test('is covered by 26 claims', () => {
     expect(paperClaims).toHaveLength(26);
   });
   testClaims(paperClaims);

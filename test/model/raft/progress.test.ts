@@ -14,7 +14,7 @@ function peer(state: ProgressState = 'StateReplicate'): Progress {
   progress.sentEntries(4, 40);
   progress.sentCommit = 9;
   if (state === 'StateReplicate') return progress;
-  // Only what goes on from here is a probe.
+  // The earlier entries were sent in StateReplicate. Probing starts only now.
   progress.becomeProbe();
   progress.next = 10;
   progress.sentCommit = 9;
@@ -30,8 +30,8 @@ const whereItIs = ({ state, match, next, sentCommit, paused }: Progress) => ({
   paused,
 });
 
-describe('what a leader makes of an answer', () => {
-  // Facts as in etcd's tracker: a rejection moves `next` back, the commit index counted as told with it.
+describe("a follower's progress after an append response", () => {
+  // As in etcd's tracker, a rejection moves `next` back and lowers `sentCommit` with it.
   test.each([
     { state: 'StateReplicate', rejected: 5, hint: 5, taken: false, next: 10, sentCommit: 9 },
     { state: 'StateReplicate', rejected: 4, hint: 4, taken: false, next: 10, sentCommit: 9 },
@@ -39,9 +39,9 @@ describe('what a leader makes of an answer', () => {
     { state: 'StateProbe', rejected: 8, hint: 8, taken: false, next: 10, sentCommit: 9 },
     { state: 'StateProbe', rejected: 9, hint: 9, taken: true, next: 9, sentCommit: 8 },
     { state: 'StateProbe', rejected: 9, hint: 7, taken: true, next: 8, sentCommit: 7 },
-    // Never back to what it is known to hold.
+    // `next` never moves back to an entry that the follower is known to hold.
     { state: 'StateProbe', rejected: 9, hint: 2, taken: true, next: 6, sentCommit: 5 },
-  ] as const)('$state: $rejected rejected with hint $hint, next $next', (row) => {
+  ] as const)('in $state, rejecting index $rejected with hint $hint leaves next at $next', (row) => {
     const progress = peer(row.state);
     expect(progress.reject(row.rejected, row.hint)).toBe(row.taken);
     const paused = row.state === 'StateProbe' && !row.taken;
@@ -59,31 +59,32 @@ describe('what a leader makes of an answer', () => {
     [5, false, 5, 10],
     [7, true, 7, 10],
     [12, true, 12, 13],
-  ])('%i acknowledged: news %s, match %i, next %i', (index, news, match, next) => {
+  ])('acknowledging index %i returns %s and leaves match at %i and next at %i', (index, news, match, next) => {
     const progress = peer();
     expect([progress.acknowledge(index), progress.match, progress.next]).toEqual([news, match, next]);
   });
 });
 
-describe('what a leader tells of the commit index', () => {
+describe('the commit index sent to a follower', () => {
   test.each([
-    // Told already; not told, and it holds or will hold more than it was told of; nothing more is on its way.
+    // The rows cover three cases: the commit index was already sent; the follower holds or will hold entries beyond the
+    // sent commit index; no entries beyond the sent commit index are in flight.
     { commit: 9, sentCommit: 9, bump: false },
     { commit: 12, sentCommit: 8, bump: true },
     { commit: 12, sentCommit: 9, bump: false },
-  ])('$commit after $sentCommit: $bump', ({ commit, sentCommit, bump }) => {
+  ])('canBumpCommit returns $bump for index $commit after $sentCommit was sent', ({ commit, sentCommit, bump }) => {
     const progress = peer();
     progress.sentCommit = sentCommit;
     expect(progress.canBumpCommit(commit)).toBe(bump);
   });
 
-  test('a peer that is probed again has to be told again', () => {
+  test('falls back to the match index when the follower is probed again', () => {
     const progress = peer();
     progress.becomeProbe();
     expect(whereItIs(progress)).toEqual({ state: 'StateProbe', match: 5, next: 6, sentCommit: 5, paused: false });
   });
 
-  test('a snapshot tells its own index', () => {
+  test('equals the snapshot index after a snapshot is sent', () => {
     const progress = peer('StateSnapshot');
     expect(whereItIs(progress)).toEqual({ state: 'StateSnapshot', match: 5, next: 10, sentCommit: 9, paused: false });
     expect(progress.isPaused).toBe(true);
@@ -92,8 +93,8 @@ describe('what a leader tells of the commit index', () => {
   });
 });
 
-describe('what becomes of progress', () => {
-  test('a new term or role starts it anew, but for who learns', () => {
+describe("a follower's progress", () => {
+  test('reset() clears everything except the learner flag', () => {
     for (const state of ['StateReplicate', 'StateProbe', 'StateSnapshot'] as const) {
       const progress = peer(state);
       progress.recentActive = true;
@@ -105,7 +106,7 @@ describe('what becomes of progress', () => {
     }
   });
 
-  test('a change of the configuration takes it over as it is', () => {
+  test('copy() preserves every field', () => {
     for (const state of ['StateReplicate', 'StateProbe', 'StateSnapshot'] as const) {
       const progress = peer(state);
       progress.recentActive = true;

@@ -15,7 +15,7 @@ const lookUp =
   (id: MemberId): T | undefined =>
     values[String(id)];
 
-/** By definition: the largest index that more than half have reached. */
+/** Reference implementation: the largest index that more than half of the voters have reached. */
 function committedByCounting(voters: readonly MemberId[], acknowledged: (id: MemberId) => number | undefined): number {
   if (voters.length === 0) return Number.POSITIVE_INFINITY;
   const candidates = [0, ...voters.map((id) => acknowledged(id) ?? 0)];
@@ -24,7 +24,7 @@ function committedByCounting(voters: readonly MemberId[], acknowledged: (id: Mem
   );
 }
 
-/** By definition: all ways in which the missing answers may come out, or can they differ? */
+/** Reference implementation: tries every outcome of the missing votes. The vote is pending if the results differ. */
 function voteByTrying(voters: readonly MemberId[], vote: (id: MemberId) => boolean | undefined): string {
   const granted = voters.filter((id) => vote(id) === true).length;
   const missing = voters.filter((id) => vote(id) === undefined).length;
@@ -35,7 +35,7 @@ function voteByTrying(voters: readonly MemberId[], vote: (id: MemberId) => boole
 }
 
 describe.each(SEEDS)('quorums, seed %i', (seed) => {
-  test('what a majority has committed is what counting says', () => {
+  test('majorityCommitted returns the largest index that a majority has acknowledged', () => {
     fc.assert(
       fc.property(members, indexes, (voters, known) => {
         expect(majorityCommitted(voters, lookUp(known))).toBe(committedByCounting(voters, lookUp(known)));
@@ -44,7 +44,7 @@ describe.each(SEEDS)('quorums, seed %i', (seed) => {
     );
   });
 
-  test('what a majority has voted is what every way to go on says', () => {
+  test('majorityVote is decided exactly when the missing votes cannot change the result', () => {
     fc.assert(
       fc.property(members, answers, (voters, known) => {
         expect(majorityVote(voters, lookUp(known))).toBe(voteByTrying(voters, lookUp(known)));
@@ -53,7 +53,7 @@ describe.each(SEEDS)('quorums, seed %i', (seed) => {
     );
   });
 
-  test('two halves: the lower index; the order of the halves, and one half twice or none, change nothing', () => {
+  test('a joint quorum needs both halves, in either order, to commit an index or win a vote', () => {
     fc.assert(
       fc.property(members, members, indexes, answers, (incoming, outgoing, known, votes) => {
         const committed = (one: typeof members extends fc.Arbitrary<infer T> ? T : never, other: typeof one) =>

@@ -3,7 +3,7 @@ import { describeReady } from './describe.js';
 import { id, ofType, TestNode } from './test-node.js';
 
 describe('Ready', () => {
-  test('is given when there is something to do, and not again', () => {
+  test('is available only while there is unhandled work', () => {
     const node = new TestNode(1, { voters: [1] });
     expect(node.raw.hasReady()).toBe(false);
     node.raw.campaign();
@@ -12,13 +12,13 @@ describe('Ready', () => {
     expect(node.raw.hasReady()).toBe(false);
   });
 
-  test('without anything to do is empty', () => {
+  test('is empty if there is nothing to do', () => {
     const ready = new TestNode(1).raw.ready();
     expect(describeReady(ready)).toBe('<empty Ready>');
     expect(ready.mustSync).toBe(false);
   });
 
-  test('stays as it was handed out, whatever the node does next', () => {
+  test('is not modified by later operations on the node', () => {
     const node = new TestNode(1);
     node.lead();
     node.propose('one');
@@ -32,7 +32,7 @@ describe('Ready', () => {
 });
 
 describe('a restart', () => {
-  test('brings back term, vote, commit index and configuration, and what was not applied is handed out again', () => {
+  test('restores the term, vote and commit index, and replays the unapplied entries', () => {
     const node = new TestNode(1, { terms: [1, 1, 2], term: 2, vote: 3, commit: 3 }, { applied: 1 });
     expect([node.raw.term, node.raw.vote, node.raw.commitIndex, node.raw.lead]).toEqual([2, 3, 3, 0]);
     node.drain();
@@ -40,8 +40,8 @@ describe('a restart', () => {
   });
 });
 
-describe('forwarding', () => {
-  test('a proposal at a follower goes to the leader, unless that is switched off', () => {
+describe('proposal forwarding', () => {
+  test('a follower forwards proposals to the leader unless forwarding is disabled', () => {
     for (const disableProposalForwarding of [false, true]) {
       const node = new TestNode(1, {}, { disableProposalForwarding });
       node.step('MsgHeartbeat', 2, { term: 1 });
@@ -53,7 +53,7 @@ describe('forwarding', () => {
     }
   });
 
-  test('a leader that is forgotten gets no proposals, and is remembered when it is heard of', () => {
+  test('after forgetLeader(), a follower drops proposals and has no leader until the next heartbeat', () => {
     const node = new TestNode(1);
     node.step('MsgHeartbeat', 2, { term: 1 });
     node.raw.forgetLeader();

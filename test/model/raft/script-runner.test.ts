@@ -9,8 +9,8 @@ import { parseScript, ScriptError } from './datadriven/script.js';
 const passing = 'vote cfg=(1,2,3) votes=(y,y,_)\n----\nVoteWon\n';
 const failing = '# two of three\n\nvote cfg=(1,2,3) votes=(y,y,_)\n----\nVoteLost\n\nvote\n----\nVoteWon\n';
 
-describe('reading a script', () => {
-  test('arguments, input, fences, continued lines, subtests, line ends of Windows', () => {
+describe('parsing a script', () => {
+  test('handles arguments, input, fenced output, continuation lines, subtests and Windows line endings', () => {
     const text = [
       '# a comment',
       'first 1 drop=(2, 3) type=MsgApp empty= odd=(f(1, 2), g) \\',
@@ -80,7 +80,7 @@ describe('reading a script', () => {
     ['vote\n----\n----\nVoteWon\n', 1, /two lines ----/],
     ['vote cfg=(1,2\n----\n', 1, /closing parenthesis/],
     ['vote =3\n----\n', 1, /a name before "="/],
-  ])('what cannot be read is told with its line: %j', (text, line, message) => {
+  ])('reports a syntax error with its line number for %j', (text, line, message) => {
     expect(() => parseScript(text)).toThrow(ScriptError);
     expect(() => parseScript(text)).toThrow(message);
     try {
@@ -92,7 +92,7 @@ describe('reading a script', () => {
 });
 
 describe('running a script', () => {
-  test('ends at the first case that differs', () => {
+  test('stops at the first case whose output differs', () => {
     expect(runScript(passing)).toEqual({ cases: 1, passed: 1, failure: undefined });
     expect(runScript(failing)).toEqual({
       cases: 2,
@@ -101,11 +101,11 @@ describe('running a script', () => {
     });
   });
 
-  test('output that nothing is expected of counts as well', () => {
+  test('fails a case that prints output when none is expected', () => {
     expect(runScript('vote\n----\n').passed).toBe(0);
   });
 
-  test('rewriting makes it pass, and leaves the rest as it is', () => {
+  test('in rewrite mode replaces only the expected output that differs', () => {
     expect(rewriteScript(failing)).toBe(failing.replace('VoteLost', 'VoteWon'));
   });
 
@@ -119,11 +119,11 @@ describe('running a script', () => {
     ['propose 1\n----\n', /one word/],
     ['vote cfg=(1) votes=(x)\n----\n', /a vote y, n or _/],
     ['committed cfg=(1) idx=(0)\n----\n', /an index > 0/],
-  ])('arguments that make no sense stop it: %j', (text, message) => {
+  ])('throws an error for the invalid arguments in %j', (text, message) => {
     expect(() => runScript(text)).toThrow(message);
   });
 
-  test("a broken invariant is the case's output, not the end of the run", () => {
+  test('reports an InvariantError as the output of the case instead of throwing it', () => {
     const text = 'add-nodes 1 voters=(1) index=2\n----\nx\n';
     const { failure } = runScript(`${rewriteScript(text).trimEnd()}\n\ncompact 1 9\n----\nok\n`);
     expect(failure?.actual).toMatch(/^InvariantError: compacting beyond/);
@@ -153,7 +153,7 @@ describe('npm run conformance', () => {
     return { code, out: text(out), err: text(err) };
   }
 
-  test('a folder, with those below it: a line a file, and the sum', () => {
+  test('runs a folder recursively and prints one line per file, followed by the totals', () => {
     expect(run('good')).toEqual({
       code: 0,
       out: 'PASS good/b.txt\nPASS good/deep/a.txt\n2 of 2 files, 3 of 3 cases',
@@ -161,7 +161,7 @@ describe('npm run conformance', () => {
     });
   });
 
-  test('a failure shows the first differing lines and ends with 1', () => {
+  test('prints the first differing lines of a failure and exits with 1', () => {
     const { code, out } = run('good/b.txt', 'bad.txt');
     expect(code).toBe(1);
     expect(out.split('\n')).toEqual([
@@ -176,7 +176,7 @@ describe('npm run conformance', () => {
     ]);
   });
 
-  test('a script that cannot be read is told with place, expectation and hint, and ends with 2', () => {
+  test('reports a syntax error with its location and a hint, and exits with 2', () => {
     const { code, out, err } = run('broken.txt', 'good/b.txt');
     expect(code).toBe(2);
     expect(out).toContain('PASS good/b.txt');
@@ -185,7 +185,7 @@ describe('npm run conformance', () => {
     );
   });
 
-  test('a file that is not there, a folder without scripts, no argument, an unknown option', () => {
+  test('exits with 2 for a missing file, a folder without scripts, no arguments or an unknown option', () => {
     expect(run('missing.txt')).toMatchObject({ code: 2, err: expect.stringContaining('found nothing') });
     expect(run('empty')).toMatchObject({ code: 2, err: expect.stringContaining('expected .txt scripts') });
     expect(run()).toMatchObject({ code: 2, err: expect.stringContaining('usage:') });

@@ -20,7 +20,7 @@ export const ids = (...numbers: number[]): MemberId[] => numbers.map(id);
 
 let rulesInForce: RaftRules = etcdRules;
 
-/** Every node made while `run` runs decides by `rules`: how a fault is seeded under tests that know nothing of it. */
+/** Makes every node that is created during `run` use `rules`. This seeds a bug without changing the tests. */
 export function withRules<T>(rules: RaftRules, run: () => T): T {
   const before = rulesInForce;
   rulesInForce = rules;
@@ -31,7 +31,7 @@ export function withRules<T>(rules: RaftRules, run: () => T): T {
   }
 }
 
-/** Entries with the given terms, from `first` on. */
+/** Creates entries with the given terms, starting at index `first`. */
 export function entriesOf(first: number, ...terms: number[]): Entry[] {
   return terms.map((term, i) => ({
     term,
@@ -53,23 +53,23 @@ export function message(type: MessageType, from: number, to: number, fields: Mes
   return Object.assign(newMessage(type, id(from), id(to), 0), fields);
 }
 
-/** How a member stands before a test begins. */
+/** The initial state of a member in a test. */
 export interface Start {
   /** Default: members 1, 2 and 3. */
   readonly voters?: readonly number[];
   readonly learners?: readonly number[];
   /** The outgoing half of a joint configuration; default: none. */
   readonly outgoing?: readonly number[];
-  /** What the log begins behind; default: nothing is compacted. */
+  /** The last compacted entry. By default, nothing is compacted. */
   readonly compacted?: { readonly index: number; readonly term: number };
-  /** Terms of the stored log, from index 1 (or from behind the compaction) on. */
+  /** The terms of the stored entries, starting at index 1 or after the last compacted entry. */
   readonly terms?: readonly number[];
   readonly term?: number;
   readonly vote?: number;
   readonly commit?: number;
 }
 
-/** One member with synchronous storage writes, whose Readys are handled when a test says so. */
+/** One member with synchronous storage writes. The test decides when its Readys are handled. */
 export class TestNode {
   readonly raw: RawNode;
   readonly storage: MemoryStorage;
@@ -117,7 +117,7 @@ export class TestNode {
   }
 
   step(type: MessageType, from: number, fields: MessageFields = {}): void {
-    // A test that does not say otherwise speaks in the member's own term.
+    // The message carries the member's own term unless the test specifies another.
     this.raw.step(message(type, from, this.raw.id, { term: this.raw.term, ...fields }));
   }
 
@@ -129,7 +129,7 @@ export class TestNode {
     for (let i = 0; i < count; i++) this.raw.propose(data, data.length);
   }
 
-  /** Handles Readys until there is none; returns what they sent. */
+  /** Handles Readys until none is left, and returns their messages. */
   drain(): Message[] {
     const sent: Message[] = [];
     for (let round = 0; this.raw.hasReady(); round++) {
@@ -153,7 +153,7 @@ export class TestNode {
     return ready;
   }
 
-  /** Wins an election by the votes of all others; returns what it sent as a leader. */
+  /** Wins an election with the votes of all other members, and returns the messages that it then sends as leader. */
   lead(): Message[] {
     this.raw.campaign();
     const sent = this.drain();
@@ -167,13 +167,13 @@ export class TestNode {
     return this.drain();
   }
 
-  /** Leads, and has its first entry acknowledged by all. */
+  /** Becomes the leader and lets all followers acknowledge its first entry. */
   leadFirmly(): void {
     this.acknowledge(this.lead());
     this.drain();
   }
 
-  /** Answers the MsgApps among `sent` as followers that agree. */
+  /** Acknowledges the MsgApps in `sent` on behalf of their recipients. */
   acknowledge(sent: readonly Message[], from?: readonly number[]): void {
     for (const each of sent) {
       if (each.type !== 'MsgApp' || (from !== undefined && !from.includes(each.to))) continue;

@@ -7,10 +7,10 @@ import { runScript } from './datadriven/runner.js';
 const folder = join(import.meta.dirname, 'transcripts');
 const files = readdirSync(folder).sort();
 
-// What they say must hold whatever timeout is drawn; those that need one set it.
-describe.each([0, 1, 2])('transcripts, election timeouts %i ticks over the least', (extra) => {
+// Transcripts must pass with any election timeout. A transcript that needs a specific timeout sets it.
+describe.each([0, 1, 2])('Raft transcripts with election timeouts %i ticks above the minimum', (extra) => {
   const config = evolveConfig({ drawElectionTimeout: () => 3 + extra });
-  test.each(files)('%s', (file) => {
+  test.each(files)('%s produces the expected output', (file) => {
     const { failure, passed, cases } = runScript(readFileSync(join(folder, file), 'utf8'), { config });
     expect(failure).toBe(undefined);
     expect(passed).toBe(cases);

@@ -9,7 +9,7 @@ import { snapshotClaims } from './snapshots.js';
 import { storageClaims } from './storage.js';
 import { transferClaims } from './transfer.js';
 
-/** Every claim by what it is about: what a seeded fault is held against. */
+/** All claims, grouped by subject. Each seeded bug is checked against them. */
 export const allClaims: Readonly<Record<string, readonly Claim[]>> = {
   'the Raft paper': paperClaims,
   elections: electionClaims,

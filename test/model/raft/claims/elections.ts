@@ -4,7 +4,7 @@ import { Network } from '../network.js';
 import { entriesOf, id, ofType, TestNode } from '../test-node.js';
 import { type Claim, claimRows } from './claim.js';
 
-/** Who votes for whom, and who campaigns. Facts as in the tests of etcd-io/raft. */
+/** Claims about voting and campaigning. Inputs and expected values follow the tests of etcd-io/raft. */
 export const electionClaims: readonly Claim[] = [
   ...(['MsgVote', 'MsgPreVote'] as const).flatMap((type) =>
     claimRows(
@@ -41,7 +41,7 @@ export const electionClaims: readonly Claim[] = [
     ),
   ),
   ...claimRows(
-    (role) => `a ${role} keeps its vote in its term, however new the other's log is`,
+    (role) => `a ${role} does not change its vote within a term, even for a candidate with a newer log`,
     ['StateLeader', 'StatePreCandidate', 'StateCandidate'] as const,
     (role) => {
       const node = inRole(role, { terms: [2, 2], term: 3, vote: 1 });
@@ -53,7 +53,7 @@ export const electionClaims: readonly Claim[] = [
   ),
   ...(['StateFollower', 'StatePreCandidate', 'StateCandidate', 'StateLeader'] as const).flatMap((role): Claim[] => [
     {
-      name: `a ${role} gives its vote in a newer term and follows`,
+      name: `a ${role} grants its vote in a newer term and ends up as a follower`,
       check: () => {
         const node = inRole(role, { term: 1 });
         const term = node.raw.term + 1;
@@ -63,7 +63,7 @@ export const electionClaims: readonly Claim[] = [
       },
     },
     {
-      name: `a ${role} grants a pre-vote for a newer term and stays what it is`,
+      name: `a ${role} grants a pre-vote for a newer term without changing its role, term or vote`,
       check: () => {
         const node = inRole(role, { term: 1 });
         const { term, vote } = node.raw;
@@ -74,7 +74,7 @@ export const electionClaims: readonly Claim[] = [
     },
   ]),
   {
-    name: 'a refused pre-vote comes with the term of who refuses, so that the candidate learns of it',
+    name: 'a pre-vote rejection carries the term of the rejecting member',
     check: () => {
       for (const [term, logTerm] of [
         [4, 1],
@@ -88,7 +88,7 @@ export const electionClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a granted vote gives the candidate a whole election timeout, a refused one does not',
+    name: 'granting a vote resets the election timer, but rejecting a vote does not',
     check: () => {
       for (const [logTerm, granted] of [
         [2, true],
@@ -107,7 +107,7 @@ export const electionClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'CheckQuorum: a follower that hears its leader ignores campaigns, but for one that the leader asked for',
+    name: 'CheckQuorum: a follower with an active leader ignores vote requests, except for a leadership transfer',
     check: () => {
       for (const [ticks, context, answers] of [
         [0, undefined, false],
@@ -126,7 +126,7 @@ export const electionClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'CheckQuorum: a leader that no majority answers for an election timeout steps down, another does not',
+    name: 'CheckQuorum: a leader steps down only if no majority responds within an election timeout',
     check: () => {
       for (const [answering, state] of [
         [[], 'StateFollower'],
@@ -146,7 +146,7 @@ export const electionClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a learner neither times out nor campaigns, asked or not, until it is promoted',
+    name: 'a learner never campaigns until it is promoted',
     check: () => {
       const learner = new TestNode(2, { voters: [1], learners: [2] });
       learner.tick(2 * learner.raft.electionTimeout);
@@ -159,7 +159,7 @@ export const electionClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a learner votes if it is asked: it may have been promoted without knowing',
+    name: 'a learner votes when asked, because it may not have heard of its promotion yet',
     check: () => {
       const learner = new TestNode(2, { voters: [1], learners: [2] });
       learner.step('MsgVote', 1, { term: 2, logTerm: 11, index: 11 });
@@ -167,7 +167,7 @@ export const electionClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'who is no member does not campaign',
+    name: 'a node that is not in the configuration does not campaign',
     check: () => {
       const stranger = new TestNode(1, { voters: [2, 3, 4] });
       stranger.step('MsgTimeoutNow', 2);
@@ -177,7 +177,7 @@ export const electionClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a member with a committed configuration change to apply does not campaign before it has applied it',
+    name: 'a member does not campaign until it has applied a committed configuration change',
     check: () => {
       const node = new TestNode(1);
       node.step('MsgApp', 2, { term: 1, entries: [confChangeEntry(1, 1, addVoter(4))], commit: 1 });
@@ -189,7 +189,7 @@ export const electionClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a change to apply bars a campaign wherever it stands among what is committed',
+    name: 'an unapplied configuration change blocks a campaign from any position among the committed entries',
     check: () => {
       for (const at of [1, 2, 3]) {
         const entries = entriesOf(1, 1, 1, 1).with(at - 1, confChangeEntry(1, at, addVoter(4)));
@@ -201,7 +201,7 @@ export const electionClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'an election in a joint configuration needs a majority of both halves, and one lost half loses it',
+    name: 'an election in a joint configuration needs a majority of both halves',
     check: () => {
       for (const [answers, state] of [
         [{ 2: true, 3: true }, 'StateCandidate'],
@@ -221,7 +221,7 @@ export const electionClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a pre-vote that is lost leaves the term as it was',
+    name: 'losing a pre-vote leaves the term unchanged',
     check: () => {
       const node = new TestNode(1, { term: 4 }, { preVote: true });
       node.raw.campaign();
@@ -235,7 +235,7 @@ export const electionClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a pre-vote that is won goes on to a real election, where old pre-votes count for nothing',
+    name: 'winning a pre-vote starts a real election, in which late pre-votes do not count',
     check: () => {
       const node = new TestNode(1, { voters: [1, 2, 3, 4, 5], term: 4 }, { preVote: true });
       node.raw.campaign();
@@ -248,7 +248,7 @@ export const electionClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'the own vote counts when it is stored, and not after the election is lost',
+    name: "a candidate's own vote counts only once it is stored, and not after the election is lost",
     check: () => {
       const single = new TestNode(1, { voters: [1] });
       single.raw.campaign();
@@ -267,7 +267,7 @@ export const electionClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'two candidates of one term: the second asks in vain, and joins the first',
+    name: 'the second candidate in a term fails to win and later follows the first',
     check: () => {
       const network = new Network(3);
       network.cut(1, 3);
@@ -275,7 +275,7 @@ export const electionClaims: readonly Claim[] = [
       network.node(3).raw.campaign();
       network.settle();
       expect(network.node(1).raw.state).toBe('StateLeader');
-      // Member 2 has voted in this term; its refusal and the own vote are a draw.
+      // Member 2 has already voted in this term, so member 3 has one rejection against its own vote.
       expect([network.node(3).raw.state, network.node(3).raw.term]).toEqual(['StateCandidate', 1]);
       network.recover();
       network.node(1).tick();

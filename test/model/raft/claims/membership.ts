@@ -5,10 +5,10 @@ import { entriesOf, id, ids, ofType, TestNode } from '../test-node.js';
 import { type Claim, claimRows } from './claim.js';
 import { confChangeEntry } from './elections.js';
 
-/** Changing who belongs to the cluster. Source: Raft paper §6, thesis §4; facts as in the tests of etcd-io/raft. */
+/** Claims about membership changes (Raft paper §6, thesis §4). Expected values follow the tests of etcd-io/raft. */
 export const membershipClaims: readonly Claim[] = [
   {
-    name: 'a configuration change enters the log and bars the next until it is applied',
+    name: 'a configuration change blocks further changes until it is applied',
     check: () => {
       const node = new TestNode(1);
       node.leadFirmly();
@@ -17,7 +17,7 @@ export const membershipClaims: readonly Claim[] = [
       node.raw.proposeConfChange(adding(5));
       const types = () => node.log.map((each) => each.type);
       expect(types()).toEqual(['EntryNormal', 'EntryConfChangeV2', 'EntryNormal']);
-      // Committed is not enough.
+      // Committing the change is not enough to unblock the next one.
       node.raft.log.commitTo(2);
       node.raw.proposeConfChange(adding(5));
       expect(types().at(-1)).toBe('EntryNormal');
@@ -28,7 +28,7 @@ export const membershipClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a change behind other entries of one message bars the next until that very entry is applied',
+    name: 'a configuration change that follows other entries in a proposal is recorded as pending at its own index',
     check: () => {
       const node = new TestNode(1);
       node.leadFirmly();
@@ -39,7 +39,7 @@ export const membershipClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a new leader takes no configuration change before it has applied what it came with',
+    name: 'a new leader accepts no configuration change until it has applied its existing log',
     check: () => {
       const node = new TestNode(1, { terms: [1, 1], term: 1 });
       const sent = node.lead();
@@ -54,7 +54,7 @@ export const membershipClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a joint configuration takes no other change than to leave it, and only it can be left',
+    name: 'a joint configuration accepts only the change that leaves it, which a simple configuration rejects',
     check: () => {
       for (const [outgoing, change, type] of [
         [[1, 2, 4], adding(5), 'EntryNormal'],
@@ -70,7 +70,7 @@ export const membershipClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'validation switched off lets everything in',
+    name: 'a leader accepts invalid configuration changes when validation is disabled',
     check: () => {
       const node = new TestNode(1, {}, { disableConfChangeValidation: true });
       node.leadFirmly();
@@ -80,7 +80,7 @@ export const membershipClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a removal that makes the quorum smaller commits what the smaller quorum holds, and tells all',
+    name: 'removing one of two voters commits the entries that only the leader holds',
     check: () => {
       const node = new TestNode(1, { voters: [1, 2] });
       node.leadFirmly();
@@ -95,7 +95,7 @@ export const membershipClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'of four, with one gone: its removal commits what two of them hold',
+    name: 'removing one of four voters commits the entries that two of the others hold',
     check: () => {
       const node = new TestNode(1, { voters: [1, 2, 3, 4] });
       node.leadFirmly();
@@ -120,7 +120,7 @@ export const membershipClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a leader with a new member has a whole election timeout to hear from it (CheckQuorum)',
+    name: 'CheckQuorum: a leader waits a full election timeout to hear from a new member',
     check: () => {
       const node = new TestNode(1, { voters: [1] }, { checkQuorum: true });
       node.lead();
@@ -133,7 +133,7 @@ export const membershipClaims: readonly Claim[] = [
     },
   },
   ...claimRows(
-    (transition) => `a joint change is left by itself, once it is applied (${transition})`,
+    (transition) => `a joint configuration is left automatically once it is applied (${transition})`,
     ['ConfChangeTransitionAuto', 'ConfChangeTransitionJointImplicit'] as const,
     (transition) => {
       const network = new Network(3);
@@ -153,7 +153,7 @@ export const membershipClaims: readonly Claim[] = [
     },
   ),
   {
-    name: 'the entry that leaves a joint configuration by itself gets past a full uncommitted tail',
+    name: 'the entry that automatically leaves a joint configuration is exempt from the uncommitted size limit',
     check: () => {
       const node = new TestNode(1, {}, { maxUncommittedEntriesSize: 1 });
       node.leadFirmly();
@@ -165,7 +165,7 @@ export const membershipClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'an explicit joint change waits to be left',
+    name: 'an explicit joint configuration remains until leaving it is proposed',
     check: () => {
       const network = new Network(3);
       const leader = network.elect(1);
@@ -179,7 +179,7 @@ export const membershipClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a joint change that is not applied everywhere is left once, whatever is applied meanwhile',
+    name: 'a leader proposes leaving a joint configuration only once, even as further entries are applied',
     check: () => {
       const node = new TestNode(1, { voters: [1, 2] });
       node.leadFirmly();
@@ -200,7 +200,7 @@ export const membershipClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a removed leader steps down only if it is told to; else it takes no more proposals',
+    name: 'a removed leader steps down if stepDownOnRemoval is set, and otherwise drops proposals',
     check: () => {
       for (const stepDownOnRemoval of [false, true]) {
         const network = new Network(3, {}, { stepDownOnRemoval });
@@ -217,7 +217,7 @@ export const membershipClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a demoted voter stays a voter of the outgoing half, and is a learner after it',
+    name: 'a demoted voter becomes a learner only after the joint configuration is left',
     check: () => {
       const node = new TestNode(1);
       node.raw.applyConfChange({

@@ -5,12 +5,12 @@ import { entriesOf, id, ids, indexesOf, ofType, TestNode, termsOf } from '../tes
 import type { Claim } from './claim.js';
 
 /**
- * What the Raft paper says, a claim each, named with its section. Facts (inputs and expected values) as in the paper
+ * One claim per statement in the Raft paper, named with its section. Inputs and expected values follow the paper
  * tests of etcd-io/raft.
  */
 export const paperClaims: readonly Claim[] = [
   {
-    name: '§5.1 a follower takes over a higher term that it meets',
+    name: '§5.1 a follower adopts a higher term from a message',
     check: () => {
       const node = new TestNode(1);
       node.step('MsgApp', 2, { term: 2 });
@@ -18,7 +18,7 @@ export const paperClaims: readonly Claim[] = [
     },
   },
   {
-    name: '§5.1 a candidate that meets a higher term takes it over and becomes a follower',
+    name: '§5.1 a candidate that sees a higher term adopts it and becomes a follower',
     check: () => {
       const node = new TestNode(1);
       node.raw.campaign();
@@ -28,7 +28,7 @@ export const paperClaims: readonly Claim[] = [
     },
   },
   {
-    name: '§5.1 a leader that meets a higher term takes it over and becomes a follower',
+    name: '§5.1 a leader that sees a higher term adopts it and becomes a follower',
     check: () => {
       const node = new TestNode(1);
       node.lead();
@@ -75,7 +75,7 @@ export const paperClaims: readonly Claim[] = [
     check: () => expectNonLeaderElection('StateCandidate'),
   },
   {
-    name: '§5.2 one round of votes wins, loses or leaves an election open',
+    name: '§5.2 a candidate stays a candidate until a majority grants or rejects its vote request',
     check: () => {
       for (const [size, answers, state] of [
         [1, {}, 'StateLeader'],
@@ -103,7 +103,7 @@ export const paperClaims: readonly Claim[] = [
     },
   },
   {
-    name: '§5.2 a follower votes once in a term, for who came first',
+    name: '§5.2 a follower votes once in a term, on a first-come, first-served basis',
     check: () => {
       for (const [vote, from, reject] of [
         [0, 2, false],
@@ -120,7 +120,7 @@ export const paperClaims: readonly Claim[] = [
     },
   },
   {
-    name: '§5.2 a candidate that hears from a leader of its term or a later one follows it',
+    name: '§5.2 a candidate becomes a follower when it hears from a leader of the same or a later term',
     check: () => {
       for (const term of [1, 2]) {
         const node = new TestNode(1);
@@ -131,11 +131,11 @@ export const paperClaims: readonly Claim[] = [
     },
   },
   {
-    name: '§5.2 a follower waits for the timeout drawn for it, and a new one is drawn each time',
+    name: '§5.2 a follower uses a new randomized election timeout in each term',
     check: () => expectDrawnTimeouts('StateFollower'),
   },
   {
-    name: '§5.2 a candidate waits for the timeout drawn for it, and a new one is drawn each time',
+    name: '§5.2 a candidate uses a new randomized election timeout in each term',
     check: () => expectDrawnTimeouts('StateCandidate'),
   },
   {
@@ -172,7 +172,7 @@ export const paperClaims: readonly Claim[] = [
     },
   },
   {
-    name: '§5.3 a leader commits an entry that a majority holds, applies it and tells all',
+    name: '§5.3 a leader commits and applies an entry that a majority holds, and notifies its followers',
     check: () => {
       const node = new TestNode(1);
       node.leadFirmly();
@@ -210,7 +210,7 @@ export const paperClaims: readonly Claim[] = [
     },
   },
   {
-    name: '§5.3 committing an entry commits all that precede it, those of earlier leaders too',
+    name: '§5.3 committing an entry commits all preceding entries, including those from earlier leaders',
     check: () => {
       for (const terms of [[], [2], [1, 2], [1]]) {
         const node = new TestNode(1, { terms, term: 2 });
@@ -225,7 +225,7 @@ export const paperClaims: readonly Claim[] = [
     },
   },
   {
-    name: '§5.3 a follower that learns of a commit applies in log order up to it',
+    name: '§5.3 a follower applies entries in log order up to the commit index',
     check: () => {
       for (const [count, commit] of [
         [1, 1],
@@ -242,14 +242,14 @@ export const paperClaims: readonly Claim[] = [
     },
   },
   {
-    name: '§5.3 a follower refuses entries that do not follow on its log',
+    name: '§5.3 a follower rejects an append whose previous entry is not in its log',
     check: () => {
       for (const [logTerm, index, answer] of [
-        // Matches with committed entries, then with an uncommitted one.
+        // The previous entry matches a committed entry in the first two rows, and an uncommitted one in the third.
         [0, 0, { index: 1, reject: false, rejectHint: 0, logTerm: 0 }],
         [1, 1, { index: 1, reject: false, rejectHint: 0, logTerm: 0 }],
         [2, 2, { index: 2, reject: false, rejectHint: 0, logTerm: 0 }],
-        // Another term there; nothing there.
+        // The previous entry has a different term, or is missing.
         [1, 2, { index: 2, reject: true, rejectHint: 1, logTerm: 1 }],
         [3, 3, { index: 3, reject: true, rejectHint: 2, logTerm: 2 }],
       ] as const) {
@@ -260,7 +260,7 @@ export const paperClaims: readonly Claim[] = [
     },
   },
   {
-    name: '§5.3 a follower drops what conflicts with the leader, and only that',
+    name: "§5.3 a follower truncates its log only where it conflicts with the leader's entries",
     check: () => {
       for (const [index, logTerm, first, sent, log, unstable] of [
         [2, 2, 3, [3], [1, 2, 3], [3]],
@@ -276,7 +276,7 @@ export const paperClaims: readonly Claim[] = [
     },
   },
   {
-    name: '§5.3 figure 7: a leader brings each of those logs in line with its own',
+    name: '§5.3 figure 7: a leader makes each divergent follower log match its own',
     check: () => {
       const leaderLog = [1, 1, 1, 4, 4, 5, 5, 6, 6, 6];
       for (const followerLog of [
@@ -290,7 +290,8 @@ export const paperClaims: readonly Claim[] = [
         const network = new Network(3);
         network.place(new TestNode(1, { terms: leaderLog, term: 8, commit: leaderLog.length }));
         network.place(new TestNode(2, { terms: followerLog, term: 7 }));
-        // The third is deaf: its vote is made up, or follower (f) could not be led.
+        // Member 3 is isolated. The test supplies its vote, because member 2 rejects the candidate if its own log is
+        // newer.
         network.isolate(3);
         const leader = network.elect(1);
         leader.step('MsgVoteResp', 3, { term: 9 });
@@ -305,7 +306,7 @@ export const paperClaims: readonly Claim[] = [
     },
   },
   {
-    name: '§5.4.1 a vote request tells the last entry of the candidate',
+    name: "§5.4.1 a vote request carries the index and term of the candidate's last entry",
     check: () => {
       for (const [terms, term] of [
         [[1], 2],
@@ -348,7 +349,7 @@ export const paperClaims: readonly Claim[] = [
     },
   },
   {
-    name: '§5.4.2 figure 8: a leader commits by counting only what is of its own term',
+    name: '§5.4.2 figure 8: a leader commits only entries of its own term by counting replicas',
     check: () => {
       for (const [index, commit] of [
         [1, 0],
@@ -419,7 +420,7 @@ function expectOneCampaigner(state: 'StateFollower' | 'StateCandidate'): void {
     (number) => new TestNode(number, {}, { drawElectionTimeout: () => timeouts.get(number)! }),
   );
   if (state === 'StateCandidate') {
-    // All campaigned at once: a split vote.
+    // All members campaign at once, which splits the vote.
     for (const node of nodes) node.raw.campaign();
   }
   const network = new Network(0);

@@ -3,10 +3,10 @@ import { Network } from '../network.js';
 import { ofType, TestNode } from '../test-node.js';
 import { type Claim, claimRows } from './claim.js';
 
-/** Reads by ReadIndex. Source: thesis of Raft §6.4; facts as in the tests of etcd-io/raft. */
+/** Claims about ReadIndex (Raft thesis §6.4). Expected values follow the tests of etcd-io/raft. */
 export const readClaims: readonly Claim[] = [
   ...claimRows(
-    (option) => `${option}: a read at any member gets the commit index of its time`,
+    (option) => `${option}: a read at any member returns the current commit index`,
     ['safe', 'lease-based'] as const,
     (readOnlyOption) => {
       const network = new Network(3, {}, { readOnlyOption, checkQuorum: true });
@@ -23,7 +23,7 @@ export const readClaims: readonly Claim[] = [
     },
   ),
   {
-    name: 'a learner reads as well',
+    name: 'a learner can serve a ReadIndex request',
     check: () => {
       const network = new Network(2, { voters: [1], learners: [2] });
       network.elect(1).propose('data', 4);
@@ -36,7 +36,7 @@ export const readClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'safe: a read waits for a majority to answer, and goes on with the next that does',
+    name: 'safe: a read waits for heartbeat responses from a majority',
     check: () => {
       const node = new TestNode(1, { voters: [1, 2, 3, 4, 5] });
       node.leadFirmly();
@@ -45,7 +45,7 @@ export const readClaims: readonly Claim[] = [
       node.step('MsgHeartbeatResp', 2, { context: beat!.context });
       node.drain();
       expect(node.reads).toEqual([]);
-      // The same member again is no other.
+      // A second response from the same member does not count.
       node.step('MsgHeartbeatResp', 2, { context: beat!.context });
       node.drain();
       expect(node.reads).toEqual([]);
@@ -55,7 +55,7 @@ export const readClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'safe: an answer confirms the reads up to its heartbeat, not later ones',
+    name: 'safe: a heartbeat response confirms only the reads that were requested before the heartbeat',
     check: () => {
       const node = new TestNode(1);
       node.leadFirmly();
@@ -72,7 +72,7 @@ export const readClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'safe: equal contexts are different reads',
+    name: 'safe: reads with the same context are served separately',
     check: () => {
       const network = new Network(3);
       const leader = network.elect(1);
@@ -85,7 +85,7 @@ export const readClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'lease-based: the leader answers at once',
+    name: 'lease-based: the leader serves a read without sending heartbeats',
     check: () => {
       const node = new TestNode(1, {}, { readOnlyOption: 'lease-based', checkQuorum: true });
       node.leadFirmly();
@@ -95,7 +95,7 @@ export const readClaims: readonly Claim[] = [
     },
   },
   ...claimRows(
-    (option) => `${option}: a new leader answers no read before it has committed in its own term`,
+    (option) => `${option}: a new leader delays reads until it has committed an entry in its own term`,
     ['safe', 'lease-based'] as const,
     (readOnlyOption) => {
       const node = new TestNode(
@@ -116,7 +116,7 @@ export const readClaims: readonly Claim[] = [
     },
   ),
   {
-    name: 'safe: a late answer to the heartbeat of one read does not confirm the next, nor take back a newer answer',
+    name: 'safe: a late heartbeat response neither confirms a later read nor undoes a newer response',
     check: () => {
       const node = new TestNode(1, { voters: [1, 2, 3, 4, 5] });
       node.leadFirmly();
@@ -136,7 +136,7 @@ export const readClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a read that waited for the first commit of the term is answered once',
+    name: 'a read that waited for the first commit of the term is served only once',
     check: () => {
       const node = new TestNode(1, {}, { readOnlyOption: 'lease-based', checkQuorum: true });
       const sent = node.lead();
@@ -149,7 +149,7 @@ export const readClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a read goes on to the leader in the name of who asked for it, and its answer back to that one',
+    name: 'a forwarded read keeps its original sender, and the leader responds to that sender',
     check: () => {
       const follower = new TestNode(2, { term: 1 });
       follower.step('MsgHeartbeat', 1);
@@ -167,7 +167,7 @@ export const readClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a member on its own in one half of a joint configuration is not on its own',
+    name: 'the only voter in one half of a joint configuration still needs the other half to confirm a read',
     check: () => {
       const node = new TestNode(1, { voters: [1], outgoing: [1, 2] });
       node.leadFirmly();
@@ -180,7 +180,7 @@ export const readClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a member on its own reads without asking, a follower without a leader not at all',
+    name: 'a sole voter serves a read immediately, but a follower without a leader drops it',
     check: () => {
       const single = new TestNode(1, { voters: [1] });
       single.lead();

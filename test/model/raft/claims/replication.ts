@@ -3,11 +3,14 @@ import type { Message } from '../../../../src/model/raft/types.js';
 import { entriesOf, id, message, ofType, type Start, TestNode } from '../test-node.js';
 import { type Claim, claimRows } from './claim.js';
 
-/** How entries are sent, taken, refused, acknowledged and committed. Facts as in the tests of etcd-io/raft. */
+/**
+ * Claims about how entries are sent, accepted, rejected, acknowledged and committed. Expected values follow the tests
+ * of etcd-io/raft.
+ */
 export const replicationClaims: readonly Claim[] = [
   ...claimRows(
     ([matches, terms, term, commit]) =>
-      `commit rule: matches ${matches} over terms ${terms} in term ${term} commit ${commit}`,
+      `match indexes [${matches}] and log terms [${terms}] give commit index ${commit} in term ${term}`,
     [
       [[1], [1], 1, 1],
       [[1], [1], 2, 0],
@@ -36,7 +39,7 @@ export const replicationClaims: readonly Claim[] = [
     },
   ),
   {
-    name: 'a joint configuration commits what a majority of each half holds',
+    name: 'a joint configuration commits only entries that a majority of each half holds',
     check: () => {
       for (const [incoming, outgoing, commit] of [
         [[3, 3, 3], [3, 1, 1], 1],
@@ -58,18 +61,18 @@ export const replicationClaims: readonly Claim[] = [
   },
   ...claimRows(
     (row) =>
-      `MsgApp behind ${row.logTerm}/${row.index} with terms [${row.terms}] and commit ${row.commit} on log [1,2]: ${row.reject ? 'rejected' : `acknowledged ${row.ack}`}, last ${row.last}, commit ${row.committed}`,
+      `a MsgApp after ${row.logTerm}/${row.index} with terms [${row.terms}] and commit ${row.commit} on log [1,2] is ${row.reject ? 'rejected' : `acknowledged at ${row.ack}`}, leaving last index ${row.last} and commit index ${row.committed}`,
     [
-      // The log differs there, or does not reach there.
+      // The previous entry has a different term, or is beyond the end of the log.
       { logTerm: 3, index: 2, terms: [], commit: 3, last: 2, committed: 0, reject: true, ack: 2 },
       { logTerm: 3, index: 3, terms: [], commit: 3, last: 2, committed: 0, reject: true, ack: 3 },
-      // Matches; conflicts are replaced, what is new is added.
+      // The previous entry matches, so conflicting entries are replaced and new ones are appended.
       { logTerm: 1, index: 1, terms: [], commit: 1, last: 2, committed: 1, reject: false, ack: 1 },
       { logTerm: 0, index: 0, terms: [2], commit: 1, last: 1, committed: 1, reject: false, ack: 1 },
       { logTerm: 2, index: 2, terms: [2, 2], commit: 3, last: 4, committed: 3, reject: false, ack: 4 },
       { logTerm: 2, index: 2, terms: [2], commit: 4, last: 3, committed: 3, reject: false, ack: 3 },
       { logTerm: 1, index: 1, terms: [2], commit: 4, last: 2, committed: 2, reject: false, ack: 2 },
-      // Commits no further than the message has shown the logs to agree.
+      // The follower commits only as far as the message proves that the logs match.
       { logTerm: 1, index: 1, terms: [], commit: 3, last: 2, committed: 1, reject: false, ack: 1 },
       { logTerm: 1, index: 1, terms: [2], commit: 3, last: 2, committed: 2, reject: false, ack: 2 },
       { logTerm: 2, index: 2, terms: [], commit: 3, last: 2, committed: 2, reject: false, ack: 2 },
@@ -83,7 +86,7 @@ export const replicationClaims: readonly Claim[] = [
     },
   ),
   {
-    name: 'a MsgApp from before the commit index is acknowledged with it',
+    name: 'a follower responds with its commit index to a MsgApp below that index',
     check: () => {
       const node = new TestNode(1, { terms: [1, 1, 1], term: 1, commit: 3 });
       node.step('MsgApp', 2, { index: 1, logTerm: 1, entries: entriesOf(2, 1) });
@@ -91,7 +94,7 @@ export const replicationClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a heartbeat moves the commit index up, never down',
+    name: 'a heartbeat can raise the commit index but never lowers it',
     check: () => {
       for (const [commit, expected] of [
         [3, 3],
@@ -104,7 +107,7 @@ export const replicationClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a heartbeat tells no commit index beyond what the follower is known to hold',
+    name: 'the commit index in a heartbeat is capped at the match index of the follower',
     check: () => {
       const node = new TestNode(1);
       node.leadFirmly();
@@ -120,7 +123,7 @@ export const replicationClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a heartbeat answer from a follower that lacks entries brings them again, until it acknowledges them',
+    name: 'a leader resends missing entries on each heartbeat response until the follower acknowledges them',
     check: () => {
       const node = new TestNode(1, { voters: [1, 2], terms: [1, 2, 3], term: 3 });
       node.lead();
@@ -135,7 +138,8 @@ export const replicationClaims: readonly Claim[] = [
     },
   },
   ...claimRows(
-    (row) => `a leader at index 3 takes ${row.reject ? 'a rejection of' : 'an acknowledgement of'} ${row.index}`,
+    (row) =>
+      `a leader with 3 entries has match ${row.match} and next ${row.next} for a follower that ${row.reject ? 'rejects' : 'acknowledges'} index ${row.index}`,
     [
       { index: 3, reject: true, match: 0, next: 3, sent: 0, prev: 0, committed: 0 },
       { index: 2, reject: true, match: 0, next: 2, sent: 1, prev: 1, committed: 0 },
@@ -154,7 +158,7 @@ export const replicationClaims: readonly Claim[] = [
     },
   ),
   {
-    name: 'a probed follower gets nothing new before it has answered',
+    name: 'a leader sends no new entries to a follower until it responds to the probe',
     check: () => {
       const node = new TestNode(1);
       node.lead();
@@ -172,7 +176,8 @@ export const replicationClaims: readonly Claim[] = [
     },
   },
   ...claimRows(
-    (row) => `fast rejection: leader [${row.leader}], follower [${row.follower}]`,
+    (row) =>
+      `a rejection hint lets a leader with log [${row.leader}] skip back for a follower with log [${row.follower}]`,
     [
       { leader: [1, 2, 2, 4, 4, 4, 4], follower: [1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3], hint: [3, 7], next: [2, 3] },
       { leader: [1, 2, 2, 3, 4, 4, 4, 5], follower: [1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3], hint: [3, 8], next: [3, 4] },
@@ -182,7 +187,7 @@ export const replicationClaims: readonly Claim[] = [
       { leader: [1, 1, 1, 4, 5], follower: [1, 1, 1, 4], hint: [4, 4], next: [4, 4] },
       { leader: [2, 5, 5, 5, 5, 5, 5, 5, 5], follower: [2, 4, 4, 4, 4, 4], hint: [4, 6], next: [2, 1] },
       { leader: [2, 2, 2, 2, 2], follower: [2, 4, 4, 4, 4, 4, 4, 4], hint: [2, 1], next: [2, 1] },
-      // The follower has compacted that index away: the term is unknown, the leader goes back by one.
+      // The follower has compacted that index, so its term is unknown and the leader goes back by one entry.
       { leader: [1, 1, 3], follower: [1, 1, 3, 3, 3], compact: 5, hint: [0, 3], next: [1, 2] },
     ] as const,
     (row) => {
@@ -205,7 +210,7 @@ export const replicationClaims: readonly Claim[] = [
     },
   ),
   {
-    name: 'flow control: a full window lets no MsgApp through',
+    name: 'flow control: a leader sends no MsgApp while the window is full',
     check: () => {
       const { node } = fullWindow();
       for (let i = 0; i < 10; i++) {
@@ -215,7 +220,7 @@ export const replicationClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'flow control: an acknowledgement moves the window, a stale one does not',
+    name: 'flow control: a new acknowledgement advances the window, but a stale one does not',
     check: () => {
       const { node, window } = fullWindow();
       for (let index = 2; index < window; index++) {
@@ -232,7 +237,7 @@ export const replicationClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'flow control: a heartbeat answer frees a full window for one empty MsgApp',
+    name: 'flow control: a heartbeat response lets one empty MsgApp through a full window',
     check: () => {
       const { node } = fullWindow();
       for (let i = 0; i < 4; i++) {
@@ -244,7 +249,7 @@ export const replicationClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'flow control: messages are limited in size, the window in messages and bytes',
+    name: 'flow control: a leader limits the message size, the messages in flight and the bytes in flight',
     check: () => {
       const node = new TestNode(
         1,
@@ -252,7 +257,7 @@ export const replicationClaims: readonly Claim[] = [
         { maxInflightMsgs: 3, maxSizePerMsg: 2048, maxInflightBytes: 9000 },
       );
       node.lead();
-      // Ten small entries, six large ones, six small ones, while the election's empty entry is out as a probe.
+      // Propose ten small, six large and six small entries while the leader's empty entry is in flight as a probe.
       for (let i = 0; i < 22; i++) node.propose('x'.repeat(i >= 10 && i < 16 ? 5000 : 1000));
       expect(node.drain()).toEqual([]);
       let index = 1;
@@ -264,7 +269,7 @@ export const replicationClaims: readonly Claim[] = [
       };
       expect(acknowledged()).toEqual([2, 2, 2]);
       expect(acknowledged()).toEqual([2, 2, 1]);
-      // Large ones: two fill the bytes.
+      // Two large entries reach the byte limit.
       expect(acknowledged()).toEqual([1, 1]);
       expect(acknowledged()).toEqual([1, 1]);
       expect(acknowledged()).toEqual([1, 2, 2]);
@@ -272,7 +277,7 @@ export const replicationClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'limits: the uncommitted tail is limited in bytes; an empty tail and an empty entry always get in',
+    name: 'limits: a proposal over the uncommitted size limit is dropped, unless it is empty or the log is fully committed',
     check: () => {
       const count = 64;
       const node = new TestNode(1, {}, { maxUncommittedEntriesSize: count * 8, maxInflightMsgs: 1024 });
@@ -293,7 +298,7 @@ export const replicationClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'limits: what is applied makes room in the uncommitted tail for as much, no more',
+    name: 'limits: applying an entry reduces the uncommitted size by exactly the size of that entry',
     check: () => {
       const node = new TestNode(1, {}, { maxUncommittedEntriesSize: 12 });
       node.leadFirmly();
@@ -307,7 +312,7 @@ export const replicationClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'limits: what is handed out to be applied is limited in bytes, one entry at least',
+    name: 'limits: the committed entries in a Ready are limited in size, but at least one is included',
     check: () => {
       const node = new TestNode(1, { voters: [1] }, { maxCommittedSizePerReady: 250 });
       node.lead();
@@ -334,7 +339,7 @@ export const replicationClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a probe without entries stops no further one',
+    name: 'an empty probe does not pause further probes',
     check: () => {
       const node = new TestNode(1);
       node.leadFirmly();
@@ -345,7 +350,7 @@ export const replicationClaims: readonly Claim[] = [
     },
   },
   ...claimRows(
-    (type) => `a stale ${type} is answered, so that its sender learns of our term (CheckQuorum or PreVote)`,
+    (type) => `a member responds to a stale ${type} with its own term only if CheckQuorum or PreVote is enabled`,
     ['MsgApp', 'MsgHeartbeat'] as const,
     (type) => {
       for (const [overrides, answers] of [

@@ -2,10 +2,13 @@ import { expect } from 'vitest';
 import { entriesOf, id, ofType, snapshotAt, TestNode } from '../test-node.js';
 import { type Claim, claimRows } from './claim.js';
 
-/** What a member starts anew, and forgets, when its role or term changes or its leader speaks. Facts as in etcd-io/raft. */
+/**
+ * Claims about the state that a member resets when its role or term changes, or when it hears from its leader. Expected
+ * values follow etcd-io/raft.
+ */
 export const roleClaims: readonly Claim[] = [
   ...claimRows(
-    (type) => `a ${type} from the leader starts the election timeout anew`,
+    (type) => `a ${type} from the leader resets the election timer`,
     ['MsgApp', 'MsgHeartbeat', 'MsgSnap'] as const,
     (type) => {
       const node = new TestNode(1, { term: 1 }, { drawElectionTimeout: () => 10 });
@@ -19,11 +22,11 @@ export const roleClaims: readonly Claim[] = [
     },
   ),
   ...claimRows(
-    ([how]) => `the election timeout starts anew for ${how}`,
+    ([how]) => `the election timer is reset for ${how}`,
     [
       ['a new candidate', (node: TestNode) => node.raw.campaign()],
       ['a candidate that has lost', lose],
-      ['a member that meets a higher term', (node: TestNode) => node.step('MsgAppResp', 2, { term: 2 })],
+      ['a member that sees a higher term', (node: TestNode) => node.step('MsgAppResp', 2, { term: 2 })],
     ] as const,
     ([, change]) => {
       const node = new TestNode(1, { term: 1 }, { drawElectionTimeout: () => 10 });
@@ -38,7 +41,7 @@ export const roleClaims: readonly Claim[] = [
     },
   ),
   {
-    name: 'a pre-candidate counts no answer to an earlier pre-vote, and no real vote',
+    name: 'a pre-candidate does not count real votes or pre-votes from an earlier campaign',
     check: () => {
       const node = new TestNode(1, { voters: [1, 2, 3, 4, 5], term: 4, vote: 1 }, { preVote: true });
       node.raw.campaign();
@@ -55,7 +58,7 @@ export const roleClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a follower that knows the leader of its term votes for nobody else in it, though it has not voted',
+    name: 'a follower that already has a leader rejects vote requests in that term, even if it has not voted',
     check: () => {
       for (const [heard, reject] of [
         [false, false],
@@ -70,7 +73,7 @@ export const roleClaims: readonly Claim[] = [
     },
   },
   {
-    name: "a voter's first answer counts, not a later one",
+    name: 'a candidate counts only the first response from each voter',
     check: () => {
       for (const type of ['MsgVoteResp', 'MsgPreVoteResp'] as const) {
         const preVote = type === 'MsgPreVoteResp';
@@ -79,7 +82,7 @@ export const roleClaims: readonly Claim[] = [
         node.drain();
         const { state } = node.raw;
         const grant = { term: 5, reject: false };
-        // A refused pre-vote comes with the term of who refuses.
+        // A pre-vote rejection carries the term of the rejecting member.
         const refusal = { term: preVote ? 4 : 5, reject: true };
         node.step(type, 2, refusal);
         node.step(type, 2, grant);
@@ -94,7 +97,7 @@ export const roleClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'only a campaign that the leader asked for says so, not one that a pre-vote has won',
+    name: 'vote requests carry CampaignTransfer after MsgTimeoutNow, but not after a pre-vote',
     check: () => {
       const node = new TestNode(1, { term: 4 }, { preVote: true });
       node.raw.campaign();
@@ -109,7 +112,7 @@ export const roleClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a new leader knows its own log, and nothing of the others',
+    name: 'a new leader starts with its own log matched and every follower in StateProbe',
     check: () => {
       const node = new TestNode(1, { terms: [1, 1], term: 1 });
       node.raw.campaign();
@@ -121,7 +124,7 @@ export const roleClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a leader that comes back has room for proposals again, and no read or transfer left over',
+    name: 'a re-elected leader starts without its earlier uncommitted size, pending reads and transfer',
     check: () => {
       const node = new TestNode(1, {}, { maxUncommittedEntriesSize: 4 });
       node.leadFirmly();
@@ -132,7 +135,7 @@ export const roleClaims: readonly Claim[] = [
       node.drain();
       node.step('MsgHeartbeat', 2, { term: 2 });
 
-      // Its log has grown since, so nobody is up to date with it.
+      // The node's log has grown in the meantime, so no other member is up to date.
       const sent = node.lead();
       expect(node.raft.leadTransferee).toBe(0);
       expect(node.raw.propose('more', 4)).toBe(undefined);
@@ -144,7 +147,7 @@ export const roleClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a follower passes proposals on in the name of who made them',
+    name: 'a follower forwards proposals with their original sender',
     check: () => {
       const node = new TestNode(2, { term: 1 });
       node.step('MsgHeartbeat', 1);
@@ -158,7 +161,7 @@ export const roleClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a follower forgets its leader when it is told to, unless reads rest on its memory',
+    name: "forgetLeader() clears a follower's leader unless reads are lease-based",
     check: () => {
       for (const [readOnlyOption, lead] of [
         ['safe', 0],

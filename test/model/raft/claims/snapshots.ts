@@ -3,10 +3,10 @@ import { Network } from '../network.js';
 import { id, ofType, snapshotAt, TestNode } from '../test-node.js';
 import { type Claim, claimRows } from './claim.js';
 
-/** Sending and restoring snapshots. Source: Raft paper §7; facts as in the tests of etcd-io/raft. */
+/** Claims about sending and restoring snapshots (Raft paper §7). Expected values follow the tests of etcd-io/raft. */
 export const snapshotClaims: readonly Claim[] = [
   ...claimRows(
-    (row) => `member ${row.member} restores a snapshot with ${row.name}, once, and campaigns not before it is stored`,
+    (row) => `member ${row.member} restores a snapshot with ${row.name}, and does not campaign until it is stored`,
     [
       { name: 'more voters', member: 1, before: { voters: [1, 2] }, after: { voters: [1, 2, 3] } },
       {
@@ -22,13 +22,13 @@ export const snapshotClaims: readonly Claim[] = [
         after: { voters: [2, 3, 4], outgoing: [1, 2, 3] },
       },
       {
-        name: 'the voter as a learner',
+        name: 'itself demoted to learner',
         member: 3,
         before: { voters: [1, 2, 3] },
         after: { voters: [1, 2], learners: [3] },
       },
       {
-        name: 'the learner as a voter',
+        name: 'itself promoted to voter',
         member: 3,
         before: { voters: [1, 2], learners: [3] },
         after: { voters: [1, 2, 3] },
@@ -56,7 +56,7 @@ export const snapshotClaims: readonly Claim[] = [
     },
   ),
   {
-    name: 'a snapshot from before the commit index is ignored, and answered with that',
+    name: 'a follower ignores a snapshot below its commit index and responds with that index',
     check: () => {
       const node = new TestNode(1, { terms: [1, 1, 1], term: 1, commit: 3 });
       node.step('MsgSnap', 2, { snapshot: snapshotAt(2, 1) });
@@ -65,7 +65,7 @@ export const snapshotClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a snapshot from before the compaction is ignored as well',
+    name: 'a follower ignores a snapshot below its compacted index',
     check: () => {
       const node = new TestNode(2, { compacted: { index: 11, term: 2 }, terms: [2], term: 2, commit: 12 });
       node.step('MsgSnap', 1, { snapshot: snapshotAt(5, 1) });
@@ -74,7 +74,7 @@ export const snapshotClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a snapshot of what the log holds only moves the commit index',
+    name: 'a snapshot that matches an entry in the log only advances the commit index',
     check: () => {
       const node = new TestNode(1, { terms: [1, 1, 1], term: 1, commit: 1 });
       node.step('MsgSnap', 2, { snapshot: snapshotAt(2, 1) });
@@ -83,7 +83,7 @@ export const snapshotClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a snapshot that does not name its receiver is ignored',
+    name: 'a snapshot is ignored if its configuration does not include the receiver',
     check: () => {
       const node = new TestNode(4, { voters: [1, 2, 3] });
       node.step('MsgSnap', 2, { term: 1, snapshot: snapshotAt(11, 1) });
@@ -91,7 +91,7 @@ export const snapshotClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a follower whose entries are compacted gets a snapshot, and nothing else meanwhile',
+    name: 'a follower that needs compacted entries is sent a snapshot, and no entries while the snapshot is pending',
     check: () => {
       const node = needingSnapshot();
       expect(ofType(node.drain(), 'MsgSnap')).toMatchObject([{ to: 2, snapshot: { index: 11, term: 11 } }]);
@@ -101,7 +101,7 @@ export const snapshotClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a follower that has not been heard of lately gets no snapshot',
+    name: 'a leader sends no snapshot to an inactive follower',
     check: () => {
       const node = compactedLeader();
       node.peer(2).next = 5;
@@ -113,7 +113,7 @@ export const snapshotClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a snapshot that failed is forgotten: the follower is probed where it was, after a heartbeat',
+    name: 'after a failed snapshot, the follower is paused in StateProbe just past its match index',
     check: () => {
       const node = needingSnapshot();
       node.raw.reportSnapshot(id(2), 'failure');
@@ -121,7 +121,7 @@ export const snapshotClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a snapshot that arrived: the follower is probed behind it, after its answer',
+    name: 'after a successful snapshot, the follower is paused in StateProbe just past the snapshot index',
     check: () => {
       const node = needingSnapshot();
       node.raw.reportSnapshot(id(2), 'finish');
@@ -131,7 +131,7 @@ export const snapshotClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'an acknowledgement that joins our log ends the wait for a snapshot',
+    name: 'replication resumes when the follower acknowledges the index of the pending snapshot',
     check: () => {
       const node = needingSnapshot();
       node.drain();
@@ -141,7 +141,7 @@ export const snapshotClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a member that was away for long comes back by a snapshot',
+    name: 'a member that was isolated during a compaction catches up from a snapshot',
     check: () => {
       const network = new Network(3);
       const leader = network.elect(1);
@@ -161,14 +161,14 @@ export const snapshotClaims: readonly Claim[] = [
   },
 ];
 
-/** Leads a log that begins behind 11/11. */
+/** A leader whose log is compacted up to index 11, term 11. */
 function compactedLeader(): TestNode {
   const node = new TestNode(1, { voters: [1, 2], compacted: { index: 11, term: 11 }, term: 11, commit: 11 });
   node.lead();
   return node;
 }
 
-/** A leader that has just found that member 2 has nothing. */
+/** A leader that has just learned that member 2 has an empty log. */
 function needingSnapshot(): TestNode {
   const node = compactedLeader();
   node.step('MsgAppResp', 2, { index: 11, reject: true, rejectHint: 0 });

@@ -3,10 +3,12 @@ import { APPEND_THREAD, APPLY_THREAD, type Message } from '../../../../src/model
 import { entriesOf, ofType, snapshotAt, TestNode } from '../test-node.js';
 import type { Claim } from './claim.js';
 
-/** What waits for storage, with synchronous and with asynchronous storage writes. Facts as in design.md of etcd-io/raft. */
+/**
+ * Claims about which steps wait for synchronous or asynchronous storage writes. They follow design.md of etcd-io/raft.
+ */
 export const storageClaims: readonly Claim[] = [
   {
-    name: 'synchronous: committed entries are handed out with the write that stores them',
+    name: 'synchronous: one Ready can contain the same entries both to store and to apply',
     check: () => {
       const node = new TestNode(2);
       node.step('MsgApp', 1, { term: 1, entries: entriesOf(1, 1, 1), commit: 2 });
@@ -15,7 +17,7 @@ export const storageClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'asynchronous: committed entries are handed out once they are stored, not before',
+    name: 'asynchronous: committed entries are applied only after they are stored',
     check: () => {
       const node = new TestNode(2, {}, { asyncStorageWrites: true });
       node.step('MsgApp', 1, { term: 1, entries: entriesOf(1, 1, 1), commit: 2 });
@@ -33,7 +35,7 @@ export const storageClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'asynchronous: votes and acknowledgements leave with the answer of the storage thread only',
+    name: 'asynchronous: votes and acknowledgements are sent only after the write completes',
     check: () => {
       const node = new TestNode(2, {}, { asyncStorageWrites: true });
       node.step('MsgVote', 1, { term: 1 });
@@ -49,7 +51,7 @@ export const storageClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'asynchronous: a leader sends entries while it stores them, and counts itself when it has',
+    name: 'asynchronous: a leader sends entries while storing them, but counts its own copy only once it is stored',
     check: () => {
       const node = new TestNode(1, { voters: [1, 2] }, { asyncStorageWrites: true });
       node.raw.campaign();
@@ -64,7 +66,7 @@ export const storageClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'asynchronous: a write answered in a later term proves nothing of the log',
+    name: 'asynchronous: a write that completes in a later term does not mark entries as stable',
     check: () => {
       const node = new TestNode(2, {}, { asyncStorageWrites: true });
       node.step('MsgApp', 1, { term: 1, entries: entriesOf(1, 1) });
@@ -79,7 +81,7 @@ export const storageClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'asynchronous: a write answered in a later term is made good by the next one, though that has no entries',
+    name: 'asynchronous: entries whose write completes in a later term become stable with the next write, even an empty one',
     check: () => {
       const node = new TestNode(2, {}, { asyncStorageWrites: true });
       node.step('MsgApp', 1, { term: 1, entries: entriesOf(1, 1) });
@@ -94,7 +96,8 @@ export const storageClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'asynchronous: a snapshot stored counts in a later term as well: it holds only what is committed',
+    // This is safe because a snapshot contains only committed entries.
+    name: 'asynchronous: a snapshot becomes stable even if its write completes in a later term',
     check: () => {
       const node = new TestNode(2, {}, { asyncStorageWrites: true });
       node.step('MsgSnap', 1, { term: 1, snapshot: snapshotAt(5, 1) });
@@ -106,7 +109,7 @@ export const storageClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'asynchronous: what is stored meanwhile is handed out, though what came before is not applied yet',
+    name: 'asynchronous: newly stored entries appear in a Ready while earlier entries are still being applied',
     check: () => {
       const node = new TestNode(2, {}, { asyncStorageWrites: true, maxCommittedSizePerReady: 1000 });
       node.step('MsgApp', 1, { term: 1, entries: entriesOf(1, 1) });
@@ -121,7 +124,7 @@ export const storageClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'asynchronous: entries may be applied after a snapshot that holds them is stored',
+    name: 'asynchronous: applying entries after a newer snapshot is stored does not lower the applied index',
     check: () => {
       const node = new TestNode(2, {}, { asyncStorageWrites: true });
       node.step('MsgApp', 1, { term: 1, entries: entriesOf(1, 1), commit: 1 });
@@ -134,7 +137,7 @@ export const storageClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a new term and a forgotten leader are reason enough for a Ready',
+    name: 'a new term or a forgotten leader is enough to produce a Ready',
     check: () => {
       const node = new TestNode(2, { term: 1 });
       node.step('MsgHeartbeat', 1);
@@ -149,7 +152,7 @@ export const storageClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a newer snapshot that comes while one is being stored is handed out as well',
+    name: 'a newer snapshot appears in a Ready while an older one is still being stored',
     check: () => {
       const node = new TestNode(2, {}, { asyncStorageWrites: true });
       for (const index of [5, 8]) {
@@ -160,7 +163,7 @@ export const storageClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a Ready asks for a sync exactly when entries, term or vote are new',
+    name: 'a Ready requires a sync only if the entries, the term or the vote have changed',
     check: () => {
       const node = new TestNode(2);
       node.step('MsgApp', 1, { term: 1, entries: entriesOf(1, 1) });
@@ -175,7 +178,7 @@ export const storageClaims: readonly Claim[] = [
   },
 ];
 
-/** Does what a storage thread does: stores, then delivers the responses that are for the node itself. */
+/** Acts as the storage thread: performs the writes, then delivers the responses addressed to the node itself. */
 function store(node: TestNode, messages: readonly Message[]): void {
   for (const work of ofType(messages, 'MsgStorageAppend')) {
     if (work.term !== 0 || work.vote !== 0 || work.commit !== 0) {

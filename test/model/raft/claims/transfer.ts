@@ -4,11 +4,11 @@ import { Network } from '../network.js';
 import { id, ofType, TestNode } from '../test-node.js';
 import type { Claim } from './claim.js';
 
-/** Handing over leadership. Source: thesis of Raft §3.10; facts as in the tests of etcd-io/raft. */
+/** Claims about leadership transfer (Raft thesis §3.10). Expected values follow the tests of etcd-io/raft. */
 export const transferClaims: readonly Claim[] = [
   ...([{}, { checkQuorum: true }, { checkQuorum: true, preVote: true }] as const).flatMap((overrides): Claim[] => [
     {
-      name: `a transfer to an up-to-date member succeeds, and back ${describeOverrides(overrides)}`,
+      name: `a transfer to an up-to-date member succeeds and can be reversed ${describeOverrides(overrides)}`,
       check: () => {
         const network = new Network(3, {}, overrides);
         const leader = network.elect(1);
@@ -23,7 +23,7 @@ export const transferClaims: readonly Claim[] = [
       },
     },
     {
-      name: `a transfer asked for at a follower goes on to the leader ${describeOverrides(overrides)}`,
+      name: `a follower forwards a transfer request to the leader ${describeOverrides(overrides)}`,
       check: () => {
         const network = new Network(3, {}, overrides);
         const leader = network.elect(1);
@@ -37,7 +37,7 @@ export const transferClaims: readonly Claim[] = [
     },
   ]),
   {
-    name: 'a member that lags is caught up first',
+    name: 'a lagging target receives its missing entries before it takes over',
     check: () => {
       const { network, leader } = withLaggard();
       network.recover();
@@ -55,7 +55,7 @@ export const transferClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a member that needs a snapshot is caught up by it first',
+    name: 'a target that needs a snapshot receives it before taking over',
     check: () => {
       const { network, leader } = withLaggard();
       const applied = leader.raw.appliedIndex;
@@ -69,7 +69,7 @@ export const transferClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a transfer to oneself or to a stranger changes nothing',
+    name: 'a transfer to the leader itself or to an unknown member changes nothing',
     check: () => {
       const network = new Network(3);
       const leader = network.elect(1);
@@ -91,7 +91,7 @@ export const transferClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a transfer that takes an election timeout is given up',
+    name: 'a transfer is aborted after an election timeout',
     check: () => {
       const { network, leader } = withLaggard();
       leader.raw.transferLeader(id(3));
@@ -103,7 +103,7 @@ export const transferClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a transfer has a whole election timeout, whenever it begins',
+    name: 'the timeout of a transfer is counted from the start of the transfer',
     check: () => {
       const { leader } = withLaggard();
       leader.tick(5);
@@ -125,7 +125,7 @@ export const transferClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a transfer ends with a higher term',
+    name: 'a transfer is aborted when the leader sees a higher term',
     check: () => {
       const { network, leader } = withLaggard();
       leader.raw.transferLeader(id(3));
@@ -134,7 +134,7 @@ export const transferClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a transfer ends when its target is removed or demoted',
+    name: 'a transfer is aborted when its target is removed or demoted',
     check: () => {
       for (const changes of [
         [{ type: 'ConfChangeRemoveNode', nodeId: id(3) }],
@@ -150,7 +150,7 @@ export const transferClaims: readonly Claim[] = [
         network.settle();
         expect(leader.raft.leadTransferee).toBe(3);
         leader.raw.applyConfChange({ transition: 'ConfChangeTransitionAuto', changes });
-        // Outgoing voters can still take over; so the transfer goes on until the joint configuration is left.
+        // Outgoing voters can still take over, so the transfer continues until the joint configuration is left.
         if (changes.length > 1) {
           leader.raw.applyConfChange({ transition: 'ConfChangeTransitionAuto', changes: [] });
         }
@@ -159,7 +159,7 @@ export const transferClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a second transfer replaces the first, one to the same member does not start it anew',
+    name: 'a second transfer replaces the first unless it has the same target',
     check: () => {
       const { network, leader } = withLaggard();
       leader.raw.transferLeader(id(3));
@@ -179,7 +179,7 @@ export const transferClaims: readonly Claim[] = [
     },
   },
   {
-    name: 'a candidate is not made to campaign by MsgTimeoutNow',
+    name: 'a candidate ignores MsgTimeoutNow',
     check: () => {
       const node = new TestNode(1);
       node.raw.campaign();

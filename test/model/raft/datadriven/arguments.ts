@@ -2,10 +2,10 @@ import type { ConfChangeSingle, ConfChangeType, MemberId } from '../../../../src
 import { quoteData } from '../describe.js';
 import { type Argument, type Directive, ScriptError } from './script.js';
 
-/** An error that a command ends with: part of its output, as in etcd's harness. */
+/** An error that ends a command and becomes part of its output, as in etcd's harness. */
 export class CommandError extends Error {}
 
-/** The ids among the arguments: those without a value. */
+/** Parses the arguments that have no value as member ids. */
 export function memberIds(directive: Directive): MemberId[] {
   return directive.args.filter((arg) => arg.values.length === 0).map((arg) => toMemberId(arg.key, directive.line));
 }
@@ -19,7 +19,7 @@ export function firstValueOf(directive: Directive, key: string): string | undefi
   return valuesOf(directive, key)[0];
 }
 
-/** The number that `key` must have. */
+/** Parses the required argument `key` as a number. */
 export function numberOf(directive: Directive, key: string): number {
   const text = firstValueOf(directive, key);
   if (text === undefined) {
@@ -50,13 +50,13 @@ export function toMemberId(text: string, line: number): MemberId {
 const TRUE = /^(1|t|T|true|TRUE|True)$/;
 const FALSE = /^(0|f|F|false|FALSE|False)$/;
 
-/** A truth value as Go reads one; `undefined` for anything else. */
+/** Parses a boolean as Go does. Returns `undefined` for invalid text. */
 export function parseBool(text: string): boolean | undefined {
   if (TRUE.test(text)) return true;
   return FALSE.test(text) ? false : undefined;
 }
 
-/** As parseBool, for the value of `key`; false if there is none. */
+/** Parses the argument `key` as a boolean. Returns false if the argument is absent. */
 export function isOn(directive: Directive, key: string): boolean {
   const text = firstValueOf(directive, key);
   if (text === undefined) return false;
@@ -77,7 +77,7 @@ const OPERATIONS: Readonly<Record<string, ConfChangeType>> = {
 /**
  * `v3 l4 r5 u6`: add voter 3, add learner 4, remove 5, update 6.
  *
- * @throws CommandError in the words of etcd's reader
+ * @throws CommandError with the same message as etcd's parser
  */
 export function parseChanges(input: string): ConfChangeSingle[] {
   if (input === '') return [];

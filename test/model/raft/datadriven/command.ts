@@ -7,17 +7,18 @@ const USAGE = `usage: npm run conformance -- [--rewrite] FILE|DIR...
   runs data-driven raft scripts; of a folder all .txt files below it
   --rewrite  write what comes out now into the files, as their expected output`;
 
-/** Something that the user can put right: told without a stack trace. */
+/** An error that the user can fix. It is printed without a stack trace. */
 class InputError extends Error {}
 
-/** Where lines go: data to `out`, messages to `err`. */
+/** Prints results to `out` and error messages to `err`. */
 export interface Printer {
   out(line: string): void;
   err(line: string): void;
 }
 
 /**
- * `npm run conformance`: a line a file (PASS or FAIL), the first differing lines of a failure, and the sum at the end.
+ * Implements `npm run conformance`. Prints PASS or FAIL for each file, the first differing lines of each failure, and
+ * the totals.
  *
  * Exit code 1 if any file fails, 2 for bad arguments or a script that cannot be read.
  */
@@ -68,7 +69,7 @@ function rewriteAll(files: readonly string[], problems: string[]): boolean {
   return false;
 }
 
-/** What `work` gives; its InputError goes to `problems`, and `undefined` comes back. */
+/** Returns the result of `work`. If it throws an InputError, adds the message to `problems` and returns `undefined`. */
 function collect<T>(problems: string[], work: () => T): T | undefined {
   try {
     return work();
@@ -79,7 +80,7 @@ function collect<T>(problems: string[], work: () => T): T | undefined {
   }
 }
 
-/** Reads a file and works on it; a ScriptError comes out with file, line and the line's text. */
+/** Passes a file's text to `work`. A ScriptError is reported with the file name, line number and source line. */
 function withPlace<T>(file: string, work: (text: string) => T): T {
   const text = readText(file);
   try {
@@ -101,7 +102,7 @@ function readText(file: string): string {
   }
 }
 
-/** A file itself; of a folder every .txt file below it, in order of their paths. */
+/** Returns the path itself for a file, or the sorted paths of all .txt files below a folder. */
 function scriptsUnder(path: string): string[] {
   let names: string[];
   try {

@@ -5,7 +5,7 @@ import { CommandError, isOn, parseChanges } from './arguments.js';
 import type { Environment } from './runner.js';
 import type { Directive } from './script.js';
 
-/** Runs membership changes, one a case, from an empty configuration; the log grows by an entry with each case. */
+/** Runs one membership change per case, starting from an empty configuration. Each case adds one log entry. */
 export class ConfChangeEnvironment implements Environment {
   private membership: Membership = { configuration: EMPTY_CONFIGURATION, progress: new Map() };
   private lastIndex = 0;

@@ -1,6 +1,6 @@
 import type { RaftConfig } from '../../../../src/model/raft/types.js';
 
-/** Makes one node's settings out of those that a script asks for. */
+/** Derives a node's settings from the settings that a script specifies. */
 export type ConfigChange = (config: RaftConfig) => RaftConfig;
 
 /** Replaces some settings in every node. */

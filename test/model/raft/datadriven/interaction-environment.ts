@@ -64,7 +64,7 @@ const TRANSITIONS: Readonly<Record<string, ConfChangeTransition>> = {
   explicit: 'ConfChangeTransitionJointExplicit',
 };
 
-/** Several nodes with a FIFO of messages between them, driven and watched command by command. */
+/** Several nodes connected by a FIFO message queue. A script's commands drive and inspect them. */
 export class InteractionEnvironment implements Environment {
   private readonly nodes: InteractionNode[] = [];
   private messages: Message[] = [];
@@ -260,7 +260,7 @@ export class InteractionEnvironment implements Environment {
     node.raw.raft.electionTimeout = ticks;
   }
 
-  /** What a leader knows about each member. */
+  /** Prints the progress that a leader tracks for each member. */
   private showProgress({ raw }: InteractionNode): void {
     if (raw.state !== 'StateLeader') return;
     const { ids, peers } = raw.raft.tracker;
@@ -284,7 +284,7 @@ export class InteractionEnvironment implements Environment {
     this.printLog(node);
   }
 
-  /** Runs `handle` for each id given; under a heading, and indented, if there are several. */
+  /** Runs `handle` for each given id. With several ids, each node's output is indented under a heading. */
   private each(directive: Directive, doing: string, handle: (node: InteractionNode) => void): void {
     const ids = memberIds(directive);
     for (const id of ids) {
@@ -350,7 +350,7 @@ export class InteractionEnvironment implements Environment {
     }
     const delivering = memberIds(directive);
     let handled = 0;
-    // In the order of the arguments, those that drop too.
+    // Deliveries and drops are both handled in argument order.
     for (const { key, values } of directive.args) {
       const dropping = key === 'drop' && values.length > 0;
       if (values.length > 0 && !dropping) continue;
@@ -365,7 +365,7 @@ export class InteractionEnvironment implements Environment {
     if (handled === 0) this.output.writeLine('no messages');
   }
 
-  /** Hands one node its messages (of one type), or drops those that a network may drop; returns how many. */
+  /** Delivers a node's messages, optionally of one type only, or drops the non-local ones. Returns their number. */
   private deliverTo(id: MemberId, options: { dropping: boolean; type: string | undefined }): number {
     const { dropping, type } = options;
     const taken: Message[] = [];
@@ -455,7 +455,7 @@ export class InteractionEnvironment implements Environment {
   }
 }
 
-/** What never crosses the network, and so cannot be lost there. */
+/** Local messages never cross the network, so they cannot be dropped. */
 function isLocal(message: Message): boolean {
   return message.from === message.to || isStorageThread(message.from) || isStorageThread(message.to);
 }

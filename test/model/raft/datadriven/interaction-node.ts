@@ -12,7 +12,7 @@ import type {
 import { CommandError } from './arguments.js';
 
 /**
- * One node of the interaction environment: RawNode, storage, and a state machine that strings the data together and takes
+ * One node of the interaction environment: RawNode, storage, and a state machine that concatenates the data and takes
  * a snapshot at every entry.
  */
 export class InteractionNode {
@@ -21,7 +21,7 @@ export class InteractionNode {
   readonly asynchronous: boolean;
   readonly appendWork: Message[] = [];
   readonly applyWork: Message[] = [];
-  /** Snapshots after each applied entry; the last is the one that storage gives. */
+  /** The snapshot after each applied entry. Storage returns the last one. */
   readonly history: Snapshot[];
 
   constructor(config: RaftConfig, storage: MemoryStorage, start: Snapshot) {
@@ -31,7 +31,7 @@ export class InteractionNode {
     this.raw = new RawNode({ ...config, storage: this.snapshotting() });
   }
 
-  /** @throws CommandError for a snapshot with entries behind it, or one that is not new, in etcd's words */
+  /** @throws CommandError with etcd's message if a snapshot comes with entries or is not newer than the stored one */
   store(hardState: HardState | undefined, snapshot: Snapshot | undefined, entries: readonly Entry[]): void {
     const { storage } = this;
     if (hardState !== undefined) storage.setHardState(hardState);
@@ -57,7 +57,7 @@ export class InteractionNode {
     }
   }
 
-  /** The storage, but for snapshots: those of the state machine. */
+  /** Wraps the storage so that snapshots come from the state machine. */
   private snapshotting(): Storage {
     const { storage, history } = this;
     return {
@@ -67,7 +67,7 @@ export class InteractionNode {
       lastIndex: () => storage.lastIndex(),
       firstIndex: () => storage.firstIndex(),
       snapshot: () => history[history.length - 1]!,
-      // Not attached: a script may compact what is handed out but not applied yet, as etcd's storage lets it.
+      // The storage is not attached, so a script may compact entries that are still being applied, as etcd allows.
     };
   }
 }

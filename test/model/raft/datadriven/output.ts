@@ -7,7 +7,7 @@ export function parseLevel(text: string): OutputLevel | undefined {
   return LEVELS.find((level) => level === text.toUpperCase());
 }
 
-/** What a case prints: the harness's own text and the library's log lines; nothing at all at level NONE. */
+/** Collects a case's output: the harness's own text and the library's log lines. Level NONE suppresses both. */
 export class Output {
   level: OutputLevel = 'DEBUG';
   private text = '';
@@ -24,7 +24,7 @@ export class Output {
     if (LEVELS.indexOf(level) >= LEVELS.indexOf(this.level)) this.writeLine(`${level} ${line}`);
   }
 
-  /** What `print` writes goes out with each line two spaces in. */
+  /** Indents every line that `print` writes by two spaces. */
   indented(print: () => void): void {
     const outer = this.text;
     this.text = '';

@@ -23,7 +23,7 @@ export class QuorumEnvironment implements Environment {
       const ids = ascending(order).map((id) => `${id}:{}`);
       return `error: mismatched input (explicit or _) for voters map[${ids.join(' ')}]: [${values.join(' ')}]`;
     }
-    // Values go to the ids in the order of their first mention; 0 is unknown.
+    // Values are assigned to the ids in the order in which the ids first appear. 0 means unknown.
     const known = new Map(order.map((id, i) => [id, values[i]!] as const).filter(([, value]) => value !== 0));
     if (command === 'committed') return committed(voters, known);
     return `${jointVote(voters, (id) => (known.has(id) ? known.get(id) === GRANTED : undefined))}\n`;
@@ -61,7 +61,7 @@ function committed(voters: JointVoters, indexes: ReadonlyMap<MemberId, number>):
   return `${table(jointIds(voters), indexes)}${result === Number.POSITIVE_INFINITY ? '∞' : result}\n`;
 }
 
-/** A bar for each id: how many others have a smaller index. */
+/** Draws one bar per id, whose length is the number of other ids with a smaller index. */
 function table(ids: readonly MemberId[], indexes: ReadonlyMap<MemberId, number>): string {
   if (ids.length === 0) return '<empty majority quorum>';
   const count = ids.length;

@@ -4,21 +4,21 @@ import { InteractionEnvironment } from './interaction-environment.js';
 import { QuorumEnvironment } from './quorum-environment.js';
 import { type Directive, formatExpected, linesOf, parseScript, ScriptError } from './script.js';
 
-/** What runs the cases of one script, in order; state lives from case to case. */
+/** Runs the cases of one script in order, and keeps state between them. */
 export interface Environment {
   /**
    * The output of a case.
    *
-   * @throws ScriptError for a case that makes no sense
+   * @throws ScriptError for an invalid case
    */
   run(directive: Directive): string;
 }
 
-/** How a script went. */
+/** The result of running a script. */
 export interface ScriptResult {
   readonly cases: number;
   readonly passed: number;
-  /** The first case whose output differs; the run ends there, for the state has diverged. */
+  /** The first case whose output differs. The run stops there, because the state has diverged. */
   readonly failure: Mismatch | undefined;
 }
 
@@ -30,14 +30,14 @@ export interface Mismatch {
 }
 
 export interface RunOptions {
-  /** Changes every node's settings: another election timeout, a seeded fault. */
+  /** Changes every node's settings, for example to use another election timeout or a seeded bug. */
   readonly config?: ConfigChange | undefined;
 }
 
 /**
  * Runs a script against fresh state.
  *
- * @throws ScriptError for a script that cannot be read, or a case that makes no sense
+ * @throws ScriptError for a script that cannot be parsed, or an invalid case
  */
 export function runScript(text: string, options: RunOptions = {}): ScriptResult {
   const directives = parseScript(text);
@@ -55,9 +55,9 @@ export function runScript(text: string, options: RunOptions = {}): ScriptResult 
 }
 
 /**
- * The script with every expected output replaced by what comes out now.
+ * Returns the script with every expected output replaced by the actual output.
  *
- * @throws ScriptError as runScript
+ * @throws ScriptError in the same cases as runScript
  */
 export function rewriteScript(text: string, options: RunOptions = {}): string {
   const directives = parseScript(text);
@@ -74,7 +74,7 @@ export function rewriteScript(text: string, options: RunOptions = {}): string {
   return out.join('\n');
 }
 
-/** The commands tell which environment a script is for. */
+/** Chooses the environment based on the commands that a script uses. */
 function environmentFor(directives: readonly Directive[], options: RunOptions): Environment {
   const commands = new Set(directives.map((directive) => directive.command));
   if (commands.has('simple') || commands.has('enter-joint') || commands.has('leave-joint')) {
@@ -90,13 +90,13 @@ function outputOf(environment: Environment, directive: Directive): string {
     output = environment.run(directive);
   } catch (error) {
     if (error instanceof ScriptError) throw error;
-    // The library broke: that is this case's output, and nobody expects it.
+    // An exception from the library becomes the case's output, which then fails to match the expected output.
     output = `${error instanceof Error ? `${error.name}: ${error.message}` : String(error)}`;
   }
   return output === '' || output.endsWith('\n') ? output : `${output}\n`;
 }
 
-/** The first differing lines of a mismatch, for people. */
+/** Formats the first differing lines of a mismatch for display. */
 export function describeMismatch(mismatch: Mismatch, context = 3): string[] {
   const expected = mismatch.expected.split('\n');
   const actual = mismatch.actual.split('\n');

@@ -10,13 +10,13 @@ export interface Directive {
   readonly args: readonly Argument[];
   readonly input: string;
   readonly expected: string;
-  /** Where the directive stands, counted from 1. */
+  /** The directive's line number, counted from 1. */
   readonly line: number;
-  /** Lines [from, to) of the expected output, counted from 0: what a rewrite replaces. */
+  /** Lines [from, to) of the expected output, counted from 0. A rewrite replaces these lines. */
   readonly expectedLines: readonly [from: number, to: number];
 }
 
-/** A script that cannot be read, or a case whose arguments make no sense: the user's mistake, told with its line. */
+/** A syntax error in a script, or a case with invalid arguments. It is reported to the user with its line number. */
 export class ScriptError extends Error {
   /** Counted from 1. */
   readonly line: number;
@@ -34,9 +34,10 @@ export class ScriptError extends Error {
 const FORMAT_HINT = 'a case is a command line, its input, a line ----, the expected output and a blank line';
 
 /**
- * Reads a script: blank and `#` lines, then cases of directive, input, `----`, expected output up to a blank line.
+ * Parses a script, skipping blank and `#` lines between cases. A case consists of a directive, its input, `----`, and
+ * the expected output up to a blank line.
  *
- * Output that holds blank lines stands between two pairs of `----` lines. A directive goes on in the next line after a
+ * Output with blank lines is enclosed in two pairs of `----` lines. A directive continues on the next line after a
  * backslash. A `subtest` line only names what follows. The format is that of cockroachdb/datadriven.
  *
  * @throws ScriptError for a directive without `----`, or arguments that cannot be read
@@ -103,7 +104,7 @@ function expectedRange(
   return [start, end, end];
 }
 
-/** `cmd 1 2 drop=(3, 4) type=MsgApp`: a command, then arguments; spaces part them outside parentheses. */
+/** Parses a line such as `cmd 1 2 drop=(3, 4) type=MsgApp`. Spaces outside parentheses separate the arguments. */
 function parseDirective(text: string, line: number): [command: string, args: Argument[]] {
   const [command] = text.split(' ', 1);
   const args: Argument[] = [];
@@ -128,7 +129,9 @@ function parseDirective(text: string, line: number): [command: string, args: Arg
   return [command!, args];
 }
 
-/** The values of `=(one, two)`, which may hold parentheses themselves, and how many characters it takes. */
+/**
+ * Returns the values of `=(one, two)`, which may contain parentheses themselves, and the list's length in characters.
+ */
 function splitList(text: string, line: number): { values: string[]; length: number } {
   const values: string[] = [];
   let depth = 0;
@@ -146,7 +149,7 @@ function splitList(text: string, line: number): { values: string[]; length: numb
   throw new ScriptError(`expected a closing parenthesis, found the end of "${text.slice(1)}"`, line);
 }
 
-/** Output as a script holds it: every line ended, and blank lines fenced. */
+/** Formats output as the lines of a script, fenced with `----` if it contains blank lines. */
 export function formatExpected(output: string): string[] {
   const lines = output === '' ? [] : output.replace(/\n$/, '').split('\n');
   if (lines.some((each) => each.trim() === '')) return ['----', ...lines, '----', '----'];
