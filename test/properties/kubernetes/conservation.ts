@@ -52,8 +52,10 @@ export class PodHistory {
     if (before === undefined) return;
     if (before.node !== undefined && before.node !== after.node) this.wrongWrites.push(`pod moved: ${key}`);
     if (after.phase !== 'running' || before.phase === 'running') return;
-    if (this.startedPods.has(key)) this.wrongWrites.push(`pod started twice: ${key}`);
-    this.startedPods.add(key);
+    // A paused member can commit a timed-out creation after the object's deletion. That is another pod of the same name.
+    const pod = `${key}@${kv.createRevision}`;
+    if (this.startedPods.has(pod)) this.wrongWrites.push(`pod started twice: ${key}`);
+    this.startedPods.add(pod);
   }
 
   /**

@@ -103,6 +103,15 @@ describe('a Kubernetes cluster', { tags: 'long' }, () => {
     });
   });
 
+  test('removes an unscheduled pod whose deletion has failed halfway', () => {
+    expectToHeal({
+      seed: 69,
+      cluster: { leader: 'm1' },
+      workload: { kind, version: '1.20', nodes: 6, 'lease-holders': 1, replicas: 0, pods: '0.5/s' },
+      faults: [{ at: '2.5s', action: 'partition', from: 'peers', target: 'm1', for: '45s' }],
+    });
+  });
+
   test('gives endpoints to the Services that exist before its controllers start', () => {
     expectToHeal({ workload: { kind, nodes: 3, deployments: 10, replicas: 2, services: true, starts: true } });
   });

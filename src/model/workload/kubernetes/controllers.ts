@@ -14,7 +14,7 @@ import type { Signal } from '../signal.js';
 import type { ComponentProcess } from './component.js';
 import { DeploymentController } from './deployment-controller.js';
 import { EndpointsController } from './endpoints-controller.js';
-import { GarbageCollector } from './garbage-collector.js';
+import { collectUnscheduledPods, GarbageCollector } from './garbage-collector.js';
 import { JobController } from './job-controller.js';
 import { ReplicaSetController } from './replica-set-controller.js';
 import { CONTROLLERS_START_US } from './timing.js';
@@ -73,6 +73,7 @@ export function* startControllers(process: ComponentProcess, { populated, nextPo
   populated.whenFired(
     () => new GarbageCollector(newClient(), [deployments, replicaSets, jobs, services, slices, pods]),
   );
+  spawn(collectUnscheduledPods(newClient(), pods, process.machine));
   if (apiserver.release.pollsCronJobs) spawn(listCronJobs(process));
   if (apiserver.release.collectsEvents) spawn(watchEvents(apiserver));
 }

@@ -1,11 +1,11 @@
-import type { Process } from '../../../engine/index.js';
+import { type Process, sleep } from '../../../engine/index.js';
 import type { KeyValue } from '../../api/index.js';
 import type { ApiClient } from '../apiserver/api-client.js';
 import { retryQueue } from '../apiserver/work-queue.js';
 import type { Informer } from './informer.js';
 import { ownerOf, type PodState, stateOf } from './object-state.js';
 import { deletePod, PODS } from './pods.js';
-import { WORKERS } from './timing.js';
+import { POD_GC_PERIOD_US, WORKERS } from './timing.js';
 
 /** Deletes objects whose owner is gone. Source: pkg/controller/garbagecollector (graph_builder.go, garbagecollector.go). */
 export class GarbageCollector {
@@ -58,6 +58,26 @@ export class GarbageCollector {
 
   private find(key: string): KeyValue | undefined {
     return this.informers.map((informer) => informer.get(key)).find((kv) => kv !== undefined);
+  }
+}
+
+/**
+ * Finishes the deletion of pods that have no node. Such a deletion takes two writes, and if the second one fails, there is no kubelet
+ * to complete it. Source: pkg/controller/podgc/gc_controller.go (gcUnscheduledTerminating).
+ *
+ * @param machine the controller manager's OS process
+ */
+export function* collectUnscheduledPods(
+  client: ApiClient,
+  pods: Informer,
+  machine: { readonly isUp: boolean },
+): Process {
+  while (machine.isUp) {
+    for (const pod of [...pods.all()]) {
+      const { node, isDeleting } = stateOf<PodState>(pod);
+      if (isDeleting && node === undefined) yield* deletePod(client, pod.key);
+    }
+    yield* sleep(client.simulator, POD_GC_PERIOD_US);
   }
 }
 
