@@ -15,7 +15,10 @@ sweep: { axes: { cluster.members: [3, 5] } }
 const SCENARIO = await linkTo(TEXT);
 
 /** The hash of a link to a small sweep. */
-async function linkWith(change: Partial<SweepForm>, more: { question?: string; hidesAnswer?: boolean } = {}) {
+async function linkWith(
+  change: Partial<SweepForm>,
+  more: { text?: string; question?: string; hidesAnswer?: boolean } = {},
+) {
   const sweep = { ...BLANK_FORM, path: 'workload.count', from: '5', to: '9', points: 2, replications: 1, ...change };
   return `#/run/${await packRun({ text: TEXT, atS: 0, version: '0.0.1', sweep, ...more })}`;
 }
@@ -204,6 +207,14 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     const [roundRobinS, pickLeaderS] = forwarding.map((text) => Number.parseFloat(text));
     expect(roundRobinS).toBeGreaterThan(10);
     expect(pickLeaderS).toBeLessThan(1);
+  });
+
+  test('warns below its answer if a member that differs from the others never led', async () => {
+    const text = `${TEXT}network: { hosts: { m1: { egress: { delay: 20ms } } } }`;
+    const { page, troubles } = await open(browser, { hash: await linkWith({}, { text }) });
+    await cardOf(page).getByRole('table').first().waitFor();
+    expect(await cardOf(page).textContent()).toMatch(/Warning: the members differ.*Set cluster\.leader/);
+    expect(troubles).toEqual([]);
   });
 
   test('takes any number, explains a bad range, and shows no results of another form, on a phone', async () => {

@@ -27,22 +27,19 @@ function answerTo(axes: Readonly<Record<string, readonly string[]>>, p99: (value
 describe('a sweep with assertions', () => {
   const nodes = { [NODES]: ['1000', '5000', '10000', '20000'] };
 
-  test('leads with where they pass, is about their metric, and names a full database', () => {
+  test('leads with where they fail, is about their metric, and names a full database', () => {
     const { answer, reason, focus } = answerTo(nodes, ([count]) => (Number(count) > 5000 ? 6000 : 20));
-    expect(answer).toBe('Failed: api_latency_p99 < 1s, at nodes = 10000 (passed up to nodes = 5000).');
+    expect(answer).toBe('Failed: api_latency_p99 < 1s, at nodes = 10000 and above (passed up to nodes = 5000).');
     expect(reason).toContain('Wherever it fails, the database is over its quota from the start.');
     expect(focus.metric).toBe('api_latency_p99');
   });
 
   test.each([
-    [() => 20, 'in all 4 cells.'],
-    [() => 2000, 'in none of the 4 cells.'],
-    [
-      ([count]: readonly string[]) => (count === '5000' ? 2000 : 20),
-      'only at nodes = 1000, nodes = 10000 and nodes = 20000.',
-    ],
-  ])('claims no more than the cells show: %#', (p99, where) => {
-    expect(answerTo(nodes, p99).answer).toBe(`api_latency_p99 < 1s passes ${where}`);
+    [() => 20, 'api_latency_p99 < 1s passes in all 4 cells.'],
+    [() => 2000, 'Failed: api_latency_p99 < 1s, in all 4 cells.'],
+    [([count]: readonly string[]) => (count === '5000' ? 2000 : 20), 'Failed: api_latency_p99 < 1s, at nodes = 5000.'],
+  ])('claims no more than the cells show: %#', (p99, answer) => {
+    expect(answerTo(nodes, p99).answer).toBe(answer);
   });
 
   test('does not say that each assertion fails everywhere if only their combination does', () => {
@@ -55,10 +52,10 @@ describe('a sweep with assertions', () => {
   });
 
   test.each([
-    [20, 'both cells'],
-    [2000, 'neither cell'],
-  ])('with a p99 of %d ms in two cells, says "%s"', (p99, where) => {
-    expect(answerTo({ [NODES]: ['10', '20'] }, () => p99).answer).toBe(`api_latency_p99 < 1s passes in ${where}.`);
+    [20, 'api_latency_p99 < 1s passes in both cells.'],
+    [2000, 'Failed: api_latency_p99 < 1s, in both cells.'],
+  ])('with a p99 of %d ms in two cells, says "%s"', (p99, answer) => {
+    expect(answerTo({ [NODES]: ['10', '20'] }, () => p99).answer).toBe(answer);
   });
 
   test('has a limit for each value of another axis', () => {

@@ -45,7 +45,7 @@ test("a run's series and figures have its failures, at the time of the fault", a
   // During the pause, the slowest requests take their timeout.
   expect(files['series.csv']).toMatch(/^wait_p99,ms,3\d00,200\b/m);
   for (const svg of [files['run.svg'], files['paper.svg']]) {
-    for (const text of [`Failed requests: ${errors}`, 'pause m2', 'Mine &lt;1&gt;', 'Seconds'])
+    for (const text of [`Failed etcd requests: ${errors}`, 'pause m2', 'Mine &lt;1&gt;', 'Seconds'])
       expect(svg).toContain(`>${text}<`);
   }
 });
@@ -97,7 +97,7 @@ test('--x time draws the chosen metric; --resume adds it to a finished sweep, an
   expect((await merge()).stderr).toContain('errors has no time series');
 
   const files = await filesOf('sweep', [...BOTH, '--resume', '--x', 'time', '--metrics', 'wait_p99'], out);
-  expect(files['sweep.svg']).toMatch(/Request latency, p99, including failed requests, over time.*class="fault"/s);
+  expect(files['sweep.svg']).toMatch(/etcd request latency, p99, including failed requests, over time.*class="fault"/s);
   expect((await merge()).stderr).not.toContain('warning');
   expect(contentOf(out)['paper.svg']).toContain('Failed requests (/s)');
 });
