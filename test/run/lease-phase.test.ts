@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { sweepAnswer } from '../../src/explain/report/sweep-answer.js';
 import { parseScenario, runScenario, type Settings } from '../../src/library.js';
 import { Observations } from '../../src/model/observations.js';
+import { runScenario as runResolved } from '../../src/run/run.js';
 import { DISK, madeUpSweep } from '../explain/report/made-up-sweep.js';
 
 const TEXT = `name: sessions
@@ -38,11 +39,14 @@ test("an initial lease's second renewal comes early by the replication's phase, 
   expect(renewalGapsSec({}, 1)).toEqual([1.5, 3.5]);
 });
 
-test("the client gives an initial lease up earlier by the replication's phase", () => {
+test("the client gives an initial lease up earlier by the replication's phase, except in the runs of verify", () => {
   const set = { [`${STREAM}.to`]: 'm1', faults: '[{ at: 1s, action: pause, target: m1 }]', 'stop.after': '9s' };
   const lost = (replication: number) =>
     runScenario(parseScenario(TEXT, { set }), { replication }).result.metrics['leases_lost_sessions']!.value;
   expect([lost(0), lost(1)]).toEqual([0, 1]);
+  const { settings } = parseScenario(TEXT, { set });
+  const { result } = runResolved(settings, { replication: 1, document: {}, version: '', hasNewLeases: true });
+  expect(result.metrics['leases_lost_sessions']!.value).toBe(0);
 });
 
 test('the mean number of lost leases hardly depends on when the leader hangs', { tags: ['long'] }, () => {

@@ -105,7 +105,7 @@ function runAndObserve(scenario: ResolvedScenario, replication: number, allowanc
   const observations = new Observations();
   const collect = observe(observations, scenario);
   return withOverhead(
-    collect(runScenario(scenario, { replication, document: {}, version: '', observations })),
+    collect(runScenario(scenario, { replication, document: {}, version: '', observations, hasNewLeases: true })),
     allowance,
   );
 }
