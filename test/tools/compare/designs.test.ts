@@ -30,7 +30,7 @@ describe('compare, for designs', () => {
     const text = stdout.replace(/\s+/g, ' ');
     expect(text).toContain('the fsync latency of io2 is an estimate');
     expect(text).toMatch(
-      /crash of two members for 20 s: 2\d\.?\d* s with three and [012]\.\d+ s with five\. Request latency: .* ms with five/,
+      /crash of two members for 20 s: 2\d\.?\d* s with three and [012]\.\d+ s with five\. Warning: the members differ.* Request latency: .* ms with five/,
     );
     expect(readFileSync(join(folder, 'r.html'), 'utf8')).toContain('Which design is better: <b>three or five</b>?');
   });
