@@ -13,7 +13,7 @@ import { settingOf } from './axis-words.js';
 import { axisRoles, type FigureLayout } from './figure-layout.js';
 import { type Grid, type GridCell, gridCells, gridTitle, unitOf } from './grid.js';
 import { gridFigure } from './grid-figure.js';
-import { figureTitle } from './metric-words.js';
+import { figureTitle, metricTitle } from './metric-words.js';
 
 /** @returns undefined if no cell but the baseline has a ratio */
 export function ratioFigure(grid: Grid, baseline: SweepBaseline, layout: FigureLayout): PaperFigure | undefined {
@@ -40,7 +40,8 @@ export function ratioFigure(grid: Grid, baseline: SweepBaseline, layout: FigureL
     omitted === 0 ? '' : `Left out: ${counted(omitted, 'cell')} without a ratio, or with only an upper bound.`;
   const quantity = `${isSpeed ? 'speed-up over' : 'ratio to'} ${settingOf(axis, baseline.value)}`;
   const title = `${figureTitle(grid.metric, gridTitle(grid))}: ${quantity}`;
-  return gridFigure(grid, { title, label: title, values, layout, areRatios: true, note });
+  const label = `${figureTitle(grid.metric, metricTitle(grid.metric))}: ${quantity}`;
+  return gridFigure(grid, { title, label, values, layout, areRatios: true, note });
 }
 
 /** The cell with the ratio in place of its mean; empty if the ratio is missing or only an upper bound. */
