@@ -1,4 +1,4 @@
-// Work that was done before: what the second of two commands costs. Each round begins with an empty cache.
+// Measures the cost of a command that can reuse an earlier command's cached runs. Each round begins with an empty cache.
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,7 +11,7 @@ const sweep = (delays) => [
   ...['--vary', `network.members.egress.delay=${delays}`],
 ];
 
-/** In this order. */
+/** The commands run in this order. */
 const COMMANDS = {
   'a sweep of 80 runs': sweep('0ms,15ms,30ms,45ms'),
   'the same sweep again': sweep('0ms,15ms,30ms,45ms'),

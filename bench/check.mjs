@@ -1,5 +1,5 @@
-// Speed of the search of `etcdsim check` at both levels, with all invariants.
-// If ETCDSIM_REFERENCE has rig/swarm/swarm.mjs, a minimal random walk with four checks, that runs beside it.
+// Search speed of `etcdsim check` at both levels, with all invariants.
+// If ETCDSIM_REFERENCE contains rig/swarm/swarm.mjs, a minimal random walk with four checks, it is measured for comparison.
 
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -45,7 +45,7 @@ export async function prepare({ dist }) {
   };
 }
 
-/** Of the last of its three searches, when it is warm. */
+/** The speed of swarm.mjs in the last of its three searches, after it has warmed up. */
 function swarmMovesPerSecond(dist) {
   const args = [SWARM, fileURLToPath(new URL('..', dist)), SWARM_SECONDS];
   const printed = execFileSync(process.execPath, args, { encoding: 'utf8', timeout: 600_000 });

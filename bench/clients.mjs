@@ -1,4 +1,4 @@
-// Speed of the whole stack under load: puts of 1000 clients on 1000 connections.
+// Speed of the whole stack under load: puts from 1000 clients on 1000 connections.
 
 import { prepareSpeed } from './writes.mjs';
 

@@ -1,4 +1,4 @@
-// Runs etcdsim's command line, and says what it cost.
+// Runs an etcdsim command and measures its time and memory.
 
 import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';

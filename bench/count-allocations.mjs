@@ -7,7 +7,7 @@ const [dist, name] = process.argv.slice(2);
 const { run, puts } = await prepareWrites(dist, name);
 // Code that is not optimised yet allocates more.
 run();
-// Collecting all garbage first would discard the optimised code. So what is collected during the run is added instead.
+// Forcing a garbage collection first would discard the optimised code. Instead, add the bytes that are collected during the run.
 const collections = new GCProfiler();
 collections.start();
 const before = heapBytes();

@@ -1,4 +1,4 @@
-// Run by instructions.mjs under callgrind: has it count the machine instructions of some puts in the middle of a run.
+// instructions.mjs runs this script under callgrind to count the machine instructions of some puts in the middle of a run.
 
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -25,7 +25,7 @@ observations.subscribe('clients', ({ kind }) => {
 });
 runScenario(scenario, { observations });
 
-/** Callgrind starts from zero at a call of `uptime`, and writes what it has counted at a call of `loadavg`. */
+/** Callgrind resets its counters when `uptime` is called, and dumps them when `loadavg` is called. */
 function mark() {
   if (puts === before) {
     instrument();
@@ -36,7 +36,7 @@ function mark() {
   }
 }
 
-/** Until now, callgrind has only run the program, which is many times faster. It takes commands only while that is busy. */
+/** Turns on instrumentation, which makes the program many times slower. Callgrind accepts commands only while the program is busy. */
 function instrument() {
   spawn('sh', ['-c', `vgdb --pid=${process.pid} --max-invoke-ms=0 instrumentation on; touch on`], { stdio: 'ignore' });
   while (!existsSync('on'));

@@ -1,11 +1,12 @@
-// What a put takes, in figures that hardly depend on the machine: events and allocated bytes. The bytes depend on V8, so test/bench limits only the events.
+// Measures the cost of a put in events and allocated bytes, which hardly depend on the machine. The bytes depend on V8, so
+// test/bench limits only the events.
 
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { amount } from './figures.mjs';
 import { WRITES } from './writes.mjs';
 
-/** On several threads, the bytes would depend on when the compiler is ready. */
+/** With several threads, the allocated bytes would depend on when the compiler finishes. */
 const FLAGS = ['--single-threaded', '--min-semi-space-size=64', '--max-semi-space-size=64'];
 
 export const rounds = 1;

@@ -1,4 +1,4 @@
-// The main sweep with ten times the cells.
+// The main sweep with ten times as many cells.
 
 import { costOf } from './command.mjs';
 import { sweepOf } from './delay-sweep.mjs';

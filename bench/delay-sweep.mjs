@@ -2,7 +2,7 @@
 
 import { costOf } from './command.mjs';
 
-/** @param delays how many, from 0 ms in even steps to below 50 ms */
+/** @param delays the number of delays, evenly spaced from 0 ms to below 50 ms */
 export function sweepOf(delays) {
   const values = Array.from({ length: delays }, (_, i) => `${(i * 50) / delays}ms`);
   const axes = [`network.members.egress.delay=${values}`, 'client.balancer=round-robin,pick-leader'];

@@ -1,5 +1,5 @@
-// The event queue under the hold model: n events pending; a hold runs the earliest and schedules one at an exponential
-// increment, with a fresh message. The reference kernel does the same with 1000 events.
+// Measures the event queue with the hold model: n events are pending, and each *hold* runs the earliest and schedules a new message
+// after an exponentially distributed delay. The reference kernel does the same with 1000 events.
 
 import { cpuUsOf, speed } from './figures.mjs';
 

@@ -1,4 +1,4 @@
-// What the round of a benchmark returns: a list of figures.
+// Creates the metrics that each round of a benchmark returns as a list.
 
 /** CPU time of `work`, in all threads of this process, µs. */
 export function cpuUsOf(work) {
@@ -8,7 +8,7 @@ export function cpuUsOf(work) {
   return user + system;
 }
 
-/** @param unit of one piece of work, such as `puts` */
+/** @param unit the unit of work, such as `puts` */
 export function speed(figure, unit, { count, cpuUs }) {
   return { figure, unit: `${unit}/CPU s`, value: (count * 1e6) / cpuUs, costUs: cpuUs / count };
 }
@@ -18,7 +18,7 @@ export function seconds(figure, us) {
   return { figure, unit: 's', value: us / 1e6, costUs: us };
 }
 
-/** What does not depend on how fast the machine is. */
+/** A value that is not scaled by the speed of the machine. */
 export function amount(figure, unit, value) {
   return { figure, unit, value };
 }

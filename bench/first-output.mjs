@@ -1,4 +1,4 @@
-// How long a user waits for the metrics of a run whose verdict needs experiments, beside the whole of the shortest run.
+// How long a user waits for the metrics of a run whose verdict needs experiments, compared with the total time of the shortest run.
 
 import { runCommand } from './command.mjs';
 import { amount } from './figures.mjs';

@@ -1,4 +1,4 @@
-// CPU time of `etcdsim check --history` on the real histories of the tests: as they are, and with a wrong count in a late delete.
+// CPU time of `etcdsim check --history` on the tests' real histories, both unchanged and with a wrong count in a late delete.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';

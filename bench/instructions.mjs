@@ -1,4 +1,4 @@
-// Machine instructions per put. Valgrind counts them. They hardly depend on what else the machine does, but take a few minutes.
+// Counts machine instructions per put with Valgrind. This takes a few minutes, but the count hardly depends on the machine's load.
 
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -7,15 +7,15 @@ import { join } from 'node:path';
 import { amount } from './figures.mjs';
 import { WRITES } from './writes.mjs';
 
-/** After so many puts, V8 has optimised what it is going to. */
+/** After this many puts, V8 has finished optimising. */
 const PUTS_BEFORE = 30_000;
 const PUTS_COUNTED = 10_000;
 
-/** count-instructions.mjs calls these two functions to mark the puts that count. */
+/** count-instructions.mjs calls these two functions to mark the puts to be measured. */
 const CALLGRIND_FLAGS = ['--instr-atstart=no', '--zero-before=uv_uptime', '--dump-before=uv_loadavg'];
 /**
- * Under valgrind, V8 would take the program for idle, and shrink the young generation. Full collections are left out: they are
- * so rare that it would be chance whether one is counted.
+ * Under valgrind, V8 would consider the program idle and shrink the young generation. Full collections are left out: they are
+ * so rare that they would add random noise to the count.
  */
 const NODE_FLAGS = ['--single-threaded', '--min-semi-space-size=16', '--initial-old-space-size=1024'];
 

@@ -1,5 +1,5 @@
-// The reference kernel: what one would write first for a simulator, a binary heap of objects with closures, each of which
-// delivers a small message. It uses nothing of etcdsim, so that it stays the same while etcdsim changes. A step delivers a
+// The reference kernel: a naive simulator built on a binary heap of objects with closures, each of which
+// delivers a small message. It uses no etcdsim code, so that it stays the same while etcdsim changes. A step delivers a
 // message and schedules the next one.
 
 import { cpuUsOf, speed } from './figures.mjs';

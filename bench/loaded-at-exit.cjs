@@ -1,4 +1,4 @@
-// Loaded into a process before its program: writes to file descriptor 3 the files that the process has loaded when it ends.
+// Preloaded into a process. On exit, it writes the list of loaded files to file descriptor 3.
 
 const { writeSync } = require('node:fs');
 

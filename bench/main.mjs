@@ -1,4 +1,4 @@
-// npm run bench: how fast and how large etcdsim is, beside a reference kernel that is measured in the same run.
+// npm run bench: measures etcdsim's speed and memory use, relative to a reference kernel that is measured in the same run.
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism, cpus } from 'node:os';
@@ -9,7 +9,7 @@ import { recordPerLine } from '../scripts/record-per-line.mjs';
 import { measure } from './measure.mjs';
 import { print } from './print.mjs';
 
-/** Each is a module in this folder, which exports `rounds` and `prepare`. */
+/** Each benchmark is a module in this folder that exports `rounds` and `prepare`. */
 const NAMES = [
   'start-up',
   'engine',
@@ -34,7 +34,7 @@ const NAMES = [
   'frame',
 ];
 
-/** It needs valgrind. */
+/** This benchmark runs only on request, because it needs valgrind. */
 const ON_REQUEST = 'instructions';
 
 const program = new Command('npm run bench --')
@@ -57,7 +57,7 @@ const names = program.args.length > 0 ? program.args : NAMES.filter((name) => na
 const unknown = names.filter((name) => !NAMES.includes(name));
 if (unknown.length > 0) fail(`no benchmark ${unknown.join(', ')}; there are ${NAMES.join(', ')}`);
 
-// Whatever is measured is computed, unless a benchmark names a cache of its own.
+// Disable the cache so that every run is simulated, unless a benchmark sets its own cache.
 process.env.ETCDSIM_CACHE = 'off';
 
 const builds = { ours: distOf(resolve(import.meta.dirname, '..')) };

@@ -1,13 +1,13 @@
 // Measures one benchmark. Each build, and the reference kernel, has a process of its own; their rounds alternate, so that
-// a slow moment of the machine meets all of them.
+// a temporary slowdown of the machine affects all of them.
 
 import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 
 /**
- * @param builds the URL of each build's `dist/`, by a name of its own; the first is the one that counts
- * @returns one row per figure: { benchmark, figure, unit, value, kernelSteps, against, ratio, rounds }, as medians.
- *   `kernelSteps` says how many steps of the kernel take as much CPU time; undefined if the figure is not a time.
+ * @param builds the URL of each build's `dist/`, keyed by name; the first is the build under test
+ * @returns one row per metric: { benchmark, figure, unit, value, kernelSteps, against, ratio, rounds }, as medians.
+ *   `kernelSteps` says how many steps of the kernel take as much CPU time; undefined if the metric is not a time.
  *   `against` is the other build's value, `ratio` is value / against; both undefined without another build.
  */
 export async function measure(name, { builds, rounds, settings }) {
@@ -19,7 +19,7 @@ export async function measure(name, { builds, rounds, settings }) {
   }
   try {
     for (let round = 0; round < (rounds ?? usual); round++) {
-      // Who comes first also alternates.
+      // The order of the builds also alternates.
       for (const contender of round % 2 === 0 ? contenders : contenders.toReversed()) {
         const [before, figures, after] = [await next(kernel), await next(contender.process), await next(kernel)];
         const stepUs = (before[0].costUs + after[0].costUs) / 2;
@@ -52,7 +52,7 @@ export async function measure(name, { builds, rounds, settings }) {
   });
 }
 
-/** A process with one benchmark, prepared and warm. */
+/** Starts a process for one benchmark, and waits until it is prepared and warmed up. */
 async function start(name, { dist, settings }) {
   const file = fileURLToPath(new URL('./contender.mjs', import.meta.url));
   const child = fork(file, [name, JSON.stringify({ dist, ...settings })], { execArgv: ['--expose-gc'] });

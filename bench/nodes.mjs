@@ -1,4 +1,4 @@
-// What a Kubernetes cluster costs by its size: a run of one second, and each further second of a longer run.
+// The cost of simulating Kubernetes clusters of different sizes: for a one-second run, and per additional second of a longer run.
 
 import { runCommand } from './command.mjs';
 import { amount, seconds } from './figures.mjs';

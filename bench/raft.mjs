@@ -53,7 +53,7 @@ class Cluster {
     }
   }
 
-  /** Proposes until `count` more proposals are applied at the leader, keeping `inflight` of them under way. */
+  /** Proposes until `count` more proposals are applied at the leader, keeping `inflight` of them in flight. */
   propose(count, inflight) {
     const { leader } = this;
     const goal = leader.applied + count;

@@ -1,4 +1,4 @@
-// A sweep of 10,000 short cells: what it costs beyond the runs themselves, and how much memory it takes.
+// Measures the overhead and the memory use of a sweep of 10,000 short cells.
 
 import { readFileSync } from 'node:fs';
 import { runCommand } from './command.mjs';
@@ -8,7 +8,7 @@ import { libraryIn } from './library.mjs';
 const DELAYS = 100;
 const COUNTS = 100;
 const CELLS = DELAYS * COUNTS;
-/** Every so many cells are also run without a sweep. */
+/** One in this many cells is also run outside the sweep. */
 const SAMPLE_EVERY = 10;
 
 export const rounds = 1;

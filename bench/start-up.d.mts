@@ -4,5 +4,5 @@ export const COMMANDS: {
   readonly 'a sweep of 10 short cells': readonly string[];
 };
 
-/** @param dist URL of the build, with a slash at its end */
+/** @param dist URL of the build, with a trailing slash */
 export function loadedBy(dist: string, args: readonly string[]): { modules: number; builtIns: number };

@@ -1,5 +1,5 @@
-// What commands cost that end at once, compared with a Node process that does nothing; and how many modules they load, which
-// does not depend on the machine. test/bench sets limits on the latter.
+// Compares the cost of short commands with an empty Node process, and counts the modules that they load. The module count
+// does not depend on the machine. test/bench sets limits on it.
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -46,7 +46,7 @@ export function prepare({ dist }) {
   };
 }
 
-/** CPU time of a whole process, µs. Node itself does not know that of its children. */
+/** The CPU time of a whole process, in µs. Node does not report the CPU time of child processes. */
 function cpuUsOf(args, environment = {}) {
   const script = 'TIMEFORMAT="%3U %3S"; time "$@" > /dev/null';
   const { stderr, status } = spawnSync('bash', ['-c', script, 'bash', process.execPath, ...args], {
@@ -64,14 +64,14 @@ const REQUIRED_BUILT_IN = /(?<=require\(["']node:)[\w/]+/g;
 const LOADED_AT_EXIT = fileURLToPath(new URL('./loaded-at-exit.cjs', import.meta.url));
 
 /**
- * @returns the number of source `modules` in the files that a command loads, and that of the `builtIns`: modules of Node that
+ * @returns the number of source `modules` in the files that a command loads, and the number of `builtIns`: Node modules that
  *   these files require. What those load in turn depends on the release of Node, and is not counted.
  */
 export function loadedBy(dist, args) {
   const files = loaded([fileURLToPath(`${dist}main.js`), ...args]);
   const sources = files.flatMap((file) => {
     const map = `${file}.map`;
-    // A file without a map is a module itself, or the few lines with which the bundler joins the others.
+    // A file without a source map is either a single module or the bundler's glue code.
     if (!existsSync(map)) return file;
     return JSON.parse(readFileSync(map, 'utf8')).sources.map((source) => join(dirname(map), source));
   });

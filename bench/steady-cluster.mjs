@@ -1,10 +1,10 @@
-// A steady Kubernetes cluster as one round of a benchmark: how fast it runs, and whether its memory stays level.
+// Benchmarks a steady Kubernetes cluster in one round: how fast it is simulated, and whether memory use stays constant.
 
 import { amount, speed } from './figures.mjs';
 
 const MINUTE_US = 60_000_000;
 
-/** @param nodes of the cluster; `podsPerSec` new pods per second */
+/** @param nodes the size of the cluster; `podsPerSec` is the number of new pods per second */
 export async function prepareCluster({ dist, minutes = 12 }, { nodes, podsPerSec, members = 3 }) {
   const { Simulator } = await import(`${dist}engine/index.js`);
   const { runScenario } = await import(`${dist}run/index.js`);
@@ -21,7 +21,7 @@ stop: { after: ${length}m }
   return () => {
     const halves = [];
     const runOn = Simulator.prototype.run;
-    // Stops once in the middle, to look at the memory. The run itself is the same.
+    // Pause halfway through to measure memory. This does not change the run.
     Simulator.prototype.run = function (untilUs) {
       if (untilUs - this.nowUs !== minutes * MINUTE_US) return runOn.call(this, untilUs);
       for (const endUs of [untilUs - (minutes * MINUTE_US) / 2, untilUs]) {
@@ -49,7 +49,7 @@ stop: { after: ${length}m }
       amount('events per request', 'events', sum('events') / requests),
       amount('live memory, half-time', 'MB', middle.bytes / 1e6),
       amount('live memory, end', 'MB', end.bytes / 1e6),
-      // Of the whole process, since its start.
+      // The peak covers the whole process since it started.
       amount('peak memory', 'MB', (process.resourceUsage().maxRSS * 1024) / 1e6),
     ];
   };

@@ -1,4 +1,4 @@
-// Loaded into a process before its program: writes what the process has used to file descriptor 3 when it ends.
+// Preloaded into a process. On exit, it writes the resource usage to file descriptor 3.
 
 import { writeSync } from 'node:fs';
 import { isMainThread } from 'node:worker_threads';

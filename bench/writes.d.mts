@@ -1,4 +1,4 @@
-/** @param dist URL of the build, with a slash at its end */
+/** @param dist URL of the build, with a trailing slash */
 export function prepareWrites(
   dist: string,
   writes: 'sequential' | 'clients',

@@ -1,5 +1,5 @@
-// Scenarios in which clients only write: through channel, network, gRPC, raft, WAL, apply and back, with everything that a
-// run keeps (metrics, acknowledged writes).
+// Write-only scenarios. They exercise the channel, network, gRPC, Raft, WAL, apply and response path, and everything that a
+// run records (metrics, acknowledged writes).
 
 import { amount, cpuUsOf, speed } from './figures.mjs';
 import { libraryIn } from './library.mjs';
@@ -7,7 +7,7 @@ import { libraryIn } from './library.mjs';
 const WARM_UPS = 3;
 
 export const WRITES = {
-  /** One client writes one value after another, to three members in turn. */
+  /** One client writes one value after another, using round robin over three members. */
   sequential: { puts: 10_000, workload: '{ kind: sequential, operations: put, count: 10000 }' },
   /** 1000 clients write at the same time, each through a connection of its own. */
   clients: { puts: 20_000, workload: '{ kind: benchmark-put, clients: 1000, conns: 1000, total: 20000 }' },
@@ -35,7 +35,7 @@ stop: { after: 10h }
   return { run, puts };
 }
 
-/** A benchmark of their speed. */
+/** Prepares a benchmark that measures the speed of one of the `WRITES`. */
 export async function prepareSpeed(dist, name) {
   const { run, puts } = await prepareWrites(dist, name);
   for (let i = 0; i < WARM_UPS; i++) run();
