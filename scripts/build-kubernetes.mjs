@@ -23,7 +23,7 @@ if (minor === undefined || folder === undefined) {
 const module = mkdtempSync(join(tmpdir(), 'etcdsim-kubernetes-'));
 process.on('exit', () => rmSync(module, { recursive: true, force: true }));
 
-/** Runs `go` in the temporary module, and returns what it prints. Ends this script if it fails. */
+/** Runs `go` in the temporary module and returns its output. Exits if `go` fails. */
 function go(...args) {
   const options = { cwd: module, env: { ...process.env, CGO_ENABLED: '0' }, encoding: 'utf8' };
   const { status, stdout, error } = spawnSync('go', args, { ...options, stdio: ['ignore', 'pipe', 'inherit'] });
@@ -32,7 +32,7 @@ function go(...args) {
   process.exit(1);
 }
 
-/** Kubernetes requires its staging modules at v0.0.0, which does not exist. Each is replaced by its release of the same number. */
+/** Kubernetes requires its staging modules at v0.0.0, which does not exist. Each is replaced by its matching release. */
 function goMod() {
   const { GoMod } = JSON.parse(go('list', '-m', '-json', `k8s.io/kubernetes@v${release}`));
   const upstream = readFileSync(GoMod, 'utf8');

@@ -10,7 +10,7 @@ const MAIN = fileURLToPath(new URL('../dist/main.js', import.meta.url));
 const GOLDEN = new URL('../test/golden/hello.json', import.meta.url);
 const PLUG_IN = fileURLToPath(new URL('../examples/applied-order-invariant.js', import.meta.url));
 
-/** The result of `run hello`, written as its golden file is: without the manifest. */
+/** The result of `run hello` in the format of its golden file, which omits the manifest. */
 function hello(...options) {
   const args = [MAIN, 'run', 'hello', '--no-cache', '--format', 'json', ...options];
   const { manifest: _, ...result } = JSON.parse(execFileSync(process.execPath, args, { timeout: 120_000 }));

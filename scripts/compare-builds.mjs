@@ -1,11 +1,11 @@
 /*
  * node scripts/compare-builds.mjs OLD [NEW] [--count 300] [--seed 1] [--replications 4] [--only TRAIT]... [--metrics REGEXP] [--out FOLDER]
  *
- * Shows what a change of the model does besides what it was meant to do. It runs the same drawn scenarios with two builds, and groups
+ * Shows the side effects of a change to the model. It runs the same random scenarios with two builds, and groups
  * the changed exit codes, and the metrics that moved beyond the spread between seeds.
  *
  * OLD and NEW are the folders of two built checkouts, from 1.1.0 on; NEW is this one by default. `--only network=zones` keeps the
- * scenarios with that trait, and `--out` gets the files of those that changed. Runs are cached, so a second call simulates only what is new.
+ * scenarios with that trait, and `--out` saves the scenarios that changed. Runs are cached, so a second call simulates only what is new.
  * The exit code is 1 if anything changed.
  */
 
@@ -25,7 +25,7 @@ const MAIN_METRICS = [
   'total|rollout|pod_start_.*|pods_never_started|nodes_not_ready|api_calls_failed',
 ];
 
-/** With `--only`, this many scenarios are drawn for each that is wanted, at most. */
+/** With `--only`, the maximum number of draws per requested scenario. */
 const MAX_DRAWS = 2000;
 
 const { values: options, positionals } = parseArgs({
@@ -45,7 +45,7 @@ function refuse(problem, hint) {
   process.exit(2);
 }
 
-/** The library of a build, and the code with which its command line judges assertions. */
+/** Loads a build's library, and the code that its command line uses to check assertions. */
 async function loadBuild(folder) {
   const library = resolve(folder, 'dist/program/library.cjs');
   if (!existsSync(library)) refuse(`${folder}: expected a built checkout, found no dist/program`, 'run npm ci there');
@@ -53,10 +53,10 @@ async function loadBuild(folder) {
   return { ...createRequire(import.meta.url)(library), ...(await load('assertions')), ...(await load('judgement')) };
 }
 
-/** The metrics of all replications, and the exit code that `etcdsim sweep` has for them. */
+/** The metrics of all replications, and the exit code that `etcdsim sweep` would return for them. */
 function outcomeOf(build, scenario) {
   try {
-    // The library would warn that it does not judge the assertions, which this function does.
+    // Omit the assertions: the library would warn that it does not check them. This function checks them instead.
     const parsed = build.parseScenario(stringify({ ...scenario, expect: undefined }));
     const runs = Array.from(
       { length: Number(options.replications) },

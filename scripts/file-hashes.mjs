@@ -1,17 +1,17 @@
-// Tells whether files have changed since some work was done with them.
+// Hashes files to detect whether they have changed since they were last used.
 
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 
-/** All files below a folder, in order; or the file itself. */
+/** Lists all files below a folder, sorted. If the path is a file, returns only that file. */
 export function filesIn(path) {
   if (!statSync(path).isDirectory()) return [path];
   const files = readdirSync(path, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   return files.map((file) => join(file.parentPath, file.name)).sort();
 }
 
-/** Of the names and contents of files, and of anything else that counts. Names are taken relative to `root`. */
+/** Hashes the names and contents of files, plus any extra input in `more`. Names are relative to `root`. */
 export function hashOf(files, more = '', root = '.', contentOf = readFileSync) {
   const hash = createHash('sha256').update(more);
   for (const file of files) hash.update(`${relative(root, file)}\0`).update(contentOf(file));

@@ -1,9 +1,9 @@
-// Reproduces a finding of docs/studies/found-in-etcd.md on real members of etcd, which it starts on 127.0.0.1.
+// Reproduces a finding of docs/studies/found-in-etcd.md on real etcd members, which it starts on 127.0.0.1.
 //
 //   node scripts/findings.mjs NAME [--etcd PROGRAM] [--trials N] [--control]
 //
-// Most are races, so it tries until the bug shows. With --trials, it makes exactly so many. The exit code is 0 if it has shown.
-// --control leaves out the bug's cause, and tries until a trial is conclusive. The exit code is then 0 if the bug has not shown.
+// Most findings are races, so it retries until the bug occurs, or runs exactly N trials with --trials. It exits with 0 if the bug occurred.
+// --control leaves out the bug's cause, and tries until a trial is conclusive. The exit code is then 0 if the bug did not occur.
 
 import { execFileSync } from 'node:child_process';
 import { resolve } from 'node:path';
@@ -38,7 +38,7 @@ function readArguments() {
   return { finding, etcd, release, trials: values.trials && Number(values.trials) };
 }
 
-/** Such as `3.6.17`. @throws Error if the program is not etcd */
+/** Returns the release, such as `3.6.17`. @throws Error if the program is not etcd */
 function releaseOf(etcd) {
   const printed = execFileSync(etcd, ['--version'], { encoding: 'utf8', timeout: 60_000 });
   const release = /^etcd Version: (\S+)/m.exec(printed)?.[1];
@@ -65,7 +65,7 @@ async function runTrial({ cluster: settings, run, isControl }, etcd) {
   }
 }
 
-/** Another program may take a port between its choice and a member's start. */
+/** Retries on a port conflict: another program may take a chosen port before the member starts. */
 async function runTrialOnFreePorts(finding, etcd) {
   for (let attempt = 1; ; attempt++) {
     try {

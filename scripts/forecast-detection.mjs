@@ -1,8 +1,8 @@
 // How soon each built-in forecaster notices a delayed leader, and how often it raises a false alarm, under workloads that none was
 // trained on. With `move: always`, each false alarm is a transfer. `npm run results -- detection` runs it.
 //
-// All models judge the same scrapes of the same runs, in which nobody moves the leader. Up to a model's first alarm, that is the run
-// that it would have had alone.
+// All models classify the same scrapes from the same runs, in which leadership is never transferred. Up to a model's first alarm,
+// these runs are identical to runs with only that model.
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -26,7 +26,7 @@ const METHOD = {
   },
   // The models were trained on 100 to 400 ms.
   delaysMs: [80, 300, 600],
-  // One run for each, so that the delay meets the scrapes in different phases.
+  // One run per onset, so that the delay begins at different points in the scrape interval.
   onsetsSec: [1.5, 3.5, 5.5, 7.5, 9.5],
   scrapeSec: 5,
   patienceSec: 30,
@@ -47,7 +47,7 @@ function windowsOf({ delay, workload }, { seed, faults = [], stopSec }) {
   };
   const parsed = parseScenario(JSON.stringify(document), document.name);
   if (!parsed.ok) throw new InvalidScenario(parsed.errors);
-  // A run with faults may be followed by one without, as its baseline. Each asks for the model once.
+  // A run with faults may be followed by a baseline run without faults. Each run loads the model once.
   const runs = [];
   const modelNamed = () => {
     const windows = [];

@@ -1,4 +1,4 @@
-// npm run generate: renews every generated file but the slow results, and says which of those may be stale.
+// npm run generate: regenerates every generated file except the slow results, and lists the slow results that may be stale.
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { writePages } from './docs.mjs';
 import { refresh as refreshNotebooks } from './notebooks.mjs';
 import { staleResults } from './result-sources.mjs';
 
-/** The tests that compare with a file of their own making: whole runs, error messages, and the sentences of explanations. */
+/** The tests that write their own snapshot files: whole runs, error messages, and the sentences of explanations. */
 const SNAPSHOT_TESTS = [
   'test/golden/golden.test.ts',
   'test/scenario/bad.test.ts',

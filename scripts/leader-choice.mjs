@@ -1,8 +1,8 @@
 // node scripts/leader-choice.mjs FOLDER [--set NAME] [--cases N] [--build CHECKOUT]
 // node scripts/leader-choice.mjs --show NAME-NUMBER
 //
-// Compares the default forecaster with plain pick leader on drawn cases, and writes one row for each to FOLDER/NAME.csv. Any name
-// gives a set of its own. `--build` scores the forecaster of another built checkout, and `--show` prints the scenario of one case.
+// Compares the default forecaster with plain pick leader on random cases, and writes one row per case to FOLDER/NAME.csv. Each name
+// seeds a different set. `--build` scores the forecaster of another built checkout, and `--show` prints the scenario of one case.
 // `npm run results -- leader-choice` scores the two sets of docs/studies/thesis.md. Run `npm run build` first.
 
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -15,11 +15,11 @@ import { Streams } from '../dist/engine/index.js';
 import * as ownLibrary from '../dist/index.js';
 import { drawCase, scoreCase } from './leader-choice/cases.mjs';
 
-/** The rule was developed on the first set. The second was drawn and scored only when the rule was fixed. */
+/** The rule was developed on the first set. The second was drawn and scored only after the rule was final. */
 const SETS = ['development', 'held-out'];
 const CASES = 120;
 const REPLICATIONS = 3;
-/** A case counts as slower or faster beyond this share. */
+/** A case counts as slower or faster if it differs by more than this fraction. */
 const MARGIN = 0.1;
 /** Packet loss makes single runs differ severalfold, so a slower case is scored again with this many further replications. */
 const FURTHER_REPLICATIONS = 20;

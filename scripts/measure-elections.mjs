@@ -1,7 +1,7 @@
-// node scripts/measure-elections.mjs KILLS: kills the leader of a real etcd cluster again and again, and prints a line for each
+// node scripts/measure-elections.mjs KILLS: kills the leader of a real etcd cluster repeatedly, and prints a line for each
 // kill: the time until a member stands for election, the time until there is a leader (ms), and the number of terms it took.
 //
-// It needs etcd (Debian: etcd-server) and a build, and listens at 127.0.0.1 only. `reproduce leader-kill` compares simulated elections
+// It needs etcd (Debian: etcd-server) and a build, and listens on 127.0.0.1 only. `reproduce leader-kill` compares simulated elections
 // with 330 such kills (scenarios/reproduce/measured/leader-kill-elections.csv).
 
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -16,7 +16,7 @@ const kills = Number(process.argv[2] ?? 10);
 const processes = new Processes(temporaryFolder());
 process.on('SIGINT', () => processes.stop().then(() => process.exit(130)));
 try {
-  // The flags that 3.4 has by default: no PreVote.
+  // Use the default flags of 3.4, which disable PreVote.
   const cluster = await loopbackCluster(processes, { cluster: { members: 3, version: '3.4' } });
   const { members, roles } = cluster;
   // Entries restart the election timers of the followers, as in a cluster that is in use.
@@ -25,7 +25,7 @@ try {
   setInterval(() => put().catch(() => {}), PUTS_EVERY_MS);
   console.log('candidateMs,leaderMs,terms');
   for (let kill = 0; kill < kills; kill++) {
-    // At any moment between two heartbeats.
+    // Kill the leader at a random point between two heartbeats.
     await sleep(2000 + Math.random() * 300);
     const { leader } = cluster;
     const { term } = leader.role;

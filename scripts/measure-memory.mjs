@@ -3,7 +3,7 @@
 //   node scripts/measure-memory.mjs ETCD KEYSxBYTES:READERS[/LIMIT],... ...
 //   node scripts/measure-memory.mjs etcd 20000x1000:1,4,16,16/500 150000x32:1,4
 //
-// It fills a new database on loopback. For each number of readers it starts the member again, and every reader lists all keys three
+// It fills a new database on loopback. For each number of readers it restarts the member, and every reader lists all keys three
 // times over a connection of its own, in pages if there is a limit. Run `npm run build` first.
 import { readFileSync, statSync } from 'node:fs';
 import { connect } from 'node:http2';
@@ -21,7 +21,7 @@ const CLUSTER = {
   members: 1,
   raft: { 'snapshot-count': 1, 'heartbeat-interval': '20ms', 'election-timeout': '200ms' },
 };
-/** As large as gRPC's windows become. */
+/** The maximum size of gRPC's flow-control window. */
 const WINDOW_BYTES = 2 ** 24;
 
 const [program, ...sets] = process.argv.slice(2);
@@ -49,7 +49,7 @@ async function fill(member, keys, valueBytes) {
   await Promise.all(Array.from({ length: 8 }, write));
 }
 
-/** Over plain HTTP/2, since a gRPC library would decode the response, and be slower than the member. @returns its size */
+/** Uses plain HTTP/2, since a gRPC library would decode the response and be slower than the member. @returns the response size */
 async function range(session, request) {
   const stream = session.request({
     ':method': 'POST',

@@ -1,4 +1,4 @@
-// npm run models: makes the data sets, trains every model that ships, writes its card, and records the predictions of the
+// npm run models: generates the data sets, trains every built-in model, writes its card, and records the predictions of the
 // libraries themselves for the tests. npm run models -- SETTING...: only the models of these settings (thesis, recorded).
 // Needs xgboost's command line (apt-get install xgboost) and TensorFlow.js (npm install --prefix training).
 

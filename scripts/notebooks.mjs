@@ -1,4 +1,4 @@
-// Executes the notebooks, and can write what they show into them.
+// Executes the notebooks, and optionally saves their output in them.
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -24,7 +24,7 @@ export function programsFor(notebook) {
   return languageOf(notebook) === 'typescript' ? [] : ['jupyter'];
 }
 
-/** What each code cell shows when it is executed, as a notebook stores it. */
+/** Executes a notebook and returns each code cell's output in notebook format. */
 export function outputsOf(file) {
   const notebook = readNotebook(file);
   return languageOf(notebook) === 'typescript'
@@ -36,7 +36,7 @@ export function codeCells({ cells }) {
   return cells.filter((cell) => cell.cell_type === 'code');
 }
 
-/** Executes all notebooks, and writes down what they show. */
+/** Executes all notebooks and saves their output. */
 export function refresh() {
   for (const file of notebooks()) {
     const notebook = readNotebook(file);

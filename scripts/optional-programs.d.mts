@@ -1,5 +1,5 @@
 export interface OptionalProgram {
-  /** What a test with the program's tag may start. */
+  /** The commands that a test with the program's tag may run. */
   readonly commands: readonly string[];
   /** The packages that .ci/run installs; empty if Debian has none. */
   readonly debian: readonly string[];
@@ -11,7 +11,7 @@ export interface OptionalProgram {
 
 export const OPTIONAL_PROGRAMS: Readonly<Record<string, OptionalProgram>>;
 
-/** Where a program is; undefined if it is not installed. */
+/** Returns a program's path, or undefined if it is not installed. */
 export function pathOf(name: string): string | undefined;
 
 /** The names of the programs that are not installed. */

@@ -37,7 +37,7 @@ export const OPTIONAL_PROGRAMS = {
   git: { commands: ['git'], debian: ['git'], isUsedByNpm: true },
   go: {
     commands: ['go', 'gofmt'],
-    // Debian's is too old.
+    // Debian's Go package is too old.
     debian: [],
     find: (commands) => (GO_MODULES.every(hasDependencies) ? findAll(commands) : undefined),
   },
@@ -54,7 +54,7 @@ export const OPTIONAL_PROGRAMS = {
   namespaces: {
     commands: ['unshare', 'nsenter', 'ip'],
     debian: ['iproute2', 'util-linux'],
-    // A kernel or a container may forbid them.
+    // A kernel or a container may forbid namespaces.
     find: (commands) =>
       spawnSync('unshare', TUNNEL, { timeout: 60_000 }).status === 0 ? findAll(commands) : undefined,
   },
@@ -77,7 +77,7 @@ export function missingPrograms() {
   return Object.keys(OPTIONAL_PROGRAMS).filter((name) => pathOf(name) === undefined);
 }
 
-/** Whether Go is new enough for a module, and has what it requires. Tests download nothing. */
+/** Whether Go is new enough for a module, and the module's dependencies are present. Tests download nothing. */
 function hasDependencies(cwd) {
   const env = { ...process.env, GOPROXY: 'off' };
   return spawnSync('go', ['mod', 'download'], { cwd, env, timeout: 60_000 }).status === 0;
@@ -89,7 +89,7 @@ function findAll(commands) {
   return paths.includes(undefined) ? undefined : paths[0];
 }
 
-/** Every executable file of this name in the folders of PATH, in their order. */
+/** Every executable with this name, in PATH order. */
 function onPath(command) {
   const folders = (process.env.PATH ?? '').split(delimiter).filter((folder) => folder !== '');
   return folders.map((folder) => join(folder, command)).filter(isExecutable);

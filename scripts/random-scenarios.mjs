@@ -15,10 +15,10 @@ const { values: options } = parseArgs({
   },
 });
 
-/** How long a trial goes on after its last fault has ended, s. */
+/** How long a trial continues after its last fault has ended, in seconds. */
 const AFTERMATH_SEC = 20;
 
-/** Each draws the rest of a fault. One without `for` ends by itself. */
+/** Each function draws the remaining options of a fault. A fault without `for` ends by itself. */
 const FAULTS = {
   crash: (draw) => ({ for: draw(2, 5, 10, 20) }),
   stop: (draw) => ({ for: draw(2, 5, 10) }),
@@ -39,7 +39,7 @@ const FAULTS = {
   compact: () => ({}),
 };
 
-/** Puts and gets beside leases and watches, which have a client each or share some. All have begun before the first fault. */
+/** Draws puts and gets, plus leases and watches on dedicated or shared clients. All streams begin before the first fault. */
 function drawStreams(draw) {
   const calls = { prefix: '/k/', keys: 10, rate: '5/s', timeout: draw('2s', '5s', '10s') };
   const count = draw(6, 12, 24);
@@ -63,7 +63,7 @@ function drawStreams(draw) {
   };
 }
 
-/** The others hardly touch a lease or a watch. */
+/** The faults for --streams. Other faults hardly affect leases or watches. */
 const STREAM_FAULTS = ['crash', 'stop', 'pause', 'pause', 'power-off', 'partition', 'partition', 'cut-link', 'restart'];
 
 function drawScenario(name) {

@@ -16,8 +16,8 @@ const MODEL_FILE = /\/dist\/(model\/(?:raft|etcd)\/.*)$/;
 const NO_BRANCH = /^(\?\.\(|\{?\s*(return )?(violated\(|throw ))/;
 
 /**
- * @param {import('node:inspector').Profiler.CoverageRange[]} ranges of one function, each before those inside it
- * @returns the rare ones that are inside no other rare one
+ * @param {import('node:inspector').Profiler.CoverageRange[]} ranges the ranges of one function, each listed before its nested ranges
+ * @returns the rare ranges that are not nested in another rare range
  */
 function outermostRare(ranges) {
   const rare = [];

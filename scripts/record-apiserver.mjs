@@ -3,7 +3,7 @@
 // Records the reads and writes that a real API server sends to etcd during its first start, and then during a restart. The files in
 // src/model/workload/apiserver/recorded/ are written from such a table. Run `npm run build` first.
 //
-// A relay between the API server and one member on 127.0.0.1 notes each request. etcd's own log would drop some of them.
+// A relay between the API server and one member on 127.0.0.1 records each request. etcd's own log would drop some of them.
 
 import { once } from 'node:events';
 import { connect, createServer } from 'node:http2';
@@ -22,7 +22,7 @@ const DELAY_MS = 40;
 const AFTER_READY_MS = 1500;
 const GRPC_PREFIX_BYTES = 5;
 
-/** Source of the fields' numbers: etcd, api/etcdserverpb/rpc.proto. */
+/** Source of the field numbers: etcd, api/etcdserverpb/rpc.proto. */
 const { root } = protobuf.parse(`
   syntax = "proto3";
   message Range { string key = 1; bytes range_end = 2; bool count_only = 9; }

@@ -3,7 +3,7 @@
 //   node scripts/record-histories.mjs --etcd PROGRAM --out FOLDER [--count N] [--seed TEXT]
 //
 // Clients send the random calls of `check`, while the leader is killed or paused. Each cluster serves two histories, so the second
-// begins with a store that is not empty. To judge and damage them, name the folder in ETCDSIM_HISTORIES and run test/checking/history.
+// begins with a store that is not empty. To check and corrupt them, set ETCDSIM_HISTORIES to the folder and run test/checking/history.
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -22,7 +22,7 @@ import { temporaryFolder } from '../dist/tools/verify/real/start-trial.js';
 const CLIENTS = 6;
 const TIMEOUT_MS = 400;
 const MAX_PAUSE_MS = 120;
-/** The time before, during and after the fault. */
+/** The length of each phase: before, during and after the fault. */
 const PHASE_MS = 2200;
 const TIMED_OUT = { kind: 'error', code: 'DeadlineExceeded', text: 'context deadline exceeded' };
 

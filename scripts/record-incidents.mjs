@@ -1,5 +1,5 @@
 // node scripts/record-incidents.mjs FILE.json.br ETCD... [--only NAME,...] [--parallel N]: injects faults into real clusters, and
-// saves their logs together with what was injected. test/tools/import/explain/real-incidents.test.ts holds `import --explain` to them.
+// saves their logs together with what was injected. test/tools/import/explain/real-incidents.test.ts checks `import --explain` against them.
 //
 // ETCD is the path of a program; 3.4 is recorded in both log formats. It needs a build, etcdctl, strace, and a Linux that lets a user
 // make network namespaces. Each cluster has its own, so nothing listens on the machine's network.
@@ -100,7 +100,7 @@ const NAMES = ['cp-a', 'cp-b', 'cp-c', 'cp-d', 'cp-e'];
 const REQUEST_EVERY_MS = 200;
 const run = promisify(execFile);
 
-/** Faults that `verify` does not have. Each returns what ends it. */
+/** Faults that `verify` does not support. Each returns a function that ends the fault. */
 const FURTHER_FAULTS = {
   'slow-disk': ({ processes }, member) => {
     const delay = `inject=fdatasync:delay_enter=${2_000_000 + Math.floor(Math.random() * 1e6)}`;
@@ -110,7 +110,7 @@ const FURTHER_FAULTS = {
   },
   remove: async ({ cluster }, member) => {
     await etcdctl([cluster.leader], 'member', 'remove', BigInt(member.id).toString(16));
-    // As a supervisor does.
+    // Keep restarting the member, as a supervisor would.
     setInterval(() => member.start(), 3000);
   },
   'fill-quota': async ({ cluster }, member) => {
@@ -129,7 +129,7 @@ const FURTHER_FAULTS = {
   },
 };
 
-/** @returns what it printed, whether or not it failed */
+/** @returns etcdctl's output, even if it failed */
 async function etcdctl(members, ...args) {
   const options = [`--endpoints=${members.map(({ url }) => url)}`, '--dial-timeout=1s', '--command-timeout=1s'];
   const { stdout, stderr } = await run('etcdctl', [...options, ...args]).catch((error) => error);
@@ -210,7 +210,7 @@ const { values, positionals } = parseArgs({
 });
 if (values.inside !== undefined) {
   const recorded = JSON.stringify(await record(JSON.parse(values.inside)));
-  // The kernel ends the servers, and drops their data, when this process ends.
+  // The kernel kills the servers and discards their data when this process exits.
   process.stdout.write(recorded, () => process.exit());
 } else {
   const [file, ...programs] = positionals;
@@ -229,7 +229,7 @@ if (values.inside !== undefined) {
   const incidents = [];
   const waiting = [...orders.entries()];
   const work = async (_, place) => {
-    // Starting takes most of the CPU time.
+    // Stagger the clusters, because start-up takes most of the CPU time.
     await sleep(2000 * place);
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
       const [program, ...args] = [...UNSHARE, process.execPath, fileURLToPath(import.meta.url)];

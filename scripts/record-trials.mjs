@@ -2,8 +2,8 @@
 // node scripts/record-trials.mjs measure LIST.yaml [--etcd FILE] [--driver FILE] [--proxy FILE] [NAME...]
 //
 // Records trials that are predicted before they are measured, in LIST.json beside the list of scenarios. `predict` stores the simulated
-// runs of each scenario. `measure` runs it on real etcd, and stores its score against those runs. Neither touches what is stored, so
-// after Ctrl-C the same command goes on. An inconclusive trial is only counted, and runs again next time. Run `npm run build` first.
+// runs of each scenario. `measure` runs it on real etcd, and stores its score against those runs. Neither overwrites stored results, so
+// after Ctrl-C the same command resumes. An inconclusive trial is only counted, and runs again next time. Run `npm run build` first.
 
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
@@ -35,7 +35,7 @@ if (!['predict', 'measure'].includes(step) || !list?.endsWith('.yaml')) {
   process.exit(2);
 }
 
-/** A prediction cannot know the trial's conditions. It assumes these, and the measured overhead is added to its latencies later. */
+/** The trial's conditions are unknown in advance, so a prediction assumes these. The measured overhead is added to its latencies later. */
 const ASSUMED = { overheadMs: 2, stallMs: 100 };
 
 const file = list.replace(/yaml$/, 'json');
@@ -80,7 +80,7 @@ function runsOf({ runs }, overhead) {
 }
 
 const interruption = new AbortController();
-/** The trials without faults, which scenarios with the same members, network and load share. */
+/** Fault-free trials, shared by scenarios with the same members, network and load. */
 const quietTrials = new Map();
 
 async function measure(record) {

@@ -1,4 +1,4 @@
-// npm run screenshots: takes the pictures and the recordings of the page that README.md shows. It needs Chromium.
+// npm run screenshots: captures the playground screenshots and recordings that README.md shows. It needs Chromium.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -16,7 +16,7 @@ if (executablePath === undefined) {
 const PAGE = String(pathToFileURL(`${ROOT}dist/playground/index.html`));
 const MOST_GIF_BYTES = 2_000_000;
 const FRAME_MS = 50;
-/** The steps of the first lesson that the recording shows: the key that leads there, and how long its end stays, ms. */
+/** The recorded steps of the first lesson: the key that opens each step, and how long its last frame is shown, in ms. */
 const FIRST_STEP = 2;
 const STEPS = [
   ['ArrowRight', 600],
@@ -32,7 +32,7 @@ async function picture(browser, colorScheme) {
   const page = await browser.newPage({ viewport: { width: 1440, height: 960 }, colorScheme, deviceScaleFactor: 1.5 });
   await page.goto(PAGE);
   page.setDefaultTimeout(180_000);
-  // The last words to appear are those of the runs in the background.
+  // The text about the background runs is the last to appear.
   await page.getByText(/in\stwenty\sruns/).waitFor();
   await page.getByRole('button', { name: 'pick leader', exact: true }).waitFor();
   await page.getByRole('button', { name: 'next election' }).click();
@@ -40,7 +40,7 @@ async function picture(browser, colorScheme) {
   await page.close();
 }
 
-/** The election as a story. The page's clock is moved by hand, so the frames are the same on a slow machine. */
+/** Captures the election story. The script advances the page's clock, so the frames are the same on a slow machine. */
 async function framesOfStory(browser, colorScheme) {
   const page = await browser.newPage({ viewport: { width: 880, height: 560 }, colorScheme, deviceScaleFactor: 1.25 });
   page.setDefaultTimeout(180_000);
@@ -48,7 +48,7 @@ async function framesOfStory(browser, colorScheme) {
   await page.goto(`${PAGE}#/story/lessons/election/${FIRST_STEP}`);
   await page.getByText('still there').waitFor();
   await page.getByRole('button', { name: /^Play/ }).waitFor();
-  // A recording has no use for buttons, and is seen smaller than a screen.
+  // Hide the buttons and enlarge the text, because the recording is displayed at a reduced size.
   await page.addStyleTag({
     content: '#app .story { font-size: 27px } #app .story nav { display: none } #app .story .words { height: 4.7em }',
   });

@@ -1,5 +1,5 @@
-// npm run sensitivity -- [SUITE...]: what a change of 20 % in one parameter does to the figures of each suite.
-// Writes results/sensitivity/sensitivity.csv (the mean relative change of the simulated figures, for each parameter and
+// npm run sensitivity -- [SUITE...]: measures how a 20 % change in one parameter affects the results of each suite.
+// Writes results/sensitivity/sensitivity.csv (the mean relative change of the simulated values, for each parameter and
 // suite) and the table in docs/internals/parameters.md. Without names it runs the five suites of that table, in about 25 CPU minutes.
 
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -27,7 +27,7 @@ const us = (value) => `${Math.max(Math.round(value), 1)}us`;
 
 const { callCpuUs, loopCpuUs } = optionValues(CLIENT, {});
 
-/** A parameter that stands at a path of the scenario, with its default in µs. */
+/** A parameter identified by its scenario path, with its default in µs. */
 function at(path, valueUs) {
   return [path, (document, factor) => document.setIn(path.split('.'), us(valueUs * factor))];
 }
@@ -97,7 +97,7 @@ async function run(suite, change, factor) {
   return rows;
 }
 
-/** Mean of (changed - base) / base over the figures, without those that are 0 or that were measured as 0. */
+/** Mean of (changed - base) / base over the rows, excluding rows that were simulated or measured as 0. */
 function meanChange(base, changed) {
   const changes = base
     .map((row, i) => [row.simulated, changed[i].simulated, row.measured])
@@ -127,7 +127,7 @@ function write(lines) {
   recordSources('sensitivity');
 }
 
-// Many parameters leave a suite's scenarios as they are. Those runs are cached, and so are those of an interrupted call.
+// Many parameters do not change a suite's scenarios. The cache avoids repeating those runs, or the runs before an interruption.
 setCommandCache(openCache());
 const executor = new Executor();
 const lines = [];
@@ -141,7 +141,7 @@ for (const suite of chosen) {
       console.error(lines[lines.length - 1].join(' '));
     }
   }
-  // After each suite, so that an interrupted run leaves what it has.
+  // Write after each suite, so that an interruption does not lose finished results.
   write(lines);
 }
 await executor.close();

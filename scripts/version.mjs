@@ -1,6 +1,6 @@
-// npm version VERSION: npm runs this when it has written the version into package.json. The other files that name it follow.
+// npm version VERSION: npm runs this script after updating package.json. It updates the other files that contain the version.
 //
-// The manifests in results/ say which version gives these files again: npm run results -- --check.
+// The manifests in results/ say which version reproduces those results: npm run results -- --check.
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -18,5 +18,5 @@ replace('CITATION.cff', /^version: .*$/m, `version: ${version}`);
 replace('CITATION.cff', /^date-released: .*$/m, `date-released: ${new Date().toISOString().slice(0, 10)}`);
 replace('balancer/internal/proxy/proxy.go', /^const Version = .*$/m, `const Version = "${version}"`);
 const results = readdirSync('results', { recursive: true }).filter((file) => /(^|[/.])manifest\.json$/.test(file));
-// The scenarios inside name versions of etcd and Kubernetes, which have two numbers.
+// The embedded scenarios contain etcd and Kubernetes versions. Those have only two components, so they do not match.
 for (const file of results) replace(`results/${file}`, /(?<="version": ?")\d+\.\d+\.\d+(?=")/g, version);

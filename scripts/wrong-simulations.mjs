@@ -2,7 +2,7 @@
 //
 // Tests the rule of `etcdsim verify` as the mutants test Raft: it judges the trials of etcd in measurements/predictions/ against
 // simulations that are wrong on purpose. For the scenarios with repeated elections, further runs of the right simulation stand in for
-// hundreds of trials. Writes measurements/verify/wrong-simulations.json. With --cache, an interrupted study goes on; empty that folder
+// hundreds of trials. Writes measurements/verify/wrong-simulations.json. With --cache, an interrupted study resumes; empty that folder
 // when the model changes. Run `npm run build` first.
 
 import { createHash } from 'node:crypto';
@@ -69,7 +69,7 @@ const WRONG = [
   { name: 'no faults', applies: has(/"action"/), change: (document) => withoutFaults(document, () => true) },
 ];
 
-/** The runs of a scenario with these numbers, as the harness would have seen them in a trial. */
+/** The given replications of a scenario, as the harness would have seen them in a trial. */
 async function runsOf(document, trial, { from = 0, count = REPLICATIONS } = {}) {
   const key = createHash('sha256')
     .update(JSON.stringify([document, from, count]))
@@ -84,7 +84,7 @@ async function runsOf(document, trial, { from = 0, count = REPLICATIONS } = {}) 
   if (file) await writeWhole(file, JSON.stringify(runs));
   const overhead = { overheadMs: 0, ...trial.conditions };
   const added = (metric) => (unitOf(metric) === 'ms' ? overheadMsOf(overhead, metric.split('_latency_')[0]) : 0);
-  // Without faults there is nothing to recover from, which must not give the simulation away.
+  // A simulation without faults has no recovery metric. That alone must not reveal it as wrong.
   const recovery = trial.scenario.faults?.length > 0 ? { recovery: 0 } : {};
   return runs.map((run) => ({
     ...recovery,
@@ -92,7 +92,7 @@ async function runsOf(document, trial, { from = 0, count = REPLICATIONS } = {}) 
   }));
 }
 
-/** Each gives the metrics on which a trial disagrees with some runs. */
+/** Each rule returns the metrics on which a trial disagrees with the given runs. */
 const RULES = {
   /** For comparison: the range of 20 runs plus a fixed share or amount, without the time to a new leader. */
   fixed(runs) {

@@ -6,7 +6,7 @@ import { accuracyIn } from '../../src/tools/reproduce/accuracy.js';
 import { QUESTION_LEGEND } from '../../src/tools/reproduce/predictions.js';
 import { conclusion, startUpCells } from '../../src/tools/reproduce/start-up.js';
 
-/** The content of the playground's accuracy view. @param folder with the stored results of all suites */
+/** The content of the playground's accuracy view. @param folder contains the stored results of all suites */
 export function accuracyView(folder: string): Accuracy {
   const { rows, byQuestion, bySuite, startUp, knownMisses } = accuracyIn(folder);
   return {

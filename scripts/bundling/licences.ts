@@ -4,9 +4,9 @@ import { type Notice, noticesFor } from './notices.js';
 
 /* Puts the licences of everything that is bundled into the program and into the playground. */
 
-/** Where src/page/index.html wants the notices. */
+/** Marks where the notices go in src/page/index.html. */
 const PLACEHOLDER = '<!-- notices -->';
-/** What a style sheet refers to, such as a font. */
+/** Matches the URL of an asset in a style sheet, such as a font. */
 const STYLE_URL = /\burl\(\s*["']?([^"')\s]+)/g;
 
 function moduleIdsIn(bundle: Rolldown.OutputBundle): readonly string[] {
@@ -26,7 +26,7 @@ export const licenceFile: Plugin = {
   },
 };
 
-/** Writes the notices into the HTML file. `worker` belongs among the plug-ins of the workers, which are bundled first. */
+/** Writes the notices into the HTML file. Add `worker` to the plug-ins of the workers, which are bundled first. */
 export function licencesInHtml(): { readonly page: Plugin; readonly worker: Plugin } {
   const ids = new Set<string>();
   const add = (bundle: Rolldown.OutputBundle): void => {
@@ -34,7 +34,7 @@ export function licencesInHtml(): { readonly page: Plugin; readonly worker: Plug
   };
   const page: Plugin = {
     name: 'licences-in-html',
-    // Assets are no modules, and Vite replaces their URLs with their content.
+    // Assets are not modules, and Vite replaces their URLs with their content.
     enforce: 'pre',
     transform: {
       filter: { id: /\.css$/ },

@@ -24,7 +24,7 @@ const LICENCE_FILE = /^(?:licen[cs]e|copying|notice)(?:[-_.](?!(?:.*\.)?(?:[cm]?
 const COMMENT = /^[ \t]*\/\*[\s\S]*?\*\/|(?:^[ \t]*\/\/.*\n)+/gm;
 const COPYRIGHT = /copyright (?:\(c\)|©|\d{4})/i;
 
-/** The bundler and its plug-ins add a few functions of their own, as modules whose ids start so. */
+/** The bundler and its plug-ins add a few functions of their own, as modules whose ids have these prefixes. */
 const GENERATORS = { rolldown: '\0rolldown/', vite: '\0vite/', '@vitejs/plugin-vue': '\0plugin-vue:' };
 
 /** Packages whose licence is not simply the content of their licence files. */
@@ -32,7 +32,7 @@ const TEXT_OF: Readonly<Record<string, (folder: string) => string>> = {
   // Its quantizer has other authors, which the minified module does not name.
   gifenc: (folder) => `${licenceFiles(folder)}\n\n${copyrightComments(join(folder, 'src/pnnquant2.js')).join('\n')}`,
   seedrandom: (folder) => /^Copyright .*?IN THE SOFTWARE\./ms.exec(read(join(folder, 'README.md')))?.[0] ?? '',
-  // The rest of the file is about packages that only Vite itself contains.
+  // The rest of the licence file covers packages that are bundled only in Vite itself.
   vite: (folder) => /^MIT License.*?SOFTWARE\.$/ms.exec(licenceFiles(folder))?.[0] ?? '',
 };
 
@@ -46,17 +46,17 @@ export function packageFolderOf(file: string, root = ROOT): string | undefined {
 }
 
 /**
- * The notices for a bundle: etcdsim's, that of etcd-io/raft, and one per package, by name.
+ * The notices for a bundle: one for etcdsim, one for etcd-io/raft, and one per package, sorted by name.
  *
  * A package's dependencies count as bundled too, since its published files may contain them: d3-array's contain internmap.
  *
- * @param ids of all modules and assets in the bundle
+ * @param ids the ids of all modules and assets in the bundle
  * @throws Error if a package has no licence text
  */
 export function noticesFor(ids: readonly string[]): readonly Notice[] {
   const files = [...new Set(ids.map((id) => id.replace(/^\0|\?.*/g, '')))].sort();
   const folders = new Set(files.flatMap((file) => packageFolderOf(file) ?? []));
-  // The loop also visits what it adds.
+  // The loop also visits the folders that it adds.
   for (const folder of folders) for (const dependency of dependenciesOf(folder)) folders.add(dependency);
   for (const [name, prefix] of Object.entries(GENERATORS)) {
     if (ids.some((id) => id.startsWith(prefix))) folders.add(installed(name, ROOT));
@@ -75,7 +75,7 @@ export function noticesFor(ids: readonly string[]): readonly Notice[] {
   ];
 }
 
-/** @param files of the package that are bundled. Their comments may name further authors, and the bundler removes those. */
+/** @param files the package's bundled files. Their comments, which the bundler removes, may name further authors. */
 function noticeOf(folder: string, files: readonly string[]): Notice {
   const { name, version, license } = manifestOf(folder);
   const licence = (TEXT_OF[name] ?? licenceFiles)(folder);
@@ -106,7 +106,7 @@ function dependenciesOf(folder: string): readonly string[] {
   return Object.keys(manifestOf(folder).dependencies ?? {}).map((name) => installed(name, folder));
 }
 
-/** The folder of the package that Node finds from another folder. */
+/** Finds a package's folder as Node would resolve it from the folder `from`. */
 function installed(name: string, from: string): string {
   const folder = join(from, 'node_modules', name);
   if (existsSync(folder)) return withSlashes(folder);

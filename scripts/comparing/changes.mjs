@@ -1,5 +1,5 @@
 /*
- * Finds what has changed between two builds in one scenario, and groups the changes of many. compare-builds.mjs calls it.
+ * Finds what has changed between two builds in one scenario, and groups changes across scenarios. compare-builds.mjs calls it.
  *
  * A build's *outcome* is `{ exitCode, values }`, where `values` has each metric's value in every replication.
  * A *change* is `{ kind, size, detail }`. Changes of one kind, such as "wait_mean rises", form a group.
@@ -7,7 +7,7 @@
 
 import { groups, max, mean, min, sort } from 'd3-array';
 
-/** Runs without randomness have no spread between seeds, so a change must also be this share of the value. */
+/** Runs without randomness have no spread between seeds, so a change must also reach this fraction of the value. */
 const LEAST_CHANGE = 0.05;
 
 export function changesBetween(before, after) {
@@ -17,7 +17,7 @@ export function changesBetween(before, after) {
   if (before.exitCode > 1 || after.exitCode > 1) return changes;
   for (const metric of new Set([...Object.keys(before.values), ...Object.keys(after.values)])) {
     const change = changeOf(before.values[metric] ?? [], after.values[metric] ?? []);
-    // Metrics that differ only in a member or a label, as `errors: timeout` does, are of one kind.
+    // Metrics that differ only in a member or a label, as `errors: timeout` does, are grouped together.
     const family = metric.replace(/: .*/, '').replace(/_m\d+$/, '');
     if (change !== undefined) changes.push({ ...change, kind: `${family} ${change.kind}` });
   }

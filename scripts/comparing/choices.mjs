@@ -5,7 +5,7 @@
 
 import { Streams } from '../../dist/engine/index.js';
 
-/** @param name decides all draws */
+/** @param name seeds all random choices */
 export function choicesFor(name) {
   const stream = new Streams(name).stream('scenario');
   const traits = new Set();

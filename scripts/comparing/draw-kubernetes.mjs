@@ -1,6 +1,6 @@
 /*
  * Draws small `kubernetes` scenarios whose faults all end. Many faults are injected during a rollout, and some outlast the controller
- * manager's lease. compare-builds.mjs runs these scenarios with two builds, and test/properties/kubernetes/ checks that they heal.
+ * manager's lease. compare-builds.mjs runs these scenarios with two builds, and test/properties/kubernetes/ checks that they recover.
  */
 
 const MEMBERS = ['m1', 'm2', 'm3'];

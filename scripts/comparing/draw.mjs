@@ -1,6 +1,6 @@
 /*
- * Draws the scenarios that compare-builds.mjs runs with two builds. They are small, and combine features, since a correction
- * usually goes wrong where it meets another feature.
+ * Draws the scenarios that compare-builds.mjs runs with two builds. They are small, and combine features, since a fix
+ * usually goes wrong where it interacts with another feature.
  *
  * A scenario's *traits* are the choices that were drawn for it, such as `network=zones`. They describe a group of changes.
  */
@@ -46,7 +46,7 @@ const WORKLOADS = {
   },
 };
 
-/** What each fault needs besides its time and its target. */
+/** The options that each fault needs besides its time and its target. */
 const FAULTS = {
   crash: (draw) => ({ for: draw('2s', '10s') }),
   pause: (draw) => ({ for: draw('2s', '10s') }),
@@ -91,7 +91,7 @@ function drawSurroundings({ draw, trait }, balancers) {
 
 function drawStream({ trait }, operations) {
   const operation = trait('stream', operations);
-  // Watches and leases last, so a rate would pile them up.
+  // Watches and leases are long-lived, so they would pile up if they were created at a fixed rate.
   const pace = ['watch', 'lease'].includes(operation)
     ? { callers: 3 }
     : STREAM_PACES[trait('pace', Object.keys(STREAM_PACES))];
@@ -181,7 +181,7 @@ const FAMILIES = {
 
 const WEIGHTED_FAMILIES = Object.entries(FAMILIES).flatMap(([name, { weight }]) => Array(weight).fill(name));
 
-/** @param name decides all draws @returns `{ scenario, traits }` */
+/** @param name seeds all random choices @returns `{ scenario, traits }` */
 export function drawScenario(name, balancers) {
   const choices = choicesFor(name);
   const family = FAMILIES[choices.trait('family', WEIGHTED_FAMILIES)];

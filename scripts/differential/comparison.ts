@@ -1,8 +1,8 @@
 /*
- * The differential test itself (step.ts has its terms): runs a sequence on both sides until they differ, and shrinks a sequence
+ * The differential test itself (step.ts defines the terms): runs a sequence on both sides until they differ, and shrinks a sequence
  * that shows a difference. scripts/differential.mjs and the tests call it.
  *
- * A *recording* is a sequence with what real members answered. It is compared like real members, but needs no server.
+ * A *recording* is a sequence with the responses of real members. It is compared like real members, but needs no server.
  */
 
 import type { MemberOverrides } from '../../src/model/etcd/index.js';
@@ -14,14 +14,14 @@ import type { Observation, Reference, Sequence } from './step.js';
 
 /** The first step of a sequence at which the sides differ in a way that is not intended. */
 export interface Difference {
-  /** Its place in the sequence. */
+  /** The step's position in the sequence. */
   readonly index: number;
   readonly step: ComparedStep;
   readonly fields: readonly FieldDifference[];
 }
 
 export interface SequenceResult {
-  /** In their order, without the steps that were skipped as impossible. */
+  /** The compared steps in order, excluding steps that were skipped as impossible. */
   readonly compared: readonly ComparedStep[];
   readonly difference?: Difference;
 }
@@ -77,7 +77,7 @@ function isComposite(value: unknown): value is Readonly<Record<string, unknown>>
   return typeof value === 'object' && value !== null;
 }
 
-/** Takes out ever smaller runs of steps, for as long as the rest still shows a difference. */
+/** Removes smaller and smaller chunks of steps, as long as the remaining steps still show a difference. */
 export async function shrinkSequence(
   sequence: Sequence,
   reference: Reference,
@@ -101,13 +101,13 @@ export async function shrinkSequence(
 }
 
 export interface Recording extends Sequence {
-  /** Of the real members. */
+  /** The etcd release of the real members. */
   readonly release: string;
   /** One for each step that was not skipped. */
   readonly observations: readonly Observation[];
 }
 
-/** Records what the members answer, up to the first difference. */
+/** Records the members' responses, up to the first difference. */
 export async function record(
   sequence: Sequence,
   reference: Reference,
@@ -118,7 +118,7 @@ export async function record(
   return { release: reference.release, ...sequence, steps, observations: compared.map(({ real }) => real) };
 }
 
-/** Compares today's simulated server with a recording. */
+/** Compares the current simulated server with a recording. */
 export function replay(recording: Recording, options: ComparisonOptions = {}): Promise<SequenceResult> {
   const observations = [...recording.observations];
   const reference: Reference = {
@@ -130,7 +130,7 @@ export function replay(recording: Recording, options: ComparisonOptions = {}): P
   return compareSequence(recording, reference, options);
 }
 
-/** The step, and then a line for each field. */
+/** Formats the step, followed by one line per differing field. */
 export function describeDifference({ index, step, fields }: Difference): string {
   const show = (value: unknown): string => (JSON.stringify(value) ?? 'nothing').slice(0, 300);
   const lines = fields.map(

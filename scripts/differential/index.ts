@@ -1,4 +1,4 @@
-/* What ../differential.mjs needs, as one module, so that Vite compiles the simulator only once. */
+/* Re-exports everything that ../differential.mjs needs, so that Vite compiles the simulator only once. */
 
 export { mutants } from '../../src/checking/mutants/index.js';
 export { isExecutable, Processes } from '../../src/tools/verify/real/processes.js';

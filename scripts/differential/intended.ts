@@ -19,11 +19,11 @@ export interface ComparedStep extends FilledStep {
   readonly real: Observation;
 }
 
-/** What is known before a step. */
+/** The known state before a step. */
 export interface Situation {
   /** Such as `3.6.17`. */
   readonly release: string;
-  /** The store's newest revision, and that of its last compaction. */
+  /** The store's current revision and its last compacted revision. */
   readonly current: number;
   readonly compacted: number;
 }
@@ -31,11 +31,11 @@ export interface Situation {
 export interface IntendedDifference {
   readonly what: string;
   readonly reason: string;
-  /** Whether a field that differs is a case of it. */
+  /** Whether this intended difference explains a differing field. */
   readonly covers?: (field: FieldDifference, step: ComparedStep) => boolean;
-  /** For a difference that would leave the two stores different: whether a step could show it, and is therefore skipped. */
+  /** Whether to skip a step because it could trigger this difference. Used for differences that would make the two stores diverge. */
   readonly skips?: (step: FilledStep, situation: Situation) => boolean;
-  /** Whether a step may have given etcd's log further entries. Indexes are then counted anew on both sides. */
+  /** Whether a step may have added extra entries to etcd's log. If so, both sides restart their index count. */
   readonly addsEntries?: (step: ComparedStep) => boolean;
 }
 

@@ -1,8 +1,8 @@
 /*
- * Lets one real cluster serve many sequences of the differential test (step.ts has its terms). Its revisions, terms and indexes
- * go on rising, so both sides count them from the beginning of the sequence.
+ * Lets one real cluster serve many sequences of the differential test (step.ts defines the terms). Its revisions, terms and indexes
+ * keep increasing, so both sides count them from the beginning of the sequence.
  *
- * Example: a sequence begins at the real revision 501, which stands for the 1 of an empty store. The offset is 500: a read at
+ * Example: a sequence begins at the real revision 501, which stands for revision 1 of an empty store. The offset is 500: a read at
  * revision 3 is sent as one at 503, and a response's 504 is compared as 4. A revision of 0 means "none", and stays 0.
  */
 

@@ -27,7 +27,7 @@ export class Placeholders {
   /** The member of each open watch, by the watch's id, oldest first. */
   private readonly openWatches = new Map<number, string>();
 
-  /** The store's newest revision, and that of its last compaction. */
+  /** The store's current revision and its last compacted revision. */
   get revisions(): { readonly current: number; readonly compacted: number } {
     return { current: this.known.current, compacted: this.known.compacted };
   }
@@ -39,7 +39,7 @@ export class Placeholders {
       return { member, action: { kind, create: { ...options, watchId: ++this.counts.watches } } };
     }
     if (action.kind === 'watch-cancel') {
-      // Without an open watch, an unknown one is cancelled.
+      // If no watch is open, cancel an unknown watch id.
       const [watchId, watched] = [...this.openWatches][0] ?? [this.counts.watches + 1, member];
       return { member: watched, action: { kind: 'watch-cancel', watchId } };
     }

@@ -1,5 +1,5 @@
 /*
- * Draws the sequences of the differential test (step.ts has its terms).
+ * Draws the sequences of the differential test (step.ts defines the terms).
  *
  * The calls come from the grammar of `check`. A sequence has a *theme*, which decides what an operator does between them. Nothing
  * that is drawn here has an outcome that depends on the speed of the machine.
@@ -14,16 +14,16 @@ import { FIRST_MEMBERS, type Sequence, SPARE_MEMBERS, type Step } from './step.j
 export const THEMES = ['calls', 'limits', 'expiry', 'membership', 'quota'] as const;
 export type Theme = (typeof THEMES)[number];
 
-/** No sequence lasts as long, so these leases never expire. */
+/** No sequence lasts this long, so these leases never expire. */
 const LONG_TTL_SEC = 3600;
 const EXPIRING_LEASE_ID = 999;
 
-/** etcd's default of --max-request-bytes, and what gRPC accepts beyond it. */
+/** etcd's default for --max-request-bytes, and the extra bytes that gRPC accepts. */
 const MAX_REQUEST_BYTES = 1536 * 1024;
 const GRPC_OVERHEAD_BYTES = 512 * 1024;
 /** The model knows the size of a message only to within a few bytes, so values stay this far from a limit. */
 const MARGIN_BYTES = 64;
-/** etcd's default of --max-txn-ops. */
+/** etcd's default for --max-txn-ops. */
 const MAX_TXN_OPERATIONS = 128;
 
 /** One value of 600 kB fits, and two do not. All small values of a sequence fit easily. */
@@ -111,7 +111,7 @@ class StepDrawer {
     return steps;
   }
 
-  /** An alarm with calls of all kinds during it, and then a database that is really full, with its cure. */
+  /** Raises an alarm and sends calls of all kinds while it is active. Then really fills the database, and recovers from that. */
   quota(): Step[] {
     const defragmentAll = FIRST_MEMBERS.map((member): Step => ({ member, action: { kind: 'defragment' } }));
     return [

@@ -18,7 +18,7 @@ import { freePorts, type Processes } from '../../src/tools/verify/real/processes
 import { FIRST_MEMBERS, type MemberList, raftSettingsOf, type Sequence, SPARE_MEMBERS } from './step.js';
 
 export const CALL_TIMEOUT_US = 20_000_000;
-/** A little longer than the 5 s for which --strict-reconfig-check wants members to be connected. */
+/** A little longer than the 5 s for which --strict-reconfig-check requires members to be connected. */
 const LONG_CONNECTED_US = 5_100_000;
 /** An id that no member has. */
 const UNKNOWN_ID = '1';
@@ -26,13 +26,13 @@ const UNKNOWN_ID = '1';
 export class RealMembers {
   /** The members' names by their ids. */
   readonly names: Map<string, string>;
-  /** Whether they are still the first three, in their first processes. */
+  /** Whether the cluster still consists of the original three members, none of which has been restarted. */
   isPristine = true;
   private readonly cluster: RealCluster;
-  /** The present member list. */
+  /** The current member list. */
   private readonly listed: Map<string, RealMember>;
   private readonly connections = new Map<string, Client>();
-  /** By then, all running members were connected to each other. */
+  /** The time by which all running members were connected to each other. */
   private connectedUs = nowUs();
 
   private constructor(cluster: RealCluster) {
@@ -130,7 +130,7 @@ export class RealMembers {
       member.id = reply.member.id;
       this.listed.set(target, member);
       this.names.set(member.id, target);
-      // An id is made from the URL and the current second. Adding the member again within it would get another error.
+      // A member id is derived from the URL and the current second. Re-adding the member in the same second would give a different error.
       await sleepUntil(nowUs() + 1_000_000);
     }
     // The response of a follower that has forwarded a promotion may come before that follower has applied it.
@@ -177,7 +177,7 @@ export class RealMembers {
   }
 }
 
-/** Two free ports for each member, and nothing in between. It cannot delay or cut anything. */
+/** A network with two free ports per member and no relays. It cannot delay or block traffic. */
 async function directNetwork(names: readonly string[]): Promise<RealNetwork> {
   const addresses = (await freePorts(2 * names.length)).map((port) => `127.0.0.1:${port}`);
   const placeOf = (name: string) => {

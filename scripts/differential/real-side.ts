@@ -1,5 +1,5 @@
 /*
- * The real side of the differential test (step.ts has its terms): performs steps on real members, and reports the responses in the
+ * The real side of the differential test (step.ts defines the terms): performs steps on real members, and reports the responses in the
  * simulator's terms.
  *
  * Starting members takes seconds, so a cluster is emptied and used again (offsets.ts). Only a sequence that has stopped a member
@@ -97,7 +97,7 @@ export class RealSide implements Reference {
     await processes?.stop();
   }
 
-  /** Removes what the last sequence has left, and gives the leadership back to the first member. */
+  /** Removes the previous sequence's state, and gives the leadership back to the first member. */
   private async empty(): Promise<void> {
     const { members } = this;
     for (const name of [...this.streams.keys()]) this.closeStream(name);
@@ -187,7 +187,7 @@ export class RealSide implements Reference {
 
   private async changeMembers(member: string, { change, target }: FilledStep['action'] & { kind: 'change-members' }) {
     await this.members.settle();
-    // A member that is removed exits, which ends its stream at some time or other. A removal that is refused leaves it open.
+    // A member that is removed exits, which ends its stream at an unpredictable time. A removal that is refused leaves it open.
     const stream = this.streams.get(target);
     const outcome = await this.members.change(member, change, target);
     if (change === 'remove' && outcome.kind === 'members' && stream !== undefined) {
@@ -199,13 +199,13 @@ export class RealSide implements Reference {
 
   private async defragment(member: string): Promise<undefined> {
     await this.members.settle();
-    // A compaction goes on in the background, and no call says when a follower has finished. Ours take a few milliseconds.
+    // Compaction runs in the background, and no call reports when a follower has finished. Here it takes a few milliseconds.
     if (this.quotaBytes !== undefined) await sleep(100);
     await this.members.demand(member, 'Defragment');
     return undefined;
   }
 
-  /** `etcdctl alarm disarm` lists the alarms and ends each. The list is one more entry in the log, which is not counted. */
+  /** `etcdctl alarm disarm` lists the alarms and clears each one. Listing adds an entry to the log, which is not counted. */
   private async disarm(member: string): Promise<undefined> {
     const { alarms } = await this.members.demand(member, 'Alarm');
     this.offsets.index++;
@@ -216,7 +216,7 @@ export class RealSide implements Reference {
 
   private async awaitExpiry(leaseId: number): Promise<undefined> {
     const { members } = this;
-    // A lease that is overdue but not yet revoked may have a time to live of -1 too, but it still has the one that was granted.
+    // An expired lease that is not yet revoked may also report a TTL of -1, but it still reports its granted TTL.
     const isGone = async (): Promise<boolean> => {
       const reply = await members.demand(members.running[0]!, 'LeaseTimeToLive', { leaseId });
       return reply.grantedTtlSec === '0';
@@ -235,7 +235,7 @@ export class RealSide implements Reference {
     this.upToDate.add(member);
   }
 
-  /** Whether the watches receive exactly so many responses within a short time. */
+  /** Whether the watches receive exactly `count` responses within a short time. */
   private async receives(count: number): Promise<boolean> {
     const endUs = nowUs() + SHORTCUT_US;
     while (this.received.length < count && nowUs() < endUs) {
@@ -268,7 +268,7 @@ export class RealSide implements Reference {
   }
 }
 
-/** The release of an etcd program, such as `3.6.17`. @throws TrialFailed if it does not say */
+/** The release of an etcd program, such as `3.6.17`. @throws TrialFailed if the output contains no version */
 export function releaseIn(versionOutput: string): string {
   const release = /^etcd Version: (\d+\.\d+\.\d+)/m.exec(versionOutput)?.[1];
   if (release === undefined) throw new TrialFailed('the program does not answer --version as etcd does');

@@ -1,5 +1,5 @@
 /*
- * A watch stream to one real member, for the differential test. It finds out without a clock that the member has sent everything.
+ * A watch stream to one real member, for the differential test. It detects, without a timer, when the member has sent everything.
  *
  * etcd queues two kinds of responses separately, and each queue keeps its order. So each has its own marker:
  * - Requests are handled one by one. A *fence* is a watch of an empty range: once it is refused, all earlier requests are handled.
@@ -32,7 +32,7 @@ export class RealWatches {
   private nextProbeId = FIRST_PROBE_ID;
   /** Watches that etcd has cancelled because of a compaction. It keeps them until the client cancels them too, as clientv3 does. */
   private readonly compacted: number[] = [];
-  /** The response that is waited for. It is passed on to `received` unless it is a marker's. */
+  /** The awaited response. It is passed on to `received` unless it belongs to a marker. */
   private awaited: { readonly is: (reply: Reply) => boolean; readonly isMarker: boolean; done(): void } | undefined;
 
   constructor(parts: RealWatchesParts) {
@@ -57,7 +57,7 @@ export class RealWatches {
     await this.fence();
   }
 
-  /** Waits until all events have arrived that the member has applied. */
+  /** Waits for the events of all writes that the member has applied. */
   async flush(): Promise<void> {
     // The responses to watchers that are served together have no order, so some may follow the first probe's.
     await this.probe();

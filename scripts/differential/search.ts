@@ -1,8 +1,8 @@
 /*
- * Compares random sequences until one shows a difference (step.ts has the terms).
+ * Compares random sequences until one shows a difference (step.ts defines the terms).
  *
- * On a busy machine, real members can be disturbed: by an election that nobody asked for, or a call that times out. So a difference
- * counts only if new members show it again. One that they do not show is reported as a *disturbance*.
+ * On a busy machine, real members can be disturbed: by an unexpected election, or a call that times out. So a difference
+ * counts only if new members reproduce it. Otherwise it is reported as a *disturbance*.
  */
 
 import { TrialFailed } from '../../src/tools/verify/real/clock.js';
@@ -18,7 +18,7 @@ import type { RealSide } from './real-side.js';
 import { isAtLeast37, type Sequence } from './step.js';
 
 const MANY_CALLS = Array<Theme>(12).fill('calls');
-/** The themes of a search repeat in this order. Those that need new members come together. */
+/** The themes of a search repeat in this order. Themes that need new members are adjacent. */
 const ROUND: readonly Theme[] = [
   ...MANY_CALLS,
   'limits',
@@ -29,24 +29,24 @@ const ROUND: readonly Theme[] = [
   'quota',
   'quota',
 ];
-/** How often a sequence is tried at most. */
+/** The maximum number of attempts per sequence. */
 const MAX_ATTEMPTS = 3;
 
 export interface SearchOptions extends ComparisonOptions {
   readonly seed: string;
-  /** The search ends with the sequence in which it has compared so many steps. */
+  /** Once this many steps are compared, the search stops at the end of the current sequence. */
   readonly steps: number;
-  /** By default a mix of all, mostly `calls`. */
+  /** Defaults to a mix of all themes, mostly `calls`. */
   readonly themes?: readonly Theme[] | undefined;
   readonly onProgress?: (soFar: SearchResult) => void;
 }
 
 export interface SearchResult {
-  /** Of the sequences without a difference. */
+  /** The number of steps in the sequences that showed no difference. */
   steps: number;
   sequences: number;
   readonly stepsByKind: Record<string, number>;
-  /** What went wrong in each attempt that was given up and repeated. */
+  /** What went wrong in each attempt that was abandoned and retried. */
   readonly disturbances: string[];
   found?: { readonly sequence: Sequence; readonly difference: Difference };
 }

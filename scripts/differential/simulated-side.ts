@@ -1,7 +1,7 @@
 /*
- * The simulated side of the differential test (step.ts has its terms): a new cluster for each sequence.
+ * The simulated side of the differential test (step.ts defines the terms): a new cluster for each sequence.
  *
- * It sends gRPC's frames itself. The simulated client would retry calls and resume watches, and so hide what the server has said.
+ * It sends gRPC's frames itself. The simulated client would retry calls and resume watches, and so hide the server's responses.
  */
 
 import { invariant } from '../../src/engine/index.js';
@@ -29,11 +29,11 @@ import {
   SPARE_MEMBERS,
 } from './step.js';
 
-/** After this long, members that have applied a write have told their watchers. */
+/** After this long, members that have applied a write have notified their watchers. */
 const SETTLE_US = 5000;
 /** After this long, a new leader is elected, or a watcher that begins in the past has caught up. */
 const LONG_SETTLE_US = 250_000;
-/** Longer than the 5 s for which --strict-reconfig-check wants members to be connected. */
+/** Longer than the 5 s for which --strict-reconfig-check requires members to be connected. */
 const LONG_CONNECTED_US = 6_000_000;
 const PATIENCE_US = 60_000_000;
 
@@ -61,7 +61,7 @@ export class SimulatedSide {
   private answer: Outcome | undefined = undefined;
   private lastCallId = WATCH_STREAM_ID;
 
-  /** @param release such as `3.6.17`; @param overrides a mutant's */
+  /** @param release such as `3.6.17`; @param overrides the changes that a mutant makes */
   constructor(sequence: Sequence, release: string, overrides?: MemberOverrides) {
     const members = [...FIRST_MEMBERS, ...SPARE_MEMBERS.map((name) => ({ name, spare: true }))];
     const [major, minor, patch] = release.split('.');
@@ -150,7 +150,7 @@ export class SimulatedSide {
     }
   }
 
-  /** Faults never ask to add a voter that is a member, or to remove a stranger, so the model has no answer to that. */
+  /** Faults never add an existing member as a voter or remove a non-member, so the model does not handle these requests. */
   private allowsChange(asked: Member, change: MembershipChange, target: Member): boolean {
     const { leader } = this;
     if (this.removed.has(target)) return false;
@@ -185,7 +185,7 @@ export class SimulatedSide {
       const outcome = this.call(this.leader, { kind: 'lease-time-to-live', leaseId });
       return outcome?.kind === 'lease' && outcome.ttlSec === -1;
     });
-    // For its last second, a lease that is overdue may report -1 too.
+    // During its last second, an overdue lease may also report a TTL of -1.
     this.pass(4 * LONG_SETTLE_US);
   }
 
@@ -194,7 +194,7 @@ export class SimulatedSide {
     member.crash();
   }
 
-  /** @returns undefined if the member never answers */
+  /** @returns undefined if the member never responds */
   private call(member: Member, request: Request): Outcome | undefined {
     const id = ++this.lastCallId;
     this.answer = undefined;
@@ -273,7 +273,7 @@ export class SimulatedSide {
     simulator.run(simulator.nowUs + durationUs);
   }
 
-  /** Gives up silently: what has not happened by then shows as a difference. */
+  /** Times out silently: anything that has not happened by then shows up as a difference. */
   private waitUntil(holds: () => boolean): void {
     const { simulator } = this.cluster;
     const endUs = simulator.nowUs + PATIENCE_US;

@@ -12,7 +12,7 @@ import type { CallTemplate } from '../../src/search/members/call.js';
 
 /** The cluster begins with these members, and the first of them leads. */
 export const FIRST_MEMBERS = ['m1', 'm2', 'm3'] as const;
-/** These can be added. */
+/** Members that a sequence can add. */
 export const SPARE_MEMBERS = ['m4', 'm5'] as const;
 
 /** Five times etcd's default, so that a busy machine causes no election. */
@@ -31,7 +31,7 @@ export type OperatorAction =
   /** Waits until a lease that nobody renews has expired. */
   | { readonly kind: 'await-expiry'; readonly leaseId: number };
 
-/** `member` receives the call, or is the one that is stopped or started. A call may have the placeholders of `check`. */
+/** `member` is the member that receives the call, or is stopped or started. A call may contain the placeholders of `check`. */
 export interface Step {
   readonly member: string;
   readonly action: CallTemplate | OperatorAction;
@@ -44,7 +44,7 @@ export interface FilledStep {
 }
 
 export interface Sequence {
-  /** --quota-backend-bytes; by default etcd's. */
+  /** The value of --quota-backend-bytes. If omitted, etcd's default applies. */
   readonly quotaBytes?: number | undefined;
   readonly steps: readonly Step[];
 }
@@ -59,7 +59,7 @@ export interface MemberList {
 export interface Observation {
   /** Absent if the step has no response. */
   readonly outcome?: Outcome | MemberList | undefined;
-  /** Sorted by `inWatchOrder`. An error has ended a stream. */
+  /** Sorted by `inWatchOrder`. An error means that a stream has ended. */
   readonly watches: readonly (WatchResponse | ErrorResponse)[];
 }
 
@@ -70,15 +70,15 @@ export interface Reference {
   /** Provides an empty cluster. */
   begin(sequence: Sequence): Promise<void>;
   /**
-   * @param expectedResponses a shortcut: the step is over once the watches have received so many responses. Any further ones are
+   * @param expectedResponses a shortcut: the step is over once the watches have received this many responses. Any further ones are
    *   then seen with a later step. Without it, the members are asked whether they have sent everything, which takes 100 ms.
    */
   perform(step: FilledStep, expectedResponses?: number): Promise<Observation>;
-  /** From now on, the indexes in responses count from the present end of the log. */
+  /** From now on, the indexes in responses count from the current end of the log. */
   restartIndexes(): Promise<void>;
 }
 
-/** etcd keeps the order of one watch's responses. Between different watches it promises none. */
+/** etcd guarantees the order of responses within a watch, but not across watches. */
 export function inWatchOrder(responses: Observation['watches']): Observation['watches'] {
   const idOf = (response: WatchResponse | ErrorResponse): number => (response.kind === 'error' ? 0 : response.watchId);
   return [...responses].sort((a, b) => idOf(a) - idOf(b));

@@ -1,4 +1,4 @@
-// How far the simulation is from what was measured, from results/reproduce/.
+// Tables that compare simulated and measured values, from results/reproduce/.
 
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -23,7 +23,7 @@ export async function thesisTable() {
   return markdownTable(['one-way delay', ...compared], rows);
 }
 
-/** Which balancer starts a control plane sooner, what was fitted and who measured. */
+/** Summarises which balancer starts a control plane faster, what was fitted, and who took the measurements. */
 export async function startUpConclusion() {
   const [{ startUp }, { conclusion, methodText }] = await Promise.all([accuracy(), startUps()]);
   const [thesis, own] = startUp;
@@ -63,14 +63,14 @@ export async function startUpTable() {
   );
 }
 
-/** The trials that were predicted first. */
+/** The trials that were predicted before they were measured. */
 export async function questionTable() {
   const predictions = await import('../../dist/tools/reproduce/predictions.js');
   const { head, rows } = predictions.questionTable();
   return `${markdownTable(head, rows)}\n\n${predictions.QUESTION_LEGEND}`;
 }
 
-/** Each of those trials that missed, with the metrics on which it did. */
+/** Lists each trial that disagreed with its prediction, and the metrics that differed. */
 export async function missedPredictions() {
   const { scoredPredictions } = await import('../../dist/tools/reproduce/predictions.js');
   const digits = (value) => (value === null ? 'none' : Number(value.toPrecision(3)));
@@ -82,7 +82,7 @@ export async function missedPredictions() {
   return markdownTable(['trial', 'etcd', 'measured / predicted'], rows);
 }
 
-/** How often the rule of `verify` rejects simulations that are wrong on purpose, and the right one. */
+/** How often `verify` rejects deliberately wrong simulations, and how often it rejects the correct simulation. */
 export function wrongSimulationTable() {
   const file = new URL('../../measurements/verify/wrong-simulations.json', import.meta.url);
   const kinds = { standIns: 'simulated stand-ins', elections: 'real, repeated elections', others: 'other real trials' };
@@ -112,14 +112,14 @@ export async function suiteTable() {
   );
 }
 
-/** Where the published measurements are from. */
+/** The sources of the published measurements. */
 export async function suiteReferences() {
   const { suites } = await import('../../dist/tools/reproduce/index.js');
   const published = suites.filter(({ reference }) => reference !== undefined);
   return published.map(({ name, reference }) => `- \`${name}\`: ${reference}`).join('\n');
 }
 
-/** What others have reported about their clusters, measured and simulated. */
+/** Compares published reports about real clusters with the simulation. */
 export async function publishedTable() {
   const { reports } = await import('../../dist/tools/reproduce/suites/published.js');
   const { valueText } = await texts();

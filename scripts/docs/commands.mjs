@@ -2,7 +2,7 @@
 
 import { markdownTable } from './results.mjs';
 
-/** An option that so many commands declare in the same words is described once. */
+/** An option is described only once if at least this many commands declare it with the same wording. */
 const SHARED_BY = 2;
 
 /** Every command and subcommand, in the order of the help. */
@@ -27,7 +27,7 @@ function optionRows(command) {
 /** The introduction of the page says what a scenario is. */
 const SCENARIO_ARGUMENT = /^(a file|files|paths),.* or (the name of a built-in scenario|names of built-in scenarios)$/;
 
-/** Leaves out the examples, which `--help` has, and what the introduction says about every `--report`. */
+/** Omits the examples, which `--help` shows, and the text about `--report` that the introduction already covers. */
 const shortened = (text) =>
   text
     .replace(/ \(examples?: (?:[^()]|\([^()]*\))*\)|; example: [^()]*(?=\))/g, '')

@@ -4,7 +4,7 @@ import { markdownTable, readCsv, signedPercent } from './results.mjs';
 
 const NOT_SHOWN = '–';
 
-/** The only row that agrees with `wanted`: exact text, or a test of it, by column. */
+/** Finds the single row that matches `wanted`, which maps each column to an exact text or a predicate. */
 function findRow(rows, wanted) {
   let found = rows;
   for (const [column, value] of Object.entries(wanted)) {
@@ -72,7 +72,7 @@ function againstRoundRobin(columns) {
 export const balancersTable = () => againstRoundRobin(BALANCERS_WITHOUT_TROUBLE);
 export const balancersInTroubleTable = () => againstRoundRobin(BALANCERS_IN_TROUBLE);
 
-/** One column per way to reach etcd: users' slow calls by fault, and what it costs without a fault. */
+/** One column per routing method: users' slow calls under each fault, and the method's cost without faults. */
 export function failoverTable() {
   const rows = readCsv('failover/sweep.csv');
   const [failures, routings] = ['failure', 'routing'].map((axis) => [...new Set(rows.map((row) => row[axis]))]);
@@ -98,7 +98,7 @@ export function failoverTable() {
   );
 }
 
-/** The ways of routing to the leader, in a running cluster and at its start. */
+/** Compares the ways of routing to the leader, in a running cluster and during start-up. */
 export function routingTable() {
   const [running, writes, start] = ['running', 'writes', 'start'].map((part) => readCsv(`routing/${part}/sweep.csv`));
   const policies = [
@@ -125,7 +125,7 @@ export function routingTable() {
   return markdownTable(['policy', ...headings, "hung leader: users' calls that fail", 'that take over 1 s'], rows);
 }
 
-/** Both forms of leader-aware beside round robin. */
+/** Compares both forms of leader-aware with round robin. */
 export function leaderAwareTable() {
   const rows = readCsv('leader-aware/sweep.csv');
   const policies = [
@@ -202,7 +202,7 @@ export function forecastLoopTable() {
   );
 }
 
-/** The default forecaster's score over pick leader's on the drawn cases, by set and by the timing of the fault. */
+/** The default forecaster's score divided by pick leader's on the random cases, by set and by the timing of the fault. */
 export function leaderChoiceTable() {
   const summary = (title, cases) => {
     const ratios = cases.map(({ ratio }) => Number(ratio));
@@ -256,7 +256,7 @@ export function forecastScoresTable() {
   return markdownTable(['model', 'scored on', 'training calibrated on that data?', ...states], rows);
 }
 
-/** One line per policy and hedging delay: what reads gain, and what the members pay. */
+/** One line per policy and hedging delay: the gain in read latency, and the extra load on members. */
 export function hedgingTable() {
   const rows = readCsv('hedging/sweep.csv');
   const cells = rows.filter(({ metric }) => metric === 'lget_latency_p99');

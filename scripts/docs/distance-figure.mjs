@@ -1,10 +1,10 @@
 import { RULES } from './published-rules.mjs';
 import { inMs, outcomesOf } from './rule-outcomes.mjs';
 
-/** Longer round trips would leave no room for those that vendors argue about. */
+/** The largest RTT in the chart. A longer axis would squeeze the range that contains the vendors' limits. */
 const LONGEST_MS = 200;
 
-/** How long API calls take by the distance between members, with a ring at each limit that vendors name. */
+/** Plots API call latency by RTT between members, with a ring at each vendor's limit. */
 export async function distanceFigure() {
   const { figureSvg } = await import('../../dist/report/figure.js');
   const points = outcomesOf('round-trip-time')

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-/** A file of examples/, whole. */
+/** Quotes a whole file from examples/. */
 export const exampleFile = (name) => () => {
   const text = readFileSync(fileURLToPath(new URL(`../../examples/${name}`, import.meta.url)), 'utf8');
   return `\`\`\`${name.split('.').at(-1)}\n${text}\`\`\``;

@@ -1,4 +1,4 @@
-// What the metrics of a run mean, from where the program declares them.
+// The reference table of a run's metrics, generated from their declarations.
 
 import { markdownTable } from './results.mjs';
 

@@ -1,4 +1,4 @@
-// What a run publishes: kinds and fields are read from the types in src/model/, their meanings stand here.
+// The events that a run publishes. Kinds and fields are read from the types in src/model/; their meanings are defined here.
 
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
@@ -93,7 +93,7 @@ const MEANINGS = {
   'api-call-ended': 'The caller received the response, or gave up. If the call failed, `failure` is the cause.',
 };
 
-/** One table per topic, with a line per kind of event: when it happens, and what it holds. */
+/** One table per topic, with a line per kind of event: when it happens, and its fields. */
 export function observationsTable() {
   const options = { strict: true, module: ts.ModuleKind.NodeNext, types: [], lib: ['lib.es5.d.ts'] };
   const program = ts.createProgram([FILE], options);

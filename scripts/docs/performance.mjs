@@ -10,7 +10,7 @@ function rowsOf(...benchmarks) {
 
 const rounded = (value) => Number(value.toPrecision(2)).toLocaleString('en', { maximumFractionDigits: 4 });
 
-/** The rows whose figures are called `SUBJECT: WHAT`, by their subject. */
+/** Groups the rows whose metrics are named `SUBJECT: WHAT` by subject. */
 function bySubject(rows) {
   const subjects = new Map();
   for (const row of rows) {

@@ -1,6 +1,6 @@
-// Published rules about etcd, each with its source and the sweep that tests it. docs/studies/rules.md is made from this.
+// Published rules about etcd, each with its source and the sweep that tests it. docs/studies/rules.md is generated from this list.
 //
-// To add a rule, add an entry to RULES. A new scenario goes into scenarios/rules/, and its figures into RULE_SWEEPS.
+// To add a rule, add an entry to RULES. A new scenario goes into scenarios/rules/, and its metrics into RULE_SWEEPS.
 
 import { inMs } from './rule-outcomes.mjs';
 
@@ -14,7 +14,7 @@ const KUBERNETES = [
 ];
 const REQUESTS = ['put_latency_p99', 'put_latency_median', 'errors', 'leader_changes', 'longest_gap'];
 
-/** The scenarios in scenarios/rules/, and the figures of each that are kept in results/rules/. The first one is drawn. */
+/** The scenarios in scenarios/rules/, each with the metrics that are kept in results/rules/. The first metric is plotted. */
 export const RULE_SWEEPS = {
   'round-trip-time': KUBERNETES,
   jitter: [...REQUESTS, 'lget_latency_p99'],
@@ -87,10 +87,10 @@ const API = ['api_latency_p99', 'api_calls_failed', 'leases_lost', 'leader_chang
  * - `says`: the rule in a few words, and its `source`
  * - `scenario` and `quantity`: what was varied
  * - `most`, `least` or `between`: its limit
- * - `conditions`: outcomes that are judged apart, by name; default: all together
- * - `judgedBy`: the criteria that count here (rule-verdict.mjs), and `shows`: the figure in the tables
+ * - `conditions`: outcomes that are judged separately, by name; default: all together
+ * - `judgedBy`: the criteria that count here (rule-verdict.mjs), and `shows`: the metric in the tables
  * - `checkedWith`: the suites of `etcdsim reproduce` that compare this part of the model with real clusters
- * - `because`: what the figures say about it. Each sentence comes with the condition under which it is true, which a test checks.
+ * - `because`: what the results say about the rule. Each sentence comes with the condition under which it is true, which a test checks.
  */
 export const RULES = [
   {

@@ -1,4 +1,4 @@
-// What the sweeps in results/rules/ gave, with one outcome per combination of axis values.
+// Reads the results of the sweeps in results/rules/, with one outcome per combination of axis values.
 
 import { parse } from 'yaml';
 import { readJson } from './results.mjs';

@@ -1,10 +1,10 @@
-// From the outcomes of a sweep to a verdict on a published rule.
+// Derives a verdict on a published rule from the outcomes of a sweep.
 
-/** A rule is too careful if all is well up to this many times its limit. */
+/** A rule is too careful if all criteria are met up to this many times its limit. */
 const TOO_CAREFUL = 1.9;
 
 /**
- * When users of a cluster have nothing to complain about: the most that each figure may be, and in words what follows
+ * The criteria for a healthy cluster: the maximum value of each metric, and a description of the problem that users see
  * otherwise.
  *
  * Sources: the limit for API calls is Kubernetes' own objective (sig-scalability/slos/api_call_latency.md). Controllers give up
@@ -19,15 +19,15 @@ export const CRITERIA = {
   longest_gap: { most: 10_000, trouble: 'there are no writes for more than 10 s' },
 };
 
-/** The names of the criteria that an outcome misses. @param judgedBy names of criteria */
+/** The names of the criteria that an outcome fails. @param judgedBy names of criteria */
 export const missed = ({ figures }, judgedBy) => judgedBy.filter((name) => figures[name] > CRITERIA[name].most);
 
 /**
  * Compares what a rule allows with what works.
  *
- * @param outcomes each with its `quantity`, `isAllowed` by the rule, and `isFine`; those allowed stand next to each other
+ * @param outcomes each with its `quantity`, `isAllowed` by the rule, and `isFine`; the allowed outcomes are contiguous
  * @param isAtLeast whether the rule asks for more of the quantity, not for less
- * @returns the verdict, and the boldest quantity up to which all is well (undefined: none)
+ * @returns the verdict, and the least conservative quantity up to which all criteria are met (undefined: none)
  */
 export function verdictOn(outcomes, { isAtLeast = false } = {}) {
   const carefulFirst = [...outcomes].sort((a, b) => (isAtLeast ? b.quantity - a.quantity : a.quantity - b.quantity));
@@ -36,7 +36,7 @@ export function verdictOn(outcomes, { isAtLeast = false } = {}) {
   const limit = allowed.at(-1);
   const bad = bolder.findIndex((each) => !each.isFine);
   const fineBeyond = (bad === -1 ? bolder : bolder.slice(0, bad)).at(-1);
-  // What the rule asks for does harm, and less of it does not.
+  // The value at the rule's limit causes problems, but a less conservative value does not.
   if (limit !== undefined && !limit.isFine && fineBeyond !== undefined)
     return { verdict: 'too careful', fineUpTo: fineBeyond.quantity };
   const firstBad = allowed.findIndex((each) => !each.isFine);
@@ -47,7 +47,7 @@ export function verdictOn(outcomes, { isAtLeast = false } = {}) {
   return { verdict: times >= TOO_CAREFUL ? 'too careful' : 'holds', fineUpTo: boldest.quantity };
 }
 
-/** One verdict for several conditions: theirs, if they agree. */
+/** Combines the verdicts for several conditions. The result is `depends` unless they all agree. */
 export function togetherOf(verdicts) {
   const distinct = [...new Set(verdicts.map(({ verdict }) => verdict))];
   return distinct.length === 1 ? distinct[0] : 'depends';

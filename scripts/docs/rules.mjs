@@ -5,7 +5,7 @@ import { markdownTable } from './results.mjs';
 import { inMs, nearestTo, outcomesOf } from './rule-outcomes.mjs';
 import { CRITERIA, missed, togetherOf, verdictOn } from './rule-verdict.mjs';
 
-/** Measured quantities are never exactly at a rule's limit: 12 ms count as 10 ms. */
+/** Measured quantities are never exactly at a rule's limit: 12 ms counts as 10 ms. */
 const AT_LIMIT = 1.3;
 
 const seconds = (ms) => (ms < 1000 ? `${Number(ms.toPrecision(2))} ms` : `${(ms / 1000).toFixed(1)} s`);
@@ -14,7 +14,7 @@ const count = (singular, plural) => (value) =>
     ? `no ${plural}`
     : `${value < 10 ? Number(value.toFixed(1)) : Math.round(value)} ${value === 1 ? singular : plural}`;
 
-/** How the tables name a figure, and how they print it. */
+/** How the tables name a metric, and how they print it. */
 const SHOWN = {
   api_latency_p99: ['API call p99', seconds],
   put_latency_p99: ['write p99', seconds],
@@ -50,7 +50,7 @@ function outcomesFor(rule) {
     });
 }
 
-/** What belongs to one condition, if a rule says it by condition. */
+/** Returns the value for one condition. A rule may give a single value, or one value per condition. */
 const ofCondition = (value, name) => (Array.isArray(value) || typeof value === 'string' ? value : value[name]);
 
 /** A rule with the outcomes and the verdict for each of its conditions, and the verdict on all of them. */
@@ -67,7 +67,7 @@ export function judged(rule) {
   return { ...rule, cases, verdict: togetherOf(cases) };
 }
 
-/** A range is judged once towards more and once towards less. */
+/** A range is judged twice: at its upper limit and at its lower limit. */
 function verdictFor({ between, least }, outcomes) {
   if (between === undefined) return verdictOn(outcomes, { isAtLeast: least !== undefined });
   const [low, high] = between;
@@ -79,7 +79,7 @@ function verdictFor({ between, least }, outcomes) {
   return { verdict: togetherOf([up, down]), fineUpTo: up.fineUpTo, fineDownTo: down.fineUpTo };
 }
 
-/** What a rule's sentences are about: the figures of the outcome closest to a quantity, in the first condition or a named one. */
+/** Looks up metrics for a rule's sentences, from the outcome closest to a quantity. It uses the first condition by default. */
 export const figuresOf =
   ({ cases }) =>
   (quantity, condition = cases[0].name) =>
@@ -112,14 +112,14 @@ export function ruleVerdictsTable() {
 function aroundLimit(rule, outcomes) {
   const isAtLeast = rule.least !== undefined;
   const allowed = outcomes.filter((each) => each.isAllowed);
-  // The last one that the rule allows: the largest if it says "at most".
+  // The last outcome that the rule allows: the largest if it says "at most".
   const at = rule.between ? nearestTo(allowed, 1) : isAtLeast ? allowed[0] : allowed.at(-1);
   if (at === undefined) return [undefined, undefined, outcomes[0]];
   const [low, high] = rule.between ? [allowed[0], allowed.at(-1)] : [at, at];
   return [outcomes[outcomes.indexOf(low) - 1], at, outcomes[outcomes.indexOf(high) + 1]];
 }
 
-/** For each rule, what happens below, at and above its limit. Trouble is in bold. */
+/** For each rule, what happens below, at and above its limit. Problems are in bold. */
 export function ruleOutcomesTable() {
   // `distancesTable` has the outcomes of the rules about the RTT.
   const rows = RULES.filter(({ scenario }) => scenario !== 'round-trip-time')
@@ -139,7 +139,7 @@ export function ruleOutcomesTable() {
   return markdownTable(['rule', 'metric', 'below the limit', 'at the limit', 'above the limit', 'users notice'], rows);
 }
 
-/** Where the trouble begins, coming from the careful side. */
+/** The first value that causes problems, starting from the conservative end. */
 function troubleIn({ quantity, least }, outcomes) {
   const bad = outcomes.filter((each) => !each.isFine);
   if (bad.length === 0) return `none from ${range(outcomes, quantity.unit)}`;
@@ -151,7 +151,7 @@ function troubleIn({ quantity, least }, outcomes) {
 const range = (outcomes, unit) =>
   `${withUnit(outcomes[0].quantity, unit)} to ${withUnit(outcomes.at(-1).quantity, unit)}`;
 
-/** What a distance between the members costs, with the limits that vendors name. */
+/** The effect of the RTT between members, together with the vendors' limits. */
 export function distancesTable() {
   const limits = RULES.filter(({ scenario }) => scenario === 'round-trip-time');
   const [{ outcomes, fineUpTo }] = judged(limits[0]).cases;

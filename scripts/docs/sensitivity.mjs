@@ -1,4 +1,4 @@
-// What a change of one parameter does to the figures of each suite, from results/sensitivity/.
+// How changing one parameter affects the results of each suite, from results/sensitivity/.
 
 import { markdownTable, readCsv } from './results.mjs';
 

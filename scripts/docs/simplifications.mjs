@@ -6,7 +6,7 @@ import { group } from 'd3-array';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 
-/** Headings, and the folders whose entries stand below them. A file belongs to the first that fits. */
+/** The headings, each with the folders that it covers. A file goes under the first heading that matches. */
 const PARTS = [
   ['Engine', /^engine\//],
   ['Network', /^model\/network\//],

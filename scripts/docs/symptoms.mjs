@@ -1,4 +1,4 @@
-// What each incident in scenarios/incidents/ does to clients and to metrics, from results/symptoms/.
+// How each incident in scenarios/incidents/ affects clients and metrics, from results/symptoms/.
 
 import { parseMetric } from '../../dist/run/measuring/metric-key.js';
 import { markdownTable, readJson } from './results.mjs';
@@ -41,7 +41,7 @@ function time(ms) {
 
 const link = (incident) => `[${incident}](../../scenarios/incidents/${incident}.yaml)`;
 
-/** One line per incident: what clients see, and what one change does for writes. */
+/** One line per incident: what clients see, and how one remedy affects writes. */
 export function symptomsTable() {
   const rows = Object.entries(INCIDENTS).map(([incident, remedy]) => {
     const [bad, better] = cellsOf(incident);
@@ -69,7 +69,7 @@ export function symptomsTable() {
   return markdownTable(heading, rows);
 }
 
-/** One line per message of etcd: how often clients got it in each incident. */
+/** One line per etcd error message: how often clients received it in each incident. */
 export function symptomsMessagesTable() {
   const messages = new Map();
   for (const incident of Object.keys(INCIDENTS)) {

@@ -28,7 +28,7 @@ const quorums = (sizes) =>
 const BOTH = '--vary "balancer=round-robin,pick-leader"';
 /** The table that compares start-up times. Tables for other metrics may follow it. */
 const SPEED_UPS = /^Start-up time(, compared| of .*, compared| .*in brackets)/;
-/** A sweep of the guide on the thesis. By default, it shows its speed-ups. */
+/** A sweep from the guide on the thesis. By default, the docs show its table of speed-ups. */
 const drawn = (sweep, picture, paragraphs = SPEED_UPS) => ({
   command: `sweep ${sweep} --out ${dirname(picture)}`,
   picture,
@@ -117,7 +117,7 @@ export const TRANSCRIPTS = {
   'quorums-elections': { ...quorums('election: 2, commit: 4, read: 4'), lines: 2 },
 };
 
-/** Gives a folder the files that the commands name. */
+/** Copies the files that the commands refer to into a folder. */
 export function prepare(folder) {
   cpSync(join(ROOT, 'examples/tutorial.yaml'), join(folder, 'mine.yaml'));
   cpSync(join(ROOT, VARIANTS, 'ranked-timeouts.js'), join(folder, 'mine.mjs'));
@@ -133,7 +133,7 @@ export function recordTranscripts(out, names = Object.keys(TRANSCRIPTS)) {
   mkdirSync(out, { recursive: true });
   for (const name of names) {
     console.log(`etcdsim ${TRANSCRIPTS[name].command}`);
-    // The table of mutants has real seconds, which differ from run to run.
+    // The table of mutants contains wall-clock times, which differ from run to run.
     const output = outputOf(TRANSCRIPTS[name].command, cwd).replace(/^mutant .*?\n\n/s, '...\n\n');
     writeFileSync(join(out, `${name}.txt`), output);
     const { picture } = TRANSCRIPTS[name];
@@ -151,7 +151,7 @@ function outputOf(command, cwd) {
   try {
     return execFileSync(process.execPath, [join(ROOT, 'dist/main.js'), ...args], { ...options, timeout: 3_600_000 });
   } catch (error) {
-    // 1: a check has failed, which is what the docs want to show.
+    // Exit code 1 means that a check failed, which the docs show on purpose.
     if (error.status === 1) return error.stdout;
     throw error;
   }

@@ -9,7 +9,7 @@ export async function call(member, path, body, timeoutMs = 3000) {
   return answer;
 }
 
-/** A lease with one key. It knows until when etcd has promised to keep it. */
+/** A lease with one key. It tracks the time until which etcd guarantees to keep the lease. */
 export class Lease {
   /** Counted from when the last acknowledged renewal was sent, so a slow machine can only make it earlier. */
   promisedUntilMs = 0;
@@ -26,7 +26,7 @@ export class Lease {
     return this;
   }
 
-  /** @returns whether the member has acknowledged it */
+  /** @returns whether the member has acknowledged the renewal */
   async renew(member, timeoutMs) {
     const sentMs = performance.now();
     const { result } = await call(member, 'lease/keepalive', { ID: this.id }, timeoutMs).catch(() => ({}));
@@ -35,7 +35,7 @@ export class Lease {
     return true;
   }
 
-  /** @param member one that has had the key. @returns how long before the promised time it is gone; 0 if it is not */
+  /** @param member a member that has stored the key. @returns how much too early the key was deleted, or 0 if it still exists */
   async earlyMs(member) {
     const { kvs } = await call(member, 'kv/range', { key: this.key, serializable: true });
     return kvs === undefined ? Math.max(0, Math.floor(this.promisedUntilMs - performance.now())) : 0;

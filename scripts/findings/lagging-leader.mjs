@@ -1,6 +1,6 @@
 // The trial of scripts/findings.mjs for "A lagging leader answers renewals from an old state". `trials.mjs` lists it.
 //
-// Three members lead in turn: `first`, `second` and `lagging`. The last one applies nothing until it is elected. It then takes the
+// Three members lead in turn: `first`, `second` and `lagging`. The last one applies nothing until it is elected. It then mistakes the
 // empty entry of `second` for its own, and answers renewals without the grant and the revocation that follow that entry.
 
 import { setTimeout as sleep } from 'node:timers/promises';

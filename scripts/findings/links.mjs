@@ -1,11 +1,11 @@
-// Faults of the links between real members, for the trials of scripts/findings.mjs. `network` holds the relays between them.
+// Injects faults into the links between real members, for the trials of scripts/findings.mjs. `network` holds the relays between them.
 
-/** Delays all that a member sends to its peers. @returns a function that ends the delay */
+/** Delays everything that a member sends to its peers. @returns a function that ends the delay */
 export function delay(network, member, oneWayMs) {
   return network.change({ kind: 'egress', host: member.name, changes: { delayUs: 1000 * oneWayMs } });
 }
 
-/** Cuts one direction of a link. What is in flight still arrives. @returns a function that ends the cut */
+/** Cuts one direction of a link. Data in flight still arrives. @returns a function that ends the cut */
 export function block(network, from, to) {
   return network.change({ kind: 'block', from: from.name, to: to.name });
 }

@@ -1,6 +1,6 @@
 // The trial "A torn write leaves a member with outdated voters" of scripts/findings.mjs.
 //
-// The loss of power is imitated: a member gets back its files from before a write, and a prefix of the WAL that it really wrote.
+// The power loss is emulated: a member's files are restored to their state before a write, plus a prefix of the WAL that it really wrote.
 // That prefix ends before the write's hard state. The control keeps that one record too.
 
 import { cpSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// One trial of each finding. `cluster` is as in a scenario, and what it leaves out has etcd's defaults.
+// Defines one trial per finding. `cluster` has the same format as in a scenario; omitted settings use etcd's defaults.
 // `before3_6` has further settings for older releases.
 
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -9,7 +9,7 @@ import { block, delay } from './links.mjs';
 import { commitWithTwoOfFour, writeAfterSnapshot } from './snapshots.mjs';
 import { electByOutdatedVoters } from './torn-commit.mjs';
 
-/** Before 3.6, a leader shortens its log only at a snapshot, by default after 100,000 writes. */
+/** Before 3.6, a leader compacts its log only at a snapshot, by default after 100,000 writes. */
 const SHORT_LOG = { raft: { 'snapshot-count': 100 } };
 
 export const FINDINGS = {
@@ -25,9 +25,9 @@ export const FINDINGS = {
   'paused-leader': { cluster: { members: 3 }, run: renewWhileLeaderIsPaused },
   'queued-revocations': { cluster: { members: 3 }, run: renewWhileRevocationsAreQueued },
   'lagging-leader': { cluster: { members: 3 }, run: renewAtLaggingLeader },
-  // A new member of 3.4 does not start while another is paused: it waits for that one's version.
+  // In 3.4, a new member does not start while another member is paused, because it waits for the paused member's version.
   'overtaken-change': { cluster: { members: 3 }, needs3_6: true, run: commitWithTwoOfFour },
-  // Earlier releases add no member while another is down, unless their check is off.
+  // Earlier releases refuse to add a member while another is down, unless --strict-reconfig-check is off.
   'torn-commit': {
     cluster: { members: 3 },
     before3_6: { raft: { 'strict-reconfig-check': false, 'pre-vote': true } },

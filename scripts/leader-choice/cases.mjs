@@ -1,5 +1,5 @@
 /*
- * Draws the cases on which scripts/leader-choice.mjs compares the default forecaster with plain pick leader, and scores one.
+ * Draws the cases on which scripts/leader-choice.mjs compares the default forecaster with plain pick leader, and scores them.
  *
  * A *case* is a scenario without a balancer. Its *traits* are the drawn choices that describe it, such as its placement of members.
  */
@@ -9,7 +9,7 @@ const REGIONS = [
   ...['ap-northeast-1', 'ap-southeast-1', 'ap-southeast-2', 'sa-east-1'],
 ];
 
-/** Each gives the members' zones, the zones in which a client may be, and the RTTs. `delayMs` is the egress delay of all members. */
+/** Each placement returns the members' zones, the zones in which a client may be, and the RTTs. `delayMs` is the egress delay of all members. */
 const PLACEMENTS = {
   'equal delays': (draw, members) => ({
     ...inZones(members, ['a']),
@@ -61,7 +61,7 @@ const WORKLOADS = {
   start: { workload: { kind: 'kube-apiserver-init', version: '1.34' }, stop: { after: '20m' } },
 };
 
-/** @param stream a random stream, which decides all draws @returns `{ scenario, traits }` */
+/** @param stream the source of all random choices @returns `{ scenario, traits }` */
 export function drawCase(name, stream) {
   const draw = (...values) => stream.pickFrom(values);
   const traits = {
@@ -80,7 +80,7 @@ export function drawCase(name, stream) {
   for (let i = 1; i <= traits.clients; i++) of[`client${i}`] = draw(...clientZones);
   const leader = draw(...members);
 
-  // The fault begins at any phase of the scrapes.
+  // The fault begins at any point in the scrape interval.
   const timing = TIMINGS[traits.timing](draw);
   const follower = draw(...members.filter((member) => member !== leader));
   const target = { 'first leader': leader, 'each leader': 'leader', follower }[traits.target];
@@ -100,7 +100,7 @@ export function drawCase(name, stream) {
 /**
  * Runs a case with one balancer, and returns means over the replications.
  *
- * `score` is the time of a start in seconds, or else the mean latency of all requests in ms, including those that failed.
+ * `score` is the start-up time in seconds, or else the mean latency of all requests in ms, including those that failed.
  *
  * The first argument is what `etcdsim` exports. `first` is the number of the first replication.
  */
@@ -109,7 +109,7 @@ export function scoreCase({ parseScenario, runScenario }, scenario, { balancer, 
   const runs = Array.from({ length: replications }, (_, i) => runScenario(parsed, { replication: first + i }).result);
   const mean = (read) => runs.reduce((sum, run) => sum + read(run), 0) / runs.length;
   const meanOf = (metric) => mean(({ metrics }) => metrics[metric]?.value ?? 0);
-  // A start that has not finished counts with the length of the run.
+  // If start-up did not finish, use the length of the run.
   const startSec = ({ metrics }) => metrics.total?.value ?? parsed.settings.stop.afterUs / 1e6;
   return {
     score: scenario.workload.kind === 'open-loop' ? meanOf('wait_mean') : mean(startSec),

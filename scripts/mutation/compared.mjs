@@ -1,4 +1,4 @@
-// How many of the mechanical changes to Raft that survive `etcdsim check` the comparison with etcd-io/raft catches.
+// Takes the Raft mutations that survive `etcdsim check`, and counts how many the comparison with etcd-io/raft catches.
 //
 //   npm ci --prefix scripts/mutation
 //   node scripts/mutation/compared.mjs ./etcdsim-raft

@@ -12,7 +12,7 @@ const MEMBER = ['applier', 'proposals', 'raft-driver', 'read-index', 'roster', '
  */
 const EARLIER_IDS = JSON.parse(readFileSync(new URL('earlier-ids.json', import.meta.url), 'utf8'));
 
-/** Log lines, metrics, events and the texts of assertions decide nothing. */
+/** Log lines, metrics, events and the texts of assertions do not affect behaviour. */
 const BYSTANDERS =
   /^(?:[\w.?]*\b(?:info|debug|warn|logger|publish|metrics|reporter|messageLog)\b|violated$|invariant$)/;
 const ignorer = {
@@ -59,7 +59,7 @@ export async function sample(size, seed) {
         .digest('hex')
         .slice(0, 8);
       const id = EARLIER_IDS[hash] ?? hash;
-      // Another operator may bind less tightly.
+      // The replacement operator may have lower precedence.
       const code =
         content.slice(0, from) +
         (mutatorName === 'LogicalOperator' ? `(${replacement})` : replacement) +

@@ -1,4 +1,4 @@
-// In which run the default search of `etcdsim check` finds each built-in mutant. Needs a build, and takes about ten minutes.
+// Records the run in which the default search of `etcdsim check` finds each built-in mutant. Needs a build, and takes about ten minutes.
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { mutants } from '../../dist/checking/mutants/index.js';

@@ -6,7 +6,7 @@ import ts from 'typescript';
 
 const MARK = '--- end of cell ---';
 
-/** Runs the code cells without Jupyter, one after another in one program. @returns the outputs of each */
+/** Runs the code cells without Jupyter, one after another in one program. @returns the outputs of each cell */
 export function typeScriptOutputs({ cells }, folder) {
   const code = cells.filter((cell) => cell.cell_type === 'code');
   const source = code.map((cell) => `${cell.source.join('')}\nconsole.log(${JSON.stringify(MARK)});`).join('\n');
