@@ -5,9 +5,9 @@ import { invoke } from '../cli/invoke.js';
 
 afterEach(() => vi.restoreAllMocks());
 
-/** The events of all runs of a command. */
+/** Counts the simulator events in all runs of a command. */
 async function eventsOf(command: string): Promise<number> {
-  // A pool whose tasks take no CPU time stays in this thread.
+  // The pool starts no worker threads if its tasks appear to take no CPU time.
   vi.spyOn(process, 'cpuUsage').mockReturnValue({ user: 0, system: 0 });
   const { run } = Simulator.prototype;
   let events = 0;
@@ -26,7 +26,7 @@ async function eventsOf(command: string): Promise<number> {
 }
 
 /**
- * Small relatives of the commands in bench/commands.mjs. Their events do not depend on the machine, so a test can tell when a
+ * Smaller versions of the commands in bench/commands.mjs. Their event counts do not depend on the machine, so a test can detect when a
  * command begins to do more work. The limits leave room for other random numbers. Lower them when a command becomes faster.
  */
 test.each([
@@ -38,9 +38,9 @@ test.each([
     370_000,
   ],
   ['advise hello --goal latency', 1_250_000],
-])('a command takes few events: %s', async (command, limit) => {
+])('`%s` stays within its budget of simulator events', async (command, limit) => {
   const events = await eventsOf(command);
   expect(events).toBeLessThan(limit);
-  // Far below the limit, the limit no longer notices anything.
+  // A limit far above the actual count would not catch regressions.
   expect(events).toBeGreaterThan(limit * 0.7);
 });

@@ -5,16 +5,16 @@ import { prepareWrites } from '../../bench/writes.mjs';
 const DIST = new URL('../../dist/', import.meta.url).href;
 
 /**
- * The events that a put may take. They do not depend on the machine, so a test can tell when etcdsim becomes slower. Lower the
- * limits when it becomes faster: they should be some 5 % above what `npm run bench -- counts` prints.
+ * The maximum number of events per put. The count does not depend on the machine, so a test can detect a slowdown. Lower the
+ * limits when etcdsim becomes faster: they should be about 5 % above what `npm run bench -- counts` prints.
  */
 test.each([
   ['sequential', 55],
   ['clients', 11.2],
-] as const)('a put takes few events: %s', async (writes, limit) => {
+] as const)('a put stays within its budget of simulator events in the %s benchmark', async (writes, limit) => {
   const { run, puts } = await prepareWrites(DIST, writes);
   const events = run().events / puts;
   expect(events).toBeLessThan(limit);
-  // Far below the limit, the limit no longer notices anything.
+  // A limit far above the actual count would not catch regressions.
   expect(events).toBeGreaterThan(limit * 0.8);
 });
