@@ -10,6 +10,6 @@ test.each([
   ['a library of the playground', reportOn('@codemirror/view'), 1],
   ['a tool for tests', reportOn('playwright-core'), 0],
   ['an audit that has failed', { message: '405 Method Not Allowed' }, 2],
-])('the audit of the bundles, given %s', (_, report, exitCode) => {
+])('the audit of bundled libraries exits with the right code for a report on %s', (_, report, exitCode) => {
   expect(spawnSync(process.execPath, [SCRIPT], { input: JSON.stringify(report) }).status).toBe(exitCode);
 });

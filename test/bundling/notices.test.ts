@@ -33,11 +33,11 @@ test.each([
   ['D:\\etcdsim\\node_modules\\@b\\c\\c.js', 'D:\\etcdsim\\', 'D:/etcdsim/node_modules/@b/c'],
   ['/opt/etcdsim/src/a.ts', '/opt/etcdsim/', undefined],
   ['D:/app/node_modules/etcdsim/src/a.ts', 'D:\\app\\node_modules\\etcdsim\\', undefined],
-])('the package of %s', (file, root, folder) => {
+])('packageFolderOf finds the third-party package, if any, that contains %s', (file, root, folder) => {
   expect(packageFolderOf(file, root)).toBe(folder);
 });
 
-test('a notice has the copyright comments of the bundled files', () => {
+test('a licence notice includes the copyright comments of the bundled files', () => {
   const code =
     '// Copyright (c) 2010 A. Other\n// MIT\nrun();\n/**\n * Copyright 2016 B. Else\n */\n// Nothing.\nrun();';
   const folder = folderWith({ ...packageFiles('a'), 'node_modules/a/index.js': code });
@@ -47,7 +47,7 @@ test('a notice has the copyright comments of the bundled files', () => {
   });
 });
 
-describe('a page', () => {
+describe('a bundled HTML page', () => {
   const FILES = {
     'index.html': '<!-- notices --><script type="module" src="./main.js"></script>',
     'main.js': `import 'of-page'; import './style.css'; import Work from './work.js?worker&inline'; new Work();`,
@@ -65,18 +65,18 @@ describe('a page', () => {
     return readFileSync(join(root, 'dist/index.html'), 'utf8');
   }
 
-  test('has the licences of its modules, their dependencies, its worker and its font', async () => {
+  test('includes the licences of its modules, their dependencies, its worker and its font', async () => {
     const licensed = (await built(FILES)).match(/(?<=The licence of &lt;).*(?=&gt; costs \$&amp; nothing)/g);
     expect(licensed).toEqual(['font', 'inlined', 'of-page', 'of-worker']);
   });
 
-  test.each(['of-page', 'of-worker', 'font'])('is not built if %s has no licence text', async (name) => {
+  test.each(['of-page', 'of-worker', 'font'])('fails to build if the package %s has no licence text', async (name) => {
     const files = { ...FILES, [`node_modules/${name}/LICENSE`]: '\n', [`node_modules/${name}/license.js`]: 'code' };
     await expect(built(files)).rejects.toThrow(`${name} is bundled, but has no licence text`);
   });
 });
 
-describe('what ships', () => {
+describe('licence notices in the build', () => {
   const shipped = (file: string): string => readFileSync(new URL(`../../dist/${file}`, import.meta.url), 'utf8');
 
   test.each(['playground/index.html', 'program/licenses.md'])('%s credits etcd-io/raft and seedrandom', (file) => {
@@ -87,7 +87,7 @@ describe('what ships', () => {
     expect(of('internmap')).toContain('Permission to use');
   });
 
-  test('the playground has the licences of its libraries and its font', () => {
+  test('the playground includes the licences of its libraries and its font', () => {
     const page = shipped('playground/index.html');
     for (const name of ['@vue/runtime-core', '@codemirror/view', '@observablehq/plot', 'd3-scale', 'lru-cache']) {
       expect(page.includes(`<summary>${name} `), name).toBe(true);
