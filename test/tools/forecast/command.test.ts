@@ -7,8 +7,8 @@ import { contentOf, emptyFolder, invoke } from '../../cli/invoke.js';
 
 const DATA_SET = ['forecast', 'dataset', '--setting', 'recorded', '--episodes', '8', '--jobs', '1'];
 
-describe('forecast', () => {
-  test('from a data set to a model, its card and its score', async () => {
+describe('the forecast command', () => {
+  test('generates a data set, trains a model on it and evaluates the model', async () => {
     const folder = emptyFolder();
     const data = join(folder, 'data');
     const made = await invoke(...DATA_SET, '--out', data);
@@ -58,7 +58,7 @@ describe('forecast', () => {
     expect(files['confusion-rule.svg']).toMatch(/^<svg .*<\/svg>\n$/s);
   });
 
-  test('the answer in words, with its tables', async () => {
+  test('`value` prints a summary and writes tables that match those from `compare`', async () => {
     const folder = emptyFolder();
     const scenario = join(folder, 'small.yaml');
     const delay = (seconds: number) =>
@@ -85,7 +85,7 @@ sweep:
     const files = contentOf(out);
     expect(files['answer.md']).toMatch(/^\| egress-delay leader \(for 25s\) .*\| faster/m);
 
-    // `compare` has the same differences, intervals and significance. It appends further columns.
+    // `compare` reports the same differences, intervals and significance. It appends further columns.
     const rows = parse<Record<string, string>>(files['differences.csv']!, { columns: true });
     const metrics = [...new Set(rows.map((row) => row['metric']))].join();
     const compared = await invoke('compare', scenario, '--jobs', '1', '--metrics', metrics, '--format', 'csv');
@@ -100,7 +100,7 @@ sweep:
     ]);
   });
 
-  test('bad input is said with its place, and ends with 2', async () => {
+  test('exits with 2 on invalid input and says where the error is', async () => {
     const folder = emptyFolder();
     const file = (name: string, text: string): string => {
       writeFileSync(join(folder, name), text);

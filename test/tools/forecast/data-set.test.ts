@@ -18,33 +18,38 @@ function make(name: string, options: { episodes: number; seed?: string; jobs?: n
   return makeDataSet({ setting: setting(name), seed: '1', jobs: 1, ...options });
 }
 
-/** The recording's own header. */
+/** The CSV header of the real recording. */
 const RECORDED_COLUMNS =
   't_s,episode,member,leader_member,is_leader,target_member,state,delay_ms,clients,inflight_per_client,bg_puts_per_s,bg_gets_per_s,t_since_change_s,' +
   'etcd_disk_wal_write_bytes_rate_per_s_5s,etcd_network_client_grpc_sent_bytes_rate_per_s_5s,etcd_network_peer_sent_bytes_rate_per_s_5s,' +
   'etcd_server_heartbeat_send_failures_rate_per_s_5s,etcd_server_slow_apply_rate_per_s_5s,window_clean,window_nonoverlap';
 
-describe('the plan of a data set', () => {
-  test.each(['1', String(FRESH_SEED)])('has every state equally often, within its severities (seed %s)', (seed) => {
-    for (const { name, delayMs, clients, episodesPerSession } of EPISODE_SETTINGS.filter(
-      (each) => each.regimes.length === 0,
-    )) {
-      const episodes = planSessions(setting(name), 8 * episodesPerSession, seed).flatMap((session) => session.episodes);
-      for (const state of [0, 1, 2, 3]) {
-        expect(episodes.filter((episode) => episode.state === state)).toHaveLength(2 * episodesPerSession);
+describe('planning a data set', () => {
+  test.each(['1', String(FRESH_SEED)])(
+    'uses every state equally often and keeps delay and load within their ranges (seed %s)',
+    (seed) => {
+      for (const { name, delayMs, clients, episodesPerSession } of EPISODE_SETTINGS.filter(
+        (each) => each.regimes.length === 0,
+      )) {
+        const episodes = planSessions(setting(name), 8 * episodesPerSession, seed).flatMap(
+          (session) => session.episodes,
+        );
+        for (const state of [0, 1, 2, 3]) {
+          expect(episodes.filter((episode) => episode.state === state)).toHaveLength(2 * episodesPerSession);
+        }
+        for (const episode of episodes) {
+          const isDelayed = episode.state === 1 || episode.state === 3;
+          const isLoaded = episode.state >= 2;
+          expect(episode.delayMs === 0).toBe(!isDelayed);
+          expect(episode.clients === 0).toBe(!isLoaded);
+          if (isDelayed) expect(episode.delayMs >= delayMs.min && episode.delayMs <= delayMs.max).toBe(true);
+          if (isLoaded) expect(episode.clients >= clients.min && episode.clients <= clients.max).toBe(true);
+        }
       }
-      for (const episode of episodes) {
-        const isDelayed = episode.state === 1 || episode.state === 3;
-        const isLoaded = episode.state >= 2;
-        expect(episode.delayMs === 0).toBe(!isDelayed);
-        expect(episode.clients === 0).toBe(!isLoaded);
-        if (isDelayed) expect(episode.delayMs >= delayMs.min && episode.delayMs <= delayMs.max).toBe(true);
-        if (isLoaded) expect(episode.clients >= clients.min && episode.clients <= clients.max).toBe(true);
-      }
-    }
-  });
+    },
+  );
 
-  test('the thesis: 5 minutes, 1000 clients with 100 reads each, a scrape every 5 s', () => {
+  test('the thesis setting uses 5-minute episodes, 1000 clients with 100 reads each, and 5 s scrapes', () => {
     expect(setting('thesis')).toMatchObject({
       durationS: { min: 300, max: 300 },
       clients: { min: 1000, max: 1000 },
@@ -54,7 +59,7 @@ describe('the plan of a data set', () => {
     });
   });
 
-  test('further regimes: slow disk, lossy link, trouble at a follower, a leader that changes under load', () => {
+  test('the regimes setting covers slow disks, lossy links, follower faults and leader changes', () => {
     const found = planSessions(setting('regimes'), 10, '1').flatMap(({ episodes }) =>
       episodes.map(({ regime }) => regime),
     );
@@ -68,13 +73,13 @@ describe('the plan of a data set', () => {
   });
 });
 
-describe('a data set', () => {
+describe('a generated data set', () => {
   let data: DataSet;
   beforeAll(async () => {
     data = await make('recorded', { episodes: 4 });
   }, 120_000);
 
-  test("has the recording's columns, and a window a second", () => {
+  test('has the same columns as the real recording and one window per second', () => {
     const [header, ...rows] = data.windowsCsv.trim().split('\n');
     expect(header).toBe(RECORDED_COLUMNS);
     expect(rows.length).toBe(data.summary.windows);
@@ -82,7 +87,7 @@ describe('a data set', () => {
     expect(new Set(rows.map((row) => row.split(',').length))).toEqual(new Set([20]));
   });
 
-  test('the same bytes from two threads, and from a second run; other ones from another seed', {
+  test('is identical on one and two threads, but changes with the seed', {
     timeout: 120_000,
   }, async () => {
     const again = await make('recorded', { episodes: 4, jobs: 2 });
@@ -91,7 +96,7 @@ describe('a data set', () => {
     expect(other.windowsCsv.split('\n')[10]).not.toBe(data.windowsCsv.split('\n')[10]);
   });
 
-  test('each state shows in the counters as it did in the recording', () => {
+  test('has counter rates that resemble the real recording in each state', () => {
     const samples = chosenWindows(samplesOf(data.windowsCsv, 'data'), 'clean');
     const median = (state: number, feature: number): number => {
       const values = samples.filter((each) => each.state === state).map(({ features }) => features[feature]!);
@@ -119,7 +124,7 @@ describe('a data set from a spreadsheet', () => {
     ['blanks after the separators', PLAIN.replaceAll(',', ', ')],
     ['headings as words', PLAIN.replace('t_s', 'T s').replace('window_clean', 'Window Clean')],
     ['states with a point', PLAIN.replaceAll(',3,1,', ',3.0,1.0,')],
-  ])('%s', (_, text) => {
+  ])('can be read when it contains %s', (_, text) => {
     expect(samplesOf(text, 'data')).toEqual(samplesOf(PLAIN, 'data'));
     expect(samplesOf(text, 'data')[0]).toMatchObject({
       timeS: 11,
@@ -129,19 +134,19 @@ describe('a data set from a spreadsheet', () => {
     });
   });
 
-  test('with both decimal signs is refused', () => {
+  test('is rejected if it mixes decimal points and decimal commas', () => {
     expect(() => samplesOf(semicolons.replace('27,2', '27.2'), 'data')).toThrow(
       'data:2: expected one decimal sign, found 30315,6 and 27.2',
     );
   });
 });
 
-describe('the real recording', () => {
-  test('trained on simulated data alone, XGBoost is within 0.10 of one trained on the real data', () => {
+describe('evaluation on the real recording', () => {
+  test('XGBoost loses less than 0.10 of macro F1 when trained on simulated instead of real data', () => {
     const samples = chosenWindows(readDataSet(measured('forecast-windows.csv.gz')), 'clean');
     const verdicts = verdictsOf(loadModel('recorded-xgboost'), samples);
     const { scores, macroF1 } = evaluate('recorded-xgboost', verdicts, 10, new Streams('1').stream('repeats'));
-    // forecast.md: real XGBoost on it, split by episode.
+    // forecast.md: the score of real XGBoost when trained on this recording, split by episode.
     const trainedOnIt = 0.931;
     expect(scores.macroF1).toBeGreaterThan(trainedOnIt - 0.1);
     expect(macroF1.mean).toBeGreaterThan(trainedOnIt - 0.1);

@@ -11,7 +11,7 @@ test.each([
   '{ kind: kube-apiserver-init, version: "1.36" }',
   '{ kind: kubernetes, nodes: 20 }',
   '{ kind: kubernetes, nodes: 0 }',
-])('the default moves a delayed leader within three scrapes, and no other: %s', (workload) => {
+])('the default model replaces a delayed leader within three scrapes and keeps a healthy leader: %s', (workload) => {
   const transfersMs = (faults: string) => {
     const text = `name: default
 cluster: { members: 3, leader: m1 }
@@ -30,7 +30,7 @@ stop: { after: 60s }`;
 test.each([
   ['recorded-xgboost', '5ms', DELAY, /forecasts were wrong: \d+ missed the leader's delay/],
   ['thesis-xgboost', '45ms', '[]', /forecasts were wrong: \d+ reported a delay that was not injected/],
-])('a verdict mentions the wrong forecasts of %s at %s', async (model, delay, faults, words) => {
+])('the verdict mentions the wrong forecasts of %s at a one-way delay of %s', async (model, delay, faults, words) => {
   const settings = [`balancer={ name: pick-leader-forecast, model: ${model} }`, `delay=${delay}`, `faults=${faults}`];
   const flags = [...settings, 'stop.after=21s'].flatMap((each) => ['--set', each]);
   expect((await invoke('run', 'control-plane-start', ...flags)).stdout).toMatch(words);

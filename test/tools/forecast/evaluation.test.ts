@@ -16,7 +16,7 @@ import { fitThresholds } from '../../../src/tools/forecast/training/thresholds.j
 import { SEEDS } from '../../seeds.js';
 import { samplesOf } from './samples.js';
 
-test('scores, worked out by hand', () => {
+test('classification scores match a worked example', () => {
   const truth = [0, 0, 0, 1, 1, 2] as const;
   const said = [0, 0, 1, 1, 0, 3] as const;
   const { confusion, classes, accuracy, macroF1 } = score(truth.map((each, i) => ({ truth: each, said: said[i]! })));
@@ -33,11 +33,11 @@ test('scores, worked out by hand', () => {
     [0, 0],
   ]);
   expect(accuracy).toBeCloseTo(0.5, 12);
-  // Of the three states that occur.
+  // The mean over the three states that occur.
   expect(macroF1).toBeCloseTo((2 / 3 + 1 / 2 + 0) / 3, 12);
 });
 
-test('only a state with several episodes has a spread, and table 6.2 goes by the kind of model', () => {
+test("the score table shows deviations only for states with several episodes, and the thesis's scores for the model type", () => {
   const verdicts = [
     { episode: 0, truth: 0, said: 0 },
     { episode: 1, truth: 0, said: 1 },
@@ -49,18 +49,18 @@ test('only a state with several episodes has a spread, and table 6.2 goes by the
   expect(text).toMatch(/^mine +macro +0.667 +0.917$/m);
 });
 
-test('persistence is wrong once a change, and once at the beginning if that is not idle', () => {
+test('the persistence baseline is wrong once per state change', () => {
   const draws = new Streams('1').stream('test');
   const samples = samplesOf(draws, { episodes: 8 });
   const wrong = persistenceVerdicts(samples).filter(({ truth, said }) => truth !== said);
   expect(wrong).toHaveLength(7);
 });
 
-describe.each(SEEDS.map(String))('seed %s', (seed) => {
+describe.each(SEEDS.map(String))('model evaluation with seed %s', (seed) => {
   const streams = new Streams(seed);
   const samples = samplesOf(streams.stream('samples'));
 
-  test('a split parts episodes, never windows, and both sides have every state', () => {
+  test('the train/test split keeps episodes whole and puts every state in both sets', () => {
     const { training, unseen } = splitByEpisode(samples, 0.25, streams.stream('split'));
     const episodes = (side: readonly { episode: number }[]) => new Set(side.map(({ episode }) => episode));
     expect([...episodes(unseen)].filter((episode) => episodes(training).has(episode))).toEqual([]);
@@ -68,7 +68,7 @@ describe.each(SEEDS.map(String))('seed %s', (seed) => {
     for (const side of [training, unseen]) expect(new Set(side.map(({ state }) => state)).size).toBe(4);
   });
 
-  test('thresholds and neighbours are fitted to what they have seen, and hold on what they have not', () => {
+  test('the threshold and nearest-neighbour models generalise to unseen episodes', () => {
     const clear = samplesOf(streams.stream('clear samples'), { blur: 0.05 });
     const { training, unseen } = splitByEpisode(clear, 0.25, streams.stream('split again'));
     for (const model of [thresholdRule(fitThresholds(training)), nearestNeighbour(training)]) {
@@ -77,13 +77,13 @@ describe.each(SEEDS.map(String))('seed %s', (seed) => {
     }
   });
 
-  test('the trained networks and trees know the states at their most typical', () => {
+  test('recorded-xgboost correctly classifies a typical window of each state', () => {
     const typical = samplesOf(streams.stream('typical'), { episodes: 4, windows: 1, blur: 0 });
     const model = loadModel('recorded-xgboost');
     expect(typical.map(({ features }) => classify(model, features))).toEqual([0, 1, 2, 3]);
   });
 
-  test('repeats spread where windows are confused, and only there', () => {
+  test('F1 varies between repeats only for states with misclassified windows', () => {
     const verdicts = verdictsOf(thresholdRule(fitThresholds(samples)), samples);
     const right = evaluate(
       'right',
@@ -92,7 +92,7 @@ describe.each(SEEDS.map(String))('seed %s', (seed) => {
       streams.stream('a'),
     );
     expect(right.macroF1).toEqual({ mean: 1, deviation: 0 });
-    // All of one of the four idle episodes taken for delayed ones.
+    // Every window in one of the four idle episodes is misclassified as delayed.
     const wrong = verdicts.map((verdict) => ({
       ...verdict,
       said: verdict.episode === 0 ? (1 as const) : verdict.truth,

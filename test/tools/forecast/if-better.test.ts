@@ -25,7 +25,7 @@ interface Variation {
   readonly seed?: number;
 }
 
-/** Runs a variation of a shipped scenario. */
+/** Runs a variation of a built-in scenario. */
 function run(name: string, variation: Variation) {
   const { delayMs, egress, options, cluster, workload, faults = [], seconds = 30, seed = 1 } = variation;
   const { sweep: _, ...file } = parse(
@@ -60,9 +60,9 @@ function delayOf(target: string, { atSec = 6, toMs = 345 } = {}) {
   return { at: `${atSec}s`, action: 'egress-delay', target, delay: `${toMs}ms` };
 }
 
-describe('without a fault', () => {
+describe('the forecaster without faults', () => {
   test.each([0, 25, 45, 100])(
-    'a start at %s ms takes at most 3 percent longer than with pick leader',
+    'start-up at a one-way delay of %s ms takes at most 3 percent longer than with pick leader',
     { tags: 'long' },
     (delayMs) => {
       const forecast = run(START, { delayMs, seconds: 900 });
@@ -73,7 +73,7 @@ describe('without a fault', () => {
   );
 
   test.each([{ jitter: '45ms' }, { loss: '1%' }])(
-    'false alarms at 45 ms move nothing: %j',
+    'false alarms at a one-way delay of 45 ms cause no leadership transfer: %j',
     { tags: 'long' },
     (egress) => {
       const { value, transfers } = run(STEADY, { delayMs: 45, egress, seconds: 450 });
@@ -82,7 +82,7 @@ describe('without a fault', () => {
     },
   );
 
-  test("only the thesis's loop moves after each false alarm", () => {
+  test('false alarms transfer leadership with `move: always`, but not by default', () => {
     expect(run(STEADY, { delayMs: 45 }).transfers).toEqual([]);
     const { value } = run(STEADY, { delayMs: 45, options: { move: 'always' } });
     expect(value('forecast_moves')).toBeGreaterThan(3);
@@ -93,9 +93,9 @@ describe('without a fault', () => {
 describe.each([
   { name: STEADY, tags: [] },
   { name: START, tags: ['long'] },
-])('a further 300 ms in $name', ({ name, tags }) => {
-  test.each([5, 45])('at the leader has it replaced within 15 s; the others are at %s ms', { tags }, (delayMs) => {
-    // The fault meets the scrapes just after one, and just before the next.
+])('the forecaster with 300 ms of extra delay in $name', ({ name, tags }) => {
+  test.each([5, 45])('replaces a delayed leader within 15 s (base one-way delay: %s ms)', { tags }, (delayMs) => {
+    // The fault is injected either just after a scrape or just before the next scrape.
     for (const [seed, atSec] of [5.1, 9.9].entries()) {
       const faults = [delayOf('m1', { atSec, toMs: delayMs + 300 })];
       const { newLeaders } = run(name, { delayMs, faults, seed, seconds: 25 });
@@ -104,19 +104,21 @@ describe.each([
     }
   });
 
-  test.each([5, 45])('at a follower moves nothing; the others are at %s ms', { tags }, (delayMs) => {
+  test.each([5, 45])('keeps the leader if a follower is delayed (base one-way delay: %s ms)', { tags }, (delayMs) => {
     expect(run(name, { delayMs, faults: [delayOf('m2', { toMs: delayMs + 300 })] }).transfers).toEqual([]);
   });
 });
 
-test('a delay of 20 s costs writes 70 % less time than with pick leader', { tags: 'long' }, () => {
+test('with recurring 20 s leader delays, the forecaster cuts mean put latency by over 70 % compared with pick leader', {
+  tags: 'long',
+}, () => {
   const fault = { ...delayOf('leader', { atSec: 10, toMs: 300 }), for: '20s', every: '62s' };
   const meanMs = (balancer: string) =>
     run(STEADY, { delayMs: 0, faults: [fault], seconds: 195, balancer }).value('put_latency_mean');
   expect(meanMs('pick-leader-forecast')).toBeLessThan(0.3 * meanMs('pick-leader'));
 });
 
-describe('the leader stays', () => {
+describe('the forecaster keeps the leader', () => {
   test.each([
     ['all members are slow', [345, 345, 345]],
     ['the others are only somewhat closer', [60, 45, 30]],
@@ -133,13 +135,13 @@ describe('the leader stays', () => {
     );
   });
 
-  test('without clients, since nothing raises an alarm', () => {
+  test('if the cluster is idle, because nothing raises an alarm', () => {
     expect(run(STEADY, { delayMs: 45, faults: [delayOf('m1')], workload: { kind: 'idle' } }).transfers).toEqual([]);
   });
 });
 
-describe('the successor', () => {
-  test('of a leader with a slow disk has a fast one', () => {
+describe("the forecaster's choice of a new leader", () => {
+  test("picks the member with a fast disk when the leader's disk is slow", () => {
     const faults = ['m1', 'm2'].map((target) => ({ at: '6s', action: 'slow-disk', target, extra: '150ms' }));
     expect(run(STEADY, { delayMs: 5, faults }).successors).toEqual(['m3']);
   });
@@ -149,12 +151,12 @@ describe('the successor', () => {
     ['has just crashed', { at: '9s', action: 'crash', target: 'm2' }],
     ['has just begun to hang', { at: '9s', action: 'pause', target: 'm2' }],
     ['is cut off from its peers', { at: '2s', action: 'partition', target: 'm2' }],
-  ])('among five members is not one that %s', (_, fault) => {
+  ])('in a five-member cluster, skips a member that %s', (_, fault) => {
     const faults = [delayOf('m1'), fault];
     expect(run(STEADY, { delayMs: 45, cluster: { members: 5 }, faults }).successors).toEqual(['m3']);
   });
 
-  test('is another member after a transfer that failed', () => {
+  test('tries another member after a failed transfer', () => {
     // At the scrape, m2 has not yet noticed that it is cut off.
     const faults = [delayOf('m1'), { at: '9.9s', action: 'partition', target: 'm2' }];
     const { value, successors } = run(STEADY, { delayMs: 45, cluster: { members: 5 }, faults });
@@ -162,27 +164,27 @@ describe('the successor', () => {
     expect(value('forecast_moves_failed')).toBe(1);
   });
 
-  test('is not a learner', () => {
+  test('skips learners', () => {
     const members = [{ name: 'm1' }, { name: 'm2', spare: true }, { name: 'm3' }, { name: 'm4' }];
     const faults = [{ at: '1s', action: 'add-learner', target: 'm2' }, delayOf('m1', { atSec: 26 })];
     expect(run(STEADY, { delayMs: 45, cluster: { members }, faults, seconds: 40 }).successors).toEqual(['m3']);
   });
 
-  test('is the next of the faster members with choose: next, and the fastest with choose: best', () => {
+  test('picks the next faster member with `choose: next` and the fastest with `choose: best`', () => {
     const faults = [delayOf('m1'), delayOf('m2', { toMs: 20 })];
     expect(run(STEADY, { delayMs: 5, faults, options: { choose: 'next' } }).successors).toEqual(['m2']);
     expect(run(STEADY, { delayMs: 5, faults, options: { choose: 'best' } }).successors).toEqual(['m3']);
   });
 });
 
-describe('after a transfer', () => {
-  test('a second fault, at the new leader, has it replaced within 15 s in spite of the back-off', () => {
+describe('the forecaster after a leadership transfer', () => {
+  test('replaces a delayed new leader within 15 s despite the back-off', () => {
     const { newLeaders } = run(STEADY, { delayMs: 45, faults: [delayOf('m1'), delayOf('m2', { atSec: 12 })] });
     expect(newLeaders.map(({ member }) => member)).toEqual(['m2', 'm3']);
     expect(newLeaders[1]!.atSec).toBeLessThanOrEqual(12 + 15);
   });
 
-  test('a delay that follows the leader causes ever fewer transfers', () => {
+  test('backs off exponentially if every new leader is delayed', () => {
     const faults = [{ ...delayOf('leader', { atSec: 11 }), every: '7s', for: '7s' }];
     const { transfers } = run(STEADY, { delayMs: 45, faults, seconds: 100 });
     expect(transfers.map(({ atSec }) => Math.floor(atSec))).toEqual([15, 25, 45, 85]);
@@ -206,7 +208,7 @@ test.each([
   expect(stdout.replace(/\s+/g, ' ')).toMatch(sentence);
 });
 
-test('members probe their peers once if the forecaster and --openmetrics both scrape them', async () => {
+test('members send no extra peer probes when both the forecaster and --openmetrics scrape them', async () => {
   const probeCountsWith = async (balancer: string) => {
     const file = join(emptyFolder(), 'metrics.txt');
     await invoke('run', STEADY, '--balancer', balancer, '--set', 'stop.after=12s', '--openmetrics', file);

@@ -1,4 +1,7 @@
-/* The default forecaster against plain pick leader where members differ: a part of what scripts/leader-choice.mjs draws, and named cases. */
+/*
+ * Compares the default forecaster with plain pick leader in clusters whose members differ. It uses some of the random
+ * cases from scripts/leader-choice.mjs, and a few fixed cases.
+ */
 
 // @module-tag long
 import { describe, expect, test } from 'vitest';
@@ -7,7 +10,7 @@ import { drawCase, scoreCase } from '../../../scripts/leader-choice/cases.mjs';
 import { Streams } from '../../../src/engine/index.js';
 import * as library from '../../../src/index.js';
 
-/** The default forecaster's mean latency, or start-up time, over pick leader's. */
+/** The default forecaster's mean latency, or start-up time, divided by pick leader's. */
 function ratioOf(scenario: object): number {
   const [plain, forecast] = ['pick-leader', 'pick-leader-forecast'].map(
     (balancer) => scoreCase(library, scenario, { balancer, replications: 1 }).score,
@@ -16,7 +19,7 @@ function ratioOf(scenario: object): number {
 }
 
 // Packet loss is left out, since single runs with it differ severalfold by chance.
-test('the first drawn cases have gains, and none is over 10 % slower', () => {
+test('the forecaster beats pick leader in at least five random cases and is never over 10 % slower', () => {
   const names = Array.from({ length: 18 }, (_, i) => `development-${i + 1}`);
   const cases = names.map((name) => drawCase(name, new Streams(name).stream('case')));
   const ratios = cases
@@ -39,7 +42,7 @@ function runWith(scenario: object, balancer: object = {}) {
   return { result, successors };
 }
 
-describe('a leader beside the client that is delayed for 10 s, with m2 40 ms and m3 20 ms away', () => {
+describe("a 10 s delay at a leader in the client's zone, with 40 ms RTT to m2 and 20 ms RTT to m3", () => {
   const scenario = {
     ...REQUESTS,
     name: 'passing-delay',
@@ -57,11 +60,11 @@ describe('a leader beside the client that is delayed for 10 s, with m2 40 ms and
     [{}, ['m3', 'm1']],
     [{ choose: 'next' }, ['m2', 'm1']],
     [{ cooldown: '1h' }, ['m3']],
-  ])('with the options %j hands over to %j', (options, successors) => {
+  ])('with the options %j, the forecaster transfers leadership to %j', (options, successors) => {
     expect(runWith(scenario, options).successors).toEqual(successors);
   });
 
-  test("hands over to the next member in the thesis's loop, unless another choice is set", () => {
+  test('with `move: always`, the forecaster picks the next member unless `choose` is set', () => {
     expect(runWith(scenario, { move: 'always' }).successors[0]).toBe('m2');
     expect(runWith(scenario, { move: 'always', choose: 'lowest-cost' }).successors[0]).toBe('m3');
   });
@@ -71,7 +74,7 @@ describe('with a member and an API server in each of three regions, and no fault
   const [europe, america, australia] = ['eu-west-1', 'us-east-1', 'ap-southeast-2'];
   const of = { m1: europe, m2: america, m3: australia, client1: australia, client2: europe, client3: america };
 
-  test.each(['3.5', '3.7'])('the best leader stays on etcd %s', (version) => {
+  test.each(['3.5', '3.7'])('the forecaster keeps the best leader despite false alarms on etcd %s', (version) => {
     const cluster = { members: 3, version, leader: 'm2', apiservers: 3 };
     const { result, successors } = runWith({
       ...REQUESTS,
@@ -84,7 +87,7 @@ describe('with a member and an API server in each of three regions, and no fault
   });
 });
 
-test('an API server that starts between two scrapes finds the leader at once', () => {
+test('an API server that starts between two scrapes is less than 3 % slower with the forecaster than with pick leader', () => {
   const start = {
     name: 'start',
     cluster: { members: 3, leader: 'm1' },

@@ -31,17 +31,17 @@ function run(options: string, more: Readonly<Record<string, string>> = {}) {
   return { value, texts, times: result.timeline };
 }
 
-describe('the oracle', () => {
+describe('the forecaster with the oracle model', () => {
   const calm = run('model: oracle', { faults: '[]' });
   const delayed = run('model: oracle');
 
-  test('leaves a leader that nothing ails, and sends everything there', () => {
+  test('keeps a healthy leader and sends it almost all requests', () => {
     expect(calm.value('forecast_moves')).toBe(0);
     expect(calm.value('leader_changes')).toBe(0);
     expect(calm.value('request_share_m1')).toBeGreaterThan(0.95);
   });
 
-  test('moves leadership off a delayed one within an interval, once, and calls follow', () => {
+  test('replaces a delayed leader within one scrape interval and redirects requests', () => {
     expect(delayed.value('forecast_moves')).toBe(1);
     expect(delayed.value('leader_changes')).toBe(1);
     const moved = delayed.times.find(({ text }) =>
@@ -53,24 +53,24 @@ describe('the oracle', () => {
     expect(delayed.value('forecast_right')).toBe(1);
   });
 
-  test('writes fare better than with the leader left in its delay', () => {
+  test('more than halves mean put latency compared with keeping the delayed leader', () => {
     const left = run('model: oracle, cooldown: 1h, hysteresis: 1000');
     expect(left.value('forecast_moves')).toBe(0);
     expect(delayed.value('put_latency_mean')).toBeLessThan(left.value('put_latency_mean') / 2);
   });
 
-  test('does nothing about a follower', () => {
+  test('ignores a delayed follower', () => {
     const faults = '[{ at: 10s, action: egress-delay, target: m2, delay: 300ms, for: 30s }]';
     expect(run('model: oracle', { faults }).value('forecast_moves')).toBe(0);
   });
 
-  test('stays where it is while every other member is in trouble as well', () => {
+  test('keeps the leader if all members are delayed', () => {
     const delay = (member: string) => `{ at: 10s, action: egress-delay, target: ${member}, delay: 300ms, for: 30s }`;
     const faults = `[${['m1', 'm2', 'm3'].map(delay).join(', ')}]`;
     expect(run('model: oracle', { faults }).value('forecast_moves')).toBe(0);
   });
 
-  test('with move-on trouble leaves an overloaded leader too', () => {
+  test('replaces an overloaded leader only with `move-on: trouble`', () => {
     const faults = '[{ at: 10s, action: overload, target: m1, clients: 5, for: 10s }]';
     const more = { faults, seconds: '25' };
     expect(run('model: oracle', more).value('forecast_moves')).toBe(0);
@@ -78,7 +78,7 @@ describe('the oracle', () => {
   });
 });
 
-/** A rule that takes every state for delayed: leadership goes round and round. */
+/** Writes a rule that classifies every state as delayed, so that leadership keeps rotating. */
 function alarmist(): string {
   const file = join(emptyFolder(), 'alarmist.json');
   writeFileSync(file, '{"thresholds":{"loadBytes":1,"slowApplies":1,"delayedBytes":1e15}}');
@@ -86,14 +86,14 @@ function alarmist(): string {
 }
 
 describe('thrashing with move: always', () => {
-  test('a classifier that cries wolf moves leadership with every verdict, and it is counted', () => {
+  test('constant false alarms cause repeated leadership transfers, which the metrics count', () => {
     const { value } = run(`model: ${alarmist()}, move: always`, { faults: '[]' });
     expect(value('forecast_moves')).toBeGreaterThanOrEqual(5);
     expect(value('leader_changes')).toBe(value('forecast_moves') - value('forecast_moves_failed'));
     expect(value('forecast_right')).toBe(0);
   });
 
-  test('hysteresis and a cooldown hold it back', () => {
+  test('hysteresis and a cooldown each cut the number of transfers by more than half', () => {
     const model = `model: ${alarmist()}, move: always`;
     const free = run(model, { faults: '[]' }).value('forecast_moves');
     const slow = run(`${model}, hysteresis: 3`, { faults: '[]' }).value('forecast_moves');
@@ -112,46 +112,46 @@ describe('the new leader with move: always', () => {
     '[{ at: 1s, action: slow-disk, target: m2, extra: 200ms, for: 50s }, { at: 20s, action: egress-delay, target: m1, delay: 300ms, for: 30s }]';
   const goesTo = (options: string, of: string) =>
     run(options, { faults: of }).texts.find((text) => text.startsWith('forecast: m1'));
-  // A delay of 300 ms makes this rule's slow applies; writes alone make none, so it goes by client bytes.
+  // A delay of 300 ms causes the slow applies that this rule checks. Writes alone cause none, so the rule then uses client bytes.
   const rule = () => {
     const file = join(emptyFolder(), 'rule.json');
     writeFileSync(file, '{"thresholds":{"loadBytes":1,"slowApplies":1,"delayedBytes":1e15}}');
     return `model: ${file}, hysteresis: 4, move: always`;
   };
 
-  test('is the next by id, or the one with the lowest predicted network latency', () => {
+  test('is the next member by id, or the member with the lowest network latency if `choose: best` is set', () => {
     expect(goesTo(rule(), faults)).toMatch(/goes to m2$/);
     expect(goesTo(`${rule()}, choose: best`, faults)).toMatch(/goes to m3$/);
   });
 
-  test('or disk latency', () => {
+  test('is the member with the lowest disk latency if `choose: best` is set', () => {
     expect(goesTo(`${rule()}, choose: best`, slowDisk)).toMatch(/goes to m3$/);
   });
 });
 
-describe('the datagram', () => {
+describe('the datagram that announces the leader', () => {
   const lost = '{ members: { egress: { delay: 2ms } }, links: [{ from: monitor, to: client1, loss: 100% }] }';
   const late = '{ members: { egress: { delay: 2ms } }, links: [{ from: monitor, to: client1, delay: 20s }] }';
 
-  test('that never comes is replaced by polls', () => {
+  test('if it is lost, the client finds the leader by polling', () => {
     const { value } = run('model: oracle', { network: lost });
     expect(value('request_share_m2')).toBeGreaterThan(0.6);
     expect(value('request_share_m3')).toBeLessThan(0.05);
   });
 
-  test("that never comes leaves the client of the thesis's loop with round robin", () => {
+  test('if it is lost with `move: always`, the client keeps using round robin', () => {
     const { value } = run('model: oracle, move: always', { network: lost });
     expect(value('forecast_moves')).toBe(1);
     for (const member of ['m1', 'm2', 'm3']) expect(value(`request_share_${member}`)).toBeCloseTo(1 / 3, 1);
   });
 
-  test("needs no network if the monitor runs on the API server's machine", () => {
+  test("bypasses the network if the monitor runs on the API server's machine", () => {
     const { value } = run('model: oracle, monitor: apiserver', { network: lost });
     expect(value('forecast_moves')).toBe(1);
     expect(value('request_share_m2')).toBeGreaterThan(0.6);
   });
 
-  test('that comes late keeps the client at the old leader for as long', () => {
+  test('if it is delayed, the client switches to the new leader later', () => {
     const { value } = run('model: oracle', { network: late });
     const inTime = run('model: oracle');
     expect(value('forecast_moves')).toBe(1);
@@ -160,8 +160,8 @@ describe('the datagram', () => {
   });
 });
 
-describe('a scrape', () => {
-  test('that fails moves nothing: of a leader that cannot be reached nothing is known', () => {
+describe('failed scrapes', () => {
+  test('cause no leadership transfer when the monitor cannot reach the leader', () => {
     const cut = '{ links: [{ from: m1, to: monitor, loss: 100% }] }';
     const { value } = run('model: oracle', { network: cut });
     expect(value('forecast_scrapes_failed')).toBeGreaterThan(5);
@@ -169,8 +169,8 @@ describe('a scrape', () => {
   });
 });
 
-describe('a model', () => {
-  test('that ships classifies in the loop', () => {
+describe("the forecaster's model option", () => {
+  test('loads a built-in model that classifies scrapes during a run', () => {
     expect(readFileSync(`${MODELS}recorded-xgboost.json`, 'utf8')).toContain('multi:softprob');
     const { value } = run('model: recorded-xgboost', { faults: '[]' });
     expect(value('forecast_scrapes')).toBeGreaterThan(30);
@@ -180,7 +180,7 @@ describe('a model', () => {
   test.each([
     ['nobody', /no model "nobody"; expected recorded-ann, .*thesis-xgboost or a file\.json/],
     ['nowhere.json', /nowhere\.json: expected a model, found no such file/],
-  ])('%s is refused', (name, message) => {
+  ])('rejects the unknown model %s', (name, message) => {
     expect(() => run(`model: ${name}`)).toThrow(message);
   });
 });

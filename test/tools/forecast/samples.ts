@@ -10,7 +10,7 @@ const TYPICAL: readonly (readonly number[])[] = [
   [33_000, 80e6, 40_000, 1.6, 120],
 ];
 
-/** `windows` windows of each of `episodes` episodes, whose states take turns; `blur` as a share of each rate. */
+/** Generates episodes that cycle through the states, with `windows` windows each. `blur` is the noise, as a fraction of each rate. */
 export function samplesOf(
   draws: Stream,
   { episodes = 16, windows = 10, blur = 0.2 }: { episodes?: number; windows?: number; blur?: number } = {},

@@ -13,7 +13,7 @@ const rowsOf = (text: string, model: string): readonly string[][] =>
     .filter((line) => line.startsWith(`${model} `))
     .map((line) => line.split(/ +/).slice(1));
 
-/** Computes the scores again from each confusion matrix in the text. */
+/** Checks the printed scores by recomputing them from each confusion matrix in the text. */
 function expectTrueScores(text: string): void {
   const matrices = [...text.matchAll(/^(\S+), number of windows.*\n.*\n((?:.*\n){4})/gm)];
   expect(matrices.length).toBeGreaterThan(0);
@@ -31,7 +31,7 @@ function expectTrueScores(text: string): void {
   }
 }
 
-test('the printed scores follow from the predictions, whichever other models are scored', async () => {
+test("a model's printed scores match its confusion matrix, whether it is evaluated alone or with another model", async () => {
   const [alone, second] = [await evaluate('thesis-xgboost'), await evaluate('thesis-threshold-rule', 'thesis-xgboost')];
   expectTrueScores(second);
   expect(rowsOf(alone, 'thesis-xgboost')[1]!.slice(0, 4)).toEqual(['delay', '1.000', '0.637', '0.778']);
@@ -44,6 +44,9 @@ const filesIn = (folder: string, ending: string): readonly string[] =>
     .filter((name) => name.endsWith(ending))
     .map((name) => `${folder}/${name}`);
 
-test.each([...filesIn('models', '.md'), ...filesIn('results/forecast', 'report.txt')])('%s has true scores', (file) => {
-  expectTrueScores(readFileSync(file, 'utf8'));
-});
+test.each([...filesIn('models', '.md'), ...filesIn('results/forecast', 'report.txt')])(
+  'the scores in %s match its confusion matrices',
+  (file) => {
+    expectTrueScores(readFileSync(file, 'utf8'));
+  },
+);

@@ -8,7 +8,7 @@ import { predictWithXgboost, probes } from '../../../src/tools/forecast/training
 import { trainXgboost } from '../../../src/tools/forecast/training/xgboost.js';
 import { samplesOf } from './samples.js';
 
-/* The trainers need their libraries; what they made is tested without them in predictions.test.ts. */
+/* The trainers need their libraries. predictions.test.ts tests the trained models without those libraries. */
 
 const TRAINING = fileURLToPath(new URL('../../../training', import.meta.url));
 
@@ -17,7 +17,7 @@ const samples = samplesOf(streams.stream('samples'), { episodes: 24, blur: 0.5 }
 const { training, unseen } = splitByEpisode(samples, 0.25, streams.stream('split'));
 
 describe("XGBoost's command line (apt-get install xgboost)", { tags: 'xgboost' }, () => {
-  test('trains the same bytes twice; our evaluator says what it says, to 1e-6', () => {
+  test("training is deterministic, and our evaluator matches XGBoost's predictions within 1e-6", () => {
     const text = trainXgboost(training);
     expect(trainXgboost(training)).toBe(text);
     const model = readModel(text, 'trained');
@@ -33,7 +33,9 @@ describe("XGBoost's command line (apt-get install xgboost)", { tags: 'xgboost' }
 });
 
 describe('TensorFlow.js (npm install --prefix training)', { tags: 'tensorflow' }, () => {
-  test('trains the same bytes twice; our forward pass says what it says, to 1e-6', { timeout: 120_000 }, async () => {
+  test('training is deterministic, and our forward pass matches the library within 1e-6', {
+    timeout: 120_000,
+  }, async () => {
     const settings = { epochs: 8, batch: 32, learningRate: 0.003, seed: 1 };
     const { model: text, predict } = await trainNetwork(training, TRAINING, settings);
     expect((await trainNetwork(training, TRAINING, settings)).model).toBe(text);

@@ -5,10 +5,10 @@ import { comparePolicies } from '../../../src/tools/forecast/value.js';
 import { valueReport } from '../../../src/tools/forecast/value-report.js';
 
 const POLICIES = ['pick-leader', 'pick-leader-forecast'];
-/** A start that takes this long was cut off by the end of its run. */
+/** A start-up that takes this long was cut off by the end of its run. */
 const LIMIT_S = 900;
 
-/** The answer for one case with these start-up times. `errors` are the failed requests of each of the forecaster's runs. */
+/** The summary for one case with these start-up times. `errors` is the number of failed requests in each of the forecaster's runs. */
 function answerFor(baseline: readonly number[], forecaster: readonly number[], errors = 0): string {
   const cells = [baseline, forecaster].flatMap((times, policy) =>
     times.map(
@@ -39,14 +39,17 @@ test.each([
   ['no effect', USUAL, USUAL, '| 84 s | 84 s | no effect |'],
   ['no effect', USUAL, [83.25, 84.25, 85.25], '| 84.3 s | 84 s | no effect |'],
   ['faster', USUAL, [41, 42, 43], '| 42 s | 84 s | faster |'],
-])('%s: %j, and %j with forecasts', (result, baseline, forecaster, detail) => {
-  const answer = answerFor(baseline, forecaster);
-  expect(answer).toContain(`| policy | ${result} | more harm | less harm |`);
-  expect(answer).toContain('| forecast | 1 | 0 | 0 |');
-  expect(answer).toContain(detail);
-});
+])(
+  'the value report says "%s" for start-up times of %j without forecasts and %j with them',
+  (result, baseline, forecaster, detail) => {
+    const answer = answerFor(baseline, forecaster);
+    expect(answer).toContain(`| policy | ${result} | more harm | less harm |`);
+    expect(answer).toContain('| forecast | 1 | 0 | 0 |');
+    expect(answer).toContain(detail);
+  },
+);
 
-test('a gain does not hide the requests that fail for it', () => {
+test('the value report mentions additional failed requests even if start-up is faster', () => {
   const answer = answerFor(USUAL, [41, 42, 43], 10);
   expect(answer).toContain('It does more harm in one case.');
   expect(answer).toContain('faster; failed requests 10 versus 0 (worse)');
