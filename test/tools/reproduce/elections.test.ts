@@ -13,14 +13,14 @@ function trials(name: string, conditions: ElectionConditions, set: Record<string
 
 const FRESH = { down: 1, logs: 'equal', start: 'fresh' } as const;
 
-test('the closed form of split votes: the worked examples of the source', () => {
+test('the formula for the split-vote probability matches the published examples', () => {
   expect(splitVoteProbability(5, 4, 0.01)).toBeCloseTo(0.0006, 4);
   expect(splitVoteProbability(5, 4, 0.1)).toBeCloseTo(0.052, 3);
   expect(splitVoteProbability(5, 4, 0.2)).toBeCloseTo(0.181, 3);
 });
 
 describe('election trials', () => {
-  it('a first timeout and a round trip elect, when no two time out together', () => {
+  it('an election without a split vote takes one election timeout plus one round trip', () => {
     const elections = trials('availsim', FRESH, { 'network.base-latency': '1ms' }).run(500);
     for (const { electedMs, heardMs, terms } of elections) {
       expect(terms).toBeGreaterThanOrEqual(1);
@@ -32,13 +32,13 @@ describe('election trials', () => {
     expect(elections.filter(({ terms }) => terms === 1).length).toBeGreaterThan(450);
   });
 
-  it('equal timeouts split every vote for as long as they last', () => {
+  it('nearly equal timeouts make every election take more than one term', () => {
     const narrow = { 'network.base-latency': '100ms', 'cluster.raft.election-timeout-max': '310ms' };
     const elections = trials('availsim', FRESH, narrow).run(20);
     expect(elections.every(({ terms }) => terms > 1)).toBe(true);
   });
 
-  it('with two members down all three others must vote: later, and more splits', () => {
+  it('elections take over 20 % longer with two of five members down', () => {
     const mean = (down: number) => {
       const times = trials('availsim', { ...FRESH, down }).run(400);
       return times.reduce((sum, { electedMs }) => sum + electedMs, 0) / times.length;
@@ -46,14 +46,14 @@ describe('election trials', () => {
     expect(mean(2)).toBeGreaterThan(1.2 * mean(0));
   });
 
-  it('is the same with the same seed, another with another', () => {
+  it('results are identical for the same seed and differ between seeds', () => {
     const run = (seed: string) =>
       trials('raft-paper', { down: 1, logs: 'different', start: 'heartbeat' }, {}, seed).run(20);
     expect(run('a')).toEqual(run('a'));
     expect(run('a')).not.toEqual(run('b'));
   });
 
-  it('the last heartbeat arrives, and patience begins with it', () => {
+  it('the election timeout starts when the last heartbeat arrives', () => {
     const conditions = { down: 1, logs: 'equal', start: 'heartbeat' } as const;
     const slow = { 'network.base-latency': '40ms', 'cluster.disk.fsync': '0ms' };
     const fastest = Math.min(
@@ -61,12 +61,13 @@ describe('election trials', () => {
         .run(1000)
         .map(({ heardMs }) => heardMs),
     );
-    // One way, 150 ms of patience, a vote and back, the new leader's word; the crash up to 75 ms after the heartbeat.
+    // The sum of the heartbeat's one-way delay, the 150 ms timeout, the vote's round trip and the new leader's first message.
+    // The crash happens up to 75 ms after the heartbeat.
     expect(fastest).toBeGreaterThanOrEqual(40 + 150 + 80 + 40 - 75);
     expect(fastest).toBeLessThan(40 + 150 + 80 + 40);
   });
 
-  it('a disk that takes longer holds elections up by the writes in a row', () => {
+  it('a slow disk delays an election by several consecutive fsyncs', () => {
     const conditions = { down: 1, logs: 'equal', start: 'heartbeat' } as const;
     const fastest = (fsync: string) =>
       Math.min(
@@ -74,21 +75,21 @@ describe('election trials', () => {
           .run(300)
           .map(({ heardMs, terms }) => (terms === 1 ? heardMs : Number.POSITIVE_INFINITY)),
       );
-    // One write of the candidate and two of the voters, one after the other, before anybody leads. The timeouts differ a little.
+    // An election needs three consecutive writes: one by the candidate and two by the voters. The timeouts differ a little.
     expect(fastest('10ms') - fastest('0ms')).toBeGreaterThan(20);
   });
 });
 
-describe('raft-paper', () => {
-  it('is skipped without reference data, and where the file is not in it', async () => {
+describe('the raft-paper suite', () => {
+  it('is skipped if the reference data is not configured or its file is missing', async () => {
     expect((await runSuite(raftPaper)).skipped).toMatch(/raft-paper-figure-16\.csv/);
     expect((await runSuite(raftPaper, { reference: 'no-such-folder' })).skipped).toMatch(/no-such-folder/);
   });
 
   it.skipIf(reference === undefined)(
-    'meets every curve of the reference data',
+    'matches every curve in the reference data',
     async () => {
-      // Fewer than those behind the published figures, which `npm run results` compares.
+      // This uses fewer trials than the published results, which `npm run results` compares.
       const { rows, notes } = await runSuite(raftPaperWith(4000), { reference });
       expect(rows.map(({ status }) => status)).toEqual(rows.map(() => 'ok'));
       expect(rows.length).toBe(19);
@@ -98,8 +99,8 @@ describe('raft-paper', () => {
   );
 });
 
-describe('curves', () => {
-  it('are read by range', () => {
+describe('readCurves', () => {
+  it('groups election times by timeout range', () => {
     const curves = readCurves('heading\n150-300,0.5,171.3\n150-300,0.6,180\n50-100,0.5,66\n', 'file.csv');
     expect([...curves]).toEqual([
       ['150-300', [171.3, 180]],
@@ -113,7 +114,7 @@ describe('curves', () => {
     'heading\n150-300,0.5,',
     'heading\n150-300,0.5,-1',
     'heading',
-  ])('that are none are refused: %j', (text) => {
+  ])('rejects the malformed file %j', (text) => {
     expect(() => readCurves(text, 'file.csv')).toThrow(/file\.csv/);
   });
 });

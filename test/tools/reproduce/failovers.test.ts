@@ -12,7 +12,7 @@ function metricsOf(name: string, set: Readonly<Record<string, string>>, replicat
 }
 
 describe('a sequential client when the leader is killed', () => {
-  it('waits for the election, without an error, or for its whole timeout', () => {
+  it('either resumes without errors after the election or waits for its full request timeout', () => {
     let lost = 0;
     let runs = 0;
     for (const at of ['1000ms', '1150ms', '1300ms', '1450ms']) {
@@ -38,10 +38,10 @@ describe('a sequential client when the leader is killed', () => {
 });
 
 describe('elections after the leader was killed', () => {
-  it('are distributed as 330 of real etcd are', () => {
+  it('match the distribution of 330 elections measured on real etcd', () => {
     const set = {
       'network.members.egress.delay': '0ms',
-      // As when they were measured.
+      // The same workload as in the measurement.
       workload: '{kind: open-loop, operations: put, rate: 20/s, arrivals: even, timeout: 5s}',
       'stop.after': '9s',
     };
@@ -63,21 +63,21 @@ describe('elections after the leader was killed', () => {
   });
 });
 
-describe('a leader whose delay steps up', () => {
+describe('the leader after a sudden increase in network delay', () => {
   const stands = (delay: string, replication: number): boolean => {
     const set = Object.fromEntries([0, 1, 2].map((i) => [`faults[${i}].delay`, delay]));
     return metricsOf('stability', set, replication)['after_fault_step_downs']!.value === 0;
   };
 
-  it('stands 300 ms always, and 750 ms seldom', () => {
+  it('never steps down at a one-way delay of 300 ms, but usually does at 750 ms', () => {
     const runs = Array.from({ length: 6 }, (_, replication) => replication);
     expect(runs.every((replication) => stands('300ms', replication))).toBe(true);
     expect(runs.filter((replication) => stands('750ms', replication)).length).toBeLessThan(3);
   });
 });
 
-describe('the suite of members that hang', () => {
-  it('has one known miss, and no other', async () => {
+describe('the suite for paused members', () => {
+  it('matches all measurements except one known miss', async () => {
     const { rows, figures } = await runSuite(paused);
     expect(rows.filter(({ status }) => status !== 'ok')).toMatchObject([{ measured: 0.7, status: 'known' }]);
     expect(rows).toHaveLength(22);

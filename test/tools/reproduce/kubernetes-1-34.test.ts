@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { runSuite } from '../../../src/tools/reproduce/runner.js';
 import { kubernetes134 } from '../../../src/tools/reproduce/suites/kubernetes-1-34.js';
 
-test('a single start of Kubernetes 1.34 takes as long as measured, and sends as many requests', async () => {
+test('a simulated Kubernetes 1.34 start-up matches the measured duration and request counts', async () => {
   const { rows } = await runSuite(kubernetes134, { replications: 1, jobs: 1 });
   expect(rows.filter(({ status }) => status !== 'ok')).toEqual([]);
   expect(rows.length).toBeGreaterThan(50);

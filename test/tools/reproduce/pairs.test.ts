@@ -10,8 +10,8 @@ function cited(name: string): Pair {
 
 const isAbout1 = (ratio: number): boolean => ratio > 0.85 && ratio < 1.15;
 
-describe('a cluster built from its conditions', () => {
-  it('has fsyncs and commits as long as its members measured', () => {
+describe('a simulated cluster built from measured conditions', () => {
+  it('matches the measured fsync and backend commit durations', () => {
     const pair = cited('slowleader-disk-100');
     const scenario = shippedScenario('reproduce/pairs', { ...settingsFor(pair), 'stop.after': '10s' });
     const { registries } = runScenario(scenario, { replication: 0, document: {}, version: 'test' });
@@ -26,7 +26,7 @@ describe('a cluster built from its conditions', () => {
     expect(meanMs('etcd2', 'etcd_disk_backend_commit_duration_seconds') / 43.3).toSatisfy(isAbout1);
   });
 
-  it('has a far member only where one was far', () => {
+  it('adds delay only on the links of the remote member', () => {
     const { config } = shippedScenario('reproduce/pairs', settingsFor(cited('farmember-disk-200'))).network;
     const delayMs = (from: string, to: string) => (config.links[`${from}->${to}`]?.delayUs ?? 0) / 1000;
     expect(delayMs('etcd1', 'etcd2')).toBeLessThan(0.1);
@@ -35,6 +35,6 @@ describe('a cluster built from its conditions', () => {
   });
 });
 
-test('the suite runs without the reference data', () => {
+test('the pairs suite provides over 50 measurements without the reference data', () => {
   expect(pairs.cited!().figures.length).toBeGreaterThan(50);
 });

@@ -17,7 +17,7 @@ function rowsOf(...trials: readonly Omit<Prediction, 'name'>[]) {
   return Object.fromEntries(rows.map(([question, ...cells]) => [question, cells]));
 }
 
-it('counts trials, not metrics, and none in which both sides are 0', () => {
+it('the accuracy table counts each trial once and skips trials in which both sides are 0', () => {
   const rows = rowsOf(
     { score: [scored('no_writes', [1, 1.1], 'agrees'), scored('time_to_leader', [1, 1.1], 'agrees')] },
     { score: [scored('no_writes', [1, 1], 'agrees'), scored('time_to_leader', [1, 2], 'disagrees')], etcd: '3.5.30' },
@@ -28,13 +28,13 @@ it('counts trials, not metrics, and none in which both sides are 0', () => {
   expect(rows['failed requests'][0]).toBe('0');
 });
 
-it('counts a trial with packet loss for that question alone', () => {
+it('the accuracy table counts a trial with packet loss only in the packet loss row', () => {
   const score = [scored('put_latency_median', [100, 50], 'disagrees')];
   const rows = rowsOf({ score, scenario: { network: { members: { egress: { loss: '5%' } } } } });
   expect([rows['packet loss'].slice(0, 3), rows['median latency'][0]]).toEqual([['1', '0', '1'], '0']);
 });
 
-it('has stored each prediction before its trial, under a name of its own', () => {
+it('stored predictions have unique names and predate their trials', () => {
   const all = scoredPredictions() as readonly (Prediction & { predicted: { at?: string }; measuredAt?: string })[];
   expect(new Set(all.map(({ name }) => name)).size).toBe(all.length);
   const dated = all.filter(({ measuredAt }) => measuredAt !== undefined);
@@ -42,7 +42,7 @@ it('has stored each prediction before its trial, under a name of its own', () =>
   expect(dated.filter(({ predicted, measuredAt }) => !(predicted.at! < measuredAt!))).toEqual([]);
 });
 
-it('has found that verify catches a wrong election timeout in 9 of 10 trials, and rejects the right one in 1 at most', () => {
+it('stored results show that verify rejects wrong election timeouts in at least 9 of 10 trials, and the right timeout in at most 1', () => {
   const rows = JSON.parse(readFileSync(`${RAW_MEASUREMENTS}verify/wrong-simulations.json`, 'utf8'));
   const ratio = (name: string): number => {
     const { verify, trials } = rows.find(({ simulation }: never) => simulation === name).standIns;
@@ -52,7 +52,7 @@ it('has found that verify catches a wrong election timeout in 9 of 10 trials, an
   expect(ratio('right')).toBeLessThanOrEqual(0.1);
 });
 
-it('counts a trial for leases and watches only if one side lost a lease or had late events', () => {
+it('the accuracy table counts a trial under leases and watches only if a lease was lost or events were late', () => {
   const lag = scored('watch_lag_w', [0.01, 0.01], 'agrees');
   const rows = rowsOf({ score: [lag] }, { score: [lag, scored('leases_lost_s', [3, 9], 'disagrees')] });
   expect(rows['leases and watches'].slice(0, 3)).toEqual(['1', '0', '1']);

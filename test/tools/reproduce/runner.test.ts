@@ -8,7 +8,7 @@ import { throughput } from '../../../src/tools/reproduce/suites/throughput.js';
 
 const BALANCER = 'client.balancer';
 
-/** The run's own number, times ten with pick leader. */
+/** Each run reports its own number, multiplied by ten with pick leader. */
 const RUNS: Runs = {
   scenario: 'hello',
   axes: { [BALANCER]: ['round-robin', 'pick-leader'] },
@@ -23,7 +23,7 @@ const figure = (simulated: Measurement['simulated'], cell = {}): Measurement => 
   return { name: 'number', cell, unit: 's', measured: 20, simulated, tolerance: 0.1 };
 };
 
-it('compares each measurement with the runs of its cell, and passes on the rows above', async () => {
+it('runSuite computes each row from the runs of its cell or from the preceding rows', async () => {
   const suite = {
     name: 'test',
     summary: '',
@@ -41,20 +41,20 @@ it('compares each measurement with the runs of its cell, and passes on the rows 
   expect(rows.map(({ status }) => status)).toEqual(['ok', 'miss', 'miss', 'miss']);
 });
 
-it('runs as often as it is asked to, and has no interval after one run', async () => {
+it('runSuite runs the requested replications and reports no confidence interval for a single run', async () => {
   const { replications: _, ...trials } = RUNS;
   const once: Runs = { ...trials, set: {} };
   const figures = [RUNS, once].map((runs) => figure(average(runs, 'number'), { [BALANCER]: 'round-robin' }));
   const suite = { name: 'test', summary: '', runs: [RUNS, once], figures, notes: [] };
   const [five, all] = (await runSuite(suite, { replications: 5 })).rows;
   expect(five).toMatchObject({ simulated: 3, ciLow: expect.closeTo(1.037, 3) });
-  // All trials of the other runs are in the first one.
+  // `once` has no replications: its first run contains all of its trials.
   expect(all).toMatchObject({ simulated: 1, ciLow: Number.NaN, ciHigh: Number.NaN });
   const [one] = (await runSuite(suite, { replications: 1 })).rows;
   expect(one).toMatchObject({ simulated: 1, ciLow: Number.NaN, ciHigh: Number.NaN });
 });
 
-it('names a metric that no run has', async () => {
+it('runSuite throws an error that names a missing metric', async () => {
   const suite = { name: 'test', summary: '', runs: [RUNS], figures: [figure(average(RUNS, 'numbr'))], notes: [] };
   await expect(runSuite(suite)).rejects.toThrow('no numbr in hello');
 });
@@ -64,12 +64,15 @@ function statusOf(simulated: number, tolerance: Tolerance, absolute = false): st
   return judge('s', one, simulated).status;
 }
 
-test.each([false, true])('a range accepts what lies in it, its ends included (absolute errors: %s)', (absolute) => {
-  const statuses = [7.9, 8, 10, 15, 15.1].map((value) => statusOf(value, { from: 8, to: 15 }, absolute));
-  expect(statuses).toEqual(['miss', 'ok', 'ok', 'ok', 'miss']);
-});
+test.each([false, true])(
+  'a range tolerance accepts values within its inclusive bounds (absolute errors: %s)',
+  (absolute) => {
+    const statuses = [7.9, 8, 10, 15, 15.1].map((value) => statusOf(value, { from: 8, to: 15 }, absolute));
+    expect(statuses).toEqual(['miss', 'ok', 'ok', 'ok', 'miss']);
+  },
+);
 
-test('a factor accepts as many times more as less', () => {
+test('a factor tolerance applies both above and below the measured value', () => {
   const statuses = [7.9, 8.1, 12.4, 12.6].map((value) => statusOf(value, { factor: 1.25 }));
   expect(statuses).toEqual(['miss', 'ok', 'ok', 'miss']);
 });
@@ -82,26 +85,31 @@ test.each([
   [{ measured: 7.3, absolute: true }, 0, 'miss'],
   [{ measured: 85.7 }, 166, 'miss'],
   [{ measured: 0, absolute: true }, 1, 'ok'],
-])('no tolerance accepts a row that misses over half of an effect: %j, simulated %s', (of, simulated, status) => {
-  expect(judge('s', { name: 'n', unit: '', simulated: () => 0, tolerance: 100, ...of }, simulated).status).toBe(status);
-});
+])(
+  'even with a wide tolerance, a row passes only if its error is at most half of any measured effect: %j, simulated %s',
+  (of, simulated, status) => {
+    expect(judge('s', { name: 'n', unit: '', simulated: () => 0, tolerance: 100, ...of }, simulated).status).toBe(
+      status,
+    );
+  },
+);
 
-test('a known miss fails when it gets worse, and is ok when it is mended', () => {
+test('a known miss fails when it gets worse and passes when it is fixed', () => {
   const row = throughput.figures.find(({ noEffect }) => noEffect === 1)!;
   const statuses = [1.06, 1.26, 1.28, 1.6, 3].map((simulated) => judge('throughput', row, simulated).status);
   expect(statuses).toEqual(['miss', 'known', 'known', 'ok', 'miss']);
   expect(judge('throughput', row, 1.26)).toMatchObject({ expected: 1.28, role: 'calibration' });
 });
 
-test('a share has Wilson’s interval', () => {
-  // A printed table has 0.490 to 0.943 for 8 of 10.
+test('shareInterval returns the Wilson score interval', () => {
+  // A published table gives 0.490 to 0.943 for 8 of 10.
   const { mean, ciLow, ciHigh } = shareInterval(8, 10);
   expect([mean, ciLow, ciHigh].map((value) => value.toFixed(3))).toEqual(['0.800', '0.490', '0.943']);
   expect(shareInterval(2, 2)).toMatchObject({ mean: 1, ciHigh: 1 });
   expect(shareInterval(0, 1)).toMatchObject({ mean: 0, ciLow: 0 });
 });
 
-test('a median has the interval of its order statistics', () => {
+test('medianInterval derives the confidence interval from order statistics', () => {
   const values = Array.from({ length: 100 }, (_, i) => i + 1);
   // Binomial tables: the 40th and the 61st of 100.
   expect(medianInterval(values)).toEqual({ mean: 50.5, ciLow: 40, ciHigh: 61, n: 100 });

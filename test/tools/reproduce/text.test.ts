@@ -8,7 +8,7 @@ import { knownMisses } from '../../../src/tools/reproduce/known-misses.js';
 import type { Measurement } from '../../../src/tools/reproduce/suite.js';
 import { reproduceText } from '../../../src/tools/reproduce/text.js';
 
-/** What the table shows as error and as accepted error. */
+/** The error and the tolerance that the table shows. */
 function errorsShown(simulated: number, figure: Pick<Measurement, 'tolerance' | 'absolute'>): string[] {
   const row = judge(
     's',
@@ -22,13 +22,13 @@ function errorsShown(simulated: number, figure: Pick<Measurement, 'tolerance' | 
   return line!.split(/ {2,}/).slice(-3, -1);
 }
 
-it('shows relative errors in percent, and differences as they are, even where there is none', () => {
+it('the results table shows relative errors as percentages and absolute errors as plain numbers', () => {
   expect(errorsShown(21, { tolerance: 0.1 })).toEqual(['+5.0 %', '10 %']);
   expect(errorsShown(21, { tolerance: 2, absolute: true })).toEqual(['1', '2']);
   expect(errorsShown(20, { tolerance: 2, absolute: true })).toEqual(['0', '2']);
 });
 
-describe('the results that ship', () => {
+describe('the stored results of reproduce', () => {
   const { rows, knownMisses: listed } = accuracyIn(
     fileURLToPath(new URL('../../../results/reproduce', import.meta.url)),
   );
@@ -44,7 +44,7 @@ describe('the results that ship', () => {
   }));
   const widest = (text: string): number => Math.max(...text.split('\n').map((line) => line.length));
 
-  it('have no miss but the known ones, and each of those is still one, at its expected value', () => {
+  it('contain exactly the known misses, each at its expected value', () => {
     expect(rows.filter(({ status }) => status === 'miss')).toEqual([]);
     expect(listed.map((each) => each.rows.length)).toEqual(
       knownMisses().map((each) => Object.keys(each.expected).length),
@@ -55,7 +55,7 @@ describe('the results that ship', () => {
     expect(rows.filter((row) => row.status === 'known' && row.expected === undefined)).toEqual([]);
   });
 
-  it('call only held-out measurements validation', () => {
+  it('label only held-out measurements as validation', () => {
     const validation = rows.filter(({ role }) => role === 'validation');
     const cells = validation.map(
       ({ suite, cell }) => `${suite} ${cell['network.members.egress.delay'] ?? Object.keys(cell)[0]}`,
@@ -69,7 +69,7 @@ describe('the results that ship', () => {
     ]);
   });
 
-  it('are printed within 100 columns, by default only where they are off, and validation first', () => {
+  it('are printed within 100 columns, with validation first and passing rows hidden by default', () => {
     const [brief, all] = [false, true].map((all) => reproduceText(outcomes, colors(false), { all }));
     expect([widest(brief!), widest(all!)].filter((columns) => columns > 100)).toEqual([]);
     const statuses = (text: string): readonly string[] => text.match(/(?<= {2})(ok|known|miss)$/gm) ?? [];
@@ -78,12 +78,12 @@ describe('the results that ship', () => {
     expect(brief).toMatch(/^suite +role .* ok +both 0 +off\nkubernetes-1-34 +validation /m);
   });
 
-  it('answer the main question on one screen', () => {
+  it('summarise the Kubernetes start-up comparison on one screen', () => {
     const text = reproduceText(
       outcomes.filter(({ startUp }) => startUp !== undefined),
       colors(false),
     );
-    // npm's own lines, the report's path and the next steps come on top.
+    // The screen also has to fit npm's own output, the report's path and the next steps.
     expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(29);
     expect(widest(text)).toBeLessThanOrEqual(100);
     expect(text.match(/^Kubernetes 1\.\d+(?= \()/gm)).toEqual(['Kubernetes 1.19', 'Kubernetes 1.34']);
