@@ -11,18 +11,18 @@ describe('connected directed graphs', () => {
     [2, 2],
     [3, 13],
     [4, 199],
-  ])('of %i members are %i', (members, count) => {
+  ])('with %i members, there are %i distinct graphs', (members, count) => {
     expect(connectedDigraphs(members)).toHaveLength(count);
   });
 
-  it('include each shape once, from sparse to complete', () => {
+  it('the graphs of three members are unique and include both sparse and complete graphs', () => {
     const edges = connectedDigraphs(3).map(describeEdges);
     expect(new Set(edges).size).toBe(13);
     expect(edges).toContain('1-2 1-3 2-3');
     expect(edges).toContain('1>2 1>3');
   });
 
-  it('know which members could lead: those that exchange messages with a majority', () => {
+  it('a member can lead only if it exchanges messages with a majority', () => {
     expect(
       ableToLead(
         undirected('star', 5, [
@@ -37,17 +37,17 @@ describe('connected directed graphs', () => {
 });
 
 describe('the atlas', () => {
-  it('finds that a complete cluster keeps its leader', () => {
+  it('reports a stable leader for a fully connected cluster', () => {
     const whole = connectedDigraphs(3).at(-1)!;
     expect(rowOf(whole, ETCD, RUNS)).toMatchObject({ stableRuns: 3, settledMaxSec: 0, availability: 1 });
   });
 
-  it('finds that a member that is not heard never leads', () => {
+  it('reports no stable leader if all links are one-way', () => {
     const [oneWay] = connectedDigraphs(3);
     expect(rowOf(oneWay!, ETCD, RUNS)).toMatchObject({ ableToLead: [], stableRuns: 0, availability: 0 });
   });
 
-  it('finds that the partial partition of five members needs PreVote or CheckQuorum to get a stable leader', () => {
+  it('reports that five partially partitioned members need PreVote or CheckQuorum for a stable leader', () => {
     const settles = (preVote: boolean, checkQuorum: boolean) =>
       rowOf(PARTIAL_PARTITION, { preVote, checkQuorum }, RUNS);
     const never = settles(false, false);
