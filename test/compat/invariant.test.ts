@@ -7,7 +7,7 @@ import { emptyFolder, typed } from '../cli/invoke.js';
 
 const expectation = (source: string, declared = {}) => expectationOf(declared as Invariant, source);
 
-describe('which names an invariant expects', () => {
+describe('detecting the event names that an invariant uses', () => {
   test.for([
     "if (event.kind === 'restart') restarts++;",
     'if ("log-append" !== e?.kind) return;',
@@ -18,7 +18,7 @@ describe('which names an invariant expects', () => {
     'const handlers = { crash(event) {} }; handlers[event.kind]?.(event);',
     "if (e.kind === 'commit-advanced') return 'committed'; // e.kind === 'started'",
     "const quote = /['\"]/; if (e.kind === 'crash') return 'http://example';",
-  ])('the original ones: %s', (source) => {
+  ])('detects the original names in %s', (source) => {
     expect(expectation(source)).toMatchObject({ names: 'original', warning: undefined });
   });
 
@@ -30,12 +30,12 @@ describe('which names an invariant expects', () => {
     "const help = `\n case 'log-append':\n`;",
     "const pattern = /kind === 'crash'/;",
     "if (e.kind === 'crashed') return 'crash';",
-  ])('the current ones: %s', (addition) => {
+  ])('detects the current names even if the source contains %s', (addition) => {
     expect(expectation(`if (e.kind === 'applied') count++;\n${addition}`)).toEqual(expectation(''));
     expect(expectation('')).toMatchObject({ names: 'current', alsoAs: [], warning: undefined });
   });
 
-  test('a name that may be meant either way gets a warning, until the invariant declares its names', () => {
+  test('warns about an ambiguous name unless the invariant declares eventNames', () => {
     const source = "const WANTED = 'restart'; if (e.kind === WANTED) count++;";
     expect(expectation(source)).toMatchObject({
       names: 'current',
@@ -46,12 +46,12 @@ describe('which names an invariant expects', () => {
     expect(expectation(source, { eventNames: 'original' })).toMatchObject({ names: 'original', warning: undefined });
   });
 
-  test('names of both releases get a warning', () => {
+  test('warns if original and current names are mixed', () => {
     expect(expectation("e.kind === 'crash' || e.kind === 'started'").warning).toContain('never gets it');
   });
 });
 
-describe('a run with an invariant that is violated', { tags: 'long' }, () => {
+describe('a run that violates a plug-in invariant', { tags: 'long' }, () => {
   const NO_WRITES = "if (e.kind === 'applied' && e.entry.dataBytes > 0) return 'a write';";
 
   function run(body: string, addition = '') {
@@ -62,17 +62,17 @@ describe('a run with an invariant that is violated', { tags: 'long' }, () => {
   }
 
   test.for(['', '// TODO: compare a digest too', "const fault = 'crash';", 'const digest = 0;'])(
-    'fails whatever else the file has: %s',
+    'exits with 1 regardless of unrelated code in the file: %s',
     async (addition) => {
       expect((await run(NO_WRITES, addition)).exitCode).toBe(1);
     },
   );
 
-  test('fails if an old invariant reads nothing old but the digest', async () => {
+  test('exits with 1 if the invariant uses the old field `digest`', async () => {
     expect((await run("if (e.kind === 'applied' && e.entry.digest > 0) return 'a digest';")).exitCode).toBe(1);
   });
 
-  test('fails and warns if an old invariant has the name in a variable', async () => {
+  test('exits with 1 and warns if the invariant keeps an old event name in a variable', async () => {
     const { exitCode, stderr } = await run("if (e.kind === WANTED) return 'seen';", "const WANTED = 'log-append';");
     expect(exitCode).toBe(1);
     expect(stderr).toMatch(/^warning: .*mine\.mjs: cannot tell .*"log-append"/m);

@@ -3,7 +3,7 @@ import { parseScenario, runScenario, type Workload } from '../../src/index.js';
 
 type Start = (env: Parameters<Workload['start']>[0], options?: { readonly size?: number }) => void;
 
-/** Functions of two parameters, of one and of none, as `Function.length` counts them. */
+/** Functions whose `Function.length` is 2, 1 and 0. */
 const STARTS: [string, Start][] = [
   ['two parameters', (env, options) => env.report('size', 'count', options?.size ?? 1)],
   ['a default for its options', (env, { size = 1 } = {}) => env.report('size', 'count', size)],
@@ -16,7 +16,7 @@ function reportedSize(start: Start, workload: string): unknown {
   return runScenario(parseScenario(text, { plugIns: [own] })).result.metrics['size']?.value;
 }
 
-test.each(STARTS)('a workload that declares no options gets those of the scenario if start has %s', (_, start) => {
+test.each(STARTS)('a workload receives undeclared options from the scenario if start() has %s', (_, start) => {
   expect(reportedSize(start, '{ kind: plug-in, name: own, options: { size: 20 } }')).toBe(20);
   expect(reportedSize(start, '{ kind: own, options: { size: 20 } }')).toBe(20);
   expect(reportedSize(start, '{ kind: own }')).toBe(1);
