@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { colors, renderTable } from '../../src/report/table.js';
 import { wrapLongLines } from '../../src/words/lines.js';
 
-test('a long line goes on, indented, and a short one stays as it is', () => {
+test('long lines are wrapped with a hanging indent, and short lines are unchanged', () => {
   expect(wrapLongLines('a  b\n  one two three four', 13)).toBe('a  b\n  one two\n    three\n    four');
 });
 
@@ -20,11 +20,11 @@ test('a sentence is not wrapped inside the quoted value of a flag', () => {
   expect(wrapLongLines('hint: add --expect "errors = 0" to it', 29)).toBe('hint: add\n  --expect "errors = 0" to it');
 });
 
-test('a path that fits no line stays beside its label', () => {
+test('a path that is too long for any line stays next to its label', () => {
   expect(wrapLongLines('report: /a/very/long/path.html', 10)).toBe('report: /a/very/long/path.html');
 });
 
-test('a table that is too wide wraps its texts, and then repeats its first column above further numbers', () => {
+test('a table that is too wide is split into blocks that each repeat the first column', () => {
   const numbers = Array.from({ length: 12 }, (_, i) => `${i}.123 ± 0.01`);
   const head = ['what', ...numbers.map((_, i) => `column ${i}`)];
   const rows = [['a name that is longer than sixteen letters', ...numbers]];

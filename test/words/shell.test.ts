@@ -7,7 +7,7 @@ test.each([
   ['loss=0%,5%', '"loss=0%,5%"'],
   ['errors != 0', '"errors != 0"'],
   ["out\\Bob's.json", `"out\\Bob's.json"`],
-])('%s is written as %s for every shell', (text, word) => {
+])('the argument %s is written as %s for both POSIX shells and PowerShell', (text, word) => {
   expect([quotedFor('posix', text), quotedFor('powershell', text)]).toEqual([word, word]);
 });
 
@@ -16,10 +16,10 @@ test.each([
   ['a!b', `'a!b'`, `'a!b'`],
   ['a %PATH%', `'a %PATH%'`, `'a %PATH%'`],
   ['out\\', `'out\\'`, `'out\\'`],
-])('%s gets single quotes, because some shell would change it in double quotes', (text, ...words) => {
+])('the argument %s is single-quoted, because double quotes are unsafe in some shells', (text, ...words) => {
   expect([quotedFor('posix', text), quotedFor('powershell', text)]).toEqual(words);
 });
 
-test('a word of a POSIX script has single quotes or none', () => {
+test('posixWord() adds single quotes only where they are needed', () => {
   expect(['a,b', 'a b'].map(posixWord)).toEqual(['a,b', "'a b'"]);
 });
