@@ -1,7 +1,7 @@
 // @module-tag long
 
 /*
- * Two properties that need no knowledge of the right result. For 2,000 scenarios of each:
+ * These two properties can be checked without knowing the correct result. To test each on 2,000 scenarios:
  *
  *   npm run properties -- 200 test/properties/any-scenario.test.ts
  */
@@ -15,7 +15,7 @@ import { wholeSchemaScenarios } from './whole-schema.js';
 
 const oneOf = fc.constantFrom;
 
-property('no valid scenario ends in an internal error, whatever its settings and faults', {
+property('no valid combination of settings and faults causes an internal error', {
   of: wholeSchemaScenarios(),
   cases: 10,
   sometimes: ['it ran', 'the membership changed'],
@@ -33,7 +33,7 @@ const BURSTS = oneOf(
   { 'value-size': '10kB', clients: 200, count: 400 },
   { 'value-size': '100kB', clients: 80, count: 80 },
   { 'value-size': '500kB', clients: 32, count: 32 },
-  // Larger than one message of Raft; just below --max-request-bytes.
+  // The first size exceeds one Raft message. The second is just below --max-request-bytes.
   { 'value-size': '1100kB', clients: 8, count: 8 },
   { 'value-size': '1572000B', clients: 6, count: 6 },
 );
@@ -72,7 +72,7 @@ const calmScenarios = oneOf(3, 3, 1, 2, 5)
   })
   .filter(isValid);
 
-property('without faults, loss and overload, no request fails, at any size and through any member', {
+property('requests of any size succeed through any member if there are no faults, packet loss or overload', {
   of: calmScenarios,
   cases: 10,
   sometimes: ['a follower forwarded over 4 MiB at once'],

@@ -30,7 +30,7 @@ interface Row {
   readonly best: string | null;
 }
 
-/** The harms and thresholds of docs/reference/conclusions.md, the worst first. */
+/** The harm classes and thresholds from docs/reference/conclusions.md, most severe first. */
 const HARMS = [
   { metric: /^acknowledged_writes_lost$/, least: 0, share: 0 },
   { metric: /^(no_writes|recovery|without_\w+)$/, least: 0.5, share: 0.2 },
@@ -38,7 +38,7 @@ const HARMS = [
   { metric: /^(failed_requests|api_calls_failed|errors)$/, least: 1, share: 0.2 },
 ];
 
-/** Which of two designs are significantly and materially worse in the worst harm in which any is. */
+/** Returns the designs that are significantly and materially worse, in the most severe harm class where the two differ. */
 function losersOf(all: readonly Row[], [baseline, other]: readonly [string, string]): ReadonlySet<string> {
   const hasTotal = all.some(({ metric }) => metric === 'failed_requests');
   const rows = all.filter(({ metric }) => !hasTotal || !/^(errors|api_calls_failed)$/.test(metric));
@@ -46,7 +46,7 @@ function losersOf(all: readonly Row[], [baseline, other]: readonly [string, stri
     const losers = rows.flatMap((row) => {
       const gap = Math.abs(row.mean - row.baselineMean);
       if (!metric.test(row.metric) || gap < Math.max(least, share * Math.max(row.mean, row.baselineMean))) return [];
-      // A lower bound has no interval.
+      // A lower bound has no confidence interval.
       if (row.isLowerBound || row.isBaselineLowerBound)
         return row.decisive ? (row.isLowerBound ? other : baseline) : [];
       if (row.ciLow > 0) return other;
@@ -57,7 +57,7 @@ function losersOf(all: readonly Row[], [baseline, other]: readonly [string, stri
   return new Set();
 }
 
-/** The scenario with a value at a path. */
+/** Returns a copy of the scenario with `path` set to `value`. */
 function withValue<Data extends object>(data: Data, path: string, value: string): Data {
   const [key, ...rest] = path.split('.') as [keyof Data & string];
   return { ...data, [key]: rest.length === 0 ? value : withValue((data[key] ?? {}) as object, rest.join('.'), value) };
@@ -74,7 +74,7 @@ async function compared(bench: Bench, both: readonly WrittenScenario[], replicat
   return exitCode === 2 ? [] : (JSON.parse(stdout) as readonly Row[]);
 }
 
-property('a design that is worse in a higher harm never wins, and swapping two designs mirrors the conclusion', {
+property('`compare` ranks two designs by the most severe harm class in which they differ, in either order', {
   of: designs,
   cases: 6,
   sometimes: ['a harm above latency decided'],
@@ -91,7 +91,7 @@ property('a design that is worse in a higher harm never wins, and swapping two d
   },
 });
 
-property('run confirms the values that compare gives', {
+property('`compare` reports the same metric values as `run`', {
   of: designs,
   cases: 4,
   sometimes: ['there was a headline'],
@@ -99,7 +99,7 @@ property('run confirms the values that compare gives', {
     const rows = await compared(bench, [a, b], 1);
     if (rows.length === 0) return;
     const [ofA, ofB] = [(await bench.run(a)).metrics, (await bench.run(b)).metrics];
-    // No run has the totals of the harms.
+    // A single run does not report the totals per harm class.
     for (const row of rows.filter(({ metric }) => !/^(failed_requests|late_events|\w+_leases)$/.test(metric))) {
       const [base, own] = [ofA[row.metric], ofB[row.metric]];
       expect([row.baselineMean, row.mean], row.metric).toEqual([base?.value ?? 0, own?.value ?? 0]);
@@ -117,7 +117,7 @@ interface Found {
   readonly fails: number | null;
 }
 
-property('run confirms the values that limit says pass or fail, and both ends of its headroom', {
+property('`run` confirms the passing value, failing value and headroom that `limit` reports', {
   of: fc.record({
     scenario: quick,
     range,
@@ -128,7 +128,7 @@ property('run confirms the values that limit says pass or fail, and both ends of
       'no_writes < 2s',
       'wait_p99 < 100ms',
     ),
-    /** Often outside the range. */
+    /** If true, the scenario's own value is the low one, which is often outside the searched range. */
     isOwnLow: fc.boolean(),
   }),
   cases: 8,

@@ -1,5 +1,5 @@
 // @module-tag long
-/* Adding to a scenario takes nothing away from the rest of it, unless there is a warning. */
+/* Adding a stream or a setting to a scenario must leave the rest of the scenario intact, or produce a warning. */
 import fc from 'fast-check';
 import { expect } from 'vitest';
 import { parseScenario, runScenario } from '../../src/index.js';
@@ -32,54 +32,54 @@ const addedStream = fc.oneof(
   }),
 );
 
-property(
-  "adding a stream neither shortens a finite stream nor changes another's value size, unless there is a warning",
-  {
-    of: fc.record({ writer: finiteWriter, added: addedStream }),
-    cases: 30,
-    sometimes: ['a size was inherited', 'a lease was lost', 'the run ended early'],
-    async holds({ writer: { operation, end, size }, added }, _bench, saw) {
-      const writes = {
-        operation,
-        prefix: '/app/',
-        keys: 10,
-        rate: '10/s',
-        arrivals: 'even',
-        to: 'm1',
-        ...end,
-        ...size,
-      };
-      const [alone, both] = [{ writes }, { writes, added }].map((streams) => {
-        const scenario = parsed({
-          cluster: { leader: 'm1' },
-          workload: { kind: 'mixed', streams },
-          faults: [{ at: '200ms', action: 'pause', target: 'm3' }],
-          stop: { after: '8s' },
-        });
-        const { history, result, startUs, endUs } = runScenario(scenario, { history: true });
-        saw('a lease was lost', (result.metrics['leases_lost_added']?.value ?? 0) > 0);
-        saw('the run ended early', 'added' in streams && endUs - startUs < 7e6);
-        const sizes = history.flatMap(({ client, request }) => {
-          const [put] = request.kind === 'txn' ? request.success : [request];
-          return client.includes('mixed/writes/') && put?.kind === 'put' ? put.value.sizeBytes : [];
-        });
-        return { sizes, count: result.metrics['latency_writes_count']?.value, warnings: scenario.warnings };
+property("adding a stream never shortens another stream, and warns if it changes that stream's value size", {
+  of: fc.record({ writer: finiteWriter, added: addedStream }),
+  cases: 30,
+  sometimes: ['a size was inherited', 'a lease was lost', 'the run ended early'],
+  async holds({ writer: { operation, end, size }, added }, _bench, saw) {
+    const writes = {
+      operation,
+      prefix: '/app/',
+      keys: 10,
+      rate: '10/s',
+      arrivals: 'even',
+      to: 'm1',
+      ...end,
+      ...size,
+    };
+    const [alone, both] = [{ writes }, { writes, added }].map((streams) => {
+      const scenario = parsed({
+        cluster: { leader: 'm1' },
+        workload: { kind: 'mixed', streams },
+        faults: [{ at: '200ms', action: 'pause', target: 'm3' }],
+        stop: { after: '8s' },
       });
-      expect(both!.count).toBe(alone!.count);
-      const isWarned = both!.warnings.some((warning) => warning.includes('workload.streams.writes'));
-      saw('a size was inherited', isWarned);
-      expect(String([...new Set(both!.sizes)]) !== String([...new Set(alone!.sizes)])).toBe(isWarned);
-    },
+      const { history, result, startUs, endUs } = runScenario(scenario, { history: true });
+      saw('a lease was lost', (result.metrics['leases_lost_added']?.value ?? 0) > 0);
+      saw('the run ended early', 'added' in streams && endUs - startUs < 7e6);
+      const sizes = history.flatMap(({ client, request }) => {
+        const [put] = request.kind === 'txn' ? request.success : [request];
+        return client.includes('mixed/writes/') && put?.kind === 'put' ? put.value.sizeBytes : [];
+      });
+      return { sizes, count: result.metrics['latency_writes_count']?.value, warnings: scenario.warnings };
+    });
+    expect(both!.count).toBe(alone!.count);
+    const isWarned = both!.warnings.some((warning) => warning.includes('workload.streams.writes'));
+    saw('a size was inherited', isWarned);
+    expect(String([...new Set(both!.sizes)]) !== String([...new Set(alone!.sizes)])).toBe(isWarned);
   },
-);
+});
 
 const EGRESS = { delay: '30ms', loss: '1%', duplicate: '1%', rate: '1Gbit', limit: 500, profile: 'wifi' };
 const DISK = { fsync: '2ms', 'sync-cpu': '50us', 'write-rate': '100MB/s' };
 
-/** Some of these settings. */
+/** Draws a subset of the settings. */
 const someOf = (settings: object) => fc.subarray(Object.entries(settings)).map(Object.fromEntries);
 
-/** Where one host's setting and its group's are written, with values of the group. The host gets one key with the group's own value. */
+/**
+ * Each function builds a scenario from a group's settings and one host's override. The test overrides one key with the
+ * value that the group already has.
+ */
 const SETTINGS = {
   'member egress': (group: object, own?: object) => ({
     network: { members: { egress: group, 'line-rate': '10Gbit' }, hosts: { m2: { egress: own } } },
@@ -102,7 +102,7 @@ const groups = fc.oneof(
   fc.tuple(oneOf('cpu' as const), someOf({ cores: 2, speed: 0.5, costs: { wake: '1us' } })),
 );
 
-property('setting one key for one host changes no other resolved setting, unless there is a warning', {
+property('overriding one key for one host either leaves all other settings unchanged or produces a warning', {
   of: groups.filter(([, group]) => Object.keys(group).length > 0),
   cases: 60,
   sometimes: ['a value was dropped', 'nothing changed'],

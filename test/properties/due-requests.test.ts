@@ -1,5 +1,8 @@
 // @module-tag long
-/* No request of a workload with a rate vanishes from the metrics. Arrivals are evenly spaced, so arithmetic gives their number. */
+/*
+ * The metrics must account for every request of a fixed-rate workload. Arrivals are evenly spaced, so the number of
+ * requests can be calculated.
+ */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { inspectedRun } from './inspected-run.js';
@@ -42,7 +45,7 @@ const drawn = fc
   })
   .filter(({ scenario }) => isValid(scenario));
 
-property('every request that was due has succeeded, has failed or is still open', {
+property('every scheduled request is counted as successful, failed or still open', {
   of: drawn,
   cases: 40,
   sometimes: [
@@ -85,13 +88,13 @@ test.each([2, 2000, undefined])(
   },
 );
 
-test('a short queue at the end of a run is not a failure', () => {
+test('requests that were queued just before the end of a run do not count as failed', () => {
   const { metrics, inspected } = queued(2, { faults: [{ at: '39.5s', action: 'pause', target: 'm1' }] });
   expect(inspected.openRequests().length).toBeGreaterThan(20);
   expect(metrics['failed_request_share']!.value).toBe(0);
 });
 
-test('queued leases are unanswered during an outage, but not while the callers hold other leases', () => {
+test('queued lease requests count as unanswered during an outage, but not while callers hold other leases', () => {
   const leases = (lifetime: string, faults: object[]) =>
     queued(undefined, {
       workload: {

@@ -5,7 +5,7 @@ import { parseScenario } from '../../src/scenario/index.js';
 /**
  * Runs a scenario, and gives read access to its state as well as to its metrics.
  *
- * @param isOver is called at 0 s, and after every simulated second, when it may end the run
+ * @param isOver is called at 0 s and after every simulated second. Every call but the first may end the run.
  */
 export function inspectedRun(
   written: object,

@@ -6,12 +6,12 @@ import { declarationOf, RUN_METRICS } from '../../src/run/measuring/metrics.js';
 import { type Bench, property } from './property.js';
 import { isValid, scenarios, type Wishes, type Written, type WrittenScenario } from './scenarios.js';
 
-/* The answers come from the scenario and from requests.csv, not from another command. */
+/* The expected values are derived from the scenario and from requests.csv, not from another command. */
 
 const oneOf = fc.constantFrom;
 const wide = (wishes: Wishes = {}) => scenarios({ ...wishes, isWide: true }).filter(mayStart);
 
-/** With so short a timeout, a control plane may try to start for ten minutes. */
+/** With a request timeout of 20 ms, a control plane may keep trying to start for ten minutes. */
 function mayStart({ workload, client }: WrittenScenario): boolean {
   return workload.kind !== 'kubernetes' || (client as Written)['request-timeout'] !== '20ms';
 }
@@ -25,7 +25,7 @@ function writesOf({ requests }: Awaited<ReturnType<Bench['run']>>) {
     });
 }
 
-/** Workloads that write all the time, with the longest pause between two writes, s. */
+/** Workloads that write continuously, each with its longest pause between two writes, in seconds. */
 const STEADY: readonly (readonly [WrittenScenario['workload'], gapSec: number])[] = [
   [{ kind: 'open-loop', operations: 'put', rate: '20/s' }, 0.6],
   [{ kind: 'open-loop', operations: 'put', rate: '20/s', timeout: '1m' }, 0.6],
@@ -64,7 +64,7 @@ const quorumLosses = fc
   })
   .filter(({ scenario }) => isValid(scenario) && mayStart(scenario));
 
-property('a loss of the quorum is an outage of its length, between the successes around it', {
+property('no_writes covers a quorum loss, but does not exceed the gaps between successful writes', {
   of: quorumLosses,
   cases: 8,
   examples: [
@@ -120,14 +120,14 @@ const healthy = fc
     oneOf('0ms', '150ms', '250ms'),
   )
   .map(([scenario, delay]) => {
-    // One member is far away, and nothing is lost.
+    // One member has an egress delay, and there is no packet loss.
     const { zones } = scenario['network'] as Written;
     const hosts = { [scenario.cluster.members.at(-1)!.name]: { egress: { delay } } };
     return { ...scenario, network: { zones, hosts } };
   })
   .filter(isValid);
 
-property('a cluster in which nothing goes wrong has no outage', {
+property('a run without faults, errors or elections reports no outage', {
   of: healthy,
   cases: 15,
   sometimes: ['writes were slow'],
@@ -144,7 +144,7 @@ property('a cluster in which nothing goes wrong has no outage', {
   },
 });
 
-it('every duration that is no sum, extreme, statistic or projection is declared as an interval', () => {
+it('every duration metric is declared as an interval, except for sums, extremes, statistics and projections', () => {
   const others =
     /^(without_|no_writes|cpu_|time_to_|benchmark_(?!total))|_(ready_time|gap|p99_\*|lag_\*|overdue_\*)$|^(recorded_total|virtual_time|warm_up)$/;
   const durations = RUN_METRICS.filter(({ unit, sampled }) => !sampled && (unit === 's' || unit === 'ms'));
@@ -164,7 +164,7 @@ const cutShort = fc
   })
   .filter(({ whole, cut }) => isValid(whole) && isValid(cut));
 
-property('in a run that is cut short, an interval is the same, or a lower bound, or has not begun', {
+property('stopping a run early leaves each interval metric unchanged, a lower bound, or absent if not yet begun', {
   of: cutShort,
   cases: 6,
   sometimes: ['the same', 'a lower bound'],
@@ -173,11 +173,11 @@ property('in a run that is cut short, an interval is the same, or a lower bound,
     const restSec = whole['virtual_time']!.value - cut['virtual_time']!.value;
     const hasLaterFault = Object.keys(cut).some((name) => name.startsWith('not_injected') && !(name in whole));
     for (const name of Object.keys({ ...whole, ...cut }).filter((each) => declarationOf(each)?.interval)) {
-      // These begin again with each fault.
+      // These metrics restart with each fault.
       if (hasLaterFault && /^(after_fault|operation_time)_/.test(name)) continue;
       const [long, short] = [whole[name], cut[name]];
       if (short === undefined) {
-        // These count from the fault, but begin only when the leader is lost or a request is sent.
+        // These metrics are measured from the fault, but appear only once the leader is lost or a request is sent.
         if (!/^(after_fault_|recovery)/.test(name)) expect(long!.value, name).toBeLessThanOrEqual(restSec + 1e-6);
       } else if (short.isLowerBound)
         expect(short.value, name).toBeLessThanOrEqual(long?.value ?? Number.POSITIVE_INFINITY);
@@ -187,7 +187,7 @@ property('in a run that is cut short, an interval is the same, or a lower bound,
   },
 });
 
-property('text, CSV and JSON agree on what is a lower bound', {
+property('text, CSV and JSON output mark the same metrics as lower bounds', {
   of: fc.tuple(cutShort, oneOf('run', 'sweep')),
   cases: 2,
   sometimes: ['a lower bound'],

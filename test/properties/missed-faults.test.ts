@@ -6,9 +6,9 @@ import { expect } from 'vitest';
 import { emptyFolder } from '../cli/invoke.js';
 import { property } from './property.js';
 
-/* A write takes three to five one-way delays. So 20 of them are done within 0.3 s at 1 ms, and need over 3 s at 50 ms. */
+/* A write takes three to five one-way delays, so 20 writes take under 0.3 s at 1 ms, and over 3 s at 50 ms. */
 
-property('a cell that ends before its fault is marked everywhere, and is never the best', {
+property('a cell that ends before its fault is injected is flagged in every output and never ranked best', {
   of: fc.record({
     action: fc.constantFrom('crash', 'pause', 'power-off'),
     atMs: fc.integer({ min: 1000, max: 2000 }),
@@ -33,7 +33,7 @@ property('a cell that ends before its fault is marked everywhere, and is never t
       if (axes.delay_ms === 1) expect([notInjected, ratio]).toEqual([Number(replications), undefined]);
       else expect(notInjected).toBeUndefined();
     }
-    // As designs, and along the axis.
+    // Compare the cells first as separate designs, and then along the axis.
     for (const baseline of ['50ms', 'delay=50ms']) {
       const compared = await bench.etcdsim('compare', ...args, '--baseline', baseline, '--format', 'json');
       for (const { axes, hasUnequalFaults = false, best } of JSON.parse(compared.stdout)) {

@@ -6,9 +6,9 @@ import { property } from './property.js';
 import { scenarios } from './scenarios.js';
 
 const WRITES = ['put', 'txn', 'delete-range'];
-/** `no_writes` counts gaps from this length on. */
+/** The shortest gap that `no_writes` counts. */
 const LEAST_GAP_SEC = 0.2;
-/** A write that has been waiting or failing for so long shows an outage beyond doubt. */
+/** If a write has been waiting or failing for this long, there is certainly an outage. */
 const SURE_SEC = 1.2;
 const LONGER_SEC = 12;
 
@@ -54,7 +54,7 @@ property('an outage that is reported as ended has the same length in a longer ru
       });
     const successes = writes.flatMap(({ endedSec, hasSucceeded }) => (hasSucceeded ? endedSec : []));
     const gaps = pairs([0, ...successes.sort((a, b) => a - b), endSec + LONGER_SEC]);
-    // The longer run may have other outages: those that nobody could feel before the end of the short one.
+    // The longer run may include further outages, which no client could notice before the short run ended.
     const wasFelt = (fromSec: number): boolean =>
       writes.some(({ issuedSec }) => issuedSec >= fromSec && issuedSec <= endSec - SURE_SEC);
     const later = gaps.filter(
@@ -71,7 +71,7 @@ const PATIENT = { leader: 'm1', raft: { 'election-timeout': '20s' } };
 const harmless = (atSec: number) => [{ at: `${atSec}s`, action: 'clock-drift', rate: 1.001, target: 'm3' }];
 const between = (min: number, max: number) => fc.integer({ min, max });
 
-property('an outage counts whole, wherever the warm-up ends', {
+property('an outage is counted in full even if it overlaps the warm-up', {
   of: fc.record({ forSec: between(1, 6), warmUpSec: between(1, 10) }),
   cases: 3,
   examples: [{ forSec: 3, warmUpSec: 9 }],
@@ -85,7 +85,7 @@ property('an outage counts whole, wherever the warm-up ends', {
   },
 });
 
-property('stalls of the disks count the same with and without an unrelated fault', {
+property('disk stalls count towards no_writes with or without an unrelated fault', {
   of: fc.record({ seed: fc.nat(), stallMs: between(1500, 4500), perSec: between(10, 40), atSec: between(0, 20) }),
   cases: 4,
   sometimes: ['the disks stalled'],

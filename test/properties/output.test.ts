@@ -56,7 +56,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
 };
 
 for (const [command, { cases, scenarios, options }] of Object.entries(COMMANDS)) {
-  property(`${command} ends in no internal error, and prints no NaN or [object Object]`, {
+  property(`the ${command} command never reports an internal error or prints NaN or [object Object]`, {
     of: fc.record({ scenario: scenarios, options, format: fc.constantFrom('table', 'table', 'json', 'csv') }),
     cases,
     sometimes: ['it ran'],

@@ -12,7 +12,7 @@ const designs = fc.integer({ min: 2, max: NAMES.length }).chain((size) => {
   const names = NAMES.slice(0, size);
   return fc.record({
     zones: fc.array(zone, { minLength: size, maxLength: size }),
-    /** Of the API servers; none: one runs beside each member. */
+    /** The API servers' zones. If the list is empty, one API server runs on each member's machine. */
     apiserverZones: fc.array(zone, { maxLength: 3 }),
     leader: fc.constantFrom(...names),
     target: fc.constantFrom(...names),
@@ -43,12 +43,12 @@ function scenarioOf(design: Design, order: readonly string[]): Written {
     workload: { kind: 'kubernetes', version: '1.20', nodes: 1 },
     faults: [{ at: `${FAULT_SEC}s`, action: 'power-off', target, zone: isZoneWide }],
     'allow-quorum-loss': true,
-    // Beside every API server, a controller manager asks for its lease every few seconds.
+    // Each API server has a controller manager, which requests its lease every few seconds.
     stop: { after: '7s' },
   };
 }
 
-/** An API server is named after its member if it has one, since its number follows the order. */
+/** A stacked API server is identified by its member's name, because its number depends on the order of the members. */
 function apiserversOf(design: Design, order: readonly string[]): readonly { id: string; zone: string }[] {
   if (design.apiserverZones.length > 0) return design.apiserverZones.map((zone, i) => ({ id: `${i + 1}`, zone }));
   return order.map((name) => ({ id: name, zone: zoneOf(design, name) }));
@@ -69,7 +69,7 @@ async function hitIn(bench: Bench, design: Design, order: readonly string[]) {
   };
 }
 
-property('a power loss hits exactly what is in its zone or on its machine, whatever the order of the members', {
+property('a power loss affects exactly the target zone or machine, regardless of member order', {
   of: designs,
   cases: 5,
   sometimes: ['several members were hit', 'an API server was hit', 'an API server was spared'],
@@ -82,7 +82,7 @@ property('a power loss hits exactly what is in its zone or on its machine, whate
       members: sorted.filter((name) => isHit(name, zoneOf(design, name))),
       apiservers: apiservers.filter(({ id, zone }) => isHit(id, zone)).map(({ id }) => id),
     };
-    // requests.csv has the requests that ended. Without a quorum, those of a running API server may not.
+    // requests.csv lists only completed requests. Without a quorum, even a running API server may complete none.
     const hasQuorum = 2 * expected.members.length < order.length;
     for (const each of [sorted, order]) {
       const hit = await hitIn(bench, design, each);
@@ -95,7 +95,7 @@ property('a power loss hits exactly what is in its zone or on its machine, whate
   },
 });
 
-property('run says where members and API servers are, whatever the order of the members', {
+property('`run` prints the zones of members and API servers, regardless of member order', {
   of: designs,
   cases: 3,
   sometimes: ['a zone had an API server'],

@@ -7,7 +7,7 @@ import { emptyFolder, inFolder, invoke, type Outcome } from '../cli/invoke.js';
 import { FRESH_SEED, SEEDS, Sometimes } from '../seeds.js';
 import { RECORDING, type Written } from './scenarios.js';
 
-/** `npm run properties` sets this to how many times more cases it wants. */
+/** A multiplier for the number of cases, set by `npm run properties`. */
 const TIMES = Number(process.env['ETCDSIM_PROPERTY_TIMES'] ?? 0);
 export const PROPERTY_TIMES = Math.max(TIMES, 1);
 /** CI leaves out the fresh seed, which is the last, so that its result is repeatable. `npm run properties` uses only that one. */
@@ -22,7 +22,7 @@ export class Bench {
     writeFileSync(join(this.folder, RECORDING.name), RECORDING.text);
   }
 
-  /** @returns the name of its file */
+  /** @returns the name of the scenario file */
   save(scenario: Written): string {
     const file = `${scenario['name']}.yaml`;
     writeFileSync(join(this.folder, file), JSON.stringify(scenario));
@@ -36,7 +36,7 @@ export class Bench {
     return outcome;
   }
 
-  /** @returns its result, and its requests as rows of requests.csv */
+  /** @returns the run's result, and the rows of requests.csv */
   async run(
     scenario: Written,
   ): Promise<RunResult & { readonly requests: readonly Readonly<Record<string, string>>[] }> {
@@ -56,14 +56,14 @@ interface Property<Case, Seen extends string> {
   readonly of: Arbitrary<Case>;
   /** How many cases each seed has in CI; the long run has a multiple of that. */
   readonly cases: number;
-  /** Cases that once failed. They come first. */
+  /** Cases that failed in the past. They are run first. */
   readonly examples?: readonly Case[];
-  /** What has to happen in some case, so that the property is not idle. */
+  /** Situations that must each occur in at least one case, so that the property does not pass vacuously. */
   readonly sometimes: readonly Seen[];
   holds(given: Case, bench: Bench, saw: (what: Seen, happened?: boolean) => void): Promise<void>;
 }
 
-/** Shrinking runs commands too. */
+/** Shrinking is limited because each attempt runs commands. */
 const MOST_SHRINKS = 40;
 
 export function property<Case, const Seen extends string>(title: string, given: Property<Case, Seen>): void {

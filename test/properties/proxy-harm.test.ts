@@ -72,7 +72,7 @@ function badCalls(drawn: Drawn, routing: object): number {
   return bad.size;
 }
 
-/** An election takes a second more or less by chance, so the calls of two seconds are no clear difference. */
+/** Election times vary randomly by about a second, so two seconds' worth of calls is not a clear difference. */
 const isClearlyWorse = (bad: number, baseline: number): boolean => bad > 1.25 * baseline + 2 * CALLS_PER_SEC;
 
 /** A slow disk at the leader slows all members alike, so none is avoided. After another fault, any member may lead. */
@@ -82,7 +82,7 @@ function isListed({ cluster, faults }: Drawn): boolean {
   return faults.some(({ action, target }) => action === 'slow-disk' && mayLead(target));
 }
 
-property('neither policy of the proxy is clearly worse than round robin, except as the guide lists', {
+property('neither proxy policy is clearly worse than round robin, except in the documented cases', {
   of: CLUSTERS.filter((drawn) => !isListed(drawn)),
   cases: 4,
   sometimes: ['round robin is clearly worse'],
@@ -96,7 +96,7 @@ property('neither policy of the proxy is clearly worse than round robin, except 
   },
 });
 
-it('finds the harm of a policy that stays at a hung member', () => {
+it('the comparison with round robin flags a policy that keeps using a hung member', () => {
   const drawn: Drawn = {
     seed: 1,
     cluster: { members: 3, apiservers: 1, leader: 'm2', topology: 'external', version: '3.6' },

@@ -7,7 +7,7 @@ import { CPU, RAFT } from '../../src/scenario/cluster.js';
 import { parseScenario } from '../../src/scenario/index.js';
 
 /*
- * Valid scenarios that take a fraction of a second. Workloads, faults and their options come from their declarations, so new ones are
+ * Generates valid scenarios that run in under a second. Workloads, faults and options come from their declarations, so new ones are
  * covered without a change here.
  */
 
@@ -29,7 +29,7 @@ export interface WrittenScenario extends Written {
 export const ZONES = ['east', 'north', 'west'] as const;
 export const NAMES = ['m1', 'm2', 'm3', 'm4', 'm5'] as const;
 
-/** To be saved beside a scenario. */
+/** A recording to save in the same folder as the scenario. */
 export const RECORDING = {
   name: 'recording.jsonl',
   text: [
@@ -77,7 +77,7 @@ function anyValue(type: OptionType, members: readonly string[]): Arbitrary<unkno
   }
 }
 
-/** Up to three of the options, and those that are required. */
+/** Draws all required options and up to three more. */
 function someOptions(declared: OptionDeclarations, members: readonly string[]): Arbitrary<Written> {
   const all = Object.entries(declared).flatMap(([name, option]) => {
     const entry = anyValue(option, members)?.map((value) => [name, value] as const);
@@ -89,7 +89,7 @@ function someOptions(declared: OptionDeclarations, members: readonly string[]): 
   return fc.tuple(required, others).map((entries) => Object.fromEntries(entries.flat()));
 }
 
-/** Each key is there in about half of the cases. */
+/** Each key is present in about half of the cases. */
 function someOf(keys: Readonly<Record<string, Arbitrary<unknown>>>): Arbitrary<Written> {
   const entries = Object.entries(keys).map(([key, value]) => fc.tuple(fc.boolean(), fc.constant(key), value));
   return fc
@@ -102,7 +102,7 @@ const STREAM = fc.record({
   rate: oneOf('5/s', '1/s'),
 });
 
-/** What keeps a workload cheap; `usual` gives way to drawn options. */
+/** Options that keep a workload cheap to simulate. Drawn options override `usual`, but not `always`. */
 function boundsOf(kind: string): { readonly usual?: Written; readonly always?: Arbitrary<Written> } {
   if (kind.startsWith('benchmark')) return { always: fc.record({ total: oneOf(20, 1) }) };
   if (kind === 'sequential' || kind === 'closed-loop')
@@ -122,7 +122,7 @@ function workloadOf(kind: string, members: readonly string[]): Arbitrary<Written
   return fc.tuple(drawn, always).map(([some, bounds]) => ({ kind, ...usual, ...some, ...bounds }));
 }
 
-/** The faults that take a member away. */
+/** The faults that make a member unavailable. */
 const OUTAGES = ['crash', 'pause', 'power-off', 'partition'];
 
 /** @param favoured these faults are drawn as often as all others together */
@@ -140,7 +140,7 @@ export function faultOf(members: readonly string[], favoured = OUTAGES): Arbitra
         ...length,
         ...example,
         ...some,
-        // Its clients read as fast as they can.
+        // Keep an overload small, because its clients read as fast as they can.
         ...(name === 'overload' && { clients: 2, 'value-size': '1kB', for: '100ms' }),
       }));
     return { arbitrary, weight: favoured.includes(name) ? Math.round(faults.length / favoured.length) : 1 };
@@ -148,7 +148,7 @@ export function faultOf(members: readonly string[], favoured = OUTAGES): Arbitra
   return fc.oneof(...each);
 }
 
-/** A tick of no length is refused, and a very short one makes runs slow. */
+/** The heartbeat interval is not drawn: zero is rejected, and a very short interval makes runs slow. */
 const { 'heartbeat-interval': _heartbeat, ...SAFE_RAFT } = RAFT;
 
 function clusterOf(names: readonly string[], hasZones: boolean): Arbitrary<WrittenScenario['cluster']> {
@@ -194,7 +194,7 @@ export function isValid(scenario: Written): boolean {
 }
 
 export interface Wishes {
-  /** With up to seven members instead of five, and with subsets of them as endpoints. */
+  /** Allows up to seven members instead of five, and a subset of the members as endpoints. */
   readonly isWide?: boolean;
   /** Default: all. */
   readonly workloads?: readonly string[];

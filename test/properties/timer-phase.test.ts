@@ -8,7 +8,10 @@ import { property } from './property.js';
 
 const REPLICATIONS = 12;
 
-/** Sends everything to the leader, for which it polls once per `period`. With `tick`, it reads the clock on a shorter timer. */
+/**
+ * Sends every request to the leader, and polls for the leader once per `period`. With `tick`, it checks the clock on a
+ * shorter timer.
+ */
 const poller = balancer({
   name: 'poller',
   summary: 'polls for the leader',
@@ -43,7 +46,7 @@ const KUBERNETES = { kind: 'kubernetes', nodes: 0, probe: { updates: '3/s' } };
 const cases = fc.record({
   members: fc.constantFrom(3, 5),
   delayMs: fc.constantFrom(1, 10, 30),
-  /** After the blackout of weighted round robin, and the first interval of outlier detection. */
+  /** Later than weighted round robin's blackout period and outlier detection's first interval. */
   atSec: fc.integer({ min: 12, max: 16 }),
   laterSec: fc.constantFrom(1.5, 2.5, 3.5),
 });
@@ -53,12 +56,12 @@ interface Subject {
   readonly workload?: object;
   /** How long the leader hangs. */
   readonly hangSec?: number;
-  /** Stretches the drawn shift, for a long period. */
+  /** Multiplies the drawn time shift, for balancers with a long poll interval. */
   readonly scale?: number;
 }
 
 function holdsFor(title: string, { client, workload = PUTS, hangSec = 12, scale = 1 }: Subject): void {
-  property(`a hung leader does the same harm at any time: ${title}`, {
+  property(`the mean impact of a hung leader does not depend on when it hangs: ${title}`, {
     of: cases,
     cases: 1,
     sometimes: ['writes stopped'],

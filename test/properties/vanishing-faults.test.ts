@@ -6,10 +6,10 @@ import type { Written } from './scenarios.js';
 
 const oneOf = fc.constantFrom;
 const ONE_IN_A_BILLION = '0.0000001%';
-/** The order of simultaneous events differs, and with it who shares a batch with whom. */
+/** The tolerance for noise: simultaneous events are ordered differently, which changes how requests are batched. */
 const CHANCE = 0.06;
 
-/** Those of the network make TCP simulate each packet instead of each message. */
+/** Negligible faults. The network faults make TCP simulate each packet instead of each message. */
 const VANISHING: Readonly<Record<string, (egress: Written) => { egress?: Written; faults?: readonly Written[] }>> = {
   loss: () => ({ egress: { loss: ONE_IN_A_BILLION } }),
   duplicates: () => ({ egress: { duplicate: ONE_IN_A_BILLION } }),
@@ -40,7 +40,7 @@ const cases = fc.record({
   ),
 });
 
-property('a vanishing loss, delay or slowdown changes nothing beyond chance', {
+property('a negligible packet loss, delay or slowdown changes the mean latency by less than 6 %', {
   of: cases,
   cases: 5,
   sometimes: ['large values were sent packet by packet'],

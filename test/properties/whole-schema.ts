@@ -96,7 +96,7 @@ function mapsOf({ of, others }: Extract<OptionType, { type: 'map' }>): Arbitrary
     .map((entries) => Object.assign({}, ...entries));
 }
 
-/** The keys below a type, down to those that are not plain maps. A member's keys are those of the second member. */
+/** Lists a type's keys, descending into plain maps. Per-member keys are set on the second member. */
 function keysOf(type: OptionType, path: Path): readonly Key[] {
   if (LEFT_ALONE.includes(path.join('.'))) return [];
   if (type.type === 'derived') return keysOf(type.of, path);
@@ -118,7 +118,7 @@ function firstMapIn(type: OptionType): OptionType | undefined {
   return { type: 'map', of: others };
 }
 
-/** Each section is as likely as any other, or the many CPU costs would take most draws. */
+/** Draws a section first, because the many CPU cost keys would otherwise dominate the draws. */
 function anyEdit(): Arbitrary<Edit> {
   const keys = Object.entries(SCENARIO.of).flatMap(([name, section]) => keysOf(section, [name]));
   const sectionOf = ({ path }: Key): string => path.slice(0, 2).join('.');
@@ -131,7 +131,7 @@ function anyEdit(): Arbitrary<Edit> {
   return fc.oneof(...sections);
 }
 
-/** A quorum is at stake in these, so that they matter to each other. */
+/** These faults affect the quorum, so they are likely to interact. */
 const FAVOURED_FAULTS = ['crash', 'pause', 'partition', 'restart', 'replace-member', 'change-members', 'add-learner'];
 
 function anyFault(members: readonly string[]): Arbitrary<Written> {
@@ -154,7 +154,7 @@ function editedIfValid(scenario: WrittenScenario, { path, value }: Edit): Writte
 /** Any small scenario that `lint` accepts, with two or three faults. */
 export function wholeSchemaScenarios(): Arbitrary<WrittenScenario> {
   const edits = fc.array(anyEdit(), { minLength: 2, maxLength: 6 });
-  // Without the strict check, a membership change meets the other faults more often.
+  // Without the strict check, a membership change overlaps with other faults more often.
   const strictness = fc.boolean().map((value): Edit => ({ path: ['cluster', 'raft', 'strict-reconfig-check'], value }));
   return scenarios({ faults: { maxLength: 0 }, isWide: true })
     .chain((plain) => {
