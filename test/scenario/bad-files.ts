@@ -1,15 +1,15 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-/** Scenario files that are wrong in one way or many, and beside each what is said about it. */
+/** Holds invalid scenario files, each next to a file with its expected error messages. */
 export const BAD_FOLDER = fileURLToPath(new URL('./bad/', import.meta.url));
 
 export interface BadFile {
-  /** `unknown-key.yaml`. */
+  /** The file name, such as `unknown-key.yaml`. */
   readonly file: string;
   readonly path: string;
   readonly bytes: Uint8Array;
-  /** Where its messages stand. */
+  /** The path of the file with the expected messages. */
   readonly expected: string;
 }
 

@@ -6,14 +6,14 @@ import { formatScenarioError, parseScenario } from '../../src/scenario/index.js'
 import { BAD_FILES, BAD_FOLDER } from './bad-files.js';
 
 /*
- * What is said about each bad file, word for word. After a deliberate change of the words:
+ * Checks the exact error messages for each invalid file. After a deliberate change of wording, run
  *
  *   npx vitest run test/scenario/bad.test.ts --update
  *
  * and read the diff.
  */
-describe('a bad scenario file', () => {
-  test('there are many, each with its messages beside it and none left over', () => {
+describe('an invalid scenario file', () => {
+  test('is paired with exactly one .expected file in the fixture folder', () => {
     expect(BAD_FILES.length).toBeGreaterThan(45);
     const missing = BAD_FILES.filter(({ expected }) => !existsSync(expected)).map(({ file }) => file);
     expect(missing).toEqual([]);
@@ -21,7 +21,7 @@ describe('a bad scenario file', () => {
     expect(messages).toHaveLength(BAD_FILES.length);
   });
 
-  test.each(BAD_FILES)('$file', async ({ file, bytes, expected }) => {
+  test.each(BAD_FILES)('produces the expected error messages: $file', async ({ file, bytes, expected }) => {
     const fileProblem = (holds: 'recording' | 'classifier', name: string) =>
       holds === 'recording' ? recordingProblem(name) : modelProblem(name);
     const parsed = parseScenario(bytes, file, { fileProblem });
@@ -37,7 +37,7 @@ describe('a bad scenario file', () => {
     await expect(`${errors.map((error) => formatScenarioError(error)).join('\n')}\n`).toMatchFileSnapshot(expected);
   });
 
-  test('of many problems all are said, in the order of the file', () => {
+  test('has all of its errors reported, in line order', () => {
     const many = BAD_FILES.find(({ file }) => file === 'many-at-once.yaml')!;
     const parsed = parseScenario(many.bytes, many.file);
     const errors = parsed.ok ? [] : parsed.errors;

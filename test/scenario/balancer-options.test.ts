@@ -17,18 +17,18 @@ async function latencies(options: SweepOptions) {
   return rows.filter(({ metric }) => metric === 'put_latency_median').map(({ mean }) => Math.round(mean / 20));
 }
 
-test('an axis of an option applies to the balancers that have it, in either order', async () => {
+test('a balancer option used as an axis applies to the balancers that support it, in either axis order', async () => {
   const values = ['500ms', '30s'];
   expect(await latencies({ vary: { balancer, 'poll-interval': values } })).toEqual([5, 5, 3, 5]);
   expect(await latencies({ vary: { 'client.balancer.poll-interval': values, balancer } })).toEqual([5, 5, 3, 5]);
 });
 
-test('so does a setting', async () => {
+test('a balancer option set for a whole sweep applies to the balancers that support it', async () => {
   expect(await latencies({ vary: { balancer }, set: { 'poll-interval': '500ms' } })).toEqual([5, 3]);
   expect(await latencies({ vary: { balancer }, set: { 'poll-interval': '30s' } })).toEqual([5, 5]);
 });
 
-test('a short option may come before its balancer', () => {
+test('a balancer option can be set by its short name before the balancer is chosen', () => {
   const { settings } = parseScenario(TEXT, { set: { 'poll-interval': '2s', balancer: 'pick-leader' } });
   expect(settings.client.balancer).toEqual({ name: 'pick-leader', options: { 'poll-interval': '2s' } });
 });
@@ -39,6 +39,6 @@ test.each([
   ['sweep hello --vary balancer=round-robin,random --vary poll-interval=1s,2s', 'found none'],
   ['sweep hello --vary balancer=round-robin,pick-leader --vary poll-interval=1s,soon', 'soon'],
   ['sweep hello --vary balancer=round-robin,pick-leader --vary balancer.pol-interval=1s,2s', 'did you mean'],
-])('refuses %s', async (command, text) => {
+])('an unsupported or invalid balancer option is rejected: %s', async (command, text) => {
   expect(await invoke(...command.split(' '))).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(text) });
 });

@@ -7,7 +7,7 @@ const DOCUMENT = {
   faults: [{ at: '1s' }],
 };
 
-it('changes a copy of a scenario, and takes out what is undefined', () => {
+it('changed() edits a copy of the scenario and removes keys that are set to undefined', () => {
   const before = structuredClone(DOCUMENT);
   const changes = {
     faults: undefined,
@@ -23,7 +23,7 @@ it('changes a copy of a scenario, and takes out what is undefined', () => {
   expect(DOCUMENT).toEqual(before);
 });
 
-it('does not lead through a single value', () => {
+it('changed() throws if a path descends into a scalar value', () => {
   expect(() => changed(DOCUMENT, { 'cluster.disk.fsync': '1ms' })).toThrow(/a change must fit the scenario/);
 });
 
@@ -32,11 +32,11 @@ it.each([
   { 'cluster.leader': 'null', name: '12', description: 'a: b # c' },
   { 'workload.count': 0, 'stop.when-done': false, 'cluster.members[0].name': 'true' },
   { faults: [{ at: '4s', action: 'egress-delay', target: 'm1', delay: '30ms' }], 'workload.rate': '1e2' },
-])('gives the same as settings: %j', (changes) => {
+])('applying asSettings() gives the same document as changed(): %j', (changes) => {
   expect(applySettings(DOCUMENT, asSettings(changes))).toMatchObject({ data: changed(DOCUMENT, changes), errors: [] });
 });
 
-it('writes settings as a person would', () => {
+it('asSettings() writes values without unnecessary quotes', () => {
   expect(asSettings({ 'stop.after': '20s', faults: [], 'cluster.leader': 'm1' })).toEqual([
     { path: 'stop.after', value: '20s' },
     { path: 'faults', value: '[]' },

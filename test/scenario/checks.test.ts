@@ -20,66 +20,69 @@ function warningPaths(more: string): readonly string[] {
   return parsed.warnings.map(({ path }) => path);
 }
 
-describe('what is fine', () => {
+describe('scenario validation accepts', () => {
   test.each([
-    ['a minority crashes for good', 'faults: [{ at: 1s, action: crash, target: leader }]\n'],
+    ['a permanent crash of a minority', 'faults: [{ at: 1s, action: crash, target: leader }]\n'],
     [
-      'a majority crashes for a while',
+      'a temporary crash of a majority',
       'faults:\n- { at: 1s, action: crash, target: m1, for: 1s }\n- { at: 1s, action: crash, target: m2, for: 1s }\n',
     ],
     [
-      'the same member crashes twice',
+      'two permanent faults on the same member',
       'faults:\n- { at: 1s, action: crash, target: m1 }\n- { at: 2s, action: pause, target: m1 }\n',
     ],
     [
-      'the leader, which may be m1, then m1',
+      'a crash of m1 after a crash of the leader, which may be m1',
       'faults:\n- { at: 1s, action: crash, target: leader }\n- { at: 2s, action: crash, target: m1 }\n',
     ],
     [
-      'clients are cut off',
+      'a majority that is partitioned only from the clients',
       'faults:\n- { at: 0s, action: partition, target: m1, from: clients }\n- { at: 0s, action: partition, target: m2, from: clients }\n',
     ],
     [
-      'quorum loss is the question',
+      'a quorum loss if allow-quorum-loss is set',
       'allow-quorum-loss: true\nfaults:\n- { at: 0s, action: crash, target: m1 }\n- { at: 0s, action: crash, target: m2 }\n',
     ],
     [
-      'two of five crash',
+      'a crash of two out of five members',
       'cluster: { members: 5 }\nfaults:\n- { at: 0s, action: crash, target: m1 }\n- { at: 0s, action: crash, target: m2 }\n',
     ],
-    ['a fault by its period alone', 'faults: [{ every: 10s, action: move-leader, target: follower }]\n'],
+    ['a periodic fault without a start time', 'faults: [{ every: 10s, action: move-leader, target: follower }]\n'],
     [
       'an election timeout of exactly five heartbeats',
       'cluster: { raft: { heartbeat-interval: 200ms, election-timeout: 1s } }\n',
     ],
     ['an election timeout of exactly 50 s', 'cluster: { raft: { election-timeout: 50s } }\n'],
-    ['one lossy member of three', 'network: { hosts: { m1: { egress: { loss: 100% } } } }\n'],
+    ['total packet loss on one of three members', 'network: { hosts: { m1: { egress: { loss: 100% } } } }\n'],
     [
-      'zones, each pair once',
+      'an RTT matrix that lists each pair of zones once',
       'network: { zones: { rtt: { a: { b: 2ms, a: 1ms } }, of: { m1: a, m2: b, client1: a } } }\n',
     ],
     [
-      'zones, each pair twice alike',
+      'an RTT matrix that lists the same value in both directions',
       'network: { zones: { rtt: { a: { b: 2ms }, b: { a: 2ms } }, of: { m1: a, m2: b } } }\n',
     ],
-    ['the second follower', 'client: { balancer: { name: fixed, to: follower-2 } }\n'],
-    ['stacked, an apiserver a member', 'cluster: { topology: stacked, apiservers: 3 }\n'],
-    ['axes that only fit together', 'sweep: { axes: { cluster.members: [3, 5], cluster.leader: [m1, m3] } }\n'],
+    ['a balancer fixed to the second follower', 'client: { balancer: { name: fixed, to: follower-2 } }\n'],
+    ['a stacked topology with one API server per member', 'cluster: { topology: stacked, apiservers: 3 }\n'],
+    [
+      'axes whose values depend on each other',
+      'sweep: { axes: { cluster.members: [3, 5], cluster.leader: [m1, m3] } }\n',
+    ],
   ])('%s', (_, more) => {
     expect(errorPaths(more)).toEqual([]);
   });
 });
 
-describe('warnings', () => {
+describe('scenario validation warns about', () => {
   test.each([
     ['network: { members: { egress: { delay: 5ms, jitter: 10ms } } }\n', 'network.members.egress.jitter'],
     ['faults: [{ at: 2m, action: crash, target: m1 }]\nstop: { after: 1m }\n', 'faults[0].at'],
     ['faults: [{ at: 1s, action: overload, target: m1, clients: 5, connections: 6 }]\n', 'faults[0].connections'],
-  ])('%s is said, and runs', (more, path) => {
+  ])('a valid but questionable setting: %s', (more, path) => {
     expect(warningPaths(more)).toEqual([path]);
   });
 
-  test('a value that every member will refuse', () => {
+  test('a value size that every member will reject', () => {
     expect(warningPaths('')).toEqual([]);
     const parsed = parse('', [{ path: 'workload.value-size', value: '2MiB' }]);
     expect(parsed.ok && parsed.warnings.map(({ place }) => place)).toEqual([
@@ -89,7 +92,7 @@ describe('warnings', () => {
 });
 
 describe('options of faults and balancers', () => {
-  test('are kept as they are written, for whoever uses them', () => {
+  test('are passed through unparsed to the fault or balancer', () => {
     const parsed = parse(
       'client: { balancer: { name: pick-leader, poll-interval: 2s } }\n' +
         'faults:\n- { at: 1s, every: 5s, action: egress-delay, target: m1, delay: 50ms, for: 1s }\n' +
@@ -105,7 +108,7 @@ describe('options of faults and balancers', () => {
 });
 
 describe('--set', () => {
-  test('goes before the file, and what is wrong with it is the flag’s', () => {
+  test('reports an invalid value against the flag, not the file', () => {
     const parsed = parse('', [
       { path: 'network.members.egress.delay', value: '15' },
       { path: 'client.balancer', value: 'pick-leadre', flag: '--balancer' },
@@ -117,12 +120,12 @@ describe('--set', () => {
   });
 });
 
-test('other problems of a broken section are still found', () => {
+test('an error in a section does not hide other errors in that section', () => {
   const paths = errorPaths('cluster: { members: [a, b, c], leader: m1, disk: sdd, raft: { election-timeout: 60s } }\n');
   expect(paths).toEqual(['cluster.leader', 'cluster.disk', 'cluster.raft.election-timeout']);
 });
 
-test('a description may be left out', () => {
+test("a scenario's description is optional", () => {
   const parsed = parseScenario('name: good\nworkload: { kind: idle }\nstop: { after: 1s }\n', 'good.yaml');
   expect(parsed.ok && parsed.scenario.description).toBe('');
 });
@@ -134,22 +137,22 @@ test.each([
   ['"=cmd"', undefined],
   ['"<script>"', undefined],
   ['"\\e[31m"', undefined],
-])('a seed of %s', (written, seed) => {
+])('the seed %s is parsed as %s', (written, seed) => {
   const parsed = parse(`seed: ${written}\n`);
   expect(parsed.ok ? parsed.scenario.seed : undefined).toBe(seed);
 });
 
-test.runIf(IS_POSIX)('a device or a pipe is no recording', () => {
+test.runIf(IS_POSIX)('a device file is rejected as a recording', () => {
   expect(recordingProblem('/dev/zero')).toMatch(/found a device or pipe/);
 });
 
-test('a disk that fails for good is lost to the quorum, as a crashed member is', () => {
+test('a permanently failing disk counts towards quorum loss, like a crash', () => {
   const fault = (target: string) => `{ at: 1s, action: failing-disk, target: ${target} }`;
   expect(errorPaths(`faults: [${fault('m1')}]\n`)).toEqual([]);
   expect(errorPaths(`faults: [${fault('m1')}, ${fault('m2')}]\n`)).toEqual(['faults[1]']);
 });
 
-test('a restart restores the quorum only if it comes before the end', () => {
+test('a restart restores the quorum only if it happens before the run ends', () => {
   const crashes = '{ at: 1s, action: crash, target: m1 }, { at: 1s, action: crash, target: m2 }';
   const restartAt = (at: string) =>
     errorPaths(`stop: { after: 10s }\nfaults: [${crashes}, { at: ${at}, action: restart, target: m1 }]\n`);

@@ -21,7 +21,7 @@ etcd_disk_wal_fsync_duration_seconds_count 100
 `;
 
 describe('a pasted histogram', () => {
-  test('is read as it stands on the page of a member', () => {
+  test("is parsed verbatim from a member's scrape", () => {
     const { fsync } = diskOf(`{ fsync: { histogram: ${JSON.stringify(PAGE)} } }`);
     expect(fsync).toEqual({ kind: 'histogram', buckets: pastedHistogram(PAGE) });
     expect(pastedHistogram(PAGE)).toEqual([
@@ -32,7 +32,7 @@ describe('a pasted histogram', () => {
     expect(meanUs(fsync)).toBeGreaterThan(1000);
   });
 
-  test('adds up members, and takes an earlier reading off', () => {
+  test('is summed across members, and can have an earlier scrape subtracted', () => {
     const lines =
       'x{instance="a",le="0.001"} 5\nx{instance="b",le="0.001"} 7\nx{le="+Inf",instance="a"} 9 1700000000\n';
     const both = pastedHistogram(lines);
@@ -40,14 +40,14 @@ describe('a pasted histogram', () => {
     expect(countedBetween(both, both).map(({ cumulativeCount }) => cumulativeCount)).toEqual([0, 0]);
   });
 
-  test('may be folded, as YAML does after >, or come from grep over several pages', () => {
+  test('is parsed even if YAML folded its lines or grep prefixed them', () => {
     expect(pastedHistogram(PAGE.replaceAll('\n', ' '))).toEqual(pastedHistogram(PAGE));
     expect(pastedHistogram(PAGE.replace(/^etcd/gm, 'metrics/m1.txt:12:etcd'))).toEqual(pastedHistogram(PAGE));
     const { fsync } = diskOf(`{ fsync: { histogram: ${JSON.stringify(PAGE.replaceAll('\n', ' '))} } }`);
     expect(fsync).toEqual({ kind: 'histogram', buckets: pastedHistogram(PAGE) });
   });
 
-  test('of two metrics is refused', () => {
+  test('is rejected if it contains two metrics', () => {
     const both = PAGE + PAGE.replaceAll('wal_fsync', 'backend_commit');
     const names = 'etcd_disk_wal_fsync_duration_seconds_bucket and etcd_disk_backend_commit_duration_seconds_bucket';
     expect(() => diskOf(`{ fsync: { histogram: ${JSON.stringify(both)} } }`)).toThrow(names);
@@ -59,7 +59,7 @@ describe('a pasted histogram', () => {
     'no histogram at all',
     'x{le="0.001"} 5\nx{le="0.002"} 3',
     'x{le="0.001"} many',
-  ])('refuses %j', (text) => {
+  ])('is rejected if it is malformed: %j', (text) => {
     expect(() => diskOf(`{ fsync: { histogram: ${JSON.stringify(text)} } }`)).toThrow(
       /cluster\.disk\.fsync\.histogram/,
     );
@@ -79,11 +79,11 @@ describe('a cloud volume', () => {
     ['{ volume: { type: pd-ssd, size: 500GiB } }', 21_000, 21_000],
     ['premium-ssd', 5000, 5000],
     ['{ volume: { type: premium-ssd, size: 100GiB } }', 500, 3500],
-  ])('%s has its published limits', (written, baselinePerSec, burstPerSec) => {
+  ])('has the published IOPS limits: %s', (written, baselinePerSec, burstPerSec) => {
     expect(diskOf(written).operations).toMatchObject({ baselinePerSec, burstPerSec });
   });
 
-  test('may begin without credits, and with fsyncs of its own', () => {
+  test('can start without burst credits and use a custom fsync latency', () => {
     const { operations, fsync } = diskOf('{ fsync: 3ms, volume: { type: gp2, credits: 0% } }');
     expect(operations).toMatchObject({ credits: 0, mostCredits: 5.4e6 });
     expect(meanUs(fsync)).toBe(3000);
@@ -95,6 +95,6 @@ test.each([
   ['{ volume: { type: gp2, iops: 3000 } }', /volume\.iops/],
   ['{ volume: { type: gp3, iops: 500 } }', /volume\.iops/],
   ['{ fsync: 1ms, neighbours: { writes: 200/s, lasting: 5ms } }', /leave the disk some time/],
-])('refuses %s', (written, problem) => {
+])('is rejected if the disk settings are invalid: %s', (written, problem) => {
   expect(() => diskOf(written)).toThrow(problem);
 });

@@ -11,7 +11,7 @@ function problems(...lines: string[]): string[] {
   return parsed.ok ? [] : parsed.errors.map(({ path, message }) => `${path}: ${message}`);
 }
 
-test('ticks, and twice the shortest timeout, unless told otherwise', () => {
+test('by default, the election timer counts ticks and its maximum is twice the election timeout', () => {
   const parsed = raftOf(['election-timeout: 2s']);
   expect(parsed.ok && parsed.scenario.cluster.members[0]!.raft).toMatchObject({
     electionTimer: 'ticks',
@@ -20,27 +20,27 @@ test('ticks, and twice the shortest timeout, unless told otherwise', () => {
   });
 });
 
-describe('a continuous timer', () => {
+describe('a continuous election timer', () => {
   const continuous = ['election-timer: continuous', 'heartbeat-interval: 75ms', 'election-timeout: 150ms'];
 
-  it('has a range of its own, and needs two heartbeats only', () => {
+  it('accepts a custom maximum and a timeout of only two heartbeat intervals', () => {
     expect(problems(...continuous, 'election-timeout-max: 155ms')).toEqual([]);
     expect(problems(...continuous.slice(1))).toEqual([expect.stringMatching(/at least 5 heartbeat intervals/)]);
   });
 
-  it('cannot end before it begins', () => {
+  it('rejects a maximum below the election timeout', () => {
     expect(problems(...continuous, 'election-timeout-max: 149ms')).toEqual([
       expect.stringMatching(/election-timeout-max: expected at least election-timeout, found 149ms/),
     ]);
   });
 
-  it('needs heartbeats in time', () => {
+  it('rejects a timeout of less than two heartbeat intervals', () => {
     expect(problems('election-timer: continuous', 'heartbeat-interval: 80ms', 'election-timeout: 150ms')).toEqual([
       expect.stringMatching(/at least 2 heartbeat intervals/),
     ]);
   });
 
-  it('is what a range is for', () => {
+  it('is required in order to set election-timeout-max', () => {
     expect(problems('election-timeout-max: 3s')).toEqual([expect.stringMatching(/election-timer: continuous as well/)]);
   });
 });

@@ -25,7 +25,7 @@ function run(set: Settings, replication = 3) {
   return { timesUs: injectedUs.map((us) => us - startUs), metrics: result.metrics };
 }
 
-test('the times of two faults are uniform and independent', () => {
+test('the random times of two faults are uniform and independent', () => {
   const quadrants = [0, 0, 0, 0];
   for (let replication = 0; replication < 1000; replication++) {
     const [first, second] = timesIn(replication).map((us) => Math.floor(us / 1e6) - 1);
@@ -36,25 +36,25 @@ test('the times of two faults are uniform and independent', () => {
   for (const count of quadrants) expect(Math.abs(count - 250)).toBeLessThan(41);
 });
 
-test('a replication has the same times in every cell, and in an experiment without the other fault', () => {
+test('a replication draws the same fault times in every cell, and when another fault is removed', () => {
   for (const set of [{}, { balancer: 'pick-leader', delay: '20ms', members: 5 }])
     expect(run(set).timesUs).toEqual(timesIn(3));
   expect(timesIn(3, withFaults(settings, [1]))).toEqual(timesIn(3).slice(1));
 });
 
-test('drawing them changes no other random number', () => {
+test('drawing fault times does not affect any other random number', () => {
   const [first, second] = timesIn(3);
   expect(run({ 'faults[0].at': `${first}us`, 'faults[1].at': `${second}us` })).toEqual(run({}));
 });
 
-test('a fault that comes too late is named by its range', () => {
+test('a randomly timed fault that is not injected is reported with its time range', () => {
   expect(notInjectedIn(run({ 'stop.after': '1s' }).metrics)[0]!.what).toBe('faults[0] (pause at 1 s to 3 s)');
 });
 
-test('a range that ends before it begins is refused', () => {
+test('a fault time range whose max is below its min is rejected', () => {
   expect(() => run({ 'faults[0].at.uniform.max': '0.5s' })).toThrow('max not below min');
 });
 
-test('the range of an axis gets the right form as its hint', () => {
+test('a fault time written as an axis range gets a hint with the correct syntax', () => {
   expect(() => run({ 'faults[0].at': '1.5s..2s' })).toThrow('{ uniform: { min: 1.5s, max: 2s } }');
 });

@@ -17,12 +17,12 @@ test.for([
   ['duration: 60s', 'stop.after'],
   ['faults: [{ at: 1s, action: pause, target: m1, duration: 1s }]', 'faults[0].for'],
   ['client: { valueSize: 1kB }', 'workload.value-size'],
-])('%s gets the hint %s', ([line, path]) => {
+])('the error for %s suggests %s', ([line, path]) => {
   const parsed = parseScenario(PLAIN + line, 'a.yaml');
   expect(parsed.ok || parsed.errors.map(({ hint }) => hint)).toContain(`did you mean ${path}?`);
 });
 
-test('a part of a name gets the whole as its hint', () => {
+test('the error for a partial workload name suggests the full name', () => {
   const parsed = parseScenario('name: a\nworkload: { kind: apiserver-init }', 'a.yaml');
   expect(parsed).toMatchObject({ errors: [{ hint: 'did you mean kube-apiserver-init?' }] });
 });
@@ -34,11 +34,11 @@ test.for([
   ['rate', PLAIN, 'workload.rate'],
   ['seed', PLAIN, 'seed'],
   ['version', 'workload: { kind: kube-apiserver-init }', 'version'],
-] as const)('the full path of %s', ([short, text, path]) => {
+] as const)('fullPath() expands the name %s if it is an unambiguous short name', ([short, text, path]) => {
   expect(fullPath(short, text)).toBe(path);
 });
 
-test('a sweep gives the same with short names as with paths', { tags: 'long' }, async () => {
+test('a sweep prints the same output for short names as for full paths', { tags: 'long' }, async () => {
   const sweep = (delay: string, balancer: string, count: string) =>
     invoke(
       ...`sweep hello --vary ${delay}=0ms,5ms --vary ${balancer}=round-robin,pick-leader --set ${count}=3 --jobs 1 --format json`.split(

@@ -1,4 +1,7 @@
-/* Short names, sweeps that are only valid with their axes, and other spellings. */
+/*
+ * Covers input that new users are likely to try: short names, scenarios that are valid only with their axes, and
+ * alternative spellings.
+ */
 
 import { describe, expect, test } from 'vitest';
 import { runSweep } from '../../src/library.js';
@@ -32,7 +35,7 @@ describe('a short name', () => {
       'fsync=1ms',
       '--set "cluster.members[1].disk.fsync=1ms"',
     ],
-  ])('whose key is set only elsewhere gets a warning: %#', (text, flags, line) => {
+  ])('gets a warning if the file sets that key only under another path: %#', (text, flags, line) => {
     const { said, scenario } = read(text, flags);
     expect(scenario).toBeDefined();
     expect(said.match(/ means (network.members.egress.delay|cluster.disk.fsync), not/g)).toHaveLength(1);
@@ -47,18 +50,18 @@ describe('a short name', () => {
       `${PLAIN}network: { members: { egress: { delay: 1ms } }, clients: { egress: { delay: 1ms } } }`,
       'delay=2ms members=5',
     ],
-  ])('gets no warning where it is clear: %#', (text, flags) => {
+  ])('gets no warning if its meaning is unambiguous: %#', (text, flags) => {
     expect(read(text, flags).said).toBe('');
   });
 
-  test('is an axis of a file, which a flag replaces, and whose errors have their place', () => {
+  test('works as an axis in a file, including flag overrides and error positions', () => {
     const text = `${PLAIN}sweep: { axes: { balancer: [ROUND-ROBIN, random] } }`;
     expect(read(text).scenario!.sweep.axes).toEqual([{ path: 'client.balancer', values: ['round-robin', 'random'] }]);
     expect(read(text, 'balancer=nearest').scenario!.sweep.axes).toEqual([]);
     expect(read(text.replace('random', 'randum')).said).toMatch(/^a.yaml:3:42: /);
   });
 
-  test("is a plug-in's option in flags, axes and cases", () => {
+  test("can refer to a plug-in's option in flags, axes and named cases", () => {
     const mine = { name: 'Random', summary: '', options: { p: { type: 'ratio', default: 0, help: '' } } } as const;
     const choices = { ...SHIPPED_CHOICES, balancers: [...SHIPPED_CHOICES.balancers, mine] };
     const text = `${PLAIN}client: { balancer: Random }\n`;
@@ -72,11 +75,11 @@ describe('a short name', () => {
     );
   });
 
-  test('with a value of another setting names that setting', () => {
+  test("gets a hint with another setting's path if its value belongs to that setting", () => {
     expect(read(PLAIN, 'distribution=normal').said).toContain('--set network.members.egress.distribution=normal');
   });
 
-  test('reads a cell in the library', async () => {
+  test("can be used to read a cell's axis value in the library API", async () => {
     const { rows, cells } = await runSweep(PLAIN, { vary: { delay: ['1ms'] }, jobs: 1 });
     expect([rows[0]!.cell['delay'], cells[0]!.cell['delay']]).toEqual(['1ms', '1ms']);
     expect(Object.keys(rows[0]!.cell)).toEqual(['network.members.egress.delay']);
@@ -88,12 +91,12 @@ describe('a sweep', () => {
     'jitter=2ms delay=10ms,20ms',
     'leader=m5 members=5,7',
     'heartbeat-interval=500ms election-timeout=2500ms,5s',
-  ])('with %s is valid', (flags) => {
+  ])('is valid if all of its cells are valid: %s', (flags) => {
     expect(read(PLAIN, flags).said).toBe('');
     expect(read(PLAIN, `${flags} count=1,2`, { sweep: 'by-value' }).said).toBe('');
   });
 
-  test('is invalid if one cell is, and does not make a single run valid', () => {
+  test('is rejected if any cell is invalid, and its axes cannot make a single run valid', () => {
     expect(read(PLAIN, 'leader=m5 members=5,3').said).toContain('no member "m5"');
     expect(read(PLAIN, 'leader=m5 members=5,4').said).toContain('no member "m5"');
     const text = `${PLAIN}sweep: { axes: { members: [5, 7] } }`;
@@ -101,7 +104,7 @@ describe('a sweep', () => {
     expect(read(text, 'leader=m5', { runsOnlyCells: true }).said).toBe('');
   });
 
-  test('keeps the names of cases that look like numbers', () => {
+  test('preserves case names that look like numbers', () => {
     const text = `${PLAIN}sweep: { axes: { d: { cases: { 3.1: {}, 3.10: { members: 5 }, 1.0: { members: 1 } } } } }`;
     expect(read(text).scenario!.sweep.axes[0]!.values).toEqual(['3.1', '3.10', '1.0']);
     expect(['3.1', '3.10', '1'].map((name) => read(text, `d=${name}`).scenario!.cluster.members.length)).toEqual([
@@ -110,23 +113,26 @@ describe('a sweep', () => {
   });
 });
 
-describe('another spelling', () => {
+describe('lenient parsing', () => {
   test.each([
     ['workload: { kind: SEQUENTIAL, operations: { PUT: "2" }, count: "5" }'],
     ['cluster: { members: "5", disk: NVMe, topology: Stacked, raft: { pre-vote: "false" } }'],
     ['client: { balancer: { name: Pick-Leader, literal: "true" } }'],
     ['faults: [{ at: 1s, action: Partition, target: Leader, from: ALL }]'],
-  ])('means the same: %s', (line) => {
+  ])('ignores letter case and extra quotes: %s', (line) => {
     const text = (line.startsWith('workload') ? 'name: a\n' : PLAIN) + line;
     expect(read(text).said).toBe('');
     expect(read(text)).toEqual(read(text.toLowerCase().replaceAll('"', '')));
   });
 
-  test.each(['description:', 'description: ""', 'faults:', 'network:'])('%s is left out', (line) => {
-    expect(read(PLAIN + line)).toEqual(read(PLAIN));
-  });
+  test.each(['description:', 'description: ""', 'faults:', 'network:'])(
+    'treats an empty value as omitted: %s',
+    (line) => {
+      expect(read(PLAIN + line)).toEqual(read(PLAIN));
+    },
+  );
 
-  test('leaves the names that users choose', () => {
+  test('preserves the letter case of user-defined names', () => {
     const { scenario } = read(
       `${PLAIN}cluster: { members: [Leader, SSD, b] }\nfaults: [{ at: 1s, action: crash, target: Leader }]`,
     );
@@ -134,7 +140,7 @@ describe('another spelling', () => {
   });
 
   test.each(['count="1.000"', 'count="010"', 'leader=M1', 'value-size=1Mb', 'delay="5"'])(
-    '%s stays an error',
+    'still rejects %s',
     (flag) => {
       expect(read(PLAIN, flag).scenario).toBeUndefined();
     },

@@ -1,4 +1,4 @@
-// node --expose-gc heap-of-run.mjs SCENARIO: prints by how many bytes the heap has grown at the end of a run of that text.
+// Usage: node --expose-gc heap-of-run.mjs SCENARIO. Runs the given scenario text, and prints the heap growth in bytes.
 
 import { Observations } from '../../dist/model/observations.js';
 import { runScenario } from '../../dist/run/run.js';

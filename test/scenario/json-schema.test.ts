@@ -4,7 +4,7 @@ import { faults } from '../../src/model/faults/index.js';
 import { jsonSchema } from '../../src/scenario/json-schema.js';
 
 interface Property {
-  /** Keys, without list places. */
+  /** The keys that lead to the property, without list indices. */
   readonly path: readonly string[];
   readonly schema: Readonly<Record<string, unknown>>;
 }
@@ -27,14 +27,14 @@ function propertiesOf(schema: unknown, path: readonly string[] = []): Property[]
 const PROPERTIES = propertiesOf(jsonSchema());
 
 describe('the JSON Schema for editors', () => {
-  test('says of every key what it means, in one line', () => {
+  test('has a one-line description for every key', () => {
     expect(PROPERTIES.length).toBeGreaterThan(300);
     const silent = PROPERTIES.filter(({ schema }) => typeof schema['description'] !== 'string');
     expect(silent.map(({ path }) => path.join('.'))).toEqual([]);
     for (const { schema } of PROPERTIES) expect(schema['description']).toMatch(/^\S.{0,148}[^\s.]$/);
   });
 
-  test('offers the balancers and faults that ship, and takes others', () => {
+  test('lists the built-in balancers and faults, and allows other fault names', () => {
     const choices = (...path: string[]) => {
       const found = PROPERTIES.find((property) => property.path.join('.') === path.join('.'))!;
       return found.schema['anyOf'] as { enum?: readonly string[]; pattern?: string; anyOf?: { enum?: string[] }[] }[];

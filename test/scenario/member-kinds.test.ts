@@ -7,8 +7,8 @@ const ZONES = { 'cluster.apiservers': '3', 'network.zones': '{ rtt: 2ms, spread:
 const FIVE = { ...ZONES, 'cluster.members': '5' };
 
 test.each<readonly [string, string, Record<string, string>]>([
-  ['equal members', 'm1 m2 m3', {}],
-  ['zones that mirror each other', 'm1 m2 m3', ZONES],
+  ['identical members', 'm1 m2 m3', {}],
+  ['symmetric zones', 'm1 m2 m3', ZONES],
   ['three zones and one client', 'm1 | m2 m3', { ...ZONES, 'cluster.apiservers': '1' }],
   [
     'a workload that uses one of three clients',
@@ -20,21 +20,21 @@ test.each<readonly [string, string, Record<string, string>]>([
   ['one lossy member', 'm1 m3 | m2', { 'network.hosts.m2.egress.loss': '1%' }],
   ['an API server beside each member', 'm1 m2 m3', { 'cluster.topology': 'stacked', 'cluster.apiservers': '3' }],
   ['an API server beside one member', 'm1 | m2 m3', { 'cluster.topology': 'stacked', 'cluster.apiservers': '1' }],
-  ['a fault of the leader', 'm1 m2 m3', { faults: '[{ at: 1s, action: crash, target: leader }]' }],
-  ['a fault of m3', 'm1 m2 | m3', { faults: '[{ at: 1s, action: crash, target: m3 }]' }],
-  ['a fault of two members', 'm1 | m2 m3', { faults: '[{ at: 1s, action: partition, target: [m2, m3] }]' }],
-  ['a fault of a zone', 'm1 m4 | m2 m5 | m3', { ...FIVE, faults: '[{ at: 1s, action: power-off, target: a }]' }],
+  ['a fault on the leader', 'm1 m2 m3', { faults: '[{ at: 1s, action: crash, target: leader }]' }],
+  ['a fault on m3', 'm1 m2 | m3', { faults: '[{ at: 1s, action: crash, target: m3 }]' }],
+  ['a fault on two members', 'm1 | m2 m3', { faults: '[{ at: 1s, action: partition, target: [m2, m3] }]' }],
+  ['a fault on a zone', 'm1 m4 | m2 m5 | m3', { ...FIVE, faults: '[{ at: 1s, action: power-off, target: a }]' }],
   ['all endpoints in another order', 'm1 m2 m3', { 'client.endpoints': '[m3, m1, m2]' }],
   ['two of three endpoints', 'm1 m3 | m2', { 'client.endpoints': '[m3, m1]' }],
   ['pick first', 'm1 m2 | m3', { 'client.endpoints': '[m3, m1, m2]', 'client.balancer': 'pick-first' }],
   ['pick first with shuffling', 'm1 m2 m3', { 'client.balancer': '{ name: pick-first, shuffle: true }' }],
   ['a balancer fixed to m2', 'm1 m3 | m2', { 'client.balancer': '{ name: fixed, to: m2 }' }],
-])('with %s, the kinds of member are %s', (_, expected, set) => {
+])('with %s, the groups of equivalent members are %s', (_, expected, set) => {
   const kinds = kindsInRun(parseScenario(TEXT, { set }).settings);
   expect(kinds.map((kind) => kind.join(' ')).join(' | ')).toBe(expected);
 });
 
-test('the kinds by placement ignore which member a fault names', () => {
+test('kindsByPlacement() ignores which member a fault targets', () => {
   const { settings } = parseScenario(TEXT, { set: { ...ZONES, faults: '[{ at: 1s, action: crash, target: m3 }]' } });
   expect(kindsByPlacement(settings)).toEqual([['m1', 'm2', 'm3']]);
 });

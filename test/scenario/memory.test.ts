@@ -18,7 +18,7 @@ function warnings(scenario: string | Uint8Array, heapBytes?: number): readonly s
   return parsed.warnings.filter(({ message }) => message.includes('memory')).map(({ path }) => path);
 }
 
-describe('the warning about memory', () => {
+describe('the memory warning', () => {
   it.each([
     ['workload.rate', text(`${PUTS}, rate: 1000000/s, count: 100000000`)],
     ['workload.rate', text('kind: open-loop, operations: lget, rate: 200000/s, timeout: 1s')],
@@ -33,19 +33,19 @@ describe('the warning about memory', () => {
     ['workload.jobs', text('kind: kubernetes, jobs: 1000/s, job-duration: 1h')],
     ['workload.pod-lists', text('kind: kubernetes, pod-lists: 50000/s')],
     ['workload.deployments', text('kind: kubernetes, deployments: 10000, replicas: 5000')],
-  ])('points at %s of %j', (path, scenario) => {
+  ])('names the setting %s in %j', (path, scenario) => {
     expect(warnings(scenario)).toEqual([path]);
   });
 
   it.each([
-    ['its count ends the run', text(`${PUTS}, rate: 1000000/s, count: 100000`)],
-    ['it is short', text(`${PUTS}, rate: 1000000/s`, 'stop: { after: 1s }')],
-    ['the quota refuses writes', text(`${PUTS}, rate: 5000/s`, 'stop: { after: 24h }')],
+    ['the request count ends the run early', text(`${PUTS}, rate: 1000000/s, count: 100000`)],
+    ['the run is short', text(`${PUTS}, rate: 1000000/s`, 'stop: { after: 1s }')],
+    ['the quota limits the writes', text(`${PUTS}, rate: 5000/s`, 'stop: { after: 24h }')],
     ['the workload compacts', text(`${PUTS}, rate: 5000/s, compaction-interval: 5m`, ROOMY)],
     ['etcd compacts', text(`${PUTS}, rate: 5000/s`, ROOMY.replace('GiB', 'GiB, auto-compaction-retention: 10m'))],
-    ['reads leave nothing', text('kind: open-loop, operations: lget, rate: 5000/s', ROOMY)],
+    ['the workload only reads', text('kind: open-loop, operations: lget, rate: 5000/s', ROOMY)],
     ['the stream is short', text(stream('operation: put, rate: 1000000/s, for: 1s'))],
-    ['watches end', text(stream('operation: watch, rate: 5000/s, lifetime: 1s'))],
+    ['watches have a short lifetime', text(stream('operation: watch, rate: 5000/s, lifetime: 1s'))],
     [
       'another stream ends the run',
       text(stream('operation: put, rate: 100000/s }, b: { operation: get, rate: 100/s, count: 100')),
@@ -54,7 +54,7 @@ describe('the warning about memory', () => {
     expect(warnings(scenario)).toEqual([]);
   });
 
-  it('depends on the heap limit, and no scenario that ships gets it with 1 GB', () => {
+  it('depends on the heap limit, and is not given for any built-in scenario at 1 GB', () => {
     expect(warnings(text(`${PUTS}, rate: 1000000/s`, 'stop: { after: 1s }'), 1e9)).toEqual(['workload.rate']);
     const folder = new URL('../../scenarios/', import.meta.url);
     const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.yaml'));
@@ -65,8 +65,8 @@ describe('the warning about memory', () => {
 it.each([
   ['waiting requests', text(`${PUTS}, rate: 1000000/s`, 'stop: { after: 100ms }')],
   ['revisions', text(`${PUTS}, rate: 10000/s`, 'stop: { after: 8s }\ncluster: { members: 1 }')],
-])('the estimate for %s is within a factor of 3 of the heap that a run takes', { tags: 'long' }, (_, written) => {
-  // In this process, V8 may free what earlier tests have left at any time.
+])('the memory estimate for %s is within a factor of 3 of the actual heap usage', { tags: 'long' }, (_, written) => {
+  // Measure in a new process, because in this one V8 may collect garbage from earlier tests at any time.
   const takenBytes = Number(
     execFileSync(process.execPath, ['--expose-gc', HEAP_OF_RUN, written], { encoding: 'utf8' }),
   );

@@ -11,7 +11,7 @@ const SHIPPED = readdirSync(FOLDER)
   .sort()
   .map((file) => readFileSync(new URL(file, FOLDER), 'utf8'));
 
-/** What is put where a value stood. */
+/** Replacements for a value in the file. */
 const VALUES = [
   '',
   '-1',
@@ -48,7 +48,7 @@ const mutation: fc.Arbitrary<Mutation> = fc.oneof(
         return text.slice(0, i) + String.fromCharCode(to) + text.slice(i + 1);
       },
   ),
-  // A line goes, comes twice, or moves.
+  // A line is deleted, duplicated or moved.
   fc.record({ at: fc.nat(), what: fc.constantFrom('delete', 'double', 'move'), to: fc.nat() }).map(
     ({ at, what, to }): Mutation =>
       (text) => {
@@ -59,7 +59,7 @@ const mutation: fc.Arbitrary<Mutation> = fc.oneof(
         return lines.join('\n');
       },
   ),
-  // A value becomes another.
+  // A value is replaced.
   fc.record({ at: fc.nat(), value: fc.constantFrom(...VALUES) }).map(
     ({ at, value }): Mutation =>
       (text) => {
@@ -69,7 +69,7 @@ const mutation: fc.Arbitrary<Mutation> = fc.oneof(
         return text.slice(0, place.index) + value + text.slice(place.index + place[0].length);
       },
   ),
-  // A line is indented otherwise.
+  // A line's indentation changes.
   fc.record({ at: fc.nat(), by: fc.constantFrom('  ', ' ', '\t', '- ') }).map(
     ({ at, by }): Mutation =>
       (text) => {
@@ -80,8 +80,8 @@ const mutation: fc.Arbitrary<Mutation> = fc.oneof(
   ),
 );
 
-describe.each(SEEDS)('a shipped scenario, mutated (seed %d)', (seed) => {
-  test('is read, or refused with places and hints; nothing is thrown', () => {
+describe.each(SEEDS)('the scenario parser under fuzzing (seed %d)', (seed) => {
+  test('accepts a mutated scenario or rejects it with positions and hints, but never throws', () => {
     let refused = 0;
     let read = 0;
     fc.assert(
@@ -110,7 +110,7 @@ describe.each(SEEDS)('a shipped scenario, mutated (seed %d)', (seed) => {
     expect(read).toBeGreaterThan(5);
   });
 
-  test('rubbish is refused', () => {
+  test('rejects random bytes', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
         expect(parseScenario(bytes, 'rubbish.yaml').ok).toBe(false);
@@ -120,7 +120,7 @@ describe.each(SEEDS)('a shipped scenario, mutated (seed %d)', (seed) => {
   });
 });
 
-test('a file that expands to gigabytes is refused at once', () => {
+test('a file whose YAML aliases would expand to gigabytes is rejected', () => {
   const lines = ['a0: &a0 [x, x, x, x, x, x, x, x, x, x]'];
   for (let i = 1; i < 12; i++) lines.push(`a${i}: &a${i} [${new Array(10).fill(`*a${i - 1}`).join(', ')}]`);
   const parsed = parseScenario(lines.join('\n'), 'laughs.yaml');

@@ -13,11 +13,11 @@ test.each([
   [{ client: { balancer: 'follow-leader' }, workload: { kind: 'benchmark-put' } }, 'client.balancer: has no effect'],
   [{ client: { proxy: true }, workload: { kind: 'benchmark-range' } }, 'client.proxy: has no effect'],
   [{ client: { proxy: true, 'keepalive-time': '10s' } }, 'has no effect behind the proxy'],
-])('%j gets a warning', (scenario, words) => {
+])('an ineffective setting gets a warning: %j', (scenario, words) => {
   expect(parsed(scenario).warnings).toEqual([expect.stringContaining(words)]);
 });
 
-test("the forecaster is in the first client's zone, unless it is placed", () => {
+test("the forecaster is in the first client's zone by default", () => {
   const zoneOf = (scenario: object) => parsed(scenario).settings.network.monitor?.zone;
   expect(zoneOf(inZones({ client1: 'b' }))).toBe('b');
   expect(zoneOf(inZones({ client1: 'b', monitor: 'c' }))).toBe('c');
@@ -25,7 +25,7 @@ test("the forecaster is in the first client's zone, unless it is placed", () => 
   expect(parsed(inZones({ client1: 'b' })).warnings).toEqual([]);
 });
 
-test("a zone's name changes nothing", () => {
+test('naming a zone "constructor" does not change the latency', () => {
   const latencyWith = (name: string) =>
     runScenario(parsed({ network: { zones: { rtt: '2ms', spread: [name, 'z', name] } } })).result.metrics['wait_mean'];
   expect(latencyWith('constructor')).toEqual(latencyWith('plain'));
@@ -54,7 +54,7 @@ const DISABLED: [object, string, string][] = [
 const textOf = (more: object) =>
   JSON.stringify({ name: 'test', workload: { kind: 'sequential', operations: 'put', count: 3 }, ...more });
 
-test.each(DISABLED)('in %j, %s gets a warning, and really changes no latency', (base, path, value) => {
+test.each(DISABLED)('in %j, setting %s gets a warning and does not change the latency', (base, path, value) => {
   const [without, withSetting] = [{}, { [path]: value }].map((set) => parseScenario(textOf(base), { set }));
   expect(without!.warnings).toEqual([]);
   expect(withSetting!.warnings).toEqual([expect.stringContaining(`set['${path}']: has no effect`)]);
@@ -86,7 +86,7 @@ describe('a sweep', () => {
     [{}, { 'cluster.apiservers': ['2', '3'] }, 1],
     [{}, { 'cluster.apiservers': ['1', '3'] }, 1],
     [{ workload: CLOSED_LOOP }, { 'workload.load': ['1', '2'] }, 1],
-  ])('of %j over %j warns only of what is disabled in every cell', (scenario, vary, count) => {
+  ])('of %j over %j warns about a setting only if it has no effect in any cell', (scenario, vary, count) => {
     expect(warningsOf(scenario, { vary })).toHaveLength(count);
   });
 
@@ -110,7 +110,7 @@ test.each<[object, Record<string, string>]>([
   [sharing({ operation: 'get' }), { 'workload.streams.own': '{ operation: get, prefix: /app/ }' }],
   [{}, { 'cluster.switch': '{ loop: 1ms, packet: 1ms }' }],
   [KUBERNETES, { 'workload.custom-resource-updates': '1/s' }],
-])('the lines in the warning for %j with %j remove it', (scenario, set) => {
+])('applying the suggested settings clears the warning for %j with %j', (scenario, set) => {
   const [warning, ...others] = warningsOf(scenario, { set });
   expect([warning?.examples?.length, others]).toEqual([expect.any(Number), []]);
   const pasted = warning!.examples!.map((line) => line.replace('--set ', '').split('='));
@@ -129,16 +129,16 @@ test.each([
     { delay: '5ms', jitter: '1ms', distribution: 'normal' },
     { delay: '5ms', jitter: '0ms' },
   ],
-])("a group's %j is fully replaced by a host's %j", (ofGroup, own) => {
+])("there is no warning if a group's %j is fully replaced by a host's %j", (ofGroup, own) => {
   expect(warningsOf({ network: { members: { egress: ofGroup }, hosts: { m1: { egress: own } } } })).toEqual([]);
 });
 
-test("a member's own fsync latency drops the limits of the cluster's volume", () => {
+test("overriding a member's fsync latency warns that the member loses the cluster's volume", () => {
   const cluster = { disk: 'gp3', members: [{ name: 'm1', disk: { fsync: '3ms' } }] };
   expect(warningsOf({ cluster })).toMatchObject([{ message: expect.stringContaining('m1 loses its volume') }]);
 });
 
-test('a sweep does not warn of a dropped delay that its axis supplies', () => {
+test("a sweep does not warn about a host's dropped delay if an axis sets that delay", () => {
   const network = { members: { egress: { delay: '5ms' } }, hosts: { m1: { egress: { loss: '1%' } } } };
   expect(warningsOf({ network }, { vary: { 'network.hosts.m1.egress.delay': ['5ms', '50ms'] } })).toEqual([]);
 });

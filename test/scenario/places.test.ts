@@ -9,8 +9,8 @@ function resolved(network: string): ResolvedScenario {
   return parsed.scenario;
 }
 
-describe('matrices of zones', () => {
-  it('name every pair once, and hold for both ways', () => {
+describe('built-in RTT matrices', () => {
+  it('list every pair of zones exactly once', () => {
     for (const matrix of Object.values(ZONE_MATRICES)) {
       const zones = new Set([...Object.keys(matrix), ...Object.values(matrix).flatMap((row) => Object.keys(row))]);
       const pairs = Object.entries(matrix).flatMap(([from, row]) =>
@@ -21,7 +21,7 @@ describe('matrices of zones', () => {
     }
   });
 
-  it('are named by a scenario', () => {
+  it('can be selected by name, and apply in both directions', () => {
     const { network } = resolved(
       '{ zones: { rtt: aws-regions, of: { m1: us-east-1, m2: eu-west-1, client1: us-west-2 } } }',
     );
@@ -30,7 +30,7 @@ describe('matrices of zones', () => {
     expect(network.hosts.map(({ zone }) => zone)).toEqual(['us-east-1', 'eu-west-1', undefined, 'us-west-2']);
   });
 
-  it('refuse a zone and a matrix that are not there', () => {
+  it('cannot be used with an unknown zone or matrix name', () => {
     for (const [rtt, zone] of [
       ['aws-regions', 'us-north-1'],
       ['aws-region', 'us-east-1'],
@@ -41,8 +41,8 @@ describe('matrices of zones', () => {
   });
 });
 
-describe('interfaces', () => {
-  it("have a speed by kind of host, and a single host's own goes before it", () => {
+describe('network interfaces', () => {
+  it("use their host group's line rate unless the host overrides it", () => {
     const { network } = resolved(
       '{ members: { line-rate: 1gbit }, clients: { line-rate: 10gbit }, hosts: { m2: { line-rate: 100mbit } } }',
     );
@@ -52,7 +52,7 @@ describe('interfaces', () => {
     );
   });
 
-  it('take packets of so many segments, or as their connections size them', () => {
+  it('accept a segment-offload of 1 to 44 segments, or auto', () => {
     for (const [written, segments] of [
       ['{}', 1],
       ['{ segment-offload: 44 }', 44],
@@ -68,14 +68,14 @@ describe('interfaces', () => {
 });
 
 describe('link profiles', () => {
-  it.each(Object.keys(LINK_PROFILES))('%s is a sound discipline', (profile) => {
+  it.each(Object.keys(LINK_PROFILES))('resolve to a plausible delay, jitter and loss: %s', (profile) => {
     const { egress } = resolved(`{ clients: { egress: { profile: ${profile} } } }`).network.hosts.at(-1)!;
     expect(egress.delayUs).toBe(LINK_PROFILES[profile]!.delayUs);
     expect(egress.jitterUs).toBeLessThanOrEqual(egress.delayUs);
     expect(egress.lossRatio).toBeLessThan(0.05);
   });
 
-  it('give way to what stands beside them', () => {
+  it('are overridden by explicit egress settings', () => {
     const { egress } = resolved('{ clients: { egress: { profile: lte, jitter: 2ms, loss: 0 } } }').network.hosts.at(
       -1,
     )!;

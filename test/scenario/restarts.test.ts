@@ -16,9 +16,9 @@ function errorsOf(text: string): readonly string[] {
   return parsed.ok ? [] : parsed.errors.map(({ path, message }) => `${path}: ${message}`);
 }
 
-describe.each(['restart', 'rolling-restart'])('the timeouts of a %s', (action) => {
+describe.each(['restart', 'rolling-restart'])('the timeout options of a %s fault', (action) => {
   it.each(['heartbeat-interval: 1s', 'heartbeat-interval: 500ms', 'election-timeout: 400ms', 'election-timeout: 51s'])(
-    'are refused as under cluster.raft: %s',
+    'are rejected with the same error as in cluster.raft: %s',
     (flag) => {
       const [expected] = errorsOf(textOf(`raft: { ${flag} }`));
       for (const target of ['m2', 'follower']) {
@@ -28,7 +28,7 @@ describe.each(['restart', 'rolling-restart'])('the timeouts of a %s', (action) =
     },
   );
 
-  it('are judged together with those of earlier restarts', () => {
+  it('are validated together with the timeouts set by earlier restarts', () => {
     const restart = (flag: string): string => `action: ${action}, target: m2, ${flag}`;
     expect(errorsOf(textOf('', restart('election-timeout: 5s'), restart('heartbeat-interval: 1s')))).toEqual([]);
     expect(errorsOf(textOf('', restart('heartbeat-interval: 200ms'), restart('election-timeout: 500ms')))).toEqual([
@@ -37,7 +37,7 @@ describe.each(['restart', 'rolling-restart'])('the timeouts of a %s', (action) =
   });
 });
 
-it('timeouts that suit only some members are refused in the run, and the member comes back', () => {
+it('restart timeouts that are invalid for the chosen member are rejected at run time, and the member rejoins', () => {
   const members = 'members: [m1, m2, { name: m3, raft: { election-timeout: 5s } }]';
   const text = textOf(members, 'action: restart, target: follower, heartbeat-interval: 1s');
   const { result } = runScenario(resolved(text), OPTIONS);

@@ -27,7 +27,7 @@ test.for([
   ['workload.rate', '10/s', 'kind: open-loop'],
   ['dealy', '1ms', 'network.members.egress.delay=1ms'],
   ['faults[0].at', '1s', 'action: crash'],
-] as const)('--set %s=%s gets lines that can be pasted', ([path, value, wanted]) => {
+] as const)('the error for --set %s=%s suggests valid replacement flags', ([path, value, wanted]) => {
   const error = errorOf(PLAIN, 'a.yaml', { set: [{ path, value }] });
   expect(error).toContain(wanted);
   const set = [...error.matchAll(/^ {2}--set ["']?(.+?)=(.+?)["']?$/gm)].map((match) => ({
@@ -38,7 +38,7 @@ test.for([
   expect(errorOf(PLAIN, 'a.yaml', { set })).toBe('');
 });
 
-test('the line has the form of a file, or of an axis, if the error is in one', () => {
+test('a suggestion uses the same syntax as the invalid input: file, axis or --vary', () => {
   expect(errorOf(`${PLAIN}quota: 1GB`, 'a.yaml')).toContain('\n  cluster: { raft: { quota-backend-bytes: 1GB } }');
   expect(errorOf(`${PLAIN}sweep: { axes: { latency: [1ms, 2ms] } }`, 'a.yaml')).toContain(
     '\n  network.members.egress.delay: [1ms, 2ms]',
@@ -51,16 +51,16 @@ test.for([
   ['latency', 'extra'],
   ['delay', 'extra'],
   ['duration', 'faults[0].for'],
-])('%s in a fault leads to an option of that fault', ([key, meant]) => {
+])('the error for the unknown fault option %s suggests %s', ([key, meant]) => {
   const text = `${PLAIN}faults: [{ at: 1s, action: slow-disk, target: m1, ${key}: 100ms }]`;
   expect(errorOf(text, 'a.yaml')).toContain(`did you mean ${meant}?`);
 });
 
-test('a key of one letter is not searched for', () => {
+test('the error for an unknown one-letter key suggests removing the key', () => {
   expect(errorOf(`${PLAIN}a: 1`, 'a.yaml')).toContain('hint: remove it');
 });
 
-test.for(['a', 'east'])('a zone %s that lists its hosts gets zones that can be pasted', (zone) => {
+test.for(['a', 'east'])('the error for a zone %s written as a host list suggests a valid zones section', (zone) => {
   const parsed = parseScenario(`${PLAIN}network: { zones: { ${zone}: [m1] } }`, 'a.yaml');
   const line = parsed.ok ? '' : parsed.errors.find(({ message }) => message.startsWith('unknown key'))?.examples?.[0];
   expect(line).toContain('of: { m1: a');
@@ -72,25 +72,28 @@ test.for([
   ['faults', 'crash,pause', 'faults[0].action', 'crash,pause'],
   ['consistency', 'linearizable,serializable', 'workload.operations', 'lget,sget'],
   ['verb', 'put,txn', 'workload.operations', 'put,txn'],
-] as const)('--vary %s=%s is understood by its values', ([path, typed, meant, values]) => {
-  for (const text of [PLAIN, `${PLAIN}faults: [{ at: 1s, action: crash, target: m1 }]`]) {
-    const error = errorOf(text, 'a.yaml', { vary: [{ path, values: typed.split(',') }] });
-    expect(error).toContain(`--vary "${meant}=${values}"`);
-    const set = [...error.matchAll(/--set "(.+?)=(.+)"/g)].map((match) => ({ path: match[1]!, value: match[2]! }));
-    expect(errorOf(text, 'a.yaml', { set, vary: [{ path: meant, values: values.split(',') }] })).toBe('');
-  }
-});
+] as const)(
+  'the error for --vary %s=%s infers the intended setting from the values',
+  ([path, typed, meant, values]) => {
+    for (const text of [PLAIN, `${PLAIN}faults: [{ at: 1s, action: crash, target: m1 }]`]) {
+      const error = errorOf(text, 'a.yaml', { vary: [{ path, values: typed.split(',') }] });
+      expect(error).toContain(`--vary "${meant}=${values}"`);
+      const set = [...error.matchAll(/--set "(.+?)=(.+)"/g)].map((match) => ({ path: match[1]!, value: match[2]! }));
+      expect(errorOf(text, 'a.yaml', { set, vary: [{ path: meant, values: values.split(',') }] })).toBe('');
+    }
+  },
+);
 
-test('a hint names a total without its parts, and quotes a name with a space', () => {
+test('a metric hint prefers a total to its breakdown, and quotes names that contain a space', () => {
   expect(metricHint('failed', ['user_calls_failed', 'user_calls_failed: *'])).toBe('did you mean user_calls_failed?');
   expect(metricHint('failed', ['user_calls_failed: *'])).toBe("did you mean 'user_calls_failed: *'?");
 });
 
-test('a fault is found by its help text', () => {
+test('the error for an unknown fault suggests a fault whose help text matches', () => {
   expect(errorOf(`${PLAIN}faults: [{ at: 1s, action: kill, target: m1 }]`, 'a.yaml')).toContain('did you mean crash');
 });
 
-test('of two settings with one name, a flag means the one that the file sets', () => {
+test('an ambiguous short name resolves to the setting that the file sets', () => {
   expect(fullPath('clients', 'workload: { kind: closed-loop, clients: 1 }')).toBe('workload.clients');
 });
 
@@ -101,7 +104,7 @@ test('every setting accepts its example', () => {
   expect(refused.map(({ path }) => formatPath(path))).toEqual([]);
 });
 
-test('p50 is the median, and a metric is found by what people call it', async () => {
+test('p50 is an alias for the median, and informal metric names get a suggestion', async () => {
   const run = (...args: string[]) => invoke('run', 'hello', '--set', 'count=5', ...args);
   expect(await run('--metrics', 'wait_p50')).toEqual(await run('--metrics', 'wait_median'));
   expect((await run('--expect', 'wait_p50 < 1ms')).exitCode).toBe(1);
@@ -110,7 +113,7 @@ test('p50 is the median, and a metric is found by what people call it', async ()
   expect((await run('--expect', 'p99 < 1s')).stderr).toContain('did you mean wait_p99');
 });
 
-test('list filters by words, and says where else to look', async () => {
+test('`list` filters by keyword, and points to matches in other lists', async () => {
   const names = async (...args: string[]) =>
     JSON.parse((await invoke('list', ...args, '--format', 'json')).stdout).map(({ name }: { name: string }) => name);
   expect(await names('workloads', 'closed-loop')).toEqual(['closed-loop']);

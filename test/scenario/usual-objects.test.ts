@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { initialStateOf } from '../../src/model/etcd/index.js';
 import { parseScenario } from '../../src/scenario/index.js';
 
-/* A database that is as full as those of real clusters. */
+/* Tests the prefill that makes a database as full as in a real Kubernetes cluster. */
 
 function parsed(workload: string) {
   const text = `name: full\ncluster: { prefill: kubernetes }\nworkload: ${workload}\nstop: { after: 1s }\n`;
@@ -16,7 +16,7 @@ function prefillBeside(workload: string) {
 }
 
 describe('prefill: kubernetes', () => {
-  it('has the pods and events of that many nodes', () => {
+  it('scales the number of pods and events with the number of nodes', () => {
     const { parts } = prefillBeside('{ kind: kubernetes, nodes: 5000 }');
     expect(parts!.map(({ prefix, keys }) => [prefix, keys])).toEqual([
       ['/registry/events/default/', 220_000],
@@ -24,7 +24,7 @@ describe('prefill: kubernetes', () => {
     ]);
   });
 
-  it('fills files of the promised size, with values of the promised size', () => {
+  it('produces the specified database file size and value sizes', () => {
     const prefill = prefillBeside('{ kind: kubernetes, nodes: 100 }');
     const { file, store } = initialStateOf(prefill)!;
     expect(file.sizeBytes / prefill.sizeBytes).toBeCloseTo(1, 2);
@@ -33,7 +33,7 @@ describe('prefill: kubernetes', () => {
     expect(store.sizeBytes / (1100 * 10_000 + 4400 * 660)).toBeCloseTo(1, 1);
   });
 
-  it('goes with any other workload, but not with a start from nothing', () => {
+  it('works with other workloads, but is rejected if Kubernetes starts on an empty etcd', () => {
     expect(prefillBeside('{ kind: open-loop, operations: put, rate: 1/s }').keys).toBe(5500);
     const started = parsed('{ kind: kubernetes, starts: true }');
     expect(started.ok ? [] : started.errors.map(({ message }) => message)).toEqual([

@@ -34,21 +34,21 @@ describe('the values of an axis', () => {
     ['workload.count', '1..10,points=4', '1 4 7 10'],
     ['workload.count', '1..4,points=7', '1 2 3 4'],
     ['cluster.cpu.speed', '0.5..2,step=0.5', '0.5 1 1.5 2'],
-    // These are values, though they look like ranges at first.
+    // These are single values, although they resemble ranges.
     ['faults', '[]', '[]'],
     ['client.balancer', '{ name: pick-leader }', '{ name: pick-leader }'],
-  ])('%s=%s are %s', (path, text, values) => {
+  ])('given as %s=%s expand to %s', (path, text, values) => {
     const [axis] = parse(undefined, { vary: vary(path, text) }).axes;
     expect(axis).toMatchObject({ path, values: values.split(/ (?![^{]*})/) });
     expect(axis!.isLogarithmic).toBe(/log|factor/.test(text) || undefined);
   });
 
-  it('are the same from a file', () => {
+  it('are the same whether a file gives the range as a string or as a map', () => {
     const text = parse(`{ axes: { ${DELAY}: "0ms..10ms,step=5ms" } }`);
     const map = parse(`{ axes: { ${DELAY}: { from: 0ms, to: 10ms, step: 5ms } } }`);
     expect(text.axes).toEqual([{ path: DELAY, values: ['0ms', '5ms', '10ms'] }]);
     expect(map).toEqual(text);
-    // Every combination, so nothing has to be listed.
+    // The sweep covers every combination, so it does not list its cells.
     expect(text.cells).toBeUndefined();
   });
 
@@ -65,12 +65,12 @@ describe('the values of an axis', () => {
     ['0ms..60ms,points=2.5', /at least 2 points/],
     ['0..60,points=2', /a duration with its unit .* found 0/],
     ['{ from: 0ms, to: 60ms, stepp: 5ms }', /did you mean step\?/],
-  ])('cannot be %s', (text, message) => {
+  ])('are rejected if given as %s', (text, message) => {
     expect(() => parse(undefined, { vary: vary(DELAY, text) })).toThrow(message);
   });
 });
 
-describe('samples', () => {
+describe('sweep samples', () => {
   const sweep = `{
     samples: 40,
     axes: {
@@ -82,12 +82,12 @@ describe('samples', () => {
     },
   }`;
 
-  it('have one value in each part of every range, and each of the values that are listed', () => {
+  it('cover every range evenly and are combined with each listed value', () => {
     const cells = cellsOf(parse(sweep));
     expect(cells).toHaveLength(80);
     const sampled = cells.filter((cell) => cell['client.balancer'] === 'pick-leader');
     const delays = sampled.map((cell) => Number.parseFloat(cell[DELAY]!));
-    // 40 parts of 1.5 ms; a value at an edge may be rounded into the next.
+    // There are 40 strata of 1.5 ms. A value near a boundary may be rounded into the next stratum.
     expect(new Set(delays.map((delay) => Math.floor(delay / 1.5))).size).toBeGreaterThan(36);
     const count = (path: string) => [...groupBy(sampled, (cell) => cell[path]).values()].map((own) => own.length);
     expect(count('cluster.members')).toEqual([8, 8, 8, 8, 8]);
@@ -98,29 +98,29 @@ describe('samples', () => {
     expect(small.length).toBeLessThan(16);
   });
 
-  it('are the same for the same seed, and others for another', () => {
+  it('are identical for the same seed and differ between seeds', () => {
     const withSeed = (value: string) => parse(sweep, { set: [{ path: 'seed', value }] }).cells;
     expect(withSeed('7')).toEqual(withSeed('7'));
     expect(withSeed('7')).not.toEqual(withSeed('8'));
   });
 
-  it('stay within their range, with no more digits than tell them apart', () => {
+  it('stay within their range and are rounded to only as many digits as needed', () => {
     const { axes } = parse(`{ samples: 200, axes: { ${DELAY}: 1.234ms..1.876ms, workload.value-size: 101B..1MB } }`);
     const delays = axes[0]!.values.map(Number.parseFloat);
     expect(Math.min(...delays)).toBeGreaterThanOrEqual(1.234);
     expect(Math.max(...delays)).toBeLessThanOrEqual(1.876);
-    // 5 kB apart.
+    // The samples are about 5 kB apart.
     const large = axes[1]!.values.filter((value) => /^\d{6}B$/.test(value));
     expect(large.length).toBeGreaterThan(100);
     expect(large.filter((value) => !value.endsWith('00B'))).toEqual([]);
   });
 
-  it('need something to be drawn from', () => {
+  it('require both a sample count and an axis to sample', () => {
     expect(() => parse(`{ samples: 5, axes: { ${DELAY}: [0ms] } }`)).toThrow(/an axis to sample, found none/);
     expect(() => parse('{ axes: { cluster.members: { one-of: [3, 5] } } }')).toThrow(/a number of samples/);
   });
 
-  it('are not repeated where words and whole numbers leave few', () => {
+  it('are deduplicated if the axes allow only a few combinations', () => {
     const cells = cellsOf(
       parse('{ samples: 50, axes: { cluster.members: 3..4, cluster.version: { one-of: ["3.6"] } } }'),
     );
@@ -128,7 +128,7 @@ describe('samples', () => {
   });
 });
 
-describe('conditions', () => {
+describe('`where` conditions', () => {
   const TIMEOUT = 'client.request-timeout';
   const axes = `axes: { ${DELAY}: [0ms, 5ms, 10ms], ${TIMEOUT}: [10ms, 20ms] }`;
   const left = (where: string) =>
@@ -146,23 +146,23 @@ describe('conditions', () => {
       `${DELAY} == ${'network.clients.egress.delay'} or ${TIMEOUT} < stop.after and ${DELAY} > 5ms`,
       '0ms 10ms, 0ms 20ms, 10ms 10ms, 10ms 20ms',
     ],
-  ])('%s leaves %s', (where, cells) => {
+  ])('%s selects the cells %s', (where, cells) => {
     expect(left(JSON.stringify(where)).join(', ')).toBe(cells);
   });
 
-  it('add up', () => {
+  it('must all hold if several are given', () => {
     expect(left(`["${DELAY} > 0ms", "${TIMEOUT} > ${DELAY}"]`)).toEqual(['5ms 10ms', '5ms 20ms', '10ms 20ms']);
     const { cells } = parse(`{ ${axes}, where: "${DELAY} > 0ms" }`, { where: [`${TIMEOUT} > ${DELAY}`] });
     expect(cells).toHaveLength(3);
   });
 
-  it('leave out cells that could not run', () => {
+  it('can exclude cells that would be invalid', () => {
     const impossible = '{ axes: { cluster.members: [1, 3], cluster.leader: [m1, m3] } }';
     expect(() => parse(impossible)).toThrow(/m3/);
     expect(parse(impossible, { where: ['cluster.members > 1 or cluster.leader == m1'] }).cells).toHaveLength(3);
   });
 
-  it('know names of balancers and the order of versions', () => {
+  it('compare balancers by name and versions by order', () => {
     const balancers = '{ axes: { client.balancer: [round-robin, { name: pick-leader, literal: true }] } }';
     expect(parse(balancers, { where: ['client.balancer == pick-leader'] }).cells).toHaveLength(1);
     const versions = '{ axes: { cluster.version: ["3.4", "3.5", "3.6"] } }';
@@ -179,11 +179,11 @@ describe('conditions', () => {
     [DELAY, /expected a comparison/],
     ['client.balancer < pick-leader', /== or != between words/],
     [`${DELAY} > cluster.leader`, /a value to compare, but cluster.leader has none/],
-  ])('cannot be %s', (where, message) => {
+  ])('are rejected if invalid or pointless: %s', (where, message) => {
     expect(() => parse(`{ ${axes} }`, { where: [where] })).toThrow(message);
   });
 
-  it('of a file may leave out nothing where other axes take the place of its own', () => {
+  it("in a file may be always true if --vary replaces the file's axis", () => {
     const restricted = `{ ${axes}, where: "${DELAY} < ${TIMEOUT}" }`;
     expect(parse(restricted, { vary: vary(DELAY, '0ms,1ms') }).cells).toHaveLength(4);
   });

@@ -12,7 +12,7 @@ describe('a Latin hypercube', () => {
     [2, 3],
     [50, 2],
     [300, 12],
-  ])('of %i points in %i dimensions has one point in each part of each dimension', (points, dimensions) => {
+  ])('of %i points in %i dimensions has one point per stratum in each dimension', (points, dimensions) => {
     const sample = latinHypercube({ points, dimensions }, draws());
     for (let dimension = 0; dimension < dimensions; dimension++) {
       const parts = sample.map((point) => Math.floor(point[dimension]! * points)).sort((a, b) => a - b);
@@ -20,7 +20,7 @@ describe('a Latin hypercube', () => {
     }
   });
 
-  it('keeps its points apart, much more than chance does', () => {
+  it('keeps its closest points over twice as far apart as random sampling does', () => {
     const closest = (sample: readonly (readonly number[])[]): number => {
       const distances = sample.flatMap((a, i) =>
         sample.slice(0, i).map((b) => Math.hypot(...a.map((place, dimension) => place - b[dimension]!))),
