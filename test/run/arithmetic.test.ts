@@ -1,5 +1,5 @@
 /*
- * The oracle for latency: hosts lie anywhere in a plane, and one request at a time takes
+ * Checks latency against a formula. Hosts are placed at random in a plane. With one request in flight, each request takes
  * RTT(client, member) + RTT(member, leader) + the leader's RTT to its quorum. A serializable read takes only the first term.
  */
 
@@ -25,7 +25,7 @@ const anyCluster = fc.record({
 const REQUESTS = 210;
 
 test.each(SEEDS)(
-  'mean latency is within 3 ms plus 5 percent of arithmetic (seed %s)',
+  'mean latency is within 3 ms plus 5 percent of the value calculated from the RTTs (seed %s)',
   { tags: 'long', timeout: 600_000 },
   (seed) => {
     const agrees = fc.property(

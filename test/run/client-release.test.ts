@@ -21,11 +21,11 @@ test.each<[Settings, string, number?]>([
   [{ workload: '{ kind: kube-apiserver-init }' }, '3.4', 13],
   [{ workload: '{ kind: kubernetes, version: 1.37 }' }, '3.7'],
   [{ workload: '{ kind: kubernetes }', 'client.version': '3.5' }, '3.5'],
-])('with %j, the client is %s', (set, version, patch = undefined) => {
+])('with %j, the client release is %s', (set, version, patch = undefined) => {
   expect(resolved(IDLE, set).client.release).toEqual(clientRelease(version, patch));
 });
 
-test('a release may be written with its patch', () => {
+test('a version may include its patch number, and an unknown version gets a suggestion', () => {
   const cluster = '{ version: 3.7.1, patch: 9, members: [m1, { name: m2, version: v3.6.14 }, m3] }';
   const { members } = resolved(IDLE, { cluster }).cluster;
   expect(members.map(({ version, patch }) => `${version}.${patch}`)).toEqual(['3.7.1', '3.6.14', '3.7.1']);
@@ -54,10 +54,13 @@ faults: [{ at: 0s, action: add-learner, target: m4 }]`;
     ['3.5.30', '3.6', 5, 5],
     ['3.6.14', '3.5', 5, 5],
     ['3.6.14', '3.6', 0, 0],
-  ])('costs client %s on etcd %s %i puts and %i gets of 20, and no events', (client, members, puts, gets) => {
-    const set = { 'client.version': client, 'cluster.version': members };
-    expect(valuesOf(LEARNER, set, 'errors_put', 'errors_get', 'watch_events_missing_w')).toEqual([puts, gets, 0]);
-  });
+  ])(
+    'makes client %s on etcd %s fail %i of 20 puts and %i of 20 gets, but miss no watch events',
+    (client, members, puts, gets) => {
+      const set = { 'client.version': client, 'cluster.version': members };
+      expect(valuesOf(LEARNER, set, 'errors_put', 'errors_get', 'watch_events_missing_w')).toEqual([puts, gets, 0]);
+    },
+  );
 });
 
 describe('watches on a member that hangs', () => {
@@ -74,12 +77,12 @@ stop: { after: 15s, when-done: false }`;
   test.each([
     ['3.4.27', 0.59],
     ['3.4.28', 0.33],
-  ])('are, with client %s and the first endpoint, a share of %f', (version, share) => {
+  ])('make up the expected share of all watches if it is the first endpoint (client %s: %f)', (version, share) => {
     const [missing] = valuesOf(HANGS, { 'client.version': version }, 'watch_events_missing_w');
     expect(Math.abs(missing! / 200 - share)).toBeLessThan(0.1);
   });
 
-  test('move 12 s after their last message with a keepalive of 2 s and 2 s, since gRPC raises the time', () => {
+  test('fail over after about 12 s, because gRPC raises a keepalive time of 2 s to 10 s', () => {
     const client = '{ keepalive-time: 2s, keepalive-timeout: 2s }';
     expect(valuesOf(HANGS, { client }, 'watch_lag_w')[0]).toBeCloseTo(11.5, 0);
     expect(parseScenario(`${IDLE}\nclient: ${client}`, 'x')).toMatchObject({
@@ -95,11 +98,11 @@ network: { members: { egress: { delay: 15ms } } }
 workload: { kind: kube-apiserver-init, version: "1.36" }
 stop: { after: 3m }`;
 
-  test('comes up although a follower loses power during its start', () => {
+  test('finishes starting even if a follower loses power during start-up', () => {
     expect(valuesOf(START, { faults: '[{ at: 15s, action: power-off, target: m3 }]' }, 'total')[0]).toBeLessThan(150);
   });
 
-  test('waits for the connections of its clients in 1.37 as in 1.36', () => {
+  test('takes as long to start serving in Kubernetes 1.37 as in 1.36', () => {
     const serving = (version: string) =>
       valuesOf(START, { 'workload.version': version, 'stop.after': '5s' }, 'serving')[0]!;
     expect(serving('1.37')).toBeCloseTo(serving('1.36'), 0);
@@ -116,12 +119,15 @@ stop: { after: 30s }`;
   });
 });
 
-test.each(['lease-duration: 10s', 'retry-period: 9s'])('leader-elect-%s does not fit the renew deadline', (setting) => {
-  const parsed = parseScenario(`name: x\nworkload: { kind: kube-apiserver-init, leader-elect-${setting} }`, 'x');
-  expect(parsed).toMatchObject({ errors: [{ path: 'workload.leader-elect-renew-deadline' }] });
-});
+test.each(['lease-duration: 10s', 'retry-period: 9s'])(
+  'leader-elect-%s is rejected as incompatible with the renew deadline',
+  (setting) => {
+    const parsed = parseScenario(`name: x\nworkload: { kind: kube-apiserver-init, leader-elect-${setting} }`, 'x');
+    expect(parsed).toMatchObject({ errors: [{ path: 'workload.leader-elect-renew-deadline' }] });
+  },
+);
 
-test('a sweep warns of each keepalive time that is raised', () => {
+test('a sweep warns about a keepalive time that gRPC would raise', () => {
   const parsed = parseScenario(`${IDLE}\nsweep: { axes: { client.keepalive-time: [0s, 1s, 10s] } }`, 'x');
   expect(parsed).toMatchObject({ warnings: [{ message: expect.stringContaining('1 s is raised') }] });
 });

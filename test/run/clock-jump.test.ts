@@ -20,8 +20,8 @@ function run(faults: string, set: Readonly<Record<string, string>> = {}) {
   return { result, value };
 }
 
-describe('a wall clock that jumps', () => {
-  it('changes nothing: no election, no lease, no request', () => {
+describe('a wall clock jump', () => {
+  it('causes no elections or failed requests', () => {
     const streams =
       '{ puts: { operation: put, rate: 20/s }, leases: { operation: lease, rate: 3/s, ttl: 2s, lifetime: 3s } }';
     const set = { workload: `{ kind: mixed, streams: ${streams} }`, 'stop.after': '6s' };
@@ -31,14 +31,14 @@ describe('a wall clock that jumps', () => {
     expect(jumped.value('operations')).toBe(without.value('operations'));
   });
 
-  it('keeps a member out that connects anew, if certificates seem to have expired', () => {
+  it('prevents a restarted member from rejoining if TLS certificates appear expired', () => {
     const secure = { 'cluster.tls': '1.3' };
     const isBack = (faults: string, set = {}): boolean =>
       run(faults, set).result.timeline.some(({ text }) => text === 'end of restart m2');
     expect(isBack(`[${FAR}, ${RESTART}]`)).toBe(true);
     expect(isBack(`[${JUMP}, ${RESTART}]`, secure)).toBe(true);
     expect(isBack(`[${FAR}, ${RESTART}]`, secure)).toBe(false);
-    // Connections that are open stay open.
+    // Existing connections stay open.
     expect(run(`[${FAR}]`, secure).value('errors')).toBe(0);
   });
 });

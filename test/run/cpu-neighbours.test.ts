@@ -4,7 +4,7 @@ import { startCpuNeighbours } from '../../src/run/cpu-neighbours.js';
 import { runScenario } from '../../src/run/index.js';
 import { OPTIONS, PUTS, resolved } from './scenarios.js';
 
-/** How long a program's pieces of work of 1 ms take, ms, shortest first. They begin every 10 ms for a minute. */
+/** Starts a 1 ms task every 10 ms for a minute. Returns how long each task took, in ms, shortest first. */
 function durations(busyRatio: number, cores: number): number[] {
   const simulator = new Simulator('neighbours');
   const cpu = new Cpu(simulator, cores);
@@ -19,20 +19,20 @@ function durations(busyRatio: number, cores: number): number[] {
   return found.sort((a, b) => a - b);
 }
 
-test('a program waits while its neighbours have all cores', () => {
+test('a program is delayed while its neighbours occupy every core', () => {
   expect(durations(0, 1).at(-1)).toBe(1);
   const delayed = durations(0.25, 1);
-  // A quarter of the time, the core is taken, and for 20 ms on average from any moment on.
+  // The core is busy a quarter of the time, and the remaining wait is then 20 ms on average.
   expect(delayed.filter((ms) => ms > 1).length / delayed.length).toBeCloseTo(0.3, 1);
   expect(delayed[Math.floor(0.97 * delayed.length)]).toBeGreaterThan(20);
 });
 
-test('neighbours that are never busy are none', () => {
+test('neighbours that are never busy do not change the result', () => {
   const resultOf = (changes: Readonly<Record<string, string>>) => runScenario(resolved(PUTS, changes), OPTIONS).result;
   expect(resultOf({ 'cluster.cpu.neighbours.busy': '0%' })).toEqual(resultOf({}));
 });
 
-test('with a second core, it rarely has to', () => {
+test('with two cores, neighbours delay less than 10 % of the work', () => {
   const delayed = durations(0.125, 2).filter((ms) => ms > 1);
   expect(delayed.length).toBeGreaterThan(0);
   expect(delayed.length / 6000).toBeLessThan(0.1);

@@ -15,7 +15,7 @@ workload: { kind: kube-apiserver-init }
 stop: { after: 10m }
 `;
 
-describe.each(SEEDS)('the leader dies while a control plane comes up (seed %d)', (seed) => {
+describe.each(SEEDS)('a leader crash during control plane start-up (seed %d)', (seed) => {
   const draws = new Streams(String(seed)).stream('test/crash');
   const run = (balancer: string, faults: string) => {
     const scenario = resolved(INIT, { seed: String(seed), 'client.balancer': balancer, faults });
@@ -24,28 +24,31 @@ describe.each(SEEDS)('the leader dies while a control plane comes up (seed %d)',
     return { ...result, objects: new Set(written.filter(({ kind }) => kind === 'put').map(({ key }) => key)).size };
   };
 
-  it.each(['round-robin', 'pick-leader'])('%s: all comes up, later, and no acknowledged write is lost', (balancer) => {
-    const seconds = ({ metrics }: ReturnType<typeof run>, name: string) => metrics[name]!.value;
-    const calm = run(balancer, '[]');
-    expect(calm.objects).toBeGreaterThan(0);
-    const busyFrom = seconds(calm, 'serving') + 1.2;
-    const busyTo = seconds(calm, 'readyz') - 0.2;
-    // Whenever it is: all is there in the end. A leader without its disk's last writes, or one that stays away.
-    const anywhere = Math.round(1e3 * seconds(calm, 'total') * draws.uniform());
-    const action = draws.chance(0.5) ? 'crash' : 'torn-write';
-    const back = draws.chance(0.5) ? '' : `, for: ${1 + draws.below(9)}s`;
-    const hit = run(balancer, `[{at: ${anywhere}ms, action: ${action}, target: leader${back}}]`);
-    // While the hooks run one request after another, nothing goes on before the next leader stands.
-    const busy = Math.round(1e3 * (busyFrom + (busyTo - busyFrom) * draws.uniform()));
-    const stalled = run(balancer, `[{at: ${busy}ms, action: crash, target: leader, for: 5s}]`);
-    for (const result of [hit, stalled]) {
-      expect(result.timeline.at(-1)!.text).toBe('total');
-      expect(seconds(result, 'acknowledged_writes_lost')).toBe(0);
-      // How often objects are updated depends on timing. But each is created, and that write is acknowledged or its response is lost.
-      const answered = seconds(result, 'acknowledged_writes') + seconds(result, 'errors');
-      expect(answered).toBeGreaterThanOrEqual(calm.objects);
-    }
-    expect(seconds(stalled, 'leader_changes')).toBeGreaterThanOrEqual(1);
-    expect(seconds(stalled, 'readyz')).toBeGreaterThan(seconds(calm, 'readyz') + 0.4);
-  });
+  it.each(['round-robin', 'pick-leader'])(
+    'delays the start-up but loses no acknowledged writes with %s',
+    (balancer) => {
+      const seconds = ({ metrics }: ReturnType<typeof run>, name: string) => metrics[name]!.value;
+      const calm = run(balancer, '[]');
+      expect(calm.objects).toBeGreaterThan(0);
+      const busyFrom = seconds(calm, 'serving') + 1.2;
+      const busyTo = seconds(calm, 'readyz') - 0.2;
+      // Start-up completes whenever the crash happens, even if the leader loses its last disk writes or never returns.
+      const anywhere = Math.round(1e3 * seconds(calm, 'total') * draws.uniform());
+      const action = draws.chance(0.5) ? 'crash' : 'torn-write';
+      const back = draws.chance(0.5) ? '' : `, for: ${1 + draws.below(9)}s`;
+      const hit = run(balancer, `[{at: ${anywhere}ms, action: ${action}, target: leader${back}}]`);
+      // The hooks send their requests sequentially, so they stall until a new leader is elected.
+      const busy = Math.round(1e3 * (busyFrom + (busyTo - busyFrom) * draws.uniform()));
+      const stalled = run(balancer, `[{at: ${busy}ms, action: crash, target: leader, for: 5s}]`);
+      for (const result of [hit, stalled]) {
+        expect(result.timeline.at(-1)!.text).toBe('total');
+        expect(seconds(result, 'acknowledged_writes_lost')).toBe(0);
+        // How often objects are updated depends on timing. But each is created, and that write is acknowledged or its response is lost.
+        const answered = seconds(result, 'acknowledged_writes') + seconds(result, 'errors');
+        expect(answered).toBeGreaterThanOrEqual(calm.objects);
+      }
+      expect(seconds(stalled, 'leader_changes')).toBeGreaterThanOrEqual(1);
+      expect(seconds(stalled, 'readyz')).toBeGreaterThan(seconds(calm, 'readyz') + 0.4);
+    },
+  );
 });

@@ -1,4 +1,4 @@
-/* A run lasts until its declared load has had its time, and says so if a part of that load never began. */
+/* A run lasts until its declared load has finished, and reports any part of that load that never began. */
 import { describe, expect, test } from 'vitest';
 import { parseScenario, runScenario } from '../../src/library.js';
 import { notInjectedText } from '../../src/run/measuring/not-injected.js';
@@ -17,10 +17,10 @@ const STEADY = { operation: 'put', rate: '5/s' };
 
 describe('a mixed workload', () => {
   test.each([
-    ['a counted job ends it beside an endless stream', { job: JOB, steady: STEADY }, 0],
-    ['it waits for a stream with a duration', { job: JOB, peak: { ...STEADY, at: '2s', for: '3s' } }, 5],
-    ['it waits no longer than stop.after', { job: JOB, peak: { ...STEADY, for: '1m' } }, 10],
-    ['it goes on if no stream has a count', { peak: { ...STEADY, for: '3s' } }, 10],
+    ['ends when its counted stream finishes, even if another stream is endless', { job: JOB, steady: STEADY }, 0],
+    ['waits for a stream that has a duration', { job: JOB, peak: { ...STEADY, at: '2s', for: '3s' } }, 5],
+    ['never runs past stop.after', { job: JOB, peak: { ...STEADY, for: '1m' } }, 10],
+    ['runs until stop.after if no stream has a count', { peak: { ...STEADY, for: '3s' } }, 10],
   ])('%s', (_, streams, lengthSec) => {
     expect(run(mixed(streams))).toMatchObject({ lengthSec: expect.closeTo(lengthSec, 1), missed: '' });
   });
@@ -39,7 +39,7 @@ describe('a mixed workload', () => {
 describe('load that never began', () => {
   const suggestion = expect.stringContaining('stop.when-done: false');
 
-  test('gets the suggestion to run on, if that lets it begin', () => {
+  test('is reported with a hint to set stop.when-done: false if that would let it begin', () => {
     const streams = mixed({ job: JOB, late: { ...STEADY, at: '5s' } });
     expect(run(streams).missed).toEqual(suggestion);
     expect(run(streams, { stop: { after: '10s', 'when-done': false } }).missed).toBe('');
@@ -49,12 +49,12 @@ describe('load that never began', () => {
     [mixed({ job: JOB, late: { ...STEADY, at: '30s' } }), 'the stream late (at 30 s) never began'],
     [mixed({ late: { ...STEADY, at: '10s' } }), 'the stream late (at 10 s) never began'],
     [{ kind: 'kubernetes', nodes: 1, deployments: 1, 'roll-out-at': '30s' }, 'the rollout (at 30 s) never began'],
-  ])('is reported if it is due after the end: %j', (workload, missed) => {
+  ])('is reported if it is scheduled after the run ends: %j', (workload, missed) => {
     expect(run(workload)).toMatchObject({ missed, warnings: [expect.stringContaining('after the end of the run')] });
   });
 });
 
-test("target-leader gives the same run as the leader's address", () => {
+test('a benchmark with target-leader gives the same metrics as one with the leader as its endpoint', () => {
   const network = { members: { egress: { delay: '30ms' } }, clients: { egress: { delay: '30ms' } } };
   const tool = { kind: 'benchmark-put', conns: 2, clients: 4, total: 12 };
   const [flag, address] = [{ 'target-leader': true }, { endpoints: ['m2'] }].map(

@@ -7,7 +7,7 @@ import { goldenResult, OPTIONS, resolved } from './scenarios.js';
 
 const TEXT = readFileSync(new URL('../../scenarios/full-database.yaml', import.meta.url), 'utf8');
 const NO_SPACE = 'etcdserver: mvcc: database space exceeded';
-/** The last remedy ends before, and the run ends after this time, s. */
+/** By `CURED_S` the last remedy has finished, and at `END_S` the run ends. Both are in seconds. */
 const [CURED_S, END_S] = [110, 120];
 
 /** An eighth of the keys, of the quota and of the requests. The database fills just as fast. */
@@ -18,7 +18,7 @@ const SMALLER = {
   'workload.rate': '25/s',
 };
 
-/** What became of the writes and reads between two times of a run, s. */
+/** Runs the scenario. Returns a function that summarises the writes or reads between two times, given in seconds. */
 function run(faults: string | undefined) {
   const scenario = resolved(TEXT, faults === undefined ? SMALLER : { ...SMALLER, faults });
   const calls: { readonly atUs: number; readonly kind: string; readonly error: string | undefined }[] = [];
@@ -41,7 +41,7 @@ function run(faults: string | undefined) {
   };
 }
 
-test('full-database: writes fail and reads go on, until the events are deleted and the space is given back', () => {
+test('full-database: writes fail but reads succeed until events are deleted and the space is reclaimed', () => {
   const between = run(undefined);
   expect(between('put', 0, 10).failed).toBe(0);
   expect(between('put', 45, 60)).toEqual({ failed: 1, errors: [NO_SPACE] });
@@ -49,7 +49,7 @@ test('full-database: writes fail and reads go on, until the events are deleted a
   expect(between('put', CURED_S, END_S).failed).toBe(0);
 });
 
-test('full-database: at its own size, as many requests fail as there are writes while it is full', () => {
+test('full-database: at full scale, the error count matches the writes sent while the database is full', () => {
   const { metrics, timeline } = goldenResult('full-database');
   const timesS = (pattern: RegExp) =>
     timeline.filter(({ text }) => pattern.test(text)).map(({ timeMs }) => timeMs / 1000);
@@ -63,21 +63,21 @@ test('full-database: at its own size, as many requests fail as there are writes 
 });
 
 test.each([
-  ['nothing', '[]'],
-  ['the end of the alarm', '[{at: 60s, action: disarm, target: m1}]'],
+  ['waiting', '[]'],
+  ['disarming the alarm', '[{at: 60s, action: disarm, target: m1}]'],
   [
-    'a compaction without deletions',
+    'compacting without deleting keys',
     '[{at: 60s, action: compact, target: m1}, {at: 70s, action: defragment-all, target: m1}, {at: 80s, action: disarm, target: m1}]',
   ],
   [
-    'a defragmentation of one member',
+    'defragmenting only one member',
     '[{at: 60s, action: delete-keys, target: m1}, {at: 70s, action: compact, target: m1}, {at: 80s, action: defragment, target: m1}, {at: 90s, action: disarm, target: m1}]',
   ],
-])('full-database: %s is not enough', (_what, faults) => {
+])('full-database: %s does not restore writes', (_what, faults) => {
   expect(run(faults)('put', CURED_S, END_S)).toEqual({ failed: 1, errors: [NO_SPACE] });
 });
 
-test('full-database: a larger quota helps, after a restart and the end of the alarm', () => {
+test('full-database: restarting with a larger quota and disarming the alarm restores writes', () => {
   const faults =
     '[{at: 60s, action: rolling-restart, target: m1, quota-backend-bytes: 2GiB}, {at: 90s, action: disarm, target: m1}]';
   expect(run(faults)('put', CURED_S, END_S).failed).toBe(0);

@@ -20,11 +20,11 @@ test('writes that were forwarded to a paused leader reach its successor', () => 
     stop: { after: 4s }
   `);
   expect(leader_changes).toBe(1);
-  // At least 20 are forwarded before the election. The first of them wakes the old leader, which takes it.
+  // At least 20 writes are forwarded before the election. The old leader still accepts the first one when it wakes.
   expect(errors).toBeLessThanOrEqual(2);
 });
 
-test('a response of over 2 GiB is refused, and the same keys in pages are not', () => {
+test('a list response over 2 GiB is rejected, but a paginated list of the same keys succeeds', () => {
   const list = (options: string) =>
     metricsOf(`
       name: list
@@ -48,7 +48,7 @@ describe('slow watchers', () => {
     stop: { after: 1500ms }
   `;
 
-  test('are counted if they get too much, or their network is too slow', () => {
+  test('are counted if the event volume is too high or the network is too slow', () => {
     const runs = [watching('1KiB'), watching('256KiB'), watching('1KiB', '2Mbit')];
     expect(runs.map((text) => metricsOf(text)['slow_watch_streams'])).toEqual([undefined, 1, 1]);
   });
@@ -69,11 +69,11 @@ describe('writes at saturation', () => {
     stop: { after: 600ms }
   `;
 
-  test('are limited by applying and committing their bytes', () => {
+  test('reach about the throughput that dbtester measured', () => {
     expect(metricsOf(DBTESTER)['throughput']! / 32_500).toBeCloseTo(1, 0.5);
   });
 
-  test('get a caveat, which a light load does not', () => {
+  test('make a run count as eventful, unlike a light load', () => {
     const puts = (clients: number) =>
       recorded(
         `{ name: puts, workload: { kind: closed-loop, operations: put, clients: ${clients} }, cluster: { disk: ssd, cpu: { cores: 8 }, client-cpu: { cores: 8 } }, network: { base-latency: 50us }, stop: { after: 200ms } }`,
@@ -82,8 +82,8 @@ describe('writes at saturation', () => {
   });
 });
 
-// measurements/profiles/ has the same on real etcd.
-test('large reads cost a leader its leadership only if it is starved of CPU time', () => {
+// measurements/profiles/ shows the same behaviour on real etcd.
+test('large reads cause a leader change only if the leader is starved of CPU time', () => {
   const changesAt = (speed: string): number | undefined =>
     metricsOf(
       `

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { runScenario } from '../../src/run/index.js';
 import { goldenResult, OPTIONS, resolved } from './scenarios.js';
 
-/** What the descriptions of the shipped scenarios promise. */
+/** Returns a built-in scenario's results, so that the tests can check the claims in its description. */
 function run(name: string, set?: Record<string, string>, replication = 0) {
   const { metrics, timeline } =
     set === undefined
@@ -20,8 +20,8 @@ const defragmented = (set: Record<string, string>, replication = 0) =>
 /** Whether a lease is lost depends on the member that each call happens to reach. */
 const inSomeRun = (holds: (replication: number) => boolean): boolean => [1, 2, 3, 4, 5, 6].some(holds);
 
-describe('the shipped scenarios of a Kubernetes cluster', () => {
-  it('kubernetes-restart: the controllers are away for much longer than the leader of etcd', () => {
+describe('the built-in Kubernetes scenarios', () => {
+  it('kubernetes-restart: the controllers are down for much longer than etcd is without a leader', () => {
     const { figure } = run('kubernetes-restart');
     expect(figure('leader_changes')).toBeGreaterThan(0);
     expect(figure('after_fault_new_leader')).toBeLessThan(2_000);
@@ -31,7 +31,7 @@ describe('the shipped scenarios of a Kubernetes cluster', () => {
     expect(figure('acknowledged_writes_lost')).toBe(0);
   });
 
-  it('kubernetes-zone-returns: etcd stays fast, few nodes are marked, and the marks outlast the outage', () => {
+  it('kubernetes-zone-returns: etcd stays fast, but a few nodes remain NotReady after the outage', () => {
     const { figure, timeline } = run('kubernetes-zone-returns');
     expect(figure('api_latency_median')).toBeLessThan(20);
     // Only calls to the API server without power are slow.
@@ -43,8 +43,8 @@ describe('the shipped scenarios of a Kubernetes cluster', () => {
     expect(back.timeMs).toBeGreaterThan(65_000 + 10_000);
   });
 
-  it('kubernetes-rolling-update: the limit of the controllers decides, then the distance', () => {
-    // A little longer than the rollout may take. Nothing new happens afterwards.
+  it("kubernetes-rolling-update: network delay slows the rollout only if the controllers' QPS limit is raised", () => {
+    // Each run lasts slightly longer than its rollout may take, since nothing changes afterwards.
     const seconds = (delay: string, qps: string, after: string): number =>
       run('kubernetes-rolling-update', {
         'network.members.egress.delay': delay,
@@ -59,7 +59,7 @@ describe('the shipped scenarios of a Kubernetes cluster', () => {
     expect(quickFar).toBeLessThan(0.7 * far);
   });
 
-  it('kubernetes-defragment: a large database costs the controllers their leases, a small one does not', () => {
+  it('kubernetes-defragment: the controllers lose their leases only if the database is large', () => {
     const large = run('kubernetes-defragment');
     expect(large.figure('leases_lost')).toBeGreaterThan(0);
     expect(large.figure('leader_changes')).toBe(0);
@@ -71,7 +71,7 @@ describe('the shipped scenarios of a Kubernetes cluster', () => {
   });
 
   // Source: issues 1061 and 1052 of gardener/etcd-backup-restore. Neither says what disks these were, or how many keys.
-  it('kubernetes-defragment: two incidents that were reported', () => {
+  it('kubernetes-defragment: the results match two reported incidents', () => {
     const incident = (prefill: string, disk: string, replication = 0) =>
       defragmented({ 'cluster.prefill': prefill, 'cluster.disk': disk }, replication);
     const largeIn = (replication: number) => incident('{size: 3840MB, keys: 700000, free: 44.8%}', 'gp3', replication);
@@ -85,7 +85,7 @@ describe('the shipped scenarios of a Kubernetes cluster', () => {
     expect(small('leases_lost')).toBe(0);
   });
 
-  it('kubernetes-full-quota: the controllers go, the nodes stay, and all is well soon after the alarm', () => {
+  it('kubernetes-full-quota: the controllers lose their leases until the alarm is disarmed, but nodes stay Ready', () => {
     const { figure, timeline } = run('kubernetes-full-quota');
     const times = (pattern: RegExp) => timeline.filter(({ text }) => pattern.test(text)).map(({ timeMs }) => timeMs);
     const [full] = times(/is full/);
@@ -100,7 +100,7 @@ describe('the shipped scenarios of a Kubernetes cluster', () => {
     expect(times(/is full/).every((timeMs) => timeMs < cured!)).toBe(true);
   });
 
-  it('kubernetes-full-quota: a cluster that was already full when the run begins is there nevertheless', () => {
+  it('kubernetes-full-quota: the controllers start, and then lose their leases, if the database is full from the outset', () => {
     const { figure } = run('kubernetes-full-quota', {
       'cluster.prefill.size': '134MB',
       'workload.nodes': '10',

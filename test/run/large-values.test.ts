@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { runScenario } from '../../src/run/index.js';
 import { OPTIONS, resolved } from './scenarios.js';
 
-/** The clients write through m1, whose line to the leader is slow. */
+/** The clients write through m1, whose link to the leader is slow. */
 const FORWARDED = `
 name: forwarded
 cluster: { members: 3, leader: m2 }
@@ -18,14 +18,14 @@ function run(set: Readonly<Record<string, string>>) {
 
 // On etcd 3.6.17, none of these writes fails.
 it.each(['rate: 100Mbit', 'rate: 1Gbit', 'delay: 10ms'])(
-  'a follower forwards 16 MB of writes at once, with %s',
+  'a follower forwards a 16 MB burst of writes without errors over a link with %s',
   (link) => {
     const metrics = run({ 'network.links': `[{ from: m1, to: m2, ${link} }]` });
     expect([metrics['acknowledged_writes']?.value, metrics['errors']?.value]).toEqual([32, 0]);
   },
 );
 
-it('a leader fills its lines with large values, since it sends nothing twice', { tags: 'long' }, () => {
+it('a leader replicates large values at close to the link rate', { tags: 'long' }, () => {
   const link = (to: string): string => `{ from: m1, to: ${to}, delay: 20ms, rate: 200Mbit }`;
   const metrics = run({
     'cluster.leader': 'm1',
@@ -36,7 +36,7 @@ it('a leader fills its lines with large values, since it sends nothing twice', {
   expect(metrics['throughput']?.value).toBeGreaterThan(42);
 });
 
-it('a leader sends its peers as many bytes for many small writes as that of etcd 3.7.4', { tags: 'long' }, () => {
+it("a leader's peer traffic for many small writes is within 10 % of real etcd 3.7.4", { tags: 'long' }, () => {
   const scenario = resolved(`
 name: many-writers
 cluster: { members: 3, version: 3.7.4, leader: m1 }

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { runScenario } from '../../src/run/run.js';
 import { resolved } from './scenarios.js';
 
-it('the only member of a cluster is not replaced', () => {
+it("attempting to replace a cluster's only member causes no request errors", () => {
   const scenario = resolved(`
 name: a
 cluster: { members: 1 }

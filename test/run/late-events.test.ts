@@ -21,21 +21,21 @@ function eventsWith(set: Record<string, string>) {
   return { late, missing, lagSec };
 }
 
-test('a healthy cluster has neither late nor missing events', () => {
+test('a healthy cluster has no late or missing watch events', () => {
   expect(eventsWith({ faults: '[]' })).toEqual({ late: 0, missing: 0, lagSec: expect.closeTo(0, 1) });
 });
 
-test('watches on a member that is cut off miss all events, apart from those of the last second', () => {
+test('watches on a partitioned member count every undelivered event older than 1 s as missing', () => {
   expect(eventsWith({})).toEqual({ late: 0, missing: 2 * 9 * 40, lagSec: expect.closeTo(10, 1) });
 });
 
-test('events that arrive after a pause are late', () => {
+test('watch events held up by a paused member count as late, not missing', () => {
   const { late, ...rest } = eventsWith({ 'faults[0]': '{ at: 2s, action: pause, target: m2, for: 5s }' });
   expect(rest).toEqual({ missing: 0, lagSec: expect.closeTo(5, 0) });
   expect(late! / 2 / 40).toBeCloseTo(4, 0);
 });
 
-test('with require-leader, watches go on at another member after about four seconds', () => {
+test('watches with require-leader leave a partitioned member after about four seconds', () => {
   const watches = '{ operation: watch, prefix: /k/, callers: 20, connections: 20, require-leader: true }';
   const { missing, lagSec } = eventsWith({ 'workload.streams.w': watches });
   expect(missing).toBe(0);

@@ -20,7 +20,7 @@ function run(set: Readonly<Record<string, string>>, history = false) {
 }
 
 describe('a learner', () => {
-  it('gets all data and no vote', () => {
+  it('joins as a non-voting member without causing request errors', () => {
     const { roles, timeline, metrics } = run({});
     expect(roles).toEqual(['leader', 'follower', 'follower', 'learner']);
     expect(timeline).toContain('m4 is a learner');
@@ -28,14 +28,14 @@ describe('a learner', () => {
     expect(metrics['errors']?.value).toBe(0);
   });
 
-  it('does not count for the quorum: with it and the leader alone, nothing is written', () => {
+  it('does not count towards the quorum', () => {
     const faults = `[{ at: 1s, action: add-learner, target: m4 },
       { at: 4s, action: crash, target: m2 }, { at: 4s, action: crash, target: m3 }]`;
     const set = { faults, 'allow-quorum-loss': 'true', 'client.request-timeout': '500ms' };
     expect(run(set).metrics['errors']!.value).toBeGreaterThan(50);
   });
 
-  it('is promoted once it has the log, and refused before, with the error of etcd', () => {
+  it('can be promoted only after it has caught up with the leader', () => {
     const promote = (at: string): string => `{ at: ${at}, action: promote-learner, target: m4 }`;
     const { roles, timeline } = run({
       faults: `[{ at: 1s, action: add-learner, target: m4 }, ${promote('1010ms')}, ${promote('5s')}, ${promote('5500ms')}]`,
@@ -49,7 +49,7 @@ describe('a learner', () => {
     expect(roles).toEqual(['leader', 'follower', 'follower', 'follower']);
   });
 
-  it('is promoted as soon as possible if kubeadm adds it', () => {
+  it('is promoted automatically with promote: true, as kubeadm does', () => {
     const { timeline } = run({ 'faults[0].promote': 'true' });
     expect(timeline.slice(-2)).toEqual(['m4 is promoted, and votes from now on', 'end of add-learner m4']);
   });
@@ -57,7 +57,7 @@ describe('a learner', () => {
   it.each([
     ['3.5', 'Unavailable'],
     ['3.6', 'FailedPrecondition'],
-  ])('answers only serializable reads, and others with an error (%s: %s)', (version, code) => {
+  ])('serves serializable reads and rejects other requests (etcd %s: %s)', (version, code) => {
     const { history } = run(
       {
         'cluster.version': version,
@@ -68,7 +68,7 @@ describe('a learner', () => {
       },
       true,
     );
-    // It can be asked once it has started.
+    // Ignore the requests that timed out before the learner started.
     const asked = history.filter(({ outcome }) => !(outcome.kind === 'error' && outcome.code === 'DeadlineExceeded'));
     expect(asked.length).toBeGreaterThan(100);
     const isServed = ({ request }: Operation): boolean => request.kind === 'range' && request.serializable === true;

@@ -29,12 +29,12 @@ test.each<readonly [string, Settings, number]>([
   ['in replication 0', {}, 0],
   ['without faults', { faults: '[]' }, 1],
   ['in a stream that begins later', { [`${STREAM}.at`]: '100ms' }, 1],
-  ['if it arrives during the run', { [`${STREAM}.rate`]: '50/s', [`${STREAM}.count`]: 1 }, 1],
-])('a lease is not aged %s', (_, set, replication) => {
+  ['if it is granted during the run', { [`${STREAM}.rate`]: '50/s', [`${STREAM}.count`]: 1 }, 1],
+])("a lease's renewals are not shifted by a phase %s", (_, set, replication) => {
   expect(renewalGapsSec(set, replication)).toEqual([3.5, 3.5]);
 });
 
-test("an initial lease's second renewal comes early by the replication's phase, and its third does not", () => {
+test("the replication's phase shortens only the first renewal interval of an initial lease", () => {
   // The phase of replication 1 is 0.618 of 3.33 s.
   expect(renewalGapsSec({}, 1)).toEqual([1.5, 3.5]);
 });
@@ -67,12 +67,15 @@ test.each<readonly [string, boolean, Settings]>([
   ['leases and no fault', false, { faults: '[]' }],
   ['a polling balancer', true, { ...WRITES, 'client.balancer': 'pick-leader' }],
   ['round robin', false, WRITES],
-])('with %s, a sweep of single runs points out the phase: %s', (_, isNoted, set) => {
-  const { conditions = {} } = runScenario(parseScenario(TEXT, { set }));
-  const hasNote = (replications: number): boolean => {
-    const swept = madeUpSweep({ [DISK]: ['ssd', 'slow'] }, () => ({ wait_mean: 1 }), replications);
-    const cells = swept.cells.map((run) => ({ ...run, conditions }));
-    return sweepAnswer({ ...swept, cells }).caveats.includes('seeds do not');
-  };
-  expect([hasNote(1), hasNote(2)]).toEqual([isNoted, false]);
-});
+])(
+  'a sweep with one replication adds a caveat about timer phases only where they matter (%s: %s)',
+  (_, isNoted, set) => {
+    const { conditions = {} } = runScenario(parseScenario(TEXT, { set }));
+    const hasNote = (replications: number): boolean => {
+      const swept = madeUpSweep({ [DISK]: ['ssd', 'slow'] }, () => ({ wait_mean: 1 }), replications);
+      const cells = swept.cells.map((run) => ({ ...run, conditions }));
+      return sweepAnswer({ ...swept, cells }).caveats.includes('seeds do not');
+    };
+    expect([hasNote(1), hasNote(2)]).toEqual([isNoted, false]);
+  },
+);

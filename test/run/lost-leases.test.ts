@@ -15,11 +15,11 @@ workload: { kind: mixed, streams: { s: { operation: lease, ttl: 15s, callers: 6 
 faults: [{ at: 10s, action: slow-disk, target: m1, extra: 20s, for: 20s }]
 stop: { after: 90s }`;
 
-  test('costs all leases, since the leader doubts its role', () => {
+  test('causes all leases to be lost, because the leader cannot confirm its leadership', () => {
     expect(counts(STALL)).toEqual({ lost: 6, expired: 6, errors: 6 });
   });
 
-  test('costs none with 3.4.23, which does not ask', () => {
+  test('causes no lost leases in etcd 3.4.23, which does not confirm leadership', () => {
     expect(counts(STALL, { 'cluster.version': '"3.4"', 'cluster.patch': '23' })).toEqual({
       lost: 0,
       expired: 0,
@@ -35,27 +35,27 @@ workload: { kind: mixed, streams: { s: { operation: lease, ttl: 10s, callers: 4,
 faults: [{ at: 5s, action: partition, target: m3 }]
 stop: { after: 25s }`;
 
-  test.each(['partition', 'pause', 'crash'])('gives them up after a %s of its member', (action) => {
+  test.each(['partition', 'pause', 'crash'])('loses them after a %s of its member', (action) => {
     expect(counts(CUT_OFF, { 'faults[0].action': action })).toEqual({ lost: 4, expired: 4, errors: 4 });
   });
 
-  test('keeps them if the member is back in time', () => {
+  test('keeps them if the member returns before they expire', () => {
     expect(counts(CUT_OFF, { 'faults[0].action': 'pause', 'faults[0].for': '5s' })).toMatchObject({ lost: 0 });
   });
 
-  test('gives them up although etcd, without a quorum, expires none', () => {
+  test('considers them lost even though etcd cannot expire them without a quorum', () => {
     const faults = '[{ at: 5s, action: crash, target: m1, for: 19s }, { at: 5s, action: crash, target: m2, for: 19s }]';
     expect(counts(CUT_OFF, { faults })).toEqual({ lost: 4, expired: 0, errors: 4 });
   });
 });
 
-test('the watches that notice expiries do not delay a graceful shutdown', () => {
+test('the watches that detect lease expiry do not delay a graceful shutdown', () => {
   const text = `name: leases
 cluster: { members: 3, version: "3.5", leader: m1 }
 workload: { kind: mixed, streams: { s: { operation: lease, ttl: 10s, lifetime: 0s, count: 1 } } }
 faults: [{ at: 6s, action: restart, target: leader }]
 stop: { after: 30s, when-done: false }`;
-  // The next leader starts the TTL again.
+  // The new leader resets the TTL.
   expect(runScenario(resolved(text), OPTIONS).result.metrics['lease_expiry_s_mean']!.value).toBeGreaterThan(16);
 });
 
@@ -67,7 +67,7 @@ function metricOver(text: string, metric: string, set: Record<string, string> = 
   );
 }
 
-test('the leases of a client share a stream, so a follower that hangs costs all of them or none', () => {
+test('a client loses all of its leases or none when a follower hangs, because they share one stream', () => {
   const text = `
 cluster: { members: 3, leader: m1 }
 workload: { kind: mixed, streams: { s: { operation: lease, ttl: 5s, callers: 5, count: 5 } } }
@@ -76,7 +76,7 @@ stop: { after: 12s }`;
   expect(new Set(metricOver(text, 'leases_lost_s', {}, 12))).toEqual(new Set([0, 5]));
 });
 
-describe('a renewal that a follower forwards', () => {
+describe('a lease renewal that a follower forwards', () => {
   const FORWARDED = `
 cluster: { members: 3, leader: m1 }
 workload: { kind: mixed, streams: { s: { operation: lease, ttl: 12s, count: 1, to: m2 } } }
@@ -88,7 +88,7 @@ stop: { after: 17s }`;
     expect(longestSec({ 'faults[0].action': action })).toBeCloseTo(7.5, 1);
   });
 
-  test('finds the new leader at once if the connection breaks', () => {
+  test('reaches the new leader promptly if the connection to the old leader breaks', () => {
     expect(longestSec({ 'faults[0].action': 'crash' })).toBeLessThan(2.5);
   });
 
@@ -107,22 +107,22 @@ stop: { after: 30s, when-done: false }`;
   const revoked = (version: string, patch: string) =>
     metricOver(WAKES, 'leases_revoked_early_s', { 'cluster.version': version, 'cluster.patch': patch }, 12);
 
-  test('revokes all healthy leases but the first 16 at most, if it does not check its role', () => {
+  test('revokes all but at most 16 healthy leases in etcd 3.4.23, which does not check leadership', () => {
     expect(Math.min(...revoked('3.4', '23'))).toBe(24);
   });
 
-  test('does so in some runs if a tick switches the check off', () => {
+  test('sometimes revokes healthy leases in etcd 3.6.14, where a tick bypasses the leadership check', () => {
     const all = revoked('3.6', '14');
     expect(all).toContain(0);
     expect(Math.min(...all.filter((count) => count > 0))).toBe(24);
   });
 
-  test('revokes none if it always checks', () => {
+  test('revokes no healthy leases in etcd 3.5.15, which always checks leadership', () => {
     expect(Math.max(...revoked('3.5', '15'))).toBe(0);
   });
 });
 
-test('an abandoned lease is overdue while new leaders start its TTL again', () => {
+test('an abandoned lease becomes overdue if leader changes keep resetting its TTL', () => {
   const text = `
 workload: { kind: mixed, streams: { s: { operation: lease, ttl: 10s, lifetime: 0s, count: 1 } } }
 faults: [{ every: 5s, action: move-leader, target: follower }]

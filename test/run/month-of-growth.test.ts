@@ -16,7 +16,7 @@ function figures(prefill: string) {
   };
 }
 
-test('month-of-growth: a compaction shortens restarts, and only a defragmentation gives the space back', () => {
+test('month-of-growth: compaction shortens restarts, but does not reduce memory use', () => {
   const small = figures('{ size: 80MB, keys: 60000 }');
   const grown = figures('{ size: 1900MB, keys: 60000, history: 1300000 }');
   const compacted = figures('{ size: 1900MB, keys: 60000, free: 95.8% }');

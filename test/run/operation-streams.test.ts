@@ -27,22 +27,22 @@ test('leases expire when their keep-alives stop, and not before', () => {
     left: { operation: lease, rate: 2/s, for: 10s, ttl: 3s, lifetime: 4s }`);
   expect(figure('leases_expired_kept')).toBe(0);
   expect(figure('leases_expired_left')).toBeGreaterThan(10);
-  // etcd looks twice a second for expired leases.
+  // etcd checks for expired leases twice a second.
   expect(figure('lease_expiry_left_min')).toBeGreaterThan(3);
   expect(figure('lease_expiry_left_max')).toBeLessThan(4.1);
   expect(result.metrics['leases_lost_left']!.value).toBe(0);
 });
 
-test('a client looks twice a second which leases are due', () => {
+test('a client checks twice a second which leases need renewal', () => {
   const { figure } = streams(`
     five: { operation: lease, callers: 1, ttl: 5s },
     two: { operation: lease, callers: 1, ttl: 2s }`);
-  // A third of the TTL later, they wait for the next look: 2 s instead of 1.67 s, and 1 s instead of 0.67 s.
+  // A renewal is due after a third of the TTL, but waits for the next check: 2 s instead of 1.67 s, and 1 s instead of 0.67 s.
   expect(figure('throughput_five') * 20).toBeCloseTo(10, 0);
   expect(figure('throughput_two') * 20).toBeCloseTo(20, 0);
 });
 
-test('leases that are never kept alive, or for less time than a request takes, expire after their TTL', () => {
+test('leases that are abandoned immediately expire after their TTL', () => {
   const { figure } = streams(`
     never: { operation: lease, rate: 5/s, for: 2s, ttl: 3s, lifetime: 0s, keys: 2 },
     briefly: { operation: lease, rate: 5/s, for: 2s, ttl: 3s, lifetime: 100us }`);
@@ -54,12 +54,14 @@ test('leases that are never kept alive, or for less time than a request takes, e
 });
 
 test.each([
-  // A link that sends packet by packet, and one that is far away.
+  // The first link sends packet by packet, and the second has a long delay.
   ['line-rate: 1Gbit', 5],
   ['egress: { delay: 30ms }', 65],
-])('short answers and watch events do not wait for long lists on their connection (%s)', (network, slowestMs) => {
-  const { figure } = figuresOf(
-    resolved(`
+])(
+  'small responses and watch events are not blocked by large lists on the same connection (%s)',
+  (network, slowestMs) => {
+    const { figure } = figuresOf(
+      resolved(`
 name: turns
 cluster: { members: 1, prefill: { size: 50MB, keys: 1000, prefix: /big/ } }
 network: { members: { ${network} } }
@@ -72,27 +74,28 @@ workload:
     writes: { operation: put, prefix: /w/, rate: 10/s, client: other }
 stop: { after: 5s }
 `),
-  );
-  expect(figure('latency_big_median')).toBeGreaterThan(400);
-  expect(figure('latency_small_max')).toBeLessThan(slowestMs);
-  expect(figure('watch_event_latency_events_max')).toBeLessThan(slowestMs);
-});
+    );
+    expect(figure('latency_big_median')).toBeGreaterThan(400);
+    expect(figure('latency_small_max')).toBeLessThan(slowestMs);
+    expect(figure('watch_event_latency_events_max')).toBeLessThan(slowestMs);
+  },
+);
 
-test('a stream may name the member that gets its requests', () => {
+test('a stream can send all of its requests to one named member', () => {
   const { result } = streams('reads: { operation: get, keys: 10, rate: 50/s, to: m3 }');
   const shares = ['m1', 'm2', 'm3'].map((name) => result.metrics[`request_share_${name}`]!.value);
   expect(shares).toEqual([0, 0, 1]);
 });
 
-test('large lists delay the updates of others; pages help, and lists without values do no harm from etcd 3.7 on', () => {
+test("large lists delay other clients' updates less if they are paginated or return only keys", () => {
   const operator = 'workload.streams.operator';
-  // A quarter of the time shows as much.
+  // A quarter of the run time is enough to show the effect.
   const shorter = { [`${operator}.at`]: '2500ms', [`${operator}.for`]: '5s', 'stop.after': '10s' };
   const ofKeys = { [`${operator}.returns`]: 'keys' };
   const all = (name: string) => goldenResult('list-storm').metrics[name]!.value;
   const [pages, keys, newKeys] = [
     { ...shorter, [`${operator}.limit`]: '500' },
-    // Few updates meet such a list, so a short run's p99 is either the usual latency or the maximum.
+    // Few updates overlap with a keys-only list, so a short run's p99 is either the usual latency or the maximum.
     ofKeys,
     { ...shorter, ...ofKeys, 'cluster.version': '3.7' },
   ].map((set) => figuresOf(shippedScenario('list-storm', set)));

@@ -23,7 +23,7 @@ function run(events: string, set: Readonly<Record<string, string>> = {}) {
   };
 }
 
-test('the relieved cluster and that of the events share the writes and the database between them', () => {
+test('a separate etcd for events splits the writes and the database size between the two clusters', () => {
   const [shared, elsewhere, only] = [run('shared'), run('elsewhere'), run('only')];
   expect([elsewhere.events, only.others]).toEqual([0, 0]);
   expect(only.events / shared.events).toBeCloseTo(1, 0.5);
@@ -32,7 +32,7 @@ test('the relieved cluster and that of the events share the writes and the datab
   for (const { metrics } of [elsewhere, only]) expect(metrics['api_calls_failed']!.value).toBe(0);
 });
 
-test('pods start while the etcd of the events has no quorum', () => {
+test('pods still start while the separate etcd for events has no quorum', () => {
   const faults = '[{at: 0s, action: crash, target: m1}, {at: 0s, action: crash, target: m2}]';
   const { metrics, events } = run('only', { faults, 'allow-quorum-loss': 'true' });
   expect([metrics['leases_lost']!.value, metrics['pod_start_count']!.value > 15, events < 3]).toEqual([0, true, true]);

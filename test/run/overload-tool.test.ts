@@ -6,7 +6,7 @@ import { settle } from '../../src/run/settle.js';
 import { parseScenario } from '../../src/scenario/index.js';
 import { countingWrites } from '../model/network/writes.js';
 
-/** The thesis's cluster with the load's value in place. */
+/** Builds the thesis's cluster, and stores the value that the load will read. */
 function prepared() {
   const path = new URL('../../scenarios/forecast-thesis.yaml', import.meta.url);
   const parsed = parseScenario(readFileSync(path), 'forecast-thesis.yaml');
@@ -26,7 +26,7 @@ function prepared() {
 const LOAD = { clients: 60, connections: 6, inFlight: 1, count: 0, valueBytes: 700_000 };
 
 describe("etcd's benchmark tool", () => {
-  test('keeps the interface of the leader busy without deposing it', () => {
+  test("saturates the leader's network interface without causing a leader change", () => {
     const { cluster, tool, leader } = prepared();
     const { simulator } = cluster;
     tool.start(leader.name, LOAD);
@@ -34,14 +34,14 @@ describe("etcd's benchmark tool", () => {
     const before = tool.record.gets;
     simulator.run(simulator.nowUs + 5_000_000);
     const bytesPerSec = ((tool.record.gets - before) * 700_000) / 5;
-    // 1448 of 1538 bytes on a wire of 1 Gbit/s, and a get more or less.
+    // At 1 Gbit/s, 1448 of every 1538 bytes are payload. The bounds allow for one get more or fewer.
     expect(bytesPerSec).toBeGreaterThan(110e6);
     expect(bytesPerSec).toBeLessThan(121e6);
     expect(tool.record.errors).toBe(0);
     expect(cluster.leader).toBe(leader);
   });
 
-  test('ends together with its requests, and can start again', () => {
+  test('cancels its requests when it is stopped, and can be restarted', () => {
     const { cluster, tool, leader } = prepared();
     const { simulator, network } = cluster;
     const stop = tool.start(leader.name, LOAD);
@@ -51,7 +51,7 @@ describe("etcd's benchmark tool", () => {
     simulator.run(simulator.nowUs + 500_000);
     const writes = countingWrites(network, leader.address.host);
     simulator.run(simulator.nowUs + 2_000_000);
-    // Raft's own messages alone.
+    // Only Raft messages remain.
     expect(writes()).toBeLessThan(200);
     expect(tool.record).toMatchObject({ gets, errors });
     tool.start(leader.name, LOAD);

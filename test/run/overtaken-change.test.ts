@@ -15,14 +15,14 @@ describe('a snapshot that overtakes a membership change', () => {
     expect(metrics['no_writes']?.value).toBe(0);
   });
 
-  it('changes nothing with the precaution, so writes stop without a quorum', () => {
+  it('does not cause a miscounted quorum if skip-overtaken-entries is set', () => {
     const scenario = resolved(SCENARIO, { 'cluster.raft.skip-overtaken-entries': 'true' });
     const { timeline, members } = runScenario(scenario, OPTIONS).result;
     expect(timeline.map(({ text }) => text)).not.toContain(MISCOUNT);
     expect(members.map(({ role }) => role)).not.toContain('leader');
   });
 
-  it('ends the process if the old change does not fit the later configuration', () => {
+  it("crashes the member if the old change conflicts with the snapshot's configuration", () => {
     // m3 still has to leave a joint configuration, and the snapshot's configuration is not joint.
     const faults = `[
       { at: 900ms, action: egress-delay, target: m1, delay: 300ms, for: 2s },

@@ -34,7 +34,7 @@ function run(faults: readonly string[], set: Readonly<Record<string, string>> = 
   };
 }
 
-// The outcomes for a member that is down or has just restarted are those of etcd 3.4.23, 3.6.17 and 3.7.4.
+// The expected outcomes for a member that is down or has just restarted match etcd 3.4.23, 3.6.17 and 3.7.4.
 describe.each(['3.4.23', '3.6.17', '3.7.4'])('with one of three members down, etcd %s', (version) => {
   const set = { 'cluster.version': version };
 
@@ -43,7 +43,7 @@ describe.each(['3.4.23', '3.6.17', '3.7.4'])('with one of three members down, et
     ['replace a healthy member', '{ at: 2s, action: replace-member, target: m2 }'],
     ['add a voter', add('n1')],
     ['add a learner', addLearner()],
-  ])('refuses to %s, and writes go on', (_, operation) => {
+  ])('refuses to %s, and keeps accepting writes', (_, operation) => {
     const outcome = run([crash('m3'), operation], { ...set, 'stop.after': '5s' });
     expect(outcome).toMatchObject({ refusals: [UNHEALTHY], running: ['m1', 'm2'], secondsWithoutWrites: 0 });
   });
@@ -57,7 +57,7 @@ describe.each(['3.4.23', '3.6.17', '3.7.4'])('with one of three members down, et
 });
 
 describe('--strict-reconfig-check', () => {
-  it('counts the initial members as connected for long', () => {
+  it('allows a removal at the very start of a run', () => {
     expect(run([remove('m3', '0s')])).toMatchObject({ refusals: [], running: ['m1', 'm2'] });
   });
 
@@ -65,7 +65,7 @@ describe('--strict-reconfig-check', () => {
     ['4s', 'm2', [UNHEALTHY]],
     ['4s', 'm3', [UNHEALTHY]],
     ['8s', 'm2', []],
-  ])('counts a member that restarted at 2 s only 5 s later: at %s, the removal of %s', (at, target, refusals) => {
+  ])('refuses removals for 5 s after a member restarts at 2 s (at %s, removing %s)', (at, target, refusals) => {
     expect(run([crash('m3', 'for: 1s'), remove(target, at)]).refusals).toEqual(refusals);
   });
 
@@ -76,17 +76,20 @@ describe('--strict-reconfig-check', () => {
     ['3.6.10', [UNHEALTHY]],
     ['3.6.11', []],
     ['3.7.0', []],
-  ])('needs all voters for an addition in older releases, and a quorum in newer ones: %s', (version, refusals) => {
-    const set = { 'cluster.version': version, 'stop.after': '4s' };
-    expect(run([crash('m5'), addLearner()], { ...set, 'cluster.members': FIVE }).refusals).toEqual(refusals);
-    expect(run([add('n1'), add('n2', '3s')], set).refusals).toEqual(refusals);
-  });
+  ])(
+    'requires all voters to be healthy for an addition in older releases, but only a quorum in newer ones: %s',
+    (version, refusals) => {
+      const set = { 'cluster.version': version, 'stop.after': '4s' };
+      expect(run([crash('m5'), addLearner()], { ...set, 'cluster.members': FIVE }).refusals).toEqual(refusals);
+      expect(run([add('n1'), add('n2', '3s')], set).refusals).toEqual(refusals);
+    },
+  );
 
-  it('counts a new member 5 s after its addition', () => {
+  it('counts a new member as healthy 5 s after it was added', () => {
     expect(run([add('n1'), add('n2', '7500ms')], { 'cluster.version': '3.4' }).refusals).toEqual([]);
   });
 
-  it('lets a cluster of one grow, but not shrink', () => {
+  it('lets a single-member cluster grow, but not shrink', () => {
     const outcome = run([remove('m1', '1s'), add('n1')], { 'cluster.members': '[m1, { name: n1, spare: true }]' });
     expect(outcome).toMatchObject({ refusals: [NOT_STARTED], running: ['m1', 'n1'] });
   });
@@ -95,7 +98,7 @@ describe('--strict-reconfig-check', () => {
   it.each([
     ['3.4.23', [UNHEALTHY, UNHEALTHY]],
     ['3.6.17', [NOT_STARTED, NOT_STARTED]],
-  ])('limits how many members are added that never start, in %s', (version, refusals) => {
+  ])('limits the number of unstarted members in etcd %s', (version, refusals) => {
     const spares = ['n1', 'n2', 'n3'];
     const additions = spares.flatMap((name, i) => [crash(name), add(name, `${2 + i}s`)]);
     const members = `[m1, m2, m3, ${spares.map((name) => `{ name: ${name}, spare: true }`)}]`;
@@ -103,12 +106,12 @@ describe('--strict-reconfig-check', () => {
     expect(run([...additions, remove('m2', '5s')], set).refusals).toEqual(refusals);
   });
 
-  it('does not reverse a change that it has refused', () => {
+  it('does not undo a temporary change that was refused', () => {
     const { timeline } = run([crash('m3'), '{ at: 2s, action: change-members, target: m2, for: 1s }']);
     expect(timeline).toEqual(['crash m3', 'change-members m2', `change-members m2 is refused: ${UNHEALTHY}`]);
   });
 
-  it("holds up a replacement's addition until the cluster is healthy", () => {
+  it('delays adding a replacement member until the cluster is healthy', () => {
     const faults = [crash('m5', 'for: 2s'), '{ at: 2s, action: replace-member, target: m2 }'];
     const { timeline } = run(faults, { 'cluster.version': '3.4', 'cluster.members': FIVE, 'stop.after': '13s' });
     expect(timeline.slice(2)).toEqual([
@@ -118,7 +121,7 @@ describe('--strict-reconfig-check', () => {
     ]);
   });
 
-  it('can be switched off, and a removal then costs the quorum', () => {
+  it('can be disabled, which allows a removal to break the quorum', () => {
     const { refusals, secondsWithoutWrites } = run([crash('m3', 'for: 5s'), remove('m2')], {
       'cluster.raft.strict-reconfig-check': 'false',
       'stop.after': '15s',
@@ -127,7 +130,7 @@ describe('--strict-reconfig-check', () => {
     expect(secondsWithoutWrites).toBeGreaterThan(3);
   });
 
-  it('shows in the verdict, which does not call the refused operation harmless', async () => {
+  it('has its refusals explained in the verdict', async () => {
     const faults = `faults=[${crash('m3')}, { at: 2s, action: replace-member, target: m2 }]`;
     const workload = 'workload={ kind: open-loop, operations: put, rate: 20/s }';
     const { stdout, stderr } = await inFolder(emptyFolder(), () =>

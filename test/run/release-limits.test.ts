@@ -14,19 +14,19 @@ const stepsFor = (name: string, cluster: object, kind?: string) =>
 const flagsFor = (name: string, cluster: object, kind?: string) =>
   stepsFor(name, cluster, kind).map(({ flags }) => flags);
 
-test('request size limits stay below 10 MiB, and name the limit of the client where they exceed it', () => {
+test("suggested request size limits stay below 10 MiB, with a caveat if they exceed the client's limit", () => {
   const steps = stepsFor('request-size', { version: '3.4' });
   expect(steps.at(-1)!.flags).toBe(`--max-request-bytes=${9 * 2 ** 20}`);
   expect(steps.map(({ caveat }) => caveat?.includes('MaxCallSendMsgSize'))).toEqual([undefined, true, true, true]);
   expect(flagsFor('request-size', {}, 'kubernetes')).toEqual([`--max-request-bytes=${2 * 2 ** 20}`]);
 });
 
-test('a quota above 8 GiB has a warning', () => {
+test('a suggested quota above 8 GiB comes with a caveat', () => {
   const warned = stepsFor('quota', {}).filter(({ caveat }) => caveat!.includes('above the 8 GiB'));
   expect(warned.map(({ name }) => name)).toEqual(['a quota of 16 GiB', 'a quota of 32 GiB', 'a quota of 100 GiB']);
 });
 
-test('OpenShift has a slower profile, quotas up to 16 GiB, and no other flags', () => {
+test('suggestions for OpenShift are limited to its slower timing profile and quotas of up to 16 GiB', () => {
   const cluster = { distribution: 'openshift' };
   expect(flagsFor('elections', cluster)).toEqual(['--heartbeat-interval=500 --election-timeout=2500']);
   expect(stepsFor('quota', cluster).at(-1)!.name).toBe('a quota of 16 GiB');
@@ -38,12 +38,15 @@ test.each([
   ['3.4', 23, true],
   ['3.5', 4, true],
   ['3.5', 5, false],
-])('with a limit of 10 MiB, a member of %s.%s may fail to restart: %s', (version, patch, mayFail) => {
-  const { scenario } = clusterOf({ version, patch, raft: { 'max-request-bytes': '10MiB' } });
-  expect(limitWarnings(scenario, []).join().includes('exits at every start')).toBe(mayFail);
-});
+])(
+  'a request limit of 10 MiB gets a restart warning only in affected releases (%s.%s: %s)',
+  (version, patch, mayFail) => {
+    const { scenario } = clusterOf({ version, patch, raft: { 'max-request-bytes': '10MiB' } });
+    expect(limitWarnings(scenario, []).join().includes('exits at every start')).toBe(mayFail);
+  },
+);
 
-test('requests that stay too large have to become smaller', () => {
+test('a "request is too large" error produces advice to make the requests smaller', () => {
   expect(limitWarnings(clusterOf({}).scenario, [ETCD_ERRORS.requestTooLarge.text])).toEqual([
     expect.stringContaining('Make the requests smaller'),
   ]);

@@ -15,8 +15,8 @@ function run(faults: readonly string[], set: Readonly<Record<string, string>> = 
   return { timeline: timeline.map(({ text }) => text), roles: members.map(({ role }) => role) };
 }
 
-describe('the empty member that replaces another', () => {
-  it.each([2, 4, 6])('does not vote for a member that still counts its predecessor (seed %i)', (seed) => {
+describe('a replacement member', () => {
+  it.each([2, 4, 6])('does not help elect a stale member that missed the replacement (seed %i)', (seed) => {
     const faults = ['{ at: 1s, action: crash, target: m3, for: 6s }', '{ at: 2s, action: replace-member, target: m2 }'];
     const { timeline } = run(faults, { seed: String(seed), 'cluster.raft.strict-reconfig-check': 'false' });
     // m3 lacks the entries that were committed while it was down.
@@ -24,7 +24,7 @@ describe('the empty member that replaces another', () => {
     expect(timeline).toContain('end of replace-member m2');
   });
 
-  it('is not taken for its predecessor by late messages', () => {
+  it('joins despite delayed messages to and from its predecessor', () => {
     const late = (target: string) =>
       `{ at: 1s, action: message-duplication, target: ${target}, ratio: 100%, delay: 3s }`;
     const slow = '{ at: 0s, action: egress-delay, target: m2, delay: 300ms }';
@@ -32,8 +32,8 @@ describe('the empty member that replaces another', () => {
     expect(timeline).toContain('end of replace-member m2');
   });
 
-  it("goes on running when it applies its predecessor's removal", () => {
-    // With one entry per round trip, the entry that adds it comes more than a second later.
+  it("keeps running when it applies its predecessor's removal", () => {
+    // With one entry per round trip, the entry that adds the new member arrives more than a second later.
     const faults = [
       '{ at: 200ms, action: replace-member, target: m2 }',
       '{ at: 0s, action: egress-delay, target: m2, delay: 700ms }',
@@ -42,7 +42,7 @@ describe('the empty member that replaces another', () => {
     expect(run(faults, set).roles).toEqual(['leader', 'follower', 'follower']);
   });
 
-  it('is a learner if its predecessor was one', () => {
+  it('is a learner if it replaces a learner', () => {
     const faults = ['{ at: 1s, action: add-learner, target: m4 }', '{ at: 2s, action: replace-member, target: m4 }'];
     const { timeline, roles } = run(faults, { 'cluster.members': '[m1, m2, m3, { name: m4, spare: true }]' });
     expect(timeline).toContain('end of replace-member m4');

@@ -3,7 +3,7 @@ import type { RequestEvent } from '../../src/model/api/index.js';
 import { type Observation, Observations } from '../../src/model/observations.js';
 import { get, put, TestCluster } from '../model/etcd/cluster-fixture.js';
 
-/** What happens while `request` is answered by `member`, in order. */
+/** Returns the events, in order, that occur while `member` handles `request`. */
 function observed(member: string, request: ReturnType<typeof put> | ReturnType<typeof get>): Observation[] {
   const observations = new Observations();
   const events: Observation[] = [];
@@ -19,7 +19,7 @@ function observed(member: string, request: ReturnType<typeof put> | ReturnType<t
 const stagesOf = (events: readonly Observation[]): RequestEvent[] =>
   events.filter((event): event is RequestEvent => event.kind.startsWith('request-'));
 
-test.each(['m1', 'm2'])('a write through %s tells of every stage, with the log and the disks in between', (member) => {
+test.each(['m1', 'm2'])('a write through %s emits an event for every stage, in order', (member) => {
   const events = observed(member, put('a'));
   const stages = stagesOf(events);
   expect(stages.map(({ kind }) => kind)).toEqual([
@@ -50,7 +50,7 @@ test.each(['m1', 'm2'])('a write through %s tells of every stage, with the log a
   expect(events.some((event) => event.kind === 'disk-written' && event.atUs > event.begunUs)).toBe(true);
 });
 
-test('a read is no proposal', () => {
+test('a read is executed without being proposed to Raft', () => {
   const kinds = stagesOf(observed('m2', get('a'))).map(({ kind }) => kind);
   expect(kinds).toContain('request-executed');
   expect(kinds).not.toContain('request-proposed');

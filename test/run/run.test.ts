@@ -3,14 +3,14 @@ import { runScenario } from '../../src/run/index.js';
 import { OPTIONS, PUTS, resolved } from './scenarios.js';
 
 describe('a run', () => {
-  it('repeats to the byte, and another replication differs', () => {
+  it('is byte-identical when repeated, and differs between replications', () => {
     const scenario = resolved(PUTS);
     const once = JSON.stringify(runScenario(scenario, OPTIONS).result);
     expect(JSON.stringify(runScenario(scenario, OPTIONS).result)).toBe(once);
     expect(JSON.stringify(runScenario(scenario, { ...OPTIONS, replication: 1 }).result)).not.toBe(once);
   });
 
-  it('starts when the leader that was asked for leads', () => {
+  it('starts with the configured leader', () => {
     for (const leader of ['m1', 'm2', 'm3']) {
       const { result } = runScenario(resolved(PUTS, { 'cluster.leader': leader }), OPTIONS);
       expect(result.timeline[0]).toEqual({ timeMs: 0, text: `start: ${leader} leads` });
@@ -18,7 +18,7 @@ describe('a run', () => {
     }
   });
 
-  it('starts without a leader if that was lost while the workload prepared itself', { tags: 'long' }, () => {
+  it('starts without a leader if the leader was lost during workload preparation', { tags: 'long' }, () => {
     const restless = resolved(PUTS, {
       cluster: '{ raft: { heartbeat-interval: 5ms, election-timeout: 50ms } }',
       'network.members.egress.delay': '40ms',
@@ -31,7 +31,7 @@ describe('a run', () => {
     expect([1, 2, 3, 4].some((each) => startOf(each) === 'start: no leader that all members follow')).toBe(true);
   });
 
-  it('counts what each member received since the start, without the first poll', () => {
+  it("counts each member's requests from the start, excluding the balancer's initial poll", () => {
     const { result } = runScenario(resolved(PUTS, { 'client.balancer': 'pick-leader' }), OPTIONS);
     const [leader, ...followers] = result.members;
     expect(leader!.requests['put']).toBe(60);
@@ -40,7 +40,7 @@ describe('a run', () => {
     expect(leader!.peerSentBytes).toBeGreaterThan(60 * 256 * 2);
   });
 
-  it('talks to its own member alone in the stacked topology', () => {
+  it('connects each client only to its local member in a stacked topology', () => {
     const { result } = runScenario(
       resolved(PUTS, {
         'cluster.topology': 'stacked',
@@ -54,19 +54,19 @@ describe('a run', () => {
     expect(result.metrics['operations']!.value).toBe(60);
   });
 
-  it('ends at its limit when the workload does not', () => {
+  it('ends at stop.after if the workload is endless', () => {
     const { result } = runScenario(resolved(PUTS, { 'workload.count': '0', stop: '{after: 2s}' }), OPTIONS);
     expect(result.metrics['virtual_time']).toEqual({ value: 2, unit: 's' });
     expect(result.series[0]!.points).toHaveLength(2);
   });
 
-  it('goes on to its limit when it is told not to end with the workload', () => {
+  it('continues until stop.after if stop.when-done is false', () => {
     const { result } = runScenario(resolved(PUTS, { stop: '{when-done: false, after: 30s}' }), OPTIONS);
     expect(result.metrics['virtual_time']!.value).toBe(30);
     expect(result.metrics['operations']!.value).toBe(60);
   });
 
-  it('says so when no leader can stand, and ends all the same', () => {
+  it('still ends if no leader can be elected, and notes this in the timeline', () => {
     const { result } = runScenario(
       resolved(PUTS, { 'network.members.egress.delay': '3s', stop: '{after: 20s}' }),
       OPTIONS,
@@ -75,7 +75,7 @@ describe('a run', () => {
     expect(result.metrics['acknowledged_writes']!.value).toBe(0);
   });
 
-  it('keeps the history when asked', () => {
+  it('records the request history only if asked to', () => {
     const { history } = runScenario(resolved(PUTS), { ...OPTIONS, history: true });
     expect(history).toHaveLength(60);
     for (const { invokedUs, returnedUs, outcome } of history) {
@@ -88,8 +88,8 @@ describe('a run', () => {
 
 const CRASH = '[{at: 300ms, action: crash, target: leader, for: 2s}]';
 
-describe('a crash of the leader', () => {
-  it('costs time, changes the leader, and loses no acknowledged write', () => {
+describe('a leader crash', () => {
+  it('stalls requests until a new leader is elected, but loses no acknowledged writes', () => {
     const set = { 'client.request-timeout': '7s', 'workload.dial-first': 'true' };
     const calm = runScenario(resolved(PUTS, set), OPTIONS).result;
     for (const replication of [0, 1, 2, 3, 4]) {

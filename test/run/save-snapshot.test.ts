@@ -16,11 +16,11 @@ function run(set: Readonly<Record<string, string>> = {}) {
   return { value, sentBytes: result.members[0]!.clientSentBytes, timeline: result.timeline.map(({ text }) => text) };
 }
 
-describe('a snapshot that is saved', () => {
+describe('saving a snapshot', () => {
   const quiet = run({ faults: '[]' });
 
   // etcd 3.4.23 needed 1.1 to 1.5 s for a database of this size.
-  it('costs its member CPU time and sends the whole file, and the clients hardly notice', () => {
+  it('uses CPU time and transfers the whole database, but barely affects clients', () => {
     const saved = run();
     expect(saved.value('cpu_m1') - quiet.value('cpu_m1')).toBeGreaterThan(1.1);
     expect(saved.value('cpu_m1') - quiet.value('cpu_m1')).toBeLessThan(1.5);
@@ -30,8 +30,8 @@ describe('a snapshot that is saved', () => {
     expect(saved.value('put_latency_median')).toBeLessThan(1.2 * quiet.value('put_latency_median'));
   });
 
-  it('takes as long as the network, and keeps pages from being used again', () => {
-    // Commits ten times as often as usual use up the free pages soon.
+  it('is limited by the line rate, and prevents the reuse of free pages', () => {
+    // Committing ten times as often as usual quickly uses up the free pages.
     const slow = run({ 'network.members.line-rate': '400Mbit', 'cluster.raft.backend-batch-interval': '10ms' });
     // 182 MB at 50 MB/s, with Ethernet's headers
     expect(slow.value('operation_time_save-snapshot_m1')).toBeGreaterThan(3.7);
@@ -40,7 +40,7 @@ describe('a snapshot that is saved', () => {
     expect(slow.value('database_m2')).toBe(quiet.value('database_m2'));
   });
 
-  it('stays unfinished if the member dies', () => {
+  it('is reported as unfinished if the member crashes', () => {
     const { timeline, value } = run({
       faults: '[{ at: 1s, action: save-snapshot, target: m1 }, { at: 1500ms, action: crash, target: m1, for: 1s }]',
     });

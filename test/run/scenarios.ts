@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { RunResult } from '../../src/run/index.js';
 import { type ParseOptions, parseScenario, type ResolvedScenario } from '../../src/scenario/index.js';
 
-/** Three members 5 ms apart, one client's sequential puts through round robin. */
+/** Three members with a 5 ms one-way delay, and one client that sends sequential puts with round robin. */
 export const PUTS = `
 name: puts
 description: sequential puts
@@ -29,7 +29,7 @@ export function resolved(
 
 export const OPTIONS = { replication: 0, document: {}, version: 'test' };
 
-/** What a shipped scenario gives with its own settings. It does not run for that, since test/golden checks these results. */
+/** Reads a built-in scenario's result from its golden file instead of running it. test/golden verifies those files. */
 export function goldenResult(name: string): Omit<RunResult, 'manifest'> {
   return JSON.parse(readFileSync(new URL(`../golden/${name}.json`, import.meta.url), 'utf8'));
 }

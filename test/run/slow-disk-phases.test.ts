@@ -4,7 +4,7 @@ import { Observations } from '../../src/model/observations.js';
 import { runScenario } from '../../src/run/index.js';
 import { shippedScenario } from '../../src/tools/reproduce/runner.js';
 
-/** A run of the scenario, and how many requests failed, from 6 s after the last election on, by the member that they were sent to. */
+/** Runs the scenario, and counts failed requests per target member, starting 6 s after the last election. */
 function runWith(leader: string) {
   const observations = new Observations();
   const sentTo = new Map<number, string>();
@@ -30,7 +30,7 @@ function runWith(leader: string) {
   return { figure, failedAt, changesSeen };
 }
 
-test('a disk with slow phases costs its member the leadership, and only its fsyncs point at it', () => {
+test('a leader whose disk has slow phases loses leadership, and is the only member with slow fsyncs', () => {
   const { figure, failedAt, changesSeen } = runWith('m1');
   expect(figure('leader_changes')).toBe(1);
   expect(new Set(changesSeen).size).toBe(1);
@@ -41,7 +41,7 @@ test('a disk with slow phases costs its member the leadership, and only its fsyn
   expect([...failedAt.keys()]).toEqual(['m1']);
 });
 
-test('the leadership stays where the disk is good', () => {
+test("slow phases on a follower's disk cause errors, but no leader change", () => {
   const { figure } = runWith('m2');
   expect(figure('leader_changes')).toBe(0);
   expect(figure('errors')).toBeGreaterThan(100);

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { runScenario } from '../../src/run/run.js';
 import { OPTIONS, resolved } from './scenarios.js';
 
-/** The snapshot has arrived after some seconds, and its receiver needs half a minute to write it. */
+/** Returns the peer traffic in GB. The snapshot arrives within seconds, but takes half a minute to write. */
 const sentGb = (fault = '') => {
   const text = `
 name: slow-snapshot

@@ -18,30 +18,30 @@ const read = (file: string, maxBytes = 1000) => readTextFile(file, { expected: '
 
 test.each([
   ['UTF-8', Buffer.from(TEXT)],
-  ['UTF-8 with a mark', Buffer.from(`\ufeff${TEXT}`)],
+  ['UTF-8 with a byte order mark', Buffer.from(`\ufeff${TEXT}`)],
   ['UTF-16, as PowerShell 5 writes it', Buffer.from(`\ufeff${TEXT}`, 'utf16le')],
-  ['UTF-16 without a mark', Buffer.from(TEXT, 'utf16le')],
-  ['UTF-16 with the high byte first', Buffer.from(`\ufeff${TEXT}`, 'utf16le').swap16()],
+  ['UTF-16 without a byte order mark', Buffer.from(TEXT, 'utf16le')],
+  ['big-endian UTF-16', Buffer.from(`\ufeff${TEXT}`, 'utf16le').swap16()],
   ['gzip', gzipSync(TEXT)],
-  ['gzip of UTF-16', gzipSync(Buffer.from(`\ufeff${TEXT}`, 'utf16le'))],
-])('%s', (_, bytes) => {
+  ['gzipped UTF-16', gzipSync(Buffer.from(`\ufeff${TEXT}`, 'utf16le'))],
+])('readTextFile() decodes %s', (_, bytes) => {
   expect(read(fileWith(bytes))).toBe(TEXT);
 });
 
-describe('refuses, with the file and what it is,', () => {
+describe('readTextFile() gives a descriptive error for', () => {
   const zipped = gzipSync(Buffer.alloc(1001, 'x'));
   test.each([
-    ['a file over the limit', Buffer.alloc(1001, 'x'), 'found 1 KiB; at most 1 KiB are read'],
-    ['gzip that holds more', zipped, 'found a gzip file that holds more; at most 1 KiB are read'],
-    ['gzip that was cut off', zipped.subarray(0, -9), 'found a truncated gzip file'],
-    ['damaged gzip', Buffer.concat([zipped.subarray(0, -8), Buffer.alloc(8, 1)]), 'found a corrupt gzip file'],
+    ['a file over the size limit', Buffer.alloc(1001, 'x'), 'found 1 KiB; at most 1 KiB are read'],
+    ['a gzip file that expands beyond the limit', zipped, 'found a gzip file that holds more; at most 1 KiB are read'],
+    ['a truncated gzip file', zipped.subarray(0, -9), 'found a truncated gzip file'],
+    ['a corrupt gzip file', Buffer.concat([zipped.subarray(0, -8), Buffer.alloc(8, 1)]), 'found a corrupt gzip file'],
     ['a workbook', Buffer.from('504b030414000600', 'hex'), 'found a zip archive or a workbook; unpack it, or save the'],
   ])('%s', (_, bytes, words) => {
     const file = fileWith(bytes);
     expect(() => read(file)).toThrow(`${file}: expected a text, ${words}`);
   });
 
-  test('what is no file', () => {
+  test('a folder or a missing file', () => {
     const folder = emptyFolder();
     mkdirSync(join(folder, 'below'));
     expect(() => read(join(folder, 'below'))).toThrow('below: expected a text, found a folder');
@@ -55,7 +55,7 @@ describe('refuses, with the file and what it is,', () => {
   });
 });
 
-test('a pipe is read to its end, or to the limit', { tags: 'bash' }, () => {
+test('readTextFile() reads from a pipe, and enforces the size limit', { tags: 'bash' }, () => {
   const pipe = join(emptyFolder(), 'pipe');
   execFileSync('mkfifo', [pipe]);
   const write = (bytes: number) => spawn('sh', ['-c', `head -c ${bytes} /dev/zero | tr '\\0' x > ${pipe}`]);

@@ -1,4 +1,7 @@
-/* Which runs shift their balancers' timers, and that nothing else changes. test/properties/timer-phase.test.ts checks the means. */
+/*
+ * Checks which runs shift their balancers' timers, and that the shift changes nothing else.
+ * test/properties/timer-phase.test.ts checks the means.
+ */
 import { describe, expect, test } from 'vitest';
 import { keyOf } from '../../src/run/cache/key.js';
 import { runScenario } from '../../src/run/index.js';
@@ -24,25 +27,25 @@ function isShifted(set: Record<string, string>, replication: number): boolean {
   return run(withFault, replication).startUs !== run({ ...withFault, faults: [] }, replication).startUs;
 }
 
-test('the outages of pick leader spread over its poll interval, and replication 0 polls at the start', () => {
+test("pick leader's outage varies with the poll phase, and replication 0 polls at the start", () => {
   const scenario = resolved(HUNG_LEADER);
   const outages = Array.from({ length: 8 }, (_, i) => run(scenario, i).result.metrics['no_writes']!.value);
   expect(outages[0]).toBeCloseTo(4, 0);
   expect(Math.max(...outages) - Math.min(...outages)).toBeGreaterThan(3.5);
 });
 
-describe('the run begins as it does without faults', () => {
-  test('unless a balancer polls', () => expect(isShifted({}, 1)).toBe(true));
-  test('in replication 0', () => expect(isShifted({}, 0)).toBe(false));
+describe('the timer phase of a run with faults', () => {
+  test('is shifted if the balancer polls', () => expect(isShifted({}, 1)).toBe(true));
+  test('is not shifted in replication 0', () => expect(isShifted({}, 0)).toBe(false));
   test.each<Record<string, string>>([
     { 'client.balancer': 'round-robin' },
     { 'workload.cold-start': 'true' },
     { 'workload.dial-first': 'true' },
     { workload: '{ kind: kube-apiserver-init }' },
-  ])('with %j', (set) => expect(isShifted(set, 1)).toBe(false));
+  ])('is not shifted with %j', (set) => expect(isShifted(set, 1)).toBe(false));
 });
 
-test('the chosen member still leads at 0 s, although packet loss would depose it', () => {
+test('shifting the timer phase does not change the initial leader, even under packet loss', () => {
   const lossy = resolved(HUNG_LEADER, { 'network.members.egress.loss': '25%', 'stop.after': '1100ms' });
   const startOf = (scenario: ResolvedScenario, replication: number) => run(scenario, replication).result.timeline[0];
   for (let replication = 1; replication < 9; replication++) {
@@ -50,7 +53,7 @@ test('the chosen member still leads at 0 s, although packet loss would depose it
   }
 });
 
-test('a run that is repeated without its faults keeps its phase, and is not mistaken for a plain run in the cache', () => {
+test('a run repeated without its faults keeps its timer phase and gets its own cache key', () => {
   const scenario = resolved(HUNG_LEADER, { 'stop.after': '1100ms' });
   const [repeated, plain] = [withFaults(scenario, []), { ...scenario, faults: [] }];
   expect(run(repeated, 3).startUs).toBe(run(scenario, 3).startUs);
@@ -58,7 +61,7 @@ test('a run that is repeated without its faults keeps its phase, and is not mist
   expect(keys[0]).not.toBe(keys[1]);
 });
 
-test('the forecaster neither scores nor transfers before the load begins', () => {
+test('the forecaster does not score predictions or transfer leadership before the load begins', () => {
   // The clients' wait for m3 takes several scrape intervals, and at this distance the thesis's loop replaces every leader.
   const scenario = resolved(HUNG_LEADER, {
     'client.balancer': '{ name: pick-leader-forecast, move: always }',
@@ -74,7 +77,7 @@ test('the forecaster neither scores nor transfers before the load begins', () =>
   }
 });
 
-test('the forecaster reacts to a delay in its first scrape interval as soon as to a later one', {
+test('the forecaster reacts as quickly in its first scrape interval as it does later', {
   tags: 'long',
 }, () => {
   const [early, late] = [1, 11].map((atSec) => {

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { runScenario } from '../../src/run/index.js';
 import { OPTIONS, resolved } from './scenarios.js';
 
-/** As where TLS was measured: one machine with two cores, data in memory. */
+/** The setup on which TLS was measured: one machine with two cores, and data in memory. */
 const TESTBED = `
 cluster: { version: "3.4", disk: memory, shared-cores: 2, leader: m1 }
 `;
@@ -22,7 +22,7 @@ workload: { kind: sequential, operations: { ${operation}: 1 }, value-size: 1000B
     );
 
   it.each(['put', 'lget'])(
-    'costs the leader 0.13 to 0.22 ms of CPU time for each %s, and the client nothing',
+    'adds 0.13 to 0.22 ms of leader CPU time per %s, and almost none on the client',
     (operation) => {
       const [plain, secure] = [requests(operation, 'off'), requests(operation, '1.3')];
       const moreUs = (name: string): number => ((secure[name]! - plain[name]!) * 1e6) / 2000;
@@ -42,7 +42,7 @@ workload: { kind: sequential, operations: { ${operation}: 1 }, value-size: 1000B
     })['serving']!;
 
   // Seen in six starts of Kubernetes 1.34.3 on etcd 3.4.23: 0.5 to 1 s.
-  it('delays an apiserver whose 63 clients connect one after another', () => {
+  it('delays API server start-up by 0.5 to 1 s, because its 63 clients connect sequentially', () => {
     const later = serving('1.3', '0ms') - serving('off', '0ms');
     expect(later).toBeGreaterThan(0.5);
     expect(later).toBeLessThan(1);

@@ -34,14 +34,14 @@ function problemsOf(faults: string): readonly string[] {
 }
 
 describe('an upgrade', () => {
-  it('gives all members the next release, and then the cluster', () => {
+  it('raises the cluster version once all members run the new release', () => {
     const { upgrades, versions, metrics } = run('[{at: 1s, action: rolling-restart, target: m2, version: "3.6"}]');
     expect(upgrades).toEqual(['3.6']);
     expect(versions).toEqual(Array(3).fill(['3.6', '3.6.18']));
     expect(metrics['acknowledged_writes_lost']?.value).toBe(0);
   });
 
-  it('leaves the cluster with the lower release as long as one member has it', () => {
+  it('keeps the old cluster version while any member runs the old release', () => {
     const { upgrades, versions } = run('[{at: 1s, action: restart, target: m2, version: "3.6"}]');
     expect(upgrades).toEqual([]);
     expect(versions).toEqual([
@@ -51,7 +51,7 @@ describe('an upgrade', () => {
     ]);
   });
 
-  it('is refused by etcd if others are not that far yet', () => {
+  it('is refused by etcd if a member would be two minor releases ahead of the cluster', () => {
     const { upgrades } = run(
       '[{at: 1s, action: rolling-restart, target: m2, version: "3.6"}, {at: 2s, action: restart, target: m3, version: "3.7"}]',
     );
@@ -59,19 +59,19 @@ describe('an upgrade', () => {
     expect(upgrades.at(-1)).toBe('3.6');
   });
 
-  it('is a mistake in a scenario if it skips a release or goes back', () => {
+  it('fails scenario validation if it skips a release or downgrades the cluster', () => {
     const restart = (version: string, target = 'm1', action = 'restart'): string =>
       `{at: 1s, action: ${action}, target: ${target}, version: ${version}}`;
     expect(problemsOf(`[${restart('3.7')}]`)).toEqual([expect.stringMatching(/expected 3.6.*found 3.7/)]);
     expect(problemsOf(`[${restart('3.4')}]`)).toEqual([expect.stringMatching(/at least.*3.5, found 3.4/)]);
-    // One member may go back while others still have the old release.
+    // A member may be rolled back while others still run the old release.
     expect(problemsOf(`[${restart('3.6')}, ${restart('3.5')}]`)).toEqual([]);
     const all = restart('3.6', 'm1', 'rolling-restart');
     expect(problemsOf(`[${all}, ${restart('3.7')}]`)).toEqual([]);
     expect(problemsOf(`[${all}, ${restart('3.5')}]`)).toHaveLength(1);
   });
 
-  it("changes what the release has by default, and keeps the operator's flags", () => {
+  it("applies the new release's defaults, but keeps explicitly set flags", () => {
     const scenario = resolved(CLUSTER, { 'cluster.version': '3.4', 'cluster.raft.snapshot-count': '777' });
     const [{ raft, releases }] = scenario.cluster.members as [(typeof scenario.cluster.members)[0]];
     expect([raft.preVote, releases?.['3.5'].raft.preVote]).toEqual([false, true]);

@@ -19,7 +19,7 @@ workload: { kind: open-loop, operations: put, rate: 50/s, count: 100 }
 faults: [{ at: 1s, action: slow-disk, target: m1, extra: 1s }]
 `;
 
-describe('the key of a run', () => {
+describe("a run's cache key", () => {
   test.each([
     ['name: a', 'name: b\ndescription: another label # and a comment'],
     ['name: a', 'name: a\nseed: 1\ncluster: { members: 3 }'],
@@ -33,7 +33,7 @@ describe('the key of a run', () => {
     expect(key(TEXT.replace(from, to))).toBe(key(TEXT));
   });
 
-  test('differs with everything that a run depends on', () => {
+  test('changes with every input that affects the run', () => {
     const changes = [
       ['name: a', 'name: a\nseed: 2'],
       ['name: a', 'name: a\nstop: { after: 3s }'],
@@ -55,7 +55,7 @@ describe('the key of a run', () => {
     expect(new Set(keys).size).toBe(keys.length);
   });
 
-  test("follows a variant's name and the values of its options", () => {
+  test("depends on the variant's name and option values", () => {
     const options = { wait: { type: 'duration', default: '1s', help: 'how long' } } as const;
     const variants = ['one', 'two'].map((name) => ({ name, summary: name, options }));
     const choices = { ...SHIPPED_CHOICES, variants };
@@ -71,17 +71,17 @@ describe('the key of a run', () => {
     expect(new Set([one, longer, two, key(TEXT)]).size).toBe(4);
   });
 
-  test('is missing if something cannot be compared', () => {
+  test('is undefined if an input, such as a function, cannot be compared', () => {
     expect(key(TEXT, { collector: () => 1 })).toBeUndefined();
   });
 
-  test('exists for every scenario that ships', () => {
+  test('exists for every built-in scenario', () => {
     const names = readdirSync('scenarios').filter((name) => name.endsWith('.yaml'));
     expect(names.length).toBeGreaterThan(20);
     expect(names.filter((name) => key(readFileSync(join('scenarios', name), 'utf8')) === undefined)).toEqual([]);
   });
 
-  test('follows the content of a recording and of a classifier', () => {
+  test('depends on the contents of recording and classifier files, not on their names', () => {
     const folder = emptyFolder();
     const model = join(folder, 'model.json');
     const text = `name: a

@@ -16,7 +16,7 @@ afterEach(() => vi.unstubAllEnvs());
 const DELAY = 'network.members.egress.delay';
 const DELAYS = ['0ms', '3ms', '10ms'];
 
-/** Where a balancer keeps the number of its picks: its code before and in `pick`, and its other files. */
+/** Ways for a balancer to store its pick count: the code before `pick`, the code inside `pick`, and any other files. */
 const STATES = {
   own: { head: 'let picks = 0;', count: 'picks++', files: {} },
   module: {
@@ -73,7 +73,7 @@ function filesOf({ state, setting }: History, { n, recorded }: History['sweeps']
   return { 'counting.mjs': balancer, ...state.files, ...setting(n), 'calls.jsonl': recording(recorded) };
 }
 
-test('results are the same bytes with and without the cache, in any order of runs, with one or two jobs', async () => {
+test('sweep results are byte-identical regardless of caching, run order and number of jobs', async () => {
   const sometimes = new Sometimes('cached', 'edited', 'two jobs');
   const check = async (history: History): Promise<void> => {
     const folder = emptyFolder();
@@ -83,11 +83,11 @@ test('results are the same bytes with and without the cache, in any order of run
     const faults = workload.includes('warm-up') ? '[]' : history.faults;
     const text = `name: a\nseed: ${seed}\nclient: { balancer: counting }\n${workload}\nfaults: ${faults}`;
     const plugIns = [join(folder, 'counting.mjs')];
-    /** A run without the cache and without threads, whose plug-in is new. */
+    /** Runs one cell with a freshly loaded plug-in, and without the cache or threads. */
     const alone = async ({ cell, replication }: CellResult): Promise<string> => {
       const first = await loadPlugIns(plugIns);
       const scenario = parseScenario(text, { set: cell, folder, plugIns: [first[0]!.object as never] });
-      // This finds the warm-up, which stays with the scenario.
+      // This run determines the warm-up, which is then remembered for the scenario.
       if (scenario.settings.warmUp === 'auto') runScenario(scenario);
       const { result } = runScenario({ ...scenario, plugIns: await loadPlugIns(plugIns) }, { replication });
       return JSON.stringify(result.metrics);
@@ -110,7 +110,7 @@ test('results are the same bytes with and without the cache, in any order of run
   expect(sometimes.missing()).toEqual([]);
 }, 600_000);
 
-test('the library replays the present content of a recording', async () => {
+test('the library rereads a recording that has changed', async () => {
   const folder = emptyFolder();
   const text = 'name: a\nworkload: { kind: trace-replay, file: calls.jsonl }';
   for (const puts of [3, 8]) {
@@ -120,7 +120,7 @@ test('the library replays the present content of a recording', async () => {
   }
 });
 
-test('the library uses the present content of a model', async () => {
+test('the library rereads a model file that has changed', async () => {
   const folder = emptyFolder();
   vi.stubEnv('ETCDSIM_CACHE', join(folder, 'cache'));
   const model = JSON.stringify(join(folder, 'model.json'));

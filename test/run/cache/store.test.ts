@@ -9,8 +9,8 @@ const key = (n: number) => createHash('sha256').update(String(n)).digest('hex');
 const newStore = (blocks = 100) => ({ folder: emptyFolder(), limitBytes: blocks * 4096 });
 const fileOf = ({ folder }: { folder: string }, n: number) => join(folder, 'runs', key(n));
 
-describe('the store', () => {
-  test('gives back exactly what it got, also what JSON would lose', () => {
+describe('the cache store', () => {
+  test('round-trips values exactly, including those that JSON cannot represent', () => {
     const store = newStore();
     const value = { none: undefined, numbers: [-0, Number.NaN, Number.POSITIVE_INFINITY], bytes: Uint8Array.of(1, 2) };
     expect(readEntry(store, key(1))).toBeUndefined();
@@ -18,7 +18,7 @@ describe('the store', () => {
     expect(readEntry(store, key(1))).toStrictEqual({ value });
   });
 
-  test('trusts no entry with a wrong byte, without its end, or under the name of another', () => {
+  test('ignores entries that are corrupted, truncated or stored under the wrong key', () => {
     const store = newStore();
     writeEntry(store, key(1), { figure: 42 });
     copyFileSync(fileOf(store, 1), fileOf(store, 2));
@@ -34,7 +34,7 @@ describe('the store', () => {
     expect(readEntry(store, key(1))).toEqual({ value: { figure: 42 } });
   });
 
-  test('stays within its limit after every write, and uses most of it', () => {
+  test('stays within its size limit after every write, but remains over half full', () => {
     const store = newStore(40);
     for (let n = 0; n < 120; n++) {
       writeEntry(store, key(n), 'x'.repeat((n * 997) % 12_000));
@@ -44,7 +44,7 @@ describe('the store', () => {
     }
   });
 
-  test('drops what has not been used for the longest time', () => {
+  test('evicts the least recently used entries', () => {
     const store = newStore(8);
     for (let n = 0; n < 8; n++) {
       writeEntry(store, key(n), n);
@@ -56,7 +56,7 @@ describe('the store', () => {
     expect(kept).toEqual([0, 4, 5, 6, 7, 8]);
   });
 
-  test('keeps a lower limit at once, even if it has lost count', () => {
+  test('enforces a reduced size limit on the next write, even if the tally file is missing', () => {
     const store = newStore();
     for (let n = 0; n < 30; n++) writeEntry(store, key(n), n);
     rmSync(join(store.folder, 'runs/tally'));
@@ -64,14 +64,14 @@ describe('the store', () => {
     expect(usageOf(store).entries).toBe(6);
   });
 
-  test('does not let one large value push out the others', () => {
+  test('does not let one large value evict the other entries', () => {
     const store = newStore(8);
     writeEntry(store, key(1), 1);
     writeEntry(store, key(2), 'x'.repeat(5 * 4096));
     expect([readEntry(store, key(1)), readEntry(store, key(2))]).toEqual([{ value: 1 }, undefined]);
   });
 
-  test('clears what a killed process has left, and nothing of anybody else', () => {
+  test('removes leftover temporary files when cleared, but keeps unrelated files', () => {
     const store = newStore();
     writeEntry(store, key(1), 1);
     const others = [join(store.folder, 'notes.txt'), join(store.folder, 'runs/notes.txt')];

@@ -21,19 +21,22 @@ describe('the downtime per year', () => {
     [2, 1 - p ** 2],
     [3, 3 * q ** 2 * p + q ** 3],
     [5, 10 * q ** 3 * p ** 2 + 5 * q ** 4 * p + q ** 5],
-  ])('of %d independent members is the binomial chance of no majority, plus the failovers', (members, ratio) => {
-    const { total, failover } = downtime({ 'cluster.members': String(members) }, MEMBER);
-    expect(failover.member).toBe(members < 3 ? 0 : (12 * 1.5) / 60);
-    expect((total - failover.member!) / (ratio * YEAR_MIN)).toBeCloseTo(1, 9);
-  });
+  ])(
+    'of %d independent members follows the binomial probability of quorum loss, plus failover time',
+    (members, ratio) => {
+      const { total, failover } = downtime({ 'cluster.members': String(members) }, MEMBER);
+      expect(failover.member).toBe(members < 3 ? 0 : (12 * 1.5) / 60);
+      expect((total - failover.member!) / (ratio * YEAR_MIN)).toBeCloseTo(1, 9);
+    },
+  );
 
-  test('has the whole repair of a zone that holds the majority', () => {
+  test('includes the full repair time of a zone that holds a majority', () => {
     const zones = (spread: string) => downtime({ 'network.zones': `{ rtt: 1ms, spread: ${spread} }` }, ZONE);
     expect(zones('[a, b]').untilRepair.zone).toBeCloseTo(downRatio(ZONE) * YEAR_MIN, 6);
     expect(zones('[a, b, c]').untilRepair.zone).toBe(0);
   });
 
-  test('has the whole repair of the only endpoint', () => {
+  test("includes the full repair time of the clients' only endpoint", () => {
     expect(downtime({ 'client.endpoints': 'm2' }, MEMBER).untilRepair.member).toBeCloseTo(q * YEAR_MIN, 6);
   });
 });
@@ -41,7 +44,7 @@ describe('the downtime per year', () => {
 describe('--failure-rate', { tags: 'long' }, () => {
   const rate = ['--failure-rate', 'member=12/year,repair=24h', '--replications', '1', '--jobs', '1'];
 
-  test('ends a comparison with the minutes of each design, and the rates', async () => {
+  test("appends each design's yearly downtime and the assumed rates to a comparison", async () => {
     const { stdout } = await invoke(
       'compare',
       'hello',
@@ -62,7 +65,7 @@ describe('--failure-rate', { tags: 'long' }, () => {
     [[...rate, ...rate], 'once'],
     [['--failure-rate', 'zone=1/year,repair=2h'], 'expected zones in hello'],
     [[...rate, '--failures', 'slow-disk'], 'expected the drill leader-dies'],
-  ])('refuses %j', async (flags, message) => {
+  ])('rejects %j', async (flags, message) => {
     const { exitCode, stderr } = await invoke('drill', 'hello', ...flags);
     expect([exitCode, stderr]).toEqual([2, expect.stringContaining(message)]);
   });

@@ -8,14 +8,14 @@ const impact = (requests: readonly SeenRequest[], electedUs: readonly number[] =
   impactOf({ requests: inOrder(requests), electedUs, injectionUs: 1_000_000, endUs: 12_000_000 }, USUAL);
 
 describe('the impact of a failure', () => {
-  it('is nothing if requests go on as usual, with a slow one now and then', () => {
+  it('is zero if only an occasional request is slow', () => {
     const seen = impact([...steadily(0, 12_000), sentAt(3000, { tookMs: 15 }), sentAt(7000, { tookMs: 20 })]);
     expect(seen).toMatchObject({ withoutWritesSec: 0, failedRequests: 0, leaderChanges: 0, recoverySec: 0 });
     expect(seen.during!.p99Ms).toBe(2);
   });
 
-  it('is an outage while all requests wait', () => {
-    // Those that are sent during the outage are answered at its end.
+  it('includes an outage while all requests are waiting', () => {
+    // Requests sent during the outage get their responses when it ends.
     const waiting = steadily(1000, 2400).map(({ sentUs }) => sentAt(sentUs / 1000, { tookMs: 2402 - sentUs / 1000 }));
     const seen = impact([...steadily(0, 1000), ...waiting, ...steadily(2400, 12_000)], [500_000, 2_390_000]);
     expect(seen.withoutWritesSec).toBeCloseTo(1.402, 3);
@@ -24,20 +24,20 @@ describe('the impact of a failure', () => {
     expect(seen.during!.p99Ms).toBeGreaterThan(1300);
   });
 
-  it('is an outage for a caller who waits for each answer', () => {
+  it("includes an outage if a sequential caller's write is blocked", () => {
     const seen = impact([...steadily(0, 1000), sentAt(1000, { tookMs: 1500 }), ...steadily(2510, 12_000)]);
     expect(seen.withoutWritesSec).toBeCloseTo(1.5, 3);
     expect(seen.recoverySec).toBeCloseTo(1.51, 2);
   });
 
-  it('is an outage until the election, although the few writes of that time are never answered', () => {
+  it('includes an outage until the election, even if the few writes sent before it all fail', () => {
     const lost = [1050, 1600, 4000].map((atMs) => sentAt(atMs, { tookMs: 7000, outcome: 'failed' }));
     const seen = impact([sentAt(900), ...lost, sentAt(3000), sentAt(6000), sentAt(11_500)], [2_300_000]);
-    // Between 4 and 6 s, too, a write waited and none succeeded. But the cluster had a leader, and another would have.
+    // No write succeeded between 4 and 6 s either. But the cluster had a leader, so another write would have succeeded.
     expect(seen.withoutWritesSec).toBeCloseTo(1.25, 3);
   });
 
-  it('is no outage if a rare write goes to a dead machine, but it is one if many fail or one has to wait for long', () => {
+  it('includes an outage for many failed writes or one very slow write, but not for a single failed write', () => {
     const between = (...late: SeenRequest[]) => impact([sentAt(4900), ...late, sentAt(5600)]).withoutWritesSec;
     expect(between(sentAt(5000, { tookMs: 500, outcome: 'failed' }))).toBe(0);
     expect(between(...steadily(5000, 5500, { outcome: 'failed' }))).toBeCloseTo(0.6, 1);
@@ -45,7 +45,7 @@ describe('the impact of a failure', () => {
     expect(impact([sentAt(4900), sentAt(5000, { tookMs: 1500 })]).withoutWritesSec).toBe(1.5);
   });
 
-  it('is not over until the controllers work again', () => {
+  it('lasts until the controllers are running again', () => {
     const components = (
       [
         [0, 'component-began', 0],
@@ -61,13 +61,13 @@ describe('the impact of a failure', () => {
     expect(seen(0).withoutControllersSec).toBeUndefined();
   });
 
-  it('is no outage if nobody wants to write', () => {
+  it('includes no outage while no client tries to write', () => {
     const reads = steadily(0, 12_000, { isWrite: false });
     expect(impact([sentAt(500), ...reads, sentAt(11_000)]).withoutWritesSec).toBe(0);
     expect(impact(reads).withoutWritesSec).toBeUndefined();
   });
 
-  it('counts the requests to a dead machine, although others can write', () => {
+  it('includes failed requests to a dead machine, even while other writes succeed', () => {
     const hanging = steadily(1000, 5000, { outcome: 'failed' }).filter((_, i) => i % 3 === 0);
     const dead = hanging.map((request) => ({ ...request, endedUs: 5_000_000 }));
     const seen = impact([...steadily(0, 12_000), ...dead]);
@@ -76,13 +76,13 @@ describe('the impact of a failure', () => {
     expect(seen.recoverySec).toBeCloseTo(4, 1);
   });
 
-  it('does not end if requests are slower until the end', () => {
+  it('has no recovery time if requests stay slow until the run ends', () => {
     const seen = impact([...steadily(0, 1000), ...steadily(1000, 12_000, { tookMs: 30 })]);
     expect(seen).toMatchObject({ withoutWritesSec: 0, failedRequests: 0, recoverySec: undefined });
     expect(seen.during!.medianMs).toBe(30);
   });
 
-  it('lasts until the end if nothing is ever answered', () => {
+  it('lasts until the run ends if no further request gets a response', () => {
     const seen = impact([
       ...steadily(0, 1000),
       ...steadily(1000, 11_000, { outcome: 'unanswered' }).map((request) => ({ ...request, endedUs: 12_000_000 })),

@@ -16,7 +16,7 @@ const setting = (planned: ReturnType<typeof plan>, path: string): unknown => {
   return planned.set.findLast((each) => each.path === path)?.value;
 };
 
-describe('the plan of a drill', () => {
+describe('drill planning', () => {
   it.each([
     'hello',
     'leader-crash',
@@ -25,7 +25,7 @@ describe('the plan of a drill', () => {
     'balancers-zones',
     'latency-open-loop',
     'full-database',
-  ])('leaves %s a sound scenario, whatever fails', (name) => {
+  ])('produces a valid scenario from %s for every applicable drill', (name) => {
     const source = { text: readFileSync(`scenarios/${name}.yaml`, 'utf8'), fileName: `${name}.yaml` };
     const prepared = prepareForDrills(source);
     for (const drill of drills) {
@@ -36,18 +36,18 @@ describe('the plan of a drill', () => {
     }
   });
 
-  it('knows no more of the workload of a plug-in than its name', () => {
+  it('cannot double the load of a plug-in workload', () => {
     expect(doubledLoad({ kind: 'burst', options: { size: 20 } })).toBeUndefined();
   });
 
-  it('leaves out the faults of the scenario, and says so', () => {
+  it("removes the scenario's own faults and adds a note about it", () => {
     const faults = 'faults: [{ at: 1s, action: crash, target: leader, for: 1s }]';
     const { scenario: quiet, notes } = prepareForDrills(scenario('{ members: 3 }', undefined, faults));
     expect(quiet.faults).toEqual([]);
     expect(notes.join()).toContain('fault');
   });
 
-  it('replaces a workload that ends by itself, and lets a counted one go on', () => {
+  it("replaces a start-up workload, and removes a workload's request count", () => {
     expect(prepareForDrills(scenario('{ members: 3 }', '{ kind: kube-apiserver-init }')).scenario.workload.kind).toBe(
       'kubernetes',
     );
@@ -57,7 +57,7 @@ describe('the plan of a drill', () => {
     expect(counted.scenario.workload).toMatchObject({ kind: 'open-loop', options: { count: 0 } });
   });
 
-  it('switches off the zone with most members, and its API servers', () => {
+  it('powers off the zone with the most members, including its API servers', () => {
     const members = '[{ name: a1, zone: a }, { name: b1, zone: b }, { name: b2, zone: b }]';
     const planned = plan(
       'zone-gone',
@@ -71,7 +71,7 @@ describe('the plan of a drill', () => {
     expect(setting(planned, 'faults')).toMatch(/power-off.*b1.*zone/);
   });
 
-  it('takes the machine of the leader where there are no zones', () => {
+  it("targets the leader's machine for zone-gone if there are no zones", () => {
     expect(plan('zone-gone', scenario('{ members: 3, leader: m2 }'))).toMatchObject({ whom: 'm2' });
   });
 
@@ -84,13 +84,13 @@ describe('the plan of a drill', () => {
     expect(plan('majority-lost', scenario(`{ members: ${members} }`))).toMatchObject({ whom });
   });
 
-  it('says why a failure makes no sense', () => {
+  it('gives a reason if a drill does not apply to a single-member cluster', () => {
     for (const name of ['leader-cut-off', 'region-30ms', 'follower-silent', 'two-members-down']) {
       expect(plan(name, scenario('{ members: 1 }')), name).toHaveProperty('whyNot');
     }
   });
 
-  it('adds the distance of a second region to the delay that is there', () => {
+  it('adds the delay of a second region to the existing delay', () => {
     const far = scenario('{ members: 3 }', undefined, 'network: { members: { egress: { delay: 5ms } } }');
     expect(setting(plan('region-30ms', far), 'faults')).toContain('"delay":"35ms"');
   });

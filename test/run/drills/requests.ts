@@ -14,7 +14,7 @@ interface Written extends Partial<Pick<SeenRequest, 'outcome'>> {
   readonly isWrite?: boolean;
 }
 
-/** A request that was sent at that time. */
+/** Builds a request that was sent at `atMs`. */
 export function sentAt(atMs: number, { tookMs = 2, isWrite = true, outcome = 'succeeded' }: Written = {}): SeenRequest {
   const kind = isWrite ? 'put' : 'range';
   return { kind, isWrite, sentUs: atMs * 1000, endedUs: (atMs + tookMs) * 1000, outcome };

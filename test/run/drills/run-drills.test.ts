@@ -16,12 +16,12 @@ async function run(failures: readonly string[], text = TEXT, replications = 2) {
   return runs!.drills!;
 }
 
-it('shows the outage after the death of a leader, and none when a member restarts', async () => {
+it('drills report an outage for a leader crash, but not for a member restart', async () => {
   const { rows, baseline } = await run(['leader-dies', 'member-restarts']);
   expect(rows.map(({ plan }) => plan.drill)).toEqual(['leader-dies', 'member-restarts']);
   const [death, restart] = rows.map(({ seen }) => seen.map(({ impact }) => impact));
   for (const [i, impact] of death!.entries()) {
-    // An election begins 1 to 2 s after the last heartbeat. The first candidate is early if there are two.
+    // An election begins 1 to 2 s after the last heartbeat. With two followers, the earlier timeout decides.
     expect(impact.withoutWritesSec).toBeGreaterThan(0.8);
     expect(impact.withoutWritesSec).toBeLessThan(2.5);
     expect(impact.recoverySec).toBeGreaterThanOrEqual(impact.withoutWritesSec! - 0.1);
@@ -30,12 +30,12 @@ it('shows the outage after the death of a leader, and none when a member restart
     expect(impact.before).toEqual(baseline[i]!.waiting);
   }
   for (const impact of restart!) expect(impact).toMatchObject({ withoutWritesSec: 0, leaderChanges: 1 });
-  // The same random numbers before the failure.
+  // Both drills use the same random numbers until the failure.
   const before = rows.map(({ seen }) => seen[0]!.course.intervals.slice(0, 7));
   expect(before[0]).toEqual(before[1]);
 }, 120_000);
 
-it('watches until recovery, however long after the end of the fault that is', async () => {
+it('a drill runs until recovery, even if that is long after the fault ends', async () => {
   // In this release, a member returns long after a partition has ended.
   const slowToReturn = TEXT.replace('cluster: {', 'cluster: { version: 3.6.17,');
   const { rows } = await run(['leader-dies', 'follower-silent'], slowToReturn, 1);
@@ -50,14 +50,14 @@ it('watches until recovery, however long after the end of the fault that is', as
 const stacked = (workload: string): string =>
   `name: test\ncluster: { members: 3, leader: m1, topology: stacked, apiservers: 3 }\nworkload: ${workload}`;
 
-it('counts the requests of a client whose only member is dead, and gives up after five minutes', async () => {
+it('a drill counts the failed requests of a client whose only endpoint is down, and stops after five minutes', async () => {
   const { rows } = await run(['leader-dies'], stacked('{ kind: open-loop, operations: put, rate: 3/s }'), 1);
   const { impact } = rows[0]!.seen[0]!;
   expect(impact).toMatchObject({ recoverySec: undefined, watchedSec: 300 });
   expect(impact.failedRequests).toBeGreaterThan(250);
 }, 120_000);
 
-it("counts users' calls to an API server without etcd, until the load balancer has taken it out", async () => {
+it('a drill counts failed calls to an API server without etcd until the load balancer removes that server', async () => {
   const { rows } = await run(['leader-dies'], stacked('{ kind: kubernetes, nodes: 0, probe: { updates: 9/s } }'), 1);
   const { impact } = rows[0]!.seen[0]!;
   expect(impact.recoverySec).toBeGreaterThan(10);

@@ -4,7 +4,7 @@ import { type ExecutorOptions, withExecutor } from '../../../src/run/jobs/execut
 import { SIMULATIONS } from '../../../src/run/jobs/simulations.js';
 import handle, { type CollectingJob } from '../../../src/run/jobs/worker.js';
 
-/* Threads run what was built: npm test builds first. */
+/* Worker threads run the compiled code, so `npm test` builds first. */
 
 const puts = (replication: number, count: number | string = 20): CollectingJob => ({
   collector: 'metrics',
@@ -30,20 +30,20 @@ async function runAll(jobs: Iterable<CollectingJob>, options: ExecutorOptions, o
 describe('an executor', () => {
   const { signal } = new AbortController();
 
-  test('gives the same results in the calling thread, in others, and in both', async () => {
+  test('returns the same results whether jobs run inline, in worker threads or both', async () => {
     const here = await runAll(JOBS, { threads: 1 });
     expect(here).toMatchObject(JOBS.map(() => ({ metrics: { operations: { value: 20 } } })));
     for (const inlineMs of [0, 0.001, 1e9]) expect(await runAll(JOBS, { threads: 2, signal, inlineMs })).toEqual(here);
   });
 
   test.each([
-    ['starts threads when the jobs of several calls add up to much work', 2, [0]],
-    ['does short jobs itself, however many, if it may use only one thread', 1, [0, 1, 2, 3, 4, 5]],
+    ['starts worker threads once the jobs of successive calls exceed the inline time limit', 2, [0]],
+    ['runs all short jobs inline if it is limited to one thread', 1, [0, 1, 2, 3, 4, 5]],
   ])('%s', async (_what, threads, expected) => {
     const here: number[] = [];
     const recording: typeof handle = ({ job }) => {
       here.push(job.replication);
-      // Without the watchdog, which ends a job that is slow on this machine.
+      // Omit the watchdog, which would abort the job on a slow machine.
       return handle({ job });
     };
     const kind = { ...SIMULATIONS, load: async () => ({ default: recording }) };
@@ -61,7 +61,7 @@ describe('an executor', () => {
     expect(await runAll(jobs(), { threads: 2 }, () => done++)).toHaveLength(4);
   });
 
-  test.each([1, 2])('reports an error with its name and its job, with %i threads', async (threads) => {
+  test.each([1, 2])("preserves an error's name and identifies the failed job with %i threads", async (threads) => {
     await expect(runAll([puts(7, 'many')], { threads, inlineMs: 0 })).rejects.toMatchObject({
       name: 'InvalidScenario',
       message: expect.stringMatching(/many.*\n {2}in the run, replication 7$/s),
@@ -69,12 +69,12 @@ describe('an executor', () => {
     });
   });
 
-  test('gives a long job to another thread, so that the calling one reacts to signals', async () => {
+  test('moves a long job to a worker thread so that it can be aborted', async () => {
     const long = runAll([puts(0, 10_000_000)], { threads: 2, signal: AbortSignal.timeout(1000) });
     await expect(long).rejects.toMatchObject({ name: 'AbortError' });
   });
 
-  test('stops between two jobs of the calling thread', async () => {
+  test('can be aborted between two inline jobs', async () => {
     const abort = new AbortController();
     let done = 0;
     const all = runAll(JOBS, { threads: 2, signal: abort.signal, inlineMs: 1e9 }, () => {

@@ -23,8 +23,11 @@ describe('a run that fills the heap', () => {
     ['in the main thread', ['run']],
     ['in a sweep with one job', ['sweep', '--jobs', '1']],
     ['in a sweep with two jobs', ['sweep', '--jobs', '2', '--replications', '2']],
-    ['beside a sound plug-in', ['sweep', '--jobs', '1', '--balancer', resolve('examples/sticky-balancer.js')]],
-  ])('ends with advice and exit code 2 %s', (_, args) => {
+    [
+      'in a sweep with a well-behaved plug-in',
+      ['sweep', '--jobs', '1', '--balancer', resolve('examples/sticky-balancer.js')],
+    ],
+  ])('prints advice and exits with 2 %s', (_, args) => {
     const { status, stdout, stderr } = withSmallHeap(MAIN, ...args, 'flood.yaml');
     expect([status, stdout], stderr).toEqual([2, '']);
     expect(stderr).toMatch(/^error: out of memory: .* 80 MB[\s\S]*rate[\s\S]*compact/m);
@@ -34,8 +37,8 @@ describe('a run that fills the heap', () => {
   test.each([
     ['', [], ''],
     [" while V8's compiler is behind, as on a busy machine", ['--concurrent-recompilation-delay=400'], ''],
-    [' while it holds the error', [], 'globalThis.held = error;'],
-  ])('throws in the library, which can then run another%s', (_, flags, keep) => {
+    [' while the caller holds on to the error', [], 'globalThis.held = error;'],
+  ])('throws OutOfMemory in the library, and a later run succeeds%s', (_, flags, keep) => {
     const { status, stdout, stderr } = withSmallHeap(
       ...flags,
       '--eval',
@@ -48,7 +51,7 @@ describe('a run that fills the heap', () => {
   });
 });
 
-test('garbage does not count: a run fits beside a program that holds most of the heap', () => {
+test('the memory check ignores garbage, so a run succeeds even if the caller holds most of the heap', () => {
   const { status, stdout, stderr } = withSmallHeap(
     '--eval',
     `const { parseScenario, runScenario } = require(${JSON.stringify(LIBRARY)});

@@ -10,29 +10,44 @@ describe('the outcome of a comparison', () => {
   const won = { kind: 'different', winner: 'cell' };
 
   test.each([
-    ['a clear gain', [84, 83, 85], [104, 103, 106], { ...won, isTested: true, isMaterial: true }],
-    ['a gain of 0.1 %', [99.9, 99.9], [100, 100], { ...won, isMaterial: false }],
-    ['a gain in one pair', [84], [104], { ...won, isTested: false }],
-    ['noise', [9, 12, 10], [10, 10, 11], { kind: 'no-significant-difference' }],
-    ['equal means of unequal pairs', [9, 11], [11, 9], { kind: 'no-significant-difference' }],
-    ['equal pairs', [9, 11], [9, 11], { kind: 'identical' }],
-    ['one close pair', [100], [100.1], { reason: 'single-pair' }],
-    ['survivors', [9, 2, 3, 9.1], [9, NONE, NONE, 9], { reason: 'survivors-only' }],
-    ['pairs in which neither run has a value', [5, NONE, 5.1], [9, NONE, 9.2], won],
-    ['no value on one side', [5, 6], [NONE, NONE], { reason: 'no-value' }],
-    ['no run on one side', [5, 6], [], { reason: 'missing-runs' }],
+    [
+      'is a material difference for a clear gain',
+      [84, 83, 85],
+      [104, 103, 106],
+      { ...won, isTested: true, isMaterial: true },
+    ],
+    ['is an immaterial difference for a gain of 0.1 %', [99.9, 99.9], [100, 100], { ...won, isMaterial: false }],
+    ['is an untested difference for a gain in a single pair', [84], [104], { ...won, isTested: false }],
+    ['is no significant difference for noise', [9, 12, 10], [10, 10, 11], { kind: 'no-significant-difference' }],
+    [
+      'is no significant difference if the pairs differ but the means are equal',
+      [9, 11],
+      [11, 9],
+      { kind: 'no-significant-difference' },
+    ],
+    ['is "identical" if every pair is equal', [9, 11], [9, 11], { kind: 'identical' }],
+    ['is "not comparable" for a single pair of close values', [100], [100.1], { reason: 'single-pair' }],
+    [
+      'is "not comparable" if only some reference runs have a value',
+      [9, 2, 3, 9.1],
+      [9, NONE, NONE, 9],
+      { reason: 'survivors-only' },
+    ],
+    ['ignores pairs in which neither run has a value', [5, NONE, 5.1], [9, NONE, 9.2], won],
+    ['is "not comparable" if one side has no values', [5, 6], [NONE, NONE], { reason: 'no-value' }],
+    ['is "not comparable" if one side has no runs', [5, 6], [], { reason: 'missing-runs' }],
   ])('%s', (_, values, reference, outcome) => {
     expect(compareValues('total', values, reference).outcome).toMatchObject(outcome);
   });
 
-  test('survivors have no ratio', () => {
+  test('has no ratio if only some reference runs have a value', () => {
     const { paired, reference } = compareValues('total', [9, 2, 3], [9, NONE, NONE]);
     expect([paired!.ratio, paired!.brokenPairs, reference!.missing]).toEqual([undefined, 2, 2]);
   });
 });
 
 describe('the meaning of a metric', () => {
-  test('is declared in full, and only a metric with a better direction is a speed', () => {
+  test('always has a direction, which for a speed metric matches the unit', () => {
     const wrong = RUN_METRICS.filter(({ better, isSpeed, unit }) => {
       if (isSpeed) return better === 'lower' ? !['s', 'ms'].includes(unit) : better !== 'higher' || unit !== '1/s';
       return !['lower', 'higher', 'neither'].includes(better);
@@ -55,7 +70,7 @@ describe('the meaning of a metric', () => {
     ['drill.leader-dies.no_controllers', 'lower', false],
     ['drill.leader-dies.p99', 'lower', true],
     ['burst_mean', 'neither', false],
-  ])('%s: %s is better; a speed: %s', (metric, better, isSpeed) => {
+  ])('is declared for %s (better: %s, isSpeed: %s)', (metric, better, isSpeed) => {
     expect(meaningOf({ metric })).toMatchObject({ better, isSpeed });
   });
 
@@ -71,7 +86,7 @@ describe('the meaning of a metric', () => {
     return [outcome.kind === 'different' && outcome.winner, paired!.speedup?.value];
   }
 
-  test("a plug-in's metric has a winner and a speed-up only as declared", () => {
+  test('must be declared by a plug-in for a comparison to report a winner or a speed-up', () => {
     expect(compareBursts()).toEqual([undefined, undefined]);
     expect(compareBursts({ better: 'higher', isSpeed: false })).toEqual(['reference', undefined]);
     expect(compareBursts({ better: 'lower', isSpeed: true })).toEqual(['cell', 2]);

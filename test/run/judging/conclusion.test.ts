@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { conclusionOf, type Pair } from '../../../src/run/judging/conclusion.js';
 
-/** Design b against a, in five runs. @param half of the confidence interval */
+/** Compares design b with design a over five runs. @param half the half-width of the confidence interval */
 function pair(
   metric: string,
   [baselineMean, mean]: readonly [number, number],
@@ -29,32 +29,32 @@ const of = (...pairs: readonly Pair[]) => conclusionOf(['a', 'b'], [FASTER_B, ..
 
 describe('the conclusion of a comparison', () => {
   test.each(['acknowledged_writes_lost', 'no_writes', 'drill.leader-dies.recovery', 'errors', 'failed_requests'])(
-    'puts %s above latency',
+    'treats %s as more important than latency',
     (metric) => {
       expect(of(pair(metric, [0, 9]))).toMatchObject({ best: 'a', deciding: [metric] });
     },
   );
 
-  test('puts unavailability above failed requests', () => {
+  test('treats unavailability as more important than failed requests', () => {
     expect(of(pair('errors', [0, 900]), pair('no_writes', [3, 1]))).toMatchObject({
       best: 'b',
       deciding: ['no_writes'],
     });
   });
 
-  test('passes over 15 ms on 20.5 s, however certain', () => {
+  test('ignores a significant but immaterial difference of 15 ms in 20.5 s', () => {
     expect(of(pair('no_writes', [20.5, 20.515]))).toMatchObject({ best: 'b', deciding: ['wait_mean'] });
   });
 
-  test('names a worse harm that differs much but uncertainly', () => {
+  test('flags a large but non-significant difference in a more severe harm class', () => {
     expect(of(pair('no_writes', [1, 20], 30))).toMatchObject({ deciding: ['wait_mean'], uncertain: 'no_writes' });
   });
 
-  test('does not take a lower bound for the lower value', () => {
+  test('does not treat a smaller lower bound as a better value', () => {
     expect(of(pair('no_writes', [20, 4], 0, { isLowerBound: true }))).toMatchObject({ deciding: ['wait_mean'] });
   });
 
-  test('has no winner where each design is worse under one failure', () => {
+  test('has no winner if each design is worse in a different drill', () => {
     const [crash, zone] = ['drill.leader-dies.no_writes', 'drill.zone-gone.no_writes'];
     expect(of(pair(crash, [1, 9]), pair(zone, [30, 1]))).toMatchObject({
       best: undefined,
@@ -63,7 +63,7 @@ describe('the conclusion of a comparison', () => {
     });
   });
 
-  test('lets latency decide only between the designs that are left', () => {
+  test('uses latency only to rank the designs that tie in more severe harm classes', () => {
     const versus = (baseline: string, value: string) => ({ baseline, value });
     const pairs = [
       pair('errors', [0, 99], 0, versus('a', 'c')),

@@ -19,7 +19,7 @@ function run(...texts: readonly string[]) {
   return simulate(task, untilFailedCollector(assertions), undefined);
 }
 
-describe('a run that ends once it has failed', () => {
+describe('a run that stops early on a failed assertion', () => {
   it.each([
     'errors = 0',
     'errors <= 3',
@@ -27,7 +27,7 @@ describe('a run that ends once it has failed', () => {
     'wait_max < 900ms',
     'wait_p99 < 500ms',
     'wait_mean < 20ms',
-  ])('has a lower bound of the whole run, and no other metric: %s', async (assertion) => {
+  ])('reports only the failed metric, as a lower bound: %s', async (assertion) => {
     const [metric = ''] = assertion.split(' ');
     const [{ metrics, untilStopped }, whole] = [await run(assertion, 'throughput > 1/s'), await run()];
     expect(Object.keys(metrics)).toEqual([metric]);
@@ -38,7 +38,7 @@ describe('a run that ends once it has failed', () => {
 
   // After 3 s, a third of all requests so far have been slow.
   it.each(['wait_median < 100ms', 'wait_mean < 200ms', 'errors < 1000', 'leader_changes <= 1', 'operations > 1000'])(
-    'goes on while the rest could make up for it, or nothing is known: %s',
+    'continues as long as the assertion is not certain to fail: %s',
     async (assertion) => {
       const { metrics, untilStopped } = await run(assertion);
       expect([metrics, untilStopped]).toEqual([(await run()).metrics, undefined]);
@@ -46,7 +46,7 @@ describe('a run that ends once it has failed', () => {
   );
 });
 
-it('a quantile with further zeros is that of a sample which has them', () => {
+it('quantile() with extra zeros equals the quantile of a sample that contains those zeros', () => {
   const [without, withZeros] = [new Sample(), new Sample()];
   for (const value of [3, 1, 4, 1, 5]) for (const sample of [without, withZeros]) sample.add(value);
   for (let zeros = 1; zeros < 9; zeros++) {

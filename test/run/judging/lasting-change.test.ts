@@ -5,7 +5,7 @@ import { explainRun, parseScenario } from '../../../src/index.js';
 import { lastingChangeOf } from '../../../src/run/judging/lasting-change.js';
 import { emptyFolder, invoke } from '../../cli/invoke.js';
 
-describe('a lasting change from 10 ms', () => {
+describe('a lasting change in latency', () => {
   /** Ten requests per second for 20 s after the fault. */
   const changeWith = (latencyMs: (sec: number) => number, failsAtSec?: number) => {
     const groups = Array.from({ length: 20 }, (_, sec) => ({
@@ -17,12 +17,12 @@ describe('a lasting change from 10 ms', () => {
     return lastingChangeOf(10, groups, { fromUs: 0, endUs: 20e6 });
   };
 
-  it('is a new level that holds, higher or lower', () => {
+  it('is detected if latency settles at a higher or lower level', () => {
     expect(changeWith((sec) => (sec < 3 ? 900 : 50), 1)).toEqual({ beforeMs: 10, afterMs: 50 });
     expect(changeWith(() => 4)).toEqual({ beforeMs: 10, afterMs: 4 });
   });
 
-  it('is not a recovery, a backlog that grows or drains, a small shift, or a level with errors', () => {
+  it('is not detected for a recovery, a changing backlog, a small shift, or a period with errors', () => {
     expect(changeWith((sec) => (sec < 8 ? 50 : 10))).toBeUndefined();
     expect(changeWith((sec) => 10 + 10 * sec)).toBeUndefined();
     expect(changeWith((sec) => 220 - 10 * sec)).toBeUndefined();
@@ -31,7 +31,9 @@ describe('a lasting change from 10 ms', () => {
   });
 });
 
-describe('without its near partner, a member commits over 85 ms RTT', { tags: 'long' }, () => {
+describe('a permanent latency rise after a stretched cluster loses one of its two nearby members', {
+  tags: 'long',
+}, () => {
   const STRETCHED = `name: stretched
 cluster: { members: [{ name: m1, zone: a }, { name: m2, zone: b }, { name: m3, zone: c }], leader: m1 }
 network: { zones: { rtt: { a: { b: 8ms, c: 92ms }, b: { c: 85ms } }, of: { client1: b } } }
@@ -44,12 +46,12 @@ stop: { after: 25s }
   const textAfter = async (fault: string) =>
     JSON.stringify(await explainRun(parseScenario(`${STRETCHED}faults: [{ at: 5s, target: m1, ${fault} }]`)));
 
-  it('run says so, unless the member is to come back', async () => {
+  it('is reported by `run` unless the member is scheduled to return', async () => {
     expect(await textAfter('action: crash')).toMatch(PERMANENT);
     expect(await textAfter('action: crash, for: 60s')).not.toContain('permanent');
   });
 
-  it('drill says so, and promises no recovery', async () => {
+  it('is reported by `drill` instead of a recovery time', async () => {
     const file = join(emptyFolder(), 'stretched.yaml');
     writeFileSync(file, STRETCHED);
     const { stdout } = await invoke('drill', file, '--failures', 'leader-dies', '--replications', '1', '--jobs', '1');
@@ -57,7 +59,7 @@ stop: { after: 25s }
     expect(stdout).not.toContain('Full recovery takes');
   });
 
-  it('compare says so of the design that it concerns', async () => {
+  it('is reported by `compare` for the affected design', async () => {
     const [far, near] = ['far.yaml', 'near.yaml'].map((name) => join(emptyFolder(), name));
     writeFileSync(far!, STRETCHED);
     writeFileSync(near!, STRETCHED.replace('stretched', 'near').replace(/92ms|85ms/g, '8ms'));
@@ -69,11 +71,11 @@ stop: { after: 25s }
   });
 });
 
-describe('nothing is permanent', { tags: 'long' }, () => {
+describe('a latency change is not reported as permanent', { tags: 'long' }, () => {
   const CLUSTER = 'name: test\ncluster: { leader: m1 }\nnetwork: { members: { egress: { delay: 15ms } } }\n';
   const textOf = (rest: string) => JSON.stringify(explainRun(parseScenario(CLUSTER + rest)));
 
-  it('if the load changes by itself', () => {
+  it('if the workload itself changes', () => {
     const text = textOf(`workload:
   kind: mixed
   streams: { reads: { operation: get, consistency: serializable, rate: 20/s }, writes: { operation: put, rate: 40/s, at: 15s } }

@@ -7,7 +7,7 @@ import { OPTIONS, resolved } from '../scenarios.js';
 
 type Changes = Readonly<Record<string, string>>;
 
-/** 20 puts of 10 kB per second to ten keys: 205 kB/s in the file. */
+/** 20 puts of 10 kB per second to ten keys, which grow the database file by 205 kB/s. */
 const CHURN = `
 name: churn
 cluster: { members: 1, raft: { quota-backend-bytes: 20MB } }
@@ -19,7 +19,7 @@ function metricsOf(changes: Changes, text = CHURN): RunResult['metrics'] {
   return runScenario(resolved(text, changes), OPTIONS).result.metrics;
 }
 
-/** When the quota is reached in a run of up to `longest`, s. */
+/** Returns the seconds until the quota is reached, in a run that lasts at most `longest`. */
 function fullAfterSec(changes: Changes, longest: string, text = CHURN): number | undefined {
   const observations = new Observations();
   let fullUs: number | undefined;
@@ -48,11 +48,11 @@ describe('the projected time until the quota is reached', () => {
     ['if a client compacts too rarely', { [BY_CLIENT]: '50s' }],
     ['if etcd compacts too rarely', { [AUTO]: '50s' }],
     ['if etcd keeps too many revisions', { ...BY_REVISION, [AUTO]: '2000' }],
-    ['if the keys themselves fill it', { [BY_CLIENT]: '5s', 'workload.key-space': '1000000' }],
+    ['if live keys alone fill the database', { [BY_CLIENT]: '5s', 'workload.key-space': '1000000' }],
     ['if old history is compacted too late', { ...OLD_DATABASE, [BY_CLIENT]: '20s' }],
     ['after a warm-up', { 'warm-up': '4s' }],
     ['after a restart', { faults: '[{at: 2s, action: restart, target: m1}]' }],
-  ])('is within a tenth of a long run %s', (_, changes) => {
+  ])('is within 10 percent of the time observed in a long run %s', (_, changes) => {
     expectNear(metricsOf(changes)['time_to_quota']?.value, fullAfterSec(changes, '15m'), 0.1);
   });
 
@@ -63,31 +63,34 @@ describe('the projected time until the quota is reached', () => {
     ['an operator compacts', { faults: '[{at: 70s, every: 70s, action: compact, target: m1}]', 'stop.after': '71s' }],
     ['old history is compacted in time', { ...OLD_DATABASE, [BY_CLIENT]: '10s' }],
     ['all keys will exist soon', { [BY_CLIENT]: '5s', 'workload.key-space': '1000' }],
-    ['keys are only created, and few', { 'workload.operations': 'txn', 'workload.key-space': '1000' }],
+    [
+      'a limited number of keys is created and never updated',
+      { 'workload.operations': 'txn', 'workload.key-space': '1000' },
+    ],
     ['nothing is written', { 'workload.operations': 'lget' }],
-  ])('is missing if %s, and a long run does not reach it', (_, changes) => {
+  ])('is correctly omitted if %s', (_, changes) => {
     expect(projectionWarnings(metricsOf(changes))).toEqual([]);
     expect(fullAfterSec(changes, '11m')).toBeUndefined();
   });
 
-  it('is too late if compactions leave pages half empty', () => {
+  it('is an overestimate if compactions leave pages half empty', () => {
     const changes = { [BY_CLIENT]: '5s', 'workload.key-space': '2500' };
     expect(metricsOf(changes)['time_to_quota']?.value).toBeGreaterThan(fullAfterSec(changes, '15m')!);
   });
 
-  it('is missing if the workload ends, the quota is more than a day away, or the run has reached it', () => {
+  it('causes no warning if the workload is finite, or the quota is over a day away or already reached', () => {
     expect(projectionWarnings(metricsOf({ 'workload.count': '5000' }))).toEqual([]);
     expect(projectionWarnings(metricsOf({ 'cluster.raft.quota-backend-bytes': '25GB' }))).toEqual([]);
     expect(projectionWarnings(metricsOf({ 'cluster.raft.quota-backend-bytes': '2MB' }))).toEqual([]);
   });
 
-  it.each(['3s', '1m'])('leaves out a burst of %s', (length) => {
+  it.each(['3s', '1m'])('ignores a write burst that lasts %s', (length) => {
     const burst = `{operation: put, rate: 40/s, value-size: 10kB, keys: 10, at: 3s, for: ${length}}`;
     const workload = `{kind: mixed, streams: {reads: {operation: get, rate: 5/s, keys: 5}, burst: ${burst}}}`;
     expect(projectionWarnings(metricsOf({ workload }))).toEqual([]);
   });
 
-  it("heeds an API server's compaction, whenever its timer fires", () => {
+  it("accounts for the API server's compaction interval", () => {
     const operator = 'custom-resources: 10, custom-resource-size: 40KiB, custom-resource-updates: 5/s';
     const every = (interval: string): Changes => ({
       workload: `{kind: kubernetes, nodes: 1, ${operator}, compaction-interval: ${interval}}`,
@@ -110,13 +113,13 @@ stop: { after: 10s }
 
 describe('a backlog', () => {
   it.each<[string, Changes, string]>([
-    ['of callers', {}, 'latency_puts_max'],
+    ['behind a single caller', {}, 'latency_puts_max'],
     [
-      'of a CPU',
+      'behind a saturated CPU',
       { workload: '{kind: open-loop, operations: sget, rate: 200/s}', cluster: '{members: 1, cpu: {speed: 0.01}}' },
       'sget_latency_max',
     ],
-  ])('%s grows within a fifth of what a long run shows', (_, changes, longest) => {
+  ])('%s is projected to within 20 percent of the latency in a long run', (_, changes, longest) => {
     const projectedMs = metricsOf(changes, QUEUE)['backlog_growth']!.value * 60_000;
     expectNear(projectedMs, metricsOf({ ...changes, 'stop.after': '1m' }, QUEUE)[longest]!.value, 0.2);
   });
@@ -127,15 +130,15 @@ describe('a backlog', () => {
 
   it.each<[string, Changes]>([
     ['a cluster that keeps up', callers],
-    ['a fault that is over', { ...callers, faults: `[{at: 2s, for: 4s, ${slowDisk}}]` }],
-    ['a fault that will be over', { ...callers, faults: `[{at: 2s, for: 1m, ${slowDisk}}]` }],
+    ['a fault that has ended', { ...callers, faults: `[{at: 2s, for: 4s, ${slowDisk}}]` }],
+    ['a temporary fault that outlasts the run', { ...callers, faults: `[{at: 2s, for: 1m, ${slowDisk}}]` }],
     ['a pause', { ...light, faults: '[{at: 1s, for: 3s, action: pause, target: leader}]' }],
     ['requests that hang', { ...light, faults: '[{at: 1s, action: power-off, target: leader}]' }],
-  ])('is not seen in %s', (_, changes) => {
+  ])('is not reported for %s', (_, changes) => {
     expect(projectionWarnings(metricsOf(changes, QUEUE))).toEqual([]);
   });
 
-  it('is seen after a fault that stays', () => {
+  it('is reported after a permanent fault', () => {
     const metrics = metricsOf({ ...callers, faults: `[{at: 2s, ${slowDisk}}]`, 'stop.after': '20s' }, QUEUE);
     expect(projectionWarnings(metrics)).toEqual([
       expect.stringMatching(/^A backlog builds up: latency grows by about/),
@@ -149,7 +152,7 @@ describe('burst credits', () => {
     workload: `{kind: open-loop, operations: put, rate: ${rate}, arrivals: even, compaction-interval: 20s}`,
   });
 
-  it('run out when a long run gets slow', () => {
+  it('are projected to run out at the time when a long run slows down', () => {
     const projectedSec = metricsOf(volume('200/s'))['time_to_no_credits']!.value;
     const slowestMs = (share: number): number =>
       metricsOf({ ...volume('200/s'), 'stop.after': `${Math.round(share * projectedSec)}s` })['put_latency_p95']!.value;
@@ -157,15 +160,15 @@ describe('burst credits', () => {
     expect(slowestMs(1.1)).toBeGreaterThan(10);
   });
 
-  it('last below the baseline', () => {
+  it('are not projected to run out below the baseline IOPS', () => {
     expect(projectionWarnings(metricsOf(volume('50/s')))).toEqual([]);
   });
 });
 
-describe('the warnings', () => {
+describe('projection warnings', () => {
   const seconds = (value: number) => ({ value, unit: 's' });
 
-  it('give rough times, and say if nothing compacts', () => {
+  it('give rounded times, and mention if nothing compacts the database', () => {
     expect(projectionWarnings({ time_to_quota: seconds(281), time_to_compaction: seconds(700) })).toEqual([
       'The database reaches its quota after about 5 min.',
     ]);
@@ -175,7 +178,7 @@ describe('the warnings', () => {
     ]);
   });
 
-  it('each count their own runs, and name the worst of them', () => {
+  it('count the affected runs and name the worst one', () => {
     const runs = [
       { name: 'a', metrics: { time_to_quota: seconds(600), time_to_compaction: seconds(300) } },
       { name: 'b', metrics: { time_to_quota: seconds(40), backlog_growth: { value: 0.1, unit: 'ratio' } } },
@@ -187,7 +190,7 @@ describe('the warnings', () => {
     ]);
   });
 
-  it('of several runs have the earliest time and the fastest growth', () => {
+  it('report the earliest time and the fastest growth across several runs', () => {
     const run = (afterSec: number, growth: number) => ({
       time_to_no_credits: seconds(afterSec),
       backlog_growth: { value: growth, unit: 'ratio' },

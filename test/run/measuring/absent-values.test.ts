@@ -8,7 +8,7 @@ import { RUN_METRICS } from '../../../src/run/measuring/metrics.js';
 const without = { replication: 0, metrics: {} };
 const withOne = (metric: string) => ({ replication: 0, metrics: { [metric]: { value: 1, unit: 'count' } } });
 
-test('every count says what its absence means', () => {
+test('every count metric declares whether a missing value means zero', () => {
   const undeclared = RUN_METRICS.filter(
     ({ unit, ifAbsent }) => unit === 'count' && ifAbsent !== 'zero' && ifAbsent !== 'no-value',
   );
@@ -16,7 +16,7 @@ test('every count says what its absence means', () => {
 });
 
 test.each(['after_fault_terms_to_leader', 'sequential_requests', 'listed_keys_all_mean'])(
-  'a run without %s neither lowers the mean nor wins',
+  'a run without %s is excluded from means and comparisons',
   (metric) => {
     expect(estimateOf([withOne(metric), without], { metric, unit: 'count' })).toMatchObject({
       mean: 1,
@@ -31,13 +31,13 @@ test.each(['after_fault_terms_to_leader', 'sequential_requests', 'listed_keys_al
 );
 
 test.each(['errors: timeout', 'put_latency_count', 'listed_keys_all_count', 'count_of_a_plug_in'])(
-  '%s is 0 in a run without it',
+  '%s counts as 0 in a run that does not report it',
   (metric) => {
     expect(estimateOf([withOne(metric), without], { metric, unit: 'count' })).toMatchObject({ mean: 0.5, n: 2 });
   },
 );
 
-test('time_to_quota is observed if the quota is reached', () => {
+test('time_to_quota is measured instead of projected if the run reaches the quota', () => {
   const workload = { kind: 'open-loop', operations: 'put', rate: '10/s', arrivals: 'even', 'value-size': '100kB' };
   const scenario = {
     name: 'full',

@@ -4,7 +4,7 @@ import { absencesOf, shiftsOf } from '../../../src/run/measuring/component-shift
 const began = (atUs: number, component: string, machine = 0) =>
   ({ atUs, kind: 'component-began', component, machine }) as const;
 
-test('tells who held a lease, and when nobody did', () => {
+test("shiftsOf() and absencesOf() report which machine held each component's lease, and when none did", () => {
   const recording = {
     startUs: 10,
     endUs: 100,

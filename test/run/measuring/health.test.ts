@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { Observations, parseScenario, runScenario } from '../../../src/index.js';
 import { health } from '../../../src/run/measuring/probes/health.js';
 
-test('a cluster has no leader from the moment when its leader crashes', () => {
+test('a cluster counts as leaderless from the moment its leader crashes', () => {
   const scenario = parseScenario(`
 name: crash
 allow-quorum-loss: true

@@ -17,7 +17,7 @@ const JOB = { operation: 'put', count: 20 };
 const WATCH = { operation: 'watch', prefix: '/other/', for: '6s' };
 
 describe('throughput and longest_gap', () => {
-  test('leave out the time in which only a watch is left', () => {
+  test('exclude the time during which only a watch is still running', () => {
     const network = { members: { egress: { delay: '10ms' } } };
     const { throughput, gap, seconds, latencyMs } = run(mixed({ job: { ...JOB, to: 'm1' }, watch: WATCH }), {
       network,
@@ -34,7 +34,7 @@ describe('throughput and longest_gap', () => {
     { kind: 'open-loop', operations: 'put', count: 20, rate: '100/s' },
     { kind: 'benchmark-put', total: 20 },
     mixed({ job: JOB }),
-  ])('of a counted $kind workload stay the same if the run goes on after it', (workload) => {
+  ])('are unchanged if the run continues after a $kind workload has finished', (workload) => {
     const longer = run(workload, { stop: { after: '3s', 'when-done': false } });
     expect(longer).toEqual({ ...run(workload), seconds: 3 });
   });
@@ -48,7 +48,7 @@ describe('throughput and longest_gap', () => {
   });
 });
 
-test("a caller's pause does not extend its stream beyond `for`", () => {
+test("a caller's think time does not extend its stream beyond `for`", () => {
   const { seconds, gap } = run(mixed({ job: JOB, slow: { operation: 'put', for: '2s', 'think-time': '5m' } }));
   expect(seconds).toBe(2);
   expect(gap.isLowerBound).toBeUndefined();

@@ -6,7 +6,7 @@ import { pooled } from '../../../src/run/measuring/latency-counts.js';
 import { runScenario } from '../../../src/run/run.js';
 import { OPTIONS } from '../scenarios.js';
 
-test('latencies are rounded to three digits, and counted', () => {
+test('pooled() rounds latencies to three significant digits and merges their counts', () => {
   expect(
     pooled([
       [[150.4, 1]],
@@ -21,7 +21,7 @@ test('latencies are rounded to three digits, and counted', () => {
   ]);
 });
 
-test('the CDF and the metrics count the same requests: the failed ones too, but none of the warm-up', () => {
+test('the latency CDF and the metrics both include failed requests and exclude the warm-up', () => {
   const scenario = parseScenario(`
     name: crash
     stop: { after: 5s }

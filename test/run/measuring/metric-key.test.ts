@@ -10,11 +10,11 @@ test.each([
   ['api_calls_failed: update no-space', { labels: { verb: 'update', cause: 'no-space' } }],
   ['drill.leader-dies.no_writes', { family: 'no_writes', drill: 'leader-dies' }],
   ['of_a_plug_in_mean', { family: 'of_a_plug_in', statistic: 'mean', drill: undefined }],
-])('parses %s', (name, key) => {
+])('parseMetric() splits %s into its parts', (name, key) => {
   expect(parseMetric(name)).toMatchObject(key);
 });
 
-test('lists the faults that were not injected', () => {
+test('notInjectedIn() lists the faults that were not injected', () => {
   const one = { value: 1, unit: 'count' };
   const metrics = { errors: one, 'errors: not_injected: x': one, 'not_injected: faults[1] (crash at 2 s)': one };
   expect(notInjectedIn(metrics)).toEqual([{ what: 'faults[1] (crash at 2 s)', reason: 'never-injected' }]);

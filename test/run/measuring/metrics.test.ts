@@ -5,7 +5,7 @@ import type { MetricValue } from '../../../src/run/result.js';
 
 const GOLDEN = new URL('../../golden/', import.meta.url);
 
-test('every figure of every shipped scenario is declared, with its unit', () => {
+test('every metric of the built-in scenarios is declared with its unit', () => {
   const found = new Map<string, string>();
   for (const file of readdirSync(GOLDEN).filter((name) => name.endsWith('.json'))) {
     const { metrics } = JSON.parse(readFileSync(new URL(file, GOLDEN), 'utf8')) as {
@@ -30,7 +30,7 @@ test.each([
   ['a*b*c', 'acb', false],
   ['total', 'total', true],
   ['total', 'totals', false],
-])('%s and %s: %s', (a, b, expected) => {
+])('matching the metric patterns %s and %s returns %s in either order', (a, b, expected) => {
   expect(matches(a, b)).toBe(expected);
   expect(matches(b, a)).toBe(expected);
 });

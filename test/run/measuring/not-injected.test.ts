@@ -23,8 +23,8 @@ function command(name: string, ...args: string[]) {
   return invoke(name, file, '--jobs', '1', ...args);
 }
 
-describe('an operation that etcd refuses', () => {
-  test('is in the result, with the error', () => {
+describe('an admin operation that etcd refuses', () => {
+  test("is listed in the result with etcd's error", () => {
     expect(notInjected({ faults: [crash, removal] })).toEqual([
       { what: 'faults[1] (change-members at 8 s)', reason: 'refused', error: 'etcdserver: unhealthy cluster' },
     ]);
@@ -40,7 +40,7 @@ describe('an operation that etcd refuses', () => {
     [['operations_refused <= 1'], 1],
     [['errors = 0', 'operations_refused <= 1'], 1],
     [['errors = 0', 'operations_refused = 1'], 0],
-  ])('with the assertions %j gives exit code %i', async (assertions, exitCode) => {
+  ])('makes a run with the assertions %j exit with %i', async (assertions, exitCode) => {
     expect(await command('run', '--format', 'json', ...assertions.flatMap((each) => ['--expect', each]))).toMatchObject(
       { exitCode },
     );
@@ -51,11 +51,11 @@ describe('an operation that etcd refuses', () => {
     ['connection refused', [crash, { at: '2s', action: 'disarm', target: 'm3' }]],
     ['timed out', [crash, { ...crash, target: 'm2', for: '20s' }, { at: '2s', action: 'compact', target: 'm1' }]],
     ['bad leader transferee', [removal, { at: '10s', action: 'move-leader', target: 'm2' }]],
-  ])('gets the error "%s" in %j', (error, faults) => {
+  ])('is reported with the error "%s" for the faults %j', (error, faults) => {
     expect(notInjected({ faults })).toMatchObject([{ reason: 'refused', error: expect.stringContaining(error) }]);
   });
 
-  test('lets neither side win, unless the scenario asserts the refusal', async () => {
+  test('prevents a sweep from naming a winner, unless the scenario asserts the refusal', async () => {
     const args = ['--vary', 'delay=1ms,20ms', '--baseline', '1ms', '--replications', '3', '--metrics', 'wait_mean'];
     const winner = /slower|times as/;
     const { stdout } = await command('sweep', ...args);
@@ -64,7 +64,7 @@ describe('an operation that etcd refuses', () => {
     expect((await command('sweep', ...args, '--set', 'expect=[operations_refused = 1]')).stdout).toMatch(winner);
   });
 
-  test('is named by a sweep, and not compared', async () => {
+  test('is reported by a sweep, which excludes the cell from comparisons', async () => {
     const args = [
       '--vary',
       'faults[1].target=m3,m2',
@@ -84,28 +84,28 @@ describe('an operation that etcd refuses', () => {
 });
 
 test.each([
-  ['a fault of size zero', [{ at: '1s', action: 'egress-delay', target: 'm2', delay: '0ms' }]],
+  ['a fault that adds zero delay', [{ at: '1s', action: 'egress-delay', target: 'm2', delay: '0ms' }]],
   [
-    'an operation that repeats until it gets through',
+    'an admin operation that repeats until it succeeds',
     [
       { ...crash, for: '1s' },
       { ...removal, at: '3s', every: '9s' },
     ],
   ],
   [
-    'an operation that a later entry retries',
+    'an admin operation that a later entry retries',
     [
       { ...crash, for: '1s' },
       { ...removal, at: '3s' },
       { ...removal, at: '12s' },
     ],
   ],
-])('%s took place', (_, faults) => {
+])('%s counts as injected', (_, faults) => {
   expect(notInjected({ faults })).toBeUndefined();
 });
 
 test.each([BASE.workload, { ...BASE.workload, 'dial-first': true }, { kind: 'benchmark-put', total: 5 }])(
-  '%j never begins without a connection',
+  'the workload %j is reported as never begun if clients cannot connect',
   (workload) => {
     expect(notInjected({ workload, network: { clients: { egress: { loss: '100%' } } } })).toEqual([
       { what: 'the workload', reason: 'never-began' },
@@ -113,7 +113,7 @@ test.each([BASE.workload, { ...BASE.workload, 'dial-first': true }, { kind: 'ben
   },
 );
 
-test('a drill whose workload never began is not called harmless', { tags: 'long' }, async () => {
+test('a drill whose workload never began is reported as not tested', { tags: 'long' }, async () => {
   const args = [
     '--set',
     'network.clients.egress.loss=100%',
@@ -135,7 +135,7 @@ test('a drill whose workload never began is not called harmless', { tags: 'long'
   expect(exitCode).toBe(1);
 });
 
-test('a compaction that finds its work done has taken place', () => {
+test('a compaction with nothing left to compact counts as injected', () => {
   const faults = ['3s', '6s'].map((at) => ({ at, action: 'compact', target: 'leader' }));
   expect(notInjected({ workload: { kind: 'idle' }, faults })).toBeUndefined();
 });

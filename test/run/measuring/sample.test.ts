@@ -11,13 +11,13 @@ function sampleOf(values: Iterable<number>): Sample {
 }
 
 describe('a sample', () => {
-  it('has the mean and the quantiles of all its values, to the last digit', () => {
+  it('computes the exact mean and quantiles of its values', () => {
     const value = fc.oneof(fc.integer({ min: 0, max: 30 }), fc.double({ noNaN: true, min: -1e3, max: 1e9 }));
     const run = fc.property(fc.array(value, { minLength: 1, maxLength: 400 }), fc.nat(400), (values, asked) => {
       const sample = new Sample();
       values.forEach((each, i) => {
         sample.add(each);
-        // To ask in between changes nothing.
+        // Reading a quantile midway must not affect later results.
         if (i === asked) sample.quantile(0.5);
       });
       const sorted = Float64Array.from(values).sort();
@@ -35,7 +35,7 @@ describe('a sample', () => {
     for (const q of [0, 0.01, 0.5, 0.99, 1]) expect(sample.quantile(q)).toBe(quantile(sorted, q));
   });
 
-  it('takes no more memory for many observations of a thousand values than for a few', () => {
+  it('stores 200,000 observations of 1,000 distinct values in under 40 kB', () => {
     const many = Array.from({ length: 200_000 }, (_, i) => ((i * 7919) % 1000) / 1000);
     expect(serialize({ ...sampleOf(many) }).length).toBeLessThan(40_000);
   });

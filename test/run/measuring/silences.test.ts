@@ -4,7 +4,7 @@ import { runScenario } from '../../../src/run/index.js';
 import { silences } from '../../../src/run/measuring/probes/silences.js';
 import { OPTIONS, resolved } from '../scenarios.js';
 
-/** The longest time in which the leader heard from no quorum, while so many followers were paused for 3 s. */
+/** The longest time for which the leader did not hear from a quorum, when `paused` followers are paused for 3 s. */
 function quorumSilenceSec(members: number, paused: number): number {
   const faults = Array.from({ length: paused }, (_, i) => ({
     at: '1s',
@@ -27,8 +27,11 @@ function quorumSilenceSec(members: number, paused: number): number {
   return Math.round(collect(output)['quorum']![0]! / 1000);
 }
 
-it.each([2, 3, 4, 5, 6])('a leader of %i members hears no quorum once half of them are silent', (members) => {
-  const fewestToBreakQuorum = Math.ceil(members / 2);
-  expect(quorumSilenceSec(members, fewestToBreakQuorum)).toBe(3);
-  expect(quorumSilenceSec(members, fewestToBreakQuorum - 1)).toBe(0);
-});
+it.each([2, 3, 4, 5, 6])(
+  'a leader of %i members stops hearing from a quorum once at least half of the members are paused',
+  (members) => {
+    const fewestToBreakQuorum = Math.ceil(members / 2);
+    expect(quorumSilenceSec(members, fewestToBreakQuorum)).toBe(3);
+    expect(quorumSilenceSec(members, fewestToBreakQuorum - 1)).toBe(0);
+  },
+);

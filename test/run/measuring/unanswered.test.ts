@@ -20,12 +20,12 @@ ${more}`;
 const metricsOf = (text: string, set = {}) => runScenario(resolved(text, set), OPTIONS).result.metrics;
 const OPEN_LOOP = '{ kind: open-loop, operations: put, rate: 100/s }';
 
-test('an open request is unanswered after 1 s and three times the median of its kind', () => {
+test('an open request counts as unanswered once it has waited both 1 s and three times the median for its kind', () => {
   expect([isUnanswered(999_999, 10), isUnanswered(1e6, 10), isUnanswered(1e6, undefined)]).toEqual([false, true, true]);
   expect([isUnanswered(2_999_999, 1e6), isUnanswered(3e6, 1e6)]).toEqual([false, true]);
 });
 
-test('a slow kind does not hide a fast one, and nobody waits for a caller that has stopped', () => {
+test('unanswered requests are judged per request kind, and stopped callers are ignored', () => {
   const clock = { nowUs: 0 };
   const tracker = new RequestTracker(clock);
   const kind = (name: string, caller = { isUp: true }) =>
@@ -52,7 +52,7 @@ describe('requests that hang', () => {
     'kube-apiserver-init': ['{ kind: kube-apiserver-init }', ['errors'], { at: '7s', after: '12s' }],
   };
 
-  test.each(Object.entries(CASES))('count in %s', (_, [load, affected, times]) => {
+  test.each(Object.entries(CASES))('count as unanswered in the %s workload', (_, [load, affected, times]) => {
     const metrics = metricsOf(hanging(load, times));
     expect(metrics['unanswered']!.value).toBeGreaterThan(0);
     expect(metrics['errors']).toMatchObject({ value: 0, withUnanswered: metrics['unanswered']!.value });
@@ -60,7 +60,7 @@ describe('requests that hang', () => {
     expect(headlinesOf([{ metrics }])).toContain('unanswered');
   });
 
-  test('count in a replay', () => {
+  test('count as unanswered in a trace replay', () => {
     const scenario = resolved(hanging('{ kind: trace-replay, file: reads.jsonl }'));
     const recording = Array.from({ length: 20 }, (_, i) => ({ t0: i / 10, t1: i / 10, c: 1, m: 'Range', key: `${i}` }));
     const { metrics } = runScenario({ ...scenario, workload: { ...scenario.workload, recording } }, OPTIONS).result;
@@ -69,7 +69,7 @@ describe('requests that hang', () => {
     expect(metrics['total']).toEqual({ value: 3, unit: 's', isLowerBound: true });
   });
 
-  test('count in the workload of a plug-in', () => {
+  test('count as unanswered in a plug-in workload', () => {
     const own = workload({
       kind: 'own',
       summary: 'a put every 100 ms',
@@ -95,7 +95,7 @@ describe('requests that hang', () => {
     expect(metrics['took_max']!.withUnanswered).toBeGreaterThan(2);
   });
 
-  test('count as API calls and as pending pods in a Kubernetes cluster', { tags: 'long' }, () => {
+  test('count towards the API call and pod start metrics in a Kubernetes cluster', { tags: 'long' }, () => {
     const metrics = metricsOf(`
 name: no-majority
 allow-quorum-loss: true
@@ -113,7 +113,7 @@ stop: { after: 18s }`);
     expect(metrics['pod_start_max']!.withUnanswered).toBeGreaterThan(10);
   });
 
-  test('are the same that a drill counts', () => {
+  test("are counted identically by a run and by a drill's request log", () => {
     const observations = new Observations();
     const log = new RequestLog(observations, 'open-loop');
     const { result, endUs } = runScenario(resolved(hanging(OPEN_LOOP)), { ...OPTIONS, observations });
@@ -121,14 +121,14 @@ stop: { after: 18s }`);
     expect(inDrill).toHaveLength(result.metrics['unanswered']!.value);
   });
 
-  test('count if they were sent during the warm-up', () => {
+  test('count as unanswered even if they were sent during the warm-up', () => {
     const metrics = metricsOf(hanging('{ kind: sequential, operations: put, count: 0 }', { more: 'warm-up: 1s' }));
     expect([metrics['ended_requests']!.value, metrics['unanswered']!.value]).toEqual([0, 1]);
   });
 });
 
-describe('a healthy run that stops with requests in flight has none unanswered', () => {
-  test.each(['5ms', '400ms'])('with a one-way delay of %s', (delay) => {
+describe('requests in flight at the end of a healthy run', () => {
+  test.each(['5ms', '400ms'])('do not count as unanswered with a one-way delay of %s', (delay) => {
     const metrics = metricsOf(hanging(OPEN_LOOP, { after: '8s' }), {
       faults: '[]',
       'network.members.egress.delay': delay,
@@ -141,6 +141,6 @@ describe('a healthy run that stops with requests in flight has none unanswered',
   });
 });
 
-test('a workload that sends nothing reports the count too', () => {
+test('an idle workload reports 0 unanswered requests', () => {
   expect(metricsOf(hanging('{ kind: idle }'))['unanswered']).toEqual({ value: 0, unit: 'count' });
 });

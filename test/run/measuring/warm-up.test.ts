@@ -8,7 +8,7 @@ import { runSweep } from '../../../src/run/sweep/sweep.js';
 import { FRESH_SEED } from '../../seeds.js';
 import { OPTIONS, resolved } from '../scenarios.js';
 
-/** For ten seconds, all members get as many requests; then the balancer knows that one of them is far away. */
+/** For ten seconds, all members get equal shares of the requests. After that, the balancer has learned that m2 is slow. */
 const LEARNING = `
 name: learning
 seed: 3
@@ -26,7 +26,7 @@ function figures(warmUp?: string, replication = 0) {
 }
 
 describe('a warm-up', () => {
-  it('is in no figure', () => {
+  it('is excluded from the metrics', () => {
     const [all, rest] = [figures(), figures('30s')];
     expect(all('warm_up')).toBeUndefined();
     expect(rest('warm_up')).toBe(30);
@@ -47,7 +47,7 @@ describe('a warm-up', () => {
     expect(rest('request_share_m2')!).toBeLessThan(0.7 * all('request_share_m2')!);
   });
 
-  it('is found, once for all replications', () => {
+  it('is detected automatically, and is the same for all replications', () => {
     const [first, second] = [figures('auto'), figures('auto', 1)];
     expect(first('steady')).toBe(1);
     expect(first('warm_up')).toBeGreaterThan(9);
@@ -65,8 +65,8 @@ describe('a warm-up', () => {
     expect(one.cells[3]!.metrics['warm_up']).toEqual({ value: figures('auto')('warm_up'), unit: 's' });
   });
 
-  it('that finds no steady state says so', () => {
-    // More reads than the members can answer: each waits longer than the one before.
+  it('reports steady = 0 if no steady state is found', () => {
+    // The members cannot keep up with these reads, so latency keeps growing.
     const workload = '{ kind: open-loop, operations: sget, rate: 5000/s }';
     const overloaded = { workload, 'cluster.cpu.speed': '0.1', 'stop.after': '1s', 'warm-up': 'auto' };
     const { metrics } = runScenario(resolved(LEARNING, overloaded), OPTIONS).result;
@@ -89,7 +89,7 @@ function drawsOf(streams: Streams) {
   };
 }
 
-/** One server, to whom customers come at random: Lindley's recursion. Calls `waited` for each, in order. */
+/** Computes a single-server queue with random arrivals by Lindley's recursion. Calls `waited` for each customer, in order. */
 function runQueue(seed: string, waited: (us: number, atUs: number) => void): void {
   const { gap, service } = drawsOf(new Streams(seed));
   let arrivalUs = 0;
@@ -102,7 +102,7 @@ function runQueue(seed: string, waited: (us: number, atUs: number) => void): voi
   }
 }
 
-/** The same, event by event, which takes longer. */
+/** Simulates the same queue event by event, which is slower. */
 function simulateQueue(seed: string, waited: (us: number, atUs: number) => void): void {
   const simulator = new Simulator(seed);
   const { gap, service } = drawsOf(simulator.streams);
@@ -126,7 +126,10 @@ function simulateQueue(seed: string, waited: (us: number, atUs: number) => void)
   simulator.run();
 }
 
-/** The warm-up of one run is cut from five others, as `warm-up: auto` does; the interval is that of their means. */
+/**
+ * Finds the warm-up in a pilot run and cuts it from five more runs, as `warm-up: auto` does. Returns whether the
+ * confidence interval of their means covers the true value.
+ */
 function covers(seed: string): boolean {
   const pilot = new SteadyState();
   runQueue(`${seed}/pilot`, (us, atUs) => pilot.observe(us, atUs));
@@ -149,7 +152,7 @@ function coverage(seed: string, experiments: number): number {
   return covered / experiments;
 }
 
-test("the engine's queue has exactly the waiting times of Lindley's recursion", () => {
+test("a simulated queue has exactly the waiting times that Lindley's recursion predicts", () => {
   const [computed, simulated] = [runQueue, simulateQueue].map((queue) => {
     const waits: [us: number, atUs: number][] = [];
     queue(String(FRESH_SEED), (...wait) => waits.push(wait));
@@ -159,15 +162,15 @@ test("the engine's queue has exactly the waiting times of Lindley's recursion", 
   expect(simulated).toEqual(computed);
 });
 
-describe("the 95 % interval of a queue's waiting time", () => {
-  test('covers the truth in 93 to 97 % of 1000 experiments', () => {
+describe("the 95 % confidence interval of a queue's waiting time", () => {
+  test('covers the true value in 93 to 97 % of 1000 experiments', () => {
     const share = coverage('mm1', 1000);
     expect(share).toBeGreaterThanOrEqual(0.93);
     expect(share).toBeLessThanOrEqual(0.97);
   });
 
-  test('does so with other seeds', () => {
-    // Chance alone leaves these bounds once in ten thousand times.
+  test('covers the true value in about 95 % of experiments with a fresh seed', () => {
+    // The share falls outside these bounds by chance once in ten thousand runs.
     const share = coverage(String(FRESH_SEED), 200);
     expect(share).toBeGreaterThan(0.88);
     expect(share).toBeLessThanOrEqual(0.995);
@@ -175,7 +178,7 @@ describe("the 95 % interval of a queue's waiting time", () => {
 });
 
 describe('the steady state', () => {
-  /** Values that begin at `start` and come down to 10 within 500. */
+  /** Finds the steady state of a series that moves from `start` to `end` over its first 500 values. */
   const find = (start: number, end = 10) => {
     const steady = new SteadyState();
     const { uniform } = new Simulator('steady').streams.stream('noise');
@@ -186,7 +189,7 @@ describe('the steady state', () => {
     return steady.find();
   };
 
-  it('begins after values that differ from the rest', () => {
+  it('begins after the initial transient', () => {
     const { cut, endUs, isSteady } = find(60);
     expect(isSteady).toBe(true);
     expect(cut).toBeGreaterThan(400);
@@ -195,14 +198,14 @@ describe('the steady state', () => {
     expect(find(10).cut).toBeLessThan(200);
   });
 
-  it('is not there if values grow until the end', () => {
+  it('is not found if the values keep growing', () => {
     const growing = new SteadyState();
     for (let i = 0; i < 4000; i++) growing.observe(i, i);
     expect(growing.find().isSteady).toBe(false);
     expect(new SteadyState().find()).toMatchObject({ cut: 0, isSteady: false });
   });
 
-  it('is found among very many values as well', () => {
+  it('is found in a series of 1.5 million values', () => {
     const long = new SteadyState();
     for (let i = 0; i < 1_500_000; i++) long.observe(i < 300_000 ? 20 : 10 + (i % 3), i);
     const { cut, isSteady } = long.find();

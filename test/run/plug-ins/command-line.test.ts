@@ -24,7 +24,7 @@ describe('etcdsim check --balancer', () => {
     expect(new Set(verdicts.map(({ status }: { status: string }) => status))).toEqual(new Set(['kept']));
   });
 
-  it('reports a rejected promise under the rule for balancers', async () => {
+  it('reports a rejected promise as a violation of rule B4', async () => {
     const file = join(emptyFolder(), 'own.mjs');
     const pick = "() => { Promise.reject('no'); return { kind: 'queue' }; }";
     writeFileSync(file, `export default { name: 'own', summary: 'x', newPicker: () => ({ pick: ${pick} }) };`);
@@ -33,7 +33,7 @@ describe('etcdsim check --balancer', () => {
     expect(stderr.replace(/\s+/g, ' ')).toContain('[B4] a promise was rejected with "no"');
   });
 
-  it('names the file and the broken rule, with exit code 2', async () => {
+  it('names the file and the violated rule, and exits with 2', async () => {
     const file = `${ROOT}test/run/plug-ins/bad/nonsense.js`;
     const { exitCode, stdout, stderr } = await invoke('check', '--balancer', file, '--runs', '0');
     expect(exitCode).toBe(2);
@@ -50,7 +50,7 @@ describe('etcdsim check --balancer', () => {
 });
 
 describe('etcdsim run', () => {
-  it('does not interpret an option called model of a balancer from a file', async () => {
+  it("does not treat a plug-in balancer's `model` option as a model file", async () => {
     const folder = mkdtempSync(join(tmpdir(), 'etcdsim-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const file = join(folder, 'modelled.mjs');
@@ -72,28 +72,31 @@ describe('etcdsim run', () => {
     { how: 'ends', code: "return async () => { throw new Error('half way'); };", said: 'Error: half way (own.mjs:1)' },
     { how: 'goes on', code: "env.simulator.schedule(10, () => Promise.reject('no'), undefined);", said: '"no"' },
     { how: 'ends', code: 'return async () => {};', said: undefined },
-  ])('reports a promise with which a fault $how only if it is rejected: $said', async ({ code, said }) => {
-    const file = join(emptyFolder(), 'own.mjs');
-    writeFileSync(file, `export default { name: 'own', summary: 'x', inject(env) { ${code} } };`);
-    const faults = 'faults=[{ at: 1ms, action: own, target: m2, for: 5ms }]';
-    const { exitCode, stderr } = await invoke('run', ...SHORT, '--fault', file, '--set', faults, '--format', 'json');
-    expect(exitCode).toBe(said === undefined ? 0 : 2);
-    if (said) expect(stderr.replace(/\s+/g, ' ')).toContain(`own.mjs: [P3] a promise was rejected with ${said}`);
-  });
+  ])(
+    "reports a plug-in fault's promise only if it is rejected (while the fault $how: $said)",
+    async ({ code, said }) => {
+      const file = join(emptyFolder(), 'own.mjs');
+      writeFileSync(file, `export default { name: 'own', summary: 'x', inject(env) { ${code} } };`);
+      const faults = 'faults=[{ at: 1ms, action: own, target: m2, for: 5ms }]';
+      const { exitCode, stderr } = await invoke('run', ...SHORT, '--fault', file, '--set', faults, '--format', 'json');
+      expect(exitCode).toBe(said === undefined ? 0 : 2);
+      if (said) expect(stderr.replace(/\s+/g, ' ')).toContain(`own.mjs: [P3] a promise was rejected with ${said}`);
+    },
+  );
 
-  it('takes a balancer from a file', async () => {
+  it('loads a balancer from a file', async () => {
     const { exitCode, stdout } = await invoke('run', ...SHORT, '--balancer', sticky, '--format', 'json');
     expect(exitCode).toBe(0);
     expect(JSON.parse(stdout).metrics.request_share_m1.value).toBe(1);
   });
 
-  it('takes workload, fault and balancer from a scenario', async () => {
+  it('loads the workload, fault and balancer plug-ins that a scenario lists', async () => {
     const { exitCode, stdout } = await invoke('run', `${ROOT}examples/burst.yaml`, '--format', 'json');
     expect(exitCode).toBe(0);
     expect(JSON.parse(stdout).metrics.burst_count.value).toBe(10);
   });
 
-  it('names a plug-in that throws, with exit code 2', async () => {
+  it('names a plug-in that throws, and exits with 2', async () => {
     const file = `${ROOT}test/run/plug-ins/bad/throws-later.js`;
     const { exitCode, stdout, stderr } = await invoke('run', 'hello', '--balancer', file);
     expect(exitCode).toBe(2);
@@ -102,7 +105,7 @@ describe('etcdsim run', () => {
   });
 });
 
-describe('an option of a balancer from a file', () => {
+describe('balancer settings on the command line', () => {
   const balancer = `export default { name: 'placed', summary: 'always the same',
     options: { place: { type: 'whole-number', default: 0, help: 'which member' } },
     newPicker: (ready, env) => ({ pick: () => ({ kind: 'complete', subconnection: ready[env.options.place] ?? ready[0] }) }) };`;
@@ -112,7 +115,7 @@ describe('an option of a balancer from a file', () => {
     [['--set', 'client.balancer.place=2', '--balancer', 'FILE'], 'request_share_m3'],
     [['--set', 'client.balancer=FILE', '--set', 'client.balancer.place=1'], 'request_share_m2'],
     [['--balancer', '{name: FILE, place: 1}'], 'request_share_m2'],
-  ])('is set by %j', async (flags, metric) => {
+  ])("set a plug-in's option with %j", async (flags, metric) => {
     const file = join(emptyFolder(), 'placed.mjs');
     writeFileSync(file, balancer);
     const given = flags.map((flag) => flag.replace('FILE', file));
@@ -121,7 +124,7 @@ describe('an option of a balancer from a file', () => {
     expect(JSON.parse(stdout).metrics[metric].value).toBeGreaterThan(0.9);
   });
 
-  it('can be varied', async () => {
+  it("can vary a plug-in's option in a sweep", async () => {
     const file = join(emptyFolder(), 'placed.mjs');
     writeFileSync(file, balancer);
     const vary = ['--vary', 'client.balancer.place=0,1', '--jobs', '1'];
@@ -130,7 +133,7 @@ describe('an option of a balancer from a file', () => {
     expect(ofFirst.map(({ mean }: { mean: number }) => mean)).toEqual([1, expect.closeTo(0, 1)]);
   });
 
-  it('wins over a balancer that --set names, which does not count', async () => {
+  it('give --balancer precedence over --set, with a warning', async () => {
     const { exitCode, stderr } = await invoke(
       'run',
       'hello',
@@ -144,7 +147,7 @@ describe('an option of a balancer from a file', () => {
   });
 });
 
-describe('a plug-in that harms the whole program', () => {
+describe('a plug-in that disrupts the whole process', () => {
   const picking = (code: string) =>
     `let n = 0; const hoard = []; export default { name: 'bad', summary: 'x', newPicker: (ready) => ({ pick() {
       if (++n > 20) { ${code} }
@@ -160,26 +163,30 @@ describe('a plug-in that harms the whole program', () => {
 
   it.each([
     [
-      'ends it',
+      'calls process.exit() in a pick',
       `import process from 'node:process'; ${picking('process.exit(0);')}`,
       /\[B10\] pick exited the process/,
     ],
-    ['ends it while it is loaded', 'process.exit(0);', /\[P6\] loading exited the process/],
-    ['uses up its memory', picking('for (;;) hoard.push(new Array(1000).fill(n));'), /\[B5\] pick ran out of memory/],
-    ['keeps more with every pick', picking('hoard.push(new Array(1e6).fill(n));'), /\[B5\] .*ran out of memory/],
+    ['calls process.exit() while loading', 'process.exit(0);', /\[P6\] loading exited the process/],
     [
-      'changes lists late',
+      'exhausts the heap in one pick',
+      picking('for (;;) hoard.push(new Array(1000).fill(n));'),
+      /\[B5\] pick ran out of memory/,
+    ],
+    ['leaks memory with every pick', picking('hoard.push(new Array(1e6).fill(n));'), /\[B5\] .*ran out of memory/],
+    [
+      'modifies Array.prototype during the run',
       picking('Array.prototype.push = () => { throw 1; };'),
       /\[P6\] changed Array.prototype.push/,
     ],
-  ])('%s is named, exit code 2', (_what, code, message) => {
+  ])('is named in the error, with exit code 2, if it %s', (_what, code, message) => {
     const { status, stdout, stderr } = runWith(code);
     expect(stderr).toMatch(/^error: .*bad\.mjs: /);
     expect(stderr).toMatch(message);
     expect([status, stdout]).toEqual([2, '']);
   });
 
-  it('is named if it fills the heap little by little', () => {
+  it('is named in the error if it fills the heap gradually', () => {
     const load = ['--set', 'workload={kind: open-loop, operations: put, rate: 2000/s}', '--set', 'stop.after=1h'];
     const { status, stderr } = runWith(picking('hoard.push(new Array(1000).fill(n));'), 'run', ...load);
     // If V8 notices first, between two picks, the plug-in can only be suspected.
@@ -187,7 +194,7 @@ describe('a plug-in that harms the whole program', () => {
     expect([status, stderr]).toEqual([2, expect.stringMatching(named)]);
   });
 
-  it('is named by a sweep', () => {
+  it('is named in the error if it exhausts the heap during a sweep', () => {
     const { status, stderr } = runWith(picking('for (;;) hoard.push(new Array(1000).fill(n));'), 'sweep');
     expect([status, stderr]).toEqual([2, expect.stringMatching(/^error: .*bad\.mjs: \[B5\] pick ran out of memory/)]);
   });
@@ -196,7 +203,7 @@ describe('a plug-in that harms the whole program', () => {
 describe('a plug-in in TypeScript', () => {
   const { typescript } = process.features as { readonly typescript?: string | false };
 
-  it(typescript ? 'is loaded by a Node that can' : 'is refused with a hint by a Node that cannot load it', async () => {
+  it(typescript ? 'loads if Node supports TypeScript' : 'gets a hint if Node lacks TypeScript support', async () => {
     const file = join(emptyFolder(), 'typed.ts');
     const code = "(ready: readonly object[]) => ({ pick: () => ({ kind: 'complete', subconnection: ready[0] }) })";
     writeFileSync(file, `export default { name: 'typed', summary: 'x', newPicker: ${code} };`);
@@ -220,14 +227,14 @@ describe('a plug-in in TypeScript', () => {
   });
 });
 
-describe('mistakes in the options of a plug-in', () => {
+describe('invalid plug-in options', () => {
   it.each([
     ['client: { balancer: { name: own, rest: 5 } }', /own\.yaml:4:40: client\.balancer\.rest: expected a duration/],
     [
       'client: { balancer: { name: own, rets: 5s } }',
       /own\.yaml:4:34: client\.balancer\.rets: unknown key.*\n.*\n.*\n.*did you mean rest/,
     ],
-  ])('are told with their place and a hint: %s', async (client, message) => {
+  ])('are reported with their position in the file: %s', async (client, message) => {
     const folder = emptyFolder();
     const options = "{ rest: { type: 'duration', default: '2s', help: 'x' } }";
     const picker = "newPicker: (ready) => ({ pick: () => ({ kind: 'complete', subconnection: ready[0] }) })";
@@ -259,7 +266,7 @@ describe('etcdsim lint', () => {
     return { scenario, trace };
   }
 
-  it('does not run the code of plug-ins, and reports that', async () => {
+  it('does not run plug-in code, and notes that the plug-ins were not checked', async () => {
     const { scenario, trace } = scenarioWith('');
     const { exitCode, stderr } = await invoke('lint', scenario);
     expect(exitCode).toBe(0);
@@ -267,19 +274,19 @@ describe('etcdsim lint', () => {
     expect(existsSync(trace)).toBe(false);
   });
 
-  it('takes a scenario whose workload, fault and balancer are plug-ins', async () => {
+  it('accepts a scenario whose workload, fault and balancer are plug-ins', async () => {
     const { exitCode, stderr } = await invoke('lint', `${ROOT}examples/burst.yaml`);
     expect([exitCode, stderr]).toEqual([0, expect.stringMatching(/burst\.yaml: fine/)]);
   });
 
-  it('finds everything else that is wrong', async () => {
+  it('reports other scenario errors without running plug-in code', async () => {
     const { scenario, trace } = scenarioWith('cluster: { members: 3, leader: m9 }\n');
     const { exitCode, stderr } = await invoke('lint', scenario);
     expect([exitCode, stderr]).toEqual([2, expect.stringMatching(/own\.yaml:5:\d+: cluster\.leader: .*m9/)]);
     expect(existsSync(trace)).toBe(false);
   });
 
-  it('runs their code if asked to', async () => {
+  it('runs plug-in code with --run-plug-ins', async () => {
     const { scenario, trace } = scenarioWith('');
     const { exitCode, stderr } = await invoke('lint', '--run-plug-ins', scenario);
     expect([exitCode, stderr]).toEqual([0, expect.not.stringMatching(/not checked/)]);
@@ -287,7 +294,7 @@ describe('etcdsim lint', () => {
   });
 });
 
-describe('plug-ins of the command line', () => {
+describe('plug-ins passed on the command line', () => {
   it('provide the workload, the fault and the invariant', async () => {
     const own = [
       '--workload',
@@ -305,7 +312,7 @@ describe('plug-ins of the command line', () => {
     expect(timeline).toContainEqual({ timeMs: 1000, text: 'flapping m1' });
   });
 
-  it('are injected at the scenario’s time, if it has one', async () => {
+  it('inject a fault at the time that the scenario specifies', async () => {
     const faults = 'faults=[{at: 20ms, action: flapping, target: m3}]';
     const flags = ['--fault', `${ROOT}examples/flapping-fault.js`, '--set', faults, '--format', 'json'];
     const { stdout } = await invoke('run', ...SHORT, ...flags);
@@ -313,7 +320,7 @@ describe('plug-ins of the command line', () => {
     expect(timeline.filter(({ text }) => text.startsWith('flapping'))).toEqual([{ timeMs: 20, text: 'flapping m3' }]);
   });
 
-  it('must match their option', async () => {
+  it('are rejected if their kind does not match the flag', async () => {
     const { exitCode, stderr } = await invoke('run', 'hello', '--invariant', sticky);
     expect(exitCode).toBe(2);
     expect(stderr).toMatch(/sticky-balancer\.js: expected an invariant, found a balancer/);
@@ -321,7 +328,7 @@ describe('plug-ins of the command line', () => {
 });
 
 describe('etcdsim check --invariant', () => {
-  it('does not pass an invariant whose async helper throws', async () => {
+  it('exits with 2 if an async function called by the invariant throws', async () => {
     const file = join(emptyFolder(), 'own.mjs');
     const code = `
       async function judge() { throw new Error('half way'); }
@@ -372,33 +379,21 @@ describe('etcdsim compare', () => {
 });
 
 describe('etcdsim sweep', () => {
-  it.each(['sweep', 'compare'])(
-    '%s ends with 2 at a plug-in that throws, and leaves nothing behind',
-    async (command) => {
-      const folder = join(mkdtempSync(join(tmpdir(), 'etcdsim-sweep-')), 'out');
-      onTestFinished(() => rmSync(dirname(folder), { recursive: true }));
-      // The bad one comes first: runs that finish before it would be kept.
-      const vary = `client.balancer=${BAD}throws-later.js,round-robin`;
-      const { exitCode, stdout, stderr } = await invoke(
-        command,
-        'hello',
-        '--vary',
-        vary,
-        '--jobs',
-        '1',
-        '--out',
-        folder,
-      );
-      expect(exitCode).toBe(2);
-      expect(stdout).toBe('');
-      expect(stderr).toMatch(
-        /^error: .*throws-later\.js: \[B4\].*no more.*\n {2}in client.balancer=throws-later, replication 0\n/,
-      );
-      expect(existsSync(folder)).toBe(false);
-    },
-  );
+  it.each(['sweep', 'compare'])('%s exits with 2 and writes no output if a plug-in throws', async (command) => {
+    const folder = join(mkdtempSync(join(tmpdir(), 'etcdsim-sweep-')), 'out');
+    onTestFinished(() => rmSync(dirname(folder), { recursive: true }));
+    // The faulty balancer comes first, because any runs that finished earlier would be saved.
+    const vary = `client.balancer=${BAD}throws-later.js,round-robin`;
+    const { exitCode, stdout, stderr } = await invoke(command, 'hello', '--vary', vary, '--jobs', '1', '--out', folder);
+    expect(exitCode).toBe(2);
+    expect(stdout).toBe('');
+    expect(stderr).toMatch(
+      /^error: .*throws-later\.js: \[B4\].*no more.*\n {2}in client.balancer=throws-later, replication 0\n/,
+    );
+    expect(existsSync(folder)).toBe(false);
+  });
 
-  it('takes a balancer from a file among the values of an axis', async () => {
+  it('accepts a balancer file as an axis value', async () => {
     const vary = `client.balancer=round-robin,${sticky}`;
     const { exitCode, stdout } = await invoke('sweep', ...SHORT, '--vary', vary, '--jobs', '2', '--format', 'json');
     expect(exitCode).toBe(0);
@@ -412,7 +407,7 @@ describe('etcdsim sweep', () => {
   });
 });
 
-it('etcdsim drill ends with 2 at a plug-in that throws, and names it', async () => {
+it('etcdsim drill names a plug-in that throws, and exits with 2', async () => {
   const scenario = join(emptyFolder(), 'own.yaml');
   const workload = '{ kind: open-loop, operations: put, rate: 50/s }';
   writeFileSync(

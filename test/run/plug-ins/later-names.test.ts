@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { emptyFolder, invoke } from '../../cli/invoke.js';
 
-test('a plug-in keeps its name and its options after a built-in balancer has got that name', async () => {
+test('a plug-in keeps its name and options even if a newer built-in balancer has the same name', async () => {
   const file = join(emptyFolder(), 'mine.mjs');
   writeFileSync(
     file,

@@ -13,11 +13,11 @@ function inspect(body: string, patienceMs?: number) {
   return inspectQuorums({ files: [file], variant, voters: ['m1', 'm2', 'm3'] }, patienceMs);
 }
 
-test("tells a variant's majorities from other quorums", async () => {
+test('inspectQuorums() detects whether a variant uses majority quorums', async () => {
   expect(await inspect('return members.length >= 2;')).toBeUndefined();
   expect(await inspect('return members.length >= 3;')).toBe('isCommitQuorum');
 });
 
-test('ends a decision that never returns', async () => {
+test("inspectQuorums() times out if a variant's decision never returns", async () => {
   await expect(inspect('for (;;);', 2000)).rejects.toThrow(/mine\.mjs.*did not return/s);
 });

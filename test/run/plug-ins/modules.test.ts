@@ -19,7 +19,7 @@ const COUNTER = 'export let n = 0; export const next = () => ++n;';
 const COMMON_COUNTER = 'let n = 0; exports.next = () => ++n;';
 const { typescript } = process.features as { readonly typescript?: string | false };
 
-/** The first file of each is the plug-in. */
+/** The first file of each program is the plug-in. */
 const PROGRAMS: Readonly<Record<string, Files>> = {
   'live bindings': {
     ...main("import { n, next } from './a.mjs'", 'n, next(), { n }, ((n) => n)(7)'),
@@ -38,7 +38,7 @@ const PROGRAMS: Readonly<Record<string, Files>> = {
       export const { x, y: [z = 2, ...rest] } = { x: 1, y: [] }; export class K {}
       export { n as 'a b' }; import { n, next } from './a.mjs'`,
   },
-  'a circle': {
+  'circular imports': {
     ...main("import { b } from './a.mjs';", 'b'),
     'a.mjs': "import { next } from './c.mjs'; export * from './b.mjs'; export function a() { return next(); }",
     'b.mjs': "import './c.mjs'; import { a } from './a.mjs'; export const b = a();",
@@ -54,7 +54,7 @@ const PROGRAMS: Readonly<Record<string, Files>> = {
     'table.json': '[]',
     'a/index.js': COMMON_COUNTER,
   },
-  'both formats': {
+  'mixed ES and CommonJS modules': {
     ...main(
       "import all, { next } from './a.cjs'; import t from './t.json' with { type: 'json' };",
       'next(), all.m, t.push(1)',
@@ -86,8 +86,8 @@ const PROGRAMS: Readonly<Record<string, Files>> = {
   }),
 };
 
-describe('each run gets the modules of a plug-in as a new process would', () => {
-  test.each(Object.entries(PROGRAMS))('%s', async (_, files) => {
+describe("a plug-in's modules", () => {
+  test.each(Object.entries(PROGRAMS))('load for every run as they would in a new process: %s', async (_, files) => {
     const file = join(writeFiles(emptyFolder(), files), Object.keys(files)[0]!);
     const program = `import(${JSON.stringify(pathToFileURL(file))}).then((m) => console.log(m.default.summary))`;
     const ofNode = execFileSync(process.execPath, ['--no-warnings', '--eval', program], { encoding: 'utf8' }).trim();
@@ -98,11 +98,11 @@ describe('each run gets the modules of a plug-in as a new process would', () => 
     }
   });
 
-  test('and they are freed afterwards', () => {
+  test('are garbage-collected after use', () => {
     const folder = writeFiles(emptyFolder(), main('export const table = new Array(2 ** 17).fill(0.5);'));
     const program = `const { loadPlugIns } = require(${JSON.stringify(join(process.cwd(), 'dist/program/library.cjs'))});
       (async () => { for (let i = 0; i < 300; i++) await loadPlugIns(['main.mjs']); })();`;
-    // Each takes 1 MB.
+    // Each load takes 1 MB.
     execFileSync(process.execPath, ['--max-old-space-size=80', '--eval', program], { cwd: folder });
   });
 });
@@ -111,7 +111,7 @@ test.each([
   ["import { m } from './a.mjs';", /\[P1\] does not load: SyntaxError: .* export named 'm'/],
   ["import './b.mjs';", /\[P1\] does not load: Error: Cannot find module .*b\.mjs/],
   ['const = 1;', /\[P1\] does not load: SyntaxError: Unexpected token \(1:6\)/],
-])('a plug-in with %s is refused', async (code, message) => {
+])('a plug-in that contains %s is rejected with a load error', async (code, message) => {
   const folder = writeFiles(emptyFolder(), { ...main(code), 'a.mjs': COUNTER });
   await expect(new PlugInCode([join(folder, 'main.mjs')]).inspect(undefined)).rejects.toThrow(message);
 });
@@ -122,7 +122,7 @@ describe('the identity of a plug-in', () => {
   const identityOf = (files: Files): Promise<PlugInIdentity> =>
     identityAt(join(writeFiles(emptyFolder(), files), 'main.mjs'));
 
-  test('follows the content of all that it imports, in any folder and with any line ends', async () => {
+  test('depends on the contents of all imported files, but not on their folder or line endings', async () => {
     const files = {
       ...main("import { fault } from 'etcdsim';\nimport './weight.cjs';"),
       'weight.cjs': "require('./table');\n",
@@ -134,14 +134,14 @@ describe('the identity of a plug-in', () => {
     expect(await identityOf({ ...files, 'table.json': '[2]' })).not.toEqual(identity);
   });
 
-  test.runIf(HAS_SYMLINKS)('follows a link to where the imports are', async () => {
+  test.runIf(HAS_SYMLINKS)('is the same if the plug-in is loaded through a symlink', async () => {
     const files = { 'real/main.mjs': main("import './a.mjs';")['main.mjs']!, 'real/a.mjs': '1', 'a.mjs': '2' };
     const folder = writeFiles(emptyFolder(), files);
     symlinkSync('real/main.mjs', join(folder, 'main.mjs'));
     expect(await identityAt(join(folder, 'main.mjs'))).toEqual(await identityAt(join(folder, 'real/main.mjs')));
   });
 
-  test('includes what it has loaded by a computed name', async () => {
+  test('includes files that are imported by a computed name', async () => {
     const files = { ...main("import './a.cjs';"), 'a.cjs': "require('./' + 'eu.json');", 'eu.json': '1' };
     const identity = await identityOf(files);
     expect(identity.unknown).toEqual(['the fault shows: a.cjs imports by a computed name']);
@@ -168,16 +168,16 @@ describe('the identity of a plug-in', () => {
     'navigator.hardwareConcurrency',
     '(1000).toLocaleString()',
     "require('etcdsim').readTrace(name)",
-  ])('is incomplete if an imported module has %s', async (code) => {
+  ])('is incomplete if an imported module contains %s', async (code) => {
     const files = { ...main("import './a.cjs';"), 'a.cjs': `function later(name, text) { ${code}; }` };
     expect((await identityOf(files)).unknown).toEqual([expect.stringMatching(/^the fault shows: a\.cjs /)]);
   });
 
-  test('says that it prints', async () => {
+  test('records that the plug-in writes to the console', async () => {
     expect(await identityOf(main('const say = () => console.log(1);'))).toMatchObject({ unknown: [], prints: true });
   });
 
-  test('is complete for the examples', async () => {
+  test('is complete for every example plug-in', async () => {
     const examples = readdirSync('examples', { recursive: true, encoding: 'utf8' })
       .map((name) => join('examples', name))
       .filter((file) => /\.js$/.test(file) && /^export default/m.test(readFileSync(file, 'utf8')));

@@ -1,4 +1,4 @@
-/* `npm run types` shows for every function of every view that no argument is dropped. These tests show the optional ones at work. */
+/* `npm run types` verifies that no function of any view drops an argument. These tests check optional arguments at run time. */
 
 import { expect, test } from 'vitest';
 import { parseScenario, runScenario } from '../../../src/library.js';
@@ -19,7 +19,7 @@ test('a view that would drop an argument does not compile', () => {
   expect(guard.view(inner, { pair: { takes: [anything, anything] } }).pair(1, 2)).toEqual([1, 2]);
 });
 
-test('report and observe keep a lower bound and a meaning, and warn of nonsense', () => {
+test('report() and observe() pass on isLowerBound and meaning, and an invalid meaning gets a warning', () => {
   const meaning = { better: 'lower', isSpeed: true } as const;
   const { metrics, timeline } = resultOf((env) => {
     env.report('batch', 's', 2, { isLowerBound: true, meaning });
@@ -30,7 +30,7 @@ test('report and observe keep a lower bound and a meaning, and warn of nonsense'
   expect(timeline.at(-1)!.text).toContain('better is "less"');
 });
 
-test("newClient keeps a client's own keepalives", () => {
+test('newClient() applies per-client keepalive settings', () => {
   const endsWith = (changes: object) => {
     const start = (env: WorkloadEnv) => {
       const client = env.programs[0].newClient('one', { name: 'fixed', options: { to: 'm1' } }, changes);

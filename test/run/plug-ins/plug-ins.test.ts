@@ -23,7 +23,7 @@ import { contractOf } from '../../tools/check/contract/contract.js';
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 const EXAMPLES = `${ROOT}examples/`;
 const BAD = fileURLToPath(new URL('./bad/', import.meta.url));
-/** Long enough for what is only slow on a busy machine. */
+/** Long enough that correct code does not time out on a busy machine. */
 const PATIENCE_MS = 2000;
 
 const sticky = `${EXAMPLES}sticky-balancer.js`;
@@ -74,7 +74,7 @@ describe('the example scenario', () => {
     expect(timeline.map((entry) => entry.text)).toContain('flapping m1');
   });
 
-  it('is refused if a file is not named', () => {
+  it('is rejected if its plug-ins are not loaded', () => {
     const parsed = parseScenario(text, 'burst.yaml');
     expect(parsed.ok).toBe(false);
     const messages = parsed.ok ? [] : parsed.errors.map(({ message }) => message).join('\n');
@@ -85,7 +85,7 @@ describe('the example scenario', () => {
 });
 
 describe('the example invariant', () => {
-  it('describes the violation', async () => {
+  it('reports an entry that is applied out of order, except after a restart', async () => {
     const [plugIn] = await loadPlugIns([`${EXAMPLES}applied-order-invariant.js`]);
     if (plugIn?.kind !== 'invariant') throw new Error('expected an invariant');
     const check = plugIn.object.start(new ClusterView());
@@ -106,7 +106,7 @@ describe('the example invariant', () => {
   });
 });
 
-describe('all examples', () => {
+describe('the examples', () => {
   it('include one plug-in of each kind', async () => {
     const files = readdirSync(EXAMPLES).filter((name) => name.endsWith('.js'));
     const described = await describePlugIns(files.map((name) => `${EXAMPLES}${name}`));
@@ -115,7 +115,7 @@ describe('all examples', () => {
   });
 });
 
-describe('in a sweep', () => {
+describe('a sweep with a plug-in', () => {
   const options = { text: SCENARIO, fileName: 'test.yaml', version: 'test', replications: 3, plugIns: [sticky] };
   const axes = [{ path: 'client.balancer', values: ['round-robin', 'sticky'] }];
 
@@ -137,12 +137,12 @@ describe('in a sweep', () => {
 describe('a CommonJS file', () => {
   it.each([
     [
-      'as a compiler writes it',
+      'a compiler-generated default export',
       'Object.defineProperty(exports, "__esModule", { value: true }); exports.default = OBJECT;',
     ],
-    ['with a name', 'exports.mine = OBJECT;'],
-    ['with nothing else', 'module.exports = OBJECT;'],
-  ])('%s, is a plug-in', async (_, code) => {
+    ['a named export', 'exports.mine = OBJECT;'],
+    ['module.exports', 'module.exports = OBJECT;'],
+  ])('loads as a plug-in if it uses %s', async (_, code) => {
     const folder = mkdtempSync(join(tmpdir(), 'etcdsim-plug-in-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const file = join(folder, 'mine.js');
@@ -153,7 +153,7 @@ describe('a CommonJS file', () => {
   });
 });
 
-it('an ES module in a CommonJS package gets a hint', async () => {
+it('an ES module in a CommonJS package gets a hint to use the .mjs extension', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'etcdsim-plug-in-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, 'package.json'), '{ "type": "commonjs" }');
@@ -164,17 +164,17 @@ it('an ES module in a CommonJS package gets a hint', async () => {
   }
 });
 
-describe('an error names the bad file and its problem', () => {
+describe('a faulty plug-in is reported', () => {
   it.each([
     ['two-objects.js', /two-objects\.js: \[P1\] exports 2 objects, expected one/],
     ['no-kind.js', /no-kind\.js: \[P1\] exports an object, expected an object with one of newPicker/],
     ['not-there.js', /not-there\.js: \[P1\] no such file/],
     ['endless-file.js', /endless-file\.js: \[P4\] loading did not return/],
-  ])('%s', async (name, message) => {
+  ])('if its file cannot be loaded as a plug-in: %s', async (name, message) => {
     await expect(describePlugIns([`${BAD}${name}`], PATIENCE_MS)).rejects.toThrow(message);
   });
 
-  it('a file that is not JavaScript', async () => {
+  it('if its file has a syntax error', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'etcdsim-plug-in-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const file = join(folder, 'syntax.js');
@@ -186,18 +186,18 @@ describe('an error names the bad file and its problem', () => {
     ['throws-later.js', 'B4'],
     ['nonsense.js', 'B2'],
     ['clock.js', 'B9'],
-  ])('%s, as a balancer', async (name, rule) => {
+  ])('if it violates a balancer rule: %s', async (name, rule) => {
     const { verdicts } = await checkBalancerFile(`${BAD}${name}`, { randomPlans: 0 }, PATIENCE_MS);
     expect(verdicts.filter(({ result }) => result === 'failed').map((verdict) => verdict.rule)).toEqual([rule]);
   });
 
-  it('a pick that never returns', async () => {
+  it('if its pick() never returns', async () => {
     await expect(checkBalancerFile(`${BAD}endless.js`, {}, PATIENCE_MS)).rejects.toThrow(
       /endless\.js: \[B5\] pick did not return for 2 s/,
     );
   });
 
-  it('a workload that throws', async () => {
+  it('if its workload handler throws', async () => {
     const text = SCENARIO.replace('sticky', 'round-robin').replace(/workload: .*/, 'workload: { kind: throwing }');
     await expect(run(text, [`${BAD}throwing-workload.js`])).rejects.toThrow(
       /throwing-workload\.js: \[P3\] a handler threw TypeError: half way/,
@@ -210,7 +210,7 @@ describe('an error names the bad file and its problem', () => {
     ["disturbEgress('m1', { lossRatio: 30 })", /argument 2: lossRatio: expected a ratio, 0\.\.1, found 30/],
     ["disturbEgress('m1', '5ms')", /argument 2: expected an object/],
     ["block('m1', target)", /argument 2: expected a host's name, as in .*, found an object/],
-  ])('a fault that calls the network with something else: %s', async (call, message) => {
+  ])('if it passes an invalid argument to the network: %s', async (call, message) => {
     const inject = new Function('env', 'target', `return env.network.${call};`) as Fault['inject'];
     const plugIn = recognise('far.js', { name: 'far', summary: 'x', inject });
     const parsed = parseScenario(
@@ -224,7 +224,7 @@ describe('an error names the bad file and its problem', () => {
     expect(() => runScenario(parsed.scenario, options)).toThrow(/^far\.js: \[P2\] /);
   });
 
-  it('two balancers with the same name', async () => {
+  it('if another balancer has the same name', async () => {
     await expect(loadPlugIns([sticky, sticky])).rejects.toThrow(/is a second balancer named sticky/);
   });
 });

@@ -11,7 +11,7 @@ import { parseScenario } from '../../../src/scenario/index.js';
 import { checkBalancerFile } from '../../../src/tools/check/check-balancer.js';
 
 /*
- * Workloads, faults and invariants that break a rule on purpose: each is named with its file and the rule.
+ * These workloads, faults and invariants break a rule on purpose. Each error must name the file and the rule.
  */
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-rules-'));
@@ -57,80 +57,86 @@ const invariant = (start: string) => `export default { property: 'Own', meaning:
 /** For each rule one or more plug-ins that break it. */
 const BREAKERS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   P1: {
-    'no object': 'export default 3;',
-    'two objects': 'export const a = {}; export const b = {};',
-    'of no kind': "export default { name: 'own' };",
-    'no JavaScript': 'export default {',
-    'throws while it loads': "throw new Error('no'); export default {};",
+    'an export that is not an object': 'export default 3;',
+    'two exported objects': 'export const a = {}; export const b = {};',
+    'an object of no known plug-in kind': "export default { name: 'own' };",
+    'a syntax error': 'export default {',
+    'throwing while loading': "throw new Error('no'); export default {};",
     'a workload without a summary': "export default { kind: 'own', start() {} };",
-    'the name of a workload that ships': "export default { kind: 'open-loop', summary: 'x', start() {} };",
-    'the name of a fault that ships': "export default { name: 'crash', summary: 'x', inject() {} };",
-    'the name of a balancer that ships': "export default { name: 'random', summary: 'x', newPicker: () => ({}) };",
-    'the name of an invariant that ships': "export default { property: 'Log Matching', meaning: 'x', start() {} };",
+    'reusing the name of a built-in workload': "export default { kind: 'open-loop', summary: 'x', start() {} };",
+    'reusing the name of a built-in fault': "export default { name: 'crash', summary: 'x', inject() {} };",
+    'reusing the name of a built-in balancer':
+      "export default { name: 'random', summary: 'x', newPicker: () => ({}) };",
+    'reusing the name of a built-in invariant':
+      "export default { property: 'Log Matching', meaning: 'x', start() {} };",
   },
   P2: {
-    'a figure that is no number': workload("env.observe('latency', 'ms', 0 / 0); env.done();"),
-    'a figure without a unit': workload("env.report('latency', undefined, 1); env.done();"),
-    'a note that is no text': workload('env.note({}); env.done();'),
-    'a delay in fractions': workload('env.simulator.schedule(0.5, () => {}, undefined);'),
-    'a handler that is none': workload('env.simulator.schedule(1000, 7, undefined);'),
-    'a request of no kind': client("client.request({ kind: 'read', key: 'a' }, () => {});"),
+    'a metric value of NaN': workload("env.observe('latency', 'ms', 0 / 0); env.done();"),
+    'a metric without a unit': workload("env.report('latency', undefined, 1); env.done();"),
+    'a note that is not a string': workload('env.note({}); env.done();'),
+    'a fractional delay': workload('env.simulator.schedule(0.5, () => {}, undefined);'),
+    'a handler that is not a function': workload('env.simulator.schedule(1000, 7, undefined);'),
+    'an unknown request kind': client("client.request({ kind: 'read', key: 'a' }, () => {});"),
     'a put without a value': client("client.request({ kind: 'put', key: 'a' }, () => {});"),
-    'a field that is misspelt': client("client.request({ kind: 'range', key: 'a', rangeend: 'b' }, () => {});"),
-    'a txn with a status inside': client(
+    'a misspelt request field': client("client.request({ kind: 'range', key: 'a', rangeend: 'b' }, () => {});"),
+    'a txn that contains a status request': client(
       "client.request({ kind: 'txn', compares: [], success: [{ kind: 'status' }], failure: [] }, () => {});",
     ),
-    'a txn that compares nonsense': client(
+    'a txn with an unknown comparison target': client(
       "client.request({ kind: 'txn', compares: [{ key: 'a', target: 'size', result: '=', operand: 1 }], success: [], failure: [] }, () => {});",
     ),
     'a deadline of -1': client("client.request({ kind: 'range', key: 'a' }, () => {}, -1);"),
-    'an answer for nobody': client("client.request({ kind: 'range', key: 'a' });"),
-    'a promise': "export default { kind: 'own', summary: 'x', async start() {} };",
-    'an undo that is none': fault('return 7;'),
-    'no check': invariant('return 7;'),
-    'a check without moments': invariant('return {};'),
-    'a verdict that is no text': invariant('return { after: () => 7 };'),
+    'a request without a response callback': client("client.request({ kind: 'range', key: 'a' });"),
+    'an async start()': "export default { kind: 'own', summary: 'x', async start() {} };",
+    'an undo value that is not a function': fault('return 7;'),
+    'an invariant check that is not an object': invariant('return 7;'),
+    'an invariant check without hooks': invariant('return {};'),
+    'a violation message that is not a string': invariant('return { after: () => 7 };'),
   },
   P3: {
-    'throws at once': workload("throw new TypeError('half way');"),
-    'throws later': later("throw new TypeError('half way');"),
-    'throws at an answer': client(
+    'throwing in start()': workload("throw new TypeError('half way');"),
+    'throwing in a scheduled handler': later("throw new TypeError('half way');"),
+    'throwing in a response callback': client(
       "client.dial(() => client.request({ kind: 'range', key: 'a' }, () => { throw 1; }));",
     ),
-    'throws at the end': workload("env.atEnd(() => { throw new Error('no'); }); env.done();"),
+    'throwing in an atEnd() handler': workload("env.atEnd(() => { throw new Error('no'); }); env.done();"),
     'a fault that throws': fault('target.explode();'),
-    'a fault that cannot be undone': fault("return () => { throw new Error('no'); };"),
+    'a fault whose undo function throws': fault("return () => { throw new Error('no'); };"),
     'an invariant that throws': invariant("return { before() { throw new Error('no'); } };"),
-    'an invariant that cannot start': invariant("throw new Error('no');"),
+    'an invariant whose start() throws': invariant("throw new Error('no');"),
   },
   P4: {
-    'goes round in one instant': workload('const again = () => env.simulator.schedule(0, again, undefined); again();'),
+    'rescheduling forever with zero delay': workload(
+      'const again = () => env.simulator.schedule(0, again, undefined); again();',
+    ),
   },
   P5: {
-    'the machine’s clock': workload("env.report('now', 'ms', Date.now()); env.done();"),
-    'the machine’s clock, later': later("env.report('now', 'ms', performance.now()); env.done();"),
-    'the machine’s chance, in a fault': fault('if (Math.random() < 2) target.disturb({ isPaused: true });'),
-    'the machine’s chance, kept while it loads': `const { random } = Math; ${workload('random();')}`,
-    'the machine’s chance, replaced while it loads': `Math.random = () => 0; ${workload('Math.random();')}`,
-    'the machine’s timers': workload('setTimeout(() => {}, 1);'),
-    'the process': later('process.exit(0);'),
-    'the machine’s clock, in an invariant': invariant('return { after: () => (Date.now() < 0 ? "x" : undefined) };'),
+    'calling Date.now()': workload("env.report('now', 'ms', Date.now()); env.done();"),
+    'calling performance.now() in a scheduled handler': later(
+      "env.report('now', 'ms', performance.now()); env.done();",
+    ),
+    'calling Math.random() in a fault': fault('if (Math.random() < 2) target.disturb({ isPaused: true });'),
+    'calling a Math.random saved while loading': `const { random } = Math; ${workload('random();')}`,
+    'calling a Math.random replaced while loading': `Math.random = () => 0; ${workload('Math.random();')}`,
+    'calling setTimeout()': workload('setTimeout(() => {}, 1);'),
+    'calling process.exit()': later('process.exit(0);'),
+    'calling Date.now() in an invariant': invariant('return { after: () => (Date.now() < 0 ? "x" : undefined) };'),
   },
   P6: {
-    'replaces a built-in function while it loads': `Array.prototype.map = () => []; ${workload('')}`,
-    'adds a built-in function while it loads': `Object.prototype.own = 1; ${workload('')}`,
-    'replaces a built-in function': workload('Array.prototype.push = () => 0;'),
-    'replaces a built-in function, later': later('Map.prototype.get = () => undefined;'),
-    'replaces a built-in function, and throws': later(
+    'replacing a built-in function while loading': `Array.prototype.map = () => []; ${workload('')}`,
+    'extending a built-in prototype while loading': `Object.prototype.own = 1; ${workload('')}`,
+    'replacing a built-in function in start()': workload('Array.prototype.push = () => 0;'),
+    'replacing a built-in function in a scheduled handler': later('Map.prototype.get = () => undefined;'),
+    'replacing a built-in function and then throwing': later(
       'Array.prototype[Symbol.iterator] = undefined; for (const a of []);',
     ),
-    'removes a built-in function, in a fault': fault('delete Set.prototype.has;'),
-    'writes on what it is given': workload('env.simulator.nowUs = 7;'),
+    'deleting a built-in function in a fault': fault('delete Set.prototype.has;'),
+    'modifying the env object': workload('env.simulator.nowUs = 7;'),
   },
 };
 
-describe.each(Object.keys(RULES).filter((rule) => rule.startsWith('P')))('rule %s bites', (rule) => {
-  it.each(Object.entries(BREAKERS[rule]!))('%s', async (_name, code) => {
+describe.each(Object.keys(RULES).filter((rule) => rule.startsWith('P')))('plug-in rule %s', (rule) => {
+  it.each(Object.entries(BREAKERS[rule]!))('is violated by %s', async (_name, code) => {
     const file = fileWith(code);
     const message = await run(file).then(
       () => 'nothing is wrong',
@@ -140,7 +146,7 @@ describe.each(Object.keys(RULES).filter((rule) => rule.startsWith('P')))('rule %
   });
 });
 
-it('a correct plug-in runs without complaint', async () => {
+it('a plug-in that follows all rules runs successfully', async () => {
   const file = fileWith(
     client(`
       client.dial(() => {
@@ -179,7 +185,7 @@ describe('a custom invariant', () => {
     await expect(run(file)).rejects.toThrow(/^violated: Own at \d+\.\d{3} ms\n {2}enough$/);
   });
 
-  it('receives all events of the members', async () => {
+  it("receives the members' election, log and apply events", async () => {
     const file = fileWith(
       invariant(
         "const seen = new Set(); return { after: ({ kind }) => { seen.add(kind); return kind === 'acknowledged' ? [...seen].sort().join(' ') : undefined; } };",
@@ -189,7 +195,7 @@ describe('a custom invariant', () => {
   });
 });
 
-it('a balancer whose timer repeats at one instant is stopped', async () => {
+it('a balancer whose timer repeats with zero delay fails rule B5', async () => {
   const file = fileWith(
     "export default { name: 'own', summary: 'x', shared(env) { const again = () => env.after(0, again); again(); }, newPicker: (ready) => ({ pick: () => ({ kind: 'complete', subconnection: ready[0] }) }) };",
   );

@@ -18,7 +18,7 @@ test.for([
   [balancer('fail()'), 'helper.mjs:2'],
   [balancer('Math.random()'), 'bad.mjs:6'],
   ['\n\nnull.x;', 'bad.mjs:3'],
-] as const)("a plug-in's error names its line, case %#", { tags: 'long' }, async ([code, place]) => {
+] as const)('a plug-in error names the source file and line (case %#)', { tags: 'long' }, async ([code, place]) => {
   const folder = emptyFolder();
   writeFileSync(join(folder, 'helper.mjs'), "\nexport const fail = () => JSON.parse('');");
   writeFileSync(join(folder, 'bad.mjs'), code);

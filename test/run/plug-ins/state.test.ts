@@ -26,7 +26,7 @@ workload: { kind: open-loop, operations: put, rate: 20/s }
 stop: { after: 10s }`,
 };
 
-describe('the state of a plug-in does not reach the next run', () => {
+describe('plug-in state does not leak between runs', () => {
   test.each([
     'sweep own.yaml --replications 3 --jobs 2',
     'sweep own.yaml --replications 2 --jobs 1 --set warm-up=auto',
@@ -34,7 +34,7 @@ describe('the state of a plug-in does not reach the next run', () => {
     'drill own.yaml --failures leader-dies --replications 1 --jobs 1',
     'check --balancer balancer.mjs --runs 0',
     'check --invariant invariant.mjs --runs 3 --seed 1 --out found',
-  ])('etcdsim %s', async (line) => {
+  ])('in etcdsim %s', async (line) => {
     const folder = writeFiles(emptyFolder(), FILES);
     const args = line.split(' ').map((word) => (word in FILES || word === 'found' ? join(folder, word) : word));
     const { exitCode, stderr } = await invoke(...args);

@@ -6,12 +6,12 @@ import { parseScenario, runScenario } from '../../../src/library.js';
 import { checkPolicy } from '../../../src/tools/check/contract/suite.js';
 
 /*
- * What docs/guides/plug-ins.md shows works as it says. test/package.test.ts compiles and runs the same examples.
+ * Checks that the examples in docs/guides/plug-ins.md work as described. test/package.test.ts compiles and runs the same examples.
  */
 
 const page = readFileSync(fileURLToPath(new URL('../../../docs/guides/plug-ins.md', import.meta.url)), 'utf8');
 
-/** The balancer of the example that contains these words, with some of them replaced. */
+/** Builds the balancer from the example that contains `words`, after substituting `by` for `replaced`. */
 function balancerWith(words: string, replaced = '', by = ''): unknown {
   const example = [...page.matchAll(/^```js\n(.*?)^```/gms)]
     .map(([, text]) => text!)
@@ -30,12 +30,12 @@ function broken(policy: unknown): readonly string[] {
     .map(({ rule }) => rule);
 }
 
-describe('the walk-through', () => {
-  it('starts with a policy that follows all rules', () => {
+describe('the examples in the plug-in guide', () => {
+  it('the first policy passes all balancer rules', () => {
     expect(broken(balancerWith("env.stream('ties')"))).toEqual([]);
   });
 
-  it('polls, and so follows a new leader', () => {
+  it('the polling policy follows a new leader', () => {
     const polling = balancerWith('askStatus');
     expect(broken(polling)).toEqual([]);
     const text = `{ name: moved, cluster: { leader: m1 }, client: { balancer: mine }, stop: { after: 10s },
@@ -44,12 +44,12 @@ describe('the walk-through', () => {
     expect(metrics['request_share_m3']!.value).toBeGreaterThan(4 * metrics['request_share_m1']!.value);
   });
 
-  it('shows what Math.random does', () => {
+  it('the first policy violates rule B9 if it uses Math.random()', () => {
     const random = 'best[Math.floor(Math.random() * best.length)]';
     expect(broken(balancerWith("env.stream('ties')", 'draws.pickFrom(best)', random))).toEqual(['B9']);
   });
 
-  it('learns from answers, and shows what happens without the last resort', () => {
+  it('the policy that avoids failing members passes all rules, but violates B4 without its fallback', () => {
     expect(broken(balancerWith('badUntilUs'))).toEqual([]);
     expect(broken(balancerWith('badUntilUs', 'good.length > 0 ? good : ready', 'good'))).toEqual(['B4']);
   });

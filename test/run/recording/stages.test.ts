@@ -23,18 +23,21 @@ function brokenRows(recording: Recording): readonly number[] {
 }
 
 describe('the stages of a request', () => {
-  test.each(['leader-crash', 'latency-sequential', 'balancer-recovery', 'balancers-zones'])('add up in %s', (name) => {
-    expect(brokenRows(recorded(SHIPPED.get(name)!).recording)).toEqual([]);
-  });
+  test.each(['leader-crash', 'latency-sequential', 'balancer-recovery', 'balancers-zones'])(
+    'add up to its latency in %s',
+    (name) => {
+      expect(brokenRows(recorded(SHIPPED.get(name)!).recording)).toEqual([]);
+    },
+  );
 
-  test.each(SEEDS)('add up whatever fails (seed %i)', (seed) => {
+  test.each(SEEDS)('add up to its latency under random faults (seed %i)', (seed) => {
     fc.assert(
       fc.property(randomSettings, (settings) => {
         let recording: Recording;
         try {
           recording = recorded(SMALL, settings).recording;
         } catch (error) {
-          // Such faults leave no majority for good, which scenarios refuse.
+          // These faults cause a permanent quorum loss, which scenario validation rejects.
           if (String(error).includes('faults')) return;
           throw error;
         }
@@ -48,7 +51,7 @@ describe('the stages of a request', () => {
     );
   });
 
-  test('cross the distance three times through the leader, and five times through a follower', () => {
+  test('include three one-way delays via the leader, and five via a follower', () => {
     const { recording } = recorded(SHIPPED.get('hello')!);
     const ways = routesOf(recording).map(({ kind, isThroughLeader, typicalRow }) => {
       const far = stagesOf(recording, typicalRow).filter(({ fromUs, toUs }) => toUs - fromUs > 9000);
@@ -62,7 +65,7 @@ describe('the stages of a request', () => {
     ]);
   });
 
-  test('say that a forwarded write got lost with the leader', () => {
+  test('show that a write was forwarded to a dead leader', () => {
     const { recording } = recorded(SHIPPED.get('leader-crash')!);
     const story = requestStory(recording, routesOf(recording), slowestRequest(recording)!);
     expect(story.title).toBe('A write through m3 got no response for 7 s.');

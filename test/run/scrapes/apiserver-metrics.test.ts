@@ -11,11 +11,11 @@ test.each([
   ['/registry/deployments/default/a', 'apps', 'deployments'],
   ['/registry/leases/kube-node-lease/node-1', 'coordination.k8s.io', 'leases'],
   ['/registry/apiregistration.k8s.io/apiservices/v1.apps', 'apiregistration.k8s.io', 'apiservices'],
-])('%s belongs to the group "%s"', (key, group, resource) => {
+])('the etcd key %s belongs to the API group "%s"', (key, group, resource) => {
   expect(resourceAt(key)).toEqual({ group, resource });
 });
 
-test('requests are labelled as in the release of Kubernetes', () => {
+test('API server request metrics use the labels of the configured Kubernetes release', () => {
   const labelsIn = (release: string) => {
     const observations = new Observations();
     const metrics = new ApiserverMetrics(observations, release);

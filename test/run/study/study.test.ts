@@ -23,7 +23,7 @@ const prefetched = (task: ReturnType<typeof puts>): Promise<readonly unknown[]> 
   new Promise((resolve, reject) => study.prefetch((ahead) => ahead.ask('metrics', [task]).then(resolve, reject)));
 
 describe('a prefetched run', () => {
-  test('is made once, and counts only when it is asked for', async () => {
+  test('is executed once, and is counted only when its result is requested', async () => {
     await startThreads();
     await prefetched(puts(2));
     expect(study.runs).toBe(1);
@@ -32,14 +32,14 @@ describe('a prefetched run', () => {
     expect(study.runs).toBe(2);
   });
 
-  test('fails only the caller that asks for it', async () => {
+  test('reports its error only to callers that request its result', async () => {
     await startThreads();
     await expect(prefetched(puts('many'))).rejects.toThrow();
     expect(await study.ask('metrics', [puts(2)])).toHaveLength(1);
     await expect(study.ask('metrics', [puts('many')])).rejects.toMatchObject({ name: 'InvalidScenario' });
   });
 
-  test('holds up neither other runs nor the end of the study', async () => {
+  test('does not block other runs or prevent the study from closing', async () => {
     await startThreads();
     const endless = prefetched(puts(0)).catch(() => 'ended');
     await study.ask('metrics', [puts(2)]);
@@ -48,7 +48,7 @@ describe('a prefetched run', () => {
     expect(await endless).toBe('ended');
   });
 
-  test('is not made while the calling thread does the work', async () => {
+  test('is skipped while jobs run in the calling thread', async () => {
     // A pool whose tasks take no CPU time stays in this thread.
     vi.spyOn(process, 'cpuUsage').mockReturnValue({ user: 0, system: 0 });
     study = Study.open({ threads: 2 });

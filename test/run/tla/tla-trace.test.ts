@@ -32,7 +32,7 @@ stop: { after: 60s }
 `;
 
 describe('a trace for the TLA+ specification', () => {
-  it('tells of an election, writes and heartbeats', () => {
+  it('records an election, replication and commits', () => {
     const { text, end } = traceOf(WRITES);
     expect(end).toBeUndefined();
     const { names } = checkTrace(text);
@@ -42,35 +42,38 @@ describe('a trace for the TLA+ specification', () => {
   });
 
   it.each<[string, (line: string) => string | undefined]>([
-    ['a Ready is missing', (line) => (/"Ready","nid":"\d","state":{"term":2/.test(line) ? undefined : line)],
-    ['a leader was not elected', (line) => (line.includes('"ReceiveRequestVoteResponse"') ? undefined : line)],
+    ['a Ready event is missing', (line) => (/"Ready","nid":"\d","state":{"term":2/.test(line) ? undefined : line)],
+    ['the vote responses are missing', (line) => (line.includes('"ReceiveRequestVoteResponse"') ? undefined : line)],
     ['an entry is missing', (line) => (line.includes('"Replicate"') ? undefined : line)],
     [
-      'a term is another',
+      'a commit has the wrong term',
       (line) =>
         line
           .replace('"Commit","nid":"1","state":{"term":2', '"Commit","nid":"1","state":{"term":3')
           .replace('"Commit","nid":"2","state":{"term":2', '"Commit","nid":"2","state":{"term":3')
           .replace('"Commit","nid":"3","state":{"term":2', '"Commit","nid":"3","state":{"term":3'),
     ],
-    ['a message comes twice', (line) => (line.includes('"ReceiveAppendEntriesRequest"') ? `${line}\n${line}` : line)],
-  ])('is refused by the checker when %s', (_what, spoil) => {
+    [
+      'a message is received twice',
+      (line) => (line.includes('"ReceiveAppendEntriesRequest"') ? `${line}\n${line}` : line),
+    ],
+  ])('is rejected by the checker if %s', (_what, spoil) => {
     const lines = traceOf(WRITES).text.split('\n');
     expect(() => checkTrace(lines.flatMap((line) => spoil(line) ?? []).join('\n'))).toThrow(/expected/);
   });
 
-  it('keeps its order when its lines are sorted as texts', () => {
+  it('keeps its order when its lines are sorted lexicographically', () => {
     const lines = traceOf(WRITES).text.split('\n');
     expect([...lines].sort()).toEqual(lines);
   });
 
-  it('holds no number that TLC cannot read', () => {
+  it('contains only integers that are small enough for TLC', () => {
     const numbers = traceOf(WRITES).text.match(/(?<=:)-?[\d.]+(?=[,}])/g)!;
     expect(numbers.length).toBeGreaterThan(1000);
     for (const number of numbers) expect(Number.isInteger(Number(number)) && Number(number) < 2 ** 31).toBe(true);
   });
 
-  it('tells of a crash by one InitState with what the disk held', () => {
+  it('records a restart as one InitState event with the persisted state', () => {
     const { text, end } = traceOf(`${WRITES.replace('count: 20', 'count: 200')}
 faults: [{ at: 20ms, action: crash, target: follower, for: 100ms }]
 `);
@@ -78,7 +81,7 @@ faults: [{ at: 20ms, action: crash, target: follower, for: 100ms }]
     expect(checkTrace(text).restarts).toBe(1);
   });
 
-  it('tells of a changed configuration', () => {
+  it('records a membership change', () => {
     const { text, end } = traceOf(`${WRITES}
 faults: [{ at: 10ms, action: change-members, target: follower, change: remove }]
 `);
@@ -88,7 +91,7 @@ faults: [{ at: 10ms, action: change-members, target: follower, change: remove }]
     expect(names.get('ApplyConfChange')).toBeGreaterThanOrEqual(2);
   });
 
-  it('says the smaller commit index where one entry a message is all that goes', () => {
+  it('is valid when each message carries only one entry', () => {
     const { text } =
       traceOf(`${WRITES.replace('sequential, operations: { put: 1 }, count: 20', 'closed-loop, operations: { put: 1 }, clients: 20, count: 200')}
 cluster: { raft: { max-size-per-msg: 1B, max-inflight-msgs: 2 } }
@@ -96,7 +99,7 @@ cluster: { raft: { max-size-per-msg: 1B, max-inflight-msgs: 2 } }
     expect(checkTrace(text).lines).toBeGreaterThan(500);
   });
 
-  it('is refused for a run in which a snapshot is sent', () => {
+  it('cannot be produced for a run that sends a snapshot', () => {
     const yaml = `${WRITES.replace('count: 20', 'count: 400, dial-first: true')}
 cluster: { raft: { snapshot-count: 10, snapshot-catchup-entries: 1 } }
 faults: [{ at: 10ms, action: crash, target: follower, for: 200ms }]
@@ -106,18 +109,18 @@ faults: [{ at: 10ms, action: crash, target: follower, for: 200ms }]
   });
 
   const FOUND = [
-    // A candidate asks for pre-votes before its own vote has come, and a left-out vote makes a leader.
+    // A candidate asks for pre-votes before its own vote has arrived, and a vote omitted from the trace elects a leader.
     1_022_580_618,
-    // The answer to a second copy of a message tells the leader what a follower holds, and commits nothing.
+    // The response to a duplicated message tells the leader which entries a follower has, but commits nothing.
     969_977_973,
     // A leader applies its predecessor's removal of a member, and adds that member again.
     391_088_743,
   ];
 
-  /** The schedules of those seeds, which do not change with the generator. */
+  /** The schedules for those seeds are stored, so that changes to the generator do not affect them. */
   const stored = JSON.parse(String(gunzipSync(readFileSync(new URL('found-schedules.json.gz', import.meta.url)))));
 
-  it.each([...SEEDS, ...FOUND])('is one that the specification takes, whatever happens (seed %i)', (seed) => {
+  it.each([...SEEDS, ...FOUND])('is accepted by the checker for random schedules (seed %i)', (seed) => {
     let whole = 0;
     let refused = 0;
     for (const schedule of stored[seed] ??
@@ -131,7 +134,7 @@ faults: [{ at: 10ms, action: crash, target: follower, for: 200ms }]
   });
 });
 
-/** Undefined if the run does what cannot stand in a trace. */
+/** Returns undefined if the run does something that a trace cannot express. */
 function traced(schedule: Schedule): TlaTrace | undefined {
   const observations = new Observations();
   const trace = new TlaTrace(observations);

@@ -1,15 +1,15 @@
 /**
- * What etcd-io/raft's trace specification lets a trace do, written down once more as a plain program: enough of it to
- * refuse what it refuses. A line that no action of the specification explains throws.
+ * Reimplements enough of etcd-io/raft's trace specification to reject the traces that the specification rejects.
+ * The checker throws on any line that no action of the specification explains.
  */
 
 interface Entry {
   readonly term: number;
-  /** Of a change of the configuration: the voters after it. */
+  /** For a configuration change, the voters after the change. */
   readonly conf?: readonly string[];
 }
 
-/** A message on its way; requests to append carry the entries that the line only counts. */
+/** A message in flight. Append requests carry their entries, whereas a trace line only counts them. */
 type InFlight = Omit<Msg, 'entries'> & { readonly content: readonly Entry[]; readonly entries: number };
 
 interface Msg {
@@ -231,7 +231,7 @@ class Checker {
     const { nid, name } = event;
     must(msg.from === nid, 'who sends is the node');
     const isAnswer = name.endsWith('Response');
-    // The specification's answers come of the receipt, the line counts for nothing.
+    // In the specification, receiving a request produces the response, so this line is ignored.
     if (isAnswer && msg.to !== nid) return;
     this.agrees(event, node);
     must(msg.term === node.term, 'of its term');
@@ -329,7 +329,7 @@ class Checker {
     node.queued.push({ ...what, from: nid, to, term: node.term, entries: 0, logTerm: 0, commit: 0, content: [] });
   }
 
-  /** What the line says of the node is what the specification knows of it. */
+  /** Checks that the node's state in the trace line matches its state in the specification. */
   private agrees({ state, role, log, conf }: Event, node: Node): void {
     must(state.term === node.term, `term ${node.term}`);
     must(state.vote === node.vote, `vote ${node.vote}`);

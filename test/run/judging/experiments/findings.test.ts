@@ -5,7 +5,7 @@ import { causesIn, investigate } from '../../../../src/run/judging/experiments/f
 import { Slices } from '../../../../src/run/judging/experiments/slices.js';
 import { NO_SUMMARY, type RunSummary } from '../../../../src/run/judging/experiments/summary.js';
 
-/* The search, on made-up runs. */
+/* Tests the search for the faults that caused a damage, using synthetic runs. */
 
 const EVENTS = 1000;
 
@@ -40,7 +40,7 @@ function search(count: number, failures: (faults: Subset, seed: number) => numbe
 
 const has = (faults: Subset, ...wanted: Subset): boolean => wanted.every((fault) => faults.includes(fault));
 
-test.each([4, 12])('finds a cause, and a pair that does the same, among %i faults', (count) => {
+test.each([4, 12])('the search for causes finds both a single cause and a joint pair among %i faults', (count) => {
   const { effects, runs } = search(count, (faults) => (has(faults, 0) || has(faults, 1, 3) ? 100 : 0));
   expect(effects).toBe('cjnj'.padEnd(count, 'n'));
   expect(runs).toBeLessThan(300);
@@ -51,30 +51,30 @@ test('shrinking finds every fault that belongs to some minimal subset', () => {
   expect(effects).toBe('jjjjjnnnn');
 });
 
-test('half of the damage counts from the run without faults', () => {
+test('a cause must reproduce half of the damage in excess of the fault-free run', () => {
   expect(search(2, (faults) => 100 + (has(faults, 0) ? 60 : 0) + (has(faults, 1) ? 40 : 0)).effects).toBe('cn');
 });
 
-test('a fault that adds less than half is no cause, and not harmless', () => {
+test('a fault that adds less than half of the damage is reported as a contributor, not a cause', () => {
   const { findings } = search(2, (faults) => (has(faults, 0) ? 80 : 0) + (has(faults, 0, 1) ? 20 : 0));
   const adds = { more: 100, less: 80, isSignificant: true };
   expect(findings).toMatchObject({ faults: [{ effect: 'cause' }, { effect: 'none', alone: undefined, adds }] });
 });
 
-test('most seeds decide, not that of the run', () => {
+test("a cause is determined by the majority of seeds, not by the original run's seed", () => {
   const failures = (faults: Subset, seed: number): number =>
     has(faults, 0, 1) || (has(faults, 0) && seed > 0) ? 100 : 0;
   expect(search(2, failures).effects).toBe('cn');
 });
 
-test('damage that is there without faults, or comes and goes with the seed, is blamed on none', () => {
+test('no fault is blamed for background damage or for damage that depends on the seed', () => {
   const usual = search(1, (faults) => 100 + 3 * faults.length);
   expect(usual.findings).toMatchObject({ explanations: [{ source: 'background' }], faults: [{ effect: 'none' }] });
   const random = search(1, (faults, seed) => (seed === (faults.length === 0 ? 3 : 0) ? 20 : 0));
   expect(random.findings).toMatchObject({ explanations: [{ source: 'chance' }], faults: [{ effect: 'none' }] });
 });
 
-test('the budget is kept, and nothing is run if it cannot be', () => {
+test('the search for causes stays within its budget, and does not start if the budget is far too small', () => {
   const failures = (faults: Subset): number => (has(faults, 0, 1, 2, 3) ? 100 : 0);
   const { runs } = search(4, failures);
   expect(search(4, failures, runs * EVENTS).effects).toBe('jjjj');
@@ -84,7 +84,7 @@ test('the budget is kept, and nothing is run if it cannot be', () => {
   expect(search(4, failures, 5 * EVENTS).runs).toBe(0);
 });
 
-test('a long run keeps all its requests in few slices', () => {
+test('a long run is summarised in at most 4096 slices without losing requests', () => {
   const slices = new Slices();
   for (let i = 0; i < 20_000; i++) slices.add(i * 1e5, 1000, 'failed');
   expect(slices.finished().length).toBeLessThanOrEqual(4096);

@@ -68,7 +68,7 @@ faults: [${lines.join()}]`);
 }
 
 test.each(SEEDS)(
-  'effects depend on neither the order of lines nor an idle fault, and explain the damage (seed %i)',
+  'the causes found reproduce the damage, regardless of fault order or an added no-op fault (seed %i)',
   (seed) => {
     fc.assert(
       fc.property(faultLines, fc.nat(99), (lines, own) => {

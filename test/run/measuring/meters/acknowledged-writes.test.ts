@@ -23,7 +23,7 @@ const members = (...stores: (MvccStore | undefined)[]) => {
 };
 
 describe('acknowledged writes', () => {
-  it('are found where they were written', () => {
+  it('do not count as lost if a member has stored them', () => {
     const store = new MvccStore();
     const writes = new AcknowledgedWrites(members(store, new MvccStore(), undefined));
     for (const key of ['a', 'b', 'a']) writes.finished(acknowledged(key, put(store, key)));
@@ -31,7 +31,7 @@ describe('acknowledged writes', () => {
     expect(writes.lost()).toEqual([]);
   });
 
-  it('are lost when a member has come past them without them', () => {
+  it('count as lost if a member has reached their revision without them', () => {
     const store = new MvccStore();
     const other = new MvccStore();
     const writes = new AcknowledgedWrites(members(store, other));
@@ -40,7 +40,7 @@ describe('acknowledged writes', () => {
     expect(writes.lost()).toEqual([{ key: 'a', revision: 2 }]);
   });
 
-  it('are lost when a majority is up and none of it has them', () => {
+  it('count as lost if a majority is up and no running member has them', () => {
     const lostBy = (...stores: (MvccStore | undefined)[]) => {
       const writes = new AcknowledgedWrites(members(...stores));
       writes.finished(acknowledged('a', 2));
@@ -51,7 +51,7 @@ describe('acknowledged writes', () => {
     expect(lostBy(new MvccStore(), undefined, undefined)).toEqual([]);
   });
 
-  it('leave out what was not acknowledged or wrote nothing', () => {
+  it('exclude failed writes and reads', () => {
     const writes = new AcknowledgedWrites(members(new MvccStore()));
     const failed = { ...acknowledged('a', 5), outcome: { kind: 'error', code: 'Unavailable', text: '' } as const };
     writes.finished(failed);
@@ -59,7 +59,7 @@ describe('acknowledged writes', () => {
     expect([writes.count, writes.lost()]).toEqual([0, []]);
   });
 
-  it('take no memory once every member has compacted them', () => {
+  it('are no longer tracked once every member has compacted them', () => {
     const stores = [new MvccStore(), new MvccStore()];
     const writes = new AcknowledgedWrites(members(...stores));
     const write = (from: number, to: number): void => {
@@ -71,7 +71,7 @@ describe('acknowledged writes', () => {
     write(0, 20_000);
     stores[0]!.compact(10_000);
     write(20_000, 40_000);
-    // One member could still turn out not to know them.
+    // The member that has not compacted could still turn out to lack these writes.
     expect(writes.keys).toBe(40_000);
     stores[1]!.compact(10_000);
     write(40_000, 70_000);

@@ -15,12 +15,12 @@ function metricsOf(faults: string, replication = 0): Readonly<Record<string, num
   return Object.fromEntries(Object.entries(metrics).map(([name, { value }]) => [name, value]));
 }
 
-describe('what follows a fault', () => {
-  it('is not told of a run without one', () => {
+describe('the after_fault metrics', () => {
+  it('are absent from a run without faults', () => {
     expect(Object.keys(metricsOf('[]')).filter((name) => name.startsWith('after_fault'))).toEqual([]);
   });
 
-  it('is an election after a kill: a candidate, a leader, all who follow it, a call that succeeds, in this order', () => {
+  it('record a candidate, then a new leader, then a successful request after a leader crash', () => {
     let split = 0;
     for (let replication = 0; replication < 12; replication++) {
       const metrics = metricsOf('[{at: 1s, action: crash, target: leader}]', replication);
@@ -38,13 +38,13 @@ describe('what follows a fault', () => {
     expect(split).toBeLessThan(12);
   });
 
-  it('is a step-down where the leader is cut off, or hands over', () => {
+  it('count a step-down if the leader is partitioned or transfers leadership', () => {
     expect(metricsOf('[{at: 1s, action: partition, target: leader}]')['after_fault_step_downs']).toBe(1);
     const moved = metricsOf('[{at: 1s, action: move-leader, target: follower}]');
     expect([moved['after_fault_step_downs'], moved['after_fault_terms_to_leader']]).toEqual([1, 1]);
   });
 
-  it('counts from the last fault alone', () => {
+  it('are measured from the last fault only', () => {
     const once = metricsOf('[{at: 1s, action: slow-disk, target: m2, factor: 2}]');
     const twice = metricsOf(
       '[{at: 1s, action: slow-disk, target: m2, factor: 2}, {at: 5s, action: slow-disk, target: m2, factor: 2}]',
@@ -54,8 +54,8 @@ describe('what follows a fault', () => {
     expect(twice['after_fault_new_leader']).toBeUndefined();
   });
 
-  it('may be nothing at all: two members of three are gone', () => {
-    // They come back when it is too late for an election.
+  it('record no successes while two of three members are down', () => {
+    // The members return too late for an election to finish.
     const metrics = metricsOf(
       '[{at: 1s, action: crash, target: m2, for: 6900ms}, {at: 2s, action: crash, target: m3, for: 5900ms}]',
     );
@@ -71,7 +71,7 @@ it.for([
   ['{ kind: kube-apiserver-init, version: "1.20" }', '{ name: pick-leader, literal: true }'],
   ['{ kind: kube-apiserver-init, version: "1.38" }', 'round-robin'],
   ['{ kind: open-loop, operations: put, rate: 20/s, timeout: 1s, compaction-interval: 200ms }', 'pick-leader-forecast'],
-])('the counts after a fault are a part of the whole counts: %s', { tags: 'long' }, ([workload, balancer]) => {
+])('the after_fault counts never exceed the totals for the run: %s', { tags: 'long' }, ([workload, balancer]) => {
   const text = `{ name: parts, cluster: { leader: m1 }, workload: ${workload}, client: { balancer: ${balancer} },
     network: { members: { egress: { delay: 5ms } } }, faults: [{ at: 0s, action: pause, target: m1 }], stop: { after: 60s } }`;
   const { metrics } = runScenario(resolved(text), OPTIONS).result;

@@ -12,7 +12,7 @@ type Seconds = Readonly<Record<(typeof PARTS)[number] | 'total', number>>;
 
 const metricsOf = (set: Settings) => runScenario(parseScenario(TEXT, { set })).result.metrics;
 
-/** Also checks that the parts add up. */
+/** Returns the start-up breakdown, and checks that its parts add up to the total. */
 function partsOf(set: Settings): Seconds {
   const metrics = metricsOf({ ...set, measure: '[breakdown]' });
   const parts = Object.fromEntries(PARTS.map((part) => [part, metrics[`breakdown_${part}`]!.value]));
@@ -31,20 +31,20 @@ beforeAll(() => {
 const shareOf = (part: keyof Seconds, one: Seconds, other = roundRobin): number =>
   (one[part] - other[part]) / (one.total - other.total);
 
-test('pick leader forwards nothing, and that is most of what it saves', () => {
+test('pick leader saves start-up time mainly by avoiding forwarding', () => {
   const pickLeader = partsOf({ balancer: 'pick-leader' });
   expect(pickLeader.forwarding).toBeLessThan(0.02 * pickLeader.total);
   expect(Math.abs(shareOf('forwarding', pickLeader) - 1)).toBeLessThan(0.2);
 });
 
-test('each sequential request costs pick leader one round trip to a quorum, or a little more if it waits for a ReadIndex round', () => {
+test('with pick leader, replication takes about 1 to 1.5 quorum round trips per sequential request', () => {
   const metrics = metricsOf({ balancer: 'pick-leader', delay: '50ms', measure: '[breakdown]' });
   const roundTrips = metrics['breakdown_replication']!.value / 0.1 / metrics['sequential_requests']!.value;
   expect(roundTrips).toBeGreaterThan(0.95);
   expect(roundTrips).toBeLessThan(1.5);
 });
 
-test('the parts on the network predict what twice the delay costs', () => {
+test('the network parts of the breakdown predict the cost of doubling the delay', () => {
   const { client, forwarding, replication, total } = roundRobin;
   expect(Math.abs((partsOf({ delay: '60ms' }).total - total) / (client + forwarding + replication) - 1)).toBeLessThan(
     0.15,
@@ -59,11 +59,11 @@ test.each<[keyof Seconds, Settings, Settings?]>([
   ['waiting', { faults: '[{at: 10s, action: defragment, target: m1}]', 'cluster.prefill': '{size: 1GiB, keys: 1000}' }],
   ['disk', { 'cluster.disk': '{fsync: 20ms}' }, { delay: '0ms' }],
   ['cpu', { 'cluster.cpu.speed': 0.1 }, { delay: '0ms' }],
-])('%s gets the time that %j adds', (part, set, both = undefined) => {
+])('the breakdown charges %s with the time added by %j', (part, set, both = undefined) => {
   expect(Math.abs(shareOf(part, partsOf({ ...set, ...both }), both && partsOf(both)) - 1)).toBeLessThan(0.2);
 });
 
-test('a watch cache that a hung follower has frozen is not charged to the control plane', () => {
+test('the breakdown does not charge the control plane for a watch cache stalled by a hung follower', () => {
   const restart = { delay: '10ms', 'workload.restart': true, 'workload.version': '"1.36"' };
   const faults = '[{at: 3s, action: pause, target: m2, for: 5s}]';
   const usualSec = partsOf(restart).control_plane;
@@ -71,20 +71,20 @@ test('a watch cache that a hung follower has frozen is not charged to the contro
   expect(Math.max(...withFault)).toBeLessThan(usualSec + 1);
 });
 
-test('a single member neither forwards nor replicates, in a restart of the API server too', () => {
+test('the breakdown of an API server restart shows no forwarding or replication for a single member', () => {
   const { forwarding, replication, client, total } = partsOf({ members: 1, 'workload.restart': true });
   expect([forwarding, replication]).toEqual([0, 0]);
   expect(client).toBeGreaterThan(total / 2);
 });
 
-test('measuring it changes no other metric', () => {
+test('measuring the breakdown changes no other metric', () => {
   const [plain, measured] = [metricsOf({ delay: '1ms' }), metricsOf({ delay: '1ms', measure: '[breakdown]' })];
   expect(measured).toMatchObject(plain);
   const added = Object.keys(measured).filter((name) => !(name in plain));
   expect(added).toEqual([...PARTS.map((part) => `breakdown_${part}`), 'sequential_requests'].sort());
 });
 
-test('run prints it on request, and its report always has it', async () => {
+test('`run` prints the breakdown only with --breakdown, but always includes it in the report', async () => {
   const start = ['run', 'control-plane-start', '--set', 'delay=0ms'];
   expect((await invoke(...start, '--breakdown')).stdout).toMatch(/^Forwarding by a follower +0\.\d\d s/m);
   const report = join(emptyFolder(), 'start.html');
@@ -92,7 +92,7 @@ test('run prints it on request, and its report always has it', async () => {
   expect(readFileSync(report, 'utf8')).toContain('Forwarding by a follower</th>');
 });
 
-test('there is none without a start-up that has ended', async () => {
+test('the breakdown is unavailable unless the run completes a start-up', async () => {
   expect((await invoke('run', 'hello', '--breakdown')).exitCode).toBe(2);
   const cut = await invoke('run', 'control-plane-start', '--set', 'stop.after=1s', '--expect', 'breakdown_disk < 1s');
   expect(cut).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('no breakdown') });

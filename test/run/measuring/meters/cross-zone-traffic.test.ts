@@ -20,7 +20,7 @@ function valuesPerPut(zones: readonly string[], leader: string, balancer: unknow
 
 const to = (member: string) => ({ name: 'fixed', to: member });
 
-it('counts a value once for each time that it leaves a zone', () => {
+it('cross-zone traffic counts a value each time it leaves a zone', () => {
   const zones = ['a', 'b', 'c'];
   expect(valuesPerPut(zones, 'm1', to('m1'))).toEqual([0, 2, 2]);
   expect(valuesPerPut(zones, 'm2', to('m2'))).toEqual([1, 2, 3]);
@@ -29,7 +29,7 @@ it('counts a value once for each time that it leaves a zone', () => {
   expect(valuesPerPut(zones, 'm2', to('m3'))).toEqual([1, 3, 4]);
 });
 
-it('leaves out what stays in a zone', () => {
+it('cross-zone traffic excludes traffic within a zone', () => {
   expect(valuesPerPut(['a', 'a', 'b'], 'm2', to('m1'))).toEqual([0, 1, 1]);
   expect(valuesPerPut(['a', 'a', 'a'], 'm2', to('m1'))).toEqual([undefined, undefined, undefined]);
 });

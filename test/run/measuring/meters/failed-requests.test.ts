@@ -23,20 +23,20 @@ describe('the share of failed requests', () => {
     expect(count('failed_request_share')).toBe(unsuccessful / (unsuccessful + count('operations')));
   });
 
-  test('can be asserted in percent', async () => {
+  test('can be asserted as a percentage', async () => {
     const assertion = ['--expect', 'failed_request_share < 1%'];
     expect((await run(WRITES, ...assertion)).exitCode).toBe(0);
     expect((await run({ ...WRITES, ...crashOf('leader') }, ...assertion)).exitCode).toBe(1);
   });
 
-  test('has no value without requests, and then passes no assertion', async () => {
+  test('is absent if there are no requests, so an assertion on it does not pass', async () => {
     const idle = { workload: '{kind: idle}', 'stop.after': '1s' };
     const { metrics, exitCode } = await run(idle, '--expect', 'failed_request_share < 1%');
     expect(Object.keys(metrics).filter((name) => name.startsWith('failed_'))).toEqual([]);
     expect(exitCode).toBe(1);
   });
 
-  test('has a counterpart for API calls', { tags: 'long' }, async () => {
+  test('is reported for API calls as failed_api_call_share', { tags: 'long' }, async () => {
     const { count } = await run({
       workload: '{kind: kubernetes, nodes: 5}',
       'stop.after': '20s',
@@ -48,7 +48,7 @@ describe('the share of failed requests', () => {
   });
 });
 
-test('wait_* has the latency of the successful requests too, but only if some have failed', async () => {
+test('wait_* metrics include a withoutFailed value only if some requests failed', async () => {
   const { metrics, count } = await run({ ...WRITES, ...crashOf('leader') });
   for (const statistic of ['mean', 'p99', 'max']) {
     expect(metrics[`wait_${statistic}`]!.withoutFailed).toBeCloseTo(count(`put_latency_${statistic}`), 6);

@@ -19,15 +19,15 @@ const faults = (...list: readonly string[]) => ['--set', `faults=[${list.join(',
 const LEADER_DIES = faults('{at: 4s, action: crash, target: leader}');
 
 describe('no_writes', () => {
-  it('is 0 without a fault, however rare the writes are', async () => {
+  it('is 0 without a fault, even if writes are rare', async () => {
     expect(await metrics('--set', 'workload.rate=1/s')).toMatchObject({ no_writes: 0 });
   });
 
-  it('is missing if nobody writes', async () => {
+  it('is absent for a read-only workload', async () => {
     expect(await metrics('--set', 'workload.operations=lget', ...LEADER_DIES)).not.toHaveProperty('no_writes');
   });
 
-  it('does not grow when a write of the compactor times out, long after the outage', async () => {
+  it('does not grow if a compactor write times out long after the outage', async () => {
     const compacted = [
       '--set',
       'workload.compaction-interval=10ms',
@@ -39,21 +39,21 @@ describe('no_writes', () => {
     expect((await metrics(...load, '--set', 'stop.after=6s'))['no_writes']).toBe((await metrics(...load))['no_writes']);
   });
 
-  it('lasts until the end if the majority does not come back', async () => {
+  it('extends to the end of the run if the quorum is never restored', async () => {
     const lost = faults('{at: 4s, action: pause, target: m2}', '{at: 4s, action: pause, target: m3}');
     const forever = ['--set', 'allow-quorum-loss=true', '--set', 'workload.timeout=0s'];
     expect((await metrics(...lost, ...forever))['no_writes']).toBeCloseTo(16, 0);
   });
 });
 
-describe('recovery', () => {
+describe('the recovery metric', () => {
   it('is computed only on request', async () => {
     expect(await metrics(...LEADER_DIES)).not.toHaveProperty('recovery');
     expect(await metrics(...LEADER_DIES, '--expect', 'recovery < 10s')).toMatchObject({ exitCode: 0 });
     expect(await metrics(...LEADER_DIES, '--set', 'expect=[recovery < 0.5s]')).toMatchObject({ exitCode: 1 });
   });
 
-  it('counts from the first fault', async () => {
+  it('is measured from the first fault', async () => {
     const two = faults('{at: 2s, action: pause, target: m2, for: 1s}', '{at: 9s, action: pause, target: m3, for: 2s}');
     expect((await metrics(...two, '--metrics', 'recovery'))['recovery']).toBeCloseTo(9, 0);
   });
@@ -63,7 +63,7 @@ describe('recovery', () => {
     expect(await metrics(...hangs, '--expect', 'recovery < 100s')).toMatchObject({ exitCode: 1 });
   });
 
-  it('is what drill finds, and so is no_writes', async () => {
+  it('has the same value in `run` and `drill`, as does no_writes', async () => {
     const one = ['--failures', 'leader-dies', '--replications', '1', '--format', 'json'];
     const [drilled] = JSON.parse((await invoke('drill', 'hello', ...LOAD, ...one)).stdout);
     const run = await metrics(...LEADER_DIES, '--metrics', 'recovery,no_writes');
