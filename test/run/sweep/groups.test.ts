@@ -9,7 +9,7 @@ function poisson(draws: Stream, mean: number): number {
   return count;
 }
 
-/** Each has one peak, so every split is a false alarm. */
+/** Each distribution has a single peak, so any split into groups is a false alarm. */
 const SHAPES: Readonly<Record<string, (draws: Stream) => number>> = {
   normal: (draws) => 100 + 20 * draws.normal(),
   'normal around 0': (draws) => draws.normal(),
@@ -27,7 +27,7 @@ const SHAPES: Readonly<Record<string, (draws: Stream) => number>> = {
   'ticks of 100 ms': (draws) => 1 + draws.below(10) / 10,
 };
 
-/** For every shape and number of runs. It was set before anything was measured. */
+/** This limit applies to every distribution and number of runs. It was chosen before any rate was measured. */
 const MAX_FALSE_ALARMS = 0.01;
 const TRIALS = 2000;
 
@@ -40,19 +40,19 @@ function alarmRate(name: string, runs: number, draw: (draws: Stream) => number):
   return alarms / TRIALS;
 }
 
-describe('false alarms', { tags: 'long' }, () => {
-  test.each(Object.entries(SHAPES))('of %s samples are at most one in a hundred, at 3 to 100 runs', (name, draw) => {
+describe('false alarms of separateGroups()', { tags: 'long' }, () => {
+  test.each(Object.entries(SHAPES))('occur in at most 1 percent of %s samples, for 3 to 100 runs', (name, draw) => {
     const rates = [3, 4, 5, 6, 8, 10, 15, 20, 40, 100].map((runs) => ({ runs, rate: alarmRate(name, runs, draw) }));
     expect(rates.filter(({ rate }) => rate > MAX_FALSE_ALARMS)).toEqual([]);
   });
 });
 
-test('starts that take either 40 or 52 s are told apart in most sweeps of ten runs', () => {
+test('separateGroups() separates start-up times of 40 s and 52 s in most samples of ten runs', () => {
   const start = (draws: Stream) => (draws.chance(0.575) ? 39.1 + 2.3 * draws.uniform() : 51.7 + 1.4 * draws.uniform());
   expect(alarmRate('starts', 10, start)).toBeGreaterThan(0.9);
 });
 
-test('gives the size, share and range of each group, the lowest first', () => {
+test("separateGroups() returns each group's size, share and range in ascending order", () => {
   expect(separateGroups([52, 40.4, 40.5, 53.2, 40.7, 40.6, 52.4, 40.4])).toEqual([
     { n: 5, share: 0.625, min: 40.4, max: 40.7 },
     { n: 3, share: 0.375, min: 52, max: 53.2 },
@@ -60,16 +60,16 @@ test('gives the size, share and range of each group, the lowest first', () => {
 });
 
 test.each([
-  ['runs without harm beside runs with it', [0, 0, 0, 0, 290, 301, 305, 310], [4, 4]],
-  ['three groups', [10, 10.1, 10.2, 10.3, 20, 20.1, 20.2, 20.3, 90, 90.1, 90.2, 90.3], [4, 4, 4]],
-  ['a single outlier', [53, 53.1, 53.2, 53.3, 53.4, 68.9], undefined],
-  ['groups that are 1 % apart', [100, 100.01, 100.02, 101, 101.01, 101.02], undefined],
-  ['equal values', [7, 7, 7, 7, 7], undefined],
-])('%s', (_, values, sizes) => {
+  ['separates unaffected runs from affected runs', [0, 0, 0, 0, 290, 301, 305, 310], [4, 4]],
+  ['finds three groups', [10, 10.1, 10.2, 10.3, 20, 20.1, 20.2, 20.3, 90, 90.1, 90.2, 90.3], [4, 4, 4]],
+  ['does not treat a single outlier as a group', [53, 53.1, 53.2, 53.3, 53.4, 68.9], undefined],
+  ['does not separate groups that are only 1 % apart', [100, 100.01, 100.02, 101, 101.01, 101.02], undefined],
+  ['finds no groups among equal values', [7, 7, 7, 7, 7], undefined],
+])('separateGroups() %s', (_, values, sizes) => {
   expect(separateGroups(values)?.map(({ n }) => n)).toEqual(sizes);
 });
 
-test('runs that were cut off at the same time are no group', () => {
+test('runs that were cut off at the same time do not form a run group', () => {
   const runs = (isCutOff: boolean) =>
     [40, 40.1, 40.2, 40.3, 60, 60, 60].map((value) => ({
       metrics: { total: { value, unit: 's', ...(isCutOff && value === 60 && { isLowerBound: true as const }) } },

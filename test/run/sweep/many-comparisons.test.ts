@@ -22,13 +22,13 @@ describe("Student's t", () => {
     [1e-4, 5, 11.17771],
     [1e-5, 30, 5.299451],
     [1e-6, 199, 5.049095],
-  ])('is exceeded with probability %f at %i degrees by %f', (error, degrees, t) => {
+  ])('for a two-sided probability of %f and %i degrees of freedom is %f', (error, degrees, t) => {
     expect(studentTQuantile(error, degrees)).toBeCloseTo(t, 5);
     expect(studentTTail(t, degrees) / error).toBeCloseTo(1, 4);
   });
 });
 
-/** Differences of pairs, drawn around their true means. */
+/** Draws paired differences around their true means. */
 function drawn(draws: Stream, truths: readonly number[], n = 10): DifferenceRow[] {
   return truths.map((truth, i) => {
     const { mean: difference, ...interval } = confidenceInterval(
@@ -49,8 +49,8 @@ function drawn(draws: Stream, truths: readonly number[], n = 10): DifferenceRow[
   });
 }
 
-describe('many comparisons together', () => {
-  it('show any difference in 5 % of sweeps where there is none', () => {
+describe('the correction for multiple comparisons', () => {
+  it('limits false positives to about 5 % of sweeps with no real difference', () => {
     const draws = new Streams('no difference').stream('draws');
     const rows = Array.from({ length: 2000 }, () => drawn(draws, Array(20).fill(0)));
     const showing = (all: readonly (readonly DifferenceRow[])[]) =>
@@ -60,7 +60,7 @@ describe('many comparisons together', () => {
     expect(showing(rows.map(withAdjustedIntervals))).toBeLessThan(0.065);
   });
 
-  it('show hardly any that is chance beside many that are real, and find most of those', () => {
+  it('keeps the false discovery rate below 5 % while detecting most real differences', () => {
     const draws = new Streams('some differences').stream('draws');
     const truths = Array.from({ length: 40 }, (_, i) => (i % 2 === 0 ? 0 : 1.5));
     let [chance, real] = [0, 0];
@@ -75,7 +75,7 @@ describe('many comparisons together', () => {
     expect(real / (500 * 20)).toBeGreaterThan(0.9);
   });
 
-  it('leave a single comparison as it is, and do not count single runs', () => {
+  it('leaves a single comparison unchanged, and ignores comparisons of single runs', () => {
     const rows = drawn(new Streams('one').stream('draws'), [1]);
     expect(withAdjustedIntervals(rows)).toEqual(rows);
     const single = drawn(new Streams('one').stream('draws'), [1, 2], 1);

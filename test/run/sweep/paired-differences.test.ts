@@ -10,7 +10,7 @@ import { differenceSummary } from '../../../src/tools/compare/difference-summary
 
 const AXIS = 'client.balancer';
 
-/** Replications whose noise is shared by both values; b is better by 1, or not at all. */
+/** Builds replications in which both values share the same noise, and b is faster by about `better` ms. */
 function results(better: number): CellResult[] {
   const noise = [100, 130, 90, 160, 120];
   return ['a', 'b'].flatMap((value) =>
@@ -29,7 +29,7 @@ function results(better: number): CellResult[] {
 const comparison = { axis: AXIS, baseline: 'a', metrics: ['latency', 'errors', 'missing'] };
 
 describe('paired differences', () => {
-  it('see what the spread between runs would hide', () => {
+  it('detect an effect that the variance between runs would hide', () => {
     const [latency] = pairedDifferences('test', results(1), comparison);
     expect(latency!.difference).toBeCloseTo(-1.04, 10);
     expect(latency!.ciHigh).toBeLessThan(-0.9);
@@ -38,14 +38,14 @@ describe('paired differences', () => {
     expect(latency!.n).toBe(5);
   });
 
-  it('count what a replication does not mention as 0, and leave out what nobody has', () => {
+  it('treat a missing count as 0, and omit metrics that no run reports', () => {
     const rows = pairedDifferences('test', results(0), comparison);
     expect(rows.map(({ metric }) => metric)).toEqual(['latency', 'errors']);
     expect(rows[1]!.difference).toBeCloseTo(0.2, 10);
     expect(isSignificant(rows[1]!)).toBe(false);
   });
 
-  it('are said in words where they are not there', () => {
+  it('are rendered as text, CSV and SVG', () => {
     const rows = pairedDifferences('test', results(1), comparison);
     const text = differenceText(rows, { axis: AXIS, baseline: 'a' }, colors(false));
     expect(text).not.toContain('shown in latency');
@@ -59,18 +59,18 @@ describe('paired differences', () => {
   });
 });
 
-describe('the least of a cell', () => {
-  it('is one value where it is shown to be, and all that are alike where it is not', () => {
+describe('the best axis value in a cell', () => {
+  it('is unique if it is significantly lower, and is otherwise tied with the others', () => {
     const [better] = leastValues('test', results(1), comparison);
     expect(better).toMatchObject({ value: 'b', alike: ['b'], metric: 'latency', cell: { delay: '5ms' } });
     expect(better!.baselineMean - better!.mean).toBeCloseTo(1.04, 10);
     const [latency, errors] = leastValues('test', results(0), comparison);
-    // The tenth of a ms in two pairs of five is chance.
+    // A difference of 0.1 ms in two of five pairs is not significant.
     expect(latency!.alike).toEqual(['b', 'a']);
     expect(errors).toMatchObject({ value: 'a', mean: 0, alike: ['a', 'b'] });
   });
 
-  it('is on the page of who has to choose, beside how often each is better', () => {
+  it("appears in the summary, along with each value's wins and losses", () => {
     const page = (better: number): string =>
       differenceSummary(
         pairedDifferences('test', results(better), comparison),
@@ -91,7 +91,7 @@ describe('the least of a cell', () => {
     expect(page).toContain('| delay 5ms | the baseline has no value | = (0) |');
   });
 
-  it('has a box on the picture, coloured only if there is a difference', () => {
+  it('is coloured in the difference map only if the difference is significant', () => {
     const picture = (better: number): string =>
       differenceMap(pairedDifferences('test', results(better), comparison).slice(0, 1), 'map');
     expect(picture(30)).toMatch(/fill="#0072b2" fill-opacity="[\d.]+"\/><text [^>]*>−25<\/text>/);
@@ -101,13 +101,13 @@ describe('the least of a cell', () => {
   });
 });
 
-describe('labels', () => {
+describe('axisLabel()', () => {
   it.each([
     ['[]', 'none'],
     ['[{ at: 3s, action: crash, target: leader, for: 4s }]', 'crash leader'],
     ['{ name: outlier-detection, interval: 1s }', 'outlier-detection'],
     ['15ms', '15ms'],
-  ])('%s is %s', (value, label) => {
+  ])('labels %s as %s', (value, label) => {
     expect(axisLabel(value)).toBe(label);
   });
 });

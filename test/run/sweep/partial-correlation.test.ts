@@ -3,7 +3,7 @@ import seedrandom from 'seedrandom';
 import { expect, test } from 'vitest';
 import { partialRankCorrelation } from '../../../src/run/sweep/partial-correlation.js';
 
-test('agrees with the textbook formula for one other setting', () => {
+test('partial rank correlation matches the textbook formula for one control variable', () => {
   const [y, x, z] = [
     [1, 3, 2, 5, 4, 6],
     [2, 1, 4, 3, 6, 5],
@@ -16,7 +16,7 @@ test('agrees with the textbook formula for one other setting', () => {
   expect(partialRankCorrelation(y, x, [z])!.value).toBeCloseTo(expected, 12);
 });
 
-test('calls a setting without effect significant in about 5 % of cases', () => {
+test('partial rank correlation has a false positive rate of about 5 %', () => {
   const random = seedrandom('partial');
   const column = () => range(24).map(() => random());
   const alarms = range(1000).filter(() => {
@@ -28,6 +28,6 @@ test('calls a setting without effect significant in about 5 % of cases', () => {
   expect(alarms.length).toBeLessThan(70);
 });
 
-test('has no value for a setting that another one determines', () => {
+test('partial rank correlation is undefined for a setting that another setting determines', () => {
   expect(partialRankCorrelation([1, 3, 2, 4, 5], [1, 2, 3, 4, 5], [[10, 20, 30, 40, 50]])).toBeUndefined();
 });

@@ -17,7 +17,7 @@ describe("Fieller's interval", () => {
       6.004924,
       13.55508,
     ],
-  ])('has the ends that SciPy finds: %j over %j', (x, y, low, high) => {
+  ])('matches SciPy for the ratio of %j to %j', (x, y, low, high) => {
     const { ciLow, ciHigh } = ratioOfMeans(zip(x, y) as Pair[])!;
     expect(ciLow).toBeCloseTo(low, 3);
     expect(ciHigh).toBeCloseTo(high, 3);
@@ -58,13 +58,13 @@ describe('the ratio of two cells', () => {
     compareRuns(own, base, { metric: 'total', unit: 's' })!;
   const [FAST, SLOW, BOUND] = [[39, 40, 41], [50, 49, 51], { isLowerBound: true }];
 
-  test('is the inverse of the speed-up, with its interval', () => {
+  test('is the inverse of the speed-up, and so is its confidence interval', () => {
     const { ratio, speedup } = compared(runs(FAST), runs(SLOW));
     expect([ratio!.value, speedup!.value]).toEqual([0.8, 1.25]);
     expect(speedup!.ciLow).toBeCloseTo(1 / ratio!.ciHigh, 10);
   });
 
-  test('is a bound without an interval if one side is', () => {
+  test('is a bound without a confidence interval if either cell is a lower bound', () => {
     expect(compared(runs(SLOW, BOUND), runs(FAST))).toMatchObject({
       ratio: { bound: 'lower', ciLow: Number.NaN },
       speedup: { bound: 'upper' },
@@ -76,15 +76,15 @@ describe('the ratio of two cells', () => {
   });
 
   test.each([
-    ['both sides are bounds', runs(FAST, BOUND), runs(SLOW, BOUND)],
+    ['both cells are lower bounds', runs(FAST, BOUND), runs(SLOW, BOUND)],
     ['the baseline is 0', runs(FAST), runs([0, 0, 0])],
-    ['the baseline may be 0', runs(FAST), runs([0, 1, 7])],
+    ["the baseline's confidence interval includes 0", runs(FAST), runs([0, 1, 7])],
     [
-      'one side missed a fault',
+      'a fault was not injected in one cell',
       runs(FAST, {}, { 'not_injected: faults[0] (crash at 3 s)': { value: 1, unit: 'count' } }),
       runs(SLOW),
     ],
-  ])('is left out if %s', (_, own, base) => {
+  ])('is omitted if %s', (_, own, base) => {
     const { ratio, speedup } = compared(own, base);
     expect([ratio, speedup]).toEqual([undefined, undefined]);
   });

@@ -9,7 +9,7 @@ function result(replication: number, value: number, unit = 's'): CellResult {
   return { index: replication, cell: {}, replication, metrics: { total: { value, unit } } };
 }
 
-/** Replicates a cell whose figure is drawn, until it is known to 4 %. */
+/** Replicates a cell with a random metric until the mean is known to within 4 %. */
 function replicate(draw: () => number, most = 1000): readonly CellResult[] {
   const results: CellResult[] = [];
   for (;;) {
@@ -19,8 +19,8 @@ function replicate(draw: () => number, most = 1000): readonly CellResult[] {
   }
 }
 
-describe('replications until a figure is known', () => {
-  /** The truth is 10, with a deviation of 10 %: about 25 replications give 4 %. */
+describe('replicating until a target precision', () => {
+  /** The true mean is 10 and the standard deviation is 10 %, so a precision of 4 % takes about 25 replications. */
   function coverage(draw: (stream: Stream) => number, cells = 4000) {
     const stream = new Streams('coverage').stream('draws');
     let covered = 0;
@@ -34,7 +34,7 @@ describe('replications until a figure is known', () => {
     return { covered: covered / cells, runs: runs / cells };
   }
 
-  it('give intervals that cover the mean nearly as often as those of a fixed number', () => {
+  it('gives confidence intervals with close to 95 % coverage', () => {
     const { covered, runs } = coverage((stream) => 10 + stream.normal());
     expect(covered).toBeGreaterThan(0.935);
     expect(covered).toBeLessThan(0.96);
@@ -42,7 +42,7 @@ describe('replications until a figure is known', () => {
     expect(runs).toBeLessThan(34);
   });
 
-  it('end where the interval is narrow enough, or at the limit', () => {
+  it('stops when the interval is narrow enough or the replication limit is reached', () => {
     const stream = new Streams('limits').stream('draws');
     const exact = replicate(() => 10);
     expect(exact).toHaveLength(FIRST_REPLICATIONS);
@@ -56,7 +56,7 @@ describe('replications until a figure is known', () => {
     expect(missed!.replications).toBeLessThan(900);
   });
 
-  it('cannot make a mean of 0 exact to a percentage, but to a number', () => {
+  it('can reach an absolute precision for a mean of 0, but not a relative one', () => {
     const results = Array.from({ length: 20 }, (_, i) => result(i, i % 2 === 0 ? 1 : -1));
     expect(shortfalls(results, [readPrecision('total: 1%')])[0]!.replications).toBeUndefined();
     expect(shortfalls(results, [readPrecision('total: 600ms')])).toEqual([]);
@@ -68,7 +68,7 @@ describe('replications until a figure is known', () => {
     ['total: 5', /expected a percentage, or a duration[\s\S]*did you mean 5ms/],
     ['total: 0%', /more than 0/],
     ['put_latency: 1MB', /put_latency_mean: 1MB: expected a percentage, or a duration/],
-  ])('%s is refused', (text, message) => {
+  ])('rejects the invalid target %s', (text, message) => {
     expect(() => readPrecision(text)).toThrow(message);
   });
 });
@@ -79,7 +79,7 @@ describe('a sweep with --until', () => {
   const text = PUTS.replace('count: 60', 'count: 60, dial-first: true');
   const options = { text, fileName: 'puts.yaml', jobs: 1, version: 'test', until, replications: 40 };
 
-  it('repeats each cell as often as it needs, and gives the same with two workers and when it is resumed', {
+  it('replicates each cell only as needed, with identical results in parallel or after resuming', {
     tags: 'long',
   }, async () => {
     const whole = await runSweep(options);
@@ -103,7 +103,7 @@ describe('a sweep with --until', () => {
     expect(JSON.stringify(await runSweep({ ...options, completed }))).toBe(JSON.stringify(whole));
   });
 
-  it('gives whole cells to each shard', { tags: 'long' }, async () => {
+  it('assigns all replications of a cell to the same shard', { tags: 'long' }, async () => {
     const whole = await runSweep(options);
     const parts = [1, 2].map((index) => runSweep({ ...options, shard: { index, of: 2 } }));
     const [first, second] = await Promise.all(parts);

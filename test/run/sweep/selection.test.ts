@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Streams } from '../../../src/engine/index.js';
 import { type SelectionOptions, selectLowest, type WantedObservation } from '../../../src/run/sweep/selection.js';
 
-/** Alternatives with these means. All share the noise of a replication, and have some of their own. */
+/** Builds alternatives with the given means. Each value has noise shared across its replication, plus independent noise. */
 function noisy(means: readonly number[], { seed = '1', shared = 10, own = 1 } = {}) {
   const streams = new Streams(seed);
   const draws = new Map<string, number>();
@@ -21,8 +21,8 @@ function noisy(means: readonly number[], { seed = '1', shared = 10, own = 1 } = 
   return { observe, asked, alternatives: means.length };
 }
 
-describe('the selection of the best', () => {
-  it('finds it in at least 95 of 100 cases, though the noise is ten times the difference that matters', async () => {
+describe('selectLowest()', () => {
+  it('finds the best alternative in at least 95 % of cases, even with noise ten times the difference', async () => {
     let right = 0;
     for (let seed = 0; seed < 200; seed++) {
       const { best } = await selectLowest({
@@ -35,7 +35,7 @@ describe('the selection of the best', () => {
     expect(right).toBeGreaterThanOrEqual(190);
   });
 
-  it('spends its replications where it is close', async () => {
+  it('spends extra replications only on close contenders', async () => {
     const { values, left, isDecided } = await selectLowest({
       ...noisy([5, 6, 50, 80]),
       indifference: 0.5,
@@ -47,7 +47,7 @@ describe('the selection of the best', () => {
     expect({ left, isDecided }).toEqual({ left: [0], isDecided: true });
   });
 
-  it('profits from common random numbers', async () => {
+  it('needs far fewer runs with common random numbers', async () => {
     const runs = async (shared: number, own: number): Promise<number> => {
       const { asked, ...options } = noisy([5, 6, 6], { shared, own });
       await selectLowest({ ...options, indifference: 1, maxReplications: 1000 });
@@ -56,7 +56,7 @@ describe('the selection of the best', () => {
     expect(await runs(10, 1)).toBeLessThan((await runs(0, 10)) / 5);
   });
 
-  it('says when it could not decide, and which are left', async () => {
+  it('reports the remaining candidates if it cannot decide', async () => {
     const { left, isDecided, values } = await selectLowest({
       ...noisy([5, 5, 50]),
       indifference: 0.1,
@@ -66,7 +66,7 @@ describe('the selection of the best', () => {
     expect(values.map(({ length }) => length)).toEqual([9, 9, 5]);
   });
 
-  it('stops at once for alternatives that do the same, and asks nothing twice', async () => {
+  it('stops after the minimum number of runs if the alternatives are identical or there is only one', async () => {
     const { asked, ...options } = noisy([5, 5], { own: 0 });
     const { best, isDecided } = await selectLowest({ ...options, indifference: 1 });
     expect({ best, isDecided, runs: asked.length }).toEqual({ best: 0, isDecided: true, runs: 10 });

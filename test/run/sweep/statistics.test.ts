@@ -12,7 +12,7 @@ import {
 } from '../../../src/run/sweep/statistics.js';
 
 describe('statistics', () => {
-  it('interpolates quantiles between order statistics, as type 7 of R does', () => {
+  it("quantile() interpolates between order statistics like R's type 7", () => {
     const sorted = [1, 2, 4, 8];
     expect([0, 0.25, 0.5, 0.75, 1].map((q) => quantile(sorted, q))).toEqual([1, 1.75, 3, 5, 8]);
     expect(median([8, 1, 4])).toBe(4);
@@ -21,7 +21,7 @@ describe('statistics', () => {
     expect(mean([1, 2, 6])).toBe(3);
   });
 
-  it("knows Student's t from the table and beyond it", () => {
+  it('studentT95() matches published tables for small and large degrees of freedom', () => {
     expect(studentT95(1)).toBeCloseTo(12.7062, 4);
     expect(studentT95(30)).toBeCloseTo(2.0423, 4);
     // Printed tables: 40, 60, 120 degrees.
@@ -36,7 +36,7 @@ describe('statistics', () => {
       expect(studentT95(degrees)).toBeGreaterThan(studentT95(degrees + 1));
   });
 
-  it('gives the 95 % interval of a mean, and for one value that value', () => {
+  it('confidenceInterval() returns the 95 % interval of the mean, with zero width for a single value', () => {
     const { mean: centre, ciLow, ciHigh, n } = confidenceInterval([10, 12, 14]);
     // s = 2, t(2) = 4.3027, half = 4.3027 * 2 / sqrt(3).
     expect([centre, n]).toEqual([12, 3]);
@@ -47,7 +47,7 @@ describe('statistics', () => {
 });
 
 describe('the Kolmogorov-Smirnov test', () => {
-  it('gives the largest distance of two distribution functions, ties and order aside', () => {
+  it('returns the largest distance between two empirical CDFs, even for tied or unsorted values', () => {
     expect(kolmogorovSmirnov([3, 1, 2], [2, 3, 1])).toBe(0);
     expect(kolmogorovSmirnov([1, 2], [3, 4, 5])).toBe(1);
     expect(kolmogorovSmirnov([1, 1, 1, 5], [1, 5, 5, 5])).toBeCloseTo(0.5, 12);
@@ -55,7 +55,7 @@ describe('the Kolmogorov-Smirnov test', () => {
     expect(kolmogorovSmirnov([0.1, 0.4, 0.7, 1.1], [0.5, 0.6, 1.2, 1.3, 1.4])).toBeCloseTo(0.6, 12);
   });
 
-  it('has the limits of the printed tables', () => {
+  it('uses critical values that match published tables', () => {
     // One sample (against very many): n = 5, 10, 14, 20, 35.
     for (const [n, limit] of [
       [5, 0.563],
@@ -69,7 +69,7 @@ describe('the Kolmogorov-Smirnov test', () => {
     expect(kolmogorovSmirnovLimit(14, 40)).toBeCloseTo(kolmogorovSmirnovLimit(40, 14), 12);
   });
 
-  it('rejects about one pair in twenty of the same distribution, and tells shifted ones apart', () => {
+  it('has a false positive rate of about 5 %, and detects shifted distributions', () => {
     const stream = new Streams('kolmogorov-smirnov').stream('draws');
     const draw = (n: number, shift = 0) => Array.from({ length: n }, () => stream.uniform() + shift);
     let same = 0;

@@ -8,7 +8,7 @@ import { PUTS } from '../scenarios.js';
 const options = { text: PUTS, fileName: 'puts.yaml', jobs: 1, version: 'test' };
 
 describe('a sweep', () => {
-  it('visits every combination, the first axis slowest', () => {
+  it('covers every combination, with the first axis varying slowest', () => {
     const cells = cellsOf({
       axes: [
         { path: 'a', values: ['1', '2'] },
@@ -31,7 +31,7 @@ describe('a sweep', () => {
     expect(latency[1]!.mean - latency[0]!.mean).toBeGreaterThan(20);
   });
 
-  it('uses the same random numbers in the same replication of every cell, and others in the next', async () => {
+  it('shares random numbers between cells, but not between replications', async () => {
     const axes = [{ path: 'client.balancer', values: ['round-robin', 'pick-leader'] }];
     const text = PUTS.replace('operations: put', 'operations: { put: 1, sget: 1 }');
     const { cells } = await runSweep({ ...options, text, axes });
@@ -50,7 +50,7 @@ describe('a sweep', () => {
     }
   });
 
-  it('runs only its shard, and the shards together are the whole', async () => {
+  it('can be split into shards that together give the full result', async () => {
     const whole = await runSweep(options);
     const parts: CellResult[] = [];
     for (const index of [1, 2, 3]) {
@@ -61,7 +61,7 @@ describe('a sweep', () => {
     expect(parts.sort((a, b) => a.index - b.index)).toEqual(whole.cells);
   });
 
-  it('does not run again what is done already, and ends with the same rows', async () => {
+  it('skips completed runs when resumed, and gives the same result', async () => {
     const whole = await runSweep(options);
     const seen: number[] = [];
     const resumed = await runSweep({
@@ -73,7 +73,7 @@ describe('a sweep', () => {
     expect(resumed).toEqual(whole);
   });
 
-  it('stops at its signal, having reported what it did', async () => {
+  it('stops when aborted, after reporting the runs that finished', async () => {
     const controller = new AbortController();
     const seen: CellResult[] = [];
     const sweep = runSweep({
@@ -88,14 +88,14 @@ describe('a sweep', () => {
     expect(seen.map(({ index }) => index)).toEqual([0, 1]);
   });
 
-  it('refuses a scenario that does not parse, with all that is wrong', async () => {
+  it('throws InvalidScenario for an invalid scenario', async () => {
     const text = `${PUTS}\nclint: {}\n`;
     await expect(runSweep({ ...options, text })).rejects.toSatisfy(
       (error) => error instanceof InvalidScenario && error.errors.length === 1,
     );
   });
 
-  it('counts what a replication does not mention as none, and leaves other quantities out', () => {
+  it('treats a missing count as 0, and excludes other missing metrics from the mean', () => {
     const result = (index: number, metrics: CellResult['metrics']): CellResult => ({
       index,
       cell: {},
