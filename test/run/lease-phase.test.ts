@@ -39,7 +39,7 @@ test("the replication's phase shortens only the first renewal interval of an ini
   expect(renewalGapsSec({}, 1)).toEqual([1.5, 3.5]);
 });
 
-test("the client gives an initial lease up earlier by the replication's phase, except in the runs of verify", () => {
+test("the replication's phase makes a client give up on an initial lease earlier, except in `verify`", () => {
   const set = { [`${STREAM}.to`]: 'm1', faults: '[{ at: 1s, action: pause, target: m1 }]', 'stop.after': '9s' };
   const lost = (replication: number) =>
     runScenario(parseScenario(TEXT, { set }), { replication }).result.metrics['leases_lost_sessions']!.value;

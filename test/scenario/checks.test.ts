@@ -65,7 +65,7 @@ describe('scenario validation accepts', () => {
     ['a balancer fixed to the second follower', 'client: { balancer: { name: fixed, to: follower-2 } }\n'],
     ['a stacked topology with one API server per member', 'cluster: { topology: stacked, apiservers: 3 }\n'],
     [
-      'axes whose values depend on each other',
+      'a sweep over both the cluster size and the leader',
       'sweep: { axes: { cluster.members: [3, 5], cluster.leader: [m1, m3] } }\n',
     ],
   ])('%s', (_, more) => {
