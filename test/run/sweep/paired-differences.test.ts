@@ -48,7 +48,9 @@ describe('paired differences', () => {
   it('are rendered as text, CSV and SVG', () => {
     const rows = pairedDifferences('test', results(1), comparison);
     const text = differenceText(rows, { axis: AXIS, baseline: 'a' }, colors(false));
-    expect(text).not.toContain('shown in latency');
+    // The difference in latency is significant, so only the difference in errors is marked with "=".
+    expect(text).toMatch(/^b +difference +-1\.04 ± [\d.]+ += \+0\.20* ± [\d.]+ *$/m);
+    expect(text).toContain('"=": no significant difference.');
     expect(text).toMatch(/a +mean +\d.*\nb +difference +-1\.04 ± /);
     expect(differenceCsv(rows, { axis: AXIS, baseline: 'a' }).split('\n')[0]).toMatch(
       /^scenario,delay,client\.balancer,baseline,metric/,
