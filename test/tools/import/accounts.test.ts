@@ -12,14 +12,14 @@ import { page } from './pages.js';
 const pod = (...command: readonly string[]) =>
   `spec: { containers: [{ name: one, command: ${JSON.stringify(command)} }] }`;
 
-/** What each source told, and what was not used. */
+/** What import used and ignored from each source. */
 function accountsOf(files: Readonly<Record<string, string>>) {
   const parsedInputs = Object.entries(files).flatMap(([source, text]) => readText(text, source)!);
   const { accounts, warnings } = importCluster(parsedInputs, { betweenSec: 60 });
   return { ...Object.fromEntries(accounts.map(({ source, ...told }) => [source, told])), warnings };
 }
 
-test('every page is accounted for', () => {
+test('import reports how each scrape was used, or why it was ignored', () => {
   const at = (sec: number, startSec = 1_700_000_000) =>
     page({ member: 'a', fsyncs: sec * 10, startSec, more: [`process_cpu_seconds_total ${sec}`] });
   const accounts = accountsOf({ 'a-1': at(10), 'a-2': at(20), 'a-3': at(70), 'a-4': at(70) });
@@ -34,7 +34,7 @@ test('every page is accounted for', () => {
   });
 });
 
-test('every flag is accounted for', () => {
+test('import reports how each flag was used, or why it was ignored', () => {
   const accounts = accountsOf({
     'a.txt': page({ member: 'a', fsyncs: 120 }),
     'etcd.yaml': pod(
@@ -62,7 +62,7 @@ test('every flag is accounted for', () => {
   });
 });
 
-test('members with other flags than most have them to themselves', () => {
+test('a member whose flags differ from the majority gets its own Raft settings', () => {
   const files = Object.fromEntries(
     ['a', 'b', 'c'].flatMap((member) => [
       [`${member}.txt`, page({ member, fsyncs: 120 })],
@@ -76,7 +76,7 @@ test('members with other flags than most have them to themselves', () => {
   expect(text).toMatch(/^ {4}heartbeat-interval: 100ms/m);
 });
 
-test('a manifest alone names the members, and metrics with ids get their names', () => {
+test('import takes member names from a manifest, and matches scrapes to them by ID', () => {
   const cluster = 'infra1=http://localhost:2380,infra2=http://192.0.2.2:2380';
   const manifest = pod(
     'etcd',
@@ -87,7 +87,7 @@ test('a manifest alone names the members, and metrics with ids get their names',
     '--initial-cluster-token=etcd-cluster',
   );
   expect(importCluster(readText(manifest, 'etcd.yaml')!).members.map(({ name }) => name)).toEqual(['infra1', 'infra2']);
-  // etcd calls a member at that address so.
+  // This is the ID that etcd derives for a member at that address.
   const own = page({ member: 'a' }).replace('server_id="a1"', 'server_id="8e9e05c52164694d"');
   const parsedInputs = [...readText(own, 'x.txt')!, ...readText(manifest, 'etcd.yaml')!];
   expect(importCluster(parsedInputs).members).toMatchObject([
@@ -96,7 +96,7 @@ test('a manifest alone names the members, and metrics with ids get their names',
   ]);
 });
 
-test('metrics of other programs are named as such', () => {
+test('import reports the metrics of other programs as unused', () => {
   const other = '# TYPE scheduler_pending_pods gauge\nscheduler_pending_pods 0\n';
   const { accounts } = importCluster([
     ...readText(page({ member: 'a' }), 'a.txt')!,
@@ -105,14 +105,14 @@ test('metrics of other programs are named as such', () => {
   expect(accounts[1]?.unused).toEqual(['metrics of a program other than etcd or kube-apiserver']);
 });
 
-test("metrics have another port than a member's clients", () => {
+test('a scrape is matched to its member even if the metrics port differs from the client port', () => {
   const list = JSON.stringify({ members: [{ ID: 161, name: 'infra1', clientURLs: ['https://192.0.2.1:2379'] }] });
   const [metrics] = readText(page({ member: 'a' }).replace(/^etcd_server_id.*\n/m, ''), 'x.txt')!;
   const parsedInputs = [...readText(list, 'list.json')!, { ...metrics!, endpoint: '192.0.2.1:2381' } as ParsedInput];
   expect(importCluster(parsedInputs).members.map(({ name }) => name)).toEqual(['infra1']);
 });
 
-test('the terminal lists all files, and why some were not used', async () => {
+test('import lists every file, with a reason for each unused one', async () => {
   const folder = emptyFolder();
   mkdirSync(join(folder, 'old'));
   writeFileSync(join(folder, 'a.txt'), page({ member: 'a', fsyncs: 120 }));
@@ -138,7 +138,7 @@ test('the terminal lists all files, and why some were not used', async () => {
   expect(alone).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('import does not know what this is') });
 });
 
-test('a script or a list of processes may start several members', () => {
+test('import reads the flags of several members from one start script', () => {
   const script = ['a', 'b']
     .map((name) => `NAME=${name}\nnohup ./etcd --name $NAME --heartbeat-interval=${name === 'a' ? 100 : 150} &\n`)
     .join('');
@@ -151,7 +151,7 @@ test('a script or a list of processes may start several members', () => {
   ]);
 });
 
-test('members without metrics are named', () => {
+test('the import summary lists members that have no metrics', () => {
   const cluster = importCluster(
     readText(
       page({ member: 'a', fsyncs: 120, more: ['etcd_network_active_peers{Local="a1",Remote="b2"} 1'] }),

@@ -26,33 +26,40 @@ function diagnosed(files: Record<string, string>) {
   return { ...state, absent: [...state.absent.keys()].sort() };
 }
 
-describe('etcdctl on each machine, at the same loopback address', () => {
-  it.for([own, () => LOOPBACK])('names only members that are down, whichever files there are (%#)', (urlsOf) => {
-    // Each of four followers is up, down or without a file.
-    for (let draw = 0; draw < 3 ** 4; draw++) {
-      const fate = (n: number) => (n === 1 ? 'up' : ['up', 'down', 'no file'][Math.floor(draw / 3 ** (n - 2)) % 3]);
-      const withFile = numbers(5).filter((n) => fate(n) !== 'no file');
-      const files = withFile.map((n) => [`file${n}`, fate(n) === 'up' ? list(5, urlsOf) + up(n) : down()]);
-      const failed = withFile.filter((n) => fate(n) === 'down');
-      expect(diagnosed(Object.fromEntries(files))).toMatchObject({
-        absent: failed.map((n) => (withFile.length === 5 ? `cp${n}` : `the unidentified member of file${n}`)),
-        size: 5,
-        spare: 2 - failed.length,
-        leader: 'cp1',
-      });
-    }
-  });
+describe('etcdctl output from several machines with the same loopback endpoint', () => {
+  it.for([own, () => LOOPBACK])(
+    'marks only failed members as down, even if some files are missing (case %#)',
+    (urlsOf) => {
+      // Each of the four followers is up, is down, or has no file.
+      for (let draw = 0; draw < 3 ** 4; draw++) {
+        const fate = (n: number) => (n === 1 ? 'up' : ['up', 'down', 'no file'][Math.floor(draw / 3 ** (n - 2)) % 3]);
+        const withFile = numbers(5).filter((n) => fate(n) !== 'no file');
+        const files = withFile.map((n) => [`file${n}`, fate(n) === 'up' ? list(5, urlsOf) + up(n) : down()]);
+        const failed = withFile.filter((n) => fate(n) === 'down');
+        expect(diagnosed(Object.fromEntries(files))).toMatchObject({
+          absent: failed.map((n) => (withFile.length === 5 ? `cp${n}` : `the unidentified member of file${n}`)),
+          size: 5,
+          spare: 2 - failed.length,
+          leader: 'cp1',
+        });
+      }
+    },
+  );
 
   it.for([
-    ['one file for all', { all: list(3) + up(1) + up(2) + down() }, ['cp3']],
+    ['a single file', { all: list(3) + up(1) + up(2) + down() }, ['cp3']],
     ['one file per command', { a: list(3) + up(1), b: up(2), c: noStatus(LOOPBACK), d: unhealthy(LOOPBACK) }, ['cp3']],
-    ['a status without health', { a: list(3) + up(1), b: status(2, LOOPBACK) + unhealthy(LOOPBACK) }, ['cp2']],
+    [
+      'a status and a failed health check',
+      { a: list(3) + up(1), b: status(2, LOOPBACK) + unhealthy(LOOPBACK) },
+      ['cp2'],
+    ],
     ['no member list', { a: up(1), b: up(2), c: down() }, ['the unidentified member of c']],
-  ] as const)('reads %s', ([, files, absent]) => {
+  ] as const)('reveals the failed member, given %s', ([, files, absent]) => {
     expect(diagnosed(files)).toMatchObject({ absent, size: 3 });
   });
 
-  it('does not put members with their own peer URLs on one machine', () => {
+  it('does not imply shared cores if the peer URLs differ', () => {
     expect(imported({ list: list(3, () => LOOPBACK) }).text).not.toContain('shared-cores');
   });
 });
@@ -63,11 +70,11 @@ describe('an address that all members advertise', () => {
     .map((n) => up(n, own(n)))
     .join('');
 
-  it("is nobody's failure", () => {
+  it('does not mark any member as down when it fails', () => {
     expect(diagnosed({ all: members + statuses + down(SERVICE) })).toMatchObject({ absent: [], size: 3, spare: 1 });
   });
 
-  it('adds no member', () => {
+  it('is not counted as an extra member', () => {
     const all = statuses + status(3, SERVICE) + status(1, SERVICE);
     expect(diagnosed({ all })).toMatchObject({ size: 3, leader: '192.0.2.1' });
   });
@@ -96,8 +103,11 @@ describe('an address that all members advertise', () => {
       TWO,
       'round-robin',
     ],
-  ] as const)('leaves placement and endpoints to the API server: %s', ([file, ...expected]) => {
-    const { cluster, client } = imported({ members, file }).scenario;
-    expect([cluster.topology, client.endpoints, client.balancer.name]).toEqual(expected);
-  });
+  ] as const)(
+    "does not override the topology and endpoints in the API server's configuration: %s",
+    ([file, ...expected]) => {
+      const { cluster, client } = imported({ members, file }).scenario;
+      expect([cluster.topology, client.endpoints, client.balancer.name]).toEqual(expected);
+    },
+  );
 });

@@ -12,12 +12,12 @@ const COMMIT = 'etcd_disk_backend_commit_duration_seconds';
 
 interface Moment {
   readonly puts: number;
-  /** How often both probes to the other member were observed, which they are every 30 s. */
+  /** The number of observations of the two probes to the other member. They are observed every 30 s. */
   readonly observed?: number;
   readonly commits?: number;
 }
 
-/** A page of a member that collects no garbage. */
+/** A scrape of a member that runs no garbage collection. */
 const at = ({ puts, observed = 10, commits = 0 }: Moment) =>
   page({
     member: 'a',
@@ -40,13 +40,13 @@ function imported(start: string, end: string, betweenSec?: number) {
   return { rate: parse(text).workload.streams.puts.rate, warnings };
 }
 
-test('pages are put in order by what has been done, without a time or CPU time', () => {
+test('scrapes without timestamps or CPU time are ordered by their counters', () => {
   const [early, late] = [at({ puts: 0 }), at({ puts: 600 })].map((text) => text.replace(/^process_cpu.*\n/m, ''));
   expect(imported(late!, early!, 60).rate).toBe('10/s');
 });
 
-describe('the time between two pages', () => {
-  test('stands in them', () => {
+describe('the interval between two scrapes', () => {
+  test('is read from their timestamps', () => {
     const { rate, warnings } = imported(
       withTime(at({ puts: 0 }), 1_700_003_600),
       withTime(at({ puts: 600 }), 1_700_003_660),
@@ -54,7 +54,7 @@ describe('the time between two pages', () => {
     expect({ rate, warnings }).toEqual({ rate: '10/s', warnings: [] });
   });
 
-  test('is that between their files', () => {
+  test('falls back to the modification times of the files', () => {
     const folder = emptyFolder();
     const files = [at({ puts: 0 }), at({ puts: 600, observed: 12, commits: 60 })].map((text, i) => {
       const path = join(folder, `a-${i}.txt`);
@@ -67,8 +67,8 @@ describe('the time between two pages', () => {
     expect(warnings).toEqual([]);
   });
 
-  test('is doubted if a guess does not fit what members do regularly', () => {
-    // Commits that stopped for a while make it look like 7 s.
+  test("triggers a warning if the estimate conflicts with the members' periodic counters", () => {
+    // Commits paused for a while, so their count suggests an interval of 7 s.
     const { rate, warnings } = imported(at({ puts: 0 }), at({ puts: 600, observed: 12, commits: 60 }));
     expect(rate).toBe('20/s');
     expect(warnings).toEqual([
@@ -76,7 +76,7 @@ describe('the time between two pages', () => {
     ]);
   });
 
-  test('is doubted if the user is wrong', () => {
+  test("triggers a warning if the user's value conflicts with the scrapes", () => {
     const { warnings } = imported(at({ puts: 0 }), at({ puts: 600, observed: 12 }), 600);
     expect(warnings).toEqual(['the scrapes seem to cover 30 to 93 s, not 10 min']);
   });

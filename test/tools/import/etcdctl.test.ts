@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { readText } from '../../../src/tools/import/sources/files.js';
 
-/* What etcdctl prints about the same three members, one of which is a learner, in each of its formats. */
+/* etcdctl's output for the same members, including a learner, in each of its formats. */
 
 const LIST_TABLE = `
 +------------------+---------+------+-----------------------+-----------------------+------------+
@@ -34,14 +34,14 @@ const LIST_FIELDS = `"ClusterID" : 17237436991929493444
 
 test.each([
   ['table', LIST_TABLE],
-  ['table with other lines', LIST_TABLE.replaceAll('|', '│').replaceAll('-', '─')],
+  ['Unicode table', LIST_TABLE.replaceAll('|', '│').replaceAll('-', '─')],
   ['simple', LIST_SIMPLE],
   ['fields', LIST_FIELDS],
   [
     'Markdown',
     LIST_TABLE.replace(/^\+.*\n/gm, '').replace('IS LEARNER |\n', 'IS LEARNER |\n|---|---|---|---|---|---|\n'),
   ],
-])('member list -w %s', (_, text) => {
+])('import parses `etcdctl member list` (format: %s)', (_, text) => {
   expect(readText(text, 'list')).toMatchObject([
     {
       kind: 'listed-member',
@@ -84,7 +84,7 @@ const field = (endpoint: string, id: string, size: number) => `"ClusterID" : 729
 
 test.each([
   ['table', STATUS_TABLE],
-  ['table of 3.6', STATUS_OF_3_6],
+  ['3.6 table', STATUS_OF_3_6],
   ['simple', STATUS_SIMPLE],
   [
     'fields',
@@ -93,7 +93,7 @@ test.each([
       field('http://192.0.2.2:2379', '18249187646912138824', 25_000),
     ].join('\n'),
   ],
-])('endpoint status -w %s', (_, text) => {
+])('import parses `etcdctl endpoint status` (format: %s)', (_, text) => {
   const common = { kind: 'member-status', version: '3.5.9', leaderId: 'fd422379fda50e48', isLearner: false };
   expect(readText(text, 'status')).toMatchObject([
     { ...common, endpoint: 'http://192.0.2.1:2379', memberId: '8211f1d0f64f3269', sizeBytes: 1.2e9, inUseBytes: 1.2e9 },
@@ -101,7 +101,7 @@ test.each([
   ]);
 });
 
-test('a member that has not started, and endpoint health, are accounted for', () => {
+test('import recognizes an unstarted member and the output of `etcdctl endpoint health`', () => {
   const unstarted = '1f, unstarted, , http://192.0.2.3:2380, , false\n';
   expect(readText(LIST_SIMPLE + unstarted, 'list')?.[2]).toMatchObject({
     kind: 'unused',
@@ -111,7 +111,7 @@ test('a member that has not started, and endpoint health, are accounted for', ()
   expect(readText(health, 'health')).toMatchObject([{ kind: 'endpoint-health', failure: undefined }]);
 });
 
-test('several answers in one text: the last one about each member counts', () => {
+test('import uses the last entry for each member if a file has several etcdctl outputs', () => {
   const session = `$ etcdctl member list -w table${LIST_TABLE}\n$ etcdctl endpoint status -w table${STATUS_TABLE}\n$ !!${LIST_TABLE.replaceAll(' true', 'false')}`;
   const found = readText(session, 'session.txt')!;
   expect(found.map(({ kind }) => kind)).toEqual(['listed-member', 'listed-member', 'member-status', 'member-status']);

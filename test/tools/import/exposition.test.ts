@@ -8,6 +8,6 @@ test.each([
   ['x_total{a="b"} 5 # {trace_id="c"} 0.067', 5],
   ['x_total{a="b"} 5 1700000000.5 # {trace_id="c"} 0.067 1700000000.1', 5],
   ['x_total{a="b"', undefined],
-])('the value in %s', (line, value) => {
+])('readExposition reads the line %s as %s', (line, value) => {
   expect(readExposition(line).value('x_total')).toBe(value);
 });

@@ -3,7 +3,7 @@ import { probedLines } from './facts/probes.js';
 import { imported } from './imported.js';
 import { idOf, type PageOptions, page } from './pages.js';
 
-/** Two pages of each member; its counters gain the difference in the time between them. */
+/** Two scrapes of each member. The counters start at 1000 and end at the given values. */
 function twoPages(members: readonly PageOptions[]) {
   return Object.fromEntries(
     members.flatMap((of) => [
@@ -19,14 +19,14 @@ const THREE: readonly PageOptions[] = [
   { member: 'c', puts: 1600, ranges: 1300, fsyncs: 3000 },
 ];
 
-describe('the members', () => {
-  it('are named after their files, and one leads', () => {
+describe('imported members', () => {
+  it('take their names from the files, and their leader from the metrics', () => {
     const { written } = imported(twoPages(THREE), { betweenSec: 60 });
     expect(written.cluster.members.map(({ name }: { name: string }) => name)).toEqual(['a', 'b', 'c']);
     expect(written.cluster).toMatchObject({ leader: 'b', version: '3.5' });
   });
 
-  it('are known from the page of one of them', () => {
+  it('include listed members that were not scraped', () => {
     const { written, said } = imported({
       'a.txt': page({ ...THREE[0]!, roundTripsMs: { b: 20, c: 20 } }),
       'list.json': JSON.stringify({
@@ -39,27 +39,27 @@ describe('the members', () => {
     expect(said).toContain('Add two scrapes of every member.');
   });
 
-  it('have numbers where nothing names them', () => {
+  it('are numbered if no source names them', () => {
     const peers = ['b', 'c'].map((to) => `etcd_network_active_peers{Local="a1",Remote="${idOf(to)}"} 1`);
     const { written } = imported({ 'one.txt': page({ ...THREE[0]!, more: peers }) });
     expect(written.cluster.members).toEqual(['m1', 'm2', 'one']);
   });
 
-  it('may be five, of which one is a learner and left out', () => {
+  it('exclude a member that its metrics identify as a learner', () => {
     const five = ['a', 'b', 'c', 'd', 'e'].map((member) => ({ member, fsyncs: 3000, isLearner: member === 'e' }));
     const { written, said } = imported(twoPages(five), { betweenSec: 60 });
     expect(written.cluster.members).toHaveLength(4);
     expect(said).toContain('left out e, which is a learner');
   });
 
-  it('may have a learner in their list', () => {
+  it('exclude a member that the member list identifies as a learner', () => {
     const members = ['a', 'b', 'c', 'd'].map((name, i) => ({ ID: i + 161, name, isLearner: name === 'd' }));
     const { written, said } = imported({ 'list.json': JSON.stringify({ header: {}, members }) });
     expect(written.cluster.members).toEqual(['a', 'b', 'c']);
     expect(said).toContain('left out d, which is a learner');
   });
 
-  it('use TLS if their addresses say so, and are closer then', () => {
+  it('use TLS if their peer URLs are https, which lowers the estimated delay', () => {
     const probing = { tripMs: 60, connectionMs: 180, ageSec: 1500 };
     const files = { 'a.txt': page({ member: 'a', more: probedLines(idOf('b'), probing) }) };
     const list = (scheme: string) => {
@@ -85,13 +85,13 @@ describe('the members', () => {
     ['3.2.32', '3.4'],
     ['3.8.0', '3.7'],
     ['4.0.0-rc.1', '3.7'],
-  ])('%s is simulated as %s, and the terminal says so', (version, nearest) => {
+  ])('on etcd %s are simulated as %s, which the summary marks as assumed', (version, nearest) => {
     const { written, said } = imported(twoPages(THREE.map((of) => ({ ...of, version }))), { betweenSec: 60 });
     expect(written.cluster.version).toBe(nearest);
     expect(said).toMatch(new RegExp(`release +${nearest} +assumed .*${version.replace(/-.*/, '')}`));
   });
 
-  it('have anonymous names, which no comment gives away', () => {
+  it('are renamed in an anonymous import, and no comment reveals their identity', () => {
     const files = {
       ...twoPages(THREE),
       'secret-hosts.csv': 'a,b,30ms\na,c,30ms',
@@ -104,19 +104,19 @@ describe('the members', () => {
   });
 });
 
-describe('the requests', () => {
-  it('come as often as between two pages', () => {
+describe('the imported workload', () => {
+  it('uses the request rates between two scrapes', () => {
     const { written } = imported(twoPages(THREE), { betweenSec: 60 });
     expect(written.workload.streams.puts).toMatchObject({ operation: 'put', rate: '30/s' });
     expect(written.workload.streams.reads).toMatchObject({ operation: 'get', rate: '15/s' });
   });
 
-  it('come as often as since the start, if there is one page', () => {
+  it('uses the average rates since start-up if there is only one scrape', () => {
     const pages = THREE.map((of) => [`${of.member}.txt`, page({ ...of, puts: 36_000, ranges: 0 })]);
     expect(imported(Object.fromEntries(pages)).written.workload.streams).toMatchObject({ puts: { rate: '30/s' } });
   });
 
-  it('count from the start of a member that restarted in between', () => {
+  it("counts a member's requests from its restart if it restarted between scrapes", () => {
     const files = twoPages(THREE);
     const restarted = {
       startSec: 1_700_003_000,
@@ -130,7 +130,7 @@ describe('the requests', () => {
     expect(written.workload.streams).toMatchObject({ puts: { rate: '30/s' } });
   });
 
-  it('go to those members that get them', () => {
+  it('sends requests to the members that received them in the real cluster', () => {
     const [a, ...others] = THREE;
     const uneven = [{ ...a!, puts: 7000 }, ...others.map((of) => ({ ...of, puts: 1000 }))];
     const { written } = imported(twoPages(uneven), { betweenSec: 60 });
@@ -138,12 +138,12 @@ describe('the requests', () => {
     expect(Object.keys(written.workload.streams)).toEqual(['puts-a', 'reads']);
   });
 
-  it('may be none', () => {
+  it('is idle if there were no requests', () => {
     const idle = THREE.map((of) => ({ ...of, puts: 1000, ranges: 1000 }));
     expect(imported(twoPages(idle), { betweenSec: 60 }).written.workload).toEqual({ kind: 'idle' });
   });
 
-  it('are those of the apiservers, where their metrics are there too', () => {
+  it('is based on apiserver metrics if they are available', () => {
     const apiserver = (factor: number) =>
       [
         'process_start_time_seconds 1700000000',
@@ -168,20 +168,20 @@ describe('the requests', () => {
   });
 });
 
-describe('the file', () => {
-  it('says where each value comes from, but only once', () => {
+describe('the imported scenario file', () => {
+  it('names the source of a value only once', () => {
     const { text } = imported(twoPages(THREE), { betweenSec: 60 });
     expect(text.match(/# etcd_server_is_leader$/gm)).toHaveLength(1);
     expect(text.match(/\S +# grpc_server_started_total\{grpc_method="Put"\}/g)).toHaveLength(1);
   });
 
-  it('says what was assumed, and so does the terminal', () => {
+  it('marks assumed values, as does the summary', () => {
     const { text, said } = imported(twoPages(THREE), { betweenSec: 60 });
     expect(text).toMatch(/election-timeout: 1s # assumed/);
     expect(said).toMatch(/election-timeout +1 s +assumed.*\nassumed .*election-timeout.*manifest/s);
   });
 
-  it('leaves out the buckets that say nothing', () => {
+  it('omits redundant histogram buckets', () => {
     const { written } = imported(twoPages(THREE), { betweenSec: 60 });
     expect(written.cluster.members[0].disk.fsync.histogram).toEqual([
       { le: '800us', count: 0 },

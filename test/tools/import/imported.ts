@@ -10,7 +10,7 @@ import { emptyFolder, inFolder, invoke } from '../../cli/invoke.js';
 
 type Files = Readonly<Record<string, string>>;
 
-/** Imports texts by the names of their files. */
+/** Imports texts that are keyed by file name. */
 export function imported(files: Files, options?: ImportOptions) {
   const cluster = importCluster(
     Object.entries(files).flatMap(([source, text]) => readText(text, source)!),

@@ -17,8 +17,8 @@ function status(columns: string, ...rows: readonly string[]): string {
   return `| ENDPOINT | ID | VERSION | DB SIZE | ${columns} |\n${lines.join('')}`;
 }
 
-describe('the account of what is known', () => {
-  it('lists every setting that decides answers, on the terminal and in the file', () => {
+describe("import's settings report", () => {
+  it('lists every setting that affects results, on the terminal and in the file', () => {
     const { knowledge, said, text } = imported(LIST);
     const assumed = knowledge.filter(({ basis }) => basis === 'assumed').map(({ setting }) => setting);
     expect(assumed.join(', ')).toBe(
@@ -28,7 +28,7 @@ describe('the account of what is known', () => {
       expect(where).toMatch(/members +m1, m2, m3 +read +list\.json\n.*release +3\.6 +assumed/);
   });
 
-  it('has the defaults of the release that was read', () => {
+  it('uses the defaults of the detected release', () => {
     const { known } = imported({ ...LIST, 'etcd.yaml': pod('etcd:3.4.13-0', 'etcd', '--name=m1') });
     expect([known('patch'), known('pre-vote')]).toMatchObject([
       { value: '13', basis: 'read' },
@@ -60,7 +60,7 @@ describe('the account of what is known', () => {
     ['stacked', 'derived', pod('etcd', 'etcd', '--cert-file=/etc/kubernetes/pki/etcd/server.crt')],
     ['stacked', 'derived', 'kind: ClusterConfiguration\n'],
     ['external', 'derived', 'kind: ClusterConfiguration\netcd: { external: { endpoints: [x] } }\n'],
-  ])('has the topology %s, as %s', ([value, basis, text]) => {
+  ])('lists the topology %s as %s', ([value, basis, text]) => {
     expect(imported({ ...LIST, file: text! }).known('topology')).toMatchObject({ value, basis });
   });
 });
@@ -76,25 +76,25 @@ describe("an API server's --etcd-servers", () => {
       [3, 1],
       ['m3', 'm1'],
     ],
-  ])('keeps a list of the members %j', ([numbers, names]) => {
+  ])("sets the client's endpoints to the members %j", ([numbers, names]) => {
     const { scenario, known } = withFlags(`--etcd-servers=${(numbers as number[]).map(url)}`);
     expect(scenario.client.endpoints).toEqual(names);
     expect(known('endpoints').basis).toBe('read');
   });
 
-  it("is stacked if its one member is on the API server's own address", () => {
+  it("implies a stacked topology if its only endpoint is the API server's own address", () => {
     const { known } = withFlags('--advertise-address=2001:db8::2', `--etcd-servers=${url(2)}`);
     expect(known('topology').value).toBe('stacked');
   });
 
-  it("is an assumption if it has an address that is no member's", () => {
+  it('is assumed to reach all members if its address matches none of them', () => {
     const { known } = withFlags('--etcd-servers=https://etcd.kube-system.svc:2379');
     expect(known('endpoints')).toMatchObject({ value: 'm1, m2, m3', basis: 'assumed' });
   });
 });
 
-describe('sources that contradict each other get a warning', () => {
-  it('if a voter of the member list calls itself a learner', async () => {
+describe('import warns about conflicting sources', () => {
+  it('if a voter in the member list reports that it is a learner', async () => {
     const list = `| ID | STATUS | NAME | PEER ADDRS | CLIENT ADDRS | IS LEARNER |
 | a0 | started | m1 | http://192.0.2.0:2380 | http://192.0.2.0:2379 | false |
 | a1 | started | m2 | http://192.0.2.1:2380 | http://192.0.2.1:2379 | false |
@@ -105,7 +105,7 @@ describe('sources that contradict each other get a warning', () => {
     expect(printed).not.toContain('no problem');
   });
 
-  it("if they are of two distributions, and K3s does not take kubeadm's flags", async () => {
+  it('if they come from different distributions, such as K3s and kubeadm', async () => {
     const files = {
       'k3s.service': '[Service]\nExecStart=/usr/local/bin/k3s server --cluster-init\n',
       'kubeadm.yaml': 'kind: ClusterConfiguration\netcd: { local: { extraArgs: { election-timeout: "2500" } } }\n',
@@ -115,14 +115,14 @@ describe('sources that contradict each other get a warning', () => {
   });
 });
 
-describe('a status', () => {
-  it('shows TLS by its endpoints', () => {
+describe('importing an endpoint status', () => {
+  it('detects TLS from https endpoints', () => {
     const table = status('ERRORS', '3.5.9 | 3 MB | ', '3.5.9 | 3 MB | ');
     expect(imported({ s: table.replaceAll('http:', 'https:') }).known('TLS').value).toBe('1.3');
     expect(imported({ s: table }).known('TLS')).toBeUndefined();
   });
 
-  it('has the quota since 3.6; without one, a large database is not full', () => {
+  it('reads the quota on 3.6, and otherwise assumes a quota that fits the database', () => {
     expect(imported({ s: status('QUOTA', '3.6.5 | 3.1 GB | 6.4 GB') }).known('quota')).toMatchObject({
       value: '6.4 GB',
       basis: 'read',
@@ -152,12 +152,12 @@ describe('--explain without a time span', () => {
       JSON.stringify({ 'fio version': 'fio-3.16', jobs: [{ sync: { lat_ns } }] }, null, 1),
       /too slow.* p99 is up to 200 ms/,
     ],
-  ] as const)('uses source %#', async ([text, words]) => {
+  ] as const)('diagnoses a problem from a single source (case %#)', async ([text, words]) => {
     expect((await importing({ 'some.txt': text }, '--explain')).printed).toMatch(words);
   });
 });
 
-describe('what only looks like a known format', () => {
+describe('a file that only resembles a supported format', () => {
   it.for([
     ['auth: { token: { enabled: true } }\nreplicaCount: 3\n', 'the values of a Helm chart'],
     ['apiVersion: etcd.aenix.io/v1alpha1\nkind: EtcdCluster\nspec: { replicas: 3 }\n', 'resource of an operator'],
@@ -166,7 +166,7 @@ describe('what only looks like a known format', () => {
     ['MB/s,m1,m2\nm1,,900\nm2,900,\n', 'does not name a unit of time'],
     ['PASS: Throughput is 150 writes/s\nPASS\n', 'check perf'],
     ['"Time","m1"\n2026-01-01 00:00:00,3\n', 'Grafana'],
-  ])('is named, and not used: %s', ([text, why]) => {
+  ])('is ignored with a reason: %s', ([text, why]) => {
     expect(readText(text!, 'f')).toEqual([{ kind: 'unused', source: 'f', why: expect.stringContaining(why!) }]);
   });
 
@@ -174,12 +174,12 @@ describe('what only looks like a known format', () => {
     'server: { port: 80 }\ntoken: abc\n',
     'data-dir: /var/lib/consul\n',
     'ms,request,member\n1,put,m1\n2,put,m2\n3,get,m1\n',
-  ])('is unknown: %s', (text) => {
+  ])('is treated as unknown: %s', (text) => {
     expect(readText(text, 'f')).toBeUndefined();
   });
 });
 
-describe('a scrape', () => {
+describe('importing a scrape', () => {
   const family = (name: string, value: string) => `# HELP ${name} Text.\n# TYPE ${name} gauge\n${name} ${value}\n`;
   const whole = [
     family('etcd_cluster_version', '1'),
@@ -188,7 +188,7 @@ describe('a scrape', () => {
     family('process_start_time_seconds', '1.7e+09'),
   ].join('');
 
-  it('that is cut off anywhere is named as such', () => {
+  it('detects truncation at any position', () => {
     for (let length = whole.indexOf('\n'); length < whole.length - 1; length++) {
       let said: string;
       try {
@@ -200,19 +200,19 @@ describe('a scrape', () => {
     }
   });
 
-  it('without headings loses a last value that may be cut', () => {
+  it('drops a last value that may be truncated if there are no HELP or TYPE lines', () => {
     const { known, warnings } = imported({ 'a.txt': 'etcd_server_has_leader 1\netcd_server_quota_backend_bytes 8.58' });
     expect([known('quota').basis, warnings]).toEqual(['assumed', [expect.stringContaining('is cut off')]]);
   });
 
-  it('that begins above a heading is one member', () => {
+  it('finds a single member even if samples precede the first HELP line', () => {
     const lines = PAGE['a.txt'].trim().split('\n');
     expect(imported({ 'a.txt': `${[...lines.slice(-6), ...lines.slice(0, -6)].join('\n')}\n` }).members).toHaveLength(
       1,
     );
   });
 
-  it("from Prometheus has that server's warnings", () => {
+  it('passes on the warnings in a Prometheus response', () => {
     const answer = {
       data: { result: [{ metric: { __name__: 'etcd_server_has_leader', instance: 'a:1' }, value: [1, '1'] }] },
     };
@@ -228,28 +228,28 @@ describe('RTTs of 10 and 80 ms are read from', () => {
     `--- m${i} ping statistics ---\nrtt min/avg/max/mdev = 1.0/${ms}.0/99.0/0.1 ms\n`;
 
   it.for([
-    ['the ends of two pings', both(tail)],
+    ['two ping summaries', both(tail)],
     [
-      'two pings at the same time',
+      'two interleaved pings',
       both((i) => `PING m${i} (192.0.2.${i}) 56(84) bytes of data.\n`) +
         both((i, ms) => `64 bytes from m${i} (192.0.2.${i}): icmp_seq=1 ttl=64 time=${ms}.0 ms\n`),
     ],
     [
-      'IPv6 on Linux',
+      'IPv6 pings on Linux',
       both(
         (i, ms) =>
           `PING 2001:db8::${i}(2001:db8::${i}) 56 data bytes\n64 bytes from 2001:db8::${i}: icmp_seq=1 ttl=64 time=${ms} ms\n`,
       ),
     ],
     [
-      'IPv6 on BSD',
+      'IPv6 pings on BSD',
       both(
         (i, ms) =>
           `PING6(56=40+8+8 bytes) 2001:db8::1 --> 2001:db8::${i}\n16 bytes from 2001:db8::${i}, icmp_seq=0 hlim=64 time=${ms} ms\n`,
       ),
     ],
     [
-      'IPv6 on Windows',
+      'IPv6 pings on Windows',
       both((i, ms) => `Pinging 2001:db8::${i} with 32 bytes of data:\nReply from 2001:db8::${i}: time=${ms}ms\n`),
     ],
     ['mtr with decimal commas', both((i, ms) => `HOST: m1 Loss% Snt Avg\n  1.|-- m${i} 0,0% 10 ${ms - 1},96\n`)],

@@ -29,7 +29,7 @@ const late = (sec: number, exceeded: string, to = B) =>
     'exceeded-duration': exceeded,
   });
 
-/** The disk of the leader stalls twice, and the second time it is replaced. */
+/** The leader's disk stalls twice. The second stall causes a leader change. */
 const STALLS = [
   line(10, 'slow fdatasync', { took: '1.05s' }),
   line(100, 'slow fdatasync', { took: '4.5s' }),
@@ -38,9 +38,9 @@ const STALLS = [
 ];
 const text = (lines: readonly string[]): string => `${lines.join('\n')}\n`;
 
-describe('a log', () => {
+describe('importing a log', () => {
   it.for<readonly [string, (json: string) => string]>([
-    ['nothing', (json) => json],
+    ['none', (json) => json],
     ['journald', (json) => `May 01 08:00:00 one etcd[7]: ${json}`],
     ['journalctl -o json', (json) => JSON.stringify({ _HOSTNAME: 'one', MESSAGE: json })],
     ['CRI', (json) => `2026-05-01T08:00:00.0Z stderr F ${json}`],
@@ -51,7 +51,7 @@ describe('a log', () => {
     ],
     ['kubectl', (json) => `[pod/one/etcd] 2026-05-01T08:00:00.0Z ${json}`],
     ['Docker', (json) => JSON.stringify({ log: `${json}\n`, stream: 'stderr' })],
-  ])('is read behind the prefix of %s', async ([, prefixed]) => {
+  ])('diagnoses a disk stall (log wrapper: %s)', async ([, prefixed]) => {
     const { printed } = await importing({ 'one.log': text(STALLS.map(prefixed)) }, '--explain');
     expect(printed).toContain('stalled twice, for up to 4.5 s, the longest from 08:01:35.5, while it was the leader.');
     expect(printed).toMatch(/one\.log:\d: slow fdatasync \(4\.5 s\).* cannot tell.* The leader changed once\./);
@@ -64,7 +64,7 @@ describe('a log', () => {
     ['> ^C', ''],
     ['^C', 'May 01 08:00:00 one etcd[7]: '],
     ['^Z', 'one | '],
-  ])('is the same with an echoed %s before a line with the prefix "%s"', async ([keys, prefix]) => {
+  ])('ignores an echoed %s before a line with the prefix "%s"', async ([keys, prefix]) => {
     const earlier = [...start(0, 'x', A), ...STALLS].map((each) => prefix + each);
     const last = prefix + line(200, 'received signal; shutting down', { level: 'info', signal: 'interrupt' });
     const explained = async (lastLine: string) =>
@@ -72,19 +72,19 @@ describe('a log', () => {
     expect(await explained(keys + last)).toBe(await explained(last));
   });
 
-  it('names all members, the release and the patch at its start', () => {
+  it('reads the members, release and patch from the start-up lines', () => {
     const cluster = ['x', 'y', 'z'].map((name, i) => `${name}=https://192.0.2.${i}:2380`).join(',');
     const { written, known } = imported({ 'etcd.log': text(start(0, 'y', A, { 'initial-cluster': cluster })) });
     expect(written.cluster).toMatchObject({ members: ['x', 'y', 'z'], version: '3.5', patch: 12 });
     expect(known('release')).toMatchObject({ basis: 'read', source: expect.stringContaining('assumed for x and z') });
   });
 
-  it('has the flags of the latest start, wherever that stands', () => {
+  it('uses the flags of the latest start, regardless of line order', () => {
     const lines = [...start(900, 'x', A, { 'election-timeout': '5s' }), ...start(0, 'x', A)];
     expect(imported({ 'etcd.log': text(lines) }).written.cluster.raft['election-timeout']).toBe('5s');
   });
 
-  it('without an id is not taken for a further member', () => {
+  it('does not add a member if the log has no member ID', () => {
     const members = ['x', 'y', 'z'].map((name, i) => ({ ID: 20 + i, name, clientURLs: [`http://${name}:2379`] }));
     const files = { 'list.json': JSON.stringify({ members }), 'etcd.log': text(STALLS.slice(0, 1)) };
     expect(imported(files).said.replace(/\s+/g, ' ')).toMatch(/members: x, y, z .* nothing says which member wrote/);
@@ -92,13 +92,13 @@ describe('a log', () => {
     expect(named.written.faults).toMatchObject([{ action: 'slow-disk', target: 'y', extra: '1.05s' }]);
   });
 
-  it('shows a full database, and the twin has one', async () => {
+  it('gives the twin a full database if the log has a NOSPACE alarm', async () => {
     const files = { 'x.log': text([line(5, 'alarm raised', { alarm: 'NOSPACE', 'local-member-id': A })]) };
     expect((await importing(files, '--explain')).printed).toContain('The alarm NOSPACE is active');
     expect(imported(files).known('database')).toMatchObject({ value: '2.2 GB', basis: 'derived' });
   });
 
-  it('that has only slow requests blames nothing', async () => {
+  it('is inconclusive if the log shows only slow requests', async () => {
     const slow = line(5, 'apply request took too long', { took: '300ms', prefix: '' });
     const { printed } = await importing({ 'x.log': text([slow]) }, '--explain');
     expect(printed).toContain('Inconclusive: ');
@@ -123,7 +123,7 @@ describe('the logs of several members', () => {
   const apart = Object.fromEntries(Object.entries(LOGS).map(([name, lines]) => [`${name}.log`, text(lines)]));
 
   it.for([apart, { 'all.log': text(Object.values(LOGS).flat()) }])(
-    'are replayed, with as many elections',
+    'are replayed with the same number of leader changes (case %#)',
     async (files) => {
       const { printed, folder } = await importing(files, '--explain', '--out', 'incident.yaml');
       expect(printed).toContain('Likely cause: x stalled for 4 s, from 08:01:00.0, while it was the leader.');
@@ -133,12 +133,12 @@ describe('the logs of several members', () => {
     },
   );
 
-  it('leave no name in an anonymous scenario', () => {
+  it('do not leak member names into an anonymous scenario', () => {
     expect(imported(apart, { isAnonymous: true }).text).not.toMatch(/\b[xyz]\b|a1a1/);
   });
 });
 
-it('quotes a fatal message in the scenario, unless that is anonymous', () => {
+it('import quotes a fatal message in the scenario, unless the import is anonymous', () => {
   const fatal = line(50, 'cannot listen on db.example.com', { level: 'fatal' });
   const logs = { 'x.log': text([...start(0, 'x', A), fatal, ...start(70, 'x', A)]) };
   expect(imported(logs).text).toContain('db.example.com');

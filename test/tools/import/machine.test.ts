@@ -10,7 +10,7 @@ import { measured } from '../../measurements.js';
 import { type PageOptions, page } from './pages.js';
 
 const CORES = 'go_sched_gomaxprocs_threads 4';
-/** Of the process, unless a page says otherwise. */
+/** The default start time of a scraped process. */
 const STARTED_SEC = 1_700_000_000;
 
 function clusterOf(pages: readonly PageOptions[]) {
@@ -20,20 +20,20 @@ function clusterOf(pages: readonly PageOptions[]) {
   return parse(importCluster(parsedInputs).text).cluster;
 }
 
-describe('the cores of members', () => {
+describe('the CPU cores of imported members', () => {
   it('are shared if all members started together', () => {
     const cluster = clusterOf([{ member: 'a' }, { member: 'b', startSec: STARTED_SEC + 1 }, { member: 'c' }]);
     expect(cluster).toMatchObject({ 'shared-cores': 4, cpu: { neighbours: { busy: '5%' } } });
   });
 
-  it('are their own if they started one after another, as in an upgrade', () => {
+  it('are not shared if the members started at different times, as in an upgrade', () => {
     const cluster = clusterOf([{ member: 'a' }, { member: 'b', startSec: STARTED_SEC + 40 }, { member: 'c' }]);
     expect(cluster.cpu).toEqual({ cores: 4 });
     expect(cluster).not.toHaveProperty('shared-cores');
   });
 });
 
-it('are two if the members started together and no metric has their number', () => {
+it('import assumes two shared cores if members started together and no metric gives the core count', () => {
   const more: readonly string[] = [];
   expect(
     clusterOf([
@@ -44,14 +44,14 @@ it('are two if the members started together and no metric has their number', () 
   ).toBe(2);
 });
 
-describe('the database', () => {
+describe("the twin's database", () => {
   const content = ['etcd_mvcc_db_total_size_in_bytes 3e+08', 'etcd_debugging_mvcc_keys_total 20000'];
 
   it('is as large as the original', () => {
     expect(clusterOf([{ member: 'a', more: content }]).prefill).toMatchObject({ size: '300MB', free: 0, keys: 20_000 });
   });
 
-  it('is defragmented in the time that the member needed before', () => {
+  it('takes as long to defragment as the real database did', () => {
     const histogram = 'etcd_disk_backend_defrag_duration_seconds';
     const more = [...content, `${histogram}_sum 12`, `${histogram}_count 2`];
     const [{ cpu }] = clusterOf([{ member: 'a', more }]).members;
@@ -61,7 +61,7 @@ describe('the database', () => {
   });
 });
 
-/** The share of the cores that other programs have, as imported from the metrics of a measured cluster. */
+/** The share of the cores that other programs use, as imported from the metrics of a measured cluster. */
 async function neighboursOf(cluster: string) {
   const folder = measured('pairs', cluster);
   const pages = readdirSync(folder).filter((name) => name.endsWith('.prom.gz'));
@@ -72,15 +72,15 @@ async function neighboursOf(cluster: string) {
   return parse((await importOnBusyCores(parsedInputs)).text).cluster.cpu.neighbours;
 }
 
-describe('other programs on shared cores', () => {
-  it('are found from how much members do at a time', { timeout: 300_000 }, async () => {
-    // The machine was busier than members, clients and kernel explain, by 24 % of its cores.
+describe('the CPU load of other programs on shared cores', () => {
+  it('is estimated from how much work the members batch', { timeout: 300_000 }, async () => {
+    // The members, clients and kernel do not account for all CPU usage: other programs used 24 % of the cores.
     const { busy } = await neighboursOf('lan-disk-1000');
     expect(busy).toBeGreaterThan(0.15);
     expect(busy).toBeLessThan(0.33);
   });
 
-  it('are assumed to be few if the members hardly wait', { timeout: 300_000 }, async () => {
+  it('is assumed to be low if the members rarely wait', { timeout: 300_000 }, async () => {
     expect(await neighboursOf('slowleader-disk-100')).toEqual({ busy: '5%', burst: '5ms' });
   });
 });

@@ -8,7 +8,7 @@ const LIST = JSON.stringify({
   members: [1, 2, 3].map((i) => ({ ID: 160 + i, name: `m${i}`, clientURLs: [`https://192.0.2.${i}:2379`] })),
 });
 
-/** Delays of the links, and what the accounts say, for files beside a list of the members m1, m2 and m3. */
+/** Imports files together with a list of the members m1, m2 and m3. Returns the link delays and how each file was used. */
 function importedWith(files: Readonly<Record<string, string>>) {
   const parsedInputs = Object.entries({ 'list.json': LIST, ...files }).flatMap(([source, text]) => {
     const read = readText(text, source);
@@ -75,24 +75,24 @@ MTR.0.95,1700000000,OK,m2,1,192.0.2.254,0.00,10,0,0.31,0.30,0.21,0.52,0.10,
 MTR.0.95,1700000000,OK,m2,2,192.0.2.2,0.00,10,0,10.12,10.00,9.90,11.01,0.20,
 `;
 
-describe('a round trip of 10 ms from m1 to m2', () => {
+describe('an RTT of 10 ms from m1 to m2', () => {
   test.each([
     ['ping on Linux', 'm1.txt', LINUX],
-    ['ping on macOS, its end alone', 'ping-m1-m2.txt', QUIET],
+    ['a ping summary on macOS', 'ping-m1-m2.txt', QUIET],
     ['ping on a German Windows', 'm1-to-m2.txt', GERMAN],
     ['ping on an English Windows', 'from m1.txt', ENGLISH],
-    ['ping behind a prompt', 'x.txt', `root@m1:~# ping -c 3 m2\n${LINUX}root@m1:~# `],
+    ['ping after a shell prompt', 'x.txt', `root@m1:~# ping -c 3 m2\n${LINUX}root@m1:~# `],
     ['fping', 'm1.log', 'm2 : xmt/rcv/%loss = 10/10/0%, min/avg/max = 9.90/10.0/10.1\n'],
     ['mtr', 'x.txt', MTR],
     ['mtr --json', 'x.json', MTR_JSON],
     ['mtr --csv', 'm1.csv', MTR_CSV],
-  ])('%s', (_, source, text) => {
+  ])('is read from %s', (_, source, text) => {
     const { links, accounts } = importedWith({ [source]: text });
     expect(links).toEqual(['m1 m2 5ms']);
     expect(accounts).toEqual([{ told: ['10 ms from m1 to m2 and back'], unused: [] }]);
   });
 
-  test('and one to m3, so that m1 is the only one that can have sent them', () => {
+  test('is attributed to m1 if the same file also has a ping to m3', () => {
     const both = `${LINUX}\n${LINUX.replaceAll('m2', 'm3').replaceAll('2.2', '2.3').replaceAll('10.0 ', '20.0 ')}`;
     expect(importedWith({ 'ping.txt': both }).links).toEqual(['m1 m2 5ms', 'm1 m3 10ms']);
   });
@@ -119,7 +119,7 @@ test.each([
     LINUX.replace('3 received, 0%', '2 received, 33%'),
     /^the loss of 33 % from m1 to m2; if that is usual, add it/,
   ],
-])('%s: what cannot be used is said', (source, text, why) => {
+])('import explains why it ignores ping data in %s (case %#)', (source, text, why) => {
   expect(importedWith({ [source]: text }).accounts[0]?.unused).toEqual([expect.stringMatching(why)]);
 });
 
@@ -151,7 +151,7 @@ const FIO_TEXT = `m1: (groupid=0, jobs=1): err= 0: pid=12: Thu Jan  1 00:00:00 2
 test.each([
   ['JSON', FIO_JSON],
   ['text', FIO_TEXT],
-])("fio's result as %s is the disk of a member without metrics", (_, text) => {
+])("fio's %s output sets the disk of a member that has no metrics", (_, text) => {
   const parsedInputs = [...readText(LIST, 'list.json')!, ...readText(text, 'fio.txt')!];
   const { text: scenario, accounts } = importCluster(parsedInputs);
   const { disk } = parse(scenario).cluster;
@@ -164,7 +164,7 @@ test.each([
   expect(accounts[1]).toEqual({ source: 'fio.txt', told: ['the disk of m1'], unused: [] });
 });
 
-test('fio without fdatasync, or beside metrics, is not used', () => {
+test('fio output is ignored if it lacks fdatasync, or if fsync metrics are available', () => {
   const [without] = readText(FIO_TEXT.replace(/ {2}fsync.*(?= {2}cpu)/s, ''), 'fio.txt')!;
   expect(without).toMatchObject({ kind: 'unused', why: expect.stringContaining('--fdatasync=1') });
   const own = page({ member: 'a', fsyncs: 500 });

@@ -1,4 +1,4 @@
-/* Each source reaches the scenario, or gets a warning. */
+/* Every source either affects the scenario or causes a warning. */
 
 import { expect, test } from 'vitest';
 import { meanUs } from '../../../src/engine/index.js';
@@ -31,7 +31,7 @@ test.each([
   ['*.example.org.txt', 'test'],
   ['*/fio.txt', 'test'],
   ['*.txt', 'cp1'],
-])('results in %s, of the job %s, go to their members', (pattern, job) => {
+])('fio results in %s with the job name %s are assigned to the right members', (pattern, job) => {
   const ms = { cp1: 2, cp2: 3, cp10: 40 };
   const files = Object.fromEntries(
     Object.entries(ms).map(([name, each]) => [pattern.replace('*', name), fio(each, job)]),
@@ -40,7 +40,7 @@ test.each([
   expect(new Set(Object.values(disksFrom(files, true).ms))).toEqual(new Set([2, 3, 40]));
 });
 
-test('the folder of all files does not name the only member that was scraped', () => {
+test('a fio result is not assigned to the only scraped member just because they share a folder', () => {
   const members = ['a', 'b', 'c'].map((name, i) => ({ ID: i + 1, name, peerURLs: [`http://192.0.2.${i + 1}:2380`] }));
   const { ms } = disksFrom({
     'etcd.txt': JSON.stringify({ header: {}, members }),
@@ -51,7 +51,7 @@ test('the folder of all files does not name the only member that was scraped', (
   expect(ms).toEqual({ a: 2, b: 40, c: 40 });
 });
 
-test('of several results the slowest counts, and each other one gets a warning', () => {
+test('import uses the slowest of several fio results, and warns about the others', () => {
   const { ms, warnings } = disksFrom({ 'a.txt': fio(2), 'b.txt': fio(40), 'cp1-a.txt': fio(3), 'cp1-b.txt': fio(5) });
   expect(ms).toEqual({ cp1: 5, cp2: 40, cp10: 40 });
   expect(warnings.map((each) => each.split(':')[0])).toEqual(['a.txt', 'cp1-a.txt']);
@@ -60,7 +60,7 @@ test('of several results the slowest counts, and each other one gets a warning',
 test.each([
   ['--unsafe-no-fsync --wal-dir /wal --experimental-compaction-batch-limit=10', 3],
   ['--unsafe-no-fsync=false --data-dir /data --compaction-batch-limit=1000', 0],
-])('%s gets %i warnings', (flags, count) => {
+])('importing %s gives %i warnings about flags that are not simulated', (flags, count) => {
   const { warnings } = imported({ 'etcd.txt': `${ETCD} ${flags}` });
   expect(warnings.filter((each) => each.includes('is not simulated'))).toHaveLength(count);
 });
@@ -71,7 +71,7 @@ test.each([
   'washington-dc;saopaulo;1 200,25 ms',
   'RTT in ms,Washington DC,Sao Paulo\nWashington DC,,"1,200.25"\nSao Paulo,"1,200.25",\nMeasured by hand,last week',
   '| | **Washington DC** | **Sao Paulo** |\n|---|---|---|\n| **Washington DC** | - | 1,200.25 |\n| **Sao Paulo** | **1,200.25** | - |',
-])('the table %j is read', (table) => {
+])('import reads place names and thousands separators in the RTT table %j', (table) => {
   const { scenario, warnings } = imported({ 'etcd.txt': command('washington-dc', 'saopaulo'), 'rtt.csv': table });
   expect(readText(table, 'rtt.csv')![0]).toMatchObject({ us: 1_200_250 });
   expect(scenario.network.config.links['washington-dc->saopaulo']!.delayUs / 1e6).toBeCloseTo(0.6, 2);
@@ -82,15 +82,15 @@ test.each([
   'member,site,m1,m2,m3\nm1,New York,-,10,25\nm2,San Jose,10,-,30\nm3,Hong Kong,25,30,-',
   'link,from,to,rtt\nBerlin to Paris,m1,m2,10\nBerlin to Rome,m1,m3,25\nParis to Rome,m2,m3,30',
   'from,to,link,rtt\nm1,m2,Berlin to Paris,10\nm1,m3,Berlin to Rome,25\nm2,m3,Paris to Rome,30',
-])('the labels of %j are not taken for members', (table) => {
+])('labels are not mistaken for members in the RTT table %j', (table) => {
   expect(readText(table, 'rtt.csv')).toContainEqual(expect.objectContaining({ from: 'm2', to: 'm3', us: 30_000 }));
 });
 
-test('a comma that may separate thousands or decimals stays an error', () => {
+test('an RTT table is rejected if a comma could be a thousands or a decimal separator', () => {
   expect(() => readText('a;b;1,200\na;c;10.5', 'rtt.csv')).toThrow('expected one decimal sign');
 });
 
-test('a first line with an unreadable name does not pass for a title', () => {
+test("an RTT table's first row is not mistaken for a title if it has an invalid name", () => {
   expect(() => readText('from,to,rtt\n<b>a</b>,b,20\na,c,10\nb,c,10', 'rtt.csv')).toThrow(
     'rtt.csv:2: expected two members',
   );

@@ -1,4 +1,4 @@
-/** Small /metrics pages, as etcd would write them. */
+/** Small scrapes, as etcd would write them. */
 
 const IDS: Readonly<Record<string, string>> = { a: 'a1', b: 'b2', c: 'c3', d: 'd4', e: 'e5' };
 
@@ -15,7 +15,7 @@ export interface PageOptions {
   readonly startSec?: number;
   readonly lastCollectionSec?: number;
   readonly version?: string;
-  /** Round trips to these members as smoothed probes would show them after half an hour, ms. */
+  /** The RTTs to these members, which the scrape shows as half an hour of smoothed probes. */
   readonly roundTripsMs?: Readonly<Record<string, number>>;
   readonly more?: readonly string[];
 }
@@ -58,7 +58,7 @@ export function page({
     `${fsync}_sum ${fsyncs * 0.0015}`,
     `${fsync}_count ${fsyncs}`,
     ...Object.entries(roundTripsMs).flatMap(([to, ms]) => [
-      // Two probes every 30 s for half an hour: of one round trip, and of two.
+      // Two probes every 30 s for half an hour. One probe takes one RTT, and the other takes two.
       `${probe}_sum{To="${idOf(to)}"} ${(60 * 3 * ms) / 1000}`,
       `${probe}_count{To="${idOf(to)}"} 120`,
     ]),

@@ -12,28 +12,28 @@ const clusters = readdirSync(folder, { withFileTypes: true }).flatMap((entry) =>
   entry.isDirectory() ? [entry.name] : [],
 );
 
-describe.each(clusters)('%s', (name) => {
+describe.each(clusters)('the twin of the real cluster %s', (name) => {
   const json = (file: string) => JSON.parse(readFileSync(join(folder, name, file), 'utf8'));
   const imported = () => {
     const pages = [1, 2, 3].flatMap((i) => ['start', 'end'].map((when) => join(folder, name, `m${i}-${when}.prom.gz`)));
     return importCluster(readFiles([...pages, join(folder, name, 'status-end.json')], () => {}));
   };
 
-  it('has the requests that its clients sent', () => {
+  it('matches the real request rates', () => {
     const { workload } = parse(imported().text);
     const { put, linearizable_get, serializable_get } = json('conditions.json').load_per_s;
     const rate = (operation: string) =>
       Object.values(workload.streams as Record<string, { operation: string; rate: string }>)
         .filter((stream) => stream.operation === operation)
         .reduce((sum, stream) => sum + Number.parseFloat(stream.rate), 0);
-    // With 12 reads a second, chance alone makes a difference of 10 %.
+    // At 12 reads per second, random variation alone causes a difference of 10 %.
     expect(rate('put') / put).toSatisfy((ratio: number) => ratio > 0.9 && ratio < 1.1);
     expect(rate('get') / (linearizable_get + serializable_get)).toSatisfy(
       (ratio: number) => ratio > 0.8 && ratio < 1.2,
     );
   });
 
-  it('has its leader, and far members where they were far', () => {
+  it('matches the real leader and RTTs', () => {
     const { cluster, network } = parse(imported().text);
     expect(cluster.leader).toBe(json('client.json').leader.replace('etcd', 'm'));
     const connected: Readonly<Record<string, number>> =

@@ -12,7 +12,7 @@ const START_SEC = 1_700_000_000;
 const STEP_SEC = 15;
 const FSYNC = 'etcd_disk_wal_fsync_duration_seconds';
 
-/** Ten fsyncs a second: of 1.5 ms, but of 50 ms between the 20th and the 25th minute. */
+/** Ten fsyncs per second. Each takes 1.5 ms, or 50 ms between minutes 20 and 25. */
 function fsyncsAt(sec: number) {
   const all = (sec - START_SEC) * 10;
   const slow = Math.min(Math.max(sec - START_SEC - 1200, 0), 300) * 10;
@@ -27,7 +27,7 @@ function fsyncsAt(sec: number) {
   };
 }
 
-/** Answers as a Prometheus that has watched one member for an hour. */
+/** Starts a fake Prometheus that has scraped one member for an hour. */
 async function standIn(): Promise<string> {
   const metricOf = (name: string) => {
     const [__name__ = '', le] = name.split(' ');
@@ -62,13 +62,13 @@ async function standIn(): Promise<string> {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-it("asks for Go's metrics too, which give the number of cores", async () => {
+it('import reads the number of cores from the Go metrics in Prometheus', async () => {
   const address = await standIn();
   const parsedInputs = await readPrometheus({ address, match: '{job="etcd"}', rangeSec: 3600, endSec: END_SEC });
   expect(importCluster(parsedInputs).text).toMatch(/cores: 8\b/);
 });
 
-it('a disk that was slow for a while has slow phases', async () => {
+it('a temporarily slow disk is imported from Prometheus with slow phases', async () => {
   const address = await standIn();
   const parsedInputs = await readPrometheus({ address, match: '{job="etcd"}', rangeSec: 3600, endSec: END_SEC });
   const imported = importCluster(parsedInputs);
@@ -83,7 +83,7 @@ it('a disk that was slow for a while has slow phases', async () => {
   });
 });
 
-it('says when a Prometheus has no etcd metrics, or is none', async () => {
+it("import fails if Prometheus has no etcd metrics, or if its address is given as a member's", async () => {
   const address = await standIn();
   const none = await invoke('import', '--prometheus', address, '--match', 'job="nothing"');
   expect(none).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('has no etcd metrics that match') });

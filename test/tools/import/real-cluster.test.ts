@@ -8,7 +8,7 @@ import { Load, RealServers } from './real-servers.js';
 const PUTS = 40;
 const GETS = 20;
 
-// If the machine stalls for seconds, the real rates of that time are not the wanted ones. A wrong import fails every time.
+// Retry, because a machine that stalls for seconds distorts the real rates. A bug in import fails every attempt.
 describe('a real cluster under load', { tags: ['etcd', 'prometheus'], retry: 3 }, () => {
   let servers: RealServers;
   let load: Load;
@@ -40,7 +40,7 @@ describe('a real cluster under load', { tags: ['etcd', 'prometheus'], retry: 3 }
     expect(Number.parseFloat(streams['reads']!.rate)).toSatisfy(isNear(GETS));
   };
 
-  it('is imported from its running members, and runs', async () => {
+  it('is imported from its members as a runnable scenario', async () => {
     const { file, stdout, written } = await importing(...members, '--for', '8s');
     expect(written.cluster.members).toHaveLength(3);
     expect(written.cluster.leader).toMatch(/^m[123]$/);
@@ -49,7 +49,7 @@ describe('a real cluster under load', { tags: ['etcd', 'prometheus'], retry: 3 }
     expect(await invoke('run', file, '--set', 'stop.after=5s')).toMatchObject({ exitCode: 0, stderr: '' });
   });
 
-  it('is imported from a Prometheus', async () => {
+  it('is imported from Prometheus', async () => {
     const chosen = ['--match', 'job="etcd"', '--range', '8s'];
     const { written } = await importing('--prometheus', prometheus, ...chosen, '--no-run');
     expect(written.cluster.members).toHaveLength(3);

@@ -7,7 +7,7 @@ import { freePorts, Processes } from '../../../src/tools/verify/real/processes.j
 import { temporaryFolder } from '../../../src/tools/verify/real/start-trial.js';
 import { spawn } from '../../processes.js';
 
-/** What is special about a cluster. */
+/** The options for starting a cluster. */
 interface ClusterOptions {
   /** How a member is started; default: `etcd`. */
   readonly command?: (name: string) => readonly string[];
@@ -20,19 +20,19 @@ export class RealServers {
   readonly processes = new Processes(temporaryFolder(), { spawn });
   private readonly clusters: RealCluster[] = [];
 
-  /** Starts a cluster of etcd. @returns the addresses of its members */
+  /** Starts an etcd cluster. @returns the addresses of its members */
   async etcd(members: number): Promise<readonly string[]> {
     return (await this.cluster(members)).map(({ url }) => url);
   }
 
-  /** Starts a cluster of etcd, and waits until all members follow a leader. */
+  /** Starts an etcd cluster, and waits until all members follow a leader. */
   async cluster(members: number, { command, network = {} }: ClusterOptions = {}): Promise<readonly RealMember[]> {
     const cluster = await loopbackCluster(this.processes, { cluster: { members, version: '3.4' }, network }, command);
     this.clusters.push(cluster);
     return cluster.members;
   }
 
-  /** Starts a Prometheus that reads these servers every second. @returns its address */
+  /** Starts a Prometheus server that scrapes these targets every second. @returns its address */
   async prometheus(targets: readonly string[]): Promise<string> {
     const [port] = await freePorts(1);
     const address = `127.0.0.1:${port}`;
@@ -65,7 +65,7 @@ export class RealServers {
   }
 }
 
-/** Writes and reads through the members in turn, at a steady rate. */
+/** Sends writes and reads to the members by round robin, at a steady rate. */
 export class Load {
   private readonly timer: NodeJS.Timeout;
   private sent = 0;
@@ -75,7 +75,7 @@ export class Load {
     const startMs = Date.now();
     const base64 = (text: string) => Buffer.from(text).toString('base64');
     this.timer = setInterval(() => {
-      // Timers are late on a busy machine; what was missed is made up for.
+      // Timers fire late on a busy machine, so catch up on the missed requests.
       const due = ((Date.now() - startMs) / 1000) * all;
       for (; this.sent < due; this.sent++) {
         const isPut = this.sent % all < perSec.puts;

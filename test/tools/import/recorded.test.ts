@@ -12,7 +12,7 @@ interface Recorded {
   readonly at: readonly (readonly [number, string])[];
 }
 
-/** Two members, of which each gets 10 puts per second for a minute. */
+/** Two members that each receive 10 puts per second for a minute. */
 function recorded(times: readonly number[], only = /./): readonly Recorded[] {
   return ['a', 'b'].flatMap((member) => {
     const pages = times.map((sec) =>
@@ -58,13 +58,13 @@ function imported(files: Readonly<Record<string, string>>) {
   return { ...parse(text), accounts };
 }
 
-describe("a Prometheus's answers", () => {
+describe('saved Prometheus responses', () => {
   test.each([
     ['instant, from the API', (sec: number) => fromApi('vector', instant(recorded([sec])))],
     ['instant, from promtool', (sec: number) => promtool(recorded([sec]))],
     ['instant, from promtool as JSON', (sec: number) => JSON.stringify(instant(recorded([sec])))],
-    ['of /federate', (sec: number) => federated(recorded([sec]))],
-  ])('%s', (_, answer) => {
+    ['from /federate', (sec: number) => federated(recorded([sec]))],
+  ])('are imported (%s)', (_, answer) => {
     const { cluster, workload, accounts } = imported({ start: answer(START), end: answer(END) });
     expect(
       cluster.members.map((member: { name: string } | string) => (typeof member === 'string' ? member : member.name)),
@@ -77,11 +77,11 @@ describe("a Prometheus's answers", () => {
     ['from the API', () => fromApi('matrix', range(recorded([START, START + 30, END])))],
     ['from promtool', () => promtoolRange(recorded([START, START + 30, END]))],
     ['from promtool as JSON', () => JSON.stringify(range(recorded([START, START + 30, END])))],
-  ])('over a range, %s', (_, answer) => {
+  ])('are imported (range, %s)', (_, answer) => {
     expect(imported({ range: answer() }).workload.streams.puts.rate).toBe('20/s');
   });
 
-  test('may have one metric each', () => {
+  test('can be split into one file per metric', () => {
     const of = (pattern: RegExp) => fromApi('matrix', range(recorded([START, END], pattern)));
     const { cluster, workload } = imported({
       fsync: of(/fsync/),
@@ -92,7 +92,7 @@ describe("a Prometheus's answers", () => {
     expect(workload.streams.puts.rate).toBe('20/s');
   });
 
-  test('of computed values are not used, and that is said', () => {
+  test('are reported as unused if they contain computed values such as rate()', () => {
     const rate = [{ metric: { instance: 'etcd-a:2381' }, value: [START, '5'] }];
     const { accounts } = imported({
       all: fromApi('vector', instant(recorded([START]))),

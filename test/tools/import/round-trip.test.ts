@@ -32,7 +32,7 @@ function drawCluster(seed: string) {
   return { rttMs, perSec, scenario: { name: 'c', cluster, network, workload, stop: { after: '70s' } } };
 }
 
-/** Each setting is right, or listed as assumed. @returns those that are not assumed */
+/** Compares the imported settings with the original. @returns the settings that are not assumed, and which of those are wrong */
 function comeBack(sources: readonly string[], original: string, { rttMs, perSec }: { rttMs: number; perSec: number }) {
   const { text, knowledge } = importCluster(readFiles(sources, () => {}));
   const [all, twins] = [resolved(original).cluster, resolved(text).cluster];
@@ -49,7 +49,7 @@ function comeBack(sources: readonly string[], original: string, { rttMs, perSec 
     },
     'mean fsync': () => Math.abs(meanUs(twin.disk.fsync) - meanUs(own.disk.fsync)) < 300 + 0.3 * meanUs(own.disk.fsync),
     'heartbeat-interval': () => twin.raft.heartbeatIntervalUs === own.raft.heartbeatIntervalUs,
-    // etcd counts it in whole heartbeat intervals, and logs the result.
+    // etcd rounds the timeout down to whole heartbeat intervals, and logs the result.
     'election-timeout': () =>
       twin.raft.electionTimeoutUs ===
       own.raft.electionTimeoutUs - (own.raft.electionTimeoutUs % own.raft.heartbeatIntervalUs),
@@ -66,22 +66,26 @@ function comeBack(sources: readonly string[], original: string, { rttMs, perSec 
   };
 }
 
-describe('what the simulator exports comes back', () => {
+describe('importing the metrics of a simulated run', () => {
   const fresh = `fresh-${Date.now()}`;
 
-  it.for(['1', '2', '3', '4', '5', '6', fresh])('with the seed %s', { timeout: 120_000 }, async (seed) => {
-    const { scenario, ...wanted } = drawCluster(seed);
-    const [folder, text] = [emptyFolder(), JSON.stringify(scenario)];
-    writeFileSync(join(folder, 'c.yaml'), text);
-    await inFolder(folder, () => invoke('run', 'c.yaml', '--openmetrics', 'metrics.om'));
-    const { names, wrong } = comeBack([join(folder, 'metrics.om')], text, wanted);
-    expect(wrong).toEqual([]);
-    expect([...names]).toEqual(expect.arrayContaining(['members', 'release', 'RTT', 'mean fsync', 'quota', 'load']));
-  });
+  it.for(['1', '2', '3', '4', '5', '6', fresh])(
+    'recovers the original settings (seed %s)',
+    { timeout: 120_000 },
+    async (seed) => {
+      const { scenario, ...wanted } = drawCluster(seed);
+      const [folder, text] = [emptyFolder(), JSON.stringify(scenario)];
+      writeFileSync(join(folder, 'c.yaml'), text);
+      await inFolder(folder, () => invoke('run', 'c.yaml', '--openmetrics', 'metrics.om'));
+      const { names, wrong } = comeBack([join(folder, 'metrics.om')], text, wanted);
+      expect(wrong).toEqual([]);
+      expect([...names]).toEqual(expect.arrayContaining(['members', 'release', 'RTT', 'mean fsync', 'quota', 'load']));
+    },
+  );
 });
 
-describe('what verify leaves behind comes back', { tags: 'etcd', retry: 2, timeout: 240_000 }, () => {
-  it.for(['1', '2'])('with the seed %s and a stalled leader', async (seed) => {
+describe('importing the files of a verify trial', { tags: 'etcd', retry: 2, timeout: 240_000 }, () => {
+  it.for(['1', '2'])('recovers the original settings and diagnoses the stalled leader (seed %s)', async (seed) => {
     const { scenario, ...wanted } = drawCluster(seed);
     const folder = emptyFolder();
     const faults = [{ at: '2s', action: 'pause', target: 'leader', for: '6s' }];

@@ -7,7 +7,7 @@ import { type Labels, Samples } from '../../../src/tools/import/samples.js';
 
 const INCIDENTS = fileURLToPath(new URL('../../../scenarios/incidents/', import.meta.url));
 
-/** Every member's metrics at the start and at the end of an incident, as a Prometheus would have read them. */
+/** Every member's metrics at the start and at the end of an incident, as Prometheus would have scraped them. */
 export function scrapesOf(incident: string, settings: Readonly<Record<string, string>> = {}): readonly MemberScrape[] {
   const set = Object.entries(settings).map(([path, value]) => ({ path, value }));
   const parsed = parseScenario(readFileSync(`${INCIDENTS}${incident}.yaml`), `${incident}.yaml`, { set });

@@ -9,7 +9,7 @@ const CASES = fileURLToPath(new URL('cases', import.meta.url));
 const textOf = (name: string): string => readFileSync(join(CASES, name), 'utf8');
 const explained = (files: string) => inFolder(CASES, () => invoke('import', ...files.split(' '), '--explain'));
 
-describe('what people paste', () => {
+describe('importing pasted logs and command output', () => {
   it.for<readonly [files: string, words: RegExp]>([
     ['no-quorum.log', /quorum is unknown.* at node-a, for at least 18 s down 192.0.2.12 and 192.0.2.13/],
     ['peers-dead.log', /Two members are unavailable.* Likely cause: 192.0.2.12 was down.* Also: 192.0.2.13 was down/],
@@ -54,7 +54,7 @@ describe('what people paste', () => {
     ['k3s-traces.log', /Inconclusive.*was slow: .*GuaranteedUpdate etcd3/],
     ['two-members.log', /What happened at b2\w+: no log/],
     ['scrapes-3.7 --for 60s', /m3 takes 900 ms for a Put/],
-  ])('%s', async ([files, words]) => {
+  ])('gives the expected diagnosis for %s', async ([files, words]) => {
     const printed = (await explained(files)).stdout.replace(/\s+/g, ' ');
     expect(printed).toMatch(words);
     expect(printed).not.toMatch(/All clear|no problem|fast enough|force-new-cluster/);
@@ -63,24 +63,24 @@ describe('what people paste', () => {
   it.for([
     ['3.6.4', 0],
     ['3.7.1', 1],
-  ] as const)('with an experimental flag and etcd %s gets %i warnings', ([version, count]) => {
+  ] as const)('with an experimental flag on etcd %s produces %i warnings', ([version, count]) => {
     const status = textOf('one-unhealthy.txt').replaceAll('3.5.16', version);
     const { warnings } = imported({ status, command: 'etcd --name=a --experimental-snapshot-catchup-entries=9000\n' });
     expect(warnings.filter((each) => each.includes('has no experimental-snapshot'))).toHaveLength(count);
   });
 
-  it('of two clusters is refused', async () => {
+  it('fails if the logs come from two clusters', async () => {
     expect((await explained('main.log events.log')).stderr.replace(/\s+/g, ' ')).toMatch(
       /^error: .* 7a11c0ffee000001 in main.log; 7a11c0ffee000002 in events.log hint: /,
     );
   });
 
-  it('without prefixes has lines of an unknown member', async () => {
+  it('attributes interleaved lines without prefixes to an unknown member', async () => {
     const { printed } = await importing({ 'all.log': textOf('interleaved.log').replace(/^[^{]*/gm, '') }, '--explain');
     expect(printed).toMatch(/Who wrote four lines.* Likely cause: an unknown member stalled for 4 s/);
   });
 
-  it('has its unknown warnings quoted, as text in a report too', async () => {
+  it('quotes unknown warnings, and escapes them in the HTML report', async () => {
     const odd = JSON.stringify({ level: 'error', caller: 'mvcc/x.go:1', msg: '<script>odd</script>' });
     const { printed, folder } = await importing({ 'a.log': `${odd}\n` }, '--report', 'a.html');
     expect(printed).toMatch(/1 × a.log:1: "<script>odd<\/script>".* Inconclusive/);
@@ -89,7 +89,7 @@ describe('what people paste', () => {
     expect(texts.map((text) => page.includes(text))).toEqual([true, true, false]);
   });
 
-  it('gets advice if it is too large for the heap', { tags: 'bash' }, async () => {
+  it('exits with a hint if the input is too large for the heap', { tags: 'bash' }, async () => {
     const cwd = emptyFolder();
     writeFileSync(join(cwd, 'big.log'), textOf('no-time.log').repeat(400_000));
     const { stderr } = await inShell(
@@ -99,7 +99,7 @@ describe('what people paste', () => {
     expect(stderr).toMatch(/too large for Node's heap.*\nhint: [\s\S]*exit 2\n$/);
   });
 
-  it('is replayed with the same member after an election', () => {
+  it('keeps disk faults on the same member after an election', () => {
     const { written } = imported(
       Object.fromEntries(['x', 'y', 'z'].map((name) => [name, textOf(`bad-disk/${name}.log`)])),
     );
@@ -108,7 +108,7 @@ describe('what people paste', () => {
 });
 
 it.for(['root@cp-1:~# ', '[core@cp-1 ~]$', 'sh-5.1#', 'me@laptop ~ %'])(
-  'a last line %j is a prompt, not an unknown line',
+  'import ignores the shell prompt %j on the last line',
   async (prompt) => {
     const file = join(emptyFolder(), 'paste.txt');
     const outputWith = async (end: string) => {

@@ -1,6 +1,6 @@
 import type { Given, Recorded, RecordedMember } from './oracle.js';
 
-/** A line of a real member. */
+/** A log line from a real member. */
 export interface Line {
   readonly member: RecordedMember;
   readonly text: string;
@@ -8,12 +8,12 @@ export interface Line {
   readonly isWarning: boolean;
 }
 
-/** Files as somebody might hand them over. */
+/** A set of files as a user might provide them. */
 export interface Paste extends Given {
   readonly files: Readonly<Record<string, string>>;
-  /** How they were made. */
+  /** How the files were produced. */
   readonly how: string;
-  /** Whether several members wrote it, though it has no prefix and at most one id. It then cannot be told from one member's log. */
+  /** Whether the file mixes several members' lines, with no prefix and at most one ID. It then looks like a single member's log. */
   readonly isDisguised: boolean;
 }
 
@@ -33,14 +33,14 @@ export function linesOf(member: RecordedMember): readonly Line[] {
 const syslogTime = (atSec: number): string =>
   new Date(atSec * 1000).toUTCString().replace(/^\w+, (\d+) (\w+) \d+ (\S+) GMT/, '$2 $1 $3');
 
-/** What collectors put before a line. None has the member's name as etcd knows it. */
+/** The prefixes that log collectors add to a line. None is exactly the member's etcd name. */
 const PREFIXES: Readonly<Record<string, (line: Line) => string>> = {
   stern: ({ member, text }) => `etcd-on-${member.name} etcd ${text}`,
   kubectl: ({ member, text }) => `[pod/etcd-on-${member.name}/etcd] ${text}`,
   talosctl: ({ member, text }) => `${member.host.replace(/:\d+$/, '')}: ${text}`,
   Compose: ({ member, text }) => `app-${member.name}-1  | ${text}`,
   pdsh: ({ member, text }) => `node-${member.name}: ${text}`,
-  // To the journal, the old format has neither time nor level.
+  // When etcd writes the old format to the journal, it omits the time and the level.
   journald: ({ member, text, atSec }) =>
     `${syslogTime(atSec)} node-${member.name} etcd[812]: ${text.replace(/^\S+ \S+ [A-Z] \| [\w/]+: /, '')}`,
 };
@@ -96,7 +96,7 @@ export function excerptOf(recorded: Recorded, whole: readonly (readonly Line[])[
     .flat()
     .filter(({ isWarning }) => isWarning || !isGrepped)
     .sort((a, b) => a.atSec - b.atSec);
-  // Most lines are those of the start, and most excerpts are not.
+  // Most log lines come from start-up, but most excerpts should cover a later period.
   const first =
     random() < 0.8 ? Math.max(0, all.findIndex(({ atSec }) => atSec > (recorded.faults[0]?.fromSec ?? 0)) - 5) : 0;
   const from = first + below(all.length - first);

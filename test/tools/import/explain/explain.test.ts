@@ -16,7 +16,7 @@ const named = (explanation: MetricsDiagnosis): string =>
   explanation.kind === 'found' ? explanation.findings[0].name : explanation.kind;
 const causeIn = (parsedInputs: readonly ParsedInput[]): string => named(explain(measuredMembers(parsedInputs)));
 
-/** Not the severities and seeds that ship, and short. */
+/** Short runs, with different severities and seeds than the built-in scenarios. */
 const INCIDENTS: readonly (readonly [name: string, settings: Readonly<Record<string, string>>])[] = [
   ['healthy', { 'workload.rate': '200/s' }],
   ['slow-leader-disk', { 'cluster.members[0].disk': '{ fsync: { lognormal: { median: 50ms, sigma: 0.4 } } }' }],
@@ -29,7 +29,7 @@ const INCIDENTS: readonly (readonly [name: string, settings: Readonly<Record<str
   ['restless-leader', { 'faults[0].every': '4s', 'stop.after': '20s' }],
 ];
 
-describe('simulated incidents', () => {
+describe('diagnosing simulated incidents', () => {
   it.each(INCIDENTS)('%s is recognized', (name, settings) => {
     expect(causeIn(scrapesOf(name, { seed: '31', 'stop.after': '15s', ...settings }))).toBe(name);
   });
@@ -42,7 +42,7 @@ describe('simulated incidents', () => {
   });
 });
 
-it('a member that hangs is no slow disk, also if it leads', () => {
+it('a hung leader is not misdiagnosed as a slow disk', () => {
   const explanation = explain(
     measuredMembers(scrapesOf('hanging-member', { 'cluster.leader': 'm3', 'stop.after': '20s' })),
   );
@@ -62,7 +62,7 @@ function membersWithLeaderChanges(counts: readonly number[]) {
   return measuredMembers(scrapes, { betweenSec: 600 });
 }
 
-describe('nothing is wrong only if', () => {
+describe('a cluster is not reported as healthy', () => {
   const three = (more: readonly string[]) =>
     (['a', 'b', 'c'] as const).flatMap((member) => [
       ...readText(page({ member, puts: 1000, fsyncs: 1000 }), `${member}1`)!,
@@ -70,7 +70,7 @@ describe('nothing is wrong only if', () => {
     ]);
   const explained = (more: readonly string[]) => explain(measuredMembers(three(more), { betweenSec: 600 }));
 
-  it('no clients wait longer than others', () => {
+  it('if one member responds much more slowly than the others', () => {
     const handling = (member: string, sec: number) => [
       `grpc_server_handling_seconds_count{grpc_method="Put"} 3000`,
       `grpc_server_handling_seconds_sum{grpc_method="Put"} ${sec}`,
@@ -83,11 +83,11 @@ describe('nothing is wrong only if', () => {
     expect(explain(measuredMembers(all))).toMatchObject({ kind: 'unsettled', signs: [{ seen: /^m?c takes 20 ms/ }] });
   });
 
-  it('heartbeats came in time', () => {
+  it('if heartbeats were sent late', () => {
     expect(explained(['etcd_server_heartbeat_send_failures_total 40']).kind).not.toBe('healthy');
   });
 
-  it('the leader stayed', () => {
+  it('if the leader changed repeatedly', () => {
     expect(named(explain(membersWithLeaderChanges([5, 5, 5])))).toBe('restless-leader');
   });
 });
@@ -98,30 +98,30 @@ describe('a member that counts more leader changes than the others', () => {
     return explanationText(explain(members), members).replace(/\s+/g, ' ');
   };
 
-  it('has lost contact with a leader that stayed', () => {
+  it('is reported as having lost contact with a stable leader', () => {
     expect(textOf(20, 0, 0)).toMatch(/a lost contact with the leader 20 times\..* but the leader stayed/);
     expect(textOf(20, 0, 0)).not.toContain('changes repeatedly');
   });
 
-  it("does not set the cluster's count, which is the smallest", () => {
+  it('does not inflate the number of leader changes reported for the cluster', () => {
     expect(textOf(284, 24, 24)).toContain('a lost contact with the leader 260 times');
     expect(textOf(284, 24, 24)).toContain('24 times');
     expect(textOf(284, 24, 24)).not.toContain('284 times');
   });
 });
 
-it('says in a dozen lines at most which member is to blame', () => {
+it('the diagnosis of a slow disk names the member and takes at most 12 lines', () => {
   const members = measuredMembers(scrapesOf('slow-follower-disk', { 'stop.after': '15s' }));
   const text = explanationText(explain(members), members);
   expect(text).toContain('m1');
   expect(text.trim().split('\n').length).toBeLessThanOrEqual(12);
 });
 
-it('says so if there are no metrics', () => {
+it('the diagnosis is "no-metrics" if there are no scrapes', () => {
   expect(explain([]).kind).toBe('no-metrics');
 });
 
-describe('real clusters', () => {
+describe('scrapes of real clusters', () => {
   it.each([
     ['slowleader-disk-100', 'slow-leader-disk'],
     ['lan-disk-1000', 'busy-cpu'],
@@ -129,13 +129,13 @@ describe('real clusters', () => {
     ['lan-disk-200-extensive', 'healthy'],
     ['rtt10-disk-200-long', 'healthy'],
     ['farmember-disk-200', 'far-member'],
-  ])('%s: %s', (cluster, cause) => {
+  ])('%s is diagnosed as %s', (cluster, cause) => {
     const folder = measured('pairs', cluster);
     expect(causeIn(readFiles([folder], () => {}))).toBe(cause);
   });
 });
 
-it("blames all disks if all are slow, also if a follower's is the slowest", () => {
+it("the diagnosis blames all disks if all are slow, even if a follower's disk is the slowest", () => {
   const others = { 'cluster.disk': '{ fsync: { lognormal: { median: 30ms, sigma: 0.1 } } }' };
   const members = measuredMembers(scrapesOf('slow-follower-disk', { 'stop.after': '15s', ...others }));
   expect(explanationText(explain(members), members)).toContain('The disks of all members are slow');

@@ -13,7 +13,7 @@ allow-quorum-loss: true
 stop: { after: 21s }
 `;
 
-test('reads that wait in vain for a leader are neither overlooked nor blamed on packet loss', async () => {
+test('reads that time out without a quorum are blamed on the missing leader, not on packet loss', async () => {
   const folder = emptyFolder();
   const [scenario, metrics] = [join(folder, 'scenario.yaml'), join(folder, 'metrics.txt')];
   writeFileSync(scenario, LOST_QUORUM);

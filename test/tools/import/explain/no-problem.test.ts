@@ -8,12 +8,12 @@ import { SEEDS } from '../../../seeds.js';
 import { wholeLogs } from './excerpts.js';
 import { recordedIn } from './oracle.js';
 
-/* "No problem" has to be earned: the output of healthy real clusters loses it with any one bad value. */
+/* A single bad value in the output of a healthy real cluster must prevent the diagnosis "no problem". */
 
 const NO_PROBLEM = /no problem|All clear|nothing is wrong/;
 const HEALTHY = recordedIn(new URL('real-incidents.json.br', import.meta.url)).filter(({ name }) => name === 'healthy');
 const caseText = (name: string): string => readFileSync(new URL(`cases/${name}`, import.meta.url), 'utf8');
-/** Of a real cluster, without its alarms. */
+/** The status of a real cluster, with its alarms removed. */
 const STATUS = caseText('both-alarms.txt').replace(/"errors":\[.*?\]/g, '"errors":[]');
 
 function answer(files: Readonly<Record<string, string>>): string {
@@ -62,11 +62,11 @@ const FATAL: readonly ((error: string) => string)[] = [
   (error) => `fatal error: ${error}`,
 ];
 
-describe.for(SEEDS)('seed %i', (seed) => {
+describe.for(SEEDS)('diagnosing randomly altered output (seed %i)', (seed) => {
   it.for([
     { form: 'JSON', texts: [STATUS], spoilers: IN_JSON },
     { form: 'text', texts: HEALTHY.map(({ etcdctl }) => etcdctl), spoilers: IN_TEXT },
-  ])('a status in $form with one bad value', ({ texts, spoilers }) => {
+  ])('a $form status with one bad value is never reported as healthy', ({ texts, spoilers }) => {
     for (const text of texts) expect(answer({ text })).toMatch(NO_PROBLEM);
     for (const [pattern, changes] of spoilers) {
       const property = fc.property(fc.constantFrom(...texts), fc.nat(2), changes, (text, nth, change) => {
@@ -76,7 +76,7 @@ describe.for(SEEDS)('seed %i', (seed) => {
     }
   });
 
-  it('a log with an unknown fatal line has that as its cause, quoted whole', { tags: 'long' }, () => {
+  it('an unknown fatal log line is quoted in full as the likely cause', { tags: 'long' }, () => {
     const logs = HEALTHY.filter(({ version }) => version < '3.6').map((each) => wholeLogs(each).files);
     for (const files of logs) expect(answer(files)).toMatch(NO_PROBLEM);
     const [clusters, forms] = [fc.constantFrom(...logs), fc.constantFrom(...FATAL)];
@@ -91,17 +91,17 @@ describe.for(SEEDS)('seed %i', (seed) => {
   });
 });
 
-it('a revision that is one ahead asks for the hashes, and raises no alarm', () => {
+it('the diagnosis is inconclusive and suggests comparing hashes if a member is one revision ahead', () => {
   const said = answer({ status: withNth(STATUS, field('revision'), 1, () => 39) });
   expect(said).toMatch(/not enough to call the cluster healthy.* 1\. Compare the data with endpoint hashkv/);
 });
 
-it('the status of two members says nothing about the others', () => {
+it('the diagnosis is inconclusive if the status covers only two members', () => {
   const said = answer({ status: STATUS.replace(/,\{"Endpoint":"[^"]*3".*/, ']') });
   expect(said).toMatch(/There is a quorum\. members unknown.* not enough/);
 });
 
-it('good metrics do not outweigh another source', () => {
+it('healthy metrics do not hide a problem that another source shows', () => {
   const scrapes = { a: caseText('scrapes-3.7/m1-1.prom'), b: caseText('scrapes-3.7/m1-2.prom') };
   expect(answer(scrapes)).toMatch(NO_PROBLEM);
   for (const other of ['alarm:CORRUPT\n', caseText('wal-crc.log')])
@@ -109,7 +109,7 @@ it('good metrics do not outweigh another source', () => {
 });
 
 it.for(['corruption.log', 'wal-crc.log', 'diverged-revisions.txt', 'two-leaders.txt'])(
-  'with %s, a full database gets a copy first, and no maintenance',
+  'with %s, the advice for a full database is to copy the data first, without maintenance',
   (name) => {
     const steps = answer({ alarms: 'memberID:1 alarm:NOSPACE\n', [name]: caseText(name) }).split('What to do now:')[1];
     expect(steps).toMatch(/^ 1\. Copy every/);
@@ -117,7 +117,7 @@ it.for(['corruption.log', 'wal-crc.log', 'diverged-revisions.txt', 'two-leaders.
   },
 );
 
-it('a fatal line comes first until a start succeeds', () => {
+it('a fatal log line is the likely cause unless the member has started successfully since', () => {
   const line = (sec: number, text: string): string => `2026-03-09 08:11:${sec}.000000 ${text}\n`;
   const failed = line(10, 'C | etcdmain: odd') + line(11, 'I | etcdmain: etcd Version: 3.3.10');
   const stall = line(30, 'W | wal: sync duration of 9s, expected less than 1s');
@@ -126,23 +126,23 @@ it('a fatal line comes first until a start succeeds', () => {
   expect(answer({ log: failed + serves + stall })).toMatch(/Likely cause: the disk.* Also: .*"odd".* has run since/);
 });
 
-it("etcdctl's own fatal line is no member's", () => {
+it('a fatal line from etcdctl is not attributed to a member', () => {
   const log = '2026-03-09 08:10:00.1 C | pkg/flags: conflicting environment variable "ETCDCTL_CERT" is shadowed\n';
   expect(answer({ log })).toMatch(
     /State[^.]*\.\d, where the logs end: Whether .* Seen: a program exited with "conflicting/,
   );
 });
 
-it('a leader from before a loss shows no quorum, since there may be only two members', () => {
+it('the quorum is unknown if a member exits after an election and the cluster size is unknown', () => {
   const lines = ['I | raft: raft.node: a1a1 elected leader b2b2 at term 7', 'C | raft: tocommit(9) is out of range'];
   const log = lines.map((line, i) => `2026-03-09 08:10:0${i}.1 ${line}\n`).join('');
   expect(answer({ log })).toMatch(/whether there is a quorum is unknown.* 1\. Copy every/);
 });
 
 it.for([
-  ['another scheme', 'http://c:2379', true],
-  ['the only place where the leader can be', 'https://c:2379', false],
-] as const)('an endpoint that fails is not called down if it is %s', ([, endpoint, leads]) => {
+  ['uses a different URL scheme', 'http://c:2379', true],
+  ['is the only possible leader', 'https://c:2379', false],
+] as const)('a failing endpoint is not reported as down if it %s', ([, endpoint, leads]) => {
   const lines = [
     `Failed to get the status of endpoint ${endpoint} (context deadline exceeded)`,
     `https://a:2379, a1a1, 3.3.11, 20 kB, ${leads}, 4, 9`,
@@ -152,7 +152,7 @@ it.for([
   expect(answer({ status: lines.join('\n') })).toMatch(/There is a quorum: .* state unknown c, .* 1\. Check etcdctl/);
 });
 
-it('data that differ show without an applied index, and in the sizes of a table', () => {
+it('diverged data is detected without an applied index, and suspected if database sizes differ', () => {
   const old = caseText('diverged-revisions.txt').replace(/"raftAppliedIndex":\d+,/g, '');
   expect(answer({ old })).toContain("Likely cause: the members' data differ");
   const table = caseText('one-unhealthy.txt').split('$ etcdctl endpoint health')[0]!;
@@ -160,13 +160,16 @@ it('data that differ show without an applied index, and in the sizes of a table'
   expect(answer({ table: table.replace('120 MB', '300 MB') })).toMatch(/not enough.* sizes differ.* hashkv/);
 });
 
-it('the journal has no levels, so the line before an exit is quoted', () => {
+it('the diagnosis quotes the last line before an exit if the journal has no log levels', () => {
   const lines = ['etcd[8]: two odd folders', 'systemd[1]: etcd.service: Main process exited, code=exited, status=1'];
   const log = lines.map((line) => `Mar 09 08:10:00 a ${line}\n`).join('');
   expect(answer({ log })).toMatch(/Likely cause: a exited with "[^"]*two odd folders"/);
 });
 
-it.for(['2026-03-09 08:10:00.1 I | embed:', 'Mar 09 08:10:00 a etcd:'])('a TLS error after %s counts', (prefix) => {
-  const log = `${prefix} rejected connection from "192.0.2.1:5" (error "tls: bad certificate")\n`;
-  expect(answer({ log })).toContain('Likely cause: TLS connections failed');
-});
+it.for(['2026-03-09 08:10:00.1 I | embed:', 'Mar 09 08:10:00 a etcd:'])(
+  'a TLS error is recognized after the prefix %s',
+  (prefix) => {
+    const log = `${prefix} rejected connection from "192.0.2.1:5" (error "tls: bad certificate")\n`;
+    expect(answer({ log })).toContain('Likely cause: TLS connections failed');
+  },
+);

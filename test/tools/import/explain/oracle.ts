@@ -26,7 +26,7 @@ export interface Fault {
   readonly kind: string;
   readonly member: string;
   readonly fromSec: number;
-  /** Missing if it lasts. */
+  /** Missing if the fault never ends. */
   readonly toSec?: number;
 }
 
@@ -34,7 +34,7 @@ export function recordedIn(path: string | URL): readonly Recorded[] {
   return JSON.parse(brotliDecompressSync(readFileSync(path)).toString());
 }
 
-/** For each fault, the causes whose sentence is true of it. Maintenance is no trouble. */
+/** For each fault, the causes that describe it correctly. Maintenance does not count as a problem. */
 const TRUE_OF: Readonly<Record<string, readonly Finding['kind'][]>> = {
   pause: ['stall', 'silent'],
   'slow-disk': ['disk-stall', 'stall'],
@@ -46,25 +46,25 @@ const TRUE_OF: Readonly<Record<string, readonly Finding['kind'][]>> = {
   'fill-quota': ['no-space'],
   'fill-volume': ['exit', 'down'],
 };
-/** These leave their member in the quorum. */
+/** Faults that leave the affected member in the quorum. */
 const STAYS = ['slow-disk', 'fill-quota'];
-/** Members notice a loss within two election timeouts, and report a probe up to 6 s late, s. */
+/** Members notice a lost peer within two election timeouts, and report a probe up to 6 s late. */
 const NOTICE_SEC = 2.5;
 const REPORT_SEC = 7;
 
-/** What a diagnosis was given. */
+/** The input of a diagnosis. */
 export interface Given {
-  /** Whether it had all that every member logged. */
+  /** Whether the input has the complete log of every member. */
   readonly isWhole: boolean;
-  /** Of the last line. */
+  /** The time of the last line. */
   readonly endSec: number;
-  /** The times of its warnings. */
+  /** The times of the warnings in the input. */
   readonly warnedSec: readonly number[];
   /** The member that a name in the diagnosis stands for. */
   readonly memberOf: (name: string) => string | undefined;
 }
 
-/** `right` names every fault of whole logs with the state at their end, and at least one fault of an excerpt. */
+/** For complete logs, a `right` diagnosis names every fault and the final state. For an excerpt, it names at least one fault. */
 export type Grade = 'right' | 'inconclusive' | `wrong: ${string}`;
 
 export function grade({ verdict, findings, state }: Diagnosis, recorded: Recorded, given: Given): Grade {
@@ -86,7 +86,7 @@ export function grade({ verdict, findings, state }: Diagnosis, recorded: Recorde
 
   const leaving = faults.filter(({ kind }) => !STAYS.includes(kind));
   const surely = leaving.filter(({ fromSec, toSec = Infinity }) => fromSec + NOTICE_SEC < endSec && endSec < toSec);
-  // TCP doubles its timeout during a partition, so the member may return as much later again.
+  // TCP doubles its timeout during a partition, so the member's return may be delayed by as long as the partition lasted.
   const backSec = ({ kind, fromSec, toSec = Infinity }: Fault): number =>
     kind === 'partition' ? 2 * toSec - fromSec : toSec;
   const maybe = leaving.filter((fault) => fault.fromSec - 1 < endSec && endSec < backSec(fault) + REPORT_SEC);

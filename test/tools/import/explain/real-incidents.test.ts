@@ -8,14 +8,14 @@ import { SEEDS } from '../../../seeds.js';
 import { excerptOf, linesOf, type Paste, singleLogs, wholeLogs } from './excerpts.js';
 import { type Grade, grade, type Recorded, recordedIn } from './oracle.js';
 
-/** ETCDSIM_INCIDENTS names another file of scripts/record-incidents.mjs. */
+/** Set ETCDSIM_INCIDENTS to use another file written by scripts/record-incidents.mjs. */
 const INCIDENTS = recordedIn(process.env['ETCDSIM_INCIDENTS'] ?? new URL('real-incidents.json.br', import.meta.url));
 const EXCERPTS_EACH = 15;
 
 const diagnosisOf = ({ files }: Paste) =>
   diagnose(findingsIn(Object.entries(files).flatMap(([source, text]) => readText(text, source) ?? [])));
 
-/** @returns the share that is right */
+/** @returns the fraction of diagnoses that are right */
 function check(pastesOf: (recorded: Recorded) => readonly Paste[]): number {
   const graded = INCIDENTS.flatMap((recorded) =>
     pastesOf(recorded).map((paste) => ({
@@ -29,22 +29,22 @@ function check(pastesOf: (recorded: Recorded) => readonly Paste[]): number {
   return count('right') / graded.length;
 }
 
-describe('the diagnosis of real incidents is never wrong', { timeout: 240_000 }, () => {
-  it('with whole logs, of which nine in ten are right', () => {
+describe('the diagnosis of real incidents', { timeout: 240_000 }, () => {
+  it('is never wrong on complete logs, and is right at least nine times in ten', () => {
     expect(check((recorded) => [wholeLogs(recorded)])).toBeGreaterThanOrEqual(0.9);
   });
 
-  it('with healthy clusters, which get the all-clear unless their logs can hide an alarm, as from 3.6 on', () => {
+  it('is all clear for healthy clusters, but inconclusive on 3.6, whose logs can hide an alarm', () => {
     const healthy = INCIDENTS.filter(({ name }) => name.startsWith('healthy'));
     const verdicts = healthy.map((each) => `${each.version.slice(0, 3)} ${diagnosisOf(wholeLogs(each)).verdict}`);
     expect(new Set(verdicts)).toEqual(new Set(['3.4 all-clear', '3.5 all-clear', '3.6 inconclusive']));
   });
 
-  it("with each member's log alone", () => {
+  it("is never wrong on a single member's log", () => {
     expect(check(singleLogs)).toBeGreaterThan(0.5);
   });
 
-  it.for(SEEDS)('with random excerpts, seed %i', (seed) => {
+  it.for(SEEDS)('is never wrong on random excerpts (seed %i)', (seed) => {
     const draws = new Streams(String(seed)).stream('excerpts');
     const random = (): number => draws.below(2 ** 30) / 2 ** 30;
     const right = check((recorded) => {
@@ -56,7 +56,7 @@ describe('the diagnosis of real incidents is never wrong', { timeout: 240_000 },
   });
 });
 
-it('the oracle rejects another member, another cause and an all-clear', () => {
+it('the oracle rejects a wrong member, a wrong cause and a false all-clear', () => {
   const named = (wanted: string): Recorded => INCIDENTS.find(({ name }) => name === wanted)!;
   const recorded = named('leader-paused');
   const [paste, fault] = [wholeLogs(recorded), recorded.faults[0]!];
@@ -67,6 +67,6 @@ it('the oracle rejects another member, another cause and an all-clear', () => {
   expect(grade(diagnosisOf(wholeLogs(named('healthy'))), recorded, paste)).toBe('wrong: all clear');
 });
 
-it("the recorded logs have no path of the recording machine's", () => {
+it('the recorded logs contain no paths from the recording machine', () => {
   expect(JSON.stringify(INCIDENTS).match(/\/(?:tmp|home|root|work)\/\S{0,40}/)).toBeNull();
 });

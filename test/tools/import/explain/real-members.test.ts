@@ -7,10 +7,10 @@ import { readAddresses } from '../../../../src/tools/import/sources/addresses.js
 import type { RealMember } from '../../../../src/tools/verify/real/etcd-cluster.js';
 import { Load, RealServers } from '../real-servers.js';
 
-/** The errors of a wait that has timed out. Only these are put down to a busy machine. */
+/** Matches timeout errors. Only these errors are attributed to a busy machine. */
 const TIMEOUT = /^waited \d+ s for |no response in \d+ s/;
 
-/** An fdatasync of m3 takes so long. The tracer is a process of its own, so that the member has its pid. */
+/** Delays each fdatasync of m3. The tracer runs as a detached process, so that the pid belongs to the member. */
 const SLOW_DISK = [
   'strace',
   '-D',
@@ -24,15 +24,15 @@ const SLOW_DISK = [
   'etcd',
 ];
 
-/** One way, between m3 and the others. */
+/** The one-way delay between m3 and the other members. */
 const DELAY = '100ms';
-/** An RTT on loopback, on a machine that keeps up. */
+/** The largest RTT expected on loopback if the machine is not overloaded. */
 const NEAR_MS = 40;
 const WATCH_SEC = 12;
 const ATTEMPTS = 3;
 
-/** Three clusters at the same time, whose third member has a trouble of its own. */
-describe('real members', { tags: ['bash', 'etcd', 'strace'] }, () => {
+/** Runs three clusters at the same time, each with a different problem on its third member. */
+describe('the diagnosis of running etcd members', { tags: ['bash', 'etcd', 'strace'] }, () => {
   let servers: RealServers;
   const loads: Load[] = [];
   const measured = new Map<string, Promise<ReturnType<typeof measuredMembers>>>();
@@ -45,7 +45,7 @@ describe('real members', { tags: ['bash', 'etcd', 'strace'] }, () => {
 
   const stopped = async () => {
     const members = await servers.cluster(3);
-    // A shell keeps the pace, whatever else this process has to do. It is done before the pages are read again.
+    // A shell keeps the timing steady even if this process is busy. It finishes before the second scrape.
     const pause = 'kill -STOP "$0"; sleep 0.6; kill -CONT "$0"; sleep 0.4';
     const pauses = `for i in $(seq ${WATCH_SEC - 1}); do ${pause}; done`;
     return watch(members, () => {
@@ -64,7 +64,7 @@ describe('real members', { tags: ['bash', 'etcd', 'strace'] }, () => {
       { from: peer, to: 'm3', delay: DELAY },
     ];
     const network = { links: ['m1', 'm2'].flatMap(both) };
-    // There are only a few probes. If one between m1 and m2 has waited for a core, the metrics rightly say that they are far apart too.
+    // There are only a few probes. If one between m1 and m2 waited for a core, the metrics correctly show a high RTT there too.
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
       const found = await watch(await servers.cluster(3, { network }));
       const far = indicatorsOf(found)!.members.filter(({ incomingRttsMs }) => (incomingRttsMs[0] ?? 0) > NEAR_MS);
@@ -89,7 +89,7 @@ describe('real members', { tags: ['bash', 'etcd', 'strace'] }, () => {
     ['stopped', 'm3 stalls repeatedly'],
     ['slow disk', /The disk of (?:a follower|the leader), m3, is slow/],
     ['far away', /m3,? is far from all others/],
-  ])('%s', async ([trouble, words], { skip }) => {
+  ])('identifies the problem of m3: %s', async ([trouble, words], { skip }) => {
     const found = await measured.get(trouble)!.catch((error: Error) => {
       skip(TIMEOUT.test(error.message), `this machine is too busy: ${error.message}`);
       throw error;

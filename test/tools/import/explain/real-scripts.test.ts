@@ -8,13 +8,13 @@ import { execFile } from '../../../processes.js';
 import { importing } from '../imported.js';
 import { Load, RealServers } from '../real-servers.js';
 
-/* What `import --explain` prints, pasted into a shell beside real members. */
+/* Runs the scripts that `import --explain` prints in a shell, against real members. */
 
 let servers: RealServers;
 let members: readonly [RealMember, RealMember, RealMember];
 let quotaBytes: number;
 
-/** With variables that conflict with the flags of the same names. */
+/** Runs a script with environment variables that conflict with the etcdctl flags of the same names. */
 async function shell(script: string) {
   const env = {
     PATH: process.env['PATH'],
@@ -26,7 +26,7 @@ async function shell(script: string) {
   return (await execFile('sh', ['-c', `exec 2>&1\n${script}\necho "exit $?"`], { env, cwd })).stdout;
 }
 
-/** Imports what the printed status script gives. */
+/** Runs the printed status script and imports its output. */
 async function diagnosis(more: Readonly<Record<string, string>> = {}, command = statusScript([])) {
   const status = (await shell(command)).replace(/exit \d+\n$/, '');
   const { stdout, printed } = await importing({ 'status.txt': status, ...more }, '--explain');
@@ -51,7 +51,10 @@ async function restart(member: RealMember, meanwhile = async () => {}): Promise<
   await until('its start', () => member.ask('Range', { key: 'none' }).then(() => true));
 }
 
-describe('on real etcd', { tags: ['etcd', 'etcdctl', 'bash'], timeout: 600_000 }, () => {
+describe('on real etcd, the scripts from import --explain', {
+  tags: ['etcd', 'etcdctl', 'bash'],
+  timeout: 600_000,
+}, () => {
   beforeEach(async () => {
     [servers, quotaBytes] = [new RealServers(), 2e6];
     const command = () => ['sh', '-c', `exec etcd "$@" --quota-backend-bytes=${quotaBytes}`, 'etcd'];
@@ -59,7 +62,7 @@ describe('on real etcd', { tags: ['etcd', 'etcdctl', 'bash'], timeout: 600_000 }
   }, 120_000);
   afterEach(() => servers.stop());
 
-  test('a full database accepts writes again, unless its keys alone fill it', async () => {
+  test('make a full database writable again, unless its live keys exceed the quota', async () => {
     await fill(() => 'same');
     const { script } = await diagnosis();
     expect(await shell(script.replace(/field 1 \w+ 1/, 'field 1 abc 1'))).toMatch(/right cluster.*exit 1/s);
@@ -79,7 +82,7 @@ describe('on real etcd', { tags: ['etcd', 'etcdctl', 'bash'], timeout: 600_000 }
     expect(await shell(noSpaceScript({}, { makesRoom: false }))).toMatch(/accepts writes.\nexit 0/);
   });
 
-  test('nothing changes while a member is down, has other data, or CORRUPT is active too', async () => {
+  test('change nothing if a member is down, the hashes differ or CORRUPT is active', async () => {
     await put('a', Buffer.from('the right value'));
     await fill(() => 'same');
     const { script } = await diagnosis();
@@ -101,9 +104,7 @@ describe('on real etcd', { tags: ['etcd', 'etcdctl', 'bash'], timeout: 600_000 }
     expect(snapshots()).toEqual([]);
   });
 
-  test('a busy cluster raises no alarm in any form, has equal hashes, and gets another leader', async ({
-    onTestFinished,
-  }) => {
+  test('raise no false alarm on a busy cluster, and can transfer its leadership', async ({ onTestFinished }) => {
     const load = new Load(
       members.map(({ url }) => url),
       { puts: 100, gets: 0 },

@@ -17,11 +17,11 @@ test.each<[string | undefined, string, string]>([
   ['openshift', 'ps.txt', 'etcd --name a --cert-file=/etc/kubernetes/static-pod-certs/secrets/a.crt'],
   [undefined, 'cluster.yml', 'services:\n  etcd:\n    extra_args: { election-timeout: "2500" }\n'],
   [undefined, 'ps.txt', 'etcd --name a --data-dir=/var/lib/etcd'],
-])('the distribution is %s by %s', (distribution, file, text) => {
+])('import detects the distribution %s from %s', (distribution, file, text) => {
   expect(imported({ 'members.txt': MEMBERS, [file]: text }).scenario.cluster.distribution).toBe(distribution);
 });
 
-test('a name that a scenario cannot have is kept beside the other one, unless members are anonymous', () => {
+test('a renamed member keeps its original etcd name, unless the import is anonymous', () => {
   const { members } = imported({ 'members.txt': MEMBERS }).scenario.cluster;
   expect(members[0]).toMatchObject({ name: 'm-10.0.0.1', etcdName: '10.0.0.1' });
   expect(imported({ 'members.txt': MEMBERS }, { isAnonymous: true }).text).not.toContain('10.0.0');

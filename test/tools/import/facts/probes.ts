@@ -1,13 +1,13 @@
-/** How members measure the round trips to each other, as etcd's prober does it. */
+/** The conditions under which a member measures the RTT to a peer, as etcd's prober does. */
 export interface Probing {
   readonly tripMs: number;
-  /** What a new connection takes until a request is answered. */
+  /** The time until the first response on a new connection. */
   readonly connectionMs: number;
   /** How long the member has been running. */
   readonly ageSec: number;
-  /** How much later the peer was there. */
+  /** How much later the peer started. */
   readonly lateSec?: number;
-  /** What comes after that time. */
+  /** The conditions after `ageSec`. */
   readonly later?: { readonly tripMs: number; readonly connectionMs: number; readonly forSec: number };
   /** From 3.7 on, the smoothed time starts with the first probe. */
   readonly startsAtZero?: boolean;
@@ -16,7 +16,7 @@ export interface Probing {
 const METRIC = 'etcd_network_peer_round_trip_time_seconds';
 const BOUNDS = [...Array.from({ length: 16 }, (_, i) => 0.0001 * 2 ** i), Number.POSITIVE_INFINITY];
 
-/** The lines of a /metrics page about one peer. */
+/** The lines of a scrape that describe one peer. */
 export function probedLines(to: string, probing: Probing): readonly string[] {
   const values = [true, false].flatMap((staysOpen) => observed(probing, staysOpen));
   return [

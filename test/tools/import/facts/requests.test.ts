@@ -4,17 +4,17 @@ import { importCluster } from '../../../../src/tools/import/imported.js';
 import { readText } from '../../../../src/tools/import/sources/files.js';
 import { type PageOptions, page } from '../pages.js';
 
-/** The streams that `import` finds in pages, by name. */
+/** The streams that `import` finds in scrapes, by name. */
 function streamsIn(...pages: readonly string[]) {
   const parsedInputs = pages.flatMap((text, i) => readText(`${text}\n`, `m${i + 1}.txt`)!);
   return parse(importCluster(parsedInputs).text).workload.streams;
 }
 
-/** An hour of a member. */
+/** A scrape of a member that has run for an hour. */
 const hour = (of: Partial<PageOptions>) => page({ member: 'a', ...of });
 
-describe('where the counters of gRPC count nothing', () => {
-  it("etcd's own tell, in 3.6.4 by kind", () => {
+describe('when the gRPC counters are zero, import', () => {
+  it("derives the rate of each request kind from etcd 3.6.4's own counters", () => {
     const more = [
       'etcd_server_apply_duration_seconds_count{op="Txn",success="true",version="v3"} 36000',
       'etcd_server_apply_duration_seconds_count{op="LeaseGrant",success="true",version="v3"} 18',
@@ -27,13 +27,13 @@ describe('where the counters of gRPC count nothing', () => {
     expect(streams).toMatchObject({ updates: { operation: 'update', rate: '10/s' }, reads: { rate: '20/s' } });
   });
 
-  it('all members count the same writes, but each its own reads', () => {
+  it('counts writes once per cluster, but sums the reads of all members', () => {
     const more = ['etcd_mvcc_put_total 36000', 'etcd_mvcc_range_total 36000'];
     const pages = (['a', 'b', 'c'] as const).map((member) => page({ member, version: '3.6.2', more }));
     expect(streamsIn(...pages)).toMatchObject({ puts: { rate: '10/s' }, reads: { rate: '30/s' } });
   });
 
-  it('a follower that nobody asks has no requests, although it applies writes', () => {
+  it('does not count the writes that an idle follower applies as requests', () => {
     const idle = page({ member: 'b', more: ['etcd_mvcc_put_total 36000'] });
     expect(streamsIn(hour({ puts: 36_000 }), idle)['puts-m1']).toMatchObject({ to: 'm1', rate: '10/s' });
   });
@@ -42,13 +42,13 @@ describe('where the counters of gRPC count nothing', () => {
 const calls = (labels: string) => `etcd_request_duration_seconds_count${labels} 3600`;
 const AN_HOUR = ['process_start_time_seconds 1700000000', 'go_memstats_last_gc_time_seconds 1700003600'];
 
-it('one page may be that of a member and of an apiserver, as in K3s', () => {
+it('import reads etcd and apiserver metrics from a single scrape, as in K3s', () => {
   const both = hour({ more: [calls('{operation="update",type="leases.coordination.k8s.io"}')] });
   const withoutGrpc = both.replace(/^grpc.*\n/gm, '');
   expect(streamsIn(withoutGrpc)).toMatchObject({ 'update-leases': { operation: 'update', rate: '1/s' } });
 });
 
-it('the database has the pods of the original, even if hardly anybody asks for them', () => {
+it('the twin has as many pods as the real cluster, even if they are rarely requested', () => {
   const rare = 'etcd_request_duration_seconds_count{operation="listWithCount",group="",resource="pods"} 60';
   const pods = [
     'apiserver_resource_objects{group="",resource="pods"} 5000',
@@ -60,7 +60,7 @@ it('the database has the pods of the original, even if hardly anybody asks for t
   expect(streams['count-pods']).toMatchObject({ keys: 5000, 'value-size': '4000B', rate: '0.0167/s' });
 });
 
-it('warns if pages of apiservers are missing', () => {
+it("import warns if the scraped apiservers account for too few of etcd's requests", () => {
   const parsedInputs = [
     ...readText(hour({ puts: 72_000 }), 'm1')!,
     ...readText([calls('{operation="get",type="pods"}'), ...AN_HOUR, ''].join('\n'), 'api')!,
@@ -68,7 +68,7 @@ it('warns if pages of apiservers are missing', () => {
   expect(importCluster(parsedInputs).warnings).toEqual([expect.stringMatching(/get 20\/s requests.* send 1\/s/)]);
 });
 
-describe('requests of apiservers', () => {
+describe('apiserver request metrics', () => {
   const streamOf = (labels: string) => {
     const streams = streamsIn(hour({}), [calls(labels), ...AN_HOUR].join('\n'));
     return Object.entries(streams).find(([name]) => !name.startsWith('watch-'));
@@ -91,7 +91,7 @@ describe('requests of apiservers', () => {
       { returns: 'count' },
     ],
     ['later', '{operation="listStream",group="",resource="pods"}', 'list-pods', { operation: 'list' }],
-  ])('%s: %s', (_, labels, name, stream) => {
+  ])('(Kubernetes %s) %s becomes the stream %s', (_, labels, name, stream) => {
     expect(streamOf(labels)).toEqual([name, expect.objectContaining({ ...stream, rate: '1/s' })]);
   });
 });

@@ -9,7 +9,7 @@ import { measured } from '../../../measurements.js';
 import { idOf, type PageOptions, page } from '../pages.js';
 import { type Probing, probedLines } from './probes.js';
 
-/** What member a found out about others. */
+/** The RTTs that import estimates from member a's probes. */
 function foundAbout(peers: Readonly<Record<string, Probing>>, of: Partial<PageOptions> = {}) {
   const lines = Object.entries(peers).flatMap(([peer, probing]) => probedLines(idOf(peer), probing));
   const text = page({ member: 'a', ...of, more: [...(of.more ?? []), ...lines] });
@@ -21,28 +21,28 @@ const found = (probing: Probing, of?: Partial<PageOptions>) => foundAbout({ b: p
 const msTo = (trips: Pick<ProbedTrips, 'us'> | undefined, peer = 'b') =>
   (trips?.us.get(`${idOf('a')} ${idOf(peer)}`) ?? Number.NaN) / 1000;
 
-/** Where the metrics do not tell, there are two answers. */
+/** If the metrics are ambiguous, there are two estimates. */
 const answers = (trips: ProbedTrips) => [msTo(trips), msTo(trips.otherwise)];
 
 const near = (ms: number) => (value: number) => Math.abs(value - ms) <= 0.1 * ms;
 
-describe.each([60, 180, 600, 86_400])('after %d s', (ageSec) => {
-  it.each([2, 10, 50, 200])('a round trip of %d ms without TLS', (tripMs) => {
+describe.each([60, 180, 600, 86_400])('after %d s of peer probes, import', (ageSec) => {
+  it.each([2, 10, 50, 200])('estimates an RTT of %d ms without TLS', (tripMs) => {
     expect(answers(found({ tripMs, connectionMs: 2 * tripMs, ageSec }))).toSatisfy((all) => all.some(near(tripMs)));
   });
 
-  it.each([10, 50, 200])('a round trip of %d ms with TLS 1.3', (tripMs) => {
+  it.each([10, 50, 200])('estimates an RTT of %d ms with TLS 1.3', (tripMs) => {
     const trips = found({ tripMs, connectionMs: 3 * tripMs + 6, ageSec });
     expect(trips.connections.tls).toBe('1.3');
     expect(msTo(trips)).toSatisfy(near(tripMs));
   });
 
-  it('of a member that started later', () => {
+  it('estimates the RTT to a member that started later', () => {
     const trips = found({ tripMs: 50, connectionMs: 100, ageSec: ageSec + 40, lateSec: 40 });
     expect(answers(trips)).toSatisfy((all) => all.some(near(50)));
   });
 
-  it('of several members at different distances, which leave no doubt', () => {
+  it('estimates different RTTs to several members', () => {
     const distances = { b: 7, c: 30, d: 80, e: 110 };
     const plain = (tripMs: number): Probing => ({ tripMs, connectionMs: 2 * tripMs, ageSec });
     const trips = foundAbout(Object.fromEntries(Object.entries(distances).map(([peer, ms]) => [peer, plain(ms)])));
@@ -51,24 +51,24 @@ describe.each([60, 180, 600, 86_400])('after %d s', (ageSec) => {
     for (const [peer, ms] of Object.entries(distances)) expect(msTo(sure, peer)).toSatisfy(near(ms));
   });
 
-  it('with etcd 3.7', () => {
+  it('estimates the RTT on etcd 3.7', () => {
     const trips = found({ tripMs: 30, connectionMs: 98, ageSec, startsAtZero: false }, { version: '3.7.1' });
     expect(msTo(trips)).toSatisfy(near(30));
   });
 });
 
-it('with TLS 1.2, as programs have it that were built with an old Go', () => {
+it('the RTT estimate assumes TLS 1.2 if etcd was built with an old Go version', () => {
   const more = ['go_info{version="go1.12.17"} 1'];
   const trips = found({ tripMs: 40, connectionMs: 165, ageSec: 3600 }, { version: '3.4.14', more });
   expect(trips.connections.tls).toBe('1.2');
   expect(msTo(trips)).toSatisfy(near(40));
 });
 
-it('next door, where certificates take longer than the network', () => {
+it('the RTT estimate stays low on a LAN, where the TLS handshake dominates the probe time', () => {
   expect(msTo(found({ tripMs: 0.6, connectionMs: 14, ageSec: 86_400 }))).toBeLessThan(1.3);
 });
 
-it('a network that has become slower since the start', () => {
+it('the RTT estimate reflects a network that has slowed down since start-up', () => {
   const before = readText(
     page({ member: 'a', more: probedLines(idOf('b'), { tripMs: 1, connectionMs: 2, ageSec: 3600 }) }),
     'a1',
@@ -84,14 +84,14 @@ it('a network that has become slower since the start', () => {
   expect(answers(trips)).toSatisfy((all) => all.some((ms: number) => ms > 50 && ms < 90));
 });
 
-it('both answers are there if the histogram fits both', () => {
+it('import estimates the RTT both with and without TLS if the histogram fits both', () => {
   const { connections, otherwise } = found({ tripMs: 60, connectionMs: 180, ageSec: 1500 });
   expect([connections.tls, otherwise?.connections.tls]).toEqual(['1.3', 'off']);
   expect(msTo(otherwise)).toSatisfy(near(80));
 });
 
-describe('real members with an RTT of 60 ms', () => {
-  it.each(['plain', 'tls'])('%s', (kind) => {
+describe('scrapes of real members with an RTT of 60 ms', () => {
+  it.each(['plain', 'tls'])('yield the correct RTT and TLS mode (%s)', (kind) => {
     const folder = measured('tls');
     const pages = readdirSync(folder).filter((name) => name.startsWith(`${kind}-member`));
     const parsedInputs: readonly ParsedInput[] = readFiles(

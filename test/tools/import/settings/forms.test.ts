@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { flagsOf } from '../../../../src/tools/import/facts/flags.js';
 import { readText } from '../../../../src/tools/import/sources/files.js';
 
-/** What a scenario gets from a text, as `raft` of the cluster. */
+/** The `cluster.raft` settings that import derives from the texts. Assumed values end in `?`. */
 function raftIn(...texts: readonly (string | readonly [source: string, text: string])[]) {
   const parsedInputs = texts.flatMap((each, i) => {
     const [source, text] = typeof each === 'string' ? [`source-${i}`, each] : each;
@@ -22,12 +22,12 @@ const timeouts = (heartbeat: string, election: string) => ({
 const pod = (container: string) =>
   `apiVersion: v1\nkind: Pod\nmetadata:\n  name: etcd-a\nspec:\n  containers:\n${container}`;
 
-/** The same two timeouts, in every form in which etcd gets them. */
+/** The same two timeouts, in every form in which they can be passed to etcd. */
 const FORMS: Readonly<Record<string, string>> = {
-  'arguments of one item': pod(
+  '--flag=value arguments': pod(
     `  - command:\n    - etcd\n    - --data-dir=/d\n    - --heartbeat-interval=250\n    - --election-timeout=2500`,
   ),
-  'arguments of two items': pod(
+  '--flag value arguments': pod(
     `  - command: [etcd]\n    args:\n    - --data-dir\n    - /d\n    - --heartbeat-interval\n    - "250"\n    - -election-timeout\n    - 2500`,
   ),
   'a shell in a pod': pod(`  - command:
@@ -57,8 +57,8 @@ const FORMS: Readonly<Record<string, string>> = {
     env: [{ name: BEAT, value: "250" }, { name: ELECTION, value: "2500" }]`),
   "etcd's configuration file":
     'name: a\ndata-dir: /d\nheartbeat-interval: 250\n# election-timeout: 1\nelection-timeout: 2500\n',
-  'the same in JSON': '{"name": "a", "data-dir": "/d", "heartbeat-interval": 250, "election-timeout": 2500}',
-  'a ConfigMap with that file': `kind: ConfigMap\napiVersion: v1\ndata:\n  etcd.conf.yaml: |\n    name: a\n    heartbeat-interval: 250\n    election-timeout: 2500\n`,
+  'a JSON configuration file': '{"name": "a", "data-dir": "/d", "heartbeat-interval": 250, "election-timeout": 2500}',
+  'a configuration file in a ConfigMap': `kind: ConfigMap\napiVersion: v1\ndata:\n  etcd.conf.yaml: |\n    name: a\n    heartbeat-interval: 250\n    election-timeout: 2500\n`,
   "kubeadm's map":
     'kind: ClusterConfiguration\netcd:\n  local:\n    extraArgs:\n      heartbeat-interval: "250"\n      election-timeout: "2500"',
   "kubeadm's list": `kind: ClusterConfiguration
@@ -85,7 +85,7 @@ spec:
   serverConfig:
     etcd: { customConfig: { extraArgs: ["--heartbeat-interval=250", "election-timeout=2500"] } }`,
   K3s: 'cluster-init: true\netcd-arg:\n  - "heartbeat-interval=250"\n  - --election-timeout=2500\n',
-  'the unit of K3s': `[Service]\nExecStart=/usr/local/bin/k3s \\\n    server \\\n\t'--etcd-arg=heartbeat-interval=250' \\\n\t'--etcd-arg' \\\n\t'election-timeout=2500' \\\n`,
+  'the K3s systemd unit': `[Service]\nExecStart=/usr/local/bin/k3s \\\n    server \\\n\t'--etcd-arg=heartbeat-interval=250' \\\n\t'--etcd-arg' \\\n\t'election-timeout=2500' \\\n`,
   RKE: 'services:\n  etcd:\n    extra_args:\n      heartbeat-interval: "250"\n      election-timeout: "2500"\n',
   kops: `kind: Cluster
 spec:
@@ -133,23 +133,23 @@ Environment=ETCD_NAME=a "BEAT=250"
 ExecStart=/bin/bash -c "GOMAXPROCS=$(nproc) /usr/bin/etcd --name=\\"\${ETCD_NAME}\\" --heartbeat-interval=\\"\${BEAT}\\" --election-timeout=2500"`,
   "Flatcar's drop-in":
     '[Service]\nEnvironment="ETCD_IMAGE_TAG=v3.5.9"\nExecStart=\nExecStart=/usr/lib/coreos/etcd-wrapper $ETCD_OPTS \\\n  --heartbeat-interval=250 --election-timeout=2500\n',
-  'a log of 3.3': ['name = a', 'data dir = /d', 'heartbeat = 250ms', 'election = 2500ms', 'snapshot count = 100000']
+  'an etcd 3.3 log': ['name = a', 'data dir = /d', 'heartbeat = 250ms', 'election = 2500ms', 'snapshot count = 100000']
     .map((each) => `2018-12-18 18:38:54.297217 I | etcdserver: ${each}`)
     .join('\n'),
-  'a log of today': `2026-01-01T00:00:00Z stderr F {"level":"info","caller":"embed/etcd.go:310","msg":"starting an etcd server","name":"a","heartbeat-interval":"250ms","election-timeout":"2.5s","snapshot-count":100000}`,
-  "Docker's file of that log": JSON.stringify({
+  'a JSON log': `2026-01-01T00:00:00Z stderr F {"level":"info","caller":"embed/etcd.go:310","msg":"starting an etcd server","name":"a","heartbeat-interval":"250ms","election-timeout":"2.5s","snapshot-count":100000}`,
+  'a Docker log file': JSON.stringify({
     log: '{"level":"info","caller":"embed/etcd.go:310","msg":"starting an etcd server","heartbeat-interval":"250ms","election-timeout":"2.5s"}\n',
     stream: 'stderr',
   }),
 };
 
-describe('timeouts are found', () => {
-  test.each(Object.entries(FORMS))('%s', (_, text) => {
+describe('import reads the heartbeat interval and election timeout', () => {
+  test.each(Object.entries(FORMS))('from %s', (_, text) => {
     const { 'heartbeat-interval': heartbeat, 'election-timeout': election } = raftIn(text);
     expect([heartbeat, String(election).replace('2.5s', '2500ms')]).toEqual(['250ms', '2500ms']);
   });
 
-  test('variables alone', () => {
+  test('from a file of environment variables', () => {
     expect(raftIn('ETCD_NAME="a"\nexport ETCD_HEARTBEAT_INTERVAL="150"\n#ETCD_ELECTION_TIMEOUT=5\n')).toEqual(
       timeouts('150ms', '1s?'),
     );
@@ -159,7 +159,7 @@ describe('timeouts are found', () => {
   });
 });
 
-describe('timeouts that are not there have their defaults for certain', () => {
+describe('omitted timeouts get their defaults and are not marked as assumed', () => {
   test.each([
     ['a manifest', pod('  - command: [etcd, --data-dir=/d]'), timeouts('100ms', '1s')],
     ['a configuration file', 'name: a\ndata-dir: /d\n', timeouts('100ms', '1s')],
@@ -169,12 +169,12 @@ describe('timeouts that are not there have their defaults for certain', () => {
       'kind: ClusterConfiguration\nkubernetesVersion: v1.34.0\n',
       { ...timeouts('100ms', '1s'), 'snapshot-count': 10_000, 'watch-progress-notify-interval': '5s' },
     ],
-  ])('%s', (_, text, raft) => {
+  ])('for %s', (_, text, raft) => {
     expect(raftIn(text)).toEqual(raft);
   });
 });
 
-test('a unit is read with its file of variables and its drop-ins', () => {
+test('a systemd unit is combined with its environment file and drop-ins', () => {
   const unit = [
     'etcd.service',
     '[Service]\nEnvironmentFile=-/etc/default/etcd\nExecStart=/usr/bin/etcd $ARGS --election-timeout=$ELECTION\n',
@@ -186,13 +186,13 @@ test('a unit is read with its file of variables and its drop-ins', () => {
   expect(raftIn(unit, variables, dropIn)).toMatchObject(timeouts('250ms', '2500ms'));
 });
 
-test('K3s has longer timeouts, but its config.yaml may have others', () => {
+test("K3s's longer default timeouts are marked as assumed unless its config.yaml is given", () => {
   const unit = '[Service]\nExecStart=/usr/local/bin/k3s server --cluster-init\n';
   expect(raftIn(unit)).toEqual(timeouts('500ms?', '5000ms?'));
   expect(raftIn(unit, ['config.yaml', 'tls-san: [a]\n'])).toEqual(timeouts('500ms', '5000ms'));
 });
 
-test('beside a configuration file, other flags do not count', () => {
+test('import ignores other flags if etcd is started with --config-file', () => {
   const manifest = pod('  - command: [etcd, --config-file=/var/lib/etcd/config, --heartbeat-interval=999]');
   expect(raftIn(manifest)).toEqual(timeouts('100ms?', '1s?'));
   expect(raftIn(manifest, ['config', 'name: a\nheartbeat-interval: 250\n'])).toEqual(timeouts('250ms', '1s'));
@@ -212,18 +212,18 @@ test.each([
 });
 
 test.each([
-  ['an empty value sets nothing', 'name: a\nheartbeat-interval:\nelection-timeout: ""\n', timeouts('100ms', '1s')],
+  ['an empty value is ignored', 'name: a\nheartbeat-interval:\nelection-timeout: ""\n', timeouts('100ms', '1s')],
   [
-    'blanks on an empty line do not matter',
+    'a line of spaces is ignored',
     'ETCD_NAME=a\n   \nETCD_HEARTBEAT_INTERVAL=250\nETCD_ELECTION_TIMEOUT=2500\n',
     timeouts('250ms', '2500ms'),
   ],
   [
-    'with long heartbeats alone, the timeout is longer, too',
+    'a long heartbeat interval raises the assumed election timeout',
     'ETCD_HEARTBEAT_INTERVAL=250\n',
     timeouts('250ms', '2500ms?'),
   ],
-])('%s', (_, text, raft) => {
+])('when timeouts are imported, %s', (_, text, raft) => {
   expect(raftIn(text)).toEqual(raft);
 });
 
@@ -234,6 +234,6 @@ test.each([
   ],
   ['spec:\n  containers:\n  - command: [etcd\n', /^source-0:\d:\d: expected YAML: /],
   ['data-dir: {{ .Values.dir }}\nelection-timeout: {{- 5 }}\n  x: 5\n', /^source-0:\d:\d+: expected YAML: /],
-])('%j is refused, with the place', (text, message) => {
+])('import rejects %j and reports the location', (text, message) => {
   expect(() => raftIn(text)).toThrow(message);
 });
