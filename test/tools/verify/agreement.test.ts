@@ -11,7 +11,7 @@ function judged(metric: string, simulated: readonly number[], ...measured: reado
   return judgeValues(trials, ruleOf(runsOf(metric, simulated), trials.length))[0]!;
 }
 
-describe('one trial', () => {
+describe('comparing one trial with the simulation', () => {
   it.for([
     ['put_latency_median', [50, 60], [45, 66], [44.9, 66.1]],
     ['put_latency_median', [2, 3], [1, 4], [0.9, 4.1]],
@@ -21,7 +21,7 @@ describe('one trial', () => {
     ['errors', [0], [1], [2, 8]],
     ['leader_changes', [5], [5], [3, 4, 6]],
     ['leases_lost', [0, 1], [0, 1], [2]],
-  ] as const)('%s, simulated %j', ([metric, simulated, inside, outside]) => {
+  ] as const)('accepts %s only within the tolerance around %j', ([metric, simulated, inside, outside]) => {
     for (const measured of [...inside, ...outside]) {
       const { status, error, tolerance } = rowOf(judged(metric, simulated, measured));
       expect(status, `${measured}`).toBe((inside as readonly number[]).includes(measured) ? 'ok' : 'miss');
@@ -33,7 +33,7 @@ describe('one trial', () => {
     expect(judged('errors', [0], 0).outcome).toBe('zero');
   });
 
-  it('disagrees on a metric that only one side has, but not on one that some runs lack too', () => {
+  it('disagrees if only one side has a metric, unless some simulated runs lack it too', () => {
     const outcomes = (trial: MetricValues, runs: readonly MetricValues[]) =>
       judgeValues([trial], ruleOf(runs)).map(({ outcome }) => outcome);
     expect(outcomes({ time_to_leader: 1 }, [{}, {}])).toEqual(['disagrees']);
@@ -42,16 +42,16 @@ describe('one trial', () => {
   });
 });
 
-describe('a range of 0 to 21 s', () => {
+describe('a widely spread metric', () => {
   const WIDE = [0, 1.3, 1.3, 1.3, 21];
 
-  it('cannot be checked by one trial, and says how many would', () => {
+  it('is inconclusive with one trial, and the result gives the number of trials needed', () => {
     const { outcome, trialsNeeded = 0 } = judged('no_controllers', WIDE, 16.3);
     expect(outcome).toBe('cannot-tell');
     expect(judged('no_controllers', WIDE, ...Array(trialsNeeded).fill(16.3)).outcome).toBe('disagrees');
   });
 
-  it('agrees with trials of the same distribution, but not with others of the same mean', () => {
+  it('disagrees if the trials match only the simulated mean, but not if they match the distribution', () => {
     expect(judged('no_controllers', WIDE, ...WIDE).outcome).not.toBe('disagrees');
     expect(judged('no_controllers', [19, 20, 21], 0, 40).outcome).toBe('disagrees');
   });
@@ -73,18 +73,18 @@ describe('with eight skewed metrics', () => {
     return rejected.filter(Boolean).length / rejected.length;
   };
 
-  it('a right simulation is rejected about once in twenty, over all of them', () => {
+  it('a correct simulation is rejected about once in twenty comparisons', () => {
     expect(rejectedRatio(1, 1, 30)).toSatisfy((ratio: number) => ratio > 0.025 && ratio < 0.075);
     expect(rejectedRatio(3, 1, 4)).toBeLessThan(0.1);
   });
 
-  it('one that is twice too high in one of them is caught', () => {
+  it('a simulation that doubles one metric is usually rejected', () => {
     expect(rejectedRatio(1, 0.5, 4)).toBeGreaterThan(0.5);
     expect(rejectedRatio(3, 0.5, 2)).toBeGreaterThan(0.9);
   });
 });
 
-it('times each new leader from the last fault before it', () => {
+it('time_to_leader is measured from the last fault before each election', () => {
   const times = (injectionsSec: readonly number[], electedSec: readonly number[]) => {
     const [injectionsUs, electedUs] = [injectionsSec, electedSec].map((all) => all.map((sec) => 1e6 * sec));
     const values = valuesOf(

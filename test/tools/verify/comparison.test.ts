@@ -40,8 +40,8 @@ function comparedWith(assertions: readonly string[], trials: readonly Trial[], s
   return { ...comparison, ...conclusionOf(comparison), passed: hasPassed(comparison), text };
 }
 
-describe('the conclusion', () => {
-  it('is that they agree', () => {
+describe('the conclusion of verify', () => {
+  it('is a pass if the trial is close to the simulation', () => {
     expect(compared(trialOf(52))).toMatchObject({
       passed: true,
       answer: expect.stringContaining('agree on two metrics'),
@@ -49,7 +49,7 @@ describe('the conclusion', () => {
     });
   });
 
-  it('is no agreement if a cluster that should be calm has ten elections, errors and unanswered requests', () => {
+  it('is a failure if the trial has unexpected elections, errors and unanswered requests', () => {
     const requests = trialOf(50).requests.map((request, i) => {
       if (i < 10) return { ...request, endedUs: undefined };
       return i < 20 ? { ...request, error: 'Unavailable' } : request;
@@ -61,21 +61,21 @@ describe('the conclusion', () => {
     );
   });
 
-  it('is no agreement if all requests fail, so that only one side has a latency', () => {
+  it('is a failure if all real requests fail, so that only the simulation has a latency', () => {
     const requests = trialOf(50).requests.map((request) => ({ ...request, error: 'Unavailable' }));
     const { passed, reason } = compared(trialOf(50, { requests }));
     expect(passed).toBe(false);
     expect(reason).toContain('put_latency_median: measured none, simulated 49 to 51 ms.');
   });
 
-  it('is no pass if linearizability is undecided', () => {
+  it('is not a pass if linearizability is undecided', () => {
     const agreed = compared(trialOf(50));
     const undecided = { ...agreed, trials: [{ ...agreed.trials[0]!, history: 'undecided' as const }] };
     expect(hasPassed(undecided)).toBe(false);
     expect(conclusionOf(undecided).answer).toContain('undecided');
   });
 
-  it("is no pass if real etcd fails the scenario's assertions, and names those that it cannot check", () => {
+  it('is a failure if real etcd fails an assertion, and lists skipped assertions', () => {
     const texts = ['errors = 0', 'put_latency_p99 < 40ms', 'member_memory_peak < 1GB', 'drill.leader-dies.p99 < 1s'];
     const { passed, assertions, answer, text } = comparedWith(texts, [trialOf(50)]);
     expect(assertions.map(({ status }) => status)).toEqual(['passed', 'failed', 'skipped', 'skipped']);
@@ -84,7 +84,7 @@ describe('the conclusion', () => {
     expect(comparedWith(['put_latency_p99 < 60ms'], [trialOf(50)]).passed).toBe(true);
   });
 
-  it('names where they do not, with the values of the trials', () => {
+  it('names the metric that disagrees, with its measured and simulated values', () => {
     const { passed, answer, reason, text } = compared(trialOf(50), trialOf(70), trialOf(80));
     expect({ passed, answer }).toEqual({
       passed: false,
@@ -105,7 +105,7 @@ describe('the conclusion', () => {
     { saturatedRatio: 0.8 },
     { clientBusyRatio: 1 },
     { packetLatenessMs: 2 },
-  ])('is inconclusive with %j, which is no pass either', (trouble) => {
+  ])('is "Inconclusive" under the machine conditions %j', (trouble) => {
     for (const latencyMs of [50, 90]) {
       const { passed, answer, rows } = compared(trialOf(latencyMs, { conditions: { ...CALM, ...trouble } }));
       expect({ passed, answer }).toEqual({ passed: false, answer: expect.stringMatching(/^Inconclusive/) });
@@ -113,13 +113,13 @@ describe('the conclusion', () => {
     }
   });
 
-  it('rests on the other trials if one is inconclusive', () => {
+  it('is based on the remaining trials if one is inconclusive', () => {
     const { passed, text } = compared(trialOf(90, { conditions: { ...CALM, stallMs: 900 } }), trialOf(50));
     expect(passed).toBe(true);
     expect(text.replace(/\s+/g, ' ')).toContain('Trial 1 does not count: the machine stalled');
   });
 
-  it('is that a stale read is not linearizable', () => {
+  it('reports a stale read as a linearizability violation', () => {
     const header = (revision: number) => ({ member: 'm1', revision, raftTerm: 2 });
     const put = { kind: 'put', key: 'a', value: { text: 'x', sizeBytes: 1 } } as const;
     const nothing = { kind: 'range', header: header(1), kvs: [], count: 0, more: false } as const;
@@ -139,7 +139,7 @@ describe('the files of a trial', () => {
   const header = (revision: number) => ({ member: 'm1', revision, raftTerm: 2 });
   const put = { kind: 'put', key: 'a', value: { text: 'x', sizeBytes: 1 } } as const;
   const nothing = { kind: 'range', header: header(1), kvs: [], count: 0, more: false } as const;
-  // A prefill comes before the trial's time begins.
+  // The prefill happens before the trial's clock starts.
   const history: RecordedOperation[] = [
     { client: 'prefill', request: put, invokedUs: -9, returnedUs: -5, outcome: { kind: 'put', header: header(2) } },
     { client: 'c', request: put, invokedUs: 1 },
@@ -147,7 +147,7 @@ describe('the files of a trial', () => {
   ];
   const filesOf = (history: RecordedOperation[]) => trialFiles(judgeTrial(trialOf(50, { history }), undefined));
 
-  it('have a history that is not linearizable, in which check --history finds the violation again', async () => {
+  it('include a non-linearizable history, in which check --history finds the violation again', async () => {
     const path = join(emptyFolder(), 'history.jsonl');
     writeFileSync(path, filesOf(history)['history.jsonl']!);
     expect(await invoke('check', '--history', path)).toMatchObject({
@@ -161,7 +161,7 @@ describe('the files of a trial', () => {
   });
 });
 
-describe('a history in which hundreds of writes timed out, of which some took effect,', () => {
+describe('a history with hundreds of timed-out writes', () => {
   const header = (revision: number) => ({ member: 'm1', revision, raftTerm: 2 });
   const value = (text: string) => ({ text, sizeBytes: 4 });
   const lost = Array.from({ length: 300 }, (_, i): RecordedOperation => {
@@ -188,18 +188,18 @@ describe('a history in which hundreds of writes timed out, of which some took ef
       };
     });
 
-  it('is decided', () => {
+  it('is linearizable if some of the writes took effect', () => {
     expect(judgeRealHistory([...lost, ...reads((i) => `v${i}`)]).verdict).toBe('linearizable');
   });
 
-  it('still shows a value that nobody wrote', () => {
+  it('is not linearizable if a read returns a value that was never written', () => {
     expect(judgeRealHistory([...lost, ...reads((i) => (i === 39 ? 'none' : `v${i}`))]).verdict).toBe(
       'not-linearizable',
     );
   });
 });
 
-describe('the simulated side', () => {
+describe('the simulated side of verify', () => {
   it('takes SIMULATED_CALL_MS for a call without any delay', () => {
     const set = {
       network: '{}',
@@ -213,7 +213,7 @@ describe('the simulated side', () => {
     );
   });
 
-  it('ignores as much extra latency for recovery as the real side does', () => {
+  it('does not count extra latency within the stall allowance towards the recovery time', () => {
     // Until its next poll, pick leader sends to the old leader, which adds an RTT of 10 ms.
     const scenario = shippedScenario('hello', {
       'network.members.egress.delay': '5ms',
@@ -229,7 +229,7 @@ describe('the simulated side', () => {
     expect(recoveryWith(20)).toBeLessThan(0.5);
   });
 
-  it("slows callers that wait for each response by the harness's overhead", () => {
+  it("adds the harness's overhead to the think time of closed-loop callers", () => {
     const allowance = { overheadMs: 1, overheadsMs: { put: 3, lget: 2 }, stallMs: 0 };
     const slowed = (workload: object) => slowedCallers({ workload }, allowance);
     expect(slowed({ kind: 'sequential', 'think-time': '20ms' })).toEqual([
@@ -241,7 +241,7 @@ describe('the simulated side', () => {
     ]);
   });
 
-  it('has the values that run reports', async () => {
+  it('reports the same metrics as `etcdsim run`', async () => {
     const names = ['put_latency_median', 'operations', 'errors', 'leader_changes', 'no_writes', 'recovery'];
     const { stdout } = await invoke('run', 'slow-return', '--metrics', names.join(), '--format', 'json');
     const values = simulatedValues(shippedScenario('slow-return'), 0);
@@ -249,7 +249,7 @@ describe('the simulated side', () => {
   });
 });
 
-it('shows both outcomes of the simulated runs beside the trial', () => {
+it('verify shows both ranges if the simulated runs fall into two groups', () => {
   const simulatedMs = [40, 40.5, 41, 40.2, 40.7, 60, 60.5, 61, 60.2, 60.7];
   expect(comparedWith([], [trialOf(40)], simulatedMs).text).toMatch(/40 ms +40 to 41 ms or 60 to 61 ms/);
 });
@@ -262,7 +262,7 @@ describe('the conclusion names the CPU as a possible cause', () => {
     { realSec: 11.2, passed: false, namesCpu: true },
     { realSec: 8.6, passed: true, namesCpu: false },
     { realSec: 5, passed: false, namesCpu: false },
-  ])('only if a real start disagrees by being slower: $realSec s against 8.5 s', ({ realSec, ...expected }) => {
+  ])('only if the real start-up is too slow to agree ($realSec s against 8.5 s)', ({ realSec, ...expected }) => {
     const simulated = [8.4, 8.5, 8.6].map((seconds, replication) => {
       return { replication, values: valuesOf(startOf(seconds), undefined), moments: [], timeline: [], endUs: 20e6 };
     });
@@ -274,7 +274,7 @@ describe('the conclusion names the CPU as a possible cause', () => {
     expect({ passed: hasPassed(comparison), namesCpu }).toEqual(expected);
   });
 
-  it('only for a start, and not for slow requests', () => {
+  it('only for a slow start-up, not for slow requests', () => {
     expect(compared(trialOf(80))).toMatchObject({ passed: false, reason: expect.not.stringContaining('CPU') });
   });
 });

@@ -17,8 +17,8 @@ import { buildGoProgram } from '../../go-programs.js';
 import { execFile } from '../../processes.js';
 
 /*
- * The simulated server against etcd: docs/internals/differential-test.md. Each file in recordings/ has a few steps and what real
- * members answered. `mutant-NAME.json` is what the search found and shrank with that mutant.
+ * Compares the simulated server with etcd; see docs/internals/differential-test.md. Each file in recordings/ has a few steps and the
+ * responses of real members. `mutant-NAME.json` is the shrunk sequence that the search found with that mutant.
  */
 
 const FOLDER = fileURLToPath(new URL('recordings', import.meta.url));
@@ -27,20 +27,20 @@ const FILES = readdirSync(FOLDER);
 
 const read = (file: string): Recording => JSON.parse(readFileSync(join(FOLDER, file), 'utf8'));
 
-describe('recordings of real members', () => {
-  it.each(FILES)('the simulated server answers as in %s', async (file) => {
+describe('replaying recordings of real members', () => {
+  it.each(FILES)('gives the recorded responses for %s', async (file) => {
     const recording = read(file);
     const { compared, difference } = await replay(recording);
     expect(difference && describeDifference(difference)).toBeUndefined();
     expect(compared).toHaveLength(recording.observations.length);
   });
 
-  it.each(FILES.filter((file) => file.startsWith('mutant-')))('%s exposes its mutant', async (file) => {
+  it.each(FILES.filter((file) => file.startsWith('mutant-')))('detects the mutant in %s', async (file) => {
     const { overrides } = mutants.find(({ name }) => file === `mutant-${name}.json`)!;
     expect((await replay(read(file), { overrides })).difference).toBeDefined();
   });
 
-  it('show every intended difference that is compared', async () => {
+  it('exercises every intended difference that is compared', async () => {
     const results = await Promise.all(FILES.map((file) => replay(read(file))));
     const steps = results.flatMap(({ compared }) => compared);
     const unused = INTENDED_DIFFERENCES.filter(
@@ -51,14 +51,14 @@ describe('recordings of real members', () => {
     expect(unused.map(({ what }) => what)).toEqual([]);
   });
 
-  it('name the field that differs', async () => {
+  it('reports which field differs', async () => {
     const changed = JSON.stringify(read('keys-only-with-leases.json')).replace('"version":1', '"version":2');
     const { difference } = await replay(JSON.parse(changed));
     expect(difference?.fields).toEqual([{ path: 'outcome.kvs.0.version', simulated: 1, real: 2 }]);
   });
 });
 
-it('offsets move revisions, but neither "none" nor other numbers', () => {
+it('a revision offset shifts revisions, but not revision 0 or other numbers', () => {
   const compares = (operand: number) => [
     { target: 'mod', operand },
     { target: 'create', operand: 0 },
@@ -73,7 +73,10 @@ it('offsets move revisions, but neither "none" nor other numbers', () => {
 });
 
 // Building etcd takes minutes if Go's cache is empty.
-it('the simulated server answers as real members do', { tags: ['go', 'long'], timeout: 900_000 }, async () => {
+it('the simulated server gives the same responses as real members', {
+  tags: ['go', 'long'],
+  timeout: 900_000,
+}, async () => {
   const etcd = buildGoProgram('driver/server', emptyFolder());
   const themes = 'calls,calls,limits,calls,quota';
   const { stdout } = await execFile(process.execPath, [SCRIPT, '--etcd', etcd, '--steps', '1000', '--themes', themes]);

@@ -59,7 +59,7 @@ function processesIn(folder: string): readonly string[] {
   });
 }
 
-/** Round robin would give each member a third. On a busy machine the leader may change, so this does not ask for all. */
+/** Round robin would send a third to each member. A majority is enough here, because the leader may change on a busy machine. */
 function expectMostAtOneMember(read: (file: string) => string, method: string): void {
   const started = new RegExp(`^grpc_server_started_total\\{grpc_method="${method}".* (\\d+)$`, 'm');
   const calls = ['m1', 'm2', 'm3'].map((member) => Number(started.exec(read(`trial-1/${member}-end.prom`))![1]));
@@ -82,8 +82,8 @@ for (const network of ['namespaces', 'loopback']) {
   const tags = network === 'namespaces' ? ['etcd', 'namespaces'] : ['etcd'];
 
   // A machine that stalls for seconds may hold no election within the trial.
-  describe(`real members, with --network ${network}`, { tags, retry: RETRY, timeout: 240_000 }, () => {
-    it('lose their leader, elect another that serves, and leave nothing behind', async () => {
+  describe(`verify on real members with --network ${network}`, { tags, retry: RETRY, timeout: 240_000 }, () => {
+    it('records a failover after the leader is powered off, and cleans up afterwards', async () => {
       const faults = [
         { at: '500ms', action: 'power-off', target: 'leader', for: '3s' },
         { at: '4500ms', action: 'partition', target: 'm3', from: 'clients' },
@@ -97,7 +97,7 @@ for (const network of ['namespaces', 'loopback']) {
       expect(served(timeOf(/leads in/)).some(({ request }: never) => request === 'put')).toBe(true);
       expect(servers(timeOf(/^power-off:/) + 100, timeOf(/^power-off ends/) - 1100)).not.toContain('m2');
       expect(servers(timeOf(/^partition:/) + 100)).not.toContain('m3');
-      // Nothing is faster than the delays allow: three hops for a write.
+      // The delays set a lower bound on latency: a write takes three hops.
       const puts = served(0).filter(({ request }: never) => request === 'put');
       expect(Math.min(...puts.map(({ latency_ms }: never) => Number(latency_ms)))).toBeGreaterThan(14.5);
       expect({ history, failures }).toEqual({ history: 'linearizable', failures: [] });
@@ -108,7 +108,7 @@ for (const network of ['namespaces', 'loopback']) {
       expect([processesIn(run.temporary), readdirSync(run.temporary)]).toEqual([[], []]);
     });
 
-    it('are split by zone, and the client stays with its own', async () => {
+    it('partitions a zone so that the client reaches only the members in its own zone', async () => {
       const zones = { rtt: '2ms', of: { m1: 'a', m2: 'a', client1: 'a', m3: 'b' } };
       const faults = [{ at: '1s', action: 'partition', target: 'a' }];
       const run = verify({ ...LOAD, network: { zones }, faults, stop: { after: '4s' } }, '--network', network);
@@ -120,7 +120,7 @@ for (const network of ['namespaces', 'loopback']) {
       expect(served.some(({ request }: never) => request === 'put')).toBe(true);
     });
 
-    it.for(['SIGINT', 'SIGKILL'] as const)('are gone after %s', async (signal) => {
+    it.for(['SIGINT', 'SIGKILL'] as const)('leaves no processes or files behind after %s', async (signal) => {
       const { child, ended, temporary } = verify({ ...LOAD, stop: { after: '2m' } }, '--network', network);
       const logs = () => readdirSync(temporary, { recursive: true }).filter((name) => /m\d\.log$/.test(`${name}`));
       await until('three members', () => logs().length === 3, { patienceMs: 200_000 });
@@ -131,8 +131,8 @@ for (const network of ['namespaces', 'loopback']) {
   });
 }
 
-describe('real members', { tags: 'etcd', retry: RETRY, timeout: 240_000 }, () => {
-  it('are prefilled, and operated on under a mixed workload, and the rows are like those of reproduce', async () => {
+describe('verify on real members', { tags: 'etcd', retry: RETRY, timeout: 240_000 }, () => {
+  it('runs admin operations on a prefilled cluster under a mixed workload', async () => {
     const faults = [
       { at: '200ms', action: 'move-leader', target: 'm3' },
       { at: '700ms', action: 'compact', target: 'm1' },
@@ -175,7 +175,7 @@ describe('real members', { tags: 'etcd', retry: RETRY, timeout: 240_000 }, () =>
     expect(Object.keys(rows[0])).toEqual(expect.arrayContaining(['cell', 'ciLow', 'error', 'tolerance', 'role']));
   });
 
-  it('that cannot start say why', { tags: 'bash' }, async () => {
+  it('reports why a member failed to start', { tags: 'bash' }, async () => {
     const etcd = join(emptyFolder(), 'etcd');
     writeFileSync(
       etcd,
@@ -189,8 +189,8 @@ describe('real members', { tags: 'etcd', retry: RETRY, timeout: 240_000 }, () =>
   });
 });
 
-describe('a real control plane', { tags: ['etcd', 'kubernetes'], retry: 1, timeout: 500_000 }, () => {
-  it('starts, step by step', async () => {
+describe('a real control plane under verify', { tags: ['etcd', 'kubernetes'], retry: 1, timeout: 500_000 }, () => {
+  it('reaches its start-up milestones in order', async () => {
     const { values } = await verify({ cluster: { members: 1 }, workload: { kind: 'kube-apiserver-init' } }).result();
     const steps = ['serving', 'readyz', 'kcm_lease', 'default_service_accounts', 'total'].map((step) => values[step]);
     expect(steps).toEqual(steps.toSorted((a, b) => a - b));
@@ -210,7 +210,7 @@ describe('a real control plane', { tags: ['etcd', 'kubernetes'], retry: 1, timeo
     expectMostAtOneMember(read, 'Txn');
   });
 
-  it('serves its users', async () => {
+  it('serves updates, lists and gets without errors', async () => {
     const workload = { kind: 'kubernetes', nodes: 0, probe: { updates: '5/s', lists: '5/s', gets: '5/s', objects: 3 } };
     const { values, requests } = await verify({ cluster: { members: 1 }, workload, stop: { after: '3s' } }).result();
     const succeeded = requests.filter(({ latency_ms, error }: never) => latency_ms !== '' && error === '');
@@ -219,7 +219,7 @@ describe('a real control plane', { tags: ['etcd', 'kubernetes'], retry: 1, timeo
   });
 });
 
-it("Go's clientv3 gets the scenario's balancer", { tags: ['etcd', 'go'], timeout: 600_000 }, async () => {
+it("the Go driver uses the scenario's balancer", { tags: ['etcd', 'go'], timeout: 600_000 }, async () => {
   const driver = buildGoProgram('driver', emptyFolder());
   const workload = { kind: 'sequential', operations: 'put', count: 60, 'think-time': '10ms' };
   const scenario = { cluster: { leader: 'm2' }, client: { balancer: 'follow-leader' }, workload };
@@ -227,7 +227,7 @@ it("Go's clientv3 gets the scenario's balancer", { tags: ['etcd', 'go'], timeout
   expectMostAtOneMember(read, 'Put');
 });
 
-it("Go's clientv3 carries out every operation, retries, resumes watches and loses leases", {
+it('the Go driver runs every operation, resumes watches and reports lost leases when a member crashes', {
   tags: ['etcd', 'go'],
   timeout: 600_000,
 }, async () => {

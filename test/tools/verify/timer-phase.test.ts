@@ -15,7 +15,7 @@ faults: [{ at: 6s, action: move-leader, target: m6 }, { at: 13s, action: pause, 
 stop: { after: 28s }
 `;
 
-test('the 5.45 to 5.93 s without writes that etcd 3.6.18 gave are accepted', () => {
+test('verify accepts the write outages of 5.45 to 5.93 s that were measured on etcd 3.6.18', () => {
   const runs = Array.from({ length: REPLICATIONS }, (_, i) => simulatedValues(resolved(TRANSFERS), i));
   const outcomeOf = (seconds: number) =>
     judgeValues([{ no_writes: seconds }], ruleOf(runs)).find(({ metric }) => metric === 'no_writes')!.outcome;
