@@ -12,8 +12,8 @@ async function served(): Promise<string> {
   return server.addresses[0]!;
 }
 
-describe('the server of the page', () => {
-  test('sends it packed or plain, and only once to a browser that has it', async () => {
+describe('the playground server', () => {
+  test('serves the page with or without compression, and returns 304 for a matching ETag', async () => {
     const address = await served();
     const packed = await fetch(`${address}?from=wiki`);
     expect(Number(packed.headers.get('content-length'))).toBeLessThan(200);
@@ -24,13 +24,13 @@ describe('the server of the page', () => {
     expect(again.status).toBe(304);
   });
 
-  test('has nothing else', async () => {
+  test('rejects other paths and methods', async () => {
     const address = await served();
     expect((await fetch(`${address}package.json`)).status).toBe(404);
     expect((await fetch(address, { method: 'POST' })).status).toBe(405);
   });
 
-  test('names the addresses that others can reach first', () => {
+  test('lists externally reachable addresses first', () => {
     const interfaces = () =>
       [
         { address: '127.0.0.1', family: 'IPv4', internal: true },
@@ -47,7 +47,7 @@ describe('the server of the page', () => {
   test.each([
     ['EADDRNOTAVAIL', /^--host 192\.0\.2\.7: expected an address of this computer/],
     ['EACCES', /^--port 80: you are not allowed/],
-  ])('explains %s', (code, message) => {
+  ])('explains the error %s', (code, message) => {
     const error = Object.assign(new Error(code), { code });
     expect(listeningProblem(error, { host: '192.0.2.7', port: 80 }).message).toMatch(message);
   });
@@ -64,7 +64,7 @@ describe('playground --serve', () => {
     expect(await ended).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('Only this computer') });
   });
 
-  test('says that a port is taken', async () => {
+  test('fails with a hint if the port is in use', async () => {
     const { port } = new URL(await served());
     const { exitCode, stdout, stderr } = await invoke('playground', '--serve', '--port', port);
     expect([exitCode, stdout]).toEqual([2, '']);
