@@ -2,14 +2,14 @@ import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { open, startChromium } from './chromium.js';
 
-describe('the answer in Chromium', { tags: 'chromium' }, () => {
+describe("the playground's summary", { tags: 'chromium' }, () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await startChromium();
   });
   afterAll(() => browser?.close());
 
-  test('gets its range and an alternative from runs in the background, without moving anything', async () => {
+  test('adds a range and an alternative from background runs, without shifting the layout', async () => {
     const { page, troubles } = await open(browser, { hash: '#/scenario/hello' });
     const below = page.getByRole('list', { name: 'What happens' });
     const before = await below.boundingBox();
@@ -20,12 +20,12 @@ describe('the answer in Chromium', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('explains the longest wait, and shows it in the cluster', async () => {
+  test('explains the slowest request, and plays it in the cluster view', async () => {
     const { page, troubles } = await open(browser, { hash: '#/scenario/leader-crash' });
     await page.getByRole('button', { name: 'why?', exact: true }).click();
     const dialog = page.getByRole('dialog', { name: 'A write through m3 got no response for 7 s.' });
     await dialog.getByText('m3 passed it on to m1, which was dead.').waitFor();
-    // The run plays on from there, so the moment is soon over.
+    // Playback continues from there, so the event is highlighted only briefly.
     await Promise.all([
       page.locator('[aria-current=time]').getByText('m1, the leader, is killed.').waitFor(),
       dialog.getByRole('button', { name: 'Watch it' }).click(),
@@ -34,7 +34,7 @@ describe('the answer in Chromium', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('explains why another member leads', async () => {
+  test('explains why the leader changed', async () => {
     const { page, troubles } = await open(browser, { hash: '#/scenario/leader-crash' });
     const why = page.getByRole('button', { name: 'Why does m2 lead?' });
     // The run opens before the leader is killed.

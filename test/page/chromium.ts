@@ -28,7 +28,7 @@ export async function linkTo(text: string, atS = 0): Promise<string> {
   return `#/run/${await packRun({ text, atS, version: '0.0.1' })}`;
 }
 
-/** Like what a visitor sees first, but with few requests: the page repeats each run up to twenty times in the background. */
+/** Resembles the opening scenario, but has few requests, because the playground repeats each run up to twenty times in the background. */
 export const SMALL_RUN = await linkTo(`name: small
 cluster: { members: 3, leader: m1 }
 network: { members: { egress: { delay: 30ms } } }
@@ -41,7 +41,7 @@ faults:
 
 export interface OpenedPage {
   readonly page: Page;
-  /** Errors of scripts, and everything that the page asked a network for. Both should stay empty. */
+  /** The page's script errors and network requests. There should be none. */
   readonly troubles: readonly string[];
 }
 
@@ -52,15 +52,15 @@ interface OpenOptions {
   readonly isStalled?: boolean;
 }
 
-/** Opens a file of the disk, as a double click on it would, and waits until a run can be seen. Closes it when the test is over. */
+/** Opens a local file, as a double click would, and waits until a run is visible. Closes the page when the test ends. */
 export async function open(
   browser: Browser,
   { file = PLAYGROUND, hash = '', isStalled = false, ...options }: BrowserContextOptions & OpenOptions = {},
 ): Promise<OpenedPage> {
   const context = await browser.newContext({ viewport: { width: 1440, height: 1000 }, ...options });
-  // A page that stays open goes on playing its run, and slows down the next one.
+  // A page that stays open keeps playing its run, which slows down the next test.
   onTestFinished(() => context.close());
-  // As vitest.config.ts says: a busy machine may take its time.
+  // A long timeout for busy machines, as in vitest.config.ts.
   context.setDefaultTimeout(100_000);
   const page = await context.newPage();
   const troubles: string[] = [];

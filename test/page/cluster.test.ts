@@ -3,7 +3,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { linkTo, open, startChromium } from './chromium.js';
 
-/** Seconds since the workload started, as the time bar tells them to a screen reader. */
+/** Seconds since the workload started, as the time bar reports them to a screen reader. */
 async function nowOf(page: Page): Promise<number> {
   return Number(await cursorOf(page).getAttribute('aria-valuenow'));
 }
@@ -12,7 +12,7 @@ function cursorOf(page: Page) {
   return page.getByRole('slider', { name: 'time' });
 }
 
-/** Runs in the page: the pairs of members of which one has a label or a log on the other's circle, label or log. */
+/** Runs in the page. Returns the pairs of members where one's label or log overlaps the other's circle, label or log. */
 const OVERLAPS = `(() => {
   const parts = [...document.querySelectorAll('.member :is(.paper, .line, .words rect)')]
     .map((part) => ({ part, name: part.closest('.member').querySelector('.name').textContent, box: part.getBoundingClientRect() }))
@@ -30,14 +30,14 @@ const OVERLAPS = `(() => {
 /** A run takes longer on a busy machine. */
 const PATIENT = { timeout: 20_000 };
 
-describe('the cluster, moving', { tags: 'chromium' }, () => {
+describe('the animated cluster view', { tags: 'chromium' }, () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await startChromium();
   });
   afterAll(() => browser?.close());
 
-  test('plays, stops and steps forward and back, all by keys', async () => {
+  test('can be played, paused and stepped in both directions with the keyboard', async () => {
     const { page, troubles } = await open(browser);
     const begin = await nowOf(page);
     await page.keyboard.press('Space');
@@ -61,7 +61,7 @@ describe('the cluster, moving', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('kills the leader by a click, which causes an election', async () => {
+  test('lets the user kill the leader with a click, which causes an election', async () => {
     const { page, troubles } = await open(browser);
     await page.keyboard.press('End');
     const end = await nowOf(page);
@@ -82,7 +82,7 @@ describe('the cluster, moving', { tags: 'chromium' }, () => {
     await leader.click();
     await page.getByRole('button', { name: 'Kill it' }).click();
     await page.getByRole('button', { name: new RegExp(`^${name}: killed`) }).waitFor();
-    // The cursor stands at the fault, which is injected at the next time that reads well.
+    // The cursor is at the fault, whose time is rounded up to a readable value.
     const injected = await nowOf(page);
     expect(injected).toBeGreaterThanOrEqual(middle);
     expect(injected).toBeCloseTo(middle, 1);
@@ -90,14 +90,14 @@ describe('the cluster, moving', { tags: 'chromium' }, () => {
     await page.keyboard.press('End');
     expect(termIn(await leader.getAttribute('aria-label'))).toBeGreaterThan(termIn(ended));
 
-    // And back: without the fault, the old leader keeps its role.
+    // Undo the fault: the old leader now keeps its role.
     await page.getByRole('button', { name: new RegExp(`^${name}:`) }).press('Enter');
     await page.getByRole('button', { name: /^Undo: killed/ }).press('Enter');
     await expect.poll(() => leader.getAttribute('aria-label'), PATIENT).toBe(ended);
     expect(troubles).toEqual([]);
   });
 
-  test.each([5, 7, 9])('keeps the circles, labels and logs of %i members apart', async (members) => {
+  test.each([5, 7, 9])('draws the circles, labels and logs of %i members without overlap', async (members) => {
     const scenario = `name: crowd
 cluster: { members: ${members}, leader: m1 }
 workload: { kind: open-loop, operations: put, rate: 5/s }
@@ -120,7 +120,7 @@ faults:
     }
   });
 
-  test('shows the messages over time, and has no serious fault of accessibility', async () => {
+  test('shows the message timeline without serious accessibility violations', async () => {
     const { page } = await open(browser);
     await page.getByRole('button', { name: 'Its messages' }).press('Enter');
     await page.keyboard.press('Shift+ArrowRight');

@@ -10,7 +10,7 @@ function placeIn(marked: string) {
   return [path.join('.'), expects, marked.slice(from, offset)];
 }
 
-describe('the cursor is', () => {
+describe('the scenario editor', () => {
   test.each([
     ['at a section', 'name: a\nclu|', '', 'key', 'clu'],
     ['below a section', 'cluster:\n  members: 3\n  di|', 'cluster', 'key', 'di'],
@@ -19,13 +19,13 @@ describe('the cursor is', () => {
     ['at a value in braces', 'faults:\n  - { at: 2s, action: cr|', 'faults.0.action', 'value', 'cr'],
     ['in a list of maps', 'faults:\n  - at: 2s\n    act|', 'faults.0', 'key', 'act'],
     ['in a list without indentation', 'faults:\n- at: 2s\n  act|', 'faults.0', 'key', 'act'],
-    ['behind an apostrophe in a comment', "name: a # it's {\nclient:\n  bal|", 'client', 'key', 'bal'],
-  ])('%s', (_, marked, path, expects, word) => {
+    ['after an apostrophe in a comment', "name: a # it's {\nclient:\n  bal|", 'client', 'key', 'bal'],
+  ])('finds the path of a cursor %s', (_, marked, path, expects, word) => {
     expect(placeIn(marked)).toEqual([path, expects, word]);
   });
 });
 
-test('options are offered that fit the name beside them', () => {
+test('the editor offers the options of the chosen workload kind or fault action', () => {
   const data: unknown = parseDocument('workload: { kind: open-loop }\nfaults: [{ action: slow-disk }]').toJS();
   const keys = (path: readonly (string | number)[]) =>
     schemasAt(path, data).flatMap(({ properties = {} }) => Object.keys(properties));

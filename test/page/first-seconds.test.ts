@@ -13,7 +13,7 @@ async function boxOf(element: Locator): Promise<{ readonly top: number; readonly
   return { top: y, bottom: y + height };
 }
 
-describe('the first seconds', { tags: 'chromium' }, () => {
+describe('the first screen', { tags: 'chromium' }, () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await startChromium();
@@ -23,10 +23,10 @@ describe('the first seconds', { tags: 'chromium' }, () => {
   test.each([
     ['the playground', '', [QUESTION, SENTENCE]],
     ['a story', '#/story/ask/leader-dies', [QUESTION, SENTENCE, 'Leave']],
-    ['an embed at its address of 1.0.0', '#/piece/requests/leader-dies', [QUESTION, SENTENCE, 'Open in etcdsim']],
+    ['an embed with a 1.0.0 URL', '#/piece/requests/leader-dies', [QUESTION, SENTENCE, 'Open in etcdsim']],
     ['a lesson', '#/lessons/election/1', [election.title, election.summary]],
     ['the story of a lesson', '#/story/lessons/election/1', [election.title, election.summary, 'Leave']],
-  ])('%s says what it is simulating, above the notice', async (_, hash, texts) => {
+  ])('%s describes the scenario above the loading notice', async (_, hash, texts) => {
     const { page, troubles } = await open(browser, { hash, viewport: PHONE, isStalled: true });
     const notice = await boxOf(page.getByText('takes a while'));
     for (const text of texts) {
@@ -37,7 +37,7 @@ describe('the first seconds', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('"More" stays on the line of the first question', async () => {
+  test('"More" stays on the same line as the first question', async () => {
     const { page } = await open(browser, { isStalled: true });
     for (let width = 880; width <= 1440; width += 40) {
       await page.setViewportSize({ width, height: 720 });
@@ -46,7 +46,7 @@ describe('the first seconds', { tags: 'chromium' }, () => {
     }
   });
 
-  test("on a phone, the cluster begins on the first screen, and a fault's × stands in its line", async () => {
+  test("on a phone, the cluster is visible without scrolling, and a fault's × is aligned with its text", async () => {
     const { page } = await open(browser, { viewport: PHONE, isMobile: true, hasTouch: true });
     expect((await boxOf(page.getByRole('button', { name: /^m1:/ }))).bottom).toBeLessThan(PHONE.height);
     const word = await boxOf(page.getByRole('button', { name: 'crashes' }));
@@ -54,7 +54,7 @@ describe('the first seconds', { tags: 'chromium' }, () => {
     expect(Math.abs(removal.top + removal.bottom - word.top - word.bottom) / 2).toBeLessThan(4);
   });
 
-  test('an embed names its bands and its slowest request', async () => {
+  test('an embed labels its shaded bands and its slowest request', async () => {
     const { page } = await open(browser, { hash: '#/embed/requests/leader-dies', viewport: PHONE });
     const names = await page.getByRole('list', { name: 'legend' }).getByRole('listitem').allInnerTexts();
     expect(names).toEqual(['fault active', 'no leader']);

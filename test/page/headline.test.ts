@@ -15,8 +15,8 @@ function ask(name: string, settings: Readonly<Record<string, string>> = {}) {
   return { headline, verdict, newLeader };
 }
 
-describe('the questions on top of the page', () => {
-  test('are answered by their headlines', () => {
+describe("the playground's headline", () => {
+  test('answers the selected question', () => {
     const dies = ask('leader-dies');
     expect(dies.headline.answer).toMatch(new RegExp(`^m[23] takes over after ${dies.newLeader}\\.$`));
     expect(ask('distance').headline).toMatchObject({
@@ -30,7 +30,7 @@ describe('the questions on top of the page', () => {
   });
 
   test.each([{}, { 'network.members.egress.delay': '80ms' }, { 'cluster.members': '5', 'faults[0].action': 'pause' }])(
-    'an election takes as long as the metric says, with %j',
+    'reports the election time from after_fault_new_leader, with %j',
     (settings) => {
       const { headline, verdict, newLeader } = ask('election', settings);
       expect(headline.answer).toBe(`The election takes ${newLeader}.`);
@@ -38,12 +38,12 @@ describe('the questions on top of the page', () => {
     },
   );
 
-  test('say so if the run ends before the leader dies', () => {
+  test('explains that the run ended before the leader was killed', () => {
     expect(ask('election', { 'workload.count': '4' }).headline.reason).toMatch(/ended before .* at 3 s\.$/);
   });
 
   test.each([{ 'faults[0].target': 'follower' }, { faults: '[]' }, { 'cluster.members': '1' }, { name: 'mine' }])(
-    'give way to the plain verdict with %j',
+    'falls back to the plain verdict with %j',
     (settings) => {
       const { headline, verdict } = ask('election', { ...settings, 'allow-quorum-loss': 'true' });
       expect(headline).toEqual(verdict);

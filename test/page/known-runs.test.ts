@@ -13,10 +13,10 @@ function wanted(text: string, { replication = 0, record = true } = {}): WantedRu
   return { scenario: { text, ...read(text) }, replication, record };
 }
 
-describe('the runs that the page knows', () => {
+describe("the playground's run cache", () => {
   const run = recorded(TEXT);
 
-  test('are found however the scenario is written, and are then what a new run would be', () => {
+  test('returns the same result as a new run for an equivalent scenario', () => {
     const known = new RunCache();
     known.keep(wanted(TEXT), run);
     const other = `# The same.\ncluster: { members: 3 }\n${TEXT}`
@@ -27,7 +27,7 @@ describe('the runs that the page knows', () => {
     expect(known.find(wanted(other, { record: false }))?.result.metrics).toEqual(run.result.metrics);
   });
 
-  test('differ by everything that changes a run', () => {
+  test('uses different keys for different settings and replications', () => {
     const texts = [
       TEXT,
       `${TEXT}seed: 7\n`,
@@ -41,7 +41,7 @@ describe('the runs that the page knows', () => {
     expect(new Set(keys).size).toBe(keys.length);
   });
 
-  test('need little room for the twenty more runs', () => {
+  test('stores twenty background runs in less than 300 kB', () => {
     const known = new RunCache();
     const more = wanted(TEXT, { record: false });
     for (let replication = 0; replication < 20; replication++)
@@ -50,7 +50,7 @@ describe('the runs that the page knows', () => {
     expect(known.bytes).toBeLessThan(300_000);
   });
 
-  test('stay within their memory: the one that was not asked for for the longest time goes', () => {
+  test('evicts the least recently used run to stay within its memory limit', () => {
     const one = new RunCache({ recordedBytes: 1e9, metricsBytes: 1 });
     one.keep(wanted(TEXT), run);
     expect(one.bytes).toBeGreaterThan(13 * run.recording.messages.columns.sentUs.byteLength);

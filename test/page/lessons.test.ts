@@ -23,7 +23,7 @@ function repeat(counterexample: ReplayedSchedule): JudgedRun {
   return judged(replay({ counterexample, version: 'test' }));
 }
 
-/** Each lesson's own run, and the run after what it lets the reader try. */
+/** Each lesson's original run, and the run after the change that the reader is invited to try. */
 const RUNS = new Map(
   LESSONS.map((lesson: Lesson) => {
     if ('schedule' in lesson) return [lesson.name, [repeat(lesson.schedule), repeat(lesson.attempt.schedule)]] as const;
@@ -42,7 +42,7 @@ function textsOf(lesson: Lesson): readonly string[] {
   });
 }
 
-/** What the runs answer to the questions of each lesson. The texts that follow the questions rely on it. */
+/** The answers that the runs give to each lesson's questions. The texts that follow the questions rely on these answers. */
 const ANSWERS: Readonly<Record<string, readonly string[]>> = {
   election: [expect.stringMatching(/m[23]/), 'The new leader'],
   'split-vote': ['No', 'No'],
@@ -63,21 +63,21 @@ describe.each(LESSONS)('the lesson $name', (lesson) => {
   const { stops, attempt } = lesson;
   const original = told(lesson.name);
 
-  test('finds its moments, one after the other', () => {
+  test('pauses at times that are in order and within the run', () => {
     const { startUs, endUs } = original.recording;
     const times = stops.map(({ atUs }) => atUs(original) ?? Number.NaN);
     expect(times).toEqual(times.toSorted((a, b) => a - b));
     for (const atUs of times) expect(startUs <= atUs && atUs <= endUs).toBe(true);
   });
 
-  test('says something at each step that fits on a projector', () => {
+  test('has a valid text of at most 160 characters for each step', () => {
     for (const text of textsOf(lesson)) {
       expect(text).not.toMatch(/undefined|NaN|nobody leads|\b0 ms/);
       expect(text.length, text).toBeLessThanOrEqual(160);
     }
   });
 
-  test('asks first, and lets the run answer', () => {
+  test('derives the expected answers to its questions from the run', () => {
     const answers = stepsOf(lesson).flatMap((step) => {
       if (step.kind !== 'question') return [];
       const { options, answer } = step.guess;
@@ -86,7 +86,7 @@ describe.each(LESSONS)('the lesson $name', (lesson) => {
     expect(answers).toEqual(ANSWERS[lesson.name]);
   });
 
-  test('notices what the reader has tried', () => {
+  test('detects that the reader has made the suggested change', () => {
     expect(attempt.isDone(original)).toBe(false);
     const changed = tried(lesson.name);
     expect(attempt.isDone(changed)).toBe(true);
@@ -96,7 +96,7 @@ describe.each(LESSONS)('the lesson $name', (lesson) => {
   });
 });
 
-test('the course explains each word once', () => {
+test('the lessons introduce each term only once', () => {
   const words = LESSONS.flatMap(textsOf).flatMap((text) => text.match(/\*[^*]+\*/g) ?? []);
   expect(words).toEqual(expect.arrayContaining(['*apiserver*', '*log*', '*quorum*', '*control plane*']));
   expect(words).toEqual([...new Set(words)]);
@@ -109,17 +109,17 @@ test.each([
   ['stale reads', ['stale-read']],
   ['pre-vote', ['partition']],
   ['paxos', []],
-])('a search for "%s" finds %j', (search, names) => {
+])('searching the lessons for "%s" finds %j', (search, names) => {
   expect(LESSONS.filter((lesson) => matchesSearch(search, lesson)).map(({ name }) => name)).toEqual(names);
 });
 
-describe('what the lessons claim', () => {
-  test('the split vote is one: two members stood before anybody won', () => {
+describe('the claims in the lessons', () => {
+  test('the split vote takes more than two campaigns to elect a leader', () => {
     const [first] = electionsOf(told('split-vote').recording);
     expect(first!.campaigns).toBeGreaterThan(2);
   });
 
-  test('the old answer lacks confirmed writes', () => {
+  test('the stale read misses acknowledged writes', () => {
     const stale = told('stale-read');
     expect(missingWrites(stale, staleRead(stale)!)).toBeGreaterThanOrEqual(3);
   });
@@ -132,7 +132,7 @@ describe('what the lessons claim', () => {
     expect(changes.map(({ kind }) => kind)).toEqual(['became-leader', 'stepped-down']);
   });
 
-  test('the member that is cut off asks in vain more than once', () => {
+  test('the partitioned member campaigns repeatedly before the partition heals', () => {
     const { moments, startUs } = told('partition').recording;
     const healed = moments.findIndex(({ kind }) => kind === 'fault-ended');
     expect(
@@ -140,7 +140,7 @@ describe('what the lessons claim', () => {
     ).toBeGreaterThan(1);
   });
 
-  test('a forgotten vote gives one term two leaders, a remembered one does not', () => {
+  test('a term has two leaders only if a vote is forgotten', () => {
     const termsWon = ({ recording }: JudgedRun) =>
       recording.moments.flatMap((moment) => (moment.kind === 'became-leader' ? [moment.term] : []));
     expect(termsWon(told('bug'))).toEqual([2, 2]);

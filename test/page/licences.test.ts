@@ -9,14 +9,14 @@ import { open, SMALL_RUN, startChromium } from './chromium.js';
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
-describe('the licences', { tags: 'chromium' }, () => {
+describe('the licences dialog', { tags: 'chromium' }, () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await startChromium();
   });
   afterAll(() => browser.close());
 
-  /** Goes from the footer to the font's licence, and back. */
+  /** Opens the font's licence from the footer, then closes the dialog. */
   async function expectReachable(page: Page, whileOpen = async (): Promise<void> => {}): Promise<void> {
     const dialog = page.getByRole('dialog', { name: 'Licences' });
     expect(await dialog.isVisible()).toBe(false);
@@ -28,7 +28,7 @@ describe('the licences', { tags: 'chromium' }, () => {
     expect(await dialog.isVisible()).toBe(false);
   }
 
-  test('open from the playground, fit a phone, and axe finds nothing in them', async () => {
+  test('opens from the playground, fits a phone and has no accessibility violations', async () => {
     const { page } = await open(browser, { hash: SMALL_RUN, viewport: { width: 390, height: 844 } });
     await expectReachable(page, async () => {
       expect(await page.locator('#licences').evaluate((each) => each.scrollWidth - each.clientWidth)).toBe(0);
@@ -39,11 +39,11 @@ describe('the licences', { tags: 'chromium' }, () => {
     });
   });
 
-  test('open from an embed', async () => {
+  test('opens from an embed', async () => {
     await expectReachable((await open(browser, { hash: '#/embed/requests/leader-dies' })).page);
   });
 
-  test.each([true, false])('open from a report; scripts enabled: %s', async (javaScriptEnabled) => {
+  test.each([true, false])('opens from a report (JavaScript enabled: %s)', async (javaScriptEnabled) => {
     const file = join(emptyFolder(), 'report.html');
     await invoke('run', 'hello', '--set', 'workload.count=5', '--report', file);
     const page = await browser.newPage({ javaScriptEnabled });
@@ -53,7 +53,7 @@ describe('the licences', { tags: 'chromium' }, () => {
     await expectReachable(page);
   });
 
-  test('open from a report that the playground has saved', async () => {
+  test('opens from a report that was saved in the playground', async () => {
     const { page } = await open(browser, { hash: SMALL_RUN });
     await page.getByRole('button', { name: 'Share' }).click();
     const download = page.waitForEvent('download');

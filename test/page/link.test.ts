@@ -10,8 +10,8 @@ const pack = (content: string): string => `1${deflateSync(content).toString('bas
 const link = (text: string): string => pack(JSON.stringify(['1.0.0', 0, text]));
 const sweepLink = (sweep: unknown): string => pack(JSON.stringify(['1.0.0', 0, 'name: a', '', '', 0, sweep]));
 
-describe('a link', () => {
-  test('opens exactly what was shared', async () => {
+describe('a playground link', () => {
+  test('restores exactly the state that was shared', async () => {
     const runs = fc.record({
       text: fc.string({ unit: 'grapheme', maxLength: 3000 }),
       atS: fc.integer({ min: 0, max: 1e9 }).map((ms) => ms / 1000),
@@ -36,13 +36,13 @@ describe('a link', () => {
     await fc.assert(roundTrip);
   });
 
-  test('with a sweep begins as the links of 1.1.0 do, so that an earlier page opens its single run', async () => {
+  test('appends a sweep to the 1.1.0 format, so that older playgrounds can still open the run', async () => {
     const packed = await packRun({ text: 'name: a', atS: 1, version: '9.0.0', sweep: BLANK_FORM });
     const content = JSON.parse(inflateSync(Buffer.from(packed.slice(1), 'base64url')).toString());
     expect([packed[0], ...content]).toEqual(['2', '9.0.0', 1, 'name: a', '', '', 0, BLANK_FORM]);
   });
 
-  test('keeps its meaning if it was made when etcd 3.5 and Kubernetes 1.20 were the defaults', async () => {
+  test('still defaults to etcd 3.5 and Kubernetes 1.20 if it was made with those defaults', async () => {
     const text = 'name: old\nworkload: { kind: kubernetes, nodes: 3 }\nstop: { after: 1s }\n';
     const opened = parseScenario((await unpackRun(link(text))).text, 'link');
     if (!opened.ok) throw new Error(JSON.stringify(opened.errors));
@@ -52,14 +52,14 @@ describe('a link', () => {
     expect((await unpackRun(link(named))).text).toBe(named);
   });
 
-  test('is short for the scenarios of the first screen', async () => {
+  test('is shorter than 600 characters for every built-in question', async () => {
     for (const { scenario, pinned } of QUESTIONS) {
       const packed = await packRun({ text: scenario, pinned, atS: 21.456, version: '0.1.0' });
       expect(packed.length).toBeLessThan(600);
     }
   });
 
-  test('that is garbage gives an answer for people, and nothing else', { tags: 'long' }, async () => {
+  test('is rejected with BadLink if it contains random data', { tags: 'long' }, async () => {
     const garbage = fc.oneof(
       fc.string(),
       fc.string({ unit: 'binary' }).map((text) => `1${text}`),
@@ -74,19 +74,19 @@ describe('a link', () => {
   });
 
   test.each([
-    ['made by a later version', '3abc', /later version/],
-    ['too long', `1${'A'.repeat(40_000)}`, /too long/],
-    ['asking what is no text', pack(JSON.stringify(['1.0.0', 0, 'name: a', '', 7])), /damaged/],
-    ['with a sweep that is no form', sweepLink(null), /sweep.*damaged/],
-    ['with a sweep that lacks a field', sweepLink({ ...BLANK_FORM, to: undefined }), /sweep.*damaged/],
-    ['with a sweep of the wrong types', sweepLink({ ...BLANK_FORM, path: { toString: 1 } }), /sweep.*damaged/],
-    ['with a sweep with a long field', sweepLink({ ...BLANK_FORM, metric: 'a'.repeat(201) }), /sweep.*damaged/],
-    ['a bomb', pack(' '.repeat(20_000_000)), /too large/],
-    ['a scenario of 10,000 faults', link(`faults:\n${'  - { at: 1s, action: crash }\n'.repeat(10_000)}`), /too large/],
-    ['naming a plug-in', link('plug-ins: [./mine.js]'), /"\.\/mine\.js".*files/],
-    ['naming a balancer of its own', link('client: { balancer: ../mine.js }'), /"\.\.\/mine\.js".*files/],
-    ['naming a recording', link('workload: { kind: trace-replay, file: /tmp/x.jsonl }'), /x\.jsonl.*files/],
-  ])('that is %s is refused with a reason', async (_, packed, reason) => {
+    ['was made by a later version', '3abc', /later version/],
+    ['is too long', `1${'A'.repeat(40_000)}`, /too long/],
+    ['has a question that is not a string', pack(JSON.stringify(['1.0.0', 0, 'name: a', '', 7])), /damaged/],
+    ['has a null sweep', sweepLink(null), /sweep.*damaged/],
+    ['has an incomplete sweep', sweepLink({ ...BLANK_FORM, to: undefined }), /sweep.*damaged/],
+    ['has a mistyped sweep field', sweepLink({ ...BLANK_FORM, path: { toString: 1 } }), /sweep.*damaged/],
+    ['has an overlong sweep field', sweepLink({ ...BLANK_FORM, metric: 'a'.repeat(201) }), /sweep.*damaged/],
+    ['is a decompression bomb', pack(' '.repeat(20_000_000)), /too large/],
+    ['has 10,000 faults', link(`faults:\n${'  - { at: 1s, action: crash }\n'.repeat(10_000)}`), /too large/],
+    ['refers to a plug-in', link('plug-ins: [./mine.js]'), /"\.\/mine\.js".*files/],
+    ['refers to a balancer file', link('client: { balancer: ../mine.js }'), /"\.\.\/mine\.js".*files/],
+    ['refers to a recording', link('workload: { kind: trace-replay, file: /tmp/x.jsonl }'), /x\.jsonl.*files/],
+  ])('is rejected with a reason if it %s', async (_, packed, reason) => {
     await expect(unpackRun(packed)).rejects.toThrow(reason);
   });
 });

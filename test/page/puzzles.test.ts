@@ -21,7 +21,7 @@ test.each<[string, Grade]>([
   ['m1 m2 m3', 'solved'],
   ['m4 m5 m6', 'solved'],
   ['m1 m2 m3 m4 m5 m6', 'wasteful'],
-])('stopping all writes by killing "%s": %s', (killed, grade) => {
+])('in the stop-writes puzzle, killing "%s" is graded as %s', (killed, grade) => {
   expect(graded(stopWrites, { killed: killed.split(' ').filter(Boolean) })).toBe(grade);
 });
 
@@ -33,11 +33,11 @@ test.each<[string, Grade]>([
   ['211', 'failed'],
   ['111', 'solved'],
   ['221', 'wasteful'],
-])('surviving a lost zone with %s members in the zones: %s', ([a, b, c], grade) => {
+])('in the lost-zone puzzle, the member counts %s are graded as %s', ([a, b, c], grade) => {
   expect(graded(lostZone, { a: [a!], b: [b!], c: [c!] })).toBe(grade);
 });
 
-test('a fast API needs both the healthy leader and requests that go only there', () => {
+test('the fast API puzzle requires both a healthy leader and pick leader', () => {
   const gradeWith = (leader: string, balancer: string): Grade =>
     graded(fastApi, { ...firstChoice(fastApi), leader: [leader], balancer: [balancer] });
   expect(gradeWith('m3', 'pick-leader')).toBe('solved');

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 
-/** Members, distances, balancers and faults as a scenario could name them. */
+/** A random fault, with the fields that it has in a scenario. */
 const fault = fc.record({
   at: fc.integer({ min: 0, max: 3000 }),
   action: fc.constantFrom('crash', 'pause', 'partition', 'slow-disk', 'packet-loss', 'move-leader', 'torn-write'),

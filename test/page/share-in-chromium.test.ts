@@ -18,7 +18,7 @@ async function saved(page: Page, button: string): Promise<string> {
   return file;
 }
 
-/** Notes what the page orders from its threads: `0` for the run that is shown, others for those in the background. */
+/** Records the replications that the page sends to its workers: `0` is the visible run, and the others run in the background. */
 async function noteOrders(page: Page): Promise<() => Promise<number[]>> {
   await page.evaluate(`{
     const post = Worker.prototype.postMessage;
@@ -38,7 +38,7 @@ describe('sharing in Chromium', { tags: 'chromium' }, () => {
   });
   afterAll(() => browser?.close());
 
-  test('a link and a file carry question, comparison and moment; from a disk, the file comes first', async () => {
+  test('a link and a saved report both preserve the question, comparison and playback time', async () => {
     const { page, troubles } = await open(browser, { hash: '#/scenario/hello', reducedMotion: 'reduce' });
     await page.getByRole('button', { name: 'compare with …' }).click();
     await page.getByRole('option', { name: 'by pick leader' }).click();
@@ -81,7 +81,7 @@ describe('sharing in Chromium', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('the code of an embed works in a sandbox of another page, and a wrong address says what is right', async () => {
+  test('an embed works in a sandboxed iframe, and explains errors in its URL', async () => {
     const { page, troubles } = await open(browser, { hash: '#/scenario/hello' });
     await page.getByRole('button', { name: 'Share' }).click();
     await page.getByText('Embed in a wiki').click();
@@ -113,7 +113,7 @@ describe('sharing in Chromium', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('a setting that was tried is not computed again, nor are its twenty runs', async () => {
+  test('returning to an earlier setting reuses its twenty cached runs', async () => {
     const { page, troubles } = await open(browser, { hash: '#/scenario/hello' });
     const range = page.getByText(/in twenty runs$/);
     const first = await range.textContent();
@@ -125,7 +125,7 @@ describe('sharing in Chromium', { tags: 'chromium' }, () => {
     await page.getByText(first!).waitFor();
     expect(await orders()).toEqual([]);
 
-    // The comparison is chosen before the run of 11 ms can be there.
+    // Select the comparison before the run with 11 ms can finish.
     await page.getByRole('button', { name: 'compare with …' }).click();
     await page.evaluate(`(async () => {
       document.querySelector('[aria-label*="one-way egress delay"]').dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowUp' }));

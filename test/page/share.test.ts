@@ -18,11 +18,11 @@ test.each([
   ['http://laptop.local/', 'network'],
   ['https://example.org/etcdsim/', 'web'],
   ['https://10.example.org/', 'web'],
-])('a link to %s reaches: %s', (address, reach) => {
+])('a link to %s has the reach "%s"', (address, reach) => {
   expect(reachOf(address)).toBe(reach);
 });
 
-test('only an address of the web is taken for a copy of the page', () => {
+test('only a valid web URL is accepted as the address of a hosted playground', () => {
   expect(webAddress(' https://example.org/a.html#/run/2abc ')).toBe('https://example.org/a.html');
   for (const typed of ['', 'example.org', 'ftp://example.org', 'https://', 'https://a b']) {
     expect(webAddress(typed)).toBeUndefined();
@@ -30,14 +30,14 @@ test('only an address of the web is taken for a copy of the page', () => {
 });
 
 describe('an embed', () => {
-  test('is read from the address that was written for it, and from one that was typed', () => {
+  test('is parsed from both generated and hand-written URLs', () => {
     const embed = { shows: 'errors', source: '2a-_b', drag: 'faults[0].at', theme: 'dark' } as const;
     expect(parseEmbed(addressOf(embed))).toEqual(embed);
     expect(parseEmbed('errors/2a-_b?theme=dark&drag=faults[0].at')).toEqual(embed);
     expect(addressOf(parseEmbed('cluster/hello?theme=pink'))).toBe('cluster/hello');
   });
 
-  test('has code in which a question stays text', () => {
+  test('escapes the URL and the title in its HTML code', () => {
     const code = embedCode('https://example.org/#/embed/a/b?drag=c&theme=dark', {
       title: 'Is "<1 s" enough?',
       heightPx: 9,
@@ -46,7 +46,7 @@ describe('an embed', () => {
   });
 });
 
-describe('the decisive seconds', () => {
+describe('the decisive excerpt of a run', () => {
   const TEXT = `name: test
 cluster: { leader: m1 }
 network: { members: { egress: { delay: 10ms } } }
@@ -62,7 +62,7 @@ stop: { after: 9s }
     return { kinds: seconds.events.map(({ moment }) => moment?.kind), fromSec: framesS[0]!, toSec: framesS.at(-1)! };
   }
 
-  test('go from the fault that did the damage to the new leader', () => {
+  test('lasts from the harmful fault until a new leader is elected', () => {
     const { kinds, fromSec, toSec } = secondsOf(
       '[{ at: 1s, action: pause, target: m2, for: 200ms }, { at: 4s, action: crash, target: m1 }]',
     );
@@ -72,17 +72,17 @@ stop: { after: 9s }
     expect(toSec).toBeLessThan(7);
   });
 
-  test('last as long as a fault that causes no election', () => {
+  test('covers the whole fault if there is no election', () => {
     const { fromSec, toSec } = secondsOf('[{ at: 2s, action: slow-disk, target: m2, extra: 300ms, for: 3s }]');
     expect([fromSec, toSec]).toEqual([expect.closeTo(1.95), expect.closeTo(5.05)]);
   });
 
-  test('show a few requests of a run in which nothing fails', () => {
+  test('covers a short period in the middle if there are no faults', () => {
     expect(secondsOf('[]')).toEqual({ kinds: [], fromSec: expect.closeTo(4.5, 0), toSec: expect.closeTo(4.7, 0) });
   });
 });
 
-test('questions stand under what they are about, failures first, and none twice', () => {
+test('questions are grouped by topic, with failures first and no duplicates', () => {
   const mine = 'description: >\n  What if? Then this.\n';
   const topics = topicsOf(new Map([['a-new-one', mine], ...SHIPPED]));
   expect(topics[0]!.questions[0]!.name).toBe('leader-crash');

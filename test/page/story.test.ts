@@ -24,7 +24,7 @@ stop: { after: ${after} }
 const CRASH = '{ at: 2s, action: crash, target: m1 }';
 
 describe('the story of a run', () => {
-  test('has a slide for the crash, the campaign and the new leader, each at its moment', () => {
+  test('has correctly timed slides for the crash, the campaign and the new leader', () => {
     const { recording, slides } = told(CRASH);
     const textAt = (kind: string) => {
       const { atUs } = recording.moments.find((moment) => moment.kind === kind && moment.atUs > recording.startUs)!;
@@ -37,7 +37,7 @@ describe('the story of a run', () => {
     for (const [i, { atUs }] of slides.slice(1).entries()) expect(atUs).toBeGreaterThan(slides[i]!.atUs);
   });
 
-  test('does not repeat a minute of asking in vain, and still tells how it ends', () => {
+  test('condenses a minute of failed campaigns, and still shows the recovery', () => {
     const { story, slides } = told(`${CRASH}, { at: 2s, action: crash, target: m2, for: 60s }`, '70s');
     expect(story.length).toBeGreaterThan(30);
     expect(slides.length).toBeLessThan(16);
@@ -45,12 +45,12 @@ describe('the story of a run', () => {
     expect(slides.map(({ text }) => text).join(' ')).toMatch(/m2 is back.*asks.*m[23] leads/);
   });
 
-  test('of a calm run has a beginning and an end', () => {
+  test('has only an opening and a closing slide if there are no faults', () => {
     expect(told('').slides.map(({ text }) => text)).toEqual([expect.stringContaining('m1 leads'), 'The end.']);
   });
 });
 
-test('every step of the player has a sentence', () => {
+test('every playback step has a caption', () => {
   const { recording, story } = told(
     '{ at: 1s, action: crash, target: m1, for: 3s }, { at: 5s, action: partition, target: leader, for: 2s }',
     '9s',

@@ -26,24 +26,24 @@ const FORM: SweepForm = {
   replications: 1,
 };
 
-describe('the settings', () => {
+describe('the settings in the sweep form', () => {
   const settings = new SweepSettings(CRASH.data);
   const found = (query: string) => [...settings.search(query)].map(({ path }) => path);
 
-  test('are a short list with names', () => {
+  test('are offered as a short list with readable names', () => {
     const titles = settings.useful().map(({ title }) => title);
     expect(titles).toEqual(expect.arrayContaining(['Election timeout', 'Heartbeat interval', 'Start of fault 1']));
     expect(titles.length).toBeLessThan(15);
   });
 
-  test('are found by words of their path or help text', () => {
+  test('can be searched by path or help text', () => {
     expect(found('Snapshot count')[0]).toBe('cluster.raft.snapshot-count');
     expect(found('cluster.cpu.cores')).toContain('cluster.cpu.cores');
     expect(found('fsync')[0]).toBe('cluster.disk.fsync');
     expect([found('no such words'), found(' ')]).toEqual([[], []]);
   });
 
-  test('leave out a part of a distribution that the scenario does not have', () => {
+  test('omit the parameters of a distribution that the scenario does not use', () => {
     expect(found('fsync uniform')).toEqual([]);
     const uniform = scenarioOf(`name: a
 cluster: { disk: { fsync: { uniform: { min: 5ms, max: 6ms } } } }
@@ -51,7 +51,7 @@ workload: { kind: sequential, operations: put, count: 1 }`);
     expect(new SweepSettings(uniform.data).at('cluster.disk.fsync.uniform.min')?.range).toMatchObject({ to: '5ms' });
   });
 
-  test('get another range where the usual one is invalid', () => {
+  test('get a different range if the default range is invalid for the scenario', () => {
     const slow = scenarioOf(`name: a
 cluster: { raft: { heartbeat-interval: 500ms, election-timeout: 5s } }
 workload: { kind: sequential, operations: put, count: 1 }`);
@@ -60,7 +60,7 @@ workload: { kind: sequential, operations: put, count: 1 }`);
   });
 });
 
-describe('every offered setting is valid with its own range', { tags: ['long'] }, () => {
+describe('every setting in the sweep form has a valid suggested range', { tags: ['long'] }, () => {
   const files = readdirSync('scenarios').filter((file) => file.endsWith('.yaml'));
   const scenarios = [
     ...QUESTIONS.map(({ name, scenario }) => ({ name, text: scenario })),
@@ -89,7 +89,7 @@ describe('every offered setting is valid with its own range', { tags: ['long'] }
   });
 });
 
-test('the metrics have distinct, readable names, and the asked one comes first', () => {
+test("the sweep form gives metrics unique, readable names, and lists the question's metric first", () => {
   const { metrics } = recorded(QUESTIONS.at(-1)!.scenario).result;
   const offered = offeredMetrics(Object.keys(metrics), 'after_fault_new_leader');
   expect(offered[0]).toEqual({ name: 'after_fault_new_leader', title: 'Time to elect a new leader', isKey: true });
@@ -97,8 +97,8 @@ test('the metrics have distinct, readable names, and the asked one comes first',
   expect(offered.filter(({ title }) => title.includes('_'))).toEqual([]);
 });
 
-describe('the plan', () => {
-  test("has a command with short names, the baseline and the metric, and without the scenario's own sweep", () => {
+describe("the playground's sweep plan", () => {
+  test("produces a command that uses short names and overrides the scenario's own sweep", () => {
     expect(planOf(CRASH, { ...FORM, metric: 'errors' })).toMatchObject({
       options:
         '--set "sweep={}" --vary "delay=0ms..9ms,points=2" --vary "balancer=round-robin,pick-leader" ' +
@@ -111,13 +111,13 @@ describe('the plan', () => {
     [{ baseline: '9ms' }, 'delay=9ms'],
     [{ balancer: 'nearest', otherBalancer: 'round-robin' }, 'balancer=nearest'],
     [{ otherBalancer: '', baseline: 'pick-leader' }, 'delay=0ms'],
-  ] as const)('with %o has the baseline %s', ([change, baseline]) => {
+  ] as const)('with the form values %o uses the baseline %s', ([change, baseline]) => {
     expect(planOf(CRASH, { ...FORM, ...change })).toMatchObject({
       options: expect.stringContaining(`--baseline ${baseline} `),
     });
   });
 
-  test('measures what a metric needs, as the command does', () => {
+  test('enables the measurement that the selected metric requires', () => {
     expect(planOf(CRASH, { ...FORM, metric: 'recovery' })).toMatchObject({ scenario: { measure: ['recovery'] } });
   });
 
@@ -134,7 +134,7 @@ describe('the plan', () => {
     { metric: '--out' },
     { metric: 'errors,*' },
     { metric: 'errors\ntrue' },
-  ])('is refused with %o', (change) => {
+  ])('rejects the form values %o', (change) => {
     expect(planOf(CRASH, { ...FORM, ...change })).toEqual({ problem: expect.stringMatching(/expected/i) });
   });
 });

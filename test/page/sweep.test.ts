@@ -68,7 +68,7 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     return { page, troubles, press, card: cardOf(page) };
   }
 
-  test("fills in, stops, resumes, shows its answer within 1280x800, and has the bytes of its command's CSV", async () => {
+  test('can be stopped and resumed, and exports the same CSV as the CLI', async () => {
     const { page, troubles, press, card } = await opened(1280);
     await page.evaluate(GATE);
     await press('Run');
@@ -100,7 +100,7 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     { baseline: 'pick-leader', metric: 'Write latency, p99', title: 'Write latency, p99, compared with pick-leader' },
     { baseline: '5', metric: 'Throughput', title: 'Throughput, compared with members = 5' },
   ])(
-    'against $baseline is shared, and its link shows the table of its command',
+    'can be shared as a link that shows the same table as the CLI (baseline $baseline)',
     async ({ baseline, metric, title }) => {
       const { page, troubles, press, card } = await opened(1280);
       const choose = (name: string, label: string) =>
@@ -128,7 +128,7 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     },
   );
 
-  test('is in the address and in a saved report, follows the window, and ends with the back button', async () => {
+  test('is restored from the URL or a saved report, and closed by the back button', async () => {
     const { page, troubles, press, card } = await opened(900);
     await card.getByLabel('Points').fill('2');
     await card.getByLabel('Runs each').fill('1');
@@ -153,7 +153,7 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     expect([...troubles, ...report.troubles]).toEqual([]);
   });
 
-  test('of the question about the election is about the election, before anything is swept', async () => {
+  test('preselects the election time as the metric for the election question', async () => {
     const { page } = await open(browser, { hash: '#/ask/election', reducedMotion: 'reduce' });
     await page.getByRole('button', { name: 'Sweep' }).click();
     const chosen = cardOf(page).getByRole('combobox', { name: 'Metric' }).locator(':checked');
@@ -161,7 +161,7 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     expect(await commandOf(page)).toContain('--metrics after_fault_new_leader');
   });
 
-  test('from a link shows its chart above the form on a phone, and lists all metrics only on request', async () => {
+  test('shows its chart above the form on a phone, and lists all metrics only on request', async () => {
     const { page } = await open(browser, { hash: await linkWith({}), viewport: { width: 390, height: 844 } });
     const card = cardOf(page);
     const [chart, form] = [await card.locator('figure').boundingBox(), await card.locator('form').boundingBox()];
@@ -172,7 +172,7 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     expect(await options.count()).toBeGreaterThan(30);
   });
 
-  test('from a link says what is wrong with it, as text, and waits if it is large or an exercise', async () => {
+  test('reports errors in a link as plain text, and does not auto-start if it is large or an exercise', async () => {
     const markup = '<img src=x onerror=alert(1)>';
     const { page, troubles } = await open(browser, { hash: await linkWith({ path: markup }) });
     const follow = (hash: string) => page.evaluate(`location.hash = '${hash}'`);
@@ -195,7 +195,7 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('the question about the balancers keeps its Play button within 1280x800, and breaks both start-ups down', async () => {
+  test('the balancer question shows Play within 1280x800, and the forwarding time of both start-ups', async () => {
     const viewport = { width: 1280, height: 800 };
     const { page } = await open(browser, { hash: '#/ask/leader-only', viewport, reducedMotion: 'reduce' });
     const { y, height } = (await page.getByRole('button', { name: 'Play', exact: true }).boundingBox())!;
@@ -209,7 +209,7 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     expect(pickLeaderS).toBeLessThan(1);
   });
 
-  test('warns below its answer if a member that differs from the others never led', async () => {
+  test('warns if a member that differs from the others was never the leader', async () => {
     const text = `${TEXT}network: { hosts: { m1: { egress: { delay: 20ms } } } }`;
     const { page, troubles } = await open(browser, { hash: await linkWith({}, { text }) });
     await cardOf(page).getByRole('table').first().waitFor();
@@ -217,7 +217,7 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('takes any number, explains a bad range, and shows no results of another form, on a phone', async () => {
+  test('can vary a setting found by search, and clears its results when the form changes', async () => {
     const { page, troubles, press, card } = await opened(360);
     await press('Search');
     await card.getByRole('searchbox').fill('workload count');

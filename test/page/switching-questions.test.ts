@@ -5,8 +5,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { open, startChromium } from './chromium.js';
 
 /**
- * Records every headline in `headlines`. While `stalled` is set, a simulation whose scenario contains that text never ends, and
- * `hasStalled` tells that one has started.
+ * Records every headline in `headlines`. While `stalled` is set, a simulation whose scenario contains that text never ends.
+ * `hasStalled` is set once such a simulation has started.
  */
 const OBSERVE = `
   globalThis.headlines = new Set();
@@ -61,7 +61,7 @@ describe('switching to another question in the playground', { tags: 'chromium' }
     expect(await headlinesOf(page)).toEqual([FIRST_ANSWER, expect.stringMatching(/^Yes/)]);
   });
 
-  test('compares nothing after Stop between its two runs, and resumes the comparison after an edit', async () => {
+  test('shows no comparison if stopped between the two runs, and resumes after an edit', async () => {
     const page = await askAndStop(PICK_LEADER, 'leader-only');
     expect(await headlinesOf(page)).toEqual([FIRST_ANSWER]);
     expect(await answerOf(page).textContent()).not.toContain('(instead of');

@@ -5,7 +5,7 @@ import { election } from '../../src/page/lessons/election.js';
 import { stepsOf } from '../../src/page/lessons/lesson.js';
 import { open, startChromium } from './chromium.js';
 
-/** Everything that axe finds, in both themes. */
+/** All accessibility violations that axe finds, in both themes. */
 async function faults(page: Page): Promise<string[]> {
   const found: string[] = [];
   await page.evaluate(axe.source);
@@ -24,14 +24,14 @@ async function faults(page: Page): Promise<string[]> {
 const sees = (page: Page, text: string | RegExp): Promise<void> =>
   page.locator('main').getByText(text).first().waitFor();
 
-describe('teaching', { tags: 'chromium' }, () => {
+describe('the teaching features', { tags: 'chromium' }, () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await startChromium();
   });
   afterAll(() => browser?.close());
 
-  test('with a projector and a clicker: a run and a lesson as stories', async () => {
+  test('a run and a lesson can be presented as slides with PageDown and PageUp', async () => {
     const { page, troubles } = await open(browser, { viewport: { width: 1024, height: 768 }, reducedMotion: 'reduce' });
     await page.getByRole('button', { name: 'Full screen', exact: true }).click();
     await sees(page, 'Its heartbeats keep the rings');
@@ -39,7 +39,7 @@ describe('teaching', { tags: 'chromium' }, () => {
     await sees(page, /m1.*killed/);
     expect(await page.evaluate('document.fullscreenElement !== null')).toBe(true);
     await page.evaluate('document.exitFullscreen()');
-    // The playground is where the story was.
+    // The playground resumes at the time that the story had reached.
     await sees(page, 'at 20.00 s');
 
     await page.getByRole('link', { name: /Raft as a story/ }).click();
@@ -62,7 +62,7 @@ describe('teaching', { tags: 'chromium' }, () => {
     await page.keyboard.press('PageDown');
     await sees(page, 'A split vote');
     expect(page.url()).toContain('#/story/lessons/split-vote/1');
-    // Presses that come faster than the page can draw all count.
+    // No key press is lost, even if they arrive faster than the page can draw.
     await page.evaluate(`(async () => {
       for (let i = 0; i < 3; i++) await document.body.dispatchEvent(new KeyboardEvent('keydown', { key: 'PageDown', bubbles: true }));
     })()`);
@@ -70,29 +70,32 @@ describe('teaching', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test.each([1280, 390])('the first guess is not answered by the picture, and follows it, at %i px', async (width) => {
-    const { page } = await open(browser, {
-      hash: '#/lessons/election/4',
-      viewport: { width, height: 720 },
-      reducedMotion: 'reduce',
-    });
-    const stage = page.locator('[data-stage]');
-    await sees(page, 'Now m1 dies');
-    expect(await stage.textContent()).not.toMatch(/term|\d\.\d s/);
-    await page.keyboard.press('Enter');
-    await sees(page, 'will run out first?');
-    expect(await stage.textContent()).not.toMatch(/term|\d\.\d s/);
-    expect(await stage.locator('[data-ring]').count()).toBe(0);
-    for (const within of [stage, page.getByRole('group', { name: 'your guess' })]) {
-      const [m2, m3] = await Promise.all(
-        [/^m2/, /^m3/].map((name) => within.getByRole('button', { name }).boundingBox()),
-      );
-      expect(m2!.x).toBeLessThan(m3!.x);
-    }
-    await page.keyboard.press('3');
-    await sees(page, /(You guessed|You are right): m3/);
-    expect(await stage.locator('[data-ring]').count()).toBe(2);
-  });
+  test.each([1280, 390])(
+    'the cluster view does not reveal the answer before the first guess, at %i px',
+    async (width) => {
+      const { page } = await open(browser, {
+        hash: '#/lessons/election/4',
+        viewport: { width, height: 720 },
+        reducedMotion: 'reduce',
+      });
+      const stage = page.locator('[data-stage]');
+      await sees(page, 'Now m1 dies');
+      expect(await stage.textContent()).not.toMatch(/term|\d\.\d s/);
+      await page.keyboard.press('Enter');
+      await sees(page, 'will run out first?');
+      expect(await stage.textContent()).not.toMatch(/term|\d\.\d s/);
+      expect(await stage.locator('[data-ring]').count()).toBe(0);
+      for (const within of [stage, page.getByRole('group', { name: 'your guess' })]) {
+        const [m2, m3] = await Promise.all(
+          [/^m2/, /^m3/].map((name) => within.getByRole('button', { name }).boundingBox()),
+        );
+        expect(m2!.x).toBeLessThan(m3!.x);
+      }
+      await page.keyboard.press('3');
+      await sees(page, /(You guessed|You are right): m3/);
+      expect(await stage.locator('[data-ring]').count()).toBe(2);
+    },
+  );
 
   test('the zone puzzle draws an empty zone, and aligns its rows of buttons', async () => {
     const { page } = await open(browser, { hash: '#/puzzles/lost-zone' });
@@ -102,7 +105,7 @@ describe('teaching', { tags: 'chromium' }, () => {
     expect(lefts).toEqual([lefts[0], lefts[0], lefts[0]]);
   });
 
-  test('oneself, by keyboard: finding a lesson, guessing, and solving a puzzle', async () => {
+  test('a reader can find a lesson, make a guess and solve a puzzle with the keyboard', async () => {
     const { page, troubles } = await open(browser, { hash: '#/lessons', reducedMotion: 'reduce' });
     await page.getByRole('searchbox').pressSequentially('quorum');
     await page.keyboard.press('Tab');
@@ -122,7 +125,7 @@ describe('teaching', { tags: 'chromium' }, () => {
     await page.keyboard.press('1');
     await sees(page, 'You are right: Yes');
     await page.keyboard.press('Enter');
-    // By hand instead of with the button.
+    // Kill the member in the cluster view, instead of with the lesson's button.
     await sees(page, 'A third member dies');
     await page.getByRole('button', { name: /^m2:/ }).press('Enter');
     await page.getByRole('button', { name: 'Kill it' }).press('Enter');

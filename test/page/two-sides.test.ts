@@ -4,7 +4,7 @@ import { applyEdits, type Edit } from '../../src/explain/sentence/edit.js';
 import { QUESTIONS } from '../../src/page/lessons/questions.js';
 import { comparedSettingsOf, differencesText, pinnedSide } from '../../src/page/two-sides.js';
 
-/** What the sides of a question differ in after an edit. */
+/** Describes how the two runs of a question differ after an edit. */
 function after(question: string, edit: Edit): string {
   const { scenario, pinned } = QUESTIONS.find(({ name }) => name === question)!;
   const text = applyEdits(scenario, [edit]);
@@ -15,25 +15,25 @@ test.each([
   { path: 'network.members.egress.delay', value: '45ms' },
   { path: 'workload', value: { kind: 'sequential', operations: 'put', count: 5 } },
   { path: 'faults', value: [{ at: '1s', action: 'crash', target: 'leader' }] },
-])('both balancers get a new $path', (edit) => {
+])('editing $path changes both sides of the balancer comparison', (edit) => {
   expect(after('leader-only', edit)).toBe(
     'The two runs differ in client.balancer (pick-leader instead of round-robin).',
   );
 });
 
-test('the side without delay gets no zones either', () => {
+test('adding zones does not affect the zero-delay side of a comparison', () => {
   expect(after('distance', { path: 'network', value: { zones: { rtt: '2ms', spread: ['a', 'b'] } } })).toMatch(
     /^The two runs differ in network.zones \(.* instead of none\).$/,
   );
 });
 
-test('the side without delay does not get a delay that is moved to the clients', () => {
+test('moving the delay to the clients does not affect the zero-delay side of a comparison', () => {
   expect(after('distance', { path: 'network', value: { clients: { egress: { delay: '30ms' } } } })).toContain(
     'network.clients.egress.delay (30ms instead of',
   );
 });
 
-test('a setting that the sentence does not show is named, but not a default that is written out', () => {
+test('the differences between two runs include the seed, but not a default that is set explicitly', () => {
   expect(differencesText({ seed: 2, cluster: { members: 3 } }, {})).toBe(
     'The two runs differ in seed (2 instead of 1).',
   );

@@ -11,7 +11,7 @@ const [first] = QUESTIONS;
 
 const startTimes = new Map<string, string>();
 
-/** How long the control plane takes to start, as the page says it. */
+/** The control plane's start-up time, formatted as in the playground. */
 function startTime(text: string): string {
   if (!startTimes.has(text)) startTimes.set(text, simulatedStartTime(text));
   return startTimes.get(text)!;
@@ -23,14 +23,14 @@ function simulatedStartTime(text: string): string {
   return `${Math.round(answer.result.metrics['total']!.value)} s`;
 }
 
-/** The serious faults that axe finds. */
+/** The serious accessibility violations that axe finds. */
 async function faults(page: Page, runOnly?: string[]): Promise<string[]> {
   await page.evaluate(axe.source);
   const { violations } = await page.evaluate(
     (runOnly) =>
       (globalThis as unknown as { axe: typeof axe }).axe.run({
         ...(runOnly && { runOnly }),
-        // It reads the texts of a drawing without the spaces between them, and so misses them in the name.
+        // This rule joins the texts of a drawing without spaces, and then fails to find them in the accessible name.
         rules: { 'label-content-name-mismatch': { enabled: false } },
       }),
     runOnly,
@@ -40,14 +40,14 @@ async function faults(page: Page, runOnly?: string[]): Promise<string[]> {
     .map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html.slice(0, 160)).join(' | ')}`);
 }
 
-describe('a visit', { tags: 'chromium' }, () => {
+describe('the playground', { tags: 'chromium' }, () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await startChromium();
   });
   afterAll(() => browser?.close());
 
-  test('begins with a question and its answer; the back button returns to it', async () => {
+  test('opens with an answered question, and returns to it with the back button', async () => {
     const { page, troubles } = await open(browser);
     const answer = page.locator('.verdict');
     await answer.filter({ hasText: startTime(first!.scenario) }).waitFor();
@@ -62,7 +62,7 @@ describe('a visit', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('by a shared link shows the same figures at the same moment', async () => {
+  test('restores the results and the playback time from a shared link', async () => {
     const text = first!.scenario.replace('30ms', '12ms');
     const { page, troubles } = await open(browser, { hash: await linkTo(text, 21.25) });
     await page.locator('.verdict', { hasText: startTime(text) }).waitFor();
@@ -71,7 +71,7 @@ describe('a visit', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('ends with a scenario for the command line', async () => {
+  test('saves the scenario as a YAML file', async () => {
     const { page } = await open(browser);
     await page.getByRole('button', { name: 'Share' }).click();
     const [saved] = await Promise.all([
@@ -81,7 +81,7 @@ describe('a visit', { tags: 'chromium' }, () => {
     expect(await readFile(await saved.path(), 'utf8')).toBe(first!.scenario);
   });
 
-  test('can take the run along as a report that plays', async () => {
+  test('saves the run as an interactive report', async () => {
     const { page } = await open(browser);
     await page.getByRole('button', { name: 'Share' }).click();
     const [saved] = await Promise.all([
@@ -95,7 +95,7 @@ describe('a visit', { tags: 'chromium' }, () => {
     expect(report.troubles).toEqual([]);
   });
 
-  test('by a hostile link does no harm', async () => {
+  test('ignores HTML in a link, and reports a damaged link', async () => {
     const evil = '<img src=x onerror=alert(1)><script>alert(1)</script>';
     const named = `name: "${evil}"\ndescription: "${evil}"\n${election.scenario.replace(/^name.*\n/, '')}`;
     const { page, troubles } = await open(browser, { hash: await linkTo(named) });
@@ -108,7 +108,7 @@ describe('a visit', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('by a link to a run without an end can be stopped', async () => {
+  test('lets the user stop a very long run that was opened from a link', async () => {
     const endless = [
       'name: endless',
       'workload: { kind: closed-loop, operations: put, clients: 1000 }',
@@ -120,19 +120,22 @@ describe('a visit', { tags: 'chromium' }, () => {
     await page.getByText('was stopped before its end').waitFor();
   });
 
-  test.each(['light', 'dark'] as const)('has no serious fault of accessibility in %s colours', async (colorScheme) => {
-    const { page } = await open(browser, { colorScheme, reducedMotion: 'reduce' });
-    // The other rules do not depend on colours.
-    const rules = colorScheme === 'dark' ? ['color-contrast', 'link-in-text-block'] : undefined;
-    expect(await faults(page, rules)).toEqual([]);
-    for (const [hash, shown] of [
-      ['#/lessons', 'An election'],
-      ['#/lessons/election/2', 'still there'],
-      ['#/accuracy', 'time without writes'],
-    ] as const) {
-      await page.goto(`${page.url().split('#')[0]}${hash}`);
-      await page.locator('main').getByText(shown).first().waitFor();
-      expect([hash, await faults(page, rules)]).toEqual([hash, []]);
-    }
-  });
+  test.each(['light', 'dark'] as const)(
+    'has no serious accessibility violations in the %s theme',
+    async (colorScheme) => {
+      const { page } = await open(browser, { colorScheme, reducedMotion: 'reduce' });
+      // The other rules do not depend on colours.
+      const rules = colorScheme === 'dark' ? ['color-contrast', 'link-in-text-block'] : undefined;
+      expect(await faults(page, rules)).toEqual([]);
+      for (const [hash, shown] of [
+        ['#/lessons', 'An election'],
+        ['#/lessons/election/2', 'still there'],
+        ['#/accuracy', 'time without writes'],
+      ] as const) {
+        await page.goto(`${page.url().split('#')[0]}${hash}`);
+        await page.locator('main').getByText(shown).first().waitFor();
+        expect([hash, await faults(page, rules)]).toEqual([hash, []]);
+      }
+    },
+  );
 });

@@ -10,11 +10,11 @@ test.each([
   [0.031, 0.04],
   [5200, 6000],
   [9999, 10_000],
-])('the end of an axis for %d is %d', (value, limit) => {
+])('the value %d is rounded up to the axis limit %d', (value, limit) => {
   expect(roundUp(value)).toBe(limit);
 });
 
-test('an axis stays while a number is dragged a little, and follows when it must', () => {
+test('an axis limit changes only when the values exceed it or fall far below it', () => {
   let limit: number | undefined;
   const limits = [65, 67, 69, 66, 55, 45, 71, 100, 40].map((needed) => {
     limit = stableAxisLimit(limit, needed);

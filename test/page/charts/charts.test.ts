@@ -9,7 +9,7 @@ async function nowOf(page: Page): Promise<number> {
   return Number(await chart(page, 'Leader').last().getAttribute('aria-valuenow'));
 }
 
-/** A busy machine may take its time. */
+/** A long timeout, for busy machines. */
 const PATIENT = { timeout: 60_000 };
 
 /** Counts how often a chart is drawn, from now on. */
@@ -33,11 +33,11 @@ describe('charts in Chromium', { tags: 'chromium' }, () => {
   });
   afterAll(() => browser?.close());
 
-  test('name the request below the pointer, and go to the moment that is clicked', async () => {
+  test('describe the request under the pointer, and seek to the time that is clicked', async () => {
     const { page, troubles } = await open(browser);
     const dots = chart(page, 'Request latency');
     const box = (await dots.boundingBox())!;
-    // The lower band of answers is dense enough to hit one.
+    // The lower band of dots is dense enough for the pointer to hit one.
     const names = page.getByText(/^(a|an) .+ to m\d: [\d.]+ m?s$/);
     for (let y = box.height - 2; y > 0 && (await names.count()) === 0; y -= 5) {
       await page.mouse.move(box.x + box.width * 0.4, box.y + y);
@@ -58,7 +58,7 @@ describe('charts in Chromium', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('stand side by side on the same axes when a run is pinned', async () => {
+  test('show two compared runs with the same time axis', async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await page.getByText('compare with …').click();
     await page.getByRole('option').first().click();
@@ -73,7 +73,7 @@ describe('charts in Chromium', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('are saved as pictures that need nothing else, whatever the scenario is called', async () => {
+  test('are saved as self-contained SVG and PNG files, even if names contain HTML', async () => {
     const text = `name: "<script>alert(1)</script>"
 workload: { kind: sequential, operations: put, count: 30 }
 cluster: { members: [{ name: "m<b>1" }, { name: m2 }, { name: m3 }] }
@@ -111,7 +111,7 @@ stop: { after: 10s }
     expect(troubles).toEqual([]);
   });
 
-  test('are drawn once for a run of 300,000 requests; moving through it draws nothing', async () => {
+  test('are not redrawn while the user scrubs through a run of 300,000 requests', async () => {
     const text = `name: large
 workload: { kind: open-loop, operations: sget, rate: 20000/s, count: 300000 }
 stop: { after: 1m }
@@ -127,7 +127,7 @@ stop: { after: 1m }
     await page.mouse.up();
     expect(await nowOf(page)).toBeGreaterThan(5);
     expect(await drawings()).toBe(0);
-    // Another size needs another drawing: the counter counts.
+    // Resizing forces a redraw, which proves that the counter works.
     await page.setViewportSize({ width: 1200, height: 1000 });
     await expect.poll(drawings, PATIENT).toBeGreaterThan(0);
     const shapes = await page.locator('.drawing').first().locator('path').count();

@@ -20,7 +20,7 @@ function measured(set: Readonly<Record<string, string>>) {
   return measuredWith(parsed.scenario, [experiment]).map((each) => each.text);
 }
 
-test('a run is held against the cell of the experiment that it repeats, and no other', () => {
+test('a run is compared only with the measurement that has the same settings', () => {
   expect(measured({})).toEqual(['80.8 s until it was up']);
   expect(measured({ 'client.balancer': 'pick-leader', 'network.members.egress.delay': '45ms' })).toEqual([
     '82.5 s until it was up',

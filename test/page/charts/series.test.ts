@@ -23,7 +23,7 @@ const crash = shipped('leader-crash');
 
 const sumOf = (values: Iterable<number>) => [...values].reduce((sum, value) => sum + value, 0);
 
-describe('requests as dots', () => {
+describe('the dots of the latency chart', () => {
   const area = { width: 60, height: 20, endSec: lengthSec(crash.recording), limitMs: 200 };
   const dots = visibleRequests(crash.recording, area);
   const { issuedUs, endedUs, member } = crash.recording.requests.columns;
@@ -32,13 +32,13 @@ describe('requests as dots', () => {
     y: (Math.min((endedUs[row]! - issuedUs[row]!) / 1000, area.limitMs) / area.limitMs) * area.height,
   });
 
-  test('are far fewer than the requests, and stand for all that have ended', () => {
+  test('represent all completed requests with fewer than half as many dots', () => {
     const ended = endedUs.filter((us) => !Number.isNaN(us)).length;
     expect(dots.length).toBeLessThan(ended / 2);
     expect(sumOf(dots.map(({ count }) => count))).toBe(ended);
   });
 
-  test('leave no request without a dot of its colour on the same pixel, so no outlier is lost', () => {
+  test('cover every request to within one pixel, in the colour of its member', () => {
     const lonely = Array.from(issuedUs.keys()).filter((row) => {
       if (Number.isNaN(endedUs[row]!)) return false;
       const { x, y } = placeOf(row);
@@ -50,15 +50,15 @@ describe('requests as dots', () => {
     expect(lonely).toEqual([]);
   });
 
-  test('hold the slowest request', () => {
+  test('include the slowest request', () => {
     const latencies = endedUs.map((us, row) => us - issuedUs[row]!);
     const slowest = latencies.reduce((most, us, row) => (us > latencies[most]! ? row : most), 0);
     expect(dots.map(({ row }) => row)).toContain(slowest);
   });
 });
 
-describe('series of a run', () => {
-  test('agree with its metrics', () => {
+describe('the chart series of a run', () => {
+  test("agree with the run's latency and CPU metrics", () => {
     const { recording, result } = hello;
     const slowest = Math.max(result.metrics['put_latency_max']!.value, result.metrics['lget_latency_max']!.value);
     expect(latencyQuantile(recording, 1)).toBe(slowest);
@@ -71,7 +71,7 @@ describe('series of a run', () => {
     });
   });
 
-  test('count the requests that each member received per second, as the run itself does', () => {
+  test("match the per-member request rates in the run's result", () => {
     const { recording, result } = hello;
     const { perSec } = requestRates(recording, 1);
     result.series.forEach(({ points }, i) => {
@@ -93,7 +93,7 @@ describe('series of a run', () => {
     expect(sumOf(totalRates(errorRates(recording, 2))) * 2).toBeCloseTo(failed, 6);
   });
 
-  test('share out what the disks wrote', () => {
+  test('account for all the time that the disks were busy', () => {
     const { recording } = crash;
     const { begunUs, endedUs } = recording.disks;
     const busyS = sumOf(endedUs.map((us, i) => Math.max(0, us - Math.max(begunUs[i]!, recording.startUs)) / 1e6));
@@ -102,22 +102,22 @@ describe('series of a run', () => {
     expect(shares).toBeCloseTo(busyS, 2);
   });
 
-  test('have a median and a 99th percentile in order', () => {
+  test('never show a median above the p99', () => {
     const { medianMs, p99Ms } = latencyLines(hello.recording, { bucketCount: 5 });
     expect(medianMs).toHaveLength(5);
     expect(medianMs.every((ms, i) => ms <= p99Ms[i]!)).toBe(true);
   });
 });
 
-describe('who leads', () => {
+describe('the leader timeline', () => {
   const { recording, result } = crash;
 
-  test('fills the run together with the times without a leader', () => {
+  test('covers the whole run with periods with and without a leader', () => {
     const stretches = [...leaderships(recording), ...leaderless(recording)];
     expect(sumOf(stretches.map(({ fromSec, toSec }) => toSec - fromSec))).toBeCloseTo(lengthSec(recording), 6);
   });
 
-  test('changes after the crash, as late as the metric says', () => {
+  test('shows a gap after the crash that matches after_fault_new_leader', () => {
     expect(faultStretches(recording)).toEqual([{ fromSec: 12, toSec: 22 }]);
     const [gap, ...others] = leaderless(recording);
     expect(others).toEqual([]);
@@ -126,7 +126,7 @@ describe('who leads', () => {
     expect([first!.member, second!.member === first!.member, second!.term > first!.term]).toEqual([0, false, true]);
   });
 
-  test('is not marked as a fault until the end when it is handed over', () => {
+  test('does not mark a leader transfer as an ongoing fault', () => {
     const handOver = {
       kind: 'fault-struck',
       fault: 'move-leader',
@@ -138,7 +138,7 @@ describe('who leads', () => {
     expect(faultStretches({ ...recording, moments: [handOver] })).toEqual([]);
   });
 
-  test('goes by the term if a leader does not know that it was replaced', () => {
+  test('shows the member with the higher term when two members claim to be the leader', () => {
     const steps = (...pairs: [number, number][]) => ({
       atUs: Float64Array.from(pairs, ([atUs]) => atUs),
       values: Float64Array.from(pairs, ([, value]) => value),
@@ -155,8 +155,8 @@ describe('who leads', () => {
   });
 });
 
-describe('the usual steps', () => {
-  test('are three through the leader and five through a follower', () => {
+describe('the typical path of a request', () => {
+  test('has three hops through the leader and five through a follower', () => {
     const usual = usualWays(crash)!;
     expect(usual.stepMs).toBe(15);
     expect(usual.ways.map(({ asked, steps }) => [asked, steps.length])).toEqual([
@@ -166,12 +166,12 @@ describe('the usual steps', () => {
     for (const { steps, ms } of usual.ways) expect(ms / (steps.length * 15)).toBeCloseTo(1, 0);
   });
 
-  test('leave out the few requests that pick leader sends to a follower before it knows the leader', () => {
+  test('ignores the few requests that pick leader sends before it finds the leader', () => {
     const { scenario } = QUESTIONS.find(({ name }) => name === 'leader-only')!;
     expect(usualWays(played(scenario))!.ways.map(({ asked }) => asked)).toEqual(['the leader']);
   });
 
-  test('are not claimed where something else decides', () => {
+  test('is omitted if the network has no delay', () => {
     const text = 'name: near\nworkload: { kind: sequential, operations: put, count: 20 }\nstop: { after: 10s }\n';
     expect(usualWays(played(text))).toBeUndefined();
   });

@@ -41,7 +41,7 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
   });
   afterAll(() => browser?.close());
 
-  test('of a run plays that run, and shows its latency CDF', async () => {
+  test('plays its run and shows the latency CDF', async () => {
     const file = join(emptyFolder(), 'run.html');
     await invoke('run', 'hello', ...SMALL, '--report', file);
     const { page, troubles } = await open(browser, { file });
@@ -51,7 +51,7 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('runs the plug-ins that it brings, with the same figures', async () => {
+  test('runs its embedded plug-ins and produces the same metrics as the CLI', async () => {
     const file = join(emptyFolder(), 'plug-ins.html');
     const own = ['--balancer', 'examples/sticky-balancer.js', '--fault', 'examples/flapping-fault.js'];
     const { stdout } = await invoke('run', 'hello', ...SMALL, ...own, '--format', 'json', '--report', file);
@@ -64,7 +64,7 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     expect(await page.locator('h1').textContent()).toContain('sticky');
   });
 
-  test('of a sweep opens a value as a run, and comes back', async () => {
+  test("links from a sweep's table to a single run and back", async () => {
     const file = join(emptyFolder(), 'sweep.html');
     await invoke('sweep', 'hello', ...SMALL, '--vary', 'network.members.egress.delay=0ms,25ms', '--report', file);
     const { page, troubles } = await open(browser, { file });
@@ -76,7 +76,7 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('of a failed assertion begins with it, and every link of the failed cell opens the failing run', async () => {
+  test("shows a sweep's failed assertion first, and links to the failing replication", async () => {
     const file = join(emptyFolder(), 'failed.html');
     const jitter = ['--set', 'network.members.egress.jitter=5ms', '--set', 'workload.count=5'];
     const args = [...jitter, '--replications', '6', '--expect', 'put_latency > 1s', '--report', file];
@@ -100,7 +100,7 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('of a run that fails an assertion shows the failure above that replication', async () => {
+  test("shows a run's failed assertion and replication number", async () => {
     const file = join(emptyFolder(), 'failed.html');
     await invoke('run', 'hello', ...SMALL, '--replication', '3', '--expect', 'operations > 20', '--report', file);
     const { page } = await open(browser, { file });
@@ -108,7 +108,7 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     await page.getByText('This is replication 3.').waitFor();
   });
 
-  test('of a counterexample shows the violation', async () => {
+  test('shows the violation of a counterexample', async () => {
     const folder = emptyFolder();
     const file = join(folder, 'bug.html');
     await invoke('check', '--mutant', 'duplicate-votes-counted', '--out', folder, '--report', file);
@@ -120,7 +120,7 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('shows the cause that the command found, and finds the next one itself', async () => {
+  test('shows the cause that the CLI found, and updates it when the balancer changes', async () => {
     const file = join(emptyFolder(), 'cause.html');
     const { stdout } = await invoke('run', 'balancer-lost-third', '--report', file);
     const { page, troubles } = await open(browser, { file });
@@ -133,7 +133,7 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     expect(troubles).toEqual([]);
   });
 
-  test('of a long run shows its recording, and runs again only when asked', async () => {
+  test('shows the recording of a long run, and reruns it only on request', async () => {
     const text = readFileSync(new URL('../../../scenarios/hello.yaml', import.meta.url), 'utf8');
     const ran = simulate({ text, replication: 0, version: '', record: true });
     if (ran.kind !== 'ran' || ran.recording === undefined) throw new Error('expected a run');
@@ -156,7 +156,7 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     await expect.poll(heard, { timeout: 60_000 }).toContain(JSON.stringify(result.metrics));
   });
 
-  test('gives the figures of Node, byte for byte, in ten scenarios and with the forecaster', async () => {
+  test('produces exactly the same metrics as Node, in ten scenarios and with the forecaster', async () => {
     const file = join(emptyFolder(), 'ten.html');
     const scenarios = TEN.map((name) =>
       readFileSync(new URL(`../../../scenarios/${name}.yaml`, import.meta.url), 'utf8'),
@@ -166,7 +166,7 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     const content = { version: '1.2.3', scenarios, runs, files: {}, plugIns: [], isOneRun: false };
     writeFileSync(file, reportDocument(readFileSync(PLAYGROUND, 'utf8'), { title: 'ten', sections: [], content }));
     const page = await (await browser.newContext()).newPage();
-    // Listens to what the simulation's thread answers.
+    // Record the responses of the simulation worker.
     await page.addInitScript(LISTEN);
     for (const [place, run] of runs.entries()) {
       const node = simulate({ text: textOfRun(content, run), replication: 0, version: '', record: true });

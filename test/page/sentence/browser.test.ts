@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { unpackRun } from '../../../src/page/share/link.js';
 import { open, SMALL_RUN, startChromium } from '../chromium.js';
 
-describe('the sentence and the editor in Chromium', { tags: 'chromium' }, () => {
+describe('editing a scenario in the playground', { tags: 'chromium' }, () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await startChromium();
@@ -16,7 +16,7 @@ describe('the sentence and the editor in Chromium', { tags: 'chromium' }, () => 
   const answer = async (page: Page) => String(await page.locator('.verdict .reason p').first().textContent());
   const says = (page: Page, text: string | RegExp) => sentence(page).filter({ hasText: text }).waitFor();
 
-  test('a number is dragged, and the answer follows', async () => {
+  test('dragging a number updates the summary', async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     const before = await answer(page);
     const box = (await distance(page).boundingBox())!;
@@ -30,7 +30,7 @@ describe('the sentence and the editor in Chromium', { tags: 'chromium' }, () => 
     expect(troubles).toEqual([]);
   });
 
-  test('a number is typed, and changed with the arrow keys', async () => {
+  test('a number can be typed, or changed with an arrow key', async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await distance(page).click();
     await page.keyboard.type('12');
@@ -41,7 +41,7 @@ describe('the sentence and the editor in Chromium', { tags: 'chromium' }, () => 
     expect(troubles).toEqual([]);
   });
 
-  test('Ctrl+Z takes back the last change', async () => {
+  test('Ctrl+Z undoes the last change', async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await distance(page).focus();
     await page.keyboard.press('ArrowUp');
@@ -51,7 +51,7 @@ describe('the sentence and the editor in Chromium', { tags: 'chromium' }, () => 
     expect(troubles).toEqual([]);
   });
 
-  test('another balancer is chosen with the keyboard', async () => {
+  test('a balancer can be selected with the keyboard', async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await page.getByRole('button', { name: 'round robin' }).focus();
     await page.keyboard.press('Enter');
@@ -65,7 +65,7 @@ describe('the sentence and the editor in Chromium', { tags: 'chromium' }, () => 
     expect(troubles).toEqual([]);
   });
 
-  test('a failure is added and taken back', async () => {
+  test('a fault can be added and removed', async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await page.getByRole('button', { name: 'add …' }).click();
     await page.getByRole('option', { name: /^the leader hangs/ }).click();
@@ -75,7 +75,7 @@ describe('the sentence and the editor in Chromium', { tags: 'chromium' }, () => 
     expect(troubles).toEqual([]);
   });
 
-  test('a run stays beside the next one, and the sentence says what differs', async () => {
+  test('the sentence shows both balancers while they are being compared', async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await page.getByRole('button', { name: 'compare with …' }).click();
     await page.getByRole('option', { name: 'by pick leader' }).click();
@@ -85,7 +85,7 @@ describe('the sentence and the editor in Chromium', { tags: 'chromium' }, () => 
     expect(troubles).toEqual([]);
   });
 
-  test('an edit changes both sides of an offered comparison, also after a reload', async () => {
+  test('an edit changes both sides of a suggested comparison, even after a reload', async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await page.getByRole('button', { name: 'compare with …' }).click();
     await page.getByRole('option', { name: 'by pick leader' }).click();
@@ -103,7 +103,7 @@ describe('the sentence and the editor in Chromium', { tags: 'chromium' }, () => 
     expect(troubles).toEqual([]);
   });
 
-  test('a run that the user pinned stays, and the result names what differs', async () => {
+  test('the summary lists the settings that differ from the pinned run', async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await page.getByRole('button', { name: 'compare with …' }).click();
     await page.getByRole('option', { name: 'whatever I change next' }).click();
@@ -115,7 +115,7 @@ describe('the sentence and the editor in Chromium', { tags: 'chromium' }, () => 
     expect(troubles).toEqual([]);
   });
 
-  test('a mistake in the text is shown in its place, and mended', async () => {
+  test('an error in the YAML is shown on its line and can be corrected', async () => {
     const { page, troubles } = await open(browser, { hash: SMALL_RUN });
     await page.getByRole('button', { name: 'YAML' }).click();
     const line = page.locator('.cm-line', { hasText: 'balancer: round-robin' });
@@ -127,14 +127,14 @@ describe('the sentence and the editor in Chromium', { tags: 'chromium' }, () => 
     for (let i = 0; i < 'round-robinx'.length; i++) await page.keyboard.press('Backspace');
     await page.keyboard.type('random');
     await says(page, 'by random choice');
-    // And back: what the sentence changes stands in the text.
+    // In the other direction, a change to the sentence appears in the YAML.
     await distance(page).focus();
     await page.keyboard.press('ArrowUp');
     await page.locator('.cm-line', { hasText: 'delay: 31ms' }).waitFor();
     expect(troubles).toEqual([]);
   });
 
-  test('axe finds nothing serious, with a menu and the editor open', async () => {
+  test('an open menu and the editor have no serious accessibility violations', async () => {
     const { page } = await open(browser, { hash: SMALL_RUN });
     await page.getByRole('button', { name: 'YAML' }).click();
     await page.locator('.cm-content').waitFor();

@@ -15,7 +15,7 @@ function play(text: string) {
   return { recording: answer.recording!, settings: answer.settings };
 }
 
-/** Everything that had happened until a time. What was under way has no end yet. */
+/** Everything that happened before a given time. Messages and requests that were in flight have no end time. */
 function pastOf({ messages, requests, states, moments }: Recording, untilUs: number): unknown {
   const known = (columns: Readonly<Record<string, Float64Array>>, begin: Float64Array) => {
     const rows = begin.findLastIndex((us) => us < untilUs) + 1;
@@ -35,8 +35,8 @@ const before = play(TEXT);
 const { startUs } = before.recording;
 const past = pastOf(before.recording, startUs + AT_US);
 
-describe('a fault that a person adds while the cluster runs', () => {
-  test.each(INTERVENTIONS)('$action leaves the past as it was and changes what follows', (intervention) => {
+describe('a fault added during playback', () => {
+  test.each(INTERVENTIONS)('changes only the events after its injection ($action)', (intervention) => {
     const text = applyEdits(TEXT, addFault(TEXT, intervention, { member: 'm2', atUs: AT_US, forUs: 2_000_000 }));
     const { recording } = play(text);
     expect(pastOf(recording, startUs + AT_US)).toEqual(past);
@@ -51,7 +51,7 @@ describe('a fault that a person adds while the cluster runs', () => {
     );
   });
 
-  test('can be removed again, also one that names a role', () => {
+  test('is listed under its member and can be removed', () => {
     const text = applyEdits(TEXT, addFault(TEXT, INTERVENTIONS[0]!, { member: 'm2', atUs: AT_US, forUs: 1_000_000 }));
     const { recording, settings } = play(text);
     expect(faultsOn('m1', settings.faults, recording)).toMatchObject([{ number: 0, text: 'killed' }]);
@@ -61,7 +61,7 @@ describe('a fault that a person adds while the cluster runs', () => {
     expect(faults).toEqual(before.settings.faults);
   });
 
-  test('may last until the end of the run, and be the first one of the scenario', () => {
+  test("can be permanent, and can be the scenario's first fault", () => {
     const calm = applyEdits(TEXT, [{ path: 'faults' }, { path: 'sweep' }]);
     const edits = addFault(calm, INTERVENTIONS[0]!, { member: 'm1', atUs: 1_000_000, forUs: 0 });
     const { settings } = play(applyEdits(calm, edits));

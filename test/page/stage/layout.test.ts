@@ -42,20 +42,20 @@ function expectClear({ members, clients, clientSize, radius, width, height }: La
 describe.each([
   ['a card', CARD],
   ['a phone', PHONE],
-])('on %s', (_, size) => {
-  test.each([1, 2, 3, 5, 7, 9, 15])('%i members and one apiserver do not cover each other', (members) => {
+])('the cluster layout on %s', (_, size) => {
+  test.each([1, 2, 3, 5, 7, 9, 15])('fits %i members and one apiserver without overlap', (members) => {
     expectClear(layout(`{ members: ${members} }`, { size }));
   });
 
-  test('neither do many apiservers', () => {
+  test('fits five members and six apiservers without overlap', () => {
     expectClear(layout('{ members: 5, apiservers: 6 }', { size }));
   });
 
-  test.each([3, 5])('neither do %i members that share their hosts with apiservers', (members) => {
+  test.each([3, 5])('fits %i members with stacked apiservers without overlap', (members) => {
     expectClear(layout(`{ members: ${members}, topology: stacked, apiservers: ${members} }`, { size }));
   });
 
-  test('neither do members in three zones', () => {
+  test('fits five members in three zones without overlap', () => {
     const zones = 'm1: a, m2: a, m3: b, m4: b, m5: c, client1: a';
     const network = `{ zones: { rtt: { a: { b: 2ms, c: 60ms }, b: { c: 61ms } }, of: { ${zones} } } }`;
     expectClear(layout('{ members: 5 }', { network, size }));
@@ -65,7 +65,7 @@ describe.each([
 test.each([
   ['a card', { width: 598, height: 430 }],
   ['a phone', PHONE],
-])('the zone puzzle has its three zones on %s, side by side, for every placement', (_, size) => {
+])('the three zones of the zone puzzle never overlap on %s', (_, size) => {
   const puzzle = PUZZLES.find(({ name }) => name === 'lost-zone')!;
   const counts = ['0', '1', '2', '3'];
   const choices = counts.flatMap((a) => counts.flatMap((b) => counts.map((c) => ({ a: [a], b: [b], c: [c] }))));
@@ -91,7 +91,7 @@ test('members that would touch each other are drawn small, unless a lesson is ab
   expect(layout('{ members: 7 }', { size, look: { staysLarge: true } }).isRoomy).toBe(true);
 });
 
-test('zones are as far apart as their round trips say', () => {
+test('the distances between zones in the layout are roughly proportional to their RTTs', () => {
   const network =
     '{ zones: { rtt: { a: { b: 30ms, c: 60ms }, b: { c: 30ms } }, of: { m1: a, m2: b, m3: c, client1: b } } }';
   const { members, zones } = layout('{ members: 3 }', { network, size: { width: 1200, height: 600 } });

@@ -9,7 +9,7 @@ import { runSchedule } from '../../../src/search/members/run.js';
 import type { FaultStep, Schedule } from '../../../src/search/members/schedule.js';
 import { recorded } from '../recorded.js';
 
-/** The links that are not up so long after the start: `m1-m3 cut`. */
+/** The links that are not up `s` seconds after the start, such as `m1-m3 cut`. */
 function brokenAt(run: { readonly recording: Recording }, s: number): readonly string[] {
   const { recording } = run;
   const atUs = recording.startUs + s * 1e6;
@@ -22,7 +22,7 @@ function brokenAt(run: { readonly recording: Recording }, s: number): readonly s
     );
 }
 
-test('each fault breaks the links that it really takes away', () => {
+test('the cluster view marks exactly the links that each fault affects', () => {
   const run = recorded(`
 name: links
 cluster: { members: 3, leader: m1 }
@@ -45,13 +45,13 @@ stop: { after: 6s }
   ]);
 });
 
-describe('in a run of check, a partition', () => {
+describe('a partition in a replayed `check` schedule', () => {
   const CUT = ['m1-m3 cut', 'm2-m3 cut'];
 
   test.each<[string, Partial<FaultStep>, readonly string[], readonly string[]]>([
-    ['ends after its time', { forMs: 300 }, [], []],
+    ['ends after its duration', { forMs: 300 }, [], []],
     ['ends when everything is healed', { forMs: 0 }, CUT, []],
-    ['stays if it is for good', { forMs: 0, lasting: true }, CUT, CUT],
+    ['remains if it is permanent', { forMs: 0, lasting: true }, CUT, CUT],
   ])('%s', (_, how, later, healed) => {
     const step: FaultStep = {
       kind: 'fault',

@@ -22,13 +22,13 @@ stop: { after: ${after} }
 
 const TWO_DIE = '{ at: 2s, action: crash, target: m1 }, { at: 2s, action: crash, target: m2 }';
 
-describe('the ring of a member', () => {
+describe("a member's election timer ring", () => {
   test.each([
     ['counts ticks', TWO_DIE, '{}'],
-    ['draws again for each term', TWO_DIE, '{ pre-vote: false }'],
+    ['draws a new timeout for each term', TWO_DIE, '{ pre-vote: false }'],
     ['has a timer without ticks', TWO_DIE, '{ election-timer: continuous }'],
     ['has a fast clock', `${TWO_DIE}, { at: 1s, action: clock-drift, target: m3, rate: 1.5 }`, '{}'],
-  ])('says long before when it will stand for election, if it %s', (_, faults, raft) => {
+  ])('predicts the next campaign if the member %s', (_, faults, raft) => {
     const { recording, settings, at } = ringsOf(faults, { raft });
     const campaigns = recording.moments.filter(({ kind, atUs }) => kind === 'campaigned' && atUs > recording.startUs);
     expect(campaigns.length).toBeGreaterThan(3);
@@ -38,7 +38,7 @@ describe('the ring of a member', () => {
     }
   });
 
-  test('is kept full by heartbeats, and the shorter one runs out first', () => {
+  test('is refilled by heartbeats, and shows which member will campaign first', () => {
     const { recording, second } = ringsOf('{ at: 2s, action: crash, target: m1 }');
     for (let s = 0; s < 2; s += 0.013) expect(Math.min(second(s)[1]!, second(s)[2]!)).toBeGreaterThan(790_000);
     const [, m2, m3] = second(2.3);
@@ -46,7 +46,7 @@ describe('the ring of a member', () => {
     expect(first).toMatchObject({ member: m2! < m3! ? 'm2' : 'm3' });
   });
 
-  test('is not there while it leads or is dead, and stands still while it hangs', () => {
+  test('is hidden for a leader or a crashed member, and frozen for a paused member', () => {
     const { second } = ringsOf(
       '{ at: 1s, action: crash, target: m2, for: 1s }, { at: 4s, action: pause, target: m3, for: 3s }',
     );
@@ -56,7 +56,7 @@ describe('the ring of a member', () => {
     expect(second(6.9)[2]).toBeGreaterThan(790_000);
   });
 
-  test('is missing, not empty, where a long recording has been thinned', () => {
+  test('is hidden in the thinned parts of a long recording', () => {
     const { recording, second } = ringsOf('{ at: 2s, action: crash, target: m1 }', { after: '20s' });
     const thinned = thinnedRecording(recording, 1);
     const scenes = new Scenes(thinned, new Ways(thinned));

@@ -20,8 +20,8 @@ const stage = new Scenes(recording, new Ways(recording));
 const at = (atUs: number) => stage.at({ atUs, sinceUs: atUs });
 const elections = electionsOf(recording);
 
-describe('what can be seen at a moment', () => {
-  test('is what the table of messages says, at any time', () => {
+describe('the scene at a given time', () => {
+  test('shows exactly the messages that are in flight', () => {
     const { sentUs, arrivedUs } = messages.columns;
     let seen = 0;
     for (let atUs = startUs; atUs < endUs; atUs += 97_003) {
@@ -36,7 +36,7 @@ describe('what can be seen at a moment', () => {
     expect(seen).toBeGreaterThan(100);
   });
 
-  test('counts the requests that wait', () => {
+  test('counts the pending requests', () => {
     const { issuedUs, endedUs } = requests.columns;
     const atUs = startUs + 13_000_000;
     const open = issuedUs.filter((us, row) => us <= atUs && !(endedUs[row]! <= atUs)).length;
@@ -44,7 +44,7 @@ describe('what can be seen at a moment', () => {
     expect(at(atUs).waiting).toEqual([open]);
   });
 
-  test('says who leads, who is down and since when', () => {
+  test("shows each member's role, and when a crashed member went down", () => {
     const [before, during, after] = [11.9, 13, 16].map((s) => at(startUs + s * 1e6).members);
     expect(before!.map(({ role }) => role)).toEqual(['leader', 'follower', 'follower']);
     expect(during![0]).toMatchObject({ role: 'down', downSinceUs: startUs + 12e6, conditions: [{ text: 'killed' }] });
@@ -64,26 +64,26 @@ describe('stepping through a run', () => {
     expect(new Set(forward).size).toBe(501);
   });
 
-  test('ends at both ends of the run', () => {
+  test('stops at the start and the end of the run', () => {
     expect(times.before(startUs)).toBe(startUs);
     expect(times.after(endUs)).toBe(endUs);
   });
 });
 
-test('a run opens just before the leader is killed', () => {
+test('playback starts just before the leader is killed', () => {
   const openedUs = openingUs(recording, elections);
   expect(at(openedUs).members[0]!.role).toBe('leader');
   expect(at(openedUs + 100_000).members[0]!.role).toBe('down');
 });
 
-test('the decisive vote is found on its way', () => {
+test('decisiveVoteUs returns a time at which the deciding vote is in flight', () => {
   expect(elections).toMatchObject([{ winner: 'm2', campaigns: 1 }]);
   const { flights, members: seen } = at(decisiveVoteUs(recording, elections));
   expect(flights.map(({ way }) => way.label)).toContain('vote for m2');
   expect(seen[members.indexOf('m2')]!.role).toBe('candidate');
 });
 
-describe('a request that is followed', () => {
+describe('following a request', () => {
   const { kind, member, proposedUs, begunUs } = requests.columns;
   const ways = new Ways(recording);
   const caused = (row: number) => {
@@ -99,7 +99,7 @@ describe('a request that is followed', () => {
       });
   };
 
-  test('shows how a write reaches a majority, and comes back through the follower that was asked', () => {
+  test('shows a write being forwarded by a follower, replicated and acknowledged', () => {
     const row = proposedUs.findIndex(
       (us, i) => us > startUs + 7e6 && us < startUs + 7.7e6 && members[member[i]!] === 'm2',
     );
@@ -110,7 +110,7 @@ describe('a request that is followed', () => {
     expect(steps.at(-2)).toMatch(/^m1 to m2: /);
   });
 
-  test('shows how the leader makes sure that a read is current', () => {
+  test('shows the heartbeats that the leader sends to confirm a read', () => {
     const read = requests.kinds.indexOf('read');
     const row = begunUs.findIndex((us, i) => kind[i] === read && us > startUs + 7e6 && members[member[i]!] === 'm1');
     const steps = caused(row);

@@ -11,7 +11,7 @@ import { recorded } from '../recorded.js';
 
 const WHOLE = { fromUs: 1e6, toUs: 61e6 };
 
-test('failed requests are marked from when they were sent, as in the chart of latencies, until they failed', () => {
+test('the time bar marks failed requests from when they were sent until they failed', () => {
   const { recording, result } = recorded(`name: hung
 client: { request-timeout: 2s }
 workload: { kind: open-loop, operations: put, rate: 20/s, count: 100 }
@@ -27,13 +27,13 @@ faults: [{ at: 1s, action: pause, target: follower }]`);
   expect(failuresOf(recording, endedUs[first]! - 1)).toEqual({ count: 0, stretches: [] });
 });
 
-describe('the stretch of time that is looked at', () => {
-  test('keeps the moment under the pointer in its place when it is zoomed', () => {
+describe('the visible range of the time bar', () => {
+  test('zooms around the time under the pointer', () => {
     const view = zoomView(WHOLE, WHOLE, { factor: 0.1, atUs: 31e6 });
     expect(view).toEqual({ fromUs: 28e6, toUs: 34e6 });
   });
 
-  test('never leaves the run', () => {
+  test('stays within the run', () => {
     const view = zoomView(WHOLE, WHOLE, { factor: 0.5, atUs: 2e6 });
     expect(panView(view, WHOLE, -1e9).fromUs).toBe(WHOLE.fromUs);
     expect(panView(view, WHOLE, 1e9).toUs).toBe(WHOLE.toUs);
@@ -47,7 +47,7 @@ describe('the stretch of time that is looked at', () => {
   });
 });
 
-test('labels never cover each other, and faults get theirs first', () => {
+test('labels on the time bar never overlap, and faults take priority', () => {
   const marks = Array.from(
     { length: 60 },
     (_, i): TimeMark => ({ atUs: i, text: `m${i} leads`, member: i % 3, rank: i % 20 === 7 ? 4 : 3 }),
@@ -68,7 +68,7 @@ test('labels never cover each other, and faults get theirs first', () => {
   }
 });
 
-test('two faults at almost the same time are both named', () => {
+test('two nearly simultaneous faults share one label on the time bar', () => {
   const marks = ['m2 killed', 'm1 killed'].map(
     (text, i): TimeMark => ({ atUs: 300 + i / 2, text, member: undefined, rank: 4 }),
   );
