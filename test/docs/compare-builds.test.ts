@@ -7,7 +7,7 @@ import { isValid } from '../properties/scenarios.js';
 
 const outcome = (wait: number[], exitCode = 0) => ({ exitCode, values: { wait_mean: wait } });
 
-test('a metric has changed only if it moved beyond the spread between seeds', () => {
+test('compare-builds reports a metric only if it changes by more than the spread between seeds', () => {
   expect(changesBetween(outcome([10, 20]), outcome([15, 25]))).toEqual([]);
   expect(changesBetween(outcome([10, 10]), outcome([10.1, 10.1]))).toEqual([]);
   expect(changesBetween(outcome([10, 12]), outcome([30, 32], 1))).toMatchObject([
@@ -16,7 +16,7 @@ test('a metric has changed only if it moved beyond the spread between seeds', ()
   ]);
 });
 
-test('a group is described by the traits that set it apart', () => {
+test('compare-builds describes a group of changed scenarios by its distinguishing traits', () => {
   const changes = changesBetween(outcome([1, 1]), outcome([2, 2]));
   const cases = [
     { name: 'a', traits: ['reads', 'zones'], changes },
@@ -30,7 +30,7 @@ test('a group is described by the traits that set it apart', () => {
   ]);
 });
 
-test('the drawn scenarios are valid, and cover every family and every kind of stream', { tags: 'long' }, () => {
+test('the random scenarios are valid, and cover every family and every kind of stream', { tags: 'long' }, () => {
   const drawn = Array.from({ length: 300 }, (_, i) => drawScenario(`drawn-${i}`, ['round-robin']));
   expect(drawn.filter(({ scenario }) => !isValid(scenario))).toEqual([]);
   const traits = [...new Set<string>(drawn.flatMap((each) => each.traits))];

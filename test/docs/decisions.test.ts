@@ -11,7 +11,7 @@ const COMMANDS = [...PAGE.split('## Failure drills')[0]!.matchAll(/^(?: {4}|\$ )
 const SHORT = '--jobs 1 --set stop.after=3s --set workload.pod-lifetime=1s';
 const SMALL = `${SHORT} --set workload.nodes=20`;
 
-/** For each command, in order: what makes it quick, and the conclusion that it must still come to. */
+/** For each command, in order: the options that speed it up, and the conclusion that it must still print. */
 const EXPECTED: readonly (readonly [smaller: string, conclusion: RegExp])[] = [
   [
     `two-members-down ${SMALL} --replications 1`,
@@ -37,8 +37,11 @@ test('docs/guides/design.md has six commands', () => {
   expect(COMMANDS).toHaveLength(EXPECTED.length);
 });
 
-test.each(COMMANDS.map((line, i) => [line, ...EXPECTED[i]!] as const))('%s', async (line, smaller, conclusion) => {
-  const { exitCode, stdout, stderr } = await typed(`${line} ${smaller}`, emptyFolder());
-  expect(exitCode, stderr).toBe(0);
-  expect(stdout.replace(/\s+/g, ' ')).toMatch(conclusion);
-});
+test.each(COMMANDS.map((line, i) => [line, ...EXPECTED[i]!] as const))(
+  "the design guide's command prints the expected conclusion: %s",
+  async (line, smaller, conclusion) => {
+    const { exitCode, stdout, stderr } = await typed(`${line} ${smaller}`, emptyFolder());
+    expect(exitCode, stderr).toBe(0);
+    expect(stdout.replace(/\s+/g, ' ')).toMatch(conclusion);
+  },
+);

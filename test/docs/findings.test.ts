@@ -5,7 +5,8 @@ import { execFile } from '../processes.js';
 const PAGE = readFileSync('docs/studies/found-in-etcd.md', 'utf8');
 const COMMANDS = [...PAGE.matchAll(/^ {4}node (scripts\/findings\.mjs .*)$/gm)].map(([, command]) => command!);
 
-// Each command repeats its race until it is won, and mostly waits. test/tools/check/real-raft.test.ts runs those for the library.
+// Each command retries until it triggers its race, and spends most of that time waiting. The commands for the Raft library are run by
+// test/tools/check/real-raft.test.ts.
 test('the commands of "What etcdsim found in etcd" reproduce their bugs on real members', {
   tags: 'etcd',
   timeout: 600_000,

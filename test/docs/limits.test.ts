@@ -14,7 +14,7 @@ describe('the documented limits', () => {
   test.each([
     ['Throughput at CPU saturation', rowsOf(['throughput', 'crossover', 'overload'], /^(operations|gets)$/)],
     ['Median latency on a saturated machine', rowsOf(['pairs', 'twins'], /^(put|lget|sget), median/)],
-  ])('%s is off by as much as they say', (subject, rows) => {
+  ])('state the correct error factor for "%s"', (subject, rows) => {
     const worst = Math.max(
       ...rows.map(({ measured, simulated }) => Math.max(measured / simulated, simulated / measured)),
     );
@@ -22,7 +22,7 @@ describe('the documented limits', () => {
     expect(Math.ceil(worst)).toBe(2);
   });
 
-  test("quote pick leader's gain", () => {
+  test('quote the measured and the simulated throughput gain of pick leader', () => {
     const { measured, simulated } = rowsOf(['throughput'], /^leader alone/)[0]!;
     expect(limits).toContain(
       `${measured.toFixed(2)} times the throughput of round robin on real servers, but ${simulated.toFixed(2)} times in simulation`,

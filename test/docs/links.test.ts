@@ -37,7 +37,7 @@ function anchorsIn(text: string) {
   );
 }
 
-/** Markdown's links and images are relative to their page. Help, messages and comments name pages from the root. */
+/** Markdown links and images are relative to their page. Paths in help, messages and comments are relative to the root. */
 function linksIn(path: string, text: string): string[] {
   const fromRoot = [...text.matchAll(/(?<![\w/.-])docs\/[\w/-]+\.md(#[\w-]+)?/g)].map(([link]) => link);
   if (!path.endsWith('.md')) {
@@ -57,7 +57,7 @@ function isBroken(link: string) {
 
 const linksOf = (path: string) => linksIn(path, readFileSync(path, 'utf8'));
 
-test('every internal link leads somewhere, in help and error messages too', () => {
+test('no internal link is broken in the docs, help or error messages', () => {
   const broken = FILES.flatMap((path) =>
     linksOf(path)
       .filter(isBroken)
@@ -66,7 +66,7 @@ test('every internal link leads somewhere, in help and error messages too', () =
   expect(broken).toEqual([]);
 });
 
-test('a missing page and a missing heading are found', () => {
+test('the link check detects a missing page and a missing heading', () => {
   const page = linksIn(
     'docs/a.md',
     '[a](../README.md#other-tools) [b](../README.md#none) [c](none.md) [d](https://etcd.io)',
@@ -75,7 +75,7 @@ test('a missing page and a missing heading are found', () => {
   expect(linksIn('src/a.ts', "hint: 'see docs/none.md'").filter(isBroken)).toEqual(['docs/none.md']);
 });
 
-/** The source files that a page names in backticks, and that lie neither below `folder` nor at that path from the root or src/. */
+/** The source files that a page names in backticks, but that exist neither under `folder` nor relative to the root or src/. */
 function missingFiles(text: string, folder: string): string[] {
   const below = FILES.filter((path) => path.startsWith(`${folder}/`));
   return [...text.matchAll(/`([\w./-]+\.(?:ts|vue|mjs))`/g)]
@@ -95,6 +95,6 @@ test('the pages for contributors name only source files that exist', () => {
   expect(missing).toEqual([]);
 });
 
-test('a file of the same name in another folder does not count', () => {
+test('the source file check does not accept a file of the same name in another folder', () => {
   expect(missingFiles('`cpu.ts`, `run/run.ts`, `worker.ts`', 'src/engine')).toEqual(['worker.ts']);
 });

@@ -7,7 +7,7 @@ import { VOLUME_TYPES } from '../../src/scenario/volumes.js';
 const lines = readFileSync(new URL('../../docs/internals/parameters.md', import.meta.url), 'utf8').split('\n');
 const BYTES: Record<string, number> = { MiB: 2 ** 20, MB: 1e6, GB: 1e9 };
 
-test.each([...VOLUME_TYPES, 'nvme' as const])('the table of disk presets has the values of %s', (name) => {
+test.each([...VOLUME_TYPES, 'nvme' as const])('the documented values of the disk preset %s match the code', (name) => {
   const disk: DiskConfig = DISK_PROFILES[name];
   const [, fsync, basis, limits] = lines.find((line) => line.startsWith(`| \`${name}\``))!.split(' | ');
   const [, rate, unit] = /(\d+) (\w+)\/s/.exec(limits!)!;

@@ -15,7 +15,7 @@ interface Proxy {
   readonly dies?: boolean;
 }
 
-/** The series that Prometheus stores in five minutes, at one scrape a minute. A proxy that dies does so after the second scrape. */
+/** The series that Prometheus stores in five minutes, at one scrape per minute. A dying proxy dies after the second scrape. */
 function seriesOf({ conditions, hasLeader, closesStuckConnection, dies }: Proxy) {
   const target = 'job="leader-proxy",instance="p"';
   const constant = (value: boolean): string => (dies ? `${Number(value)}x1 stale` : `${Number(value)}x5`);
@@ -46,7 +46,7 @@ test.for<readonly [string, Proxy, readonly string[]]>([
   ['a hung follower', { ...HEALTHY, conditions: ['fit', 'fit', 'stalled'] }, ['LeaderProxyAvoidsMember']],
   ['no leader', { ...HEALTHY, hasLeader: false }, ['LeaderProxyHasNoLeader']],
   ['a stuck connection', { ...HEALTHY, closesStuckConnection: true }, ['LeaderProxyStuckConnection']],
-])('the alerts of leader-proxy with %s', { tags: 'prometheus' }, async ([, proxy, firing]) => {
+])('only the expected leader-proxy alerts fire with %s', { tags: 'prometheus' }, async ([, proxy, firing]) => {
   const expectation = {
     expr: 'count by (alertname) (ALERTS{alertstate="firing"})',
     eval_time: '5m',

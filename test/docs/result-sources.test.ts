@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { recordSources, staleResults } from '../../scripts/result-sources.mjs';
 import { emptyFolder } from '../empty-folder.js';
 
-test('a result is stale once its own sources have changed, wherever the project lies', () => {
+test('a result becomes stale when its own sources change, but not when the project is moved', () => {
   const [original, root] = [emptyFolder(), emptyFolder()];
   for (const folder of ['results/atlas', 'results/hedging', 'src/model', 'src/tools/atlas']) {
     mkdirSync(join(original, folder), { recursive: true });
@@ -27,7 +27,7 @@ test.each([
   ['scripts/mutation/labels.json', 0],
   ['src/model/.DS_Store', 0],
   ['scripts/mutation/sample.mjs', 1],
-])('a new file %s makes %i results stale, also in a project below a hidden folder', (file, count) => {
+])('adding %s makes %i results stale, even if the project is in a hidden folder', (file, count) => {
   const root = join(emptyFolder(), '.projects');
   mkdirSync(join(root, 'results/check-power'), { recursive: true });
   recordSources('check-power', root);

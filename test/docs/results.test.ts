@@ -8,7 +8,7 @@ import { pathOf } from '../../scripts/optional-programs.mjs';
 import { inShell } from '../cli/invoke.js';
 import { spawnSync } from '../processes.js';
 
-/* What docs/guides/experiments.md tells people to type, typed. */
+/* Runs the commands and code examples in docs/guides/experiments.md. */
 // @module-tag bash
 
 const page = readFileSync(fileURLToPath(new URL('../../docs/guides/experiments.md', import.meta.url)), 'utf8')
@@ -46,7 +46,7 @@ function rowsOf(file: string): readonly (readonly string[])[] {
 }
 
 describe('docs/guides/experiments.md', () => {
-  test('the example of a row is one', async () => {
+  test('the example rows match the actual CSV output', async () => {
     expect(rowsOf('results/mine/runs.csv')).toContainEqual(
       exampleRow('The columns')
         .filter((cell) => !/^`(?!ms)/.test(cell))
@@ -54,11 +54,11 @@ describe('docs/guides/experiments.md', () => {
     );
     const { exitCode } = await inShell(`cd ${folder} && etcdsim run hello --out results/requests --requests`);
     expect(exitCode).toBe(0);
-    // The first request got its answer.
+    // The first request received a response.
     expect(rowsOf('results/requests/requests.csv')[1]).toEqual(exampleRow('Single requests').with(-3, '').with(-1, ''));
   });
 
-  test('DuckDB gives one row per delay and one column per balancer', async () => {
+  test('the DuckDB query returns one row per delay and one column per balancer', async () => {
     const rows = (await query(example('sql'))) as readonly (readonly number[])[];
     expect(rows.map(([delay]) => delay)).toEqual([0, 15, 30]);
     for (const [, pickLeader, roundRobin] of rows) expect(pickLeader).toBeLessThan(roundRobin!);
@@ -72,7 +72,7 @@ describe('docs/guides/experiments.md', () => {
     expect(await query(`(${csv}) EXCEPT ALL (${parquet})`)).toEqual([]);
   });
 
-  test('pandas prints what DuckDB finds', { tags: 'jupyter' }, async () => {
+  test('the pandas example prints the same values as the DuckDB query', { tags: 'jupyter' }, async () => {
     const { stdout, stderr } = spawnSync(pathOf('jupyter')!, ['-c', example('python')], {
       cwd: folder,
       encoding: 'utf8',
@@ -87,7 +87,7 @@ describe('docs/guides/experiments.md', () => {
     expect(printed).toEqual(found.map((row) => row.map((value) => expect.closeTo(value, 3))));
   });
 
-  test('matplotlib draws a figure for a paper', { tags: 'jupyter' }, () => {
+  test('the matplotlib example writes a PDF', { tags: 'jupyter' }, () => {
     const { status, stderr } = spawnSync(pathOf('jupyter')!, ['-c', examples('python')[1]!], {
       cwd: folder,
       encoding: 'utf8',

@@ -11,11 +11,11 @@ import { runScenario } from '../../src/run/index.js';
 import { suites } from '../../src/tools/reproduce/index.js';
 import { shippedScenario } from '../../src/tools/reproduce/runner.js';
 
-/* docs/studies/rules.md: how a verdict is found, and whether what the page says about the figures is true. */
+/* Tests how the verdicts in docs/studies/rules.md are derived, and whether the page's claims match the results. */
 
 const SCENARIOS = fileURLToPath(new URL('../../scenarios/rules/', import.meta.url));
 
-/** A rule that allows at most (or at least) `limit`, with all quantities at which all is well. */
+/** Judges a rule that allows at most (or at least) `limit`. `fine` lists the quantities at which the cluster is healthy. */
 function verdict(limit: number, fine: readonly number[], isAtLeast = false): { verdict: string; fineUpTo?: number } {
   const outcomes = [1, 2, 5, 10, 20, 50].map((quantity) => ({
     quantity,
@@ -26,26 +26,26 @@ function verdict(limit: number, fine: readonly number[], isAtLeast = false): { v
 }
 
 describe('a verdict on a rule', () => {
-  it('holds if trouble begins soon after the limit', () => {
+  it('is "holds" if problems begin just beyond the limit', () => {
     expect(verdict(10, [1, 2, 5, 10])).toEqual({ verdict: 'holds', fineUpTo: 10 });
     expect(verdict(10, [10, 20, 50], true)).toEqual({ verdict: 'holds', fineUpTo: 10 });
   });
 
-  it('is "too careful" if all is well at twice the limit, or at half of it', () => {
+  it('is "too careful" if the cluster is healthy at twice the maximum or half the minimum', () => {
     expect(verdict(10, [1, 2, 5, 10, 20])).toEqual({ verdict: 'too careful', fineUpTo: 20 });
     expect(verdict(10, [5, 10, 20, 50], true)).toEqual({ verdict: 'too careful', fineUpTo: 5 });
   });
 
-  it('is "too loose" if there is trouble although the rule is kept', () => {
+  it('is "too loose" if problems occur within the limit', () => {
     expect(verdict(10, [1, 2, 5])).toEqual({ verdict: 'too loose', fineUpTo: 5 });
     expect(verdict(10, [])).toEqual({ verdict: 'too loose', fineUpTo: undefined });
   });
 
-  it('is "too careful" if the rule itself does harm', () => {
+  it('is "too careful" if following the rule causes problems', () => {
     expect(verdict(10, [1, 2, 5], true)).toEqual({ verdict: 'too careful', fineUpTo: 1 });
   });
 
-  it('depends if it differs between conditions', () => {
+  it('is "depends" if the conditions lead to different verdicts', () => {
     expect(togetherOf([{ verdict: 'holds' }, { verdict: 'holds' }])).toBe('holds');
     expect(togetherOf([{ verdict: 'holds' }, { verdict: 'too loose' }])).toBe('depends');
   });
@@ -57,14 +57,14 @@ interface Rule {
   readonly checkedWith: readonly string[];
 }
 
-describe.each((RULES as readonly Rule[]).map((rule) => [rule.says, rule] as const))('%s', (_, rule) => {
+describe.each((RULES as readonly Rule[]).map((rule) => [rule.says, rule] as const))('the rule "%s"', (_, rule) => {
   it('has an explanation that agrees with results/rules/', () => {
     const at = figuresOf(judged(rule));
     expect(rule.because.length).toBeGreaterThan(0);
     expect(rule.because.filter(([, isTrue]) => !isTrue(at)).map(([sentence]) => sentence)).toEqual([]);
   });
 
-  it('names suites that exist', () => {
+  it('refers only to suites that exist', () => {
     expect(suites.map(({ name }) => name)).toEqual(expect.arrayContaining([...rule.checkedWith]));
   });
 });
@@ -79,14 +79,14 @@ describe('scenarios/rules/', () => {
     return (metric: string) => metrics[metric]!.value;
   }
 
-  it('has the scenarios whose results are kept', () => {
+  it('contains exactly the scenarios whose results are stored', () => {
     const files = readdirSync(SCENARIOS)
       .filter((file) => file.endsWith('.yaml'))
       .map((file) => file.replace('.yaml', ''));
     expect(Object.keys(RULE_SWEEPS).sort()).toEqual(files.sort());
   });
 
-  it('shows that distance makes API calls slow, and causes no elections', { tags: 'long' }, () => {
+  it('shows that network delay slows down API calls without changing the leader', { tags: 'long' }, () => {
     const [near, far] = ['1ms', '100ms'].map((delay) =>
       metricsOf('round-trip-time', {
         'network.members.egress.delay': delay,
@@ -98,7 +98,7 @@ describe('scenarios/rules/', () => {
     expect(far!('leader_changes')).toBe(0);
   });
 
-  it('shows that commits notice a disk that stalls, and fsyncs do not', { tags: 'long' }, () => {
+  it('shows that disk stalls appear in the commit p99, but not in the fsync p99', { tags: 'long' }, () => {
     const disk = '{ fsync: 1ms, slow-phases: { fsync: 900ms, between: 5s, lasting: 3s } }';
     const metric = metricsOf('slow-disk', { 'cluster.disk': disk });
     expect(metric('fsync_p99_m2')).toBeLessThan(25);
