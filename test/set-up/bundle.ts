@@ -11,7 +11,7 @@ import { build, type Plugin } from 'vite';
 const SRC = fileURLToPath(new URL('../../src/', import.meta.url));
 const OUT = fileURLToPath(new URL('../../dist/for-tests/', import.meta.url));
 
-/** The page has a build of its own, and the others start something as soon as they are loaded. */
+/** The playground has its own build, and the entry points start running as soon as they are loaded. */
 const LEFT_OUT = /^page[\\/]|^(?:main|program)\.ts$|\.d\.ts$/;
 
 /** The bundle's file for each module of src/, without its extension. */
@@ -27,7 +27,7 @@ export function bundled(source: string): string | undefined {
   return name && `${OUT}${name}.cjs`;
 }
 
-/** Paths start from the source, as if it were not bundled. */
+/** Makes `import.meta.url` point to the source file, so that relative paths resolve as they do without bundling. */
 const urls: Plugin = {
   name: 'urls',
   enforce: 'pre',

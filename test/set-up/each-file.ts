@@ -4,7 +4,7 @@ import { setV8Flags } from '../../src/cli/v8-flags.js';
 import { killRemaining } from '../processes.js';
 import { HEAP } from './v8-flags.js';
 
-// This process has its heap by now. The threads that tests start get one of the usual size, and the flags of the program.
+// This process's heap is already sized. Threads that tests start get the default heap size and etcdsim's own V8 flags.
 for (const flag of Object.keys(HEAP)) setFlagsFromString(`${flag}=0`);
 setV8Flags();
 

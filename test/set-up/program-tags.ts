@@ -8,7 +8,7 @@ import { OPTIONAL_PROGRAMS } from '../../scripts/optional-programs.mjs';
  * on a machine that has it, such as that of CI.
  */
 
-/** Has a folder per program, with commands that only fail. */
+/** Contains one folder per program, with stub commands that always fail. */
 const STUBS = fileURLToPath(new URL('../../node_modules/.cache/program-stubs', import.meta.url));
 /** The variable that holds the tags of the running test or hook. */
 const TAGS = 'ETCDSIM_TEST_TAGS';

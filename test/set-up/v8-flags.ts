@@ -8,7 +8,7 @@ export const HEAP = HAS_FLAGS
 
 export const V8_FLAGS = HAS_FLAGS
   ? [
-      // Tests go from one kind of run to the next, so V8 optimises the same functions many times. That is cheaper if it inlines less.
+      // Tests alternate between kinds of run, so V8 optimises the same functions many times. That is cheaper if it inlines less.
       '--max-inlined-bytecode-size=80',
       '--max-inlined-bytecode-size-cumulative=150',
       // While a test waits for another program, V8 would free memory, and with it most of its optimised code.
