@@ -12,7 +12,7 @@ it('every generated block in README.md and docs/ is up to date (npm run docs wri
   expect(outdated.map((each) => each.page)).toEqual([]);
 });
 
-it('a block gets its new content, and the text around it stays', async () => {
+it('refreshing a page updates its generated blocks and preserves the surrounding text', async () => {
   const blocks = { answer: async () => '42' };
   const wanted = page('\n42\n\n');
   expect(await refreshed(page(''), blocks)).toBe(wanted);
@@ -21,11 +21,11 @@ it('a block gets its new content, and the text around it stays', async () => {
   expect(blocksIn(wanted + wanted)).toEqual(['answer', 'answer']);
 });
 
-it('a block that nobody generates is an error', async () => {
+it('refreshing a page fails on an unknown block name', async () => {
   await expect(refreshed(page('', 'anser'), BLOCKS)).rejects.toThrow('no block "anser"; there are start-up-conclusion');
 });
 
-it('a simplification is the paragraph of a comment that begins with its mark', () => {
+it('simplificationsIn extracts the comment paragraphs that start with "Model:"', () => {
   const code = `/**
  * Whole.
  *

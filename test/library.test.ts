@@ -17,14 +17,14 @@ test('a scenario runs without any options, from text or bytes', () => {
   expect(runScenario(parseScenario(new TextEncoder().encode(PUTS))).result).toEqual(result);
 });
 
-test('mistakes are thrown all at once, in words, with their places', () => {
+test('parseScenario reports all errors at once, with their locations', () => {
   const parse = () => parseScenario(`${PUTS}seeed: 1\n`, { fileName: 'mine.yaml', set: { 'stop.after': 5 } });
   expect(parse).toThrow(InvalidScenario);
   expect(parse).toThrow(/^mine\.yaml:3:1: .*seeed/);
   expect(parse).toThrow(/^set\['stop\.after'\]: expected a duration/m);
 });
 
-test('recordings are read from the disk, and a missing one is a mistake in the scenario', () => {
+test('parseScenario reads a recording from disk, and reports an error if it is missing', () => {
   const folder = mkdtempSync(join(tmpdir(), 'etcdsim-library-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const text = 'name: replay\nworkload: { kind: trace-replay, file: recording.jsonl }\n';
@@ -40,7 +40,7 @@ test('recordings are read from the disk, and a missing one is a mistake in the s
   expect(metrics['requests']!.value).toBe(1);
 });
 
-test('a sweep takes its axes from the options', async () => {
+test('runSweep takes its axes from the option `vary`', async () => {
   const { rows } = await runSweep(PUTS, { vary: { seed: [1, 2] }, set: { 'workload.count': 3 }, jobs: 1 });
   const operations = rows.filter(({ metric }) => metric === 'operations');
   expect(operations.map(({ cell, mean }) => [cell, mean])).toEqual([

@@ -7,7 +7,7 @@ interface Output {
   readonly data?: Readonly<Record<string, unknown>> | undefined;
 }
 
-/** Without the pixels of figures, which depend on the version of matplotlib. */
+/** Removes the pixels of figures, which depend on the matplotlib version. */
 function comparable(outputs: readonly Output[]): readonly Output[] {
   return outputs.map(({ data, ...output }) =>
     data?.['image/png'] === undefined ? { data, ...output } : { ...output, data: { ...data, 'image/png': 'a figure' } },
@@ -17,7 +17,7 @@ function comparable(outputs: readonly Output[]): readonly Output[] {
 describe.each(notebooks() as string[])('%s', (file) => {
   const notebook = readNotebook(file);
 
-  it('shows what its cells give when they are executed', { tags: programsFor(notebook), timeout: 600_000 }, () => {
+  it('produces its stored outputs when executed', { tags: programsFor(notebook), timeout: 600_000 }, () => {
     const shown: readonly (readonly Output[])[] = codeCells(notebook).map(
       (cell: { outputs: Output[] }) => cell.outputs,
     );

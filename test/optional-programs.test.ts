@@ -35,7 +35,7 @@ async function statusesWith(commands: readonly string[]): Promise<Readonly<Recor
   mkdirSync(bin);
   for (const command of commands) writeFileSync(join(bin, command), '#!/bin/sh\n', { mode: 0o755 });
   const env = { ...process.env, PATH: bin + delimiter, ETCDSIM_CHROMIUM: '', REPORT: report };
-  // Tests that fail end it with exit code 1.
+  // The process exits with 1 because some of the tests fail.
   await execFile(process.execPath, ['--input-type=module', '-e', RUN], { cwd: ROOT, env }).catch(() => {});
   const tests: readonly Reported[] = JSON.parse(readFileSync(report, 'utf8')).testResults[0].assertionResults;
   return Object.fromEntries(tests.map(({ fullName, status }) => [fullName, status]));
@@ -55,7 +55,7 @@ function expected(whenTagged: string): Readonly<Record<string, string>> {
   );
 }
 
-test('a test with the tag of a missing program is skipped', async () => {
+test('a test tagged with a missing program is skipped', async () => {
   expect(await statusesWith([])).toEqual(expected('skipped'));
 });
 
@@ -74,7 +74,7 @@ test('with -t, the summary lists a skipped test only if its name matches', async
   ]);
 });
 
-test('a test can use an installed program only if it has its tag', { tags: 'bash' }, async () => {
+test('a test can use an installed program only if it is tagged with that program', { tags: 'bash' }, async () => {
   const all = Object.values(OPTIONAL_PROGRAMS).flatMap(({ commands }) => commands);
   expect(await statusesWith(all)).toEqual(expected('passed'));
 });

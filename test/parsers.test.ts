@@ -18,14 +18,14 @@ import { emptyFolder } from './cli/invoke.js';
 import { SEEDS } from './seeds.js';
 import { page } from './tools/import/pages.js';
 
-/* Whatever a file holds, its parser returns a result or names the file and the problem. It never crashes, and never hangs. */
+/* For any input, a parser returns a result or names the file and the problem. It never crashes or hangs. */
 
 /** Errors that are meant for the user. */
 const FOR_USERS = new Set(['UsageError', 'HistoryError', 'BadTrace', 'BadModel', 'BadDataSet', 'InvalidScenario']);
 
 interface Parser {
   readonly samples: readonly string[];
-  /** Reads a text, and does with the result what its command does. */
+  /** Parses a text, and processes the result as the corresponding command would. */
   readonly parse: (text: string) => unknown;
 }
 
@@ -54,7 +54,7 @@ const STATUS = [{ Endpoint: 'http://m1:2379', Status: { header: { member_id: 17 
 
 const LIST = '{"members":[{"ID":161,"name":"m1"},{"ID":162,"name":"m2"},{"ID":163,"name":"m3"}]}';
 
-/** What import writes can be run. */
+/** Imports the texts, and checks that the resulting scenario is valid. */
 function importText(...texts: readonly string[]): void {
   const readings = texts.flatMap((text, i) => readText(text, `file-${i}`) ?? []);
   const parsed = parseScenario(importCluster(readings).text, 'imported.yaml');
@@ -97,7 +97,7 @@ const PARSERS: Readonly<Record<string, Parser>> = {
     samples: [page({ member: 'a', fsyncs: 50 })],
     parse: (text) => [pastedHistogram(text), pastedProblem(text)],
   },
-  'what import reads': {
+  'an imported file': {
     parse: (text) => importText(text),
     samples: [
       page({ member: 'a', fsyncs: 500, puts: 900, roundTripsMs: { b: 10 } }),
@@ -114,7 +114,7 @@ const PARSERS: Readonly<Record<string, Parser>> = {
       'etcd_server_has_leader{instance="m1:2381", job="etcd"} => 1 @[1700000000.123]\n',
     ],
   },
-  'what import reads beside a list of members': {
+  'a file imported with a member list': {
     samples: [
       'PING m2 (192.0.2.2) 56(84) bytes of data.\n64 bytes from m2: icmp_seq=1 ttl=64 time=10.1 ms\n--- m2 ping statistics ---\n1 packets transmitted, 1 received, 0% packet loss\n',
       'HOST: m1   Loss%   Snt   Last   Avg  Best  Wrst StDev\n  1.|-- m2   0.0%    10   10.1  10.0   9.9  11.0   0.2\n',
@@ -161,8 +161,8 @@ const mutation: fc.Arbitrary<Mutation> = fc.oneof(
   ),
 );
 
-describe.each(Object.entries(PARSERS))('%s', (_, { samples, parse }) => {
-  test.each(SEEDS)('is read, or refused with its name (seed %i)', async (seed) => {
+describe.each(Object.entries(PARSERS))('the parser for %s', (_, { samples, parse }) => {
+  test.each(SEEDS)('accepts corrupted input or throws a user-facing error (seed %i)', async (seed) => {
     const mutated = fc
       .tuple(fc.constantFrom(...samples, ''), fc.array(mutation, { minLength: 1, maxLength: 3 }))
       .map(([text, mutations]) => mutations.reduce((so, mutate) => mutate(so), text));

@@ -17,7 +17,7 @@ describe('a process that never ends', () => {
     expect(await once(spawn(process.execPath, args, SOON), 'exit')).toEqual([null, 'SIGKILL']);
   });
 
-  test.runIf(existsSync('/proc/self'))('is killed with what it has started', { tags: 'bash' }, async () => {
+  test.runIf(existsSync('/proc/self'))('is killed together with its child processes', { tags: 'bash' }, async () => {
     const shell = spawn('bash', ['-c', '"$0" -e "$1"; echo ended', process.execPath, SPIN]);
     await once(shell.stdout, 'data');
     killRemaining();
@@ -26,6 +26,6 @@ describe('a process that never ends', () => {
   });
 });
 
-test('a program that is not on the list of optional programs is refused', () => {
+test('a test cannot start a program that is not listed as an optional program', () => {
   expect(() => spawnSync('ruby', ['--version'])).toThrow('add it to scripts/optional-programs.mjs');
 });

@@ -10,7 +10,7 @@ import { checkTagFor } from './set-up/program-tags.js';
 
 export type { ChildProcess, ChildProcessByStdio } from 'node:child_process';
 
-/** Enough for a busy machine, and for a server that several tests share. vitest's timeouts end no process. */
+/** Long enough for a busy machine, and for a server that several tests share. Vitest's timeouts do not kill processes. */
 const DEADLINE_MS = 600_000;
 
 const running = new Set<node.ChildProcess>();
@@ -66,13 +66,13 @@ export function startWithNode(script: string): void {
   });
 }
 
-/** Kills what is still running, for example after a test has timed out. Called at the end of each test file. */
+/** Kills any process that is still running, for example after a test has timed out. Called at the end of each test file. */
 export function killRemaining(): void {
   for (const child of running) kill(child);
 }
 
 function watched(child: node.ChildProcess, timeoutMs: number | undefined): node.ChildProcess {
-  // It could not be started.
+  // The process failed to start.
   if (child.pid === undefined) return child;
   const deadline = setTimeout(() => kill(child), timeoutMs || DEADLINE_MS).unref();
   running.add(child);
@@ -82,7 +82,7 @@ function watched(child: node.ChildProcess, timeoutMs: number | undefined): node.
   });
 }
 
-/** Also kills what the process has started, such as the commands of a shell. */
+/** Also kills the process's descendants, such as the commands of a shell. */
 function kill(child: node.ChildProcess): void {
   const descendants = descendantsOf(child.pid!, parents());
   child.kill('SIGKILL');
@@ -90,7 +90,7 @@ function kill(child: node.ChildProcess): void {
     try {
       process.kill(pid, 'SIGKILL');
     } catch {
-      // It has ended by itself.
+      // The process has already exited.
     }
   }
 }
@@ -107,7 +107,7 @@ function parents(): ReadonlyMap<number, number> {
     try {
       parentOf.set(Number(pid), Number(/^PPid:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))![1]));
     } catch {
-      // It has ended by itself.
+      // The process has already exited.
     }
   }
   return parentOf;

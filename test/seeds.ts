@@ -1,7 +1,7 @@
 /** The seeds of property tests, from vitest.config.ts: fixed ones in `npm test`, and a fresh one too in `npm run test:long`. */
 export const SEEDS: readonly number[] = process.env['ETCDSIM_TEST_SEEDS']!.split(',').map(Number);
 
-/** In long tests, this one is drawn for each run. To repeat a run, set ETCDSIM_TEST_SEED to the printed value. */
+/** In long tests, this seed is drawn at random for each run. To repeat a run, set ETCDSIM_TEST_SEED to the printed value. */
 export const FRESH_SEED = SEEDS.at(-1)!;
 
 console.info(`ETCDSIM_TEST_SEED=${FRESH_SEED}`);
@@ -22,7 +22,7 @@ export class Sometimes<Name extends string> {
     if (happened) this.seen.add(name);
   }
 
-  /** Those that never happened. */
+  /** The cases that never occurred. */
   missing(): Name[] {
     return this.names.filter((name) => !this.seen.has(name));
   }
