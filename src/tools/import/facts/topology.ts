@@ -57,13 +57,15 @@ function distributionTopologies(
   const dedicated = setups.flatMap((setup) =>
     setup.role ? { setup, topology: derived('external', `${setup.source}: ${DEDICATED_SERVERS[setup.role]}`) } : [],
   );
-  if (dedicated.length > 0) return dedicated;
-  return distributionEvidence(setups)
+  // Beside a dedicated node, only the configuration file of an ordinary server shows that other nodes are stacked.
+  const ordinary = setups.filter(({ role, form }) => dedicated.length === 0 || (role === undefined && form === 'file'));
+  const stacked = distributionEvidence(ordinary)
     .filter(({ distribution }) => distribution.isStackedByDefault)
     .map(({ distribution, setup }) => ({
       setup,
       topology: derived('stacked', `${setup.source}: ${distribution.name} runs etcd`),
     }));
+  return [...stacked, ...dedicated];
 }
 
 /** Undefined if an API server's flags do not show whether its machine has a member. */

@@ -72,3 +72,19 @@ test('a node without etcd does not contradict the flags of an etcd node', () => 
   expect(text).toMatch(/election-timeout: (2500ms|2\.5s)/);
   expect(warnings).toEqual([]);
 });
+
+test('a K3s cluster with ordinary servers and a dedicated etcd node is stacked, with a warning', () => {
+  const { known, warnings } = imported({
+    'members.txt': MEMBERS,
+    a: 'disable-apiserver: true\n',
+    b: 'cluster-init: true\n',
+  });
+  expect(known('topology').value).toBe('stacked');
+  expect(JSON.stringify(warnings)).toContain('external');
+});
+
+test("a stock unit takes its role from a control-plane node's file, and does not ask for that file again", () => {
+  const result = imported({ 'members.txt': MEMBERS, a: K3S_UNIT, b: 'disable-etcd: true\n' });
+  expect(result.known('topology').value).toBe('external');
+  expect(JSON.stringify(result)).not.toContain('config.yaml');
+});
