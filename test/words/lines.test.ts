@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { colors, renderTable } from '../../src/report/table.js';
-import { wrapLongLines } from '../../src/words/lines.js';
+import { linesOf, wrapLongLines } from '../../src/words/lines.js';
 
 test('long lines are wrapped with a hanging indent, and short lines are unchanged', () => {
   expect(wrapLongLines('a  b\n  one two three four', 13)).toBe('a  b\n  one two\n    three\n    four');
@@ -32,4 +32,8 @@ test('a table that is too wide is split into blocks that each repeat the first c
   expect(Math.max(...text.split('\n').map((line) => line.length))).toBeLessThanOrEqual(100);
   expect(text.match(/\d+\.123 ± 0\.01/g)).toEqual(numbers);
   expect(text.match(/^what /gm)).toHaveLength(text.split('\n\n').length);
+});
+
+test('a paragraph is never wrapped within the quoted value of a flag', () => {
+  expect(linesOf('add --set "a={b: 1, c: 2}" to it', 16)).toEqual(['add --set', '"a={b: 1, c: 2}"', 'to it']);
 });
