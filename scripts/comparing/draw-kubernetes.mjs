@@ -77,13 +77,15 @@ export function drawKubernetes(choices) {
   // A control plane that starts on an empty etcd needs about 15 s until its nodes have joined.
   const { cluster, faults } =
     start === 'full-quota' ? fullQuota(draw) : outages(choices, start === 'empty' ? draw(0, 15) : 0);
+  const version = trait('kubernetes', ['1.20', '1.34', '1.36', '1.37', '1.38']);
   return {
     cluster: { leader: draw(...MEMBERS), topology, apiservers: topology === 'stacked' ? 3 : draw(1, 2), ...cluster },
     network: { members: { egress: { delay: start === 'empty' ? '1ms' : draw('0ms', '5ms', '20ms', '50ms') } } },
     workload: {
       kind: 'kubernetes',
-      version: trait('kubernetes', ['1.20', '1.34', '1.36', '1.37', '1.38']),
-      nodes: draw(2, 3, 6),
+      version,
+      // A pod takes about 12 calls, and a kubelet of 1.20 may make 5 per second. Fewer such nodes would be overloaded without any fault.
+      nodes: version === '1.20' ? 6 : draw(2, 3, 6),
       services: draw(false, true),
       ...(start === 'empty' ? { starts: true } : { 'lease-holders': 1 }),
       ...LOADS[trait('load', ['rollout', 'rollout', ...Object.keys(LOADS)])](draw),
