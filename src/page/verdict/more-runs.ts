@@ -16,7 +16,7 @@ import {
 import { significanceText } from '../../explain/verdict/difference.js';
 import { rangeText } from '../../explain/verdict/range.js';
 import type { VerdictMetric } from '../../explain/verdict/verdict.js';
-import { compareValues } from '../../run/judging/comparison.js';
+import { compareValues, isUndecided } from '../../run/judging/comparison.js';
 import { exactValue } from '../../run/measuring/bounds.js';
 import type { RunResult } from '../../run/result.js';
 import { counted } from '../../words/number.js';
@@ -42,14 +42,14 @@ const thread = new SimulationThread();
 const range = ref('');
 /** What the most telling alternative would have given, in the metric of `plainVerdict`. */
 export const comparison = shallowRef<AlternativeComparison>();
-/** Whether the difference from the pinned run may be chance. */
-const isChance = ref(false);
+/** The headline if the difference from the pinned run may be chance, and otherwise empty. */
+const chanceAnswer = ref('');
 
 /** The headline, corrected by the replications so far, and the line below it, which gives their spread. */
 export const currentAnswer = computed((): { readonly answer: string; readonly range: string } => {
   const { answer = '', isDifference = false } = currentVerdict.value ?? {};
   if (!isDifference) return { answer, range: range.value };
-  if (isChance.value) return { answer: 'No significant difference.', range: range.value };
+  if (chanceAnswer.value) return { answer: chanceAnswer.value, range: range.value };
   return { answer, range: range.value || 'in this one run; others may differ' };
 });
 
@@ -69,7 +69,7 @@ export function useMoreRuns({ isForDifferences = false } = {}): void {
       stop();
       range.value = '';
       comparison.value = undefined;
-      isChance.value = false;
+      chanceAnswer.value = '';
       if (run === undefined || run.text !== session.text.value || run.events > MAX_EVENTS) return;
       // A report stores a recording because its run takes long. It is simulated again only when the reader asks.
       if (run.known !== undefined) return;
@@ -127,10 +127,13 @@ class MoreRuns {
   private async testSignificance(pinned: PlayedRun, figure: VerdictMetric): Promise<void> {
     const pairs = await this.pairsWith(pinned.text, figure);
     if (pairs === undefined) return;
-    isChance.value = compareValues(figure.metric, pairs.own, pairs.others).outcome.kind === 'no-significant-difference';
-    range.value = isChance.value
-      ? `in ${counted(PAIRS, 'pair')} of runs`
-      : significanceText(pairs.own, pairs.others, figure);
+    const compared = compareValues(figure.metric, pairs.own, pairs.others);
+    const isChance = compared.outcome.kind === 'no-significant-difference';
+    if (isChance)
+      chanceAnswer.value = isUndecided(compared)
+        ? 'Undecided: the difference may be chance.'
+        : 'No significant difference.';
+    range.value = isChance ? `in ${counted(PAIRS, 'pair')} of runs` : significanceText(pairs.own, pairs.others, figure);
   }
 
   private async tryAlternatives(): Promise<void> {
