@@ -49,11 +49,16 @@ describe('CPU cores', () => {
     expect(done).toEqual([2000, 11_000]);
   });
 
-  test('a task that stays within the quota of each period is not throttled', () => {
+  test('a task within the quota is not throttled, and unused quota does not carry over', () => {
     const { simulator, program, done, note } = host(0.5);
     simulator.schedule(450_000, () => program.run(60_000, note, 'late'), undefined);
+    // After four idle periods, this task still gets only 50 ms before it has to wait for the next period.
+    simulator.schedule(1_000_000, () => program.run(60_000, note, 'throttled'), undefined);
     simulator.run();
-    expect(done).toEqual([['late', 510_000]]);
+    expect(done).toEqual([
+      ['late', 510_000],
+      ['throttled', 1_110_000],
+    ]);
   });
 
   test('2.5 cores are modelled as two cores that are 25 % faster', () => {

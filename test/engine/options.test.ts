@@ -50,7 +50,7 @@ describe('options', () => {
 });
 
 describe('the option declarations of a plug-in', () => {
-  it('are accepted if valid, and rejected with a specific error otherwise', () => {
+  it('are accepted if valid, and otherwise rejected with their first error', () => {
     expect(declarationProblem(DECLARED)).toBeUndefined();
     for (const [declared, problem] of [
       [{ period: 'how long' }, /option period: expected a declaration such as/],
@@ -61,6 +61,7 @@ describe('the option declarations of a plug-in', () => {
       [{ pollInterval: { type: 'flag', help: 'x' } }, /kebab-case/],
     ] as const) {
       expect(declarationProblem(declared)).toMatch(problem);
+      expect(declarationProblem({ ...declared, later: 'also invalid' })).toBe(declarationProblem(declared));
     }
   });
 });

@@ -88,7 +88,7 @@ describe.each(SEEDS)('a random stream with seed %i', (seed) => {
     expect(Math.abs(correlation(values.subarray(1), values.subarray(0, -1)))).toBeLessThan(5 / Math.sqrt(COUNT));
   });
 
-  test('below() and shuffled() are unbiased, and pickFrom() can return every item', () => {
+  test('below(), shuffled() and pickFrom() are unbiased', () => {
     const s = stream('discrete');
     const counts = [0, 0, 0];
     const orders = new Map<string, number>();
@@ -100,8 +100,9 @@ describe.each(SEEDS)('a random stream with seed %i', (seed) => {
     for (const count of counts) expect(Math.abs(count - 10_000)).toBeLessThan(5 * Math.sqrt(10_000));
     expect(orders.size).toBe(6);
     for (const count of orders.values()) expect(Math.abs(count - 5000)).toBeLessThan(5 * Math.sqrt(5000));
-    const picked = new Set(Array.from({ length: 100 }, () => s.pickFrom(['x', 'y'])));
-    expect(picked).toEqual(new Set(['x', 'y']));
+    const picks = { x: 0, y: 0, z: 0 };
+    for (let i = 0; i < 30_000; i++) picks[s.pickFrom(['x', 'y', 'z'] as const)]++;
+    for (const count of Object.values(picks)) expect(Math.abs(count - 10_000)).toBeLessThan(5 * Math.sqrt(10_000));
   });
 
   test('chance() is true with the given probability, and draws no number for 0 or 1', () => {

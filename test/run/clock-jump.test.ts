@@ -21,7 +21,7 @@ function run(faults: string, set: Readonly<Record<string, string>> = {}) {
 }
 
 describe('a wall clock jump', () => {
-  it('causes no elections or failed requests', () => {
+  it('causes no elections or failed requests, and does not affect leases', () => {
     const streams =
       '{ puts: { operation: put, rate: 20/s }, leases: { operation: lease, rate: 3/s, ttl: 2s, lifetime: 3s } }';
     const set = { workload: `{ kind: mixed, streams: ${streams} }`, 'stop.after': '6s' };
@@ -29,6 +29,10 @@ describe('a wall clock jump', () => {
     expect(jumped.value('leader_changes')).toBe(0);
     expect(jumped.value('errors')).toBe(0);
     expect(jumped.value('operations')).toBe(without.value('operations'));
+    const leaseMetrics = ({ result }: typeof jumped) =>
+      Object.entries(result.metrics).filter(([name]) => name.startsWith('lease'));
+    expect(leaseMetrics(without)).not.toEqual([]);
+    expect(leaseMetrics(jumped)).toEqual(leaseMetrics(without));
   });
 
   it('prevents a restarted member from rejoining if TLS certificates appear expired', () => {

@@ -73,12 +73,14 @@ describe('writes at saturation', () => {
     expect(metricsOf(DBTESTER)['throughput']! / 32_500).toBeCloseTo(1, 0.5);
   });
 
-  test('make a run count as eventful, unlike a light load', () => {
+  test('get a caveat in the verdict, unlike a light load', () => {
     const puts = (clients: number) =>
       recorded(
         `{ name: puts, workload: { kind: closed-loop, operations: put, clients: ${clients} }, cluster: { disk: ssd, cpu: { cores: 8 }, client-cpu: { cores: 8 } }, network: { base-latency: 50us }, stop: { after: 200ms } }`,
       );
-    expect([1, 100].map((clients) => isEventful(puts(clients)))).toEqual([false, true]);
+    const runs = [1, 100].map(puts);
+    expect(runs.map(isEventful)).toEqual([false, true]);
+    expect(runs.map((run) => verdictOf(run).reason.includes('Caveat: under such a load'))).toEqual([false, true]);
   });
 });
 

@@ -13,27 +13,28 @@ stop: { after: 60s }
 `;
 
 function run(set: Readonly<Record<string, string>>) {
-  return runScenario(resolved(FORWARDED, set), OPTIONS).result.metrics;
+  return runScenario(resolved(FORWARDED, set), OPTIONS).result;
 }
 
 // On etcd 3.6.17, none of these writes fails.
 it.each(['rate: 100Mbit', 'rate: 1Gbit', 'delay: 10ms'])(
   'a follower forwards a 16 MB burst of writes without errors over a link with %s',
   (link) => {
-    const metrics = run({ 'network.links': `[{ from: m1, to: m2, ${link} }]` });
+    const { metrics } = run({ 'network.links': `[{ from: m1, to: m2, ${link} }]` });
     expect([metrics['acknowledged_writes']?.value, metrics['errors']?.value]).toEqual([32, 0]);
   },
 );
 
-it('a leader replicates large values at close to the link rate', { tags: 'long' }, () => {
+it('a leader sends large values to each follower only once, at close to the link rate', { tags: 'long' }, () => {
   const link = (to: string): string => `{ from: m1, to: ${to}, delay: 20ms, rate: 200Mbit }`;
-  const metrics = run({
+  const { metrics, members } = run({
     'cluster.leader': 'm1',
     'network.links': `[${link('m2')}, ${link('m3')}]`,
     'workload.count': '200',
   });
   // 200 Mbit/s carry 50 values per second, less the headers of the packets.
   expect(metrics['throughput']?.value).toBeGreaterThan(42);
+  expect(Math.round(members[0]!.peerSentBytes / 500_000)).toBe(2 * 200);
 });
 
 it("a leader's peer traffic for many small writes is within 10 % of real etcd 3.7.4", { tags: 'long' }, () => {

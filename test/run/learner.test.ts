@@ -20,8 +20,13 @@ function run(set: Readonly<Record<string, string>>, history = false) {
 }
 
 describe('a learner', () => {
-  it('joins as a non-voting member without causing request errors', () => {
-    const { roles, timeline, metrics } = run({});
+  it('receives all data and joins as a non-voting member, without causing request errors', () => {
+    const { roles, timeline, metrics, registries } = run({});
+    const keys = registries.map(
+      ({ registry }) => registry.samples().find(({ name }) => name === 'etcd_debugging_mvcc_keys_total')!.value,
+    );
+    expect(keys[3]).toBeGreaterThan(50_000);
+    expect(keys[3]).toBe(keys[0]);
     expect(roles).toEqual(['leader', 'follower', 'follower', 'learner']);
     expect(timeline).toContain('m4 is a learner');
     expect(timeline.at(-1)).toBe('end of add-learner m4');

@@ -29,3 +29,16 @@ test('month-of-growth: compaction shortens restarts, but does not reduce memory 
   expect(compacted.memory / grown.memory).toBeCloseTo(1, 1);
   expect(small.memory / grown.memory).toBeLessThan(0.1);
 });
+
+test('month-of-growth: defragmentation frees the space that compaction leaves allocated', () => {
+  const scenario = resolved(TEXT, {
+    'cluster.prefill': '{ size: 1900MB, keys: 60000, free: 95.8% }',
+    faults: '[{ at: 1s, action: defragment, target: m2 }]',
+    'stop.after': '10s',
+  });
+  const [compacted, defragmented] = runScenario(scenario, OPTIONS).registries.map(
+    ({ registry }) => registry.samples().find(({ name }) => name === 'etcd_mvcc_db_total_size_in_bytes')!.value,
+  );
+  expect(compacted).toBeGreaterThan(1800e6);
+  expect(defragmented).toBeLessThan(100e6);
+});

@@ -15,11 +15,13 @@ describe('a snapshot that overtakes a membership change', () => {
     expect(metrics['no_writes']?.value).toBe(0);
   });
 
-  it('does not cause a miscounted quorum if skip-overtaken-entries is set', () => {
+  it('is harmless if skip-overtaken-entries is set, so writes stop without a quorum', () => {
     const scenario = resolved(SCENARIO, { 'cluster.raft.skip-overtaken-entries': 'true' });
-    const { timeline, members } = runScenario(scenario, OPTIONS).result;
+    const { timeline, members, metrics } = runScenario(scenario, OPTIONS).result;
     expect(timeline.map(({ text }) => text)).not.toContain(MISCOUNT);
     expect(members.map(({ role }) => role)).not.toContain('leader');
+    // Two of the four voters are down for the last 5 s.
+    expect(metrics['no_writes']?.value).toBeCloseTo(5, 0);
   });
 
   it("crashes the member if the old change conflicts with the snapshot's configuration", () => {

@@ -1,7 +1,10 @@
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { recordingProblem } from '../../src/run/trace-file.js';
 import { parseScenario, type Setting } from '../../src/scenario/index.js';
+import { emptyFolder } from '../cli/invoke.js';
 import { IS_POSIX } from '../platform.js';
+import { execFileSync } from '../processes.js';
 
 const HEAD = 'name: good\ndescription: A test.\nworkload: { kind: sequential, operations: put, count: 10 }\n';
 
@@ -65,8 +68,8 @@ describe('scenario validation accepts', () => {
     ['a balancer fixed to the second follower', 'client: { balancer: { name: fixed, to: follower-2 } }\n'],
     ['a stacked topology with one API server per member', 'cluster: { topology: stacked, apiservers: 3 }\n'],
     [
-      'a sweep over both the cluster size and the leader',
-      'sweep: { axes: { cluster.members: [3, 5], cluster.leader: [m1, m3] } }\n',
+      'sweep axes that are valid only in combination',
+      'sweep: { axes: { cluster.members: [5, 7], cluster.leader: [m4, m5] } }\n',
     ],
   ])('%s', (_, more) => {
     expect(errorPaths(more)).toEqual([]);
@@ -108,6 +111,11 @@ describe('options of faults and balancers', () => {
 });
 
 describe('--set', () => {
+  test('overrides the value in the file', () => {
+    const parsed = parse('client: { balancer: random }\n', [{ path: 'client.balancer', value: 'pick-leader' }]);
+    expect(parsed.ok && parsed.scenario.client.balancer.name).toBe('pick-leader');
+  });
+
   test('reports an invalid value against the flag, not the file', () => {
     const parsed = parse('', [
       { path: 'network.members.egress.delay', value: '15' },
@@ -144,6 +152,12 @@ test.each([
 
 test.runIf(IS_POSIX)('a device file is rejected as a recording', () => {
   expect(recordingProblem('/dev/zero')).toMatch(/found a device or pipe/);
+});
+
+test('a named pipe is rejected as a recording', { tags: 'bash' }, () => {
+  const pipe = join(emptyFolder(), 'pipe');
+  execFileSync('mkfifo', [pipe]);
+  expect(recordingProblem(pipe)).toMatch(/found a device or pipe/);
 });
 
 test('a permanently failing disk counts towards quorum loss, like a crash', () => {

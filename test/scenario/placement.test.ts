@@ -58,11 +58,12 @@ describe.each(ORDERS)('with members listed in the order %s', (order) => {
     expect(['a2', 'b1', 'w'].map(nodesOf)).toEqual([[0], [1], []].map((shares) => ({ shares, of: 2 })));
   });
 
-  it('losing a data centre stops writes for less than 5 s', async () => {
+  it('losing a data centre causes an election and stops writes for less than 5 s', async () => {
     const file = join(emptyFolder(), 'witness.yaml');
     writeFileSync(file, witness(order));
     const drill = ['drill', file, '--failures', 'zone-gone', '--replications', '1', '--jobs', '1'];
-    const { exitCode, stdout } = await invoke(...drill, '--expect', 'drill.zone-gone.no_writes < 5s');
+    const assertions = ['drill.zone-gone.leader_changes >= 1', 'drill.zone-gone.no_writes < 5s'];
+    const { exitCode, stdout } = await invoke(...drill, ...assertions.flatMap((each) => ['--expect', each]));
     expect(exitCode, stdout).toBe(0);
   });
 });

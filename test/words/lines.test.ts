@@ -24,7 +24,7 @@ test('a path that is too long for any line stays next to its label', () => {
   expect(wrapLongLines('report: /a/very/long/path.html', 10)).toBe('report: /a/very/long/path.html');
 });
 
-test('a table that is too wide is split into blocks that each repeat the first column', () => {
+test('a table that is too wide wraps its cells, and is split into blocks that each repeat the first column', () => {
   const numbers = Array.from({ length: 12 }, (_, i) => `${i}.123 ± 0.01`);
   const head = ['what', ...numbers.map((_, i) => `column ${i}`)];
   const rows = [['a name that is longer than sixteen letters', ...numbers]];
@@ -32,6 +32,9 @@ test('a table that is too wide is split into blocks that each repeat the first c
   expect(Math.max(...text.split('\n').map((line) => line.length))).toBeLessThanOrEqual(100);
   expect(text.match(/\d+\.123 ± 0\.01/g)).toEqual(numbers);
   expect(text.match(/^what /gm)).toHaveLength(text.split('\n\n').length);
+  const [, ...lines] = text.split('\n\n')[0]!.split('\n');
+  expect(lines.length).toBeGreaterThan(1);
+  expect(lines.map((line) => line.split('  ')[0]).join(' ')).toBe(rows[0]![0]);
 });
 
 test('a paragraph is never wrapped within the quoted value of a flag', () => {

@@ -46,6 +46,14 @@ describe('the backend', () => {
     expect(longest).toBeLessThanOrEqual(31 * MS);
   });
 
+  test('blocks writes during a commit', () => {
+    const { cluster, client } = puts();
+    const waits = Array.from({ length: 30 }, () => cluster.call(client, put('a')).tookUs);
+    // A write needs one WAL flush. Sharing the disk would add one of the commit's flushes, but the write waits for both.
+    expect(Math.min(...waits)).toBeLessThan(11 * MS);
+    expect(Math.max(...waits)).toBeGreaterThan(25 * MS);
+  });
+
   test('starts its 100 ms batch interval when the previous commit ends', () => {
     const { cluster, client, commits } = puts();
     const before = commits().count;

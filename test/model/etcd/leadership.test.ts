@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { SEEDS } from '../../seeds.js';
 import { get, put, serializableGet, TestCluster, textOf } from './cluster-fixture.js';
 
@@ -148,10 +148,15 @@ describe('long delays', () => {
     },
   );
 
-  test('peers can connect at 800 ms one-way delay if the election timeout is long', () => {
+  test('the dial timeout for peers is one second plus the election timeout', () => {
     const raft = { 'heartbeat-interval': '1s', 'election-timeout': '10s' };
     const cluster = TestCluster.settled({ delay: '800ms', raft });
     expect(cluster.members.map(({ leader }) => leader)).toEqual(['m1', 'm1', 'm1']);
+    const dial = vi.spyOn(cluster.cluster.network, 'dial');
+    const restart = cluster.inject('crash', cluster.member('m2'));
+    restart();
+    cluster.runFor(5 * SECOND_US);
+    expect(new Set(dial.mock.calls.map(([{ timeoutUs }]) => timeoutUs))).toEqual(new Set([11 * SECOND_US]));
   });
 });
 

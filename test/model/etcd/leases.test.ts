@@ -104,10 +104,11 @@ describe('a lease', () => {
 describe('a lease renewal', () => {
   const PREFILL = { cluster: { prefill: { size: '100MB', keys: 75_000 } }, costs: { copyUs: 40 } };
 
-  /** Whether a renewal succeeds immediately if it is sent 0.1 s into a 3 s defragmentation of the leader. */
-  const renewal = (version: '3.4' | '3.5' | '3.6' | '3.7', patch?: number) => {
+  /** Whether a renewal is answered immediately if it is sent 0.1 s into a 3 s defragmentation of the leader. */
+  const renewal = (version: '3.4' | '3.5' | '3.6' | '3.7', patch?: number, { isKnown = true } = {}) => {
     const cluster = TestCluster.settled({ version, cluster: { ...PREFILL.cluster, patch }, costs: PREFILL.costs });
-    const { leaseId, client } = leased(cluster, 60);
+    const { leaseId: grantedId, client } = leased(cluster, 60);
+    const leaseId = isKnown ? grantedId : grantedId + 1;
     cluster.member('m1').maintenance!.defragment(() => {});
     cluster.send(cluster.client('m2'), put('a'));
     cluster.runFor(100_000);
@@ -115,10 +116,11 @@ describe('a lease renewal', () => {
     return outcome.kind === 'lease' && tookUs < 10_000;
   };
 
-  // Renewals have waited since 3.4.20 and 3.5.3. In 3.7, they wait only if the lease is unknown.
-  test('waits for the applied index in 3.4 to 3.6, but not in 3.4.19, 3.5.1 or 3.7', () => {
-    expect([renewal('3.4'), renewal('3.5'), renewal('3.6')]).toEqual([false, false, false]);
-    expect([renewal('3.4', 19), renewal('3.5', 1), renewal('3.7')]).toEqual([true, true, true]);
+  test('waits for the applied index since 3.4.20 and 3.5.3, but in 3.7 only if the lease is unknown', () => {
+    expect([renewal('3.4', 20), renewal('3.5', 3), renewal('3.6')]).toEqual([false, false, false]);
+    expect([renewal('3.4', 19), renewal('3.5', 2), renewal('3.7')]).toEqual([true, true, true]);
+    const unknown = { isKnown: false };
+    expect([renewal('3.5', 2, unknown), renewal('3.7', undefined, unknown)]).toEqual([true, false]);
   });
 });
 

@@ -84,8 +84,7 @@ describe('etcd 3.7', () => {
   });
 });
 
-// Only 3.5.16 to 3.5.18 are affected.
-it('a compaction with slow batches blocks writes for over a second in 3.5.16, but not in 3.5.15 or 3.5.19', () => {
+it('a compaction with slow batches blocks writes for over a second only in 3.5.16 to 3.5.18', () => {
   const longestUs = (patch: number): number => {
     const prefill = { size: '100MB', keys: 1000, history: 200_000 };
     const cluster = TestCluster.settled({ members: 1, cluster: { patch, prefill }, costs: { compactUs: 20 } });
@@ -98,6 +97,6 @@ it('a compaction with slow batches blocks writes for over a second in 3.5.16, bu
     cluster.runFor(5e6);
     return Math.max(...writes.map(({ startUs, endUs }) => endUs - startUs));
   };
-  expect(longestUs(16)).toBeGreaterThan(1e6);
+  expect(Math.min(longestUs(16), longestUs(18))).toBeGreaterThan(1e6);
   expect(Math.max(longestUs(15), longestUs(19))).toBeLessThan(50_000);
 });

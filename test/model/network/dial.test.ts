@@ -72,13 +72,17 @@ describe('a dial', () => {
     expect(outcome()).toEqual({ reason: 'unreachable', atUs: 0 });
   });
 
-  test('succeeds with the SYN retransmitted at 3 s if the path is blocked for 2 s', () => {
+  test.each([
+    [1, 0.5],
+    [3, 2],
+    [7, 4],
+  ])('succeeds with the SYN retransmitted at %d s if the path is blocked for %d s', (synSec, blockedSec) => {
     const world = listening(FAR);
     const unblock = world.network.block('a', 'b');
     const outcome = dial(world);
-    world.simulator.schedule(2_000_000, unblock, undefined);
+    world.simulator.schedule(blockedSec * 1e6, unblock, undefined);
     world.simulator.run();
-    expect(outcome()).toMatchObject({ reason: 'opened', atUs: 3_000_000 + 2 * RTT_US });
+    expect(outcome()).toMatchObject({ reason: 'opened', atUs: synSec * 1e6 + 2 * RTT_US });
   });
 
   test('is retried if the SYN-ACK is lost, and opens only one connection', () => {

@@ -143,7 +143,7 @@ describe.each(SEEDS)('netem loss with seed %i', (seed) => {
     ['simple Gilbert', { p: 0.02, r: 0.25, lossInBad: 1, lossInGood: 0 }],
     ['Gilbert', { p: 0.05, r: 0.4, lossInBad: 0.5, lossInGood: 0 }],
     ['Gilbert-Elliott', { p: 0.01, r: 0.1, lossInBad: 0.7, lossInGood: 0.02 }],
-  ])('the %s model has the expected loss statistics', (_, gilbertElliott) => {
+  ])('the %s model has the expected loss rate and mean burst length', (_, gilbertElliott) => {
     const { p, r, lossInBad, lossInGood } = gilbertElliott;
     const values = delays({ gilbertElliott }, seed);
     const bad = p / (p + r);
@@ -153,10 +153,12 @@ describe.each(SEEDS)('netem loss with seed %i', (seed) => {
     expect(Math.abs(share(values, (value) => value === LOST) - rate)).toBeLessThan(
       shareError(rate) * Math.sqrt(memory),
     );
-    if (lossInGood > 0) return;
-    // The state advances after each loss. If it stays bad, the next packet is lost with probability lossInBad.
+    // A burst continues with the probability that a packet is lost, given that the previous one was.
+    const lossAfterBad = (1 - r) * lossInBad + r * lossInGood;
+    const lossAfterGood = p * lossInBad + (1 - p) * lossInGood;
+    const lossAfterLoss = (bad * lossInBad * lossAfterBad + (1 - bad) * lossInGood * lossAfterGood) / rate;
     const { mean, meanError } = moments(lossRuns(values));
-    expect(Math.abs(mean - 1 / (1 - (1 - r) * lossInBad))).toBeLessThan(5 * meanError);
+    expect(Math.abs(mean - 1 / (1 - lossAfterLoss))).toBeLessThan(5 * meanError);
   });
 });
 

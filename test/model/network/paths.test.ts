@@ -26,8 +26,9 @@ describe('the latency between two hosts', () => {
     expect(crossing(world, 'c', 'a')).toBe(BASE_US);
   });
 
-  test('does not apply to loopback traffic, which bypasses netem', () => {
-    const world = setting({ a: { delayUs: 15_000, lossRatio: 1 } });
+  test('does not apply to loopback traffic, which bypasses netem and the zone latency', () => {
+    const config = { zoneLatencyUs: { west: { west: 3000 } } };
+    const world = setting({ a: { delayUs: 15_000, lossRatio: 1 } }, { config, zones: { a: 'west' } });
     expect(crossing(world, 'a', 'a')).toBeLessThan(BASE_US);
   });
 

@@ -32,9 +32,11 @@ describe('Ready', () => {
 });
 
 describe('a restart', () => {
-  test('restores the term, vote and commit index, and replays the unapplied entries', () => {
-    const node = new TestNode(1, { terms: [1, 1, 2], term: 2, vote: 3, commit: 3 }, { applied: 1 });
+  test('restores the term, vote, commit index and configuration, and replays the unapplied entries', () => {
+    const stored = { voters: [1, 3, 5], learners: [4], terms: [1, 1, 2], term: 2, vote: 3, commit: 3 };
+    const node = new TestNode(1, stored, { applied: 1 });
     expect([node.raw.term, node.raw.vote, node.raw.commitIndex, node.raw.lead]).toEqual([2, 3, 3, 0]);
+    expect(node.raft.tracker.configuration).toMatchObject({ voters: { incoming: [1, 3, 5] }, learners: [4] });
     node.drain();
     expect(node.applied.map((each) => each.index)).toEqual([2, 3]);
   });

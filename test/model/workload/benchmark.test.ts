@@ -45,6 +45,19 @@ describe("etcd's benchmark", () => {
     expect(figures.get('benchmark_requests_per_second')).toBeLessThan(91);
   });
 
+  it('reports the 51st of 100 sorted latencies as the median, without interpolating', () => {
+    // `fails` runs after each call, so the nth call takes n ms.
+    const etcd = {
+      latencyUs: 1000,
+      fails: () => {
+        etcd.latencyUs += 1000;
+        return false;
+      },
+    };
+    const { figures } = runOnConstantEtcd(benchmarkPut, { total: 100 }, etcd);
+    expect([10, 50, 99].map((percent) => figures.get(`benchmark_p${percent}`))).toEqual([11, 51, 100]);
+  });
+
   it('reports the reads and writes of txn-mixed separately, in the configured ratio', () => {
     const flags = { clients: 10, total: 4000, 'rw-ratio': 3, 'key-space-size': 100 };
     const { figures } = runOnConstantEtcd(benchmarkTxnMixed, flags, ETCD);
@@ -59,6 +72,13 @@ describe("etcd's benchmark", () => {
     expect(calls).toHaveLength(300);
     // The first 50 writes are a burst, which the rate limit does not delay.
     expect(figures.get('benchmark_total')).toBeCloseTo(250 / 50, 0);
+  });
+
+  it('delays the next write of watch-latency until the watchers have seen the previous one', () => {
+    let events = 0;
+    const tells = () => ++events < 3;
+    const { calls, done } = runOnConstantEtcd(benchmarkWatchLatency, { clients: 5, total: 10 }, { ...ETCD, tells });
+    expect([calls.length, done]).toEqual([3, false]);
   });
 });
 

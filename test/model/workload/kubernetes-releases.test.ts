@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { ApiObject } from '../../../src/model/workload/apiserver/api-call.js';
-import type { PodState } from '../../../src/model/workload/kubernetes/object-state.js';
+import type { JobState, PodState } from '../../../src/model/workload/kubernetes/object-state.js';
 import { runScenario } from '../../../src/run/index.js';
 import { OPTIONS, resolved } from '../../run/scenarios.js';
 
@@ -76,10 +76,22 @@ describe('a recent Kubernetes release', () => {
     expect(gets('1.34')).toBeLessThan(gets('1.20') - 1);
   });
 
-  it('updates each job once more than 1.20', () => {
-    const updates = (version: string) =>
-      run(version, { 'workload.jobs': '1/s', 'workload.job-duration': '3s' }).figure('etcd_requests: update jobs');
-    expect(updates('1.34') - updates('1.20')).toBeCloseTo(1, 0);
+  it('updates each job once more than 1.20, before it marks the job complete', () => {
+    const set = { 'workload.jobs': '1/s', 'workload.job-duration': '3s' };
+    const [old, now] = [run('1.20', set), run('1.34', set)];
+    expect(now.figure('etcd_requests: update jobs') - old.figure('etcd_requests: update jobs')).toBeCloseTo(1, 0);
+    /** For each write of the first new job, whether it marks the job complete. */
+    const completions = ({ history }: typeof now): boolean[] => {
+      const writes = history.flatMap(({ request }) => {
+        const put = request.kind === 'txn' ? request.success[0] : undefined;
+        if (put?.kind !== 'put' || !put.key.startsWith('/registry/jobs/')) return [];
+        return [{ key: put.key, ...(put.value as ApiObject<JobState>).state }];
+      });
+      const first = writes.find(({ active, isComplete }) => active === 0 && !isComplete)!;
+      return writes.filter(({ key }) => key === first.key).map(({ isComplete }) => isComplete);
+    };
+    expect(completions(old)).toEqual([false, false, true]);
+    expect(completions(now)).toEqual([false, false, false, true]);
   });
 
   it('delays a new controller manager while it reads its service accounts, and for longer if etcd is distant', () => {

@@ -170,6 +170,17 @@ describe('trace-replay', () => {
     expect(seen.observe(1_054_000)).toBe(1_050_000);
   });
 
+  it("applies the controller manager's rate limit when etcd is faster than in the recording", () => {
+    const sender = { user: 'system:kube-controller-manager', verb: 'get' };
+    const keys = Array.from({ length: 40 }, (_, i) => `/registry/serviceaccounts/kube-system/account-${i}`);
+    const reads = keys.map((key, i) => get(1 + i / 10, 1.0999 + i / 10, 1, key, sender));
+    const run = replay([dial(0, 1), ...reads], { latencyUs: 100 });
+    const sentUs = keys.map((key) => starts(run, key)[0]!);
+    // The limit allows a burst of 30 requests, and then one every 50 ms.
+    expect(sentUs[29]! - sentUs[0]!).toBeLessThan(50_000);
+    expect(sentUs[39]! - sentUs[38]!).toBeCloseTo(50_000, -2);
+  });
+
   it('continues after errors, and counts them', () => {
     const recorded = [dial(0, 1), get(0.003, 0.1, 1, '/a'), create(0.105, 0.2, 1, '/b')];
     const run = replay(recorded, { latencyUs: 1_000, fails: (_, number) => number === 1 });

@@ -69,7 +69,9 @@ describe('the projected time until the quota is reached', () => {
     ],
     ['nothing is written', { 'workload.operations': 'lget' }],
   ])('is correctly omitted if %s', (_, changes) => {
-    expect(projectionWarnings(metricsOf(changes))).toEqual([]);
+    const metrics = metricsOf(changes);
+    expect(metrics['time_to_quota']).toBeUndefined();
+    expect(projectionWarnings(metrics)).toEqual([]);
     expect(fullAfterSec(changes, '11m')).toBeUndefined();
   });
 
@@ -78,9 +80,12 @@ describe('the projected time until the quota is reached', () => {
     expect(metricsOf(changes)['time_to_quota']?.value).toBeGreaterThan(fullAfterSec(changes, '15m')!);
   });
 
-  it('causes no warning if the workload is finite, or the quota is over a day away or already reached', () => {
-    expect(projectionWarnings(metricsOf({ 'workload.count': '5000' }))).toEqual([]);
-    expect(projectionWarnings(metricsOf({ 'cluster.raft.quota-backend-bytes': '25GB' }))).toEqual([]);
+  it('is omitted if the workload is finite or the quota is over a day away, and causes no warning once it is reached', () => {
+    for (const changes of [{ 'workload.count': '5000' }, { 'cluster.raft.quota-backend-bytes': '25GB' }]) {
+      const metrics = metricsOf(changes);
+      expect(metrics['time_to_quota']).toBeUndefined();
+      expect(projectionWarnings(metrics)).toEqual([]);
+    }
     expect(projectionWarnings(metricsOf({ 'cluster.raft.quota-backend-bytes': '2MB' }))).toEqual([]);
   });
 

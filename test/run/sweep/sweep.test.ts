@@ -88,10 +88,10 @@ describe('a sweep', () => {
     expect(seen.map(({ index }) => index)).toEqual([0, 1]);
   });
 
-  it('throws InvalidScenario for an invalid scenario', async () => {
-    const text = `${PUTS}\nclint: {}\n`;
+  it('rejects an invalid scenario with all of its errors at once', async () => {
+    const text = `${PUTS}\nclint: {}\nfalts: []\n`;
     await expect(runSweep({ ...options, text })).rejects.toSatisfy(
-      (error) => error instanceof InvalidScenario && error.errors.length === 1,
+      (error) => error instanceof InvalidScenario && error.errors.map(({ path }) => path).join() === 'clint,falts',
     );
   });
 

@@ -49,11 +49,13 @@ test("the score table shows deviations only for states with several episodes, an
   expect(text).toMatch(/^mine +macro +0.667 +0.917$/m);
 });
 
-test('the persistence baseline is wrong once per state change', () => {
+test('the persistence baseline is wrong once per state change, and at the start unless that is idle', () => {
   const draws = new Streams('1').stream('test');
   const samples = samplesOf(draws, { episodes: 8 });
   const wrong = persistenceVerdicts(samples).filter(({ truth, said }) => truth !== said);
   expect(wrong).toHaveLength(7);
+  const [first] = persistenceVerdicts(samples.filter(({ episode }) => episode > 0));
+  expect(first).toMatchObject({ truth: 1, said: 0 });
 });
 
 describe.each(SEEDS.map(String))('model evaluation with seed %s', (seed) => {

@@ -87,7 +87,7 @@ describe('with a member and an API server in each of three regions, and no fault
   });
 });
 
-test('an API server that starts between two scrapes is less than 3 % slower with the forecaster than with pick leader', () => {
+test('an API server that starts between two scrapes finds the leader at once, and is about as fast as with pick leader', () => {
   const start = {
     name: 'start',
     cluster: { members: 3, leader: 'm1' },
@@ -96,4 +96,5 @@ test('an API server that starts between two scrapes is less than 3 % slower with
     stop: { after: '1m' },
   };
   expect(ratioOf(start)).toBeLessThan(1.03);
+  expect(runWith(start).result.metrics.request_share_m1!.value).toBeGreaterThan(0.95);
 });

@@ -86,9 +86,10 @@ function alarmist(): string {
 }
 
 describe('thrashing with move: always', () => {
-  test('constant false alarms cause repeated leadership transfers, which the metrics count', () => {
+  test('every false alarm causes a leadership transfer, which the metrics count', () => {
     const { value } = run(`model: ${alarmist()}, move: always`, { faults: '[]' });
     expect(value('forecast_moves')).toBeGreaterThanOrEqual(5);
+    expect(value('forecast_moves')).toBe(value('forecast_false_alarms'));
     expect(value('leader_changes')).toBe(value('forecast_moves') - value('forecast_moves_failed'));
     expect(value('forecast_right')).toBe(0);
   });
@@ -151,12 +152,13 @@ describe('the datagram that announces the leader', () => {
     expect(value('request_share_m2')).toBeGreaterThan(0.6);
   });
 
-  test('if it is delayed, the client switches to the new leader later', () => {
+  test('if it is delayed, the client switches to the new leader that much later', () => {
     const { value } = run('model: oracle', { network: late });
     const inTime = run('model: oracle');
     expect(value('forecast_moves')).toBe(1);
     expect(value('request_share_m2')).toBeGreaterThan(0.05);
-    expect(value('request_share_m2')).toBeLessThan(inTime.value('request_share_m2') - 0.2);
+    // The delay is 20 s of the run's 60 s.
+    expect(inTime.value('request_share_m2') - value('request_share_m2')).toBeCloseTo(20 / 60, 1);
   });
 });
 

@@ -38,12 +38,15 @@ describe('election trials', () => {
     expect(elections.every(({ terms }) => terms > 1)).toBe(true);
   });
 
-  it('elections take over 20 % longer with two of five members down', () => {
-    const mean = (down: number) => {
-      const times = trials('availsim', { ...FRESH, down }).run(400);
-      return times.reduce((sum, { electedMs }) => sum + electedMs, 0) / times.length;
+  it('elections take over 20 % longer and split more votes with two of five members down', () => {
+    const withDown = (down: number) => {
+      const elections = trials('availsim', { ...FRESH, down }).run(400);
+      const meanMs = elections.reduce((sum, { electedMs }) => sum + electedMs, 0) / elections.length;
+      return { meanMs, splits: elections.filter(({ terms }) => terms > 1).length };
     };
-    expect(mean(2)).toBeGreaterThan(1.2 * mean(0));
+    const [none, two] = [withDown(0), withDown(2)];
+    expect(two.meanMs).toBeGreaterThan(1.2 * none.meanMs);
+    expect(two.splits).toBeGreaterThan(none.splits);
   });
 
   it('results are identical for the same seed and differ between seeds', () => {

@@ -107,7 +107,7 @@ describe('the leader tracker after a failure', () => {
     expect(tracker.leader).toBeUndefined();
   });
 
-  it('polls every 3 s until a write succeeds', () => {
+  it.each(['a write succeeds', 'a member reports a newer term'])('polls every 3 s until %s', (ending) => {
     const { simulator, questions, tracker } = setting();
     questions[0]!.answer(status('m1', 2));
     simulator.run(2_000_000);
@@ -118,7 +118,8 @@ describe('the leader tracker after a failure', () => {
     const before = questions.length;
     simulator.run(20_000_000);
     expect(questions.length).toBe(before + 6 * 3);
-    tracker.heard(answer('m1', 19_000_000, 'm1', 2));
+    if (ending === 'a write succeeds') tracker.heard(answer('m1', 19_000_000, 'm1', 2));
+    else questions.at(-1)!.answer(status('m2', 3));
     const settled = questions.length;
     simulator.run(40_000_000);
     expect(questions.length).toBe(settled);

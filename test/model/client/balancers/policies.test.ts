@@ -79,12 +79,15 @@ describe('pick-first', () => {
 });
 
 describe('grpc-1.7', () => {
-  it('sends significant traffic to at most two members in any second', () => {
-    const result = run('grpc-1.7', { faults: '[{at: 3s, action: pause, target: m1, for: 3s}]' });
-    for (let second = 0; second < 10; second++) {
-      const busy = ['m1', 'm2', 'm3'].filter((member) => during(result, member, second, second + 1) > 5);
-      expect(busy.length).toBeLessThanOrEqual(2);
-    }
+  it('uses one member at a time, and switches if that member is paused', () => {
+    const members = ['m1', 'm2', 'm3'];
+    const calm = run('grpc-1.7');
+    const used = members.filter((member) => during(calm, member, 0, 10) > 0);
+    expect(used).toHaveLength(1);
+    const paused = run('grpc-1.7', { faults: `[{at: 3s, action: pause, target: ${used[0]}, for: 3s}]` });
+    const usedLater = members.filter((member) => during(paused, member, 7, 10) > 0);
+    expect(usedLater).toHaveLength(1);
+    expect(usedLater).not.toEqual(used);
   });
 });
 
@@ -138,10 +141,14 @@ describe('peak-ewma and weighted-round-robin', () => {
 });
 
 describe('least-request', () => {
-  it('sends more calls than random to a healthy member while another member is paused', () => {
+  it('sends a paused member less than half as many calls as random does', () => {
     const faults = '[{at: 2s, action: pause, target: m2, for: 6s}]';
-    const [least, any] = ['least-request', 'random'].map((balancer) => during(run(balancer, { faults }), 'm3', 3, 8));
-    expect(least).toBeGreaterThan(any!);
+    const [least, any] = ['least-request', 'random'].map((balancer) => {
+      const result = run(balancer, { faults });
+      // A paused member counts nothing, so subtract what the others received from the 250 calls of these five seconds.
+      return 250 - during(result, 'm1', 3, 8) - during(result, 'm3', 3, 8);
+    });
+    expect(least).toBeLessThan(any! / 2);
   });
 });
 

@@ -85,6 +85,16 @@ describe('the status tracker', () => {
     expect(tracker.leader).toBe('m1');
   });
 
+  it('abandons a poll in progress when the leader fails', () => {
+    const { simulator, rounds, tracker } = setting({ m1: 'm1', m2: 'm1', m3: 'm1' });
+    // Responses take 1 ms, so this stops before those to the second poll arrive.
+    for (let us = 30 * SECOND_US; rounds.length < 2 && us < 40 * SECOND_US; us += 500) simulator.run(us);
+    expect([rounds.length, tracker.leader]).toEqual([2, 'm1']);
+    tracker.disconnected('m1');
+    simulator.run(simulator.nowUs + 2000);
+    expect(tracker.leader).toBeUndefined();
+  });
+
   it('keeps polls at least 1 s apart during repeated disconnections', () => {
     const { simulator, rounds, tracker } = setting({ m1: 'm1', m2: 'm1', m3: 'm1' });
     simulator.run(10 * SECOND_US);

@@ -151,7 +151,7 @@ describe('the MVCC store', () => {
     },
   );
 
-  it.each(SEEDS)('has a size of 0 once all keys are deleted and compacted (seed %i)', (seed) => {
+  it.each(SEEDS)('tracks the size of its contents through writes and compactions (seed %i)', (seed) => {
     const run = fc.property(fc.array(write, { maxLength: 40 }), fc.integer({ min: 1, max: 100 }), (writes, share) => {
       const store = new MvccStore();
       for (const request of writes) {
@@ -159,6 +159,8 @@ describe('the MVCC store', () => {
         if (real.kind !== 'txn' || checkTxn(real) === undefined) store.apply(real);
       }
       const before = store.sizeBytes;
+      const versions = store.events(keyRange('\0', '\0'), 1, store.revision);
+      expect(before).toBe(versions.reduce((bytes, { kv }) => bytes + keyValueBytes(kv), 0));
       store.compact(revisionOf(share, store.revision));
       expect(store.sizeBytes).toBeLessThanOrEqual(before);
       store.apply({ kind: 'delete-range', key: '\0', rangeEnd: '\0' });
