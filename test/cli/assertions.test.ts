@@ -55,7 +55,7 @@ describe('a failed assertion', () => {
     expect(stderr).toMatch(/in client\.balancer=\S+, replication \d/);
   });
 
-  test('about a failure is checked by drill', async () => {
+  test('on a drill metric makes drill exit with 1', async () => {
     const { exitCode, stderr } = await invoke(
       ...['drill', written(), '--failures', 'leader-dies', '--replications', '2', '--jobs', '1'],
       ...['--expect', 'drill.leader-dies.leader_changes = 0'],
@@ -72,19 +72,19 @@ test.each([
   ['errors', 'expected a metric, a comparison and a value'],
   ['put_latency_p99 < 100', 'did you mean 100ms'],
   ['drill.leader-dies.no_writes < 3s', 'etcdsim drill checks it'],
-])('an assertion that cannot be checked is bad input: %s', async (assertion, hint) => {
+])('run exits with 2 and a hint for an assertion that it cannot check: %s', async (assertion, hint) => {
   const { exitCode, stdout, stderr } = await invoke('run', written(), '--expect', assertion);
   expect([exitCode, stdout]).toEqual([2, '']);
   expect(stderr).toContain(hint);
 });
 
-test('one in a scenario is shown in its line', async () => {
+test('the error for an invalid assertion in a scenario gives its index in expect', async () => {
   const { exitCode, stderr } = await invoke('run', written(), '--set', 'expect=[erors = 0]');
   expect(exitCode).toBe(2);
   expect(stderr).toMatch(/expect\[0\]: expected a metric of a run/);
 });
 
-describe('requests that never end', () => {
+describe('unanswered requests', () => {
   const HANGING = `
 name: hanging
 cluster: { leader: m1 }
@@ -95,7 +95,7 @@ expect: [errors = 0, put_latency_p99 < 100ms, put_latency_median < 100ms, errors
 `;
 
   test.each([['run'], ['sweep'], ['compare', '--vary', 'client.balancer=round-robin,random', '--replications', '2']])(
-    'fail upper bounds on errors and latencies, and are shown: %s',
+    'are reported by %s, and fail upper bounds on errors and p99 latency',
     async (command, ...more) => {
       const { exitCode, stdout, stderr } = await invoke(command, written(HANGING), ...more);
       expect(exitCode).toBe(1);
@@ -107,7 +107,7 @@ expect: [errors = 0, put_latency_p99 < 100ms, put_latency_median < 100ms, errors
     },
   );
 
-  test('are not those that are in flight when a healthy run stops', async () => {
+  test('do not include requests that are in flight when a healthy run stops', async () => {
     const far = ['--set', 'faults=[]', '--set', 'network.members.egress.delay=15ms'];
     const { exitCode, stdout } = await invoke('run', written(HANGING), ...far);
     expect(exitCode).toBe(0);
@@ -115,14 +115,14 @@ expect: [errors = 0, put_latency_p99 < 100ms, put_latency_median < 100ms, errors
   });
 });
 
-describe('what was not checked has not passed', () => {
+describe('assertion results', () => {
   test.each([
     ['{ kind: idle }', 'unanswered = 0'],
     ['{ kind: idle }', 'acknowledged_writes_lost = 0'],
     ['{ kind: open-loop, operations: put, rate: 0.001/s }', 'errors = 0'],
     ['{ kind: open-loop, operations: put, rate: 0.001/s }', 'longest_gap < 1h'],
     ['{ kind: kubernetes, starts: true }', 'api_calls_failed = 0'],
-  ])('a run without requests: %s, %s', async (workload, assertion) => {
+  ])('an assertion fails if the run sent no requests: %s, %s', async (workload, assertion) => {
     const file = written(`name: quiet\nworkload: ${workload}\nstop: { after: 100ms }`);
     const { exitCode, stderr } = await invoke('run', file, '--expect', assertion, '--expect', 'leader_changes = 0');
     expect(exitCode).toBe(1);
@@ -130,7 +130,7 @@ describe('what was not checked has not passed', () => {
     expect(stderr).toContain('passed: leader_changes = 0');
   });
 
-  test("the scenario's assertions for another command are skipped, in JUnit too", async () => {
+  test("run reports the scenario's drill assertions as skipped, on stderr and in JUnit", async () => {
     const file = written(`${SCENARIO}expect: [drill.leader-dies.no_writes < 3s]`);
     const { exitCode, stderr } = await invoke('run', file, '--junit', `${file}.xml`);
     expect(exitCode).toBe(0);
@@ -138,7 +138,7 @@ describe('what was not checked has not passed', () => {
     expect(readFileSync(`${file}.xml`, 'utf8')).toContain('<skipped message="etcdsim drill checks it"/>');
   });
 
-  test("merge gives the outcomes of the scenario's assertions", async () => {
+  test("merge reports the results of the scenario's assertions", async () => {
     const file = written(`${SCENARIO}expect: [leader_changes < 5]`);
     await invoke('sweep', file, '--replications', '1', '--out', `${file}.out`);
     expect((await invoke('merge', `${file}.out`)).stderr).toContain('passed: leader_changes < 5');
@@ -154,7 +154,7 @@ describe('what was not checked has not passed', () => {
     expect(stderr).toContain(why);
   });
 
-  test('an outage that outlasts the drill has no upper bound', async () => {
+  test('an outage that outlasts the drill fails an upper bound on its duration', async () => {
     const noMajority = ['--set', 'cluster.members=2', '--failures', 'zone-gone', '--replications', '1'];
     const { exitCode, stderr } = await invoke(
       ...['drill', 'hello', ...noMajority, '--expect', 'drill.zone-gone.no_writes < 1h'],
@@ -164,11 +164,11 @@ describe('what was not checked has not passed', () => {
   });
 });
 
-/** The commands of a build. */
+/** The etcdsim commands among the lines of a CI script. */
 const commandsIn = (lines: readonly string[]): readonly string[] =>
   lines.filter((line) => line.startsWith('npx etcdsim ')).map((line) => line.slice('npx '.length));
 
-test('the builds in docs/guides/ci.md pass', async () => {
+test('the example CI pipelines of docs/guides/ci.md pass', async () => {
   const folder = emptyFolder();
   cpSync('examples/ci', folder, { recursive: true });
   const read = (name: string) => parse(readFileSync(join(folder, name), 'utf8'));
@@ -176,7 +176,7 @@ test('the builds in docs/guides/ci.md pass', async () => {
   const gitlab = read('gitlab-ci.yaml').assertions.script;
   const commands = commandsIn(github);
   expect(commands).toHaveLength(2);
-  // Both builds run the same.
+  // Both pipelines run the same commands.
   expect(commandsIn(gitlab).map((line) => line.replace(' || failed=1', ''))).toEqual(commands);
   const [run, drill] = commands.map((command) => command.replaceAll('"', '').split(' ').slice(1));
   const outcomes = [
@@ -187,7 +187,7 @@ test('the builds in docs/guides/ci.md pass', async () => {
   expect(outcomes.map(({ exitCode }) => exitCode)).toEqual([0, 0]);
 });
 
-test('a size that fails an assertion has a readable unit', async () => {
+test('a failed assertion on a size prints the value in a readable unit', async () => {
   const { stderr } = await invoke('run', 'hello', '--expect', 'peer_sent < 1kB');
   expect(stderr).toMatch(/^ {2}[\d.]+ kB in the run$/m);
 });

@@ -5,7 +5,7 @@ import { BAD_FILES } from '../scenario/bad-files.js';
 import { emptyFolder, invoke, start } from './invoke.js';
 
 describe.each(BAD_FILES)('$file', ({ path, file, expected }) => {
-  test('lint, run and sweep say what is wrong, print no data and write nothing', async () => {
+  test('lint, run and sweep report the error without printing results or writing files', async () => {
     const out = join(emptyFolder(), 'out');
     const commands = [
       ['lint', path],
@@ -20,7 +20,7 @@ describe.each(BAD_FILES)('$file', ({ path, file, expected }) => {
       expect(stderr).toMatch(new RegExp(`${file.replaceAll('.', '\\.')}:\\d+:\\d+: `));
       expect(stderr).toContain('hint: ');
       expect(stderr).not.toMatch(/^ +at /m);
-      // The same words as the parser's; only the file is shown by its path.
+      // The messages are the parser's, except that they show the file's path instead of its name.
       expect(stderr.replaceAll(path, file)).toBe(messages);
       expect(existsSync(out)).toBe(false);
       expect(existsSync(`${out}.om`)).toBe(false);
@@ -28,10 +28,13 @@ describe.each(BAD_FILES)('$file', ({ path, file, expected }) => {
   });
 });
 
-test.each(['unknown-key.yaml', 'billion-laughs.yaml', 'binary.yaml'])('as a process of its own: %s', async (file) => {
-  const bad = BAD_FILES.find((each) => each.file === file)!;
-  const { exitCode, stdout, stderr } = await start(['run', bad.path]).ended;
-  expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: '' });
-  expect(stderr).toMatch(/hint: /);
-  expect(stderr).not.toMatch(/^ +at /m);
-});
+test.each(['unknown-key.yaml', 'billion-laughs.yaml', 'binary.yaml'])(
+  'the etcdsim process rejects %s with a hint and no stack trace',
+  async (file) => {
+    const bad = BAD_FILES.find((each) => each.file === file)!;
+    const { exitCode, stdout, stderr } = await start(['run', bad.path]).ended;
+    expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: '' });
+    expect(stderr).toMatch(/hint: /);
+    expect(stderr).not.toMatch(/^ +at /m);
+  },
+);

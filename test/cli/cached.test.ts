@@ -19,7 +19,7 @@ const SHORT = ['hello', '--set', 'workload.count=5'];
 const DELAY = 'network.members.egress.delay';
 const usage = () => usageOf(openCache()!);
 
-/** Runs a command with the cache and without. @returns what it said about the cache */
+/** Checks that a command prints the same results with and without the cache. @returns its message about cached runs */
 async function sameBytes(...args: string[]): Promise<string | undefined> {
   const [cached, computed] = [await invoke(...args), await invoke(...args, '--no-cache')];
   expect([cached.exitCode, cached.stdout]).toEqual([0, computed.stdout]);
@@ -27,7 +27,7 @@ async function sameBytes(...args: string[]): Promise<string | undefined> {
   return /^.* cached$/m.exec(cached.stderr)?.[0];
 }
 
-describe('commands', () => {
+describe('the cache on the command line', () => {
   test.each([
     [['run', ...SHORT, '--format', 'json'], 'the run was cached'],
     [['run', ...SHORT, '--openmetrics', '-', '--start-time', '2026-01-01T00:00:00Z'], 'the run was cached'],
@@ -44,18 +44,18 @@ describe('commands', () => {
       ['reproduce', 'paused', '--replications', '1', '--format', 'json'],
       expect.stringMatching(/^(\d+) of \1 runs|the run/),
     ],
-  ])('print the same with runs that are cached: %j', { tags: 'long' }, async (args, line) => {
+  ])('a repeated command uses the cache and prints the same results: %j', { tags: 'long' }, async (args, line) => {
     const first = await invokeBuilt(args);
     const second = await start(args).ended;
     expect(second.stdout).toBe(first.stdout);
     expect(/^.* cached$/m.exec(second.stderr)?.[0]).toEqual(line);
   });
 
-  test.each(['advise', 'import', 'forecast value'])('%s uses it too', async (command) => {
+  test.each(['advise', 'import', 'forecast value'])('the help of %s lists --no-cache', async (command) => {
     expect((await invoke(...command.split(' '), '--help')).stdout).toContain('--no-cache');
   });
 
-  test('a run that is cached under another name has its own manifest, and all its files', async () => {
+  test('a renamed scenario uses the cache and writes the same files as an uncached run', async () => {
     await invoke('run', ...SHORT, '--out', join(folder, 'first'), '--requests');
     const renamed = ['run', ...SHORT, '--set', 'name=other', '--requests', '--out'];
     expect((await invoke(...renamed, join(folder, 'cached'))).stderr).toContain('the run was cached');
@@ -63,7 +63,7 @@ describe('commands', () => {
     expect(resultsIn(join(folder, 'cached'))).toEqual(resultsIn(join(folder, 'computed')));
   });
 
-  test('a sweep computes only what is new', async () => {
+  test('a sweep computes only the runs that are not cached', async () => {
     const sweep = (delays: string, ...more: string[]) =>
       sameBytes('sweep', ...SHORT, '--vary', `${DELAY}=${delays}`, '--format', 'json', ...more);
     expect(await sweep('1ms,2ms', '--replications', '2')).toBeUndefined();
@@ -73,7 +73,7 @@ describe('commands', () => {
     expect(await sweep('1ms', '--until', 'wait: 0.001%', '--replications', '17')).toBe('15 of 17 runs were cached');
   });
 
-  test('damaged entries are computed again, and replaced', async () => {
+  test('damaged entries are recomputed and replaced', async () => {
     const sweep = ['sweep', ...SHORT, '--replications', '3'];
     await invoke(...sweep);
     const file = join(folder, 'cache/runs', readdirSync(join(folder, 'cache/runs')).sort()[0]!);
@@ -84,7 +84,7 @@ describe('commands', () => {
     ]);
   });
 
-  test('a plug-in that was edited runs again', { tags: 'long' }, async () => {
+  test('editing a plug-in invalidates its cached run', { tags: 'long' }, async () => {
     const file = join(folder, 'one.mjs');
     const outcomes: Outcome[] = [];
     for (const place of [0, 0, 1]) {
@@ -96,7 +96,7 @@ describe('commands', () => {
     expect(outcomes.map(({ stdout }) => stdout === outcomes[0]!.stdout)).toEqual([true, true, false]);
   });
 
-  test('work without a cache that they can write, and say so', async () => {
+  test('a run succeeds with a warning if the cache is not writable', async () => {
     writeFileSync(join(folder, 'cache'), 'a file');
     const { exitCode, stderr } = await invoke('run', ...SHORT);
     expect([exitCode, stderr]).toEqual([
@@ -105,13 +105,13 @@ describe('commands', () => {
     ]);
   });
 
-  test.each(['on', '1', 'true', 'YES'])('take ETCDSIM_CACHE=%s as a switch', (value) => {
+  test.each(['on', '1', 'true', 'YES'])('ETCDSIM_CACHE=%s enables the cache in its default folder', (value) => {
     vi.stubEnv('XDG_CACHE_HOME', folder);
     vi.stubEnv('ETCDSIM_CACHE', value);
     expect(openCache()?.folder).toBe(join(folder, 'etcdsim'));
   });
 
-  test('refuse a limit that is none', async () => {
+  test('an invalid ETCDSIM_CACHE_SIZE is rejected', async () => {
     vi.stubEnv('ETCDSIM_CACHE_SIZE', 'plenty');
     const { exitCode, stderr } = await invoke('run', ...SHORT);
     expect([exitCode, stderr]).toEqual([
@@ -120,7 +120,7 @@ describe('commands', () => {
     ]);
   });
 
-  test('cache says where and how large it is, and clears it', async () => {
+  test('the cache command reports the location and size, and can clear the cache', async () => {
     await invoke('run', ...SHORT, '--no-cache');
     await invoke('sweep', ...SHORT, '--replications', '2');
     const shown = async (...args: string[]) => JSON.parse((await invoke('cache', ...args, '--format', 'json')).stdout);
@@ -129,11 +129,11 @@ describe('commands', () => {
   });
 });
 
-describe('processes', { tags: 'long' }, () => {
+describe('the cache across processes', { tags: 'long' }, () => {
   const sweep = (replications: number) => ['sweep', ...SHORT, '--replications', `${replications}`, '--format', 'json'];
 
-  test('a sweep that was killed goes on where it was', async () => {
-    // One job, so that the runs end in their order: of two threads, either may be far ahead.
+  test('keeps the finished runs of a sweep that was killed', async () => {
+    // One job makes the runs finish in order. With two threads, either one may be far ahead.
     const { child, ended } = start([...sweep(5000), '--jobs', '1']);
     while (usage().entries < 5) await setTimeout(20);
     child.kill('SIGKILL');
@@ -142,7 +142,7 @@ describe('processes', { tags: 'long' }, () => {
     expect([stdout, stderr]).toEqual([(await invoke(...sweep(3), '--no-cache')).stdout, '3 of 3 runs were cached\n']);
   });
 
-  test('several at once get the right results from a cache that is too small for them, and keep its limit', async () => {
+  test('stays within its size limit and gives correct results when concurrent sweeps overfill it', async () => {
     vi.stubEnv('ETCDSIM_CACHE_SIZE', '32KiB');
     const outcomes = await Promise.all([1, 2, 3].map(() => start(sweep(16)).ended));
     const { stdout } = await invoke(...sweep(16), '--no-cache');
@@ -157,7 +157,7 @@ describe('processes', { tags: 'long' }, () => {
 describe('the library', () => {
   const TEXT = 'name: a\nworkload: { kind: sequential, operations: put, count: 5 }';
 
-  test('caches a run, and still has its registries', () => {
+  test('returns a cached run with its metric registries still available', () => {
     const renamed = parseScenario(TEXT, { set: { name: 'b' } });
     const { registries, ...computed } = runScenario(renamed, { cache: false });
     expect(usage().entries).toBe(0);
@@ -181,7 +181,7 @@ describe('the library', () => {
     expect([status, stdout], stderr).toEqual([0, '0\n']);
   });
 
-  test('shares the runs of a sweep with the command', async () => {
+  test('shares cached sweep runs with the command line', async () => {
     await runSweep(TEXT, { replications: 3, jobs: 1, cache: false });
     await runSweep(TEXT, { replications: 2, jobs: 1 });
     writeFileSync(join(folder, 'a.yaml'), TEXT);

@@ -34,7 +34,7 @@ const OUTCOMES = [
   'failed: wait_mean < 100ms, with design=far',
 ];
 
-test('each cell is judged by its own assertions, and by those of --expect; merge repeats the former', async () => {
+test("sweep checks each cell's assertions and --expect, while merge skips --expect", async () => {
   const out = emptyFolder();
   const { exitCode, lines, junit } = await judged('sweep', '--expect', 'operations_refused = 0', '--out', out);
   expect([exitCode, lines]).toEqual([1, [...OUTCOMES, 'passed: operations_refused = 0, in all 3 runs']]);
@@ -65,7 +65,7 @@ test.each([
   expect(junit).toMatch(/100ms[^>]*>\s*<skipped/);
 });
 
-test('compare judges each design by its own', async () => {
+test('compare checks each design against its own assertions', async () => {
   const { exitCode, lines } = await judged('compare', '--replications', '2');
   expect([exitCode, lines!.filter((line) => line.includes('failed'))]).toEqual([
     1,

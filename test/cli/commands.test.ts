@@ -7,7 +7,7 @@ import { contentOf, emptyFolder, interrupt, invoke, resultsIn } from './invoke.j
 const SMALL = ['--set', 'workload.count=20', '--set', 'network.members.egress.delay=5ms'];
 
 describe('run', () => {
-  test('prints one object of metrics, members and manifest', async () => {
+  test('--format json prints one object with the metrics, members and manifest', async () => {
     const { exitCode, stdout, stderr } = await invoke('run', 'hello', ...SMALL, '--seed', '7', '--format', 'json');
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
     const result = JSON.parse(stdout) as RunResult;
@@ -19,11 +19,11 @@ describe('run', () => {
       ['m3', 'follower'],
     ]);
     expect(result.manifest).toMatchObject({ seed: '7', replication: 0, scenario: { name: 'hello' } });
-    // Nothing that depends on the machine or the moment.
+    // The output contains nothing that depends on the machine or the current time.
     expect(stdout).not.toMatch(/20\d\d-\d\d-\d\dT|"node"|durationSec/);
   });
 
-  test('the same command gives the same bytes; another seed gives others', async () => {
+  test('prints identical output for the same seed, and different output for another seed', async () => {
     const command = ['run', 'hello', ...SMALL, '--format', 'json'];
     const first = await invoke(...command);
     expect(await invoke(...command)).toEqual(first);
@@ -37,14 +37,14 @@ describe('run', () => {
     expect(short.stdout.split('\n')[0]).toBe('metric,unit,value,lower_bound');
   });
 
-  test('the table says what happened, what was measured and what each member did', async () => {
+  test('prints the events, metrics and members by default', async () => {
     const { stdout } = await invoke('run', 'hello', ...SMALL);
     for (const words of ['start: m1 leads', 'median', 'p95', 'p99', 'put_latency', 'share', 'follower']) {
       expect(stdout).toContain(words);
     }
   });
 
-  test('--metrics chooses figures by name and pattern, in every format', async () => {
+  test('--metrics selects metrics by name or pattern', async () => {
     const choice = ['--metrics', 'errors,put_latency', '--format', 'csv'];
     const { stdout } = await invoke('run', 'hello', ...SMALL, ...choice);
     const names = stdout.split('\n').map((line) => line.split(',')[0]);
@@ -55,12 +55,12 @@ describe('run', () => {
     expect(table.stdout).not.toContain('throughput');
   });
 
-  test('--openmetrics - prints what the members count', async () => {
+  test("--openmetrics - prints the members' metrics to stdout", async () => {
     const { stdout } = await invoke('run', 'hello', ...SMALL, '--openmetrics', '-');
     expect(stdout).toMatch(/^# TYPE etcd_[\s\S]*\n# EOF\n$/);
   });
 
-  test('--out writes results with a manifest, and what depends on the machine apart', async () => {
+  test('--out writes the results and a manifest, with machine details in a separate file', async () => {
     const folder = emptyFolder();
     const out = join(folder, 'deep', 'er');
     const { exitCode } = await invoke('run', 'hello', ...SMALL, '--out', out, '--openmetrics', join(folder, 'run.om'));
@@ -81,20 +81,17 @@ describe('run', () => {
     expect(metrics).toMatch(/etcd_server_is_leader\{instance="m1",job="etcd"\} 1 1767225600\n/);
   });
 
-  test.each(['', '/below', '/far/below'])(
-    'an --out that is a file%s is refused before anything runs',
-    async (below) => {
-      const file = join(emptyFolder(), 'taken');
-      writeFileSync(file, 'mine');
-      const { exitCode, stdout, stderr } = await invoke('run', 'hello', '--out', `${file}${below}`);
-      expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: '' });
-      expect(stderr).toMatch(/is a file, expected a folder/);
-      expect(readFileSync(file, 'utf8')).toBe('mine');
-    },
-  );
+  test.each(['', '/below', '/far/below'])('rejects --out FILE%s if FILE is an existing file', async (below) => {
+    const file = join(emptyFolder(), 'taken');
+    writeFileSync(file, 'mine');
+    const { exitCode, stdout, stderr } = await invoke('run', 'hello', '--out', `${file}${below}`);
+    expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: '' });
+    expect(stderr).toMatch(/is a file, expected a folder/);
+    expect(readFileSync(file, 'utf8')).toBe('mine');
+  });
 
-  test('an --out that nobody can make is refused', async () => {
-    // Node's own recursive mkdir never comes back from here.
+  test('rejects an --out folder that cannot be created', async () => {
+    // Node's own recursive mkdir hangs on this path.
     if (!existsSync('/proc/self')) return;
     const { exitCode, stdout } = await invoke('run', 'hello', '--set', 'workload.count=1', '--out', '/proc/none/of/it');
     expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: '' });
@@ -105,7 +102,7 @@ test.each([
   [['check', '--runs', '1000000'], /^(no violation in \d+ runs? of .*|no run, so nothing was checked)$/m],
   [['check', '--mutant', 'all'], /^mutant /],
   [['atlas', '--replications', '20'], /^members /],
-])('an interrupt ends %j with 130, and what is finished is shown', async (command, shown) => {
+])('an interrupted %j prints its partial results and exits with 130', async (command, shown) => {
   const out = command[0] === 'check' ? ['--out', emptyFolder()] : [];
   const { exitCode, stdout } = await interrupt(...command, ...out);
   expect(exitCode).toBe(130);
@@ -143,7 +140,7 @@ describe('bad arguments', () => {
     [['reproduce', 'latancy'], /no suite "latancy"\nhint: did you mean latency\?/],
     [['reproduce', '--reference', './no-such-folder'], /there is no folder/],
     [['lint'], /missing required argument/],
-  ])('%j', async (args, words) => {
+  ])('%j exits with 2 and explains the error', async (args, words) => {
     const { exitCode, stdout, stderr } = await invoke(...args);
     expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: '' });
     expect(stderr).toMatch(words);
@@ -151,7 +148,7 @@ describe('bad arguments', () => {
   });
 });
 
-test('requests of a recording that a replay leaves out are named', async () => {
+test('lint lists the recorded requests that a replay would skip', async () => {
   const folder = emptyFolder();
   const lines = ['Dial', 'range', 'WatchEvents', 'Txn'].map((m, i) =>
     JSON.stringify({ t0: i, t1: i, c: 1, m, key: '/a' }),
@@ -164,7 +161,7 @@ test('requests of a recording that a replay leaves out are named', async () => {
   expect(stderr).toContain('range in line 2 and Txn in line 4');
 });
 
-describe('a recording that is none', () => {
+describe('an invalid recording', () => {
   test.each([
     ['missing.jsonl', undefined, 'no such file'],
     ['folder.jsonl', 'a folder', 'a folder'],
@@ -174,7 +171,7 @@ describe('a recording that is none', () => {
     ['list.jsonl', '\n[1]\n', 'a line 2 that is not a JSON object'],
     ['timeless.jsonl', '{"t0":0,"c":1,"m":"Range"}\n', 'a line 1 without t0 and t1'],
     ['key.jsonl', '{"t0":0,"t1":1,"c":1,"m":"Range","key":5}\n', 'a line 1 with a wrong key'],
-  ])('%s', async (name, content, found) => {
+  ])('is rejected by lint, run and sweep: %s', async (name, content, found) => {
     const folder = emptyFolder();
     if (name.startsWith('folder')) mkdirSync(join(folder, name));
     else if (content !== undefined) writeFileSync(join(folder, name), content);
@@ -201,7 +198,7 @@ describe('sweep', () => {
   const AXES = ['--vary', 'client.balancer=round-robin,pick-leader', '--vary', 'network.members.egress.delay=0ms,10ms'];
   const SWEEP = ['sweep', 'hello', '--set', 'workload.count=20', ...AXES, '--replications', '2'];
 
-  test('rows carry the cell by full path, mean, interval and count', async () => {
+  test("each row contains the cell's settings, the mean, the confidence interval and the run count", async () => {
     const { stdout } = await invoke(...SWEEP, '--format', 'json', '--jobs', '1');
     const rows = JSON.parse(stdout) as SweepRow[];
     const statistics = ['mean', 'ciLow', 'ciHigh', 'n', 'median', 'p25', 'p75', 'baseline', 'ratio', 'axes'];
@@ -223,7 +220,7 @@ describe('sweep', () => {
     expect(first).toMatch(/^round-robin,0,acknowledged_writes,count,/);
   });
 
-  test('one run has no interval, in any format', async () => {
+  test('a single run has no confidence interval in JSON or CSV', async () => {
     const one = ['sweep', 'hello', '--set', 'workload.count=5', '--metrics', 'wait_mean'];
     const [row] = JSON.parse((await invoke(...one, '--format', 'json')).stdout);
     expect(row).toMatchObject({ n: 1, ciLow: null, ciHigh: null });
@@ -234,7 +231,7 @@ describe('sweep', () => {
     expect(difference).toMatchObject({ n: 1, ciLow: null, ciHigh: null });
   });
 
-  test('the same bytes with any number of workers, in stdout and in --out', async () => {
+  test('stdout and the result files are identical with one worker and with two', async () => {
     const [one, two] = [join(emptyFolder(), 'one'), join(emptyFolder(), 'two')];
     const first = await invoke(...SWEEP, '--format', 'json', '--jobs', '1', '--out', one);
     const second = await invoke(...SWEEP, '--format', 'json', '--jobs', '2', '--out', two);
@@ -255,7 +252,7 @@ describe('sweep', () => {
     expect(resultsIn(two)).toEqual(resultsIn(one));
   });
 
-  test('shards are parts of the whole', async () => {
+  test('the shards together contain exactly the runs of the whole sweep', async () => {
     const folder = emptyFolder();
     for (const shard of ['1/2', '2/2']) {
       await invoke(...SWEEP, '--jobs', '1', '--shard', shard, '--out', join(folder, shard.slice(0, 1)));
@@ -269,11 +266,11 @@ describe('sweep', () => {
     expect(cells('1').length).toBe(4);
   });
 
-  test('--resume goes on where an interrupted sweep stopped, to the same bytes', async () => {
+  test('--resume continues an interrupted sweep and produces identical results', async () => {
     const folder = emptyFolder();
     const whole = await invoke(...SWEEP, '--jobs', '1', '--format', 'json', '--out', folder);
     const before = resultsIn(folder);
-    // As a process leaves it that died in the middle of a line.
+    // Imitate the journal of a process that died while writing a line.
     const [head, ...cells] = before['cells.jsonl']!.trimEnd().split('\n');
     writeFileSync(join(folder, 'cells.jsonl'), `${[head, ...cells.slice(2, 5)].join('\n')}\n${cells[5]!.slice(0, 40)}`);
     const anew = await invoke(...SWEEP, '--jobs', '1', '--out', folder);
@@ -287,14 +284,14 @@ describe('sweep', () => {
     expect(resultsIn(folder)).toEqual(before);
   });
 
-  test('--resume without anything to go on from starts afresh', async () => {
+  test('--resume starts from the beginning if the folder is empty', async () => {
     const folder = emptyFolder();
     const { exitCode, stdout } = await invoke(...SMALL_SWEEP, '--resume', '--out', folder);
     expect({ exitCode, printed: stdout !== '' }).toEqual({ exitCode: 0, printed: true });
     expect(Object.keys(contentOf(folder))).toContain('sweep.csv');
   });
 
-  test('a journal with lines of another sweep is refused', async () => {
+  test('--resume rejects a journal that contains lines from another sweep', async () => {
     const folder = emptyFolder();
     const journal = join(folder, 'cells.jsonl');
     await invoke(...SMALL_SWEEP, '--seed', '2', '--out', folder);
@@ -309,34 +306,37 @@ describe('sweep', () => {
 });
 
 describe('list, schema, lint, help', () => {
-  test.each(['balancers', 'workloads', 'faults', 'scenarios', 'suites', 'metrics'])('list %s', async (what) => {
-    const table = await invoke('list', what);
-    const json = await invoke('list', what, '--format', 'json');
-    const listed = JSON.parse(json.stdout) as { name: string; summary: string }[];
-    expect(listed.length).toBeGreaterThan(0);
-    for (const { name, summary } of listed) {
-      expect(table.stdout).toContain(name);
-      expect(summary).not.toBe('');
-    }
-  });
+  test.each(['balancers', 'workloads', 'faults', 'scenarios', 'suites', 'metrics'])(
+    'list %s gives a name and a summary for each entry',
+    async (what) => {
+      const table = await invoke('list', what);
+      const json = await invoke('list', what, '--format', 'json');
+      const listed = JSON.parse(json.stdout) as { name: string; summary: string }[];
+      expect(listed.length).toBeGreaterThan(0);
+      for (const { name, summary } of listed) {
+        expect(table.stdout).toContain(name);
+        expect(summary).not.toBe('');
+      }
+    },
+  );
 
   test('schema prints a JSON Schema', async () => {
     const { stdout } = await invoke('schema');
     expect(JSON.parse(stdout)).toMatchObject({ type: 'object', required: ['name', 'workload'] });
   });
 
-  test('lint of good and bad files says something about each', async () => {
+  test('lint reports on every file, even after an invalid one', async () => {
     const { exitCode, stdout, stderr } = await invoke('lint', 'hello', 'helo', 'leader-crash');
     expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: '' });
     expect(stderr).toMatch(/hello\.yaml: fine\nerror: no scenario "helo"[\s\S]*leader-crash\.yaml: fine\n/);
     expect((await invoke('lint', 'hello')).exitCode).toBe(0);
   });
 
-  test.each(['run', 'sweep', 'lint', 'schema', 'list', 'reproduce'])('%s --help', async (command) => {
+  test.each(['run', 'sweep', 'lint', 'schema', 'list', 'reproduce'])('%s --help includes examples', async (command) => {
     const { exitCode, stdout } = await invoke(command, '--help');
     expect(exitCode).toBe(0);
     expect(stdout).toMatch(/Example/);
-    // Each option that takes a value says its default, or that it needs none, and gives an example.
+    // Each option that takes a value lists its choices or gives an example.
     for (const option of stdout.match(/^ {2}--[\s\S]*?(?=\n {2}-|\n\n)/gm) ?? []) {
       if (/<.*>/.test(option) && !/choices:/.test(option)) expect(option.replace(/\s+/g, ' ')).toMatch(/example: /);
     }

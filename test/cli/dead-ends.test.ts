@@ -1,4 +1,4 @@
-/* Inputs with which a new user used to get stuck. Each has to lead to the next step. */
+/* Inputs that used to leave new users stuck. For each of them, the output must suggest a next step. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,7 +20,7 @@ test.each([
   'thresholds: { errors: 0 }',
   'must: [put_latency_p99 < 100ms, errors = 0]',
   'stop: { expect: [errors = 0] }',
-])('the key in "%s" suggests expect, and not its removal', async (line) => {
+])('the hint for the unknown key in "%s" suggests expect', async (line) => {
   const { stderr, exitCode } = await invoke('run', fileWith('s.yaml', SCENARIO + line));
   expect(exitCode).toBe(2);
   expect(stderr).toContain('hint: did you mean expect?');
@@ -31,7 +31,7 @@ test.each([
   ['errors < 2%', 'failed_api_call_share'],
   ['unanswered <= 0.5 %', 'failed_request_share <= 0.5 %'],
   ['api_calls_failed < 2%', 'failed_api_call_share < 2%'],
-])('%s suggests %s', async (written, meant) => {
+])('the error for the assertion %s suggests %s', async (written, meant) => {
   const { stderr, exitCode } = await invoke('run', 'hello', '--expect', written);
   expect(exitCode).toBe(2);
   expect(stderr).toContain(meant);
@@ -61,15 +61,15 @@ test('the summary of a sweep and its exit code agree about an assertion on a siz
   ]);
 });
 
-test('options for scrapes warn without --openmetrics', async () => {
+test('scrape options cause a warning without --openmetrics', async () => {
   const args = ['run', fileWith('s.yaml', SCENARIO), '--scrape-interval', '1s', '--start-time', '2026-03-01'];
   const { stderr, exitCode } = await invoke(...args);
   expect([exitCode, stderr.match(/has no effect without --openmetrics/g)?.length]).toEqual([0, 2]);
   expect((await invoke(...args, '--openmetrics', '-')).stderr).not.toContain('no effect');
 });
 
-test('the guide that the error of a plug-in names lists all that a balancer is given', { tags: 'long' }, async () => {
-  // This balancer breaks a rule on purpose: its error carries the names of everything that it has seen.
+test("a balancer's error points to a guide that covers the whole balancer API", { tags: 'long' }, async () => {
+  // This balancer throws on purpose: its error lists every property of the objects that it has received.
   const code = `const seen = new Set();
     const note = (name, object) => Object.keys(object).forEach((key) => seen.add(name + '.' + key));
     export default { name: 'spy', summary: 'lists its arguments',

@@ -23,13 +23,13 @@ async function serve(text: string, onSent = () => {}): Promise<string> {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}/metrics`;
 }
 
-it('reads a compressed body', async () => {
+it('fetchText reads a compressed body', async () => {
   const url = await serve('etcd_server_has_leader 1\n');
   const { response, text } = await fetchText(url, { signal: new AbortController().signal });
   expect([response.status, text]).toEqual([200, 'etcd_server_has_leader 1\n']);
 });
 
-it('gives up if the signal aborts after the body has arrived, while it is being decoded', async () => {
+it('fetchText rejects if the signal aborts while the received body is being decoded', async () => {
   const deadline = new AbortController();
   const abortSoon = () => letEventLoopTurn(10).then(() => deadline.abort(new Error('too late')));
   // Decoding this body takes hundreds of turns of the event loop.

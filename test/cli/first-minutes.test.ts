@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { invoke } from './invoke.js';
 
-test('without arguments, the three uses fit one screen, and --help has the other commands', async () => {
+test('without arguments, etcdsim shows run, sweep and check on one screen and leaves the rest to --help', async () => {
   const { stderr } = await invoke();
   expect(stderr).toMatch(/etcdsim run .*etcdsim sweep .*etcdsim check/s);
   expect(stderr.split('\n').length).toBeLessThan(24);
@@ -9,7 +9,7 @@ test('without arguments, the three uses fit one screen, and --help has the other
   expect((await invoke('--help')).stdout).toContain('atlas');
 });
 
-test('list names its kinds, and the scenarios begin with hello', async () => {
+test('list shows the available categories, and list scenarios starts with hello', async () => {
   expect(await invoke('list')).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/^faults /m) });
   expect(JSON.parse((await invoke('list', 'scenarios', '--format', 'json')).stdout)[0].name).toBe('hello');
 });

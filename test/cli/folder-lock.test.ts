@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { lockFolder } from '../../src/cli/folder-lock.js';
 import { emptyFolder, invoke, start } from './invoke.js';
 
-/* No two processes write to one folder, but whatever a dead one left is in nobody's way. */
+/* Two processes never write to the same folder, but a lock left by a dead process blocks nobody. */
 
 const LOCK = '.etcdsim.lock';
 const SWEEP = ['sweep', 'hello', '--set', 'workload.count=5', '--jobs', '1'];
@@ -14,7 +14,7 @@ async function until(isSo: () => boolean): Promise<void> {
   while (!isSo()) await new Promise((resume) => setTimeout(resume, 10));
 }
 
-test('a sweep does not write where another one does; when that is killed, its folder is free at once', async () => {
+test('a running sweep locks its folder against other sweeps until its process is killed', async () => {
   const folder = join(emptyFolder(), 'sweep');
   const { child, ended } = start([...SWEEP, '--replications', '100000', '--out', folder]);
   await until(() => existsSync(join(folder, 'cells.jsonl')) || child.exitCode !== null);
@@ -32,7 +32,7 @@ test('a sweep does not write where another one does; when that is killed, its fo
 
 test.each([
   ['on another machine', { pid: 7, host: 'another-machine' }],
-  ['whose number another process here has got', { pid: process.ppid, host: hostname() }],
+  ['whose PID another local process has reused', { pid: process.ppid, host: hostname() }],
 ])('a lock is taken over from a dead process %s', async (_, owner) => {
   const folder = emptyFolder();
   writeFileSync(join(folder, LOCK), JSON.stringify(owner));
@@ -43,7 +43,7 @@ test.each([
   expect(existsSync(join(folder, LOCK))).toBe(false);
 });
 
-test('a process in another container is alive if its lock is, though its number and the host name are the same', async () => {
+test('a lock that another container keeps refreshing is respected, even with the same PID and host name', async () => {
   const folder = emptyFolder();
   const path = join(folder, LOCK);
   writeFileSync(path, JSON.stringify({ pid: process.pid, host: hostname(), namespace: 'another' }));

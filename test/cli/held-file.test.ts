@@ -39,7 +39,7 @@ const refusal = (path: string) => ({
   stderr: expect.stringContaining(`error: ${path}: is open in another program\nhint: close the file`),
 });
 
-test('a sweep names a held file, leaves the earlier results whole, and saves its runs for --resume', async () => {
+test('if a result file is open elsewhere, a sweep keeps the old results and saves its runs for --resume', async () => {
   const out = emptyFolder();
   const sweep = ['sweep', ...SMALL, '--replications', '2', '--format', 'csv', '--out', out];
   await invoke(...sweep);
@@ -55,20 +55,20 @@ test('a sweep names a held file, leaves the earlier results whole, and saves its
   expect(stdout).not.toBe(before['sweep.csv']);
 });
 
-test('run refuses a held result before it reads the scenario', async () => {
+test('run reports a result file that is open elsewhere before it reads the scenario', async () => {
   const out = emptyFolder();
   await replaceResults(out, { 'metrics.csv': 'old' }, { owner: 'run' });
   const outcome = await whileHeld('metrics.csv', () => invoke('run', 'missing.yaml', '--out', out));
   expect(outcome).toEqual(refusal(join(out, 'metrics.csv')));
 });
 
-test('a held --junit file is refused before any result is printed', async () => {
+test('a --junit file that is open elsewhere is rejected before any result is printed', async () => {
   const file = join(emptyFolder(), 'junit.xml');
   writeFileSync(file, 'old');
   expect(await whileHeld('junit.xml', () => invoke('run', ...SMALL, '--junit', file))).toEqual(refusal(file));
 });
 
-test('no result is replaced if an earlier result that has to be deleted is held', async () => {
+test('no result file is replaced if an obsolete one is open elsewhere and cannot be deleted', async () => {
   const out = emptyFolder();
   await replaceResults(out, { a: 'old', b: 'old' }, { owner: 'run' });
   const replacing = whileHeld('b', () => replaceResults(out, { a: 'new' }, { owner: 'run' }));

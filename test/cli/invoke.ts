@@ -12,25 +12,25 @@ import { type ChildProcessByStdio, spawn } from '../processes.js';
 export { emptyFolder } from '../empty-folder.js';
 
 export interface Outcome {
-  /** As a shell sees it: over 128 if a signal ended the process. */
+  /** The exit code as a shell reports it: over 128 if a signal ended the process. */
   readonly exitCode: number | null;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-/** The command line in this process. */
+/** Runs an etcdsim command in this process. */
 export async function invoke(...args: readonly string[]): Promise<Outcome> {
   return inProcess(() => etcdsim(args, () => {}));
 }
 
-/** The same, interrupted as soon as the command has had time to begin its work. */
+/** Like `invoke`, but interrupts the command as soon as it has had time to begin its work. */
 export async function interrupt(...args: readonly string[]): Promise<Outcome> {
   return inProcess(() => etcdsim(args, (stop) => setTimeout(stop, 500)));
 }
 
 const PROGRAM = fileURLToPath(new URL('../../dist/program/', import.meta.url));
 
-/** The program as it ships, but in this process. In one of its own, V8 has to optimise everything again, which takes longer than most runs. */
+/** Runs the built program in this process. In a new process, V8 would have to optimise everything again, which takes longer than most runs. */
 export async function invokeBuilt(args: readonly string[], { cwd = '.' } = {}): Promise<Outcome> {
   const file = readdirSync(PROGRAM).find((name) => /^commands-.*\.cjs$/.test(name));
   const built: typeof etcdsim = createRequire(import.meta.url)(PROGRAM + file).commands_exports.etcdsim;
@@ -47,7 +47,7 @@ export async function inFolder(folder: string, command: () => Promise<Outcome>):
   }
 }
 
-/** `invokeBuilt` for a line of a script: `etcdsim`, words that may be in quotes, and perhaps `> FILE`. */
+/** `invokeBuilt` for a line of a script: `etcdsim`, then arguments that may be quoted, then an optional `> FILE`. */
 export async function typed(line: string, cwd: string): Promise<Outcome> {
   const [command, file] = line.split(' > ');
   const [, ...args] = [...command!.matchAll(/(["'])(.*?)\1|\S+/g)].map(([word, , quoted]) => quoted ?? word);
@@ -79,12 +79,12 @@ async function inProcess(command: () => Promise<number>): Promise<Outcome> {
 
 const MAIN = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
 
-/** The command line as a process of its own; `watch` sees its stderr and stdout as they come. */
+/** Starts an etcdsim command in a child process. Read its output as it arrives from `child`, or await `ended`. */
 export function start(args: readonly string[], { cwd }: { cwd?: string } = {}) {
   return outcomeOf(spawn(process.execPath, [MAIN, ...args], { cwd, stdio: ['ignore', 'pipe', 'pipe'] }));
 }
 
-/** A shell's command, in which `etcdsim` is the command line. */
+/** Runs a Bash command in which `etcdsim` starts the built program. */
 export function inShell(
   command: string,
   { cwd, variables }: { cwd?: string; variables?: NodeJS.ProcessEnv } = {},
@@ -113,7 +113,7 @@ function outcomeOf(child: ChildProcessByStdio<null, Readable, Readable>) {
   return { child, ended };
 }
 
-/** Name to content of a folder's files, without its inventory and its subfolders. */
+/** The contents of a folder's files by name, without the inventory and subfolders. */
 export function contentOf(folder: string): Record<string, string> {
   return Object.fromEntries(
     readdirSync(folder)
@@ -123,7 +123,7 @@ export function contentOf(folder: string): Record<string, string> {
   );
 }
 
-/** The same of a sweep, except for what depends on the machine. */
+/** Like `contentOf`, but blanks the file that depends on the machine. */
 export function resultsIn(folder: string): Record<string, string> {
   return { ...contentOf(folder), 'machine.json': '' };
 }

@@ -31,14 +31,14 @@ describe('a sweep with too many runs', () => {
     await expect(runSweep(SMALL, { vary: { seed: '1..20,step=1' }, replications: 1e6 })).rejects.toThrow('at most');
   });
 
-  it('counts the runs of its own shard, and with until those that are certain', () => {
+  it('is accepted if its shard, or the minimum number of runs under --until, is within the limit', () => {
     const runs = plannedRuns(sweepOf(1000), { replications: 1e6, shard: { index: 7, of: 300_000 } });
     expect(runs.map(({ index }) => index)).toEqual(Array.from({ length: 3334 }, (_, i) => 6 + 300_000 * i));
     expect(plannedRuns(sweepOf(1000), { replications: 1e6, until: [readPrecision('wait: 1ms')] })).toHaveLength(15_000);
     expect(() => plannedRuns(sweepOf(1000), { replications: 1e6, shard: { index: 1, of: 2 } })).toThrow('2 shards');
   });
 
-  it('gets a warning if its results will not fit, and from lint', async () => {
+  it('gets a warning if its results will not fit in memory, or if lint finds it over the limit', async () => {
     expect(sweepSizeWarning(sweepOf(1000), { replications: 5000 }, 4e9)).toContain('out of memory');
     expect(sweepSizeWarning(sweepOf(1000), { replications: 500 }, 4e9)).toBeUndefined();
     const { stderr } = await invoke(
@@ -49,12 +49,12 @@ describe('a sweep with too many runs', () => {
   });
 });
 
-it('a count that is too large is told its limit', async () => {
+it('the error for too many replications states the allowed range', async () => {
   const { exitCode, stderr } = await invoke('sweep', 'hello', '--replications', '100000000');
   expect({ exitCode, stderr }).toEqual({ exitCode: 2, stderr: expect.stringContaining('from 1 to 1,000,000') });
 });
 
-it('lint warns of a run that will not fit into memory, also in a cell of a sweep', async () => {
+it('lint warns if a run or a sweep cell will not fit in memory', async () => {
   const load = 'name: a\nstop: { after: 1h }\nworkload: { kind: open-loop, operations: put, rate: ';
   for (const rest of ['1000000/s }', '1/s }\nsweep: { axes: { workload.rate: [1/s, 1000000/s] } }']) {
     const { exitCode, stderr } = await invoke('lint', file(load + rest));

@@ -82,7 +82,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   },
   drill: {
     cases: 3,
-    // It replaces the others by a Kubernetes cluster of 30 nodes, which takes long.
+    // drill replaces the other workloads with a Kubernetes cluster of 30 nodes, which is slow to simulate.
     workloads: ['open-loop', 'closed-loop', 'sequential', 'mixed', 'kubernetes'],
     options: (draws, out) => [
       ...files(out),
@@ -115,7 +115,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   },
 };
 
-/** The lines of an output with something that is no number. */
+/** The lines of an output that contain NaN, undefined or a similar invalid value. */
 function faultsIn(name: string, text: string): readonly string[] {
   if (name.endsWith('.html')) return faultsInReport(text);
   if (name.endsWith('.parquet') || name === 'machine.json') return [];
@@ -128,7 +128,7 @@ function faultsIn(name: string, text: string): readonly string[] {
   });
 }
 
-/** Without the page's own code, and without the packed recording. */
+/** Like `faultsIn` for an HTML report. Ignores the page's own code and the packed recording. */
 function faultsInReport(html: string): readonly string[] {
   const content = html.lastIndexOf(`<script type="application/json" id="${CONTENT_ID}">`);
   const data = html.slice(html.indexOf('>', content) + 1, html.indexOf('</script>', content));
@@ -173,7 +173,7 @@ it.each(Object.keys(COMMANDS))(
   TIMES * 900_000,
 );
 
-it('finds what it looks for', () => {
+it('the output scanner detects NaN and similar values, but allows JSON null and +Inf buckets', () => {
   const lines = [
     '(-1.23 ± NaN s)',
     'M0,NaNL1',

@@ -4,7 +4,7 @@ import { faults } from '../../src/model/faults/index.js';
 import { type Changes, changed, type Document } from '../../src/scenario/change.js';
 import { parseScenario } from '../../src/scenario/index.js';
 
-/** To be saved beside the scenario. */
+/** The trace-replay workload needs this file next to the scenario. */
 export const RECORDING = {
   name: 'reads.jsonl',
   text: '{"t0":0,"t1":0.001,"c":1,"m":"Dial"}\n{"t0":0.1,"t1":0.1,"c":1,"m":"Range","key":"/a"}\n',
@@ -76,7 +76,7 @@ function oddFault(draws: Stream): object {
   };
 }
 
-/** A valid scenario in which there is often nothing to measure. @param kinds of its workload; default: any */
+/** A valid scenario in which there is often nothing to measure. @param kinds the workload kinds to draw from; default: all */
 export function oddScenario(draws: Stream, kinds?: readonly string[]): Document {
   const cluster = draws.pickFrom(Object.values<Changes>(CLUSTERS));
   const plain = {
@@ -91,7 +91,7 @@ export function oddScenario(draws: Stream, kinds?: readonly string[]): Document 
     { 'client.balancer': draws.pickFrom(balancers).name },
     { 'warm-up': draws.pickFrom(['auto', '2s']) },
   ];
-  // Not everything goes together.
+  // Skip any extra that would make the scenario invalid.
   return extras
     .filter(() => draws.below(2) === 0)
     .reduce(

@@ -43,7 +43,7 @@ describe('a finished sweep', () => {
   });
 
   test.runIf(IS_POSIX).each(['SIGINT', 'SIGKILL'] as const)(
-    'is whole after %s, and the new sweep resumes',
+    'stays intact if a new sweep in its folder gets %s, and the new sweep can resume',
     { tags: 'long' },
     async (signal) => {
       const { out, before } = await finishedSweep();
@@ -61,7 +61,7 @@ describe('a finished sweep', () => {
     },
   );
 
-  test('survives a run in its folder, and the other way round', async () => {
+  test("and a run keep each other's results when they share a folder", async () => {
     const { out, before } = await finishedSweep();
     const { stderr } = await run(out);
     expect(stderr).toMatch(/kept-sweep.*paper\.svg, manifest\.json/);
@@ -92,14 +92,14 @@ describe('a finished sweep', () => {
   });
 });
 
-test('shards that share a folder are all there to be merged', async () => {
+test('shards that were written to the same folder can be merged', async () => {
   const { out } = await finishedSweep('--shard', '1/2');
   await sweep(out, '--shard', '2/2');
   expect(await invoke('merge', out, '--out', out)).toMatchObject({ exitCode: 0 });
   expect(resultsIn(out)).toEqual(resultsIn((await finishedSweep()).out));
 });
 
-test("a run removes the files that only the earlier run had, and names an earlier release's", async () => {
+test('a run deletes obsolete result files, but only lists them if the folder has no inventory', async () => {
   const out = emptyFolder();
   await run(out, '--requests');
   expect((await run(out)).stderr).toBe(`written: ${out}\n`);
@@ -109,7 +109,7 @@ test("a run removes the files that only the earlier run had, and names an earlie
   expect((await run(out)).stderr).toContain('not part of these results: requests.csv, requests.parquet');
 });
 
-test("a user's files and edits are never lost", async () => {
+test('a sweep preserves files that the user added or edited in its folder', async () => {
   const { out } = await finishedSweep();
   writeFileSync(join(out, 'cdf.csv'), 'mine');
   for (const edit of ['first', 'second']) {
@@ -124,7 +124,7 @@ test("a user's files and edits are never lost", async () => {
 describe('replacing results', () => {
   const owner = 'run';
 
-  test('changes nothing if a later file cannot be made', async () => {
+  test('changes nothing if one of the new files cannot be generated', async () => {
     const out = emptyFolder();
     await replaceResults(out, { a: 'old', b: 'old' }, { owner });
     function* broken() {
@@ -136,7 +136,7 @@ describe('replacing results', () => {
     expect(readdirSync(out)).toHaveLength(3);
   });
 
-  test('keeps an earlier result that is the input', async () => {
+  test('keeps an earlier result that was used as an input', async () => {
     const out = emptyFolder();
     await replaceResults(out, { a: 'first' }, { owner });
     await replaceResults(out, { a: 'second' }, { owner, inputs: [join(out, 'a')] });
@@ -160,7 +160,7 @@ describe('replacing results', () => {
   });
 });
 
-test('import keeps a source that --out names', async () => {
+test('import keeps a copy of an input file that --out overwrites', async () => {
   const folder = emptyFolder();
   const [file, table] = [
     join(folder, 'members.txt'),

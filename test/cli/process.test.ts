@@ -5,9 +5,9 @@ import { expect, test } from 'vitest';
 import { IS_POSIX } from '../platform.js';
 import { emptyFolder, inShell, invoke, invokeBuilt, start } from './invoke.js';
 
-/* What only a process of its own shows: signals, pipes, exit codes. Runs what was built: npm test builds first. */
+/* Behaviour that needs a separate process: signals, pipes and exit codes. These tests run the built program; npm test builds it first. */
 
-test.runIf(IS_POSIX)('an interrupted sweep keeps what is done, and --resume goes on from there', async () => {
+test.runIf(IS_POSIX)('an interrupted sweep saves its finished runs, and --resume completes it', async () => {
   const out = join(emptyFolder(), 'sweep');
   const journal = join(out, 'cells.jsonl');
   const command = ['sweep', 'hello', '--set', 'workload.count=800', '--replications', '12', '--format', 'csv'];
@@ -28,9 +28,9 @@ test.runIf(IS_POSIX)('an interrupted sweep keeps what is done, and --resume goes
   expect((await invoke(...command, '--jobs', '1')).stdout).toBe(resumed.stdout);
 });
 
-test.runIf(IS_POSIX)('an interrupted run ends with 130 and writes nothing', async () => {
+test.runIf(IS_POSIX)('an interrupted run exits with 130 and writes nothing', async () => {
   const out = join(emptyFolder(), 'run');
-  // The warning about the jitter is said when the run is about to begin.
+  // The warning about the jitter is printed just before the run begins.
   const set = ['workload.count=50000', 'stop.after=5h', 'network.members.egress.jitter=20ms'];
   const { child, ended } = start(['run', 'hello', ...set.flatMap((setting) => ['--set', setting]), '--out', out]);
   await once(child.stderr, 'data');
@@ -39,7 +39,7 @@ test.runIf(IS_POSIX)('an interrupted run ends with 130 and writes nothing', asyn
   expect(existsSync(out)).toBe(false);
 });
 
-test('a sweep ends at the first result that it cannot keep, and keeps the others', { tags: 'bash' }, async () => {
+test('a sweep stops at the first write error and keeps its earlier results', { tags: 'bash' }, async () => {
   const out = join(emptyFolder(), 'sweep');
   // Files of more than 8 blocks are refused, as on a full disk.
   const command = `sweep hello --set workload.count=5 --replications 400 --jobs 1 --out ${out}`;
@@ -51,7 +51,7 @@ test('a sweep ends at the first result that it cannot keep, and keeps the others
   expect(kept).toBeLessThan(100);
 });
 
-test('a reader that goes away is no error', async () => {
+test('etcdsim exits cleanly if the reader closes stdout early', async () => {
   const { child, ended } = start(['schema']);
   await once(child.stdout, 'data');
   child.stdout.destroy();
@@ -59,13 +59,13 @@ test('a reader that goes away is no error', async () => {
   expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
 });
 
-test('no command: help on stderr, exit code 2', async () => {
+test('without a command, etcdsim prints its usage to stderr and exits with 2', async () => {
   const { exitCode, stdout, stderr } = await start([]).ended;
   expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: '' });
   expect(stderr).toMatch(/^Usage: etcdsim/);
 });
 
-test('an internal error ends with 3, and its stack names the places in the source code', { tags: 'bash' }, async () => {
+test('an internal error exits with 3 and prints a source-mapped stack trace', { tags: 'bash' }, async () => {
   // A bug in the middle of the simulation.
   const bug = join(emptyFolder(), 'bug.cjs');
   writeFileSync(

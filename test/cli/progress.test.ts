@@ -20,7 +20,7 @@ async function watchedProgress() {
   return { progress: await startProgress('runs'), written: () => write.mock.calls.map(([text]) => text).join('') };
 }
 
-test('an interim result takes the line of the bar, which goes on below with its count and time', async () => {
+test('the progress bar is redrawn below an interim result, with its count and elapsed time', async () => {
   const { progress, written } = await watchedProgress();
   progress.update(1, 4);
   vi.advanceTimersByTime(7000);
@@ -34,7 +34,7 @@ test('an interim result takes the line of the bar, which goes on below with its 
 test.each([
   [100, false],
   [600, true],
-])('work of %i ms shows an early result: %s', async (ms, isShown) => {
+])('whether work that takes %i ms shows an interim result: %s', async (ms, isShown) => {
   const { progress, written } = await watchedProgress();
   progress.preview('first row');
   vi.advanceTimersByTime(ms);
@@ -53,9 +53,9 @@ test.each([
     /5 members, leader crash: time without writes [\d.]+ s, from one run/,
   ],
   ['advise', '--goal outage --set cluster.members=1', /as it is, in 3 runs of .*: stable leader, 0 of 90 requests/],
-])('%s %s shows interim results on a terminal alone, and prints the same', async (command, flags, line) => {
+])('%s %s shows interim results only on a terminal, without changing stdout', async (command, flags, line) => {
   const args = [command, ...SHORT, ...flags.split(' ')];
-  // However fast the machine is, the work lasts long enough.
+  // Speed up the clock, so that the work lasts long enough even on a fast machine.
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   const clock = setInterval(() => vi.advanceTimersByTime(1000), 1);
   const onTerminal = await invoke(...args).finally(() => clearInterval(clock));

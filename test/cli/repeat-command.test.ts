@@ -80,8 +80,8 @@ const drawnSweep = fc.record({
   shards: fc.integer({ min: 1, max: 2 }),
 });
 
-describe('the command below a failed assertion', () => {
-  test('gives the metrics of the worst run and exit code 1 in a shell, for any sweep', {
+describe('the repeat command for a failed assertion', () => {
+  test('reproduces the worst run of any sweep when pasted into a shell', {
     tags: ['bash', 'long'],
   }, async () => {
     // Tests print long lines by default. At the usual width, too, a long command has to stay on one line.
@@ -132,7 +132,7 @@ describe('the command below a failed assertion', () => {
     expect(sometimes.missing()).toEqual([]);
   });
 
-  test('is in JUnit too, and there is one for each failed assertion', async () => {
+  test('appears once per failed assertion, on stderr and in JUnit', async () => {
     const folder = folderWith({ 's.yaml': { ...SMALL, expect: [IMPOSSIBLE, 'errors = 0'] } });
     const args = ['--replications', '3', '--expect', 'operations > 100', '--junit', 'j.xml'];
     const { stderr } = await invokeIn(folder, 'sweep', 's.yaml', ...args);
@@ -143,7 +143,7 @@ describe('the command below a failed assertion', () => {
     expect(readFileSync(join(folder, 'j.xml'), 'utf8').match(/^repeat: etcdsim run s.yaml/gm)).toHaveLength(2);
   });
 
-  test("has a cell's values where the sweep applied them: after a fault that a flag adds", {
+  test("applies the cell's values after --fault has added its fault, as the sweep did", {
     tags: 'long',
   }, async () => {
     const fault =
@@ -157,7 +157,7 @@ describe('the command below a failed assertion', () => {
     );
   });
 
-  test('names the scenario and the cell of a design that compare has judged', async () => {
+  test('names the scenario file and the cell of each design in a comparison', async () => {
     const folder = folderWith({ 'a.yaml': SMALL, 'b.yaml': { ...SMALL, name: 'b', seed: 5 } });
     const args = ['--vary', 'delay=1ms,50ms', '--replications', '1', '--expect', 'put_latency < 100ms'];
     const { stderr } = await invokeIn(folder, 'compare', 'a.yaml', 'b.yaml', ...args);
@@ -168,7 +168,7 @@ describe('the command below a failed assertion', () => {
     ]);
   });
 
-  test('of a drill is the smallest drill that has the run', { tags: 'long' }, async () => {
+  test('runs the smallest drill that includes the failing run', { tags: 'long' }, async () => {
     const folder = folderWith({
       's.yaml': { ...SMALL, workload: { kind: 'open-loop', operations: 'put', rate: '10/s', count: 50 } },
     });
@@ -188,7 +188,7 @@ describe('the command below a failed assertion', () => {
   });
 });
 
-test('a drill gets more replications if fewer would make another zone the worst', async () => {
+test("a drill's repeat command adds replications if fewer would select a different worst zone", async () => {
   const source = readScenario('hello');
   const valid = await loadScenario(source);
   const row = { plan: { drill: 'zone-gone', set: [] }, isWorstUpTo: [true, false, false, true] };
@@ -203,7 +203,7 @@ test('a drill gets more replications if fewer would make another zone the worst'
   );
 });
 
-describe('the command below an error', { tags: 'long' }, () => {
+describe('the repeat command for an error', { tags: 'long' }, () => {
   const failing = {
     'an invariant': {
       code: "export default { property: 'Small', meaning: 'has three members', start: () => ({ after: (event) => (event.member === 'm5' ? 'm5 exists' : undefined) }) };",
@@ -217,7 +217,7 @@ describe('the command below an error', { tags: 'long' }, () => {
     },
   };
 
-  test.each(Object.entries(failing))('of %s ends in the same error', async (_, { code, flag, exitCode }) => {
+  test.each(Object.entries(failing))('reproduces the error raised by %s', async (_, { code, flag, exitCode }) => {
     const folder = folderWith({ 's.yaml': SMALL, 'p.mjs': code });
     const swept = await invokeIn(folder, 'sweep', 's.yaml', '--vary', 'members=3,5', flag, './p.mjs', '--jobs', '1');
     expect(swept).toMatchObject({ exitCode, stderr: expect.stringContaining('m5 exists') });
@@ -226,7 +226,7 @@ describe('the command below an error', { tags: 'long' }, () => {
     expect(repeated.stderr.split('\n')[0]).toBe(swept.stderr.split('\n')[0]);
   });
 
-  test('of an invariant is in the JUnit file, which replaces an earlier pass', async () => {
+  test('is written to JUnit after an invariant violation, replacing an earlier pass', async () => {
     const folder = folderWith({ 's.yaml': SMALL, 'p.mjs': failing['an invariant'].code });
     const sweep = ['sweep', 's.yaml', '--vary', 'members=3,5', '--expect', 'errors = 0', '--jobs', '1'];
     const read = (file: string) => readFileSync(join(folder, file), 'utf8');
@@ -240,7 +240,7 @@ describe('the command below an error', { tags: 'long' }, () => {
     expect(read('new/j.xml')).toContain('m5 exists');
   });
 
-  test("of a drill tells a user's copy of a built-in scenario from the original", async () => {
+  test("uses the user's file in a drill, not the built-in scenario of the same name", async () => {
     const folder = folderWith({
       'hello.yaml': { ...SMALL, name: 'copy', cluster: { members: 5 } },
       'p.mjs':
@@ -253,8 +253,8 @@ describe('the command below an error', { tags: 'long' }, () => {
   });
 });
 
-describe('merge says what is missing instead of printing a command', { tags: 'long' }, () => {
-  test('if the scenario, a plug-in or its import has changed, or is gone', async () => {
+describe('merge names the missing file instead of printing a repeat command', { tags: 'long' }, () => {
+  test('if the scenario, a plug-in or a module that it imports was changed or deleted', async () => {
     const files = { ...PLUG_INS, 's.yaml': stringify({ ...SMALL, expect: [IMPOSSIBLE] }) };
     const folder = folderWith(files);
     await invokeIn(folder, 'sweep', 's.yaml', '--balancer', './own code/mine.mjs', '--out', 'out');
@@ -269,7 +269,7 @@ describe('merge says what is missing instead of printing a command', { tags: 'lo
       writeFileSync(join(folder, name), text);
     }
 
-    // The folder of a merge names the scenario too.
+    // The output folder of a merge also records the scenario.
     await invokeIn(folder, 'merge', 'out', '--out', 'merged');
     expect(commandsIn((await invokeIn(folder, 'merge', 'merged')).stderr)).toHaveLength(1);
     rmSync(join(folder, 'merged', 'machine.json'));
@@ -280,7 +280,7 @@ describe('merge says what is missing instead of printing a command', { tags: 'lo
 });
 
 describe('run --replication', () => {
-  test('names the replication in its output and in its manifest, and refuses other values', async () => {
+  test('records the replication in the output and the manifest, and rejects invalid values', async () => {
     const folder = folderWith({ 's.yaml': SMALL });
     const { stdout } = await invokeIn(folder, 'run', 's.yaml', '--replication', '31', '--out', 'out');
     expect(stdout).toContain('seed 1, replication 31');

@@ -26,7 +26,7 @@ describe('after an error with exit code 2', () => {
     expect(readFileSync(file, 'utf8')).toContain('name="input error"');
   });
 
-  test('a scenario that was passed to --junit by mistake is neither overwritten nor hidden', async () => {
+  test('a scenario accidentally passed to --junit is neither overwritten nor shadowed by a new file', async () => {
     const folder = emptyFolder();
     const scenario = '# <testsuites>\nname: mine\n';
     writeFileSync(join(folder, 'cluster.yaml'), scenario);

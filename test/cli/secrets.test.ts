@@ -31,7 +31,7 @@ async function mockServer(): Promise<{ readonly host: string; readonly seen: rea
 const ONCE = ['--for', '0s', '--no-run'];
 
 describe('secrets in a URL', () => {
-  it('are in no error of import, even if the server repeats them', async () => {
+  it('do not appear in import errors, even if the server echoes them', async () => {
     const { host } = await mockServer();
     const places = ['login', 'empty', 'echo', 'moved'].map((path) => `${host}/${path}`);
     for (const place of [...places, '127.0.0.1:99999/x', '[x']) {
@@ -51,7 +51,7 @@ describe('secrets in a URL', () => {
     ['a%40b%', 'a@b%'],
     ['%C3%A4%zz', 'ä%zz'],
     ...['a@b', 'a#b', 'a/b', 'a?b', '12/b', '12#b', 'a@b/c', 'a:b c'].map((password) => [password, password]),
-  ])('reach the server and nothing else, with the password %s', async (typed, sent) => {
+  ])('are sent to the server but not printed, with the password %s', async (typed, sent) => {
     const { host, seen } = await mockServer();
     const urls = ['first', 'second'].map((which) => `http://B0B:${typed}@${host}/metrics?token=T0KEN-${which}`);
     const { exitCode, stdout, stderr } = await invoke('import', ...urls, ...ONCE);
@@ -69,7 +69,7 @@ describe('secrets in a URL', () => {
     expect(stderr).not.toMatch(SECRET);
   });
 
-  it('are in no message of any command, wherever the URL stands', async () => {
+  it('do not appear in error messages, whichever argument contains the URL', async () => {
     const tails = ['B0B:S3CRET@example.invalid/a.yaml?token=T0KEN#FR4G', "B0B:a/'S3CRET b@example.invalid:1/a"];
     const urls = [...tails.map((tail) => `ftp://${tail}`), tails[0]!, 'example.invalid:1/metrics?T0KEN'];
     const commands = ['run', 'sweep', 'merge', 'compare', 'drill', 'advise', 'replay', 'lint', 'import', 'list'];
@@ -89,7 +89,7 @@ describe('secrets in a URL', () => {
     }
   });
 
-  it('are in no file of a command', async () => {
+  it('do not appear in the files that run writes', async () => {
     const out = emptyFolder();
     const url = 'https://B0B:S3CRET@example.invalid/a?token=T0KEN';
     const args = ['run', 'hello', '--set', `description=see ${url}`, '--out', out, '--report', join(out, 'a.html')];
@@ -101,7 +101,7 @@ describe('secrets in a URL', () => {
     expect(Object.keys(files).filter((name) => /S3CRET|T0KEN/.test(files[name]!))).toEqual([]);
   });
 
-  it('are not quoted from files', async () => {
+  it('are not printed if the URL comes from an input file', async () => {
     const url = `https://B0B:S3CRET${'x'.repeat(100)}@example.invalid:2379/?token=T0KEN`;
     const status = { header: { member_id: 161 }, version: '3.5.9', dbSize: 20_480, leader: 161, raftTerm: 2 };
     const files = {
@@ -118,7 +118,7 @@ describe('secrets in a URL', () => {
   });
 });
 
-it('what has no secrets stays as it is', () => {
+it('redaction leaves arguments and text without secrets unchanged', () => {
   const args = [
     ...['http://[::1]:2381/metrics', 'http://10.0.0.1:2381/a@b', 'https://example.com/@team/metrics', 'a?b.yaml'],
     ...['D:\\data\\me@example.com\\out', 'C:/me@example.com/out', 'faults=[{at: 1s}]', 'errors: a@b', 'out/#1'],

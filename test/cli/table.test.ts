@@ -16,13 +16,13 @@ describe("a spreadsheet's error value", () => {
   );
 
   test.each(['# measured on Monday;by hand', '#m1;10', '#M1;10', '#44.0;1', '#######', '#TODO!;'])(
-    'is not found in the comment %s',
+    'is not detected in the comment %s',
     (comment) => {
       expect(firstCells(`a;b\n${comment}\n`)).toEqual(['a']);
     },
   );
 
-  test('is not found in a Markdown heading', () => {
+  test('is not detected in a Markdown heading', () => {
     expect(firstCells('### Round trips\nm1 m2 10\n')).toEqual(['m1']);
   });
 
@@ -37,7 +37,7 @@ describe("a spreadsheet's error value", () => {
     expect(() => samplesOf(dataSet(column), 'a.csv')).toThrow(new RegExp(`^a.csv:2: ${column}: .*found "#DIV/0!"`));
   });
 
-  test('loses no row in a column that nobody reads', () => {
+  test('does not drop the row if it is in an unused column', () => {
     expect(samplesOf(dataSet('remark'), 'a.csv')).toHaveLength(1);
   });
 
@@ -50,7 +50,7 @@ describe("a spreadsheet's error value", () => {
     expect(() => roundTripTable.read(text, 'a.csv')).toThrow(new RegExp(`^a.csv:${line}: expected .*"#(REF|DIV/0)!"`));
   });
 
-  test("does not make a router the target of mtr's report", () => {
+  test('is rejected in the last hop of an mtr report, so that a router is not taken for the target', () => {
     const text = 'Avg,Host,Hop,Ip,Loss%\n0.3,m2,1,192.0.2.254,0\n#VALUE!,m2,2,192.0.2.2,0\n';
     expect(() => mtrReport.read(text, 'a.csv')).toThrow('a.csv:3: avg: expected a value, found "#VALUE!"');
   });

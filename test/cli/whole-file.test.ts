@@ -19,12 +19,12 @@ import { HAS_SYMLINKS } from '../platform.js';
 import { execFileSync, spawn } from '../processes.js';
 import { emptyFolder, inShell, invoke, start } from './invoke.js';
 
-/* Every node, pipe and link here is the test's own, in a folder of its own. */
+/* Each test creates its own device nodes, pipes and links in a temporary folder. */
 
 const isRoot = process.getuid?.() === 0;
 const LONG = 'a line of a report\n'.repeat(50_000);
 
-/** Does something as a user who owns nothing but the files that a test gave him. */
+/** Runs `work` as a user who owns only the files that the test has assigned to that user. */
 async function asNobody<T>(work: () => Promise<T>): Promise<T> {
   process.seteuid!(65534);
   try {
@@ -44,8 +44,8 @@ function makeDevice(path: string, minor: number): boolean {
   }
 }
 
-describe('a device', { tags: 'bash' }, () => {
-  test.runIf(isRoot)('gets the content, and stays a device', async () => {
+describe('writing to a device', { tags: 'bash' }, () => {
+  test.runIf(isRoot)('succeeds without replacing the device', async () => {
     const device = join(emptyFolder(), 'null');
     if (!makeDevice(device, 3)) return;
     await writeWhole(device, ['some', 'pieces']);
@@ -58,7 +58,7 @@ describe('a device', { tags: 'bash' }, () => {
     expect(lstatSync(device).isCharacterDevice()).toBe(true);
   });
 
-  test.runIf(isRoot)('that is full is named', async () => {
+  test.runIf(isRoot)('reports which output has no space left if the device is full', async () => {
     const device = join(emptyFolder(), 'full');
     if (!makeDevice(device, 7)) return;
     const { exitCode, stderr } = await invoke('playground', '--out', device);
@@ -69,14 +69,14 @@ describe('a device', { tags: 'bash' }, () => {
   });
 });
 
-describe('a named pipe', { tags: 'bash' }, () => {
+describe('writing to a named pipe', { tags: 'bash' }, () => {
   function makePipe(): string {
     const pipe = join(emptyFolder(), 'pipe');
     execFileSync('mkfifo', [pipe]);
     return pipe;
   }
 
-  test('gets all of it, also if the reader comes later', async () => {
+  test('delivers all the content, even if the reader starts later', async () => {
     const pipe = makePipe();
     const written = writeWhole(pipe, [LONG, 'the end\n']);
     await new Promise((resume) => setTimeout(resume, 100));
@@ -90,13 +90,13 @@ describe('a named pipe', { tags: 'bash' }, () => {
     expect(lstatSync(pipe).isFIFO()).toBe(true);
   });
 
-  test('may be closed early, which is no error', async () => {
+  test('succeeds if the reader closes the pipe early', async () => {
     const pipe = makePipe();
     const reader = spawn('head', ['-c', '10', pipe], { stdio: 'ignore' });
     await Promise.all([writeWhole(pipe, [LONG, LONG, LONG]), once(reader, 'close')]);
   });
 
-  test('that nobody reads can be left with Ctrl-C', async () => {
+  test('can be interrupted with Ctrl-C while there is no reader', async () => {
     const pipe = makePipe();
     const { child, ended } = start(['playground', '--out', pipe]);
     await once(child.stderr, 'data');
@@ -105,8 +105,8 @@ describe('a named pipe', { tags: 'bash' }, () => {
   });
 });
 
-describe('an open file of the process', { tags: 'bash' }, () => {
-  test('as a shell makes it for >(...)', async () => {
+describe('writing to an inherited file descriptor', { tags: 'bash' }, () => {
+  test("works with the shell's process substitution, >(...)", async () => {
     const file = join(emptyFolder(), 'a.gz');
     // gzip inherits stderr, so `inShell` waits for it too. The Bash 3.2 of macOS could not `wait` for it.
     const { exitCode, stderr } = await inShell(
@@ -116,7 +116,7 @@ describe('an open file of the process', { tags: 'bash' }, () => {
     expect(gunzipSync(readFileSync(file)).toString()).toMatch(/^# TYPE [\s\S]*\n# EOF\n$/);
   });
 
-  test('goes on where it stands', async () => {
+  test('continues at the current offset', async () => {
     const folder = emptyFolder();
     symlinkSync('/proc/self/fd/3', join(folder, 'three'));
     if (!existsSync('/proc/self/fd')) return;
@@ -125,7 +125,7 @@ describe('an open file of the process', { tags: 'bash' }, () => {
     expect([text.slice(0, 22), text.slice(-7)]).toEqual(['before\n<!doctype html>', '\nafter\n']);
   });
 
-  test('stdout then holds nothing else, as with -', async () => {
+  test('treats a link to stdout like the file name -', async () => {
     const folder = emptyFolder();
     symlinkSync('/proc/self/fd/1', join(folder, 'out'));
     if (!existsSync('/proc/self/fd')) return;
@@ -139,8 +139,8 @@ describe('an open file of the process', { tags: 'bash' }, () => {
   });
 });
 
-describe.runIf(HAS_SYMLINKS)('a link', () => {
-  test.each(['there', 'not there yet'])('leads to a file that is %s', async (state) => {
+describe.runIf(HAS_SYMLINKS)('writing through a symbolic link', () => {
+  test.each(['there', 'not there yet'])('keeps the link and writes to a target that is %s', async (state) => {
     const folder = emptyFolder();
     mkdirSync(join(folder, 'reports'));
     mkdirSync(join(folder, 'deep/er'), { recursive: true });
@@ -172,7 +172,7 @@ describe.runIf(HAS_SYMLINKS)('a link', () => {
     expect(stderr).toMatch(words);
   });
 
-  test('among the results of a sweep stays a link', async () => {
+  test('keeps a link among the result files of a sweep', async () => {
     const folder = emptyFolder();
     writeFileSync(join(folder, 'elsewhere.csv'), 'old');
     mkdirSync(join(folder, 'out'));
@@ -184,7 +184,7 @@ describe.runIf(HAS_SYMLINKS)('a link', () => {
   });
 });
 
-describe('an existing file', () => {
+describe('overwriting an existing file', () => {
   test('keeps its mode and its owner', async () => {
     const file = join(emptyFolder(), 'secret.html');
     writeFileSync(file, 'old');
@@ -197,7 +197,7 @@ describe('an existing file', () => {
     expect(ino).not.toBe(before.ino);
   });
 
-  test.runIf(isRoot)('of somebody else, or in his folder, is written if that is allowed', async () => {
+  test.runIf(isRoot)("works for another user's file or folder if the file is writable", async () => {
     const folder = emptyFolder();
     const file = join(folder, 'shared.html');
     chmodSync(folder, 0o755);
@@ -212,7 +212,7 @@ describe('an existing file', () => {
     expect(readdirSync(folder)).toEqual(['shared.html']);
   });
 
-  test.runIf(isRoot)('that is read-only stays as it is', async () => {
+  test.runIf(isRoot)('fails without changing the file if it is read-only', async () => {
     const folder = emptyFolder();
     const file = join(folder, 'final.html');
     writeFileSync(file, 'final');
@@ -223,7 +223,7 @@ describe('an existing file', () => {
     expect(readFileSync(file, 'utf8')).toBe('final');
   });
 
-  test('stays whole if the new content cannot be finished', { tags: 'bash' }, async () => {
+  test('keeps the old content if writing fails partway', { tags: 'bash' }, async () => {
     const folder = emptyFolder();
     const file = join(folder, 'report.html');
     writeFileSync(file, 'old');

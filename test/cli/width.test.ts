@@ -10,7 +10,7 @@ import { emptyFolder, invokeBuilt } from './invoke.js';
 /** In the commands below, a no-break space stands for a space within a word. */
 const measuredWord = (name: string): string => measured(name).replaceAll(' ', '\u00a0');
 
-/* What every command prints for people fits 100 columns, except for commands to paste. */
+/* The human-readable output of every command fits in 100 columns, except for commands that are meant to be pasted. */
 
 beforeAll(() => void vi.stubEnv('ETCDSIM_COLUMNS', ''));
 afterAll(() => vi.unstubAllEnvs());
@@ -19,7 +19,7 @@ const COMMAND = /^(?: +| *repeat: | *replay: )etcdsim /;
 const tooWide = (text: string): readonly string[] =>
   text.split('\n').filter((line) => line.length > 100 && !COMMAND.test(line));
 
-/** The names in the lists of commands of a help text. */
+/** The command names that a help text lists. */
 const commandsIn = (help: string): readonly string[] =>
   [...help.split('\nExamples:')[0]!.matchAll(/^ {2}(?!help)([a-z]+) /gm)].map(([, name]) => name!);
 
@@ -31,7 +31,7 @@ const FAST = '--replications 2 --jobs 1';
 const SMALL = 'hello --set workload.count=10';
 const BALANCERS = 'client.balancer=round-robin,pick-leader,least-request,peak-ewma,weighted-round-robin,random';
 
-/** In order, since some read what others have written. */
+/** The order matters, because some commands read files that earlier commands write. */
 const COMMANDS = [
   'run hello --metrics * --expect errors>0',
   'run kubernetes-restart --set stop.after=3s --metrics *',
@@ -55,18 +55,18 @@ const COMMANDS = [
   'reproduce leader-transfer --all --jobs 1',
   `forecast evaluate recorded-xgboost --data ${measuredWord('forecast-windows.csv.gz')} --repeats 2`,
   ...['balancers', 'workloads', 'faults', 'scenarios', 'suites', 'mutants', 'metrics'].map((what) => `list ${what}`),
-  // Its results need etcd: see test/tools/verify.
+  // verify needs etcd to produce results: see test/tools/verify.
   'verify slow-disk-phases',
   'lint wrong.yaml',
   'playground --out page.html',
   'cache',
 ];
 
-test('the help of every command, which groups the commands by what people want', async () => {
+test('the help groups commands by purpose, and every help text fits in 100 columns', async () => {
   const help = await helpOf();
   expect(help).toMatch(/^Study your own cluster:\n {2}import /m);
   const commands = commandsIn(help);
-  // Only schema prints nothing for people.
+  // schema is the only command without human-readable output.
   expect(new Set(commands)).toEqual(new Set(['schema', ...COMMANDS.map((line) => line.split(' ')[0])]));
   const nested = commandsIn(await helpOf('forecast')).map((name) => ['forecast', name]);
   expect(nested).toHaveLength(4);
@@ -79,7 +79,7 @@ test('the help of compare has no word on a line of its own', async () => {
   expect(await helpOf('compare')).not.toMatch(/^ {2}\w+$/m);
 });
 
-describe('the output of', () => {
+describe('the output fits in 100 columns', () => {
   const cwd = mkdtempSync(join(tmpdir(), 'etcdsim-'));
   afterAll(() => rmSync(cwd, { recursive: true, force: true }));
   const wrong = `name: wrong\nworkload: { kind: open-loop, ${'operations: put, '.padEnd(90)} rate: 5, value-sise: 1kB }\n`;
@@ -110,7 +110,7 @@ test.each([
   'sweep hello --replications 1',
   'reproduce leader-transfer --replications 2',
   'check --runs 1',
-])('a report may lie in the folder that --out creates: %s', async (line) => {
+])('a report can be written to the folder that --out creates: %s', async (line) => {
   const cwd = emptyFolder();
   const { stderr } = await invokeBuilt([...line.split(' '), '--out', 'new/out', '--report', 'new/out/r.html'], { cwd });
   expect(existsSync(join(cwd, 'new/out/r.html')), stderr).toBe(true);
