@@ -7,7 +7,7 @@ import { BALANCER, DELAY, madeUpSweep } from './report/made-up-sweep.js';
 
 const START = 'name: start\nworkload: { kind: kube-apiserver-init, version: "1.34" }';
 
-test("kubeadm's four minutes begin when the API server starts", () => {
+test("kubeadm's four-minute timeout begins when the API server starts", () => {
   const isLate = (readySec: number, set = {}) => kubeadmNote(resolved(START, set), readySec) !== '';
   expect([isLate(239), isLate(241), isLate(241, { 'workload.local-steps': '10s' })]).toEqual([false, true, false]);
 });
@@ -17,11 +17,11 @@ test.each([
   [{ [DELAY]: '250ms' }, true],
   [{ [DELAY]: '60ms', 'workload.version': '1.20' }, true],
   [{ 'network.zones': '{ rtt: 500ms, spread: [a, b, c] }' }, true],
-])('a start with %j is beyond the measured delays: %s', (set, isBeyond) => {
+])('whether a control plane start with %j is marked as extrapolated: %s', (set, isBeyond) => {
   expect(extrapolationNote(resolved(START, set)) !== '').toBe(isBeyond);
 });
 
-test('releases after 1.34 are derived from it', () => {
+test('a note says that Kubernetes releases after 1.34 are derived from 1.34', () => {
   const derived = ['1.20', '1.34', '1.35', '1.36', '1.37', '1.38'].filter((version) =>
     originNote(resolved(START, { 'workload.version': version })).includes('1.34'),
   );
@@ -41,7 +41,9 @@ test('a sweep names the cells that are too slow for kubeadm', () => {
   );
 });
 
-test('run says so without failing, also if the start has not ended', { tags: 'long' }, async () => {
+test('run prints the start-up notes and exits with 0, even if the control plane is not yet up', {
+  tags: 'long',
+}, async () => {
   const { stdout, exitCode } = await invoke(
     'run',
     'control-plane-start',

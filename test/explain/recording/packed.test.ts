@@ -15,20 +15,20 @@ stop: { after: 20s }
 
 const { recording } = recorded(CRASH);
 
-test('a packed recording comes back with every number, and is much smaller', async () => {
+test('packing a recording is lossless and makes it much smaller', async () => {
   const packed = await packRecording(recording);
   expect(await unpackRecording(packed)).toEqual(recording);
   const { columns } = recording.messages;
   expect(packed.length).toBeLessThan((columns.sentUs.byteLength * Object.keys(columns).length) / 4);
 });
 
-test('a recording that cannot be made small enough is packed all the same', async () => {
+test('a recording is thinned and packed even if it cannot meet the size limit', async () => {
   const unpacked = await unpackRecording(await packForReport(recording, 10));
   expect(unpacked.isThinned).toBe(true);
   expect(unpacked.moments).toEqual(recording.moments);
 });
 
-test('a thinned recording keeps elections, failures and the height of the charts', () => {
+test('a thinned recording keeps the elections, failed requests and approximate request rates', () => {
   const thinned = thinnedRecording(recording, 4);
   const failed = ({ requests }: Recording) => requests.columns.error.filter((error) => error >= 0).length;
   expect(failed(recording)).toBeGreaterThan(0);
@@ -43,7 +43,7 @@ test('a thinned recording keeps elections, failures and the height of the charts
   expect(votes(thinned)).toBe(votes(recording));
   expect(thinned.messages.columns.sentUs.length).toBeLessThan(recording.messages.columns.sentUs.length);
 
-  // Two members take turns while the third is down, so a sample with a rhythm would miss one of them.
+  // Two members alternate while the third is down, so sampling at a fixed stride would miss one of them.
   const rates = (each: Recording) => requestRates(each, 20).perSec.map(([rate]) => rate!);
   const before = rates(recording);
   for (const [member, rate] of rates(thinned).entries()) {

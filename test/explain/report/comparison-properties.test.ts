@@ -57,7 +57,7 @@ function outcomesOf({ cells, metric = '', planned }: SweptScenario, value: strin
 
 const OPPOSITE = { cell: 'reference', reference: 'cell', lower: 'higher', higher: 'lower' } as const;
 
-describe.each(SEEDS)('seed %d', (seed) => {
+describe.each(SEEDS)('sweep comparisons, seed %d', (seed) => {
   test('swapping two cells swaps the winner, and changes nothing else', () => {
     const sometimes = new Sometimes('different', 'no-significant-difference', 'identical', 'not-comparable');
     const property = fc.property(sweepsOfDisks, (sweep) => {
@@ -76,7 +76,7 @@ describe.each(SEEDS)('seed %d', (seed) => {
     expect(sometimes.missing()).toEqual([]);
   });
 
-  test('removing runs never makes a claim: each outcome stays as it was, or becomes "not comparable"', () => {
+  test('removing runs leaves each outcome unchanged or makes it "not comparable"', () => {
     const sometimes = new Sometimes('an obstacle was removed', 'a claim was withdrawn');
     const removals = fc.array(fc.nat(12), { minLength: 1, maxLength: 4 });
     const property = fc.property(sweepsOfDisks, removals, (whole, removed) => {
@@ -95,7 +95,7 @@ describe.each(SEEDS)('seed %d', (seed) => {
     expect(sometimes.missing()).toEqual([]);
   });
 
-  test('every number in a summary is in the table below it, and only a test finds no significant difference', () => {
+  test('a summary quotes only numbers from its tables, and mentions significance only after a statistical test', () => {
     const sometimes = new Sometimes('a shortened table', 'a range', 'a course', 'no significant difference');
     const property = fc.property(sweeps, (sweep) => {
       const { answer, reason } = sweepAnswer(sweep);
@@ -122,7 +122,7 @@ describe.each(SEEDS)('seed %d', (seed) => {
   });
 });
 
-/** Counts of cells and runs, a named limit, and the groups, which the table of means lists. */
+/** Numbers that the comparison tables do not contain: counts of cells and runs, a named limit, and run groups (listed in the table of means). */
 const NOT_RESULTS = /\d+ of \d+|\d+ (?:values|more)|the 100 ms at which|faults\[0\]|fall into .*?\.(?= |$)/g;
 
 const numbersIn = (text: string): readonly string[] => text.match(/\d+(?:[.,]\d+)*/g) ?? [];

@@ -22,13 +22,13 @@ test('if each kind of member led each cell equally often, the summary names the 
   );
 });
 
-test('a kind of member that never led gets a warning, with the cells whose members differ', () => {
+test('the summary warns if one kind of member never led, and names the affected cells', () => {
   expect(noteWith({ ssd: [], slow: ['m1', 'm1', 'm1'] })).toBe(
     'Warning: the members differ, and m2 and m3 never began as leader with disk = slow. The initial leader was m1. Set cluster.leader, or vary it.',
   );
 });
 
-test('cells that different kinds of member led get a warning, even if every kind led each cell', () => {
+test('the summary warns if the mix of initial leaders differs between cells', () => {
   expect(noteWith({ ssd: ['m1', 'm2', 'm2'], slow: ['m1', 'm1', 'm3'] })).toMatch(
     /^Warning: .* different leaders\. With disk = ssd, .* m1 in one run .* With disk = slow, .* m1 in two runs/,
   );
@@ -38,7 +38,7 @@ test('runs that were stored without their start conditions get no note', () => {
   expect(noteWith({ ssd: [], slow: [] })).toBe('');
 });
 
-describe('in simulated runs', { tags: ['long'] }, () => {
+describe('notes on start conditions in simulated runs', { tags: ['long'] }, () => {
   const DISTANT = `name: distant
 network: { zones: { rtt: 60ms, of: { m1: west, m2: east, m3: east, client1: east } } }
 workload: { kind: open-loop, operations: put, rate: 20/s }
@@ -73,7 +73,7 @@ stop: { after: 1s }`;
     expect((await invoke('merge', out)).stdout).toContain(WARNING);
   });
 
-  test('runSweep emits the warning about the leader, and returns who led', async () => {
+  test("runSweep emits the warning about the leader, and returns each run's initial leader", async () => {
     const emitWarning = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
     onTestFinished(() => emitWarning.mockRestore());
     const { cells } = await runSweep(DISTANT, { replications: 3, jobs: 1 });

@@ -13,7 +13,7 @@ const VERSION = 'cluster.version';
 const VERSIONS = ['"3.4"', '"3.5"', '"3.6"'];
 const count = (svg: string, className: string): number => svg.split(`class="${className}"`).length - 1;
 
-describe('categories', () => {
+describe('a figure with a categorical axis', () => {
   const sweepWith = (factor: number) =>
     madeUpSweep({ [VERSION]: VERSIONS, [BALANCER]: BOTH }, ([version, balancer], run) => ({
       wait_mean: factor ** VERSIONS.indexOf(version!) * (10 - BOTH.indexOf(balancer!)) + run / 10,
@@ -21,7 +21,7 @@ describe('categories', () => {
   const figureOf = (factor: number, layout: FigureLayout = {}) =>
     sweepFigure({ ...sweepWith(factor), layout }) as CategoryFigureSpec;
 
-  test('are the x axis by default, with a pair of bars each, in one column of a paper', () => {
+  test('defaults to grouped vertical bars that fit one column of a paper', () => {
     const figure = figureOf(2);
     expect(figure).toMatchObject({ isUpright: true, categories: ['3.4', '3.5', '3.6'], categoryTitle: 'Version' });
     const means = figure.panels.map(({ series }) =>
@@ -36,20 +36,20 @@ describe('categories', () => {
     expect(paperSvg(figure)).toContain('width="85mm"');
   });
 
-  test('keep the balancers together, on a log scale if a linear one would flatten some', () => {
+  test('keeps the balancers in one panel, with a log scale if the values differ widely', () => {
     expect(figureOf(10)).toMatchObject({ panels: { length: 1 }, isLogarithmic: true });
     expect(figureOf(2)).toMatchObject({ isLogarithmic: false });
     expect(figureOf(2, { panels: VERSION }).panels).toHaveLength(3);
   });
 
-  test('have dots instead of bars on a log scale, which has no 0', () => {
+  test('draws no bars on a log scale, which has no zero', () => {
     expect(count(paperSvg(figureOf(10, { x: VERSION, log: 'y' })), 'bar')).toBe(0);
   });
 
   test.each([
     [{ x: 'version', log: 'x' }, 'expected numbers on the x axis'],
     [{ x: 'time', dots: true }, 'expected a figure of lines or bars'],
-  ] as const)('refuse %j', (layout, message) => {
+  ] as const)('rejects the layout %j', (layout, message) => {
     expect(() => resolveLayout(sweepWith(2).axes, layout)).toThrow(message);
   });
 });
@@ -66,7 +66,7 @@ describe.each([
   );
   const dotsWith = (dots?: boolean): number => count(paperSvg(sweepFigure({ ...sweep, layout: { dots } })!), 'run');
 
-  test('are drawn where they fall into groups, everywhere on request, or nowhere', () => {
+  test('are drawn only for cells with run groups, unless the dots option overrides that', () => {
     // The legend has a dot too.
     expect([dotsWith(), dotsWith(true), dotsWith(false)]).toEqual([8 + 1, 16 + 1, 0]);
   });
@@ -81,14 +81,14 @@ describe('a breakdown', () => {
   }));
   const metrics = parts.toSorted();
 
-  test("is stacked along a request's path, with the balancers as neighbours and the sequential requests beside them", () => {
+  test('stacks its parts in request-path order, with balancers in adjacent rows and a sequential request count', () => {
     const { rowNames, panels } = sweepFigure({ ...sweep, metrics }) as StackFigureSpec;
     expect(rowNames.slice(0, 3)).toEqual(['10 ms, round robin', '10 ms, pick leader', '20 ms, round robin']);
     expect(panels[0]!.stacks.map((stack) => stack!.beside)).toEqual(['350', '350', '360', '360']);
     expect(panels[0]!.stacks[0]!.values).toEqual([1, 2, 3, 4, 5, 6, 7]);
   });
 
-  test('leaves out runs that did not end, from the whole too, and says so', () => {
+  test('excludes unfinished runs from the total, and mentions them in a note', () => {
     const [first, ...others] = sweep.cells;
     const cells = [
       { ...first!, metrics: { total: { value: 900, unit: 's', isLowerBound: true as const } } },
@@ -98,12 +98,12 @@ describe('a breakdown', () => {
     expect([panels[0]!.stacks[0]!.whole.estimate[0], note]).toEqual([28, expect.stringContaining('one run')]);
   });
 
-  test('is still drawn as lines along an x axis that was asked for', () => {
+  test('is drawn as lines if the user chooses an x axis', () => {
     expect(sweepFigure({ ...sweep, metrics, layout: { x: DELAY, series: 'metric' } })).toHaveProperty('xLabel');
   });
 });
 
-test('the figure over time says who leads, and its legend has markers only if its lines do', () => {
+test('a time series figure labels the leader, and its legend has markers only if its lines do', () => {
   const svgOf = (seconds: number): string => {
     const sweep = madeUpSweep({ [BALANCER]: BOTH }, () => ({ wait_mean: 1 }), 1);
     const rates = Array.from({ length: seconds }, () => 5);
@@ -118,7 +118,7 @@ test('the figure over time says who leads, and its legend has markers only if it
   expect([count(svgOf(60), 'marker'), count(svgOf(5), 'marker')]).toEqual([0, 2 * 2 * 5 + 2]);
 });
 
-test('a CDF says so if it leaves out a long tail, which a log axis holds', () => {
+test('a CDF truncates a long tail with a note on a linear axis, but shows it on a log axis', () => {
   const panels = [
     {
       title: '',

@@ -27,7 +27,7 @@ describe('a figure of three axes', () => {
     ]);
   });
 
-  test('gives the axes the roles that were chosen', () => {
+  test('uses the chosen settings for the panels, x axis and series', () => {
     expect(outline(panelsOf({ panels: BALANCER }))[0]).toBe('round robin: members = 5; members = 3');
     expect(panelsOf({ x: MEMBERS }).panels[2]!.series[0]!.points.map(([x, y]) => [x, y])).toEqual([
       [3, 300],
@@ -38,7 +38,7 @@ describe('a figure of three axes', () => {
     );
   });
 
-  test('shares its scale between panels that were asked for', () => {
+  test('uses a shared scale if the user chose the panels', () => {
     expect(paperSvg(panelsOf({ x: MEMBERS }))).toContain('its own scale');
     expect(paperSvg(panelsOf({ panels: DELAY }))).not.toContain('its own scale');
   });

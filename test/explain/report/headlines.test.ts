@@ -11,7 +11,7 @@ const NODES = 'workload.nodes';
 const asserted = (...texts: readonly string[]) =>
   texts.map((text) => readAssertion(text, { failures: [] }) as Assertion);
 
-/** The p99 of API calls in each cell. */
+/** The summary of a sweep with a latency assertion. @param p99 gives the p99 latency of API calls in each cell */
 function answerTo(axes: Readonly<Record<string, readonly string[]>>, p99: (values: readonly string[]) => number) {
   return sweepAnswer({
     ...madeUpSweep(axes, (values) => ({
@@ -27,7 +27,7 @@ function answerTo(axes: Readonly<Record<string, readonly string[]>>, p99: (value
 describe('a sweep with assertions', () => {
   const nodes = { [NODES]: ['1000', '5000', '10000', '20000'] };
 
-  test('leads with where they fail, is about their metric, and names a full database', () => {
+  test('leads with the failing cells, focuses on the asserted metric, and mentions a full database', () => {
     const { answer, reason, focus } = answerTo(nodes, ([count]) => (Number(count) > 5000 ? 6000 : 20));
     expect(answer).toBe('Failed: api_latency_p99 < 1s, at nodes = 10000 and above (passed up to nodes = 5000).');
     expect(reason).toContain('Wherever it fails, the database is over its quota from the start.');
@@ -38,7 +38,7 @@ describe('a sweep with assertions', () => {
     [() => 20, 'api_latency_p99 < 1s passes in all 4 cells.'],
     [() => 2000, 'Failed: api_latency_p99 < 1s, in all 4 cells.'],
     [([count]: readonly string[]) => (count === '5000' ? 2000 : 20), 'Failed: api_latency_p99 < 1s, at nodes = 5000.'],
-  ])('claims no more than the cells show: %#', (p99, answer) => {
+  ])('reports exactly which cells fail (case %#)', (p99, answer) => {
     expect(answerTo(nodes, p99).answer).toBe(answer);
   });
 
@@ -58,7 +58,7 @@ describe('a sweep with assertions', () => {
     expect(answerTo({ [NODES]: ['10', '20'] }, () => p99).answer).toBe(answer);
   });
 
-  test('has a limit for each value of another axis', () => {
+  test('reports the failure threshold separately for each value of a second axis', () => {
     const axes = { [NODES]: ['10', '20', '30'], [DISK]: ['ssd', 'slow'] };
     const { answer } = answerTo(axes, ([count, disk]) => (disk === 'slow' ? 40 : 1) * Number(count));
     expect(answer).toContain(', with disk = slow at nodes = 30 (passed up to nodes = 20).');
@@ -68,12 +68,12 @@ describe('a sweep with assertions', () => {
 test.each([
   [4.5, "The difference is small: 1.30 ms, against Kubernetes' SLO of 1 s."],
   [450, ''],
-])('a large ratio is called a small difference only if it is one: %d ms', (ms, caveat) => {
+])('the summary calls a difference small only if it is small relative to the SLO: %d ms', (ms, caveat) => {
   const sweep = madeUpSweep({ [DISK]: ['gp3', 'ssd'] }, ([disk]) => ({ api_latency_mean: disk === 'ssd' ? 3.2 : ms }));
   expect(sweepAnswer(sweep).reason).toBe(caveat);
 });
 
-test('a cell that starts over its quota is warned of', async () => {
+test('sweep warns about a cell whose database starts over its quota', async () => {
   const flags = ['--set', 'cluster.prefill={size: 30MB, keys: 100}', '--set', 'workload.count=1', '--jobs', '1'];
   const { stderr } = await invoke(
     'sweep',
@@ -95,7 +95,7 @@ describe('the subject of a headline', () => {
     wait_mean: Number.parseFloat(delay!) + balancer!.length + Number(members),
   }));
 
-  test('is the axis of the baseline, and those of the file are named', () => {
+  test("is the baseline's axis, with a note on the axes that the scenario file adds", () => {
     const { answer, reason } = sweepAnswer({
       ...sweep,
       axis: 'cluster.members',
@@ -108,7 +108,7 @@ describe('the subject of a headline', () => {
     expect(reason).toContain('The scenario file itself varies one-way delay and balancer.');
   });
 
-  test('is otherwise the balancer, whatever was typed', () => {
+  test('defaults to the balancer, even if the command line varies other axes', () => {
     expect(sweepAnswer({ ...sweep, typed: [DELAY, 'cluster.members'] }).answer).toBe(
       'Request latency: pick leader is identical to round robin.',
     );
@@ -132,7 +132,7 @@ describe('the subject of a headline', () => {
   );
 });
 
-test('of the metrics that a wildcard stands for, the headline has the one that varies most', () => {
+test('the headline uses the metric that varies most among those that match a wildcard', () => {
   const { cells } = madeUpSweep({ [DISK]: ['ssd', 'gp3'] }, ([disk]) => ({
     breakdown_cpu: disk === 'ssd' ? 1 : 1.1,
     breakdown_disk: disk === 'ssd' ? 1 : 9,

@@ -8,7 +8,7 @@ export const DISK = 'cluster.disk';
 
 type Cell = Readonly<Record<string, string>>;
 
-/** A sweep that never ran. @param figures what a run measures, from the values of its axes in their order */
+/** A sweep with synthetic results. @param figures gives a run's metrics from its axis values, in the order of the axes */
 export function madeUpSweep(
   axes: Readonly<Record<string, readonly string[]>>,
   figures: (values: readonly string[], replication: number) => Readonly<Record<string, number>>,

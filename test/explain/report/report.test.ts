@@ -8,7 +8,7 @@ import { emptyFolder, invoke } from '../../cli/invoke.js';
 
 const SMALL = ['--set', 'workload.count=20'];
 
-/** The content of a report, and what it says without scripts. */
+/** Reads a report's embedded data, and the HTML that it shows without JavaScript. */
 function read(file: string): { readonly content: ReportContent; readonly section: string; readonly html: string } {
   const html = readFileSync(file, 'utf8');
   const json = new RegExp(`<script type="application/json" id="${CONTENT_ID}">(.*?)</script>`, 's').exec(html)![1]!;
@@ -16,7 +16,7 @@ function read(file: string): { readonly content: ReportContent; readonly section
   return { content: JSON.parse(json) as ReportContent, section, html };
 }
 
-/** The figures of a run, made again from the report alone. */
+/** Recomputes a run's metrics from the report alone. */
 function metricsOf(content: ReportContent, place: number) {
   const run = content.runs[place]!;
   if ('counterexample' in run) throw new Error('expected the run of a scenario');
@@ -27,7 +27,7 @@ function metricsOf(content: ReportContent, place: number) {
 }
 
 describe('--report', () => {
-  test('of a run gives the same figures again, and reads without scripts', async () => {
+  test('writes a run report that reproduces the metrics and is readable without JavaScript', async () => {
     const file = join(emptyFolder(), 'run.html');
     const { stdout, stderr } = await invoke('run', 'hello', ...SMALL, '--format', 'json', '--report', file);
     const { content, section } = read(file);
@@ -39,7 +39,7 @@ describe('--report', () => {
     expect(stderr).toContain(file);
   });
 
-  test('of a sweep opens each value with its settings', async () => {
+  test('links each value of a sweep to a run that reproduces it', async () => {
     const file = join(emptyFolder(), 'sweep.html');
     const axes = [
       '--vary',
@@ -57,7 +57,7 @@ describe('--report', () => {
     }
   });
 
-  test('contains the recording and the classifier that the scenario names', async () => {
+  test('embeds the recording and the classifier that the scenario uses', async () => {
     const folder = emptyFolder();
     const scenario = join(folder, 'recorded.yaml');
     const call = (t0: number) => JSON.stringify({ t0, t1: t0 + 0.01, c: 1, m: 'Put', key: '/a', rb: 100, pb: 10 });
@@ -75,7 +75,7 @@ describe('--report', () => {
     expect(metricsOf(content, 0)).toEqual(JSON.parse(stdout).metrics);
   });
 
-  test('says so if a plug-in cannot travel with it', async () => {
+  test('names a plug-in that cannot be embedded, and omits the runs', async () => {
     const folder = emptyFolder();
     const file = join(folder, 'plug-in.html');
     writeFileSync(join(folder, 'delay.js'), 'export const first = 0;\n');
@@ -88,7 +88,7 @@ describe('--report', () => {
     expect(section).toContain('sticky-balancer.js');
   });
 
-  test('of a counterexample says which property is violated', async () => {
+  test('names the violated property of a counterexample', async () => {
     const folder = emptyFolder();
     const file = join(folder, 'bug.html');
     await invoke('check', '--mutant', 'duplicate-votes-counted', '--out', folder, '--report', file);
@@ -100,7 +100,7 @@ describe('--report', () => {
     expect(read(again).content).toEqual(content);
   });
 
-  test('keeps hostile texts as texts', async () => {
+  test('escapes HTML in the scenario text', async () => {
     const folder = emptyFolder();
     const hostile = '</script><script>alert(1)</script><img src=x onerror=alert(1)>';
     const scenario = join(folder, 'hostile.yaml');
@@ -116,7 +116,7 @@ describe('--report', () => {
     expect(html).not.toContain('<img src=x');
   });
 
-  test('complains about a bad place before any work, and writes nothing', async () => {
+  test('rejects an invalid path without printing results or writing files', async () => {
     const folder = emptyFolder();
     mkdirSync(join(folder, 'a'));
     for (const place of [join(folder, 'a'), join(folder, 'none', 'b.html'), '']) {
@@ -127,21 +127,21 @@ describe('--report', () => {
     expect(readdirSync(folder)).toEqual(['a']);
   });
 
-  test('prints the page instead of the results with -', async () => {
+  test('prints the HTML to stdout instead of the results if the path is -', async () => {
     const { stdout } = await invoke('run', 'hello', ...SMALL, '--report', '-');
     expect(stdout.startsWith('<!doctype html>')).toBe(true);
     expect(stdout.trimEnd().endsWith('</html>')).toBe(true);
   });
 });
 
-test('playground copies the page', async () => {
+test('playground --out writes the playground to a file', async () => {
   const file = join(emptyFolder(), 'page.html');
   const { stdout } = await invoke('playground', '--out', file);
   expect(stdout).toBe(`${file}\n`);
   expect(readFileSync(file, 'utf8')).toContain('<div id="app"></div>');
 });
 
-test('a report names the other metrics that differ in words', async () => {
+test('a report uses readable names when it lists the other metrics that differ', async () => {
   const file = join(emptyFolder(), 'compare.html');
   const flags = ['--vary', 'client.balancer=round-robin,pick-leader', '--replications', '3', '--jobs', '1'];
   await invoke('compare', 'hello', ...flags, '--report', file);

@@ -7,7 +7,7 @@ const DELAY = 'network.members.egress.delay';
 const SIZE = 'workload.value-size';
 const TEXT = 'name: samples\nworkload: { kind: sequential, operations: put, count: 10 }';
 
-/** Writes that take three delays, and hardly longer if they are large. */
+/** A sampled sweep in which a write takes three one-way delays, and the value size hardly matters. */
 function swept(balancers: readonly string[] = []) {
   const samples = Array.from({ length: 12 }, (_, i) => ({ delay: i + 1, size: 100 * ((i * 5) % 12) + 100 }));
   const cells = samples.flatMap(({ delay, size }) =>
@@ -26,7 +26,7 @@ function swept(balancers: readonly string[] = []) {
   return { name: 'samples', text: TEXT, set: [], axes, cells };
 }
 
-test('a report of samples says what matters most, and draws a dot for each along it', () => {
+test('the report of a sampled sweep plots each sample against the most influential setting', () => {
   const [section] = sweepReport(swept()).sections;
   expect(section!.answer).toBe('Request latency: 3.01 to 36.1 ms, over the 12 cells.');
   expect(section!.reason).toContain('it correlates most strongly with one-way delay');
@@ -35,7 +35,7 @@ test('a report of samples says what matters most, and draws a dot for each along
   expect(series.map(({ hasDots, points }) => [hasDots, points.length])).toEqual([[true, 12]]);
 });
 
-test('balancers are compared in each sample', () => {
+test('a sampled sweep compares the balancers within each sample', () => {
   const [section] = sweepReport(swept(['round-robin', 'pick-leader'])).sections;
   expect(section!.answer).toMatch(/^Request latency, in one run each: pick leader is 1.03 to 1.50 times as fast as /);
   const { series } = section!.figure as FigureSpec;

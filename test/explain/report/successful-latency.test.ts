@@ -25,12 +25,12 @@ const printed = (swept: SweptScenario): string => printedSweep(swept, undefined,
 const DELAYS = { [DELAY]: ['0ms', '15ms', '45ms'] };
 const TWO_BALANCERS = { ...DELAYS, [BALANCER]: ['round-robin', 'pick-leader'] };
 
-describe('a latency that failed requests change by more than a tenth', () => {
+describe('the effect of failed requests on latency', () => {
   test.each([
     ['one axis', DELAYS],
     ['two balancers', TWO_BALANCERS],
     ['four balancers', { ...DELAYS, [BALANCER]: ['round-robin', 'pick-leader', 'random', 'least-request'] }],
-  ])('says so, and each cell has its successful latency, with %s', (_, axes) => {
+  ])('is labelled, and each cell also shows its successful-request latency, with %s', (_, axes) => {
     const swept = sweepWith(axes, (all) => all - 377);
     expect(sweepAnswer(swept).answer).toMatch(/^Request latency, including failed requests/);
     expect(sweepFigure(swept)).toMatchObject({ yLabel: 'etcd request latency, including failed requests (ms)' });
@@ -40,17 +40,17 @@ describe('a latency that failed requests change by more than a tenth', () => {
     }
   });
 
-  test('says so without any axis too, and if no request has succeeded', () => {
+  test('is also reported if the sweep has no axes or no request succeeded', () => {
     expect(printed(sweepWith({}, () => 123))).toContain('for the successful requests alone, it is 123 ms');
     expect(printed(sweepWith(DELAYS, () => null))).toMatch(/including failed requests.* 500 ms none/);
   });
 
-  test('still ranks by all requests', () => {
+  test('is included when cells are ranked', () => {
     const swept = sweepWith(TWO_BALANCERS, (all) => 700 - all);
     expect(sweepAnswer(swept).answer).toContain('times as long as round robin');
   });
 
-  test('is not mentioned below a tenth', () => {
+  test('is mentioned only if it exceeds a tenth', () => {
     expect(printed(sweepWith(TWO_BALANCERS, (all) => all / 1.09))).not.toMatch(/failed|successful/);
     expect(printed(sweepWith(TWO_BALANCERS, (all) => all / 1.11))).toContain('including failed requests');
   });
@@ -65,7 +65,7 @@ describe("the summary of a sweep with the user's own balancer", () => {
     choices,
   });
 
-  test('says how it did if the headline is about another one', () => {
+  test("reports that balancer's result if the headline is about another balancer", () => {
     const { answer, summary } = sweepAnswer(sweepOf(80));
     expect(answer).not.toContain('mine');
     expect(summary).toMatch(/Your balancer mine.* 1\.25 times as fast/);
@@ -80,7 +80,7 @@ describe("the summary of a sweep with the user's own balancer", () => {
 
 test('a ratio figure leaves a gap where it omits a cell', () => {
   const axes = { [DELAY]: ['0ms', '10ms', '20ms', '30ms', '40ms'], [BALANCER]: ['round-robin', 'pick-leader'] };
-  /** The number of straight pieces of each line. */
+  /** The number of straight segments in each line. */
   const piecesWith = (omitted: string | undefined): readonly number[] => {
     const swept = madeUpSweep(axes, ([, balancer]) => ({ wait_mean: balancer === 'pick-leader' ? 5 : 8 }), 1);
     const cells = swept.cells.map((run) =>

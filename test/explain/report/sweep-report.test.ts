@@ -12,7 +12,7 @@ import { BALANCER, DELAY, DISK, madeUpSweep } from './made-up-sweep.js';
 
 const NOISE = [0.3, -0.4, 0.1];
 
-describe('the metric that a sweep is about', () => {
+describe('the headline metric of a sweep', () => {
   const about = (figures: (isSlow: number, noise: number) => Readonly<Record<string, number>>): string => {
     const sweep = madeUpSweep({ [DISK]: ['ssd', 'gp3'] }, ([disk], run) =>
       disk === 'ssd' ? figures(0, 0) : figures(1, NOISE[run]!),
@@ -20,7 +20,7 @@ describe('the metric that a sweep is about', () => {
     return sweepAnswer(sweep).focus.metric;
   };
 
-  test('is not one that is the same everywhere, differs by little, or differs by chance', () => {
+  test('is not a metric whose difference is zero, small or insignificant', () => {
     const metric = about((isSlow, noise) => ({
       leases_lost: noise > 0.2 ? 1 : 0,
       nodes_not_ready: 0,
@@ -31,15 +31,15 @@ describe('the metric that a sweep is about', () => {
     expect(metric).toBe('api_latency_mean');
   });
 
-  test('is the worst thing that happens, if it always does', () => {
+  test('is the most severe harm that differs consistently', () => {
     expect(about((isSlow) => ({ leases_lost: isSlow, api_latency_mean: 9 + 7 * isSlow }))).toBe('leases_lost');
   });
 
-  test('is a tail if only that differs', () => {
+  test('is the p99 latency if the mean does not differ', () => {
     expect(about((isSlow) => ({ wait_mean: 10, wait_p99: 20 + 30 * isSlow }))).toBe('wait_p99');
   });
 
-  test('is the time of a start as soon as that differs at all', () => {
+  test('is the start-up time, even if it differs only slightly', () => {
     expect(about((isSlow) => ({ total: 60 + 2 * isSlow, wait_mean: 9 + 7 * isSlow }))).toBe('total');
   });
 
@@ -55,12 +55,12 @@ describe('the metric that a sweep is about', () => {
   });
 });
 
-describe('the answer and the table of a sweep', () => {
+describe('the summary and the table of a sweep', () => {
   const TIMES: Readonly<Record<string, number>> = { ssd: 10, gp3: 11, gp2: 17.5 };
   const disks = (names: readonly string[]) =>
     madeUpSweep({ [DISK]: names }, ([disk]) => ({ wait_mean: TIMES[disk!]! }));
 
-  test('compare with the first value', () => {
+  test('use the first value as the reference by default', () => {
     const [{ answer, reason }, { table }] = sweepReport(disks(['gp3', 'ssd', 'gp2'])).sections as [
       ReportSection,
       ReportSection,
@@ -70,13 +70,13 @@ describe('the answer and the table of a sweep', () => {
     expect(table!.rows[1]!.cells.slice(1, -1)).toEqual(['17.5 ms', '11 ms', '+6.50 ms', '0.629']);
   });
 
-  test('compare with a baseline that was asked for', () => {
+  test('use the baseline as the reference if one is given', () => {
     expect(sweepAnswer({ ...disks(['ssd', 'gp3', 'gp2']), axis: DISK, baseline: 'gp2' }).answer).toBe(
       'Request latency: disk = ssd is 1.75 times as fast as disk = gp2 (10 ms versus 17.5 ms).',
     );
   });
 
-  test('know that more requests per second are better', () => {
+  test('treat higher throughput as better', () => {
     const sweep = madeUpSweep({ [DISK]: ['gp3', 'ssd'] }, ([disk]) => ({ throughput: 1100 / TIMES[disk!]! }));
     expect(sweepAnswer(sweep).answer).toBe(
       'Throughput: disk = ssd is 1.10 times as fast as disk = gp3 (110/s versus 100/s).',
@@ -94,7 +94,7 @@ describe('the answer and the table of a sweep', () => {
     expect(comparison!.table!.rows[0]!.cells.at(-1)).toMatchObject({ text: 'not significant' });
   });
 
-  test('say what is tested if only the ratio shows a difference', () => {
+  test('suggest more replications if only the ratio shows a difference', () => {
     const notesWith = (slow: readonly number[]): string => {
       const sweep = madeUpSweep({ [DISK]: ['gp3', 'ssd'] }, ([disk], run) => ({
         wait_mean: disk === 'ssd' ? [10, 13, 16][run]! : slow[run]!,
@@ -147,7 +147,7 @@ describe('the answer and the table of a sweep', () => {
     );
   });
 
-  test('say what a range of counts is of', () => {
+  test('include the noun in a range of counts, as in "3 to 7 members"', () => {
     const sweep = madeUpSweep({ 'cluster.members': ['3', '5', '7'] }, () => ({ wait_mean: 1 }));
     expect(sweepReport(sweep).sections[0]!.question).toContainEqual({ setting: '3 to 7 members' });
   });
@@ -161,7 +161,7 @@ describe('the answer and the table of a sweep', () => {
   });
 });
 
-describe('the picture of a sweep', () => {
+describe('the figure of a sweep', () => {
   const numbers = (count: number, unit = ''): string[] => Array.from({ length: count }, (_, i) => `${i + 1}${unit}`);
   const BALANCERS = ['round-robin', 'pick-leader', 'leader-aware', 'writes-to-leader', 'grpc-1.0', 'random'].concat([
     'least-request',
@@ -171,7 +171,7 @@ describe('the picture of a sweep', () => {
     'grpc-1.7',
     'pick-first',
   ]);
-  /** Every cell has a value of its own. */
+  /** A sweep in which every cell has a different value. */
   function counting(axes: Readonly<Record<string, readonly string[]>>) {
     let value = 0;
     return madeUpSweep(axes, () => ({ wait_mean: ++value }), 1);
@@ -203,7 +203,7 @@ describe('the picture of a sweep', () => {
     ],
     ['twelve bars', { [BALANCER]: BALANCERS }],
     ['bars in panels', { [BALANCER]: BALANCERS, [DISK]: ['ssd', 'gp3'], 'cluster.version': ['"3.4"', '"3.5"'] }],
-  ])('has every cell: %s', (_, axes) => {
+  ])('shows every cell: %s', (_, axes) => {
     const sweep = counting(axes);
     const figure = sweepFigure(sweep)!;
     expect(new Set(valuesIn(figure)).size).toBe(sweep.cells.length);
@@ -220,16 +220,16 @@ describe('the picture of a sweep', () => {
     [numbers(30), false],
     [['1', '2', '4'], false],
     [['0', '1', '10', '100'], false],
-  ])('has a log axis if the values are spread by factors: %j', (values, isLogarithmic) => {
+  ])('uses a log axis only for widely and geometrically spaced values: %j', (values, isLogarithmic) => {
     expect(sweepFigure(counting({ [DELAY]: values.map((value) => `${value}ms`) }))).toMatchObject({ isLogarithmic });
   });
 
-  test('gives each of eight lines a colour of its own', () => {
+  test('gives each of eight lines a different colour', () => {
     const svg = figureSvg(sweepFigure(counting({ [DELAY]: numbers(3, 'ms'), [BALANCER]: BALANCERS.slice(0, 8) }))!);
     expect(new Set(svg.match(/fill="none" stroke="#\w+"/g)).size).toBe(8);
   });
 
-  test('says what it leaves out', () => {
+  test('adds a note if it omits panels', () => {
     const sweep = counting({
       [DELAY]: numbers(10, 'ms'),
       'workload.clients': numbers(9),
@@ -238,14 +238,14 @@ describe('the picture of a sweep', () => {
     expect(figureSvg(sweepFigure(sweep)!)).toContain('These are the first 36 of 81 panels.');
   });
 
-  test('for a paper has axes in words, the width of a column, texts of 8 pt and no title', () => {
+  test('has readable axis labels, column width, 8 pt text and no title in paper format', () => {
     const svg = paperSvg(sweepFigure(counting({ [DELAY]: numbers(3, 'ms'), [BALANCER]: BALANCERS.slice(0, 2) }))!);
     const words = [...svg.matchAll(/>([^<\d\n][^<]*)</g)].map(([, text]) => text);
     expect(words).toEqual(['round robin', 'pick leader', 'Member one-way delay (ms)', 'etcd request latency (ms)']);
     const [, millimetres, units] = /width="([\d.]+)mm".*viewBox="0 0 ([\d.]+)/.exec(svg)!;
     expect(Number(millimetres)).toBe(85);
     expect(((13 * 85) / Number(units) / 25.4) * 72).toBeCloseTo(8, 1);
-    // In grey, too, the lines differ.
+    // The lines can also be distinguished in greyscale.
     expect(svg).toContain('stroke-dasharray');
   });
 });

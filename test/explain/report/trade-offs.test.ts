@@ -4,7 +4,7 @@ import { BALANCER, DELAY, madeUpSweep } from './made-up-sweep.js';
 
 const BALANCERS = ['round-robin', 'pick-leader'];
 
-/** @param means of round robin and of pick leader */
+/** @param means the mean of each metric with round robin and with pick leader */
 function summaryOf(means: Record<string, readonly [number, number]>): string {
   const swept = madeUpSweep({ [BALANCER]: BALANCERS }, ([balancer], replication) =>
     Object.fromEntries(
@@ -19,7 +19,7 @@ function summaryOf(means: Record<string, readonly [number, number]>): string {
 
 const FASTER = { wait_mean: [50, 40], put_latency_mean: [60, 42] } as const;
 
-test('the summary names a stream or kind of request that clearly loses', () => {
+test('the summary names a stream or request type that is clearly slower with the winner', () => {
   expect(summaryOf({ ...FASTER, sget_latency_mean: [5, 20] })).toMatch(
     /^Serializable read latency: .* 4 times as long/,
   );
@@ -30,14 +30,14 @@ test('the summary names a stream or kind of request that clearly loses', () => {
   expect(summaryOf({ ...FASTER, sget_latency_mean: [20, 5] })).not.toContain('read');
 });
 
-test('a worse harm comes first', () => {
+test('the summary reports failed requests ahead of a latency trade-off', () => {
   expect(summaryOf({ ...FASTER, sget_latency_mean: [5, 20], errors: [10, 100] })).toMatch(/^Failed requests/);
 });
 
 test.each([
   [1, true],
   [0.5, false],
-])('if pick leader takes %d times as long, the other axis is named: %s', (factor, isNamed) => {
+])('whether the summary mentions the delay axis if pick leader takes %d times as long: %s', (factor, isNamed) => {
   const swept = madeUpSweep(
     { [DELAY]: ['10ms', '100ms'], [BALANCER]: BALANCERS },
     ([delay, balancer], replication) => ({

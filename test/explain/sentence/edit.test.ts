@@ -13,7 +13,7 @@ import { read, SHIPPED } from './shipped.js';
 interface Offer {
   readonly control: Control;
   readonly edits: readonly Edit[];
-  /** What the sentence has to say afterwards. */
+  /** Whether the sentence reflects the edit afterwards. */
   readonly isKept: (after: Sentence) => boolean;
 }
 
@@ -31,7 +31,7 @@ function* offers(described: DescribedScenario, turn: number): Generator<Offer> {
     const after = (sentence: Sentence) => controlsOf(sentence).find((each) => each.id === id);
     if (input.kind === 'removal') yield { control, edits: input.edits, isKept: (now) => plainText(now) !== '' };
     if (input.kind === 'choice') {
-      // Every twelfth, and others in the next scenario: all of them would take minutes.
+      // Try every twelfth option, at a different offset in each scenario. Trying all of them would take minutes.
       for (const choice of input.options.filter((_, i) => i % 12 === turn % 12)) {
         const isKept = (now: Sentence) => isSaid(now, choice, id);
         if (!choice.isChosen) yield { control, edits: choice.edits, isKept };
@@ -61,7 +61,7 @@ function scale(unit: string): number {
   return unit === 's' || unit === 'GB' ? 1000 : 1;
 }
 
-/** Whether the words of the choice are there, wherever its control may stand now. */
+/** Whether the sentence contains the text of the choice, even if its control has moved. */
 function isSaid(now: Sentence, { text }: MenuChoice, id: string): boolean {
   const words = plainText(now).toLowerCase();
   return words.includes(text.toLowerCase()) || id === 'workload' || id.startsWith('faults') || id === 'cluster.disk';
@@ -69,7 +69,7 @@ function isSaid(now: Sentence, { text }: MenuChoice, id: string): boolean {
 
 const NAMES = [...SHIPPED.keys()];
 
-test.each(NAMES)('%s stays valid whatever is changed, and says what was set', (name) => {
+test.each(NAMES)('editing the sentence of %s keeps the scenario valid and shows the new value', (name) => {
   const text = SHIPPED.get(name)!;
   const described = describe(text);
   const comments = [...text.matchAll(/#.*/g)].length;
@@ -87,7 +87,7 @@ test.each(NAMES)('%s stays valid whatever is changed, and says what was set', (n
 });
 
 test.each(['hello', 'leader-crash', 'network-technologies', 'balancer-stale-pin'])(
-  '%s: its sweep stays valid too',
+  'editing the sentence of %s keeps its sweep valid',
   (name) => {
     const text = SHIPPED.get(name)!;
     for (const { control, edits } of offers(describe(text), 1)) {

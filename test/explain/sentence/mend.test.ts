@@ -14,6 +14,6 @@ test.each([
   ['a range', '    cluster.members: 0..5,step=1ms\n', ''],
   ['a condition', '  where: network.members.egress.delay > 1s\n', ''],
   ['samples', '  samples: 5\n', ''],
-])('a sweep loses %s that no longer fits the scenario', (_, written, left) => {
+])('withValidSweep removes %s if the scenario would otherwise be invalid', (_, written, left) => {
   expect(withValidSweep(scenario(written))).toBe(scenario(left));
 });

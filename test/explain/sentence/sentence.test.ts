@@ -21,7 +21,7 @@ function controlsOf(text: string): readonly Control[] {
 
 const BASE = 'name: test\nworkload: { kind: kube-apiserver-init }\n';
 
-test.each([...SHIPPED.keys()])('%s says in plain words what it simulates', (name) => {
+test.each([...SHIPPED.keys()])('the sentence for %s is well formed and free of jargon', (name) => {
   const sentence = say(SHIPPED.get(name)!);
   expect(sentence).toMatch(/^([A-Z0-9]|etcd).*\.$/);
   expect(sentence).not.toMatch(/undefined|NaN|null|object|[{}[\]]|\s\s|\s[.,]|\.\./);
@@ -30,13 +30,13 @@ test.each([...SHIPPED.keys()])('%s says in plain words what it simulates', (name
   for (const word of jargon) expect(sentence).not.toContain(word);
 });
 
-test.each([...balancers, ...faults])('$name is explained in words for everybody', ({ explanation }) => {
+test.each([...balancers, ...faults])('$name has a short explanation without jargon', ({ explanation }) => {
   expect(explanation).toMatch(/^[^`{}]{10,90}$/);
   expect(explanation).not.toMatch(/SIG|TCP|gRPC|fsync|raft|linearizabl|etcd \d{5}/i);
 });
 
-describe('a sentence', () => {
-  test('tells who, where and what fails', () => {
+describe("a scenario's sentence", () => {
+  test('describes the workload, network, balancer and faults', () => {
     const faulty = `${BASE}network: { members: { egress: { delay: 30ms, jitter: 5ms } } }\nfaults: [{ at: 20s, action: crash, target: leader, for: 10s }]\n`;
     expect(say(faulty)).toBe(
       'A Kubernetes 1.20 control plane starts. The 3 members of etcd have 30 ms one-way delay and 5 ms jitter (60 ms peer RTT), ' +
@@ -44,7 +44,7 @@ describe('a sentence', () => {
     );
   });
 
-  test('says whether only the clients are far away, and lets that be changed', () => {
+  test('lets the user move the delay from the members to the clients', () => {
     const { settings, data } = read(`${BASE}network: { members: { egress: { delay: 30ms } } }\n`);
     const place = sentenceOf(settings, { data }).find(
       (part) => typeof part !== 'string' && part.id === 'togetherness',
@@ -62,7 +62,7 @@ describe('a sentence', () => {
     expect(say(far)).toContain('are in north, north and south, with the client in south');
   });
 
-  test('names the disk of all members, and the one that is not like the others', () => {
+  test('describes the default disk and any member whose disk differs', () => {
     const slow = '{ fsync: 1ms, slow-phases: { fsync: 80ms, between: 2m, lasting: 20s } }';
     expect(say(`${BASE}cluster: { disk: gp2, members: [m1, { name: m2, disk: ${slow} }, m3] }\n`)).toContain(
       'The members write to gp2 volumes with burst credits. ' +
@@ -70,7 +70,7 @@ describe('a sentence', () => {
     );
   });
 
-  test('counts one and many', () => {
+  test('uses the singular for one pod and the plural for two', () => {
     const cluster = (pods: string): string =>
       say(`name: test\nworkload: { kind: kubernetes, pods: ${pods} }\nstop: { after: 1m }\n`);
     expect(cluster('1/s')).toMatch(/^A Kubernetes cluster of 100 nodes runs for 60 s and gets 1 new pod per second\./);
@@ -85,7 +85,7 @@ describe('a sentence', () => {
     );
   });
 
-  test('tells faults in the order in which they happen, and changes the right one', () => {
+  test('lists faults in chronological order, and applies an edit to the right fault', () => {
     const text = `${BASE}faults: [{ at: 20s, action: crash, target: leader }, { at: 5s, action: pause, target: m2, for: 1s }]\n`;
     expect(say(text)).toContain('After 5 s m2 hangs for 1 s, and after 20 s the leader crashes.');
     const first = controlsOf(text).find(({ label }) => label === 'when it is injected')!;
@@ -101,15 +101,15 @@ describe('a sentence', () => {
     ['{ kind: closed-loop, operations: put, clients: 1, think-time: 1s }', '1 client sends writes and waits 1 s'],
     ['{ kind: benchmark-range, total: 1 }', "etcd's benchmark reads 1 time with 1 client."],
     ['{ kind: benchmark-put, clients: 2 }', "etcd's benchmark writes 10,000 values with 2 clients."],
-  ])('has the right number for %s', (workload, start) => {
+  ])('uses singular and plural correctly for %s', (workload, start) => {
     expect(say(`name: test\nworkload: ${workload}\nstop: { after: 9s }\n`).slice(0, start.length)).toBe(start);
   });
 
-  test('does not say where requests go if there is only one member', () => {
+  test('omits the balancer if there is only one member', () => {
     expect(say(`${BASE}cluster: { members: 1 }\n`)).toMatch(/starts\. The only member of etcd has no added delay\.$/);
   });
 
-  test('offers the zones of one region, keeps new members in them, and leads back', () => {
+  test('lets the user switch to three zones, add members to them, and switch back', () => {
     const changed = (text: string, id: string, wanted: string | number): string => {
       const { input } = controlsOf(text).find((control) => control.id === id)!;
       if (input.kind === 'number') return applyEdits(text, input.edit(Number(wanted)));
@@ -125,7 +125,7 @@ describe('a sentence', () => {
     expect(say(changed(zoned, 'network.zones', 'without zones, with 30\u00a0ms one-way delay'))).toBe(say(far));
   });
 
-  test('has menus in which every entry has a heading, and no two have the same words', () => {
+  test('has menus whose entries are distinct and grouped under headings', () => {
     const described = { ...read(BASE), choices: SHIPPED_CHOICES, lengthUs: 30e6 };
     const menus = controlsOf(BASE).filter(({ id }) => id === 'workload' || id === 'client.balancer');
     for (const choices of [additionsTo(described), ...menus.map(({ input }) => (input as ChoiceInput).options)]) {
@@ -136,7 +136,7 @@ describe('a sentence', () => {
     }
   });
 
-  test('offers operations apart from failures', () => {
+  test('lists admin operations separately from failures in its menu', () => {
     const { settings, data } = read(BASE);
     const additions = additionsTo({ settings, data, choices: SHIPPED_CHOICES, lengthUs: 30e6 });
     for (const { isOperation, isMomentary, name } of faults) {
@@ -146,14 +146,14 @@ describe('a sentence', () => {
     }
   });
 
-  test('says how large the databases are and when they are full', () => {
+  test('states the database size and the backend quota', () => {
     const cluster = 'cluster: { prefill: { size: 4GB, keys: 100000 }, raft: { quota-backend-bytes: 5GB } }\n';
     expect(say(`${BASE}${cluster}`)).toContain(
       'Each member starts with a database of 4 GB and has a backend quota of 5 GB.',
     );
   });
 
-  test('uses the name of a plug-in without a phrase', () => {
+  test("falls back to a plug-in's name if the plug-in provides no phrase", () => {
     const { settings, data } = read(BASE);
     const client = { ...settings.client, balancer: { name: 'my-own', options: {} } };
     expect(plainText(sentenceOf({ ...settings, client }, { data }))).toContain('requests are routed by my-own');

@@ -3,7 +3,7 @@ import { type ParseOptions, parseScenario } from '../../../src/scenario/index.js
 
 const FOLDERS = ['scenarios', 'scenarios/reproduce'];
 
-/** All scenarios that ship, by name. */
+/** The text of each built-in scenario, by name. */
 export const SHIPPED: ReadonlyMap<string, string> = new Map(
   FOLDERS.flatMap((folder) =>
     readdirSync(folder)

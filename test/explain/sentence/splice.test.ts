@@ -32,13 +32,13 @@ function path(text: string): KeyPath {
   return parsePath(text)!;
 }
 
-describe('a value is written', () => {
+describe('a YAML value is written', () => {
   test.each([
     ['in place of another, beside its comment', 'cluster.members', 5, 'members: 3 # m1', 'members: 5 # m1'],
     ['into a map in braces', 'network.members.egress.loss', '1%', '{ delay: 10ms }', '{ delay: 10ms, loss: 1% }'],
     ['at the end of a map', 'cluster.leader', 'm1', 'disk: ssd\n', 'disk: ssd\n  leader: m1\n'],
     [
-      'in the map that a name makes room for',
+      'as a map that replaces a plain name',
       'client.balancer',
       { name: 'fixed', to: 'm1' },
       'round-robin #',
@@ -61,11 +61,11 @@ describe('a value is written', () => {
   });
 });
 
-describe('a value is taken out', () => {
+describe('a YAML value is removed', () => {
   test.each([
     ['with its line', 'cluster.disk', '  disk: ssd\n', ''],
     [
-      'with the maps that held nothing else',
+      'together with parent maps that become empty',
       'network.members.egress.delay',
       'network:\n  members:\n    egress: { delay: 10ms } # as with tc\n\n',
       '',
@@ -78,13 +78,13 @@ describe('a value is taken out', () => {
     expect(withoutValue(FILE, path(at))).toBe(FILE.replace(before, after));
   });
 
-  test('from a list that is then empty', () => {
+  test('from a one-item list, leaving an empty list', () => {
     const one = withoutValue(FILE, path('faults[1]'));
     expect(parse(withoutValue(one, path('faults[0]'))).faults).toEqual([]);
   });
 });
 
-test.each([...SHIPPED])('%s: any value can be written and taken out, and nothing else changes', (_, text) => {
+test.each([...SHIPPED])('any value in %s can be replaced or removed without affecting other sections', (_, text) => {
   const data: unknown = parse(text);
   for (const at of leaves(data).filter(([section]) => section !== 'sweep')) {
     const changed = withValueAt(data, at, 'other') as { data: unknown };

@@ -6,7 +6,7 @@ import type { recorded } from '../../page/recorded.js';
 
 export type Run = ReturnType<typeof recorded>;
 
-/** Compares everything that a verdict says in numbers with the metrics and the requests of its run. */
+/** Checks every number in a verdict against the metrics and requests of its run. */
 export function falseClaims(run: Run): readonly string[] {
   const { answer, reason, figure } = verdictOf(run);
   const text = `${answer} ${reason}`;

@@ -11,14 +11,14 @@ describe('the verdict on a change', () => {
   const [near, far] = ['0ms', '10ms'].map((delay) => recorded(START, { [DELAY]: delay }));
   const totalS = (run: typeof near): number => run!.result.metrics['total']!.value;
 
-  test('tells what it costs, and what it saves the other way round', () => {
+  test('reports the time that the change costs, or saves if it is reversed', () => {
     const took = durationText((totalS(far) - totalS(near)) * 1e6);
     const { subject } = distanceChange(far!.settings, near!.settings)!;
     expect(differenceVerdict(far!, near!, subject)!.answer).toBe(`10 ms more one-way delay costs ${took} at start-up.`);
     expect(differenceVerdict(near!, far!)!.answer).toBe(`The change saves ${took} at start-up.`);
   });
 
-  test('names the distance only if nothing else was changed', () => {
+  test('does not attribute the difference to the delay if another setting also changed', () => {
     const other = recorded(START, { 'client.balancer': 'pick-leader' });
     expect(distanceChange(far!.settings, other.settings)).toBeUndefined();
   });
@@ -28,7 +28,7 @@ describe('the verdict on a change', () => {
   });
 });
 
-test('a difference is significant only if it points one way', () => {
+test('a difference is significant only if it is consistent across pairs of runs', () => {
   const figure = { metric: 'total', unit: 'time' } as const;
   expect(significanceText([20, 21, 22, 20, 21], [10, 10, 11, 10, 10], figure)).toMatch(
     /^significant: .*five pairs of runs$/,

@@ -12,7 +12,7 @@ test.each([
   ['3.5.36', '3.5.37'],
   ['3.6.2', '3.6.18'],
   ['3.7.4', '3.7.5'],
-])('a slow return on etcd %s names %s as the cure', (release, fixed) => {
+])('the verdict on a slow reconnect in etcd %s points to the fix in %s', (release, fixed) => {
   const reason = reasonWith({ 'cluster.version': release });
   expect(reason).toMatch(/until 2\d s after the network had healed/);
   expect(reason).toContain(`etcd ${release} can be that slow to reconnect to its peers; ${fixed} has a fix.`);
@@ -22,6 +22,6 @@ test.each([
   ['the release has the fix', { 'cluster.patch': '37' }],
   ['the partition has not ended', { 'faults[0].for': '5m' }],
   ['another fault prolongs the outage', { faults: `[${PARTITION}, { at: 30s, action: pause, target: m2, for: 30s }]` }],
-])('no cure is named if %s', (_, settings) => {
+])('the verdict does not suggest the reconnect fix if %s', (_, settings) => {
   expect(reasonWith(settings)).not.toContain('has a fix');
 });

@@ -9,19 +9,19 @@ import { SEEDS } from '../../seeds.js';
 import { SHIPPED } from '../sentence/shipped.js';
 import { expectVerdict, falseClaims, type Run } from './claims.js';
 
-/* Those of the scenarios that ship are checked with their golden files: see test/golden. */
+/* The verdicts of the built-in scenarios are checked together with their golden files: see test/golden. */
 
 describe('the verdict', () => {
-  // A second of simulated load on 1000 clients says nothing that the others do not.
+  // Skip the published benchmarks: a second of simulated load from 1000 clients covers nothing that the other scenarios miss.
   const reproduced = readdirSync('scenarios/reproduce').flatMap(
     (file) => file.match(/^(?!published)(.*)\.yaml$/)?.[1] ?? [],
   );
 
-  test.each(reproduced)('says nothing false about %s', (name) => {
+  test.each(reproduced)('is consistent with the run of %s', (name) => {
     expect(falseClaims(recorded(SHIPPED.get(name)!))).toEqual([]);
   });
 
-  test.each(SEEDS)('says nothing false about random faults (seed %i)', (seed) => {
+  test.each(SEEDS)('is consistent with runs that have random faults (seed %i)', (seed) => {
     const seen = new Set<string>();
     fc.assert(
       fc.property(randomSettings, (settings) => {
@@ -44,12 +44,12 @@ describe('the verdict', () => {
       /^No write succeeded|failed|no response/,
       'peer RTT of 1.2 s',
     ],
-  ])('sums up %s %o', (name, settings, answer, reason) => {
+  ])('summarises %s with %o', (name, settings, answer, reason) => {
     expectVerdict(recorded(SHIPPED.get(name)!, settings), [answer, reason]);
   });
 });
 
-/** Random settings may leave a cluster without a majority for good, which scenarios refuse. */
+/** Random settings may cause a permanent quorum loss, which makes the scenario invalid. */
 function recordedIfValid(settings: Readonly<Record<string, string>>): Run | undefined {
   try {
     return recorded(SMALL, settings);

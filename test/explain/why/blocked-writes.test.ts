@@ -12,13 +12,13 @@ stop: { after: 20s }
 const killed = (...members: string[]): string =>
   `[${members.map((member, i) => `{at: ${1000 + 100 * i}ms, action: crash, target: ${member}, for: 5s}`).join(', ')}]`;
 
-test('a leader that has lost its majority says that writes wait, and why', () => {
+test('writes are reported as stuck, with the reason, if the leader loses its majority', () => {
   const { recording } = recorded(WRITES, { faults: killed('m2', 'm3'), 'allow-quorum-loss': 'true' });
   expect(stuckWritesOf(recording)).toEqual([
     { atUs: recording.startUs + 1_100_000, text: expect.stringMatching(/m1 still leads, but two of three members/) },
   ]);
 });
 
-test('a leader that still has a majority does not', () => {
+test('writes are not reported as stuck while the leader has a majority', () => {
   expect(stuckWritesOf(recorded(WRITES, { faults: killed('m2') }).recording)).toEqual([]);
 });

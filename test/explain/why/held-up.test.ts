@@ -18,14 +18,19 @@ const dead = (...members: string[]): string =>
 
 test.each([
   [
-    'a leader that is cut off',
+    'a partitioned leader (writes)',
     {},
     '{ at: 2s, action: partition, target: m1, for: 9s }',
     /m1 was partitioned from its peers/,
   ],
-  ['its reads', READS, '{ at: 2s, action: partition, target: m1, for: 9s }', /m1 was partitioned/],
+  ['a partitioned leader (reads)', READS, '{ at: 2s, action: partition, target: m1, for: 9s }', /m1 was partitioned/],
   ['a missing majority', {}, dead('m2', 'm3'), /^m1 waited for a majority, but two of three members were missing/],
-  ['four of seven', { 'cluster.members': '7' }, dead('m2', 'm3', 'm4', 'm5'), /majority, but four of seven members/],
+  [
+    'four missing members out of seven',
+    { 'cluster.members': '7' },
+    dead('m2', 'm3', 'm4', 'm5'),
+    /majority, but four of seven members/,
+  ],
   [
     'a slow disk',
     {},
@@ -34,7 +39,7 @@ test.each([
   ],
   ['a disk that is always slow', { 'cluster.disk': '{ fsync: 400ms }' }, '', /^m1 waited .* for its disk/],
   [
-    'a long way',
+    'a network delay',
     {},
     '{ at: 2s, action: egress-delay, target: m1, delay: 200ms, for: 2s }',
     /m1's messages were delayed/,
@@ -51,7 +56,7 @@ test.each([
     '{ at: 0s, action: message-loss, target: m1, ratio: 0.4 }',
     /^m\d's .* got lost.* and had to be sent again/,
   ],
-])('names %s', (_, settings, faults, reason) => {
+])('the explanation of the slowest request identifies %s', (_, settings, faults, reason) => {
   const { recording } = recorded(WRITES, { ...settings, faults: `[${faults}]` });
   expect(requestStory(recording, routesOf(recording), slowestRequest(recording)!).reason).toMatch(reason);
 });

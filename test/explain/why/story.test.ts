@@ -9,7 +9,7 @@ function told(name: string, settings: Readonly<Record<string, string>> = {}): re
   return storyOf(recorded(SHIPPED.get(name)!, settings).recording).map(({ text }) => text);
 }
 
-test('an election is told from the crash to the new leader', () => {
+test('the story of an election lists each step from the crash to the new leader', () => {
   const story = told('leader-crash');
   const from = story.indexOf('m1, the leader, is killed.');
   expect(story.slice(from, from + 6)).toEqual([

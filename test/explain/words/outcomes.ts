@@ -10,7 +10,7 @@ const DELAYS = ['0ms', '10ms', '20ms'];
 const DISKS = ['ssd', 'gp3', 'gp2', 'slow', 'memory', 'virtual-disk'];
 const KILL = '[{ at: 1s, action: crash, target: leader, for: 2s }]';
 
-/** A sweep whose cells have these values of one figure, in their order. */
+/** A sweep whose cells, in order, have these values of one metric. */
 function giving(
   axes: Readonly<Record<string, readonly string[]>>,
   values: readonly number[],
@@ -26,7 +26,7 @@ function shardOf(whole: SweptScenario): SweptScenario {
   return { ...whole, planned: whole.cells, cells: whole.cells.filter((_, i) => i % 2 === 0) };
 }
 
-/** Sweeps with every kind of answer. */
+/** Sweeps that cover every kind of summary. */
 export function sweeps(): Readonly<Record<string, SweptScenario>> {
   const disks = (values: readonly number[], metric?: string) =>
     giving({ [DISK]: DISKS.slice(0, values.length) }, values, metric);
@@ -97,12 +97,12 @@ export function sweeps(): Readonly<Record<string, SweptScenario>> {
   };
 }
 
-/** Drills with every kind of answer. */
+/** Drills that cover every kind of summary. */
 export function drillVerdicts(): Readonly<Record<string, ReturnType<typeof drillVerdict>>> {
   const outage = { withoutWritesSec: 1.2, failedRequests: 31, recoverySec: 2 };
   const gone = (withoutControllersSec: number) => ({ ...outage, withoutControllersSec });
   const slower = { during: { medianMs: 20, p99Ms: 42 } };
-  /** @param runs of each failure that ran, by its name */
+  /** @param runs the impact of each run, by failure name */
   const drill = (runs: Readonly<Record<string, readonly Partial<DrillImpact>[]>>, databaseBytes?: number) => {
     const rows = Object.entries(runs).flatMap(([name, impacts]) =>
       rowsWith(...impacts).filter(({ plan }) => plan.drill === name),

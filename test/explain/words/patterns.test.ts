@@ -2,17 +2,17 @@ import { expect, test } from 'vitest';
 import { patternsText, UNPRINTED } from './patterns.js';
 
 /*
- * Every sentence that explains a run, a sweep or a drill, with none, one, two and many of each thing. After a change of the
- * wording: npx vitest run test/explain/words --update, and read the difference aloud.
+ * Covers every sentence that explains a run, a sweep or a drill, with counts of zero, one, two and many. After changing the
+ * wording, run `npx vitest run test/explain/words --update` and read the diff aloud.
  */
 
 const text = patternsText();
 
-test('the sentences are those that somebody has read', async () => {
+test('the generated sentences match patterns.txt', async () => {
   await expect(text).toMatchFileSnapshot('./patterns.txt');
 });
 
-test('every pattern is among them', () => {
+test('every sentence pattern has an example', () => {
   expect(UNPRINTED).toEqual([]);
 });
 
@@ -25,11 +25,14 @@ test.each([
     'a singular after two',
     /\b(two|three|31) (more )?(API )?(request|write|read|call|member|fault|node|run|time|case)\b/i,
   ],
-  ['a verb that does not fit', /(^| )One \w+( \w+)? (are|were|have)\b|(?<!ne of )\b(two|31) \w+s (is|was|has)\b/m],
+  [
+    'a verb that disagrees with its subject',
+    /(^| )One \w+( \w+)? (are|were|have)\b|(?<!ne of )\b(two|31) \w+s (is|was|has)\b/m,
+  ],
   ['all of one or two', /\ball (one|two)\b|\b(\w+) of \2 /i],
   ['a digit beside a word', /\b\d+ of (two|three|seven)\b|\b(one|two|three|seven) of \d/i],
-  ['something unknown', /NaN|undefined|Infinity|null|\[object/],
-  ['stray spaces or marks', /\S {2,}\S|\.\.| [,.;:]|,\./],
+  ['NaN or a similar invalid value', /NaN|undefined|Infinity|null|\[object/],
+  ['stray spaces or punctuation', /\S {2,}\S|\.\.| [,.;:]|,\./],
 ])('no sentence has %s', (_, mistake) => {
   expect(text.split('\n').filter((line) => mistake.test(line))).toEqual([]);
 });

@@ -85,7 +85,7 @@ function paragraph(name: string, lines: readonly string[]): string {
   return [name, ...lines.map((line) => `  ${line === '' ? '(nothing)' : line}`)].join('\n');
 }
 
-/** Each kind of damage, as an experiment has it. */
+/** The wording for each kind of damage in an experiment's result. */
 function damageParagraphs(): readonly string[] {
   return DAMAGE_KINDS.map((kind) => {
     const amounts = DAMAGE_WORDS[kind].isCount ? COUNTS : [0, 1.4 * S];
