@@ -41,13 +41,13 @@ describe('an axis of quantities is a column of numbers in one unit', () => {
     expect(rows.flat()).toEqual(expected);
   });
 
-  test('also where a range gives the values', () => {
+  test('if the values come from a range', () => {
     const { names, rows } = tableOf({ 'network.members.egress.delay': '0ms..1s | points=3' });
     expect(names).toEqual(['delay_ms']);
     expect(rows).toEqual([[0], [500], [1000]]);
   });
 
-  test('inside a list', () => {
+  test('if the setting is inside a list', () => {
     const { names, rows } = tableOf({ 'faults[0].at': '1s | 1200ms' }, 'reproduce/leader-kill');
     expect(names).toEqual(['delay_ms', 'at_ms']);
     expect(rows.slice(0, 2)).toEqual([
@@ -56,7 +56,7 @@ describe('an axis of quantities is a column of numbers in one unit', () => {
     ]);
   });
 
-  test('of the options of a plug-in', () => {
+  test('if the setting is a plug-in option', () => {
     const burst = {
       name: 'burst',
       summary: '',
@@ -74,7 +74,7 @@ describe('an axis of quantities is a column of numbers in one unit', () => {
 });
 
 describe('an axis of maps, lists or several kinds of values', () => {
-  test('is text; the numbers in which maps differ follow', () => {
+  test('becomes a text column, followed by a column for each number that differs between the maps', () => {
     const { names, types, rows } = tableOf({
       'cluster.prefill': '{ size: 1GiB, keys: 2000, free: 50% } | { size: 4GiB, keys: 8000, free: 50% }',
     });
@@ -83,7 +83,7 @@ describe('an axis of maps, lists or several kinds of values', () => {
     expect(rows[1]).toEqual(['{ size: 4GiB, keys: 8000, free: 50% }', 2 ** 32, 8000]);
   });
 
-  test('has gaps where a value does not have the number', () => {
+  test('leaves a numeric column empty for values that lack that number', () => {
     const disk = (median: string) => `{ fsync: { lognormal: { median: ${median}, sigma: 0.5 } } }`;
     const { names, rows } = tableOf({ 'cluster.disk': `ssd | ${disk('1ms')} | ${disk('10ms')}` });
     expect(names).toEqual(['disk', 'lognormal_median_ms']);
@@ -104,8 +104,8 @@ describe('an axis of maps, lists or several kinds of values', () => {
   });
 });
 
-describe('names of columns', () => {
-  test('are as long as it takes to tell them apart', () => {
+describe('axis column names', () => {
+  test('include just enough of the path to be unique', () => {
     const axes = {
       'network.members.egress.delay': '1ms',
       'network.clients.egress.delay': '1ms',
@@ -114,7 +114,7 @@ describe('names of columns', () => {
     expect(tableOf(axes).names).toEqual(['members_egress_delay_ms', 'clients_egress_delay_ms', 'leader']);
   });
 
-  test('are never those of the other columns', () => {
+  test('do not collide with the standard columns', () => {
     const normal = (mean: string) => `{ normal: { mean: ${mean}, sd: 1ms } }`;
     const { names } = tableOf({ 'network.base-latency': `${normal('1ms')} | ${normal('2ms')}` });
     expect(names).toEqual(['base_latency', 'normal_mean_ms']);

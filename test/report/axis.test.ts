@@ -29,22 +29,22 @@ test('a log axis within one decade has evenly spaced numbers as ticks', () => {
   expect(textsOf(axis)).toEqual(['11', '12', '13', '14', '15 ms']);
 });
 
-test('a single value stands in the middle', () => {
+test('a single value is centred on its axis', () => {
   const axis = spanAxis([5, 5], DELAY);
   expect([scaleOf(axis, [0, 300])(5), textsOf(axis)]).toEqual([150, ['5 ms']]);
 });
 
-test('a crowded axis of ratios keeps evenly spaced ticks, and the one at 1', () => {
+test('a crowded ratio axis keeps evenly spaced ticks, including 1', () => {
   const axis = valueAxis([[1.2, 0.9, 1.4]], { label: 'Ratio', origin: 1 });
   expect(textsOf(axis)).toEqual(['0.9', '1.0', '1.1', '1.2', '1.3', '1.4']);
   expect(textsOf(axis, 100)).toEqual(['1.0', '1.2', '1.4']);
 });
 
-test('a label says that its axis is logarithmic', () => {
+test('the label of a logarithmic axis says "log scale"', () => {
   expect(valueAxis([[1], [100]], { label: 'Latency (ms)', isLogarithmic: true }).label).toBe('Latency (ms, log scale)');
 });
 
-test('categories keep all their names, wrapped or slanted, and tiles only those that fit', () => {
+test('a crowded category axis wraps or slants its labels, while a tile axis drops some', () => {
   const names = ['round robin', 'pick leader'];
   expect(textsOf(columnAxis(names, ''), 120)).toEqual(['round\nrobin', 'pick\nleader']);
   expect(ticksOf(columnAxis(names, ''), 60)).toMatchObject(names.map((text) => ({ text, isSlanted: true })));

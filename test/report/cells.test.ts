@@ -62,6 +62,6 @@ test.each([
     ['{a: {b: 1ms}}', '{c: {b: 1ms}}'],
     ['a b 1ms', 'c b 1ms'],
   ],
-])('the labels of %j are words', (values, labels) => {
+])('the axis values %j get readable labels', (values, labels) => {
   expect(readableLabels(values)).toEqual(labels);
 });

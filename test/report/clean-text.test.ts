@@ -9,8 +9,8 @@ import type { RunResult } from '../../src/run/result.js';
 
 const CLEAR_SCREEN = '\u001b[2J\u009b1mhello\u202e';
 
-describe('text of others', () => {
-  test('reaches a terminal without escape codes, and keeps newlines', () => {
+describe('untrusted text', () => {
+  test('has its control codes escaped for a terminal, but keeps its newlines', () => {
     expect(cleanText(`${CLEAR_SCREEN}\n\tx\r`)).toBe('\\u001b[2J\\u009b1mhello\\u202e\n\tx\\u000d');
     const red = '\u001b[31mred\u001b[39m';
     expect(cleanText(red, { keepColors: true })).toBe(red);
@@ -18,13 +18,13 @@ describe('text of others', () => {
     expect(renderTable({ head: ['a'], rows: [[CLEAR_SCREEN]], right: [] }, colors(false))).not.toContain('\u001b');
   });
 
-  test('is the same text in JSON, which holds no escape codes either', () => {
+  test('round-trips through JSON with its control codes escaped', () => {
     const json = toJson({ note: CLEAR_SCREEN });
     expect(json).not.toMatch(/[\u0080-\u009f\u202e]/);
     expect(JSON.parse(json)).toEqual({ note: CLEAR_SCREEN });
   });
 
-  test('is no formula in CSV, where numbers stay numbers', () => {
+  test('cannot become a CSV formula, while negative numbers stay unchanged', () => {
     const row = {
       metric: '=cmd()',
       unit: '@x',
@@ -44,18 +44,18 @@ describe('text of others', () => {
     expect(runCsv({ metrics } as unknown as RunResult).split('\n')[1]).toBe("'-2+3,ms,-1,false");
   });
 
-  test('is neither HTML nor a cell of its own in Markdown', () => {
+  test('cannot inject HTML or table cells into Markdown', () => {
     expect(markdownText('<script>a | b</script>\nc')).toBe('&lt;script>a \\| b&lt;/script> c');
   });
 
-  test('is no emphasis, formula or escape in Markdown', () => {
+  test('cannot inject emphasis, formulas or escapes into Markdown', () => {
     expect(markdownText('x*y*z _a_ __b__ ~~c~~ $d$ e\\| #')).toBe(
       String.raw`x\*y\*z \_a\_ \_\_b\_\_ \~\~c\~\~ \$d\$ e\\\| \#`,
     );
     expect(markdownText('put_latency_p99')).toBe('put_latency_p99');
   });
 
-  test('is valid XML', () => {
+  test('is escaped to valid XML', () => {
     expect(escapeXml('<a b="&">\u0000\ud800\uffff')).toBe('&lt;a b=&quot;&amp;&quot;&gt;\\u0000\ufffd\ufffd');
   });
 });

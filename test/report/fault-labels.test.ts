@@ -13,7 +13,7 @@ function labelsOf(faults: readonly (readonly [name: string, atSec: number])[]): 
   return svg.match(/[^<>]+(?=<\/text>)/g) ?? [];
 }
 
-test('faults that are close share a label', () => {
+test('faults that are close in time share a label', () => {
   expect(
     labelsOf([
       ['crash m2', 5],
@@ -23,7 +23,7 @@ test('faults that are close share a label', () => {
   ).toEqual(['crash m2, m3', 'pause m1']);
 });
 
-test.each([2, 7, 30, 200])('each of %i faults is named or counted', (count) => {
+test.each([2, 7, 30, 200])('the fault labels name or count each of %i faults', (count) => {
   const labels = labelsOf(
     Array.from({ length: count }, (_, i) => [`${i % 2 ? 'egress-delay' : 'crash'} m${i % 5}`, (100 * i) / count]),
   );

@@ -46,19 +46,19 @@ const BARS: BarFigureSpec = {
 
 const count = (svg: string, pattern: RegExp) => svg.match(pattern)?.length ?? 0;
 
-describe('a figure of lines', () => {
+describe('a line chart', () => {
   const svg = figureSvg(LINES);
 
   test('has a line per simulated series, a band where there is an interval, and a ring per measured point', () => {
     expect(count(svg, /class="line"/g)).toBe(2);
     expect(count(svg, /<path [^>]*fill-opacity="0\.18"/g)).toBe(1);
-    // Two points, and the key that says what a ring is.
+    // Two measured points, plus the ring in the legend.
     expect(count(svg, /<circle [^>]*stroke=/g)).toBe(3);
     // The simulated points.
     expect(count(svg, /class="marker"/g)).toBe(5);
   });
 
-  test('ends bands before they press the lines flat, and has none for a single run', () => {
+  test('clips bands that would flatten the lines, and draws no band for a single run', () => {
     const lines = (low: number, high: number): FigureSpec => {
       const points = [0, 15].map((x) => [x, 20, low, high] as const);
       return { ...LINES, series: [{ name: 'two runs', points }] };
@@ -71,7 +71,7 @@ describe('a figure of lines', () => {
     expect(count(one, /fill-opacity="0\.18"/g)).toBe(0);
   });
 
-  test('gives what was measured the colour of what simulates it', () => {
+  test('draws measured points in the colour of the matching simulated line', () => {
     const [first, second] = [...svg.matchAll(/fill="none" stroke="(#\w+)" stroke-width="2.4"/g)].map(
       (match) => match[1],
     );
@@ -80,7 +80,7 @@ describe('a figure of lines', () => {
     expect(svg).not.toMatch(new RegExp(`<circle [^>]*stroke="${second}"`));
   });
 
-  test('names everything, escaped, and ticks the points of the sweep', () => {
+  test('shows the escaped title, the labels and ticks at the swept values', () => {
     for (const words of ['Time &amp; &lt;place&gt;', 'egress delay (ms)', 'time (s)', '>15</text>', '>30</text>']) {
       expect(svg).toContain(words);
     }
@@ -89,7 +89,7 @@ describe('a figure of lines', () => {
     }
   });
 
-  test('keeps the names of lines apart that end at the same height', () => {
+  test('separates the labels of lines that end at the same height', () => {
     const series = ['a', 'b', 'c'].map((name) => ({ name, points: [[0, 0] as const, [1, 5] as const] }));
     const places = [...figureSvg({ ...LINES, series }).matchAll(/y="([\d.]+)"[^>]*font-size="14"/g)];
     const heights = places.map((match) => Number(match[1]));
@@ -97,13 +97,13 @@ describe('a figure of lines', () => {
     expect(Math.min(heights[1]! - heights[0]!, heights[2]! - heights[1]!)).toBeGreaterThanOrEqual(14);
   });
 
-  test('has another shade of each of its colours for dark pages', () => {
+  test('has a dark-mode variant of every colour', () => {
     const used = new Set([...svg.matchAll(/(?:fill|stroke)="(#\w+)"/g)].map((match) => match[1]));
     expect(used.size).toBeGreaterThan(4);
     for (const color of used) expect(svg).toContain(`light-dark(${color},`);
   });
 
-  test('higher values stand higher', () => {
+  test('draws larger values higher up', () => {
     const [path] = [...svg.matchAll(/class="line" d="([^"]*)"/g)].map((match) => match[1]!);
     const heights = [...path!.matchAll(/,([\d.]+)/g)].map((match) => Number(match[1]));
     expect(heights).toHaveLength(3);
@@ -111,14 +111,14 @@ describe('a figure of lines', () => {
   });
 
   test.each([[[]], [[{ name: 'empty', points: [] }]], [[{ name: 'one', points: [[0, 0]] as const }]]])(
-    'holds no NaN for %j',
+    'contains no NaN for the series %j',
     (series) => {
       expect(figureSvg({ ...LINES, series })).not.toMatch(/NaN|Infinity|undefined/);
     },
   );
 });
 
-test('values that are spaced by factors stand at equal distances, and dots have no line', () => {
+test('a log axis spaces powers of ten evenly, and a series of dots has no connecting line', () => {
   const points = [1, 10, 100, 1000].map((x) => [x, 5] as const);
   const lines = figureSvg({ ...LINES, isLogarithmic: true, series: [{ name: 'a', points }] });
   const path = /class="line" d="M([\d.]+),[\d.]+L([\d.]+),[\d.]+L([\d.]+),[\d.]+L([\d.]+),/
@@ -128,14 +128,14 @@ test('values that are spaced by factors stand at equal distances, and dots have 
   const gaps = path.slice(1).map((x, i) => x - path[i]!);
   expect(Math.max(...gaps) - Math.min(...gaps)).toBeLessThan(0.3);
   const dots = figureSvg({ ...LINES, series: [{ name: 'a', hasDots: true, points }] });
-  // The legend has one too.
+  // The legend has a marker too.
   expect(dots.match(/class="marker"/g)).toHaveLength(4 + 1);
   expect(dots).not.toContain('fill="none"');
 });
 
-test('a figure of bars has a bar a group and series, as high as its value', () => {
+test('a bar chart has one bar per group and series, with a height proportional to its value', () => {
   const svg = figureSvg(BARS);
-  // The first ones are the keys of the legend.
+  // The first bars belong to the legend.
   const bars = [...svg.matchAll(/height="([\d.]+)" class="bar"/g)].slice(BARS.series.length);
   expect(bars).toHaveLength(6);
   const heights = bars.map((match) => Number(match[1]));

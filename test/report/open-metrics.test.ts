@@ -5,7 +5,7 @@ import { ScrapeRecord } from '../../src/run/scrapes/scrape-record.js';
 
 const START_SEC = 1_000_000;
 
-/** Scrapes at 0, 5 and 10 s; `between` changes something before each. */
+/** Scrapes at 0, 5 and 10 s, and calls `between` before each scrape. */
 function scraped(registries: readonly MetricRegistry[], between: (scrape: number) => void): string {
   const record = new ScrapeRecord();
   [0, 5_000_000, 10_000_000].forEach((atUs, i) => {
@@ -16,7 +16,7 @@ function scraped(registries: readonly MetricRegistry[], between: (scrape: number
   return [...openMetrics({ ...record.finish(() => true), leadMs: 2500 }, START_SEC)].join('');
 }
 
-test('families are together, labels are escaped, counters end in _total, and every sample has its time', () => {
+test('OpenMetrics output groups timestamped samples by family and escapes labels', () => {
   const registry = new MetricRegistry();
   const counter = registry.counter('a_total', 'x "y"', { To: 'm"2' });
   registry.gauge('b_total', 'a gauge').value = 7;
@@ -52,7 +52,7 @@ test('a histogram has cumulative buckets', () => {
   ]);
 });
 
-test('what is counted for the first time was 0 before, so that no increase is lost', () => {
+test('a counter that appears late is backfilled with 0, so that its first increase is not lost', () => {
   const registry = new MetricRegistry();
   const text = scraped([registry], (scrape) => {
     if (scrape === 2) registry.counter('late_total', '').add(4);
@@ -64,7 +64,7 @@ test('what is counted for the first time was 0 before, so that no increase is lo
   ]);
 });
 
-test('a restarted process continues the series of the one before, from 0', () => {
+test('a process restart appears as a counter reset in the same series', () => {
   const [before, after] = [new MetricRegistry(), new MetricRegistry()];
   before.counter('a_total', '').add(9);
   after.counter('a_total', '').add(1);
@@ -75,7 +75,7 @@ test('a restarted process continues the series of the one before, from 0', () =>
   ]);
 });
 
-test('the start of a process is a date', () => {
+test('process_start_time_seconds is exported as a Unix timestamp', () => {
   const registry = new MetricRegistry();
   // In virtual time, which began 2.5 s before the run.
   registry.gauge('process_start_time_seconds', '').value = 0.5;

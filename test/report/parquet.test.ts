@@ -17,14 +17,14 @@ function* rowsOf(count: number): Iterable<readonly ColumnValue[]> {
   for (let i = 0; i < count; i++) yield [i / 8, sizes[i % 3], i % 2 === 0, i % 7, `metric_${i % 5} ✓`];
 }
 
-/** A file as readers want it. */
+/** A Parquet file with this many rows, in the form that the reader expects. */
 function fileOf(count: number): ArrayBuffer {
   const about = { scenario: 'hello', version: '1.2.3' };
   const bytes = parquet({ columns: COLUMNS, rows: rowsOf(count), about });
   return bytes.slice().buffer as ArrayBuffer;
 }
 
-test.each([0, 3, 50_000])('%i rows are read back as they were', async (count) => {
+test.each([0, 3, 50_000])('%i rows round-trip through Parquet', async (count) => {
   const file = fileOf(count);
   const expected = [...rowsOf(count)].map((row) =>
     Object.fromEntries(COLUMNS.map(({ name }, i) => [name, row[i] ?? null])),
@@ -32,7 +32,7 @@ test.each([0, 3, 50_000])('%i rows are read back as they were', async (count) =>
   expect(await parquetReadObjects({ file })).toEqual(expected);
 });
 
-test('a file says what it is about, and has a type for each column', () => {
+test('a Parquet file contains its metadata and a type for each column', () => {
   const { schema, key_value_metadata, created_by } = parquetMetadata(fileOf(3));
   expect(schema.slice(1).map(({ type }) => type)).toEqual(['DOUBLE', 'DOUBLE', 'BOOLEAN', 'INT32', 'BYTE_ARRAY']);
   expect(schema.filter(({ repetition_type }) => repetition_type === 'OPTIONAL').map(({ name }) => name)).toEqual([
@@ -45,7 +45,7 @@ test('a file says what it is about, and has a type for each column', () => {
   expect(created_by).toBe('etcdsim version 1.2.3');
 });
 
-test('the same table gives the same bytes, in which text that repeats takes little room', () => {
+test('Parquet output is deterministic, and dictionary-encodes repeated text', () => {
   const file = fileOf(50_000);
   expect(new Uint8Array(fileOf(50_000))).toEqual(new Uint8Array(file));
   const { row_groups } = parquetMetadata(file);

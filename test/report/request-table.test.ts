@@ -19,8 +19,8 @@ async function requestsOf(...flags: readonly string[]) {
   };
 }
 
-describe('the requests of a run', () => {
-  it('are those that its figures summarise, in both files', async () => {
+describe('run --requests', () => {
+  it('writes the same requests to CSV and Parquet, consistent with the metrics', async () => {
     const { metrics, rows, fromParquet } = await requestsOf();
     const latencies = rows.filter(({ request }) => request === 'put').map(({ latency_ms }) => Number(latency_ms));
     expect(latencies).toHaveLength(metrics.put_latency_count.value);
@@ -33,7 +33,7 @@ describe('the requests of a run', () => {
     expect(texts).toEqual(rows);
   });
 
-  it('name the error of those that failed', async () => {
+  it('records the error of a failed request', async () => {
     const faults = '[{ at: 300ms, action: pause, target: m2, for: 3s }]';
     const { rows } = await requestsOf('--set', 'client.request-timeout=1s', '--set', `faults=${faults}`);
     const failed = rows.filter(({ error }) => error !== '');
@@ -46,7 +46,7 @@ describe('the requests of a run', () => {
     });
   });
 
-  it('need a folder', async () => {
+  it('requires --out', async () => {
     const { exitCode, stderr } = await invoke('run', 'hello', '--requests');
     expect([exitCode, stderr]).toEqual([2, 'error: --requests needs --out\n']);
   });

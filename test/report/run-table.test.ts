@@ -26,7 +26,7 @@ describe('the table of single runs', () => {
   const { columns, rows } = runTable({ cells, axes: [axis('delay')], seed: 'x' });
   const table = [...rows];
 
-  test('has one row per run and metric; a count that another run of the cell reports is 0', () => {
+  test('has one row per run and metric, with 0 for a count that only other runs of the cell report', () => {
     const names = ['delay', 'seed', 'replication', 'metric', 'unit', 'value', 'lower_bound', 'not_injected'];
     expect(columns.map(({ name }) => name)).toEqual(names);
     expect(table).toEqual([
@@ -39,14 +39,14 @@ describe('the table of single runs', () => {
     ]);
   });
 
-  test('has the means that the summary of the sweep has', () => {
+  test('yields the same means as the sweep summary', () => {
     for (const { cell, metric, mean: expected, n } of summaries(cells)) {
       const own = table.filter((row) => row[0] === cell['delay'] && row[3] === metric).map((row) => row[5] as number);
       expect([mean(own), own.length]).toEqual([expected, n]);
     }
   });
 
-  test('leaves out metrics that nobody wants', () => {
+  test('contains only the selected metrics', () => {
     const only = runTable({ cells, axes: [], seed: 'x', metrics: ['latency'] });
     expect([...only.rows].map((row) => row[2])).toEqual(['latency', 'latency', 'latency']);
   });
@@ -59,7 +59,7 @@ describe('the table of single runs', () => {
   });
 });
 
-test('a large table becomes CSV piece by piece, quoted and escaped like a small one', () => {
+test('CSV output quotes and escapes values, and splits a large table into chunks', () => {
   const columns = [{ name: 'text', type: 'text' } as const, { name: 'value', type: 'number' } as const];
   const few = [
     ['a,"b"', -1.5],

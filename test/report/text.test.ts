@@ -21,7 +21,7 @@ function sweepRow(balancer: string, delay: string, mean: number, metric = 'total
   };
 }
 
-test('a sweep of two axes: the last one stands side by side, details are left to the other formats', () => {
+test('the table of a two-axis sweep shows the last axis as columns, and only the selected metrics', () => {
   const rows = [sweepRow('rr', '0ms', 26), sweepRow('pl', '0ms', 25), sweepRow('rr', '0ms', 1, 'x_p95')];
   const text = sweepText(rows, PLAIN, { metrics: ['total'] });
   expect(text).toMatch(/metric +delay +rr +pl/);
@@ -29,12 +29,12 @@ test('a sweep of two axes: the last one stands side by side, details are left to
   expect(text).not.toContain('x_p95');
 });
 
-test('an interval that is only the rounding of equal values is none', () => {
+test('a sweep table omits a confidence interval that is only a rounding error', () => {
   const equal = { ...sweepRow('rr', '0ms', 31.802000000000003), ciLow: 31.80199999999999, ciHigh: 31.80200000000001 };
   expect(sweepText([equal], PLAIN, { metrics: ['total'] })).toMatch(/ 31\.80\n/);
 });
 
-test('a run: quantiles of a quantity in one line, the share of each member', () => {
+test("a run's text output shows latency quantiles on one line, and each member's share of requests", () => {
   const statistic = (value: number) => ({ value, unit: 'ms' });
   const member = (name: string, range: number) => ({
     name,

@@ -12,7 +12,7 @@ import { pooled } from '../../src/run/measuring/latency-counts.js';
 import { BALANCER, DELAY, DISK, madeUpSweep } from '../explain/report/made-up-sweep.js';
 import { SEEDS } from '../seeds.js';
 
-/* No figure hides its uncertainty: an axis holds every interval, or an arrow shows where it is cut. */
+/* No figure hides its uncertainty: either the axis covers the whole interval, or an arrow shows where it is clipped. */
 
 const count = (svg: string, className: string): number => svg.split(`class="${className}"`).length - 1;
 const bothForms = (figure: PaperFigure): string[] => [figureSvg(figure), paperSvg(figure)];
@@ -26,8 +26,8 @@ const pointsOf = (all: readonly (readonly [number, number, number])[]) =>
   all.map((interval, i) => [i + 1, ...interval] as const);
 const LABELS = { title: 'Latency', xLabel: 'Delay', xUnit: 'ms', yLabel: 'Latency (ms)' };
 
-describe.for(SEEDS)('seed %i', (seed) => {
-  test('an axis holds every interval that reaches at most three times the highest value', () => {
+describe.for(SEEDS)('confidence intervals in figures, seed %i', (seed) => {
+  test('an axis covers every interval up to three times the highest value', () => {
     const property = fc.property(intervals, fc.boolean(), (all, isYLogarithmic) => {
       const { ends } = valueAxis(all, { label: '', isLogarithmic: isYLogarithmic });
       const highest = Math.max(...all.map(([value]) => value));
@@ -36,7 +36,7 @@ describe.for(SEEDS)('seed %i', (seed) => {
     fc.assert(property, { seed });
   });
 
-  test('lines and dots have an arrow for each interval that is cut, and dots a whisker for every other', () => {
+  test('lines and dots mark clipped intervals with arrows, and dots mark the others with whiskers', () => {
     const property = fc.property(intervals, fc.boolean(), fc.boolean(), (all, hasDots, isYLogarithmic) => {
       const points = pointsOf(all);
       const svg = figureSvg({ ...LABELS, isYLogarithmic, series: [{ name: 'a', points, hasDots }] });
@@ -76,7 +76,7 @@ describe('the ratios of a sweep', () => {
   test.for([
     ['bars', { [BALANCER]: balancers }],
     ['lines', { [DELAY]: ['5ms', '10ms'], [BALANCER]: balancers }],
-  ] as const)('as %s have a line at 1, and their intervals', ([, axes]) => {
+  ] as const)('are drawn as %s with intervals and a reference line at 1', ([, axes]) => {
     const figure = sweepRatioFigure(madeUpSweep(axes, noisy))!;
     for (const svg of bothForms(figure)) expect(count(svg, 'origin')).toBe(1);
     expect(count(paperSvg(figure), 'interval')).toBeGreaterThan(0);
@@ -91,7 +91,7 @@ describe('the ratios of a sweep', () => {
   });
 });
 
-test('bars in a paper name their setting', () => {
+test('a bar chart in paper format names the varied setting', () => {
   const sweep = madeUpSweep({ 'cluster.raft.pre-vote': ['true', 'false'] }, (_, i) => ({ wait_mean: 10 + i }));
   expect(paperSvg(sweepFigure(sweep)!)).toMatch(/>Pre vote</);
 });
@@ -128,7 +128,7 @@ describe.for(SEEDS)('generated sweeps, seed %i', (seed) => {
     return { swept, figure: sweepFigure(swept)! };
   });
 
-  test('every mean has a whisker in a paper, and every single run that was asked for lies on the axis', () => {
+  test('in paper format, every mean has a whisker and the axis covers all plotted runs', () => {
     const property = fc.property(figures, ({ swept, figure }) => {
       const svg = paperSvg(figure);
       expect(whiskers(svg)).toBe(cellCount(swept));
@@ -142,7 +142,7 @@ describe.for(SEEDS)('generated sweeps, seed %i', (seed) => {
     fc.assert(property, options);
   });
 
-  test('a figure in a paper names every setting, and nothing lies outside a figure of any size', () => {
+  test('a paper figure names every setting, and no figure overflows its width', () => {
     const property = fc.property(figures, ({ swept, figure }) => {
       const words = paperSvg(figure)
         .replace(/<[^>]*>/g, ' ')
@@ -176,7 +176,7 @@ describe.for(SEEDS)('generated sweeps, seed %i', (seed) => {
     fc.assert(property, options);
   });
 
-  test('the band of a CDF holds every single run and their pool, and a log axis needs a factor of 30', () => {
+  test('a CDF plots the pooled runs in a band that spans the single runs, on a log axis only for a 30-fold range', () => {
     const run = fc.array(positive, { minLength: 1, maxLength: 30 });
     const property = fc.property(fc.array(run, { minLength: 1, maxLength: 4 }), (runs) => {
       const histograms = runs.map((latencies) => pooled([latencies.map((ms) => [ms, 1])]));
