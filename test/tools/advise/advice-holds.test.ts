@@ -10,7 +10,7 @@ import { generatedCluster } from './generated-cluster.js';
 import { judge } from './judge.js';
 
 /**
- * One cluster takes a while, and more of them some minutes:
+ * Tests one cluster by default, because more clusters take several minutes:
  *
  *     ADVISED_CLUSTERS=20 ADVICE_TABLE=table.txt npx vitest run test/tools/advise/advice-holds.test.ts
  */
@@ -25,7 +25,7 @@ describe('advice for generated clusters', () => {
   afterAll(() => study.close());
 
   it(
-    'does better than what it replaces, in random numbers that it has not seen',
+    'improves on the current settings in independent runs',
     async () => {
       const misses: string[] = [];
       for (let seed = 1; seed <= CLUSTERS; seed++) {

@@ -9,7 +9,7 @@ import { Runner } from '../../../src/tools/advise/runner.js';
 import { type Checked, calmDocument } from '../../../src/tools/advise/variant.js';
 import { resolved } from '../../run/scenarios.js';
 
-/** Opens one thread for the tests of a file. */
+/** Opens a single-threaded study that all tests in a file share. */
 export function sharedRunner(): () => Runner {
   let study: Study;
   beforeAll(async () => {
@@ -23,13 +23,13 @@ export function check(document: Document): Checked {
   return { document, scenario: resolved(JSON.stringify(document)) };
 }
 
-/** A scenario with this `cluster`, as `advise` works on it. */
+/** A scenario with this `cluster` section, prepared as `advise` would prepare it. */
 export function clusterOf(cluster: object): Checked {
   const workload = { kind: 'open-loop', operations: 'put', rate: '5/s' };
   return check(calmDocument({ name: 'a', cluster, workload, stop: { after: '5s' } }));
 }
 
-/** What the terminal shows. */
+/** The sections as they are printed in a terminal. */
 export function printed(sections: readonly ReportSection[]): string {
   return wrapped(sectionsText(sections, colors(false)));
 }

@@ -15,7 +15,7 @@ function latencyWith(balancer: unknown): number {
   return runScenario(scenario, OPTIONS).result.metrics['put_latency_mean']!.value;
 }
 
-it('the leader-aware that advise tries does not learn of a transfer from headers', () => {
+it('advise uses a leader-aware balancer that cannot detect a leadership transfer from response headers', () => {
   expect(latencyWith('leader-aware')).toBeLessThan(latencyWith('round-robin'));
   expect(latencyWith(balancerForReleasedEtcd('leader-aware'))).toBeGreaterThan(latencyWith('round-robin'));
 });

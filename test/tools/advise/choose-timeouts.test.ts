@@ -6,7 +6,7 @@ const ruleOfThumb = (roundTripMs: number) =>
     ({ whose }) => whose === '1 and 10 round trips',
   );
 
-it('leaves out the rule of thumb if etcd would refuse its election timeout of more than 50 s', () => {
+it("advise omits the rule-of-thumb timeouts if the election timeout exceeds etcd's maximum of 50 s", () => {
   expect(ruleOfThumb(5000)).toMatchObject({ heartbeatMs: 5000, electionMs: 50_000 });
   expect(ruleOfThumb(5001)).toBeUndefined();
 });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { contentOf, emptyFolder, interrupt, invoke } from '../../cli/invoke.js';
 
-/** Two members are near the client, but the one that is far away leads. */
+/** Two members are near the client, but the distant third member is the leader. */
 const FAR_LEADER = `
 name: far-leader
 cluster: { members: [m1, m2, m3], leader: m3, raft: { heartbeat-interval: 50ms, election-timeout: 500ms } }
@@ -20,11 +20,11 @@ function file(text: string): string {
   return path;
 }
 
-/** Each answer takes some hundred runs. */
+/** Each advise command takes several hundred runs. */
 const PATIENCE = { timeout: 900_000 };
 
 describe('advise', PATIENCE, () => {
-  it('moves the leader to where the clients are, and says that faults are left out', async () => {
+  it('recommends moving the leader near the clients, and warns that faults are ignored', async () => {
     const out = join(emptyFolder(), 'advice');
     const path = file(FAR_LEADER);
     const report = join(emptyFolder(), 'advice.html');
@@ -45,7 +45,7 @@ describe('advise', PATIENCE, () => {
     expect((await invoke('lint', join(out, 'advised.yaml'))).exitCode).toBe(0);
   });
 
-  it('ranks endpoints above a patched client, says what the next election leaves of both, and warns of the witness', async () => {
+  it('with a distant witness, prefers new endpoints to a patched client and reports their effect under each other leader', async () => {
     const path = file(`
 name: witness
 cluster: { members: [m1, m2, far], leader: m1 }
@@ -64,7 +64,7 @@ stop: { after: 3s }
     expect(slowLeaders[0]).toMatchObject({ member: 'far', best: 'm1' });
   });
 
-  it('starts from the worst election if the scenario names no leader, and gives each latency one value', async () => {
+  it('assumes the worst leader if the scenario names none, and reports consistent latencies', async () => {
     const path = file(FAR_LEADER.replace('leader: m3, ', ''));
     const args = ['advise', path, '--goal', 'latency', '--jobs', '1'];
     const { changes, slowLeaders, assumedLeader } = JSON.parse((await invoke(...args, '--format', 'json')).stdout);
@@ -74,7 +74,7 @@ stop: { after: 3s }
     expect((await invoke(...args)).stdout).toMatch(/^(Let m[12] lead|Name only)/);
   });
 
-  it('only names the member that should not lead if a near one does, with the same words for any number of workers', async () => {
+  it('advises keeping the leader off a distant member, with identical output for one and three workers', async () => {
     const path = file(
       FAR_LEADER.replace('leader: m3', 'leader: m1').replace('network:', 'client: { balancer: pick-leader }\nnetwork:'),
     );
@@ -102,7 +102,7 @@ stop: { after: 5s }
     expect(warnings).toEqual([expect.stringContaining('reaches its quota')]);
   });
 
-  it('prints data, and reports bad input and interrupts as other commands do', async () => {
+  it('prints trade-offs as JSON, and exits with 2 on bad input and 130 on an interrupt', async () => {
     const path = file(FAR_LEADER);
     const { stdout } = await invoke(
       'advise',
@@ -114,7 +114,7 @@ stop: { after: 5s }
       ...['--jobs', '1', '--format', 'json'],
     );
     const { changes, tradeOffs } = JSON.parse(stdout);
-    // Nothing is known of the tails of this cluster's disks.
+    // The scenario has no measurements of its disks' tail latency.
     expect(changes).toEqual([]);
     expect(tradeOffs).toMatchObject([{ kind: 'timeouts', timeouts: { heartbeatMs: 50, electionMs: 500 } }]);
     expect(tradeOffs[0].difference.ciHigh).toBeLessThan(-1);

@@ -14,7 +14,7 @@ import { RUNS_ALL_TESTS } from '../../all-tests.js';
 import { contentOf, emptyFolder, invoke } from '../../cli/invoke.js';
 import { check, sharedRunner } from './advised.js';
 
-/** Imported from a real cluster that could not keep a leader: 135 ms RTT, 100 ms election timeout. With 500 ms, it kept one. */
+/** Imported from a real cluster that could not keep a leader: 135 ms RTT, 100 ms election timeout. With 500 ms, its leader was stable. */
 const SHORT_TIMEOUTS = fileURLToPath(new URL('short-timeouts.yaml', import.meta.url));
 
 const HEALTHY = { name: 'a', workload: { kind: 'open-loop', operations: 'put', rate: '20/s' }, stop: { after: '15s' } };
@@ -94,13 +94,13 @@ describe('a cluster without any fault', () => {
   });
 });
 
-it('timeouts that keep the leader are named even if the fix is another', async () => {
+it('the diagnosis lists timeouts that would keep the leader, even if the fix is a faster disk', async () => {
   const { cure, relief } = await diagnosisOf({ 'cluster.disk.fsync.lognormal': { median: '60ms', sigma: 1.2 } });
   expect(cure.map(({ set }) => set)).toEqual([{ 'cluster.disk': 'ssd' }]);
   expect(relief).toMatchObject({ dose: { timeouts: {} }, health: { leadersLost: 0 } });
 });
 
-describe('needless elections', () => {
+describe('spurious elections', () => {
   it('include leaders whose first heartbeats return too late', async () => {
     const document = calmDocument(parse(readFileSync(SHORT_TIMEOUTS, 'utf8')));
     const timeouts = [100, 500].map((electionMs) => ({ heartbeatMs: 20, electionMs }));
@@ -122,7 +122,7 @@ describe('needless elections', () => {
   });
 });
 
-it('a selection refuses observations that are no numbers', async () => {
+it('selectLowest rejects NaN observations', async () => {
   const selection = selectLowest({
     alternatives: 2,
     indifference: 1,
@@ -139,11 +139,11 @@ describe('advise', { timeout: 900_000 }, () => {
   ] as const;
 
   it.each(RUNS_ALL_TESTS ? cases : cases.slice(0, 1))(
-    'recommends longer timeouts to a real cluster that kept no leader (seed %s, goal %s)',
+    'recommends longer timeouts for a real cluster that kept losing its leader (seed %s, goal %s)',
     async (seed, goal) => {
       const out = emptyFolder();
       const options = ['--seed', seed, '--goal', goal, '--jobs', '1', '--out', out, '--report', join(out, 'a.html')];
-      // Fewer keys, which each run has to write first.
+      // Use fewer keys, because each run has to write them first.
       const { stdout } = await invoke('advise', SHORT_TIMEOUTS, ...options, '--set', 'workload.streams.reads.keys=5');
       expect(stdout).toContain('unhealthy');
       expect(stdout).toContain('--heartbeat-interval=50 --election-timeout=500');
@@ -166,7 +166,7 @@ describe('advise', { timeout: 900_000 }, () => {
     expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: expect.stringContaining('--election-timeout=') });
   });
 
-  it('prescribes no request size limit with which a member of 3.4 cannot restart', async () => {
+  it('does not recommend a request size limit that would prevent an etcd 3.4 member from restarting', async () => {
     const workload = 'workload={kind: sequential, operations: put, count: 2, value-size: 11MiB}';
     const { stdout } = await invoke(
       'advise',

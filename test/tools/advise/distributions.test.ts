@@ -13,13 +13,13 @@ const FLAGS = flagsIn(
 );
 const MEMBERS = [1, 2, 3].map((n) => `${n}, started, m${n}, https://m${n}:2380, https://m${n}:2379, false`).join('\n');
 
-// `import` reads these forms with code of its own, which is tested with files of real clusters.
+// `import` parses these formats with independent code, which is tested against files from real clusters.
 test.each([
   ['kubeadm', 'kubeadm.yaml', 'apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\n'],
   ['k3s', 'config.yaml', ''],
   ['rke2', 'rke2/config.yaml', ''],
   ['talos', 'machine.yaml', ''],
-] as const)('import reads the settings for %s back', (distribution, file, head) => {
+] as const)('import can read the settings that advise prints for %s', (distribution, file, head) => {
   const { cluster } = imported({
     'members.txt': MEMBERS,
     [file]: head + settingsSnippet(FLAGS, distribution),
@@ -32,13 +32,13 @@ test.each([
   });
 });
 
-test('OpenShift gets a profile, and a quota in GiB', () => {
+test('the settings for OpenShift use a hardware speed profile and a quota in GiB', () => {
   expect(settingsSnippet(FLAGS, 'openshift')).toContain(
     'spec:\n  controlPlaneHardwareSpeed: Slower\n  backendQuotaGiB: 16',
   );
 });
 
-/** The largest step of a resource, and its rollout. */
+/** The largest change that advise tries for a resource, with its rollout instructions. */
 function fixFor(resource: string, cluster: object) {
   const today = clusterOf(cluster);
   const fix = stepsOf(RESOURCES.find(({ name }) => name === resource)!, today).at(-1)!;
@@ -48,33 +48,36 @@ function fixFor(resource: string, cluster: object) {
   return { ...fix, text: printed(sections), commands: sections[0]!.commands! };
 }
 
-test.for(['kubeadm', 'k3s', 'rke2', 'talos', 'openshift'])("%s gets the vendor's procedure", (distribution) => {
-  const { text, commands } = fixFor('quota', { distribution, topology: 'stacked' });
-  expect(text).toMatch(/procedure:\n# https:/);
-  expect(text).not.toMatch(/kubeadm init|oc patch|systemctl/);
-  // A line that the terminal has wrapped would run as two commands.
-  for (const command of commands) expect(text).toContain(command);
-});
+test.for(['kubeadm', 'k3s', 'rke2', 'talos', 'openshift'])(
+  "the rollout for %s links to the vendor's procedure",
+  (distribution) => {
+    const { text, commands } = fixFor('quota', { distribution, topology: 'stacked' });
+    expect(text).toMatch(/procedure:\n# https:/);
+    expect(text).not.toMatch(/kubeadm init|oc patch|systemctl/);
+    // A line that the terminal has wrapped would run as two commands.
+    for (const command of commands) expect(text).toContain(command);
+  },
+);
 
-test('auto-compaction is called a prevention, and comes with the cure; an external etcd gets plain flags', () => {
+test('the auto-compaction advice for an external etcd gives plain flags, plus the commands that clear the alarm', () => {
   const { caveat, text, commands } = fixFor('compaction', { distribution: 'kubeadm', topology: 'external' });
   expect(caveat).toContain('only prevents');
   expect(text).toMatch(/^--auto-compaction-mode.* defrag .* alarm disarm/ms);
   for (const command of commands) expect(text).toContain(command);
 });
 
-test('long URLs break no line of a script', () => {
+test('script lines are not wrapped even if the URLs are long', () => {
   const cluster = { url: `https://${'a'.repeat(120)}:2379`, memberId: 'a1' };
   for (const script of [hashScript(cluster), moveLeaderScript({ id: 'b2' }, cluster), statusScript([cluster.url])])
     expect(wrapLongLines(script)).toBe(script);
 });
 
-test('OpenShift gets at most 16 GiB, and is told that this is final', () => {
+test('the quota advised for OpenShift is at most 16 GiB, with a warning that it cannot be lowered', () => {
   const { name, caveat } = fixFor('quota', { distribution: 'openshift' });
   expect(`${name} ${caveat}`).toMatch(/16 GiB.* cannot be lowered/);
 });
 
-test('without a distribution, flags and variables are alternatives, with one variable per line', () => {
+test('without a distribution, the settings are printed both as flags and as environment variables', () => {
   expect(settingsSnippet(flagsIn('--heartbeat-interval=50 --election-timeout=500'), undefined).split('\n')).toEqual([
     expect.stringMatching(/^#/),
     '--heartbeat-interval=50 --election-timeout=500',

@@ -1,6 +1,6 @@
 import { type Stream, Streams } from '../../../src/engine/index.js';
 
-/** Round trips between the places of a cluster, ms: one site, zones of a region, regions. */
+/** RTT ranges in ms: within one site, between the zones of a region, and between regions. */
 const REACHES = [
   [0.2, 0.6],
   [0.6, 3],
@@ -19,7 +19,7 @@ export const SLOW_SHARE = 1 / 61;
 
 const BALANCERS = ['round-robin', 'round-robin', 'leader-aware', 'pick-leader'];
 
-/** A cluster as somebody might have it, with its own places, disks, load and flags. The same seed gives the same cluster. */
+/** A plausible cluster with random placement, disks, load and flags. The same seed gives the same cluster. */
 export function generatedCluster(seed: number): Readonly<Record<string, unknown>> {
   const draws = new Streams(`cluster/${seed}`).stream('all');
   const between = (low: number, high: number): number => low + (high - low) * draws.uniform();

@@ -7,19 +7,19 @@ import { SLOW_SHARE } from './generated-cluster.js';
 const REPLICATIONS = 8;
 
 interface Verdict {
-  /** From the death of the leader to the first request that succeeds, ms: advised less today. */
+  /** Time from the leader's crash to the first successful request, in ms: the advised cluster's minus the current cluster's. */
   readonly outage: Interval;
-  /** How long callers wait when nothing fails, ms: advised less today. */
+  /** Request latency without faults, in ms: the advised cluster's minus the current cluster's. */
   readonly wait: Interval;
-  /** Leaders that changed though nothing failed. */
+  /** Leader changes in runs without faults. */
   readonly needless: { readonly today: number; readonly advised: number };
   /** The harms above latency that are significantly and materially worse with the advice, with or without a leader crash. */
   readonly worse: readonly string[];
 }
 
 /**
- * Compares two clusters by the figures that every run has, with the cluster's own load and with random numbers that the advice
- * has not seen. So it shares no code and no chance with what it judges.
+ * Compares two clusters by the standard metrics, under the cluster's own load and with a seed that advise has not used.
+ * The comparison therefore shares neither code nor random numbers with the advice that it checks.
  */
 export async function judge(today: Document, advised: Document): Promise<Verdict> {
   const metricsOf = async (document: Document, faults: readonly object[], seconds: number) => {
@@ -35,7 +35,7 @@ export async function judge(today: Document, advised: Document): Promise<Verdict
   const crash = [{ at: '2s', action: 'crash', target: 'leader' }];
   const [before, after] = [await metricsOf(today, crash, 9), await metricsOf(advised, crash, 9)];
   const [calmBefore, calmAfter] = [await metricsOf(today, [], 6), await metricsOf(advised, [], 6)];
-  // These runs are too short to meet a slow phase, so each gets runs of its own, weighted by its share of time.
+  // These runs are too short to reach a slow phase, so each slow phase is run separately and weighted by its share of time.
   const waitsOf = async (document: Document, calm: readonly number[]): Promise<readonly number[]> => {
     let waits = calm;
     for (const slow of inSlowPhases(document)) {

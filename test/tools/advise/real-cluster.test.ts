@@ -15,13 +15,13 @@ import { execFile, spawn } from '../../processes.js';
 import { imported } from '../import/imported.js';
 import { clusterOf, printed, sharedRunner } from './advised.js';
 
-/* What `advise` prints, pasted into a shell beside real members. */
+/* Runs the commands that `advise` prints in a shell, against real etcd members. */
 
 const runner = sharedRunner();
 
 let processes: Processes;
 let cluster: RealCluster;
-/** What the operator has added to the command of each member. */
+/** The flags that the operator has added to each member's command line. */
 let addedFlags: Map<string, string>;
 
 beforeEach(() => {
@@ -33,7 +33,7 @@ afterEach(async () => {
   await processes.stop();
 });
 
-/** The members call themselves 10.0.0.1 and so on, which no scenario can. They listen at 127.0.0.1. */
+/** The members are named 10.0.0.1 and so on, which are not valid names in a scenario. They listen on 127.0.0.1. */
 async function start(count: number, raft: object = {}): Promise<readonly RealMember[]> {
   const members = Array.from({ length: count }, (_, i) => `m-10.0.0.${i + 1}`);
   const command = (name: string) => [
@@ -46,7 +46,7 @@ async function start(count: number, raft: object = {}): Promise<readonly RealMem
   return cluster.members;
 }
 
-/** Variables that each broke a simpler command. */
+/** Environment variables, each of which broke a simpler version of the commands. */
 const variables = () => ({
   PATH: process.env['PATH'],
   ETCDCTL_ENDPOINTS: cluster.members.map(({ url }) => url).join(),
@@ -59,7 +59,7 @@ async function importedScenario(): Promise<ResolvedScenario> {
   return imported({ 'members.txt': stdout }).scenario;
 }
 
-/** Pastes the script that a text has. @param restart does what it asks of the operator */
+/** Runs the script that the text contains. @param restart restarts a member when the script asks the operator to do so */
 async function paste(text: string, restart?: (member: RealMember) => Promise<void>, before = '') {
   const script = /^\($.*?^\)$/ms.exec(text)![0];
   const env = before === '' ? { ...variables(), ETCDCTL_API: '2' } : { PATH: process.env['PATH'] };
@@ -112,8 +112,11 @@ function textFor(change: Partial<Change>, scenario: ResolvedScenario, rollout?: 
 
 const SHORT = { heartbeatMs: 50, electionMs: 500 };
 
-describe('on real etcd', { tags: ['etcd', 'etcdctl', 'bash', 'curl'], timeout: 600_000 }, () => {
-  test('commands find members by their real names, stop if a name matches nothing, and work with a member down', async () => {
+describe('the commands of advise, on real etcd', {
+  tags: ['etcd', 'etcdctl', 'bash', 'curl'],
+  timeout: 600_000,
+}, () => {
+  test('find members by their real names, stop at an unknown name, and handle a member that is down', async () => {
     const members = await start(3);
     const scenario = await importedScenario();
     const [down, target] = members.filter((member) => member !== cluster.leader) as [RealMember, RealMember];
@@ -141,7 +144,7 @@ describe('on real etcd', { tags: ['etcd', 'etcdctl', 'bash', 'curl'], timeout: 6
     expect(rollout).toMatchObject({ exitCode: 1, restarted: [], stderr: expect.stringContaining('no quorum') });
   });
 
-  test('a rolling restart stops at a member that did not restart, with curl and without', async () => {
+  test('stop a rolling restart if a member did not restart, with or without curl', async () => {
     const [{ url }] = (await start(3)) as [RealMember];
     const text = textFor({ kind: 'timeouts', timeouts: SHORT }, await importedScenario());
     const endpoint = `export ETCDCTL_ENDPOINTS=${url}`;
@@ -158,7 +161,7 @@ describe('on real etcd', { tags: ['etcd', 'etcdctl', 'bash', 'curl'], timeout: 6
     expect(gone).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('has not come back') });
   });
 
-  test('timeouts become ten times shorter, after PreVote', async () => {
+  test('roll out PreVote and then timeouts that are ten times shorter', async () => {
     const raft = { 'heartbeat-interval': '500ms', 'election-timeout': '5s' };
     const today = clusterOf({ version: '3.4', raft });
     const rollout = await restartRollout(runner(), today, { timeouts: SHORT, keepsLeader: true });
@@ -170,7 +173,7 @@ describe('on real etcd', { tags: ['etcd', 'etcdctl', 'bash', 'curl'], timeout: 6
     for (const member of members) await until('a write', () => put(member).then(() => true));
   });
 
-  test('a member starts again after the largest request that the largest advised limit allows', async () => {
+  test('raise the request size limit only so far that a member can still restart after the largest request', async () => {
     const today = clusterOf({ version: '3.4' });
     const fix = stepsOf(RESOURCES.find(({ name }) => name === 'request-size')!, today).at(-1)!;
     const fixRollout = await restartRollout(runner(), today, { timeouts: undefined, keepsLeader: true });

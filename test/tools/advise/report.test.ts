@@ -74,7 +74,7 @@ const ADVICE: Advice = {
   ].map((row) => ({ ...row, needlessPerMonth: 0, survivesPause: true })),
 };
 
-test('the report of advise says what to do first, what to paste, and opens everything that was tried', () => {
+test('the advice report leads with the main change, gives its commands, and embeds a run for each option tried', () => {
   const { sections, content } = adviceReport(ADVICE, today);
   expect(sections.map(({ answer }) => answer)).toEqual([
     'Set the election timeout to 500 ms.',
@@ -106,7 +106,7 @@ test('the report of advise says what to do first, what to paste, and opens every
   ]);
 });
 
-test('nothing to gain is an answer too', () => {
+test('the advice report says "Nothing to gain" if there are no changes', () => {
   const nothing = { ...ADVICE, changes: [], rejected: [], size: undefined, timeouts: [] };
   expect(adviceReport(nothing, today).sections).toMatchObject([
     { answer: 'Nothing to gain: leave everything as it is.' },
@@ -115,7 +115,7 @@ test('nothing to gain is an answer too', () => {
 
 const textOf = (changes: Partial<Advice>): string => printed(adviceReport({ ...ADVICE, ...changes }, today).sections);
 
-test('a difference that may be chance is not stated as one', () => {
+test('the advice report marks a difference that is not significant', () => {
   expect(textOf({})).toMatch(/no\s+significant\s+difference/);
 });
 
@@ -123,12 +123,12 @@ test.for([
   [105.2, 104.9, '105 ms either way'],
   [20, 20.01, '20.0 ms either way'],
   [105.2, 106.1, '106 ms instead of 105 ms'],
-] as const)('a latency that goes from %d to %d ms is %s', ([before, after, words]) => {
+] as const)('a latency change from %d to %d ms is described as "%s"', ([before, after, words]) => {
   const size = { ...ADVICE.size!, ...latency('members', '5', [before, after, 2]) };
   expect(textOf({ size }).replace(/\s+/g, ' ')).toContain(`The latency is ${words},`);
 });
 
-test('a trade-off is not recommended, and no rate of spurious elections is promised', () => {
+test('the advice report neither recommends a trade-off nor predicts a yearly rate of spurious elections', () => {
   const text = textOf({ changes: [], tradeOffs: [TIMEOUTS] });
   expect(text).toMatch(/^No change is recommended\.\nTimeouts of 50 \/ 500 ms are a trade-off/m);
   expect(text).not.toContain('a year');
@@ -144,7 +144,7 @@ test('a change without a safe rollout has no commands', () => {
   expect(text).not.toMatch(/--election-timeout|etcdctl|Nothing to gain/);
 });
 
-test('a terminal gets commands only for a recommended change, and files get those of a trade-off too', () => {
+test('the brief advice report omits the commands for a trade-off, but the full report includes them', () => {
   const hasCommands = (advice: Advice, isBrief: boolean): boolean =>
     adviceReport(advice, today, { isBrief }).sections.some(({ commands }) => commands?.length);
   const tradeOff = { ...ADVICE, changes: [], tradeOffs: [TIMEOUTS] };

@@ -10,8 +10,8 @@ const SHORT = { heartbeatMs: 50, electionMs: 500 };
 const rolloutOf = (cluster: object, timeouts: typeof SHORT | undefined) =>
   restartRollout(runner(), clusterOf(cluster), { timeouts, keepsLeader: true });
 
-describe('new timeouts', () => {
-  test('that are far shorter need PreVote first, since one restart leaves the cluster without a leader', async () => {
+describe('the rollout of new timeouts', () => {
+  test('enables PreVote first if much shorter timeouts would otherwise leave the cluster without a leader', async () => {
     const { isSafe, steps, inOneStep } = await rolloutOf({ version: '3.4', raft: SLOW }, SHORT);
     expect(isSafe).toBe(true);
     expect(steps).toMatchObject([{ preVote: true, seeds: 10 }, { timeouts: SHORT }]);
@@ -20,18 +20,18 @@ describe('new timeouts', () => {
     expect(inOneStep!.failed).toBeGreaterThan(0);
   });
 
-  test('that are longer take one step, with the leader last', async () => {
+  test('takes one step for longer timeouts, and restarts the leader last', async () => {
     const rollout = await rolloutOf({ version: '3.4' }, { heartbeatMs: 200, electionMs: 2000 });
     expect(rollout).toMatchObject({ order: 'leader-last', isSafe: true, steps: [{ unsafeSeeds: 0 }] });
   });
 
-  test('are not safe where an operator restarts the members and there is no first step', async () => {
+  test("is unsafe for much shorter timeouts if OpenShift's operator restarts the members", async () => {
     const rollout = await rolloutOf({ version: '3.4', raft: SLOW, distribution: 'openshift' }, SHORT);
     expect(rollout).toMatchObject({ order: 'operator', isSafe: false });
   });
 });
 
-test('a single member has no quorum to keep, and its clients wait', async () => {
+test('restarting a single-member cluster counts as safe, although its clients have to wait', async () => {
   const { order, isSafe, steps } = await rolloutOf({ members: 1 }, undefined);
   expect({ order, isSafe }).toEqual({ order: 'together', isSafe: true });
   expect(steps[0]!.longestWaitMs).toBeGreaterThan(1000);
@@ -43,7 +43,7 @@ test('a leadership transfer is safe', async () => {
   expect(rollout.steps[0]!.leaderlessMs).toBeGreaterThan(0);
 });
 
-test('new endpoints cost the calls that find the only API server down', async () => {
+test('rolling out new endpoints fails API calls while the only API server restarts', async () => {
   const today = check({ ...clusterOf({}).document, workload: { kind: 'kubernetes', version: '1.20' } });
   const { isSafe, steps } = await endpointsRollout(runner(), today, ['m1', 'm2']);
   expect(isSafe).toBe(true);

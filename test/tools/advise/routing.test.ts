@@ -5,7 +5,7 @@ import { clusterOf, printed, sharedRunner } from './advised.js';
 
 const runner = sharedRunner();
 
-it('a hung member of three costs a third of the requests, unless the proxy avoids it', async () => {
+it('if one of three members hangs, a third of the requests are lost unless the proxy avoids that member', async () => {
   const stacked = clusterOf({ members: 3, apiservers: 3, topology: 'stacked', leader: 'm1', distribution: 'talos' });
   const rows = await compareRoutings(runner(), stacked);
   const [local, all, service, ...proxies] = rows.map(({ lostRatios }) => lostRatios);
@@ -16,7 +16,7 @@ it('a hung member of three costs a third of the requests, unless the proxy avoid
   expect(printed(routingSection(rows, stacked.scenario))).toMatch(/local member \(today\).*talos\s+sets/s);
 });
 
-it('nothing is compared without API servers, or if no member may fail', async () => {
+it('routings are not compared without API servers or with a single member', async () => {
   expect(await compareRoutings(runner(), clusterOf({ members: 3 }))).toEqual([]);
   expect(await compareRoutings(runner(), clusterOf({ members: 1, topology: 'stacked' }))).toEqual([]);
 });

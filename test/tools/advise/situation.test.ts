@@ -14,14 +14,17 @@ const scenarioOf = (members: object[], network = {}) =>
     }),
   );
 
-it.each([0, 1, 2])('the shortest timeouts count, whichever member has longer ones (%i)', (slow) => {
-  const raft = { 'heartbeat-interval': '500ms', 'election-timeout': '5s' };
-  const scenario = scenarioOf([0, 1, 2].map((i) => ({ name: `m${i + 1}`, ...(i === slow && { raft }) })));
-  expect(situationOf(scenario).today).toEqual({ heartbeatMs: 100, electionMs: 1000 });
-  expect(differingTimeoutsText(scenario)).toContain(`m${slow + 1} has 500 / 5000 ms`);
-});
+it.each([0, 1, 2])(
+  'advise takes the shortest timeouts as the current ones if the member at index %i has longer ones',
+  (slow) => {
+    const raft = { 'heartbeat-interval': '500ms', 'election-timeout': '5s' };
+    const scenario = scenarioOf([0, 1, 2].map((i) => ({ name: `m${i + 1}`, ...(i === slow && { raft }) })));
+    expect(situationOf(scenario).today).toEqual({ heartbeatMs: 100, electionMs: 1000 });
+    expect(differingTimeoutsText(scenario)).toContain(`m${slow + 1} has 500 / 5000 ms`);
+  },
+);
 
-it('spares count neither for the RTT nor as possible leaders', () => {
+it('advise ignores spare members when it determines the RTT, timeouts and possible leaders', () => {
   const spare = { name: 'm4', spare: true, raft: { 'election-timeout': '500ms' } };
   const scenario = scenarioOf([{ name: 'm1' }, { name: 'm2' }, { name: 'm3' }, spare], {
     hosts: { m4: { egress: { delay: '150ms' } } },

@@ -31,7 +31,7 @@ describe('evidence for shorter timeouts', () => {
   const disk = diskUpTo('64ms');
   const stall = (action: string, options: object) => [{ at: '1s', action, target: 'm2', ...options }];
 
-  test('is a histogram of every voter that stays below what the leader survives', () => {
+  test('is sufficient if every voter has an fsync histogram and no stall would depose the leader', () => {
     expect(isEvidence({ disk })).toBe(true);
     expect(isEvidence({ disk }, stall('pause', { for: '200ms' }))).toBe(true);
   });
@@ -47,12 +47,12 @@ describe('evidence for shorter timeouts', () => {
     ['a logged pause', { disk }, stall('pause', { for: '600ms' })],
     ['a logged fsync', { disk }, stall('slow-disk', { extra: '1.2s', for: '1s' })],
     ['a logged partition', { disk }, stall('partition', { for: '2s' })],
-  ])('is not %s', (_, cluster, faults) => {
+  ])('is insufficient with %s', (_, cluster, faults) => {
     expect(isEvidence(cluster, faults)).toBe(false);
   });
 });
 
-test('the leader survives less of a network outage than of a pause, since TCP backs off', {
+test('the leader is less tolerant of a network outage than of a pause, because TCP backs off', {
   tags: 'long',
 }, async () => {
   const { document, scenario } = clusterOf({});

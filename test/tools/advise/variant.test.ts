@@ -30,14 +30,14 @@ const ZONES: Document = calmDocument({
 const read = (document: Document) => resolved(JSON.stringify(document));
 
 describe('variants of a scenario', () => {
-  it('have no faults, and each member has its disk', () => {
+  it("drop the faults and keep each member's disk", () => {
     const { faults, cluster } = read(ZONES);
     expect(faults).toEqual([]);
     expect(cluster.members.map(({ disk }) => disk.slowPhases !== undefined)).toEqual([false, true, false]);
     expect(read(calmDocument({ ...ZONES, cluster: { members: 5 } })).cluster.members).toHaveLength(5);
   });
 
-  it('set the timeouts of every member, also of one with flags of its own', () => {
+  it('set the timeouts of every member, including a member with its own flags', () => {
     const { cluster } = read(withTimeouts(ZONES, { heartbeatMs: 50, electionMs: 500 }));
     expect(cluster.members.map(({ raft }) => raft.electionTimeoutUs)).toEqual([500_000, 500_000, 500_000]);
   });
@@ -49,7 +49,7 @@ describe('variants of a scenario', () => {
     expect(phasesOf(withSteadyDisks(ZONES, 'm2'))!.between).toEqual({ kind: 'constant', valueUs: 0 });
   });
 
-  it('grow by members that are where others are, and shrink again', () => {
+  it('can add two members at the locations of existing members, and remove them again', () => {
     const grown = withTwoMoreMembers(ZONES);
     const { cluster, network } = read(grown);
     expect(cluster.members.map(({ name }) => name)).toEqual(['m1', 'm2', 'm3', 'm2-twin', 'm3-twin']);
@@ -58,15 +58,15 @@ describe('variants of a scenario', () => {
     expect(read(withoutMembers(grown, ['m2-twin', 'm3-twin']))).toEqual(read(ZONES));
   });
 
-  it('kill the leader and let it come back before the next time', () => {
+  it('can crash the leader repeatedly, with a restart before each further crash', () => {
     const { faults, stop } = read(withLeaderKills(ZONES, { times: 3, everyMs: 4000 }));
     expect(faults).toMatchObject([{ action: 'crash', target: 'leader', everyUs: 4e6, forUs: 2e6 }]);
     expect(stop.afterUs).toBe(15_600_000);
   });
 });
 
-describe('the situation', () => {
-  it('has today’s timeouts, the longest round trip, and one member of each kind', () => {
+describe('situationOf', () => {
+  it('returns the current timeouts, the longest RTT, and one member of each kind', () => {
     const alike = situationOf(read(calmDocument({ ...ZONES, cluster: { members: 3 }, network: {} })));
     expect(alike).toEqual({ today: { heartbeatMs: 100, electionMs: 1000 }, roundTripMs: 0.2, kinds: ['m1'] });
     const { kinds, roundTripMs } = situationOf(read(ZONES));

@@ -10,7 +10,7 @@ function scenarioWith(name: string, balancers: readonly string[]) {
   return file;
 }
 
-test('each scenario is labelled with its own baseline', async () => {
+test('compare labels each scenario with its own baseline', async () => {
   const out = emptyFolder();
   const files = [scenarioWith('a', ['round-robin', 'random']), scenarioWith('b', ['pick-leader', 'random'])];
   const { stdout } = await invoke('compare', ...files, '--replications', '2', '--jobs', '1', '--out', out);

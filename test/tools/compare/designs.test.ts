@@ -22,7 +22,7 @@ async function compare(files: Readonly<Record<string, string>>, ...flags: readon
 const BOTH = { 'a.yaml': design('three', '{ members: 3 }'), 'b.yaml': design('five', '{ members: 5, disk: io2 }') };
 
 describe('compare, for designs', () => {
-  test('shows what differs, and the gain of five members beside its price', async () => {
+  test('shows the differing settings, and both the benefit and the cost of five members', async () => {
     const { stdout, folder } = await compare(BOTH, '--drills', 'leader-dies,two-members-down', '--report', 'r.html');
     expect(stdout).toMatch(/^cluster\.members +3 +5$/m);
     expect(stdout).toMatch(/^zones of the members +a, b, c +a, b, c, a, b$/m);
@@ -35,7 +35,7 @@ describe('compare, for designs', () => {
     expect(readFileSync(join(folder, 'r.html'), 'utf8')).toContain('Which design is better: <b>three or five</b>?');
   });
 
-  test('tells copies apart by their files, takes a baseline, and checks assertions', async () => {
+  test('identifies designs of the same name by file, and supports --baseline and --expect', async () => {
     const files = {
       'a.yaml': design('same', '{ leader: m1, disk: slow }'),
       'b.yaml': design('same', '{ leader: m1 }'),
@@ -60,7 +60,7 @@ describe('compare, for designs', () => {
       /\(1 member\) +members = \(3 members\)/,
     ],
     ['client.endpoints=[m1, m2],[m3]', /endpoints = \(m1, m2\) +endpoints = m3/],
-  ])('takes the cells of %s as designs, and labels none with YAML', async (vary, labels) => {
+  ])('treats the cells of %s as designs, with labels that contain no YAML', async (vary, labels) => {
     const { stdout } = await compare({ 'a.yaml': BOTH['a.yaml'] }, '--vary', vary);
     expect(stdout).toMatch(labels);
     expect(stdout).not.toMatch(/[{}]|\[\D/);
@@ -76,7 +76,7 @@ describe('compare, for designs', () => {
   });
 });
 
-test('designs with faults are not said to be in normal operation, and --out has the files that its help names', async () => {
+test('compare does not describe designs with faults as being in normal operation', async () => {
   const out = emptyFolder();
   const flags = ['--set', 'count=5', '--set', 'faults=[{ at: 0s, action: crash, target: m3 }]', '--replications', '1'];
   await invoke('compare', 'hello', '--vary', 'members=3,5', ...flags, '--jobs', '1', '--out', out);

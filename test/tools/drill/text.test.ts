@@ -26,7 +26,7 @@ describe('the table of a drill', () => {
     for (const { plan } of rows) expect(lines.some((line) => line.startsWith(plan.title))).toBe(true);
   });
 
-  it('tells a failure that is never over from one that is', () => {
+  it('shows the recovery time as a lower bound if the cluster never recovers', () => {
     const [lasting, over] = [rowsWith({ recoverySec: undefined }), rowsWith({ recoverySec: 1.5 })].map((rows) =>
       drillText(rows.slice(0, 1)),
     );
@@ -39,7 +39,7 @@ describe('the table of a drill', () => {
     expect(drillText([first!]).match(/over 300 s/g)).toHaveLength(2);
   });
 
-  it('does not let one run speak for all', () => {
+  it('keeps the median recovery time if only one run never recovers', () => {
     const [first] = rowsWith({}, { recoverySec: 1.5 }, { recoverySec: undefined });
     const text = drillText([first!]);
     expect(text).toContain('1.5 s (>14)');
@@ -59,7 +59,7 @@ describe('the table of a drill', () => {
     expect(text([{ ...USUAL, databaseBytes: 1.5e9 }])).toMatch(/holds 1\.5 GB.*the leader's 1\.5 GB/);
   });
 
-  it('tells of controllers that were gone, also in few runs', () => {
+  it('reports a controller outage even if it occurs in only one run', () => {
     const [first] = rowsWith(...[0, 0, 17.7].map((withoutControllersSec) => ({ withoutControllersSec })));
     const text = drillText([first!]);
     expect(text.replace(/\n/g, ' ')).toContain(
@@ -68,7 +68,7 @@ describe('the table of a drill', () => {
     expect(text).toContain('0 s (18)');
   });
 
-  it('has the interval of every figure as CSV', () => {
+  it('has columns for the confidence interval and the range in CSV format', () => {
     const [head, first] = drillCsv(rowsWith({ withoutWritesSec: 1 }, { withoutWritesSec: 2 }).map(summaryOf)).split(
       '\n',
     );
@@ -85,7 +85,7 @@ describe('the verdict of a drill', () => {
     );
   });
 
-  it('begins with the loss of a machine, and names the worst', () => {
+  it('begins with the loss of a machine, and then names the worst failure', () => {
     const rows = rowsWith({}).map(({ plan, seen }) => {
       const failedRequests = { 'zone-gone': 5, 'leader-cut-off': 90 }[plan.drill] ?? 0;
       return summaryOf({ plan, seen: seen.map((each) => ({ ...each, impact: { ...each.impact, failedRequests } })) });
@@ -95,7 +95,7 @@ describe('the verdict of a drill', () => {
     expect(reason).toMatch(/worst.*partition.*90 failed/);
   });
 
-  it('does not call a higher 99th percentile unnoticed, nor one unlucky run a slowdown', () => {
+  it('reports a higher p99, but ignores a single run that does not recover', () => {
     const answer = (...impacts: readonly Partial<DrillImpact>[]) =>
       drillVerdict(
         rowsWith(...impacts)
@@ -109,7 +109,7 @@ describe('the verdict of a drill', () => {
     );
   });
 
-  it('has no number that the row of its failure lacks', () => {
+  it("quotes only numbers from the failure's table row", () => {
     const impact = fc.record({
       withoutWritesSec: fc.double({ min: 0, max: 300, noNaN: true }),
       failedRequests: fc.nat(100_000),
@@ -126,7 +126,7 @@ describe('the verdict of a drill', () => {
     for (const seed of SEEDS) fc.assert(property, { seed, numRuns: 50 });
   });
 
-  it('is calm if nobody notices anything', () => {
+  it('names no worst failure if no failure has an impact', () => {
     const { answer, reason } = drillVerdict(rowsWith({}).map(summaryOf));
     expect(`${answer} ${reason}`).not.toMatch(/worst/);
   });

@@ -1,4 +1,4 @@
-/* The main result of `limit`, against arithmetic. command.test.ts has the slower cases. */
+/* Checks the main result of `limit` against calculated values. The slower cases are in command.test.ts. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -21,13 +21,13 @@ async function limit(...flags: readonly string[]): Promise<string> {
   return stdout;
 }
 
-test('a write at the leader takes three one-way delays, so 61 ms allow a delay of 20 ms', async () => {
+test('limit finds a delay of 20 ms for a 61 ms bound, since a write at the leader takes three one-way delays', async () => {
   const found = JSON.parse(await limit('--vary', 'delay=0ms..100ms', '--precision', '2%', '--format', 'json'));
   expect(found).toMatchObject({ passes: expect.closeTo(20, 0), fails: expect.closeTo(20, 0), bottleneck: 'network' });
   expect(found).toMatchObject({ headroom: expect.closeTo(4, 0), noEffect: false });
 });
 
-test('a setting without effect has no headroom', async () => {
+test('limit reports no headroom for a setting that has no effect', async () => {
   expect(JSON.parse(await limit('--vary', 'load=1..1000', '--format', 'json'))).toMatchObject({
     headroom: null,
     noEffect: true,

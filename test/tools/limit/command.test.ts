@@ -27,7 +27,7 @@ async function limit(path: string, vary: string, assertion: string, ...more: rea
 }
 
 describe('limit', () => {
-  test('finds the delay at which three one-way delays exceed a bound, and does not blame the disk for the last millisecond', async () => {
+  test('finds the delay at which writes exceed a latency bound, and names the network as the bottleneck', async () => {
     const found = await limit(file(), `${DELAY}=0ms..100ms`, 'put_latency_mean < 61ms', '--precision', '1%');
     expect(found).toMatchObject({ unit: 'ms', own: 5, bottleneck: 'network', monotonic: true });
     expect(found.passes).toBeGreaterThan(19);
@@ -37,7 +37,7 @@ describe('limit', () => {
     expect(tried.filter((each) => each.replications === 3).map(({ value }) => value)).toEqual([0, 5, found.passes]);
   });
 
-  test('steps back when another seed fails, to a bracket that a sweep of all seeds confirms', async () => {
+  test('lowers the limit if a later replication fails, in agreement with a full sweep', async () => {
     const JITTER = 'network.members.egress.jitter';
     const assertion = 'put_latency_max < 65ms';
     const flags = ['--set', 'workload.count=6', '--replications'];
@@ -75,7 +75,7 @@ describe('limit', () => {
     expect(found.passes).toBeLessThan(found.fails);
   });
 
-  test('stops runs that have failed, but not at the limit, and says nothing of their other assertions', async () => {
+  test('stops failing runs early and leaves their other assertions unmeasured, except at the limit', async () => {
     const flags = ['--expect', 'errors = 0', '--set', 'stop.after=4s', '--set', 'workload.rate=5/s'];
     const found = await limit(file(OPEN), 'cluster.disk.fsync=1ms..400ms', 'put_latency_max < 100ms', ...flags);
     const at = (value: number) => found.tried.find((each: { value: number }) => each.value === value);
@@ -92,7 +92,7 @@ describe('limit', () => {
     });
   });
 
-  test('stops no run whose later requests could make up for the first ones', async () => {
+  test('does not stop a run early if later requests could still make it pass', async () => {
     // The few requests of the first seconds take as long as an fsync. The many that follow are fast.
     const late = `
 name: late
@@ -110,7 +110,7 @@ stop: { after: 4s }`;
     expect(JSON.parse(stdout)).toMatchObject({ passes: 30, fails: null });
   });
 
-  test('judges drills', async () => {
+  test('supports assertions on drill metrics', async () => {
     const few = ['--precision', '50%', '--replications', '2', '--set', 'workload.rate=10/s'];
     const found = await limit(
       file(OPEN),
@@ -122,7 +122,7 @@ stop: { after: 4s }`;
     expect([found.passes >= 1000, found.fails <= 4500]).toEqual([true, true]);
   });
 
-  test('has null for what the range lacks', async () => {
+  test('reports null if the range contains no passing value or no failing value', async () => {
     expect(await limit(file(), `${DELAY}=1ms..4ms`, 'errors = 0')).toMatchObject({
       passes: 4,
       fails: null,
@@ -138,7 +138,7 @@ stop: { after: 4s }`;
     });
   });
 
-  test('shows its progress, ends with the answer, and draws the threshold', async () => {
+  test('shows its progress, ends with the summary, and draws the threshold', async () => {
     const out = join(emptyFolder(), 'out');
     const flags = ['--vary', `${DELAY}=0ms..400ms`, '--expect', 'put_latency_mean < 500ms', '--jobs', '1'];
     const { stdout, stderr } = await invoke('limit', file(), ...flags, '--out', out, '--report', join(out, 'r.html'));
@@ -169,7 +169,7 @@ stop: { after: 4s }`;
     expect([exitCode, stderr]).toEqual([2, expect.stringContaining(message)]);
   });
 
-  test('stops at an interrupt', async () => {
+  test('exits with 130 when interrupted', async () => {
     const flags = ['--vary', 'workload.count=10..100000000', '--expect', 'errors = 0', '--jobs', '1'];
     expect((await interrupt('limit', file(), ...flags)).exitCode).toBe(130);
   });

@@ -5,7 +5,7 @@ import { invoke } from '../../cli/invoke.js';
 
 afterEach(() => vi.restoreAllMocks());
 
-test('limit prints the same with any number of threads, also where the first replication misleads the prefetch', async () => {
+test('limit prints the same output with one and three threads, even if the first replication misleads the prefetch', async () => {
   const { open } = Study;
   vi.spyOn(Study, 'open').mockImplementation((options) => open({ ...options, inlineMs: 0 }));
   const search = ['--vary', 'network.members.egress.jitter=0ms..15ms', '--expect', 'put_latency_max < 65ms'];

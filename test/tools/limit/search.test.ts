@@ -10,7 +10,7 @@ interface Asked {
   readonly strain?: (value: number) => number;
 }
 
-/** Searches a made-up outcome. Values without a unit are whole. */
+/** Runs the search against a predicate instead of simulations. Values without a unit are integers. */
 function searched(ends: string, passes: (value: number) => boolean, asked: Asked = {}) {
   const { own, isLoad = false, precision = 0.1, strain } = asked;
   const [from, to] = ends.split('..') as [string, string];
@@ -33,7 +33,7 @@ function searched(ends: string, passes: (value: number) => boolean, asked: Asked
   return { tried, deciding, passes: bracket?.passes.value, fails: bracket?.fails.value, brackets: bracketsOf(tried) };
 }
 
-describe('the search', () => {
+describe('the limit search', () => {
   test.each([101, 137, 799, 800, 2500, 7777, 19_999])('brackets a maximum of %i within 10 %, in few steps', (most) => {
     const { tried, passes, fails } = searched('100..20000', (nodes) => nodes <= most, {
       own: '800',
@@ -57,7 +57,7 @@ describe('the search', () => {
     expect([fails! < 300, passes! >= 300, passes! <= 1.1 * fails!]).toEqual([true, true, true]);
   });
 
-  test('finds both ends of a window, and answers with the one that the own value faces', () => {
+  test("finds both ends of a passing window, and chooses between them by the scenario's own value", () => {
     const window = (us: number) => us >= 700e3 && us <= 4e6;
     const inside = searched('100ms..30s', window, { own: '1s' });
     expect(inside.brackets).toHaveLength(2);
@@ -66,12 +66,12 @@ describe('the search', () => {
     expect([below.fails! < 700e3, below.passes! >= 700e3]).toEqual([true, true]);
   });
 
-  test('notices that values pass again', () => {
+  test('finds a second bracket if higher values pass again', () => {
     const { brackets } = searched('0ms..100ms', (us) => us < 30e3 || us > 60e3);
     expect(brackets).toHaveLength(2);
   });
 
-  test('ends at neighbouring whole numbers, and near 0', () => {
+  test('terminates at adjacent integers, and at a limit of 0', () => {
     expect(searched('1..9', (members) => members <= 4, { precision: 0.001 })).toMatchObject({
       passes: 4,
       fails: 5,
@@ -80,7 +80,7 @@ describe('the search', () => {
     expect([passes, tried.length < 16]).toEqual([0, true]);
   });
 
-  test('tries both ends where the outcome never changes', () => {
+  test('tries both ends of the range if the outcome never changes', () => {
     for (const outcome of [true, false]) {
       const { tried, brackets } = searched('1kB..1MB', () => outcome, { isLoad: true });
       expect([tried[0]!.text, tried.at(-1)!.text, brackets]).toEqual(['1kB', '1MB', []]);
@@ -88,11 +88,11 @@ describe('the search', () => {
   });
 });
 
-describe("a metric's trend", () => {
+describe("a limit search guided by the metric's trend", () => {
   const LIMITS_US = Array.from({ length: 70 }, (_, i) => 26_300 + 1037 * i);
   const SCAN = 5;
 
-  /** How many values narrow the bracket to 1 %, for each limit. @param shape the strain at a multiple of the limit */
+  /** For each limit, the number of values tried to narrow the bracket to 1 %. @param shape the strain at a multiple of the limit */
   function steps(shape?: (ratio: number) => number): number[] {
     return LIMITS_US.map((limit) => {
       const asked = { precision: 0.01, ...(shape && { strain: (us: number) => shape(us / limit) }) };
@@ -118,13 +118,13 @@ describe("a metric's trend", () => {
   });
 });
 
-describe('all seeds run', () => {
+describe('the limit search runs all replications', () => {
   test("at a load's limit and at the scenario's own value", () => {
     const { deciding, passes } = searched('100..20000', (nodes) => nodes < 8000, { own: '800', isLoad: true });
     expect(deciding).toEqual([800, passes]);
   });
 
-  test('at the ends of the range too, where another seed may show a second bracket', () => {
+  test('at the ends of the range, where another replication may reveal a second bracket', () => {
     expect(searched('0ms..100ms', () => true).deciding).toEqual([0, 100e3]);
     const { deciding, brackets } = searched('0ms..100ms', (us) => us < 30e3 || us > 60e3);
     expect(deciding).toEqual([0, ...brackets.map(({ passes }) => passes.value), 100e3]);

@@ -20,11 +20,11 @@ const RULES = (parse(readFileSync('docs/observability/alerts.yaml', 'utf8')).gro
 const SCENARIOS = readdirSync('scenarios/alerts').sort();
 const STEP_SEC = 30;
 const DAY_SEC = 86_400;
-/** Of the runs, with what Prometheus remembers after their end. */
+/** The longest duration of a run, including the time for which Prometheus still returns its samples afterwards. */
 const MAX_SEC = 5 * 3600;
 const FIRST_DAY_SEC = Date.parse('2026-01-01T00:00:00Z') / 1000;
 
-/** What a scenario's file says about itself: `# Fires: etcdNoLeader, ...`. */
+/** The alerts that a scenario file lists in its comment: `# Fires: etcdNoLeader, ...`. */
 function announced(file: string): readonly string[] {
   const [comment = ''] = /^# Fires(?:.*\n#)*.*/m.exec(readFileSync(`scenarios/alerts/${file}`, 'utf8')) ?? [];
   return [...new Set(comment.match(/\betcd[A-Z]\w+/g) ?? [])].sort();
@@ -67,11 +67,14 @@ describe("etcd's published alerts, in a real Prometheus", { tags: 'prometheus' }
     });
   }
 
-  test.each(SCENARIOS.map((file, day) => ({ file, day })))('$file fires what it announces', async ({ file, day }) => {
-    const fired: string[] = [];
-    for (const rule of RULES) if (await fires(rule, day)) fired.push(rule.alert);
-    expect([...new Set(fired)].sort()).toEqual(announced(file));
-  });
+  test.each(SCENARIOS.map((file, day) => ({ file, day })))(
+    '$file fires exactly the alerts that it lists',
+    async ({ file, day }) => {
+      const fired: string[] = [];
+      for (const rule of RULES) if (await fires(rule, day)) fired.push(rule.alert);
+      expect([...new Set(fired)].sort()).toEqual(announced(file));
+    },
+  );
 
   test('every alert has a scenario', () => {
     expect([...new Set(SCENARIOS.flatMap(announced))].sort()).toEqual(

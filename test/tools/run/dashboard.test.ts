@@ -44,7 +44,7 @@ describe("the start of a control plane on Grafana's dashboard, in a real Prometh
     return prometheus.query(query, { startSec: startSec + 20, endSec: startSec + 60, stepSec: 5 });
   };
 
-  /** Each member's share of the requests, by the first panel. */
+  /** Each member's share of the requests, according to the first panel. */
   async function shares(balancer: keyof typeof STARTS): Promise<Readonly<Record<string, number>>> {
     const found = await ask(requests!.targets[0]!.expr, balancer);
     const sums = found.map(
@@ -54,19 +54,22 @@ describe("the start of a control plane on Grafana's dashboard, in a real Prometh
     return Object.fromEntries(sums.map(([member, sum]) => [member, sum / all]));
   }
 
-  test('figure 6.2 of the thesis: level with round robin, all on the leader with pick-leader', async () => {
+  test('requests are spread evenly with round robin and go to the leader with pick leader (thesis figure 6.2)', async () => {
     const level = await shares('round-robin');
     expect(Object.keys(level).sort()).toEqual(['m1', 'm2', 'm3']);
     for (const share of Object.values(level)) expect(share).toBeCloseTo(1 / 3, 1);
     expect((await shares('pick-leader'))['m1']).toBeGreaterThan(0.95);
   });
 
-  test.each(panels)('the panel "$title" shows something', async ({ title, targets }) => {
-    const found = await Promise.all(targets.map(({ expr }) => ask(expr, 'round-robin')));
-    // Nothing fails when all is well.
-    if (title.startsWith('Failed')) return;
-    for (const result of found) expect(result.length).toBeGreaterThan(0);
-  });
+  test.each(panels)(
+    'the queries of the panel "$title" succeed, and return data unless they count failures',
+    async ({ title, targets }) => {
+      const found = await Promise.all(targets.map(({ expr }) => ask(expr, 'round-robin')));
+      // A healthy run has no failures to show.
+      if (title.startsWith('Failed')) return;
+      for (const result of found) expect(result.length).toBeGreaterThan(0);
+    },
+  );
 });
 
 describe("the dashboard's own example, in a real Prometheus", { tags: 'prometheus' }, () => {
@@ -96,7 +99,7 @@ describe("the dashboard's own example, in a real Prometheus", { tags: 'prometheu
   const numbersOf = (found: Awaited<ReturnType<typeof ask>>) =>
     found.flatMap(({ values }) => values.map(([, value]) => Number(value)));
 
-  test('one member leads while the old leader is dead, and two know it', async () => {
+  test('shows one leader, known to both survivors, while the old leader is down', async () => {
     const [leads, knows] = panels.find(({ title }) => title === 'Leader')!.targets;
     expect(numbersOf(await ask(leads!.expr, WHILE_M1_IS_DEAD)).sort()).toEqual([0, 1]);
     expect(numbersOf(await ask(knows!.expr, WHILE_M1_IS_DEAD))).toEqual([2]);
@@ -112,7 +115,7 @@ describe("the dashboard's own example, in a real Prometheus", { tags: 'prometheu
     }
   });
 
-  test("a member's mean rate over the dashboard's time range is that of the run, within 10 %", async () => {
+  test("a member's mean request rate on the dashboard is within 10 % of the run's result", async () => {
     const shown = numbersOf(
       (await ask(requests!.targets[0]!.expr)).filter(({ metric }) => metric['instance'] === 'm2'),
     );

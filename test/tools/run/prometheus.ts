@@ -16,7 +16,7 @@ interface Range {
   readonly stepSec: number;
 }
 
-/** A real Prometheus that holds what runs have written. It listens at 127.0.0.1 only. */
+/** A real Prometheus loaded with the metrics of runs. It listens only on 127.0.0.1. */
 export class Prometheus {
   private readonly process: ChildProcess;
   private readonly folder: string;
@@ -37,7 +37,7 @@ export class Prometheus {
     );
   }
 
-  /** @param files in OpenMetrics format, each of another time */
+  /** @param files OpenMetrics files, each covering a different time range */
   static async holding(files: readonly string[]): Promise<Prometheus> {
     const folder = mkdtempSync(join(tmpdir(), 'etcdsim-prometheus-'));
     for (const file of files) {

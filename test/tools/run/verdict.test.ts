@@ -41,7 +41,7 @@ test('the terminal, a failed assertion, JUnit, the report, a sweep and the libra
   expect(plain((await invoke('sweep', file, '--replications', '1', '--expect', 'errors = 0')).stderr)).toContain(whole);
 });
 
-test('JSON has the causes only with --explain', async () => {
+test("a run's JSON output includes the causes only with --explain", async () => {
   const file = written();
   const without = JSON.parse((await invoke('run', file, '--format', 'json')).stdout);
   const { causes, verdict, ...rest } = JSON.parse((await invoke('run', file, '--explain', '--format', 'json')).stdout);
@@ -53,23 +53,25 @@ test('JSON has the causes only with --explain', async () => {
   expect(rest).toEqual(without);
 });
 
-test('a run without faults and damage has no verdict, unless it is asked for', async () => {
+test('a run without faults or damage prints a verdict only with --explain', async () => {
   expect((await invoke('run', 'hello')).stdout).not.toContain('Observed:');
   expect((await invoke('run', 'hello', '--explain')).stdout).toContain('Observed: A request takes');
 });
 
-test('the fault of a plug-in is investigated like any other', async () => {
+test('the verdict can name a plug-in fault as the cause', async () => {
   const file = written(TEXT.replace('action: crash', 'action: flapping, period: 1500ms, times: 1'));
   const { stdout } = await invoke('run', file, '--fault', 'examples/flapping-fault.js', '--jobs', '1');
   expect(plain(stdout)).toMatch(/"flapping" on m1 \(1 to 4 s\) caused/);
 });
 
-test('a run with an outage says how its two measures of it differ', async () => {
+test('a run with an outage explains both longest_gap and no_writes', async () => {
   const { stdout } = await invoke('run', written(), '--jobs', '1');
   expect(stdout).toMatch(/^longest_gap: The longest single gap .*\nno_writes: Time in which writes /m);
 });
 
-test('a log of both streams has the verdict on a failed assertion once', { tags: 'bash' }, async () => {
+test('the verdict on a failed assertion appears only once if stderr is redirected to stdout', {
+  tags: 'bash',
+}, async () => {
   const { stdout } = await inShell(`etcdsim run ${written()} --expect 'errors = 0' --jobs 1 2>&1`);
   expect(stdout).toContain('failed: errors = 0');
   expect(stdout.match(/Observed:/g)).toHaveLength(1);

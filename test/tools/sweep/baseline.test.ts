@@ -14,7 +14,7 @@ const rowsOf = async (...args: string[]) =>
   parse<Record<string, string>>((await invoke(...args, '--format', 'csv')).stdout, { columns: true });
 
 describe('ratios to a baseline', () => {
-  test('refer to round robin without being asked for: 13 one-way delays in three writes, against 9', async () => {
+  test("use round robin by default, which needs 13 one-way delays per three writes to pick leader's 9", async () => {
     const [first] = await rowsOf('sweep', ...PUTS, ...AXES);
     expect(first).toMatchObject({ balancer: 'pick-leader', baseline: 'client.balancer=round-robin' });
     expect(Number(first!['speedup'])).toBeCloseTo(13 / 9, 1);
@@ -32,7 +32,7 @@ describe('ratios to a baseline', () => {
     },
   );
 
-  test('are in the rows of the library', async () => {
+  test('are included in the rows that runSweep returns', async () => {
     const text = 'name: a\nworkload: { kind: sequential, operations: put, count: 3 }';
     const { rows } = await runSweep(text, { vary: { 'workload.count': [3, 12] }, baseline: 'count=3', jobs: 1 });
     expect(rows.filter(({ metric }) => metric === 'operations').map(({ ratio }) => ratio?.value)).toEqual([1, 4]);
@@ -59,12 +59,12 @@ test.each([
   ['--axis delay --baseline balancer=round-robin', 'use --axis client.balancer'],
   ['--baseline dely=50ms', 'network.members.egress.delay'],
   ['--baseline round-robbin', 'did you mean round-robin?'],
-])('compare refuses %s, and says what may be meant', async (flags, message) => {
+])('compare rejects %s and suggests a correction', async (flags, message) => {
   const { exitCode, stderr } = await invoke('compare', ...PUTS, ...AXES, ...words(flags));
   expect([exitCode, stderr]).toEqual([2, expect.stringContaining(message)]);
 });
 
-test('merge draws a finished folder as sweep would have', { tags: 'long' }, async () => {
+test('merge redraws the figures of a finished sweep exactly as sweep would draw them', { tags: 'long' }, async () => {
   const [plain, direct] = [emptyFolder(), emptyFolder()];
   const figures = (folder: string) =>
     ['paper.svg', 'ratio.svg'].map((name) => readFileSync(join(folder, name), 'utf8'));

@@ -42,7 +42,7 @@ function read(text: string, options?: ParseOptions) {
   return parsed;
 }
 
-test('a case gives the result of its settings, and its name stays text in every file', async () => {
+test('a named case runs with its settings, and its name is preserved as text in JSON, CSV and SVG', async () => {
   const out = emptyFolder();
   const rows = await rowsOf('sweep', saved(DESIGNS), '--jobs', '1', '--baseline', 'far and direct', '--out', out);
   expect(rows.map(({ cell }) => cell['design'])).toEqual(['today', 'far and direct', '5', '<b>, & co']);
@@ -55,7 +55,7 @@ test('a case gives the result of its settings, and its name stays text in every 
   expect(await rowsOf('merge', out, '--baseline', 'design=far and direct')).toEqual(rows);
 });
 
-test('--set selects one case, which keeps the rest of a section, also when a report opens it', () => {
+test('--set selects a named case and merges it into the scenario, in reports too', () => {
   const set = [{ path: 'design', value: '5' }];
   const expected = { cluster: { members: 5, leader: 'm1' } };
   expect(read(DESIGNS, { set })).toMatchObject({ document: expected, scenario: { sweep: { axes: [] } } });
@@ -63,7 +63,7 @@ test('--set selects one case, which keeps the rest of a section, also when a rep
   expect(parse(textOfRun(report, { scenario: 0, set }))).toMatchObject(expected);
 });
 
-test('an axis may be named after a section, and a workload with its kind replaces that of the scenario', () => {
+test("an axis of cases may be named after a section, and a case's workload with a kind replaces the scenario's workload", () => {
   const text = withAxes(`faults: { cases: { crash: [{ at: 0s, action: crash, target: m2 }] } }
     load: { cases: { open: { workload: { kind: open-loop, operations: put, rate: 5/s }, stop.after: 1s } } }`);
   const set = Object.entries({ faults: 'crash', load: 'open' }).map(([path, value]) => ({ path, value }));
@@ -89,11 +89,11 @@ test.each<[string, ParseOptions, RegExp]>([
   [withAxes('design: { cases: {} }'), {}, /expected 1 to 1000 cases/],
   [withAxes('design: { cases: { "[a]": {} } }'), {}, /expected the name of a case/],
   [withAxes('design: { cases: { a: { sweep: {} } } }'), {}, /an axis that a run depends on/],
-])('error %# in cases is reported with its place', (text, options, message) => {
+])('invalid use of named cases gives a specific error (example %#)', (text, options, message) => {
   expect(() => read(text, options)).toThrow(message);
 });
 
-test('a --set that a case overrides gets a warning', async () => {
+test('sweep warns about a --set that a named case overrides', async () => {
   const { stderr } = await invoke('sweep', saved(DESIGNS), '--jobs', '1', '--set', 'delay=1ms');
   expect(stderr).toContain('is overridden in the case "far and direct"');
 });
@@ -128,17 +128,29 @@ test('in the library, a case replaces the one that was selected before', () => {
   expect(library.runScenario(far, { set: { design: 'today' } }).result).toEqual(library.runScenario(today).result);
 });
 
-test.each(['sweep', 'compare'])('%s compares with the case that keeps the balancer, at each delay', async (command) => {
-  const text = withAxes(`design: { cases: { direct: { balancer: pick-leader }, today: {} } }
+test.each(['sweep', 'compare'])(
+  '%s uses the case that keeps the default balancer as its reference',
+  async (command) => {
+    const text = withAxes(`design: { cases: { direct: { balancer: pick-leader }, today: {} } }
     network.members.egress.delay: [10ms, 40ms]`);
-  const { stdout } = await invoke(command, saved(text), '--jobs', '1', '--replications', '3', '--metrics', 'wait_mean');
-  expect(stdout.replace(/\s+/g, ' ')).toMatch(/"direct" is 1\.\d+( to 1\.\d+)? times as fast as "today"/);
-});
+    const { stdout } = await invoke(
+      command,
+      saved(text),
+      '--jobs',
+      '1',
+      '--replications',
+      '3',
+      '--metrics',
+      'wait_mean',
+    );
+    expect(stdout.replace(/\s+/g, ' ')).toMatch(/"direct" is 1\.\d+( to 1\.\d+)? times as fast as "today"/);
+  },
+);
 
 test.each<[string, ParseOptions, string]>([
   ['client.balancer: [Round-Robin, Pick-Leader]', { where: ['balancer != Pick-Leader'] }, 'round-robin'],
   ['v: { cases: { a: { balancer: Pick-Leader }, b: {} } }', { where: ['client.balancer == pick-leader'] }, 'a'],
   ['v: { cases: { 1.0: {}, 2.0: {} } }', { vary: [{ path: 'v', values: ['1', '2'] }], where: ['v != 1'] }, '2'],
-])('a condition on %s accepts the spellings that the axis does', (axes, options, remaining) => {
+])('a --where condition accepts the same spellings as the axis %s', (axes, options, remaining) => {
   expect(cellsOf(read(withAxes(axes), options).scenario.sweep).flatMap(Object.values)).toEqual([remaining]);
 });

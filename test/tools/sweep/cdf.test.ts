@@ -14,7 +14,7 @@ const PUTS = words(
 const read = (folder: string, name: string): string => readFileSync(join(folder, name), 'utf8');
 const rowsIn = (folder: string, name: string) => parse<Record<string, string>>(read(folder, name), { columns: true });
 
-/** The share of a balancer's requests that took at most this long, by `cdf.csv`. */
+/** The share of a balancer's requests that took at most this long, according to `cdf.csv`. */
 function shareUpTo(folder: string, balancer: string, latencyMs: number): number {
   const rows = rowsIn(folder, 'cdf.csv').filter((row) => row['balancer'] === balancer);
   return Number(rows.findLast((row) => Number(row['latency_ms']) <= latencyMs)?.['share'] ?? 0);
@@ -47,13 +47,13 @@ describe('sweep --cdf', () => {
     return folder;
   }
 
-  test('has steps at three and five times the delay, and every request of every run', async () => {
+  test('counts every request, and shows steps at three and five times the delay', async () => {
     const kept = await swept('--cdf');
     expectSteps(kept, 100);
     expect(sum(rowsIn(kept, 'cdf.csv'), (row) => Number(row['requests']))).toBe(2 * 2 * 30);
   });
 
-  test('changes no result, and a sweep without it keeps no latencies', async () => {
+  test('does not change the results, and is required for latencies to be stored', async () => {
     const plain = await swept();
     const kept = await swept('--cdf');
     expect(read(kept, 'runs.csv')).toBe(read(plain, 'runs.csv'));
@@ -63,7 +63,7 @@ describe('sweep --cdf', () => {
     ]);
   });
 
-  test('is drawn again by merge, also in a report', async () => {
+  test('stores enough for merge to redraw the CDF, in a report too', async () => {
     const kept = await swept('--cdf');
     const merged = emptyFolder();
     await invoke('merge', kept, '--out', merged, '--report', join(merged, 'report.html'));
@@ -71,13 +71,13 @@ describe('sweep --cdf', () => {
     expect(read(merged, 'report.html')).toContain(read(kept, 'cdf.svg'));
   });
 
-  test('says so if there are no such requests', async () => {
+  test('leads to a warning from merge if no request is of the selected kind', async () => {
     const kept = await swept('--cdf');
     const { exitCode, stderr } = await invoke('merge', kept, '--cdf', 'reads', '--out', emptyFolder());
     expect([exitCode, stderr]).toEqual([0, expect.stringContaining('warning: --cdf reads')]);
   });
 
-  test('makes the runs again that a resumed sweep has without latencies', async () => {
+  test('repeats finished runs that lack latencies when resuming', async () => {
     const plain = await swept();
     const kept = await swept('--cdf');
     const folder = emptyFolder();
@@ -87,7 +87,7 @@ describe('sweep --cdf', () => {
     expect(read(folder, 'cells.jsonl')).toBe(read(kept, 'cells.jsonl'));
   });
 
-  test('goes on keeping latencies if it is resumed without the option', async () => {
+  test('stays in effect if the sweep is resumed without the option', async () => {
     const kept = await swept('--cdf');
     const folder = emptyFolder();
     writeFileSync(join(folder, 'cells.jsonl'), `${read(kept, 'cells.jsonl').split('\n').slice(0, 2).join('\n')}\n`);
@@ -95,7 +95,7 @@ describe('sweep --cdf', () => {
     expect(read(folder, 'cdf.csv')).toBe(read(kept, 'cdf.csv'));
   });
 
-  test('is refused by merge for runs without latencies, of this release or an earlier one, and nothing is deleted', async () => {
+  test('is required for merge --cdf, which otherwise fails without deleting files', async () => {
     const plain = await swept();
     const released = fileURLToPath(new URL('../../released/1.0.0-8ffd0e43/sweep', import.meta.url));
     for (const stored of [plain, released]) {

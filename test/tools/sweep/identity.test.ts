@@ -8,7 +8,7 @@ import { contentOf, emptyFolder, invoke, invokeBuilt, type Outcome } from '../..
 import { writeFiles } from '../../files.js';
 import { spawnSync } from '../../processes.js';
 
-/* Which sweeps `--resume` and `merge` take for the same. */
+/* How `--resume` and `merge` decide whether two sweeps are the same. */
 
 const put = (key: string): string =>
   `${JSON.stringify({ t0: 0, t1: 0.01, c: 0, m: 'Txn', key, ops: 'MOD:P|', ok: 'T', rb: 420 })}\n`;
@@ -31,14 +31,14 @@ function sweepIn(folder: string, ...more: readonly string[]): Promise<Outcome> {
   return invoke('sweep', ...files, '--replications', '2', '--jobs', '1', '--format', 'json', ...more);
 }
 
-/** Leaves the first run of a finished sweep. */
+/** Truncates the journal of a finished sweep to its first run. */
 function cut(out: string): void {
   const journal = join(out, 'cells.jsonl');
   writeFileSync(journal, `${readFileSync(journal, 'utf8').split('\n', 2).join('\n')}\n`);
 }
 
-describe('the files of a sweep', () => {
-  test('count by their content, not by their folder', async () => {
+describe('the input files of a sweep', () => {
+  test('are identified by their content, not by their path', async () => {
     const [here, there] = [writeFiles(emptyFolder(), FILES), writeFiles(emptyFolder(), FILES)];
     const { stdout } = await sweepIn(here, '--out', join(here, 'whole'));
     await sweepIn(here, '--shard', '1/2', '--out', join(here, '1'));
@@ -53,7 +53,7 @@ describe('the files of a sweep', () => {
   test.each([
     ['n.mjs', 'export const N = 1;', /\n {2}n\.mjs, imported by the balancer nth: its content differs\nhint: /],
     ['b.jsonl', put('c'), /b\.jsonl: its content differs\nhint: /],
-  ])('are refused if %s has changed', async (name, text, message) => {
+  ])('are rejected by merge and --resume if %s has changed', async (name, text, message) => {
     const folder = writeFiles(emptyFolder(), FILES);
     const [first, second] = [join(folder, '1'), join(folder, '2')];
     await sweepIn(folder, '--shard', '1/2', '--out', first);
@@ -66,7 +66,7 @@ describe('the files of a sweep', () => {
     expect(contentOf(first)).toEqual(before);
   });
 
-  test('may be unknown, and merge and --resume then say what they cannot check', async () => {
+  test('cause a warning in merge and --resume if they depend on the environment', async () => {
     const folder = writeFiles(emptyFolder(), { ...FILES, 'n.mjs': 'export const N = Number(process.env.N ?? 0);' });
     for (const index of ['1', '2']) await sweepIn(folder, '--shard', `${index}/2`, '--out', join(folder, index));
     const warning = expect.stringMatching(/^warning: cannot check .*\n {2}the balancer nth: n\.mjs mentions process\n/);
@@ -75,7 +75,7 @@ describe('the files of a sweep', () => {
     expect(resumed).toMatchObject({ exitCode: 0, stderr: warning });
   });
 
-  test('must not change while it runs', async () => {
+  test('must not change while the sweep runs', async () => {
     const folder = writeFiles(emptyFolder(), FILES);
     const inputs = [fileInput('a.jsonl', put('earlier'))];
     const sweep = runSweep({ text: FILES['replay.yaml'], fileName: 'replay.yaml', jobs: 1, folder, inputs });
@@ -83,7 +83,7 @@ describe('the files of a sweep', () => {
   });
 });
 
-test('a resumed sweep that fails keeps the runs that it had', async () => {
+test('a resumed sweep that fails keeps its earlier runs', async () => {
   const failing = `export const N = { valueOf() { if (FAILS) throw new Error('no'); return 0; } };
     const FAILS = (await import('node:fs')).existsSync(new URL('fail', import.meta.url));`;
   const folder = writeFiles(emptyFolder(), { ...FILES, 'n.mjs': failing });
@@ -96,10 +96,10 @@ test('a resumed sweep that fails keeps the runs that it had', async () => {
   expect(contentOf(out)['cells.jsonl']).toBe(before);
 });
 
-describe('the build of a sweep', () => {
+describe('the etcdsim build that ran a sweep', () => {
   const SWEEP = ['sweep', 'hello', '--set', 'workload.count=5', '--replications', '2', '--jobs', '1'];
 
-  /** Installs a copy of the program. @returns runs it */
+  /** Installs a copy of the program. @returns a function that runs the copy */
   function copy(change = ''): (...args: readonly string[]) => void {
     const root = emptyFolder();
     for (const path of ['package.json', 'scenarios', 'dist/main.js', 'dist/program']) {
@@ -110,7 +110,7 @@ describe('the build of a sweep', () => {
     return (...args) => expect(spawnSync(process.execPath, [join(root, 'dist/main.js'), ...args]).status).toBe(0);
   }
 
-  test('counts by its content', async () => {
+  test('is identified by its content when shards are merged', async () => {
     const folder = emptyFolder();
     const part = (name: string): string => join(folder, name);
     await invokeBuilt([...SWEEP, '--shard', '1/2', '--out', part('own')]);
@@ -121,7 +121,7 @@ describe('the build of a sweep', () => {
     expect([exitCode, stderr]).toEqual([2, expect.stringMatching(/version: .*build \w{8}\),\n +not .*build \w{8}\)/)]);
   });
 
-  test('may be another if nothing is left to compute, and the folder then stays as it is', async () => {
+  test('may differ on --resume only if no runs are left to compute', async () => {
     const out = join(emptyFolder(), 'old run');
     copy('\nvoid 0;')(...SWEEP, '--out', out);
     const resume = async (): Promise<Outcome> => {
@@ -131,7 +131,7 @@ describe('the build of a sweep', () => {
       return outcome;
     };
     expect((await resume()).exitCode).toBe(0);
-    // It still says that it is finished, but one run is damaged.
+    // The journal is still marked as finished, but one run is damaged.
     const journal = join(out, 'cells.jsonl');
     writeFileSync(journal, readFileSync(journal, 'utf8').replace('"index":1', '"index":'));
     const refusal = { exitCode: 2, stderr: expect.stringContaining(`etcdsim merge "${out}" --partial`) };

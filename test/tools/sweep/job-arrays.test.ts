@@ -11,7 +11,7 @@ import { execFile } from '../../processes.js';
 import { RealKubernetes } from './real-kubernetes.js';
 import { RealSlurm } from './real-slurm.js';
 
-/* The examples of docs/guides/experiments.md, as they are, except that they have 4 parts. What they merge is the whole sweep. */
+/* Runs the examples of docs/guides/experiments.md unchanged, except with 4 shards. The merged results must equal the whole sweep's. */
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 const PARTS = 4;
@@ -20,13 +20,13 @@ const SCENARIO = 'scenario.yaml';
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-scale-'));
 /** A function, since PATH depends on the tags of the running test. */
 const environment = () => ({ ...process.env, PATH: [join(folder, 'bin'), process.env['PATH']].join(delimiter) });
-/** Has the runs of the whole sweep. */
+/** A cache that holds the runs of the whole sweep. */
 const CACHE = join(folder, 'cache');
 let whole: Record<string, string>;
 
 const example = (name: string): string => readFileSync(join(ROOT, 'examples/scale', name), 'utf8');
 
-/** An empty folder with the scenario. */
+/** Creates a folder that contains only the scenario. */
 function workplace(name: string): string {
   const path = join(folder, name);
   mkdirSync(path);
@@ -37,7 +37,7 @@ function workplace(name: string): string {
 
 beforeAll(async () => {
   mkdirSync(join(folder, 'bin'));
-  // The part that is killed does without the cache, or it would end too soon.
+  // The shard that will be killed runs without the cache, or it would finish too soon.
   const choice = `case "$*" in *part-2*) ETCDSIM_CACHE=off ;; *) ETCDSIM_CACHE='${CACHE}' ;; esac; export ETCDSIM_CACHE`;
   const command = `#!/bin/sh\n${choice}\nexec '${process.execPath}' '${join(ROOT, 'dist/main.js')}' "$@"\n`;
   writeFileSync(join(folder, 'bin/etcdsim'), command, { mode: 0o755 });
@@ -49,7 +49,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Kills a part as soon as it has a result. */
+/** Kills a shard as soon as it has written a result. */
 async function killPart(cwd: string, part: number): Promise<void> {
   const path = (name: string): string => join(cwd, `parts/part-${part}`, name);
   const isUnderWay = async () => readFileSync(path('cells.jsonl'), 'utf8').includes('"index"');
@@ -60,11 +60,11 @@ async function killPart(cwd: string, part: number): Promise<void> {
 /** Stopping Slurm alone may take a minute, if a job is slow to end. */
 const TIMEOUT_MS = 300_000;
 
-describe('a sweep in parts, one of which is killed, gives what one machine gives', {
+describe('a sharded sweep gives the same results as a single machine', {
   tags: 'bash',
   timeout: TIMEOUT_MS,
 }, () => {
-  test('with GNU parallel', { tags: 'parallel' }, async () => {
+  test('with GNU parallel, after one shard is killed', { tags: 'parallel' }, async () => {
     const cwd = workplace('parallel');
     writeFileSync(join(cwd, 'parallel.sh'), example('parallel.sh').replace('of=20', `of=${PARTS}`), { mode: 0o755 });
     const run = execFile('./parallel.sh', [SCENARIO], { cwd, env: environment() });
@@ -74,32 +74,38 @@ describe('a sweep in parts, one of which is killed, gives what one machine gives
     expect(resultsIn(join(cwd, 'results'))).toEqual(whole);
   });
 
-  test.runIf(process.getuid?.() === 0)('with Slurm (needs root)', { tags: 'slurm' }, async () => {
-    const cwd = workplace('slurm');
-    const script = example('slurm.sh').replace('of=20', `of=${PARTS}`).replace('1-20', `1-${PARTS}`);
-    writeFileSync(join(cwd, 'slurm.sh'), script);
-    const slurm = new RealSlurm(environment());
-    try {
-      await slurm.start();
-      const merge = async (job: string): Promise<string> => {
-        const after = ['--wait', `--dependency=afterany:${job}`, '--output=merge.log'];
-        const wrap = '--wrap=etcdsim merge parts --out results';
-        await slurm.run('sbatch', [...after, wrap], { cwd }).catch(() => {});
-        return readFileSync(join(cwd, 'merge.log'), 'utf8');
-      };
-      const first = await slurm.run('sbatch', ['--parsable', 'slurm.sh', SCENARIO], { cwd });
-      await killPart(cwd, 2);
-      expect(await merge(first)).toMatch(/\d of 16 runs are missing, in shard 2 of 4\n/);
-      expect(existsSync(join(cwd, 'results'))).toBe(false);
-      const second = await slurm.run('sbatch', ['--parsable', '--array=2', 'slurm.sh', SCENARIO], { cwd });
-      expect(await merge(second)).toContain('written: results\n');
-      expect(resultsIn(join(cwd, 'results'))).toEqual(whole);
-    } finally {
-      await slurm.stop();
-    }
-  });
+  test.runIf(process.getuid?.() === 0)(
+    'with Slurm, after one shard is killed (needs root)',
+    { tags: 'slurm' },
+    async () => {
+      const cwd = workplace('slurm');
+      const script = example('slurm.sh').replace('of=20', `of=${PARTS}`).replace('1-20', `1-${PARTS}`);
+      writeFileSync(join(cwd, 'slurm.sh'), script);
+      const slurm = new RealSlurm(environment());
+      try {
+        await slurm.start();
+        const merge = async (job: string): Promise<string> => {
+          const after = ['--wait', `--dependency=afterany:${job}`, '--output=merge.log'];
+          const wrap = '--wrap=etcdsim merge parts --out results';
+          await slurm.run('sbatch', [...after, wrap], { cwd }).catch(() => {});
+          return readFileSync(join(cwd, 'merge.log'), 'utf8');
+        };
+        const first = await slurm.run('sbatch', ['--parsable', 'slurm.sh', SCENARIO], { cwd });
+        await killPart(cwd, 2);
+        expect(await merge(first)).toMatch(/\d of 16 runs are missing, in shard 2 of 4\n/);
+        expect(existsSync(join(cwd, 'results'))).toBe(false);
+        const second = await slurm.run('sbatch', ['--parsable', '--array=2', 'slurm.sh', SCENARIO], { cwd });
+        expect(await merge(second)).toContain('written: results\n');
+        expect(resultsIn(join(cwd, 'results'))).toEqual(whole);
+      } finally {
+        await slurm.stop();
+      }
+    },
+  );
 
-  test('with an Indexed Job of Kubernetes', { tags: ['etcd', 'kubernetes'] }, async ({ signal }) => {
+  test('with a Kubernetes Indexed Job, after one shard is killed', { tags: ['etcd', 'kubernetes'] }, async ({
+    signal,
+  }) => {
     const cwd = workplace('kubernetes');
     for (const name of ['kubernetes.yaml', 'kubernetes-merge.yaml']) {
       const file = example(name).replace('completions: 20', `completions: ${PARTS}`).replace('/20', `/${PARTS}`);
@@ -124,7 +130,7 @@ describe('a sweep in parts, one of which is killed, gives what one machine gives
     expect(existsSync(join(results, 'report.html'))).toBe(true);
   });
 
-  test('with a matrix of GitHub Actions, whose commands run here', async () => {
+  test('with the commands of a GitHub Actions matrix, run locally', async () => {
     const cwd = workplace('actions');
     const { sweep, merge } = parse(example('github-actions.yaml')).jobs;
     const run = async (job: typeof sweep, values: Readonly<Record<string, unknown>>): Promise<void> => {
@@ -137,7 +143,7 @@ describe('a sweep in parts, one of which is killed, gives what one machine gives
     };
     for (let part = 1; part <= PARTS; part++) {
       await run(sweep, { 'matrix.part': part, 'strategy.job-total': PARTS });
-      // What uploading and downloading does.
+      // Imitate uploading and downloading the artifact.
       mkdirSync(join(cwd, 'parts'), { recursive: true });
       await execFile('mv', ['part', `parts/part-${part}`], { cwd });
     }

@@ -8,8 +8,8 @@ import { invokeBuilt, resultsIn, start } from '../../cli/invoke.js';
 import { FRESH_SEED } from '../../seeds.js';
 
 /*
- * Processes that are killed in the middle of a sweep: what they leave is resumed and merged, to the same files as if nothing had
- * happened. The moments are drawn as progress, so that they are the same on slow machines.
+ * Kills processes in the middle of a sweep. Resuming and merging must then produce the same files as an uninterrupted sweep.
+ * Each kill comes after a random number of runs, not after a random time, so that slow machines test the same moments.
  */
 
 const SWEEP = [
@@ -30,7 +30,7 @@ beforeAll(async () => {
 
 let inTime = 0;
 
-/** Kills one part after some of its runs, cuts the last lines off its journal, resumes it, and merges. */
+/** Kills one shard after some of its runs, truncates its journal, resumes it, and merges the shards. */
 async function killAndMerge(seed: string): Promise<void> {
   const draws = new Streams(seed).stream('kill');
   const index = 1 + draws.below(2);
@@ -44,7 +44,7 @@ async function killAndMerge(seed: string): Promise<void> {
   child.kill('SIGKILL');
   await ended;
   inTime += existsSync(join(part(index), 'sweep.json')) ? 0 : 1;
-  // A machine that fails as well may lose what was written last, in the middle of a line.
+  // If the machine crashes too, the last writes may be lost, even in the middle of a line.
   const least = lines[0]!.length + 1;
   truncateSync(journal, least + draws.below(statSync(journal).size - least + 1));
   expect((await invokeBuilt(['merge', part(1), part(2)])).exitCode).toBe(1);
@@ -53,10 +53,13 @@ async function killAndMerge(seed: string): Promise<void> {
   expect(resultsIn(join(folder, 'merged'))).toEqual(whole);
 }
 
-test.each(['1', '2', '3', '4', '5', '6', '7', '8', '9', '10'])('kill %s of a part leaves no trace', killAndMerge);
+test.each(['1', '2', '3', '4', '5', '6', '7', '8', '9', '10'])(
+  'a killed shard resumes and merges to identical results (seed %s)',
+  killAndMerge,
+);
 
-test('most kills came before the end', () => {
+test('most of the killed shards were still unfinished', () => {
   expect(inTime).toBeGreaterThan(5);
 });
 
-test('nor does one at a moment that nobody has tried', () => killAndMerge(String(FRESH_SEED)));
+test('a killed shard resumes and merges to identical results (fresh seed)', () => killAndMerge(String(FRESH_SEED)));

@@ -5,7 +5,7 @@ import { type Outcome, start } from '../../cli/invoke.js';
 import { type ChildProcess, spawn } from '../../processes.js';
 import type { RealKubernetes } from './real-kubernetes.js';
 
-/** What is read of a pod, whose only container runs etcdsim. */
+/** The pod fields that this kubelet reads. The pod's only container runs etcdsim. */
 interface Pod {
   readonly metadata: {
     readonly name: string;

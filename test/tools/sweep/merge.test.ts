@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { contentOf, emptyFolder, inShell, invoke, invokeBuilt, resultsIn, start } from '../../cli/invoke.js';
 
-/* Parts of sweeps that ran with --shard, and what `etcdsim merge` makes of them. */
+/* Tests of `etcdsim merge` on sweeps that ran with --shard. */
 
 const SWEEP = [
   ...['sweep', 'hello', '--set', 'workload.count=10', '--replications', '2', '--jobs', '1'],
@@ -20,21 +20,21 @@ async function shard(folder: string, index: number, of: number, command: readonl
   return out;
 }
 
-/** Leaves what a killed process would: some lines, the last of them incomplete. */
+/** Truncates a journal as a killed process would leave it, with an incomplete last line. */
 function tear(part: string, lines: number): void {
   const journal = join(part, 'cells.jsonl');
   const all = readFileSync(journal, 'utf8').split('\n');
   writeFileSync(journal, `${all.slice(0, lines).join('\n')}\n${all[lines]!.slice(0, 100)}`);
 }
 
-test('a shard says that it is a part, and how to get the whole', async () => {
+test('a shard reports its share of the runs and suggests etcdsim merge', async () => {
   const out = join(emptyFolder(), 'part');
   const { stdout } = await invoke(...SWEEP, '--replications', '2', '--shard', '1/2', '--out', out);
   expect(stdout).toContain('Six runs of 12; run etcdsim merge on all shards');
 });
 
 describe('merge', () => {
-  test('gives the bytes of the whole sweep, from parts in any order, some of them twice', async () => {
+  test('reproduces the whole sweep byte for byte from unordered, overlapping shards', async () => {
     const folder = emptyFolder();
     const choice = ['--format', 'json', '--metrics', 'put_latency,errors'];
     const report = (name: string) => ['--out', join(folder, name), '--report', join(folder, `${name}.html`)];
@@ -48,7 +48,7 @@ describe('merge', () => {
     expect(html('merged') === html('whole')).toBe(true);
   });
 
-  test('joins parts that repeated their cells until an interval was narrow', async () => {
+  test('joins shards that ran with --until', async () => {
     const folder = emptyFolder();
     const until = [
       '--until',
@@ -80,7 +80,7 @@ describe('merge', () => {
     const report = (name: string) => ['--out', join(folder, name), '--report', join(folder, `${name}.html`)];
     const whole = await invoke(...command, ...report('whole'));
     const parts = [await shard(folder, 1, 2, command), await shard(folder, 2, 2, command)];
-    // The same plug-in with other code is another sweep.
+    // Changing a plug-in's code makes it a different sweep.
     const code = readFileSync(join(own, 'burst-workload.js'), 'utf8');
     writeFileSync(join(own, 'burst-workload.js'), code.replace('sizeBytes: 256', 'sizeBytes: 1024'));
     const other = await shard(join(folder, 'other'), 2, 2, command);
@@ -97,12 +97,12 @@ describe('merge', () => {
     expect(html('merged') === html('whole')).toBe(true);
   });
 
-  test('says what is missing, and the commands that make it; writes nothing until it is there', {
+  test('writes nothing if runs are missing, and prints the commands that compute them', {
     tags: 'bash',
   }, async () => {
     const folder = emptyFolder();
     const parts = [1, 2, 3, 4].map((index) => join(folder, `part-${index}`));
-    // Processes of their own, since machine.json says how they were started.
+    // Use separate processes, because machine.json records their command lines.
     for (const index of [1, 3, 4]) {
       await start([...SWEEP, '--shard', `${index}/4`, '--out', parts[index - 1]!]).ended;
     }
@@ -125,7 +125,7 @@ describe('merge', () => {
     expect(resultsIn(out)).toEqual(resultsIn(whole));
   });
 
-  test('--partial shows what is there; a later merge, or --resume, completes it', async () => {
+  test('--partial writes incomplete results, which a later merge or --resume can complete', async () => {
     const folder = emptyFolder();
     const parts = [await shard(folder, 1, 3), await shard(folder, 3, 3)];
     const [merged, resumed] = [join(folder, 'merged'), join(folder, 'resumed')];
@@ -135,7 +135,7 @@ describe('merge', () => {
       expect(partial.stderr).toMatch(/warning: 4 of 12 runs are missing, in shard 2 of 3/);
       expect(JSON.parse(contentOf(out)['manifest.json']!).missing).toBe(4);
     }
-    // Nothing that only the unfinished sweep in the folder has may get lost.
+    // Runs that exist only in the output folder's unfinished sweep must not be lost.
     const less = await invoke('merge', parts[0]!, '--partial', '--out', merged);
     expect(less).toMatchObject({ exitCode: 2, stdout: '' });
     const whole = await invoke(...SWEEP, '--out', join(folder, 'whole'));
@@ -146,7 +146,7 @@ describe('merge', () => {
     expect(resultsIn(resumed)).toEqual(resultsIn(join(folder, 'whole')));
   });
 
-  test('refuses parts of other sweeps, and says what differs', async () => {
+  test('rejects shards of a different sweep and names the difference', async () => {
     const folder = emptyFolder();
     const parts = [await shard(folder, 1, 3), await shard(folder, 2, 3)];
     const refused = async (name: string, ...more: string[]): Promise<string> => {
@@ -170,7 +170,7 @@ describe('merge', () => {
     expect(stderr).toMatch(/disagree about the same run \(client\.balancer=\S+, network\S+, replication \d\): \w+ is /);
   });
 
-  test('takes no folder for what it is not', async () => {
+  test('explains why a path does not contain a valid sweep', async () => {
     const folder = emptyFolder();
     writeFileSync(join(folder, 'part-1.log'), 'a log\n');
     mkdirSync(join(folder, 'part-2'));

@@ -35,14 +35,14 @@ async function filesOf(command: string, flags: readonly string[], out = emptyFol
 
 const BOTH = ['--vary', 'balancer=round-robin,pick-leader'];
 
-test("a run's series and figures have its failures, at the time of the fault", async () => {
+test("a run's time series and figures show the requests that failed during the fault", async () => {
   const files = await filesOf('run', ['--title', 'Mine <1>', '--x-label', 'Seconds']);
   const errors = JSON.parse(files['run.json']!).metrics.errors.value;
   const rows = [...files['series.csv']!.matchAll(/^errors,count,(\d+),([1-9]\d*)/gm)];
   expect(errors).toBeGreaterThan(40);
   expect(sum(rows, ([, , count]) => Number(count))).toBe(errors);
   expect(rows.filter(([, ms]) => Number(ms) < 2000 || Number(ms) > 4000)).toEqual([]);
-  // During the pause, the slowest requests take their timeout.
+  // During the pause, the slowest requests last until their timeout.
   expect(files['series.csv']).toMatch(/^wait_p99,ms,3\d00,200\b/m);
   for (const svg of [files['run.svg'], files['paper.svg']]) {
     for (const text of [`Failed etcd requests: ${errors}`, 'pause m2', 'Mine &lt;1&gt;', 'Seconds'])
@@ -90,7 +90,7 @@ test("a stream's series and its panel include the time in its queue", async () =
   expect(files['run.svg']).toContain('the stream writes');
 });
 
-test('--x time draws the chosen metric; --resume adds it to a finished sweep, and merge draws another', async () => {
+test('--x time plots the chosen metric, in sweep and merge, once --resume has added the time series', async () => {
   const out = emptyFolder();
   await filesOf('sweep', BOTH, out);
   const merge = () => invoke('merge', out, '--out', out, '--x', 'time', '--metrics', 'errors');
@@ -102,7 +102,7 @@ test('--x time draws the chosen metric; --resume adds it to a finished sweep, an
   expect(contentOf(out)['paper.svg']).toContain('Failed requests (/s)');
 });
 
-test("a CDF gives each line's share of failures, and its table says which requests it holds", async () => {
+test("a CDF reports each line's share of failed requests, and its CSV names the request kind", async () => {
   const files = await filesOf('sweep', [...BOTH, '--cdf', 'writes']);
   const means = JSON.parse(files['sweep.json']!) as { metric: string; mean: number }[];
   const [errors, ended] = ['errors', 'wait_count'].map((name) => means.find(({ metric }) => metric === name)!.mean);
@@ -119,7 +119,7 @@ const LOADS = madeUpSweep({ 'workload.clients': ['100', '1', '10'] }, ([clients]
   throughput: THROUGHPUTS[clients!]!,
 }));
 
-test('latency against throughput follows the load, and turns back under overload', () => {
+test('a latency-throughput curve is ordered by load, so it bends back under overload', () => {
   const points = [
     [10, 1, 1, 1],
     [900, 10, 10, 10],
@@ -131,11 +131,11 @@ test('latency against throughput follows the load, and turns back under overload
   });
 });
 
-test('proportional growth is a straight line', () => {
+test('a figure uses log scales on both axes if the metric grows in proportion to the setting', () => {
   expect(sweepFigure(LOADS)).toMatchObject({ isLogarithmic: true, isYLogarithmic: true });
 });
 
-test('neither a tiny ratio nor a distant lower bound decides a scale', () => {
+test('an axis neither zooms in on a ratio close to 1 nor stretches to a distant lower bound', () => {
   const [low, high] = valueAxis([[0.996]], { label: '', origin: 1 }).ends;
   expect(high - low).toBeGreaterThan(0.09);
   const panels = [{ title: '', label: 's', values: [[2], [10], [300]] as const, bounds: [2] }];

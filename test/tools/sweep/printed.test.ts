@@ -29,7 +29,7 @@ const MATRIX: SweptScenario = {
   metric: 'wait_mean',
 };
 
-test('faults by balancers compares the balancers with round robin, side by side in text and figure', () => {
+test('a sweep over faults and balancers shows each balancer next to round robin', () => {
   const text = printed({ ...MATRIX, typed: ['faults'] });
   expect(text).toMatch(/^faults +round-robin +nearest +follow-leader, proxy$/m);
   expect(text).toMatch(/^pause m1 +22 ms +22 ms \(1\) +11 ms \(2\) faster$/m);
@@ -41,18 +41,18 @@ test('faults by balancers compares the balancers with round robin, side by side 
   expect(sweepFigure(MATRIX)).toMatchObject({ panels: [{ series }] });
 });
 
-test('another metric appears in the rows where it shows a hidden harm, or on request', () => {
+test('a sweep prints a second metric only if it reveals a harm or was requested', () => {
   expect(printed(MATRIX)).toMatch(/^Failed requests \(.*\n.*\ncrash m1 +0 +0 +40 worse\n\n/m);
   expect(printed(MATRIX)).not.toMatch(/throughput/i);
   expect(printed(MATRIX, ['wait_mean', 'throughput'])).toMatch(/^throughput \(1\/s\) +none +100 +101 +102/m);
 });
 
-test('a harm that all cells share is mentioned', () => {
+test('a sweep mentions a harm that is the same in all cells', () => {
   const sweep = madeUpSweep({ [DISK]: ['ssd', 'slow'] }, ([disk]) => ({ wait_mean: disk!.length, errors: 70 }));
   expect(printed(sweep)).toContain('Not in the tables: failed requests (70).');
 });
 
-test('a baseline decides the axis; without balancers, faults are still not what is compared', () => {
+test('a sweep compares along the faults axis only if the baseline selects it', () => {
   expect(sweepAnswer({ ...MATRIX, axis: 'faults', baseline: '[]' }).focus.axis).toBe('faults');
   const sizes = madeUpSweep({ faults: FAULTS, 'cluster.members': ['3', '5'] }, () => ({ wait_mean: 1 }));
   expect(sweepAnswer(sizes).focus.axis).toBe('cluster.members');
@@ -73,7 +73,7 @@ test('a fault that was never injected is named, even in a cell without a value',
   );
 });
 
-test('a sweep without requests is about peer traffic', () => {
+test('the summary of a sweep without requests uses peer traffic as its metric', () => {
   const idle = madeUpSweep({ 'cluster.members': ['3', '5'] }, ([members]) => ({
     peer_sent: Number(members),
     virtual_time: 10,
@@ -86,7 +86,7 @@ test.each([
   [{ time_to_quota: 900, virtual_time: 3 }, true],
   [{ time_to_quota: 57_600, virtual_time: 3600 }, true],
   [{ time_to_quota: 57_600, virtual_time: 30, time_to_compaction: 300 }, true],
-])('the quota of %j is worth a warning: %s', (values, isKept) => {
+])('whether the metrics %j warrant a quota warning: %s', (values, isKept) => {
   const metrics = Object.fromEntries(Object.entries(values).map(([name, value]) => [name, { value }]));
   expect('time_to_quota' in withoutDistantQuota(metrics)).toBe(isKept);
 });
@@ -98,7 +98,7 @@ test.for(['sweep', 'compare'])('%s warns of a member that never connects', { tag
   );
 });
 
-test('one failure more in a single run gets no table', () => {
+test('a sweep prints no extra table for a difference of one failed request between single runs', () => {
   const sweep = madeUpSweep(
     { [DISK]: ['ssd', 'slow'] },
     ([disk]) => ({ wait_mean: disk!.length, errors: disk!.length - 2 }),
@@ -107,7 +107,7 @@ test('one failure more in a single run gets no table', () => {
   expect(printed(sweep)).toContain('Not in the tables: failed requests (1 to 2).');
 });
 
-test('many balancers under few faults are rows', () => {
+test('a sweep with many balancers and few faults prints the balancers as rows', () => {
   const balancers = ['round-robin', 'random', 'nearest', 'pick-leader', 'peak-ewma', 'pick-first'];
   const sweep = madeUpSweep({ faults: FAULTS.slice(0, 2), 'client.balancer': balancers }, ([fault, balancer]) => ({
     wait_mean: (fault === '[]' ? 10 : 30) * (balancer === 'nearest' ? 1 : 2),
@@ -126,7 +126,7 @@ test('a large difference in two runs is undecided, whereas a small one is not si
   expect(sweepAnswer(startUps([26, 27])).answer).toContain('no significant difference');
 });
 
-test('a harm that --metrics has put into a table is not called missing from the tables', () => {
+test('a sweep does not list a metric under "Not in the tables" if --metrics selects it', () => {
   const sweep = madeUpSweep({ [DISK]: ['ssd', 'slow'] }, ([disk]) => ({
     wait_mean: disk === 'ssd' ? 1 : 2,
     errors: 70,

@@ -17,10 +17,10 @@ function read(text: string) {
 test.each([
   ['a last line without a line end', TEXT, [0, 1], []],
   ['half a last line', TEXT.slice(0, -1), [0], [3]],
-  ['a figure that is no number', `${TEXT.replace(/"value":[\d.]+/, '"value":"n/a"')}\n`, [1], [2]],
-  ['a figure without a value', `${TEXT.replace(/"value":[\d.]+/, '"value":null')}\n`, [1], [2]],
-  ['a result without figures', `${TEXT.replace(/"metrics":/, '"others":')}\n`, [1], [2]],
-])('%s', async (_, text, indexes, lines) => {
+  ['a non-numeric metric', `${TEXT.replace(/"value":[\d.]+/, '"value":"n/a"')}\n`, [1], [2]],
+  ['a metric without a value', `${TEXT.replace(/"value":[\d.]+/, '"value":null')}\n`, [1], [2]],
+  ['a result without metrics', `${TEXT.replace(/"metrics":/, '"others":')}\n`, [1], [2]],
+])('readJournal keeps the valid runs and reports any damaged lines, given %s', async (_, text, indexes, lines) => {
   const journal = await read(text);
   expect([journal?.completed.map(({ index }) => index), journal?.damaged]).toEqual([indexes, lines]);
 });

@@ -10,7 +10,7 @@ const PROGRAMS = Object.fromEntries(['kube-apiserver', ...COMPONENTS, 'openssl']
 /** The control plane of a Kubernetes cluster at 127.0.0.1. Its one node runs containers as processes of this machine. */
 export class RealKubernetes {
   private readonly servers = new RealServers();
-  /** With these, kubectl talks to this cluster. */
+  /** The environment variables that point kubectl at this cluster. */
   readonly env: NodeJS.ProcessEnv;
   private kubelet?: Kubelet;
 
@@ -18,7 +18,7 @@ export class RealKubernetes {
     this.env = { ...env, KUBECACHEDIR: join(this.servers.processes.folder, 'cache') };
   }
 
-  /** @param volumes gets a folder per volume */
+  /** @param volumes the folder in which each volume gets a subfolder */
   async start(volumes: string): Promise<void> {
     const plane = await ControlPlane.prepare({
       processes: this.servers.processes,

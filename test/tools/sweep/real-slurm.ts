@@ -13,7 +13,7 @@ export class RealSlurm {
   private readonly daemons: ChildProcess[] = [];
   private readonly env: NodeJS.ProcessEnv;
 
-  /** @param env of the jobs */
+  /** @param env the environment of the jobs */
   constructor(env: NodeJS.ProcessEnv) {
     this.env = { ...env, SLURM_CONF: join(this.folder, 'slurm.conf') };
   }

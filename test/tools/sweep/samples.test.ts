@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { emptyFolder, invoke } from '../../cli/invoke.js';
 
-test('samples of a delay, a balancer and a setting without effect are ranked, and drawn by balancer', async () => {
+test('a sampled sweep ranks the settings by their effect, and labels its figure by balancer', async () => {
   const folder = emptyFolder();
   const { stdout } = await invoke(
     ...'sweep hello --set workload.operations=put --set workload.count=12 --samples 16 --jobs 1'.split(' '),
@@ -25,7 +25,7 @@ test('samples of a delay, a balancer and a setting without effect are ranked, an
   expect(readFileSync(join(folder, 'paper.svg'), 'utf8')).toMatch(/>round robin<.*>Member one-way delay \(ms\)</s);
 });
 
-test('a metric that is 0 in most samples has rows only for the others', async () => {
+test('a sampled sweep omits the rows in which a mostly zero metric is 0', async () => {
   const { stdout } = await invoke(
     ...'sweep hello --set workload.operations=put --set workload.count=3 --samples 8 --metrics errors --jobs 1'.split(
       ' ',

@@ -1,4 +1,4 @@
-/* `merge` in a folder that holds more than one sweep, or the shards of its own. */
+/* Tests of `merge` on a folder that holds several sweeps, or both a merged sweep and its shards. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { contentOf, emptyFolder, invoke } from '../../cli/invoke.js';
@@ -28,7 +28,7 @@ async function merged(...args: string[]): Promise<{ mean: number; n: number }> {
   return JSON.parse(stdout)[0];
 }
 
-test('new shards beside an earlier merge: it names both, changes nothing, and takes either by its path', async () => {
+test('merge rejects a folder with an old sweep and new shards, but accepts either by its own path', async () => {
   const study = emptyFolder();
   for (const index of [1, 2]) await shard('1ms', study, index);
   const earlier = await merged(study, '--out', study);
@@ -44,7 +44,7 @@ test('new shards beside an earlier merge: it names both, changes nothing, and ta
   expect((await merged(study)).mean).toBeGreaterThan(120);
 });
 
-test('a shard that finishes after a partial merge is found', async () => {
+test('merge finds a shard that finished after a partial merge', async () => {
   const study = emptyFolder();
   await shard('1ms', study, 1);
   expect((await merged(study, '--out', study, '--partial')).n).toBe(1);
@@ -53,7 +53,7 @@ test('a shard that finishes after a partial merge is found', async () => {
 });
 
 test.each([[[]], [['--partial']]])(
-  'a later sweep that has not replaced the earlier one is named, with %j',
+  'merge %j rejects a folder that also contains a newer, unfinished sweep',
   async (flags) => {
     const study = emptyFolder();
     const folder = join(study, 'out');
@@ -69,7 +69,7 @@ test.each([[[]], [['--partial']]])(
   },
 );
 
-test('new shards two levels below an earlier sweep are named', async () => {
+test('merge detects shards of a different sweep two folders below an earlier sweep', async () => {
   const study = emptyFolder();
   await sweep('1ms', study);
   await shard('40ms', join(study, 'parts'), 1);

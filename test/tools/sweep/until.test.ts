@@ -22,7 +22,7 @@ describe.each([
   ['--until', UNTIL],
   ['--samples and --where', SAMPLED],
 ])('a sweep with %s', (_, command) => {
-  test('gives the same bytes in parts that are merged, and when it is resumed', async () => {
+  test('gives identical results when it is sharded and merged, or resumed', async () => {
     const folder = emptyFolder();
     const [whole, merged] = [join(folder, 'whole'), join(folder, 'merged')];
     const { exitCode, stdout } = await invoke(...command, '--format', 'json', '--out', whole);
@@ -32,7 +32,7 @@ describe.each([
     for (const [i, part] of parts.entries()) await invoke(...command, '--shard', `${i + 1}/2`, '--out', part);
     expect(await invoke('merge', ...parts, '--format', 'json', '--out', merged)).toMatchObject({ exitCode: 0, stdout });
     expect(resultsIn(merged)).toEqual(before);
-    // As a killed process leaves it.
+    // Truncate the journal as a killed process would leave it.
     const journal = join(whole, 'cells.jsonl');
     const lines = readFileSync(journal, 'utf8').split('\n');
     writeFileSync(journal, `${lines.slice(0, 5).join('\n')}\n`);
@@ -42,7 +42,7 @@ describe.each([
   });
 });
 
-test('--until says where it was not reached, and what would do', async () => {
+test('--until reports a precision that was not reached, and suggests a number of replications', async () => {
   const { exitCode, stderr } = await invoke(...SMALL, '--until', 'put_latency: 0.1%', '--replications', '16');
   expect(exitCode).toBe(0);
   expect(stderr).toMatch(/put_latency_mean: ± [\d.]+ % after 16 runs, wanted ± 0\.1%\nhint: .* --replications \d+/);
@@ -56,7 +56,7 @@ test.each([
   [['--samples', '5'], /--samples: expected an axis to sample/],
   [['--vary', `${DELAY}=0ms..5ms`], /a step or a number of points/],
   [['--vary', `${DELAY}=0ms,5ms`, '--where', 'delay < 9ms'], /always true/],
-])('%s is refused before anything runs', async (options, message) => {
+])('sweep rejects %s with exit code 2 and prints no results', async (options, message) => {
   const folder = join(emptyFolder(), 'out');
   const { exitCode, stdout, stderr } = await invoke(...SMALL, ...options, '--out', folder);
   expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: '' });
