@@ -6,7 +6,8 @@ import { parseScenario, runScenario, runSweep } from '../../src/library.js';
 import { openCache } from '../../src/run/cache/cache.js';
 import { usageOf } from '../../src/run/cache/store.js';
 import { spawnSync } from '../processes.js';
-import { emptyFolder, invoke, invokeBuilt, type Outcome, resultsIn, start } from './invoke.js';
+import { page } from '../tools/import/pages.js';
+import { emptyFolder, inFolder, invoke, invokeBuilt, type Outcome, resultsIn, start } from './invoke.js';
 
 let folder: string;
 beforeEach(() => {
@@ -51,8 +52,19 @@ describe('the cache on the command line', () => {
     expect(/^.* cached$/m.exec(second.stderr)?.[0]).toEqual(line);
   });
 
-  test.each(['advise', 'import', 'forecast value'])('the help of %s lists --no-cache', async (command) => {
-    expect((await invoke(...command.split(' '), '--help')).stdout).toContain('--no-cache');
+  const POLICIES = 'sweep.axes={ client.balancer: [pick-leader, { name: pick-leader-forecast, model: oracle }] }';
+
+  test.each([
+    ['advise', [...SHORT, '--set', 'cluster.members=1', '--goal', 'outage', '--jobs', '1']],
+    ['import', ['metrics.txt']],
+    ['forecast value', [...SHORT, '--set', POLICIES, '--replications', '2', '--jobs', '1']],
+  ])('%s takes all its runs from the cache when it is repeated', { tags: 'long' }, async (command, args) => {
+    writeFileSync(join(folder, 'metrics.txt'), page({ member: 'a', isLeader: true, fsyncs: 100 }));
+    const run = () => inFolder(folder, () => invoke(...command.split(' '), ...args));
+    const [first, second] = [await run(), await run()];
+    expect([first.exitCode, second.exitCode], first.stderr).toEqual([0, 0]);
+    expect(second.stdout).toBe(first.stdout);
+    expect(second.stderr).toMatch(/^(?:the run was|(\d+) of \1 runs were) cached$/m);
   });
 
   test('a renamed scenario uses the cache and writes the same files as an uncached run', async () => {

@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { emptyFolder, invoke, resultsIn } from '../../cli/invoke.js';
@@ -56,9 +56,10 @@ test.each([
   [['--samples', '5'], /--samples: expected an axis to sample/],
   [['--vary', `${DELAY}=0ms..5ms`], /a step or a number of points/],
   [['--vary', `${DELAY}=0ms,5ms`, '--where', 'delay < 9ms'], /always true/],
-])('sweep rejects %s with exit code 2 and prints no results', async (options, message) => {
+])('sweep rejects %s without printing results or creating its folder', async (options, message) => {
   const folder = join(emptyFolder(), 'out');
   const { exitCode, stdout, stderr } = await invoke(...SMALL, ...options, '--out', folder);
   expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: '' });
   expect(stderr).toMatch(message);
+  expect(existsSync(folder)).toBe(false);
 });
