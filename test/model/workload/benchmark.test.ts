@@ -56,6 +56,8 @@ describe("etcd's benchmark", () => {
     };
     const { figures } = runOnConstantEtcd(benchmarkPut, { total: 100 }, etcd);
     expect([10, 50, 99].map((percent) => figures.get(`benchmark_p${percent}`))).toEqual([11, 51, 100]);
+    etcd.latencyUs = 1000;
+    expect(runOnConstantEtcd(benchmarkPut, { total: 10 }, etcd).figures.get('benchmark_p25')).toBe(4);
   });
 
   it('reports the reads and writes of txn-mixed separately, in the configured ratio', () => {

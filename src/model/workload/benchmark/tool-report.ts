@@ -58,8 +58,9 @@ export class ToolReport {
     reportMetric('average', 'ms', average);
     reportMetric('stddev', 'ms', stddevMs);
     for (const percent of PERCENTILES) {
-      const rank = Math.ceil((percent * (count + 1)) / 100) - 1;
-      reportMetric(`p${percent}`, 'ms', latencies[Math.min(Math.max(rank, 0), count - 1)]!);
+      // The first latency that has at least this share of the others before it. Source: etcd pkg/report/report.go (percentiles).
+      const rank = Math.ceil((percent * count) / 100);
+      reportMetric(`p${percent}`, 'ms', latencies[Math.min(rank, count - 1)]!);
     }
     return { requestsPerSec, slowestMs, stddevMs, errors };
   }
