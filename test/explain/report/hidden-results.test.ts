@@ -20,7 +20,9 @@ test('an undecided headline does not hide a clear effect of another axis', () =>
 
 test('a table without errors does not hide the unanswered requests', () => {
   const sweep = madeUpSweep(DISKS, ([disk]) => ({ wait_mean: disk!.length, errors: 0, unanswered: 70 }));
-  expect(sweepAnswer({ ...sweep, metric: 'wait_mean' }, ['errors']).caveats).toContain('Not in the tables');
+  expect(
+    sweepAnswer({ ...sweep, cells: withHarmTotals(sweep.cells), metric: 'wait_mean' }, ['errors']).caveats,
+  ).toContain('Not in the tables');
 });
 
 test('pods that never start decide a comparison, even if API calls are unanswered too', () => {

@@ -81,7 +81,7 @@ describe('the verdict of a drill', () => {
   it('says how many nodes became NotReady in the worst run', () => {
     const [leaderCrash] = rowsWith({}, { nodesNotReady: 10 }, { nodesNotReady: 4 }).map(summaryOf);
     expect(drillVerdict([leaderCrash!]).reason).toContain(
-      'Nodes become NotReady after a leader crash (up to 10 nodes).',
+      'Nodes become NotReady after a leader crash (up to ten nodes).',
     );
   });
 
