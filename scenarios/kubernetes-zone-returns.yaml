@@ -9,7 +9,7 @@ description: >
   Does etcd survive the moment when 1000 nodes come back at once? Easily: leases of 3000 nodes are 300 small writes per
   second, whether all nodes are there or not. The bottleneck is the controller manager. It is rate-limited to 20 calls per
   second, and marks each node's pods too, so it has marked fewer than one in twenty of the nodes NotReady when they are back.
-  The kubelets that used the lost zone's API server miss two heartbeats before they reconnect.
+  The kubelets that used the lost zone's API server notice its silence after 45 s, only 5 s before their own nodes would be marked.
 
 seed: 1
 
