@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { checkedProperties } from '../../src/checking/properties.js';
 
-test('the properties that check names are those that its judges can report', () => {
+test('check lists exactly the properties that its checkers can report', () => {
   const folders = [
     'checking',
     'checking/history',

@@ -15,7 +15,7 @@ function logOf(commands: readonly (readonly [atUs: number, command: Request])[])
   return log;
 }
 
-test('what a single store answers fits its log, whichever responses are lost', () => {
+test('the responses of a single store match its replayed log, even if some are lost', () => {
   const fitsItsLog = fc.property(fc.array(plan, { maxLength: 30 }), (drawn) => {
     const plans = drawn.map((each) => ({ ...each, request: { ...each.request } }));
     const records = runSequentially(plans);
@@ -56,15 +56,15 @@ const found = { ...empty, header: header(2), kvs: [log.events[0]!.kv], count: 1 
 test.each<[string, Request, Outcome, Outcome]>([
   ['a stale read', get, found, empty],
   ['a read of a compacted revision', { ...get, revision: 1 }, ETCD_ERRORS.compacted, { ...empty, header: header(2) }],
-  ['a refusal of the oldest revision', { ...get, revision: 2 }, found, ETCD_ERRORS.compacted],
-  ['a read of the future', { ...get, revision: 9 }, ETCD_ERRORS.futureRevision, found],
-  ['more keys that are not there', { ...get, limit: 1 }, found, { ...found, more: true }],
+  ['a refused read of the oldest revision', { ...get, revision: 2 }, found, ETCD_ERRORS.compacted],
+  ['a read of a future revision', { ...get, revision: 9 }, ETCD_ERRORS.futureRevision, found],
+  ['a range that wrongly claims to have more keys', { ...get, limit: 1 }, found, { ...found, more: true }],
   ['an invented serializable read', { ...get, serializable: true }, empty, { ...empty, header: header(2) }],
   ['a second compaction', again, ETCD_ERRORS.compacted, { kind: 'compact', header: header(3) }],
   ['a put with an unknown lease', leased, ETCD_ERRORS.leaseNotFound, { kind: 'put', header: header(4) }],
-  ['a refused write that happened', second, ETCD_ERRORS.timeout, ETCD_ERRORS.tooManyRequests],
-  ['an acknowledged write that did not', put('w'), ETCD_ERRORS.timeout, { kind: 'put', header: header(3) }],
-])('%s is reported, and the right response is not', (_name, request, right, wrong) => {
+  ['a refused write that took effect', second, ETCD_ERRORS.timeout, ETCD_ERRORS.tooManyRequests],
+  ['an acknowledged write that never took effect', put('w'), ETCD_ERRORS.timeout, { kind: 'put', header: header(3) }],
+])('log replay reports %s, and accepts the correct response', (_name, request, right, wrong) => {
   const before: RecordedOperation = {
     client: 'c1',
     request: compaction,
@@ -77,7 +77,7 @@ test.each<[string, Request, Outcome, Outcome]>([
   expect([judge(right).length, judge(wrong).length]).toEqual([0, 1]);
 });
 
-test('a watch must have the previous values, and may be canceled only if it needs a compacted revision', () => {
+test('log replay reports a watch that omits previous values or is canceled needlessly', () => {
   const judge = (startRevision: number, seen: WatchObservation) =>
     judgeWatchesByLog(
       [{ client: 'c1', name: 'w', key: 'a', previousKv: true, startRevision, observations: [seen] }],

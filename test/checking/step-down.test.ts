@@ -21,16 +21,16 @@ function firstViolation(between: (rule: StepDownRule, tick: number) => void, vot
 
 const answer = (rule: StepDownRule, from: string, term = 2) => rule.received('m1', { from, term });
 
-test('a leader may stay as long as a majority answers', () => {
+test('a leader need not step down while a majority responds', () => {
   expect(firstViolation((rule, tick) => tick % 9 === 0 && answer(rule, 'm3'))).toBeUndefined();
 });
 
-test('it has two election timeouts after the last answer of a majority', () => {
+test('a leader must step down two election timeouts after it last heard from a majority', () => {
   expect(firstViolation(() => {})?.tick).toBe(10);
   expect(firstViolation((rule, tick) => tick <= 8 && answer(rule, 'm2'))?.tick).toBe(17);
 });
 
-test('neither a learner nor a message of another term counts', () => {
+test('messages from a learner or from another term do not extend the step-down deadline', () => {
   expect(firstViolation((rule) => answer(rule, 'm4'))).toEqual({
     tick: 10,
     text: 'm1 still leads term 2, though only m4 answered it in two election timeouts (10 ticks); the voters are m1 m2 m3',
@@ -38,12 +38,12 @@ test('neither a learner nor a message of another term counts', () => {
   expect(firstViolation((rule) => answer(rule, 'm2', 1))?.tick).toBe(10);
 });
 
-test('a joint configuration needs a majority of both halves', () => {
+test('a leader must step down if only one half of a joint configuration responds', () => {
   const joint = { voters: ['m1', 'm2', 'm3'], votersOutgoing: ['m1', 'm4', 'm5'] };
   expect(firstViolation((rule) => answer(rule, 'm2'), joint as never)?.tick).toBe(10);
 });
 
-test('a transfer and a membership change start the count again', () => {
+test('a leadership transfer or a membership change resets the step-down deadline', () => {
   const transferring = { ...LEADER, leadTransferee: 2 as MemberId };
   expect(firstViolation((rule, tick) => tick === 8 && rule.update('m1', transferring))?.tick).toBe(17);
   expect(firstViolation((rule, tick) => tick === 8 && rule.configured('m1', VOTERS))?.tick).toBe(17);

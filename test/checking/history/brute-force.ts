@@ -1,10 +1,10 @@
 import type { TimedOperation } from '../../../src/checking/history/sequential-model.js';
 
 /**
- * Linearizability by its definition: some order of all answered and some of the other operations, in which none comes
- * before one that returned before it began, and in which every answer is the right one.
+ * Checks linearizability by its definition. It looks for an order of all operations that have a response, and some of the others,
+ * in which every response is correct and no operation precedes one that returned before it began.
  *
- * @param replay whether a sequence of operations gives all their answers
+ * @param replay whether executing the operations in sequence gives their recorded responses
  */
 export function isLinearizableByForce<Op>(
   operations: readonly TimedOperation<Op>[],

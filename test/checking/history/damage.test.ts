@@ -40,13 +40,13 @@ describe.each([
   let loaded: ReturnType<typeof load> | undefined;
   const histories = () => (loaded ??= load());
 
-  it('raise no alarm, whole or from halfway, and nearly all are decided', () => {
+  it('cause no false alarm, even if recorded from halfway, and fewer than a tenth are undecided', () => {
     const verdicts = [...histories(), ...histories().map(secondHalf)].map((history) => verdictOf(history));
     expect(verdicts.filter((verdict) => verdict !== 'linearizable' && verdict !== 'undecided')).toEqual([]);
     expect(verdicts.filter((verdict) => verdict === 'undecided').length).toBeLessThan(verdicts.length / 10);
   });
 
-  it('fail once they are damaged', () => {
+  it('are rejected if one field is damaged', () => {
     const options = { startsEmpty: true };
     const fromEmpty = histories()
       .slice(0, DAMAGED_HISTORIES)

@@ -3,15 +3,15 @@ import type { RecordedOperation } from '../../../src/checking/index.js';
 import { ETCD_ERRORS, type Outcome, type Request } from '../../../src/model/api/index.js';
 import { MvccStore, withHeader } from '../../../src/model/etcd/storage/index.js';
 
-/** What a client of a history does, and when: times relative, in the history's own unit. */
+/** A client's request and its timing. Times are relative, in the history's own unit. */
 export interface Plan {
   readonly request: Request;
-  /** Since the last one took effect. */
+  /** The time since the previous request took effect. */
   readonly gap: number;
-  /** From the invocation to the effect, and from there to the answer. */
+  /** The times from the invocation to the effect, and from the effect to the response. */
   readonly before: number;
   readonly after: number;
-  /** The client hears nothing; whether it took effect all the same. */
+  /** Whether the response is lost, and if so, whether the request still took effect. */
   readonly lost: 'no' | 'done' | 'not done';
 }
 
@@ -53,7 +53,7 @@ export const plan: fc.Arbitrary<Plan> = fc.record({
   lost: fc.constantFrom('no', 'no', 'no', 'no', 'done', 'not done'),
 });
 
-/** Runs the plans one after another, each at its moment of effect: linearizable whatever the plans. */
+/** Runs the plans one after another, each at the moment it takes effect. The result is always linearizable. */
 export function runSequentially(plans: readonly Plan[]): RecordedOperation[] {
   const store = new MvccStore();
   let effectUs = 20;
@@ -70,7 +70,7 @@ export function runSequentially(plans: readonly Plan[]): RecordedOperation[] {
   });
 }
 
-/** What a store answers, with the header of the moment. */
+/** Executes a request, and returns the store's response with its current header. */
 export function answerOf(store: MvccStore, request: Request): Outcome {
   switch (request.kind) {
     case 'range': {
@@ -92,7 +92,7 @@ function headerOf(store: MvccStore): { member: string; revision: number; raftTer
   return { member: 'm1', revision: store.revision, raftTerm: 2 };
 }
 
-/** The history with no revision in it, as a recorder without them would have it. */
+/** The history as it would be recorded by a tool that does not capture revisions. */
 export function withoutRevisions(records: readonly RecordedOperation[]): RecordedOperation[] {
   return JSON.parse(JSON.stringify(records), (name, value) =>
     name === 'revision' || name === 'createRevision' || name === 'modRevision' ? 0 : value,

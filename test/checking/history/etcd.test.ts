@@ -12,7 +12,7 @@ import { SEEDS, Sometimes } from '../../seeds.js';
 import { isLinearizableByForce } from './brute-force.js';
 import { answerOf, plan, runSequentially, withoutRevisions } from './etcd-histories.js';
 
-/** What a wrong member could have answered: one field of one answer is another. */
+/** Imitates a buggy member by changing one field of one response. */
 const mutation = fc.record({
   at: fc.nat(6),
   what: fc.constantFrom('older revision', 'newer revision', 'value', 'lost key', 'count', 'branch', 'later', 'none'),
@@ -39,7 +39,7 @@ function mutate(
   });
 }
 
-/** By the simulated store itself, which shares no code with the judge. */
+/** Replays the operations on the simulated store, which shares no code with the checker. */
 function replay(sequence: readonly RecordedOperation[]): boolean {
   const store = new MvccStore();
   return sequence.every(({ request, outcome }) => {
@@ -48,7 +48,7 @@ function replay(sequence: readonly RecordedOperation[]): boolean {
   });
 }
 
-/** Answers inside a transaction repeat its header: nothing is said by them. */
+/** Omits the headers of responses inside a transaction, because they only repeat the outer header. */
 function shown(outcome: unknown): string {
   return JSON.stringify(outcome, (name, value) =>
     name === 'responses' ? value.map((response: object) => ({ ...response, header: undefined })) : value,
@@ -64,8 +64,8 @@ function timed(records: readonly RecordedOperation[]): TimedOperation<RecordedOp
     });
 }
 
-describe('histories of etcd operations', () => {
-  it.each(SEEDS)('of a correct store are accepted, with revisions and without (seed %i)', (seed) => {
+describe('the etcd history checker', () => {
+  it.each(SEEDS)('accepts histories from a correct store, with or without revisions (seed %i)', (seed) => {
     const sometimes = new Sometimes(
       'lost write that took effect',
       'lost write that did not',
@@ -86,7 +86,7 @@ describe('histories of etcd operations', () => {
           'lost write that did not',
           plans.some(({ lost }) => lost === 'not done'),
         );
-        // Few operations often concern several objects; many hardly ever do, since transactions tie these together.
+        // Short histories often split into several objects. Long histories rarely do, because transactions tie the objects together.
         for (const length of [6, 20]) {
           const blind = judgeEtcdHistory(withoutRevisions(records.slice(0, length)));
           expect(blind.verdict).toBe('linearizable');
@@ -98,7 +98,7 @@ describe('histories of etcd operations', () => {
     expect(sometimes.missing()).toEqual([]);
   });
 
-  it.each(SEEDS)('are judged as by trying all orders (seed %i)', (seed) => {
+  it.each(SEEDS)('agrees with a brute-force search of all orders (seed %i)', (seed) => {
     const sometimes = new Sometimes('linearizable', 'not linearizable', 'blamed on one', 'on two');
     fc.assert(
       fc.property(fc.array(plan, { minLength: 1, maxLength: 6, size: 'max' }), mutation, (plans, change) => {
@@ -117,7 +117,7 @@ describe('histories of etcd operations', () => {
     expect(sometimes.missing()).toEqual([]);
   });
 
-  it('blames a stale read on the write that it missed', () => {
+  it('explains a stale read by showing the write that the read missed', () => {
     const store = new MvccStore();
     const put = (text: string) => ({ kind: 'put', key: 'a', value: { text, sizeBytes: 1 } }) as const;
     const record = (
@@ -151,7 +151,7 @@ describe('histories of etcd operations', () => {
     expect(judgeEtcdHistory([first, second, invented]).explanation?.property).toBe('Serializable Reads');
   });
 
-  it('lets the keys of a lease go at any time, and others not', () => {
+  it('allows a key to disappear without a delete only if the key has a lease', () => {
     const value = { text: 'x', sizeBytes: 1 };
     const header = { member: 'm1', revision: 2, raftTerm: 2 };
     const put = (leaseId: number): RecordedOperation => ({
@@ -172,7 +172,7 @@ describe('histories of etcd operations', () => {
     expect(judgeEtcdHistory([put(0), gone]).verdict).toBe('not-linearizable');
   });
 
-  it('lets a put without a response take a key off its lease, even if nobody reads the key', () => {
+  it('allows a put without a response to detach a key from its lease, even if the key is never read', () => {
     const value = { text: 'x', sizeBytes: 1 };
     const header = (revision: number) => ({ member: 'm1', revision, raftTerm: 2 });
     const steps = [
@@ -189,7 +189,7 @@ describe('histories of etcd operations', () => {
         { kind: 'delete-range', key: 'b' },
         { kind: 'delete-range', header: header(5), deleted: 1, previous: [] },
       ],
-      // The lease has no key left, so its end makes no revision.
+      // The lease has no keys left, so revoking it creates no revision.
       [
         { kind: 'lease-revoke', leaseId: 7 },
         { kind: 'lease', header: header(5), leaseId: 7, ttlSec: 0 },
@@ -201,7 +201,7 @@ describe('histories of etcd operations', () => {
     expect(judgeEtcdHistory(history).verdict).toBe('linearizable');
   });
 
-  it('judges thousands of operations with lost ones among them', () => {
+  it('reaches a verdict on 5,000 operations, some with lost responses', () => {
     const [plans] = fc.sample(fc.array(plan, { minLength: 5000, maxLength: 5000 }), { seed: 3, numRuns: 1 });
     const records = runSequentially(plans!.map((one, i) => ({ ...one, lost: i % 50 === 0 ? one.lost : 'no' })));
     expect(judgeEtcdHistory(records).verdict).toBe('linearizable');
@@ -216,7 +216,7 @@ describe('histories of etcd operations', () => {
     expect(explanation?.operations).toHaveLength(2);
   });
 
-  it('survives being written and read', () => {
+  it('reads histories from JSON and JSON Lines, and rejects malformed operations', () => {
     const [plans] = fc.sample(fc.array(plan, { minLength: 40 }), { seed: 5, numRuns: 1 });
     const operations = runSequentially(plans!);
     const text = operations.map((operation) => `${JSON.stringify(operation)}\n`).join('');

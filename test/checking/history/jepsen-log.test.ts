@@ -12,15 +12,15 @@ import {
 const folder = join(process.env['ETCDSIM_REFERENCE'] ?? '', 'histories');
 const hasReference = process.env['ETCDSIM_REFERENCE'] !== undefined && existsSync(join(folder, 'verdicts.csv'));
 
-describe.skipIf(!hasReference)('recorded histories of etcd', () => {
+describe.skipIf(!hasReference)('recorded etcd histories', () => {
   const verdicts = hasReference ? readFileSync(join(folder, 'verdicts.csv'), 'utf8').trim().split('\n').slice(1) : [];
 
-  // Without the data, the list below is empty. This test is then the one that is named as skipped.
-  it('are in ETCDSIM_REFERENCE', () => {
+  // Without the data, the list below is empty. This test ensures that the report still shows a skipped test.
+  it('are available in ETCDSIM_REFERENCE', () => {
     expect(verdicts).not.toHaveLength(0);
   });
 
-  it.each(verdicts)('%s', (row) => {
+  it.each(verdicts)('get the reference verdict (%s)', (row) => {
     const [file, linearizable] = row.split(',');
     const history = readHistory(readFileSync(join(folder, file!), 'utf8'), file);
     expect(history.format).toBe('jepsen');
@@ -31,8 +31,8 @@ describe.skipIf(!hasReference)('recorded histories of etcd', () => {
   });
 });
 
-describe('a Jepsen log', () => {
-  it('leaves out what failed and reads without an answer; the rest of the lost may come any time', () => {
+describe('checking a Jepsen log', () => {
+  it('drops failed operations and timed-out reads, and keeps writes without a response open', () => {
     const lines = [
       '# a comment',
       'INFO  jepsen.util - :nemesis\t:info\t:start\tnil',
@@ -55,25 +55,31 @@ describe('a Jepsen log', () => {
     `2026-01-01 10:00:00,000{GMT}\tINFO\t[jepsen worker 0] ${logger}: ${text}`;
   const START = logged('jepsen.core', 'Running test:\n{:concurrency 5\n :nodes ["n1"]}');
 
-  it.each(['jepsen.util', 'jepsen.print'])('is read from a whole jepsen.log, with events by %s', (logger) => {
-    const lines = [
-      START,
-      logged(logger, '0\t:invoke\t:write\t1'),
-      logged('jepsen.generator.interpreter', 'Process 3 crashed\njava.net.SocketTimeoutException\n\tat a.b(c.java:1)'),
-      logged(logger, '0\t:ok\t:write\t1'),
-      'Everything looks good!',
-    ];
-    expect(readJepsenLog(lines.join('\n'))).toMatchObject([{ op: { kind: 'write' }, invoked: 4, returned: 8 }]);
-    const damaged = [...lines, logged(logger, '1\t:invo')];
-    expect(() => readJepsenLog(damaged.join('\n'))).toThrow('history:10: expected "process');
-  });
+  it.each(['jepsen.util', 'jepsen.print'])(
+    'extracts the events that %s logged from a complete jepsen.log',
+    (logger) => {
+      const lines = [
+        START,
+        logged(logger, '0\t:invoke\t:write\t1'),
+        logged(
+          'jepsen.generator.interpreter',
+          'Process 3 crashed\njava.net.SocketTimeoutException\n\tat a.b(c.java:1)',
+        ),
+        logged(logger, '0\t:ok\t:write\t1'),
+        'Everything looks good!',
+      ];
+      expect(readJepsenLog(lines.join('\n'))).toMatchObject([{ op: { kind: 'write' }, invoked: 4, returned: 8 }]);
+      const damaged = [...lines, logged(logger, '1\t:invo')];
+      expect(() => readJepsenLog(damaged.join('\n'))).toThrow('history:10: expected "process');
+    },
+  );
 
   it.each([START, '{:type :invoke, :f :read}', '[{:type :invoke}]', '#jepsen.history.Op{:index 0}'])(
-    'names the file to use in place of %j',
+    'suggests history.txt when given %j',
     (content) => expect(() => readHistory(content)).toThrow('use history.txt'),
   );
 
-  it('that is rejected fits on a screen, and shows the stale read', () => {
+  it('gives a short explanation of a stale read in a long history', () => {
     const writes = Array.from({ length: 300 }, (_, i) => `0 :invoke :write ${i % 5}\n0 :ok :write ${i % 5}\n`);
     const { explanation } = judgeRegisters(readJepsenLog(`${writes.join('')}1 :invoke :read nil\n1 :ok :read 3`));
     const lines = explanationText(explanation!, 'line').split('\n');
@@ -81,7 +87,7 @@ describe('a Jepsen log', () => {
     expect(lines.slice(-3).join()).toMatch(/write 3.*write 4.*read +-> 3/);
   });
 
-  it('says all that is wrong, by line', () => {
+  it('reports every input error with its line number', () => {
     const lines = [
       '0 :invoke :write 3',
       '0 :invoke :write 4',

@@ -35,7 +35,7 @@ export function secondHalf({ operations, watches }: OperationHistory): Operation
   return { operations: operations.filter(({ outcome }) => isLate(revisionOf(outcome))), watches };
 }
 
-/** `linearizable`, `undecided`, or what is violated. */
+/** Returns `linearizable`, `undecided`, or a description of the violation. */
 export function verdictOf(history: OperationHistory, options: HistoryOptions = {}): string {
   const { verdict, explanation, violations } = judgeHistory(
     { format: 'operations', ...history },

@@ -32,30 +32,30 @@ function readAfter(history: readonly RecordedOperation[], store: MvccStore, requ
   return { client: 'reader', request, invokedUs, returnedUs: invokedUs + 1, outcome: answerOf(store, request) };
 }
 
-describe('two deletes without a response, of which the later one took effect first', () => {
+describe('when two deletes without a response take effect in reverse order', () => {
   const plans = [at(write('a')), at(write('b')), at(erase('b'), 'done'), at(erase('a'), 'done'), at(write('c'))];
   const history = runSequentially(plans).map((record, i) => (i === 3 ? { ...record, invokedUs: 45 } : record));
   const betweenDeletes = storeAfter(plans, 4);
   const serializable = (key: string, store: MvccStore) =>
     readAfter(history, store, { kind: 'range', key, serializable: true });
 
-  it('explain a serializable read between them', () => {
+  it('a serializable read between the deletes is accepted', () => {
     expect(judgeEtcdHistory([...history, serializable('a', betweenDeletes)]).verdict).toBe('linearizable');
   });
 
-  it('explain a read at the revision between them', () => {
+  it('a read at the revision between the deletes is accepted', () => {
     const read = readAfter(history, storeAfter(plans), { kind: 'range', key: 'a', revision: 4 });
     expect(judgeEtcdHistory([...history, read]).verdict).toBe('linearizable');
   });
 
-  it('do not explain two serializable reads that need different orders', () => {
+  it('two serializable reads that require different orders are rejected', () => {
     const otherOrder = storeAfter([plans[0]!, plans[1]!, plans[3]!]);
     const reads = [serializable('a', betweenDeletes), serializable('b', otherOrder)];
     for (const read of reads) expect(judgeEtcdHistory([...history, read]).verdict).toBe('linearizable');
     expect(judgeEtcdHistory([...history, ...reads]).explanation?.property).toBe('Serializable Reads');
   });
 
-  it('do not put the blame for an invented read on an earlier one that is right', () => {
+  it('the explanation of an impossible read does not blame an earlier, correct read', () => {
     const invented = serializable('c', storeAfter([...plans.slice(0, 4), at(write('d'))]));
     const { explanation } = judgeEtcdHistory([...history, serializable('a', betweenDeletes), invented]);
     expect(explanation?.operations.map(({ asked }) => asked)).toEqual(['put c = "x"', 'range c (serializable)']);
@@ -105,7 +105,7 @@ function isRightByForce(history: readonly RecordedOperation[]): boolean {
 }
 
 describe('histories with lost responses and reads of older states', () => {
-  it.each(SEEDS)('are accepted if a correct store made them (seed %i)', (seed) => {
+  it.each(SEEDS)('are accepted if they come from a correct store (seed %i)', (seed) => {
     const histories = fc.tuple(
       fc.array(uncertainPlan, { minLength: 1, maxLength: 20, size: 'max' }),
       fc.array(olderRead, { minLength: 1, maxLength: 6 }),
@@ -120,9 +120,9 @@ describe('histories with lost responses and reads of older states', () => {
     );
   });
 
-  it.each(SEEDS)('are judged as by trying all orders (seed %i)', (seed) => {
+  it.each(SEEDS)('get the same verdict as from a brute-force search (seed %i)', (seed) => {
     const sometimes = new Sometimes('linearizable', 'Linearizability', 'Serializable Reads');
-    // Each read comes from a store of its own, in which other writes among those without a response took effect.
+    // Each read comes from its own store, in which a different subset of the writes without a response took effect.
     const histories = fc.tuple(
       fc.array(uncertainPlan, { minLength: 2, maxLength: 4, size: 'max' }),
       fc.array(fc.tuple(olderRead, fc.array(fc.boolean(), { minLength: 4 })), { minLength: 1, maxLength: 2 }),

@@ -9,12 +9,12 @@ const HISTORY: readonly RecordedOperation[] = readFileSync(new URL('full-quota.j
   .split('\n')
   .map((line) => JSON.parse(line));
 
-describe('a real history in which puts took effect and were answered with NOSPACE', () => {
+describe('a real history in which puts took effect but returned NOSPACE', () => {
   it('is linearizable', () => {
     expect(judgeEtcdHistory(HISTORY).verdict).toBe('linearizable');
   });
 
-  it('would not be with an error that arises before the proposal', () => {
+  it('is not linearizable if NOSPACE is replaced by an error that occurs before the proposal', () => {
     const refused = HISTORY.map((operation) => {
       const { outcome } = operation;
       const isFull = outcome?.kind === 'error' && outcome.text === ETCD_ERRORS.noSpace.text;

@@ -30,7 +30,7 @@ const record = fc
     return { client: '0', key: '', op, invoked, returned };
   });
 
-/** It takes three operations to explain this, which some seeds never come up with. */
+/** A violation that takes three operations to explain. Some seeds never generate such a case. */
 const STALE_READ = (
   [
     { kind: 'write', value: '1' },
@@ -39,8 +39,8 @@ const STALE_READ = (
   ] as const
 ).map((op, i): RegisterRecord => ({ client: '0', key: '', op, invoked: 2 * i, returned: 2 * i + 1 }));
 
-describe('registers', () => {
-  it.each(SEEDS)('are judged as by trying all orders (seed %i)', (seed) => {
+describe('the register checker', () => {
+  it.each(SEEDS)('agrees with a brute-force search of all orders (seed %i)', (seed) => {
     const sometimes = new Sometimes('linearizable', 'not linearizable', 'one operation to blame', 'three to blame');
     fc.assert(
       fc.property(fc.array(record, { maxLength: 7, size: 'max' }), (records) => {
@@ -52,7 +52,7 @@ describe('registers', () => {
         const blamed = records.filter(({ op, invoked, returned }) =>
           explanation.operations.some((one) => one.invoked === invoked && one.returned === returned && says(one, op)),
         );
-        // What is blamed contradicts itself, whatever the others did.
+        // The blamed operations contradict each other, regardless of the other operations.
         expect(isLinearizableByForce(blamed, replay)).toBe(false);
         sometimes.saw('one operation to blame', explanation.operations.length === 1);
         sometimes.saw('three to blame', explanation.operations.length === 3);
@@ -62,7 +62,7 @@ describe('registers', () => {
     expect(sometimes.missing()).toEqual([]);
   });
 
-  it('explains a stale read by the three operations that matter', () => {
+  it('explains a stale read with only the three relevant operations', () => {
     const records = readJepsenLog(
       [
         'INFO  jepsen.util - 0\t:invoke\t:write\t1',
@@ -89,7 +89,7 @@ describe('registers', () => {
     );
   });
 
-  it('keeps registers apart', () => {
+  it('checks each register separately', () => {
     const records = readJepsenLog(
       '0 :invoke :write [x 1]\n0 :ok :write [x 1]\n0 :invoke :read [y nil]\n0 :ok :read [y nil]\n',
     );
@@ -98,8 +98,8 @@ describe('registers', () => {
     expect(judgeRegisters([...records, ...cas]).verdict).toBe('not-linearizable');
   });
 
-  it('copes with many operations without an answer', () => {
-    // Forty lost writes and swaps, any of which may have happened at any time: 2^40 ways without the counting.
+  it('reaches a verdict despite 40 operations without a response', () => {
+    // Forty lost writes and swaps may each have happened at any time. A checker that did not count them would face 2^40 cases.
     const lines: string[] = [];
     for (let i = 0; i < 40; i++) {
       const what = i % 2 === 0 ? `:write\t${i % 5}` : `:cas\t[${i % 5} ${(i * 3) % 5}]`;
@@ -111,7 +111,7 @@ describe('registers', () => {
     expect(judgeRegisters(readJepsenLog(lines.slice(0, 100).join('\n'))).verdict).toBe('linearizable');
   });
 
-  it('says undecided when the limit is reached', () => {
+  it('returns "undecided" when it reaches the search limit', () => {
     const lines: string[] = [];
     for (let i = 0; i < 8; i++) lines.push(`${i} :invoke :write ${i}`);
     for (let i = 0; i < 8; i++) lines.push(`${i} :ok :write ${i}`);

@@ -16,7 +16,7 @@ describe('a put on a lease without an acknowledged grant', () => {
   const Input = { Type: 'txn', Txn: { OperationsOnSuccess: [put] } };
   const putAt = (Revision: number) => ({ Input, Output: { Txn: { Results: [{}] }, Revision } });
 
-  it('must fail in a report, which has all grants', () => {
+  it('must fail in a robustness report, which records every grant', () => {
     expect(verdictOf(reportOf(putAt(2)))).toContain('it must fail with "etcdserver: requested lease not found"');
     expect(verdictOf(reportOf({ Input, Output: { Error: 'requested lease not found' } }))).toBe('linearizable');
   });

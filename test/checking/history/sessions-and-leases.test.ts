@@ -21,17 +21,17 @@ function read(atSec: number, revision: number, options: { member?: string; stale
   );
 }
 
-describe('sessions', () => {
-  it('never go back', () => {
+describe('the session checker', () => {
+  it('reports a client that sees the revision decrease', () => {
     expect(judgeSessions([read(1, 5), read(2, 5), read(3, 6)])).toEqual([]);
     expect(judgeSessions([read(1, 5), read(2, 4, { member: 'm2' })]).map(({ text }) => text)).toEqual([
       'c1 saw revision 5 from m1, then 4 from m2: range a',
     ]);
-    // Another client is another session; what overlaps is not ordered.
+    // Each client is a separate session, and overlapping operations are not ordered.
     expect(judgeSessions([read(1, 5), read(2, 4, { client: 'c2' }), read(1, 4)])).toEqual([]);
   });
 
-  it('may read an older state from another member, but from the same only after its restart', () => {
+  it('allows a serializable read of an older revision only from a different or restarted member', () => {
     const stale = { member: 'm2', stale: true };
     expect(judgeSessions([read(1, 5), read(2, 4, stale)])).toEqual([]);
     const back = [read(1, 5, stale), read(3, 4, stale)];
@@ -41,7 +41,7 @@ describe('sessions', () => {
   });
 });
 
-describe('leases', () => {
+describe('the lease checker', () => {
   const grant = call(
     0,
     { kind: 'lease-grant', ttlSec: 10 },
@@ -56,14 +56,14 @@ describe('leases', () => {
   const judge = (...records: RecordedOperation[]): string[] =>
     judgeLeases([grant, put, ...records]).map(({ text }) => text);
 
-  it('live their time after the last renewal', () => {
+  it('reports a key that disappears less than one TTL after the grant or last renewal', () => {
     expect(judge(range(5, [kv]), range(10, []))).toEqual([]);
     expect(judge(range(9, []))).toEqual(['a is gone 999.000 ms before lease 7 may end']);
     expect(judge(keepAlive(8), range(15, []))).toEqual(['a is gone 2999.000 ms before lease 7 may end']);
     expect(judge(keepAlive(8), range(18, []))).toEqual([]);
   });
 
-  it('are not judged where a client may have ended them or touched the key', () => {
+  it('accepts a missing key if a client may have revoked the lease or deleted the key', () => {
     const revoke = call(2, { kind: 'lease-revoke', leaseId: 7 }, ETCD_ERRORS.timeout);
     expect(judge(revoke, range(5, []))).toEqual([]);
     const remove = call(2, { kind: 'delete-range', key: 'a' }, ETCD_ERRORS.timeout);

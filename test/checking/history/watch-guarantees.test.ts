@@ -26,8 +26,8 @@ const watch = (observations: readonly WatchObservation[], changes: Partial<Recor
 const properties = (watches: readonly RecordedWatch[], truth: readonly WatchEvent[] = []): string[] =>
   judgeWatches(watches, truth).map(({ property, text }) => `${property}: ${text.replace('watch w of c1: ', '')}`);
 
-describe('what watchers are promised', () => {
-  it('holds for events in order, over a break, with bookmarks', () => {
+describe('the watch checker', () => {
+  it('accepts ordered events across a progress notification and a resumption', () => {
     const good = watch([
       created,
       events(put(2), put(2, 'b'), put(3)),
@@ -60,15 +60,15 @@ describe('what watchers are promised', () => {
     ['Watch Bookmarkable: progress goes back from revision 9 to 5', [events(put(2)), progress(9), progress(5)]],
     ['Watch Reliable: put zz of revision 3 was not asked for', [events(put(2)), events(put(3, 'zz'))]],
     ['Watch Ordered: put a of revision 1 is from before revision 2, where the watch starts', [events(put(1))]],
-  ])('%s', (text, observations) => {
+  ])('reports "%s"', (text, observations) => {
     expect(properties([watch([created, ...observations])], [put(2)])).toContain(text);
   });
 
-  it('lets progress stay at the revision of the last event or notification', () => {
+  it('accepts a progress notification that repeats the previous revision', () => {
     expect(properties([watch([created, events(put(6)), progress(6), progress(6)])])).toEqual([]);
   });
 
-  it('holds one watch against what another saw', () => {
+  it('reports two watches that see different events at the same revision', () => {
     const other = watch([created, events(put(2), put(2, 'b'))], { client: 'c2' });
     expect(properties([other, watch([created, events(put(2))])])).toEqual([
       'Watch Atomic: revision 2 comes without put b of revision 2',
@@ -79,7 +79,7 @@ describe('what watchers are promised', () => {
     ]);
   });
 
-  it.each(SEEDS)('a stream with one event taken out, moved or doubled is refused (seed %i)', (seed) => {
+  it.each(SEEDS)('rejects a stream with one dropped, reordered or duplicated event (seed %i)', (seed) => {
     const sometimes = new Sometimes('drop', 'swap', 'double');
     const change = fc.constantFrom('drop', 'swap', 'double');
     fc.assert(
@@ -92,7 +92,7 @@ describe('what watchers are promised', () => {
         };
         expect(judgeWatches([deliver(truth)], truth)).toEqual([]);
         const changed = truth.slice();
-        // The last one may simply not have come yet.
+        // Never drop the last event, because it may simply not have arrived yet.
         const i = at % (count - 1);
         if (what === 'drop') changed.splice(i, 1);
         else if (what === 'double') changed.splice(i, 0, truth[i]!);

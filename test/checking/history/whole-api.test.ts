@@ -1,5 +1,6 @@
 /*
- * Leases, compactions, errors and a watch, judged as by trying all orders on the simulated store, which shares no code with the judge.
+ * Compares the checker with a brute-force search on histories with leases, compactions, errors and a watch.
+ * The search uses the simulated store, which shares no code with the checker.
  */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -57,42 +58,48 @@ const step = fc.record({
     fc.constantFrom(GRANT, { kind: 'lease-revoke', leaseId: LEASE_ID }),
   ) as fc.Arbitrary<Request>,
   lost: fc.constantFrom('no', 'no', 'done', 'not done'),
-  /** The recorded time is off by so many steps, which may make the history illegal. */
+  /** Shifts the recorded time by this many steps, which may make the history illegal. */
   shift: fc.constantFrom(0, 0, 0, -2, 2),
 });
 
-it.each(SEEDS)('histories of the whole API are judged as by trying all orders (seed %i)', (seed) => {
-  const sometimes = new Sometimes('legal', 'illegal', 'illegal by the watch alone');
-  const property = fc.property(fc.array(step, { minLength: 3, maxLength: 6 }), fc.nat(5), (steps, droppedEvent) => {
-    const server = new Server();
-    const operations: RecordedOperation[] = [];
-    const call = (request: Request, atUs: number, lost = 'no'): void => {
-      const answer = lost === 'not done' ? undefined : server.answer(request);
-      // A refused grant or revocation may have had an earlier attempt, which the definition below does not know.
-      const isKept = lost === 'no' && !(request.kind.startsWith('lease-') && answer?.kind === 'error');
-      const outcome = isKept ? answer : ETCD_ERRORS.timeout;
-      operations.push({ client: `c${atUs}`, request, invokedUs: atUs, returnedUs: atUs, outcome });
-    };
-    call(GRANT, 1);
-    for (const [i, { request, lost, shift }] of steps.entries()) call(request, 100 + 10 * i + 12 * shift, lost);
-    call(LAST_READ, 1000);
+it.each(SEEDS)(
+  'the history checker agrees with a brute-force search on leases, compactions and watches (seed %i)',
+  (seed) => {
+    const sometimes = new Sometimes('legal', 'illegal', 'illegal by the watch alone');
+    const property = fc.property(fc.array(step, { minLength: 3, maxLength: 6 }), fc.nat(5), (steps, droppedEvent) => {
+      const server = new Server();
+      const operations: RecordedOperation[] = [];
+      const call = (request: Request, atUs: number, lost = 'no'): void => {
+        const answer = lost === 'not done' ? undefined : server.answer(request);
+        // A refused grant or revocation may have had an earlier attempt, which the brute-force search does not model.
+        const isKept = lost === 'no' && !(request.kind.startsWith('lease-') && answer?.kind === 'error');
+        const outcome = isKept ? answer : ETCD_ERRORS.timeout;
+        operations.push({ client: `c${atUs}`, request, invokedUs: atUs, returnedUs: atUs, outcome });
+      };
+      call(GRANT, 1);
+      for (const [i, { request, lost, shift }] of steps.entries()) call(request, 100 + 10 * i + 12 * shift, lost);
+      call(LAST_READ, 1000);
 
-    const events = server.events.toSpliced(droppedEvent, 1);
-    const lastRevision = Object(operations.at(-1)!.outcome).header.revision;
-    const observations: RecordedWatch['observations'] = [
-      { kind: 'events', atUs: 2000, revision: lastRevision, events },
-      { kind: 'progress', atUs: 2000, revision: lastRevision },
-    ];
-    const watches = [{ client: 'w', name: 'w1', ...WATCHED, startRevision: 1, observations }];
-    const isLegal = isLegalByForce(operations, events);
-    const verdict = verdictOf({ operations, watches });
-    expect(verdict === 'linearizable', verdict).toBe(isLegal);
-    sometimes.saw(isLegal ? 'legal' : 'illegal');
-    sometimes.saw('illegal by the watch alone', !isLegal && verdictOf({ operations, watches: [] }) === 'linearizable');
-  });
-  fc.assert(property, { seed, numRuns: 600 });
-  expect(sometimes.missing()).toEqual([]);
-});
+      const events = server.events.toSpliced(droppedEvent, 1);
+      const lastRevision = Object(operations.at(-1)!.outcome).header.revision;
+      const observations: RecordedWatch['observations'] = [
+        { kind: 'events', atUs: 2000, revision: lastRevision, events },
+        { kind: 'progress', atUs: 2000, revision: lastRevision },
+      ];
+      const watches = [{ client: 'w', name: 'w1', ...WATCHED, startRevision: 1, observations }];
+      const isLegal = isLegalByForce(operations, events);
+      const verdict = verdictOf({ operations, watches });
+      expect(verdict === 'linearizable', verdict).toBe(isLegal);
+      sometimes.saw(isLegal ? 'legal' : 'illegal');
+      sometimes.saw(
+        'illegal by the watch alone',
+        !isLegal && verdictOf({ operations, watches: [] }) === 'linearizable',
+      );
+    });
+    fc.assert(property, { seed, numRuns: 600 });
+    expect(sometimes.missing()).toEqual([]);
+  },
+);
 
 function isLegalByForce(operations: readonly RecordedOperation[], events: readonly WatchEvent[]): boolean {
   const isLost = ({ outcome }: RecordedOperation): boolean => outcome === ETCD_ERRORS.timeout;

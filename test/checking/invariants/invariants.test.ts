@@ -5,7 +5,7 @@ import type { Entry } from '../../../src/model/raft/types.js';
 
 type Event = MemberStep | RoleChange;
 
-/** `m1` and what happens there; one event per millisecond. */
+/** A member, such as `m1`, and an event on that member. Steps are one millisecond apart. */
 type Step = readonly [member: string, event: Event];
 
 const contents = Array.from({ length: 100 }, (_, i) => ({ content: i }));
@@ -44,7 +44,7 @@ function watch(steps: readonly Step[]): Violation[] {
   return [...found.values()];
 }
 
-/** Two terms: m1 leads and replicates, crashes; m2 takes over and overwrites what m1 had alone; m1 comes back. */
+/** Two terms: m1 leads, replicates and crashes. Then m2 takes over and overwrites m1's unreplicated entry, and m1 restarts. */
 const goodTrace: readonly Step[] = [
   ...['m1', 'm2', 'm3'].map((member): Step => [member, voters(0, ['m1', 'm2', 'm3'])]),
   ['m1', term(1)],
@@ -92,7 +92,7 @@ const goodTrace: readonly Step[] = [
   ['m2', acknowledge(4, 2)],
 ];
 
-/** What goes wrong behind the good trace: the property and the words. */
+/** Steps that violate a property when they follow the good trace, with the expected message. */
 const wrong: readonly [property: string, steps: readonly Step[], text: string][] = [
   ['Election Safety', [['m3', leads(2)]], 'term 2 has two leaders: m2 since 23.000 ms, m3 since 46.000 ms'],
   ['One Vote per Term', [['m3', vote(2, 'm1')]], 'm3 voted for m2 in term 2 and votes for m1 too'],
@@ -188,8 +188,8 @@ const wrong: readonly [property: string, steps: readonly Step[], text: string][]
   ],
 ];
 
-describe('safety', () => {
-  it('finds nothing wrong with a good trace that shows every kind of event', () => {
+describe('the safety monitor', () => {
+  it('accepts a valid trace that contains every kind of event', () => {
     const steps: Step[] = [
       ...goodTrace,
       ['m2', { kind: 'stepped-down', term: 2, cause: { kind: 'no-quorum' } }],
@@ -205,19 +205,19 @@ describe('safety', () => {
     expect(new Set(steps.map(([, { kind }]) => kind)).size).toBe(18);
   });
 
-  it.each(wrong)('%s: caught behind a good trace (%#)', (property, steps, text) => {
+  it.each(wrong)('reports a violation of %s (case %#)', (property, steps, text) => {
     const violations = watch([...goodTrace, ...steps]);
     expect(violations.map((violation) => violation.property)).toContain(property);
     expect(violations.find((violation) => violation.property === property)?.text).toBe(text);
   });
 
-  it('has a bad trace for every invariant', () => {
+  it('is tested with a violating trace for every invariant', () => {
     expect([...new Set(wrong.map(([property]) => property))].sort()).toEqual(
       invariants.map(({ property }) => property).sort(),
     );
   });
 
-  it('lets a member go on behind a snapshot only when it has applied it', () => {
+  it('requires a member to apply a snapshot before the entries that follow it', () => {
     const stored: Step[] = [
       ['m3', snapshot(3, 2)],
       ['m3', commit(4, 2)],
@@ -226,12 +226,12 @@ describe('safety', () => {
     const applied: Step = ['m3', { kind: 'snapshot-applied', index: 3 }];
     expect(watch([...goodTrace, ...stored, applied, goesOn])).toEqual([]);
     expect(watch([...goodTrace, ...stored, goesOn]).map(({ text }) => text)).toEqual(['m3 applies index 4 after 0']);
-    // A newer snapshot may come to the disk while entries behind the one before are still being applied.
+    // A newer snapshot may be stored while the entries after the previous snapshot are still being applied.
     const newer: Step = ['m3', snapshot(4, 2)];
     expect(watch([...goodTrace, ...stored, applied, newer, goesOn])).toEqual([]);
   });
 
-  it('lets an acknowledgement stand on the quorum of the configuration just before', () => {
+  it('accepts an acknowledgement that is backed by a quorum of the previous configuration', () => {
     const steps: Step[] = [
       ['m2', append(entry(5, 2))],
       ['m3', append(entry(5, 2))],
@@ -241,7 +241,7 @@ describe('safety', () => {
     expect(watch([...goodTrace, ...steps])).toEqual([]);
   });
 
-  it('wants consecutive configurations to meet, joint ones in both halves', () => {
+  it('requires the quorums of consecutive configurations to intersect', () => {
     const found = (...configs: Event[]): string[] =>
       watch(configs.map((config): Step => ['m1', config])).map(({ text }) => text);
     expect(found(voters(0, ['a', 'b', 'c']), voters(1, ['a', 'b', 'c', 'd']))).toEqual([]);
@@ -253,7 +253,7 @@ describe('safety', () => {
     expect(found(voters(0, ['a', 'b', 'c']), voters(2, ['d', 'e', 'f']))).toHaveLength(1);
   });
 
-  it('throws with the words a person reads', () => {
+  it('throws an error that names the property, the time and the members', () => {
     const monitor = new SafetyMonitor(invariants);
     monitor.observe({ atUs: 12_398_020, member: 'm1', kind: 'became-leader', term: 7 });
     const second = (): void => monitor.observe({ atUs: 12_403_517, member: 'm3', kind: 'became-leader', term: 7 });
