@@ -5,7 +5,7 @@ import { CHECKED_FAULTS, drawSchedule } from '../../src/search/members/random-sc
 import { runSchedule } from '../../src/search/members/run.js';
 import { PLAIN_SETTINGS, scheduleShape } from '../../src/search/members/schedule.js';
 
-test('drawn schedules can be stored and read, and have every call, option and fault', () => {
+test('random schedules serialize to valid JSON and cover every call, option and fault', () => {
   const schedules = Array.from({ length: 150 }, (_, i) => drawSchedule(new Stream(`drawn/${i}`), {}));
   const stored = JSON.stringify(schedules);
   expect(JSON.parse(stored).flatMap((each: unknown) => scheduleShape(each, ''))).toEqual([]);
@@ -26,14 +26,14 @@ test('drawn schedules can be stored and read, and have every call, option and fa
   expect([...CHECKED_FAULTS, ...options].filter((name) => !stored.includes(`"${name}"`))).toEqual([]);
 });
 
-test('placeholders are filled in, and a misspelt one is refused with its place', () => {
+test('placeholders in a call are filled in, and a misspelt placeholder is reported with its path', () => {
   expect(fillIn({ kind: 'compact', revision: '$current-2' }, () => 9)).toEqual({ kind: 'compact', revision: 7 });
   expect(callShape({ kind: 'compact', revision: '$curent' }, 'call')).toEqual([
     expect.stringMatching(/^call.revision: expected/),
   ]);
 });
 
-test('progress does not reach a watch that its member has yet to create', () => {
+test('a progress notification is not sent to a watch that the member has not yet created', () => {
   const put = { kind: 'put', key: 'k0', value: { text: '$newValue', sizeBytes: 8 } } as const;
   const watch = { kind: 'watch-create', key: 'k0' } as const;
   const calls: CallTemplate[] = [watch, put, put, { kind: 'watch-progress' }, { ...watch, startRevision: 2 }];

@@ -68,7 +68,7 @@ function awaitsReady(member: RealMember): boolean {
   return member instanceof Member && member.process!.parts.leadership.leads !== (member.role === 'leader');
 }
 
-/** One step or write may cause several events, between which the view has only a part of it. These events stand alone. */
+/** One step or write may cause several events, between which the view is only partly updated. These events stand alone. */
 const WHOLE_EVENTS: readonly InvariantEvent['kind'][] = ['started', 'message-received', 'message-sent', 'applied'];
 
 const LEVELS = [
@@ -77,7 +77,7 @@ const LEVELS = [
 ] as const;
 
 test.each(LEVELS)(
-  "every field of the view is the member's own, at the level $level",
+  "the cluster view matches each member's actual state at level $level",
   { tags: 'long' },
   ({ level, runs }) => {
     let restartsWithCommit = 0;
@@ -98,11 +98,11 @@ test.each(LEVELS)(
 );
 
 test.each(LEVELS)(
-  'textbook invariants hold at every event of the level $level',
+  'textbook Raft invariants hold in the cluster view after every event at level $level',
   { tags: 'long' },
   ({ level, runs }) => {
     runWith(level, runs, (view) => {
-      // An invariant may also keep its own books, from the events alone.
+      // An invariant may also track its own state, using only the events.
       const commits = new Map<string, number>();
       return {
         before(event) {
@@ -125,7 +125,7 @@ test.each(LEVELS)(
   },
 );
 
-test('a member whose machine was replaced has an empty log', () => {
+test('the cluster view shows an empty log for a member whose machine was replaced', () => {
   const view = new ClusterView();
   const started = { kind: 'started', atUs: 0, member: 'm1', appliedIndex: 0 } as const;
   view.takeIn({ ...started, isRestart: false, term: 1, commitIndex: 3 });

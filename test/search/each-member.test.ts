@@ -13,7 +13,7 @@ function members(steps: readonly Step[], settings = {}): Schedule {
   return { seed: 1, settings: { ...PLAIN_SETTINGS, electionTicks: 5, ...settings }, runMs: 4000, steps };
 }
 
-/** A cluster of three voters and a learner, which only heals. */
+/** A cluster of three voters and a learner. The schedule has no steps, only the healing phase. */
 const CORE: CoreSchedule = {
   level: 'core',
   seed: 1,
@@ -32,14 +32,14 @@ const CORE: CoreSchedule = {
   healsWithout: 0,
 };
 
-test('a member that serves all but one kind of request is reported, with that kind', () => {
+test('a violation of Every Member Serves names the kind of request that was not served', () => {
   expect(runSchedule(members([])).violation).toBeUndefined();
   const { violation } = runSchedule(members([]), { mutant: mutantNamed('forwarded-renewals-ignored') });
   expect(violation?.property).toBe('Every Member Serves');
   expect(violation?.text).toMatch(/^m\d has served no lease renewal, no renewal on a stream in 30 s/);
 });
 
-test('a learner has to serve only what its role allows', () => {
+test('a learner is required to serve only range and status requests', () => {
   const options = { promote: false } as never;
   const learner = members([{ kind: 'fault', atMs: 0, action: 'add-learner', target: 'm4', forMs: 0, options }], {
     spares: 1,
@@ -64,7 +64,7 @@ test.each([
   expect(violation).toMatchObject({ property: 'Every Member Serves', member: 'm4', text: expect.stringMatching(text) });
 });
 
-test('a complete member that is cut off has to step down, but not while it is paused or without CheckQuorum', () => {
+test('a partitioned leader must step down if CheckQuorum is on, but a paused leader need not', () => {
   const stays = bug(withRules({ isQuorumActive: () => true }));
   const fault = (action: string): Step => ({
     kind: 'fault',

@@ -12,7 +12,7 @@ describe('a candidate that needs the vote of a removed member in a later term', 
   const removed = member(2, { term: 6, voters: [1, 4], lastIndex: 5 });
   const rivalWith = (voters: number[]) => member(1, { term: 6, voters, lastIndex: 1 });
 
-  test('cannot win if a rival that does not know it keeps raising that term', () => {
+  test('cannot win if a rival that is unaware of the candidate keeps raising the term', () => {
     expect(someoneCanWin([rivalWith([1, 2, 3]), removed, candidate], false)).toBe(false);
   });
 
@@ -20,7 +20,7 @@ describe('a candidate that needs the vote of a removed member in a later term', 
     expect(someoneCanWin([rivalWith([1, 2, 3]), removed, candidate], true)).toBe(true);
   });
 
-  test('can win if the rival asks it for its vote', () => {
+  test("can win if the rival requests the candidate's vote", () => {
     expect(someoneCanWin([rivalWith([1, 2, 4]), removed, candidate], false)).toBe(true);
   });
 

@@ -17,7 +17,7 @@ describe.each([
     explore({ ...budget, seed: '1', mutant: { name: '', source: '', property: '', overrides } });
 
   it.each(['mayCommit', 'mayAnswerReads', 'mayApplyUnstable', 'newInflights'])(
-    "violates No Panic in Raft's %s",
+    "violates No Panic if it is thrown in Raft's %s",
     async (rule) => {
       const { found } = await search(withRules({ [rule]: broken }));
       expect(found?.violation).toMatchObject({
@@ -27,11 +27,11 @@ describe.each([
     },
   );
 
-  it('stays an error outside Raft', async () => {
+  it('is rethrown if it comes from outside Raft', async () => {
     await expect(search(withDecisions(() => ({ hardStateToStore: broken })))).rejects.toThrow('no such peer');
   });
 
-  it('is blamed on the plug-in that Raft has called', async () => {
+  it('becomes a PlugInError if it comes from a plug-in that Raft called', async () => {
     const mine = variant({ name: 'mine', summary: 'throws', decisions: { grantsVote: broken } });
     await expect(checkSafety({ ...budget, variant: mine })).rejects.toMatchObject({ name: 'PlugInError' });
   });

@@ -5,7 +5,7 @@ import { runAtItsLevel } from '../../src/search/levels.js';
 const FOLDER = new URL('./found/', import.meta.url);
 
 /** Schedules in which `check` once reported a violation, in the model or in the checker itself. */
-test.each(readdirSync(FOLDER))('nothing is violated any more in %s', (file) => {
+test.each(readdirSync(FOLDER))('the regression schedule %s runs without a violation', (file) => {
   const schedule = JSON.parse(readFileSync(new URL(file, FOLDER), 'utf8'));
   expect(runAtItsLevel(schedule).violation).toBeUndefined();
 });

@@ -32,8 +32,8 @@ function fault(action: string, target: Target, atMs: number, forMs: number, opti
   return { kind: 'fault', action, target, atMs, forMs, options };
 }
 
-describe('when everything is healed', () => {
-  it('two delays that overlapped on each member are over: a leader can be elected', () => {
+describe('healing', () => {
+  it('lets the cluster recover from two overlapping delays on each member', () => {
     const members: readonly Target[] = ['m1', 'm2', 'm3'];
     const delay = { delay: '300ms' };
     const steps = members.flatMap((member) => [

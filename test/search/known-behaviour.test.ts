@@ -21,7 +21,7 @@ function outcomes(release: { release?: '3.6' }, mutant?: string): Set<string> {
   return new Set(runs.flatMap(({ violation, known }) => violation?.property ?? (known ? 'known' : [])));
 }
 
-test('a leader that wakes and revokes a healthy lease is known behaviour only if it has the guard of etcd', () => {
+test("a resumed leader that revokes a healthy lease counts as known behaviour only with etcd's guard in place", () => {
   expect(outcomes({})).toEqual(new Set());
   expect(outcomes({ release: '3.6' })).toEqual(new Set(['known']));
   expect(outcomes({ release: '3.6' }, 'stale-leader-revokes-leases')).toEqual(new Set(['Lease Lives Its Time']));
@@ -32,7 +32,7 @@ const CASES = storedCases<{ cause: keyof typeof KNOWN_CAUSES; mutant: string; sc
 );
 
 test.each(CASES)(
-  '$cause is excused, but not $mutant with the same symptom in the same schedule',
+  'the known behaviour $cause is excused, but the mutant $mutant with the same symptom is reported',
   ({ cause, mutant, schedule }) => {
     const { violation, known } = runSchedule(schedule);
     expect([violation, known?.cause]).toEqual([undefined, KNOWN_CAUSES[cause]]);
@@ -56,7 +56,7 @@ test('a revocation by a former leader is excused only if it had more expired lea
   for (const other of [{ member: 2 }, { term: 3 }]) expect(causeOf([5, 6, 7], other)).toBeUndefined();
 });
 
-test('an expired lease that is restarted by a leader without lag is excused only in the middle of a term, and only for that revocation', () => {
+test('a leader that restarts an expired lease is excused only in mid-term, and only for the matching revocation', () => {
   const causeOf = (appliedTerms: number[], { leaseId = 7, member = 1, term = 3 } = {}) => {
     const causes = new KnownCauses(CLUSTER);
     const events = [
@@ -84,7 +84,7 @@ describe('a new leader that takes over the leases too soon', () => {
     expect([violation, known?.cause]).toEqual([undefined, KNOWN_CAUSES.laggingLeader]);
   });
 
-  test('is not excused if its lessor answers without being promoted', () => {
+  test('is not excused if a renewal promotes its lessor', () => {
     const overrides = withMethod('lessor', 'renew', (renew, { parts }) => (leaseId, nowUs) => {
       if (parts.leadership.leads) parts.lessor.promote(nowUs, 0, false);
       return renew(leaseId, nowUs);
@@ -112,27 +112,35 @@ describe('a new leader that takes over the leases too soon', () => {
     { what: 'applied the empty entry as a follower', before: [applied({}), elected] },
     { what: 'applied no empty entry', before: [elected, applied({ data: {} })] },
     { what: 'was elected again since', before: [elected, applied({}), { ...elected, term: 5 }] },
-  ])('is excused only by the whole chain: it $what', ({ before = [elected, applied({})], end, isExcused }) => {
-    const causes = new KnownCauses(CLUSTER);
-    for (const event of [...before, { kind: 'lease-renewed', leaseId: 7 }])
-      causes.observe({ member: 'm1', atUs: 2, ...event } as MemberEvent);
-    const operation = { request: { kind: 'lease-keep-alive' }, invokedUs: 1, returnedUs: 3 };
-    const cause = causes.causeOfEarlyEnd({ leaseId: 7, operation, grant: unapplied, ...end } as EarlyEnd);
-    expect(cause).toBe(isExcused ? KNOWN_CAUSES.laggingLeader : undefined);
-  });
+  ])(
+    'is excused only if every condition holds (case: the leader $what)',
+    ({ before = [elected, applied({})], end, isExcused }) => {
+      const causes = new KnownCauses(CLUSTER);
+      for (const event of [...before, { kind: 'lease-renewed', leaseId: 7 }])
+        causes.observe({ member: 'm1', atUs: 2, ...event } as MemberEvent);
+      const operation = { request: { kind: 'lease-keep-alive' }, invokedUs: 1, returnedUs: 3 };
+      const cause = causes.causeOfEarlyEnd({ leaseId: 7, operation, grant: unapplied, ...end } as EarlyEnd);
+      expect(cause).toBe(isExcused ? KNOWN_CAUSES.laggingLeader : undefined);
+    },
+  );
 });
 
 test.each([
   { isCutOff: false, withinMs: [0, 150] },
   { isCutOff: true, withinMs: [1000, 1000] },
-])('a removed leader leads until it is refused, or for a second (cut off: $isCutOff)', ({ isCutOff, withinMs }) => {
-  const fault = { kind: 'fault', atMs: 0, target: 'leader', forMs: 0, options: {} } as const;
-  const cut = { ...fault, action: 'partition', after: { step: 'configured', count: 3 } } as const;
-  const steps = [{ ...fault, action: 'change-members' }, ...(isCutOff ? [cut] : [])];
-  const { trace } = replaySchedule({ seed: 1, settings: PLAIN_SETTINGS, runMs: 2000, steps });
-  const removal = trace.find(({ text }) => text.startsWith('changes the voters'))!;
-  const end = trace.slice(removal.number).find(({ member, look }) => member === removal.member && look !== undefined)!;
-  expect(end.look).toBe('down');
-  expect((end.atUs - removal.atUs) / 1000).toBeGreaterThanOrEqual(withinMs[0]!);
-  expect((end.atUs - removal.atUs) / 1000).toBeLessThanOrEqual(withinMs[1]!);
-});
+])(
+  'a removed leader stops when a peer rejects it, or after one second (cut off: $isCutOff)',
+  ({ isCutOff, withinMs }) => {
+    const fault = { kind: 'fault', atMs: 0, target: 'leader', forMs: 0, options: {} } as const;
+    const cut = { ...fault, action: 'partition', after: { step: 'configured', count: 3 } } as const;
+    const steps = [{ ...fault, action: 'change-members' }, ...(isCutOff ? [cut] : [])];
+    const { trace } = replaySchedule({ seed: 1, settings: PLAIN_SETTINGS, runMs: 2000, steps });
+    const removal = trace.find(({ text }) => text.startsWith('changes the voters'))!;
+    const end = trace
+      .slice(removal.number)
+      .find(({ member, look }) => member === removal.member && look !== undefined)!;
+    expect(end.look).toBe('down');
+    expect((end.atUs - removal.atUs) / 1000).toBeGreaterThanOrEqual(withinMs[0]!);
+    expect((end.atUs - removal.atUs) / 1000).toBeLessThanOrEqual(withinMs[1]!);
+  },
+);

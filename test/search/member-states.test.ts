@@ -14,7 +14,7 @@ function linesOf(schedule: AnySchedule, mutant: string): string[] {
   return counterexampleLines(newCounterexample(schedule, { ...run, violation: run.violation! }, { version: 'test' }));
 }
 
-test('a cluster without a leader shows the member that never campaigns', () => {
+test('the counterexample for a leaderless cluster shows which member never campaigned', () => {
   // Only m1 and m3 have the leader's first entry, and m1 stays down.
   const script = new Script({ preVote: true }).step(1, 'campaign').exchange(1, 3);
   expect(linesOf({ ...script.healed, healsWithout: 1 }, 'voter-never-campaigns').slice(-3)).toEqual([
@@ -26,7 +26,7 @@ test('a cluster without a leader shows the member that never campaigns', () => {
   ]);
 });
 
-test('complete members are described too', { tags: 'long' }, () => {
+test('a liveness counterexample lists the final states of complete members', { tags: 'long' }, () => {
   const witnesses = storedCases<{ property: string; mutant: string; schedule: AnySchedule }>('witnesses.jsonl');
   const { schedule, mutant } = witnesses.find(({ property }) => property === 'Every Member Is Back')!;
   const text = linesOf(schedule, mutant).join('\n');
@@ -34,7 +34,7 @@ test('complete members are described too', { tags: 'long' }, () => {
   expect(text).toMatch(/^ {2}m\d: leader, term (\d+), last entry \d+\/\1, voters m1 m2/m);
 });
 
-test('a violation of safety has no such lines', () => {
+test("a safety counterexample omits the members' final states", () => {
   const { schedule } = new Script({ voters: 5 }).step(1, 'campaign').exchange(1, 2, 3).step(1, 'read').exchange(1, 2);
   const lines = linesOf(schedule, 'read-confirmed-by-one-answer');
   expect(lines[0]).toContain('Read Quorum');
@@ -44,11 +44,14 @@ test('a violation of safety has no such lines', () => {
 test.each([
   ['voter', 'enters a joint configuration that keeps the voters m1 m2 m3', 'm1 m2 m3'],
   ['learner', 'changes the voters from m1 m2 m3 to m1 m2, in a joint configuration', 'm1 m2'],
-] as const)('the key events of a joint change that makes m3 a %s name both halves', (becomes, entering, voters) => {
-  const script = new Script().step(1, 'campaign').exchange(1, 2, 3).change(1, 'joint', { member: 3, becomes });
-  const { trace } = replaySchedule(script.exchange(1, 2, 3).schedule);
-  expect(trace.map(({ text }) => text).filter((text) => text.includes('joint configuration'))).toEqual([
-    entering,
-    `leaves the joint configuration, with the voters ${voters}`,
-  ]);
-});
+] as const)(
+  'the trace shows both entering and leaving a joint configuration that makes m3 a %s',
+  (becomes, entering, voters) => {
+    const script = new Script().step(1, 'campaign').exchange(1, 2, 3).change(1, 'joint', { member: 3, becomes });
+    const { trace } = replaySchedule(script.exchange(1, 2, 3).schedule);
+    expect(trace.map(({ text }) => text).filter((text) => text.includes('joint configuration'))).toEqual([
+      entering,
+      `leaves the joint configuration, with the voters ${voters}`,
+    ]);
+  },
+);

@@ -12,7 +12,7 @@ import { counterexampleOf } from '../../src/search/search.js';
 const CORE_SEARCH = { seed: '1', runs: 0, coreRuns: 12_000 };
 const bug = (overrides: MemberOverrides) => ({ name: 'test', source: '', property: '', overrides });
 
-test('a campaign on MsgTimeoutNow that ignores unapplied membership changes is found', async () => {
+test('the search detects a campaign on MsgTimeoutNow that ignores unapplied membership changes', async () => {
   let isTransfer = false;
   const noting = withDecisions(() => ({
     step(raw, message) {
@@ -28,7 +28,7 @@ test('a campaign on MsgTimeoutNow that ignores unapplied membership changes is f
   expect((await explore({ ...CORE_SEARCH, mutant })).found).toBeDefined();
 });
 
-test('forwarded requests of every type soon arrive again, behind a newer one', async () => {
+test('a short search redelivers every type of forwarded request after a newer request', async () => {
   const repeated = new Set<string>();
   const noting = withDecisions(() => {
     const received: Message[] = [];
@@ -44,14 +44,14 @@ test('forwarded requests of every type soon arrive again, behind a newer one', a
   expect([...repeated]).toEqual(expect.arrayContaining(['MsgReadIndex', 'MsgProp', 'MsgTransferLeader']));
 });
 
-test('a member that answers no progress request is reported', async () => {
+test('the search detects a member that ignores progress requests', async () => {
   const spy = vi.spyOn(WatchHub.prototype, 'progress').mockReturnValue(false);
   onTestFinished(() => spy.mockRestore());
   const { found } = await explore({ seed: '1', runs: 4, coreRuns: 0 });
   expect(found?.violation.text).toMatch(/^m\d has served no progress request/);
 });
 
-test('a livelock names its exchange, and shrinking says whether it has finished', async () => {
+test('a livelock counterexample names the repeating messages and reports whether shrinking finished', async () => {
   const options = { ...CORE_SEARCH, without: ['send-current-snapshot'], version: 'test' } as const;
   const { found } = await explore(options);
   const { counterexample, isCutShort } = await counterexampleOf(found!, options);
@@ -61,7 +61,7 @@ test('a livelock names its exchange, and shrinking says whether it has finished'
   expect((await counterexampleOf(found!, { ...options, stop: () => true })).isCutShort).toBe(true);
 });
 
-test('a watcher that loses a revision between two batches of its history is found', async () => {
+test('the search detects a watcher that skips a revision between two catch-up batches', async () => {
   const hub = WatchHub.prototype as unknown as { catchUp(watcher: { nextRevision: number }): void };
   const { catchUp } = hub;
   const spy = vi.spyOn(hub, 'catchUp').mockImplementation(function (this: unknown, watcher) {

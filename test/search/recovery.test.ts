@@ -12,7 +12,7 @@ const ONLY_THE_LEADER_KNOWS_OF_A_REMOVAL: Omit<Schedule, 'seed'> = {
   ],
 };
 
-test('the operator does not hold up an election by restarting a removed member again and again', () => {
+test('the simulated operator does not delay an election by repeatedly restarting a removed member', () => {
   for (let seed = 1; seed <= 30; seed++) {
     const { violation, coverage, endUs } = runSchedule({ ...ONLY_THE_LEADER_KNOWS_OF_A_REMOVAL, seed });
     expect(violation).toBeUndefined();

@@ -7,9 +7,9 @@ import { explore } from '../../src/search/explore.js';
 import { PLAIN_SETTINGS, type Step } from '../../src/search/members/schedule.js';
 import { counterexampleOf } from '../../src/search/search.js';
 
-// Removing steps alone left these with 8 to 34 steps, and with 3 to 7.
+// When shrinking only removed steps, these counterexamples had 8 to 34 steps and 3 to 7 steps, respectively.
 test.each(['second-change-while-one-is-pending', 'joint-configuration-never-left'])(
-  'no seed gives %s more than twice the steps of the best seed',
+  'shrunk counterexamples for %s vary in length by at most a factor of two across seeds',
   async (name) => {
     const mutant = mutantNamed(name);
     const lengths = [];
@@ -27,7 +27,7 @@ const put = (options = {}) => ({ kind: 'put', key: 'k0', value: { text: '$newVal
 const replay = (steps: Step[], mutant: ReturnType<typeof mutantNamed>) =>
   replaySchedule({ seed: 1, settings: { ...PLAIN_SETTINGS, electionTicks: 5 }, runMs: 4000, steps }, { mutant });
 
-test('a wrong response says what was expected, and names the wrong change that no client saw', () => {
+test('the report of a wrong response names the expected result and the unobserved change that caused it', () => {
   // Every expiry deletes k0, whichever lease that key has.
   const overrides = withMethod('store', 'keysOf', () => () => ['k0']);
   const steps = [call(0, { kind: 'lease-grant', ttlSec: 1, leaseId: 7 }, put()), call(3000, put())];
@@ -38,7 +38,7 @@ test('a wrong response says what was expected, and names the wrong change that n
   );
 });
 
-test('the key events of a violation about a lease are those of that lease', () => {
+test('the key events of a lease violation mention only the affected lease', () => {
   const grant = (leaseId: number) => ({ kind: 'lease-grant', ttlSec: 1, leaseId });
   const renewal = { kind: 'lease-keep-alive', leaseId: 8 };
   const steps = [call(0, grant(7), grant(8)), ...[700, 1400, 2100].map((atMs) => call(atMs, renewal))];
@@ -49,7 +49,7 @@ test('the key events of a violation about a lease are those of that lease', () =
   expect(events).not.toMatch(/lease 7/);
 });
 
-test('figure 8 does not shrink to a leader of an older term whose votes come late', async () => {
+test("the shrunk counterexample for Raft's Figure 8 ends with the leader of the highest term", async () => {
   const mutant = mutantNamed('commits-older-terms');
   const { found } = await explore({ seed: '1', mutant, runs: 0 });
   const { counterexample } = await counterexampleOf(found!, { version: 'test', mutant });

@@ -21,7 +21,7 @@ const encounter = (event: string): Encounter => ({
   member: 1,
 });
 
-test('a rare situation is chosen far more often than a common one, until it has been varied', () => {
+test('steering strongly prefers a rare situation until that situation has been varied', () => {
   const newTable = () => {
     const table: SituationTable<string> = new Map();
     const counter = new SituationCounter<string>();
@@ -44,7 +44,7 @@ test('a rare situation is chosen far more often than a common one, until it has 
 });
 
 test.each(['core', 'members'] as const)(
-  'a variation of the %s repeats its original up to the moment, and then departs',
+  'a variation at level %s repeats the original run up to the chosen moment, and then diverges',
   (level) => {
     const encountersOf = (plan: Parameters<typeof runPlan>[0]) => {
       const log = new EncounterLog();
@@ -66,7 +66,7 @@ test.each(['core', 'members'] as const)(
   },
 );
 
-test('the plans of a search depend neither on the number of threads nor on which is fastest', async () => {
+test('a search plans the same runs regardless of the number and speed of its threads', async () => {
   const options = { seed: 'threads', budget: { core: 2700, members: 0 } };
   const tallies = new Map<number, Awaited<ReturnType<typeof runBatch>>>();
   const plansWith = async (threads: number) => {

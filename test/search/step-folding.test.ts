@@ -3,7 +3,7 @@ import { foldStepLines } from '../../src/search/step-folding.js';
 
 const timed = (texts: readonly string[]) => texts.map((text, i) => `${i + 1} ms ${text}`);
 
-test('repetitions of a step become one line', () => {
+test('repetitions of a step are folded into one line', () => {
   expect(foldStepLines([...timed([...'abbbbb']), 'then the network heals'])).toEqual([
     '1 ms a',
     '2 ms b',
@@ -12,7 +12,7 @@ test('repetitions of a step become one line', () => {
   ]);
 });
 
-test('so do those of an exchange, without its incomplete last round', () => {
+test('repetitions of a sequence of steps are folded, except for an incomplete last round', () => {
   const rounds = [1, 3, 5].flatMap((ms) => ['a', `b (sent at ${ms} ms)`]);
   expect(foldStepLines(timed([...rounds, 'a']))).toEqual([
     '1 ms a',
@@ -22,6 +22,6 @@ test('so do those of an exchange, without its incomplete last round', () => {
   ]);
 });
 
-test('a single repetition stays', () => {
+test('steps that repeat only once are not folded', () => {
   expect(foldStepLines(timed([...'aabcbc']))).toEqual(timed([...'aabcbc']));
 });

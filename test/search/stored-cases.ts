@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-/** The lines of a file beside this one, each a JSON value. */
+/** Reads a JSON Lines file in this folder. */
 export function storedCases<Case>(file: string): Case[] {
   return readFileSync(new URL(file, import.meta.url), 'utf8')
     .trim()

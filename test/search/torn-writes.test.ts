@@ -9,8 +9,8 @@ import { Script } from './core/script.js';
 
 const stored = (path: string) => readCounterexample(readFileSync(path, 'utf8')) as Counterexample;
 
-describe('in the core', () => {
-  /** m3 loses power in a write of two changes, at indexes 3 and 4, and of the hard state. */
+describe('a torn write in the Raft core', () => {
+  /** m3 loses power while it writes two membership changes, at indexes 3 and 4, and the hard state. */
   function torn(keptRecords: number, without: 'store-commit-first'[]): CoreSchedule {
     const script = new Script({ spares: 2, without }).step(1, 'campaign').exchange(1, 2, 3);
     for (const member of [4, 5]) script.change(1, 'auto', { member, becomes: 'voter' }).exchange(1, 2, 4, 5);
@@ -28,19 +28,19 @@ describe('in the core', () => {
     return index;
   }
 
-  it('a write keeps a prefix, and the precaution shortens only the one that has both changes without the hard state', () => {
+  it('keeps a prefix, which store-commit-first shortens only if it has two membership changes but no hard state', () => {
     expect([0, 1, 2, 3].map((kept) => lastStoredIndex(torn(kept, ['store-commit-first'])))).toEqual([2, 3, 4, 4]);
     expect([0, 1, 2, 3].map((kept) => lastStoredIndex(torn(kept, [])))).toEqual([2, 3, 3, 4]);
   });
 
-  it('only that prefix violates One Uncommitted Change, and not in another implementation', () => {
+  it("violates One Uncommitted Change only in etcd's Raft, and only if just the hard state is lost", () => {
     const schedules = [0, 1, 2, 3].map((kept) => torn(kept, ['store-commit-first']));
     const violated = schedules.map((schedule) => runCoreSchedule(schedule).violation?.property);
     expect(violated).toEqual([undefined, undefined, 'One Uncommitted Change', undefined]);
     expect(runCoreSchedule(schedules[2]!, { isOtherRaft: true }).violation).toBeUndefined();
   });
 
-  it('the example goes on to lose a committed write', () => {
+  it('leads to the loss of a committed write in the store-commit-first example', () => {
     const { schedule } = stored('examples/precautions/store-commit-first.json');
     expect(runAtItsLevel(schedule, { waived: ['One Uncommitted Change'] }).violation?.property).toBe(
       'Leader Completeness',
@@ -48,7 +48,7 @@ describe('in the core', () => {
   });
 });
 
-it('complete members lose a committed write in a schedule of etcdsim 1.3, and not with the precaution', () => {
+it('a torn write in an etcdsim 1.3 schedule loses a committed write unless the precaution applies', () => {
   const { schedule } = stored('test/search/torn-commit.json');
   expect(runAtItsLevel(schedule).violation?.property).toBe('Leader Completeness');
   expect(runAtItsLevel({ ...schedule, edition: 2 }).violation).toBeUndefined();

@@ -16,10 +16,10 @@ function expectRecovery(schedule: CoreSchedule): void {
   expect(coverage.counts.recoveries).toBe(1);
 }
 
-describe('Read Quorum', () => {
+describe('the Read Quorum check', () => {
   const mutant = mutantNamed('read-confirmed-by-one-answer');
 
-  it.each([1, 2])('names those that answered, for a read through m%i', (reader) => {
+  it.each([1, 2])('names the members that responded when a read through m%i lacks a quorum', (reader) => {
     const { schedule } = led({ voters: 5 }).step(reader, 'read').exchange(1, 2);
     expect(runCoreSchedule(schedule, { mutant }).violation?.text).toMatch(
       /^m1 confirms the read of \d+ ms, though only m2 answered it since then; its voters are m1 m2 m3 m4 m5$/,
@@ -29,7 +29,7 @@ describe('Read Quorum', () => {
     expect(runCoreSchedule({ ...schedule, edition: 1 }, { mutant }).violation).toBeUndefined();
   });
 
-  it('does not count an answer that was sent before the read began', () => {
+  it('does not count a response that was sent before the read began', () => {
     const { schedule } = led()
       .step(1, 'read')
       .receive(2, 'MsgHeartbeat', 1)
@@ -38,7 +38,7 @@ describe('Read Quorum', () => {
     expect(runCoreSchedule(schedule, { mutant }).violation?.text).toContain('no other member answered');
   });
 
-  it('needs both halves of a joint configuration', () => {
+  it('requires a quorum in both halves of a joint configuration', () => {
     const overrides = withRules({
       confirmedReads: ({ readOnly, tracker }) =>
         readOnly.quorumPosition({ ...tracker.configuration.voters, outgoing: [] }),
@@ -51,7 +51,7 @@ describe('Read Quorum', () => {
     expect(runCoreSchedule(schedule, { mutant: { ...mutant!, overrides } }).violation?.property).toBe('Read Quorum');
   });
 
-  it("is off for leases and for a variant's own quorums", () => {
+  it('is skipped for lease-based reads and for variants that define their own read quorum', () => {
     const { violation, coverage } = runCoreSchedule(led({ leaseReads: true }).step(1, 'read').schedule);
     expect([violation, coverage.counts.reads]).toEqual([undefined, 1]);
     const alone = variant({ name: 'alone', summary: 'reads alone', decisions: { isReadQuorum: () => true } });
@@ -64,9 +64,9 @@ describe('without further requests, a leader', () => {
   const earlyRead = new Script().elect(1, 2).step(1, 'read').healed;
 
   it.each([
-    ['answers a read that came before its first commit', 'postponed-reads-forgotten', earlyRead],
+    ['serves a read that arrived before its first commit', 'postponed-reads-forgotten', earlyRead],
     ['leaves a joint configuration', 'joint-configuration-left-late', led().change(1, 'joint', DEMOTION).healed],
-    ['completes a transfer', 'lease-blocks-a-transfer', led().healed],
+    ['completes a leadership transfer', 'lease-blocks-a-transfer', led().healed],
   ])('%s', (_, name, schedule) => {
     const mutant = mutantNamed(name)!;
     expectRecovery(schedule);
@@ -75,7 +75,7 @@ describe('without further requests, a leader', () => {
     expect(runCoreSchedule({ ...schedule, edition: 1 }, { mutant }).violation).toBeUndefined();
   });
 
-  it('need not answer a read once it has become the only voter', () => {
+  it('need not serve a pending read once it has become the only voter', () => {
     const script = led({ voters: 2 })
       .step(1, 'read')
       .change(1, 'auto', { member: 2, becomes: 'removed' })
@@ -88,22 +88,22 @@ describe('without further requests, a leader', () => {
     expectRecovery(script.exchange(1, 3).step(1, 'transfer', { peer: 1 }).healed);
   });
 
-  it('need not leave it after a request to do so was too large for its uncommitted log', () => {
+  it('need not leave a joint configuration if the proposal to leave exceeded the uncommitted size limit', () => {
     const script = led({ maxUncommittedBytes: 1 }).change(1, 'joint', { member: 3, becomes: 'voter' });
     script.receive(2, 'MsgApp', 1).receive(1, 'MsgAppResp', 2);
-    // m2 learns that the change is committed, but does not get the entry with which m1 leaves.
+    // m2 learns that the change is committed, but does not get the entry with which m1 leaves the joint configuration.
     script.step(1, 'tick').receive(2, 'MsgHeartbeat', 1);
     script.step(3, 'forget-leader').elect(2, 3).step(2, 'propose').change(2, 'auto');
     expectRecovery(script.healed);
   });
 
-  it('of another implementation may drop early reads, and may lack transfers', () => {
+  it('may drop early reads or lack leadership transfers in another Raft implementation', () => {
     const dropping = { mutant: mutantNamed('postponed-reads-forgotten'), isOtherRaft: true };
     expect(runCoreSchedule(earlyRead, dropping).violation).toBeUndefined();
     expect(runCoreSchedule(led().healed, { lacks: ['TransferLeader'] }).violation).toBeUndefined();
   });
 
-  it('of a variant may refuse transfers', () => {
+  it('need not complete a leadership transfer that a variant refuses', () => {
     const refusing = variant({
       name: 'refusing',
       summary: 'no transfers',

@@ -20,7 +20,7 @@ test.each([
   ['etcdsim-raft 3 {"name": "mine"}', 'mine', false],
   ['etcdsim-raft 2 at /my raft {"has": ["EmptyLog"]}', 'etcd-io/raft at /my raft', true],
   ['etcdsim-raft 3 {"name": "mine", "has": ["EmptyLog"]}', 'mine', true],
-])('a program that greets with %s is %s; some of its logs start empty: %s', (line, title, isOptedIn) => {
+])('the greeting %s identifies the program as %s (some logs start empty: %s)', (line, title, isOptedIn) => {
   const greeting = parseGreeting(line);
   if (typeof greeting === 'string') throw new Error(greeting);
   expect(greeting.title).toBe(title);

@@ -18,14 +18,14 @@ function featuresUsed(lacks: readonly FeatureName[]): FeatureName[] {
   return FEATURE_NAMES.filter((name) => schedules.some((schedule) => featureNeededBy(schedule, [name])));
 }
 
-test('runs use every feature, except those that an implementation lacks', { tags: 'long' }, () => {
+test('random runs use every Raft feature except those that the implementation lacks', { tags: 'long' }, () => {
   // No schedule needs StableLeader, which only adds properties.
   expect(featuresUsed([])).toEqual(FEATURE_NAMES.filter((name) => name !== 'StableLeader'));
   expect(featuresUsed(FEATURE_NAMES)).toEqual([]);
   expect(featuresUsed(FEATURE_NAMES.filter((name) => name !== 'ConfChange'))).toEqual(['ConfChange']);
 });
 
-test('the reference of the protocol has every feature, and every call with its number', () => {
+test('the Raft protocol reference lists every feature and every call number', () => {
   const page = readFileSync('docs/reference/raft-protocol.md', 'utf8');
   for (const name of FEATURE_NAMES) expect(page).toContain(`\`${name}\``);
   for (const [i, name] of Object.keys(CALLS).entries()) expect(page).toContain(`| ${i} | \`${name}\``);

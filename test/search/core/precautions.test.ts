@@ -13,36 +13,40 @@ const stored = (name: PrecautionName) =>
 
 const CORE_SEARCH = { seed: '8201', runs: 0, coreRuns: 12_000 };
 
-describe.each(PRECAUTION_NAMES)('%s', (name) => {
-  it('has a schedule that fails without it, and passes with it', () => {
+describe.each(PRECAUTION_NAMES)('the precaution %s', (name) => {
+  it('prevents the violation in its example schedule', () => {
     const { schedule, violation } = stored(name);
     expect(schedule.settings.without).toEqual([name]);
     expect(runCoreSchedule(schedule).violation).toEqual(violation);
     expect(runCoreSchedule({ ...schedule, settings: { ...schedule.settings, without: [] } }).violation).toBeUndefined();
   });
 
-  it('hides a fault that the search finds', { tags: 'long' }, async () => {
+  it('avoids a bug that the search otherwise finds', { tags: 'long' }, async () => {
     // Read Quorum would end the run before a read is stale.
     const { found } = await explore({ ...CORE_SEARCH, without: [name], waived: ['Read Quorum'] });
     expect(found?.violation.property).toBe(stored(name).violation.property);
   });
 });
 
-it.each(['async-write-aba', 'inflight-bytes-leak'])('the search finds %s', { tags: 'long' }, async (name) => {
-  const { found } = await explore({ ...CORE_SEARCH, mutant: mutantNamed(name)! });
-  expect(found).toBeDefined();
-  expect(runCoreSchedule(found!.schedule as CoreSchedule).violation).toBeUndefined();
-});
+it.each(['async-write-aba', 'inflight-bytes-leak'])(
+  'the search finds the seeded bug %s',
+  { tags: 'long' },
+  async (name) => {
+    const { found } = await explore({ ...CORE_SEARCH, mutant: mutantNamed(name)! });
+    expect(found).toBeDefined();
+    expect(runCoreSchedule(found!.schedule as CoreSchedule).violation).toBeUndefined();
+  },
+);
 
 describe('with asynchronous writes', () => {
   const { schedule } = stored('store-term-first');
 
-  it('a member that leads one term twice makes members apply different entries', () => {
+  it('members apply different entries if one member leads the same term twice', () => {
     const { violation } = runCoreSchedule(schedule, { only: 'State Machine Safety' });
     expect(violation?.text).toContain('m2 applies at index 3 an entry of term 2, other content');
   });
 
-  it('a leader may have a committed entry only in memory, and overwrite its disk with it later', () => {
+  it('a leader may hold a committed entry only in memory and overwrite the entry on disk later', () => {
     type Step = Omit<CoreStep, 'atMs'>;
     const receive = (member: number, type: string, peer: number): Step => ({
       action: 'receive',

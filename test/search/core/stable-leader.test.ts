@@ -44,12 +44,12 @@ describe.each([
 ])('the bug %s', (name, settings) => {
   const mutant = mutantNamed(name)!;
 
-  it('shows in a cluster without faults', () => {
+  it('is detected in a cluster without faults', () => {
     expect(violationsOf(quietRuns(settings), { mutant })).toEqual([mutant.property]);
     expect(violationsOf(quietRuns(settings), {})).toEqual([]);
   });
 
-  it('passes if it is waived, in an earlier schedule, and in a program that does not opt in', () => {
+  it('is not reported if its property is waived, the edition is older, or the program does not opt in', () => {
     expect(violationsOf(quietRuns(settings), { mutant, waived: [mutant.property] })).toEqual([]);
     expect(violationsOf(quietRuns(settings, { edition: 2 }), { mutant })).toEqual([]);
     expect(violationsOf(quietRuns(settings), { mutant, lacks: ['StableLeader'] })).toEqual([]);
@@ -70,7 +70,7 @@ it.each<[string, string, Mutant, Partial<CoreSchedule>]>([
     { healsWithout: 3 },
   ],
   [
-    'a transfer that is never given up',
+    'a leadership transfer that never times out',
     'A Leader Stays',
     bugWith(
       withDecisions(() => {
@@ -86,7 +86,7 @@ it.each<[string, string, Mutant, Partial<CoreSchedule>]>([
     { healsWithout: 3 },
   ],
   [
-    'a forwarded request for a transfer that is ignored',
+    'ignoring a forwarded transfer request',
     'A Busy Transfer Succeeds',
     dropping(({ type }) => type === 'MsgTransferLeader'),
     {},
@@ -95,7 +95,7 @@ it.each<[string, string, Mutant, Partial<CoreSchedule>]>([
   expect(violationsOf(quietRuns({}, more), { mutant })).toContain(property);
 });
 
-it('a trial runs only if the feature that it tests is on', () => {
+it('a stable-leader property is checked only if the feature that it tests is enabled', () => {
   const [stays, transfer, rejoin, deaf] = stableLeaderProperties();
   const both = new Script({ preVote: true }).healed;
   expect(judgedIn(both)).toEqual([stays, transfer, rejoin, deaf]);
@@ -106,13 +106,13 @@ it('a trial runs only if the feature that it tests is on', () => {
   expect(judgedIn(both, { waived })).toEqual([stays, rejoin]);
 });
 
-it('a deaf leader need not be replaced if the others are no quorum', () => {
+it('a leader that receives no messages need not be replaced if the other members lack a quorum', () => {
   expect(judgedIn({ ...new Script({ preVote: true }).healed, healsWithout: 3 })).not.toContain(
     'A Deaf Leader Is Replaced',
   );
 });
 
-it('a variant needs a stable leader only if it opts in', () => {
+it('the stable-leader properties apply to a variant only if it opts in', () => {
   const lenient = variant({
     name: 'lenient',
     summary: 'grants every pre-vote',
