@@ -5,7 +5,7 @@ import type { CoreSchedule } from '../../../src/search/core/schedule.js';
 import { mutantNamed } from '../../../src/search/counterexample.js';
 import { coreSchedules } from '../../../src/tools/check/arbitraries.js';
 
-test('the last step that fast-check has left is at the time of the violation', () => {
+test('a schedule shrunk by fast-check ends at the time of the violation', () => {
   const mutant = mutantNamed('commit-quorum-off-by-one');
   const violationIn = ({ healsWithout: _healsWithout, ...schedule }: CoreSchedule) =>
     runCoreSchedule(schedule, { mutant }).violation;

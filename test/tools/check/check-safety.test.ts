@@ -18,18 +18,18 @@ const noMessages: Invariant = {
 const settings = { voters: 3, spares: 0 };
 const anyVote = variant({ name: 'any-vote', summary: 'ignores the logs', decisions: { grantsVote: () => true } });
 
-describe('a check that would not run', () => {
+describe('checks that would be skipped silently', () => {
   afterEach(() => vi.restoreAllMocks());
   const spyOnWarnings = () => vi.spyOn(process, 'emitWarning').mockImplementation(() => {}).mock.calls;
   const schedule = fc.sample(coreSchedules(fc, settings), { seed: 1, numRuns: 1 })[0]!;
 
-  test('an invariant without the level of the schedule gets one warning', () => {
+  test("an invariant that does not apply to the schedule's level causes a single warning", () => {
     const warnings = spyOnWarnings();
     for (const _ of [1, 2]) checkSchedule(schedule, { invariants: [{ ...noMessages, property: 'Members Only' }] });
     expect(warnings.map(([text]) => text)).toEqual([expect.stringMatching(/Members Only.*levels: \['core'/)]);
   });
 
-  test('an unknown option gets a warning with the right name', async () => {
+  test('a misspelt option causes a warning that suggests the correct name', async () => {
     const warnings = spyOnWarnings();
     const options: object = { invariant: noMessages };
     checkSchedule(schedule, options);
@@ -52,7 +52,7 @@ describe('a check that would not run', () => {
   });
 });
 
-describe('an invariant', () => {
+describe('a custom invariant', () => {
   test('sees messages and the names of the members, at both levels', async () => {
     await expect(checkSafety({ invariants: [noMessages], runs: 1, settings })).rejects.toThrow(
       /among m1,m2,m3\n3 members/,
@@ -63,13 +63,13 @@ describe('an invariant', () => {
     );
   });
 
-  test('is left out of the core unless it names that level, and the report says so', async () => {
+  test('is reported as left out of the Raft core if it does not list that level', async () => {
     const invariants = [{ ...noMessages, start: () => ({ after: () => undefined }) }];
     const { leftOut } = await checkSafety({ invariants, runs: 1, coreRuns: 5 });
     expect(leftOut).toEqual([expect.stringContaining('No Messages on the Raft core')]);
   });
 
-  test('that never ran is no pass', async () => {
+  test('makes checkSafety throw if it never ran', async () => {
     await expect(checkSafety({ invariants: [noMessages], runs: 0, coreRuns: 5 })).rejects.toThrow(
       'none of its levels ran',
     );
@@ -77,15 +77,18 @@ describe('an invariant', () => {
     await expect(checkSafety({ invariants, runs: 1 })).rejects.toThrow('none of its events happened');
   });
 
-  test.each([{ events: ['raft-queued'] }, { events: [] }, { levels: 'core' }])('is refused with %j', async (more) => {
-    await expect(checkSafety({ invariants: [{ ...noMessages, ...more } as Invariant] })).rejects.toThrow(
-      /expected a list/,
-    );
-  });
+  test.each([{ events: ['raft-queued'] }, { events: [] }, { levels: 'core' }])(
+    'is rejected if it declares %j',
+    async (more) => {
+      await expect(checkSafety({ invariants: [{ ...noMessages, ...more } as Invariant] })).rejects.toThrow(
+        /expected a list/,
+      );
+    },
+  );
 });
 
-describe('a variant', () => {
-  test('that is unsafe gives a counterexample, which passes without it', async () => {
+describe('checking a variant', () => {
+  test('gives a counterexample that fails only with the unsafe variant', async () => {
     const { violation, counterexample } = await checkSafety({ variant: anyVote, runs: 0 }).catch((error) => error);
     expect(violation.property).toBe('Leader Completeness');
     expect(() => checkSchedule(counterexample.schedule, { variant: anyVote })).toThrow(violation.text);
@@ -95,7 +98,7 @@ describe('a variant', () => {
   test.each([
     { runs: 1, coreRuns: 0 },
     { runs: 0, coreRuns: 5 },
-  ])('has the decisions that were never called listed as left out, with %j', async (budget) => {
+  ])('lists decisions that were never called as left out (%j)', async (budget) => {
     // Nobody asks a single member for its vote.
     const { leftOut } = await checkSafety({
       variant: { ...anyVote, decisions: { ...anyVote.decisions, mayCampaign: () => true } },
@@ -105,7 +108,7 @@ describe('a variant', () => {
     expect(leftOut).toEqual([expect.stringContaining('decision grantsVote')]);
   });
 
-  test('fails under fast-check, which prints the shrunk steps in words', { tags: 'long' }, () => {
+  test('with fast-check prints the shrunk steps of a failure in readable form', { tags: 'long' }, () => {
     const isSafe = fc.property(coreSchedules(fc, settings), (schedule) =>
       checkSchedule(schedule, { variant: anyVote }),
     );
@@ -117,13 +120,13 @@ describe('a variant', () => {
   test.each([
     { holdsLease: () => true },
     { grantsVote: ({ clockUs }: { clockUs: number }, { etcd }: { etcd: boolean }) => etcd || clockUs === 0 },
-  ])('that relies on a clock raises no false alarm in the core', async (decisions) => {
+  ])('that relies on a clock raises no false alarm in the Raft core', async (decisions) => {
     const search = checkSafety({ variant: { ...anyVote, decisions }, runs: 0, coreRuns: 50 });
     expect(await search.then(({ leftOut }) => leftOut.join(), String)).toMatch(/Raft core.* a clock/);
   });
 });
 
-test('bad options are refused', async () => {
+test('checkSafety rejects invalid options', async () => {
   await expect(checkSafety({ runs: -1, settings: { voters: 0 } })).rejects.toThrow(
     /settings.voters: expected .*\nruns: expected/,
   );
@@ -137,12 +140,12 @@ describe('members that never sync their WAL', () => {
     });
   afterEach(() => vi.restoreAllMocks());
 
-  test('are found', async () => {
+  test('are detected by checkSafety', async () => {
     neverSync();
     await expect(checkSafety({ runs: 1, coreRuns: 0 })).rejects.toThrow(/durable/);
   });
 
-  test('lose acknowledged writes when all lose power, and others do not', () => {
+  test('lose acknowledged writes in a cluster-wide power loss, unlike members that sync', () => {
     const faults = ['m1', 'm2', 'm3'].map((target) => `{ at: 1s, action: power-off, target: ${target}, for: 1s }`);
     const text = `{ name: cut, allow-quorum-loss: true, workload: { kind: open-loop, operations: put, rate: 50/s }, faults: [${faults}], stop: { after: 12s } }`;
     const lost = () => runScenario(resolved(text), OPTIONS).result.metrics['acknowledged_writes_lost']!.value;
@@ -152,12 +155,12 @@ describe('members that never sync their WAL', () => {
   });
 });
 
-test('members that take writes but answer no linearizable read are not live', async () => {
+test('checkSafety reports a cluster that accepts writes but serves no linearizable reads', async () => {
   const mute = { name: 'mute', summary: 'confirms no read', decisions: { isReadQuorum: () => false } };
   await expect(checkSafety({ variant: mute, runs: 3, coreRuns: 0 })).rejects.toThrow('no linearizable read answered');
 });
 
-test('a search of the core alone does not claim the properties of watches', async () => {
+test('a search of only the Raft core lists Watch Atomic as never checked', async () => {
   const { neverJudged } = await checkSafety({ runs: 0, coreRuns: 20 });
   expect(neverJudged).toContain('Watch Atomic');
   expect(neverJudged).not.toContain('Log Matching');

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { emptyTally, Search, type Tally } from '../../../src/search/explore.js';
 import { knownText } from '../../../src/tools/check/check-text.js';
 
-test('each known behaviour is named with its own count and its first run, whichever thread found it', async () => {
+test('the summary lists each known behaviour with its total count and earliest run across batches', async () => {
   const search = new Search({ seed: '1', budget: { core: 0, members: 12 } });
   const behaviours = [
     { cause: 'a pause', run: 9, runs: 2 },

@@ -7,7 +7,7 @@ import { emptyFolder, typed } from '../../cli/invoke.js';
 test.each([
   ['--runs 8 --core-runs 1600', undefined],
   ['--set cluster.raft.read-only-option=lease-based --set cluster.members=3', 'Linearizability'],
-])('check %s gives the same bytes with any number of threads', async (args, violated) => {
+])('check %s prints identical output with one thread and with three', async (args, violated) => {
   const check = async (jobs: number) =>
     (await typed(`etcdsim check ${args} --seed 1 --jobs ${jobs} --format json`, emptyFolder())).stdout;
   const alone = await check(1);
@@ -17,7 +17,7 @@ test.each([
   expect(await check(3)).toBe(alone);
 });
 
-test('a pass names what was never reached, and what was left out', async () => {
+test('a passing check lists the events that it never reached and the levels that it left out', async () => {
   const { stdout, exitCode } = await typed('etcdsim check leader-crash --runs 1 --seed 1', emptyFolder());
   expect(exitCode).toBe(0);
   expect(stdout).toMatch(/^never reached: .*membership changes/m);
@@ -25,19 +25,19 @@ test('a pass names what was never reached, and what was left out', async () => {
   expect(stdout).toMatch(/^left out: the Raft core, since/m);
 });
 
-test('a pass names the faults that it never injected apart from the events that it never reached', async () => {
+test('a passing check lists faults that were never injected separately from events that were never reached', async () => {
   const { stdout } = await typed('etcdsim check --runs 1 --core-runs 20 --seed 1 --jobs 1', emptyFolder());
   expect(stdout).toMatch(/^kinds of faults that no run injected: [^:]*\srestart\b/m);
   expect(stdout).not.toMatch(/^never reached: .*restart/m);
 });
 
-test('a setting gets a warning only if it has no effect, under its short name too', async () => {
+test('check warns only about settings that have no effect, even if they are given by short name', async () => {
   const settings = '--set members=5 --set pre-vote=false --set delay=1ms --set disk=slow';
   const { stderr } = await typed(`etcdsim check ${settings} --runs 0 --core-runs 1 --seed 1 --jobs 1`, emptyFolder());
   expect(stderr.match(/--set \S+ has no effect/g)).toEqual(['--set cluster.disk has no effect']);
 });
 
-test('a mode warns of the options that it does not use', async () => {
+test('check --history and check --balancer warn about options that they ignore', async () => {
   const folder = emptyFolder();
   const history = join(process.cwd(), 'test/checking/history/full-quota.jsonl');
   writeFileSync(join(folder, 'history.jsonl'), readFileSync(history));
@@ -51,7 +51,7 @@ test('a mode warns of the options that it does not use', async () => {
   expect(await ignoredBy('--history history.jsonl')).toEqual([]);
 });
 
-test('a pass lists the properties of a stable leader, unless they are waived or a variant does not opt in', async () => {
+test('a passing check lists the stable-leader properties unless they are waived or the variant does not opt in', async () => {
   const folder = emptyFolder();
   for (const [name, optIn] of [
     ['plain', ''],
@@ -78,7 +78,7 @@ test('a pass lists the properties of a stable leader, unless they are waived or 
   });
 });
 
-test('a pass is short, names its precautions, and has its tables on request', async () => {
+test('a passing check prints a short summary with its precautions, and --details adds tables', async () => {
   const check = 'etcdsim check --runs 4 --seed 1 --jobs 1';
   const { stdout } = await typed(check, emptyFolder());
   expect(stdout.split('\n').length).toBeLessThanOrEqual(20);
@@ -86,7 +86,7 @@ test('a pass is short, names its precautions, and has its tables on request', as
   expect((await typed(`${check} --details`, emptyFolder())).stdout).toMatch(/distinct states.*Election Safety/s);
 });
 
-test('a waived property ends no search, is not claimed, and confirms no fix', async () => {
+test('a waived property is not checked, and replay --fixed refuses to confirm its fix', async () => {
   const folder = emptyFolder();
   const check = 'etcdsim check --without keep-one-voter --core-runs 120 --seed 1 --jobs 1 --format json';
   expect(JSON.parse((await typed(check, folder)).stdout).counterexample.violation.property).toBe('No Panic');
@@ -103,14 +103,14 @@ test('a waived property ends no search, is not claimed, and confirms no fix', as
   });
 });
 
-test('a budget in time ends a search that has no other, after both levels have run', async () => {
+test('check --time ends the search after both levels have run', async () => {
   expect(await typed('etcdsim check --time 1s --seed 1 --jobs 1', emptyFolder())).toMatchObject({
     exitCode: 0,
     stdout: expect.stringMatching(/of complete members and \d+ runs of the Raft core/),
   });
 });
 
-test('figure 8 replays, and passes as a regression test once it is fixed', async () => {
+test("the counterexample for Raft's Figure 8 replays as recorded, and passes with --fixed", async () => {
   const folder = emptyFolder();
   await typed('etcdsim check --mutant commits-older-terms --jobs 1', folder);
   const replay = 'etcdsim replay counterexamples/commits-older-terms.json';
@@ -118,7 +118,7 @@ test('figure 8 replays, and passes as a regression test once it is fixed', async
   expect(await typed(`${replay} --fixed`, folder)).toMatchObject({ exitCode: 0, stdout: 'no violation\n' });
 });
 
-test('a schedule that does not wait for leases to end is no regression test of Lease Ends', async () => {
+test('replay --fixed rejects a Lease Ends counterexample that does not wait for leases to expire', async () => {
   const folder = emptyFolder();
   await typed('etcdsim check --mutant leases-never-expire --core-runs 0 --jobs 1', folder);
   const file = join(folder, 'counterexamples/leases-never-expire.json');
@@ -133,7 +133,7 @@ test('a schedule that does not wait for leases to end is no regression test of L
   expect(await typed(`etcdsim replay ${file}`, folder)).toMatchObject({ exitCode: 1, stdout: 'no violation\n' });
 });
 
-test('renaming an invariant does not fix its counterexample', async () => {
+test('replay --fixed rejects a counterexample whose invariant has been renamed', async () => {
   const folder = emptyFolder();
   const write = (property: string, result: string) =>
     writeFileSync(
@@ -153,7 +153,7 @@ test('renaming an invariant does not fix its counterexample', async () => {
   });
 });
 
-test('the diagram of a stale read has the calls, under the names of the steps and the violation', async () => {
+test('the diagram of a stale read uses the same client names as the steps and the violation', async () => {
   const folder = emptyFolder();
   await typed('etcdsim check --mutant reads-served-locally --core-runs 0 --jobs 1', folder);
   const read = (ending: string) => readFileSync(join(folder, `counterexamples/reads-served-locally.${ending}`), 'utf8');
@@ -176,6 +176,6 @@ test.each([
   '--waive no-such-property',
   '--waive no-panic --mutant all',
   '--time 1s --history a.log',
-])('check %s is refused', async (args) => {
+])('check %s exits with a usage error', async (args) => {
   expect(await typed(`etcdsim check ${args}`, emptyFolder())).toMatchObject({ exitCode: 2, stdout: '' });
 });

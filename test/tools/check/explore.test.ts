@@ -27,7 +27,7 @@ const QUICK = [
   'read-index-before-the-first-commit',
 ];
 
-/** Only complete members have these. */
+/** Mutants that exist only in complete members. */
 const OF_MEMBERS = [
   'installed-index-without-data',
   'watch-loses-events',
@@ -35,13 +35,13 @@ const OF_MEMBERS = [
   'client-pinned-to-a-partitioned-member',
 ];
 
-it('the same seed gives the same search', async () => {
+it('two searches with the same seed give identical results', async () => {
   const search = () => explore({ runs: 10, seed: 'twice' });
   expect(JSON.stringify(await search())).toBe(JSON.stringify(await search()));
 });
 
 describe('seeded bugs', () => {
-  it('are more than forty, each with a source and a property, and some equivalent changes', () => {
+  it('include at least 40 bugs and 5 equivalent changes, each with a source and a property', () => {
     const bugs = mutants.filter(({ equivalent }) => !equivalent);
     expect(bugs.length).toBeGreaterThanOrEqual(40);
     expect(mutants.length - bugs.length).toBeGreaterThanOrEqual(5);
@@ -67,7 +67,7 @@ describe('seeded bugs', () => {
     expect(spaceTimeSvg(runs[0]!)).toContain(`violated: ${violation!.property}`);
   });
 
-  it('that need a snapshot name its setting, and show it on the first screen of the diagram', async () => {
+  it('the counterexample for a snapshot bug names snapshot-count and shows the snapshot near the top of the diagram', async () => {
     const mutant = mutantNamed('watch-skips-a-snapshot');
     const { found } = await explore({ seed: '1', mutant, coreRuns: 0 });
     const { counterexample, replayed } = await counterexampleOf(found!, { version: 'test', mutant });
@@ -77,9 +77,9 @@ describe('seeded bugs', () => {
     expect(firstScreen.join()).toMatch(/violated: Watch Reliable.*installs a snapshot.*watch w/);
   });
 
-  // A wrong label may show only after thousands of runs, so with ETCDSIM_ALL_TESTS each gets the whole default search.
+  // A mutant that is wrongly labelled equivalent may fail only after thousands of runs, so ETCDSIM_ALL_TESTS runs the whole default search.
   it.each(mutants.filter(({ equivalent }) => equivalent))(
-    'do not include the equivalent change $name',
+    'the equivalent change $name causes no violation',
     { timeout: 1_800_000 },
     async (mutant) => {
       const { found } = await explore({ mutant, seed: '1', runs: RUNS_ALL_TESTS ? undefined : 12 });
@@ -94,7 +94,7 @@ describe('a counterexample file', () => {
     ['[]', /expected an object/],
     ['{"format":"etcdsim-counterexample-1"}', /schedule/],
     ['{"format":"etcdsim-counterexample-1","mutant":"none"}', /mutant/],
-  ])('%s is refused', (content, problem) => {
+  ])('is rejected if its content is %s', (content, problem) => {
     expect(readCounterexample(content)).toMatch(problem);
   });
 });

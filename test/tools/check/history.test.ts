@@ -73,9 +73,17 @@ it.each([
     [...TWO_PUTS, compact(3), watch(event('a', 2), { kind: 'canceled', compactRevision: 3 })],
     'does not remove',
   ],
-  ['a read below a compaction', [...TWO_PUTS, compact(3), get(3, [kv('a', 2)], { revision: 2 })], 'has been compacted'],
-  ['a refused read above it', [...TWO_PUTS, compact(2), compacted(2)], 'nothing in the history causes this error'],
-  ['a read of the future', [put('a', 2), get(2, [kv('a', 2)], { revision: 9 })], 'future revision'],
+  [
+    'a read of a compacted revision',
+    [...TWO_PUTS, compact(3), get(3, [kv('a', 2)], { revision: 2 })],
+    'has been compacted',
+  ],
+  [
+    'a refused read of a revision that was not compacted',
+    [...TWO_PUTS, compact(2), compacted(2)],
+    'nothing in the history causes this error',
+  ],
+  ['a read of a future revision', [put('a', 2), get(2, [kv('a', 2)], { revision: 9 })], 'future revision'],
   ['a put on a revoked lease', [grant(60), revoke(), leased(2)], 'lease not found'],
   [
     'an expiry before the TTL of a renewal',
@@ -95,7 +103,7 @@ it.each([
   ['a refused renewal', [grant(60), leased(2), renew(0)], 'Lease Lives Its Time'],
   ['an old key that appears', [get(9, []), get(9, [kv('a', 5)])], 'it shows no key'],
   ['an old key that is deleted twice', [erase(9), erase(10)], 'has deleted 1, expected 0'],
-])('%s is rejected', async (_, lines, text) => {
+])('check --history rejects %s', async (_, lines, text) => {
   expect(await checkLines(lines)).toEqual(result(1, text));
 });
 
@@ -122,11 +130,11 @@ it.each([
     [put('a', 2), watch({ kind: 'created', revision: 2 }, event('a', 2))],
     'watch events (1)',
   ],
-])('%s passes', async (_, lines, text) => {
+])('check --history accepts %s', async (_, lines, text) => {
   expect(await checkLines(lines)).toEqual(result(0, text));
 });
 
-it('tells neighbouring lease ids of 63 bits apart, and prints them in full', async () => {
+it('check --history distinguishes adjacent 63-bit lease ids and prints them in full', async () => {
   const [first, second] = ['7587869470319123457', '7587869470319123458'];
   const putWith = (leaseId: string) =>
     checkLines([grant(60, 1, first), grant(60, 1, second), revoke(first), put('a', 2, { leaseId })], (text) =>
@@ -136,19 +144,19 @@ it('tells neighbouring lease ids of 63 bits apart, and prints them in full', asy
   expect(await putWith(first)).toEqual(result(1, `lease-revoke ${first}`));
 });
 
-it('says where a file is cut off', async () => {
+it('check --history reports the line at which a file is truncated', async () => {
   expect(await checkLines(TWO_PUTS, (text) => text.slice(0, -9))).toEqual({
     exitCode: 2,
     text: expect.stringMatching(/jsonl:2: .*cut off/),
   });
 });
 
-it("finds etcd's issue 18667 in a recording of 3.6.17, whose members diverge after a refused transaction", async () => {
+it('check --history detects etcd issue 18667 in a 3.6.17 recording whose members diverge', async () => {
   const path = fileURLToPath(new URL('diverged-members.jsonl.gz', import.meta.url));
   expect(await check(path)).toEqual(result(1, 'after revision 33 had been seen got revision 32'));
 });
 
-describe("a report of etcd's robustness tests", () => {
+describe("a report from etcd's robustness tests", () => {
   const Put = { Key: 'a', Value: { Value: 'The quick brown fox jumps over the lazy dog' }, LeaseID: 0 };
   const operation = {
     ClientId: 1,
@@ -176,13 +184,13 @@ describe("a report of etcd's robustness tests", () => {
     return folder;
   }
 
-  it('is judged with its watches', async () => {
+  it('is checked together with its watch events', async () => {
     expect(await check(report({}))).toEqual(result(0, 'reads and writes (1), watch events (1)'));
     expect(await check(report({ IsCreate: false }))).toEqual(result(1, 'creates its key'));
     expect(await check(report({ Value: { Hash: 1 } }))).toEqual(result(1, 'Watch Reliable'));
   });
 
-  it('is refused if it is incomplete', async () => {
+  it('is rejected if it is incomplete or malformed', async () => {
     expect(await check(report({}, (text) => text.slice(0, 90)))).toEqual(result(2, 'cut off'));
     expect(await check(report({ Key: 1 }))).toEqual(result(2, 'Events[0].Key: expected a text'));
     expect(await check(join(report({}), 'client-1/operations.json'))).toEqual(result(2, 'name the folder'));

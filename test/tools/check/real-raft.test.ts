@@ -38,7 +38,7 @@ describe('the real etcd-io/raft', { tags: 'go', timeout: BUILD_TIMEOUT_MS }, () 
     raft = changedBy();
   }, BUILD_TIMEOUT_MS);
 
-  it('answers as the port does', async () => {
+  it("behaves the same as etcdsim's port in 300 runs", async () => {
     const { exitCode, stdout } = await check(raft, emptyFolder());
     expect(JSON.parse(stdout)).toMatchObject({ coreCoverage: { runs: 300 }, coverage: { runs: 0 } });
     expect(stdout).toMatch(/compared with etcd-io\/raft at /);
@@ -47,14 +47,14 @@ describe('the real etcd-io/raft', { tags: 'go', timeout: BUILD_TIMEOUT_MS }, () 
     expect(exitCode).toBe(0);
   });
 
-  it.each(PRECAUTION_NAMES)('has the fault that %s avoids', async (name) => {
+  it.each(PRECAUTION_NAMES)('has the bug that the precaution %s avoids', async (name) => {
     const { exitCode, stdout, stderr } = await invoke('replay', `examples/precautions/${name}.json`, '--raft', raft);
     expect(stderr).toMatch(/^confirmed: .*\nthe same as recorded/);
     expect(stderr.includes('and panics')).toBe(stdout.includes('No Panic'));
     expect(exitCode).toBe(1);
   });
 
-  it('differs after a change of one line, in a schedule that is shrunk, stored and replayed', async () => {
+  it('differs from the port after a one-line change, which yields a short, replayable counterexample', async () => {
     const [changed, out] = [changedBy('eager-heartbeat'), emptyFolder()];
     const { exitCode, stdout, stderr } = await check(changed, out);
     expect(stderr).toMatch(/safety was not judged.*\nhint: add --safety-only/);
@@ -73,7 +73,7 @@ describe('the real etcd-io/raft', { tags: 'go', timeout: BUILD_TIMEOUT_MS }, () 
     expect(await invoke('replay', file, '--raft', changed, '--safety-only', '--fixed')).toMatchObject({ exitCode: 2 });
   });
 
-  it('differs from a port with a change that violates no invariant', async () => {
+  it('reveals a change to the port that violates no invariant', async () => {
     const spy = vi.spyOn(Progress.prototype, 'canBumpCommit').mockReturnValue(false);
     onTestFinished(() => spy.mockRestore());
     const search = { seed: '1', runs: 0, coreRuns: 50, raft };
@@ -93,7 +93,7 @@ describe('the real etcd-io/raft', { tags: 'go', timeout: BUILD_TIMEOUT_MS }, () 
     const drive = <Result>(program: string, use: Parameters<typeof withRaftProgram<Result>>[1], patienceMs = 20_000) =>
       withRaftProgram(program, use, { safetyOnly: true, patienceMs });
 
-    it('passes, and goes through the same events as the port, if it is unchanged', () =>
+    it('the unchanged library passes with the same events as the port', () =>
       drive(raft, async (library) => {
         for (let run = 1; run <= 12; run++) {
           const drawn = drawCluster(new Stream(`same events/${run}`), {});
@@ -106,13 +106,15 @@ describe('the real etcd-io/raft', { tags: 'go', timeout: BUILD_TIMEOUT_MS }, () 
       }));
 
     // The optimisation differs from the port within 10 runs. A lost context would end the first election.
-    it('passes harmless changes', async () => {
+    it('a library with harmless changes passes', async () => {
       const { exitCode, stdout } = await search(changedBy('optimisation', 'own-context', 'print'), 20);
       expect(stdout).toMatch(/drove every run.*no violation in 20 runs of the Raft core/s);
       expect(exitCode).toBe(0);
     });
 
-    it('names a program as it greets, with what it lacks and what is waived', { tags: 'bash' }, async () => {
+    it("the summary lists the program's name, its missing features and the waived properties", {
+      tags: 'bash',
+    }, async () => {
       const program = join(emptyFolder(), 'renamed');
       const greeting = 'etcdsim-raft 3 {"name": "my-raft", "lacks": ["ReadIndex"]}';
       writeFileSync(program, `#!/usr/bin/env bash\n'${raft}' | { read -r; echo '${greeting}'; cat; }\n`, {
@@ -127,16 +129,16 @@ describe('the real etcd-io/raft', { tags: 'go', timeout: BUILD_TIMEOUT_MS }, () 
       expect(exitCode).toBe(0);
     });
 
-    it('is needed for the optimisation, which differs from the port', async () => {
+    it('omitting the flag reports a harmless optimisation as a difference from the port', async () => {
       const { stdout } = await check(changedBy('optimisation'), emptyFolder());
       expect(JSON.parse(stdout).counterexample.violation.property).toBe(SAME_AS_LIBRARY);
     });
 
-    // Each search also has the optimisation, at which a comparison would stop. Its counterexample then fails without it too.
+    // Each library also has the optimisation, at which a comparison would stop. The counterexample must also fail without the optimisation.
     it.each<[Change, RegExp]>([
       ['stale-read', /violated: Linearizability.*\n.*may serve its read/],
       ['panic', /violated: No Panic.*\n.*m\d panics: error scanning unapplied entries/],
-    ])('reports the %s, in a schedule that is shrunk, stored and replayed', async (change, violation) => {
+    ])('the %s bug yields a short, replayable counterexample', async (change, violation) => {
       const [changed, out] = [changedBy(change, 'optimisation'), emptyFolder()];
       const { exitCode, stdout } = await search(changed, 1000, '--out', out);
       const file = counterexampleIn(out);
@@ -157,7 +159,7 @@ describe('the real etcd-io/raft', { tags: 'go', timeout: BUILD_TIMEOUT_MS }, () 
       });
     });
 
-    it("confirms a fix of the single voter's stale read", async () => {
+    it('replay --fixed confirms a fix for the single-voter stale read', async () => {
       const unfixed = await replay(SINGLE_VOTER, raft, '--fixed');
       expect(unfixed).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('violated: Linearizability') });
       const fixed = await replay(SINGLE_VOTER, changedBy('single-voter-fix'), '--fixed');
@@ -165,7 +167,7 @@ describe('the real etcd-io/raft', { tags: 'go', timeout: BUILD_TIMEOUT_MS }, () 
       expect(fixed.stderr).not.toContain('no longer');
     });
 
-    it('reports the steps that no longer apply', async () => {
+    it('replay reports the steps that no longer apply', async () => {
       const file = join(emptyFolder(), 'heartbeat.json');
       const recorded = JSON.parse(readFileSync(SINGLE_VOTER, 'utf8'));
       recorded.schedule.settings = { ...recorded.schedule.settings, spares: 1, learners: 1 };
@@ -188,18 +190,18 @@ describe('the real etcd-io/raft', { tags: 'go', timeout: BUILD_TIMEOUT_MS }, () 
     const tick = (change: Change, patienceMs?: number) =>
       drive(changedBy(change), async (library) => replaySchedule(ticking, drivenBy(library)).violation, patienceMs);
 
-    it('names the function of a runtime error', async () => {
+    it('a Go runtime error is reported with the name of its function', async () => {
       expect((await tick('nil-pointer'))?.text).toMatch(/nil pointer dereference, in raft\.\(\*raft\)\.tickElection$/);
     });
 
-    it('gives up on a library that loops for ever, or ends its process', async () => {
+    it('a library that loops forever or exits causes an error', async () => {
       await expect(tick('endless-loop', 1000)).rejects.toThrow('no answer within 1 s');
       await expect(tick('exit')).rejects.toThrow('ended with exit code 7');
     });
   });
 });
 
-describe('another program', () => {
+describe('--raft error handling', () => {
   const GREETS = 'console.log("etcdsim-raft 1 v0");';
   const answering = (code: string): string => `${GREETS} process.stdin.on('data', () => { ${code} });`;
 
@@ -213,8 +215,8 @@ describe('another program', () => {
   }
 
   it.each([
-    ['prints something else', 'console.log("hello")', 'expected the greeting of etcdsim-raft, found "hello"'],
-    ['is of another release', 'console.log("etcdsim-raft 99 v0")', 'expected protocol 1 to 3, found 99'],
+    ['prints an invalid greeting', 'console.log("hello")', 'expected the greeting of etcdsim-raft, found "hello"'],
+    ['uses an unsupported protocol version', 'console.log("etcdsim-raft 99 v0")', 'expected protocol 1 to 3, found 99'],
     ['has no name', 'console.log("etcdsim-raft 3 {}")', 'greeting.name: missing'],
     [
       'lacks an unknown feature',
@@ -227,7 +229,7 @@ describe('another program', () => {
       'greeting.has[0]: expected one of',
     ],
     [
-      'lacks what the schedule needs',
+      'lacks a feature that the schedule needs',
       `console.log('etcdsim-raft 3 {"name": "x", "lacks": ["ConfChange"]}')`,
       'lacks ConfChange',
     ],
@@ -236,22 +238,26 @@ describe('another program', () => {
       answering('console.error("out of memory"); process.exit(7)'),
       'exit code 7 before it had answered\n  out of memory',
     ],
-    ['dies within an answer', answering('process.stdout.write("a", () => process.exit())'), 'exit code 0'],
-    ['answers with text', answering('console.log("debug")'), 'malformed'],
-    ['answers too little', answering('process.stdout.write(Buffer.from([1, 0, 0, 0, 0, 0, 0, 0]))'), 'malformed'],
-  ])('that %s is an error', async (_, code, problem) => {
+    ['exits in mid-response', answering('process.stdout.write("a", () => process.exit())'), 'exit code 0'],
+    ['responds with text', answering('console.log("debug")'), 'malformed'],
+    [
+      'sends too short a response',
+      answering('process.stdout.write(Buffer.from([1, 0, 0, 0, 0, 0, 0, 0]))'),
+      'malformed',
+    ],
+  ])('a program that %s causes exit code 2', async (_, code, problem) => {
     const outcome = await invoke('replay', SCHEDULE, '--raft', programOf(code));
     expect(outcome).toEqual({ exitCode: 2, stdout: '', stderr: expect.stringContaining(problem) });
   });
 
-  it('that dies during a search is an error, and no violation', { tags: 'long' }, async () => {
+  it('a program that exits during a search causes an error instead of a counterexample', { tags: 'long' }, async () => {
     const out = emptyFolder();
     const outcome = await check(programOf(answering('process.exit(7)')), out);
     expect(outcome).toEqual({ exitCode: 2, stdout: '', stderr: expect.stringContaining('exit code 7') });
     expect(readdirSync(out)).toEqual([]);
   });
 
-  it('that hangs is given up', async () => {
+  it('a program that hangs causes a timeout error', async () => {
     const hung = withRaftProgram(
       programOf(answering('')),
       (library) => explore({ seed: '1', runs: 0, coreRuns: 1, library }),
@@ -273,7 +279,7 @@ describe('another program', () => {
     [`replay ${SCHEDULE} --raft PROGRAM --safety-only`, 'needs a newer program'],
     ['check --without store-term-frist', 'did you mean store-term-first?'],
     ['replay test/released/1.0.0-8ffd0e43/counterexample-core.json --raft PROGRAM', 'cannot be combined with a mutant'],
-  ])('%s is refused', async (line, problem) => {
+  ])('%s exits with a usage error', async (line, problem) => {
     const outcome = await invoke(...line.split(' ').map((word) => (word === 'PROGRAM' ? programOf(GREETS) : word)));
     expect(outcome).toEqual({ exitCode: 2, stdout: '', stderr: expect.stringContaining(problem) });
   });

@@ -32,7 +32,7 @@ async function violated(settings: Readonly<Record<string, string>>, runs?: numbe
   return found?.violation.property;
 }
 
-describe('the examples', () => {
+describe('the example variants', () => {
   test.each([
     ['Election Safety', quorums(2, 4, 4)],
     ['Leader Completeness', quorums(3, 2, 3)],
@@ -48,7 +48,7 @@ describe('the examples', () => {
     expect(await violated(settings)).toBe(property);
   });
 
-  test('a commit quorum below a majority is no violation by itself', async () => {
+  test('pass with a commit quorum below a majority if it intersects the election quorum', async () => {
     expect(await violated(quorums(4, 2, 2), 15)).toBeUndefined();
   });
 });
@@ -102,7 +102,7 @@ test('a lease that is renewed during its revocation, after a dropped membership 
 
 const STALE = "export default { name: 'mine', summary: 'reads locally', decisions: { readsLocally: () => true } };\n";
 
-test('replay runs the variant that check found, and no other unless it is asked to', async () => {
+test('replay rejects a changed or missing variant file unless --variant names a replacement', async () => {
   const folder = emptyFolder();
   const file = join(folder, 'mine.mjs');
   const code = (decision: string): string => STALE.replace('readsLocally: () => true', decision);
@@ -132,7 +132,7 @@ test('replay runs the variant that check found, and no other unless it is asked 
   expect(await replay('--variant fixed.mjs')).toMatchObject({ exitCode: 0, stdout: 'no violation\n' });
 });
 
-test('a sweep has variants as an axis, says that they are not etcd, and does not resume with changed code', async () => {
+test('a sweep over variants notes that they do not represent etcd, and refuses to resume if their code changes', async () => {
   const folder = emptyFolder();
   writeFileSync(join(folder, 'mine.mjs'), STALE);
   copyFileSync(`${EXAMPLES}wan.yaml`, join(folder, 'wan.yaml'));
@@ -163,7 +163,7 @@ test.each([
     'run hello --set cluster.raft.read-only-option=lease-based --set cluster.raft.check-quorum=false',
     /expected check-quorum: true/,
   ],
-])('etcdsim %s is refused', async (args, message) => {
+])('etcdsim %s exits with a usage error', async (args, message) => {
   const folder = emptyFolder();
   const { exitCode, stderr } = await typed(`etcdsim ${args} --out out`, folder);
   expect(stderr).toMatch(message);

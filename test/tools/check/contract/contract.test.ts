@@ -6,7 +6,7 @@ import type { PickerPolicy } from '../../../../src/model/client/index.js';
 import { checkPolicy, RULE_IDS } from '../../../../src/tools/check/contract/suite.js';
 import { contractOf } from './contract.js';
 
-describe.each(balancers.map((policy) => [policy.name, policy] as const))('%s', (_name, policy) => {
+describe.each(balancers.map((policy) => [policy.name, policy] as const))('the balancer %s', (_name, policy) => {
   contractOf(policy);
 });
 
@@ -16,7 +16,7 @@ describe.each([
   ['outlier-detection', { child: 'grpc-1.0', interval: '1s', 'base-ejection': '2s' }],
   ['outlier-detection', { child: 'leader-aware', interval: '1s', 'base-ejection': '2s' }],
   ['weighted-round-robin', { blackout: '0s' }],
-])('%s with %j', (name, options) => {
+])('the balancer %s with %j', (name, options) => {
   contractOf(
     balancers.find((policy) => policy.name === name),
     { options, randomPlans: 1 },
@@ -31,23 +31,25 @@ function broken(change: Partial<PickerPolicy>): PickerPolicy {
 const base = roundRobin as PickerPolicy;
 let chosenOnce = 0;
 
-/** For each rule one or more policies that break it, and no rule before it. */
+/** For each rule, one or more policies that violate it without violating an earlier rule. */
 const BREAKERS: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   B1: {
-    'a function': () => {},
-    'no name': broken({ name: '' }),
-    'a name in capitals': broken({ name: 'RoundRobin' }),
-    'no newPicker': { name: 'x', summary: 'x' },
-    'a newPicker that is none': { ...base, newPicker: 3 },
-    'an option without words': broken({ options: { fast: '' as never } }),
+    'is a function': () => {},
+    'has no name': broken({ name: '' }),
+    'has capitals in its name': broken({ name: 'RoundRobin' }),
+    'has no newPicker': { name: 'x', summary: 'x' },
+    'sets newPicker to a number': { ...base, newPicker: 3 },
+    'has an option without a description': broken({ options: { fast: '' as never } }),
   },
   B2: {
-    'no answer': broken({ newPicker: () => ({ pick: () => undefined as never }) }),
-    'an unknown kind': broken({ newPicker: () => ({ pick: () => ({ kind: 'maybe' }) as never }) }),
-    'complete without a subconnection': broken({ newPicker: () => ({ pick: () => ({ kind: 'complete' }) as never }) }),
-    'a drop without an error': broken({ newPicker: () => ({ pick: () => ({ kind: 'drop' }) as never }) }),
-    'no picker': broken({ newPicker: () => undefined as never }),
-    'a timer in fractions': broken({
+    'returns nothing from pick': broken({ newPicker: () => ({ pick: () => undefined as never }) }),
+    'returns an unknown kind of result': broken({ newPicker: () => ({ pick: () => ({ kind: 'maybe' }) as never }) }),
+    'completes a pick without a subconnection': broken({
+      newPicker: () => ({ pick: () => ({ kind: 'complete' }) as never }),
+    }),
+    'drops a call without an error': broken({ newPicker: () => ({ pick: () => ({ kind: 'drop' }) as never }) }),
+    'returns no picker': broken({ newPicker: () => undefined as never }),
+    'sets a timer with a fractional delay': broken({
       newPicker(ready, env, shared, memory) {
         env.after(0.5, () => {});
         return base.newPicker(ready, env, shared, memory);
@@ -55,13 +57,13 @@ const BREAKERS: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
     }),
   },
   B3: {
-    'one that is not ready': broken({
+    'picks a subconnection that is not ready': broken({
       remember: (channel) => ({ all: channel.subconnections }),
       newPicker: (_ready, _env, _shared, memory) => ({
         pick: () => ({ kind: 'complete', subconnection: (memory as { all: never[] }).all[0]! }),
       }),
     }),
-    'one of its own making': broken({
+    'picks a copy of a subconnection': broken({
       newPicker: (ready) => ({ pick: () => ({ kind: 'complete', subconnection: { ...ready[0]! } }) }),
     }),
   },
@@ -69,7 +71,7 @@ const BREAKERS: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
     'throws in pick': broken({
       newPicker: (ready) => ({ pick: () => ({ kind: 'complete', subconnection: ready[2]!.endpoint as never }) }),
     }),
-    'throws when one is ready alone': broken({
+    'throws when only one subconnection is ready': broken({
       newPicker(ready, env, shared, memory) {
         if (ready.length === 1) throw new Error('alone');
         return base.newPicker(ready, env, shared, memory);
@@ -80,7 +82,7 @@ const BREAKERS: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
     }),
   },
   B5: {
-    'asks for the time for ever': broken({
+    'reads the clock in an endless loop': broken({
       newPicker: (_ready, env) => ({
         pick() {
           while (env.nowUs >= 0);
@@ -92,7 +94,7 @@ const BREAKERS: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   B6: {
     'queues everything': broken({ newPicker: () => ({ pick: () => ({ kind: 'queue' }) }) }),
     'never dials': broken({ remember: () => ({ start: () => {} }) }),
-    'waits for the first member alone': broken({
+    'waits only for the first member': broken({
       newPicker: (ready, env) => ({
         pick() {
           const first = ready.find(({ endpoint }) => endpoint === env.endpoints[0]);
@@ -102,7 +104,7 @@ const BREAKERS: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
     }),
   },
   B7: {
-    'refuses for ever after a break': broken({
+    'drops all writes once a connection has broken': broken({
       remember: () => ({ broke: false, stateChanged() {} }),
       newPicker(ready, env, shared, memory) {
         const kept = memory as { broke: boolean; most?: number };
@@ -115,33 +117,33 @@ const BREAKERS: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
     }),
   },
   B8: {
-    'remembers another run': broken({
+    'keeps state between runs': broken({
       newPicker: (ready) => ({
         pick: () => ({ kind: 'complete', subconnection: ready[Math.floor(chosenOnce++ / 1009) % ready.length]! }),
       }),
     }),
   },
   B9: {
-    'the machine’s chance': broken({
+    'uses Math.random': broken({
       newPicker: (ready) => ({
         pick: () => ({ kind: 'complete', subconnection: ready[Math.floor(Math.random() * ready.length)]! }),
       }),
     }),
-    'the machine’s clock': broken({
+    'uses Date.now': broken({
       newPicker: (ready) => ({ pick: () => ({ kind: 'complete', subconnection: ready[Date.now() % ready.length]! }) }),
     }),
-    'the machine’s timers': broken({
+    'uses setTimeout': broken({
       shared: () => setTimeout(() => {}, 0),
     }),
   },
   B10: {
-    'sorts what it is given': broken({
+    'reorders the list of ready subconnections': broken({
       newPicker(ready, env, shared, memory) {
         (ready as unknown as never[]).reverse();
         return base.newPicker(ready, env, shared, memory);
       },
     }),
-    'writes on a subconnection': broken({
+    'modifies a subconnection': broken({
       newPicker(ready, env, shared, memory) {
         Object.assign(ready[0]!, { used: 1 });
         return base.newPicker(ready, env, shared, memory);
@@ -149,8 +151,8 @@ const BREAKERS: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
     }),
   },
   B11: {
-    'asks a stranger': broken({ shared: (env) => env.askStatus('m9', 1000, () => {}) }),
-    'dials a stranger': broken({ remember: (channel) => ({ start: () => channel.connect('m9') }) }),
+    'polls an unknown endpoint': broken({ shared: (env) => env.askStatus('m9', 1000, () => {}) }),
+    'dials an unknown endpoint': broken({ remember: (channel) => ({ start: () => channel.connect('m9') }) }),
   },
   B12: {
     'polls ten times a second': broken({
@@ -162,7 +164,7 @@ const BREAKERS: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
         poll();
       },
     }),
-    'asks before each call': broken({
+    'polls before each call': broken({
       newPicker(ready, env, shared, memory) {
         const picker = base.newPicker(ready, env, shared, memory);
         return {
@@ -175,7 +177,7 @@ const BREAKERS: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
     }),
   },
   B13: {
-    'a timer a call': broken({
+    'starts a timer for every call': broken({
       newPicker(ready, env, shared, memory) {
         const picker = base.newPicker(ready, env, shared, memory);
         return {
@@ -188,7 +190,7 @@ const BREAKERS: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
     }),
   },
   B14: {
-    'gives watches no second place': broken({
+    'queues every watch after the first': broken({
       remember: () => ({ seen: 0 }),
       newPicker(ready, env, shared, memory) {
         const picker = base.newPicker(ready, env, shared, memory);
@@ -203,8 +205,8 @@ const BREAKERS: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   },
 };
 
-describe.each(RULE_IDS)('rule %s bites', (rule) => {
-  it.each(Object.entries(BREAKERS[rule]!))('%s', (_name, policy) => {
+describe.each(RULE_IDS)('balancer rule %s', (rule) => {
+  it.each(Object.entries(BREAKERS[rule]!))('is the only rule violated by a policy that %s', (_name, policy) => {
     const verdicts = checkPolicy(policy, { randomPlans: 0 });
     const found = verdicts.filter(({ result }) => result === 'failed');
     expect(found.map((verdict) => verdict.rule)).toEqual([rule]);
@@ -212,7 +214,7 @@ describe.each(RULE_IDS)('rule %s bites', (rule) => {
   });
 });
 
-describe('an exception', () => {
+describe('a declared exception to a balancer rule', () => {
   it('is shown with its reason instead of a verdict', () => {
     const queueing = broken({
       newPicker: () => ({ pick: () => ({ kind: 'queue' }) }),
