@@ -8,11 +8,11 @@ import { commandsIn, filesIn, projectOf, releasesWith } from './released.js';
 import { type Format, shapeOf } from './shape.js';
 
 /*
- * Commands of earlier releases, as people have them in scripts. They still run, and print everything that a program could read then.
+ * Commands from users' scripts for earlier releases. They must still run, and print every field that a program could read then.
  */
 
 /**
- * Where one output cannot serve both releases, that of the later one stays, and docs/reference/compatibility.md says what to change: columns have short
+ * Where one output cannot serve both releases, the later format wins, and docs/reference/compatibility.md says what to change: columns have short
  * names with units, options are lists with their types. Workloads of plug-ins are named like others now. A single run
  * has no interval. An error has a row only if it happened, and a build knows its commit only where git is installed.
  */
@@ -27,7 +27,7 @@ const REPLACED = [
   /maintenance\.csv: \[operation_time_replace-member_m5\]/,
 ];
 
-describe.each(releasesWith('commands.sh'))('what worked with %s', (release) => {
+describe.each(releasesWith('commands.sh'))('commands from release %s still work', (release) => {
   const project = projectOf(release);
   afterAll(() => rmSync(project, { recursive: true, force: true }));
   const printed = [...filesIn(release, 'printed'), ...filesIn(release, 'stored/sweep')];
@@ -63,11 +63,11 @@ function programsFor(command: string): string[] {
   return [...(needsShell(command) ? ['bash'] : []), ...(command.includes('--model xgboost') ? ['xgboost'] : [])];
 }
 
-/** The kept files that a command writes: the one behind `>`, or all in its folder. */
+/** The stored files that a command writes: the file after `>`, or all files in its output folder. */
 function made(command: string, printed: readonly string[]): readonly string[] {
   const targets = command.split(' ').filter((word) => /^(printed|stored)\//.test(word));
   const files = printed.filter((file) => targets.some((target) => file === target || file.startsWith(`${target}/`)));
-  // That is what it goes on from.
+  // A resumed sweep needs cells.jsonl as its input.
   return command.includes('--resume') ? files.filter((file) => !file.endsWith('cells.jsonl')) : files;
 }
 

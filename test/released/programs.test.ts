@@ -7,7 +7,7 @@ import { spawnSync } from '../processes.js';
 import { projectOf, releasesWith, textOf } from './released.js';
 
 /*
- * Programs that people wrote against earlier releases. They still compile, run, and print the same.
+ * Programs that users wrote against earlier releases. They must still compile, run, and print the same output.
  */
 
 const TSC = createRequire(import.meta.url).resolve('typescript/bin/tsc');
@@ -32,20 +32,22 @@ function node(cwd: string, ...args: readonly string[]) {
   return { status, printed: stdout + stderr };
 }
 
-test('programs in JavaScript run', () => {
+test('JavaScript programs written for earlier releases still print the same output', () => {
   for (const { release, project } of projects) {
     expect(node(project, 'program.mjs'), release).toEqual({ status: 0, printed: textOf(release, 'program.mjs.out') });
   }
 });
 
-test('programs in TypeScript compile and run', { timeout: 300_000 }, () => {
+test('TypeScript programs written for earlier releases still compile and print the same output', {
+  timeout: 300_000,
+}, () => {
   const target = ['--target', 'es2022', '--lib', 'es2022', '--module', 'nodenext'];
-  // All at once, since most of the time goes into reading the types.
+  // Compile all programs at once, since most of the time goes into reading the types.
   const programs = projects.map(({ project }) => join(project, 'program.ts'));
   programs.push(...withOldNames.map((project) => join(project, 'old-names.mts')));
   expect(node(projects[0]!.project, TSC, ...STRICT, ...target, ...programs)).toEqual({ status: 0, printed: '' });
   for (const { release, project } of projects) {
-    // Some have an assertion, and the library warns on stderr that it does not judge it.
+    // Some programs have an assertion, and the library warns on stderr that it is not checked.
     expect(node(project, '--disable-warning=EtcdsimWarning', 'program.js'), release).toEqual({
       status: 0,
       printed: textOf(release, 'program.ts.out'),

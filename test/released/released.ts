@@ -50,7 +50,7 @@ export function commandsIn(release: string, script: string): readonly string[] {
   return lines.filter((line) => line !== '' && !line.startsWith('#'));
 }
 
-/** The files below a folder of the release, by their paths in it. */
+/** The files under one of the release's folders, with paths relative to the release. */
 export function filesIn(release: string, folder: string): readonly string[] {
   const entries = readdirSync(join(HERE, release, folder), { recursive: true, withFileTypes: true });
   return entries

@@ -5,11 +5,11 @@ import { parseScenario } from '../../src/scenario/index.js';
 import { releasesWith } from './released.js';
 
 /*
- * People name shipped scenarios in their scripts and papers. So a name stands for one experiment for good; its comments and its
+ * Users refer to built-in scenarios in scripts and papers, so a name must always denote the same experiment. Its comments and its
  * description may change. A different experiment gets a new name.
  */
 
-/** These experiments depend on what was once a default, and now have to say it: an empty store, a cold start, or a slow return. */
+/** These experiments depend on a former default, which they now set explicitly: an empty store, a cold start, or a slow return. */
 const SPELLED_OUT: Readonly<Record<string, string>> = {
   'latency-open-loop': 'existing-keys',
   'balancer-dead-leader': 'cold-start',
@@ -25,10 +25,10 @@ function meaningOf(text: string) {
   return { ...parsed.scenario, description: '' };
 }
 
-describe.each(releasesWith('shipped.json.gz'))('what %s shipped', (release) => {
+describe.each(releasesWith('shipped.json.gz'))('the built-in scenarios of release %s', (release) => {
   const shipped: Record<string, string> = JSON.parse(gunzipSync(readFileSync(snapshotOf(release))).toString());
 
-  test.each(Object.keys(shipped))('%s means the same', (name) => {
+  test.each(Object.keys(shipped))('%s still describes the same experiment', (name) => {
     const text = readFileSync(new URL(`../../scenarios/${name}.yaml`, import.meta.url), 'utf8');
     // `dial-first` is the start that 1.3.0 called `cold-start`.
     const today = shipped[name]!.includes('dial-first:') ? text : text.replace('dial-first:', 'cold-start:');

@@ -4,8 +4,8 @@ import { parse } from 'csv-parse/sync';
 export type Format = 'json' | 'csv' | 'om';
 
 /**
- * What a program can rely on in an output, whatever its figures are: a line for each field with its type, for each unit, and for
- * each row that has a name. Of a JSON Schema, all keys that it allows. Of OpenMetrics, the names of the samples.
+ * The structure of an output that a program can rely on, regardless of its values: one line per field with its type, per unit, and
+ * per named row. For a JSON Schema, this is all keys that it allows. For OpenMetrics, it is the sample names.
  */
 export function shapeOf(text: string, format: Format): ReadonlySet<string> {
   if (format === 'om') return new Set(text.match(/^\w+/gm));
@@ -18,7 +18,7 @@ export function shapeOf(text: string, format: Format): ReadonlySet<string> {
 
 function describe(value: unknown, path: string, lines: Set<string>): void {
   if (Array.isArray(value)) {
-    // Which figures a suite compares is a result.
+    // Which metrics a suite compares is a result, and not part of the structure.
     const nameOf = (each: Readonly<Record<string, unknown>> | null) =>
       each?.['measured'] ? '' : (each?.['name'] ?? each?.['metric'] ?? '');
     for (const each of value) describe(each, `${path}[${nameOf(each)}]`, lines);
