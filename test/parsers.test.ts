@@ -18,7 +18,7 @@ import { emptyFolder } from './cli/invoke.js';
 import { SEEDS } from './seeds.js';
 import { page } from './tools/import/pages.js';
 
-/* For any input, a parser returns a result or names the file and the problem. It never crashes or hangs. */
+/* For any input, a parser returns a result or throws a user-facing error. It never crashes or hangs. */
 
 /** Errors that are meant for the user. */
 const FOR_USERS = new Set(['UsageError', 'HistoryError', 'BadTrace', 'BadModel', 'BadDataSet', 'InvalidScenario']);

@@ -38,9 +38,10 @@ test('messages from a learner or from another term do not extend the step-down d
   expect(firstViolation((rule) => answer(rule, 'm2', 1))?.tick).toBe(10);
 });
 
-test('a leader must step down if only one half of a joint configuration responds', () => {
+test('a leader must step down unless a majority of each half of a joint configuration responds', () => {
   const joint = { voters: ['m1', 'm2', 'm3'], votersOutgoing: ['m1', 'm4', 'm5'] };
   expect(firstViolation((rule) => answer(rule, 'm2'), joint as never)?.tick).toBe(10);
+  expect(firstViolation((rule) => ['m2', 'm4'].map((from) => answer(rule, from)), joint as never)).toBeUndefined();
 });
 
 test('a leadership transfer or a membership change resets the step-down deadline', () => {

@@ -44,12 +44,14 @@ describe('run', () => {
     }
   });
 
-  test('--metrics selects metrics by name or pattern', async () => {
+  test('--metrics selects metrics by name or pattern in CSV, JSON and tables', async () => {
     const choice = ['--metrics', 'errors,put_latency', '--format', 'csv'];
     const { stdout } = await invoke('run', 'hello', ...SMALL, ...choice);
     const names = stdout.split('\n').map((line) => line.split(',')[0]);
     expect(names.slice(0, 3)).toEqual(['metric', 'errors', 'put_latency_count']);
     expect(names).toHaveLength(10);
+    const json = await invoke('run', 'hello', ...SMALL, ...choice.with(-1, 'json'));
+    expect(Object.keys(JSON.parse(json.stdout).metrics).sort()).toEqual(names.slice(1, -1).sort());
     const table = await invoke('run', 'hello', ...SMALL, '--metrics', '*_p99');
     expect(table.stdout).toContain('lget_latency_p99');
     expect(table.stdout).not.toContain('throughput');

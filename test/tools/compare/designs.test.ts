@@ -1,5 +1,5 @@
 // @module-tag long
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { emptyFolder, inFolder, invoke } from '../../cli/invoke.js';
@@ -76,10 +76,12 @@ describe('compare, for designs', () => {
   });
 });
 
-test('compare does not describe designs with faults as being in normal operation', async () => {
+test('compare --out writes the documented files, and does not describe designs with faults as normal operation', async () => {
   const out = emptyFolder();
   const flags = ['--set', 'count=5', '--set', 'faults=[{ at: 0s, action: crash, target: m3 }]', '--replications', '1'];
   await invoke('compare', 'hello', '--vary', 'members=3,5', ...flags, '--jobs', '1', '--out', out);
   expect(readFileSync(join(out, 'summary.md'), 'utf8')).toContain('| with their own faults | members = 3 |');
   expect(readFileSync(join(out, 'paper.svg'), 'utf8')).not.toMatch(/normal operation/i);
+  const documented = ['summary.md', 'summary.svg', 'differences.csv', 'differences.txt', 'paper.svg'];
+  expect(readdirSync(out)).toEqual(expect.arrayContaining(documented));
 });

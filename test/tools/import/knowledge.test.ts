@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { setupsOf } from '../../../src/tools/import/settings/setups.js';
 import { readText } from '../../../src/tools/import/sources/files.js';
 import { imported, importing } from './imported.js';
 import { page } from './pages.js';
@@ -112,6 +113,10 @@ describe('import warns about conflicting sources', () => {
     };
     const { printed } = await importing({ ...LIST, ...files }, '--no-run');
     expect(printed).toMatch(/the distribution.*K3s or RKE2.*kubeadm/);
+    // K3s does not take its flags from kubeadm's file.
+    const inputs = Object.entries(files).flatMap(([source, text]) => readText(text, source)!);
+    const setups = setupsOf(inputs.filter((input) => input.kind === 'settings'));
+    expect(setups.map(({ flags }) => flags.get('election-timeout')?.value)).toEqual([undefined, '2500']);
   });
 });
 
