@@ -20,7 +20,7 @@ test.each([
   'thresholds: { errors: 0 }',
   'must: [put_latency_p99 < 100ms, errors = 0]',
   'stop: { expect: [errors = 0] }',
-])('the hint for the unknown key in "%s" suggests expect', async (line) => {
+])('the hint for the unknown key in "%s" suggests `expect`', async (line) => {
   const { stderr, exitCode } = await invoke('run', fileWith('s.yaml', SCENARIO + line));
   expect(exitCode).toBe(2);
   expect(stderr).toContain('hint: did you mean expect?');
@@ -40,7 +40,7 @@ test.each([
 describe('an assertion on operations_refused', () => {
   const file = () => fileWith('s.yaml', `${SCENARIO}expect: [operations_refused = 0]`);
 
-  test('passes without an admin operation, but warns and suggests errors', async () => {
+  test('passes with a warning that suggests the `errors` metric if there is no admin operation', async () => {
     const { stderr, exitCode } = await invoke('run', file(), '--set', 'faults=[{at: 1ms, action: crash, target: m3}]');
     expect(exitCode).toBe(0);
     expect(stderr).toMatch(/no admin operation.*assert errors.*passed: operations_refused = 0/s);
@@ -112,10 +112,13 @@ test.each([
   ['drill hello --failures', 'leader-dies zone-gone'],
   ['compare hello --failure-rate', 'member=2/year repair=4h'],
   ['atlas --members', '3 5'],
-])('a list that has lost its commas is refused with a hint about quotes: %s %s', async (command, list) => {
-  const outcome = await invoke(...command.split(' '), list);
-  expect(outcome).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('quote it so that PowerShell') });
-});
+])(
+  'a list separated by spaces instead of commas is rejected with a hint about PowerShell quoting: `%s %s`',
+  async (command, list) => {
+    const outcome = await invoke(...command.split(' '), list);
+    expect(outcome).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('quote it so that PowerShell') });
+  },
+);
 
 test('a value with spaces gets no hint about quotes if the error is elsewhere', async () => {
   const outcome = await invoke('run', 'hello', '--set', 'description=my cluster', '--set', 'members=many');
@@ -136,6 +139,6 @@ test.each([
   ['run a.yaml b.yaml', 'etcdsim compare a.yaml b.yaml'],
   ['run hello --title Three zones', 'hint: put a value with spaces in quotes'],
   ['check --mutant all --waive election-quorum', 'hint: remove --waive'],
-])('%s is refused with a hint', async (line, hint) => {
+])('`%s` is rejected with a hint', async (line, hint) => {
   expect(await invoke(...line.split(' '))).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(hint) });
 });

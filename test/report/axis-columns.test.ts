@@ -21,7 +21,7 @@ function tableOf(axes: Axes, scenario = 'hello', choices = SHIPPED_CHOICES) {
   return { names: columns.map(({ name }: Column) => name), types: columns.map(({ type }) => type), rows };
 }
 
-describe('an axis of quantities is a column of numbers in one unit', () => {
+describe('a setting that a sweep varies', () => {
   test.each([
     ['network.members.egress.delay', '0ms | 1.5s | 500us', 'delay_ms', [0, 1500, 0.5]],
     ['network.members.egress.loss', '5% | 0.5', 'loss_ratio', [0.05, 0.5]],
@@ -35,19 +35,22 @@ describe('an axis of quantities is a column of numbers in one unit', () => {
     ['client.balancer', 'round-robin | pick-leader', 'balancer', ['round-robin', 'pick-leader']],
     // A release is a name, although it looks like a number.
     ['cluster.version', '3.5 | 3.6', 'version', ['3.5', '3.6']],
-  ])('%s: %s', (path, values, name, expected) => {
-    const { names, rows } = tableOf({ [path]: values });
-    expect(names).toEqual([name]);
-    expect(rows.flat()).toEqual(expected);
-  });
+  ])(
+    'becomes one column of the result table, with any unit in the column name (%s: %s)',
+    (path, values, name, expected) => {
+      const { names, rows } = tableOf({ [path]: values });
+      expect(names).toEqual([name]);
+      expect(rows.flat()).toEqual(expected);
+    },
+  );
 
-  test('if the values come from a range', () => {
+  test('becomes a numeric column if its values are given as a range', () => {
     const { names, rows } = tableOf({ 'network.members.egress.delay': '0ms..1s | points=3' });
     expect(names).toEqual(['delay_ms']);
     expect(rows).toEqual([[0], [500], [1000]]);
   });
 
-  test('if the setting is inside a list', () => {
+  test('becomes a numeric column if it belongs to a list item', () => {
     const { names, rows } = tableOf({ 'faults[0].at': '1s | 1200ms' }, 'reproduce/leader-kill');
     expect(names).toEqual(['delay_ms', 'at_ms']);
     expect(rows.slice(0, 2)).toEqual([
@@ -56,7 +59,7 @@ describe('an axis of quantities is a column of numbers in one unit', () => {
     ]);
   });
 
-  test('if the setting is a plug-in option', () => {
+  test('becomes a numeric column if it is a duration option of a plug-in', () => {
     const burst = {
       name: 'burst',
       summary: '',
@@ -73,7 +76,7 @@ describe('an axis of quantities is a column of numbers in one unit', () => {
   });
 });
 
-describe('an axis of maps, lists or several kinds of values', () => {
+describe('a varied setting whose values are maps, lists or of mixed types', () => {
   test('becomes a text column, followed by a column for each number that differs between the maps', () => {
     const { names, types, rows } = tableOf({
       'cluster.prefill': '{ size: 1GiB, keys: 2000, free: 50% } | { size: 4GiB, keys: 8000, free: 50% }',
@@ -104,7 +107,7 @@ describe('an axis of maps, lists or several kinds of values', () => {
   });
 });
 
-describe('axis column names', () => {
+describe('the column names of varied settings', () => {
   test('include just enough of the path to be unique', () => {
     const axes = {
       'network.members.egress.delay': '1ms',

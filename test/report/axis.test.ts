@@ -5,7 +5,7 @@ const DELAY = { label: 'Delay (ms)', isInHeading: true, hasOwnTicks: true };
 const ticksOf = (axis: Axis, length = 300) => axis.ticks({ length, sizeOf: (text) => 7 * text.length + 6 });
 const textsOf = (axis: Axis, length?: number) => ticksOf(axis, length).map(({ text }) => text);
 
-test('the axis of a setting starts and ends where the data do', () => {
+test('the chart axis for a setting runs from the lowest value to the highest', () => {
   const x = scaleOf(spanAxis([1.05, 1.2, 2], DELAY), [0, 300]);
   expect([x(1.05), x(2)]).toEqual([0, 300]);
 });

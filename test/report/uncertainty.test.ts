@@ -36,7 +36,7 @@ describe.for(SEEDS)('confidence intervals in figures, seed %i', (seed) => {
     fc.assert(property, { seed });
   });
 
-  test('lines and dots mark clipped intervals with arrows, and dots mark the others with whiskers', () => {
+  test('line and dot charts draw an arrow for each interval that extends beyond the axis', () => {
     const property = fc.property(intervals, fc.boolean(), fc.boolean(), (all, hasDots, isYLogarithmic) => {
       const points = pointsOf(all);
       const svg = figureSvg({ ...LABELS, isYLogarithmic, series: [{ name: 'a', points, hasDots }] });
@@ -48,7 +48,7 @@ describe.for(SEEDS)('confidence intervals in figures, seed %i', (seed) => {
     fc.assert(property, { seed });
   });
 
-  test('bars have a whisker each, with an arrow if it leaves the scale', () => {
+  test('a bar chart draws each interval as a whisker, or as an arrow if the interval extends beyond the axis', () => {
     const property = fc.property(intervals, (values) => {
       const rows = values.map((_, i) => `row ${i}`);
       const svg = figureSvg({ title: 'Latency', rows, panels: [{ title: '', label: 'Latency (ms)', values }] });

@@ -26,7 +26,7 @@ test('a suggested quota above 8 GiB comes with a caveat', () => {
   expect(warned.map(({ name }) => name)).toEqual(['a quota of 16 GiB', 'a quota of 32 GiB', 'a quota of 100 GiB']);
 });
 
-test('suggestions for OpenShift are limited to its slower timing profile and quotas of up to 16 GiB', () => {
+test('tuning advice for OpenShift suggests only settings that OpenShift supports', () => {
   const cluster = { distribution: 'openshift' };
   expect(flagsFor('elections', cluster)).toEqual(['--heartbeat-interval=500 --election-timeout=2500']);
   expect(stepsFor('quota', cluster).at(-1)!.name).toBe('a quota of 16 GiB');

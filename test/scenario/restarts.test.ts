@@ -16,9 +16,9 @@ function errorsOf(text: string): readonly string[] {
   return parsed.ok ? [] : parsed.errors.map(({ path, message }) => `${path}: ${message}`);
 }
 
-describe.each(['restart', 'rolling-restart'])('the timeout options of a %s fault', (action) => {
+describe.each(['restart', 'rolling-restart'])('the timeout options of a `%s` fault', (action) => {
   it.each(['heartbeat-interval: 1s', 'heartbeat-interval: 500ms', 'election-timeout: 400ms', 'election-timeout: 51s'])(
-    'are rejected with the same error as in cluster.raft: %s',
+    'produce the same validation error as `cluster.raft` for `%s`',
     (flag) => {
       const [expected] = errorsOf(textOf(`raft: { ${flag} }`));
       for (const target of ['m2', 'follower']) {

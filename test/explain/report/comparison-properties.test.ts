@@ -58,7 +58,7 @@ function outcomesOf({ cells, metric = '', planned }: SweptScenario, value: strin
 const OPPOSITE = { cell: 'reference', reference: 'cell', lower: 'higher', higher: 'lower' } as const;
 
 describe.each(SEEDS)('sweep comparisons, seed %d', (seed) => {
-  test('swapping two cells swaps the winner, and changes nothing else', () => {
+  test('reversing the order of two compared configurations gives the mirrored result', () => {
     const sometimes = new Sometimes('different', 'no-significant-difference', 'identical', 'not-comparable');
     const property = fc.property(sweepsOfDisks, (sweep) => {
       const swapped = outcomesOf(sweep, 'ssd', 'gp3').map((outcome) => {

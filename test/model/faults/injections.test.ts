@@ -27,7 +27,7 @@ function withFaults(configs: readonly Partial<FaultConfig>[], setting: Setting =
   return { test, notes, runTo: (seconds: number) => test.runFor(startUs + seconds * SECOND_US - test.nowUs) };
 }
 
-describe('two faults that overlap', () => {
+describe('when faults overlap', () => {
   test('the longer delay applies, and the original delay returns afterwards', () => {
     const delayed = (atS: number, forS: number, delay: string): Partial<FaultConfig> => ({
       action: 'egress-delay',
@@ -57,7 +57,7 @@ describe('two faults that overlap', () => {
     expect(members[0]!.condition.clockRate).toBe(0.5);
   });
 
-  test('a crashed member starts again when the last fault that keeps it down ends, even if that is a failing disk', () => {
+  test('a member stays down until its `crash`, `torn-write` and `failing-disk` faults have all ended', () => {
     const { test, runTo } = withFaults([
       { action: 'crash', atUs: SECOND_US, forUs: 2 * SECOND_US },
       { action: 'torn-write', atUs: 2 * SECOND_US, forUs: 3 * SECOND_US },

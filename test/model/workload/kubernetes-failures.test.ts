@@ -130,8 +130,8 @@ describe('a stacked cluster with a dead member', () => {
   });
 });
 
-describe('an API server whose member has no leader for over 30 s', () => {
-  it("starts a watch retry storm, then closes its clients' watches and rejects unpaginated lists", () => {
+describe('an API server whose etcd member has no leader for over 30 s', () => {
+  it('temporarily stops serving watches and unpaginated lists after a storm of watch retries', () => {
     const { metric, times, calls } = run({
       cluster: `${STACKED}, version: "3.4", shared-cores: 1`,
       workload: 'nodes: 3, probe: { lists: 1/s, watches: true }, users: { apiserver: 1 }, lease-holders: 2',
@@ -153,7 +153,7 @@ describe('an API server whose member has no leader for over 30 s', () => {
 });
 
 describe('control plane leases', () => {
-  it('are held through the API server that lease-holders names', () => {
+  it('are held through the API server specified by `lease-holders`', () => {
     const { calls } = run({ cluster: STACKED, workload: 'nodes: 0, lease-holders: 3', seconds: 5 });
     const holders = calls.filter(({ caller }) => caller === 'lease-holder');
     expect(new Set(holders.map(({ apiserver }) => apiserver))).toEqual(new Set([2]));

@@ -50,14 +50,14 @@ it('a drill runs until recovery, even if that is long after the fault ends', asy
 const stacked = (workload: string): string =>
   `name: test\ncluster: { members: 3, leader: m1, topology: stacked, apiservers: 3 }\nworkload: ${workload}`;
 
-it('a drill counts the failed requests of a client whose only endpoint is down, and stops after five minutes', async () => {
+it("a drill counts failed requests for up to five minutes if a client's only endpoint stays down", async () => {
   const { rows } = await run(['leader-dies'], stacked('{ kind: open-loop, operations: put, rate: 3/s }'), 1);
   const { impact } = rows[0]!.seen[0]!;
   expect(impact).toMatchObject({ recoverySec: undefined, watchedSec: 300 });
   expect(impact.failedRequests).toBeGreaterThan(250);
 }, 120_000);
 
-it('a drill counts failed calls to an API server without etcd until the load balancer removes that server', async () => {
+it('a drill counts failed calls until the load balancer removes the API server whose etcd member is down', async () => {
   const { rows } = await run(['leader-dies'], stacked('{ kind: kubernetes, nodes: 0, probe: { updates: 9/s } }'), 1);
   const { impact } = rows[0]!.seen[0]!;
   expect(impact.recoverySec).toBeGreaterThan(10);

@@ -27,18 +27,18 @@ async function runAll(jobs: Iterable<CollectingJob>, options: ExecutorOptions, o
   return results;
 }
 
-describe('an executor', () => {
+describe('the job executor', () => {
   const { signal } = new AbortController();
 
-  test('returns the same results whether jobs run inline, in worker threads or both', async () => {
+  test('returns the same results whether jobs run on the main thread, in worker threads or both', async () => {
     const here = await runAll(JOBS, { threads: 1 });
     expect(here).toMatchObject(JOBS.map(() => ({ metrics: { operations: { value: 20 } } })));
     for (const inlineMs of [0, 0.001, 1e9]) expect(await runAll(JOBS, { threads: 2, signal, inlineMs })).toEqual(here);
   });
 
   test.each([
-    ['starts worker threads once the jobs of successive calls exceed the inline time limit', 2, [0]],
-    ['runs all short jobs inline if it is limited to one thread', 1, [0, 1, 2, 3, 4, 5]],
+    ['starts worker threads once successive jobs exceed the time limit for the main thread', 2, [0]],
+    ['runs all short jobs on the main thread if it is limited to one thread', 1, [0, 1, 2, 3, 4, 5]],
   ])('%s', async (_what, threads, expected) => {
     const here: number[] = [];
     const recording: typeof handle = ({ job }) => {
@@ -74,7 +74,7 @@ describe('an executor', () => {
     await expect(long).rejects.toMatchObject({ name: 'AbortError' });
   });
 
-  test('can be aborted between two inline jobs', async () => {
+  test('can be aborted between two jobs that run on the main thread', async () => {
     const abort = new AbortController();
     let done = 0;
     const all = runAll(JOBS, { threads: 2, signal: abort.signal, inlineMs: 1e9 }, () => {

@@ -40,11 +40,14 @@ describe('an admin operation that etcd refuses', () => {
     [['operations_refused <= 1'], 1],
     [['errors = 0', 'operations_refused <= 1'], 1],
     [['errors = 0', 'operations_refused = 1'], 0],
-  ])('makes a run with the assertions %j exit with %i', async (assertions, exitCode) => {
-    expect(await command('run', '--format', 'json', ...assertions.flatMap((each) => ['--expect', each]))).toMatchObject(
-      { exitCode },
-    );
-  });
+  ])(
+    'fails a run with assertions unless one of them requires the refusal (assertions %j, exit code %i)',
+    async (assertions, exitCode) => {
+      expect(
+        await command('run', '--format', 'json', ...assertions.flatMap((each) => ['--expect', each])),
+      ).toMatchObject({ exitCode });
+    },
+  );
 
   test.each([
     ['connection refused', [crash, { at: '2s', action: 'delete-keys', target: 'm3' }]],

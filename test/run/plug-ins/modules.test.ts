@@ -116,7 +116,7 @@ test.each([
   await expect(new PlugInCode([join(folder, 'main.mjs')]).inspect(undefined)).rejects.toThrow(message);
 });
 
-describe('the identity of a plug-in', () => {
+describe('the fingerprint of a plug-in in the run cache', () => {
   const identityAt = async (file: string): Promise<PlugInIdentity> =>
     (await new PlugInCode([file]).inspect(undefined)).identity;
   const identityOf = (files: Files): Promise<PlugInIdentity> =>
@@ -168,7 +168,7 @@ describe('the identity of a plug-in', () => {
     'navigator.hardwareConcurrency',
     '(1000).toLocaleString()',
     "require('etcdsim').readTrace(name)",
-  ])('is incomplete if an imported module contains %s', async (code) => {
+  ])('records an untracked dependency if an imported module contains `%s`', async (code) => {
     const files = { ...main("import './a.cjs';"), 'a.cjs': `function later(name, text) { ${code}; }` };
     expect((await identityOf(files)).unknown).toEqual([expect.stringMatching(/^the fault shows: a\.cjs /)]);
   });
@@ -177,7 +177,7 @@ describe('the identity of a plug-in', () => {
     expect(await identityOf(main('const say = () => console.log(1);'))).toMatchObject({ unknown: [], prints: true });
   });
 
-  test('is complete for every example plug-in', async () => {
+  test('records no untracked dependencies for any example plug-in', async () => {
     const examples = readdirSync('examples', { recursive: true, encoding: 'utf8' })
       .map((name) => join('examples', name))
       .filter((file) => /\.js$/.test(file) && /^export default/m.test(readFileSync(file, 'utf8')));

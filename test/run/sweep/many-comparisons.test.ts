@@ -75,7 +75,7 @@ describe('the correction for multiple comparisons', () => {
     expect(real / (500 * 20)).toBeGreaterThan(0.9);
   });
 
-  it('leaves a single comparison unchanged, and ignores comparisons of single runs', () => {
+  it('has no effect if only one comparison is based on repeated runs', () => {
     const rows = drawn(new Streams('one').stream('draws'), [1]);
     expect(withAdjustedIntervals(rows)).toEqual(rows);
     const single = drawn(new Streams('one').stream('draws'), [1, 2], 1);

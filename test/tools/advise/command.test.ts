@@ -23,7 +23,7 @@ function file(text: string): string {
 /** Each advise command takes several hundred runs. */
 const PATIENCE = { timeout: 900_000 };
 
-describe('advise', PATIENCE, () => {
+describe('`advise`', PATIENCE, () => {
   it('recommends moving the leader near the clients, and warns that faults are ignored', async () => {
     const out = join(emptyFolder(), 'advice');
     const path = file(FAR_LEADER);
@@ -64,7 +64,7 @@ stop: { after: 3s }
     expect(slowLeaders[0]).toMatchObject({ member: 'far', best: 'm1' });
   });
 
-  it('assumes the worst leader if the scenario names none, and reports consistent latencies', async () => {
+  it('bases its advice on the leader with the highest latency if the scenario sets no leader', async () => {
     const path = file(FAR_LEADER.replace('leader: m3, ', ''));
     const args = ['advise', path, '--goal', 'latency', '--jobs', '1'];
     const { changes, slowLeaders, assumedLeader } = JSON.parse((await invoke(...args, '--format', 'json')).stdout);

@@ -23,7 +23,7 @@ describe('checks that would be skipped silently', () => {
   const spyOnWarnings = () => vi.spyOn(process, 'emitWarning').mockImplementation(() => {}).mock.calls;
   const schedule = fc.sample(coreSchedules(fc, settings), { seed: 1, numRuns: 1 })[0]!;
 
-  test("an invariant that does not apply to the schedule's level causes a single warning", () => {
+  test('an invariant whose `levels` omit `core` causes a single warning when the Raft core is checked', () => {
     const warnings = spyOnWarnings();
     for (const _ of [1, 2]) checkSchedule(schedule, { invariants: [{ ...noMessages, property: 'Members Only' }] });
     expect(warnings.map(([text]) => text)).toEqual([expect.stringMatching(/Members Only.*levels: \['core'/)]);
@@ -37,7 +37,7 @@ describe('checks that would be skipped silently', () => {
     expect(warnings.map(([text]) => text)).toEqual(Array(2).fill(expect.stringContaining('did you mean invariants?')));
   });
 
-  test("the guide's example fails for its false invariant, even without levels", { tags: 'long' }, () => {
+  test("the guide's example fails on its false invariant, even if `levels` is omitted", { tags: 'long' }, () => {
     spyOnWarnings();
     const guide = readFileSync(new URL('../../../docs/guides/checking.md', import.meta.url), 'utf8');
     const example = guide
@@ -53,7 +53,7 @@ describe('checks that would be skipped silently', () => {
 });
 
 describe('a custom invariant', () => {
-  test('sees messages and the names of the members, at both levels', async () => {
+  test('receives messages and member names when checking either complete members or the Raft core', async () => {
     await expect(checkSafety({ invariants: [noMessages], runs: 1, settings })).rejects.toThrow(
       /among m1,m2,m3\n3 members/,
     );
@@ -63,13 +63,13 @@ describe('a custom invariant', () => {
     );
   });
 
-  test('is reported as left out of the Raft core if it does not list that level', async () => {
+  test('is reported as skipped for the Raft core unless its `levels` include `core`', async () => {
     const invariants = [{ ...noMessages, start: () => ({ after: () => undefined }) }];
     const { leftOut } = await checkSafety({ invariants, runs: 1, coreRuns: 5 });
     expect(leftOut).toEqual([expect.stringContaining('No Messages on the Raft core')]);
   });
 
-  test('makes checkSafety throw if it never ran', async () => {
+  test('makes `checkSafety` throw if the invariant is never evaluated', async () => {
     await expect(checkSafety({ invariants: [noMessages], runs: 0, coreRuns: 5 })).rejects.toThrow(
       'none of its levels ran',
     );

@@ -19,7 +19,7 @@ function ratioOf(scenario: object): number {
 }
 
 // Packet loss is left out, since single runs with it differ severalfold by chance.
-test('the forecaster beats pick leader in at least five random cases and is never over 10 % slower', () => {
+test('the forecaster beats `pick-leader` in at least five random cases and is never over 10 % slower', () => {
   const names = Array.from({ length: 18 }, (_, i) => `development-${i + 1}`);
   const cases = names.map((name) => drawCase(name, new Streams(name).stream('case')));
   const ratios = cases
@@ -42,7 +42,7 @@ function runWith(scenario: object, balancer: object = {}) {
   return { result, successors };
 }
 
-describe("a 10 s delay at a leader in the client's zone, with 40 ms RTT to m2 and 20 ms RTT to m3", () => {
+describe('when the leader m1 is slow for 10 s and m3 is closer to the client than m2', () => {
   const scenario = {
     ...REQUESTS,
     name: 'passing-delay',
@@ -60,7 +60,7 @@ describe("a 10 s delay at a leader in the client's zone, with 40 ms RTT to m2 an
     [{}, ['m3', 'm1']],
     [{ choose: 'next' }, ['m2', 'm1']],
     [{ cooldown: '1h' }, ['m3']],
-  ])('with the options %j, the forecaster transfers leadership to %j', (options, successors) => {
+  ])('the forecaster configured with %j transfers leadership to %j', (options, successors) => {
     expect(runWith(scenario, options).successors).toEqual(successors);
   });
 
@@ -87,7 +87,7 @@ describe('with a member and an API server in each of three regions, and no fault
   });
 });
 
-test('an API server that starts between two scrapes finds the leader at once, and is about as fast as with pick leader', () => {
+test('an API server that starts between two scrapes finds the leader at once, and is about as fast as with `pick-leader`', () => {
   const start = {
     name: 'start',
     cluster: { members: 3, leader: 'm1' },

@@ -31,7 +31,7 @@ test.each([
   ['*.example.org.txt', 'test'],
   ['*/fio.txt', 'test'],
   ['*.txt', 'cp1'],
-])('fio results in %s with the job name %s are assigned to the right members', (pattern, job) => {
+])('`import` assigns each fio result to the right member (file pattern `%s`, job name `%s`)', (pattern, job) => {
   const ms = { cp1: 2, cp2: 3, cp10: 40 };
   const files = Object.fromEntries(
     Object.entries(ms).map(([name, each]) => [pattern.replace('*', name), fio(each, job)]),
@@ -51,7 +51,7 @@ test('a fio result is not assigned to the only scraped member just because they 
   expect(ms).toEqual({ a: 2, b: 40, c: 40 });
 });
 
-test('import uses the slowest of several fio results, and warns about the others', () => {
+test('`import` uses the slowest of several fio results, and warns about the others', () => {
   const { ms, warnings } = disksFrom({ 'a.txt': fio(2), 'b.txt': fio(40), 'cp1-a.txt': fio(3), 'cp1-b.txt': fio(5) });
   expect(ms).toEqual({ cp1: 5, cp2: 40, cp10: 40 });
   expect(warnings.map((each) => each.split(':')[0])).toEqual(['a.txt', 'cp1-a.txt']);
@@ -71,7 +71,7 @@ test.each([
   'washington-dc;saopaulo;1 200,25 ms',
   'RTT in ms,Washington DC,Sao Paulo\nWashington DC,,"1,200.25"\nSao Paulo,"1,200.25",\nMeasured by hand,last week',
   '| | **Washington DC** | **Sao Paulo** |\n|---|---|---|\n| **Washington DC** | - | 1,200.25 |\n| **Sao Paulo** | **1,200.25** | - |',
-])('import reads place names and thousands separators in the RTT table %j', (table) => {
+])('`import` reads place names and thousands separators in the RTT table %j', (table) => {
   const { scenario, warnings } = imported({ 'etcd.txt': command('washington-dc', 'saopaulo'), 'rtt.csv': table });
   expect(readText(table, 'rtt.csv')![0]).toMatchObject({ us: 1_200_250 });
   expect(scenario.network.config.links['washington-dc->saopaulo']!.delayUs / 1e6).toBeCloseTo(0.6, 2);

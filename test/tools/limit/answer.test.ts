@@ -21,13 +21,13 @@ async function limit(...flags: readonly string[]): Promise<string> {
   return stdout;
 }
 
-test('limit finds a delay of 20 ms for a 61 ms bound, since a write at the leader takes three one-way delays', async () => {
+test('`limit` finds that a 61 ms bound on write latency allows a one-way delay of 20 ms (three hops per write)', async () => {
   const found = JSON.parse(await limit('--vary', 'delay=0ms..100ms', '--precision', '2%', '--format', 'json'));
   expect(found).toMatchObject({ passes: expect.closeTo(20, 0), fails: expect.closeTo(20, 0), bottleneck: 'network' });
   expect(found).toMatchObject({ headroom: expect.closeTo(4, 0), noEffect: false });
 });
 
-test('limit reports no headroom for a setting that has no effect', async () => {
+test('`limit` reports no headroom for a setting that has no effect', async () => {
   expect(JSON.parse(await limit('--vary', 'load=1..1000', '--format', 'json'))).toMatchObject({
     headroom: null,
     noEffect: true,
@@ -45,7 +45,7 @@ test('a setting has an effect even if only a later replication shows it', () => 
   expect(isWithoutEffect(valueWith(0), valueWith(0, 1), valueWith(0, 1))).toBe(true);
 });
 
-test("varying one host's packet loss warns that the host loses its delay", async () => {
+test("`limit` warns that varying one host's packet loss discards the network delay that the host inherited", async () => {
   const path = join(emptyFolder(), 'writes.yaml');
   writeFileSync(path, WRITES);
   const vary = ['--vary', 'network.hosts.m1.egress.loss=0.1%..0.2%', '--precision', '100%', '--replications', '1'];

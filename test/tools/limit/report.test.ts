@@ -11,13 +11,13 @@ async function sectionOf(vary: string, assertion: string): Promise<string> {
   return /<article id="report">.*?<\/article>/s.exec(readFileSync(file, 'utf8'))![0];
 }
 
-test('the table in a limit report labels the "bottleneck removed" row, and aligns the outcome heading as text', async () => {
+test('the table in a `limit` report has a "bottleneck removed" row and a left-aligned "outcome" heading', async () => {
   const section = await sectionOf('cluster.disk.fsync=1ms..1s', 'put_latency_mean < 100ms');
   expect(section).toContain('ms, bottleneck removed');
   expect(section).toContain('class="text">outcome<');
 });
 
-test('the chart in a limit report shows sizes in readable units', async () => {
+test('the chart in a `limit` report shows sizes in readable units', async () => {
   const section = await sectionOf('workload.value-size=1kB..1MB', 'peer_sent < 2MB');
   expect(section).toContain('worst run (MB)');
   expect(section).toContain('value size (kB, log scale)');

@@ -27,7 +27,7 @@ const plain = (text: string): string =>
     .replace(/\s+/g, ' ')
     .trim();
 
-test('the terminal, a failed assertion, JUnit, the report, a sweep and the library have the same verdict', async () => {
+test("a run's verdict is the same in the terminal, the reports and the library API", async () => {
   const { answer, reason, cause } = explainRun(parseScenario(TEXT), { cache: false }).verdict;
   const whole = `Observed: ${answer} ${reason} ${cause}`;
   const file = written();

@@ -33,9 +33,9 @@ function received(result: RunResult, member: string, from: number, to: number): 
 const DEADLINE = 'errors: context deadline exceeded';
 const CLOSING = 'errors: transport is closing';
 
-describe('grpc-1.7, when a member returns after 0.2 s', () => {
+describe('`grpc-1.7`, when a member returns after 0.2 s', () => {
   it.each(REPLICATIONS)(
-    'avoids the member for 5 s, whereas round robin waits for only one back-off (replication %i)',
+    'avoids the member for 5 s, whereas `round-robin` waits for only one back-off (replication %i)',
     (replication) => {
       const avoiding = metric(run('balancer-false-positive', 'grpc-1.7', replication), 'longest_gap');
       expect(avoiding).toBeGreaterThan(4950);
@@ -63,15 +63,18 @@ describe('grpc-1.7, when a member returns after 0.2 s', () => {
 });
 
 describe('a partitioned member', () => {
-  it.each(['2', '3', '8'])('keeps getting all calls from a grpc-1.0 client that is pinned to it (seed %s)', (seed) => {
-    const result = run('balancer-stale-pin', 'grpc-1.0', 0, { seed });
-    expect(metric(result, 'request_share_m2')).toBe(1);
-    // 20 calls per second fail for 10 s, except that the calls of the last 2 s succeed when the partition ends.
-    expect(metric(result, DEADLINE)).toBeGreaterThan(150);
-    expect(metric(result, 'errors')).toBe(metric(result, DEADLINE));
-  });
+  it.each(['2', '3', '8'])(
+    'keeps getting all calls from a `grpc-1.0` client that is pinned to it (seed %s)',
+    (seed) => {
+      const result = run('balancer-stale-pin', 'grpc-1.0', 0, { seed });
+      expect(metric(result, 'request_share_m2')).toBe(1);
+      // 20 calls per second fail for 10 s, except that the calls of the last 2 s succeed when the partition ends.
+      expect(metric(result, DEADLINE)).toBeGreaterThan(150);
+      expect(metric(result, 'errors')).toBe(metric(result, DEADLINE));
+    },
+  );
 
-  it('is the member that grpc-1.0 pins in only some replications', () => {
+  it('is the member that `grpc-1.0` pins in only some replications', () => {
     const drawn = Array.from({ length: 30 }, (_, replication) =>
       metric(
         run('balancer-stale-pin', 'grpc-1.0', replication, { 'workload.count': '5', faults: '[]' }),
@@ -84,7 +87,7 @@ describe('a partitioned member', () => {
     expect(times).toBeLessThanOrEqual(20);
   });
 
-  it('is abandoned by grpc-1.7 after the first timeout, but gets a third of the calls with round robin', () => {
+  it('is abandoned by `grpc-1.7` after the first timeout, but gets a third of the calls with `round-robin`', () => {
     expect(metric(run('balancer-stale-pin', 'grpc-1.7'), DEADLINE)).toBeLessThan(45);
     const third = metric(run('balancer-stale-pin', 'round-robin'), DEADLINE);
     // A third of 20 calls per second. The member is back after 11 s, so the calls of the last 2 s still succeed.
@@ -95,7 +98,7 @@ describe('a partitioned member', () => {
 });
 
 describe('a paused follower', () => {
-  it('causes a third of the calls to time out with round robin', () => {
+  it('causes a third of the calls to time out with `round-robin`', () => {
     for (const replication of REPLICATIONS) {
       const lost = metric(run('balancer-lost-third', 'round-robin', replication), DEADLINE) / (60 * 10);
       expect(lost).toBeGreaterThan(0.27);
@@ -103,7 +106,7 @@ describe('a paused follower', () => {
     }
   });
 
-  it('causes fewer timeouts with least-request than with round robin, and almost none with peak-ewma', () => {
+  it('causes fewer timeouts with `least-request` than with `round-robin`, and almost none with `peak-ewma`', () => {
     const [third, two, peak] = ['round-robin', 'least-request', 'peak-ewma'].map((balancer) =>
       metric(run('balancer-lost-third', balancer), DEADLINE),
     );
@@ -111,14 +114,14 @@ describe('a paused follower', () => {
     expect(peak!).toBeLessThan(10);
   });
 
-  it('is ejected by outlier detection within two intervals', () => {
+  it('is ejected by `outlier-detection` within two intervals', () => {
     const detected = metric(run('balancer-lost-third', '{name: outlier-detection, interval: 2s}'), DEADLINE);
     expect(detected).toBeGreaterThan(10);
     // The member gets calls for at most 4 s, plus the 1 s deadline that passes before a call counts as failed.
     expect(detected).toBeLessThan((60 * 5) / 3);
   });
 
-  it('causes timeouts but no slow writes with leader-aware, and no errors with pick leader', () => {
+  it('causes timeouts with `leader-aware` but not with `pick-leader`', () => {
     const aware = run('balancer-lost-third', 'leader-aware');
     expect(metric(aware, 'put_latency_max')).toBeLessThan(100);
     expect(metric(aware, DEADLINE)).toBeGreaterThan(60);
@@ -128,7 +131,7 @@ describe('a paused follower', () => {
 
 describe('after the leader crashes', () => {
   // The scenario is timed for replication 0, so this test varies the seed instead.
-  it.each(['1', '2', '3'])('pick leader uses round robin until a poll finds the new leader (seed %s)', (seed) => {
+  it.each(['1', '2', '3'])('`pick-leader` uses `round-robin` until a poll finds the new leader (seed %s)', (seed) => {
     const result = run('balancer-stale-view', 'pick-leader', 0, { seed });
     const leader = result.members.find(({ role }) => role === 'leader')!.name;
     const other = result.members.find(({ name, role }) => role !== 'leader' && name !== 'm1')!.name;
@@ -141,7 +144,7 @@ describe('after the leader crashes', () => {
   });
 
   it.each(REPLICATIONS)(
-    'leader-aware finds the new leader within its rediscovery time (replication %i)',
+    '`leader-aware` finds the new leader within its rediscovery time (replication %i)',
     (replication) => {
       const result = run('balancer-recovery', 'leader-aware', replication);
       const elected = result.timeline.find(({ text }) => /leads in term/.test(text))!;
@@ -158,7 +161,7 @@ describe('after the leader crashes', () => {
 });
 
 describe('a late response that names the previous leader', () => {
-  it('does not make leader-aware switch back', () => {
+  it('does not make `leader-aware` switch back', () => {
     const result = run('balancer-late-reply', 'leader-aware');
     expect(received(result, 'm1', 0, 5)).toBeGreaterThan(240);
     expect(received(result, 'm1', 5, 6)).toBeLessThan(10);
@@ -168,7 +171,7 @@ describe('a late response that names the previous leader', () => {
 });
 
 describe('a write in flight when the leader dies', () => {
-  it('can time out with round robin, but fails fast with policies that write to the leader', () => {
+  it('can time out with `round-robin`, but fails fast with policies that write to the leader', () => {
     const sum = (balancer: string, name: string): number =>
       REPLICATIONS.reduce(
         (total, replication) => total + metric(run('balancer-dead-leader', balancer, replication), name),
@@ -182,7 +185,7 @@ describe('a write in flight when the leader dies', () => {
   });
 });
 
-describe('pick leader exactly as implemented in the thesis', () => {
+describe('`pick-leader` exactly as implemented in the thesis', () => {
   const literal = '{name: pick-leader, literal: true}';
 
   it('panics when a poll fails', () => {
@@ -203,7 +206,7 @@ describe('pick leader exactly as implemented in the thesis', () => {
 describe('the peer traffic of a 64 KiB put', () => {
   const S = 64 * 1024;
 
-  it('is 8/3 times the value size with round robin, and twice the value size with leader-aware', () => {
+  it('is 8/3 times the value size with `round-robin`, and twice the value size with `leader-aware`', () => {
     const perPut = (balancer: string): number => metric(run('balancer-peer-bytes', balancer), 'peer_sent') / 60;
     expect(perPut('round-robin') / S).toBeGreaterThan(8 / 3 - 0.05);
     expect(perPut('round-robin') / S).toBeLessThan(8 / 3 + 0.05);

@@ -133,7 +133,7 @@ it('a fatal line from etcdctl is not attributed to a member', () => {
   );
 });
 
-it('the quorum is unknown if a member exits after an election and the cluster size is unknown', () => {
+it('the diagnosis cannot confirm a quorum after a member exits from a cluster of unknown size', () => {
   const lines = ['I | raft: raft.node: a1a1 elected leader b2b2 at term 7', 'C | raft: tocommit(9) is out of range'];
   const log = lines.map((line, i) => `2026-03-09 08:10:0${i}.1 ${line}\n`).join('');
   expect(answer({ log })).toMatch(/whether there is a quorum is unknown.* 1\. Copy every/);

@@ -26,7 +26,7 @@ const answers = (trips: ProbedTrips) => [msTo(trips), msTo(trips.otherwise)];
 
 const near = (ms: number) => (value: number) => Math.abs(value - ms) <= 0.1 * ms;
 
-describe.each([60, 180, 600, 86_400])('after %d s of peer probes, import', (ageSec) => {
+describe.each([60, 180, 600, 86_400])('`import` with metrics from %d s of peer probes', (ageSec) => {
   it.each([2, 10, 50, 200])('estimates an RTT of %d ms without TLS', (tripMs) => {
     expect(answers(found({ tripMs, connectionMs: 2 * tripMs, ageSec }))).toSatisfy((all) => all.some(near(tripMs)));
   });
@@ -37,7 +37,7 @@ describe.each([60, 180, 600, 86_400])('after %d s of peer probes, import', (ageS
     expect(msTo(trips)).toSatisfy(near(tripMs));
   });
 
-  it('estimates the RTT to a member that started later', () => {
+  it('estimates the RTT to a peer that started 40 s late', () => {
     const trips = found({ tripMs: 50, connectionMs: 100, ageSec: ageSec + 40, lateSec: 40 });
     expect(answers(trips)).toSatisfy((all) => all.some(near(50)));
   });
@@ -84,7 +84,7 @@ it('the RTT estimate reflects a network that has slowed down since start-up', ()
   expect(answers(trips)).toSatisfy((all) => all.some((ms: number) => ms > 50 && ms < 90));
 });
 
-it('import estimates the RTT both with and without TLS if the histogram fits both', () => {
+it('`import` estimates the RTT both with and without TLS if the histogram fits both', () => {
   const { connections, otherwise } = found({ tripMs: 60, connectionMs: 180, ageSec: 1500 });
   expect([connections.tls, otherwise?.connections.tls]).toEqual(['1.3', 'off']);
   expect(msTo(otherwise)).toSatisfy(near(80));
