@@ -68,6 +68,8 @@ export class CleanSender implements Sender {
     if (!this.isBusy) this.lastAheadUs = direction.lastArrivalUs;
     const arrivalUs = path.loopback ? path.group(simulator.nowUs, sizeBytes) : this.transmit(sizeBytes);
     if (arrivalUs === LOST) return false;
+    if (direction.lastArrivalUs <= simulator.nowUs)
+      direction.firstArrivalUs = sizeBytes > SEGMENT_BYTES ? simulator.nowUs + path.typicalUs : arrivalUs;
     direction.lastArrivalUs = arrivalUs;
     simulator.scheduleAt(arrivalUs, this.arrive, message);
     return true;

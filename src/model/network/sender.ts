@@ -30,6 +30,8 @@ export class Direction {
   readonly flow = new Flow();
   /** When the last message on the clean path arrives, µs. Later messages do not arrive before it. */
   lastArrivalUs = 0;
+  /** When the latest burst on the clean path begins to arrive, µs. A *burst* is a series of messages whose flights overlap. */
+  firstArrivalUs = 0;
   onTransfer: TransferListener | undefined = undefined;
 
   constructor(path: Path, back: Path) {

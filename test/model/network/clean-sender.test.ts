@@ -69,3 +69,15 @@ describe('a stream of small messages when the delay changes suddenly', () => {
     expect(longestGapUs(fallen)).toBeLessThanOrEqual(INTERVAL_US + 300_000);
   });
 });
+
+test('a long message counts as arriving only once its first bytes have crossed the link', () => {
+  const world = setting({ a: { delayUs: 40_000 }, b: { delayUs: 40_000 } });
+  const { dialling, accepting } = connect(world);
+  const { simulator } = world;
+  const sentUs = simulator.nowUs;
+  dialling.send(1, 500_000);
+  simulator.run(sentUs + 30_000);
+  expect(accepting.receivedUs).toBeLessThan(sentUs);
+  simulator.run(sentUs + 200_000);
+  expect(accepting.receivedUs).toBe(sentUs + 200_000);
+});
