@@ -9,8 +9,11 @@ export function widthOf(text: string): number {
   return text.replace(COLOR_CODE, '').length;
 }
 
-/** A space, unless it is between a number and its unit, or within the quoted value of a flag. */
-const BREAK = /(?:(?<!\d) | (?!(?:[mµu]?s|min|h|[kMGT]B|[KMGT]iB)\b|%))(?<!--[a-z-]{1,20} "[^"]{0,80})/;
+/**
+ * A space, unless it is between a number and its unit, or within the quoted value of a flag.
+ * Two literal hyphens in the lookbehind would look like the start of an HTML comment, which the playground's build escapes.
+ */
+const BREAK = /(?:(?<!\d) | (?!(?:[mµu]?s|min|h|[kMGT]B|[KMGT]iB)\b|%))(?<!-{2}[a-z-]{1,20} "[^"]{0,80})/;
 
 /** The pieces of a text between which a line may end. */
 export const unbreakablePieces = (text: string): readonly string[] => text.split(BREAK);
