@@ -129,7 +129,7 @@ describe('the teaching features', { tags: 'chromium' }, () => {
     await sees(page, 'A third member dies');
     await page.getByRole('button', { name: /^m2:/ }).press('Enter');
     await page.getByRole('button', { name: 'Kill it' }).press('Enter');
-    await sees(page, 'Two of five are no quorum');
+    await sees(page, 'Two of five are not a quorum');
     expect(await faults(page)).toEqual([]);
 
     await page.evaluate("location.hash = '#/puzzles/stop-writes'");

@@ -149,7 +149,7 @@ sweep:
       [['evaluate', 'recorded-ann', 'recorded-ann'], /that name is taken in the report/],
       [
         ['evaluate', '--data', file('one.csv', `${header}\n${row}\n`), '--episodes', '3'],
-        /--episodes is for new episodes/,
+        /--episodes applies to new episodes/,
       ],
       [
         [
