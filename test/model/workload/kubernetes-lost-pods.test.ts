@@ -30,7 +30,8 @@ describe('pods_never_started', () => {
     const { lost, warnings } = run({ ...load, 'kube-api-qps': '2/s' }, '60s');
     // Of 300 pods, a controller can create at most 120.
     expect(lost).toBeGreaterThan(150);
-    expect(lost).toBeLessThanOrEqual(300);
+    // Pods that are still wanted from the lead-in of 31 s count too.
+    expect(lost).toBeLessThanOrEqual(5 * (60 + 31));
     expect(warnings).toEqual([expect.stringContaining(`${lost} requested pods never started`)]);
   });
 
