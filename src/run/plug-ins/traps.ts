@@ -20,27 +20,31 @@ const NONDETERMINISTIC_GLOBALS = [
 
 /** Depth of nested calls of plug-ins in this thread. */
 let plugInDepth = 0;
-let areTrapsSet = false;
+/** The getter that traps each global; empty until the traps are set. */
+const traps = new Map<string, () => unknown>();
 
-/** Sets the traps of this thread. Outside of plug-ins, everything works as before. */
+/**
+ * Sets the traps of this thread, and renews any that other code has replaced, such as a second copy of etcdsim. Outside of
+ * plug-ins, everything works as before.
+ */
 export function setTraps(): void {
-  if (areTrapsSet) return;
-  areTrapsSet = true;
-  for (const key of NONDETERMINISTIC_GLOBALS) {
-    let value: unknown = Reflect.get(globalThis, key);
-    Object.defineProperty(globalThis, key, {
-      configurable: true,
-      enumerable: Object.getOwnPropertyDescriptor(globalThis, key)?.enumerable ?? false,
-      get() {
-        refuseInPlugIn(key);
-        return value;
-      },
-      set(other: unknown) {
-        value = other;
-      },
-    });
-  }
+  for (const key of NONDETERMINISTIC_GLOBALS) trapGlobal(key);
   trapRandom();
+}
+
+function trapGlobal(key: string): void {
+  const current = getOwnPropertyDescriptor(globalThis, key);
+  if (current?.get !== undefined && current.get === traps.get(key)) return;
+  let value: unknown = Reflect.get(globalThis, key);
+  const get = (): unknown => {
+    refuseInPlugIn(key);
+    return value;
+  };
+  const set = (other: unknown): void => {
+    value = other;
+  };
+  traps.set(key, get);
+  defineProperty(globalThis, key, { configurable: true, enumerable: current?.enumerable ?? false, get, set });
 }
 
 let trappedRandom: (() => number) | undefined;
@@ -110,7 +114,7 @@ const BUILT_INS = [
  */
 export function restoreBuiltIns(): string | undefined {
   // A plug-in may have replaced `Math.random`.
-  if (areTrapsSet) trapRandom();
+  if (traps.size > 0) trapRandom();
   let changed: string | undefined;
   for (let i = 0; i < BUILT_INS.length; i++) {
     const { name, owner, keys, before } = BUILT_INS[i]!;
