@@ -121,6 +121,31 @@ describe('--strict-reconfig-check', () => {
     ]);
   });
 
+  describe('when it refuses the retry of a removal that is still uncommitted', () => {
+    // The leader accepts the removal at 2 s, but no follower stores it. By the retry at 4 s, it has noticed that m3 is down.
+    const stalledRemoval = [
+      '{ at: 1900ms, action: pause, target: m2, for: 3s }',
+      '{ at: 2s, action: replace-member, target: m2 }',
+      '{ at: 2s, action: crash, target: m3, for: 3s }',
+    ];
+    const set = { 'cluster.raft.election-timeout': '5s', 'stop.after': '30s' };
+
+    it('lets the replacement finish if the first attempt commits after all', () => {
+      const { timeline, running } = run(stalledRemoval, set);
+      expect(running).toEqual(['m1', 'm2', 'm3']);
+      expect(timeline).toContain('end of replace-member m2');
+      expect(timeline).not.toContain(`replace-member m2 is refused: ${UNHEALTHY}`);
+    });
+
+    it('ends the replacement if the first attempt is lost with its leader', () => {
+      const crashes = [
+        '{ at: 4500ms, action: crash, target: m1 }',
+        '{ at: 4500ms, action: crash, target: m2, for: 1s }',
+      ];
+      expect(run([...stalledRemoval, ...crashes], set)).toMatchObject({ refusals: [UNHEALTHY], running: ['m2', 'm3'] });
+    });
+  });
+
   it('can be disabled, which allows a removal to break the quorum', () => {
     const { refusals, secondsWithoutWrites } = run([crash('m3', 'for: 5s'), remove('m2')], {
       'cluster.raft.strict-reconfig-check': 'false',

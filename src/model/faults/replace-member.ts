@@ -78,14 +78,26 @@ function* handOver({ simulator, members }: FaultEnv, member: Member): Process {
 /** Ends when the leader no longer lists the member. @returns etcd's error if it refuses, which makes the operator give up */
 function* remove({ simulator, members }: FaultEnv, { id }: Member): Process<string | undefined> {
   let refusal: string | undefined;
-  const isOver = (): boolean => refusal !== undefined || leaderOf(members)?.knows(id) === false;
+  let proposal: Member['lastEntry'] | undefined;
+  const isRemoved = (): boolean => leaderOf(members)?.knows(id) === false;
+  const isOver = (): boolean => refusal !== undefined || isRemoved();
   yield* retryUntil(simulator, isOver, () => {
     const leader = leaderOf(members);
     if (leader === undefined) return;
     refusal = refusedChange(leader, { change: 'remove', id }, members);
-    if (refusal === undefined) leader.proposeConfChange({ type: 'ConfChangeRemoveNode', nodeId: id });
+    if (refusal !== undefined) return;
+    leader.proposeConfChange({ type: 'ConfChangeRemoveNode', nodeId: id });
+    proposal = leader.lastEntry;
   });
-  return refusal;
+
+  // An earlier attempt can commit even though its retry was refused. Giving up then would leave the cluster a member short.
+  yield* until(simulator, () => isRemoved() || proposal === undefined || isDecided(proposal, leaderOf(members)));
+  return isRemoved() ? undefined : refusal;
+}
+
+/** Whether the leader has applied this log entry, or has committed a log of a later term that lacks it. */
+function isDecided({ index, term }: Member['lastEntry'], leader: Member | undefined): boolean {
+  return leader !== undefined && leader.term >= term && leader.appliedIndex >= Math.min(index, leader.lastEntry.index);
 }
 
 /** Ends when the leader lists the member. The old member is gone, so refusals are retried; only the first is reported. */

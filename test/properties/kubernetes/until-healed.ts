@@ -68,11 +68,6 @@ export function runUntilHealed(scenario: HealingScenario) {
   };
   const { inspected, metrics, value } = inspectedRun({ ...scenario, stop: { after: '1h' } }, isOver, observations);
 
-  // An operator gives a replacement up when etcd refuses it, although an earlier attempt to remove the member may still commit. The
-  // member is then gone for good, and the laws apply only to faults that end.
-  const hasLostMember = value('operations_refused') > 0 && inspected.members.some(({ up }) => !up);
-  if (hasLostMember) return { breaches: [], value, endSec };
-
   // A healthy cluster starts a pod within 4 s, and the pods of one Deployment are requested together.
   const perSec = amount(workload.pods) + amount(workload.jobs);
   const inFlight = Math.ceil(4 * perSec) + (workload.pods === undefined ? 0 : (workload.replicas ?? 2));
