@@ -60,6 +60,18 @@ describe("etcd's benchmark", () => {
     expect(runOnConstantEtcd(benchmarkPut, { total: 10 }, etcd).figures.get('benchmark_p25')).toBe(4);
   });
 
+  it('excludes the 40 slowest of 41,000 requests from the 99.9th percentile', { tags: ['long'] }, () => {
+    let calls = 0;
+    const etcd = {
+      latencyUs: 2000,
+      fails: () => {
+        if (++calls === 40) etcd.latencyUs = 1000;
+        return false;
+      },
+    };
+    expect(runOnConstantEtcd(benchmarkPut, { total: 41_000 }, etcd).figures.get('benchmark_p99.9')).toBe(1);
+  });
+
   it('reports the reads and writes of txn-mixed separately, in the configured ratio', () => {
     const flags = { clients: 10, total: 4000, 'rw-ratio': 3, 'key-space-size': 100 };
     const { figures } = runOnConstantEtcd(benchmarkTxnMixed, flags, ETCD);

@@ -59,7 +59,8 @@ export class ToolReport {
     reportMetric('stddev', 'ms', stddevMs);
     for (const percent of PERCENTILES) {
       // The first latency that has at least this share of the others before it. Source: etcd pkg/report/report.go (percentiles).
-      const rank = Math.ceil((percent * count) / 100);
+      // Whole thousandths avoid the rounding error of 99.9.
+      const rank = Math.ceil((Math.round(percent * 10) * count) / 1000);
       reportMetric(`p${percent}`, 'ms', latencies[Math.min(rank, count - 1)]!);
     }
     return { requestsPerSec, slowestMs, stddevMs, errors };
