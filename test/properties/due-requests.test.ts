@@ -106,3 +106,17 @@ test('queued lease requests count as unanswered during an outage, but not while 
   expect(leases('0s', quorumLossAt('20s'))).toBeGreaterThan(180);
   expect(leases('1m', [])).toBe(0);
 });
+
+test.each([
+  ['writes the keys of a lease', { lifetime: '1s', keys: 100 }, '10150ms'],
+  ['requests the next lease', { lifetime: '5s', keys: 0 }, '5750ms'],
+])('queued leases are not unanswered if a healthy run ends while the only caller %s', (_, options, after) => {
+  const leases = { operation: 'lease', rate: '10/s', arrivals: 'even', callers: 1, ...options };
+  const { inspected, value } = queued(undefined, {
+    workload: { kind: 'mixed', streams: { leases } },
+    network: { members: { egress: { delay: '100ms' } } },
+    stop: { after },
+  });
+  expect(inspected.openRequests().length).toBeGreaterThan(40);
+  expect(value('unanswered')).toBe(0);
+});
