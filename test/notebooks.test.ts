@@ -17,7 +17,7 @@ function comparable(outputs: readonly Output[]): readonly Output[] {
 describe.each(notebooks() as string[])('%s', (file) => {
   const notebook = readNotebook(file);
 
-  it('produces its stored outputs when executed', { tags: programsFor(notebook), timeout: 600_000 }, () => {
+  it('produces its stored outputs when executed', { tags: programsFor(notebook) }, () => {
     const shown: readonly (readonly Output[])[] = codeCells(notebook).map(
       (cell: { outputs: Output[] }) => cell.outputs,
     );

@@ -2,6 +2,7 @@ import * as node from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createRequire, syncBuiltinESMExports } from 'node:module';
 import { onTestFinished } from 'vitest';
+import { LONG_DEADLINE_MS } from './set-up/deadlines.js';
 import { checkTagFor } from './set-up/program-tags.js';
 
 /*
@@ -9,9 +10,6 @@ import { checkTagFor } from './set-up/program-tags.js';
  */
 
 export type { ChildProcess, ChildProcessByStdio } from 'node:child_process';
-
-/** Long enough for a busy machine, and for a server that several tests share. Vitest's timeouts do not kill processes. */
-const DEADLINE_MS = 600_000;
 
 const running = new Set<node.ChildProcess>();
 
@@ -21,7 +19,7 @@ type Arguments = [file: string, args?: readonly string[], options?: node.CommonO
 function blocking<Start>(start: Start): Start {
   return ((...[file, args = [], options = {}]: Arguments) => {
     checkTagFor(file);
-    const deadline = { timeout: options.timeout || DEADLINE_MS, killSignal: 'SIGKILL' };
+    const deadline = { timeout: options.timeout || LONG_DEADLINE_MS, killSignal: 'SIGKILL' };
     return (start as (...args: Arguments) => unknown)(file, args, { ...options, ...deadline });
   }) as Start;
 }
@@ -74,7 +72,7 @@ export function killRemaining(): void {
 function watched(child: node.ChildProcess, timeoutMs: number | undefined): node.ChildProcess {
   // The process failed to start.
   if (child.pid === undefined) return child;
-  const deadline = setTimeout(() => kill(child), timeoutMs || DEADLINE_MS).unref();
+  const deadline = setTimeout(() => kill(child), timeoutMs || LONG_DEADLINE_MS).unref();
   running.add(child);
   return child.once('exit', () => {
     clearTimeout(deadline);

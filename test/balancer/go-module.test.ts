@@ -8,26 +8,23 @@ import { execFile, execFileSync, spawnSync } from '../processes.js';
  * Runs Go's own checks and the tests of balancer/, which its README.md describes. Also checks which policies the driver offers.
  */
 
-/** On a new machine, Go first compiles its standard library and gRPC for the race detector. */
-const TIMEOUT_MS = 900_000;
-
 /** Runs `go` without blocking this thread. If it fails, the test fails with its full output. */
 async function goAtLength(module: 'balancer' | 'driver', ...args: string[]): Promise<string> {
   // With ETCDSIM_ETCD set, the Go tests fail instead of skipping when etcd is missing.
   const env = { ETCDSIM_ETCD: 'etcd', ...process.env, GOPROXY: 'off' };
-  const options = { cwd: folderOf(module), env, timeout: TIMEOUT_MS, maxBuffer: 2 ** 26 };
+  const options = { cwd: folderOf(module), env, maxBuffer: 2 ** 26 };
   const { stdout } = await execFile('go', args, options).catch((error) => expect.fail(error.message + error.stdout));
   return stdout;
 }
 
 for (const module of ['balancer', 'driver'] as const) {
-  test(`${module} passes gofmt and go vet`, { tags: 'go', timeout: TIMEOUT_MS }, async () => {
+  test(`${module} passes gofmt and go vet`, { tags: 'go' }, async () => {
     expect(String(execFileSync('gofmt', ['-l', folderOf(module)]))).toBe('');
     await goAtLength(module, 'vet', './...');
   });
 }
 
-test('the tests of balancer/ pass on real etcd', { tags: ['etcd', 'go'], timeout: TIMEOUT_MS }, async ({ skip }) => {
+test('the tests of balancer/ pass on real etcd', { tags: ['etcd', 'go'] }, async ({ skip }) => {
   const hasRaceDetector = go('balancer', 'env', 'CGO_ENABLED') === '1';
   // The tests mostly wait, so more of them run at once than there are cores.
   const flags = [`-race=${hasRaceDetector}`, '-vet=off', '-count=1', '-parallel=6'];
@@ -36,7 +33,7 @@ test('the tests of balancer/ pass on real etcd', { tags: ['etcd', 'go'], timeout
   skip(!hasRaceDetector, 'they passed, but without the race detector, which needs a C compiler');
 });
 
-test('the driver lists its balancers and rejects an unknown balancer', { tags: 'go', timeout: TIMEOUT_MS }, () => {
+test('the driver lists its balancers and rejects an unknown balancer', { tags: 'go' }, () => {
   const driver = buildGoProgram('driver', emptyFolder());
   const [versions, balancers] = String(execFileSync(driver, ['--version'])).split('\n');
   expect(versions).toMatch(/^etcdsim driver 1, /);

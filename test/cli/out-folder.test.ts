@@ -4,6 +4,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { INVENTORY } from '../../src/cli/out-folder/inventory.js';
 import { replaceResults } from '../../src/cli/out-folder/replace-results.js';
 import { HAS_SYMLINKS, IS_POSIX } from '../platform.js';
+import { STEP_DEADLINE_MS } from '../set-up/deadlines.js';
 import { contentOf, emptyFolder, invoke, resultsIn, start } from './invoke.js';
 
 const SMALL = ['hello', '--set', 'workload.count=5', '--jobs', '1'];
@@ -50,7 +51,7 @@ describe('a finished sweep', () => {
       const command = ['sweep', 'hello', '--replications', '150', '--jobs', '1', '--out', out];
       const { child, ended } = start(command);
       const lines = () => readFileSync(join(out, 'unfinished-sweep/cells.jsonl'), 'utf8').split('\n');
-      await vi.waitFor(() => expect(lines().length).toBeGreaterThan(2), { timeout: 60_000, interval: 5 });
+      await vi.waitFor(() => expect(lines().length).toBeGreaterThan(2), { timeout: STEP_DEADLINE_MS, interval: 5 });
       child.kill(signal);
       await ended;
       expect(contentOf(out)).toMatchObject(before);

@@ -9,7 +9,6 @@ const COMMANDS = [...PAGE.matchAll(/^ {4}node (scripts\/findings\.mjs .*)$/gm)].
 // test/tools/check/real-raft.test.ts.
 test('the commands of "What etcdsim found in etcd" reproduce their bugs on real members', {
   tags: 'etcd',
-  timeout: 600_000,
 }, async () => {
   expect(COMMANDS).toHaveLength(10);
   const { stdout: version } = await execFile('etcd', ['--version']);

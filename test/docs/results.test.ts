@@ -24,7 +24,7 @@ beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'etcdsim-'));
   const { exitCode, stderr } = await inShell(command, { cwd: folder });
   expect({ exitCode, stderr }).toMatchObject({ exitCode: 0 });
-}, 300_000);
+});
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 async function query(sql: string): Promise<readonly (readonly unknown[])[]> {

@@ -3,6 +3,7 @@ import { type Browser, type BrowserContextOptions, chromium, type Page } from 'p
 import { onTestFinished } from 'vitest';
 import { pathOf } from '../../scripts/optional-programs.mjs';
 import { packRun } from '../../src/page/share/link.js';
+import { STEP_DEADLINE_MS } from '../set-up/deadlines.js';
 import { checkTagFor } from '../set-up/program-tags.js';
 
 const QUIET = [
@@ -60,8 +61,7 @@ export async function open(
   const context = await browser.newContext({ viewport: { width: 1440, height: 1000 }, ...options });
   // A page that stays open keeps playing its run, which slows down the next test.
   onTestFinished(() => context.close());
-  // A long timeout for busy machines, as in vitest.config.ts.
-  context.setDefaultTimeout(100_000);
+  context.setDefaultTimeout(STEP_DEADLINE_MS);
   const page = await context.newPage();
   const troubles: string[] = [];
   page.on('pageerror', (error) => troubles.push(String(error)));

@@ -27,9 +27,6 @@ const OVERLAPS = `(() => {
     .flatMap(({ name, box }) => parts.filter((other) => other.name !== name && touches(box, other)).map((other) => name + other.name));
 })()`;
 
-/** A run takes longer on a busy machine. */
-const PATIENT = { timeout: 20_000 };
-
 describe('the animated cluster view', { tags: 'chromium' }, () => {
   let browser: Browser;
   beforeAll(async () => {
@@ -41,7 +38,7 @@ describe('the animated cluster view', { tags: 'chromium' }, () => {
     const { page, troubles } = await open(browser);
     const begin = await nowOf(page);
     await page.keyboard.press('Space');
-    await expect.poll(() => nowOf(page), PATIENT).toBeGreaterThan(begin);
+    await expect.poll(() => nowOf(page)).toBeGreaterThan(begin);
     await page.keyboard.press('Space');
     await page.keyboard.press('ArrowRight');
     const visited = [await nowOf(page)];
@@ -93,7 +90,7 @@ describe('the animated cluster view', { tags: 'chromium' }, () => {
     // Undo the fault: the old leader now keeps its role.
     await page.getByRole('button', { name: new RegExp(`^${name}:`) }).press('Enter');
     await page.getByRole('button', { name: /^Undo: killed/ }).press('Enter');
-    await expect.poll(() => leader.getAttribute('aria-label'), PATIENT).toBe(ended);
+    await expect.poll(() => leader.getAttribute('aria-label')).toBe(ended);
     expect(troubles).toEqual([]);
   });
 

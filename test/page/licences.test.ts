@@ -5,6 +5,7 @@ import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { emptyFolder, invoke } from '../cli/invoke.js';
+import { STEP_DEADLINE_MS } from '../set-up/deadlines.js';
 import { open, SMALL_RUN, startChromium } from './chromium.js';
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
@@ -48,7 +49,7 @@ describe('the licences dialog', { tags: 'chromium' }, () => {
     await invoke('run', 'hello', '--set', 'workload.count=5', '--report', file);
     const page = await browser.newPage({ javaScriptEnabled });
     onTestFinished(() => page.close());
-    page.setDefaultTimeout(100_000);
+    page.setDefaultTimeout(STEP_DEADLINE_MS);
     await page.goto(pathToFileURL(file).href);
     await expectReachable(page);
   });

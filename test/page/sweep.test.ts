@@ -139,7 +139,7 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
       (await card.locator('figure svg').getAttribute('viewBox'))!.split(' ').map(Number)[2];
     const narrow = (await drawnWidth())!;
     await page.setViewportSize({ width: 1300, height: 800 });
-    await expect.poll(drawnWidth, { timeout: 100_000 }).toBe(narrow + 400);
+    await expect.poll(drawnWidth).toBe(narrow + 400);
 
     await press('Share');
     const report = await open(browser, { file: await saved(page, 'Save as an interactive report', emptyFolder()) });

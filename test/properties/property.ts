@@ -5,6 +5,7 @@ import { expect, it } from 'vitest';
 import type { RunResult } from '../../src/run/index.js';
 import { emptyFolder, inFolder, invoke, type Outcome } from '../cli/invoke.js';
 import { FRESH_SEED, SEEDS, Sometimes } from '../seeds.js';
+import { LONG_DEADLINE_MS } from '../set-up/deadlines.js';
 import { RECORDING, type Written } from './scenarios.js';
 
 /** A multiplier for the number of cases, set by `npm run properties`. */
@@ -68,7 +69,7 @@ const MOST_SHRINKS = 40;
 
 export function property<Case, const Seen extends string>(title: string, given: Property<Case, Seen>): void {
   const numRuns = given.cases * PROPERTY_TIMES;
-  it(title, { timeout: 600_000 * PROPERTY_TIMES }, async () => {
+  it(title, { timeout: LONG_DEADLINE_MS * PROPERTY_TIMES }, async () => {
     const folder = emptyFolder();
     const sometimes = new Sometimes(...given.sometimes);
     const holds = (each: Case) => given.holds(each, new Bench(folder), (...seen) => sometimes.saw(...seen));

@@ -1,11 +1,11 @@
 // @module-tag long
 import { describe, test } from 'vitest';
-import { CHECK_GROUPS, CHECK_TIMEOUT_MS, expectToPass } from './checks.js';
+import { CHECK_GROUPS, expectToPass } from './checks.js';
 
 /* The checks of earlier releases that start real etcd. They have their own file, because the project `servers` selects whole files. */
 
 describe('with real etcd', { tags: 'etcd' }, () => {
   for (const group of CHECK_GROUPS.filter(({ programs }) => programs.includes('etcd'))) {
-    test(group.title, { tags: group.programs, timeout: CHECK_TIMEOUT_MS }, () => expectToPass(group));
+    test(group.title, { tags: group.programs }, () => expectToPass(group));
   }
 });

@@ -1,11 +1,11 @@
 // @module-tag long
 import { expect, test } from 'vitest';
-import { CHECK_GROUPS, CHECK_TIMEOUT_MS, expectToPass } from './checks.js';
+import { CHECK_GROUPS, expectToPass } from './checks.js';
 
 /* The checks of earlier releases, except for those that start real etcd (checks-with-etcd.test.ts). */
 
 for (const group of CHECK_GROUPS.filter(({ programs }) => !programs.includes('etcd'))) {
-  test(group.title, { tags: group.programs, timeout: CHECK_TIMEOUT_MS }, () => expectToPass(group));
+  test(group.title, { tags: group.programs }, () => expectToPass(group));
 }
 
 test('a check with the wrong exit code fails its group, even if a later check passes', { tags: 'bash' }, async () => {

@@ -21,9 +21,6 @@ export interface CheckGroup {
   readonly lines: string[];
 }
 
-/** Allows for Go compiling gRPC on a busy machine. */
-export const CHECK_TIMEOUT_MS = 600_000;
-
 const CHECK = /^( *)check (['"])(.+?)\2 \d+ '.*'(?: # needs ([a-z ]+))?$/;
 
 export const CHECK_GROUPS: readonly CheckGroup[] = releasesWith('checks.sh').flatMap(checkGroupsOf);

@@ -38,9 +38,7 @@ test('JavaScript programs written for earlier releases still print the same outp
   }
 });
 
-test('TypeScript programs written for earlier releases still compile and print the same output', {
-  timeout: 300_000,
-}, () => {
+test('TypeScript programs written for earlier releases still compile and print the same output', () => {
   const target = ['--target', 'es2022', '--lib', 'es2022', '--module', 'nodenext'];
   // Compile all programs at once, since most of the time goes into reading the types.
   const programs = projects.map(({ project }) => join(project, 'program.ts'));

@@ -36,7 +36,7 @@ function sweepOf(text: string, { path, values }: SweepAxis, seed: number): Swept
 
 const winnerIn = (swept: SweptScenario) => winnerOf(comparisonsOf(swept)[0]!.rows[0]!);
 
-test('at most 7 % of 300 sweeps of equal designs name a winner', { tags: ['long'], timeout: 600_000 }, () => {
+test('at most 7 % of 300 sweeps of equal designs name a winner', { tags: ['long'] }, () => {
   const axis = { path: 'cluster.leader', values: ['m1', 'm2'] };
   const winners = Array.from({ length: 300 }, (_, seed) => winnerIn(sweepOf(SCENARIOS[seed % 3]!, axis, seed)));
   expect(winners.filter(Boolean).length).toBeLessThanOrEqual(21);

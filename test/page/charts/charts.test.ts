@@ -9,9 +9,6 @@ async function nowOf(page: Page): Promise<number> {
   return Number(await chart(page, 'Leader').last().getAttribute('aria-valuenow'));
 }
 
-/** A long timeout, for busy machines. */
-const PATIENT = { timeout: 60_000 };
-
 /** Counts how often a chart is drawn, from now on. */
 async function countDrawings(page: Page): Promise<() => Promise<number>> {
   await page.evaluate(`
@@ -118,7 +115,7 @@ stop: { after: 1m }
 `;
     const { page, troubles } = await open(browser, { hash: await linkTo(text) });
     const requests = chart(page, 'Request latency');
-    await expect.poll(() => requests.getAttribute('aria-label'), PATIENT).toContain('300,000 requests');
+    await expect.poll(() => requests.getAttribute('aria-label')).toContain('300,000 requests');
     const drawings = await countDrawings(page);
     const { x, y, width } = (await chart(page, 'Leader').boundingBox())!;
     await page.mouse.move(x + 5, y + 5);
@@ -129,7 +126,7 @@ stop: { after: 1m }
     expect(await drawings()).toBe(0);
     // Resizing forces a redraw, which proves that the counter works.
     await page.setViewportSize({ width: 1200, height: 1000 });
-    await expect.poll(drawings, PATIENT).toBeGreaterThan(0);
+    await expect.poll(drawings).toBeGreaterThan(0);
     const shapes = await page.locator('.drawing').first().locator('path').count();
     expect(shapes).toBeLessThan(100);
     expect(troubles).toEqual([]);

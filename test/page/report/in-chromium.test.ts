@@ -153,7 +153,7 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
     expect(await heard()).toEqual([]);
     await page.getByRole('button', { name: 'Run it again here' }).click();
     await page.getByText('A request takes 777 ms.').waitFor({ state: 'detached' });
-    await expect.poll(heard, { timeout: 60_000 }).toContain(JSON.stringify(result.metrics));
+    await expect.poll(heard).toContain(JSON.stringify(result.metrics));
   });
 
   test('produces exactly the same metrics as Node, in ten scenarios and with the forecaster', async () => {
@@ -177,5 +177,5 @@ describe('a report in Chromium', { tags: 'chromium' }, () => {
         expected,
       );
     }
-  }, 120_000);
+  });
 });

@@ -5,6 +5,7 @@ import { choicesFor } from '../../../scripts/comparing/choices.mjs';
 // @ts-expect-error: a script without types
 import { drawKubernetes } from '../../../scripts/comparing/draw-kubernetes.mjs';
 import { Sometimes } from '../../seeds.js';
+import { LONG_DEADLINE_MS } from '../../set-up/deadlines.js';
 import { PROPERTY_SEEDS, PROPERTY_TIMES } from '../property.js';
 import { type HealingScenario, runUntilHealed } from './until-healed.js';
 
@@ -25,7 +26,7 @@ describe('a drawn Kubernetes cluster heals and loses no work', () => {
     expectToHeal({ ...scenario, faults });
   });
 
-  test('in 50 scenarios per seed', { tags: 'long', timeout: 900_000 * PROPERTY_TIMES }, () => {
+  test('in 50 scenarios per seed', { tags: 'long', timeout: LONG_DEADLINE_MS * PROPERTY_TIMES }, () => {
     const metrics = [
       'rollout',
       'leases_lost',

@@ -108,7 +108,7 @@ test('sweep results are byte-identical regardless of caching, run order and numb
   for (const seed of SEEDS)
     await fc.assert(fc.asyncProperty(histories, check), { seed, numRuns: 4, endOnFailure: true });
   expect(sometimes.missing()).toEqual([]);
-}, 600_000);
+});
 
 test('the library rereads a recording that has changed', async () => {
   const folder = emptyFolder();

@@ -33,7 +33,7 @@ it('drills report an outage for a leader crash, but not for a member restart', a
   // Both drills use the same random numbers until the failure.
   const before = rows.map(({ seen }) => seen[0]!.course.intervals.slice(0, 7));
   expect(before[0]).toEqual(before[1]);
-}, 120_000);
+});
 
 it('a drill runs until recovery, even if that is long after the fault ends', async () => {
   // In this release, a member returns long after a partition has ended.
@@ -45,7 +45,7 @@ it('a drill runs until recovery, even if that is long after the fault ends', asy
   expect(silence!.watchedSec).toBeGreaterThan(silence!.recoverySec!);
   expect(silence!.watchedSec).toBeLessThan(150);
   expect(rows[0]!.plan.set.findLast(({ path }) => path === 'stop.after')?.value).toContain(`${4 + death!.watchedSec}s`);
-}, 120_000);
+});
 
 const stacked = (workload: string): string =>
   `name: test\ncluster: { members: 3, leader: m1, topology: stacked, apiservers: 3 }\nworkload: ${workload}`;
@@ -55,7 +55,7 @@ it("a drill counts failed requests for up to five minutes if a client's only end
   const { impact } = rows[0]!.seen[0]!;
   expect(impact).toMatchObject({ recoverySec: undefined, watchedSec: 300 });
   expect(impact.failedRequests).toBeGreaterThan(250);
-}, 120_000);
+});
 
 it('a drill counts failed calls until the load balancer removes the API server whose etcd member is down', async () => {
   const { rows } = await run(['leader-dies'], stacked('{ kind: kubernetes, nodes: 0, probe: { updates: 9/s } }'), 1);
@@ -63,4 +63,4 @@ it('a drill counts failed calls until the load balancer removes the API server w
   expect(impact.recoverySec).toBeGreaterThan(10);
   expect(impact.recoverySec).toBeLessThan(30);
   expect(impact.failedRequests).toBeGreaterThan(3 * 10);
-}, 120_000);
+});

@@ -158,7 +158,7 @@ describe('a plug-in that disrupts the whole process', () => {
     const file = join(emptyFolder(), 'bad.mjs');
     writeFileSync(file, code);
     const args = ['--max-old-space-size=100', MAIN, command, 'hello', ...more, '--balancer', file, '--format', 'json'];
-    return spawnSync(process.execPath, args, { encoding: 'utf8', timeout: 100_000 });
+    return spawnSync(process.execPath, args, { encoding: 'utf8' });
   }
 
   it.each([

@@ -203,4 +203,4 @@ it('a balancer whose timer repeats with zero delay fails rule B5', async () => {
   const broken = verdicts.filter(({ result }) => result === 'failed');
   expect(broken.map(({ rule }) => rule)).toEqual(['B5']);
   expect(broken[0]!.text).toMatch(/a timer was called 1000000 times at one instant/);
-}, 60_000);
+});

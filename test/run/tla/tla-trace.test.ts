@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { Observations } from '../../../src/model/observations.js';
 import { runScenario, UntraceableError } from '../../../src/run/index.js';
 import { TlaTrace } from '../../../src/run/tla/tla-trace.js';
@@ -14,8 +14,6 @@ import type { Schedule } from '../../../src/tools/check/index.js';
 import { runSchedule } from '../../../src/tools/check/index.js';
 import { SEEDS } from '../../seeds.js';
 import { checkTrace } from './trace-checker.js';
-
-vi.setConfig({ testTimeout: 60_000 });
 
 function traceOf(yaml: string): { text: string; end: TlaTrace['end'] } {
   const parsed = parseScenario(new TextEncoder().encode(yaml), 'trace.yaml');

@@ -20,10 +20,7 @@ function file(text: string): string {
   return path;
 }
 
-/** Each advise command takes several hundred runs. */
-const PATIENCE = { timeout: 900_000 };
-
-describe('`advise`', PATIENCE, () => {
+describe('`advise`', () => {
   it('recommends moving the leader near the clients, and warns that faults are ignored', async () => {
     const out = join(emptyFolder(), 'advice');
     const path = file(FAR_LEADER);

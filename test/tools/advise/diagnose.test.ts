@@ -131,7 +131,7 @@ it('selectLowest rejects NaN observations', async () => {
   await expect(selection).rejects.toThrow('a number for each observation');
 });
 
-describe('advise', { timeout: 900_000 }, () => {
+describe('advise', () => {
   const cases = [
     ['1', 'stability'],
     ['2', 'latency'],

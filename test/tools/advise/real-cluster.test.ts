@@ -114,7 +114,6 @@ const SHORT = { heartbeatMs: 50, electionMs: 500 };
 
 describe('the commands of advise, on real etcd', {
   tags: ['etcd', 'etcdctl', 'bash', 'curl'],
-  timeout: 600_000,
 }, () => {
   test('find members by their real names, stop at an unknown name, and handle a member that is down', async () => {
     const members = await start(3);

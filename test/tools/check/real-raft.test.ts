@@ -19,7 +19,6 @@ import { emptyFolder, invoke } from '../../cli/invoke.js';
 import { startWithNode } from '../../processes.js';
 import { buildChangedLibrary, type Change } from './changed-library.js';
 
-const BUILD_TIMEOUT_MS = 600_000;
 const SCHEDULE = 'examples/precautions/keep-one-voter.json';
 
 const check = (raft: string, out: string) =>
@@ -30,13 +29,13 @@ const SINGLE_VOTER = 'examples/precautions/hold-single-voter-reads.json';
 
 const counterexampleIn = (out: string): string => join(out, readdirSync(out).find((name) => name.endsWith('.json'))!);
 
-describe('the real etcd-io/raft', { tags: 'go', timeout: BUILD_TIMEOUT_MS }, () => {
+describe('the real etcd-io/raft', { tags: 'go' }, () => {
   let raft: string;
   let changedBy: (...changes: Change[]) => string;
   beforeAll(() => {
     changedBy = buildChangedLibrary(join(process.cwd(), 'node_modules/.cache/etcdsim-raft'));
     raft = changedBy();
-  }, BUILD_TIMEOUT_MS);
+  });
 
   it("behaves the same as etcdsim's port in 300 runs", async () => {
     const { exitCode, stdout } = await check(raft, emptyFolder());

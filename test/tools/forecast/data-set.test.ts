@@ -77,7 +77,7 @@ describe('a generated data set', () => {
   let data: DataSet;
   beforeAll(async () => {
     data = await make('recorded', { episodes: 4 });
-  }, 120_000);
+  });
 
   test('has the same columns as the real recording and one window per second', () => {
     const [header, ...rows] = data.windowsCsv.trim().split('\n');
@@ -87,9 +87,7 @@ describe('a generated data set', () => {
     expect(new Set(rows.map((row) => row.split(',').length))).toEqual(new Set([20]));
   });
 
-  test('is identical on one and two threads, but changes with the seed', {
-    timeout: 120_000,
-  }, async () => {
+  test('is identical on one and two threads, but changes with the seed', async () => {
     const again = await make('recorded', { episodes: 4, jobs: 2 });
     expect(again).toEqual(data);
     const other = await make('recorded', { episodes: 1, seed: '2' });

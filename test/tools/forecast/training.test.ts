@@ -33,9 +33,7 @@ describe("XGBoost's command line (apt-get install xgboost)", { tags: 'xgboost' }
 });
 
 describe('TensorFlow.js (npm install --prefix training)', { tags: 'tensorflow' }, () => {
-  test('training is deterministic, and our forward pass matches the library within 1e-6', {
-    timeout: 120_000,
-  }, async () => {
+  test('training is deterministic, and our forward pass matches the library within 1e-6', async () => {
     const settings = { epochs: 8, batch: 32, learningRate: 0.003, seed: 1 };
     const { model: text, predict } = await trainNetwork(training, TRAINING, settings);
     expect((await trainNetwork(training, TRAINING, settings)).model).toBe(text);

@@ -69,19 +69,15 @@ function comeBack(sources: readonly string[], original: string, { rttMs, perSec 
 describe('importing the metrics of a simulated run', () => {
   const fresh = `fresh-${Date.now()}`;
 
-  it.for(['1', '2', '3', '4', '5', '6', fresh])(
-    'recovers the original settings (seed %s)',
-    { timeout: 120_000 },
-    async (seed) => {
-      const { scenario, ...wanted } = drawCluster(seed);
-      const [folder, text] = [emptyFolder(), JSON.stringify(scenario)];
-      writeFileSync(join(folder, 'c.yaml'), text);
-      await inFolder(folder, () => invoke('run', 'c.yaml', '--openmetrics', 'metrics.om'));
-      const { names, wrong } = comeBack([join(folder, 'metrics.om')], text, wanted);
-      expect(wrong).toEqual([]);
-      expect([...names]).toEqual(expect.arrayContaining(['members', 'release', 'RTT', 'mean fsync', 'quota', 'load']));
-    },
-  );
+  it.for(['1', '2', '3', '4', '5', '6', fresh])('recovers the original settings (seed %s)', async (seed) => {
+    const { scenario, ...wanted } = drawCluster(seed);
+    const [folder, text] = [emptyFolder(), JSON.stringify(scenario)];
+    writeFileSync(join(folder, 'c.yaml'), text);
+    await inFolder(folder, () => invoke('run', 'c.yaml', '--openmetrics', 'metrics.om'));
+    const { names, wrong } = comeBack([join(folder, 'metrics.om')], text, wanted);
+    expect(wrong).toEqual([]);
+    expect([...names]).toEqual(expect.arrayContaining(['members', 'release', 'RTT', 'mean fsync', 'quota', 'load']));
+  });
 });
 
 describe('importing the files of a verify trial', { tags: 'etcd', retry: 2, timeout: 240_000 }, () => {

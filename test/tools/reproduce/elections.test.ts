@@ -89,17 +89,13 @@ describe('the raft-paper suite', () => {
     expect((await runSuite(raftPaper, { reference: 'no-such-folder' })).skipped).toMatch(/no-such-folder/);
   });
 
-  it.skipIf(reference === undefined)(
-    'matches every curve in the reference data',
-    async () => {
-      // This uses fewer trials than the published results, which `npm run results` compares.
-      const { rows, notes } = await runSuite(raftPaperWith(4000), { reference });
-      expect(rows.map(({ status }) => status)).toEqual(rows.map(() => 'ok'));
-      expect(rows.length).toBe(19);
-      expect(notes.join('\n')).toContain('150-151 ms');
-    },
-    240_000,
-  );
+  it.skipIf(reference === undefined)('matches every curve in the reference data', async () => {
+    // This uses fewer trials than the published results, which `npm run results` compares.
+    const { rows, notes } = await runSuite(raftPaperWith(4000), { reference });
+    expect(rows.map(({ status }) => status)).toEqual(rows.map(() => 'ok'));
+    expect(rows.length).toBe(19);
+    expect(notes.join('\n')).toContain('150-151 ms');
+  });
 });
 
 describe('readCurves', () => {

@@ -49,7 +49,7 @@ describe("etcd's published alerts, in a real Prometheus", { tags: 'prometheus' }
     }
     prometheus = await Prometheus.holding(files);
     rmSync(folder, { recursive: true });
-  }, 600_000);
+  });
 
   afterAll(() => prometheus?.stop());
 

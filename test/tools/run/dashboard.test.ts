@@ -34,7 +34,7 @@ describe("the start of a control plane on Grafana's dashboard, in a real Prometh
     }
     prometheus = await Prometheus.holding(files);
     rmSync(folder, { recursive: true });
-  }, 600_000);
+  });
 
   afterAll(() => prometheus?.stop());
 
@@ -88,7 +88,7 @@ describe("the dashboard's own example, in a real Prometheus", { tags: 'prometheu
     );
     prometheus = await Prometheus.holding([file]);
     rmSync(folder, { recursive: true });
-  }, 600_000);
+  });
 
   afterAll(() => prometheus?.stop());
 

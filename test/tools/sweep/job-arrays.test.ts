@@ -57,12 +57,8 @@ async function killPart(cwd: string, part: number): Promise<void> {
   process.kill(JSON.parse(readFileSync(path('.etcdsim.lock'), 'utf8')).pid, 'SIGKILL');
 }
 
-/** Stopping Slurm alone may take a minute, if a job is slow to end. */
-const TIMEOUT_MS = 300_000;
-
 describe('a sharded sweep gives the same results as a single machine', {
   tags: 'bash',
-  timeout: TIMEOUT_MS,
 }, () => {
   test('with GNU parallel, after one shard is killed', { tags: 'parallel' }, async () => {
     const cwd = workplace('parallel');

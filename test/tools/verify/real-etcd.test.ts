@@ -219,7 +219,7 @@ describe('a real control plane under verify', { tags: ['etcd', 'kubernetes'], re
   });
 });
 
-it("the Go driver uses the scenario's balancer", { tags: ['etcd', 'go'], timeout: 600_000 }, async () => {
+it("the Go driver uses the scenario's balancer", { tags: ['etcd', 'go'] }, async () => {
   const driver = buildGoProgram('driver', emptyFolder());
   const workload = { kind: 'sequential', operations: 'put', count: 60, 'think-time': '10ms' };
   const scenario = { cluster: { leader: 'm2' }, client: { balancer: 'follow-leader' }, workload };
@@ -229,7 +229,6 @@ it("the Go driver uses the scenario's balancer", { tags: ['etcd', 'go'], timeout
 
 it('the Go driver runs every operation, resumes watches and reports lost leases when a member crashes', {
   tags: ['etcd', 'go'],
-  timeout: 600_000,
 }, async () => {
   const driver = buildGoProgram('driver', emptyFolder());
   const calls = { rate: '3/s', arrivals: 'even', prefix: '/k/', to: 'm2' };

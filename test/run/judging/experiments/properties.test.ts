@@ -92,5 +92,4 @@ test.each(SEEDS)(
       { seed, numRuns: RUNS, endOnFailure: true },
     );
   },
-  600_000,
 );

@@ -29,7 +29,7 @@ function check(pastesOf: (recorded: Recorded) => readonly Paste[]): number {
   return count('right') / graded.length;
 }
 
-describe('the diagnosis of real incidents', { timeout: 240_000 }, () => {
+describe('the diagnosis of real incidents', () => {
   it('is never wrong on complete logs, and is right at least nine times in ten', () => {
     expect(check((recorded) => [wholeLogs(recorded)])).toBeGreaterThanOrEqual(0.9);
   });

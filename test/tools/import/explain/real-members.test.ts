@@ -78,7 +78,7 @@ describe('the diagnosis of running etcd members', { tags: ['bash', 'etcd', 'stra
     measured.set('stopped', stopped()).set('slow disk', slowDisk()).set('far away', farAway());
     // Each test awaits its own measurement again, and so gets its error.
     await Promise.allSettled(measured.values());
-  }, 180_000);
+  });
 
   afterAll(async () => {
     for (const load of loads) load.stop();

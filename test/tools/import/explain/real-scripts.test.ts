@@ -53,13 +53,12 @@ async function restart(member: RealMember, meanwhile = async () => {}): Promise<
 
 describe('on real etcd, the scripts from import --explain', {
   tags: ['etcd', 'etcdctl', 'bash'],
-  timeout: 600_000,
 }, () => {
   beforeEach(async () => {
     [servers, quotaBytes] = [new RealServers(), 2e6];
     const command = () => ['sh', '-c', `exec etcd "$@" --quota-backend-bytes=${quotaBytes}`, 'etcd'];
     members = (await servers.cluster(3, { command })) as typeof members;
-  }, 120_000);
+  });
   afterEach(() => servers.stop());
 
   test('make a full database writable again, unless its live keys exceed the quota', async () => {
