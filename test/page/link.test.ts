@@ -5,6 +5,7 @@ import { QUESTIONS } from '../../src/page/lessons/questions.js';
 import { BadLink, packRun, unpackRun } from '../../src/page/share/link.js';
 import { BLANK_FORM } from '../../src/page/sweep/form.js';
 import { parseScenario } from '../../src/scenario/index.js';
+import { SEEDS } from '../seeds.js';
 
 const pack = (content: string): string => `1${deflateSync(content).toString('base64url')}`;
 const link = (text: string): string => pack(JSON.stringify(['1.0.0', 0, text]));
@@ -33,7 +34,7 @@ describe('a playground link', () => {
       expect(packed).toMatch(/^[\w-]+$/);
       expect(await unpackRun(packed)).toEqual(run);
     });
-    await fc.assert(roundTrip);
+    for (const seed of SEEDS) await fc.assert(roundTrip, { seed });
   });
 
   test('appends a sweep to the 1.1.0 format, so that older playgrounds can still open the run', async () => {
@@ -70,7 +71,7 @@ describe('a playground link', () => {
     const refused = fc.asyncProperty(garbage, async (packed) => {
       await expect(unpackRun(packed)).rejects.toBeInstanceOf(BadLink);
     });
-    await fc.assert(refused);
+    for (const seed of SEEDS) await fc.assert(refused, { seed });
   });
 
   test.each([

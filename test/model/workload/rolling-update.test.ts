@@ -5,6 +5,7 @@ import {
   newSetSize,
   removablePodCount,
 } from '../../../src/model/workload/kubernetes/deployment-controller.js';
+import { SEEDS } from '../../seeds.js';
 
 const deployment = (replicas: number) => ({
   template: 2,
@@ -36,20 +37,19 @@ describe('a rolling update', () => {
   });
 
   it('always finishes, and stays within maxSurge and maxUnavailable', () => {
-    fc.assert(
-      fc.property(fc.integer({ min: 1, max: 60 }), (replicas) => {
-        const of = deployment(replicas);
-        let newest = 0;
-        let old = replicas;
-        for (let step = 0; newest < replicas || old > 0; step++) {
-          expect(step).toBeLessThan(200);
-          newest = newSetSize(of, newest, [set(old, old)]);
-          expect(newest + old).toBeLessThanOrEqual(replicas + maxSurge(replicas));
-          // All new pods become ready between two steps.
-          old -= Math.min(removablePodCount(of, set(newest, newest), [set(old, old)]), old);
-          expect(newest + old).toBeGreaterThanOrEqual(replicas - Math.floor(replicas / 4));
-        }
-      }),
-    );
+    const staysWithinLimits = fc.property(fc.integer({ min: 1, max: 60 }), (replicas) => {
+      const of = deployment(replicas);
+      let newest = 0;
+      let old = replicas;
+      for (let step = 0; newest < replicas || old > 0; step++) {
+        expect(step).toBeLessThan(200);
+        newest = newSetSize(of, newest, [set(old, old)]);
+        expect(newest + old).toBeLessThanOrEqual(replicas + maxSurge(replicas));
+        // All new pods become ready between two steps.
+        old -= Math.min(removablePodCount(of, set(newest, newest), [set(old, old)]), old);
+        expect(newest + old).toBeGreaterThanOrEqual(replicas - Math.floor(replicas / 4));
+      }
+    });
+    for (const seed of SEEDS) fc.assert(staysWithinLimits, { seed });
   });
 });

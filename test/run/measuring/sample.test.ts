@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Sample } from '../../../src/run/measuring/sample.js';
 import { mean, quantile } from '../../../src/run/sweep/statistics.js';
+import { SEEDS } from '../../seeds.js';
 
 function sampleOf(values: Iterable<number>): Sample {
   const sample = new Sample();
@@ -26,7 +27,7 @@ describe('a sample', () => {
       // Adding 0 makes -0 the same as 0.
       for (const q of [0, 0.01, 0.5, 0.95, 0.99, 1]) expect(sample.quantile(q) + 0).toBe(quantile(sorted, q) + 0);
     });
-    fc.assert(run, { numRuns: 300 });
+    for (const seed of SEEDS) fc.assert(run, { seed, numRuns: 300 });
   });
 
   it('keeps its quantiles exact when its buffer of new values overflows', () => {

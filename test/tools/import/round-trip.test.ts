@@ -7,6 +7,7 @@ import { importCluster } from '../../../src/tools/import/imported.js';
 import type { Known } from '../../../src/tools/import/knowledge.js';
 import { readFiles } from '../../../src/tools/import/sources/files.js';
 import { emptyFolder, inFolder, invoke, start } from '../../cli/invoke.js';
+import { SEEDS } from '../../seeds.js';
 
 const resolved = (text: string) => (parseScenario(text, 'c.yaml') as { scenario: ResolvedScenario }).scenario;
 
@@ -67,9 +68,9 @@ function comeBack(sources: readonly string[], original: string, { rttMs, perSec 
 }
 
 describe('importing the metrics of a simulated run', () => {
-  const fresh = `fresh-${Date.now()}`;
+  const seeds = new Set([1, 2, 3, 4, 5, 6, ...SEEDS].map(String));
 
-  it.for(['1', '2', '3', '4', '5', '6', fresh])('recovers the original settings (seed %s)', async (seed) => {
+  it.for([...seeds])('recovers the original settings (seed %s)', async (seed) => {
     const { scenario, ...wanted } = drawCluster(seed);
     const [folder, text] = [emptyFolder(), JSON.stringify(scenario)];
     writeFileSync(join(folder, 'c.yaml'), text);
