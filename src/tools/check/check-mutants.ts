@@ -18,8 +18,8 @@ import { LEVEL_NAMES } from '../../search/levels.js';
 import type { SearchResult } from '../../search/search.js';
 import { type ClusterCheckOptions, planOf, refuseEmptyPass } from './check-cluster.js';
 import { searchInThreads } from './check-in-worker.js';
-import { killTable, type MutantVerdict } from './check-text.js';
-import { counterexampleText, writeCounterexample } from './counterexample-files.js';
+import { killTable, killText, type MutantVerdict } from './check-text.js';
+import { type CounterexamplePaths, counterexampleText, writeCounterexample } from './counterexample-files.js';
 import type { Counterexample } from './index.js';
 import { mutantReport, violationReport } from './report.js';
 import { type SearchSpace, searchSpace } from './search-space.js';
@@ -28,7 +28,7 @@ import { type SearchSpace, searchSpace } from './search-space.js';
 interface MutantResult {
   readonly verdict: MutantVerdict;
   /** Undefined if the search found nothing. */
-  readonly stored: { readonly counterexample: Counterexample; readonly path: string } | undefined;
+  readonly stored: { readonly counterexample: Counterexample; readonly paths: CounterexamplePaths } | undefined;
 }
 
 /** @param which the name of a mutant, or `all` */
@@ -62,12 +62,13 @@ export async function checkMutants(session: Session, which: string, options: Clu
   }
 
   const verdicts = results.map(({ verdict }) => verdict);
-  const steps = only === undefined || which === 'all' ? '' : counterexampleText(only.counterexample, only.path);
+  const steps = only === undefined || which === 'all' ? '' : counterexampleText(only.counterexample, only.paths);
   if (format === 'json') {
     await print(toJson(verdicts));
     if (steps !== '') printStderr(steps.trimEnd());
   } else {
-    await printText(`${killTable(verdicts, colors(wantsColor()))}${steps && `\n${steps}`}`);
+    const color = colors(wantsColor());
+    await printText(steps === '' ? killTable(verdicts, color) : `${steps}\n${killText(verdicts[0]!, color)}\n`);
   }
 }
 
@@ -81,7 +82,7 @@ function mutantsNamed(which: string): readonly Mutant[] {
   throw new UsageError(`--mutant ${which}: no such mutant`, hint);
 }
 
-/** Searches for one mutant after another, until the user interrupts. Each result is shown on stderr as it comes. */
+/** Searches for one mutant after another, until the user interrupts. If there are several, stderr shows each result as it comes. */
 async function* searchEach(
   chosen: readonly Mutant[],
   space: SearchSpace,
@@ -103,11 +104,11 @@ async function* searchEach(
     }
     const verdict = verdictOf(mutant, explored, (Date.now() - startedMs) / 1000);
     const finding = found && `${found.violation.property} in run ${runs} of the ${LEVEL_NAMES[found.level]}`;
-    printStderr(`${name}: ${finding ?? 'nothing found'}`);
+    if (chosen.length > 1) printStderr(`${name}: ${finding ?? 'nothing found'}`);
 
     const stored = shrunk && {
       counterexample: shrunk.counterexample,
-      path: await writeCounterexample({ folder: out, name }, shrunk.counterexample, shrunk.replayed),
+      paths: await writeCounterexample({ folder: out, name }, shrunk.counterexample, shrunk.replayed),
     };
     yield { verdict, stored };
     if (signal.aborted) return;

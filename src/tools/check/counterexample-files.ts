@@ -7,10 +7,14 @@ import { shellWord } from '../../words/shell.js';
 import type { LibraryOptions } from './core-only.js';
 import type { Counterexample, ReplayedRun } from './index.js';
 
-/**
- * Writes a counterexample with its diagrams, and returns the path of the file to replay. `inputs` are the files that the
- * command has read.
- */
+export interface CounterexamplePaths {
+  /** The file to replay. */
+  readonly path: string;
+  /** The SVG file, if one was written. */
+  readonly diagram?: string | undefined;
+}
+
+/** Writes a counterexample with its diagrams. `inputs` are the files that the command has read. */
 export async function writeCounterexample(
   {
     folder,
@@ -19,7 +23,7 @@ export async function writeCounterexample(
   }: { readonly folder: string; readonly name: string; readonly inputs?: readonly string[] },
   counterexample: Counterexample,
   run: ReplayedRun,
-): Promise<string> {
+): Promise<CounterexamplePaths> {
   const [{ toJson }, { mermaidText, shivizLog, spaceTimeSvg }] = await Promise.all([
     import('../../report/json.js'),
     import('./space-time.js'),
@@ -31,13 +35,13 @@ export async function writeCounterexample(
     [`${name}.shiviz.log`]: shivizLog(run),
   };
   await replaceResults(folder, files, { owner: 'check', accumulates: true, inputs });
-  return `${folder}/${name}.json`;
+  return { path: `${folder}/${name}.json`, diagram: `${folder}/${name}.svg` };
 }
 
 /** The counterexample as text for the terminal. The last line is the command that replays it. */
 export function counterexampleText(
   counterexample: Counterexample,
-  path: string,
+  { path, diagram }: CounterexamplePaths,
   { raft, safetyOnly, waived = [] }: LibraryOptions = {},
 ): string {
   const lines = counterexampleLines(counterexample);
@@ -47,6 +51,7 @@ export function counterexampleText(
       'hint: add --safety-only to check the library itself against the invariants',
     );
   }
+  if (diagram !== undefined) lines.push(`diagram: ${diagram}`);
   const words = [path];
   if (raft !== undefined) words.push('--raft', raft);
   if (safetyOnly) words.push('--safety-only');
