@@ -60,8 +60,9 @@ export function keyEventTexts(trace: readonly DiagramRow[]): string[] {
 function selectKeyEvents(trace: readonly DiagramRow[]): DiagramRow[] {
   const all = trace.filter(({ rank }) => rank === 'key');
   return [
+    ...all.filter(({ isDecisive }) => isDecisive),
     ...bothEndsOf(all.filter(({ kind }) => kind === 'fault')),
-    ...bothEndsOf(all.filter(({ kind }) => kind !== 'fault')).reverse(),
+    ...bothEndsOf(all.filter(({ kind, isDecisive }) => kind !== 'fault' && !isDecisive)).reverse(),
   ];
 }
 

@@ -56,6 +56,8 @@ export interface DiagramRow {
   readonly look?: LifelineState;
   /** `key`: a fault, or an event that a quiet cluster does not have. `call`: what a client or the schedule does or sees. */
   readonly rank?: 'key' | 'call';
+  /** Marks a key event that is never left out, however many there are. */
+  readonly isDecisive?: boolean;
   /** For a `receive`, the number of its `send`. */
   readonly sentBy?: number;
   /** For a `send`, the recipient, and why the message was lost. */
@@ -68,15 +70,24 @@ type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 /** There are so many heartbeats that a diagram with them would show nothing else. Those that confirm reads are shown. */
 const HEARTBEATS = ['MsgHeartbeat', 'MsgHeartbeatResp'];
 
+/** The log entry that a violation is about. */
+export interface DisputedEntry {
+  readonly index: number;
+  /** The member at which the violation showed. */
+  readonly member: string;
+}
+
 interface DiagramOptions {
   /** Whether the run is of Raft alone, without the rest of etcd. */
   readonly isCore: boolean;
   /** The lease that the violation is about. What each member does to it is a key event. */
   readonly leaseId?: number | undefined;
+  /** The first commit of this entry's index is a key event, and so is the first commit by the entry's member. */
+  readonly entry?: DisputedEntry | undefined;
 }
 
 /** Selects the events that a diagram shows, and puts them into words. */
-export function diagramRows(trace: readonly DiagramEvent[], { isCore, leaseId }: DiagramOptions): DiagramRow[] {
+export function diagramRows(trace: readonly DiagramEvent[], { isCore, leaseId, entry }: DiagramOptions): DiagramRow[] {
   // In a shrunk schedule of Raft alone (`isCore`), most messages are lost. Only those that arrive are shown.
   const arrived = new Set(trace.flatMap((event) => (event.kind === 'message-received' ? event.id : [])));
   const rows: Mutable<DiagramRow>[] = [];
@@ -84,7 +95,7 @@ export function diagramRows(trace: readonly DiagramEvent[], { isCore, leaseId }:
   const sends = new Map<number, Mutable<DiagramRow>>();
   /** By member: its last stored vote, which is stored again with each new commit index. */
   const votes = new Map<string, string>();
-  const keyEvents = new KeyEvents(leaseId);
+  const keyEvents = new KeyEvents(leaseId, entry);
   let isHealing = false;
   const add = (row: Omit<DiagramRow, 'number'>): Mutable<DiagramRow> => {
     const numbered = { number: rows.length, ...row };
@@ -93,9 +104,9 @@ export function diagramRows(trace: readonly DiagramEvent[], { isCore, leaseId }:
   };
   for (const event of trace) {
     const { atUs } = event;
-    // The initial state gets no rows, but `keyEvents` has to learn the first voters.
+    // The initial state gets no rows, but `keyEvents` has to learn the first voters and commit indexes.
     if (isCore && atUs === 0 && !isHealing && event.kind !== 'all-healed') {
-      if (event.kind === 'configured') keyEvents.textOf(event);
+      if (event.kind === 'configured' || event.kind === 'committed') keyEvents.textOf(event);
       continue;
     }
     switch (event.kind) {
@@ -172,7 +183,7 @@ export function diagramRows(trace: readonly DiagramEvent[], { isCore, leaseId }:
             kind: 'step',
             text,
             ...(look && { look }),
-            ...(keyEventText !== undefined && { rank: 'key' }),
+            ...(keyEventText !== undefined && { rank: 'key', isDecisive: kind === 'committed' }),
           });
       }
     }
@@ -189,12 +200,18 @@ class KeyEvents {
   private readonly lastIndexes = new Map<string, number>();
   private readonly appliedIndexes = new Map<string, number>();
   private readonly leaseId: number | undefined;
+  private readonly entry: DisputedEntry | undefined;
+  /** The members that have committed the index of `entry`. */
+  private readonly committers = new Set<string>();
+  /** By member: the term that it leads. */
+  private readonly ledTerms = new Map<string, number>();
   /** The highest index that any member has applied. */
   private appliedIndex = 0;
   private configuredIndex = 0;
   private config: VoterSet | undefined = undefined;
 
-  constructor(leaseId: number | undefined) {
+  constructor(leaseId: number | undefined, entry: DisputedEntry | undefined) {
+    this.entry = entry;
     this.leaseId = leaseId;
   }
 
@@ -209,9 +226,14 @@ class KeyEvents {
       case 'snapshot-applied':
         this.appliedIndexes.set(event.member, event.index);
         return undefined;
+      case 'committed':
+        return this.commitText(event);
       case 'became-leader':
+        this.ledTerms.set(event.member, event.term);
+        return stepText(event);
       case 'stepped-down':
       case 'started':
+        this.ledTerms.delete(event.member);
         return stepText(event);
       case 'campaigned':
         // Without this row, a requested transfer would look like an unstable leader.
@@ -249,6 +271,19 @@ class KeyEvents {
       default:
         return undefined;
     }
+  }
+
+  /** Such as `commits index 2 of term 2, as the leader of term 5`. */
+  private commitText({ member, index, entryTerm }: MemberEvent & { readonly kind: 'committed' }): string | undefined {
+    const { entry, committers } = this;
+    if (entry === undefined || index < entry.index || committers.has(member)) return undefined;
+    committers.add(member);
+    if (committers.size > 1 && member !== entry.member) return undefined;
+
+    const clauses = [`commits index ${index} of term ${entryTerm}`];
+    if (index > entry.index) clauses.push(`and with it index ${entry.index}`);
+    if (this.ledTerms.has(member)) clauses.push(`as the leader of term ${this.ledTerms.get(member)}`);
+    return clauses.join(', ');
   }
 
   /** Undefined unless the configuration is newer than all earlier ones, and has other voters. */

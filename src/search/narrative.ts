@@ -25,8 +25,9 @@ export type StepTime = Shaped<typeof stepTimeShape>;
 
 export interface MemberDiagnosis {
   readonly atUs: number;
+  /** The member or client on whose lifeline a diagram shows the label. */
   readonly member: string;
-  /** What the member does, short enough for a diagram: `serves a stale read`. */
+  /** What happens there at `atUs`, in a few words: `receives the stale read from m1`. */
   readonly label: string;
   /** The whole sentence, with the member and the time. */
   readonly text: string;

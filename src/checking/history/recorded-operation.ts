@@ -93,3 +93,17 @@ export function certaintyOf({ outcome }: RecordedOperation): Certainty {
   if (outcome.kind !== 'error') return 'answered';
   return TEXTS_WITHOUT_EFFECT.has(outcome.text) || REFUSAL_CODES.includes(outcome.code) ? 'did-not-happen' : 'unknown';
 }
+
+/**
+ * Whether `first` had returned when `second` began.
+ *
+ * @param hasExactClock true for a simulated history. A request needs time to reach a member, so it follows a response of the same
+ * microsecond. The clock of a recorded history may be coarse, so equal times there mean that the calls may have overlapped.
+ */
+export function precedes(
+  first: { readonly returnedUs: number },
+  second: { readonly invokedUs: number },
+  hasExactClock: boolean,
+): boolean {
+  return hasExactClock ? first.returnedUs <= second.invokedUs : first.returnedUs < second.invokedUs;
+}

@@ -3,7 +3,7 @@ import { countOccasions, type Occasions } from '../occasions.js';
 import { isSerializableRead } from './etcd-operation.js';
 import { describeRequest } from './etcd-words.js';
 import { addTo } from './lists.js';
-import type { RecordedOperation } from './recorded-operation.js';
+import { precedes, type RecordedOperation } from './recorded-operation.js';
 
 /** A restart of a member, which may have gone back to an older state. */
 export interface MemberRestart {
@@ -21,7 +21,7 @@ export interface MemberRestart {
 export function judgeSessions(
   records: readonly RecordedOperation[],
   restarts: readonly MemberRestart[] = [],
-  occasions: Occasions = {},
+  { occasions = {}, hasExactClock = false }: { readonly occasions?: Occasions; readonly hasExactClock?: boolean } = {},
 ): Violation[] {
   const sessions = new Map<string, Answered[]>();
   for (const { client, request, invokedUs, returnedUs, outcome } of records) {
@@ -30,7 +30,9 @@ export function judgeSessions(
     if (revision > 0) addTo(sessions, client, { request, invokedUs, returnedUs, member, revision });
   }
   for (const { length } of sessions.values()) countOccasions(occasions, 'Monotone Session', length - 1);
-  return [...sessions.keys()].sort().flatMap((client) => judgeSession(client, sessions.get(client)!, restarts));
+  return [...sessions.keys()]
+    .sort()
+    .flatMap((client) => judgeSession(client, sessions.get(client)!, { restarts, hasExactClock }));
 }
 
 interface Answered extends Pick<RecordedOperation, 'request' | 'invokedUs'> {
@@ -39,7 +41,11 @@ interface Answered extends Pick<RecordedOperation, 'request' | 'invokedUs'> {
   readonly revision: number;
 }
 
-function judgeSession(client: string, session: Answered[], restarts: readonly MemberRestart[]): Violation[] {
+function judgeSession(
+  client: string,
+  session: Answered[],
+  { restarts, hasExactClock }: { readonly restarts: readonly MemberRestart[]; readonly hasExactClock: boolean },
+): Violation[] {
   const found: Violation[] = [];
   const byStart = session.sort((a, b) => a.invokedUs - b.invokedUs);
   const byEnd = [...byStart].sort((a, b) => a.returnedUs - b.returnedUs);
@@ -48,7 +54,7 @@ function judgeSession(client: string, session: Answered[], restarts: readonly Me
   const newestByMember = new Map<string, Answered>();
   let ended = 0;
   for (const record of byStart) {
-    for (; byEnd[ended] !== undefined && byEnd[ended]!.returnedUs < record.invokedUs; ended++) {
+    for (; byEnd[ended] !== undefined && precedes(byEnd[ended]!, record, hasExactClock); ended++) {
       const before = byEnd[ended]!;
       newest = newer(newest, before);
       newestByMember.set(before.member, newer(newestByMember.get(before.member), before));

@@ -1,4 +1,4 @@
-import type { Invariant } from './invariant.js';
+import type { CountingCheck, Invariant } from './invariant.js';
 import { describeVoters, isQuorum } from './quorum.js';
 
 /**
@@ -12,8 +12,9 @@ export const durableAcknowledgement: Invariant = {
   meaning: 'an acknowledged write is on the disks of a quorum',
   events: ['acknowledged'],
   levels: ['core', 'members'],
-  start(view) {
+  start(view): CountingCheck {
     return {
+      violatedIndex: (event) => (event.kind === 'acknowledged' ? event.index : undefined),
       after(event) {
         if (event.kind !== 'acknowledged') return undefined;
         const { index, term, member } = event;

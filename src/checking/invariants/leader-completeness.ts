@@ -1,4 +1,4 @@
-import type { Invariant } from './invariant.js';
+import type { CountingCheck, Invariant } from './invariant.js';
 
 /** Source: Raft paper §5.4, figure 3. Checking the last committed entry is enough: Log Matching covers the earlier ones. */
 export const leaderCompleteness: Invariant = {
@@ -6,8 +6,9 @@ export const leaderCompleteness: Invariant = {
   meaning: 'an entry that is committed is in the log of every later leader',
   events: ['became-leader'],
   levels: ['core', 'members'],
-  start(view) {
+  start(view): CountingCheck {
     return {
+      violatedIndex: () => view.committed.lastIndex,
       after(event) {
         if (event.kind !== 'became-leader') return undefined;
         const { committed } = view;

@@ -1,4 +1,4 @@
-import type { Invariant } from './invariant.js';
+import type { CountingCheck, Invariant } from './invariant.js';
 
 /** Source: Raft paper §5.3, figure 2: commitIndex and lastApplied increase monotonically; applied <= committed. */
 export const monotoneCommit: Invariant = {
@@ -6,8 +6,9 @@ export const monotoneCommit: Invariant = {
   meaning: 'a running member never decreases its commit index, and applies no entry beyond it',
   events: ['committed', 'applied'],
   levels: ['core', 'members'],
-  start(view) {
+  start(view): CountingCheck {
     return {
+      violatedIndex: (event) => (event.kind === 'committed' ? event.index : undefined),
       before(event) {
         const { commitIndex } = view.member(event.member);
         if (event.kind === 'committed' && event.index < commitIndex) {

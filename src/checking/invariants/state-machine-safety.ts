@@ -1,4 +1,4 @@
-import type { Invariant } from './invariant.js';
+import type { CountingCheck, Invariant } from './invariant.js';
 
 /** Source: Raft paper §5.4.3, figure 3. */
 export const stateMachineSafety: Invariant = {
@@ -6,10 +6,11 @@ export const stateMachineSafety: Invariant = {
   meaning: 'no two members apply different entries at the same index, and each applies all of them in order',
   events: ['applied'],
   levels: ['core', 'members'],
-  start(view) {
+  start(view): CountingCheck {
     /** By index: the first applied entry. */
     const applied: ({ readonly term: number; readonly digest: number; readonly member: string } | undefined)[] = [];
     return {
+      violatedIndex: (event) => (event.kind === 'applied' ? event.entry.index : undefined),
       before(event) {
         if (event.kind !== 'applied') return undefined;
         const { entry, member } = event;

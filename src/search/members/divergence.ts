@@ -6,6 +6,8 @@
  * fails only once a put uses that lease. The comparison reads every key after every entry, so it runs only when a counterexample is replayed.
  */
 
+import { coversKey } from '../../checking/history/etcd-operation.js';
+import { branchTaken } from '../../checking/history/etcd-state.js';
 import { describeInFull, quote } from '../../checking/history/etcd-words.js';
 import { countWhile } from '../../checking/history/lists.js';
 import { type ReplayedEntry, ReplayedLog, type ReplayedState } from '../../checking/replay/replayed-log.js';
@@ -41,8 +43,6 @@ export class DivergenceFinder {
   private readonly narrative: Narrative;
   /** By recipient and index, as in `m2 7`. */
   private readonly snapshotSenders = new Map<string, string>();
-  /** By revision: the keys that the first member changed, in its order. */
-  private readonly firstOrders = new Map<number, { readonly member: string; readonly order: string }>();
   private hasFound = false;
 
   constructor(members: () => readonly Member[], narrative: Narrative) {
@@ -77,8 +77,7 @@ export class DivergenceFinder {
     const differencesFrom = (state: ReplayedState): StateDifference[] =>
       differencesBetween({ found, expected: stateOfLog(state) }, names);
     const differences = differencesFrom(states[position]!);
-    if (differences.length === 0 && kind === 'hashed')
-      differences.push(...this.wrongOrder(member, parts.store, position));
+    if (differences.length === 0 && kind === 'hashed') differences.push(...this.wrongOrder(parts.store, position));
     if (differences.length === 0) return;
 
     // A snapshot or a restart may have brought a valid state that belongs to another index.
@@ -105,22 +104,23 @@ export class DivergenceFinder {
 
   /**
    * The order of the changes within a revision shows in watches and in the hash. etcd deletes a range, or the keys of a lease, in key
-   * order. The reference does not record the order within a transaction, so there the members are compared with each other.
+   * order. It executes the writes of a transaction in the order of the request.
    */
-  private wrongOrder(member: string, store: MvccStore, position: number): StateDifference[] {
+  private wrongOrder(store: MvccStore, position: number): StateDifference[] {
     const { revision } = store;
     if (position === 0 || this.log.states[position - 1]!.store.revision === revision) return [];
     const keys = readChanges.call(store, { start: '', end: undefined }, revision, revision).map(({ kv }) => kv.key);
-    const order = keys.join(', ');
-    const aspect = 'order of changes';
-    if (this.log.entries[position - 1]!.command.kind !== 'txn') {
-      const sorted = keys.toSorted().join(', ');
-      return order === sorted ? [] : [{ aspect, text: `it deletes keys in the order ${order} instead of ${sorted}` }];
+    const expected = keys.toSorted();
+    const { command } = this.log.entries[position - 1]!;
+    if (command.kind === 'txn') {
+      const branch = branchTaken(this.log.states[position - 1]!.store, command) ? command.success : command.failure;
+      const firstWriteOf = (key: string): number =>
+        branch.findIndex((each) => each.kind !== 'range' && coversKey(key, each));
+      expected.sort((a, b) => firstWriteOf(a) - firstWriteOf(b));
     }
-    const first = this.firstOrders.get(revision) ?? { member, order };
-    this.firstOrders.set(revision, first);
-    const text = `it changes keys in the order ${order}, whereas ${first.member} had the order ${first.order}`;
-    return order === first.order ? [] : [{ aspect, text }];
+    if (keys.every((key, i) => key === expected[i])) return [];
+    const text = `it changes keys in the order ${keys.join(', ')} instead of ${expected.join(', ')}`;
+    return [{ aspect: 'order of changes', text }];
   }
 }
 
