@@ -93,7 +93,7 @@ export function experiment({ summary, budget, ...job }: ExperimentsJob): Experim
   if (prepared.kind === 'invalid') return prepared;
   const { settings, play } = prepared;
   const findings = runInvestigation(
-    investigate(settings, summary, { replication: job.replication, budget }),
+    investigate(settings, summary, { replication: job.replication, budget, joinsIncidents: Number.isFinite(budget) }),
     ({ faults, replication, maxEvents }) =>
       play(withFaults(settings, faults), { replication, summary: { mostEvents: maxEvents } }).summary,
   );

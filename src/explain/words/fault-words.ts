@@ -1,4 +1,5 @@
 import { type FaultEffect, type FaultWords, faults, type Injection } from '../../model/faults/index.js';
+import { partition } from '../../model/faults/partition.js';
 import { listed } from '../../words/list.js';
 
 /** The fields of an injected fault that are needed to describe it. */
@@ -35,4 +36,14 @@ export function wordsOfFault({
     text.replace(/\{(target|others)\}/g, (_, key) => (key === 'target' ? member : others));
   const entries = Object.entries({ lasted: words.past, ...words }).map(([key, text]) => [key, filled(text)]);
   return Object.fromEntries(entries);
+}
+
+/** The noun for the same fault on all of these members at once: `the slow disk on m1, m2 and m3`. */
+export function incidentNoun({ fault, effect = 'unknown', peer }: NamedFault, members: readonly string[]): string {
+  const member = listed(members);
+  const { noun } = wordsOfFault({ fault, member, effect, ...(peer !== undefined && { peer }) });
+  const possessive = `${member}'s `;
+  if (!noun.startsWith(possessive)) return noun;
+  if (fault === partition.name && effect === 'no-peers') return `the partition between ${member}`;
+  return `the ${noun.slice(possessive.length)} on ${member}`;
 }

@@ -37,6 +37,8 @@ export class OverBudget extends Error {
 interface Subject {
   /** All faults, in chronological order. */
   readonly faults: Subset;
+  /** Groups of faults that are kept or removed together. In a subset, the first fault of a group stands for the whole group. */
+  readonly incidents: readonly Subset[];
   readonly run: RunSummary;
   readonly replication: number;
   /** The maximum number of events in all experiments together. */
@@ -45,7 +47,7 @@ interface Subject {
 
 /** The experiments of one investigation. Each is asked for once, and counts against the budget whether or not it is cached. */
 export class ExperimentRunner {
-  /** All faults, in chronological order. */
+  /** All faults in chronological order, with only the first fault of each incident. */
   readonly all: Subset;
   private readonly subject: Subject;
   private readonly finished = new Map<
@@ -56,7 +58,7 @@ export class ExperimentRunner {
 
   constructor(subject: Subject) {
     this.subject = subject;
-    this.all = subject.faults;
+    this.all = without(subject.faults, ...subject.incidents.flatMap((incident) => incident.slice(1)));
     this.finished.set(keyOf(this.all, 0), { subset: this.all, seed: 0, run: subject.run });
   }
 
@@ -88,7 +90,7 @@ export class ExperimentRunner {
     // Without a fault that stopped the clients, a run can be far longer than the original run.
     const maxEvents = (2 * (budget - this.spentEvents)) / Math.max(2, missing.length);
     const runs = yield missing.map(([, { subset, seed }]) => ({
-      faults: inWrittenOrder(subset),
+      faults: this.injectedBy(subset),
       replication: replication + seed,
       maxEvents,
     }));
@@ -98,6 +100,12 @@ export class ExperimentRunner {
       this.spentEvents += run.events;
       this.finished.set(key, { ...experiment, run });
     }
+  }
+
+  /** The faults of the experiment with this subset, in the order of the scenario. */
+  injectedBy(subset: Subset): Subset {
+    const { incidents } = this.subject;
+    return inWrittenOrder(subset.flatMap((fault) => incidents.find(([first]) => first === fault) ?? fault));
   }
 
   /** Looks up a run that `need` has already obtained. */
@@ -112,7 +120,7 @@ export function withFaults(scenario: ResolvedScenario, faults: Subset): Resolved
   return { ...withOnlyFaults(scenario, kept), measure: undefined };
 }
 
-export function inWrittenOrder(subset: Subset): Subset {
+function inWrittenOrder(subset: Subset): Subset {
   return [...subset].sort((a, b) => a - b);
 }
 
