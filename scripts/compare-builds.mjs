@@ -1,15 +1,19 @@
 /*
- * node scripts/compare-builds.mjs OLD [NEW] [--count 300] [--seed 1] [--replications 4] [--only TRAIT]... [--metrics REGEXP] [--out FOLDER]
+ * node scripts/compare-builds.mjs OLD [NEW] [--part metrics|winners|twins]... [--count 300] [--pairs 60] [--seed 1]
+ *     [--replications 4] [--only TRAIT]... [--metrics REGEXP] [--inputs FOLDER]... [--out FOLDER]
  *
- * Shows the side effects of a change to the model. It runs the same random scenarios with two builds, and groups
- * the changed exit codes, and the metrics that moved beyond the spread between seeds.
+ * Shows the side effects of a change, by doing the same work with two builds. There are three parts, which `--part` selects:
+ * - `metrics` runs random scenarios, and groups the changed exit codes, and the metrics that moved beyond the spread between seeds.
+ * - `winners` compares random and fixed pairs of designs, and groups the metrics whose winner changed.
+ * - `twins` imports the repository's fixtures and everything below `--inputs`, and lists the changes to each twin and diagnosis.
  *
- * OLD and NEW are the folders of two built checkouts, from 1.1.0 on; NEW is this one by default. `--only network=zones` keeps the
- * scenarios with that trait, and `--out` saves the scenarios that changed. Runs are cached, so a second call simulates only what is new.
+ * OLD and NEW are the folders of two built checkouts, from 1.1.0 on (for `winners`, from 1.2.0 on); NEW is this one by default.
+ * `--only network=zones` keeps the scenarios with that trait, and `--out` saves the scenarios that changed.
+ * Runs are cached, so a second call simulates only what is new.
  * The exit code is 1 if anything changed.
  */
 
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -17,6 +21,18 @@ import { parseArgs } from 'node:util';
 import { stringify } from 'yaml';
 import { changesBetween, reportLines } from './comparing/changes.mjs';
 import { drawScenario } from './comparing/draw.mjs';
+import { conclusionsOf, differencesBetween, fixedInputs, inputsBelow } from './comparing/twins.mjs';
+import { changedWinners, drawPair, FIXED_PAIRS, winnersOf } from './comparing/winners.mjs';
+
+/** Each part has the modules that it needs from a build, and a function that prints its report and says whether anything changed. */
+const PARTS = {
+  metrics: { modules: ['run/judging/assertions', 'run/judging/judgement'], compare: compareMetrics },
+  winners: { modules: ['run/judging/comparison'], compare: compareWinners },
+  twins: {
+    modules: ['tools/import/sources/files', 'tools/import/imported', 'tools/import/explain/diagnosis'],
+    compare: compareTwins,
+  },
+};
 
 /** The metrics that are compared by default. The others mostly repeat what these show; `--metrics .` compares all. */
 const MAIN_METRICS = [
@@ -32,6 +48,9 @@ const { values: options, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     count: { type: 'string', default: '300' },
+    pairs: { type: 'string', default: '60' },
+    part: { type: 'string', multiple: true, default: Object.keys(PARTS) },
+    inputs: { type: 'string', multiple: true, default: [] },
     seed: { type: 'string', default: '1' },
     replications: { type: 'string', default: '4' },
     only: { type: 'string', multiple: true, default: [] },
@@ -45,23 +64,34 @@ function refuse(problem, hint) {
   process.exit(2);
 }
 
-/** Loads a build's library, and the code that its command line uses to check assertions. */
+/** Loads a build's library, and the modules of its command line that the selected parts need. */
 async function loadBuild(folder) {
   const library = resolve(folder, 'dist/program/library.cjs');
   if (!existsSync(library)) refuse(`${folder}: expected a built checkout, found no dist/program`, 'run npm ci there');
-  const load = (name) => import(pathToFileURL(resolve(folder, `dist/run/judging/${name}.js`)));
-  return { ...createRequire(import.meta.url)(library), ...(await load('assertions')), ...(await load('judgement')) };
+  const build = { ...createRequire(import.meta.url)(library) };
+  for (const part of options.part) {
+    for (const name of PARTS[part].modules) {
+      const file = resolve(folder, `dist/${name}.js`);
+      if (!existsSync(file)) refuse(`${folder}: expected dist/${name}.js`, `use --part to leave out ${part}`);
+      Object.assign(build, await import(pathToFileURL(file)));
+    }
+  }
+  return build;
+}
+
+function runsOf(build, scenario, replications = Number(options.replications)) {
+  // Omit the assertions: the library would warn that it does not check them. `outcomeOf` checks them instead.
+  const parsed = build.parseScenario(stringify({ ...scenario, expect: undefined }));
+  return Array.from({ length: replications }, (_, replication) => ({
+    ...build.runScenario(parsed, { replication }).result,
+    replication,
+  }));
 }
 
 /** The metrics of all replications, and the exit code that `etcdsim sweep` would return for them. */
 function outcomeOf(build, scenario) {
   try {
-    // Omit the assertions: the library would warn that it does not check them. This function checks them instead.
-    const parsed = build.parseScenario(stringify({ ...scenario, expect: undefined }));
-    const runs = Array.from(
-      { length: Number(options.replications) },
-      (_, replication) => build.runScenario(parsed, { replication }).result,
-    );
+    const runs = runsOf(build, scenario);
     const hasFailed = scenario.expect.some(
       (text) => build.failedRuns(build.readAssertion(text, { failures: [] }), runs).length > 0,
     );
@@ -75,34 +105,104 @@ function outcomeOf(build, scenario) {
   }
 }
 
+function isSelected({ traits }) {
+  return options.only.every((trait) => traits.includes(trait));
+}
+
+/** The first `count` random scenarios that `--only` selects. @param extend turns a drawn scenario into a case */
+function drawCases([oldBuild], count, extend = (drawn) => drawn) {
+  const balancers = oldBuild.balancers.map(({ name }) => name);
+  const cases = [];
+  for (let number = 1; cases.length < count && number <= count * MAX_DRAWS; number++) {
+    const drawn = extend(drawScenario(`drawn-${options.seed}-${number}`, balancers));
+    if (isSelected(drawn)) cases.push(drawn);
+  }
+  return cases;
+}
+
+/**
+ * Prints the grouped changes of scenarios or of pairs of designs, and saves those that changed.
+ *
+ * @param changesOf gives the changes of one case; undefined if the case could not run
+ */
+function compareCases(cases, noun, changesOf) {
+  if (cases.length === 0)
+    refuse(
+      `--only: no ${noun} have ${options.only.join(' and ')}`,
+      'scripts/comparing/ has the traits; see also --part',
+    );
+  const results = [];
+  let notRun = 0;
+  for (const each of cases) {
+    const { scenario, alternative, traits } = each;
+    const changes = changesOf(each);
+    if (changes === undefined) notRun++;
+    results.push({ name: scenario.name, traits, changes: changes ?? [] });
+    if (changes?.length > 0 && options.out !== undefined) {
+      mkdirSync(options.out, { recursive: true });
+      const designs = alternative ? [scenario, { ...alternative, name: `${scenario.name}-alternative` }] : [scenario];
+      for (const design of designs) writeFileSync(join(options.out, `${design.name}.yaml`), stringify(design));
+    }
+    if (results.length % 25 === 0) console.error(`${results.length} of ${cases.length} ${noun}`);
+  }
+  if (notRun > 0) console.error(`warning: ${notRun} ${noun} ran with neither build`);
+  console.log(reportLines(results, noun).join('\n'));
+  return results.some(({ changes }) => changes.length > 0);
+}
+
+function compareMetrics(builds) {
+  return compareCases(drawCases(builds, Number(options.count)), 'scenarios', ({ scenario }) => {
+    const [before, after] = builds.map((build) => outcomeOf(build, scenario));
+    return before.exitCode > 1 && before.exitCode === after.exitCode ? undefined : changesBetween(before, after);
+  });
+}
+
+/** The runs of both designs; undefined if the build cannot run one of them. */
+function runsOfPair(build, { scenario, alternative, replications }) {
+  try {
+    return { runs: runsOf(build, scenario, replications), alternativeRuns: runsOf(build, alternative, replications) };
+  } catch {
+    return undefined;
+  }
+}
+
+function compareWinners(builds) {
+  const pairs = [...FIXED_PAIRS.filter(isSelected), ...drawCases(builds, Number(options.pairs), drawPair)];
+  return compareCases(pairs, 'pairs of designs', (pair) => {
+    const [before, after] = builds.map((build) => runsOfPair(build, pair));
+    if (!before && !after) return undefined;
+    if (!before || !after) return [{ kind: `only the ${before ? 'old' : 'new'} build runs`, size: 1, detail: '' }];
+    return changedWinners(winnersOf(builds[0], before), winnersOf(builds[1], after), options.metrics);
+  });
+}
+
+function compareTwins(builds) {
+  const inputs = [...fixedInputs(), ...options.inputs.flatMap(inputsBelow)];
+  let changed = 0;
+  for (const input of inputs) {
+    const differences = differencesBetween(...builds.map((build) => conclusionsOf(build, input)));
+    if (differences.length === 0) continue;
+    changed++;
+    console.log([input.name, ...differences].join('\n  '));
+  }
+  console.log(`${changed} of ${inputs.length} imports changed`);
+  return changed > 0;
+}
+
 const [oldFolder, newFolder = fileURLToPath(new URL('..', import.meta.url))] = positionals;
 if (oldFolder === undefined)
   refuse('expected the folder of the earlier build', 'git worktree add ../old COMMIT && npm ci --prefix ../old');
-for (const name of ['count', 'replications']) {
+for (const name of ['count', 'pairs', 'replications']) {
   if (!/^[1-9]\d*$/.test(options[name]))
     refuse(`--${name}: expected a whole number, found ${options[name]}`, `write --${name} 10`);
 }
-const count = Number(options.count);
-const builds = [await loadBuild(oldFolder), await loadBuild(newFolder)];
-const balancers = builds[0].balancers.map(({ name }) => name);
-
-const cases = [];
-let notRun = 0;
-for (let number = 1; cases.length < count && number <= count * MAX_DRAWS; number++) {
-  const { scenario, traits } = drawScenario(`drawn-${options.seed}-${number}`, balancers);
-  if (!options.only.every((trait) => traits.includes(trait))) continue;
-  const outcomes = builds.map((build) => outcomeOf(build, scenario));
-  if (outcomes.every(({ exitCode }) => exitCode > 1)) notRun++;
-  const changes = changesBetween(...outcomes);
-  cases.push({ name: scenario.name, traits, changes });
-  if (changes.length > 0 && options.out !== undefined) {
-    mkdirSync(options.out, { recursive: true });
-    writeFileSync(join(options.out, `${scenario.name}.yaml`), stringify(scenario));
-  }
-  if (cases.length % 25 === 0) console.error(`${cases.length} of ${count} scenarios`);
+for (const part of options.part) {
+  if (!Object.hasOwn(PARTS, part))
+    refuse(`--part: expected one of ${Object.keys(PARTS).join(', ')}, found ${part}`, 'write --part twins');
 }
-if (cases.length === 0)
-  refuse(`--only: no scenario has ${options.only.join(' and ')}`, 'scripts/comparing/ has the traits');
-if (notRun > 0) console.error(`warning: ${notRun} scenarios ran with neither build`);
-console.log(reportLines(cases).join('\n'));
-process.exitCode = cases.some(({ changes }) => changes.length > 0) ? 1 : 0;
+for (const folder of options.inputs) {
+  if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory())
+    refuse(`--inputs: expected a folder, found ${folder}`, 'each file and folder in it is imported on its own');
+}
+const builds = [await loadBuild(oldFolder), await loadBuild(newFolder)];
+for (const part of options.part) if (PARTS[part].compare(builds)) process.exitCode = 1;

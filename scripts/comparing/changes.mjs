@@ -48,8 +48,9 @@ function changeOf(before, after) {
  * Groups changes by their kind, and then by the traits that set their scenarios apart from the others.
  *
  * @param cases all scenarios, as `{ name, traits, changes }`
+ * @param noun what the last line calls the cases
  */
-export function reportLines(cases) {
+export function reportLines(cases, noun = 'scenarios') {
   const all = cases.flatMap(({ name, traits, changes }) => changes.map((change) => ({ name, traits, ...change })));
   const lines = [];
   for (const [kind, alike] of sort(
@@ -67,7 +68,7 @@ export function reportLines(cases) {
       left = left.filter((each) => having([each], traits).length === 0);
     }
   }
-  return [...lines, `${cases.filter(({ changes }) => changes.length > 0).length} of ${cases.length} scenarios changed`];
+  return [...lines, `${cases.filter(({ changes }) => changes.length > 0).length} of ${cases.length} ${noun} changed`];
 }
 
 function having(cases, traits) {

@@ -3,6 +3,14 @@ import { expect, test } from 'vitest';
 import { changesBetween, reportLines } from '../../scripts/comparing/changes.mjs';
 // @ts-expect-error: a script without types
 import { drawScenario } from '../../scripts/comparing/draw.mjs';
+// @ts-expect-error: a script without types
+import { conclusionsOf, differencesBetween, inputsBelow } from '../../scripts/comparing/twins.mjs';
+// @ts-expect-error: a script without types
+import { changedWinners, drawPair, winnersOf } from '../../scripts/comparing/winners.mjs';
+import { compareCells } from '../../src/run/judging/comparison.js';
+import { diagnose } from '../../src/tools/import/explain/diagnosis.js';
+import { findingsIn, importCluster } from '../../src/tools/import/imported.js';
+import { readFiles } from '../../src/tools/import/sources/files.js';
 import { isValid } from '../properties/scenarios.js';
 
 const outcome = (wait: number[], exitCode = 0) => ({ exitCode, values: { wait_mean: wait } });
@@ -33,7 +41,35 @@ test('compare-builds describes a group of changed scenarios by its distinguishin
 test('the random scenarios are valid, and cover every family and every kind of stream', { tags: 'long' }, () => {
   const drawn = Array.from({ length: 300 }, (_, i) => drawScenario(`drawn-${i}`, ['round-robin']));
   expect(drawn.filter(({ scenario }) => !isValid(scenario))).toEqual([]);
+  expect(drawn.slice(0, 60).filter((each) => !isValid(drawPair(each).alternative))).toEqual([]);
   const traits = [...new Set<string>(drawn.flatMap((each) => each.traits))];
   expect(traits.filter((trait) => trait.startsWith('family='))).toHaveLength(5);
   expect(traits.filter((trait) => trait.startsWith('stream='))).toHaveLength(8);
+});
+
+test('compare-builds reports a winner that is reversed or disappears, but not one that only wins by more', () => {
+  const runsAround = (ms: number) =>
+    [0, 1, 2, 3].map((replication) => ({
+      replication,
+      metrics: { wait_mean: { value: ms * (1 + replication / 100), unit: 'ms' } },
+    }));
+  const winners = (ms: number) =>
+    winnersOf({ compareCells }, { runs: runsAround(200), alternativeRuns: runsAround(ms) });
+  expect(changedWinners(winners(100), winners(50), '.')).toEqual([]);
+  expect(changedWinners(winners(100), winners(200), '.')).toMatchObject([{ detail: 'the alternative to none' }]);
+  expect(changedWinners(winners(100), winners(400), '.')).toMatchObject([
+    { kind: 'the winner of wait_mean is reversed' },
+  ]);
+});
+
+test("compare-builds reports a twin's changed settings, but not its changed comments", () => {
+  const input = inputsBelow('test/tools/import/cases').find(({ name }: { name: string }) => name.endsWith('talos'));
+  const build = { readFiles, findingsIn, diagnose, importCluster };
+  const changedBuild = {
+    ...build,
+    importCluster: (sources: never) => ({ text: importCluster(sources).text.replaceAll('stacked', 'external') }),
+  };
+  expect(differencesBetween(conclusionsOf(build, input), conclusionsOf(changedBuild, input))).toEqual([
+    'cluster.topology: "stacked" becomes "external"',
+  ]);
 });
