@@ -35,6 +35,8 @@ export type ApiCallEvent =
       /** Unique in the run. */
       readonly id: number;
       readonly caller: ApiCaller;
+      /** If the caller is a `controller`: its user in an audit log, such as `job-controller` or `kube-scheduler`. */
+      readonly controller?: string;
       readonly verb: ApiVerb;
       readonly resource: string;
       /** Number of the apiserver, from 0. */

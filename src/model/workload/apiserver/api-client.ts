@@ -22,7 +22,7 @@ import { API_TIMEOUT_US } from './timing.js';
 /** Learns of each API call. */
 export interface CallObserver {
   /** @returns the call's number for `ended` */
-  sent(call: ApiCall, caller: ApiCaller): number;
+  sent(call: ApiCall, caller: ApiCaller, controller: string | undefined): number;
   /** Reports the time since a client's token bucket was last full. */
   limited?(forUs: number): void;
   /** API Priority and Fairness has rejected an attempt. */
@@ -48,6 +48,8 @@ export interface KeptConnection {
 interface ApiClientParts {
   readonly simulator: Simulator;
   readonly caller: ApiCaller;
+  /** Which controller calls, if any. */
+  readonly controller?: string;
   /** The apiserver that gets the next call. */
   readonly apiserver: () => Apiserver;
   readonly record: CallObserver;
@@ -166,7 +168,7 @@ export class ApiClient {
     const { apiserver } = this;
     const call = new ApiCall(apiserver, startUs + timeoutUs);
     const handler = request(call);
-    const id = record.sent(call, caller);
+    const id = record.sent(call, caller, this.parts.controller);
     const ticket = apiserver.openRequests.sent(this.kindOf(call.verb));
     let answer = yield* this.attempt(call, handler);
     for (

@@ -56,7 +56,7 @@ export class ApiRecord implements CallObserver, Waits {
     this.isCounting = true;
   }
 
-  sent({ apiserver, verb, resource }: ApiCall, caller: ApiCaller): number {
+  sent({ apiserver, verb, resource }: ApiCall, caller: ApiCaller, controller: string | undefined): number {
     const id = ++this.sentCount;
     const { publishCall, simulator } = this.env;
     this.hasUsers ||= isUser(caller);
@@ -65,6 +65,7 @@ export class ApiRecord implements CallObserver, Waits {
       kind: 'api-call-sent',
       id,
       caller,
+      ...(controller && { controller }),
       verb,
       resource,
       apiserver: apiserver.index,

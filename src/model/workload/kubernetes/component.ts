@@ -45,7 +45,7 @@ export interface ComponentProcess {
   readonly apiserver: () => Apiserver;
   readonly newInformer: (resource: string) => Informer;
   /** Makes a client with a rate limit of its own. */
-  readonly newClient: () => ApiClient;
+  readonly newClient: (controller: string) => ApiClient;
   /** Ends the process. Its lease stays until it expires. */
   readonly exit: (reason: string) => void;
 }
@@ -210,8 +210,8 @@ export class Component {
         this.informers.set(resource, informer);
         return informer;
       },
-      newClient: () =>
-        new ApiClient({ simulator, caller: 'controller', record: records.api, machine, limit, apiserver }),
+      newClient: (controller) =>
+        new ApiClient({ simulator, caller: 'controller', controller, record: records.api, machine, limit, apiserver }),
     };
     if (untilInformed !== undefined) yield* untilInformed;
     if (prepare !== undefined) yield* prepare(process, isSuccessor);

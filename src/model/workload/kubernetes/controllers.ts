@@ -66,14 +66,27 @@ export function* startControllers(process: ComponentProcess, { populated, nextPo
   const slices = newInformer('endpointslices');
   for (const { synced } of [deployments, replicaSets, pods, jobs, services, endpoints, slices]) yield* synced.wait();
   // Each controller subscribes to its informers in its constructor, and needs no reference.
-  new DeploymentController({ client: newClient(), deployments, replicaSets });
-  new ReplicaSetController({ client: newClient(), replicaSets, pods, nextPodNumber });
-  new JobController({ client: newClient(), jobs, pods, tracksPods: apiserver.release.tracksPodsOfJobs });
-  new EndpointsController({ client: newClient(), services, replicaSets, pods }, endpoints, slices);
+  new DeploymentController({ client: newClient('deployment-controller'), deployments, replicaSets });
+  new ReplicaSetController({ client: newClient('replicaset-controller'), replicaSets, pods, nextPodNumber });
+  new JobController({
+    client: newClient('job-controller'),
+    jobs,
+    pods,
+    tracksPods: apiserver.release.tracksPodsOfJobs,
+  });
+  new EndpointsController({ client: newClient('endpoint-controller'), services, replicaSets, pods }, endpoints, slices);
   populated.whenFired(
-    () => new GarbageCollector(newClient(), [deployments, replicaSets, jobs, services, slices, pods]),
+    () =>
+      new GarbageCollector(newClient('generic-garbage-collector'), [
+        deployments,
+        replicaSets,
+        jobs,
+        services,
+        slices,
+        pods,
+      ]),
   );
-  spawn(collectUnscheduledPods(newClient(), pods, process.machine));
+  spawn(collectUnscheduledPods(newClient('pod-garbage-collector'), pods, process.machine));
   if (apiserver.release.pollsCronJobs) spawn(listCronJobs(process));
   if (apiserver.release.collectsEvents) spawn(watchEvents(apiserver));
 }

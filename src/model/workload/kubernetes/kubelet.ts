@@ -49,6 +49,11 @@ export const nodeName = (node: number): string => `node-${String(node + 1).padSt
 export const nodeKey = (node: number): string => `/registry/minions/${nodeName(node)}`;
 export const leaseName = (node: number): string => `kube-node-lease/${nodeName(node)}`;
 
+/** Spreads the nodes evenly, and so that the nodes of one zone do not share an apiserver. */
+export function firstApiserverOf<Server>(node: number, apiservers: readonly Server[]): Server {
+  return apiservers[(node + Math.floor(node / apiservers.length)) % apiservers.length]!;
+}
+
 const unchanged = (state: NodeState): NodeState => state;
 const leaseBytes = (): number => SIZE_BYTES.nodeLease;
 const startRenewing = (kubelet: Kubelet): void => spawn(kubelet.renewLease());
@@ -86,10 +91,7 @@ class Kubelet {
     this.lease = leaseName(number);
     this.nodeKey = nodeKey(number);
     this.phaseUs = parts.phases.below(KUBELET.statusSweepUs);
-    // Spread evenly, and so that the nodes of one zone do not share an apiserver.
-    const { apiservers } = parts.pool;
-    const first = apiservers[(number + Math.floor(number / apiservers.length)) % apiservers.length]!;
-    this.connection = new KubeletConnection(first, this);
+    this.connection = new KubeletConnection(firstApiserverOf(number, parts.pool.apiservers), this);
     this.heartbeats = this.newClient('heartbeat');
     this.watch = new ApiWatch({
       simulator: parts.simulator,

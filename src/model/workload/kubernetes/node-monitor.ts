@@ -60,7 +60,7 @@ export class NodeMonitor {
     const { machine, apiserver, newClient } = parts.process;
     const { simulator } = machine;
     this.parts = parts;
-    this.client = newClient();
+    this.client = newClient('node-controller');
     // A new controller gives every node its full grace period.
     for (let node = 0; node < parts.nodes; node++) {
       const lease = LEASES + nodeName(node);
