@@ -1,7 +1,7 @@
 import { type ClientHttp2Session, connect, constants } from 'node:http2';
 
 export interface ApiRequest {
-  readonly method?: 'GET' | 'POST' | 'PUT';
+  readonly method?: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   readonly path: string;
   readonly body?: object;
   readonly timeoutMs?: number;
@@ -29,6 +29,10 @@ export class RealApiClient {
     this.access = access;
   }
 
+  close(): void {
+    this.session?.destroy();
+  }
+
   /** @param onData gets the response as it arrives, instead of `text` */
   call(request: ApiRequest, onData?: (text: string) => void): Promise<ApiResponse> {
     const { method = 'GET', path, body, timeoutMs } = request;
@@ -36,7 +40,8 @@ export class RealApiClient {
     if (this.session === undefined || this.session.closed || this.session.destroyed) {
       this.session = connect(`https://127.0.0.1:${port}`, { ca, maxSessionMemory: 200 }).on('error', () => {});
     }
-    const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
+    const type = method === 'PATCH' ? 'application/strategic-merge-patch+json' : 'application/json';
+    const headers = { authorization: `Bearer ${token}`, 'content-type': type };
     const stream = this.session.request({ ':method': method, ':path': path, ...headers }, { endStream: false });
     return new Promise((resolve) => {
       const response = { status: 0, text: '' };

@@ -38,9 +38,13 @@ interface ControlPlaneParts {
   /** More flags, by program. */
   readonly flags?: Partial<Readonly<Record<ProcessEvent['program'], CommandLine>>>;
   readonly onEvent?: (event: ProcessEvent) => void;
+  /** Users besides the administrator and the components, each with its group. `system:` is put before both names. */
+  readonly otherUsers?: Readonly<Record<string, string>>;
+  /** Is called with each new process. @returns a function that gives the delay of its restart, once it has exited */
+  readonly supervise?: (child: ChildProcess, role: Pick<ProcessEvent, 'program' | 'machine'>) => () => number;
 }
 
-/** The delay before a process that has exited is started again. It stands in for the kubelet's back-off. */
+/** The default delay before a process that has exited is started again. It stands in for the kubelet's back-off. */
 const RESTART_MS = 1000;
 /** A start with long delays to etcd takes minutes. */
 const START_POLLING = { patienceMs: 900_000, everyMs: 100 } as const;
@@ -51,7 +55,8 @@ const socketOf = (machine: number): string => `etcd-${machine + 1}.sock`;
 /** Kubernetes without nodes on 127.0.0.1: on each machine an API server, a controller manager and a scheduler. */
 export class ControlPlane {
   private readonly parts: ControlPlaneParts;
-  private readonly ports: readonly number[];
+  /** The port of each API server. */
+  readonly ports: readonly number[];
   private readonly token = randomUUID();
   /** By machine, then by program. A process that is still listed when it exits is started again. */
   private readonly running: readonly Map<ProcessEvent['program'], ChildProcess>[];
@@ -74,22 +79,33 @@ export class ControlPlane {
       ...[parts.programs.openssl, 'req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-subj', '/CN=etcdsim'],
       ...['-addext', 'subjectAltName=IP:127.0.0.1', '-keyout', plane.file('key.pem'), '-out', plane.file('ca.pem')],
     ]);
-    const users = ['admin', ...COMPONENTS];
-    const lines = users.map((user) => `${plane.token}${user},system:${user},${user}`);
-    writeFileSync(plane.file('tokens.csv'), `${lines[0]},system:masters\n${lines.slice(1).join('\n')}\n`);
+    const tokenLine = (user: string): string => `${plane.token}${user},system:${user},${user}`;
+    const groups = Object.entries({ admin: 'masters', ...parts.otherUsers });
+    const lines = [
+      ...groups.map(([user, group]) => `${tokenLine(user)},system:${group}`),
+      ...COMPONENTS.map(tokenLine),
+    ];
+    writeFileSync(plane.file('tokens.csv'), `${lines.join('\n')}\n`);
     for (const [machine, port] of plane.ports.entries()) {
-      for (const user of users) {
-        const named = (kind: string, value: object) => ({ [`${kind}s`]: [{ name: 'trial', [kind]: value }] });
-        const config = {
-          ...named('cluster', { server: `https://127.0.0.1:${port}`, 'certificate-authority': plane.file('ca.pem') }),
-          ...named('user', { token: `${plane.token}${user}` }),
-          ...named('context', { cluster: 'trial', user: 'trial' }),
-          'current-context': 'trial',
-        };
-        writeFileSync(plane.kubeconfig(machine, user), JSON.stringify(config));
-      }
+      for (const user of ['admin', ...COMPONENTS]) plane.writeKubeconfig(plane.kubeconfig(machine, user), user, port);
     }
     return plane;
+  }
+
+  writeKubeconfig(path: string, user: string, port: number): void {
+    const named = (kind: string, value: object) => ({ [`${kind}s`]: [{ name: 'trial', [kind]: value }] });
+    const config = {
+      ...named('cluster', { server: `https://127.0.0.1:${port}`, 'certificate-authority': this.file('ca.pem') }),
+      ...named('user', { token: `${this.token}${user}` }),
+      ...named('context', { cluster: 'trial', user: 'trial' }),
+      'current-context': 'trial',
+    };
+    writeFileSync(path, JSON.stringify(config));
+  }
+
+  /** The API servers' certificate, and a user's bearer token. */
+  credentials(user: string): { readonly ca: string; readonly token: string } {
+    return { ca: readFileSync(this.file('ca.pem'), 'utf8'), token: `${this.token}${user}` };
   }
 
   get machines(): readonly number[] {
@@ -102,8 +118,7 @@ export class ControlPlane {
 
   /** A new connection of the administrator to one API server. */
   client(machine: number): RealApiClient {
-    const ca = readFileSync(this.file('ca.pem'), 'utf8');
-    return new RealApiClient({ port: this.ports[machine]!, ca, token: `${this.token}admin` });
+    return new RealApiClient({ port: this.ports[machine]!, ...this.credentials('admin') });
   }
 
   /** Starts an API server, and waits until it is ready. */
@@ -152,7 +167,7 @@ export class ControlPlane {
   }
 
   start(machine: number, program: ProcessEvent['program']): ChildProcess {
-    const { processes, programs, flags = {}, onEvent } = this.parts;
+    const { processes, programs, flags = {}, onEvent, supervise } = this.parts;
     const own = this.running[machine]!;
     const emit = (line?: string): void => onEvent?.({ atUs: nowUs(), program, machine, line });
     const onLine = (line: string): void => {
@@ -162,9 +177,11 @@ export class ControlPlane {
     const command = [programs[program], ...this.flagsOf(machine, program), ...(flags[program] ?? [])];
     const child = processes.start(`${program}-${machine + 1}`, command, { onLine });
     own.set(program, child);
+    const restartDelayMs = supervise?.(child, { program, machine });
     return child.once('exit', () => {
       emit();
-      setTimeout(() => own.get(program) === child && !processes.isStopped && this.start(machine, program), RESTART_MS);
+      const restart = () => own.get(program) === child && !processes.isStopped && this.start(machine, program);
+      setTimeout(restart, restartDelayMs?.() ?? RESTART_MS);
     });
   }
 
@@ -212,7 +229,8 @@ export class ControlPlane {
     ];
   }
 
-  private file(name: string): string {
+  /** A path in the trial's folder. */
+  file(name: string): string {
     return join(this.parts.processes.folder, name);
   }
 }
