@@ -2,7 +2,7 @@
 
 import type { ChildProcess } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
-import { nodeName } from '../../src/model/workload/kubernetes/kubelet.js';
+import { nodeName } from '../../src/model/workload/kubernetes/kubelet/kubelet.js';
 import type { ControlPlane } from '../../src/tools/verify/real/control-plane.js';
 import type { Processes } from '../../src/tools/verify/real/processes.js';
 import { ContainerRuntime } from './container-runtime.js';

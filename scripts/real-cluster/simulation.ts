@@ -4,7 +4,7 @@ import { greatest } from 'd3-array';
 import type { KeyValue } from '../../src/model/api/index.js';
 import { Observations } from '../../src/model/observations.js';
 import { isUser } from '../../src/model/workload/apiserver/api-client.js';
-import { type NodeStatus, nodeName } from '../../src/model/workload/kubernetes/kubelet.js';
+import { type NodeStatus, nodeName } from '../../src/model/workload/kubernetes/kubelet/kubelet.js';
 import {
   type DeploymentState,
   hasState,

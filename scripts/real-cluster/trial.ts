@@ -6,7 +6,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { range } from 'd3-array';
 import type { FaultConfig } from '../../src/model/faults/config.js';
-import { firstApiserverOf } from '../../src/model/workload/kubernetes/kubelet.js';
+import { firstApiserverOf } from '../../src/model/workload/kubernetes/kubelet/kubelet.js';
 import { NAMESPACES } from '../../src/model/workload/kubernetes/objects-at-start.js';
 import { KUBELET } from '../../src/model/workload/kubernetes/timing.js';
 import { zoneAround } from '../../src/scenario/placement.js';

@@ -25,8 +25,8 @@ import type { Apiserver } from './apiserver.js';
 import { awaitHealthy, UNHEALTHY_APISERVER } from './await-healthy.js';
 import type { WrittenObject } from './conditional-writes.js';
 import { ERROR_HANDLING, Passes } from './error-handling.js';
-import { follow } from './follower.js';
 import type { ProcessCpu } from './process-cpu.js';
+import { follow } from './reacting-controller.js';
 import {
   type ChainSteps,
   type Condition,

@@ -1,7 +1,7 @@
 import { type Process, type Simulator, sleep, spawn, wait } from '../../../engine/index.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
 import type { ApiserverPool } from './apiserver-pool.js';
-import type { ApiserverRecord } from './apiserver-record.js';
+import type { ApiserverRecord } from './records/apiserver-record.js';
 
 /** Consecutive failed checks that take an apiserver out (`fall`), and passed ones that restore it. Source: HAProxy's defaults. */
 const CHECKS = { fall: 3, rise: 2 } as const;

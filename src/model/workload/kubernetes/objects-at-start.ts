@@ -9,7 +9,7 @@ import type { Apiserver } from '../apiserver/apiserver.js';
 import { keyOf } from '../apiserver/resource-keys.js';
 import type { StoredObject } from '../apiserver/store-objects.js';
 import { API_TIMEOUT_US } from '../apiserver/timing.js';
-import { leaseName, type NodeStatus, nodeName } from './kubelet.js';
+import { leaseName, type NodeStatus, nodeName } from './kubelet/kubelet.js';
 import {
   type DeploymentState,
   type EndpointsState,

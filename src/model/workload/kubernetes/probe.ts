@@ -14,7 +14,7 @@ import type { WorkloadEnv } from '../workload.js';
 import type { ApiserverPool } from './apiserver-pool.js';
 import type { ObjectToCreate } from './objects-at-start.js';
 import type { OPTIONS } from './options.js';
-import type { Records } from './records.js';
+import type { Records } from './records/cluster-metrics.js';
 import { atRate } from './user.js';
 
 type ProbeOptions = OptionValue<typeof OPTIONS.probe>;

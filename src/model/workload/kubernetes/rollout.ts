@@ -12,7 +12,7 @@ import type { WorkloadEnv } from '../workload.js';
 import type { ApiserverPool } from './apiserver-pool.js';
 import { type DeploymentState, type ReplicaSetState, replicaSetName, SIZE_BYTES, stateOf } from './object-state.js';
 import { standingName } from './objects-at-start.js';
-import type { PodRecord } from './pod-record.js';
+import type { PodRecord } from './records/pod-record.js';
 
 /** Deployments begin with template 1. */
 const NEW_TEMPLATE = 2;

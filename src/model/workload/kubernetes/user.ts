@@ -9,8 +9,8 @@ import { keyOf } from '../apiserver/resource-keys.js';
 import { CLIENT_LIST_LIMIT } from '../apiserver/timing.js';
 import { type DeploymentState, type JobState, replicaSetName, SIZE_BYTES } from './object-state.js';
 import { NAMESPACES, type ObjectToCreate, type RunningObjects } from './objects-at-start.js';
-import type { PodRecord } from './pod-record.js';
 import { createPod, deletePod, PODS } from './pods.js';
+import type { PodRecord } from './records/pod-record.js';
 
 interface ChurnOptions {
   readonly podsPerSec: number | undefined;

@@ -1,0 +1,98 @@
+import type { Process } from '../../../../engine/index.js';
+import type { KeyValue } from '../../../api/index.js';
+import type { ApiClient } from '../../apiserver/api-client.js';
+import { retryQueue } from '../../apiserver/work-queue.js';
+import { EventRecorder } from '../event-recorder.js';
+import { type JobState, type PodState, SIZE_BYTES, stateOf } from '../object-state.js';
+import { createPod, PODS } from '../pods.js';
+import { WORKERS } from '../timing.js';
+import type { Informer } from './informer.js';
+
+const JOBS = '/registry/jobs/';
+
+interface JobControllerParts {
+  readonly client: ApiClient;
+  readonly jobs: Informer;
+  readonly pods: Informer;
+  /** Whether each pod has a finalizer, which keeps it until its end is noted in the job. */
+  readonly tracksPods: boolean;
+}
+
+/** Runs one pod for each job, and records when it has ended. Source: pkg/controller/job, Kubernetes 1.20. */
+export class JobController {
+  private readonly client: ApiClient;
+  private readonly jobs: Informer;
+  private readonly pods: Informer;
+  private readonly events: EventRecorder;
+  /** Jobs whose pod has been created, even if the informer does not know it yet. */
+  private readonly jobsWithPod = new Set<string>();
+
+  private readonly tracksPods: boolean;
+
+  constructor({ client, jobs, pods, tracksPods }: JobControllerParts) {
+    this.tracksPods = tracksPods;
+    this.client = client;
+    this.jobs = jobs;
+    this.pods = pods;
+    this.events = new EventRecorder(client);
+    const queue = retryQueue(client.simulator, { workers: WORKERS.jobs }, (key) => this.synchronise(key));
+    jobs.onChange(({ key }, change) => {
+      if (change === 'deleted') this.jobsWithPod.delete(key);
+      else queue.add(key);
+    });
+    pods.onChange((pod) => {
+      const { owner } = stateOf<PodState>(pod);
+      if (owner?.startsWith(JOBS)) queue.add(owner);
+    });
+    queue.start();
+  }
+
+  /** Creates the job's pod if it has none, and updates the job's status. @returns false if the job has to be requeued */
+  private *synchronise(key: string): Process<boolean> {
+    const seen = this.jobs.get(key);
+    if (seen === undefined) return true;
+    const job = stateOf<JobState>(seen);
+    const name = key.slice(JOBS.length);
+    const [pod] = this.pods.ownedBy(key);
+    if (job.isComplete) return true;
+    if (pod === undefined && !this.jobsWithPod.has(key)) {
+      const result = yield* createPod(this.client, `${name}-00001`, { owner: key, runsForUs: job.runsForUs });
+      if (result.kind !== 'ok' && result.kind !== 'exists') return false;
+      this.jobsWithPod.add(key);
+      this.events.record(key, 'successfulCreate');
+    }
+    const isComplete = pod !== undefined && stateOf<PodState>(pod).phase === 'succeeded';
+    const active = isComplete ? 0 : 1;
+    if (job.active === active && !isComplete) return true;
+    let { modRevision } = seen;
+    if (isComplete && this.tracksPods) {
+      const noted = yield* this.recordPodEnd(name, modRevision, pod);
+      if (noted === undefined) return false;
+      modRevision = noted;
+    }
+    const result = yield* this.client.call((call) =>
+      call.update<JobState>('jobs', name, {
+        seen: modRevision,
+        change: (state) => ({ ...state, active, isComplete }),
+        sizeOf: SIZE_BYTES.job,
+      }),
+    );
+    if (result.kind === 'ok' && isComplete) this.events.record(key, 'completed');
+    return result.kind === 'ok';
+  }
+
+  /** Notes the end of a pod in its job, then removes the pod's finalizer. Only the writes are modelled. @returns the job's revision */
+  private *recordPodEnd(name: string, seen: number, pod: KeyValue): Process<number | undefined> {
+    const noted = yield* this.client.call((call) =>
+      call.update<JobState>('jobs', name, { seen, change: (state) => ({ ...state }), sizeOf: SIZE_BYTES.job }),
+    );
+    if (noted.kind !== 'ok') return undefined;
+    const freed = yield* this.client.call((call) =>
+      call.update<PodState>('pods', pod.key.slice(PODS.length), {
+        change: (state) => ({ ...state }),
+        sizeOf: SIZE_BYTES.pod,
+      }),
+    );
+    return freed.kind === 'failed' ? undefined : noted.object.modRevision;
+  }
+}

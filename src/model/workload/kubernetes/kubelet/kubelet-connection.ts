@@ -1,0 +1,74 @@
+/*
+ * A kubelet's one HTTP/2 connection to an apiserver, which all of its calls and watches share.
+ *
+ * The kubelet keeps the connection for as long as the apiserver answers pings, even if every call fails because the apiserver has lost
+ * etcd. It leaves an apiserver that shuts down, or that is *silent*: without power, and so unable to close the connection.
+ *
+ * Source: cmd/kubelet/app/server.go (buildKubeletClientConfig), apimachinery/pkg/util/net/http.go (configureHTTP2).
+ */
+
+import { type KeptConnection, SILENCE_US } from '../../apiserver/api-client.js';
+import type { Apiserver } from '../../apiserver/apiserver.js';
+import { Signal } from '../../signal.js';
+
+interface ConnectionOwner {
+  /** Chooses the apiserver for a new connection, given the previous one. */
+  chooseApiserver(last: Apiserver): Apiserver;
+  /** The kubelet has closed its connection, and with it its watches. */
+  reconnected(): void;
+}
+
+export class KubeletConnection implements KeptConnection {
+  apiserver: Apiserver;
+  closed: Signal | undefined = undefined;
+  private readonly owner: ConnectionOwner;
+  private lastFrameUs = Number.NEGATIVE_INFINITY;
+
+  constructor(apiserver: Apiserver, owner: ConnectionOwner) {
+    this.apiserver = apiserver;
+    this.owner = owner;
+  }
+
+  /** The apiserver for the next call. One that shuts down sends GOAWAY, which moves new calls but leaves open watches where they are. */
+  forNextCall(): Apiserver {
+    if (!this.apiserver.accepts && !this.apiserver.isSilent) this.connect();
+    return this.apiserver;
+  }
+
+  /** @param atUs default: now */
+  receivedFrame(from: Apiserver, atUs = from.nowUs): void {
+    if (from === this.apiserver) this.lastFrameUs = Math.max(this.lastFrameUs, atUs);
+  }
+
+  /** The apiserver has just lost power. client-go sends a ping 30 s after the last frame, and gives up 15 s later. */
+  fellSilent(): void {
+    this.closeAfter(Math.max(this.lastFrameUs + SILENCE_US.connected - this.apiserver.nowUs, 0));
+  }
+
+  /** Closes the connection, which fails the calls that hang on it, and opens another. */
+  reconnect(): void {
+    this.connect();
+    this.owner.reconnected();
+  }
+
+  private connect(): void {
+    const { closed } = this;
+    this.closed = undefined;
+    this.apiserver = this.owner.chooseApiserver(this.apiserver);
+    this.lastFrameUs = this.apiserver.nowUs;
+    if (this.apiserver.isSilent) this.closeAfter(SILENCE_US.connecting);
+    closed?.fire();
+  }
+
+  /** Gives a silent apiserver up after this time, or as soon as its machine is back and resets the connection. */
+  private closeAfter(waitUs: number): void {
+    const { machine, hungUp } = this.apiserver;
+    const closed = new Signal();
+    this.closed = closed;
+    hungUp.whenFired(closed.fire);
+    const giveUp = (): void => {
+      if (!closed.fired) this.reconnect();
+    };
+    machine.simulator.schedule(waitUs, giveUp, undefined);
+  }
+}
