@@ -12,7 +12,7 @@ import type { RequestKind } from '../open-requests.js';
 import { RateLimitClock } from '../rate-limit.js';
 import type { Signal } from '../signal.js';
 import { ApiCall, type ApiCallResult } from './api-call.js';
-import { MAX_RETRIES } from './api-watch.js';
+import { type ApiRoute, MAX_RETRIES } from './api-watch.js';
 import type { Apiserver } from './apiserver.js';
 import type { PriorityLevel } from './flow-control.js';
 import type { ProcessCpu } from './process-cpu.js';
@@ -45,13 +45,11 @@ export interface KeptConnection {
   receivedFrame(from: Apiserver): void;
 }
 
-interface ApiClientParts {
+interface ApiClientParts extends ApiRoute {
   readonly simulator: Simulator;
   readonly caller: ApiCaller;
   /** Which controller calls, if any. */
   readonly controller?: string;
-  /** The apiserver that gets the next call. */
-  readonly apiserver: () => Apiserver;
   readonly record: CallObserver;
   readonly keptConnection?: KeptConnection;
   /** Whether the caller has power and a network; default: always. */
@@ -170,7 +168,7 @@ export class ApiClient {
     const handler = request(call);
     const id = record.sent(call, caller, this.parts.controller);
     const ticket = apiserver.openRequests.sent(this.kindOf(call.verb));
-    let answer = yield* this.attempt(call, handler);
+    let answer = this.parts.isRefused?.() ? UNREACHABLE : yield* this.attempt(call, handler);
     for (
       let retriesLeft = caller === 'probe' ? 0 : MAX_RETRIES;
       retriesLeft > 0 && answer.kind === 'failed';

@@ -5,11 +5,17 @@ import type { ResourceCache } from './resource-cache.js';
 /** Learns when an apiserver closes or refuses a client's watch. */
 export type WatchObserver = (what: 'closed' | 'refused') => void;
 
-interface ApiWatchParts {
+/** How a client reaches the API. */
+export interface ApiRoute {
+  /** The apiserver that gets the next call or watch. */
+  readonly apiserver: () => Apiserver;
+  /** Whether a load balancer has refused the connection that `apiserver` has just asked for; default: never. */
+  readonly isRefused?: () => boolean;
+}
+
+interface ApiWatchParts extends ApiRoute {
   readonly simulator: Simulator;
   readonly resource: string;
-  /** The apiserver that gets the next attempt. */
-  readonly apiserver: () => Apiserver;
   readonly record: WatchObserver;
   /** Whether its client still runs. */
   readonly isOn: () => boolean;
@@ -88,8 +94,9 @@ export class ApiWatch {
     if (generation !== this.generation || !isOn()) return;
     const apiserver = this.parts.apiserver();
     const cache = this.cacheAt(apiserver);
+    const isConnected = apiserver.accepts && !this.parts.isRefused?.();
     // The watch succeeds if the client lists first, or resumes from a revision that is not older than the cache's last list.
-    if (apiserver.accepts && cache.isReady && (this.revision ?? cache.listedRevision) >= cache.listedRevision) {
+    if (isConnected && cache.isReady && (this.revision ?? cache.listedRevision) >= cache.listedRevision) {
       this.at = apiserver;
       this.retries = 0;
       cache.watchers.add(this.onClosed);
@@ -98,8 +105,8 @@ export class ApiWatch {
     }
     record('refused');
     // 410 Gone: the cache has no events from before its last list.
-    if (apiserver.accepts && cache.isReady) this.revision = undefined;
-    const isAskedToWait = apiserver.accepts && !cache.isReady;
+    if (isConnected && cache.isReady) this.revision = undefined;
+    const isAskedToWait = isConnected && !cache.isReady;
     simulator.schedule(
       pauseUs ?? (isAskedToWait ? this.unreadyCachePauseUs(apiserver) : this.backOff()),
       this.attempt,

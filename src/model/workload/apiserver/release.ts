@@ -41,6 +41,8 @@ export interface Release {
    * (newETCD3Check).
    */
   readonly healthClients: readonly string[];
+  /** Whether the health checks also cover the clusters in --etcd-servers-overrides. Source: kubernetes/kubernetes#129438. */
+  readonly checksEveryEtcd: boolean;
   /** The delay until the health clients are opened, from when the apiserver begins to open its storage clients. */
   readonly healthDialDelayUs: number;
   /**
@@ -108,7 +110,7 @@ export interface Release {
    * Source: cacher/cacher.go.
    */
   readonly rejectsWhileUnready: boolean;
-  /** Whether /readyz waits until all caches are filled (WatchCacheInitializationPostStartHook). Source: apiserver/pkg/features. */
+  /** Whether a hook waits until all caches are filled (WatchCacheInitializationPostStartHook). Source: apiserver/pkg/features. */
   readonly awaitsCaches: boolean;
   /**
    * Whether lists use etcd's RangeStream, where the members have it (EtcdRangeStream).
@@ -176,6 +178,7 @@ export const KUBERNETES_1_20: Release = {
   hookDeadlines: [],
   pollsDatabaseSize: true,
   healthClients: ['health'],
+  checksEveryEtcd: false,
   healthDialDelayUs: 1_000_000,
   minHealthCheckIntervalUs: 0,
   listsQuotas: true,
@@ -223,6 +226,7 @@ const KUBERNETES_1_34: Release = {
   ],
   pollsDatabaseSize: true,
   healthClients: ['health', 'health.ready'],
+  checksEveryEtcd: true,
   healthDialDelayUs: 0,
   minHealthCheckIntervalUs: 1_000_000,
   listsQuotas: false,

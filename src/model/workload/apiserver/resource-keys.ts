@@ -4,6 +4,8 @@
  * clusters is simulated in full; the *other etcd* is fast and never fails.
  */
 
+import type { Release } from './release.js';
+
 /** An object's key in etcd. @param client the name of an etcd client: its resource, maybe with an API version (`events.v1`) */
 export function keyOf(client: string, name: string): string {
   return name === '' ? `/registry/${resourceOf(client)}` : prefixOf(client) + name;
@@ -37,13 +39,12 @@ export type EventStorage = 'shared' | 'elsewhere' | 'only';
 export const COMPACTOR_CLIENT = 'config';
 
 /**
- * Whether a client talks to the etcd cluster that is not simulated in full. Each cluster has a compactor, and only the simulated one's matters.
- *
- * Model: an API server's health checks query only the main etcd cluster. If a Kubernetes release also checks the separate etcd
- * cluster for events, a failure of that cluster does more harm than the simulation shows.
+ * Whether a client talks to the etcd cluster that is not simulated in full. Each cluster has a compactor, and in newer releases its own
+ * health checks. Only those of the simulated cluster matter.
  */
-export function isAtOtherEtcd(client: string, events: EventStorage): boolean {
+export function isAtOtherEtcd(client: string, events: EventStorage, release: Release): boolean {
   if (events === 'shared' || client === COMPACTOR_CLIENT) return false;
+  if (release.checksEveryEtcd && release.healthClients.includes(client)) return false;
   const servesEvents = resourceOf(client) === 'events';
   return events === 'elsewhere' ? servesEvents : !servesEvents;
 }

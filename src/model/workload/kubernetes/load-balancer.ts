@@ -1,5 +1,6 @@
-import { type Process, type Simulator, sleep, spawn, wait } from '../../../engine/index.js';
+import { type Process, type Simulator, sleep, spawn } from '../../../engine/index.js';
 import type { Apiserver } from '../apiserver/apiserver.js';
+import { Signal } from '../signal.js';
 import type { ApiserverPool } from './apiserver-pool.js';
 import type { ApiserverRecord } from './records/apiserver-record.js';
 
@@ -10,13 +11,13 @@ interface LoadBalancerParts {
   readonly simulator: Simulator;
   readonly pool: ApiserverPool;
   readonly record: ApiserverRecord;
-  /** From the end of one check of /readyz to the next; undefined: there is no load balancer. */
+  /** From the end of one check of /readyz to the next, and also a check's timeout; undefined: there is no load balancer. */
   readonly checkIntervalUs: number | undefined;
 }
 
 /**
- * Chooses the apiserver for a new connection: round robin among those that are ready, or among all if none is. Connections that
- * exist stay where they are.
+ * Chooses the apiserver for a new connection: round robin among those that are ready. If none is, the connection fails.
+ * Connections that exist stay where they are.
  *
  * Model: every user call opens a new connection through the load balancer, as kubectl does. A client that keeps its connection
  * open, such as a Kubernetes operator, stays with an unready API server until that server is restarted. Set `users.apiserver` to
@@ -47,23 +48,22 @@ export class LoadBalancer {
     if (this.exists) for (const { index } of this.parts.pool.apiservers) spawn(this.keepChecking(index));
   }
 
-  /** @returns a function that gives the apiserver for each new connection of one caller */
+  /** Whether a new connection fails, because there is no apiserver to send it to. */
+  readonly refusesConnections = (): boolean => this.exists && !this.parts.pool.apiservers.some(this.isCandidate);
+
+  /** @returns a function that gives the apiserver for each new connection of one caller; any, if the connection is refused */
   rotation(): () => Apiserver {
     const { apiservers } = this.parts.pool;
     let turn = -1;
     return () => {
-      const candidates = this.exists ? this.candidates() : apiservers;
+      const candidates = this.exists && !this.refusesConnections() ? apiservers.filter(this.isCandidate) : apiservers;
       return candidates[++turn % candidates.length]!;
     };
   }
 
   /** Apiservers that refuse connections are skipped at once. A *silent* apiserver, which has lost power, does not refuse them. */
-  private candidates(): readonly Apiserver[] {
-    const { apiservers } = this.parts.pool;
-    const listening = apiservers.filter(({ accepts, isSilent }) => accepts || isSilent);
-    const ready = listening.filter(({ index }) => this.isInRotation(index));
-    return [ready, listening].find(({ length }) => length > 0) ?? apiservers;
-  }
+  private readonly isCandidate = ({ index, accepts, isSilent }: Apiserver): boolean =>
+    this.isInRotation(index) && (accepts || isSilent);
 
   private *keepChecking(index: number): Process {
     const { simulator, pool, record } = this.parts;
@@ -84,11 +84,15 @@ export class LoadBalancer {
     }
   }
 
-  /** A check that gets no connection ends after one interval. */
+  /** A check fails if it has no response after one interval. Source: HAProxy's manual (`inter`, without `timeout check`). */
   private *check(apiserver: Apiserver): Process<boolean> {
     const { simulator, checkIntervalUs } = this.parts;
-    const isReady = yield* wait<boolean | undefined>((done) => apiserver.accept(apiserver.health.readyz(), done));
-    if (apiserver.isSilent) yield* sleep(simulator, checkIntervalUs!);
-    return isReady === true && apiserver.hooksDone.fired;
+    const ended = new Signal();
+    let isReady = false;
+    apiserver.accept(apiserver.health.readyz(), (reachesEtcd) => {
+      isReady = reachesEtcd === true && apiserver.ready.fired;
+      if (!apiserver.isSilent) ended.fire();
+    });
+    return (yield* ended.waitAtMost(simulator, checkIntervalUs!)) && isReady;
   }
 }

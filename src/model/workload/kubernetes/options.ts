@@ -119,7 +119,7 @@ export const OPTIONS = {
     type: 'duration',
     min: '100ms',
     default: '2s',
-    help: "time between the load balancer's checks; three failures take an API server out",
+    help: "time between the load balancer's checks, and their timeout; three failures take an API server out",
   },
   'static-pods': {
     type: 'flag',

@@ -7,8 +7,7 @@
 import { type OptionValue, type Process, sleep, spawn } from '../../../engine/index.js';
 import type { ApiCall, ApiCallResult } from '../apiserver/api-call.js';
 import { ApiClient } from '../apiserver/api-client.js';
-import { ApiWatch } from '../apiserver/api-watch.js';
-import type { Apiserver } from '../apiserver/apiserver.js';
+import { type ApiRoute, ApiWatch } from '../apiserver/api-watch.js';
 import { LongestGap } from '../longest-gap.js';
 import type { WorkloadEnv } from '../workload.js';
 import type { ApiserverPool } from './apiserver-pool.js';
@@ -24,10 +23,10 @@ interface ProbeParts {
   readonly options: ProbeOptions;
   readonly pool: ApiserverPool;
   readonly records: Records;
-  /** Returns a function that gives the apiserver for each call of one client. */
-  readonly rotation: () => () => Apiserver;
-  /** For each pair of watches (pods and ConfigMaps), a function that gives its apiserver. */
-  readonly watched: readonly (() => Apiserver)[];
+  /** Gives each client its route to the API. */
+  readonly newRoute: () => ApiRoute;
+  /** The route of each pair of watches (pods and ConfigMaps). */
+  readonly watched: readonly ApiRoute[];
   readonly timeoutUs: number | undefined;
 }
 
@@ -91,10 +90,10 @@ export class Probe {
   private startWatches(): void {
     const { env, pool, options, watched } = this.parts;
     const gaps: LongestGap[] = [];
-    for (const apiserver of watched) {
-      this.newWatch('pods', apiserver).open();
+    for (const route of watched) {
+      this.newWatch('pods', route).open();
       const eventGap = options.updatesPerSec === undefined ? undefined : new LongestGap(env);
-      const watch = this.newWatch('configmaps', apiserver);
+      const watch = this.newWatch('configmaps', route);
       watch.open();
       if (eventGap === undefined) continue;
       gaps.push(eventGap);
@@ -109,7 +108,7 @@ export class Probe {
     });
   }
 
-  private newWatch(resource: string, apiserver: () => Apiserver): ApiWatch {
+  private newWatch(resource: string, route: ApiRoute): ApiWatch {
     const { env, records } = this.parts;
     const record = (what: 'closed' | 'refused'): void => {
       this.watches[what]++;
@@ -118,7 +117,7 @@ export class Probe {
     return new ApiWatch({
       simulator: env.simulator,
       resource,
-      apiserver,
+      ...route,
       record,
       isOn: () => true,
       pauseUs: REWATCH_US,
@@ -127,9 +126,9 @@ export class Probe {
 
   /** Creates the client for one verb, so that each verb has its own connection. */
   private newClient(): ApiClient {
-    const { env, records, rotation, timeoutUs, options } = this.parts;
+    const { env, records, newRoute, timeoutUs, options } = this.parts;
     const { maxInFlight } = options;
-    const parts = { simulator: env.simulator, record: records.api, apiserver: rotation(), timeoutUs, maxInFlight };
+    const parts = { simulator: env.simulator, record: records.api, ...newRoute(), timeoutUs, maxInFlight };
     return new ApiClient({ ...parts, caller: 'probe' });
   }
 }

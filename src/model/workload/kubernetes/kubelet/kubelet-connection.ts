@@ -2,7 +2,8 @@
  * A kubelet's one HTTP/2 connection to an apiserver, which all of its calls and watches share.
  *
  * The kubelet keeps the connection for as long as the apiserver answers pings, even if every call fails because the apiserver has lost
- * etcd. It leaves an apiserver that shuts down, or that is *silent*: without power, and so unable to close the connection.
+ * etcd. It leaves an apiserver that shuts down, or that is *silent*: without power, and so unable to close the connection. If the load
+ * balancer refuses a new connection, the call fails. The kubelet tries again with its next call, after that caller's usual back-off.
  *
  * Source: cmd/kubelet/app/server.go (buildKubeletClientConfig), apimachinery/pkg/util/net/http.go (configureHTTP2).
  */
@@ -12,8 +13,8 @@ import type { Apiserver } from '../../apiserver/apiserver.js';
 import { Signal } from '../../signal.js';
 
 interface ConnectionOwner {
-  /** Chooses the apiserver for a new connection, given the previous one. */
-  chooseApiserver(last: Apiserver): Apiserver;
+  /** Chooses the apiserver for a new connection, given the previous one. @returns undefined if the connection is refused */
+  chooseApiserver(last: Apiserver): Apiserver | undefined;
   /** The kubelet has closed its connection, and with it its watches. */
   reconnected(): void;
 }
@@ -21,6 +22,8 @@ interface ConnectionOwner {
 export class KubeletConnection implements KeptConnection {
   apiserver: Apiserver;
   closed: Signal | undefined = undefined;
+  /** Whether the load balancer has refused the last attempt to connect. `apiserver` is then the previous one. */
+  isRefused = false;
   private readonly owner: ConnectionOwner;
   private lastFrameUs = Number.NEGATIVE_INFINITY;
 
@@ -31,7 +34,7 @@ export class KubeletConnection implements KeptConnection {
 
   /** The apiserver for the next call. One that shuts down sends GOAWAY, which moves new calls but leaves open watches where they are. */
   forNextCall(): Apiserver {
-    if (!this.apiserver.accepts && !this.apiserver.isSilent) this.connect();
+    if (this.isRefused || (!this.apiserver.accepts && !this.apiserver.isSilent)) this.connect();
     return this.apiserver;
   }
 
@@ -54,9 +57,11 @@ export class KubeletConnection implements KeptConnection {
   private connect(): void {
     const { closed } = this;
     this.closed = undefined;
-    this.apiserver = this.owner.chooseApiserver(this.apiserver);
+    const chosen = this.owner.chooseApiserver(this.apiserver);
+    this.isRefused = chosen === undefined;
+    this.apiserver = chosen ?? this.apiserver;
     this.lastFrameUs = this.apiserver.nowUs;
-    if (this.apiserver.isSilent) this.closeAfter(SILENCE_US.connecting);
+    if (chosen?.isSilent) this.closeAfter(SILENCE_US.connecting);
     closed?.fire();
   }
 

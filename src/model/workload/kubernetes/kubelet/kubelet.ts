@@ -36,8 +36,8 @@ interface KubeletParts {
   readonly simulator: Simulator;
   readonly pool: ApiserverPool;
   readonly records: Records;
-  /** Chooses the apiserver for a kubelet's new connection, given its previous apiserver. */
-  readonly connect: (last: Apiserver) => Apiserver;
+  /** Chooses the apiserver for a kubelet's new connection, given its previous apiserver; undefined: it is refused. */
+  readonly connect: (last: Apiserver) => Apiserver | undefined;
   readonly release: Release;
   /** Draws the phases of the timers of all kubelets. */
   readonly phases: Stream;
@@ -97,6 +97,7 @@ class Kubelet {
       simulator: parts.simulator,
       resource: 'pods',
       apiserver: this.apiserver,
+      isRefused: this.isRefused,
       record: parts.records.apiservers.clientWatch,
       isOn: this.isOn,
       opened: (apiserver) => this.catchUp(apiserver),
@@ -234,7 +235,9 @@ class Kubelet {
 
   private readonly apiserver = (): Apiserver => this.connection.forNextCall();
 
-  chooseApiserver(last: Apiserver): Apiserver {
+  private readonly isRefused = (): boolean => this.connection.isRefused;
+
+  chooseApiserver(last: Apiserver): Apiserver | undefined {
     return this.parts.connect(last);
   }
 
@@ -244,7 +247,7 @@ class Kubelet {
 
   /** An apiserver has lost power. If it was shutting down, only the kubelet's watch may still be there. */
   noticeSilenceOf(apiserver: Apiserver): void {
-    if (this.connection.apiserver === apiserver) this.connection.fellSilent();
+    if (this.connection.apiserver === apiserver && !this.connection.isRefused) this.connection.fellSilent();
     else if (this.isAt(apiserver))
       this.parts.simulator.schedule(SILENCE_US.connected, () => this.isAt(apiserver) && this.watch.open(), undefined);
   }
@@ -261,8 +264,8 @@ class Kubelet {
 
   private newClient(caller: 'heartbeat' | 'kubelet'): ApiClient {
     const { simulator, records, release } = this.parts;
-    const { isOn, apiserver, connection: keptConnection } = this;
-    const parts = { simulator, caller, record: records.api, isOn, apiserver, keptConnection };
+    const { isOn, apiserver, isRefused, connection: keptConnection } = this;
+    const parts = { simulator, caller, record: records.api, isOn, apiserver, isRefused, keptConnection };
     return new ApiClient(caller === 'kubelet' ? { ...parts, limit: release.kubeletLimit } : parts);
   }
 
@@ -298,7 +301,10 @@ export class Nodes {
     const { simulator } = env;
     const phases = simulator.streams.stream('workload/kubernetes/kubelets');
     const next = balancer.rotation();
-    const connect = ({ index }: Apiserver): Apiserver => (balancer.exists ? next() : pool.apiservers[index]!);
+    const connect = ({ index }: Apiserver): Apiserver | undefined => {
+      if (!balancer.exists) return pool.apiservers[index];
+      return balancer.refusesConnections() ? undefined : next();
+    };
     const parts = { simulator, pool, records, connect, release: pool.apiservers[0]!.release, phases, runtimeUs };
     this.kubelets = Array.from({ length: count }, (_, node) => new Kubelet(node, parts));
     pool.forEvery((apiserver) => this.watch(apiserver));
