@@ -158,6 +158,8 @@ export interface Release {
   readonly rereadsNodeLeases: boolean;
   /** Whether the cron job controller lists its objects every 10 s, instead of watching them. Source: pkg/controller/cronjob. */
   readonly pollsCronJobs: boolean;
+  /** The garbage collector's QPS, as a multiple of --kube-api-qps. Source: cmd/kube-controller-manager/app/core.go. */
+  readonly garbageCollectorRateFactor: number;
   /** Whether the garbage collector watches events. Source: pkg/controller/garbagecollector/graph_builder.go. */
   readonly collectsEvents: boolean;
   /** Whether the job controller tracks its pods with finalizers. Source: pkg/controller/job/job_controller.go. */
@@ -210,6 +212,7 @@ export const KUBERNETES_1_20: Release = {
   nodeWorkers: 1,
   rereadsNodeLeases: false,
   pollsCronJobs: true,
+  garbageCollectorRateFactor: 1,
   collectsEvents: true,
   tracksPodsOfJobs: false,
 };
@@ -257,6 +260,7 @@ const KUBERNETES_1_34: Release = {
   nodeWorkers: 8,
   rereadsNodeLeases: false,
   pollsCronJobs: false,
+  garbageCollectorRateFactor: 2,
   collectsEvents: false,
   tracksPodsOfJobs: true,
 };

@@ -44,8 +44,8 @@ export interface ComponentProcess {
   /** Returns the current apiserver process on the same machine. A component never calls another machine's apiserver. */
   readonly apiserver: () => Apiserver;
   readonly newInformer: (resource: string) => Informer;
-  /** Makes a client with a rate limit of its own. */
-  readonly newClient: (controller: string) => ApiClient;
+  /** Makes a client with a rate limit of its own. @param rateFactor multiplies the component's QPS, but not its burst */
+  readonly newClient: (controller: string, rateFactor?: number) => ApiClient;
   /** Ends the process. Its lease stays until it expires. */
   readonly exit: (reason: string) => void;
 }
@@ -210,8 +210,16 @@ export class Component {
         this.informers.set(resource, informer);
         return informer;
       },
-      newClient: (controller) =>
-        new ApiClient({ simulator, caller: 'controller', controller, record: records.api, machine, limit, apiserver }),
+      newClient: (controller, rateFactor = 1) =>
+        new ApiClient({
+          simulator,
+          caller: 'controller',
+          controller,
+          record: records.api,
+          machine,
+          limit: { ...limit, perSec: rateFactor * limit.perSec },
+          apiserver,
+        }),
     };
     if (untilInformed !== undefined) yield* untilInformed;
     if (prepare !== undefined) yield* prepare(process, isSuccessor);

@@ -74,18 +74,12 @@ export function* startControllers(process: ComponentProcess, { populated, nextPo
     pods,
     tracksPods: apiserver.release.tracksPodsOfJobs,
   });
-  new EndpointsController({ client: newClient('endpoint-controller'), services, replicaSets, pods }, endpoints, slices);
-  populated.whenFired(
-    () =>
-      new GarbageCollector(newClient('generic-garbage-collector'), [
-        deployments,
-        replicaSets,
-        jobs,
-        services,
-        slices,
-        pods,
-      ]),
-  );
+  const clients = { endpoints: newClient('endpoint-controller'), slices: newClient('endpointslice-controller') };
+  new EndpointsController({ clients, services, replicaSets, pods }, endpoints, slices);
+  populated.whenFired(() => {
+    const client = newClient('generic-garbage-collector', apiserver.release.garbageCollectorRateFactor);
+    new GarbageCollector(client, [deployments, replicaSets, jobs, services, slices, pods]);
+  });
   spawn(collectUnscheduledPods(newClient('pod-garbage-collector'), pods, process.machine));
   if (apiserver.release.pollsCronJobs) spawn(listCronJobs(process));
   if (apiserver.release.collectsEvents) spawn(watchEvents(apiserver));

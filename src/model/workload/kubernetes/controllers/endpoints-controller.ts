@@ -16,7 +16,8 @@ import type { Informer } from './informer.js';
 const SERVICES = '/registry/services/specs/';
 
 interface EndpointsControllerParts {
-  readonly client: ApiClient;
+  /** Kubernetes has one controller for Endpoints and one for slices, each with its own rate limit. */
+  readonly clients: Readonly<Record<'endpoints' | 'slices', ApiClient>>;
   readonly services: Informer;
   readonly replicaSets: Informer;
   readonly pods: Informer;
@@ -36,10 +37,11 @@ export class EndpointsController {
 
   constructor(parts: EndpointsControllerParts, endpoints: Informer, slices: Informer) {
     this.parts = parts;
-    const { client, services, replicaSets, pods } = parts;
+    const { services, replicaSets, pods } = parts;
+    const { simulator } = parts.clients.endpoints;
     const options = { workers: WORKERS.endpoints };
-    const endpointsQueue = retryQueue(client.simulator, options, (key) => this.writeEndpoints(key, endpoints));
-    const slicesQueue = retryQueue(client.simulator, options, (key) => this.writeSlices(key, slices));
+    const endpointsQueue = retryQueue(simulator, options, (key) => this.writeEndpoints(key, endpoints));
+    const slicesQueue = retryQueue(simulator, options, (key) => this.writeSlices(key, slices));
     const add = (service: string): void => {
       endpointsQueue.add(service);
       slicesQueue.add(service);
@@ -68,7 +70,9 @@ export class EndpointsController {
     const [existing] = endpoints.ownedBy(service);
     if (this.parts.services.get(service) === undefined) {
       if (existing === undefined) return true;
-      return (yield* this.parts.client.call((call) => call.delete('services/endpoints', name))).kind !== 'failed';
+      return (
+        (yield* this.parts.clients.endpoints.call((call) => call.delete('services/endpoints', name))).kind !== 'failed'
+      );
     }
     return yield* this.write('services/endpoints', name, { owner: service, pods: this.readyPods(service) }, existing);
   }
@@ -101,8 +105,9 @@ export class EndpointsController {
     state: EndpointsState,
     existing: KeyValue | undefined,
   ): Process<boolean> {
-    const sizeOf = resource === 'endpointslices' ? SIZE_BYTES.endpointSlice : SIZE_BYTES.endpoints;
-    const { client } = this.parts;
+    const isSlice = resource === 'endpointslices';
+    const sizeOf = isSlice ? SIZE_BYTES.endpointSlice : SIZE_BYTES.endpoints;
+    const client = this.parts.clients[isSlice ? 'slices' : 'endpoints'];
     if (existing === undefined) {
       const created = yield* client.call((call) => call.create(resource, { name, state, sizeBytes: sizeOf(state) }));
       return created.kind === 'ok';
