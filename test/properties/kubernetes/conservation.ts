@@ -13,6 +13,9 @@ import { hasFields, list, newestStore, objectOf, type StoredObject } from './sto
 /** A user's Deployment, job or bare pod. The name in the first group is also the beginning of its pods' names. */
 const USERS_OBJECT = /^\/registry\/(?:deployments|jobs|pods)\/(churn\/[a-z]+-\d+)$/;
 
+/** A kubelet that is behind can skip the status Running of a job's pod. */
+const hasStarted = ({ phase }: StoredObject): boolean => phase === 'running' || phase === 'succeeded';
+
 /** Follows every write to etcd from 0 s on. */
 export class PodHistory {
   private revision: number | undefined = undefined;
@@ -51,7 +54,7 @@ export class PodHistory {
     if (after.template! > 2) this.wrongWrites.push(`rolled out twice: ${key}`);
     if (before === undefined) return;
     if (before.node !== undefined && before.node !== after.node) this.wrongWrites.push(`pod moved: ${key}`);
-    if (after.phase !== 'running' || before.phase === 'running') return;
+    if (!hasStarted(after) || hasStarted(before)) return;
     // A paused member can commit a timed-out creation after the object's deletion. That is another pod of the same name.
     const pod = `${key}@${kv.createRevision}`;
     if (this.startedPods.has(pod)) this.wrongWrites.push(`pod started twice: ${key}`);

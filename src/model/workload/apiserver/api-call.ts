@@ -130,6 +130,11 @@ export class ApiCall {
     return this.declare('delete', resource, this.handleDelete(resource, name, mark));
   }
 
+  /** Issues a service account token that is bound to a pod. Nothing is stored. @param pod its name, with its namespace */
+  createToken(pod: string): Process<ApiCallResult> {
+    return this.declare('create', 'serviceaccounts', this.handleTokenRequest(pod));
+  }
+
   /** Creates an Event, or updates a repeated Event. @param client the name of the etcd client: `events` or `events.v1` */
   recordEvent(client: string, event: WrittenObject, isRepeated: boolean): Process<ApiCallResult> {
     const work = this.apiserver.recordEvent(event, client, isRepeated);
@@ -144,6 +149,12 @@ export class ApiCall {
 
   private *handleGet(resource: string, name: string): Process<ApiCallResult> {
     return this.resultOf(yield* this.read(resource, keyOf(resource, name)));
+  }
+
+  /** All pods share one stored account here, since only its read matters. Source: pkg/registry/core/serviceaccount/storage/token.go. */
+  private *handleTokenRequest(pod: string): Process<ApiCallResult> {
+    const account = yield* this.handleGet('serviceaccounts', 'default/default');
+    return account.kind === 'failed' ? account : yield* this.handleGet('pods', pod);
   }
 
   /**

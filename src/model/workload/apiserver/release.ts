@@ -18,8 +18,7 @@ import { CPU, CPU_1_34 } from './timing.js';
  *
  * Source: each field names the file in kubernetes/kubernetes that changed it.
  *
- * Model: the pod lifecycle on a node was measured only with Kubernetes 1.20, and is simulated the same way for all releases. Newer
- * releases write a pod's status a little more often.
+ * Model: the pod lifecycle on a node was measured with Kubernetes 1.20 and 1.34. Later releases are simulated like 1.34.
  */
 export interface Release {
   readonly name: string;
@@ -144,6 +143,13 @@ export interface Release {
    */
   readonly deletesPodsAtOnce: boolean;
   /**
+   * Whether a kubelet writes one status when a pod begins to terminate, and another as soon as it has stopped.
+   * Source: pkg/kubelet/kubelet.go (SyncTerminatingPod, SyncTerminatedPod).
+   */
+  readonly endsPodsInSteps: boolean;
+  /** Whether a kubelet requests a token for each new pod (BoundServiceAccountTokenVolume). Source: pkg/kubelet/token. */
+  readonly requestsPodTokens: boolean;
+  /**
    * Whether a kubelet closes its connection after two failed heartbeats. Newer kubelets rely on HTTP/2 pings instead.
    * Source: cmd/kubelet/app/server.go (onHeartbeatFailure), kubernetes/kubernetes#108107.
    */
@@ -162,7 +168,7 @@ export interface Release {
   readonly garbageCollectorRateFactor: number;
   /** Whether the garbage collector watches events. Source: pkg/controller/garbagecollector/graph_builder.go. */
   readonly collectsEvents: boolean;
-  /** Whether the job controller tracks its pods with finalizers. Source: pkg/controller/job/job_controller.go. */
+  /** Whether the job controller tracks its pods with finalizers, and counts the ready ones. Source: pkg/controller/job/job_controller.go. */
   readonly tracksPodsOfJobs: boolean;
 }
 
@@ -206,6 +212,8 @@ export const KUBERNETES_1_20: Release = {
   ticksDuringRenewals: false,
   leaseCallRatio: 1,
   deletesPodsAtOnce: false,
+  endsPodsInSteps: false,
+  requestsPodTokens: false,
   reconnectsAfterFailedHeartbeats: true,
   kubeletLimit: { perSec: 5, burst: 10 },
   nodeGraceUs: 40_000_000,
@@ -254,6 +262,8 @@ const KUBERNETES_1_34: Release = {
   ticksDuringRenewals: true,
   leaseCallRatio: 0.5,
   deletesPodsAtOnce: true,
+  endsPodsInSteps: true,
+  requestsPodTokens: true,
   reconnectsAfterFailedHeartbeats: false,
   kubeletLimit: { perSec: 50, burst: 100 },
   nodeGraceUs: 50_000_000,

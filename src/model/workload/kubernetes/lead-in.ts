@@ -7,7 +7,7 @@
 import { type OptionValues, type Process, type Simulator, sleep } from '../../../engine/index.js';
 import { KUBERNETES_RELEASES } from '../apiserver/release.js';
 import type { OPTIONS } from './options.js';
-import { KUBELET, longestKubeletWaitUs } from './timing.js';
+import { JOB_BATCH_US, KUBELET, longestKubeletWaitUs } from './timing.js';
 
 /** The longest waits so far, from which the length of the lead-in is estimated. */
 export interface Waits {
@@ -55,6 +55,8 @@ function longestTimersUs({
   jobDurationUs,
 }: OptionValues<typeof OPTIONS>): number {
   const startUs = longestKubeletWaitUs(containerRuntimeUs);
-  const jobUs = jobsPerSec === undefined ? 0 : jobDurationUs + KUBELET.relistUs;
-  return startUs + Math.max(jobUs, KUBERNETES_RELEASES[version].deletesPodsAtOnce ? 0 : KUBELET.statusSweepUs);
+  const { endsPodsInSteps, deletesPodsAtOnce } = KUBERNETES_RELEASES[version];
+  const endUs = endsPodsInSteps ? 2 * KUBELET.relistUs + JOB_BATCH_US : KUBELET.relistUs;
+  const jobUs = jobsPerSec === undefined ? 0 : jobDurationUs + endUs;
+  return startUs + Math.max(jobUs, deletesPodsAtOnce ? 0 : KUBELET.statusSweepUs);
 }

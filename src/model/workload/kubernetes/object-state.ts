@@ -21,6 +21,8 @@ export interface PodState {
   readonly phase: 'pending' | 'starting' | 'running' | 'succeeded';
   /** Whether deletion was requested. The object stays until the kubelet has stopped the containers (`isStopped`). */
   readonly isDeleting?: boolean;
+  /** Whether the kubelet's status has acknowledged the deletion. */
+  readonly isTerminating?: boolean;
   readonly isStopped?: boolean;
   /** The controller manager has marked its node NotReady. It gets no traffic from Services until its kubelet reports again. */
   readonly isNotReady?: boolean;
@@ -48,8 +50,12 @@ export function ownerOf(kv: KeyValue): string | undefined {
 }
 
 export function isReady(pod: KeyValue): boolean {
-  const { phase, isNotReady } = stateOf<PodState>(pod);
-  return phase === 'running' && !isNotReady;
+  const { phase, isNotReady, isStopped } = stateOf<PodState>(pod);
+  return phase === 'running' && !isNotReady && !isStopped;
+}
+
+export function hasStarted({ phase }: PodState): boolean {
+  return phase === 'running' || phase === 'succeeded';
 }
 
 export interface ReplicaSetState {
@@ -95,6 +101,8 @@ export interface DeploymentStatus {
 export interface JobState {
   readonly owner?: undefined;
   readonly active: number;
+  /** Whether its pod is ready. Only newer releases record that. */
+  readonly isReady?: boolean;
   readonly isComplete: boolean;
   /** How long its pod works. */
   readonly runsForUs: number;

@@ -21,13 +21,13 @@ export function createPod(
   return client.call((call) => call.create('pods', object, call.apiserver.admission.checkLimits(name.split('/')[0]!)));
 }
 
-/** Marks a pod for deletion, which its kubelet completes. A pod without a node is removed at once. */
+/** Marks a pod for deletion, which its kubelet completes. A pod that has no node or has ended is removed at once. */
 export function deletePod(client: ApiClient, key: string): Process<ApiCallResult> {
   return client.call((call) =>
     call.delete<PodState>('pods', key.slice(PODS.length), {
       change: (state) => ({ ...state, isDeleting: true }),
       sizeOf: SIZE_BYTES.pod,
-      removesAtOnce: ({ node }) => node === undefined,
+      removesAtOnce: ({ node, phase }) => node === undefined || phase === 'succeeded',
     }),
   );
 }

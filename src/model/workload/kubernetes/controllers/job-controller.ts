@@ -3,9 +3,9 @@ import type { KeyValue } from '../../../api/index.js';
 import type { ApiClient } from '../../apiserver/api-client.js';
 import { retryQueue } from '../../apiserver/work-queue.js';
 import { EventRecorder } from '../event-recorder.js';
-import { type JobState, type PodState, SIZE_BYTES, stateOf } from '../object-state.js';
+import { isReady, type JobState, type PodState, SIZE_BYTES, stateOf } from '../object-state.js';
 import { createPod, PODS } from '../pods.js';
-import { WORKERS } from '../timing.js';
+import { JOB_BATCH_US, WORKERS } from '../timing.js';
 import type { Informer } from './informer.js';
 
 const JOBS = '/registry/jobs/';
@@ -14,11 +14,11 @@ interface JobControllerParts {
   readonly client: ApiClient;
   readonly jobs: Informer;
   readonly pods: Informer;
-  /** Whether each pod has a finalizer, which keeps it until its end is noted in the job. */
+  /** Whether each pod has a finalizer, which keeps it until its end is noted in the job, and the job counts ready pods. */
   readonly tracksPods: boolean;
 }
 
-/** Runs one pod for each job, and records when it has ended. Source: pkg/controller/job, Kubernetes 1.20. */
+/** Runs one pod for each job, and records when it has ended. Source: pkg/controller/job. */
 export class JobController {
   private readonly client: ApiClient;
   private readonly jobs: Informer;
@@ -40,9 +40,17 @@ export class JobController {
       if (change === 'deleted') this.jobsWithPod.delete(key);
       else queue.add(key);
     });
+    const batched = new Set<string>();
+    const endBatch = (job: string): void => {
+      batched.delete(job);
+      queue.add(job);
+    };
     pods.onChange((pod) => {
       const { owner } = stateOf<PodState>(pod);
-      if (owner?.startsWith(JOBS)) queue.add(owner);
+      if (!owner?.startsWith(JOBS) || batched.has(owner)) return;
+      if (!tracksPods) return queue.add(owner);
+      batched.add(owner);
+      client.simulator.schedule(JOB_BATCH_US, endBatch, owner);
     });
     queue.start();
   }
@@ -63,7 +71,8 @@ export class JobController {
     }
     const isComplete = pod !== undefined && stateOf<PodState>(pod).phase === 'succeeded';
     const active = isComplete ? 0 : 1;
-    if (job.active === active && !isComplete) return true;
+    const isPodReady = this.tracksPods && pod !== undefined && isReady(pod);
+    if (job.active === active && job.isReady === isPodReady && !isComplete) return true;
     let { modRevision } = seen;
     if (isComplete && this.tracksPods) {
       const noted = yield* this.recordPodEnd(name, modRevision, pod);
@@ -73,7 +82,7 @@ export class JobController {
     const result = yield* this.client.call((call) =>
       call.update<JobState>('jobs', name, {
         seen: modRevision,
-        change: (state) => ({ ...state, active, isComplete }),
+        change: (state) => ({ ...state, active, isReady: isPodReady, isComplete }),
         sizeOf: SIZE_BYTES.job,
       }),
     );

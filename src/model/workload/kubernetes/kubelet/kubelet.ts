@@ -19,6 +19,7 @@ import type { Records } from '../records/cluster-metrics.js';
 import { KUBELET } from '../timing.js';
 import { KubeletConnection } from './kubelet-connection.js';
 import { type PodHost, PodWorker } from './pod-worker.js';
+import { StatusManager } from './status-manager.js';
 
 interface NodeState {
   /** The node's number. */
@@ -222,8 +223,9 @@ class Kubelet {
     if (result.kind === 'ok') this.reportedUs = this.parts.simulator.nowUs;
   }
 
+  /** The kubelet knows its node from a watch, which stays at an apiserver that shuts down until that process has ended. */
   private isMarkedUnknown(): boolean {
-    const known = this.connection.apiserver.cache('minions').get(this.nodeKey);
+    const known = this.watch.at?.cache('minions').get(this.nodeKey);
     return known !== undefined && stateOf<NodeStatus>(known).isUnknown;
   }
 
@@ -270,15 +272,22 @@ class Kubelet {
   }
 
   private newPodHost(): PodHost {
-    const { simulator, records, runtimeUs } = this.parts;
-    const record = records.pods;
+    const { simulator, records, runtimeUs, release } = this.parts;
+    const client = this.newClient('kubelet');
+    const untilTickUs = (periodUs: number): number => periodUs - ((simulator.nowUs + this.phaseUs) % periodUs);
+    const onWorked = (sinceUs: number): void => records.kubelets.worked(this.nodeKey, sinceUs);
+    const statuses = new StatusManager({ simulator, client, release, untilTickUs, onWorked });
+    const events = new EventRecorder(this.newClient('kubelet'));
     return {
-      client: this.newClient('kubelet'),
-      events: new EventRecorder(this.newClient('kubelet')),
       simulator,
-      record,
+      client,
+      statuses,
+      events,
+      release,
+      record: records.pods,
+      isOn: this.isOn,
       runtimeUs,
-      untilTickUs: (periodUs) => periodUs - ((simulator.nowUs + this.phaseUs) % periodUs),
+      untilTickUs,
     };
   }
 }

@@ -13,6 +13,7 @@ import { SO_FAR, type WorkloadEnv } from '../../workload.js';
 import { stateOf } from '../object-state.js';
 import { ApiRecord } from './api-record.js';
 import { ApiserverRecord } from './apiserver-record.js';
+import { KubeletRecord } from './kubelet-record.js';
 import { type IdleWaits, PodRecord } from './pod-record.js';
 import { TrafficRecord } from './traffic-record.js';
 
@@ -23,6 +24,7 @@ export class Records {
   readonly apiservers: ApiserverRecord;
   readonly leaders: LeaderRecord;
   readonly nodes: NodeRecord;
+  readonly kubelets: KubeletRecord;
   readonly pods: PodRecord;
   /** Fires the first time that both components have a leader. */
   readonly allElected = new Signal();
@@ -37,12 +39,13 @@ export class Records {
       if (this.leaders.allHaveLeaders && !this.allElected.fired) this.allElected.fire();
     });
     this.nodes = new NodeRecord(env);
+    this.kubelets = new KubeletRecord(env);
     this.pods = new PodRecord(env, idleWaits);
   }
 
   /** Starts measuring, and reports all metrics when the run ends. */
   begin(): void {
-    const all = [this.traffic, this.api, this.apiservers, this.leaders, this.nodes];
+    const all = [this.traffic, this.api, this.apiservers, this.leaders, this.nodes, this.kubelets];
     for (const record of [...all, this.pods]) record.begin();
     this.env.atEnd(() => {
       for (const record of all) record.report();
