@@ -44,7 +44,8 @@ interface NodeMonitorParts {
  *
  * Source: pkg/controller/nodelifecycle, pkg/controller/util/node (MarkPodsNotReady).
  *
- * Model: pods stay on a node that is marked NotReady. Kubernetes would evict them after five minutes.
+ * Model: pods stay on a node that is marked NotReady. Kubernetes would evict them after five minutes, so a run warns if a node
+ * stays NotReady for that long.
  */
 export class NodeMonitor {
   private readonly parts: NodeMonitorParts;

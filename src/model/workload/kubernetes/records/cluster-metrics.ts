@@ -158,10 +158,15 @@ export class LeaderRecord {
   }
 }
 
+/** Source: plugin/pkg/admission/defaulttolerationseconds. */
+const EVICTION_US = 300_000_000;
+
 /** The nodes that etcd has stored as NotReady. Counts from `begin` on. */
 export class NodeRecord {
-  /** The keys of the nodes that are marked now. */
-  private readonly marked = new Set<string>();
+  /** The keys of the nodes that are marked now, with the time at which each was marked. */
+  private readonly marked = new Map<string, number>();
+  /** The nodes that stayed marked for so long that Kubernetes would evict their pods. */
+  private readonly dueForEviction = new Set<string>();
   private readonly env: WorkloadEnv;
   private isCounting = false;
   /** The newest known revision of each node that has ever been marked. */
@@ -188,6 +193,7 @@ export class NodeRecord {
     const knownRevision = this.everMarked.get(key);
     if (!this.isCounting || (knownRevision === undefined ? !isUnknown : modRevision <= knownRevision)) return;
     this.everMarked.set(key, modRevision);
+    this.checkForEviction(key);
     if (isUnknown) this.mark(key);
     else if (this.marked.delete(key) && this.marked.size === 0) {
       this.notReady.stop();
@@ -196,11 +202,16 @@ export class NodeRecord {
   }
 
   private mark(key: string): void {
-    this.marked.add(key);
+    if (!this.marked.has(key)) this.marked.set(key, this.env.simulator.nowUs);
     this.env.report('nodes_not_ready', 'count', this.everMarked.size, SO_FAR);
     if (this.notReady.isRunning) return;
     this.notReady.start();
     this.env.note('the first node is marked NotReady');
+  }
+
+  private checkForEviction(key: string): void {
+    const markedUs = this.marked.get(key);
+    if (markedUs !== undefined && this.env.simulator.nowUs - markedUs >= EVICTION_US) this.dueForEviction.add(key);
   }
 
   markedPod(): void {
@@ -210,5 +221,7 @@ export class NodeRecord {
   report(): void {
     this.env.report('nodes_not_ready', 'count', this.everMarked.size);
     this.env.report('pods_not_ready', 'count', this.markedPods);
+    for (const key of this.marked.keys()) this.checkForEviction(key);
+    if (this.dueForEviction.size > 0) this.env.report('nodes_due_for_eviction', 'count', this.dueForEviction.size);
   }
 }
