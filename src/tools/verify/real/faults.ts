@@ -34,7 +34,7 @@ import type { RealWorkload } from './workload.js';
 interface FaultEnv {
   readonly cluster: RealCluster;
   readonly topology: Topology;
-  readonly workload: Pick<RealWorkload, 'switchOff'>;
+  readonly workload: Partial<RealWorkload>;
   /** Adds a line to the trial's timeline. */
   readonly note: (text: string) => void;
 }
