@@ -1,6 +1,7 @@
 /*
  * Draws small `kubernetes` scenarios whose faults all end. Many faults are injected during a rollout, and some outlast the controller
- * manager's lease. compare-builds.mjs runs these scenarios with two builds, and test/properties/kubernetes/ checks that they recover.
+ * manager's lease or an API server's liveness probe.
+ * compare-builds.mjs runs these scenarios with two builds, and test/properties/kubernetes/ checks that they recover.
  */
 
 const MEMBERS = ['m1', 'm2', 'm3'];
@@ -63,7 +64,7 @@ function outages({ draw, trait }, offsetSec) {
       faults.push({ at, action: kind, target: draw(...MEMBERS) });
       continue;
     }
-    const outage = { at, ...OUTAGES[kind], for: `${draw(3, 8, 20, 45, 70)}s` };
+    const outage = { at, ...OUTAGES[kind], for: `${draw(3, 8, 20, 45, 70, 120, 170)}s` };
     for (const target of draw(['m1'], ['m1'], ['m2'], ['m3'], ['m1', 'm2'])) faults.push({ ...outage, target });
   }
   return { faults };
@@ -78,7 +79,7 @@ export function drawKubernetes(choices) {
   const { cluster, faults } =
     start === 'full-quota' ? fullQuota(draw) : outages(choices, start === 'empty' ? draw(0, 15) : 0);
   const version = trait('kubernetes', ['1.20', '1.34', '1.36', '1.37', '1.38']);
-  return {
+  const scenario = {
     cluster: { leader: draw(...MEMBERS), topology, apiservers: topology === 'stacked' ? 3 : draw(1, 2), ...cluster },
     network: { members: { egress: { delay: start === 'empty' ? '1ms' : draw('0ms', '5ms', '20ms', '50ms') } } },
     workload: {
@@ -97,4 +98,16 @@ export function drawKubernetes(choices) {
     faults,
     'allow-quorum-loss': true,
   };
+  scenario.workload.nodes = Math.max(scenario.workload.nodes, nodesToKeepUp(scenario));
+  return scenario;
+}
+
+/**
+ * The nodes with which the kubelets are busy for at most half of the time. Each pod takes 12 etcd requests in a row, and a request
+ * through a follower takes five one-way delays. A cluster that is overloaded without any fault could never heal.
+ */
+function nodesToKeepUp({ network, workload }) {
+  const podsPerSec = Number.parseFloat(workload.pods ?? 0) + Number.parseFloat(workload.jobs ?? 0);
+  const secondsPerPod = (12 * 5 * Number.parseFloat(network.members.egress.delay)) / 1000;
+  return Math.ceil(2 * podsPerSec * secondsPerPod);
 }
