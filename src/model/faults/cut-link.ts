@@ -4,6 +4,10 @@ import type { Traffic } from '../network/types.js';
 import { fault } from './fault.js';
 import { startingWith } from './operator.js';
 
+/**
+ * Model: `direction: in` drops every packet to the member, which also stops the connections that the member opens. A firewall rule
+ * for the inbound peer port still lets a real member dial out, and can cause repeated elections that the simulation does not have.
+ */
 export const DIRECTION = {
   type: 'one-of',
   words: ['both', 'in', 'out'],
