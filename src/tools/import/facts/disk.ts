@@ -34,10 +34,11 @@ export function diskOf({ gained }: MeasuredMember): Annotated | undefined {
   const count = buckets.at(-1)?.cumulativeCount ?? 0;
   if (count < MIN_FSYNCS) return undefined;
   const meanUs = ((gained.value(`${FSYNC}_sum`) ?? 0) * 1e6) / count;
-  const mean = `${Number((meanUs / 1000).toPrecision(2))} ms on average`;
+  // A scrape that was filtered for buckets has no sum.
+  const mean = meanUs > 0 ? `, ${Number((meanUs / 1000).toPrecision(2))} ms on average` : '';
   return read(
     measuredDisk(trimmed(buckets), meanUs > 0 && meanUs < IN_MEMORY_US ? 'memory' : 'virtual-disk'),
-    `${FSYNC}: ${count} fsyncs, ${mean}`,
+    `${FSYNC}: ${count} fsyncs${mean}`,
   );
 }
 
