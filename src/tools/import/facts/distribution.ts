@@ -1,5 +1,5 @@
 /*
- * Recognises the Kubernetes distribution that runs an imported etcd cluster. topology.ts derives the default topology from it.
+ * Recognises the Kubernetes distribution that runs an imported etcd cluster. The default topology and endpoints follow from it.
  *
  * A *setup* holds the flags with which one etcd is started. Its `usual` is the distribution's table of default flags, so the
  * identity of that table names the distribution.
@@ -20,17 +20,33 @@ export interface KnownDistribution {
   readonly path?: string;
   /** Whether it runs an API server beside each member, unless it is configured otherwise. */
   readonly isStackedByDefault: boolean;
+  /** Whether a stacked API server has all members as its endpoints. By default, it has only the member beside it. */
+  readonly usesAllMembers?: boolean;
 }
 
+/** The comment above each distribution gives its default `--etcd-servers`, and where that was looked up. */
 export const DISTRIBUTIONS: readonly KnownDistribution[] = [
+  // Loopback. Source: K3s, pkg/etcd/etcd.go: getEndpoints.
   { name: 'K3s or RKE2', value: 'k3s', usual: RANCHER, path: '/var/lib/rancher/k3s/', isStackedByDefault: true },
+  // Loopback. Source: the API server's command line in RKE2's CIS self-assessment guide.
   { name: 'RKE2', value: 'rke2', usual: RANCHER, path: '/var/lib/rancher/rke2/', isStackedByDefault: true },
+  // Loopback. Source: Talos, the controller that configures the API server: EtcdServers.
   { name: 'Talos', value: 'talos', usual: TALOS, path: '/system/secrets/etcd/', isStackedByDefault: true },
-  { name: 'OpenShift', value: 'openshift', path: '/etc/kubernetes/static-pod-', isStackedByDefault: true },
+  // Every member, and loopback. Source: cluster-kube-apiserver-operator, observe_etcd_endpoints.go: ObserveStorageURLs.
+  {
+    name: 'OpenShift',
+    value: 'openshift',
+    path: '/etc/kubernetes/static-pod-',
+    isStackedByDefault: true,
+    usesAllMembers: true,
+  },
+  // Loopback. Source: Kubernetes, cmd/kubeadm/app/phases/controlplane/manifests.go.
   { name: 'kubeadm', value: 'kubeadm', usual: KUBEADM, path: '/etc/kubernetes/pki/etcd/', isStackedByDefault: true },
+  // Loopback, port 4001. Source: kops, pkg/model/components/apiserver.go: EtcdServers.
   { name: 'kops', usual: KOPS, isStackedByDefault: true },
+  // Loopback. Source: k0s, pkg/apis/k0s/v1beta1/storage.go: GetEndpoints.
   { name: 'k0s', usual: K0S, isStackedByDefault: true },
-  // RKE 1 has no default: every node lists its roles.
+  // Every member, as in any external cluster. Source: RKE, GetEtcdConnString. There is no default topology: each node lists its roles.
   { name: 'RKE', usual: RKE, isStackedByDefault: false },
 ];
 

@@ -7,9 +7,11 @@
 
 import { listed } from '../../../words/list.js';
 import { hostOf, isLoopback, withoutPort } from '../address-book.js';
-import { type Annotated, assumed, read } from '../annotated.js';
+import { type Annotated, assumed, derived, read } from '../annotated.js';
 import type { MeasuredMember } from '../members.js';
 import { type EtcdServers, inputsOfKind, type ParsedInput } from '../parsed-input.js';
+import { setupsOf } from '../settings/setups.js';
+import { distributionEvidence } from './distribution.js';
 
 /** Where a URL leads: to a member, to the member on the API server's machine, to leader-proxy, or to an address that is no member's. */
 export type Destination = MeasuredMember | 'local member' | 'proxy' | 'unknown';
@@ -24,9 +26,10 @@ export interface Routing {
   readonly proxy?: Annotated;
 }
 
-/** Empty if no source has a list, or if each API server uses only the member beside it. */
+/** Empty if the topology's default applies: the member beside a stacked API server, and otherwise all members. */
 export function routingOf(members: readonly MeasuredMember[], parsedInputs: readonly ParsedInput[]): Routing {
   const lists = inputsOfKind(parsedInputs, 'etcd-servers');
+  if (lists.length === 0) return routingOfDistribution(members, parsedInputs);
   const perList = lists.map((list) => destinationsOf(list, members));
   const destinations = [...new Set(perList.flat())];
   if (destinations.every((each) => each === 'local member')) return {};
@@ -61,6 +64,13 @@ export function routingOf(members: readonly MeasuredMember[], parsedInputs: read
   if (!destinations.includes('local member')) return { endpoints: read(names, flag) };
   if (names.length < members.length) return { endpoints: allMembers('has the local member and others') };
   return { endpoints: read(names, `${flag}, which names the local member twice; a scenario cannot`) };
+}
+
+function routingOfDistribution(members: readonly MeasuredMember[], parsedInputs: readonly ParsedInput[]): Routing {
+  const [evidence] = distributionEvidence(setupsOf(inputsOfKind(parsedInputs, 'settings')));
+  if (!evidence?.distribution.usesAllMembers) return {};
+  const names = members.map(({ name }) => name);
+  return { endpoints: derived(names, `${evidence.setup.source}: ${evidence.distribution.name} lists all members`) };
 }
 
 /** The destination of each URL in one API server's list. */

@@ -53,9 +53,14 @@ export function memberOf({ flags, memberId }: Setup, members: readonly MeasuredM
 /** In ascending order of precedence. */
 const FORMS: readonly SettingsForm[] = ['variables', 'file', 'command', 'log'];
 
-/** Merges setups: the form with the highest precedence wins, and within one form the most common value. */
+/**
+ * Merges the setups of one member, or of none. The form with the highest precedence wins, and within one form the most common
+ * value. A written value wins a tie with a default.
+ */
 function byPrecedence(setups: readonly Setup[]): Claims {
-  const byForm = FORMS.map((form) => mostCommon(setups.filter((setup) => setup.form === form).map(claimsOf)));
+  const byForm = FORMS.map((form) =>
+    mostCommon(setups.filter((setup) => setup.form === form).map(claimsOf), writtenFirst),
+  );
   return new Map(byForm.flatMap((claims) => [...claims]));
 }
 
@@ -74,10 +79,13 @@ export function claimsOf({ form, source, flags, usual, missing }: Setup): Claims
 /** Whether a value is an unexpanded reference: `$(HEARTBEAT)`, `{{ .Values.heartbeat }}` or `<heartbeat>`. */
 export const isPlaceholder = (value: string): boolean => /\$|\{\{|^<.*>$/.test(value);
 
-function mostCommon(all: readonly Claims[]): Claims {
+const writtenFirst = (a: Claim, b: Claim): number => Number(a.isDefault) - Number(b.isDefault);
+
+/** @param tieOrder sorts the claims, of which the first wins a tie; by default, they keep the order of their sources */
+function mostCommon(all: readonly Claims[], tieOrder: typeof writtenFirst = () => 0): Claims {
   return new Map(
     SIMULATED_FLAGS.flatMap((flag): [string, Claim][] => {
-      const claims = all.flatMap((each) => each.get(flag) ?? []);
+      const claims = all.flatMap((each) => each.get(flag) ?? []).sort(tieOrder);
       const byFrequency = [...groupBy(claims, ({ value }) => value).values()].sort((a, b) => b.length - a.length);
       return byFrequency.length === 0 ? [] : [[flag, byFrequency[0]![0]!]];
     }),

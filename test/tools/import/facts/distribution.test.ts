@@ -28,6 +28,7 @@ test('a renamed member keeps its original etcd name, unless the import is anonym
 });
 
 const TALOS = 'version: v1alpha1\nmachine: { type: controlplane }\n';
+const K0S = 'apiVersion: k0s.k0sproject.io/v1beta1\nkind: ClusterConfig\n';
 const K3S_UNIT = '[Service]\nExecStart=/usr/local/bin/k3s server';
 const ETCD_NODE = 'disable-apiserver: true\netcd-arg: [election-timeout=2500]\n';
 
@@ -39,6 +40,13 @@ test.each<[string, string, Record<string, string>]>([
   ["OpenShift's paths", 'stacked', { a: 'etcd --cert-file=/etc/kubernetes/static-pod-certs/a.crt' }],
   ['kops', 'stacked', { a: 'spec: { etcdClusters: [{ name: main }] }' }],
   ['k0s', 'stacked', { a: 'spec: { storage: { etcd: { extraArgs: { log-level: warn } } } }' }],
+  ['k0s without extraArgs', 'stacked', { a: `${K0S}spec: { storage: { etcd: { peerAddress: 10.0.0.1 } } }` }],
+  ['k0s without a storage section', 'stacked', { a: K0S }],
+  [
+    'k0s with an external cluster',
+    'external',
+    { a: `${K0S}spec: { storage: { etcd: { externalCluster: { endpoints: ["https://10.0.0.1:2379"] } } } }` },
+  ],
   ['a K3s node with all roles', 'stacked', { a: 'disable-etcd: false\n' }],
   ['a dedicated etcd node', 'external', { a: ETCD_NODE }],
   ['a dedicated control-plane node', 'external', { a: 'disable-etcd: true\n' }],
@@ -53,6 +61,7 @@ test.each<[string, string, Record<string, string>]>([
 
 test.each([
   ['RKE 1', 'services: { etcd: { extra_args: { election-timeout: "2500" } } }'],
+  ['k0s with kine', `${K0S}spec: { storage: { type: kine, etcd: { peerAddress: 10.0.0.1 } } }`],
   ['a Talos worker', 'version: v1alpha1\nmachine: { type: worker }\n'],
 ])('the configuration of %s implies no topology', (_, file) => {
   expect(imported({ 'members.txt': MEMBERS, file }).known('topology').basis).toBe('assumed');
@@ -87,4 +96,45 @@ test("a stock unit takes its role from a control-plane node's file, and does not
   const result = imported({ 'members.txt': MEMBERS, a: K3S_UNIT, b: 'disable-etcd: true\n' });
   expect(result.known('topology').value).toBe('external');
   expect(JSON.stringify(result)).not.toContain('config.yaml');
+});
+
+test("OpenShift's API servers use all members, unless a source lists their endpoints", () => {
+  const endpointsOf = (files: Record<string, string>) =>
+    imported({ 'members.txt': MEMBERS, ...files }).written.client.endpoints;
+  const ps = 'etcd --cert-file=/etc/kubernetes/static-pod-certs/a.crt';
+  expect(endpointsOf({ ps })).toHaveLength(3);
+  expect(endpointsOf({ ps, apiserver: 'kube-apiserver --etcd-servers=https://localhost:2379\n' })).toBeUndefined();
+  expect(endpointsOf({ machine: TALOS })).toBeUndefined();
+});
+
+const talosPatch = (flag: string): string => `cluster: { etcd: { extraArgs: { ${flag} } } }`;
+const PATCH = talosPatch('election-timeout: "2500"');
+const [K3S_FILE, K3S_TUNED] = ['cluster-init: true\n', 'etcd-arg: [election-timeout=2500]\n'];
+
+test.each<[string, Record<string, string>]>([
+  ['a Talos machine file', { a: TALOS, b: PATCH }],
+  ['three Talos machine files', { a: TALOS, b: TALOS, c: TALOS, d: PATCH }],
+  ['a Talos machine file with another value', { a: TALOS + talosPatch('election-timeout: "2000"'), b: PATCH }],
+  ['a Talos machine file with a second patch', { a: TALOS, b: talosPatch('heartbeat-interval: "250"'), c: PATCH }],
+  ['the file that a K3s unit reads', { a: K3S_UNIT, b: K3S_FILE, 'config.yaml.d/etcd.yaml': K3S_TUNED }],
+])('a patch amends %s, in either order and without a warning', (_, files) => {
+  for (const entries of [Object.entries(files), Object.entries(files).reverse()]) {
+    const { written, warnings } = imported({ 'members.txt': MEMBERS, ...Object.fromEntries(entries) });
+    expect(written.cluster.raft['election-timeout']).toBe('2500ms');
+    expect(warnings).toEqual([]);
+  }
+});
+
+test.each<[string, Record<string, string>, number[]]>([
+  ['wins a tie with a default', { a: K3S_FILE, b: K3S_TUNED }, [2.5, 2.5, 2.5]],
+  ['loses to a majority of defaults', { a: K3S_TUNED, b: K3S_FILE, c: K3S_FILE }, [5, 5, 5]],
+  ["loses to a command line's default", { a: PATCH, b: 'etcd --data-dir=/var/lib/etcd' }, [1, 1, 1]],
+  [
+    'stays with its own member',
+    { a: 'etcd --name 10.0.0.1', b: 'etcd --name 10.0.0.2 --election-timeout 2500' },
+    [1, 2.5, 1],
+  ],
+])('a written election timeout %s', (_, files, expectedSec) => {
+  const { members } = imported({ 'members.txt': MEMBERS, ...files }).scenario.cluster;
+  expect(members.map(({ raft }) => raft.electionTimeoutUs / 1e6)).toEqual(expectedSec);
 });
