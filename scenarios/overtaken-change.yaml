@@ -20,6 +20,7 @@ cluster:
   prefill: { size: 5MB, keys: 5000 }
   raft:
     skip-overtaken-entries: false # as in etcd
+    keep-log-for-snapshots: false # etcd keeps its log for 30 s after m4's snapshot; this saves that wait
     snapshot-catchup-entries: 100 # the default of 5000 needs five times as many writes
 
 client:

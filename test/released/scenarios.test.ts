@@ -9,11 +9,12 @@ import { releasesWith } from './released.js';
  * description may change. A different experiment gets a new name.
  */
 
-/** These experiments depend on a former default, which they now set explicitly: an empty store, a cold start, or a slow return. */
+/** These experiments depend on a former default, which they now set explicitly: an empty store, a cold start, a slow return or early compaction. */
 const SPELLED_OUT: Readonly<Record<string, string>> = {
   'latency-open-loop': 'existing-keys',
   'balancer-dead-leader': 'cold-start',
   'balancer-false-positive': 'cold-start',
+  'overtaken-change': 'keep-log-for-snapshots',
   'slow-return': 'patch',
 };
 

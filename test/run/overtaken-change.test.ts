@@ -15,6 +15,19 @@ describe('a snapshot that overtakes a membership change', () => {
     expect(metrics['no_writes']?.value).toBe(0);
   });
 
+  it('needs a pause of over 30 s if the leader keeps its log after a snapshot, as etcd does', () => {
+    const miscounts = (text: string): boolean => {
+      const { timeline } = runScenario(
+        resolved(text, { 'cluster.raft.keep-log-for-snapshots': 'true' }),
+        OPTIONS,
+      ).result;
+      return timeline.some((each) => each.text === MISCOUNT);
+    };
+    // The pause and the early writes last 30 s longer, and everything after them comes 30 s later.
+    const longer = SCENARIO.replace(/: (7|8|12|15|16|21)s\b/g, (_, sec) => `: ${Number(sec) + 30}s`);
+    expect([miscounts(SCENARIO), miscounts(longer)]).toEqual([false, true]);
+  });
+
   it('is harmless if skip-overtaken-entries is set, so writes stop without a quorum', () => {
     const scenario = resolved(SCENARIO, { 'cluster.raft.skip-overtaken-entries': 'true' });
     const { timeline, members, metrics } = runScenario(scenario, OPTIONS).result;

@@ -83,6 +83,8 @@ export interface RaftSettings {
   readonly snapshotCount: number;
   /** Entries kept behind a snapshot for slow followers (5,000). */
   readonly snapshotCatchupEntries: number;
+  /** Whether sending a snapshot pauses the compaction of the Raft log, as it always does in etcd: see `snapshot-transfers.ts`. */
+  readonly keepLogForSnapshots: boolean;
   /** Limits of etcd's raft node: 1 MiB per message, 512 messages in flight per peer. */
   readonly maxSizePerMsgBytes: number;
   readonly maxInflightMsgs: number;

@@ -3,10 +3,12 @@ import type { ConfState, Message } from '../raft/types.js';
 import type { Applier, StateSnapshot } from './applier.js';
 import type { ProcessContext } from './context.js';
 import { ETCD_RELEASES } from './release.js';
+import type { SnapshotTransfers } from './snapshot-transfers.js';
 import type { Lessor, MvccStore } from './storage/index.js';
 
-export interface SnapshotterParts extends Pick<ProcessContext, 'config' | 'storage' | 'file'> {
+export interface SnapshotterParts extends Pick<ProcessContext, 'simulator' | 'config' | 'storage' | 'file'> {
   readonly snapshotIndex: number;
+  readonly transfers: Pick<SnapshotTransfers, 'needLog'>;
   readonly raw: RawNode;
   readonly store: MvccStore;
   readonly lessor: Lessor;
@@ -19,7 +21,7 @@ export class Snapshotter {
   private readonly parts: SnapshotterParts;
   /** The index of the last snapshot, whether it was made here or received from a leader. */
   snapshotIndex: number;
-  /** How far the log had been applied when it was last shortened. */
+  /** How far the log had been applied when it was last due to be shortened. */
   private shortenedAt = 0;
   /** The log in memory is shortened after this many entries. Infinity before 3.6, where only a snapshot shortens it. */
   private readonly logCompactionCount: number;
@@ -44,7 +46,14 @@ export class Snapshotter {
     if (appliedIndex > raw.appliedIndex || appliedIndex < storage.firstIndex()) return;
     this.snapshotIndex = appliedIndex;
     storage.createSnapshot(appliedIndex, this.state());
-    if (appliedIndex > snapshotCatchupEntries) storage.compact(appliedIndex - snapshotCatchupEntries);
+    if (appliedIndex > snapshotCatchupEntries && this.mayCompact())
+      storage.compact(appliedIndex - snapshotCatchupEntries);
+  }
+
+  /** As in etcd, a compaction that is skipped is not made up for: the log keeps growing until the next one is due. */
+  private mayCompact(): boolean {
+    const { config, transfers, simulator } = this.parts;
+    return !config.raft.keepLogForSnapshots || !transfers.needLog(simulator.nowUs);
   }
 
   /** Keeps only the entries in memory that slow followers may need. The log on disk reaches back to the last snapshot. */
@@ -52,7 +61,7 @@ export class Snapshotter {
     const { config, raw, storage } = this.parts;
     if (appliedIndex > raw.appliedIndex || appliedIndex < storage.firstIndex()) return;
     this.shortenedAt = appliedIndex;
-    storage.hideBefore(appliedIndex - config.raft.snapshotCatchupEntries + 1, { appliedIndex });
+    if (this.mayCompact()) storage.hideBefore(appliedIndex - config.raft.snapshotCatchupEntries + 1, { appliedIndex });
   }
 
   /**

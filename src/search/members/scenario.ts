@@ -43,6 +43,8 @@ export function checkScenario(settings: CheckSettings): ResolvedScenario {
     readOnlyOption: settings.leaseReads ? ('lease-based' as const) : undefined,
     snapshotCount: settings.snapshotCount,
     snapshotCatchupEntries: settings.catchUpEntries,
+    // etcd's pause of 30 s would outlast most runs, so a leader would hardly ever send a second snapshot.
+    keepLogForSnapshots: false,
     maxInflightMsgs: settings.maxInflight,
     maxSizePerMsgBytes: settings.maxMessageBytes,
     watchProgressNotifyIntervalUs:
