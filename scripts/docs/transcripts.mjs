@@ -81,7 +81,7 @@ export const TRANSCRIPTS = {
   check: last('check --seed 1'),
   'figure-8': {
     command: 'check --mutant commits-older-terms',
-    paragraphs: [-1],
+    paragraphs: /^violated: /,
     lines: 3,
     isSlow: true,
     picture: 'counterexamples/commits-older-terms.svg',
@@ -133,9 +133,7 @@ export function recordTranscripts(out, names = Object.keys(TRANSCRIPTS)) {
   mkdirSync(out, { recursive: true });
   for (const name of names) {
     console.log(`etcdsim ${TRANSCRIPTS[name].command}`);
-    // The table of mutants contains wall-clock times, which differ from run to run.
-    const output = outputOf(TRANSCRIPTS[name].command, cwd).replace(/^mutant .*?\n\n/s, '...\n\n');
-    writeFileSync(join(out, `${name}.txt`), output);
+    writeFileSync(join(out, `${name}.txt`), outputOf(TRANSCRIPTS[name].command, cwd));
     const { picture } = TRANSCRIPTS[name];
     if (picture !== undefined) cpSync(join(cwd, picture), join(out, `${name}.svg`));
   }

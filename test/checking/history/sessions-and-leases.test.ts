@@ -70,3 +70,10 @@ describe('the lease checker', () => {
     expect(judge(remove, range(5, []))).toEqual([]);
   });
 });
+
+it('calls that touch are concurrent in a recorded history, and ordered in a simulated one', () => {
+  const first = read(1, 5);
+  const touching = [first, { ...read(2, 4), invokedUs: first.returnedUs! }];
+  expect(judgeSessions(touching)).toEqual([]);
+  expect(judgeSessions(touching, [], { hasExactClock: true })).toHaveLength(1);
+});

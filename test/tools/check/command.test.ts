@@ -26,9 +26,10 @@ test('a passing check lists the events that it never reached and the levels that
 });
 
 test('a passing check lists faults that were never injected separately from events that were never reached', async () => {
-  const { stdout } = await typed('etcdsim check --runs 1 --core-runs 20 --seed 1 --jobs 1', emptyFolder());
+  const { stdout } = await typed('etcdsim check --runs 1 --core-runs 20 --seed 1 --jobs 1 --details', emptyFolder());
   expect(stdout).toMatch(/^kinds of faults that no run injected: [^:]*\srestart\b/m);
   expect(stdout).not.toMatch(/^never reached: .*restart/m);
+  expect(stdout).toMatch(/^precautions .*store-term-first/m);
 });
 
 test('check warns only about settings that have no effect, even if they are given by short name', async () => {
@@ -82,7 +83,8 @@ test('a passing check prints a short summary with its precautions, and --details
   const check = 'etcdsim check --runs 4 --seed 1 --jobs 1';
   const { stdout } = await typed(check, emptyFolder());
   expect(stdout.split('\n').length).toBeLessThanOrEqual(20);
-  expect(stdout).toMatch(/^precautions .*store-term-first/m);
+  expect(stdout).toMatch(/^precautions .*: 10$/m);
+  expect(stdout).toMatch(/^kinds of faults that no run injected: \d+$/m);
   expect((await typed(`${check} --details`, emptyFolder())).stdout).toMatch(/distinct states.*Election Safety/s);
 });
 
@@ -178,4 +180,22 @@ test.each([
   '--time 1s --history a.log',
 ])('check %s exits with a usage error', async (args) => {
   expect(await typed(`etcdsim check ${args}`, emptyFolder())).toMatchObject({ exitCode: 2, stdout: '' });
+});
+
+test("a mutant's counterexample shows the faulty commit, names its diagram, and ends with the result", async () => {
+  const folder = emptyFolder();
+  const { stdout } = await typed(
+    'etcdsim check --mutant commits-older-terms --runs 0 --core-runs 500 --jobs 1',
+    folder,
+  );
+  const [, entry] = /without (index \d+ of term \d+)/.exec(stdout)!;
+  expect(stdout).toContain(`commits ${entry}, as the leader of term`);
+  const [, diagram] = /^diagram: (.*)/m.exec(stdout)!;
+  expect(readFileSync(join(folder, diagram!), 'utf8')).toContain(`commits ${entry}`);
+  expect(stdout).toMatch(/\n\nmutant killed: Leader Completeness is violated in run \d+ of the Raft core\n$/);
+});
+
+test('the check of a balancer ends with the number of rules that it follows', async () => {
+  const { stdout } = await typed('etcdsim check --balancer round-robin --runs 1', emptyFolder());
+  expect(stdout).toMatch(/\n\nround-robin follows all 14 rules\n$/);
 });
