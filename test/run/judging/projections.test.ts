@@ -50,6 +50,14 @@ describe('the projected time until the quota is reached', () => {
     ['if etcd keeps too many revisions', { ...BY_REVISION, [AUTO]: '2000' }],
     ['if live keys alone fill the database', { [BY_CLIENT]: '5s', 'workload.key-space': '1000000' }],
     ['if old history is compacted too late', { ...OLD_DATABASE, [BY_CLIENT]: '20s' }],
+    [
+      'if compacting the old history frees too little',
+      {
+        'cluster.prefill': '{size: 12MB, keys: 1000, history: 100}',
+        [BY_CLIENT]: '12s',
+        'workload.key-space': '1000000',
+      },
+    ],
     ['after a warm-up', { 'warm-up': '4s' }],
     ['after a restart', { faults: '[{at: 2s, action: restart, target: m1}]' }],
   ])('is within 10 percent of the time observed in a long run %s', (_, changes) => {
