@@ -1,7 +1,7 @@
 import { Command } from '@commander-js/extra-typings';
-import { COLUMNS } from '../words/lines.js';
+import { linesOf } from '../words/lines.js';
 import { UsageError } from './failure.js';
-import { wrapped } from './output.js';
+import { layoutColumns, wrapped } from './output.js';
 import type { Session } from './session.js';
 
 /** Thrown by commander after it has printed help or an error. */
@@ -13,17 +13,24 @@ export function newCommand<const Name extends string>(name: Name) {
     .exitOverride()
     .showHelpAfterError(false)
     .configureOutput({
-      writeOut: (text) => process.stdout.write(wrapped(text)),
-      getOutHelpWidth: () => helpWidth(process.stdout),
-      getErrHelpWidth: () => helpWidth(process.stderr),
+      writeOut: (text) => process.stdout.write(wrapped(reflowed(text, layoutColumns()))),
+      getOutHelpWidth: () => layoutColumns(process.stdout),
+      getErrHelpWidth: () => layoutColumns(process.stderr),
       outputError(text, write) {
-        write(wrapped(text.replace(/\n\(Did you mean (.*)\?\)/s, '\nhint: did you mean $1?')));
+        write(wrapped(text.replace(/\n\(Did you mean (.*)\?\)/s, '\nhint: did you mean $1?'), process.stderr));
       },
     });
 }
 
-function helpWidth({ columns }: { readonly columns?: number }): number {
-  return Math.min(columns || COLUMNS, COLUMNS);
+/** A paragraph of help that was broken into lines by hand: long lines without indentation, and the line after them. */
+const PARAGRAPH = /^(?:\S.{70,}\n)*\S.*/gm;
+
+/** Breaks the paragraphs that are too wide anew. Wrapping each of their lines would leave every second line almost empty. */
+function reflowed(help: string, columns: number): string {
+  return help.replace(PARAGRAPH, (paragraph) => {
+    const lines = paragraph.split('\n');
+    return lines.some(({ length }) => length > columns) ? linesOf(lines.join(' '), columns).join('\n') : paragraph;
+  });
 }
 
 /** Throws a `UsageError` if an option is given without the other one that it needs. */

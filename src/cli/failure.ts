@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { SourceMap } from 'node:module';
 import { dirname, relative, resolve } from 'node:path';
 import { formatScenarioError, InvalidScenario } from '../scenario/error.js';
-import { printStderr } from './output.js';
+import { printStderr, styleOf } from './output.js';
 import { PACKAGE_ROOT } from './package-info.js';
 
 export const EXIT = { fine: 0, checkFailed: 1, badInput: 2, ourBug: 3, interrupted: 130 } as const;
@@ -61,7 +61,11 @@ export function explain(error: unknown): Explanation {
 
 function explainCause(error: unknown): Explanation {
   if (error instanceof InvalidScenario) {
-    return { text: `${error.errors.map((one) => formatScenarioError(one)).join('\n')}\n`, exitCode: EXIT.badInput };
+    const style = styleOf(process.stderr);
+    return {
+      text: `${error.errors.map((one) => formatScenarioError(one, 'error', style)).join('\n')}\n`,
+      exitCode: EXIT.badInput,
+    };
   }
   if (error instanceof UsageError) {
     const hint = error.hint === undefined ? '' : `\nhint: ${error.hint}`;

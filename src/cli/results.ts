@@ -11,7 +11,7 @@ import type { OutputFormat } from './arguments.js';
 import { machineJson } from './manifest.js';
 import { checkOutFolder } from './out-files.js';
 import type { Replacement, ResultFiles } from './out-folder/replace-results.js';
-import { print, printStderr, printText, wantsColor } from './output.js';
+import { print, printStderr, printText, styleOf } from './output.js';
 import { ReportFile } from './report-file.js';
 
 /** The same results as data, as CSV and as text for people. */
@@ -26,7 +26,7 @@ export async function printResults(format: OutputFormat, { data, csv, text }: Re
     const { jsonPieces, toJson } = await import('../report/json.js');
     for (const piece of isList(data) ? jsonPieces(data) : [toJson(data)]) await print(piece);
   } else if (format === 'csv' && csv !== undefined) await print(await csv());
-  else await printText(text((await import('../report/table.js')).colors(wantsColor())));
+  else await printText(text(styleOf()));
 }
 
 function isList(data: unknown): data is Iterable<unknown> {

@@ -1,5 +1,5 @@
 /*
- * Formats tables and paragraphs for a terminal that is COLUMNS characters wide. A table that is too wide even with wrapped text
+ * Formats tables and paragraphs for a terminal or a text file. A table that is too wide even with wrapped text
  * is split into *blocks* of columns, printed one below the other.
  */
 import Table from 'cli-table3';
@@ -15,12 +15,16 @@ interface TableData {
   readonly right: readonly number[];
 }
 
-/** Functions that colour a text, or leave it as it is if colours are disabled. */
-export type Colors = ReturnType<typeof createColors>;
+/** How text is styled: functions that colour it, or leave it as it is if colours are disabled, and the width that it must fit. */
+export type Colors = ReturnType<typeof createColors> & {
+  readonly columns: number;
+  /** Keeps lines of shell code from being wrapped. */
+  script(text: string): string;
+};
 
-/** @param enabled from NO_COLOR and whether the output is a terminal */
+/** A style with the standard width, as for a file. For printed text, use `styleOf` in cli/output.ts. */
 export function colors(enabled: boolean): Colors {
-  return createColors(enabled);
+  return { ...createColors(enabled), columns: COLUMNS, script: (text) => text };
 }
 
 const NO_BORDERS = Object.fromEntries(
@@ -43,8 +47,9 @@ export function renderTable({ head, rows, right }: TableData, color: Colors): st
   const columns = head.map((name, i) =>
     columnOf([name, ...rows.map((row) => row[i] ?? '')].map(clean), right.includes(i)),
   );
-  return blocksOf(columns)
-    .map((block) => drawBlock(narrowed(block), color))
+  if (right.length === 0 && totalOf(columns, 'minWidth') > color.columns) return drawAsList(columns, color);
+  return blocksOf(columns, color.columns)
+    .map((block) => drawBlock(narrowed(block, color.columns), color))
     .join('\n\n');
 }
 
@@ -69,19 +74,19 @@ function columnOf(cells: readonly string[], isRight: boolean): Column {
   };
 }
 
-/** By how many characters the columns exceed the terminal's width. */
-function overflowOf(columns: readonly Column[], of: 'width' | 'minWidth'): number {
-  return sum(columns, (column) => column[of] + GAP.length) - GAP.length - COLUMNS;
+/** The width of the columns and of the gaps between them. */
+function totalOf(columns: readonly Column[], of: 'width' | 'minWidth'): number {
+  return sum(columns, (column) => column[of] + GAP.length) - GAP.length;
 }
 
 /** Splits columns into blocks that fit. The text columns at the left identify a row, so each block repeats them. */
-function blocksOf(columns: readonly Column[]): readonly (readonly Column[])[] {
+function blocksOf(columns: readonly Column[], maxWidth: number): readonly (readonly Column[])[] {
   const firstNumber = columns.findIndex(({ isRight }) => isRight);
   const keyColumns = columns.slice(0, Math.max(1, firstNumber));
   const blocks = [keyColumns];
   for (const column of columns.slice(keyColumns.length)) {
     const last = blocks.at(-1)!;
-    const fits = last.length === keyColumns.length || overflowOf([...last, column], 'minWidth') <= 0;
+    const fits = last.length === keyColumns.length || totalOf([...last, column], 'minWidth') <= maxWidth;
     if (fits) blocks[blocks.length - 1] = [...last, column];
     else blocks.push([...keyColumns, column]);
   }
@@ -89,9 +94,9 @@ function blocksOf(columns: readonly Column[]): readonly (readonly Column[])[] {
 }
 
 /** Narrows the widest columns until the table fits. */
-function narrowed(block: readonly Column[]): readonly Column[] {
+function narrowed(block: readonly Column[], maxWidth: number): readonly Column[] {
   const columns = block.map((column) => ({ ...column }));
-  for (let overflow = overflowOf(block, 'width'); overflow > 0; overflow--) {
+  for (let overflow = totalOf(block, 'width') - maxWidth; overflow > 0; overflow--) {
     const widest = greatest(
       columns.filter(({ width, minWidth }) => width > minWidth),
       ({ width }) => width,
@@ -100,6 +105,23 @@ function narrowed(block: readonly Column[]): readonly Column[] {
     widest.width--;
   }
   return columns;
+}
+
+/** For a table of texts that have no room side by side: the last cell of each row stands indented below the others. */
+function drawAsList(columns: readonly Column[], color: Colors): string {
+  const indent = GAP.repeat(2);
+  const items = columns.at(-1)!.cells.map((text, row) => {
+    const title = columns
+      .slice(0, -1)
+      .map(({ cells }) => cells[row])
+      .join(GAP);
+    const lines = text.split('\n').flatMap((line) => linesOf(line, color.columns - indent.length));
+    return [title, ...lines.map((line) => indent + line)]
+      .map((line) => line.trimEnd())
+      .filter(Boolean)
+      .join('\n');
+  });
+  return [color.bold(items[0]), ...items.slice(1)].join('\n');
 }
 
 function drawBlock(columns: readonly Column[], color: Colors): string {
@@ -124,9 +146,9 @@ function drawBlock(columns: readonly Column[], color: Colors): string {
 /** Prose is easier to read in shorter lines than tables have. */
 const PROSE_COLUMNS = 80;
 
-/** A paragraph in lines that fit every terminal. */
-export function terminalLines(text: string): string {
-  return linesOf(cleanText(text).replace(/\s+/g, ' '), PROSE_COLUMNS).join('\n');
+/** A paragraph in lines that fit the terminal. */
+export function terminalLines(text: string, { columns } = { columns: COLUMNS }): string {
+  return linesOf(cleanText(text).replace(/\s+/g, ' '), Math.min(columns, PROSE_COLUMNS)).join('\n');
 }
 
 /** An answer in bold, and below it the reason. */
@@ -134,5 +156,5 @@ export function answerLines(
   { answer, reason }: { readonly answer: string; readonly reason: string },
   color: Colors,
 ): string {
-  return color.bold(terminalLines(answer)) + (reason === '' ? '' : `\n${terminalLines(reason)}`);
+  return color.bold(terminalLines(answer, color)) + (reason === '' ? '' : `\n${terminalLines(reason, color)}`);
 }

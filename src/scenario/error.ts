@@ -1,6 +1,7 @@
 /* Errors in a scenario file or its flags, and how they are printed. */
 
 import { withoutSecrets } from '../words/address.js';
+import { COLUMNS } from '../words/lines.js';
 
 export interface ScenarioError {
   readonly place: ErrorPlace;
@@ -38,15 +39,19 @@ export class InvalidScenario extends Error {
   }
 }
 
-/** The maximum length of a quoted line. With its line number, it then fits 100 columns. */
-const EXCERPT_WIDTH = 92;
+/** The width of the line number and the bar before a quoted line. */
+const GUTTER_WIDTH = 8;
 
 /**
  * The error as it is printed: place, path, problem, the line with a caret, the hint. No colour, no final newline.
  *
  * @param word what the text begins with; '' for none
  */
-export function formatScenarioError(error: ScenarioError, word: 'error' | 'warning' | '' = 'error'): string {
+export function formatScenarioError(
+  error: ScenarioError,
+  word: 'error' | 'warning' | '' = 'error',
+  { columns = COLUMNS } = {},
+): string {
   const { place } = error;
   const prefix = word === '' ? '' : `${word}: `;
   const hint = error.hint === undefined ? '' : `\nhint: ${[error.hint, ...(error.examples ?? [])].join('\n  ')}`;
@@ -57,17 +62,17 @@ export function formatScenarioError(error: ScenarioError, word: 'error' | 'warni
   }
   const path = error.path === '' ? '' : `${printable(error.path)}: `;
   const head = `${prefix}${place.file}:${place.line}:${place.column}: ${path}${error.message}`;
-  return `${head}${excerpt(place.source, place.line, place.column)}${hint}`;
+  return `${head}${excerpt(place, Math.max(1, columns - GUTTER_WIDTH))}${hint}`;
 }
 
-function excerpt(written: string | undefined, line: number, at: number): string {
+function excerpt({ source: written, line, column: at }: ErrorPlace & { readonly kind: 'file' }, width: number): string {
   if (written === undefined) return '';
   // Redact credentials first: cutting the line could leave half a URL, which would not be recognized.
   const source = withoutSecrets(written);
   const column = withoutSecrets(written.slice(0, at - 1)).length + 1 + Math.max(0, at - 1 - written.length);
   // Long lines are cut around the caret.
-  const from = source.length <= EXCERPT_WIDTH ? 0 : Math.max(0, column - 1 - Math.floor(EXCERPT_WIDTH / 2));
-  const shown = printable(source.slice(from, from + EXCERPT_WIDTH)).trimEnd();
+  const from = source.length <= width ? 0 : Math.max(0, column - 1 - Math.floor(width / 2));
+  const shown = printable(source.slice(from, from + width)).trimEnd();
   const number = String(line).padStart(5);
   return `\n${number} | ${shown}\n${' '.repeat(number.length)} | ${' '.repeat(column - 1 - from)}^`;
 }

@@ -1,4 +1,4 @@
-/** What commands print fits a terminal of this many columns. */
+/** The standard width of text, which files always have. Printed text may be narrower: see cli/output.ts. */
 export const COLUMNS = 100;
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: colour codes begin with one
@@ -35,6 +35,8 @@ const LINES_TO_PASTE: readonly RegExp[] = [
   /^\s*(?:\w+: )?(?:etcdsim|etcdctl|npx) (?:.* )?--?\w/,
   // A command without flags differs from a sentence about etcdsim only by its indentation or its label.
   /(?:^\s+|\b(?:replay|next): )(?:etcdsim|cp|curl) /,
+  // A pipeline that begins with another program.
+  /^\s.* \| etcdsim /,
   // Flags to add to a command.
   /^\s+--(?:set|vary) ["'\w]/,
 ];
@@ -42,17 +44,26 @@ const LINES_TO_PASTE: readonly RegExp[] = [
 const WORD = new RegExp(` *(?:--[a-z-]{1,20} "[^"]*"|(?!${BREAK.source}).)+`, 'gs');
 const INDENT = '  ';
 
+/** An invisible character that marks a line as part of a script. */
+const SCRIPT_MARK = '\u2060';
+
+/** Marks shell code, which may have any form, so that `wrapLongLines` leaves it whole. That function removes the marks. */
+export function markedAsScript(script: string): string {
+  return script.replace(/^(?=.)/gm, SCRIPT_MARK);
+}
+
 /** Continues each line that is too long on further, indented lines. A command stays on one line. */
 export function wrapLongLines(text: string, columns = COLUMNS): string {
   return text
     .split('\n')
     .map((line) => (widthOf(line) <= columns || isLineToPaste(line) ? line : wrapLine(line, columns)))
+    .map((line) => (line.startsWith(SCRIPT_MARK) ? line.slice(1) : line))
     .join('\n');
 }
 
 function isLineToPaste(line: string): boolean {
   const plain = line.replace(COLOR_CODE, '');
-  return LINES_TO_PASTE.some((pattern) => pattern.test(plain));
+  return line.startsWith(SCRIPT_MARK) || LINES_TO_PASTE.some((pattern) => pattern.test(plain));
 }
 
 function wrapLine(line: string, columns: number): string {

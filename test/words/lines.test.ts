@@ -10,6 +10,7 @@ test.each([
   'repeat: etcdsim run a --expect "errors = 0" --seed 7',
   'replay: etcdsim replay "My Documents/counterexamples/417.json"',
   'wrote my twin.yaml; next: etcdsim drill "my twin.yaml"',
+  '  journalctl -u etcd --since -1h | etcdsim import -',
   '  etcdsim merge first-shard second-shard third-shard',
   '  --set "faults=[{ at: 2s, action: crash, target: leader }]"',
 ])('a line to paste into a shell is never wrapped: %s', (line) => {
@@ -39,4 +40,17 @@ test('a table that is too wide wraps its cells, and is split into blocks that ea
 
 test('a paragraph is never wrapped within the quoted value of a flag', () => {
   expect(linesOf('add --set "a={b: 1, c: 2}" to it', 16)).toEqual(['add --set', '"a={b: 1, c: 2}"', 'to it']);
+});
+
+test('a table of texts that cannot stand side by side becomes a list', () => {
+  const table = {
+    head: ['name', 'unit', 'what'],
+    rows: [['a_very_long_name', 's', 'a description of five words']],
+    right: [],
+  };
+  expect(
+    renderTable(table, { ...colors(false), columns: 24 })
+      .split('\n')
+      .slice(2),
+  ).toEqual(['a_very_long_name  s', '    a description of', '    five words']);
 });

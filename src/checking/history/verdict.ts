@@ -1,6 +1,7 @@
 /*
  * The result of a linearizability check of a history, and the text that explains a violation.
  */
+import { COLUMNS } from '../../words/lines.js';
 import { milliseconds } from '../invariants/index.js';
 
 /** One operation of an explanation, in words. Times are in the unit of the history. */
@@ -44,13 +45,16 @@ function describeTime(time: number, unit: HistoryTime): string {
   return unit === 'line' ? `line ${time}` : milliseconds(time);
 }
 
-/** Rows that are wider do not fit a terminal. */
-const MAX_ROW_WIDTH = 98;
+const INDENT = '  ';
 /** Jepsen reuses a few values, so a proof may need every earlier write of one. The operations that ended last show the contradiction. */
 const MAX_OPERATIONS = 10;
 
 /** An explanation as several lines: with aligned columns, or with two lines for each operation if these would be too wide. */
-export function explanationText({ property, reason, operations }: Contradiction, unit: HistoryTime): string {
+export function explanationText(
+  { property, reason, operations }: Contradiction,
+  unit: HistoryTime,
+  columns = COLUMNS,
+): string {
   const last = operations.reduce((latest, { returned }) => Math.max(latest, returned), 0);
   const latest = new Set(operations.toSorted((a, b) => a.returned - b.returned).slice(-MAX_OPERATIONS));
   const shown = operations.filter((operation) => latest.has(operation));
@@ -65,9 +69,9 @@ export function explanationText({ property, reason, operations }: Contradiction,
   });
   const widths = [0, 1, 2].map((column) => Math.max(0, ...rows.map((row) => row[column]!.length)));
   let lines = rows.map((row) => row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('  '));
-  if (lines.some(({ length }) => length > MAX_ROW_WIDTH)) {
+  if (lines.some(({ length }) => INDENT.length + length > columns)) {
     lines = rows.flatMap(([client, asked, answer, time]) => [`${client}, ${time}: ${asked}`, `  ${answer}`]);
   }
   if (shown.length < operations.length) lines.unshift(`these are the last ${shown.length}; --format json has all`);
-  return [`violated: ${property} at ${describeTime(last, unit)}`, reason, ...lines].join('\n  ');
+  return [`violated: ${property} at ${describeTime(last, unit)}`, reason, ...lines].join(`\n${INDENT}`);
 }

@@ -58,8 +58,8 @@ function paragraphs(parts: readonly string[]): string {
 function detailsOf({ table, commands = [], notes }: ReportSection, color: Colors): readonly string[] {
   return [
     table === undefined || table.rows.length === 0 ? '' : tableText(table, color),
-    commands.join('\n'),
-    notes.map((note) => color.dim(terminalLines(note))).join('\n'),
+    color.script(commands.join('\n')),
+    notes.map((note) => color.dim(terminalLines(note, color))).join('\n'),
   ];
 }
 
@@ -81,5 +81,7 @@ export function comparisonTablesText(tables: readonly ComparisonTable[], color: 
     ({ title, head, rows, right }) => `${color.bold(title)}\n${renderTable({ head, rows, right }, color)}\n`,
   );
   const notes = [...new Set(tables.flatMap(({ notes }) => notes))];
-  return [...texts, ...(notes.length === 0 ? [] : [`${color.dim(terminalLines(sentences(...notes)))}\n`])].join('\n');
+  return [...texts, ...(notes.length === 0 ? [] : [`${color.dim(terminalLines(sentences(...notes), color))}\n`])].join(
+    '\n',
+  );
 }

@@ -17,7 +17,7 @@ import {
   violationText,
 } from '../../checking/index.js';
 import { EXIT, UsageError } from '../../cli/failure.js';
-import { print, printStderr, printText } from '../../cli/output.js';
+import { layoutColumns, print, printStderr, printText } from '../../cli/output.js';
 import type { Session } from '../../cli/session.js';
 import { toJson } from '../../report/json.js';
 import { readTextFile } from '../../run/text-file.js';
@@ -74,7 +74,7 @@ function linesOf(judgement: HistoryJudgement): string[] {
   const lines = [
     `${word}: ${countedInDigits(operations, 'operation')} on ${partitions} ${partitions === 1 ? 'object' : 'objects'}`,
   ];
-  if (explanation !== undefined) lines.push(explanationText(explanation, time));
+  if (explanation !== undefined) lines.push(explanationText(explanation, time, layoutColumns()));
   const byTime = [...violations].sort((a, b) => a.atUs - b.atUs);
   for (const violation of byTime.slice(0, MAX_VIOLATIONS)) lines.push(violationText(violation));
   if (violations.length > MAX_VIOLATIONS)

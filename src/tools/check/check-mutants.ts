@@ -8,11 +8,10 @@
 
 import { type Mutant, mutants } from '../../checking/mutants/index.js';
 import { EXIT, UsageError } from '../../cli/failure.js';
-import { print, printStderr, printText, wantsColor } from '../../cli/output.js';
+import { print, printStderr, printText, styleOf } from '../../cli/output.js';
 import { interruption, type Session } from '../../cli/session.js';
 import { nearest } from '../../engine/index.js';
 import { toJson } from '../../report/json.js';
-import { colors } from '../../report/table.js';
 import { omissions } from '../../search/left-out.js';
 import { LEVEL_NAMES } from '../../search/levels.js';
 import type { SearchResult } from '../../search/search.js';
@@ -67,7 +66,7 @@ export async function checkMutants(session: Session, which: string, options: Clu
     await print(toJson(verdicts));
     if (steps !== '') printStderr(steps.trimEnd());
   } else {
-    const color = colors(wantsColor());
+    const color = styleOf();
     await printText(steps === '' ? killTable(verdicts, color) : `${steps}\n${killText(verdicts[0]!, color)}\n`);
   }
 }

@@ -20,6 +20,7 @@ import type { Classifier } from '../../model/forecast/classifier.js';
 import { nearestNeighbour } from '../../model/forecast/nearest-neighbour.js';
 import { readModel } from '../../model/forecast/read-model.js';
 import { thresholdRule } from '../../model/forecast/threshold-rule.js';
+import type { Colors } from '../../report/table.js';
 import { EPISODE_SETTINGS } from '../../run/forecast/episode.js';
 import { loadModel } from '../../run/forecast/models.js';
 import { readTextFile, UnreadableFile } from '../../run/text-file.js';
@@ -97,11 +98,16 @@ export default async function evaluateModels(
   }));
 
   const fileEntry = (path: string) => ({ file: basename(path), sha256: sha256Of(path) });
-  const text = [scoresText(results), ...results.map(confusionText), importanceText(importance)].join('\n');
+  const text = (color?: Colors): string =>
+    [
+      scoresText(results, color),
+      ...results.map((result) => confusionText(result, color)),
+      importanceText(importance, color),
+    ].join('\n');
   await destination.deliver({
     files: () => ({
       'scores.csv': scoresCsv(results),
-      'report.txt': text,
+      'report.txt': text(),
       ...Object.fromEntries(results.map((each) => [`confusion-${each.name}.svg`, confusionSvg(each)])),
       'manifest.json': manifestJson('evaluation', {
         version: version(),
@@ -116,7 +122,7 @@ export default async function evaluateModels(
     }),
     data: { results, importance },
     csv: () => scoresCsv(results),
-    text: () => text,
+    text,
   });
   if (data !== undefined) warnOfTrainingData(data, names, trainingFile);
 }

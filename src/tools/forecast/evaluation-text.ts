@@ -7,7 +7,7 @@
 
 import { stringify } from 'csv-stringify/sync';
 import { STATES } from '../../model/forecast/features.js';
-import { colors, renderTable } from '../../report/table.js';
+import { type Colors, colors, renderTable } from '../../report/table.js';
 import { mean } from '../../run/sweep/statistics.js';
 import type { Evaluation, Split } from './evaluation.js';
 import { episodesOf } from './samples.js';
@@ -43,7 +43,7 @@ const DEVIATION_NOTE =
   '± is the standard deviation of F1 over resampled episodes, where there are several and they differ.';
 
 /** Scores per model and state, over all windows. */
-export function scoresText(evaluations: readonly Evaluation[]): string {
+export function scoresText(evaluations: readonly Evaluation[], color = colors(false)): string {
   const rows = evaluations.flatMap((evaluation) =>
     scoreRows(evaluation, 3).map((row, i) => {
       const deviation =
@@ -54,7 +54,7 @@ export function scoresText(evaluations: readonly Evaluation[]): string {
   const absent = STATES.filter((_, i) => evaluations.some(({ scores }) => scores.classes[i]!.support === 0));
   const absentNote =
     absent.length === 0 ? '' : `The macro F1 leaves out the states that never occur: ${absent.join(', ')}.\n`;
-  return `${table(['model', 'state', 'precision', 'recall', 'F1', '±', 'table 6.2'], rows, 2)}${DEVIATION_NOTE}\n${absentNote}`;
+  return `${table(['model', 'state', 'precision', 'recall', 'F1', '±', 'table 6.2'], rows, { labels: 2, color })}${DEVIATION_NOTE}\n${absentNote}`;
 }
 
 /**
@@ -76,9 +76,9 @@ export function scoresCsv(evaluations: readonly Evaluation[]): string {
 }
 
 /** A confusion matrix: one row per true state, one column per predicted state. */
-export function confusionText({ name, scores }: Evaluation): string {
+export function confusionText({ name, scores }: Evaluation, color = colors(false)): string {
   const rows = scores.confusion.map((row, i) => [STATES[i]!, ...row.map(String)]);
-  return `${name}, number of windows by predicted state:\n${table(['truth', ...STATES], rows, 1)}`;
+  return `${name}, number of windows by predicted state:\n${table(['truth', ...STATES], rows, { labels: 1, color })}`;
 }
 
 interface Importance {
@@ -89,12 +89,12 @@ interface Importance {
   readonly fall: readonly number[];
 }
 
-export function importanceText(models: readonly Importance[]): string {
+export function importanceText(models: readonly Importance[], color = colors(false)): string {
   const rows = models.flatMap(({ name, gain, fall }) => [
     ...(gain === undefined ? [] : [[name, 'share of gain', ...gain.map((value) => decimal(value, 3))]]),
     [name, 'macro F1 lost when shuffled', ...fall.map((value) => decimal(value, 3))],
   ]);
-  return rows.length === 0 ? '' : table(['model', 'importance', ...FEATURE_NAMES], rows, 2);
+  return rows.length === 0 ? '' : table(['model', 'importance', ...FEATURE_NAMES], rows, { labels: 2, color });
 }
 
 interface ModelCard {
@@ -135,9 +135,13 @@ ${confusionText(evaluation)}\`\`\`
 }
 
 /** @param labels number of columns on the left that hold text; the others hold numbers */
-function table(head: readonly string[], rows: readonly (readonly string[])[], labels: number): string {
+function table(
+  head: readonly string[],
+  rows: readonly (readonly string[])[],
+  { labels, color }: { readonly labels: number; readonly color: Colors },
+): string {
   const right = head.map((_, i) => i).slice(labels);
-  return `${renderTable({ head, rows, right }, colors(false))}\n`;
+  return `${renderTable({ head, rows, right }, color)}\n`;
 }
 
 function decimal(value: number | undefined, digits: number): string {

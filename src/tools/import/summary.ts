@@ -6,10 +6,10 @@ import { type ImportedCluster, whatWasRead } from './imported.js';
 import { adviceLines, knowledgeLines } from './knowledge.js';
 
 /** What `import` tells the user: what each source provided, how each setting is known, and what to add for a better scenario. */
-export function summary(cluster: ImportedCluster): string {
+export function summary(cluster: ImportedCluster, columns = COLUMNS): string {
   const { members, learners, accounts, slowAtTimes, knowledge, warnings, replay } = cluster;
   const names = members.map(({ name }) => name).join(', ');
-  const lines = [`read ${whatWasRead(members)}; members: ${names}`, ...accountLines(accounts)];
+  const lines = [`read ${whatWasRead(members)}; members: ${names}`, ...accountLines(accounts, columns)];
   for (const warning of warnings) lines.push(`warning: ${warning}`);
   const withoutMetrics = members.filter(({ now }) => now.isEmpty).map(({ name }) => name);
   if (withoutMetrics.length > 0 && withoutMetrics.length < members.length)
@@ -21,16 +21,17 @@ export function summary(cluster: ImportedCluster): string {
       [`the scenario replays the logs with ${counted(replay.faults.length, 'fault')}.`, ...replay.notes].join(' '),
     );
   }
-  return [...lines, '', ...knowledgeLines(knowledge), '', ...adviceLines(knowledge)].join('\n');
+  return [...lines, '', ...knowledgeLines(knowledge, columns), '', ...adviceLines(knowledge)].join('\n');
 }
 
 /** One paragraph per imported file or address, with its name at the left: what was used (`told`), then what was not. */
-export function accountLines(accounts: readonly Account[]): readonly string[] {
-  const margin = Math.min(Math.max(...accounts.map(({ source }) => source.length)), MAX_NAME_WIDTH) + 4;
+export function accountLines(accounts: readonly Account[], columns = COLUMNS): readonly string[] {
+  const margin =
+    Math.min(Math.max(...accounts.map(({ source }) => source.length)), Math.floor(MAX_NAME_SHARE * columns)) + 4;
   return accounts.flatMap(({ source, told, unused }) => {
     const notes = unused.map((why) => `not used: ${why}`);
     const paragraphs = [...(told.length > 0 ? [told.join(', ')] : []), ...notes].flatMap((text) =>
-      linesOf(text, COLUMNS - margin),
+      linesOf(text, columns - margin),
     );
     if (paragraphs.length === 0) return [];
     const name = `  ${source}`;
@@ -42,4 +43,5 @@ export function accountLines(accounts: readonly Account[]): readonly string[] {
   });
 }
 
-const MAX_NAME_WIDTH = 40;
+/** A name that takes more of a line than this gets a line of its own. */
+const MAX_NAME_SHARE = 0.4;

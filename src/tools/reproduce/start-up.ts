@@ -12,6 +12,7 @@ import { type Colors, terminalLines } from '../../report/table.js';
 import type { Ratio, ReproduceRow } from '../../run/result.js';
 import type { CellResult } from '../../run/sweep/cell.js';
 import { compareRuns } from '../../run/sweep/paired-runs.js';
+import { COLUMNS } from '../../words/lines.js';
 import { capital, listed, sentences } from '../../words/list.js';
 import { BALANCER, DELAY } from './runs.js';
 import type { StartUp } from './suite.js';
@@ -71,7 +72,11 @@ export function startUpCells(times: StartUpTimes): readonly string[] {
   return [...seconds(times.roundRobin), ...seconds(times.pickLeader), measured!, simulated!];
 }
 
-const [FIRST_WIDTH, COLUMN_WIDTH, INTERVAL_WIDTH, GAP] = [13, 10, 11, ' '];
+const [INTERVAL_WIDTH, GAP] = [11, ' '];
+
+/** The table's headings and column width: the standard ones, and shorter ones that fit 80 columns. */
+const WIDE_LAYOUT = { delayHeads: ['', 'one-way delay'], sides: SIDES, columnWidth: 10 } as const;
+const NARROW_LAYOUT = { delayHeads: ['one-way', '  delay'], sides: ['real', 'model'], columnWidth: 8 } as const;
 
 function intervalText({ speedup }: StartUpTimes): string {
   return speedup && !Number.isNaN(speedup.ciLow) ? `${speedup.ciLow.toFixed(2)}–${speedup.ciHigh.toFixed(2)}` : '-';
@@ -79,16 +84,18 @@ function intervalText({ speedup }: StartUpTimes): string {
 
 /** The times of all releases in one table. Ends without a newline. */
 export function startUpText(tables: readonly StartUpTable[], color: Colors): string {
+  const { delayHeads, sides, columnWidth } = color.columns < COLUMNS ? NARROW_LAYOUT : WIDE_LAYOUT;
+  const firstWidth = delayHeads[1].length;
   const line = (first: string, cells: readonly string[], last = ''): string => {
-    const columns = cells.map((cell, i) => (i % 2 === 0 ? GAP : '') + cell.padStart(COLUMN_WIDTH));
-    return `${first.padStart(FIRST_WIDTH)}${columns.join('')}  ${last}`.trimEnd();
+    const columns = cells.map((cell, i) => (i % 2 === 0 ? GAP : '') + cell.padStart(columnWidth));
+    return `${first.padStart(firstWidth)}${columns.join('')}  ${last}`.trimEnd();
   };
-  const groups = ['round robin', 'pick leader', 'times as fast'].map((name) => GAP + name.padStart(2 * COLUMN_WIDTH));
+  const groups = ['round robin', 'pick leader', 'times as fast'].map((name) => GAP + name.padStart(2 * columnWidth));
   return [
     color.bold('How long does a Kubernetes control plane take to start if each etcd member delays what it sends?'),
     '',
-    color.bold(' '.repeat(FIRST_WIDTH) + groups.join('')),
-    color.bold(line('one-way delay', [...SIDES, ...SIDES, ...SIDES], '95 % CI')),
+    color.bold(delayHeads[0].padStart(firstWidth) + groups.join('')),
+    color.bold(line(delayHeads[1], [...sides, ...sides, ...sides], '95 % CI')),
     ...tables.flatMap(({ release, source, times }) => [
       `${release} (${source})`,
       ...times.map((each) =>
@@ -171,8 +178,8 @@ export const ACCURACY_LINK = 'docs/reference/accuracy.md scores all predictions,
 
 /** How far the table can be trusted, and then the conclusion. */
 export function conclusionText(tables: readonly StartUpTable[], color: Colors): string {
-  const notes = [...tables.map(evidenceText), ACCURACY_LINK].map((note) => terminalLines(note));
-  return `${notes.join('\n')}\n\n${color.bold(terminalLines(conclusion(tables)))}`;
+  const notes = [...tables.map(evidenceText), ACCURACY_LINK].map((note) => terminalLines(note, color));
+  return `${notes.join('\n')}\n\n${color.bold(terminalLines(conclusion(tables), color))}`;
 }
 
 export const NEXT_STEPS = `Try next:

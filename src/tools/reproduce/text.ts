@@ -60,9 +60,10 @@ function rowTables(suite: string, rows: readonly ReproduceRow[], color: Colors):
   const byRole = groupBy(rows, ({ role }) => role);
   const tables = agreementByRole(rows).map(({ role }) => rowTable(`${suite}: ${role}`, byRole.get(role)!, color));
   const causes = new Set(rows.flatMap((row) => (row.status === 'known' ? (findKnownMisses(row)?.cause ?? []) : [])));
-  return [tables.join('\n\n'), ...[...causes].map((cause) => color.dim(terminalLines(`Known miss: ${cause}`)))].join(
-    '\n',
-  );
+  return [
+    tables.join('\n\n'),
+    ...[...causes].map((cause) => color.dim(terminalLines(`Known miss: ${cause}`, color))),
+  ].join('\n');
 }
 
 function rowTable(title: string, rows: readonly ReproduceRow[], color: Colors): string {
@@ -97,7 +98,7 @@ function summaryText(suites: readonly SuiteOutcome[], color: Colors, isAllShown:
 
 function verdictText(suites: readonly SuiteOutcome[], color: Colors): string {
   const rows = suites.flatMap((suite) => suite.rows);
-  return rows.length === 0 ? 'Nothing was compared.' : color.bold(terminalLines(verdictOf(rows)));
+  return rows.length === 0 ? 'Nothing was compared.' : color.bold(terminalLines(verdictOf(rows), color));
 }
 
 /** The closing sentence: how many rows are outside their tolerance, and whether that is documented. */

@@ -26,17 +26,12 @@ export function verifyText(
   const marked = rows.map((row, i) => (comparison.rows[i]!.status === 'miss' ? row.map(color.red) : row));
   return `${[
     ...(warning === undefined ? [] : [color.bold(warning)]),
-    paragraph(notes),
+    terminalLines(sentences(...notes), color),
     renderTable({ head, rows: marked, right: [1, 2, 3] }, color),
-    paragraph(remarksOf(comparison)),
+    terminalLines(sentences(...remarksOf(comparison)), color),
     ...comparison.trials.flatMap(({ violation }) => violation ?? []),
     answerLines(conclusionOf(comparison), color),
   ].join('\n\n')}\n`;
-}
-
-/** Wraps sentences for the terminal. A temporary `_` keeps a number and its unit on one line. */
-function paragraph(texts: readonly string[]): string {
-  return terminalLines(sentences(...texts).replace(/(?<=\d) (?=%|m?s\b)/g, '_')).replace(/(?<=\d)_(?=%|m?s\b)/g, ' ');
 }
 
 const OUTCOMES: Readonly<Record<MetricOutcome, string>> = {
