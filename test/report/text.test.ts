@@ -66,6 +66,6 @@ test("a run's text output shows latency quantiles on one line, and each member's
   expect(text).toContain('\nlget_latency: Latency of successful linearizable reads\n');
   expect(text).toMatch(/lget_latency +3\.250 +3 +7\.500 +9 /);
   expect(text).toMatch(/total +12\.50 +s/);
-  expect(text).toMatch(/m1 +follower +30 +75\.0 % +1\.5 kB/);
+  expect(text).toMatch(/m1 +follower +30 +75\.0 %$/m);
   expect(text).toContain('0.000 s  start: m1 leads');
 });

@@ -26,7 +26,7 @@ export function runText(result: RunResult, setup: string, color: Colors): string
   const { manifest } = result;
   const name = (manifest.scenario as { name?: unknown } | null)?.name;
   const all = Object.keys(result.metrics);
-  const headlines = headlinesOf([result]);
+  const headlines = withoutRepeatedWait(headlinesOf([result]), result);
   const replication = manifest.replication === 0 ? '' : `, replication ${manifest.replication}`;
   const parts = [`${color.bold(String(name ?? 'run'))}  seed ${manifest.seed}${replication}\n${setup}`];
   if (result.timeline.length > 0) parts.push(timelineText(result.timeline, color));
@@ -37,6 +37,16 @@ export function runText(result: RunResult, setup: string, color: Colors): string
   const notes = [...legend(headlines), ...(omitted > 0 ? [more] : [])];
   if (notes.length > 0) parts.push(notes.map((note) => color.dim(note)).join('\n'));
   return `${parts.join('\n\n')}\n`;
+}
+
+/** If all requests are of one kind and succeed, the row `wait` would only repeat the row of that kind. */
+function withoutRepeatedWait(names: readonly string[], { metrics }: RunResult): readonly string[] {
+  const rowOf = (quantity: string): string =>
+    STATISTICS.map((statistic) => metrics[`${quantity}_${statistic}`])
+      .map((metric) => metric && `${boundText(metric)}${metric.value}`)
+      .join();
+  const others = names.filter((name) => parseMetric(name).quantity !== 'wait');
+  return others.some((name) => rowOf(parseMetric(name).quantity) === rowOf('wait')) ? others : names;
 }
 
 /** A table of where the start-up time of a Kubernetes control plane goes. */
@@ -100,13 +110,9 @@ function membersText(members: readonly MemberSummary[], color: Colors): string {
     member.role === 'leader' ? color.green(member.role) : member.role === 'down' ? color.red(member.role) : member.role,
     String(count(member)),
     all === 0 ? '-' : `${((count(member) / all) * 100).toFixed(1)} %`,
-    bytes(member.clientReceivedBytes),
-    bytes(member.clientSentBytes),
-    bytes(member.peerReceivedBytes),
-    bytes(member.peerSentBytes),
   ]);
-  const head = ['member', 'role', 'requests', 'share', 'from clients', 'to clients', 'from peers', 'to peers'];
-  return renderTable({ head, rows, right: head.map((_, i) => i).slice(2) }, color);
+  const head = ['member', 'role', 'requests', 'share'];
+  return renderTable({ head, rows, right: [2, 3] }, color);
 }
 
 /** Events by virtual time. A long timeline is cut in the middle. */
@@ -117,9 +123,4 @@ function timelineText(timeline: RunResult['timeline'], color: Colors): string {
   const omitted = lines.length - MAX_TIMELINE_LINES;
   const gap = color.dim(`${''.padStart(9)}    ... ${omitted} more (--format json lists them all)`);
   return [...lines.slice(0, half), gap, ...lines.slice(-half)].join('\n');
-}
-
-function bytes(count: number): string {
-  const { unit, size } = readableUnit('bytes', count);
-  return size === 1 ? `${count} B` : `${(count / size).toFixed(1)} ${unit}`;
 }

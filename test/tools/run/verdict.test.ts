@@ -53,9 +53,40 @@ test("a run's JSON output includes the causes only with --explain", async () => 
   expect(rest).toEqual(without);
 });
 
-test('a run without faults or damage prints a verdict only with --explain', async () => {
-  expect((await invoke('run', 'hello')).stdout).not.toContain('Observed:');
-  expect((await invoke('run', 'hello', '--explain')).stdout).toContain('Observed: A request takes');
+test('a healthy run ends with a summary, unless --metrics asks for certain values', async () => {
+  expect((await invoke('run', 'hello')).stdout).toMatch(/\n\nObserved: A request takes .*\n$/);
+  expect((await invoke('run', 'hello', '--metrics', 'errors')).stdout).not.toContain('Observed:');
+  expect((await invoke('run', 'hello', '--metrics', 'errors', '--explain')).stdout).toContain('Observed:');
+});
+
+test.each([
+  ['errors > 0', 'Assertions: 1 failed | 1 passed (2)'],
+  ['errors < 1', 'Assertions: 0 failed | 2 passed (2)'],
+])('a run that expects %s ends with the tally of its assertions', async (assertion, tally) => {
+  const { stderr } = await invoke('run', 'hello', '--expect', assertion, '--expect', 'errors = 0');
+  expect(stderr.split('\n').slice(-3)).toEqual(['passed: errors = 0', tally, '']);
+});
+
+test('the latency of all requests gets a row only if it differs from the other rows', async () => {
+  expect((await invoke('run', 'hello')).stdout).toMatch(/^wait /m);
+  const onlyWrites = ['run', 'hello', '--set', 'workload.operations=put'];
+  expect((await invoke(...onlyWrites)).stdout.match(/^(wait|put_latency)\b/gm)).toEqual(['put_latency']);
+  expect((await invoke(...onlyWrites, '--metrics', '*')).stdout).toMatch(/^wait /m);
+});
+
+test('slow disks on all members are one cause, but --explain and the library test each disk', {
+  tags: 'long',
+}, async () => {
+  const disks = ['m1', 'm2', 'm3'].map(
+    (name) => `  - { at: 1s, action: slow-disk, target: ${name}, extra: 2s, for: 2s }`,
+  );
+  const text = TEXT.replace(/.*action: crash.*/, disks.join('\n'));
+  const { stdout } = await invoke('run', written(text), '--jobs', '1');
+  expect(stdout).toContain('Shown by experiment: The slow disk on m1, m2 and m3 (1 to 3 s) caused the outage');
+  expect(stdout).toContain("m3's clock jump");
+  expect(stdout).not.toContain("'s slow disk");
+  expect((await invoke('run', written(text), '--jobs', '1', '--explain')).stdout).toContain("m1's slow disk");
+  expect(explainRun(parseScenario(text), { cache: false, budget: 1e7 }).causes).toHaveLength(4);
 });
 
 test('the verdict can name a plug-in fault as the cause', async () => {
@@ -75,4 +106,5 @@ test('the verdict on a failed assertion appears only once if stderr is redirecte
   const { stdout } = await inShell(`etcdsim run ${written()} --expect 'errors = 0' --jobs 1 2>&1`);
   expect(stdout).toContain('failed: errors = 0');
   expect(stdout.match(/Observed:/g)).toHaveLength(1);
+  expect(stdout).toMatch(/\n\nfailed: errors = 0\n.*\nAssertions: 1 failed .*\n$/);
 });
