@@ -58,8 +58,8 @@ interface Kind {
 }
 
 export const WHOLE_RUN: Span = { fromUs: 0, toUs: Number.MAX_SAFE_INTEGER };
-/** Minimum gap between successes that counts as an outage, µs. */
-export const MIN_OUTAGE_US = 300_000;
+/** The shortest outage that a verdict reports, µs. `no_writes` also counts shorter ones: see `MIN_MEASURED_OUTAGE_US`. */
+export const MIN_VERDICT_OUTAGE_US = 300_000;
 const SECOND_US = 1_000_000;
 
 const metric = (run: RunSummary, name: string): number => run.metrics[name] ?? 0;
@@ -90,7 +90,7 @@ const KINDS = {
       ),
   },
   'overdue-leases': { amount: (run) => streamHarmsOf(run.metrics).overdue_leases },
-  outage: { amount: (run, { window }) => longestIn(run.stalls, window), minDifference: MIN_OUTAGE_US },
+  outage: { amount: (run, { window }) => longestIn(run.stalls, window), minDifference: MIN_VERDICT_OUTAGE_US },
   failed: { amount: (run, { window }) => sum(slicesIn(run, window), ({ failed }) => failed) },
   unanswered: { amount: (run, { window }) => sum(slicesIn(run, window), ({ unanswered }) => unanswered) },
   'late-events': { amount: (run) => streamHarmsOf(run.metrics).late_events },
@@ -109,7 +109,7 @@ const KINDS = {
     minDifference: 2 * SECOND_US,
     isRelative: true,
   },
-  leaderless: { amount: (run) => run.endUs - Math.max(0, lastLedUs(run)), minDifference: MIN_OUTAGE_US },
+  leaderless: { amount: (run) => run.endUs - Math.max(0, lastLedUs(run)), minDifference: MIN_VERDICT_OUTAGE_US },
   election: counted('elected'),
   'start-up': {
     amount: (run) => (run.metrics['total'] ?? run.endUs / SECOND_US) * SECOND_US,
@@ -197,7 +197,7 @@ const FEW_REQUESTS = 5;
 export function damagesOf(run: RunSummary): readonly Damage[] {
   // Damages that have a time of their own.
   const absences = toDamages(run, { kind: 'absence' }, joinSpans(absencesIn(run), 0));
-  const stalls = run.stalls.filter((stall) => lengthOf(stall) >= MIN_OUTAGE_US);
+  const stalls = run.stalls.filter((stall) => lengthOf(stall) >= MIN_VERDICT_OUTAGE_US);
   const allOutages = toDamages(run, { kind: 'outage' }, stalls);
   const failed = failureEpisodes(run, allOutages);
   const unanswered = requestEpisodes(run, { kind: 'unanswered' }, (slice) => slice.unanswered);
