@@ -1,4 +1,4 @@
-/* The main results of the workload `kubernetes` in one short run. kubernetes.test.ts has the slower cases. */
+/* The main results of the workload `kubernetes` in one short run. cluster.test.ts has the slower cases. */
 import { expect, test } from 'vitest';
 import { runScenario } from '../../../../src/run/index.js';
 import { OPTIONS, resolved } from '../../../run/scenarios.js';

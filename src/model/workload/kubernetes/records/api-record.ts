@@ -40,6 +40,8 @@ export class ApiRecord implements CallObserver, Waits {
   slowestCallUs = 0;
   /** The longest time for which a client's token bucket was not full. This and `slowestCallUs` also count before `begin`. */
   longestLimitedUs = 0;
+  /** The latency of the fastest successful update, including those before `begin`. */
+  fastestWriteUs: number | undefined = undefined;
   private readonly env: WorkloadEnv;
   private isCounting = false;
   private sentCount = 0;
@@ -91,6 +93,8 @@ export class ApiRecord implements CallObserver, Waits {
       env.apiCallEnded?.({ verb: LABELS[verb], resource, apiserver: apiserver.index, code: status, tookUs });
     }
     this.slowestCallUs = Math.max(this.slowestCallUs, tookUs);
+    if (verb === 'update' && answer.kind === 'ok')
+      this.fastestWriteUs = Math.min(this.fastestWriteUs ?? tookUs, tookUs);
     if (!this.isCounting) return;
     const isSlow = tookUs > SLOW_CALL_US;
     this.calls++;

@@ -24,14 +24,18 @@ const ABANDONED_POD_START: RequestKind = { ...POD_START, isAbandoned: true };
 
 /** The calls of the ReplicaSet controller for each pod of a rollout: a creation, a deletion, and an event for each. */
 const CALLS_PER_POD = 4;
+/** The etcd requests in a row from a user's call to a pod's start, and those with which a pod occupies its kubelet in its whole life. */
+const REQUESTS = { untilStart: 10, atKubelet: 12 } as const;
+/** A request through a follower takes five one-way delays, and the fastest request takes three. */
+const FOLLOWER_FACTOR = 5 / 3;
 
 interface PodRequests {
   /** When each pod was requested, the oldest first. */
   readonly requestedUs: number[];
   /** How many pods the source will have requested in the end. */
   readonly total: number;
-  /** How long they may wait for the controller's rate limit even in an otherwise idle cluster. */
-  readonly queueUs: number;
+  /** How many pods, of all sources, the user has asked for at once. These queue even in an otherwise idle cluster. */
+  readonly batchSize: number;
   startedCount: number;
   isAbandoned: boolean;
 }
@@ -42,6 +46,8 @@ export interface IdleWaits {
   readonly kubeletUs: number;
   /** The time between two calls of a controller, at its rate limit. */
   readonly perCallUs: number;
+  /** How many nodes share the pods. */
+  readonly nodes: number;
 }
 
 /** Counts from `begin` on. */
@@ -68,8 +74,7 @@ export class PodRecord {
    * @param batchSize how many pods, of all sources, the user has asked for at once
    */
   expect(source: string, { total, batchSize = total }: { readonly total: number; readonly batchSize?: number }): void {
-    const queueUs = (batchSize - 1) * CALLS_PER_POD * this.idleWaits.perCallUs;
-    this.unfinished.set(source, { requestedUs: [], total, queueUs, startedCount: 0, isAbandoned: false });
+    this.unfinished.set(source, { requestedUs: [], total, batchSize, startedCount: 0, isAbandoned: false });
   }
 
   /** Notes that an expected source has requested `count` pods so far. */
@@ -98,17 +103,23 @@ export class PodRecord {
    * not even an otherwise idle cluster would have started by now.
    *
    * @param existing the pods that exist when the run ends
+   * @param fastestWriteUs the latency of the run's fastest API write, which shows how far away etcd is
    */
-  registerUnstarted(existing: Iterable<KeyValue>): void {
+  registerUnstarted(existing: Iterable<KeyValue>, fastestWriteUs = 0): void {
     const { simulator, openRequests } = this.env;
-    const latestUs = simulator.nowUs - this.idleWaits.kubeletUs;
+    const { kubeletUs, perCallUs, nodes } = this.idleWaits;
+    const beforeTimersUs = simulator.nowUs - kubeletUs;
     const pending = groupBy([...existing].filter(isPending), (pod) => stateOf<PodState>(pod).owner ?? pod.key);
-    for (const [source, { requestedUs, queueUs, startedCount, isAbandoned }] of this.unfinished) {
+    for (const [source, { requestedUs, batchSize, startedCount, isAbandoned }] of this.unfinished) {
+      const queueUs = (batchSize - 1) * CALLS_PER_POD * perCallUs;
+      const othersOnNode = Math.ceil(batchSize / Math.max(nodes, 1)) - 1;
+      const requestCount = REQUESTS.untilStart + othersOnNode * REQUESTS.atKubelet;
+      const latestUs = beforeTimersUs - requestCount * FOLLOWER_FACTOR * fastestWriteUs;
       for (const [i, sinceUs] of requestedUs.slice(startedCount).entries()) {
         const pod = pending.get(source)?.[i];
         const createdUs = pod === undefined ? Number.POSITIVE_INFINITY : stateOf<PodState>(pod).createdUs;
         if (isAbandoned) {
-          if (sinceUs >= this.beganUs && sinceUs < latestUs) openRequests.sent(ABANDONED_POD_START, sinceUs);
+          if (sinceUs >= this.beganUs && sinceUs < beforeTimersUs) openRequests.sent(ABANDONED_POD_START, sinceUs);
         } else if (sinceUs + queueUs < latestUs) openRequests.sent(POD_START, sinceUs);
         // The rate limit can explain the wait until a pod's creation, but not the wait after it.
         else if (createdUs < latestUs) openRequests.sent(POD_START, createdUs);

@@ -4,10 +4,11 @@ import { runScenario } from '../../../../../src/run/index.js';
 import { resultWarnings } from '../../../../../src/run/measuring/result-warnings.js';
 import { OPTIONS, resolved } from '../../../../run/scenarios.js';
 
-function run(workload: object, after: string, faults: readonly object[] = []) {
+function run(workload: object, after: string, faults: readonly object[] = [], delay = '0ms') {
   const scenario = {
     name: 'pods',
     cluster: { leader: 'm1' },
+    network: { members: { egress: { delay } } },
     workload: { kind: 'kubernetes', nodes: 5, ...workload },
     faults,
     'allow-quorum-loss': true,
@@ -70,4 +71,16 @@ describe('pods_never_started', () => {
   ])('is 0 in a healthy cluster with %s', (_, load, after) => {
     expect(run(load, after)).toMatchObject({ lost: 0, warnings: [] });
   });
+
+  test.each([
+    ['45ms', '3s'],
+    ['45ms', '4.3s'],
+    ['100ms', '8s'],
+  ])(
+    'is 0 if etcd is %s away and the run ends at %s, while the first pods of a rollout queue on their nodes',
+    (delay, after) => {
+      const rollout = { nodes: 3, deployments: 4, replicas: 10, 'roll-out-at': '1s' };
+      expect(run(rollout, after, [], delay).lost).toBe(0);
+    },
+  );
 });
