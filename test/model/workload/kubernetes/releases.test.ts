@@ -76,10 +76,13 @@ describe('a recent Kubernetes release', () => {
     expect(gets('1.34')).toBeLessThan(gets('1.20') - 1);
   });
 
-  it('updates each job once more than 1.20, before it marks the job complete', () => {
+  it("also records that a job's pod is ready and that it has ended, before it marks the job complete", () => {
     const set = { 'workload.jobs': '1/s', 'workload.job-duration': '3s' };
     const [old, now] = [run('1.20', set), run('1.34', set)];
-    expect(now.figure('etcd_requests: update jobs') - old.figure('etcd_requests: update jobs')).toBeCloseTo(1, 0);
+    // A third additional update is needed if the controller sees the pod between its last two statuses.
+    const additional = now.figure('etcd_requests: update jobs') - old.figure('etcd_requests: update jobs');
+    expect(additional).toBeGreaterThanOrEqual(2);
+    expect(additional).toBeLessThanOrEqual(3);
     /** For each write of the first new job, whether it marks the job complete. */
     const completions = ({ history }: typeof now): boolean[] => {
       const writes = history.flatMap(({ request }) => {
@@ -91,7 +94,7 @@ describe('a recent Kubernetes release', () => {
       return writes.filter(({ key }) => key === first.key).map(({ isComplete }) => isComplete);
     };
     expect(completions(old)).toEqual([false, false, true]);
-    expect(completions(now)).toEqual([false, false, false, true]);
+    expect(completions(now)).toEqual([false, false, false, false, true]);
   });
 
   it('delays a new controller manager while it reads its service accounts, and for longer if etcd is distant', () => {

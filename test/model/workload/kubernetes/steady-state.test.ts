@@ -66,7 +66,8 @@ describe('the constructed steady state of a Kubernetes cluster', () => {
     const leadInSec = (pods: string): number => run({ 'workload.pods': pods, 'stop.after': '1s' }).leadInSec;
     const keepingUp = leadInSec('2/s');
     expect(keepingUp).toBeLessThan(16);
-    expect(leadInSec('6/s') - keepingUp).toBeCloseTo(28, 0);
+    // The first phase takes its maximum of 30 s, instead of 3 s.
+    expect(leadInSec('6/s') - keepingUp).toBeCloseTo(27, 0);
   });
 
   it('stores its objects even if max-request-bytes is small', () => {
