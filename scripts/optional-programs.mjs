@@ -47,6 +47,11 @@ export const OPTIONAL_PROGRAMS = {
     find: () =>
       onPath('python3').find((python) => spawnSync(python, ['-c', HAS_LIBRARIES], { timeout: 60_000 }).status === 0),
   },
+  kubelet: {
+    commands: ['kubelet', 'haproxy', 'mount', 'setpriv'],
+    debian: ['haproxy', 'mount', 'util-linux'],
+    find: (commands) => (canConfineKubelets() ? findAll(commands) : undefined),
+  },
   kubernetes: {
     commands: ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubectl', 'openssl'],
     debian: ['openssl'],
@@ -81,6 +86,17 @@ export function missingPrograms() {
 function hasDependencies(cwd) {
   const env = { ...process.env, GOPROXY: 'off' };
   return spawnSync('go', ['mod', 'download'], { cwd, env, timeout: 60_000 }).status === 0;
+}
+
+/** Whether a user other than root may create namespaces, and read Node, the kubelet and this folder in them. */
+function canConfineKubelets() {
+  const [kubelet] = onPath('kubelet');
+  if (kubelet === undefined) return false;
+  const asNobody = process.getuid?.() === 0 ? ['--reuid=65534', '--regid=65534', '--clear-groups'] : [];
+  const read = ['ls', process.execPath, kubelet, fileURLToPath(import.meta.url)];
+  return (
+    spawnSync('setpriv', [...asNobody, 'unshare', '-Urnmpf', '--mount-proc', ...read], { timeout: 60_000 }).status === 0
+  );
 }
 
 /** The path of the first command, if all are installed. */

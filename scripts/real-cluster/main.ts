@@ -82,9 +82,9 @@ function comparisonTable(prediction: Prediction, real: TrialResult | undefined, 
   const breakdown = (prefix: string) => names.filter((name) => name.startsWith(prefix)).sort();
   const totals = names.filter((name) => !name.includes(':'));
   const rows = [...totals, ...breakdown('writes:'), ...(showsCalls ? breakdown('calls:') : [])].map((name) => {
-    const [min, median, max] = prediction[name] ?? [];
+    const { min, median, max } = prediction[name] ?? {};
     const measured = real?.metrics[name];
-    const error = measured && typeof median === 'number' ? `${Math.round(100 * (median / measured - 1))} %` : '';
+    const error = measured && median !== undefined ? `${Math.round(100 * (median / measured - 1))} %` : '';
     return [name, `${measured ?? '-'}`, `${median ?? '-'}`, min === max ? '' : `${min} to ${max ?? 'never'}`, error];
   });
   const head = ['metric', 'real', 'simulated', 'range of seeds', 'error'];

@@ -3,10 +3,8 @@
 import { ascending, union } from 'd3-array';
 import type { Metrics } from './metrics.js';
 
-/** Null stands for a duration that did not end within the run. */
-export type Prediction = Readonly<
-  Record<string, readonly [min: number | null, median: number | null, max: number | null]>
->;
+/** A value is missing if it is a duration that did not end within the run. */
+export type Prediction = Readonly<Record<string, Readonly<Partial<Record<'min' | 'median' | 'max', number>>>>>;
 
 /** With an even number of runs, the median is the lower of the two middle values. */
 export function predictionFrom(runs: readonly Metrics[]): Prediction {
@@ -14,7 +12,7 @@ export function predictionFrom(runs: readonly Metrics[]): Prediction {
     // A count such as `writes: pods` is missing if it is 0, and a duration if it never ended.
     const values = runs.flatMap((run) => run[name] ?? (name.includes(':') ? 0 : [])).sort(ascending);
     const last = runs.length - 1;
-    return [name, [0, Math.floor(last / 2), last].map((rank) => values[rank] ?? null)];
+    return [name, { min: values[0], median: values[Math.floor(last / 2)], max: values[last] }];
   });
   return Object.fromEntries(entries);
 }
