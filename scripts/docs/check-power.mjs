@@ -1,13 +1,13 @@
-// How many bugs `etcdsim check` finds, from results/check-power/.
+// How many bugs `etcdsim check` finds, from results/seeded-bugs/ and results/check-power/.
 
 import { readFileSync } from 'node:fs';
 import { mutants } from '../../dist/checking/mutants/index.js';
-import { markdownTable } from './results.mjs';
+import { markdownTable, versionOf } from './results.mjs';
 
 const read = (path) => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
 
 export function checkPowerTable() {
-  const seeded = JSON.parse(read('results/check-power/mutants.json'));
+  const seeded = JSON.parse(read('results/seeded-bugs/mutants.json'));
   const labels = JSON.parse(read('scripts/mutation/labels.json'));
   const mutations = read('results/check-power/mutations.jsonl').trim().split('\n').map(JSON.parse);
   const outcomes = [
@@ -29,6 +29,7 @@ export function checkPowerTable() {
   const equivalents = mutants.filter(({ equivalent }) => equivalent).length;
   const table = `${markdownTable(['changes', 'number', 'crashed', 'found', 'harmless', 'missed'], rows)}
 
+The built-in mutants were measured with etcdsim ${versionOf('seeded-bugs')}, and the mechanical changes with ${versionOf('check-power')}.
 \`etcdsim list mutants\` also has ${equivalents} equivalent changes, which must never be reported.`;
   return missed.size === 0 ? table : `${table}\n\nMissed with some seed: ${[...missed].join(', ')}.`;
 }

@@ -8,6 +8,9 @@ const RESULTS = fileURLToPath(new URL('../../results/', import.meta.url));
 
 export const readJson = (path) => JSON.parse(readFileSync(RESULTS + path, 'utf8'));
 
+/** The version of etcdsim that made a folder of results/. */
+export const versionOf = (folder) => readJson(`${folder}/manifest.json`).version;
+
 const tables = new Map();
 
 /** One object per row, with the heading's names as keys and text as values. Each file is read once. */

@@ -1,6 +1,6 @@
 // How changing one parameter affects the results of each suite, from results/sensitivity/.
 
-import { markdownTable, readCsv } from './results.mjs';
+import { markdownTable, readCsv, versionOf } from './results.mjs';
 
 /** One line per parameter, one column per suite: the mean change in percent when the parameter falls, and when it rises. */
 export function sensitivityTable() {
@@ -14,7 +14,7 @@ export function sensitivityTable() {
     return `${value < 0 ? '-' : '+'}${Math.abs(value * 100).toFixed(1)}`;
   };
   const matters = (parameter) => rows.some((row) => row.parameter === parameter && Math.abs(row.mean_change) >= 0.01);
-  return markdownTable(
+  const table = markdownTable(
     [`${more * 100} % less / more of`, ...suites.map((suite) => `\`${suite}\``)],
     different('parameter')
       .filter(matters)
@@ -23,4 +23,5 @@ export function sensitivityTable() {
         ...suites.map((suite) => `${percent(parameter, suite, less)} / ${percent(parameter, suite, more)}`),
       ]),
   );
+  return `${table}\n\nThis table was measured with etcdsim ${versionOf('sensitivity')}.`;
 }

@@ -1,4 +1,4 @@
-// How the power of `etcdsim check` is measured. results/check-power/manifest.json repeats it.
+// How the power of `etcdsim check` is measured. The manifests of results/check-power and results/seeded-bugs repeat it.
 
 export const MUTATIONS = { command: 'node scripts/mutation/score.mjs', size: 200, search: 'default', seed: '1' };
 

@@ -4,7 +4,8 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { mutants } from '../../dist/checking/mutants/index.js';
 import { explore } from '../../dist/search/explore.js';
 import { recordPerLine } from '../record-per-line.mjs';
-import { MUTANTS, MUTATIONS } from './method.mjs';
+import { recordSources } from '../result-sources.mjs';
+import { MUTANTS } from './method.mjs';
 
 const rows = [];
 for (const mutant of mutants.filter(({ equivalent }) => !equivalent)) {
@@ -14,8 +15,9 @@ for (const mutant of mutants.filter(({ equivalent }) => !equivalent)) {
     console.log(`${mutant.name}, seed ${seed}: ${found ? `${found.level}, run ${found.run}` : 'missed'}`);
   }
 }
-const folder = new URL('../../results/check-power/', import.meta.url);
+const folder = new URL('../../results/seeded-bugs/', import.meta.url);
 const { version } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'));
 mkdirSync(folder, { recursive: true });
 writeFileSync(new URL('mutants.json', folder), recordPerLine(rows));
-writeFileSync(new URL('manifest.json', folder), recordPerLine({ version, mutants: MUTANTS, mutations: MUTATIONS }));
+writeFileSync(new URL('manifest.json', folder), recordPerLine({ version, ...MUTANTS }));
+recordSources('seeded-bugs');

@@ -1,8 +1,8 @@
-import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 // @ts-expect-error: a script without types
-import { recordSources, staleResults } from '../../scripts/result-sources.mjs';
+import { DATED_STUDIES, recordSources, staleResults } from '../../scripts/result-sources.mjs';
 import { emptyFolder } from '../empty-folder.js';
 
 test('a result becomes stale when its own sources change, but not when the project is moved', () => {
@@ -23,9 +23,11 @@ test('a result becomes stale when its own sources change, but not when the proje
 });
 
 test.each([
-  ['scripts/mutation/node_modules/acorn/index.js', 0],
+  ['src/search/steering/node_modules/acorn/index.js', 0],
   ['scripts/mutation/labels.json', 0],
-  ['src/model/.DS_Store', 0],
+  ['src/search/steering/.DS_Store', 0],
+  ['src/model/costs.ts', 0],
+  ['src/search/core/random-walk.ts', 1],
   ['scripts/mutation/sample.mjs', 1],
 ])('adding %s makes %i results stale, even if the project is in a hidden folder', (file, count) => {
   const root = join(emptyFolder(), '.projects');
@@ -49,4 +51,21 @@ test.each([
   recordSources('atlas', root);
   writeFileSync(join(root, file), after);
   expect(staleResults(root)).toHaveLength(count);
+});
+
+test('the sensitivity study becomes stale when a calibrated cost changes, but not when an option is added beside it', () => {
+  const root = emptyFolder();
+  for (const folder of ['results/sensitivity', 'src/scenario']) mkdirSync(join(root, folder), { recursive: true });
+  const write = (text: string) => writeFileSync(join(root, 'src/scenario/cluster.ts'), text);
+  write('const COSTS = { put: 85 };');
+  recordSources('sensitivity', root);
+  write('const COSTS = { put: 85 }; export const OPTION = true;');
+  expect(staleResults(root)).toEqual([]);
+  write('const COSTS = { put: 90 };');
+  expect(staleResults(root)).toHaveLength(1);
+});
+
+test('all sources of the dated studies exist', () => {
+  const sources = Object.values<string[]>(DATED_STUDIES).flat();
+  expect(sources.filter((source) => !existsSync(new URL(`../../${source}`, import.meta.url)))).toEqual([]);
 });
