@@ -30,7 +30,7 @@ jobs:
   # Lint, types and all tests, with real servers and a browser.
   long-tests:
     runs-on: ubuntu-latest
-    timeout-minutes: ${{ inputs.all-tests && 180 || 60 }}
+    timeout-minutes: ${{ inputs.all-tests && 180 || 90 }}
     # Images of Debian run as root, which .ci/run needs to install what is missing.
     # The tests of real servers make network namespaces, which a container may not by default.
     container: { image: "debian:12", options: --privileged }
@@ -48,6 +48,10 @@ jobs:
           cache-dependency-path: |
             balancer/go.sum
             driver/**/go.sum
+      # .ci/run installs Kubernetes and PowerShell with it.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       # The checkout belongs to another user than root.
       - run: git config --global --add safe.directory '*'
       - run: ${{ inputs.all-tests && 'ETCDSIM_ALL_TESTS=1' || '' }} .ci/run
