@@ -1,4 +1,4 @@
-// Whole commands that answer a design question, as users type them: without the cache, and on all cores.
+// Whole commands, as users type them: without the cache, and on all cores.
 
 import { costOf } from './command.mjs';
 
@@ -8,6 +8,7 @@ const COMMANDS = [
   ['advise', 'decisions/witness'],
   ['run', 'decisions/capacity', '--set', 'workload.nodes=5000', '--set', 'stop.after=20s'],
   ['run', 'leader-crash'],
+  ['check', '--seed', '1'],
 ];
 
 export const rounds = 1;

@@ -75,6 +75,7 @@ if (store) storeIn(resolve(import.meta.dirname, 'measured.json'));
 function storeIn(file) {
   const method = {
     machine: `${availableParallelism()} cores (${cpus()[0].model})`,
+    version: JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')).version,
     node: process.versions.node,
   };
   const earlier = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : [];

@@ -26,7 +26,7 @@ function withMethod(table, rows) {
   const [{ method, rounds }] = rows;
   const names = [...new Set(rows.map(({ benchmark }) => benchmark))].join(' ');
   const how = rounds === 1 ? 'One round' : `The median of ${rounds} rounds`;
-  return `${table}\n\n${how} of \`npm run bench -- ${names}\` on ${method.machine}, with Node ${method.node}.`;
+  return `${table}\n\n${how} of \`npm run bench -- ${names}\` on ${method.machine}, with etcdsim ${method.version} and Node ${method.node}.`;
 }
 
 function commandsTable() {
