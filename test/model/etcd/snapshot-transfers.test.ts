@@ -34,7 +34,7 @@ function duringTransfer({
   restart();
   writeFor(2);
   const snapshotsSent = (): number => leader.metrics.snapshotsSent.of('m3').value;
-  return { cluster, leader, follower, writeFor, snapshotsSent, firstIndex: leader.storage.firstIndex() };
+  return { cluster, leader, follower, writeFor, snapshotsSent, firstIndex: leader['storage'].firstIndex() };
 }
 
 test.each(['3.4', '3.5', '3.6', '3.7'] as const)(
@@ -43,7 +43,7 @@ test.each(['3.4', '3.5', '3.6', '3.7'] as const)(
     const { leader, follower, writeFor, snapshotsSent } = duringTransfer({ version });
     writeFor(25);
     expect(snapshotsSent()).toBe(1);
-    expect(follower.storage.lastIndex()).toBe(leader.storage.lastIndex());
+    expect(follower['storage'].lastIndex()).toBe(leader['storage'].lastIndex());
   },
 );
 
@@ -58,9 +58,9 @@ test('the leader compacts its log again 30 s after a successful transfer', () =>
   for (let i = 0; i < 200 && snapshotsSent() === 0; i++) writeFor(0.1);
   cluster.runFor(25_000_000);
   writeFor(3);
-  expect(leader.storage.firstIndex()).toBe(firstIndex);
+  expect(leader['storage'].firstIndex()).toBe(firstIndex);
   writeFor(5);
-  expect(leader.storage.firstIndex()).toBeGreaterThan(firstIndex);
+  expect(leader['storage'].firstIndex()).toBeGreaterThan(firstIndex);
 });
 
 test.each(['crash', 'power-off'] as const)("a transfer that ends in the follower's %s releases the log", (fault) => {
@@ -68,7 +68,7 @@ test.each(['crash', 'power-off'] as const)("a transfer that ends in the follower
   cluster.inject(fault, follower);
   writeFor(15);
   expect(snapshotsSent()).toBe(0);
-  expect(leader.storage.firstIndex()).toBeGreaterThan(firstIndex);
+  expect(leader['storage'].firstIndex()).toBeGreaterThan(firstIndex);
 });
 
 test('a leader that crashes during a transfer compacts its log after the restart', () => {
@@ -79,5 +79,5 @@ test('a leader that crashes during a transfer compacts its log after the restart
   cluster.runFor(8_000_000);
   const client = cluster.client('m1');
   for (let i = 0; i < 50; i++) cluster.call(client, put('key'));
-  expect(leader.storage.firstIndex()).toBeGreaterThan(firstIndex + 40);
+  expect(leader['storage'].firstIndex()).toBeGreaterThan(firstIndex + 40);
 });
