@@ -94,7 +94,9 @@ function accountOf(inputs: readonly ParsedInput[], { members, parsedInputs, cast
     case 'listed-member': {
       const answered = (inputs as readonly ListedMember[]).filter(({ failure }) => failure === undefined);
       const count = new Set(answered.map(({ memberId }) => memberId)).size;
-      return count === 0 ? EMPTY_RESULT : told(`${answered[0]!.name ? 'names' : 'ids'} of ${counted(count, 'member')}`);
+      return count === 0
+        ? EMPTY_RESULT
+        : told(`${answered.some(({ name }) => name) ? 'names' : 'ids'} of ${counted(count, 'member')}`);
     }
     case 'member-log':
       return mergeResults(inputs.map((log) => logAccount(log as MemberLog, cast)));
@@ -147,10 +149,10 @@ function recordedAccount(inputs: readonly RecordedMetrics[], members: readonly M
 }
 
 function logAccount(log: MemberLog, cast: Cast): ParseResult {
-  const { name, member } = cast.find(({ logs }) => logs.includes(log))!;
+  const { name, role } = cast.find(({ logs }) => logs.includes(log))!;
   const told = [`${counted(log.lines, 'line')} of ${name}`];
   const why = `its lines in a replay, since nothing says which member wrote them; name the file after it, such as ${cast[0]!.name}.log`;
-  return { told, unused: member === undefined ? [why] : [] };
+  return { told, unused: role === undefined ? [why] : [] };
 }
 
 function linesAccount({ understood, routine, unread, unsigned }: LogLines): ParseResult {
@@ -207,7 +209,7 @@ export function omissionsIn(
 function scrapeAccount(scrape: MemberScrape, members: readonly MeasuredMember[]): ParseResult {
   const isSame = (other: MemberScrape): boolean => other === scrape || other.samples.equals(scrape.samples);
   const member = members.find(({ scrapes }) => scrapes.some(isSame));
-  if (member === undefined) return EMPTY_RESULT;
+  if (member === undefined) return { told: [], unused: ['metrics of a former member'] };
   const { name, scrapes, isSinceStart, seconds } = member;
   const used = scrapes.find(isSame)!;
   const unused = (why: string): ParseResult => ({ told: [], unused: [`metrics of ${name}, ${why}`] });

@@ -14,7 +14,7 @@ import { QUOTA_FLAG, ROUNDING, statedQuotas } from './facts/quota.js';
 import { simulatedRelease, statedReleases } from './facts/release.js';
 import { statedTopologies } from './facts/topology.js';
 import type { MeasuredMember } from './members.js';
-import { inputsOfKind, type ParsedInput } from './parsed-input.js';
+import { inputsOfKind, isInMemberList, type ParsedInput } from './parsed-input.js';
 import { claimsOf, memberOf } from './settings/claims.js';
 import { comparableValue } from './settings/flags.js';
 import { setupsOf } from './settings/setups.js';
@@ -131,10 +131,7 @@ function statementsIn(members: readonly MeasuredMember[], parsedInputs: readonly
     text: String(topology.value),
     source,
   }));
-  const lists = groupBy(
-    inputsOfKind(parsedInputs, 'listed-member').filter(({ failure }) => !failure),
-    ({ source }) => source,
-  );
+  const lists = groupBy(inputsOfKind(parsedInputs, 'listed-member').filter(isInMemberList), ({ source }) => source);
   const counts = [...lists].map(([source, some]) => ({
     about: 'the number of members',
     text: String(new Set(some.map(({ memberId }) => memberId)).size),

@@ -6,9 +6,11 @@
 import { basename, dirname } from 'node:path';
 import { AddressBook, hostOf } from './address-book.js';
 import { elapsedBetween, uptimeSec } from './elapsed.js';
-import type { ListedMember, MemberLog, MemberScrape, MemberStatus, ParsedInput } from './parsed-input.js';
+import { isOfFormerMember, type Membership, membershipOf } from './membership.js';
+import type { MemberLog, MemberScrape, MemberStatus, ParsedInput } from './parsed-input.js';
 import { rosterOf, stem } from './roster.js';
 import { Samples } from './samples.js';
+import { byTime } from './scrape-order.js';
 
 /** What is known about one member. */
 export interface MeasuredMember {
@@ -50,13 +52,15 @@ export const STDIN = 'stdin';
 
 const NO_SAMPLES = Samples.of([]);
 
-/** Groups the inputs by member. The result is sorted by name. */
+/** Groups the inputs by current member. The result is sorted by name. */
 export function measuredMembers(
-  parsedInputs: readonly ParsedInput[],
+  allInputs: readonly ParsedInput[],
   { isAnonymous = false, betweenSec }: MemberOptions = {},
+  membership: Membership = membershipOf(allInputs),
 ): readonly MeasuredMember[] {
+  const parsedInputs = allInputs.filter((each) => !isOfFormerMember(each, membership));
   const book = new AddressBook(parsedInputs);
-  const found = [...rosterOf(parsedInputs)].map(([key, { scrapes: ownScrapes, logs, entries, status }]) => {
+  const found = [...rosterOf(parsedInputs, membership)].map(([key, { scrapes: ownScrapes, logs, entries, status }]) => {
     const urls = [...entries, ...logs].flatMap(({ endpoints }) => endpoints);
     const endpoints = [ownScrapes[0]?.endpoint, status?.endpoint, ...urls].map(hostOf);
     const clientAddresses = [...new Set(endpoints)].filter((endpoint) => endpoint !== '');
@@ -65,7 +69,7 @@ export function measuredMembers(
     const files = ownScrapes.filter(({ endpoint, source }) => endpoint === undefined && source !== STDIN);
     // Candidate names, the best first. Each position is one kind of name; see `chooseNames`.
     const names = [
-      [...entries, ...logs].find(({ name }) => name !== undefined)?.name,
+      [...logs, ...entries].find(({ name }) => name !== undefined)?.name,
       ownScrapes[0]?.name,
       commonStem(files),
       folderOf(files),
@@ -83,7 +87,8 @@ export function measuredMembers(
       addresses,
       status,
       logs,
-      isLearner: isLearner({ now: scrapes.now, status, entry: entries[0] }),
+      // A scrape without an id is not part of the membership, but may still show its role.
+      isLearner: membership.roles.get(key) === 'learner' || scrapes.now.value('etcd_server_is_learner') === 1,
     };
   });
 
@@ -110,18 +115,6 @@ function ownAddresses(ofClients: readonly string[], ofPeers: readonly string[], 
   return [...new Set([...ofPeers, ...ofClients.filter((each) => !book.isShared(each))])];
 }
 
-/** A member's own metrics and status are newer than a member list, so they win. */
-function isLearner({ now, status, entry }: MemberSources): boolean {
-  const shown = now.value('etcd_server_is_learner');
-  return shown === undefined ? (status?.isLearner ?? entry?.isLearner ?? false) : shown === 1;
-}
-
-interface MemberSources {
-  readonly now: Samples;
-  readonly status: MemberStatus | undefined;
-  readonly entry: ListedMember | undefined;
-}
-
 type Increase = Pick<MeasuredMember, 'now' | 'gained' | 'isSinceStart' | 'seconds' | 'scrapes'>;
 
 /** The increase from the earliest to the latest of a member's scrapes, which may be given in any order. */
@@ -146,21 +139,6 @@ export function isRestarted(before: Samples, now: Samples): boolean {
   const startOf = (samples: Samples) => samples.value('process_start_time_seconds') ?? 0;
   // The start time is computed from the kernel's boot time, which can change by a second.
   return Math.abs(startOf(now) - startOf(before)) > 2;
-}
-
-/** Counters that are monotonic within one process. */
-const MONOTONIC_COUNTERS = [
-  'process_cpu_seconds_total',
-  'go_memstats_alloc_bytes_total',
-  'etcd_disk_wal_fsync_duration_seconds_count',
-];
-
-/** Compares scrapes by timestamp, or else by the start time of the process and then by its counters. */
-function byTime(a: MemberScrape, b: MemberScrape): number {
-  if (a.atSec !== undefined && b.atSec !== undefined) return a.atSec - b.atSec;
-  const difference = (name: string): number => (a.samples.value(name) ?? 0) - (b.samples.value(name) ?? 0);
-  const names = ['process_start_time_seconds', ...MONOTONIC_COUNTERS];
-  return names.map(difference).find((each) => each !== 0) ?? 0;
 }
 
 /**

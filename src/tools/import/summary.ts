@@ -4,17 +4,20 @@ import { counted } from '../../words/number.js';
 import type { Account } from './accounts.js';
 import { type ImportedCluster, whatWasRead } from './imported.js';
 import { adviceLines, knowledgeLines } from './knowledge.js';
+import { namesWithRole } from './log/cast.js';
 
 /** What `import` tells the user: what each source provided, how each setting is known, and what to add for a better scenario. */
 export function summary(cluster: ImportedCluster, columns = COLUMNS): string {
-  const { members, learners, accounts, slowAtTimes, knowledge, warnings, replay } = cluster;
+  const { members, membership, cast, accounts, slowAtTimes, knowledge, warnings, replay } = cluster;
   const names = members.map(({ name }) => name).join(', ');
   const lines = [`read ${whatWasRead(members)}; members: ${names}`, ...accountLines(accounts, columns)];
   for (const warning of warnings) lines.push(`warning: ${warning}`);
   const withoutMetrics = members.filter(({ now }) => now.isEmpty).map(({ name }) => name);
   if (withoutMetrics.length > 0 && withoutMetrics.length < members.length)
     lines.push(`no source has metrics of ${listed(withoutMetrics)}`);
-  for (const { name } of learners) lines.push(`left out ${name}, which is a learner`);
+  for (const { name, id = '' } of cast.filter(({ role }) => role === 'learner'))
+    lines.push(`left out ${name}, which is ${membership.assumedIds.has(id) ? 'assumed to be ' : ''}a learner`);
+  for (const name of namesWithRole(cast, 'former')) lines.push(`left out ${name}, which is no longer a member`);
   if (slowAtTimes.length > 0) lines.push(`the disks of ${slowAtTimes.join(', ')} were slow at times`);
   if (replay !== undefined) {
     lines.push(

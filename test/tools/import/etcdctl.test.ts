@@ -104,8 +104,8 @@ test.each([
 test('import recognizes an unstarted member and the output of `etcdctl endpoint health`', () => {
   const unstarted = '1f, unstarted, , http://192.0.2.3:2380, , false\n';
   expect(readText(LIST_SIMPLE + unstarted, 'list')?.[2]).toMatchObject({
-    kind: 'unused',
-    why: expect.stringContaining('not started'),
+    memberId: '1f',
+    isUnstarted: true,
   });
   const health = 'http://192.0.2.1:2379 is healthy: successfully committed proposal: took = 10.9ms\n';
   expect(readText(health, 'health')).toMatchObject([{ kind: 'endpoint-health', failure: undefined }]);

@@ -9,6 +9,7 @@ import { spanText } from '../../../words/duration.js';
 import { listed } from '../../../words/list.js';
 import { counted, countText } from '../../../words/number.js';
 import type { ImportedSources } from '../imported.js';
+import { possibleVoters } from '../log/cast.js';
 import type { LeaderChange, Logged } from '../log/events.js';
 import { DATED_SEC, type Incident } from '../log/incident.js';
 import { episodeText, KINDS, quoted, secondsText, shapeOf, timeText } from '../log/words.js';
@@ -114,7 +115,9 @@ export function limitsOf(
   { cast, parsedInputs }: ImportedSources,
   { findings, canSeeAlarms, state }: Diagnosis,
 ): readonly string[] {
-  const missing = cast.filter(({ logs }) => logs.length === 0).map(({ name }) => name);
+  const missing = possibleVoters(cast)
+    .filter(({ logs }) => logs.length === 0)
+    .map(({ name }) => name);
   // `unsigned` counts the lines that could not be attributed to a member.
   const mixed = inputsOfKind(parsedInputs, 'log-lines').filter(({ unsigned }) => unsigned > 0);
   const isBlamed = (name: string): boolean => findings.some(({ member, peer }) => member === name || peer === name);

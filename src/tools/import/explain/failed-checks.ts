@@ -9,6 +9,7 @@
 
 import { hostOf, isLoopback, withoutPort } from '../address-book.js';
 import type { ImportedSources } from '../imported.js';
+import type { Actor } from '../log/cast.js';
 import { inputsOfKind } from '../parsed-input.js';
 import { countBasis } from '../roster.js';
 
@@ -36,7 +37,7 @@ export function failedChecks(sources: ImportedSources): readonly FailedCheck[] {
   const checks = inputsOfKind(parsedInputs, 'endpoint-health').map(named);
   const members = cast.filter(({ member }) => member !== undefined);
   const withoutStatus = members.filter(({ member }) => member!.status === undefined).map(({ name }) => name);
-  // `cast` lists no learners, but a learner's machine may be the one that failed.
+  // A learner's machine may be the one that failed.
   const areLearnersUp = sources.learners.every(({ status }) => status !== undefined);
   const hasAllMembers =
     countBasis(parsedInputs).basis !== 'assumed' && sources.members.every(({ id }) => id !== undefined);
@@ -68,10 +69,13 @@ export function nameAt(
   { endpoint, source }: Pick<Check, 'endpoint' | 'source'>,
 ): string | undefined {
   const id = addressBook.idAt(endpoint, source);
-  const byId = id === undefined ? undefined : cast.find(({ member }) => member?.id === id);
+  const byId = id === undefined ? undefined : cast.find((actor) => actor.id === id);
   if (byId !== undefined || addressBook.isAmbiguous(endpoint)) return byId?.name;
   const host = hostOf(endpoint);
-  return cast.find(({ member }) => member?.addresses.includes(host))?.name ?? withoutPort(host);
+  const voter = cast.find(({ member }) => member?.addresses.includes(host));
+  // etcdctl may still have the endpoint of a former member.
+  const hadHost = ({ logs }: Actor): boolean => logs.some(({ endpoints }) => endpoints.map(hostOf).includes(host));
+  return (voter ?? cast.find(hadHost))?.name ?? withoutPort(host);
 }
 
 type Failed = Omit<FailedCheck, 'why'>;

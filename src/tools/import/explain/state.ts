@@ -7,15 +7,15 @@
  */
 
 import type { ImportedSources } from '../imported.js';
-import type { Actor } from '../log/cast.js';
+import { type Actor, namesWithRole } from '../log/cast.js';
 import type { LogEpisode } from '../log/episodes.js';
 import { firstIn, type Logged, type Search } from '../log/events.js';
-import { inputsOfKind, type MemberStatus } from '../parsed-input.js';
+import { inputsOfKind, isInMemberList, type MemberStatus } from '../parsed-input.js';
 import { countBasis } from '../roster.js';
 import { failedChecks, nameAt } from './failed-checks.js';
 
 /** Why a member does not count towards the quorum. */
-export type Absence = 'down' | 'cut off' | 'not responding' | 'unhealthy';
+export type Absence = 'down' | 'cut off' | 'not responding' | 'unhealthy' | 'not started';
 
 /** The cluster at the end of the evidence. A status, a health check and a scrape are taken to be newer than the logs. */
 export interface DiagnosedCluster {
@@ -32,6 +32,9 @@ export interface DiagnosedCluster {
   /** The longest ongoing leaderless period in the logs. */
   readonly search: Search | undefined;
   readonly absent: ReadonlyMap<string, Absence>;
+  /** Learners and former members do not count towards the quorum, and are never `absent`. */
+  readonly learners: readonly string[];
+  readonly formerMembers: readonly string[];
   /** The number of voting members. */
   readonly size: number;
   /** If false, `size` counts only the members that the sources name, and nothing follows from it or from `spare`. */
@@ -62,8 +65,13 @@ export function stateOf(sources: ImportedSources): DiagnosedCluster {
   const { cast, parsedInputs, incident } = sources;
   const { episodes, events, searches } = incident;
   const ongoing = episodes.filter(({ hasEnded }) => !hasEnded);
-  const removed = new Set(ongoing.flatMap(({ kind, member }) => (kind === 'removed' ? (member ?? []) : [])));
-  const voters = cast.filter(({ name, member }) => member !== undefined && !removed.has(name));
+  // A log without an id can show that its writer was removed, although the membership cannot tell who that is.
+  const rejected = ongoing.flatMap(({ kind, member }) => (kind === 'removed' ? (member ?? []) : []));
+  const formerMembers = [...new Set([...namesWithRole(cast, 'former'), ...rejected])];
+  const learners = namesWithRole(cast, 'learner');
+  const nonVoters = new Set([...learners, ...formerMembers]);
+  const voters = cast.filter(({ name, member }) => member !== undefined && !nonVoters.has(name));
+  const ofVoters = ongoing.filter(({ member = '' }) => !nonVoters.has(member));
   const checks = inputsOfKind(parsedInputs, 'endpoint-health');
   const healthy = checks.flatMap((check) => (check.failure ? [] : (nameAt(sources, check) ?? check.endpoint)));
   const statuses = statusesOf(sources);
@@ -76,7 +84,7 @@ export function stateOf(sources: ImportedSources): DiagnosedCluster {
     schemeOf(endpoint),
   );
   const failures = failedChecks(sources).flatMap(({ name, why, failure, source, endpoint }) => {
-    if (name === undefined) return [];
+    if (name === undefined || nonVoters.has(name)) return [];
     const warnings = events.by(undefined, 'client', 'lookup', 'certificate').filter((line) => line.source === source);
     const words = failure + warnings.map(({ message }) => message);
     const isEtcdctlSide =
@@ -90,7 +98,8 @@ export function stateOf(sources: ImportedSources): DiagnosedCluster {
     const why = ABSENCES[kind];
     if (member && why && !(why === 'cut off' ? healthy : responding).includes(member)) absent.set(member, why);
   }
-  for (const name of removed) absent.delete(name);
+  for (const name of unstartedIn(sources)) absent.set(name, 'not started');
+  for (const name of nonVoters) absent.delete(name);
 
   // Who is named as the leader, and who has none. The leader id 0 means "no leader".
   const leading = [
@@ -100,14 +109,14 @@ export function stateOf(sources: ImportedSources): DiagnosedCluster {
   const leaders = [...new Set(leading)].map((id) => cast.find(({ member }) => member?.id === id)?.name ?? id);
   const hasLiveEvidence = (statuses.length > 0 && leaders.length > 0) || healthy.length > 0;
   const ongoingSearches = searches.filter(
-    ({ member, hasEnded }) => !hasEnded && !absent.has(member) && !removed.has(member) && !hasLiveEvidence,
+    ({ member, hasEnded }) => !hasEnded && !absent.has(member) && !nonVoters.has(member) && !hasLiveEvidence,
   );
   const leaderless = [
     ...new Set([...ongoingSearches.map(({ member }) => member), ...cast.filter(lacksLeader).map(({ name }) => name)]),
   ].filter((name) => !absent.has(name));
 
   // Count the voters against the majority.
-  const isAlone = events.of('alone').length > 0;
+  const isAlone = events.of('alone').length > 0 && sources.membership.listedIn === undefined;
   const isSizeKnown = isAlone || knowsAllMembers(sources);
   const size = isAlone ? 1 : Math.max(voters.length, 1);
   // An absent name that matches no voter may be an absent voter without a log, so it is not counted twice.
@@ -120,10 +129,13 @@ export function stateOf(sources: ImportedSources): DiagnosedCluster {
 
   // Conclude the leader and the quorum. Failures of etcdctl alone never prove that the quorum is lost.
   const logged =
-    lacksMajority || leaderless.length + failures.length > 0 ? undefined : loggedLeader(sources, absent, removed);
+    lacksMajority || leaderless.length + failures.length > 0 ? undefined : loggedLeader(sources, absent, nonVoters);
   const leader = leaders.length > 1 ? undefined : hasLiveEvidence ? leaders[0] : logged;
   const search = ongoingSearches.toSorted((a, b) => b.toSec - b.fromSec - (a.toSec - a.fromSec))[0];
-  const isAbsenceConfirmed = leaderless.length > 0 || ongoing.some(({ kind, member }) => member && kind in ABSENCES);
+  const areAbsentVotersCertain = absentVoters.every(({ id = '' }) => !sources.membership.assumedIds.has(id));
+  const isAbsenceConfirmed =
+    leaderless.length > 0 ||
+    (areAbsentVotersCertain && ofVoters.some(({ kind, member }) => member && kind in ABSENCES));
   const isLost =
     !hasLiveEvidence &&
     ((lacksMajority && isAbsenceConfirmed) || (isSizeKnown && !search && leaderless.length > size / 2));
@@ -132,16 +144,18 @@ export function stateOf(sources: ImportedSources): DiagnosedCluster {
     ? healthy.length === 0 && spare - leaderless.length < 0
     : !leader ||
       (!isSizeKnown && absentCount > 0) ||
-      ongoing.some(({ kind, member }) => kind === 'closed' || (!member && kind in ABSENCES));
+      ofVoters.some(({ kind, member }) => kind === 'closed' || (!member && kind in ABSENCES));
   return {
     quorum: isLost ? 'lost' : isDoubtful || leaders.length > 1 ? 'unknown' : 'held',
     leader,
     leaders,
     responding,
-    unreached: [...new Set(failures.map(({ name }) => name))].filter((name) => !absent.has(name) && !removed.has(name)),
+    unreached: [...new Set(failures.map(({ name }) => name))].filter((name) => !absent.has(name)),
     leaderless,
     search,
     absent,
+    learners,
+    formerMembers,
     size,
     isSizeKnown,
     spare: hasLiveEvidence ? spare - leaderless.length : spare,
@@ -168,6 +182,18 @@ export function statusesOf({
   return [...latest.values()].map((each) => ({ ...each, name: nameOf(each.memberId) }));
 }
 
+/** The voters that a member list calls unstarted, unless another source shows them running. */
+function unstartedIn({ cast, parsedInputs, incident }: ImportedSources): readonly string[] {
+  const entries = inputsOfKind(parsedInputs, 'listed-member').filter(isInMemberList);
+  const isUnstarted = ({ id, name, member, logs }: Actor): boolean => {
+    const own = entries.filter(({ memberId }) => memberId === id);
+    const hasRun =
+      member?.status || member?.scrapes.length || logs.length || incident.events.about(name, 'peer-back').length;
+    return !hasRun && own.length > 0 && own.every((entry) => entry.isUnstarted);
+  };
+  return cast.filter(isUnstarted).map(({ name }) => name);
+}
+
 function lacksLeader({ member }: Actor): boolean {
   const { leaderId, errors = [] } = member?.status ?? {};
   return (
@@ -177,8 +203,9 @@ function lacksLeader({ member }: Actor): boolean {
   );
 }
 
-/** Whether some source lists all members. A log does only if it covers a start up to the first election. */
-function knowsAllMembers({ members, parsedInputs, incident: { events } }: ImportedSources): boolean {
+/** Whether some source lists all members. A log without Raft's configuration does only if it covers a start up to the first election. */
+function knowsAllMembers({ members, membership, parsedInputs, incident: { events } }: ImportedSources): boolean {
+  if (membership.listedIn !== undefined) return true;
   const logs = new Set(inputsOfKind(parsedInputs, 'member-log').map(({ source }) => source));
   const others = parsedInputs.filter((each) =>
     each.kind === 'listed-member' ? each.name !== undefined || !logs.has(each.source) : each.kind !== 'member-status',
@@ -196,19 +223,19 @@ function knowsAllMembers({ members, parsedInputs, incident: { events } }: Import
 function loggedLeader(
   { incident }: ImportedSources,
   absent: DiagnosedCluster['absent'],
-  removed: ReadonlySet<string>,
+  nonVoters: ReadonlySet<string>,
 ): string | undefined {
   const { events, leaderAt, episodes, span } = incident;
   const leader = leaderAt(Number.POSITIVE_INFINITY);
   const last = events.about(leader, 'leader').at(-1);
-  if (leader === undefined || last === undefined || absent.has(leader) || removed.has(leader)) return undefined;
+  if (leader === undefined || last === undefined || absent.has(leader) || nonVoters.has(leader)) return undefined;
   // A leader that stalled up to the end of the logs may have been replaced without knowing it yet.
   const stalls = episodes.filter(
     ({ kind, member }) => member === leader && (kind === 'stall' || kind === 'disk-stall'),
   );
   if (stalls.some(({ toSec }) => toSec > Math.max(last.atSec, (span?.toSec ?? 0) - 1))) return undefined;
   const doubts = [...events.by(leader, 'started', 'stopping', 'stepped-down'), ...events.about(leader, 'lost-leader')];
-  return doubts.some(({ atSec, member = '' }) => atSec > last.atSec && !absent.has(member) && !removed.has(member))
+  return doubts.some(({ atSec, member = '' }) => atSec > last.atSec && !absent.has(member) && !nonVoters.has(member))
     ? undefined
     : leader;
 }

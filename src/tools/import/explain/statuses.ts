@@ -29,7 +29,7 @@ const SLOW_CHECK_SEC = 0.25;
 const sign = (text: string, more?: Partial<Finding>): Finding => ({ kind: 'sign', isCause: false, text, ...more });
 
 /** Warning signs in `etcdctl endpoint status` and `endpoint health`, beyond the quorum and the alarms. */
-export function signsIn(sources: ImportedSources, { alarms, leaders }: DiagnosedCluster): readonly Finding[] {
+export function signsIn(sources: ImportedSources, { alarms, leaders, absent }: DiagnosedCluster): readonly Finding[] {
   const statuses = statusesOf(sources);
   const quotaShare = ({ sizeBytes, quotaBytes = 2 ** 31 }: MemberStatus): number => sizeBytes / quotaBytes;
   // A status without a quota is compared with etcd's default. A database well above that must have a larger quota.
@@ -45,6 +45,9 @@ export function signsIn(sources: ImportedSources, { alarms, leaders }: Diagnosed
   const failedAddresses = failedChecks(sources).flatMap(({ name, endpoint }) => (name === undefined ? endpoint : []));
   return [
     disagreementIn(statuses, leaders),
+    ...disconnectedVoters(sources).map(
+      (name) => !absent.has(name) && sign(`no scraped member is connected to ${name}.`, { member: name }),
+    ),
     ...[...new Set(failedAddresses)].map((endpoint) =>
       sign(`etcdctl failed at ${endpoint}, an address that does not identify a member.`, {
         helps: `Check what serves ${endpoint}, such as a Service or a load balancer. Restart no member on this evidence.`,
@@ -75,6 +78,16 @@ export function signsIn(sources: ImportedSources, { alarms, leaders }: Diagnosed
         { helps: 'Once all members are healthy, compact and defragment before the database is full.' },
       ),
   ].flatMap((each) => each || []);
+}
+
+/** The voters that have neither a scrape nor a status, and that every scraped member has lost. */
+function disconnectedVoters({ cast, members }: ImportedSources): readonly string[] {
+  const series = members.flatMap(({ now }) => now.series('etcd_network_active_peers'));
+  return cast.flatMap(({ name, id, member }) => {
+    const own = series.filter(({ labels }) => labels['Remote'] === id);
+    const isLost = own.length > 0 && own.every(({ value }) => value === 0);
+    return isLost && member?.now.isEmpty && member.status === undefined ? name : [];
+  });
 }
 
 /**

@@ -3,7 +3,7 @@
 import { hashScript, moveLeaderScript, noSpaceScript, statusScript } from '../../../explain/etcdctl-scripts.js';
 import { eitherOf, listed } from '../../../words/list.js';
 import type { ImportedSources } from '../imported.js';
-import type { Actor } from '../log/cast.js';
+import { type Actor, possibleVoters } from '../log/cast.js';
 import { DOCS } from '../log/words.js';
 import type { Diagnosis } from './diagnosis.js';
 
@@ -38,7 +38,7 @@ export function stepsFor(diagnosis: Diagnosis, { cast, addressBook }: ImportedSo
   // A mere suspicion of diverged data (`doubt`) forbids no change: the script for NOSPACE compares the hashes itself.
   const mayChange = !isEndangered;
   const advised = findings.filter(({ endangersData, kind }) => mayChange || endangersData || kind === 'exit');
-  const unlogged = cast
+  const unlogged = possibleVoters(cast)
     .filter(({ name, logs }) => logs.length === 0 && (verdict !== 'cause' || absent.has(name)))
     .map(({ name }) => name);
 

@@ -5,7 +5,7 @@
 
 import { durationSec } from '../log/lines.js';
 import { isPrompt } from '../log/prefixes.js';
-import type { ParsedInput } from '../parsed-input.js';
+import { listedAs, type ParsedInput } from '../parsed-input.js';
 import { failedEndpoints } from './endpoint-status.js';
 import type { InputFormat } from './format.js';
 import { hexId } from './json-text.js';
@@ -55,9 +55,8 @@ function parseRow(row: Row, source: string, leaderId = ''): ParsedInput | undefi
     return { kind: 'endpoint-health', source, endpoint, tookSec: durationSec(row['took']), failure };
   }
   if (endpoint === '' && name !== undefined && 'status' in row) {
-    if (name === '') return { kind: 'unused', source, why: `member ${memberId}, which has not started yet` };
     const [endpoints, peerUrls] = [itemsIn(row['clientaddrs']), itemsIn(row['peeraddrs'])];
-    return { kind: 'listed-member', source, memberId, name, endpoints, peerUrls, isLearner };
+    return { kind: 'listed-member', source, memberId, ...listedAs(name), endpoints, peerUrls, isLearner };
   }
   if (endpoint === '' || version === undefined) return undefined;
   return {

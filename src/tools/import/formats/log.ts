@@ -7,6 +7,7 @@
  */
 
 import { basename } from 'node:path';
+import { idsOf, settledIn } from '../log/configurations.js';
 import { requireHeapRoom } from '../log/heap.js';
 import { type LogLine, logLines } from '../log/lines.js';
 import { clusterOf, meaningOf, wordsOf, writerOf } from '../log/messages.js';
@@ -232,7 +233,7 @@ function inputsOfWriter(
     timesSec: lines.flatMap(({ atSec }) => atSec ?? []),
     events,
   };
-  const own = [...(isMixed ? [] : [log]), ...addedMembers(events, source)];
+  const own = [...(isMixed ? [] : [log]), ...loggedMembers(log)];
   const settings = { kind: 'settings', source, memberId: id, usual: isRancher ? RANCHER : {} } as const;
   if (flags !== undefined) return [...own, { ...settings, form: 'log', flags, version: log.version }];
   // The log lacks the startup lines, but some warnings state a flag. The form `variables` implies nothing about the other
@@ -243,18 +244,23 @@ function inputsOfWriter(
   return [...own, ...(known.length > 0 || isRancher ? [partialSettings] : [])];
 }
 
-/** A member logs the others as it starts, and when they are added or removed. */
-function addedMembers(events: readonly LogEvent[], source: string): readonly ListedMember[] {
-  const members = new Map<string, ListedMember>();
-  for (const { kind, other: memberId, address } of events) {
-    if (memberId === undefined) continue;
-    if (kind === 'member-removed') members.delete(memberId);
-    if (kind !== 'member-added') continue;
-    // Every member joins as a learner in kubeadm's clusters, so that says nothing about today.
-    const listed = { source, memberId, name: undefined, endpoints: [], isLearner: false };
-    members.set(memberId, { kind: 'listed-member', ...listed, peerUrls: address?.split(',') ?? [] });
+/** A member logs the others as it starts, and when they are added or removed. membership.ts works out their roles. */
+function loggedMembers(log: MemberLog): readonly ListedMember[] {
+  const peerUrlsById = new Map<string, readonly string[]>();
+  for (const { kind, other, address } of log.events) {
+    if (other === undefined) continue;
+    if (kind === 'member-removed' || kind === 'member-rejected') peerUrlsById.delete(other);
+    if (kind === 'member-added') peerUrlsById.set(other, address?.split(',') ?? []);
   }
-  return [...members.values()];
+  for (const id of settledIn(log).flatMap(idsOf)) if (!peerUrlsById.has(id)) peerUrlsById.set(id, []);
+  const unknown = { name: undefined, endpoints: [], isLearner: false };
+  return [...peerUrlsById].map(([memberId, peerUrls]) => ({
+    kind: 'listed-member',
+    source: log.source,
+    memberId,
+    peerUrls,
+    ...unknown,
+  }));
 }
 
 type Pair = readonly [name: string, value: unknown];

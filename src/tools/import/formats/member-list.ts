@@ -1,5 +1,5 @@
 import { flag, list, object, type Shaped, text } from '../../../checking/history/shape.js';
-import type { ListedMember } from '../parsed-input.js';
+import { type ListedMember, listedAs } from '../parsed-input.js';
 import type { InputFormat } from './format.js';
 import { checkShape, hexId, idShape, parseWithIds } from './json-text.js';
 
@@ -30,17 +30,14 @@ export const memberList: InputFormat = {
   },
 };
 
-/** Leaves out the members that have not started yet, which have no name. */
 export function listedMembers(source: string, { members = [] }: MemberListResponse): readonly ListedMember[] {
-  return members
-    .filter(({ name = '' }) => name !== '')
-    .map(({ ID, name = '', clientURLs = [], peerURLs = [], isLearner = false }) => ({
-      kind: 'listed-member',
-      source,
-      memberId: hexId(ID),
-      name,
-      endpoints: clientURLs,
-      peerUrls: peerURLs,
-      isLearner,
-    }));
+  return members.map(({ ID, name = '', clientURLs = [], peerURLs = [], isLearner = false }) => ({
+    kind: 'listed-member',
+    source,
+    memberId: hexId(ID),
+    ...listedAs(name),
+    endpoints: clientURLs,
+    peerUrls: peerURLs,
+    isLearner,
+  }));
 }

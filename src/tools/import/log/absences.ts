@@ -30,7 +30,7 @@ export interface Scene {
   /** The times of all lines in a member's logs, in order. */
   readonly timesOf: (member: string | undefined) => readonly number[];
   readonly electionSec: number;
-  /** The number of voting members. */
+  /** The number of members that connect to each other: the voters and the learners. */
   readonly size: number;
 }
 

@@ -16,7 +16,7 @@ export interface LogEpisode {
   readonly kind:
     | ('disk-stall' | 'stall' | 'defragmentation' | 'stop' | 'exit' | 'removed' | 'down' | 'cut-off' | 'silent')
     | ('no-space' | 'corrupt' | 'certificate' | 'lookup' | 'mismatch' | 'clock' | 'large-lists')
-    | ('join-failed' | 'slow-snapshot')
+    | ('join-failed' | 'slow-snapshot' | 'planned-removal')
     | ('late' | 'closed' | 'isolated' | 'link' | 'replaced' | 'client');
   /** Undefined if unknown, or if it concerns all. */
   readonly member: string | undefined;
@@ -134,7 +134,8 @@ const SELF_REPORTED: Partial<Record<Logged['kind'], LogEpisode['kind']>> = {
 };
 
 /**
- * The periods in which a member's process did not run. Their kinds: `stop`, `exit` and `removed` as logged; `down` if it
+ * The periods in which a member's process did not run. Their kinds: `stop`, `exit` and `planned-removal` as logged;
+ * `removed` if its peers rejected it; `down` if it
  * refused connections, stayed away or started again; `closed` if a closed connection is all that is known.
  *
  * @param endOf the time of the last line in a member's log
@@ -180,7 +181,11 @@ export function downtimesIn(events: Events, endOf: (member: string | undefined) 
         extendDowntime(member, 'down', firstMissedIn.get(member) ?? event);
       endDowntime(member, event);
     } else if (other === undefined) continue;
-    else if (kind === 'member-removed') extendDowntime(other, 'removed', event);
+    else if (kind === 'member-removed') {
+      // A member that was down no longer counts as missing.
+      endDowntime(other, event);
+      if (events.about(other, kind)[0] === event) episodes.push(episodeOf('planned-removal', other, [event], false));
+    } else if (kind === 'member-rejected') extendDowntime(other, 'removed', event);
     else if (kind === 'peer-back') {
       // A shutdown takes a while, and connections may open in it.
       if (ongoing.get(other)?.evidence[0]?.member !== other || atSec > ongoing.get(other)!.toSec + 2 * REDIAL_SEC)

@@ -132,7 +132,7 @@ export function inOrder(events: readonly Logged[]): readonly Logged[] {
 }
 
 /** Complaints after a start are routine if the member reaches its peer, or finds a leader, within this time. */
-const START_UP_SEC = 60;
+export const START_UP_SEC = 60;
 /** A member probes its peers every 5 s, and reports the result later. */
 const PROBE_SEC = 6;
 
@@ -168,7 +168,7 @@ export function withoutRoutine(events: Events): readonly Logged[] {
         );
       // As it starts, a member applies the changes of the past again.
       case 'member-removed':
-        return atSec - startSec > PROBE_SEC;
+        return atSec - startSec > PROBE_SEC || firstIn(events.by(member, 'serving'), startSec, atSec) !== undefined;
       default:
         return true;
     }

@@ -12,6 +12,7 @@ import type { Cast } from './cast.js';
 import { downtimesIn, type LogEpisode, noticesIn, stallsIn, type Timeouts } from './episodes.js';
 import { Events, inOrder, type LeaderChange, type Logged, leadersIn, searchesIn, withoutRoutine } from './events.js';
 import { NO_YEAR } from './lines.js';
+import { withoutPlannedChanges } from './planned-changes.js';
 
 /** What the logs show. Without logs, its lists are empty. */
 export interface Incident extends Pick<Scene, 'events' | 'searches' | 'changes'> {
@@ -41,7 +42,7 @@ export function incidentOf(cast: Cast, parsedInputs: readonly ParsedInput[], tim
     atSec !== undefined && hasYear(atSec) === hasYear(toSec!);
 
   // Merge all lines into one timeline, with member names instead of ids.
-  const names = new Map(cast.map(({ name, member }) => [member?.id, name]));
+  const names = new Map(cast.map(({ name, id }) => [id, name]));
   const nameOf = (id: string | undefined): string | undefined => id && (names.get(id) ?? id);
   const loggedBy =
     (member: string | undefined) =>
@@ -59,12 +60,11 @@ export function incidentOf(cast: Cast, parsedInputs: readonly ParsedInput[], tim
       };
     };
   const attributed = cast.flatMap(({ name, logs }) => logs.flatMap(({ events }) => events.map(loggedBy(name))));
-  const events = new Events(
-    withoutRoutine(new Events(inOrder(attributed.concat(unattributed.map(loggedBy(undefined)))))),
-  );
+  const merged = new Events(inOrder(attributed.concat(unattributed.map(loggedBy(undefined)))));
+  const events = withoutPlannedChanges(new Events(withoutRoutine(merged)));
   const { changes, firstLeader } = leadersIn(events);
   const timesOf = (member: string | undefined): readonly number[] => times.get(member ?? '') ?? [];
-  const size = Math.max(3, cast.filter(({ member }) => member !== undefined).length);
+  const size = Math.max(3, cast.filter(({ role }) => role === 'voter' || role === 'learner').length);
   const scene: Scene = {
     events,
     searches: searchesIn(events),

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
+import { idsIn } from '../member-ids.js';
 import { inputsOfKind, type ListedMember, type ParsedInput } from '../parsed-input.js';
-import { countBasis, mentionedIn } from '../roster.js';
+import { countBasis } from '../roster.js';
 import { setupsOf } from './setups.js';
 
 /**
@@ -31,7 +32,7 @@ export function initialMembers(parsedInputs: readonly ParsedInput[]): readonly L
 
   // Prefer the id that a member list or a log gives for the same name or peer URL.
   const named = [...inputsOfKind(parsedInputs, 'listed-member'), ...inputsOfKind(parsedInputs, 'member-log')];
-  const knownIds = new Set(parsedInputs.flatMap(idsIn).filter((id) => id !== ''));
+  const knownIds = new Set(parsedInputs.flatMap(idsIn));
   const all = [...new Map(listed.map((member) => [member.name, member])).values()].map((member) => {
     const same = named.find(
       ({ memberId, name, peerUrls }) => memberId && (name === member.name || peerUrls.includes(member.peerUrls[0]!)),
@@ -51,10 +52,4 @@ function idOf(peerUrls: readonly string[], token: string): string {
     .update(`${[...peerUrls].sort().join('')}${token}`)
     .digest('hex');
   return hash.slice(0, 16).replace(/^0+/, '');
-}
-
-function idsIn(input: ParsedInput): readonly string[] {
-  const own = input.kind === 'member-scrape' ? input.samples.label('etcd_server_id', 'server_id') : undefined;
-  const id = 'memberId' in input && input.kind !== 'settings' ? input.memberId : own;
-  return [id ?? '', ...mentionedIn(input)];
 }

@@ -42,7 +42,7 @@ const TRUE_OF: Readonly<Record<string, readonly Finding['kind'][]>> = {
   stop: ['stop', 'down'],
   partition: ['cut-off', 'silent'],
   'power-off': ['silent'],
-  remove: ['removed', 'exit', 'down'],
+  remove: ['planned-removal', 'removed', 'exit', 'down'],
   'fill-quota': ['no-space'],
   'fill-volume': ['exit', 'down'],
 };

@@ -1,0 +1,157 @@
+/*
+ * Works out an imported cluster's current membership: its voters, its learners and its *former members*, which were removed. The
+ * twin, the quorum, the diagnosis and the suggested commands all use this result. A member that is only down keeps its role.
+ *
+ * A *listing* names all members with their roles. It is the output of `etcdctl member list`, or else Raft's configuration in the logs.
+ * Metrics are no listing: a member keeps the series of its former peers, and exports only its own role.
+ *
+ * The sources may be of different ages. Two rules of etcd settle most conflicts: a removed id never returns, and a voter never
+ * becomes a learner.
+ */
+
+import { max } from 'd3-array';
+import { groupBy } from '../../engine/index.js';
+import { configurationsIn, currentConfiguration, idsOf, type LoggedConfiguration } from './log/configurations.js';
+import { idsIn, ownIdOf } from './member-ids.js';
+import { inputsOfKind, isInMemberList, type MemberScrape, type ParsedInput } from './parsed-input.js';
+import { byTime } from './scrape-order.js';
+
+export type MemberRole = 'voter' | 'learner' | 'former';
+
+export interface Membership {
+  /** The role of every id that a source has. */
+  readonly roles: ReadonlyMap<string, MemberRole>;
+  /** The ids whose roles are in doubt, and were assumed. */
+  readonly assumedIds: ReadonlySet<string>;
+  /** The source of the listing; undefined if there is none. */
+  readonly listedIn: string | undefined;
+}
+
+interface Listing {
+  readonly source: string;
+  readonly roles: ReadonlyMap<string, MemberRole>;
+  /** The ids that the logs mention only after the listing. */
+  readonly laterIds: ReadonlySet<string>;
+}
+
+export function membershipOf(parsedInputs: readonly ParsedInput[]): Membership {
+  const ids = new Set(parsedInputs.flatMap(idsIn));
+  const scrapes = latestScrapes(parsedInputs);
+  const [connected, disconnected] = [peersWith(scrapes, ACTIVE, 1), peersWith(scrapes, ACTIVE, 0)];
+  const removedIds = new Set([...removedInLogs(parsedInputs), ...peersWith(scrapes, KNOWN, 0)]);
+  const listing = listingIn(parsedInputs, removedIds);
+  const ownRoles = ownRolesIn(parsedInputs, scrapes);
+
+  // A member that the listing lacks was removed before, unless something shows that it joined afterwards. Being a
+  // connected peer is not enough, since that series may keep its last value after a removal.
+  const present = new Set([
+    ...peersWith(scrapes, KNOWN, 1),
+    ...[...ownRoles.keys()].filter((id) => !disconnected.has(id)),
+    ...inputsOfKind(parsedInputs, 'member-status').map(({ leaderId }) => leaderId),
+    ...(listing ? [...listing.roles.keys(), ...listing.laterIds] : ids),
+  ]);
+  const currentIds = [...ids].filter((id) => present.has(id) && !removedIds.has(id));
+  const roles = new Map<string, MemberRole>([...ids].map((id) => [id, 'former']));
+  // If only removed members are known, they have to stand for the cluster.
+  for (const id of currentIds.length > 0 ? currentIds : ids)
+    roles.set(id, ownRoles.get(id) ?? listing?.roles.get(id) ?? 'voter');
+
+  const unstated = currentIds.filter((id) => !ownRoles.has(id) && !listing?.roles.has(id));
+  if (listing !== undefined) return { roles, assumedIds: new Set(unstated), listedIn: listing.source };
+
+  // Without a listing, the peers' roles are in doubt if one of them is not connected, or if the number of voters is even, which is rare.
+  const voterCount = [...roles.values()].filter((role) => role === 'voter').length;
+  const hasExtraVoter = voterCount > 2 && voterCount % 2 === 0;
+  const unreached = connected.size + disconnected.size === 0 ? [] : unstated.filter((id) => !connected.has(id));
+  const neverReached = unreached.filter((id) => !disconnected.has(id));
+  if (hasExtraVoter && neverReached.length === 1) roles.set(neverReached[0]!, 'learner');
+  return {
+    roles,
+    assumedIds: new Set(
+      hasExtraVoter || unreached.length > 0 || unstated.some((id) => disconnected.has(id)) ? unstated : [],
+    ),
+    listedIn: undefined,
+  };
+}
+
+/** 1 for a connected peer, and 0 for a peer that was connected earlier. */
+const ACTIVE = 'etcd_network_active_peers';
+/** Since etcd 3.6: 1 for a member, and 0 for a former member. */
+const KNOWN = 'etcd_network_known_peers';
+
+function peersWith(scrapes: readonly MemberScrape[], metric: string, wanted: number): ReadonlySet<string> {
+  const series = scrapes.flatMap(({ samples }) => samples.series(metric));
+  return new Set(series.flatMap(({ labels, value }) => (value === wanted ? (labels['Remote'] ?? []) : [])));
+}
+
+function latestScrapes(parsedInputs: readonly ParsedInput[]): readonly MemberScrape[] {
+  const byMember = groupBy(
+    inputsOfKind(parsedInputs, 'member-scrape'),
+    (each) => ownIdOf(each) ?? each.endpoint ?? each.source,
+  );
+  return [...byMember.values()].map((own) => own.toSorted(byTime).at(-1)!);
+}
+
+/** The roles that members report for themselves, in a status or a scrape. These are taken to be newer than a listing. */
+function ownRolesIn(
+  parsedInputs: readonly ParsedInput[],
+  scrapes: readonly MemberScrape[],
+): ReadonlyMap<string, MemberRole | undefined> {
+  const roles = new Map<string, MemberRole | undefined>();
+  for (const { memberId, isLearner } of inputsOfKind(parsedInputs, 'member-status'))
+    roles.set(memberId, roleOf(isLearner));
+  for (const scrape of scrapes) {
+    const [id, shown] = [ownIdOf(scrape), scrape.samples.value('etcd_server_is_learner')];
+    if (id !== undefined) roles.set(id, shown === undefined ? roles.get(id) : roleOf(shown === 1));
+  }
+  return roles;
+}
+
+const roleOf = (isLearner: boolean): MemberRole => (isLearner ? 'learner' : 'voter');
+
+function removedInLogs(parsedInputs: readonly ParsedInput[]): readonly string[] {
+  return parsedInputs.flatMap((input) => {
+    const removed = new Set<string | undefined>();
+    for (const { kind, other } of 'events' in input ? input.events : []) {
+      if (kind === 'removed') removed.add(ownIdOf(input));
+      if (kind === 'member-removed' || kind === 'member-rejected') removed.add(other);
+      // A cluster that is set up again with the same URLs and token has the same ids.
+      if (kind === 'member-added') removed.delete(other);
+    }
+    return [...removed].filter((id) => id !== undefined);
+  });
+}
+
+function listingIn(parsedInputs: readonly ParsedInput[], removedIds: ReadonlySet<string>): Listing | undefined {
+  const logged = currentConfiguration(inputsOfKind(parsedInputs, 'member-log'), removedIds);
+  const all = inputsOfKind(parsedInputs, 'listed-member').filter(isInMemberList);
+  // A member list is taken to be newer than the logs, unless it still has a removed member.
+  const outdated = new Set(all.filter(({ memberId }) => removedIds.has(memberId)).map(({ source }) => source));
+  const recent = all.filter(({ source }) => !outdated.has(source));
+  if (recent.length === 0 && logged !== undefined) {
+    const roles = new Map(idsOf(logged).map((id) => [id, roleOf(logged.learners.includes(id))]));
+    return { source: logged.source, roles, laterIds: idsAfter(logged, parsedInputs) };
+  }
+  const entries = recent.length > 0 ? recent : all;
+  if (entries.length === 0) return undefined;
+  const voters = [...(logged?.voters ?? []), ...all.flatMap(({ memberId, isLearner }) => (isLearner ? [] : memberId))];
+  const roles = new Map(entries.map(({ memberId }) => [memberId, roleOf(!voters.includes(memberId))]));
+  return { source: entries[0]!.source, roles, laterIds: new Set() };
+}
+
+/** The ids in the logs that begin after the configuration's own source has ended, unless an earlier configuration had them. */
+function idsAfter({ source, atSec }: LoggedConfiguration, parsedInputs: readonly ParsedInput[]): ReadonlySet<string> {
+  const logs = inputsOfKind(parsedInputs, 'member-log');
+  const endSec = max(logs, (log) => (log.source === source ? log.timesSec.at(-1) : undefined)) ?? atSec;
+  const earlier = logs
+    .flatMap(({ events }) => configurationsIn(events))
+    .filter((each) => each.atSec <= atSec)
+    .flatMap(idsOf);
+  const later = logs.filter(({ timesSec }) => (timesSec[0] ?? 0) > endSec).flatMap(idsIn);
+  return new Set(later.filter((id) => !earlier.includes(id)));
+}
+
+/** Whether an input comes from a former member, or describes one. */
+export function isOfFormerMember(input: ParsedInput, { roles }: Membership): boolean {
+  return roles.get(ownIdOf(input) ?? '') === 'former';
+}
