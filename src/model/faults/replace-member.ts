@@ -58,9 +58,10 @@ function* replace(env: FaultEnv, member: Member): Process {
     return;
   }
 
+  const removedAtIndex = leaderOf(members)!.appliedIndex;
   replaceMachine(env, member, isLearner);
   member.start();
-  yield* add(env, member, isLearner);
+  yield* add(env, member, { isLearner, removedAtIndex });
   const committed = leaderOf(members)?.commitIndex ?? 0;
   yield* until(simulator, () => member.appliedIndex >= committed);
   env.finished?.();
@@ -101,11 +102,20 @@ function isDecided({ index, term }: Member['lastEntry'], leader: Member | undefi
 }
 
 /** Ends when the leader lists the member. The old member is gone, so refusals are retried; only the first is reported. */
-function* add({ simulator, members, refused }: FaultEnv, { id }: Member, isLearner: boolean): Process {
+function* add(
+  { simulator, members, refused }: FaultEnv,
+  { id }: Member,
+  { isLearner, removedAtIndex }: { readonly isLearner: boolean; readonly removedAtIndex: number },
+): Process {
   let wasRefused = false;
-  const isAdded = (): boolean => leaderOf(members)?.knows(id) === true;
-  yield* retryUntil(simulator, isAdded, () => {
+  // A new leader that has yet to apply the removal still lists the old member.
+  const informedLeader = (): Member | undefined => {
     const leader = leaderOf(members);
+    return leader !== undefined && leader.appliedIndex >= removedAtIndex ? leader : undefined;
+  };
+  const isAdded = (): boolean => informedLeader()?.knows(id) === true;
+  yield* retryUntil(simulator, isAdded, () => {
+    const leader = informedLeader();
     if (leader === undefined) return;
     const refusal = refusedChange(leader, { change: isLearner ? 'add-learner' : 'add-voter', id }, members);
     if (refusal === undefined) {

@@ -113,6 +113,19 @@ describe('a Kubernetes cluster', { tags: 'long' }, () => {
     });
   });
 
+  test('gets its replaced member back if the next leader has yet to apply the removal', () => {
+    expectToHeal({
+      seed: 106,
+      cluster: { leader: 'm1', topology: 'external', apiservers: 1 },
+      network: delayed('50ms'),
+      workload: { kind, version: '1.38', nodes: 6, 'lease-holders': 1, deployments: 8, replicas: 4 },
+      faults: [
+        { at: '2.1s', action: 'power-off', zone: true, for: '45s', target: 'm1' },
+        { at: '3s', action: 'replace-member', target: 'm3' },
+      ],
+    });
+  });
+
   test('gives endpoints to the Services that exist before its controllers start', () => {
     expectToHeal({ workload: { kind, nodes: 3, deployments: 10, replicas: 2, services: true, starts: true } });
   });
