@@ -13,7 +13,7 @@ import { type HealingScenario, runUntilHealed } from './until-healed.js';
 function expectToHeal<Scenario extends HealingScenario>(scenario: Scenario) {
   const whole = { name: 'healing', 'allow-quorum-loss': true, ...scenario };
   const { breaches, value, endSec } = runUntilHealed(whole);
-  expect(breaches, JSON.stringify({ ...whole, stop: { after: `${endSec}s` } })).toEqual([]);
+  expect.soft(breaches.slice(0, 20), JSON.stringify({ ...whole, stop: { after: `${endSec}s` } })).toEqual([]);
   return value;
 }
 
@@ -99,7 +99,7 @@ describe('a Kubernetes cluster', { tags: 'long' }, () => {
     expectToHeal({
       cluster: { leader: 'm1' },
       network: delayed('30ms'),
-      workload: { kind, nodes: 5, pods: '10/s', replicas: 0, 'pod-lifetime': '60s' },
+      workload: { kind, nodes: 36, pods: '10/s', replicas: 0, 'pod-lifetime': '60s' },
       faults: [{ at: '2s', action: 'crash', target: 'm1', for: '5s' }],
     });
   });
