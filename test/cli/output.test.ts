@@ -36,7 +36,7 @@ test('a recommended script is printed unchanged, however narrow the terminal is'
 });
 
 test('in a narrow terminal, the caret of an error stays under the wrong key', () => {
-  const parsed = parseScenario(`name: x\nworkload: { kind: idle, ${' '.repeat(55)} wrong: 1 }`, { fileName: 'x.yaml' });
+  const parsed = parseScenario(`name: x\nworkload: { kind: idle, ${' '.repeat(55)} wrong: 1 }`, 'x.yaml');
   const error = parsed.ok ? undefined : parsed.errors.find(({ path }) => path.includes('wrong'));
   const [, source = '', caret = ''] = formatScenarioError(error!, 'error', { columns: 60 }).split('\n');
   expect(source.length).toBeLessThanOrEqual(60);
