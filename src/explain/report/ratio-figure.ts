@@ -8,10 +8,11 @@ import { meaningIn } from '../../run/judging/metric-meaning.js';
 import type { Ratio } from '../../run/result.js';
 import type { SweepBaseline } from '../../run/sweep/baseline.js';
 import { compareRuns } from '../../run/sweep/paired-runs.js';
+import { sentences } from '../../words/list.js';
 import { counted } from '../../words/number.js';
 import { settingOf } from './axis-words.js';
 import { axisRoles, type FigureLayout } from './figure-layout.js';
-import { type Grid, type GridCell, gridCells, gridTitle, unitOf } from './grid.js';
+import { type Grid, type GridCell, gridCells, gridTitle, unansweredText, unitOf } from './grid.js';
 import { gridFigure } from './grid-figure.js';
 import { figureTitle, metricTitle } from './metric-words.js';
 
@@ -36,8 +37,9 @@ export function ratioFigure(grid: Grid, baseline: SweepBaseline, layout: FigureL
   if (values.every(isBaseline)) return undefined;
 
   const omitted = drawn.length - values.length;
-  const note =
+  const leftOut =
     omitted === 0 ? '' : `Left out: ${counted(omitted, 'cell')} without a ratio, or with only an upper bound.`;
+  const note = sentences(leftOut, unansweredText(grid));
   const quantity = `${isSpeed ? 'speed-up over' : 'ratio to'} ${settingOf(axis, baseline.value)}`;
   const title = `${figureTitle(grid.metric, gridTitle(grid))}: ${quantity}`;
   const label = `${figureTitle(grid.metric, metricTitle(grid.metric))}: ${quantity}`;

@@ -15,7 +15,16 @@ import { breakdownFigure, isStacked } from './breakdown-figure.js';
 import { type ComparisonTable, comparisonTable } from './comparison-table.js';
 import type { ReportOfCommand } from './document.js';
 import { METRIC, TIME } from './figure-layout.js';
-import { type Grid, gridCells, gridTable, gridTitle, unfinishedText, unitOf, unitText } from './grid.js';
+import {
+  type Grid,
+  gridCells,
+  gridTable,
+  gridTitle,
+  unansweredText,
+  unfinishedText,
+  unitOf,
+  unitText,
+} from './grid.js';
 import { gridFigure } from './grid-figure.js';
 import { sweepCdfSections } from './latency-cdf.js';
 import { metricFigure } from './metric-figure.js';
@@ -56,10 +65,11 @@ function plainFigure(swept: SweptScenario): PaperFigure | undefined {
     return metrics[0] === undefined ? timeFigure(grid) : metricTimeFigure(grid, metrics[0], layout);
   if (layout.xMetric === undefined && isStacked(metrics, layout)) return breakdownFigure(grid, layout);
   // The note omits faults that were not injected, since the figure marks those with an asterisk.
-  const note = unfinishedText(
+  const unfinished = unfinishedText(
     grid,
     gridCells(grid).map((each) => ({ ...each, interval: { ...each.interval, notInjected: 0 } })),
   );
+  const note = sentences(unfinished, unansweredText(grid, [grid.metric, ...metrics]));
   if (metrics.length > 1 && [layout.series, layout.panels].includes(METRIC)) {
     // Several metrics are drawn as the values of an extra axis. `grid` has rescaled only the main metric, so use the raw runs.
     const unscaledGrid = { ...grid, cells: swept.cells };

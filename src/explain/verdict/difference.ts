@@ -5,6 +5,7 @@
 
 import { resultText } from '../../report/comparison-words.js';
 import { compareValues } from '../../run/judging/comparison.js';
+import { isCutShort } from '../../run/judging/cut-short.js';
 import { exactValue } from '../../run/measuring/bounds.js';
 import { parseMetric } from '../../run/measuring/metric-key.js';
 import { durationText } from '../../words/duration.js';
@@ -19,6 +20,12 @@ import { type JudgedRun, verdictOf } from './verdict.js';
 const MIN_CHANGE_RATIO = 0.03;
 /** Safety violations are not compared. */
 const INCOMPARABLE = ['acknowledged_writes_lost'];
+
+/** What is said in place of a difference that is due to unanswered requests. */
+export const CUT_SHORT = {
+  answer: 'The runs cannot be compared.',
+  reason: 'Requests were still unanswered at the end, so run both for longer.',
+} as const;
 
 interface DifferenceVerdict extends Verdict {
   /** The run's value minus the other run's; 0 if the difference is negligible. */
@@ -41,6 +48,9 @@ export function differenceVerdict(
   if (headline === undefined || INCOMPARABLE.includes(headline.metric)) return undefined;
   const [now, before] = [run, other].map(({ result }) => exactValue(result.metrics[headline.metric]));
   if (now === undefined || before === undefined) return undefined;
+  if (isCutShort([run.result.metrics[headline.metric]], [other.result.metrics[headline.metric]])) {
+    return { ...CUT_SHORT, figure: undefined, difference: now - before };
+  }
   const isSame = Math.abs(now - before) <= MIN_CHANGE_RATIO * Math.max(Math.abs(before), 1e-9);
   const was = metricText(other.result, headline.metric)!;
   const instead = `${verdict.answer.slice(0, -1)}, ${isSame ? 'and' : 'instead of'} ${was}${isSame ? ' without the change' : ''}.`;

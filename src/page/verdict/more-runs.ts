@@ -5,6 +5,7 @@
  * (small changes, such as another balancer), and give the *range* of the headline's metric. A *pair* is one run of each of
  * two scenarios with the same replication number.
  */
+
 import { computed, onScopeDispose, ref, shallowRef, watch } from 'vue';
 import { applyEdits } from '../../explain/sentence/edit.js';
 import {
@@ -13,12 +14,13 @@ import {
   compare,
   mostInformative,
 } from '../../explain/verdict/alternatives.js';
-import { significanceText } from '../../explain/verdict/difference.js';
+import { CUT_SHORT, significanceText } from '../../explain/verdict/difference.js';
 import { rangeText } from '../../explain/verdict/range.js';
 import type { VerdictMetric } from '../../explain/verdict/verdict.js';
 import { compareValues, isUndecided } from '../../run/judging/comparison.js';
+import { isCutShort } from '../../run/judging/cut-short.js';
 import { exactValue } from '../../run/measuring/bounds.js';
-import type { RunResult } from '../../run/result.js';
+import type { MetricValue, RunResult } from '../../run/result.js';
 import { counted } from '../../words/number.js';
 import type { PlayableScenario } from '../known-runs.js';
 import { type PlayedRun, session, validScenario } from '../session.js';
@@ -42,7 +44,7 @@ const thread = new SimulationThread();
 const range = ref('');
 /** What the most telling alternative would have given, in the metric of `plainVerdict`. */
 export const comparison = shallowRef<AlternativeComparison>();
-/** The headline if the difference from the pinned run may be chance, and otherwise empty. */
+/** The headline if the difference from the pinned run may be due to chance or to unanswered requests, and otherwise empty. */
 const chanceAnswer = ref('');
 
 /** The headline, corrected by the replications so far, and the line below it, which gives their spread. */
@@ -127,6 +129,11 @@ class MoreRuns {
   private async testSignificance(pinned: PlayedRun, figure: VerdictMetric): Promise<void> {
     const pairs = await this.pairsWith(pinned.text, figure);
     if (pairs === undefined) return;
+    if (pairs.isCutShort) {
+      chanceAnswer.value = CUT_SHORT.answer;
+      range.value = CUT_SHORT.reason;
+      return;
+    }
     const compared = compareValues(figure.metric, pairs.own, pairs.others);
     const isChance = compared.outcome.kind === 'no-significant-difference';
     if (isChance)
@@ -145,7 +152,7 @@ class MoreRuns {
       if (!this.isCached(PAIRS - 1)) await this.debounce();
       if (!this.isCurrent) return;
       const pairs = await this.pairsWith(applyEdits(this.run.text, alternative.edits), figure);
-      if (pairs !== undefined) comparisons.push(compare(alternative, pairs, figure));
+      if (pairs !== undefined && !pairs.isCutShort) comparisons.push(compare(alternative, pairs, figure));
     }
     if (this.isCurrent) comparison.value = mostInformative(comparisons);
   }
@@ -153,17 +160,19 @@ class MoreRuns {
   /** The metric in `PAIRS` runs of this scenario and of `text`; undefined if a run has no exact value, or is too long. */
   private async pairsWith(text: string, figure: VerdictMetric) {
     const other = validScenario(text);
-    const others: number[] = [];
+    const others: MetricValue[] = [];
     for (let offset = 0; offset < PAIRS; offset++) {
-      const value = exactValue((await this.resultOf(other, offset))?.metrics[figure.metric]);
-      if (value === undefined || this.peakEvents > 2 * MAX_EVENTS) return undefined;
-      others.push(value);
+      const found = (await this.resultOf(other, offset))?.metrics[figure.metric];
+      if (found === undefined || found.isLowerBound || this.peakEvents > 2 * MAX_EVENTS) return undefined;
+      others.push(found);
     }
     if (!(await this.replicateUpTo(PAIRS))) return undefined;
     const own = this.values(figure)
       .slice(0, PAIRS)
       .filter((value) => value !== undefined);
-    return own.length < PAIRS ? undefined : { own, others };
+    if (own.length < PAIRS) return undefined;
+    const ownMetrics = this.results.slice(0, PAIRS).map(({ metrics }) => metrics[figure.metric]);
+    return { own, others: others.map(({ value }) => value), isCutShort: isCutShort(ownMetrics, others) };
   }
 
   /** Runs the unchanged scenario until there are `count` results. @returns false if a run failed or the work was cancelled */
