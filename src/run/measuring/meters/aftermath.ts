@@ -1,12 +1,14 @@
 /*
  * Measures the `after_fault_*` metrics, which describe the time after the last fault of a run: how long the election took, when
  * the first request succeeded again, and how many requests failed. Each new fault starts the measurement again.
+ * A status poll is no success, since it needs no quorum.
  */
 
 import type { Operation } from '../../../model/client/index.js';
 import type { RoleEvent } from '../../../model/etcd/index.js';
 import type { Stopwatch } from '../../../model/workload/stopwatch.js';
 import { Quorum } from '../availability.js';
+import { isStatusPoll } from '../status-polls.js';
 import type { EndListener } from '../unanswered.js';
 import type { MeasuredRun, Meter, MeterResult } from './meter.js';
 
@@ -72,16 +74,16 @@ class Aftermath implements Meter {
     if (this.isNewLeaderKnownToAll()) this.times.known.stop();
   }
 
-  private onOperationEnded({ invokedUs, outcome }: Operation): void {
+  private onOperationEnded({ invokedUs, request, outcome }: Operation): void {
     const isAfterFault = this.injection !== undefined && invokedUs >= this.injection.timeUs;
-    if (isAfterFault && outcome.kind !== 'error') this.times.success.stop();
+    if (isAfterFault && outcome.kind !== 'error' && !isStatusPoll(request.kind)) this.times.success.stop();
   }
 
   /** Counts the workload's requests to etcd that began after the fault. The counter `unanswered` marks every request to etcd. */
-  readonly requestEnded: EndListener = ({ counter }, sinceUs, hasSucceeded) => {
+  readonly requestEnded: EndListener = ({ counter, name }, sinceUs, hasSucceeded) => {
     if (this.injection === undefined || sinceUs < this.injection.timeUs || counter !== 'unanswered') return;
-    if (hasSucceeded) this.operations.succeeded++;
-    else this.operations.failed++;
+    if (!hasSucceeded) this.operations.failed++;
+    else if (!isStatusPoll(name)) this.operations.succeeded++;
   };
 
   /** Reports nothing if no fault was injected, and leaves out an election that is not needed. */

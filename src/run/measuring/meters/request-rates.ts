@@ -1,5 +1,6 @@
 import { sum } from 'd3-array';
 import type { Member } from '../../../model/etcd/index.js';
+import { STATUS_POLL } from '../status-polls.js';
 import type { MeasuredRun, Meter } from './meter.js';
 
 const INTERVAL_US = 1_000_000;
@@ -34,5 +35,5 @@ export function requestRates(run: MeasuredRun): Meter {
 
 /** The requests that all processes (`incarnations`) of a member have received so far, except the balancers' status polls. */
 function requestsTo({ incarnations }: Member): number {
-  return sum(incarnations, ({ received }) => received.total({ without: 'status' }));
+  return sum(incarnations, ({ received }) => received.total({ without: STATUS_POLL }));
 }

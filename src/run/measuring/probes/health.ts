@@ -1,4 +1,5 @@
 import { median } from '../../sweep/statistics.js';
+import { isStatusPoll } from '../status-polls.js';
 import type { Probe } from './probe.js';
 
 const LONG_WAIT_US = 1_000_000;
@@ -46,7 +47,7 @@ export const health: Probe = (observations) => {
   const open = new Map<number, number>();
   observations.subscribe('requests', (event) => {
     const { id, atUs } = event;
-    if (event.kind === 'request-issued' && event.request.kind !== 'status') open.set(id, atUs);
+    if (event.kind === 'request-issued' && !isStatusPoll(event.request.kind)) open.set(id, atUs);
     const sentUs = event.kind === 'request-ended' ? open.get(id) : undefined;
     if (event.kind !== 'request-ended' || sentUs === undefined) return;
     open.delete(id);

@@ -80,3 +80,14 @@ it.for([
     metrics['operations']?.value ?? Number.POSITIVE_INFINITY,
   );
 });
+
+it("an API server's status polls are no successes while there is no quorum", () => {
+  const text = `name: no-quorum
+cluster: { members: 3, leader: m1, disk: ssd }
+workload: { kind: kubernetes, nodes: 2 }
+faults: [{ at: 1s, action: crash, target: m2, for: 60s }, { at: 1s, action: crash, target: m3, for: 60s }]
+stop: { after: 40s }`;
+  const { metrics } = runScenario(resolved(text), OPTIONS).result;
+  expect(metrics['after_fault_first_success']).toMatchObject({ value: 39_000, isLowerBound: true });
+  expect(metrics['after_fault_successes']!.value).toBe(0);
+});
