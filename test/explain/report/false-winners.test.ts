@@ -1,7 +1,7 @@
 /* An A/A test: sweeps that compare two equal designs must rarely name a winner, although etcdsim chooses the headline's metric. */
 
 import { expect, test } from 'vitest';
-import { comparisonsOf, winnerOf } from '../../../src/explain/report/sweep-comparison.js';
+import { comparisonsOf, undecidedRow, winnerOf } from '../../../src/explain/report/sweep-comparison.js';
 import type { SweptScenario } from '../../../src/explain/report/swept-scenario.js';
 import { parseScenario, runScenario } from '../../../src/library.js';
 import { withHarmTotals } from '../../../src/run/judging/harm.js';
@@ -36,10 +36,13 @@ function sweepOf(text: string, { path, values }: SweepAxis, seed: number): Swept
 
 const winnerIn = (swept: SweptScenario) => winnerOf(comparisonsOf(swept)[0]!.rows[0]!);
 
-test('at most 7 % of 300 sweeps of equal designs name a winner', { tags: ['long'] }, () => {
+test('at most 7 % of 300 sweeps of equal designs name a winner, and at most 10 % are undecided', {
+  tags: ['long'],
+}, () => {
   const axis = { path: 'cluster.leader', values: ['m1', 'm2'] };
-  const winners = Array.from({ length: 300 }, (_, seed) => winnerIn(sweepOf(SCENARIOS[seed % 3]!, axis, seed)));
-  expect(winners.filter(Boolean).length).toBeLessThanOrEqual(21);
+  const sweeps = Array.from({ length: 300 }, (_, seed) => sweepOf(SCENARIOS[seed % 3]!, axis, seed));
+  expect(sweeps.filter(winnerIn).length).toBeLessThanOrEqual(21);
+  expect(sweeps.filter((swept) => undecidedRow(comparisonsOf(swept)[0]!)).length).toBeLessThanOrEqual(30);
 });
 
 test('after a leader crash, half the election timeout wins at least 18 of 20 sweeps', { tags: ['long'] }, () => {
