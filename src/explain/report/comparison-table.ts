@@ -124,7 +124,9 @@ function notesOf(shown: readonly AxisComparison[], { rows, factorKind }: SweepCo
   const lacksFactor = tested.some(({ paired }) => factorOf(paired, factorKind) === undefined);
   const notes = [
     tested.length > 0 ? '± and [ ] are 95 % confidence intervals.' : '',
-    tested.length > 0 && rows.length > 1 ? 'The intervals for differences are adjusted for multiple comparisons.' : '',
+    tested.some(({ isAdjusted }) => isAdjusted || rows.length > 1)
+      ? 'The intervals for differences are adjusted for multiple comparisons.'
+      : '',
     lacksFactor ? 'A ratio is shown as "-" if it would divide by a mean that may be 0.' : '',
     tested.some((row) => onlyFactorDiffers(row, factorKind))
       ? 'The result is based on the difference, not the ratio; if the two disagree, raise --replications.'

@@ -25,6 +25,8 @@ export interface NamedCells<Cell extends CellRuns> {
   readonly cells: readonly Cell[];
   /** Names some of the cells: `with members = 5`. It may return an empty text for all of them. */
   readonly where: (some: readonly Cell[]) => string;
+  /** What to do about a member that never led, for a command that cannot vary the leader. */
+  readonly remedy?: (member: string) => string;
 }
 
 /** Groups the runs of a sweep into its cells. */
@@ -50,7 +52,7 @@ export function leaderNote<Cell extends CellRuns>(named: NamedCells<Cell>): stri
 }
 
 /** Empty unless different kinds of member led the cells, or some kind never led. */
-export function leaderWarning<Cell extends CellRuns>({ cells, where }: NamedCells<Cell>): string {
+export function leaderWarning<Cell extends CellRuns>({ cells, where, remedy }: NamedCells<Cell>): string {
   const elected = cells.filter((cell) => electionsIn(cell).length > 0);
   const byKinds = [...groupBy(elected, (cell) => JSON.stringify(electionsIn(cell)[0]!.kinds)).values()];
 
@@ -62,13 +64,13 @@ export function leaderWarning<Cell extends CellRuns>({ cells, where }: NamedCell
   }
 
   // Otherwise name the first members that never led, with the cells in which they did not.
-  const absent = elected.map(membersThatNeverLed).find((names) => names !== '');
+  const absent = elected.map(membersThatNeverLed).find((names) => names.length > 0);
   if (absent === undefined) return '';
-  const affected = elected.filter((cell) => membersThatNeverLed(cell) === absent);
+  const affected = elected.filter((cell) => membersThatNeverLed(cell).join() === absent.join());
   return sentences(
-    `${sentences(`the members differ, and ${absent} never began as leader`, where(affected))}.`,
+    `${sentences(`the members differ, and ${listed(absent)} never began as leader`, where(affected))}.`,
     `The initial leader was ${leadersText(affected)}.`,
-    REMEDY,
+    remedy?.(absent[0]!) ?? REMEDY,
   );
 }
 
@@ -76,11 +78,11 @@ function electionsIn({ runs }: CellRuns): readonly FirstElection[] {
   return runs.flatMap(({ conditions }) => conditions?.election ?? []);
 }
 
-/** The members of the kinds that led no run of the cell: `m1 and m4`. */
-function membersThatNeverLed(cell: CellRuns): string {
+/** The members of the kinds that led no run of the cell. */
+function membersThatNeverLed(cell: CellRuns): readonly string[] {
   const elections = electionsIn(cell);
   const absent = elections[0]!.kinds.filter((kind) => !elections.some(({ leader }) => kind.includes(leader)));
-  return absent.length === 0 ? '' : listed(absent.flat());
+  return absent.flat();
 }
 
 /** Cells count as equally led while the numbers of runs that a kind led differ by at most this share of their runs. */

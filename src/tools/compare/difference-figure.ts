@@ -26,7 +26,7 @@ const PANEL_WIDTH = 290;
 const MAX_COLUMNS = 5;
 const LOWER_COLOR = COLORS['member-1'].light;
 const HIGHER_COLOR = COLORS['member-2'].light;
-const LEGEND = { less: LOWER_COLOR, more: HIGHER_COLOR, 'not significant: the interval includes 0': SOFT };
+const LEGEND = { less: LOWER_COLOR, more: HIGHER_COLOR, 'not significant: the adjusted interval includes 0': SOFT };
 
 export function differenceFigure(rows: readonly DifferenceRow[], title: string): string {
   const all = [...groupBy(rows, cellLabel)];

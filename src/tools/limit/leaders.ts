@@ -27,5 +27,6 @@ export function leadersAt(
     return [{ cells: [{ runs }], where: () => 'in the drills' }, plain];
   });
   const named = candidates.find((each) => leaderNote(each) !== '');
-  return named && { note: leaderNote(named), isWarning: leaderWarning(named) !== '' };
+  const remedy = (member: string): string => `Add --set leader=${member} to find the limit if ${member} leads.`;
+  return named && { note: leaderNote({ ...named, remedy }), isWarning: leaderWarning(named) !== '' };
 }

@@ -1,6 +1,7 @@
 /* An A/A test: sweeps that compare two equal designs must rarely name a winner, although etcdsim chooses the headline's metric. */
 
 import { expect, test } from 'vitest';
+import { comparisonTable } from '../../../src/explain/report/comparison-table.js';
 import { comparisonsOf, undecidedRow, winnerOf } from '../../../src/explain/report/sweep-comparison.js';
 import type { SweptScenario } from '../../../src/explain/report/swept-scenario.js';
 import { parseScenario, runScenario } from '../../../src/library.js';
@@ -70,4 +71,10 @@ test.each(['wait_mean', 'errors'])(
 
 test("a borderline difference in the workload's goal has a winner", () => {
   expect(winnerIn(borderline('total'))).toBe('reference');
+});
+
+test('a single interval is called adjusted if etcdsim chose its metric, but not if the user did', () => {
+  const notesOf = (swept: SweptScenario): string => comparisonTable(comparisonsOf(swept)[0]!).notes.join();
+  expect(notesOf(borderline('wait_mean'))).toContain('adjusted');
+  expect(notesOf({ ...borderline('wait_mean'), metric: 'wait_mean' })).not.toContain('adjusted');
 });
