@@ -1,3 +1,4 @@
+import { cleanText } from '../report/clean-text.js';
 import { printStderr } from './output.js';
 
 /** A progress bar on stderr, if that is a terminal. */
@@ -7,10 +8,12 @@ export interface ProgressBar {
   printStderr(text: string): void;
   /** Prints an interim result above the bar. Without a terminal, or if the work ends at once, it is left out. */
   preview(text: string): void;
+  /** Shows an interim result in the line of the bar, until the next result replaces it or the work ends. */
+  showLatest(text: string): void;
   stop(): void;
 }
 
-const WITHOUT_BAR: ProgressBar = { update() {}, printStderr, preview() {}, stop() {} };
+const WITHOUT_BAR: ProgressBar = { update() {}, printStderr, preview() {}, showLatest() {}, stop() {} };
 
 /** Interim results are held back for this long, since the final ones may be there by then. */
 const PREVIEW_DELAY_MS = 500;
@@ -29,10 +32,14 @@ export async function startProgress(what: string): Promise<ProgressBar> {
   if (process.stderr.isTTY !== true) return WITHOUT_BAR;
   const { SingleBar, Format } = (await import('cli-progress')).default;
   const startedMs = Date.now();
+  let latest = '';
   const bar = new SingleBar({
-    format: `{bar} {value}/{total} ${what}, {duration_formatted}`,
-    // The bar's own clock restarts after each message.
-    formatTime: (_, options) => Format.TimeFormat(Math.round((Date.now() - startedMs) / 1000), options, 1),
+    format(options, { progress, value, total }) {
+      // The bar's own clock restarts after each message.
+      const elapsed = Format.TimeFormat(Math.round((Date.now() - startedMs) / 1000), options, 1);
+      if (latest !== '') return `${value}/${total}, ${elapsed}  ${latest}`;
+      return `${Format.BarFormat(progress, options)} ${value}/${total} ${what}, ${elapsed}`;
+    },
     stream: process.stderr,
     // An interrupted process could not show the cursor again.
     hideCursor: false,
@@ -66,6 +73,10 @@ export async function startProgress(what: string): Promise<ProgressBar> {
     preview(text) {
       if (heldBack === undefined) printAbove(text);
       else heldBack.push(text);
+    },
+    showLatest(text) {
+      latest = cleanText(text).replace(/\s+/g, ' ');
+      if (shown !== undefined && !isStopped) bar.render();
     },
     stop() {
       isStopped = true;

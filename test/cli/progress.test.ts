@@ -43,6 +43,16 @@ test.each([
   expect(written().includes('first row')).toBe(isShown);
 });
 
+test('the latest result shares the line of the bar, and is erased with it', async () => {
+  const { progress, written } = await watchedProgress();
+  progress.update(1, 4);
+  progress.showLatest('first row');
+  progress.stop();
+  expect(written()).toContain('1/4, 0s  first row');
+  expect(written()).not.toContain('\n');
+  expect(written().endsWith('\u001b[2K')).toBe(true);
+});
+
 const SHORT = ['hello', '--set', 'workload.count=30', '--jobs', '1'];
 
 test.each([

@@ -12,7 +12,7 @@ import { counted } from '../../words/number.js';
 type Run = Pick<RunResult, 'metrics'>;
 
 /**
- * The interim results that `etcdsim compare` prints: the very first run, and then the mean of each *row* once all its
+ * The interim results that `etcdsim compare` shows in its progress line: the very first run, and then the mean of each *row* once all its
  * replications have finished. A row is one compared configuration, such as `15ms, pick-leader`.
  */
 export class InterimRows {
