@@ -5,6 +5,7 @@
  * spaces cannot be accepted as separators. The list is refused, and the user is told to quote it.
  */
 
+import { withoutUnitGap } from '../engine/options/unit-names.js';
 import { printStderr } from './output.js';
 
 /** The flags whose value may be a comma-separated list, each with an example. */
@@ -31,6 +32,8 @@ export function hintAtLostCommas(args: readonly string[], message: string): void
     const value = words[i + 1] ?? '';
     // YAML has spaces of its own, and must have been quoted already.
     if (example === undefined || !/\S \S/.test(value) || /[,{]|: /.test(value)) continue;
+    // The space in `15 ms`, or in `0 ms..30 ms`, separates no items.
+    if (!value.split(/=|\.\./).some((part) => withoutUnitGap(part).includes(' '))) continue;
     // The error may be about another argument. It does not always show the whole value, so look only for the first two items.
     if (!message.includes(/[^\s=]* [^\s=]*/.exec(value)![0])) continue;
     printStderr(

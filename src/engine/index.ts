@@ -16,6 +16,7 @@ export { describeOptions, type OptionDescription } from './options/describe.js';
 export { nearest } from './options/nearest.js';
 export { type Quantity, quantityOf } from './options/quantity.js';
 export { NAME_PATTERN } from './options/read.js';
+export { quantityPattern, withoutUnitGap } from './options/unit-names.js';
 export {
   isMap,
   OptionError,

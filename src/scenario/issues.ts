@@ -3,11 +3,12 @@
  * paste. `data` is the whole scenario as plain data, and `place` says whether the value came from the file or from a flag.
  */
 
-import { nearest, type OptionProblem } from '../engine/index.js';
+import { nearest, type OptionProblem, readValue } from '../engine/index.js';
 import { withoutSecrets } from '../words/address.js';
 import { type ErrorPlace, printable, type ScenarioError } from './error.js';
 import { lineToPaste } from './examples.js';
 import { formatPath, type KeyPath, valueAt } from './path.js';
+import { SCENARIO } from './schema.js';
 import {
   examplesFor,
   LIST_SETTINGS,
@@ -100,13 +101,26 @@ function mismatch(path: KeyPath, data: unknown, expected: string, hint?: string)
     return examples.length > 0 ? { hint: 'for example', examples } : {};
   };
   const value = valueAt(data, path);
-  if (value === undefined) return { path, message: `missing; expected ${expected}`, hint, advise };
+  if (value === undefined)
+    return { path, message: `missing; expected ${possibleTargets(path, data) ?? expected}`, hint, advise };
   return {
     path,
     message: `expected ${expected}, found ${describe(value)}`,
     hint: drawnTimeHint(path, value) ?? hint,
     advise,
   };
+}
+
+/** What a fault's `target` may be; undefined for any other path. */
+function possibleTargets(path: KeyPath, data: unknown): string | undefined {
+  if (path.length !== 3 || path[0] !== 'faults' || path[2] !== 'target') return undefined;
+  const { members } = SCENARIO.of.cluster.of;
+  const read = readValue(members, valueAt(data, ['cluster', 'members']) ?? members.default);
+  const names =
+    read.problems.length === 0
+      ? (read.value as readonly { readonly name: string }[]).map(({ name }) => name)
+      : ["a member's name"];
+  return `one of ${['leader', 'follower', ...names].join(', ')}`;
 }
 
 /** A hint for a fault time that is written as `1s..5s`, which only a sweep axis accepts. */

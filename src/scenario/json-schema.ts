@@ -3,7 +3,13 @@
  * element, a map's keys, or the alternatives of `any-of`.
  */
 
-import { type MapType, NAME_PATTERN, type OptionDeclaration, type OptionType } from '../engine/index.js';
+import {
+  type MapType,
+  NAME_PATTERN,
+  type OptionDeclaration,
+  type OptionType,
+  quantityPattern,
+} from '../engine/index.js';
 import { FULL_RELEASE, RELEASES } from './releases.js';
 import { SCENARIO } from './schema.js';
 
@@ -16,7 +22,6 @@ export function jsonSchema(): Json {
 }
 
 const NUMBER = String.raw`(\d+(\.\d+)?|\.\d+)`;
-const SIZE = `${NUMBER}(B|[kKMG]B|[KMG]iB)`;
 const text = (pattern: string, ...examples: readonly string[]) => ({
   type: 'string',
   pattern: `^${pattern}$`,
@@ -26,17 +31,17 @@ const text = (pattern: string, ...examples: readonly string[]) => ({
 function typeJson(of: OptionType): Json {
   switch (of.type) {
     case 'duration':
-      return text(`(${NUMBER}(us|µs|ms|s|m|h))+`, '15ms', '2s', '100us');
+      return text(quantityPattern(of.type), '15ms', '2s', '100us');
     case 'cpu-time':
-      return text(`${NUMBER}(ns|us|µs|ms)`, '90us', '0.5ns');
+      return text(quantityPattern(of.type), '90us', '0.5ns');
     case 'size':
-      return text(SIZE, '256B', '64KiB', '1MB');
+      return text(quantityPattern(of.type), '256B', '64KiB', '1MB');
     case 'rate':
-      return text(`${NUMBER}/(s|min|h)`, '50/s', '3000/min');
+      return text(quantityPattern(of.type), '50/s', '3000/min');
     case 'byte-rate':
-      return text(`(unlimited|${SIZE}/s)`, '200MB/s', 'unlimited');
+      return text(`(unlimited|${quantityPattern(of.type)})`, '200MB/s', 'unlimited');
     case 'bit-rate':
-      return text(`(unlimited|${NUMBER}[kKmMgG]?bit)`, '1Gbit', '512kbit', 'unlimited');
+      return text(`(unlimited|${quantityPattern(of.type)})`, '1Gbit', '512kbit', 'unlimited');
     case 'ratio':
       return {
         anyOf: [

@@ -1,11 +1,11 @@
 /*
  * Rewrites values that can mean only one thing into their standard spelling, before a scenario is checked. So nothing after the
- * parser has to know of other spellings. Values that are valid, ambiguous, or names that the user chose stay as they are.
+ * parser has to know of other spellings. Values that are ambiguous, and names that the user chose stay as they are.
  *
  * Example: `{ kind: SEQUENTIAL, count: "5" }` becomes `{ kind: sequential, count: 5 }`, and an empty `description:` is left out.
  */
 
-import { type OptionDeclaration, type OptionType, readValue } from '../engine/index.js';
+import { type OptionDeclaration, type OptionType, readValue, withoutUnitGap } from '../engine/index.js';
 import { type Choices, namesOf, SHIPPED_CHOICES } from './choices.js';
 import { childType, containerOf } from './option-at.js';
 import { isMap, valueAt } from './path.js';
@@ -71,8 +71,14 @@ function respelledText(text: string, type: OptionType, vocabulary: Vocabulary): 
     case 'one-of':
     case 'weights':
       return wordFor(text, type.words);
+    case 'duration':
+    case 'cpu-time':
+    case 'size':
+    case 'rate':
+    case 'bit-rate':
     case 'byte-rate':
-      return wordFor(text, ['unlimited']);
+      if (readValue(type, text).problems.length === 0) return withoutUnitGap(text);
+      return type.type === 'byte-rate' ? wordFor(text, ['unlimited']) : text;
     case 'balancer':
       return respelledText(text, SCENARIO.of.client.of.balancer, vocabulary);
     case 'name': {

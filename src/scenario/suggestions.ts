@@ -93,7 +93,9 @@ function isNameOfAssertions(key: string): boolean {
 /** Whether a value is an assertion such as `errors = 0`, or a list of assertions. */
 function holdsAssertions(value: unknown): boolean {
   const items = [value].flat();
-  return items.length > 0 && items.every((item) => typeof item === 'string' && /^\w\S*\s*[<>=]=?\s*\d\S*$/.test(item));
+  return (
+    items.length > 0 && items.every((item) => typeof item === 'string' && /^\w\S*\s*[<>=]=?\s*\d\S*( \S+)?$/.test(item))
+  );
 }
 
 /**

@@ -1,37 +1,44 @@
 /**
- * Reads numbers with their units as people write them: `15ms`, `64KiB`, `50/s`, `1Gbit`, `5%`.
+ * Reads numbers with their units as people write them: `15ms`, `64KiB`, `50/s`, `1Gbit`, `5%`. unit-names.ts lists the units.
  *
  * Each function takes any value from a file and returns either the number or a description of what was expected.
  */
+
+import { GAP, NUMBER, type QuantityKind, quantityPattern, UNIT_SIZES } from './unit-names.js';
 
 export type ParsedValue<T = number> =
   | { readonly ok: true; readonly value: T }
   | { readonly ok: false; readonly expected: string; readonly hint?: string | undefined };
 
-const NUMBER = String.raw`(\d+(?:\.\d+)?|\.\d+)`;
+interface QuantitySyntax {
+  readonly kind: QuantityKind;
+  readonly expected: string;
+  /** The spellings that a hint lists. */
+  readonly usualUnits: readonly string[];
+  /** The units to suggest if none is given. */
+  readonly suggestedUnits: readonly string[];
+}
 
-/** µs per unit. `µs` is accepted in both of its Unicode spellings. */
-const TIME_UNITS: Readonly<Record<string, number>> = {
-  us: 1,
-  µs: 1,
-  μs: 1,
-  ms: 1e3,
-  s: 1e6,
-  m: 60e6,
-  h: 3600e6,
+const DURATION: QuantitySyntax = {
+  kind: 'duration',
+  expected: 'a duration with its unit (100us, 15ms, 2s, 5m)',
+  usualUnits: ['us', 'ms', 's', 'm', 'h'],
+  suggestedUnits: ['ms', 's'],
 };
-const TIME_TEXT = new RegExp(`^(?:${NUMBER}(us|µs|μs|ms|s|m|h))+$`);
-const TIME_PART = new RegExp(`${NUMBER}(us|µs|μs|ms|s|m|h)`, 'g');
+const NUMBER_AND_UNIT = `${NUMBER}${GAP}([^\\d\\s.]+)`;
+const ONE_QUANTITY = new RegExp(`^${NUMBER_AND_UNIT}$`);
+const TIME_TEXT = new RegExp(`^${quantityPattern('duration')}$`);
+const TIME_PART = new RegExp(NUMBER_AND_UNIT, 'g');
 const MAX_US = 365 * 24 * 3600e6;
 
 /** A duration in whole µs: `15ms`, `2s`, `100us`, `1m30s`; at most 365 days. */
 export function readDuration(value: unknown): ParsedValue {
-  const expected = 'a duration with its unit (100us, 15ms, 2s, 5m)';
+  const { expected } = DURATION;
   const text = asText(value);
   if (text === undefined) return { ok: false, expected };
-  if (!TIME_TEXT.test(text)) return { ok: false, expected, hint: unitHint(text, TIME_UNITS, 'ms') };
+  if (!TIME_TEXT.test(text)) return { ok: false, expected, hint: unitHint(text, DURATION) };
   let us = 0;
-  for (const [, number, unit] of text.matchAll(TIME_PART)) us += Number(number) * TIME_UNITS[unit!]!;
+  for (const [, number, unit] of text.matchAll(TIME_PART)) us += Number(number) * UNIT_SIZES.duration.get(unit!)!;
   if (us > MAX_US) return { ok: false, expected: 'a duration of at most 365 days (8760h)' };
   const whole = Math.round(us);
   if (Math.abs(whole - us) > 1e-6 * Math.max(1, us)) {
@@ -40,28 +47,27 @@ export function readDuration(value: unknown): ParsedValue {
   return { ok: true, value: whole };
 }
 
-interface QuantitySyntax {
-  readonly expected: string;
-  readonly units: Readonly<Record<string, number>>;
-  /** The unit to suggest if none is given. */
-  readonly suggestedUnit: string;
-  /** What follows every unit. */
-  readonly suffix?: string;
-}
-
-function readQuantity(value: unknown, { expected, units, suggestedUnit, suffix = '' }: QuantitySyntax): ParsedValue {
+function readQuantity(value: unknown, syntax: QuantitySyntax): ParsedValue {
+  const { kind, expected } = syntax;
   const text = asText(value);
   if (text === undefined) return { ok: false, expected };
-  const match = new RegExp(`^${NUMBER}(${Object.keys(units).join('|')})${suffix}$`).exec(text);
-  if (match) return { ok: true, value: Number(match[1]) * units[match[2]!]! };
-  const stem = suffix !== '' && text.endsWith(suffix) ? text.slice(0, -suffix.length) : text;
-  return { ok: false, expected, hint: unitHint(stem, units, suggestedUnit, suffix) };
+  const amount = amountOf(text, kind);
+  return amount === undefined ? { ok: false, expected, hint: unitHint(text, syntax) } : { ok: true, value: amount };
+}
+
+/** One number with its unit, in the base unit of its kind; undefined for any other text. */
+function amountOf(text: string, kind: QuantityKind): number | undefined {
+  const [, number, unit = ''] = ONE_QUANTITY.exec(text) ?? [];
+  // tc ignores the case of `bit`.
+  const size = UNIT_SIZES[kind].get(unit.replace(/bit/i, 'bit'));
+  return size === undefined ? undefined : Number(number) * size;
 }
 
 const CPU_TIME: QuantitySyntax = {
   expected: 'a CPU time with its unit (0.5ns, 90us, 1ms)',
-  units: { ns: 1e-3, us: 1, µs: 1, μs: 1, ms: 1e3 },
-  suggestedUnit: 'us',
+  kind: 'cpu-time',
+  usualUnits: ['ns', 'us', 'ms'],
+  suggestedUnits: ['us'],
 };
 
 /** CPU time of one small step in µs, fractions allowed: `0.5ns`, `90us`. */
@@ -73,8 +79,9 @@ export function readCpuTime(value: unknown): ParsedValue {
 
 const SIZE: QuantitySyntax = {
   expected: 'a size with its unit (256B, 64KiB, 1MB)',
-  units: { B: 1, kB: 1e3, KB: 1e3, MB: 1e6, GB: 1e9, KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30 },
-  suggestedUnit: 'B',
+  kind: 'size',
+  usualUnits: ['B', 'kB', 'KB', 'MB', 'GB', 'KiB', 'MiB', 'GiB'],
+  suggestedUnits: ['B'],
 };
 
 /** A size in whole bytes: `256B`, `64KiB`, `1MB`. */
@@ -87,8 +94,9 @@ export function readSize(value: unknown): ParsedValue {
 
 const RATE: QuantitySyntax = {
   expected: 'a rate above 0 with its unit (50/s, 3000/min)',
-  units: { '/s': 1, '/min': 1 / 60, '/h': 1 / 3600 },
-  suggestedUnit: '/s',
+  kind: 'rate',
+  usualUnits: ['/s', '/min', '/h'],
+  suggestedUnits: ['/s'],
 };
 
 /** Events per second, above 0: `50/s`, `3000/min`. */
@@ -102,9 +110,9 @@ export function readRate(value: unknown): ParsedValue {
 
 const BYTE_RATE: QuantitySyntax = {
   expected: 'a byte rate above 0 with its unit (200MB/s), or unlimited',
-  units: SIZE.units,
-  suggestedUnit: 'MB',
-  suffix: '/s',
+  kind: 'byte-rate',
+  usualUnits: SIZE.usualUnits.map((unit) => `${unit}/s`),
+  suggestedUnits: ['MB/s'],
 };
 
 /** Bytes per second: `200MB/s`, or `unlimited`, which reads as 0. */
@@ -115,20 +123,17 @@ export function readByteRate(value: unknown): ParsedValue {
 }
 
 const BIT_RATE: QuantitySyntax = {
-  expected: "a bit rate above 0 in tc's words (512kbit, 100Mbit, 1Gbit), or unlimited",
-  units: { bit: 1, kbit: 1e3, mbit: 1e6, gbit: 1e9 },
-  suggestedUnit: 'mbit',
+  expected: 'a bit rate above 0 with its unit (512kbit, 100Mbit, 1Gbit), or unlimited',
+  kind: 'bit-rate',
+  usualUnits: ['bit', 'kbit', 'Mbit', 'Gbit', 'kB/s', 'MB/s', 'GB/s'],
+  suggestedUnits: ['Mbit'],
 };
 
-/** Bits per second in tc's notation, upper or lower case: `1Gbit`, `512kbit`; or `unlimited`, which reads as 0. */
+/** Bits per second: `1Gbit`, `512 kbit/s`, `10MB/s`; or `unlimited`, which reads as 0. */
 export function readBitRate(value: unknown): ParsedValue {
   const { expected } = BIT_RATE;
-  const text = asText(value)?.toLowerCase();
-  if (text === 'unlimited') return { ok: true, value: 0 };
-  // tc reads 1Mbps as megabytes and everyone else as megabits, so this spelling is rejected.
-  const bytes = new RegExp(`^${NUMBER}([kmg]?)(?:bps|b/s|bit/s)$`).exec(text ?? '');
-  if (bytes) return { ok: false, expected, hint: `did you mean ${bytes[1]}${bytes[2]}bit?` };
-  const reading = readQuantity(text, BIT_RATE);
+  if (asText(value)?.toLowerCase() === 'unlimited') return { ok: true, value: 0 };
+  const reading = readQuantity(value, BIT_RATE);
   return reading.ok && reading.value <= 0 ? { ok: false, expected } : reading;
 }
 
@@ -162,31 +167,34 @@ function asText(value: unknown): string | undefined {
 }
 
 /** A hint for text that could not be read: `15` -> did you mean 15ms?; `15 MS` -> 15ms; `-5ms` -> it cannot be negative. */
-function unitHint(
-  text: string,
-  units: Readonly<Record<string, number>>,
-  suggestedUnit: string,
-  suffix = '',
-): string | undefined {
+function unitHint(text: string, { kind, usualUnits, suggestedUnits }: QuantitySyntax): string | undefined {
   if (/^-/.test(text)) return 'it cannot be negative';
   if (/^\d+,\d/.test(text)) return `did you mean ${text.replace(',', '.')}?`;
-  const match = new RegExp(`^${NUMBER}\\s*([^\\d\\s]*)$`).exec(text);
-  if (!match) {
+  const [, number, unit = ''] = new RegExp(`^${NUMBER}\\s*([^\\d\\s]*)$`).exec(text) ?? [];
+  if (number === undefined) {
     const plain = withPlainNumber(text);
-    const valid = new RegExp(`^${NUMBER}(${Object.keys(units).join('|')})$`).test(plain);
-    return valid ? `did you mean ${plain}${suffix}?` : undefined;
+    return amountOf(plain, kind) === undefined ? undefined : `did you mean ${plain}?`;
   }
-  const [, number, unit] = match;
-  if (unit === '') {
-    // Without a unit, milliseconds and seconds are equally likely.
-    return suggestedUnit === 'ms'
-      ? `did you mean ${number}ms, or ${number}s?`
-      : `did you mean ${number}${suggestedUnit}${suffix}?`;
-  }
-  const names = Object.keys(units);
-  const known = LONG_UNITS[unit!.toLowerCase()] ?? names.find((name) => name.toLowerCase() === unit!.toLowerCase());
-  if (known !== undefined && names.includes(known)) return `did you mean ${number}${known}${suffix}?`;
-  return `units: ${names.filter((name) => name !== 'μs' && name !== 'µs').join(', ')}${suffix}`;
+  if (unit === '') return `did you mean ${suggestedUnits.map((each) => number + each).join(', or ')}?`;
+
+  // Look for a unit that differs only in case, or that the text has left incomplete.
+  const lower = unit.toLowerCase();
+  const guesses = [lower, `${lower}/s`, `${lower}ib`];
+  const known = [...usualUnits, ...UNIT_SIZES[kind].keys()].find((name) => guesses.includes(name.toLowerCase()));
+  const guess = known === undefined ? `units: ${usualUnits.join(', ')}` : `did you mean ${number}${known}?`;
+  return bitsOrBytesHint(Number(number), unit, kind) ?? guess;
+}
+
+/** For a unit with a lone `b`, such as `Mb/s`: offers both readings. Undefined for other units. */
+function bitsOrBytesHint(number: number, unit: string, kind: QuantityKind): string | undefined {
+  const [, letter = '', binary, perSecond] = /^(?:([kmg])(i)?)?b(\/s|\/sec|ps|)$/i.exec(unit) ?? [];
+  if (perSecond === undefined || unit.includes('B') || !['size', 'byte-rate', 'bit-rate'].includes(kind))
+    return undefined;
+  const prefix = binary ? `${letter.toUpperCase()}i` : letter.toUpperCase().replace('K', 'k');
+  const byteUnit = kind === 'size' ? `${prefix}B` : `${prefix}B/s`;
+  const asBits = kind === 'bit-rate' && !binary ? `${number}${prefix}bit` : `${number / 8}${byteUnit}`;
+  const reason = perSecond === 'ps' ? `tc reads ${unit} as bytes, and most people as bits` : `${unit} is ambiguous`;
+  return `${reason}; write ${asBits} if you mean bits, or ${number}${byteUnit} if you mean bytes`;
 }
 
 /** Rewrites numbers that other languages allow (`+15ms`, `1_000ms`, `1e3ms`) in plain digits. */
@@ -196,29 +204,3 @@ function withPlainNumber(text: string): string {
     .replace(/(\d)_(?=\d)/g, '$1')
     .replace(/^[\d.]+e[+-]?\d+/i, (number) => String(Number(number)));
 }
-
-const LONG_UNITS: Readonly<Record<string, string>> = {
-  sec: 's',
-  secs: 's',
-  second: 's',
-  seconds: 's',
-  msec: 'ms',
-  millis: 'ms',
-  milliseconds: 'ms',
-  usec: 'us',
-  micros: 'us',
-  microseconds: 'us',
-  min: 'm',
-  mins: 'm',
-  minutes: 'm',
-  hours: 'h',
-  k: 'KiB',
-  kib: 'KiB',
-  mib: 'MiB',
-  gib: 'GiB',
-  bytes: 'B',
-  rps: '/s',
-  qps: '/s',
-  'req/s': '/s',
-  'ops/s': '/s',
-};

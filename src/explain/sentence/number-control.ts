@@ -5,6 +5,7 @@
  */
 
 import { type DurationDistribution, meanUs, readValue } from '../../engine/index.js';
+import { readQuantities } from '../../scenario/sweep/quantity.js';
 import type { Control, NumberInput } from './control.js';
 import type { Edit } from './edit.js';
 
@@ -83,12 +84,13 @@ export function valueAfter({ value, min, max, step }: NumberInput, steps: number
   return Math.max(min, Math.min(max, Number(round.toPrecision(9))));
 }
 
-/** Reads what a person typed: `1,000`, `20`, `1.5 s`; undefined if it is not a number. */
+/** Reads what a person typed: `1,000`, `20`, `1.5 s`, `700 kB`; undefined if it is not a number. */
 export function typedValue({ min, max, unit }: NumberInput, text: string): number | undefined {
   const plain = text.replace(/[\s,%]/g, '');
   const isTime = unit === 'ms' || unit === 's';
   const time = isTime ? readValue({ type: 'duration' }, plain).value : undefined;
-  const value = typeof time === 'number' ? time / (unit === 'ms' ? 1e3 : 1e6) : Number(plain);
+  const [typed, one] = readQuantities([typeof time === 'number' ? `${time}us` : plain, `1${unit}`]) ?? [];
+  const value = typed && one ? typed.value / one.value : Number(plain);
   return plain === '' || !Number.isFinite(value) ? undefined : Math.max(min, Math.min(max, value));
 }
 

@@ -124,7 +124,7 @@ function formProblem(form: SweepForm, settings: SweepSettings): string | undefin
   if (!settings.paths.includes(path)) return `Expected a setting of this scenario that is a number, found "${path}".`;
   if (!isWithin(points, 2, MAX_POINTS)) return `Expected 2 to ${MAX_POINTS} points.`;
   if (!isWithin(replications, 1, MAX_REPLICATIONS)) return `Expected 1 to ${MAX_REPLICATIONS} runs each.`;
-  if (!endsOf(form).every((end) => /^\d*\.?\d+[a-zµ%/]*$/i.test(end)))
+  if (!endsOf(form).every((end) => /^\d*\.?\d+[a-zµμ%/]*$/i.test(end)))
     return 'Expected a number at each end, such as 10ms.';
   const unknown = (otherBalancer === '' ? [balancer] : [balancer, otherBalancer]).find(
     (wanted) => !knownChoices().balancers.some(({ name }) => name === wanted),

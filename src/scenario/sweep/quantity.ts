@@ -12,7 +12,7 @@ export interface Quantity {
 }
 
 /** Captures the number, its decimals (of `1.5` or of `.5`), and the unit. */
-const NUMBER_WITH_UNIT = /^(-?(?:\d+(?:\.(\d+))?|\.(\d+))) ?([^\d\s.,-][^\s.,]*)?$/;
+const NUMBER_WITH_UNIT = /^(-?(?:\d+(?:\.(\d+))?|\.(\d+)))\s?([^\d\s.,-][^\s.,]*)?$/;
 
 /** Kinds of quantities, in the order in which a unit is looked up: `ms` is a duration rather than a CPU time. */
 const KINDS: readonly OptionType[] = [
@@ -21,7 +21,6 @@ const KINDS: readonly OptionType[] = [
   { type: 'size' },
   { type: 'rate' },
   { type: 'byte-rate' },
-  { type: 'bit-rate' },
   { type: 'ratio' },
 ];
 
@@ -29,6 +28,12 @@ const KINDS: readonly OptionType[] = [
 function unitSize(unit: string, kind: OptionType): number | undefined {
   const { value, problems } = readValue(kind, `1${unit}`);
   return problems.length === 0 ? (value as number) : undefined;
+}
+
+/** The first kind that has all these units. Data rates are counted in bits if any of the units is. */
+function kindOf(units: readonly string[]): OptionType | undefined {
+  const kinds: typeof KINDS = units.some((unit) => /bit/i.test(unit)) ? [{ type: 'bit-rate' }] : KINDS;
+  return kinds.find((each) => units.every((unit) => unitSize(unit, each) !== undefined));
 }
 
 /**
@@ -39,7 +44,7 @@ function unitSize(unit: string, kind: OptionType): number | undefined {
 export function readQuantities(texts: readonly string[]): readonly Quantity[] | undefined {
   const parts = texts.map((text) => NUMBER_WITH_UNIT.exec(text.trim()));
   const units = parts.map((part) => part?.[4] ?? '');
-  const kind = KINDS.find((each) => units.every((unit) => unitSize(unit, each) !== undefined));
+  const kind = kindOf(units);
   if (parts.includes(null) || (kind === undefined && units.some((unit) => unit !== ''))) return undefined;
   return parts.map((part, i) => {
     const unit = units[i]!;
@@ -53,11 +58,13 @@ export class QuantityWriter {
   /** The largest first. */
   private readonly units: readonly { readonly unit: string; readonly size: number }[];
   private readonly firstUnit: string;
+  private readonly isTime: boolean;
   private readonly decimals: number;
 
   constructor(examples: readonly Quantity[]) {
     const names = [...new Set(examples.map(({ unit }) => unit))];
-    const kind = KINDS.find((each) => names.every((unit) => unitSize(unit, each) !== undefined));
+    const kind = kindOf(names);
+    this.isTime = kind?.type === 'duration' || kind?.type === 'cpu-time';
     this.units = names
       .map((unit) => ({ unit, size: unit === '' ? 1 : unitSize(unit, kind!)! }))
       .sort((a, b) => b.size - a.size);
@@ -73,7 +80,7 @@ export class QuantityWriter {
     const number = value / size;
     if (step === 0) return `${withoutExponent(Number(number.toPrecision(12)))}${unit}`;
     // Durations are whole microseconds.
-    const maxDecimals = { us: this.decimals, µs: this.decimals, ms: Math.max(3, this.decimals) }[unit] ?? 9;
+    const maxDecimals = (this.isTime ? { 1: this.decimals, 1000: Math.max(3, this.decimals) }[size] : undefined) ?? 9;
     let decimals = 0;
     let scaledStep = step / size;
     for (; scaledStep < 100 && decimals < maxDecimals; scaledStep *= 10) decimals++;

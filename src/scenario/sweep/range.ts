@@ -3,7 +3,7 @@
  * without `step`, `factor` or `points` is sampled at random instead.
  */
 
-import { exp, log } from '../../engine/index.js';
+import { exp, log, withoutUnitGap } from '../../engine/index.js';
 import { MAX_AXIS_VALUES } from './declaration.js';
 import { QuantityWriter, readQuantities } from './quantity.js';
 
@@ -36,7 +36,7 @@ const ENDS = /^((?:\d|\.\d)[^\s,]*?)\.\.((?:\d|\.\d)[^\s,]*)$/;
 
 /** Recognises the parts of `0ms..60ms,step=15ms`, which were separated by commas; undefined for a list of plain values. */
 export function writtenRange([ends = '', ...options]: readonly string[]): WrittenRange | RangeProblem | undefined {
-  const [, from, to] = ENDS.exec(ends.trim()) ?? [];
+  const [, from, to] = ENDS.exec(ends.trim().split('..').map(withoutUnitGap).join('..')) ?? [];
   if (from === undefined || to === undefined) return undefined;
   const given: Record<string, string> = {};
   for (const option of options) {
@@ -96,7 +96,7 @@ export function readRange(range: WrittenRange, { isWhole }: { readonly isWhole: 
       if (isWhole) return writer.write(Math.round(value));
       const text = writer.write(value, 10 * Math.abs(interpolate(fraction + 1 / samples) - value));
       // Near an end, rounding may lead out of the range.
-      const written = readQuantities([text, from])![0]!.value;
+      const written = readQuantities([text, from, to])![0]!.value;
       return written >= low && written <= high ? text : writer.write(written < low ? low : high);
     },
   };

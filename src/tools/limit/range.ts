@@ -125,8 +125,9 @@ export class SearchRange {
 
   /** Parses a value; undefined unless it is the same kind of quantity as the range's ends. */
   private pointOf(text: string): Point | undefined {
-    const [quantity] = readQuantities([text, this.low.text]) ?? [];
-    return quantity && { text, value: quantity.value };
+    const [quantity, high] = readQuantities([text, this.high.text]) ?? [];
+    // A rate may be written in bits while the range is in bytes, so the upper end gives the scale.
+    return quantity && { text, value: quantity.value * (this.high.value / high!.value) };
   }
 }
 
