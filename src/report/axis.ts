@@ -117,8 +117,9 @@ export function valueAxis(estimates: readonly Estimated[], options: ValueOptions
     .map((end) => (isPositive ? clampTo([0, furthestShown(highest)], end) : end));
   const [low, high] = extent([...shown, ...includes, origin]) as Ends;
   // Pad a ratio axis, so that the line at 1 is not mistaken for the plot's edge, and a tiny difference does not fill the plot.
+  // The padding stops at 0, since no ratio is negative.
   const margin = origin === 0 ? 0 : Math.max(0.02 * (high - low), 0.05 * origin - (high - low) / 2);
-  const ends = [Math.min(low, origin - margin), Math.max(high, origin + margin)] as const;
+  const ends = [Math.min(low, Math.max(0, origin - margin)), Math.max(high, origin + margin)] as const;
   const linear = scaleLinear([ends[0], ends[1] > ends[0] ? ends[1] : ends[0] + 1], [0, 1]).nice(VALUE_STEPS);
   const format = linear.tickFormat(VALUE_STEPS);
   const all = linear.ticks(VALUE_STEPS).map((value) => ({ value, text: format(value) }));

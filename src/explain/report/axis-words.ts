@@ -6,6 +6,7 @@
  * English), with a range such as `0 to 45 ms` in place of each varied setting.
  */
 
+import { extent } from 'd3-array';
 import { type Cell, readableLabels, shortNames } from '../../report/cells.js';
 import { BALANCER_AXIS, balancerAxisOf, DELAY_AXIS } from '../../run/sweep/baseline.js';
 import type { Choices } from '../../scenario/choices.js';
@@ -78,8 +79,13 @@ const NAMES: Readonly<Record<string, Pick<WordedAxis, 'name' | 'quantity'>>> = {
 /** For a figure: whose delay a setting is, such as `one-way delay from m1`. Undefined for other settings than network delays. */
 export function delayQuantity(path: string): string | undefined {
   if (path === DELAY_AXIS || path === CLIENT_DELAY) return NAMES[path]!.quantity;
-  const host = /^network\.hosts\.([^.]+)\.egress\.delay$/.exec(path)?.[1];
+  const host = delayedHostOf(path);
   return host && `one-way delay from ${host}`;
+}
+
+/** The host whose own delay a setting is; undefined for any other setting. */
+function delayedHostOf(path: string): string | undefined {
+  return /^network\.hosts\.([^.]+)\.egress\.delay$/.exec(path)?.[1];
 }
 
 /** Readable labels for etcdsim's abbreviations of read operations. */
@@ -256,12 +262,37 @@ export function wordsOf(scenario: VariedScenario): {
     const controls = controlsByIndex.get(index);
     return controls === undefined ? [part.text] : [{ setting: rangeOf(controls) }];
   });
-  const rest = unmentionedAxes.flatMap(({ name, values }, i): readonly QuestionPart[] => [
-    `${i === 0 ? ' Compared:' : ''} ${name} `,
-    { setting: namedOrCounted(values.map(({ label }) => label)) },
-    i === unmentionedAxes.length - 1 ? '.' : ';',
+  const hostDelays = unmentionedAxes.filter(({ path }) => delayedHostOf(path) !== undefined);
+  const otherAxes = unmentionedAxes.filter((axis) => !hostDelays.includes(axis));
+  const rest = otherAxes.flatMap((axis, i): readonly QuestionPart[] => [
+    `${i === 0 ? ' Compared:' : ''} ${axis.name} `,
+    { setting: valuesText(axis) },
+    i === otherAxes.length - 1 ? '.' : ';',
   ]);
-  return { question: [...sentence, ...rest], axes: worded };
+  return { question: [...withHostDelays(sentence, hostDelays), ...rest], axes: worded };
+}
+
+/** Puts the varied delays of single hosts first, since the sentence gives only the delay that the other hosts have. */
+function withHostDelays(sentence: readonly QuestionPart[], axes: readonly WordedAxis[]): readonly QuestionPart[] {
+  if (axes.length === 0) return sentence;
+  const delays = axes.flatMap((axis) => [
+    `${delayedHostOf(axis.path)}'s one-way delay is `,
+    { setting: valuesText(axis) },
+    '. ',
+  ]);
+  const [first = '', ...others] = sentence;
+  const continued =
+    typeof first === 'string' ? first.replace(/^(?!Kubernetes)[A-Z]/, (letter) => letter.toLowerCase()) : first;
+  return [...delays, 'Otherwise, ', continued, ...others];
+}
+
+/** `m1 or m3`, or `0 to 100 ms` for many numbers. */
+function valuesText({ values, unit }: WordedAxis): string {
+  if (values.length <= MAX_LISTED || values.some(({ number }) => number === undefined)) {
+    return namedOrCounted(values.map(({ label }) => label));
+  }
+  const [min, max] = extent(values, ({ number }) => number);
+  return `${min} to ${max}${unit === '' || unit.startsWith('/') ? '' : ' '}${unit}`;
 }
 
 /** Gives well-known axes and values readable names, such as `one-way delay` and `pick leader`. */

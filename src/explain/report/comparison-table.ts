@@ -1,6 +1,6 @@
 /*
- * The table below a sweep's summary: one row per cell, with both means, their difference, the factor and the result. Reports and
- * the playground show it as it is, and terminal-table.ts shortens it.
+ * The table below a sweep's summary: one row per cell, with both means, their difference, the factor and the result. Reports
+ * leave out means that they have already listed, and terminal-table.ts shortens the table.
  *
  *   Start-up time, compared with round robin
  *   one-way delay  pick leader  round robin    difference      times as fast  result
@@ -19,7 +19,7 @@ import { captionOf, labelOf, settingOf, type WordedAxis } from './axis-words.js'
 import { trendRows } from './course-answer.js';
 import { gridTitle, unitText } from './grid.js';
 import { isChangedByFailures, SUCCESSFUL_ONLY, successfulText } from './successful-latency.js';
-import { meansOf, type SweepComparison } from './sweep-comparison.js';
+import { meansOf, type SweepComparison, weakestRow } from './sweep-comparison.js';
 
 export interface ComparisonTable {
   readonly title: string;
@@ -75,6 +75,26 @@ export function comparisonTable(comparison: SweepComparison): ComparisonTable {
   };
 }
 
+/** The same table without the means, for a report that has already listed them. */
+export function differencesTable(comparison: SweepComparison): ComparisonTable {
+  const table = comparisonTable(comparison);
+  const axes = [...comparison.otherAxes, comparison.axis];
+  return {
+    ...table,
+    head: [...axes.map(({ name }) => name), ...resultFields(table, table.head)],
+    rows: shownRows(comparison).map(({ cell }, i) => [
+      ...axes.map((each) => labelOf(each, cell[each.path])),
+      ...resultFields(table, table.rows[i]!),
+    ]),
+    right: [axes.length, axes.length + 1],
+  };
+}
+
+/** The difference, the factor and the result, out of the head or a row of `comparisonTable`. */
+export function resultFields({ right }: ComparisonTable, fields: readonly string[]): readonly string[] {
+  return fields.slice(right[2], right[2]! + 3);
+}
+
 export const MAX_HEAD_LENGTH = 20;
 
 /** The fullest name of a value that fits above a column of numbers. */
@@ -88,6 +108,8 @@ const MAX_ROWS = 40;
 function shownRows(comparison: SweepComparison): readonly AxisComparison[] {
   const { rows, findings } = comparison;
   const shown = new Set([...findings.flatMap(({ quoted }) => quoted), ...trendRows(comparison)]);
+  const weakest = weakestRow(comparison);
+  if (weakest !== undefined) shown.add(weakest);
   const unfinished = rows.filter(({ own, reference }) => own?.isLowerBound || reference?.isLowerBound);
   for (const row of [...unfinished, ...rows]) {
     if (shown.size >= MAX_ROWS) break;

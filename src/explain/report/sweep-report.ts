@@ -12,7 +12,7 @@ import type { Focus } from '../../report/sweep-focus.js';
 import { failedRuns } from '../../run/judging/judgement.js';
 import { capital, listed, sentences } from '../../words/list.js';
 import { breakdownFigure, isStacked } from './breakdown-figure.js';
-import { type ComparisonTable, comparisonTable } from './comparison-table.js';
+import { type ComparisonTable, comparisonTable, differencesTable } from './comparison-table.js';
 import type { ReportOfCommand } from './document.js';
 import { METRIC, TIME } from './figure-layout.js';
 import {
@@ -119,7 +119,7 @@ function comparisonSections(swept: SweptScenario, isNamed: boolean): readonly Re
     // The figure is about the headline metric, and has to have the table's reference.
     const hasFigure = i === 0 && baselineIn(swept)?.axis === comparison.axis.path;
     return {
-      ...tableSection(comparisonTable(comparison), name),
+      ...tableSection(i === 0 ? differencesTable(comparison) : comparisonTable(comparison), name),
       figure: hasFigure ? sweepRatioFigure(swept) : undefined,
     };
   });

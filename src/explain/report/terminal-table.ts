@@ -20,11 +20,11 @@ import type { AxisComparison } from '../../run/judging/comparison.js';
 import type { Estimate } from '../../run/measuring/bounds.js';
 import { countText } from '../../words/number.js';
 import { captionOf, labelOf, settingOf } from './axis-words.js';
-import { type ComparisonTable, comparisonTable, MAX_HEAD_LENGTH } from './comparison-table.js';
+import { type ComparisonTable, comparisonTable, MAX_HEAD_LENGTH, resultFields } from './comparison-table.js';
 import { gridTitle, unitText } from './grid.js';
 import { nameBy } from './plotted.js';
 import { isChangedByFailures, SUCCESSFUL_ONLY, successfulText } from './successful-latency.js';
-import { meansOf, type ShownMean, type SweepComparison } from './sweep-comparison.js';
+import { meansOf, type ShownMean, type SweepComparison, weakestRow } from './sweep-comparison.js';
 
 /** A grid with more compared cells has its values side by side. */
 const MAX_LISTED_CELLS = 8;
@@ -51,9 +51,7 @@ function withReferenceAsRow(comparison: SweepComparison): ComparisonTable {
   const table = comparisonTable(comparison);
   const estimates = new Map([[reference, rows[0]!.reference], ...rows.map(({ value, own }) => [value, own] as const)]);
 
-  // Keep the table's difference, factor and result.
-  const resultsOf = (fields: readonly string[]) => fields.slice(table.right[2], table.right[2]! + 3);
-  const results = new Map(rows.map(({ value }, i) => [value, resultsOf(table.rows[i]!)]));
+  const results = new Map(rows.map(({ value }, i) => [value, resultFields(table, table.rows[i]!)]));
   const hasFailures = isChangedByFailures(grid.cells, grid.metric);
   const lines = axis.values
     .filter(({ value }) => estimates.has(value))
@@ -63,7 +61,7 @@ function withReferenceAsRow(comparison: SweepComparison): ComparisonTable {
       const successful = hasFailures ? [successfulText(grid, { [axis.path]: value })] : [];
       return [label, mean ?? '-', ...successful, ...(results.get(value) ?? [])];
     });
-  const head = [axis.name, 'mean', ...(hasFailures ? [SUCCESSFUL_ONLY] : []), ...resultsOf(table.head)];
+  const head = [axis.name, 'mean', ...(hasFailures ? [SUCCESSFUL_ONLY] : []), ...resultFields(table, table.head)];
   return { ...table, head, rows: lines, right: hasFailures ? [1, 2, 3, 4] : [1, 2, 3] };
 }
 
@@ -82,7 +80,9 @@ function sideBySide(comparison: SweepComparison): ComparisonTable {
   const all = [...groupBy(rows, ({ cell }) => JSON.stringify(otherAxes.map(({ path }) => cell[path]))).values()];
   const withAnyOf = (some: readonly AxisComparison[]) => all.filter((line) => line.some((row) => some.includes(row)));
   const wanted = hiddenRows ? withAnyOf(hiddenRows) : all;
-  const kept = [...new Set([...withAnyOf(findings.flatMap(({ quoted }) => quoted)), ...wanted])].slice(0, MAX_LINES);
+  const weakest = hiddenRows ? undefined : weakestRow(comparison);
+  const quotedRows = findings.flatMap(({ quoted }) => quoted).concat(weakest ?? []);
+  const kept = [...new Set([...withAnyOf(quotedRows), ...wanted])].slice(0, MAX_LINES);
   const lines = all.filter((line) => kept.includes(line));
 
   const textOf = (mean: ShownMean | undefined): string =>

@@ -6,7 +6,7 @@
 import { computed, ref, shallowRef, watch } from 'vue';
 import { focusOf } from '../../report/sweep-focus.js';
 import { session } from '../session.js';
-import { currentVerdict } from '../shown-run.js';
+import { currentVerdict, plainVerdict } from '../shown-run.js';
 import { BLANK_FORM, type SweepForm } from './form.js';
 import { planOf } from './plan.js';
 import { type OfferedSetting, SweepSettings } from './settings.js';
@@ -32,6 +32,9 @@ export const sweepSettings = computed(() => new SweepSettings(session.valid.valu
 export const askedMetric = computed((): string | undefined => {
   const metrics = session.run.value?.result.metrics;
   if (metrics === undefined) return undefined;
+  // The headline may be about an election, which no balancer changes. Two balancers do differ in `total`, the start-up time.
+  const hasTwoBalancers = !['', form.value.balancer].includes(form.value.otherBalancer);
+  if (hasTwoBalancers && plainVerdict.value?.figure?.metric === 'total') return 'total';
   const ofHeadline = currentVerdict.value?.figure?.metric;
   if (ofHeadline !== undefined && ofHeadline in metrics) return ofHeadline;
   return focusOf({ axes: [], cells: [{ index: 0, cell: {}, replication: 0, metrics }] }).metric;
