@@ -161,6 +161,12 @@ describe('a sweep in Chromium', { tags: ['chromium', 'bash'] }, () => {
     expect(await commandOf(page)).toContain('--metrics after_fault_new_leader');
   });
 
+  test('compares two balancers by the start-up time, although the headline is about an election', async () => {
+    const { page } = await open(browser, { hash: '#/ask/leader-dies', reducedMotion: 'reduce' });
+    await page.getByRole('button', { name: 'Sweep' }).click();
+    expect(await commandOf(page)).toContain('--metrics total');
+  });
+
   test('shows its chart above the form on a phone, and lists all metrics only on request', async () => {
     const { page } = await open(browser, { hash: await linkWith({}), viewport: { width: 390, height: 844 } });
     const card = cardOf(page);

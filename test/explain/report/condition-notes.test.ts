@@ -66,6 +66,12 @@ stop: { after: 1s }`;
     expect(await printed(command, ...args, '--set', 'leader=m2')).not.toContain('members differ');
   });
 
+  test('limit advises a --set that removes its warning about the leader', async () => {
+    const args = ['--vary', 'workload.rate=10/s..20/s', '--expect', 'errors = 0'];
+    const [, setting] = /--set\s+(leader=m\d)/.exec(await printed('limit', ...args))!;
+    expect(await printed('limit', ...args, '--set', setting!)).not.toContain('members differ');
+  });
+
   test('the report and a merge of the stored sweep repeat the warning about the leader', async () => {
     const [out, report] = [join(emptyFolder(), 'out'), join(emptyFolder(), 'report.html')];
     await printed('sweep', ...BALANCERS, '--out', out, '--report', report);

@@ -67,7 +67,7 @@ describe('the summary and the table of a sweep', () => {
     ];
     expect(answer).toBe('Request latency: disk = ssd is 1.10 times as fast as disk = gp3 (10 ms versus 11 ms).');
     expect(reason).toBe('But disk = gp2 is slower than disk = gp3 (17.5 ms versus 11 ms).');
-    expect(table!.rows[1]!.cells.slice(1, -1)).toEqual(['17.5 ms', '11 ms', '+6.50 ms', '0.629']);
+    expect(table!.rows[1]!.cells.slice(1, -1)).toEqual(['+6.50 ms', '0.629']);
   });
 
   test('use the baseline as the reference if one is given', () => {

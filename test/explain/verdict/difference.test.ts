@@ -23,6 +23,12 @@ describe('the verdict on a change', () => {
     expect(distanceChange(far!.settings, other.settings)).toBeUndefined();
   });
 
+  test('credits no saving to a run whose lead is due to unanswered requests', () => {
+    const total = { value: totalS(near), unit: 's', withUnanswered: totalS(far) };
+    const hanging = { ...near!, result: { ...near!.result, metrics: { ...near!.result.metrics, total } } };
+    expect(differenceVerdict(hanging, far!)!.answer).toBe('The runs cannot be compared.');
+  });
+
   test('says so if there is no difference', () => {
     expect(differenceVerdict(near!, near!)!.answer).toBe('The change makes no difference.');
   });

@@ -6,4 +6,4 @@ workload:
   kind: sequential
   operations: put
   count: 10
-network: { members: { egress: { rate: 100MB/s } } }
+network: { members: { egress: { rate: 100Mb/s } } }

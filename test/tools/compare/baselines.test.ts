@@ -17,5 +17,16 @@ test('compare labels each scenario with its own baseline', async () => {
   const csv = readFileSync(join(out, 'differences.csv'), 'utf8');
   expect(csv).toContain('\na,random,round-robin,');
   expect(csv).toContain('\nb,random,pick-leader,');
-  expect(stdout).toMatch(/^pick-leader +mean/m);
+  expect(stdout).toMatch(/^b: .*, compared with pick-leader/m);
+});
+
+test.each([
+  [[], /times as fast +result/],
+  [['--metrics', 'wait_mean,wait_p99'], /wait_mean.*wait_p99/],
+])('compare with the flags %j prints one table, and one note on its intervals', async (flags, head) => {
+  const file = scenarioWith('a', ['round-robin', 'pick-leader', 'random']);
+  const { stdout } = await invoke('compare', file, '--replications', '3', '--jobs', '1', ...flags);
+  expect(stdout).toMatch(head);
+  expect(stdout.match(/^random {2}/gm)).toHaveLength(1);
+  expect(stdout.match(/adjusted/g)).toHaveLength(1);
 });

@@ -134,3 +134,9 @@ test('a sweep does not list a metric under "Not in the tables" if --metrics sele
   expect(printed(sweep, ['wait_mean'])).toContain('Not in the tables');
   expect(printed(sweep, ['wait_mean', 'errors'])).not.toContain('Not in the tables');
 });
+
+test('a sweep advises only the flags that were not given', () => {
+  const sweep = madeUpSweep({ [DISK]: ['ssd', 'slow'] }, () => ({ wait_mean: 1 }));
+  expect(printed(sweep, ['wait_mean'])).toContain('For more, add --format csv or --out DIR.');
+  expect(printedSweep(sweep, ['wait_mean'], colors(false), { isStored: true })).not.toContain('For more');
+});
