@@ -52,8 +52,8 @@ export interface Outages {
   readonly isThin: boolean;
 }
 
-/** Minimum duration of an outage, µs. */
-export const MIN_OUTAGE_US = 200_000;
+/** The shortest outage that `no_writes` counts, µs. A verdict reports only longer ones: see `MIN_VERDICT_OUTAGE_US`. */
+export const MIN_MEASURED_OUTAGE_US = 200_000;
 /** A wait is an outage from `marginUs` above the usual latency, and in any case from `maxUs`, which is etcd's own timeout. */
 const SLOWNESS_LIMITS = { marginUs: 1_000_000, maxUs: 5_000_000 };
 /** An outage can hide in a pause between requests that is longer than this, or than half of this right after a fault. */
@@ -83,13 +83,13 @@ class Gaps {
 
   add(request: SeenRequest, isBeforeFaults: boolean): void {
     const { sentUs, endedUs, outcome } = request;
-    if (outcome === 'failed' || endedUs - sentUs >= MIN_OUTAGE_US) this.held.push(request);
+    if (outcome === 'failed' || endedUs - sentUs >= MIN_MEASURED_OUTAGE_US) this.held.push(request);
     if (isBeforeFaults && outcome !== 'failed') {
       this.before.count++;
       this.before.slowestUs = Math.max(this.before.slowestUs, endedUs - sentUs);
     }
     if (outcome !== 'succeeded') return;
-    if (endedUs - this.lastSuccessUs >= MIN_OUTAGE_US) this.closed.push(this.gapUntil(endedUs));
+    if (endedUs - this.lastSuccessUs >= MIN_MEASURED_OUTAGE_US) this.closed.push(this.gapUntil(endedUs));
     this.lastSuccessUs = endedUs;
     this.lastTookUs = endedUs - sentUs;
     this.overtakenUs = Math.max(this.overtakenUs, sentUs);
@@ -101,7 +101,7 @@ class Gaps {
     let first = 0;
     return [...this.closed, this.gapUntil(endUs)].map((gap) => {
       // Skip the requests that were already overtaken or overdue when the gap began: something else held them up.
-      const sinceUs = Math.max(gap.overtakenUs, gap.fromUs - usualUs - MIN_OUTAGE_US);
+      const sinceUs = Math.max(gap.overtakenUs, gap.fromUs - usualUs - MIN_MEASURED_OUTAGE_US);
       while (first < all.length && all[first]!.sentUs < sinceUs) first++;
       const held: SeenRequest[] = [];
       for (let i = first; i < all.length && all[i]!.sentUs < gap.endUs; i++) {
@@ -164,7 +164,7 @@ export class WriteOutages {
       const gaps = own.until({ endUs, usualUs });
       const outages = gaps.map((gap) => outagesIn(gap, run, isTooLong));
       // A slow cluster always has requests in flight at the end. Only a failure or an unusually long wait shows a new outage.
-      const stalledUs = Math.max(slowestUs, 2 * own.lastTookUs) + MIN_OUTAGE_US;
+      const stalledUs = Math.max(slowestUs, 2 * own.lastTookUs) + MIN_MEASURED_OUTAGE_US;
       const isStalled = ({ outcome, sentUs }: SeenRequest): boolean =>
         outcome === 'failed' || endUs - sentUs >= stalledUs;
       return {
@@ -176,7 +176,9 @@ export class WriteOutages {
     // Merge both results. An outage that seems to begin just before the first fault begins with it: until then, its requests were
     // merely in flight.
     const spans = joinSpans([...writes!.spans, ...requests!.spans], 0).map((span) =>
-      injectionUs > span.fromUs && injectionUs < span.fromUs + MIN_OUTAGE_US ? { ...span, fromUs: injectionUs } : span,
+      injectionUs > span.fromUs && injectionUs < span.fromUs + MIN_MEASURED_OUTAGE_US
+        ? { ...span, fromUs: injectionUs }
+        : span,
     );
     const isOpen = writes!.isOpen || requests!.isOpen || (hasFaults && isLeaderless);
     const lastSuccessUs = writes!.gaps.at(-1)!.fromUs;
@@ -192,7 +194,7 @@ export class WriteOutages {
 function outagesIn(gap: HeldGap, run: Circumstances, isTooLong: (us: number) => boolean): readonly Span[] {
   const { held, endUs } = gap;
   // The requests that an outage held up are not all answered at once, so they may end a little after the gap.
-  const latestUs = endUs + MIN_OUTAGE_US;
+  const latestUs = endUs + MIN_MEASURED_OUTAGE_US;
   const sinceUs = Math.max(gap.fromUs, held[0]?.sentUs ?? endUs);
   const elections = run.electedUs.filter((atUs) => atUs > sinceUs && atUs <= endUs);
   const recoveryEventsUs = [...elections, ...run.resumedUs.filter((atUs) => atUs > sinceUs && atUs <= latestUs)];
@@ -210,9 +212,12 @@ function outagesIn(gap: HeldGap, run: Circumstances, isTooLong: (us: number) => 
   return joinSpans(waits, BLIND_SPOT_US).flatMap((wait) => {
     const own = recoveryEventsUs.filter((atUs) => atUs > wait.fromUs && atUs <= wait.endUs + BLIND_SPOT_US);
     const lastUs = Math.max(wait.endUs, ...own);
-    const span = { fromUs: Math.max(wait.fromUs, gap.fromUs), endUs: lastUs > endUs - MIN_OUTAGE_US ? endUs : lastUs };
+    const span = {
+      fromUs: Math.max(wait.fromUs, gap.fromUs),
+      endUs: lastUs > endUs - MIN_MEASURED_OUTAGE_US ? endUs : lastUs,
+    };
     const us = span.endUs - span.fromUs;
-    return us >= MIN_OUTAGE_US && (own.length > 0 || failures >= MANY_REQUESTS || isTooLong(us)) ? span : [];
+    return us >= MIN_MEASURED_OUTAGE_US && (own.length > 0 || failures >= MANY_REQUESTS || isTooLong(us)) ? span : [];
   });
 }
 
@@ -227,7 +232,7 @@ function hasBlindSpot(gap: HeldGap, outages: readonly Span[], { stoppedUs }: Cir
   );
   return pairs(busy).some(
     ([{ endUs: fromUs }, { fromUs: untilUs }]) =>
-      untilUs - firstUs > MIN_OUTAGE_US &&
+      untilUs - firstUs > MIN_MEASURED_OUTAGE_US &&
       (untilUs - fromUs > BLIND_SPOT_US || (fromUs <= firstUs && untilUs - firstUs > BLIND_SPOT_US / 2)),
   );
 }
