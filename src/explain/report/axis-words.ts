@@ -269,21 +269,29 @@ export function wordsOf(scenario: VariedScenario): {
     { setting: valuesText(axis) },
     i === otherAxes.length - 1 ? '.' : ';',
   ]);
-  return { question: [...withHostDelays(sentence, hostDelays), ...rest], axes: worded };
+  sentence.splice(endOfMembersClause(baseSentence), 0, ...hostDelayParts(hostDelays));
+  return { question: [...sentence, ...rest], axes: worded };
 }
 
-/** Puts the varied delays of single hosts first, since the sentence gives only the delay that the other hosts have. */
-function withHostDelays(sentence: readonly QuestionPart[], axes: readonly WordedAxis[]): readonly QuestionPart[] {
-  if (axes.length === 0) return sentence;
-  const delays = axes.flatMap((axis) => [
-    `${delayedHostOf(axis.path)}'s one-way delay is `,
+/** The index of the first part after `the 3 members of etcd have no added delay`. */
+function endOfMembersClause(sentence: Sentence): number {
+  const start = sentence.findIndex((part) => typeof part !== 'string' && part.id === 'cluster.members');
+  // A comma within a list of zones does not end the clause.
+  const isZoneNext = (i: number): boolean =>
+    /zone/.test(sentence.slice(i).find((part) => typeof part !== 'string')?.id ?? '');
+  const end = sentence.findIndex(
+    (part, i) =>
+      i > start && typeof part === 'string' && (part.startsWith('.') || (part.startsWith(',') && !isZoneNext(i))),
+  );
+  return end < 0 ? sentence.length : end;
+}
+
+/** The varied delays of single hosts, as exceptions to the delay that the sentence gives. */
+function hostDelayParts(axes: readonly WordedAxis[]): readonly QuestionPart[] {
+  return axes.flatMap((axis, i) => [
+    `${i === 0 ? ', but' : ' and'} ${delayedHostOf(axis.path)}'s one-way delay is `,
     { setting: valuesText(axis) },
-    '. ',
   ]);
-  const [first = '', ...others] = sentence;
-  const continued =
-    typeof first === 'string' ? first.replace(/^(?!Kubernetes)[A-Z]/, (letter) => letter.toLowerCase()) : first;
-  return [...delays, 'Otherwise, ', continued, ...others];
 }
 
 /** `m1 or m3`, or `0 to 100 ms` for many numbers. */

@@ -18,8 +18,9 @@ const swept = madeUpSweep(AXES, ([delay, balancer, leader]) => {
 });
 const [summary, differences] = sweepReport(swept).sections;
 
-test("the question begins with the member's delay", () => {
-  expect(summary!.question.slice(0, 2)).toEqual(["m3's one-way delay is ", { setting: '0 to 100 ms' }]);
+test("the question gives the member's delay", () => {
+  const question = summary!.question.map((part) => (typeof part === 'string' ? part : part.setting)).join('');
+  expect(question).toContain("no added delay, but m3's one-way delay is 0 to 100 ms, and");
 });
 
 test('the summary gives the largest and the smallest gain', () => {
