@@ -48,7 +48,7 @@ function* unsettledObjects(stored: (resource: string) => readonly StoredObject[]
   for (const { key, replicas, template, status } of stored('deployments')) {
     const pods = podsOf(key);
     const hasItsPods = pods.length === replicas && pods.every((pod) => isReady(pod) && pod.template === template);
-    if (!hasItsPods || status!.ready !== replicas) yield `Deployment: ${key}`;
+    if (!hasItsPods || status!.ready !== replicas || status!.replicas !== replicas) yield `Deployment: ${key}`;
   }
   for (const pod of stored('pods'))
     if (pod.isDeleting || (pod.phase !== 'succeeded' && !isReady(pod))) yield `pod: ${pod.key}`;

@@ -12,7 +12,7 @@ export interface StoredObject {
   readonly phase?: string;
   readonly template?: number;
   readonly replicas?: number;
-  readonly status?: { readonly ready: number };
+  readonly status?: { readonly ready: number; readonly replicas: number };
   readonly pods?: readonly string[];
   readonly isDeleting?: boolean;
   readonly isNotReady?: boolean;

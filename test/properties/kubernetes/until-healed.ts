@@ -26,8 +26,12 @@ const CHECK_INTERVAL_SEC = 5;
 /** The durations that must have ended once the cluster has healed. */
 const DURATIONS = ['rollout', 'nodes_not_ready_time', 'without_scheduler', 'without_controller_manager'];
 
-/** Whether a healthy cluster has such work too: calls and events in flight, and the objects that users keep creating and deleting. */
-const isRoutine = (item: string): boolean => /^(open call|informer|watch cache):|\/churn\//.test(item);
+/**
+ * Whether a healthy cluster has such work too: calls and events in flight, and the objects that users keep creating and deleting. The
+ * Deployments in the namespace `apps` change only in a rollout, which ends when its last event has arrived.
+ */
+const isRoutine = (item: string): boolean =>
+  /^(open call|informer|watch cache):|\/churn\//.test(item) && !item.includes('/deployments/apps/');
 
 const amount = (text = '0'): number => Number.parseFloat(text);
 
