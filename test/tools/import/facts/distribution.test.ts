@@ -138,3 +138,9 @@ test.each<[string, Record<string, string>, number[]]>([
   const { members } = imported({ 'members.txt': MEMBERS, ...files }).scenario.cluster;
   expect(members.map(({ raft }) => raft.electionTimeoutUs / 1e6)).toEqual(expectedSec);
 });
+
+test("one node's drop-in does not amend the files of the other nodes", () => {
+  const mainFiles = Object.fromEntries(['n1', 'n2', 'n3'].map((node) => [`${node}/config.yaml`, K3S_FILE]));
+  const { warnings } = imported({ 'members.txt': MEMBERS, ...mainFiles, 'n3/config.yaml.d/etcd.yaml': K3S_TUNED });
+  expect(warnings).toEqual([expect.stringContaining('sources disagree about election-timeout')]);
+});
