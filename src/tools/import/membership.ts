@@ -9,9 +9,15 @@
  * becomes a learner.
  */
 
-import { max } from 'd3-array';
+import { max, subset } from 'd3-array';
 import { groupBy } from '../../engine/index.js';
-import { configurationsIn, currentConfiguration, idsOf, type LoggedConfiguration } from './log/configurations.js';
+import {
+  configurationsIn,
+  currentConfiguration,
+  idsOf,
+  type LoggedConfiguration,
+  supersededIn,
+} from './log/configurations.js';
 import { idsIn, ownIdOf } from './member-ids.js';
 import { inputsOfKind, isInMemberList, type MemberScrape, type ParsedInput } from './parsed-input.js';
 import { byTime } from './scrape-order.js';
@@ -23,6 +29,10 @@ export interface Membership {
   readonly roles: ReadonlyMap<string, MemberRole>;
   /** The ids whose roles are in doubt, and were assumed. */
   readonly assumedIds: ReadonlySet<string>;
+  /** The ids whose removal a source shows. Any other former member is only missing from the listing. */
+  readonly removedIds: ReadonlySet<string>;
+  /** The ids to which a scraped member is connected. */
+  readonly connectedIds: ReadonlySet<string>;
   /** The source of the listing; undefined if there is none. */
   readonly listedIn: string | undefined;
 }
@@ -32,6 +42,8 @@ interface Listing {
   readonly roles: ReadonlyMap<string, MemberRole>;
   /** The ids that the logs mention only after the listing. */
   readonly laterIds: ReadonlySet<string>;
+  /** Whether a member list that may be current lacks this id. */
+  readonly isDisputed: (id: string) => boolean;
 }
 
 export function membershipOf(parsedInputs: readonly ParsedInput[]): Membership {
@@ -57,7 +69,9 @@ export function membershipOf(parsedInputs: readonly ParsedInput[]): Membership {
     roles.set(id, ownRoles.get(id) ?? listing?.roles.get(id) ?? 'voter');
 
   const unstated = currentIds.filter((id) => !ownRoles.has(id) && !listing?.roles.has(id));
-  if (listing !== undefined) return { roles, assumedIds: new Set(unstated), listedIn: listing.source };
+  const found = { roles, removedIds, connectedIds: connected, listedIn: listing?.source };
+  if (listing !== undefined)
+    return { ...found, assumedIds: new Set([...unstated, ...currentIds.filter(listing.isDisputed)]) };
 
   // Without a listing, the peers' roles are in doubt if one of them is not connected, or if the number of voters is even, which is rare.
   const voterCount = [...roles.values()].filter((role) => role === 'voter').length;
@@ -66,11 +80,10 @@ export function membershipOf(parsedInputs: readonly ParsedInput[]): Membership {
   const neverReached = unreached.filter((id) => !disconnected.has(id));
   if (hasExtraVoter && neverReached.length === 1) roles.set(neverReached[0]!, 'learner');
   return {
-    roles,
+    ...found,
     assumedIds: new Set(
       hasExtraVoter || unreached.length > 0 || unstated.some((id) => disconnected.has(id)) ? unstated : [],
     ),
-    listedIn: undefined,
   };
 }
 
@@ -123,20 +136,33 @@ function removedInLogs(parsedInputs: readonly ParsedInput[]): readonly string[] 
 }
 
 function listingIn(parsedInputs: readonly ParsedInput[], removedIds: ReadonlySet<string>): Listing | undefined {
-  const logged = currentConfiguration(inputsOfKind(parsedInputs, 'member-log'), removedIds);
+  const logs = inputsOfKind(parsedInputs, 'member-log');
+  const logged = currentConfiguration(logs, removedIds);
   const all = inputsOfKind(parsedInputs, 'listed-member').filter(isInMemberList);
-  // A member list is taken to be newer than the logs, unless it still has a removed member.
-  const outdated = new Set(all.filter(({ memberId }) => removedIds.has(memberId)).map(({ source }) => source));
-  const recent = all.filter(({ source }) => !outdated.has(source));
+
+  // A member list is taken to be newer than the logs, unless it still has a removed member, or the logs show the cluster outgrowing it.
+  const lists = Array.from(
+    groupBy(all, ({ source }) => source),
+    ([source, own]) => ({ source, ids: own.map(({ memberId }) => memberId) }),
+  );
+  const plausible = lists.filter(({ ids }) => !ids.some((id) => removedIds.has(id)));
+  const isDisputed = (id: string): boolean => plausible.some(({ ids }) => !ids.includes(id));
+  const isOutgrown = (ids: readonly string[]): boolean =>
+    logged !== undefined &&
+    !subset(idsOf(logged), ids) &&
+    logs.flatMap(supersededIn).some((earlier) => subset(idsOf(earlier), ids) && subset(ids, idsOf(earlier)));
+  const recentSources = plausible.filter(({ ids }) => !isOutgrown(ids)).map(({ source }) => source);
+  const recent = all.filter(({ source }) => recentSources.includes(source));
+
   if (recent.length === 0 && logged !== undefined) {
     const roles = new Map(idsOf(logged).map((id) => [id, roleOf(logged.learners.includes(id))]));
-    return { source: logged.source, roles, laterIds: idsAfter(logged, parsedInputs) };
+    return { source: logged.source, roles, laterIds: idsAfter(logged, parsedInputs), isDisputed };
   }
   const entries = recent.length > 0 ? recent : all;
   if (entries.length === 0) return undefined;
   const voters = [...(logged?.voters ?? []), ...all.flatMap(({ memberId, isLearner }) => (isLearner ? [] : memberId))];
   const roles = new Map(entries.map(({ memberId }) => [memberId, roleOf(!voters.includes(memberId))]));
-  return { source: entries[0]!.source, roles, laterIds: new Set() };
+  return { source: entries[0]!.source, roles, laterIds: new Set(), isDisputed };
 }
 
 /** The ids in the logs that begin after the configuration's own source has ended, unless an earlier configuration had them. */

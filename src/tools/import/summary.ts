@@ -4,7 +4,6 @@ import { counted } from '../../words/number.js';
 import type { Account } from './accounts.js';
 import { type ImportedCluster, whatWasRead } from './imported.js';
 import { adviceLines, knowledgeLines } from './knowledge.js';
-import { namesWithRole } from './log/cast.js';
 
 /** What `import` tells the user: what each source provided, how each setting is known, and what to add for a better scenario. */
 export function summary(cluster: ImportedCluster, columns = COLUMNS): string {
@@ -17,7 +16,12 @@ export function summary(cluster: ImportedCluster, columns = COLUMNS): string {
     lines.push(`no source has metrics of ${listed(withoutMetrics)}`);
   for (const { name, id = '' } of cast.filter(({ role }) => role === 'learner'))
     lines.push(`left out ${name}, which is ${membership.assumedIds.has(id) ? 'assumed to be ' : ''}a learner`);
-  for (const name of namesWithRole(cast, 'former')) lines.push(`left out ${name}, which is no longer a member`);
+  for (const { name, id = '' } of cast.filter(({ role }) => role === 'former')) {
+    const status = membership.removedIds.has(id)
+      ? 'no longer a member'
+      : `assumed to be removed, since ${membership.listedIn} does not list it`;
+    lines.push(`left out ${name}, which is ${status}`);
+  }
   if (slowAtTimes.length > 0) lines.push(`the disks of ${slowAtTimes.join(', ')} were slow at times`);
   if (replay !== undefined) {
     lines.push(

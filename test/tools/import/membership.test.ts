@@ -140,6 +140,34 @@ describe('logs in which dd replaced cc', () => {
   });
 });
 
+describe('a member list', () => {
+  const listOf = (...ids: string[]): string =>
+    ids
+      .map((id) => `${id}, started, node-${id}, https://${id}.example:2380, https://${id}.example:2379, false\n`)
+      .join('');
+  const list = listOf('aa', 'bb', 'cc');
+  const FIVE = ['aa', 'bb', 'cc', 'dd', 'ee'];
+  const logWithGrowthAt = (atSec: number): string =>
+    logOf('aa', [configured(0, 'aa', 'bb', 'cc'), configured(atSec, ...FIVE), serving(atSec + 1)]);
+
+  test('gives way to a log that shows members being added to it, with a warning', () => {
+    const files = { list, log: logWithGrowthAt(600) };
+    expect(voterIds(files)).toEqual(FIVE);
+    expect(imported(files).warnings).toEqual([expect.stringContaining('the sources disagree about the membership')]);
+  });
+
+  test('overrules a log that only replays those additions, and the summary names the assumption', () => {
+    const files = { list, log: logWithGrowthAt(0) };
+    expect(voterIds(files)).toEqual(['aa', 'bb', 'cc']);
+    expect(imported(files).said).toContain('dd, which is assumed to be removed, since list does not list it');
+  });
+
+  test('gets a warning if another list has other members', () => {
+    const { warnings } = imported({ list, other: listOf('aa', 'bb', 'dd') });
+    expect(warnings).toEqual([expect.stringContaining('node-cc and node-dd are assumed to be voters')]);
+  });
+});
+
 test('a voter that has not started counts towards the quorum, but a learner does not', () => {
   const stateWith = (isLearner: boolean) => {
     const list = `${caseText('talos/members.txt')}4444, unstarted, , https://192.0.2.4:2380, , ${isLearner}\n`;

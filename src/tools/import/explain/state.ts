@@ -183,9 +183,10 @@ export function statusesOf({
 }
 
 /** The voters that a member list calls unstarted, unless another source shows them running. */
-function unstartedIn({ cast, parsedInputs, incident }: ImportedSources): readonly string[] {
+function unstartedIn({ cast, parsedInputs, incident, membership }: ImportedSources): readonly string[] {
   const entries = inputsOfKind(parsedInputs, 'listed-member').filter(isInMemberList);
   const isUnstarted = ({ id, name, member, logs }: Actor): boolean => {
+    if (membership.connectedIds.has(id ?? '')) return false;
     const own = entries.filter(({ memberId }) => memberId === id);
     const hasRun =
       member?.status || member?.scrapes.length || logs.length || incident.events.about(name, 'peer-back').length;

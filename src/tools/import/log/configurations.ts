@@ -6,7 +6,7 @@
  * A configuration is *settled* if it is the last one of a process, and the log shows that this replay was over.
  */
 
-import { bisectLeft, greatest } from 'd3-array';
+import { bisectLeft, greatest, pairs } from 'd3-array';
 import type { LogEvent, MemberLog } from '../parsed-input.js';
 
 export interface LoggedConfiguration extends Pick<LogEvent, 'source'> {
@@ -30,6 +30,15 @@ export function configurationsIn(events: readonly LogEvent[]): readonly LoggedCo
       (pattern.exec(message)?.[1]?.match(/\d+/g) ?? []).map((id) => BigInt(id).toString(16));
     return { source, atSec, voters: ids(/voters=\((.*?)\)/), learners: ids(/learners=\((.*?)\)/) };
   });
+}
+
+/** The configurations that were in force for a while and then changed, unlike those that a starting member only replays. */
+export function supersededIn(log: MemberLog): readonly LoggedConfiguration[] {
+  return processesIn(log).flatMap(({ events }) =>
+    pairs(configurationsIn(events)).flatMap(([earlier, next]) =>
+      next.atSec - earlier.atSec >= SETTLED_SEC ? earlier : [],
+    ),
+  );
 }
 
 /** The events of one process of a member, and the times of its first and last line. */
