@@ -56,14 +56,15 @@ export function confidenceInterval(values: readonly number[], error = SIGNIFICAN
 
 /**
  * Replaces a confidence interval by NaN where it would mislead: for a single value, for a mean that is only a lower bound, and
- * for a difference whose paired runs did not get the same faults or do not all have a value.
+ * for a difference whose paired runs did not get the same faults or do not all have a value, or that is due to unanswered
+ * requests.
  */
 export function withoutMisleadingInterval<
   Of extends Omit<Interval, 'mean'> &
-    Pick<DifferenceRow, 'isLowerBound' | 'isBaselineLowerBound' | 'hasUnequalFaults' | 'brokenPairs'>,
+    Pick<DifferenceRow, 'isLowerBound' | 'isBaselineLowerBound' | 'hasUnequalFaults' | 'brokenPairs' | 'isCutShort'>,
 >(interval: Of): Of {
-  const { n, isLowerBound, isBaselineLowerBound, hasUnequalFaults, brokenPairs } = interval;
-  return n > 1 && !isLowerBound && !isBaselineLowerBound && !hasUnequalFaults && !brokenPairs
+  const { n, isLowerBound, isBaselineLowerBound, hasUnequalFaults, brokenPairs, isCutShort } = interval;
+  return n > 1 && !isLowerBound && !isBaselineLowerBound && !hasUnequalFaults && !brokenPairs && !isCutShort
     ? interval
     : { ...interval, ciLow: Number.NaN, ciHigh: Number.NaN };
 }

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { sweepAnswer } from '../../../src/explain/report/sweep-answer.js';
 import { sweepFigure } from '../../../src/explain/report/sweep-report.js';
-import { runScenario } from '../../../src/run/index.js';
+import { runScenario, withoutMisleadingInterval } from '../../../src/run/index.js';
 import { isCutShort } from '../../../src/run/judging/cut-short.js';
+import { leastValues, pairedDifferences } from '../../../src/run/sweep/paired-differences.js';
 import { madeUpSweep } from '../../explain/report/made-up-sweep.js';
 import { OPTIONS, resolved } from '../scenarios.js';
 
@@ -25,6 +26,12 @@ test('a sweep that is cut short names no winner, advises a longer run, and has a
   expect(sweepAnswer(swept).answer).toMatch(/cannot be compared .* still unanswered/);
   expect(sweepAnswer(swept).caveats).toContain('Raise stop.after');
   expect(sweepFigure(swept)!.note).toMatch(/= 2 s, .* still unanswered/);
+
+  const comparison = { axis: path, baseline: '500ms', metrics: ['errors'] };
+  expect(leastValues('test', cells, comparison)).toEqual([]);
+  expect(pairedDifferences('test', cells, comparison).map(withoutMisleadingInterval)).toMatchObject([
+    { difference: -11, ciHigh: Number.NaN },
+  ]);
 });
 
 /** The unanswered requests in each of ten runs of a stream with one caller. A request takes 150 ms. */
