@@ -48,6 +48,7 @@ test.each([
   ['size', '8Mb', 'Mb is ambiguous; write 1MB if you mean bits, or 8MB if you mean bytes'],
   ['byte-rate', '800Mb/s', 'Mb/s is ambiguous; write 100MB/s if you mean bits, or 800MB/s if you mean bytes'],
   ['bit-rate', '10mb/s', 'mb/s is ambiguous; write 10Mbit if you mean bits, or 10MB/s if you mean bytes'],
+  ['bit-rate', '1GBPS', 'GBPS is ambiguous; write 1Gbit if you mean bits, or 1GB/s if you mean bytes'],
   ['bit-rate', '10MB', 'did you mean 10MB/s?'],
   ['bit-rate', '100Mbps', expect.stringContaining('tc reads Mbps as bytes')],
 ] as const)('the %s %s is refused, also by the schema', (type, text, hint) => {
@@ -81,7 +82,9 @@ test.each([
   ['MB', '700 kB', 0.7],
   ['s', '2 min', 120],
   ['ms', '20', 20],
-])('a field of the playground in %s reads %s as %d', (unit, text, value) => {
+  ['ms', '5ms 10ms', undefined],
+  ['ms', '1 500ms', undefined],
+])('a field of the playground in %s reads %s as %s', (unit, text, value) => {
   expect(typedValue({ kind: 'number', value: 1, min: 0, max: 999, step: 1, unit, edit: () => [] }, text)).toBe(value);
 });
 

@@ -34,7 +34,7 @@ function dataRates(bitSize: number): UnitSizes {
   return new Map([
     ...joined(BYTES, spellings({ '/s /sec ps': 8 * bitSize })),
     // As in tc, `100Mbit` is a rate. `Mbits/sec` is what iperf prints.
-    ...joined(BITS, spellings({ '': bitSize, '/s /sec s/s s/sec': bitSize })),
+    ...joined(BITS, spellings({ '': bitSize, 's /s /sec s/s s/sec': bitSize })),
   ]);
 }
 
@@ -61,7 +61,7 @@ export const NUMBER = String.raw`(\d+(?:\.\d+)?|\.\d+)`;
 export const GAP = String.raw`[ \u00a0\u202f]?`;
 
 /** The units of `dataRates`, which are too many to list in a pattern. */
-const DATA_RATE = `(${[...BYTES.keys()].join('|')})(/s|/sec|ps)|[kKmMgG]?(bit|Bit|BIT)(s?/s|s?/sec)?`;
+const DATA_RATE = `(${[...BYTES.keys()].join('|')})(/s|/sec|ps)|[kKmMgG]?(bit|Bit|BIT)s?(/s|/sec)?`;
 
 /** A regular expression for a quantity, without anchors. A sum such as `1m30s` has no spaces, or it could be a list without commas. */
 export function quantityPattern(kind: QuantityKind): string {

@@ -188,8 +188,9 @@ function unitHint(text: string, { kind, usualUnits, suggestedUnits }: QuantitySy
 /** For a unit with a lone `b`, such as `Mb/s`: offers both readings. Undefined for other units. */
 function bitsOrBytesHint(number: number, unit: string, kind: QuantityKind): string | undefined {
   const [, letter = '', binary, perSecond] = /^(?:([kmg])(i)?)?b(\/s|\/sec|ps|)$/i.exec(unit) ?? [];
-  if (perSecond === undefined || unit.includes('B') || !['size', 'byte-rate', 'bit-rate'].includes(kind))
-    return undefined;
+  // In `GBPS`, the capital B means nothing.
+  const isBytes = unit.includes('B') && perSecond !== 'PS';
+  if (perSecond === undefined || isBytes || !['size', 'byte-rate', 'bit-rate'].includes(kind)) return undefined;
   const prefix = binary ? `${letter.toUpperCase()}i` : letter.toUpperCase().replace('K', 'k');
   const byteUnit = kind === 'size' ? `${prefix}B` : `${prefix}B/s`;
   const asBits = kind === 'bit-rate' && !binary ? `${number}${prefix}bit` : `${number / 8}${byteUnit}`;

@@ -379,7 +379,7 @@ function namedOrCounted(labels: readonly string[]): string {
   return eitherOf(labels);
 }
 
-const NUMBER = /^(-?\d+(?:\.\d+)?) ?([a-zA-Zµ%/]*)$/;
+const NUMBER = /^(-?\d+(?:\.\d+)?) ?([a-zA-Zµμ%/]*)$/;
 
 /** Parses an axis's values into labels and numbers, in the largest of their units: `500us` is 0.5 beside `2ms`. */
 function plainValues(axis: SweepAxis): Pick<WordedAxis, 'values' | 'unit'> {
