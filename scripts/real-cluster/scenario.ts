@@ -72,8 +72,8 @@ function* unmetConditions({ scenario, document, options }: ClusterScenario): Ite
   if (options.replicas === 0) yield 'workload.replicas: expected 1 or more';
   if (undisturbedMember(scenario) === undefined) yield 'faults: expected one member to stay undisturbed';
 
-  for (const [i, { action, target, options: written }] of faults.entries()) {
-    if (!cluster.members.some(({ name }) => name === target)) {
+  for (const [i, { action, target, otherTargets = [], options: written }] of faults.entries()) {
+    if (![target, ...otherTargets].every((each) => cluster.members.some(({ name }) => name === each))) {
       yield `faults[${i}].target: expected the name of a member`;
       continue;
     }
