@@ -127,6 +127,9 @@ function podChurn(perSec: number, { podLifetimeUs }: ChurnOptions): Churn {
  * Model: creating a Service takes one write. A real API server first stores the Service's cluster IP, and holds a lock meanwhile, so it
  * creates at most one Service per etcd write latency. With an RTT of 200 ms, ten Services per second for 15 s took 11 s each on
  * average, whereas no simulated call takes over 0.5 s.
+ *
+ * Model: a Service has no IPAddress object, which leaves out 2 of the 56 writes in the life of a Deployment with two pods. Its Endpoints
+ * are deleted by their controller. In reality, the API server deletes them within the user's call, and the controller's two attempts fail.
  */
 function deploymentChurn(podsPerSec: number, { replicas, services, podLifetimeUs }: ChurnOptions): Churn {
   const status = { observed: 0, replicas: 0, updated: 0, ready: 0 };

@@ -31,6 +31,8 @@ interface EndpointsControllerParts {
  * endpointslice, Kubernetes 1.20.
  *
  * Model: a Service selects the pods of the Deployment that has the same name.
+ *
+ * Model: EndpointSlices list only ready pods. Real ones also list terminating pods, and are written about 1.5 times as often in a rollout.
  */
 export class EndpointsController {
   private readonly parts: EndpointsControllerParts;

@@ -36,7 +36,7 @@ interface StatusManagerParts {
   readonly release: Release;
   /** The time until the next tick of one of the kubelet's timers, µs. */
   readonly untilTickUs: (periodUs: number) => number;
-  /** Is called when the loop has worked on one pod since this time, without a failure. */
+  /** Is called when the loop has synced one pod, with the time at which it began. A failed status write does not count. */
   readonly onWorked: (sinceUs: number) => void;
 }
 
