@@ -57,6 +57,7 @@ import {
 } from './docs/options.mjs';
 import { performanceBlocks } from './docs/performance.mjs';
 import { distancesTable, ruleOutcomesTable, ruleVerdictsTable } from './docs/rules.mjs';
+import { rolloutTable, wholeClusterTable } from './docs/running-clusters.mjs';
 import { sensitivityTable } from './docs/sensitivity.mjs';
 import { simplificationsList } from './docs/simplifications.mjs';
 import { symptomsMessagesTable, symptomsTable } from './docs/symptoms.mjs';
@@ -74,6 +75,9 @@ export const BLOCKS = {
   'question-table': questionTable,
   'missed-predictions': missedPredictions,
   'wrong-simulations': wrongSimulationTable,
+  'whole-cluster-validation': wholeClusterTable('1.7.0'),
+  'whole-cluster-calibration': wholeClusterTable('1.6.0'),
+  'rollout-table': rolloutTable,
   'role-list': roleList,
   'invariants-table': invariantsTable,
   'intended-differences-table': intendedDifferencesTable,
@@ -130,6 +134,7 @@ const PICTURES = { 'docs/images/round-trip-time.svg': distanceFigure, 'docs/imag
 const INDEXES = [
   'results/README.md',
   'measurements/missed-predictions.md',
+  'measurements/whole-cluster/README.md',
   'scenarios/published/README.md',
   'scenarios/rules/README.md',
 ];

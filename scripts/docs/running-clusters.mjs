@@ -1,0 +1,71 @@
+// Tables that put trials of running Kubernetes clusters beside their predictions, which never change, and beside today's model.
+
+import { readFileSync } from 'node:fs';
+import { parse } from 'csv-parse/sync';
+import { mean } from 'd3-array';
+import { markdownTable, readCsv, readJson } from './results.mjs';
+
+/** A median that is further than this from the measurement is a miss. */
+const TOLERANCE = 0.2;
+
+const LABELS = {
+  stored_start_p50: 'median start, s',
+  stored_start_p99: 'p99 of start, s',
+  pod_start_count: 'pods started',
+  no_pod_starts: 'longest time without a start, s',
+  rollout: 'rollout, s',
+  user_calls_failed: 'failed user calls',
+  user_write_gap: "longest time without a user's write, s",
+  leases_lost: 'leader election leases lost',
+  nodes_not_ready: 'NotReady nodes',
+  nodes_not_ready_time: 'time with NotReady nodes, s',
+  pods_not_ready: 'pods marked not ready',
+  writes: 'etcd writes',
+  'writes: pods': 'writes of pods',
+};
+
+const readMeasurement = (path) => readFileSync(new URL(`../../measurements/${path}`, import.meta.url), 'utf8');
+const readRecords = (name) => readMeasurement(`whole-cluster/${name}.jsonl`).trim().split('\n').map(JSON.parse);
+const rounded = (value) => (Number.isInteger(value) ? value : Number(value.toPrecision(3))).toLocaleString('en');
+
+/** `median (min to max)`, in bold if it is a miss. Older predictions have only the range, and are misses if all of it is too far off. */
+function simulatedText({ min, median, max } = {}, measured) {
+  if (min === undefined) return '**never ends**';
+  const range = min === max ? rounded(min) : `${rounded(min)} to ${max === undefined ? 'never' : rounded(max)}`;
+  const text = median === undefined || min === max ? range : `${rounded(median)} (${range})`;
+  const judged = median ?? Math.min(Math.max(measured, min), max);
+  return Math.abs(judged - measured) <= TOLERANCE * measured ? text : `**${text}**`;
+}
+
+/** The trials on a whole cluster that one version has predicted. */
+export const wholeClusterTable = (version) => () => {
+  const [trials, today] = [readRecords('measured'), readJson('whole-cluster/simulated.json')];
+  const rows = [];
+  for (const { scenario, compared, predicted } of readRecords('predicted').filter((each) => each.version === version)) {
+    for (const metric of compared) {
+      const values = trials.filter((trial) => trial.scenario === scenario).map(({ metrics }) => metrics[metric]);
+      const simulated = today.find((row) => row.scenario === scenario && row.metric === metric);
+      rows.push([
+        metric === compared[0] ? `\`${scenario}\`` : '',
+        LABELS[metric],
+        values.map(rounded).join(' and '),
+        simulatedText(predicted[metric], mean(values)),
+        simulatedText(simulated, mean(values)),
+      ]);
+    }
+  }
+  return markdownTable(['scenario', 'metric', 'measured', `predicted by ${version}`, "today's model"], rows);
+};
+
+/** The rollouts in which a script stood in for the scheduler and the kubelets. The sweep has the same RTTs, in the same order. */
+export function rolloutTable() {
+  const trials = parse(readMeasurement('kubernetes-1.34-running/rollouts.csv'), { columns: true });
+  const today = readCsv('rollouts/sweep.csv').filter(({ metric }) => metric === 'rollout');
+  const rows = trials
+    .filter(({ machine }) => machine === 'quiet')
+    .map(({ rtt_ms, measured_s, predicted_s }, i) => [
+      `${rtt_ms} ms`,
+      ...[measured_s, predicted_s, today[i].mean].map((seconds) => `${Number(seconds).toFixed(1)} s`),
+    ]);
+  return markdownTable(['RTT from the API server to etcd', 'measured', 'predicted by 1.5.0', "today's model"], rows);
+}
