@@ -48,7 +48,7 @@ export const OPTIONAL_PROGRAMS = {
       onPath('python3').find((python) => spawnSync(python, ['-c', HAS_LIBRARIES], { timeout: 60_000 }).status === 0),
   },
   kubelet: {
-    commands: ['kubelet', 'haproxy', 'mount', 'setpriv'],
+    commands: ['kubelet', 'haproxy', 'mount'],
     debian: ['haproxy', 'mount', 'util-linux'],
     find: (commands) => (canConfineKubelets() ? findAll(commands) : undefined),
   },
