@@ -174,7 +174,7 @@ function evidenceText(table: StartUpTable): string {
   return sentences(methodText(table), ...reversed);
 }
 
-export const ACCURACY_LINK = 'docs/reference/accuracy.md scores all predictions, including the misses.';
+export const ACCURACY_LINK = 'docs/reference/accuracy.md lists the predictions, including the misses.';
 
 /** How far the table can be trusted, and then the conclusion. */
 export function conclusionText(tables: readonly StartUpTable[], color: Colors): string {
