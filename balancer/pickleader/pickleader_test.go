@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"net"
+	"runtime"
 	"slices"
 	"sync/atomic"
 	"testing"
@@ -46,6 +47,9 @@ type fakeMember struct {
 
 // inVirtualTime runs a test with a new cluster.
 func inVirtualTime(t *testing.T, test func(*testing.T, *fakeCluster)) {
+	// In Go 1.26, the race detector itself crashes if two threads fire virtual timers at once (https://go.dev/issue/78156).
+	// It finds races between goroutines on one thread too.
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	synctest.Test(t, func(t *testing.T) {
 		c := &fakeCluster{t: t, members: map[string]*fakeMember{}}
 		c.elect(1)
