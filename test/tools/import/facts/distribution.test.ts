@@ -144,3 +144,21 @@ test("one node's drop-in does not amend the files of the other nodes", () => {
   const { warnings } = imported({ 'members.txt': MEMBERS, ...mainFiles, 'n3/config.yaml.d/etcd.yaml': K3S_TUNED });
   expect(warnings).toEqual([expect.stringContaining('sources disagree about election-timeout')]);
 });
+
+test.each([
+  ['etcd-arg+', 1, '200ms'],
+  ['etcd-arg+', 2, '200ms'],
+  ['etcd-arg', 1, '500ms'],
+  ['etcd-arg', 2, '500ms'],
+])('with %s in the drop-ins of %d nodes, a heartbeat of 200ms in the main file gives %s', (key, count, heartbeat) => {
+  const all = ['n1', 'n2'].slice(0, count).flatMap((node) => [
+    [`${node}/systemd/k3s.service`, K3S_UNIT],
+    [`${node}/k3s/config.yaml`, `${K3S_FILE}etcd-arg: [heartbeat-interval=200]\n`],
+    [`${node}/k3s/config.yaml.d/etcd.yaml`, `${key}:\n  - election-timeout=9000\n`],
+  ]);
+  for (const files of [all, all.filter(([, text]) => text !== K3S_UNIT)]) {
+    const { written, warnings } = imported({ 'members.txt': MEMBERS, ...Object.fromEntries(files) });
+    expect(written.cluster.raft).toMatchObject({ 'heartbeat-interval': heartbeat, 'election-timeout': '9000ms' });
+    expect(warnings).toEqual([]);
+  }
+});
