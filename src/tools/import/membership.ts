@@ -146,13 +146,14 @@ function listingIn(parsedInputs: readonly ParsedInput[], removedIds: ReadonlySet
     ([source, own]) => ({ source, ids: own.map(({ memberId }) => memberId) }),
   );
   const plausible = lists.filter(({ ids }) => !ids.some((id) => removedIds.has(id)));
-  const isDisputed = (id: string): boolean => plausible.some(({ ids }) => !ids.includes(id));
   const isOutgrown = (ids: readonly string[]): boolean =>
     logged !== undefined &&
     !subset(idsOf(logged), ids) &&
     logs.flatMap(supersededIn).some((earlier) => subset(idsOf(earlier), ids) && subset(ids, idsOf(earlier)));
-  const recentSources = plausible.filter(({ ids }) => !isOutgrown(ids)).map(({ source }) => source);
-  const recent = all.filter(({ source }) => recentSources.includes(source));
+  const recentLists = plausible.filter(({ ids }) => !isOutgrown(ids));
+  const recent = all.filter(({ source }) => recentLists.some((list) => list.source === source));
+  const isDisputed = (id: string): boolean =>
+    (recentLists.length > 0 ? recentLists : plausible).some(({ ids }) => !ids.includes(id));
 
   if (recent.length === 0 && logged !== undefined) {
     const roles = new Map(idsOf(logged).map((id) => [id, roleOf(logged.learners.includes(id))]));

@@ -44,6 +44,12 @@ describe('a real cluster in which cp4 replaced cp3', () => {
     expect(findingsText(imported({ down, list }))).toContain('no scraped member is connected to cp4');
   });
 
+  test('a connected voter is running, even if an older list calls it unstarted', () => {
+    const older = list.replace(new RegExp(`(${VOTERS[2]}), started, cp4`), '$1, unstarted, ');
+    expect(diagnose(imported({ older })).state.spare).toBe(0);
+    expect(diagnose(imported({ older, scrape })).state.spare).toBe(1);
+  });
+
   test('a fourth peer that was never connected is assumed to be a learner', () => {
     const added = `${scrape}etcd_network_known_peers{Local="${VOTERS[0]}",Remote="4444"} 1\n`;
     expect(voterIds({ added })).toEqual(VOTERS);
@@ -160,6 +166,12 @@ describe('a member list', () => {
     const files = { list, log: logWithGrowthAt(0) };
     expect(voterIds(files)).toEqual(['aa', 'bb', 'cc']);
     expect(imported(files).said).toContain('dd, which is assumed to be removed, since list does not list it');
+    expect(findingsText(imported(files))).toMatch(/assumed removed +dd and ee/);
+  });
+
+  test('that is out of date leaves no role in doubt once a current list is added', () => {
+    const { warnings } = imported({ list, current: listOf(...FIVE), log: logWithGrowthAt(600) });
+    expect(warnings).toEqual(['sources disagree about the number of members: list has 3, but current has 5']);
   });
 
   test('gets a warning if another list has other members', () => {

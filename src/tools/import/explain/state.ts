@@ -35,6 +35,8 @@ export interface DiagnosedCluster {
   /** Learners and former members do not count towards the quorum, and are never `absent`. */
   readonly learners: readonly string[];
   readonly formerMembers: readonly string[];
+  /** The former members whose removal no source shows. */
+  readonly assumedRemoved: readonly string[];
   /** The number of voting members. */
   readonly size: number;
   /** If false, `size` counts only the members that the sources name, and nothing follows from it or from `spare`. */
@@ -62,12 +64,13 @@ const ETCDCTL_SIDE_ERROR =
 const schemeOf = (endpoint: string) => /^\w+:\/\//.exec(endpoint)?.[0];
 
 export function stateOf(sources: ImportedSources): DiagnosedCluster {
-  const { cast, parsedInputs, incident } = sources;
+  const { cast, parsedInputs, incident, membership } = sources;
   const { episodes, events, searches } = incident;
   const ongoing = episodes.filter(({ hasEnded }) => !hasEnded);
   // A log without an id can show that its writer was removed, although the membership cannot tell who that is.
   const rejected = ongoing.flatMap(({ kind, member }) => (kind === 'removed' ? (member ?? []) : []));
   const formerMembers = [...new Set([...namesWithRole(cast, 'former'), ...rejected])];
+  const withoutRemoval = cast.filter(({ id = '', name }) => !membership.removedIds.has(id) && !rejected.includes(name));
   const learners = namesWithRole(cast, 'learner');
   const nonVoters = new Set([...learners, ...formerMembers]);
   const voters = cast.filter(({ name, member }) => member !== undefined && !nonVoters.has(name));
@@ -156,6 +159,7 @@ export function stateOf(sources: ImportedSources): DiagnosedCluster {
     absent,
     learners,
     formerMembers,
+    assumedRemoved: namesWithRole(withoutRemoval, 'former'),
     size,
     isSizeKnown,
     spare: hasLiveEvidence ? spare - leaderless.length : spare,
