@@ -26,6 +26,7 @@ test.each([
   ['byte-rate', '800Mbit/s', 100e6],
   ['bit-rate', '10MB/s', 80e6],
   ['bit-rate', '10MBit', 10e6],
+  ['bit-rate', '100Mbits', 100e6],
   ['bit-rate', '100 Mbit/s', 100e6],
 ] as const)('the %s %s is read as %d, and fits the schema', (type, text, value) => {
   expect(readValue({ type }, text)).toEqual({ value, problems: [] });
@@ -82,10 +83,11 @@ test.each([
   ['MB', '700 kB', 0.7],
   ['s', '2 min', 120],
   ['ms', '20', 20],
+  ['ms', '1 500', 1500],
   ['ms', '5ms 10ms', undefined],
   ['ms', '1 500ms', undefined],
 ])('a field of the playground in %s reads %s as %s', (unit, text, value) => {
-  expect(typedValue({ kind: 'number', value: 1, min: 0, max: 999, step: 1, unit, edit: () => [] }, text)).toBe(value);
+  expect(typedValue({ kind: 'number', value: 1, min: 0, max: 9999, step: 1, unit, edit: () => [] }, text)).toBe(value);
 });
 
 test.each([

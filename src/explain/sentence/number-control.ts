@@ -86,8 +86,8 @@ export function valueAfter({ value, min, max, step }: NumberInput, steps: number
 
 /** Reads what a person typed: `1,000`, `20`, `1.5 s`, `700 kB`; undefined if it is not a number. */
 export function typedValue({ min, max, unit }: NumberInput, text: string): number | undefined {
-  // `5ms 10ms` and `1 500ms` are lists that have lost their commas.
-  if (/\S\s+[\d.]/.test(text)) return undefined;
+  // `5ms 10ms` and `1 500ms` are lists that have lost their commas, whereas a bare `1 500` has a thousands separator.
+  if (/\S\s+[\d.]/.test(text) && !/^\d{1,3}(\s\d{3})+$/.test(text.trim())) return undefined;
   const plain = text.replace(/[\s,%]/g, '');
   const isTime = unit === 'ms' || unit === 's';
   const time = isTime ? readValue({ type: 'duration' }, plain).value : undefined;
