@@ -34,6 +34,17 @@ test('a sweep that is cut short names no winner, advises a longer run, and has a
   ]);
 });
 
+test('a sweep advises a longer run once, even if it also has unfinished runs', () => {
+  const path = 'cluster.raft.election-timeout';
+  const failing = madeUpSweep({ [path]: ['500ms', '2s', '4s'] }, () => ({ errors: 11 }));
+  const changes: Record<string, object> = { '2s': { value: 0, withUnanswered: 49 }, '4s': { isLowerBound: true } };
+  const cells = failing.cells.map((run) => ({
+    ...run,
+    metrics: { errors: { ...run.metrics['errors']!, ...changes[run.cell[path]!] } },
+  }));
+  expect(sweepAnswer({ ...failing, cells, metric: 'errors' }).caveats.match(/Raise stop\.after/g)).toHaveLength(1);
+});
+
 /** The unanswered requests in each of ten runs of a stream with one caller. A request takes 150 ms. */
 function unansweredIn(stream: string): readonly number[] {
   const scenario = resolved(`name: queue
