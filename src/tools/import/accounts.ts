@@ -251,7 +251,9 @@ function settingsAccount(settings: Settings, { members, parsedInputs }: FlagFact
   const setups = setupsOf(inputsOfKind(parsedInputs, 'settings'));
   const { source, form } = settings;
   const isUnit = settings.command !== undefined;
-  const ownSetup = setups.find((setup) => (isUnit ? setup.source === source : setup.settings === settings));
+  const ownSetup = setups.find((setup) =>
+    isUnit ? setup.source === source : (setup.settings.mergedFrom ?? [setup.settings]).includes(settings),
+  );
   if (isUnit && ownSetup === undefined)
     return { told: [], unused: ['the ExecStart of this unit, which a drop-in replaces'] };
   const role = ownSetup?.role ?? settings.role;

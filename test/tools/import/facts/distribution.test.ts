@@ -150,7 +150,7 @@ test.each([
   ['etcd-arg+', 2, '200ms'],
   ['etcd-arg', 1, '500ms'],
   ['etcd-arg', 2, '500ms'],
-])('with %s in the drop-ins of %d nodes, a heartbeat of 200ms in the main file gives %s', (key, count, heartbeat) => {
+])('with %s in the drop-ins of %d nodes, a heartbeat of 200ms in the main file gives %s', (key, count, expected) => {
   const all = ['n1', 'n2'].slice(0, count).flatMap((node) => [
     [`${node}/systemd/k3s.service`, K3S_UNIT],
     [`${node}/k3s/config.yaml`, `${K3S_FILE}etcd-arg: [heartbeat-interval=200]\n`],
@@ -158,7 +158,75 @@ test.each([
   ]);
   for (const files of [all, all.filter(([, text]) => text !== K3S_UNIT)]) {
     const { written, warnings } = imported({ 'members.txt': MEMBERS, ...Object.fromEntries(files) });
-    expect(written.cluster.raft).toMatchObject({ 'heartbeat-interval': heartbeat, 'election-timeout': '9000ms' });
+    expect(written.cluster.raft).toMatchObject({ 'heartbeat-interval': expected, 'election-timeout': '9000ms' });
     expect(warnings).toEqual([]);
   }
+});
+
+const heartbeat = (ms: number): string => `etcd-arg: [heartbeat-interval=${ms}]\n`;
+const [DROP_INS, UNRELATED] = ['n3/config.yaml.d', 'tls-san: [example.com]\n'];
+const TWO_NODES = { 'n1/config.yaml': heartbeat(200), 'n2/config.yaml': heartbeat(200) };
+const TALOS_TUNED = TALOS + talosPatch('heartbeat-interval: "200"');
+
+test.each<[string, Record<string, string>, string, boolean]>([
+  [
+    'drop-ins apply in the order of their names',
+    { [`${DROP_INS}/1.yaml`]: heartbeat(300), [`${DROP_INS}/2.yaml`]: 'etcd-arg+: [heartbeat-interval=200]\n' },
+    '200ms',
+    false,
+  ],
+  [
+    'a drop-in replaces the list of an earlier one',
+    { 'n3/config.yaml': K3S_FILE, [`${DROP_INS}/1.yaml`]: heartbeat(300), [`${DROP_INS}/2.yaml`]: K3S_TUNED },
+    '500ms',
+    false,
+  ],
+  [
+    'drop-ins give their node no further votes',
+    {
+      ...TWO_NODES,
+      'n3/config.yaml': heartbeat(300),
+      [`${DROP_INS}/1.yaml`]: UNRELATED,
+      [`${DROP_INS}/2.yaml`]: UNRELATED,
+    },
+    '200ms',
+    true,
+  ],
+  ['a node may have only drop-ins', { ...TWO_NODES, [`${DROP_INS}/1.yaml`]: K3S_TUNED }, '200ms', true],
+  [
+    'a backup is not a drop-in',
+    { 'n3/config.yaml': heartbeat(200), [`${DROP_INS}/1.yaml.bak`]: K3S_TUNED },
+    '200ms',
+    true,
+  ],
+  [
+    'the drop-ins of a server without etcd do not count',
+    { ...TWO_NODES, 'n3/config.yaml': 'disable-etcd: true\n', [`${DROP_INS}/1.yaml`]: heartbeat(300) },
+    '200ms',
+    false,
+  ],
+  [
+    "each unit reads its own node's file",
+    { ...TWO_NODES, 'n3/config.yaml': heartbeat(300), 'n1/unit': K3S_UNIT, 'n2/unit': K3S_UNIT, 'n3/unit': K3S_UNIT },
+    '200ms',
+    true,
+  ],
+  ['a Talos patch keeps the other flags of all machines', { a: TALOS_TUNED, b: TALOS_TUNED, c: PATCH }, '200ms', false],
+  [
+    'conflicting Talos patches get a warning',
+    { a: TALOS_TUNED, b: PATCH, c: talosPatch('election-timeout: "3000"') },
+    '200ms',
+    true,
+  ],
+])('%s, in either order of the arguments', (_, files, expected, warns) => {
+  for (const entries of [Object.entries(files), Object.entries(files).reverse()]) {
+    const { written, warnings } = imported({ 'members.txt': MEMBERS, ...Object.fromEntries(entries) });
+    expect(written.cluster.raft['heartbeat-interval']).toBe(expected);
+    expect(/disagree about (heartbeat|election)/.test(warnings.join())).toBe(warns);
+  }
+});
+
+test('the summary names the drop-in that discarded a flag', () => {
+  const files = { 'members.txt': MEMBERS, 'n3/config.yaml': heartbeat(200), [`${DROP_INS}/1.yaml`]: K3S_TUNED };
+  expect(imported(files).said.replace(/\s+/g, ' ')).toContain(`heartbeat-interval 200, since ${DROP_INS}/1.yaml`);
 });
