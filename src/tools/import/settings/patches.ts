@@ -5,6 +5,7 @@
  * machine file. Source: "Multiple Config Files" in the manuals of K3s and RKE2, and "Configuration Patches" in that of Talos.
  */
 
+import { dirname, relative } from 'node:path';
 import { groups, sort } from 'd3-array';
 import type { Settings } from '../parsed-input.js';
 import { RANCHER, TALOS } from './start.js';
@@ -21,9 +22,8 @@ export function withPatches(all: readonly Settings[]): readonly Settings[] {
     ...talosLayers(files.filter(({ usual, flags }) => usual === TALOS && !('name' in flags))),
   ];
   return all.flatMap((each) => {
-    const layers = nodes.find((own) => own.includes(each));
-    if (layers === undefined) return each;
-    return layers[0] === each ? merged(layers) : [];
+    if (!nodes.some((layers) => layers.includes(each))) return each;
+    return nodes.filter(([first]) => first === each).map(merged);
   });
 }
 
@@ -34,9 +34,10 @@ function rancherLayers(files: readonly Settings[]): readonly Layers[] {
   const mainFiles = files.filter(({ source }) => !DROP_IN.test(source));
   const dropIns = sort(files, ({ source }) => source).filter(({ source }) => DROP_IN.test(source));
   const folders = groups(dropIns, ({ source }) => source.replace(DROP_IN, ''));
-  // The copy of a single node's main file may have any name.
-  const isOneNode = mainFiles.length === 1 && folders.length === 1;
-  return folders.map(([path, own]) => [...mainFiles.filter(({ source }) => isOneNode || source === path), ...own]);
+  // If there is only one main file, it may have any name, and it belongs to all drop-ins below its folder.
+  const standsFor = (source: string, path: string): boolean =>
+    mainFiles.length === 1 ? !relative(dirname(source), path).startsWith('..') : source === path;
+  return folders.map(([path, own]) => [...mainFiles.filter(({ source }) => standsFor(source, path)), ...own]);
 }
 
 /** The order of patches is unknown. One that contradicts another stays a source of its own, so that `import` reports the conflict. */

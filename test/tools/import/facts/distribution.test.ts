@@ -192,6 +192,18 @@ test.each<[string, Record<string, string>, string, boolean]>([
     '200ms',
     true,
   ],
+  [
+    "a drop-in leaves another node's only file alone",
+    { 'n1/config.yaml': heartbeat(200), [`${DROP_INS}/1.yaml`]: K3S_TUNED },
+    '200ms',
+    true,
+  ],
+  [
+    'nodes may share a main file',
+    { 'config.yaml': heartbeat(200), 'n2/config.yaml.d/1.yaml': UNRELATED, [`${DROP_INS}/1.yaml`]: UNRELATED },
+    '200ms',
+    false,
+  ],
   ['a node may have only drop-ins', { ...TWO_NODES, [`${DROP_INS}/1.yaml`]: K3S_TUNED }, '200ms', true],
   [
     'a backup is not a drop-in',
