@@ -72,16 +72,17 @@ function againstRoundRobin(columns) {
 export const balancersTable = () => againstRoundRobin(BALANCERS_WITHOUT_TROUBLE);
 export const balancersInTroubleTable = () => againstRoundRobin(BALANCERS_IN_TROUBLE);
 
-/** One column per routing method: users' slow calls under each fault, and the method's cost without faults. */
+/** One column per routing method: users' slow and failed calls under each fault, and the method's cost without faults. */
 export function failoverTable() {
   const rows = readCsv('failover/sweep.csv');
   const [failures, routings] = ['failure', 'routing'].map((axis) => [...new Set(rows.map((row) => row[axis]))]);
   const mean = (failure, routing, metric) => Number(findRow(rows, { failure, routing, metric }).mean);
   const slowCalls = (failure, routing) => {
-    const [slow, unanswered] = ['over_1s', 'unanswered'].map((kind) =>
+    const [slow, unanswered, failed] = ['over_1s', 'unanswered', 'failed'].map((kind) =>
       Math.round(mean(failure, routing, `user_calls_${kind}`)),
     );
-    return unanswered === 0 ? String(slow) : `${slow} + ${unanswered}`;
+    const late = unanswered === 0 ? String(slow) : `${slow} + ${unanswered}`;
+    return failed === 0 ? late : `${late} (${failed})`;
   };
   return markdownTable(
     ['fault', ...routings],
