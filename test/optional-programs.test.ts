@@ -76,5 +76,6 @@ test('with -t, the summary lists a skipped test only if its name matches', async
 
 test('a test can use an installed program only if it is tagged with that program', { tags: 'bash' }, async () => {
   const all = Object.values(OPTIONAL_PROGRAMS).flatMap(({ commands }) => commands);
-  expect(await statusesWith(all)).toEqual(expected('passed'));
+  // The search for a kubelet runs setpriv. No tag lists it, since `verify` uses it too if it is there.
+  expect(await statusesWith([...all, 'setpriv'])).toEqual(expected('passed'));
 });
