@@ -1,8 +1,8 @@
 /*
  * Merges a distribution's main configuration file with the files that amend it, so that each node counts as one source.
  *
- * K3s and RKE2 read config.yaml, and then the *drop-ins* in config.yaml.d/ in alphabetical order. A Talos *patch* applies to every
- * machine file. Source: "Multiple Config Files" in the manuals of K3s and RKE2, and "Configuration Patches" in that of Talos.
+ * K3s and RKE2 read config.yaml, and then the *drop-ins* in config.yaml.d/ in alphabetical order. Source: their manuals.
+ * A Talos *patch* does not say which machines it was applied to, so it is assumed to amend every machine file.
  */
 
 import { dirname, relative } from 'node:path';
