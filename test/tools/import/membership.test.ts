@@ -146,6 +146,15 @@ describe('logs in which dd replaced cc', () => {
   });
 });
 
+test.each(['ready to serve client requests', 'published local member to cluster through raft'])(
+  'after "%s", a configuration counts even if the log ends with it',
+  (message) => {
+    const a = logOf('aa', [started(0, 'a'), configured(0, 'aa', 'bb'), [1, message], configured(9, 'aa', 'bb', 'cc')]);
+    expect(voterIds({ a })).toEqual(['aa', 'bb', 'cc']);
+    expect(imported({ a }).warnings.join()).not.toContain('assumed');
+  },
+);
+
 describe('a member list', () => {
   const listOf = (...ids: string[]): string =>
     ids

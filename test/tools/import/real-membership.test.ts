@@ -4,7 +4,6 @@
  */
 
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import { diagnose } from '../../../src/tools/import/explain/diagnosis.js';
 import { findingsText } from '../../../src/tools/import/explain/presentation.js';
@@ -126,9 +125,6 @@ test('import follows real etcd through a replacement, an unstarted learner and a
 
   // A learner is added, and never starts.
   const learner = await addLearner(servers, m1.url, 'm5');
-  // The JSON log of etcd 3.4 lacks "ready to serve". In a member's first minute, `import` then trusts a configuration only if the
-  // log goes on for 2 s after it.
-  await sleep(2_100);
   await untilMissed(learner.id);
   expect((await checkImports(servers, [m1.url, m2.url, m4.url])).learners).toHaveLength(1);
 
