@@ -5,9 +5,10 @@
  * A Talos *patch* does not say which machines it was applied to, so it is assumed to amend every machine file.
  */
 
-import { dirname, relative } from 'node:path';
+import { dirname, join, normalize } from 'node:path';
 import { groups, sort } from 'd3-array';
 import type { Settings } from '../parsed-input.js';
+import { DROP_IN, isOfSameNode, levelsUp } from './paths.js';
 import { RANCHER, TALOS } from './start.js';
 
 /** The files of one node, in the order in which they apply. */
@@ -27,18 +28,33 @@ export function withPatches(all: readonly Settings[]): readonly Settings[] {
   });
 }
 
-/** What the path of a drop-in adds to that of its main file. */
-const DROP_IN = /(?<=config\.yaml)\.d[\\/][^\\/]+\.ya?ml$/i;
-
 function rancherLayers(files: readonly Settings[]): readonly Layers[] {
   const mainFiles = files.filter(({ source }) => !DROP_IN.test(source));
   const dropIns = sort(files, ({ source }) => source).filter(({ source }) => DROP_IN.test(source));
   const folders = groups(dropIns, ({ source }) => source.replace(DROP_IN, ''));
-  // If there is only one main file, it may have any name, and it belongs to all drop-ins below its folder.
-  const standsFor = (source: string, path: string): boolean =>
-    mainFiles.length === 1 ? !relative(dirname(source), path).startsWith('..') : source === path;
-  return folders.map(([path, own]) => [...mainFiles.filter(({ source }) => standsFor(source, path)), ...own]);
+  const nodes = folders.map(([path, own]) => ({ path, own, main: mainFileAt(path, mainFiles) }));
+  // A file that belongs to none of these nodes may be shared by those below its folder. It also stays a source of its own, for the
+  // nodes without drop-ins.
+  const spare = mainFiles.filter((file) => !nodes.some(({ main }) => main.includes(file)));
+  const sharedAbove = (path: string): Layers =>
+    ifSingle(spare.filter(({ source, role }) => role !== 'control-plane' && levelsUp(source, path) === 0));
+  return [
+    ...spare.map((file) => [file]),
+    ...nodes.map(({ path, own, main }) => [...(main.length > 0 ? main : sharedAbove(path)), ...own]),
+  ];
 }
+
+/** The file at `path`, or else a copy that is named after the same node, or else the only file that could be a renamed config.yaml. */
+function mainFileAt(path: string, mainFiles: readonly Settings[]): Layers {
+  const candidates = [
+    mainFiles.filter(({ source }) => source === path),
+    ifSingle(mainFiles.filter(({ source }) => isOfSameNode(source, path))),
+    ifSingle(mainFiles.filter(({ source }) => join(dirname(source), 'config.yaml') === normalize(path))),
+  ];
+  return candidates.find(({ length }) => length > 0) ?? [];
+}
+
+const ifSingle = (files: Layers): Layers => (files.length === 1 ? files : []);
 
 /** The order of patches is unknown. One that contradicts another stays a source of its own, so that `import` reports the conflict. */
 function talosLayers(files: readonly Settings[]): readonly Layers[] {

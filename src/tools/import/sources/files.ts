@@ -12,6 +12,7 @@ import { otherOutput } from '../formats/others.js';
 import { requireHeapRoom } from '../log/heap.js';
 import { STDIN as STDIN_NAME } from '../members.js';
 import type { ParsedInput } from '../parsed-input.js';
+import { whyInactive } from '../settings/paths.js';
 
 /** The content of a file, and its name in messages (`source`). */
 interface SourceText {
@@ -28,7 +29,7 @@ interface SourceText {
  * folder.
  *
  * @param paths files, folders, or `-` for stdin
- * @param skipped called for each skipped file, with what the file is if that is known
+ * @param skipped called for each skipped file, with the reason if there is a specific one
  * @throws UsageError
  */
 export function readFiles(
@@ -136,6 +137,11 @@ function textsInside(folder: string, skipped: (path: string, found?: string) => 
     throw new UsageError(`${folder}: has ${files.length} files`, 'name the folder or the files that are about etcd');
   }
   return files.flatMap((source) => {
+    const why = whyInactive(source, files);
+    if (why !== undefined) {
+      skipped(source, `${why}; name the file to import it anyway`);
+      return [];
+    }
     try {
       return [{ source, text: textIn(source), isNamed: false, savedSec: savedAt(source) }];
     } catch (error) {

@@ -204,6 +204,37 @@ test.each<[string, Record<string, string>, string, boolean]>([
     '200ms',
     false,
   ],
+  [
+    'a drop-in amends neither of two equally likely files',
+    { 'n1.yaml': heartbeat(200), 'n2.yaml': heartbeat(200), [`${DROP_INS}/1.yaml`]: heartbeat(300) },
+    '200ms',
+    true,
+  ],
+  [
+    "one node's drop-in does not take over a shared file",
+    { 'config.yaml': heartbeat(200), [`${DROP_INS}/1.yaml`]: K3S_TUNED },
+    '200ms',
+    true,
+  ],
+  [
+    'the file of a server without etcd is not shared',
+    { 'cp1.yaml': 'disable-etcd: true\n', [`${DROP_INS}/1.yaml`]: heartbeat(200) },
+    '200ms',
+    false,
+  ],
+  [
+    'each unit reads the file that is named after its node',
+    {
+      'n1.yaml': heartbeat(300),
+      'n2.yaml': heartbeat(200),
+      'n3.yaml': heartbeat(200),
+      'n1/k3s.service': K3S_UNIT,
+      'n2/k3s.service': K3S_UNIT,
+      'n3/k3s.service': K3S_UNIT,
+    },
+    '200ms',
+    true,
+  ],
   ['a node may have only drop-ins', { ...TWO_NODES, [`${DROP_INS}/1.yaml`]: K3S_TUNED }, '200ms', true],
   [
     'a backup is not a drop-in',
@@ -237,6 +268,20 @@ test.each<[string, Record<string, string>, string, boolean]>([
     expect(/disagree about (heartbeat|election)/.test(warnings.join())).toBe(warns);
   }
 });
+
+test.each(['NODE-config.yaml', 'config-NODE.yaml', 'NODE.yaml', 'NODE/main.yaml'])(
+  'the main file %s gets the drop-ins in the folder of its node',
+  (mainFile) => {
+    const files = ['10.0.1.1', '10.0.1.10', '10.0.1.11'].flatMap((node) => [
+      [mainFile.replace('NODE', node), heartbeat(200)],
+      [`${node}/k3s.service`, K3S_UNIT],
+      [`${node}/config.yaml.d/etcd.yaml`, 'etcd-arg+: [election-timeout=9000]\n'],
+    ]);
+    const { written, warnings } = imported({ 'members.txt': MEMBERS, ...Object.fromEntries(files) });
+    expect(written.cluster.raft).toMatchObject({ 'heartbeat-interval': '200ms', 'election-timeout': '9000ms' });
+    expect(warnings).toEqual([]);
+  },
+);
 
 test('the summary names the drop-in that discarded a flag', () => {
   const files = { 'members.txt': MEMBERS, 'n3/config.yaml': heartbeat(200), [`${DROP_INS}/1.yaml`]: K3S_TUNED };
